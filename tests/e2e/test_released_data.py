@@ -35,6 +35,8 @@ def test_it_opens_whole(archive, tmp_path):
             contents.check_records(cluster.nodes[-1].client(60))
         if archive.split("-")[0] not in contents.WITHOUT_ENCRYPTION:
             contents.check_sealed(cluster.nodes[-1].client(60))
+        if archive.split("-")[0] not in contents.WITHOUT_POLICIES:
+            contents.check_shared(cluster.nodes[-1])
         for node in cluster.nodes:
             assert node.client().request("PUT", f"/{contents.BUCKET}/by-{node.name}", body=b"new")[0] == 200
             assert node.status()["contradictions"]["count"] == 0

@@ -1,6 +1,7 @@
 """What the data directories of earlier releases hold, see make.py; and how it reads back whole."""
 import base64
 import hashlib
+import json
 
 MIB = 1 << 20
 BUCKET = "kept"
@@ -8,6 +9,8 @@ RECORDS = "records"  # with versions and locks
 SEALED = "sealed"  # encrypted, each object with a key of another kind
 WITHOUT_VERSIONS = {"4c1e2eb", "edf3e8f", "b134f3d"}
 WITHOUT_ENCRYPTION = WITHOUT_VERSIONS | {"096eacf"}
+SHARED = "shared"  # with a policy; the group of the user ann may read it
+WITHOUT_POLICIES = WITHOUT_ENCRYPTION | {"d7ea70a"}
 KMS_KEY = "documents"  # of `hamster kms key create`
 CUSTOMER_KEY = b"k" * 32
 SEALED_SIZE = 5000  # it does not compress
@@ -149,3 +152,28 @@ def check_sealed(client):
     for key, headers in sealed_headers().items():
         status, _, got = client.request("GET", f"/{SEALED}/{key}", headers=headers if key == "customer" else None)
         assert (status, got) == (200, pattern(key, SEALED_SIZE)), (key, status, got[:200])
+
+
+def fill_shared(node):
+    """A user in a group, and a bucket that denies her one object. Then secret and CA are replaced."""
+    for verb in ("user create ann", "group create staff", "group attach staff readonly",
+                 "group add staff ann", "rotate-secret", "rotate-ca"):
+        run = node.verb(*verb.split())
+        assert run.returncode == 0, (verb, run.stderr)
+    deny = {"Effect": "Deny", "Principal": "*", "Action": "s3:GetObject",
+            "Resource": f"arn:aws:s3:::{SHARED}/denied"}
+    policy = json.dumps({"Version": "2012-10-17", "Statement": [deny]}).encode()
+    client = node.client(60)
+    for path in ("", "/allowed", "/denied"):
+        assert client.request("PUT", f"/{SHARED}{path}")[0] == 200
+    assert client.request("PUT", f"/{SHARED}", {"policy": ""}, body=policy)[0] == 204
+
+
+def check_shared(node):
+    """The user may do what she could, and no more."""
+    made = node.json("key", "create", "ann")
+    ann = node.client(60)
+    ann.access_key, ann.secret_key = made["access_key_id"], made["secret_access_key"]
+    assert ann.request("GET", f"/{SHARED}/allowed")[0] == 200
+    assert ann.request("GET", f"/{SHARED}/denied")[0] == 403
+    assert ann.request("PUT", f"/{SHARED}/allowed")[0] == 403

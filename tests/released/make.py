@@ -57,6 +57,7 @@ def make(size: int, archive: str) -> None:
             if made.returncode != 0:
                 sys.exit(made.stderr)
             contents.fill_sealed(cluster.nodes[0].client(60))
+            contents.fill_shared(cluster.nodes[0])
             headers = {"content-disposition": contents.LATIN1}
             status, _, _ = cluster.nodes[0].client(60).request(
                 "PUT", f"/{contents.BUCKET}/latin1", headers=headers, body=b"x")
