@@ -1,6 +1,6 @@
 hamster_room(crypto
     SOURCES body_cipher.cc certificate.cc certificate_identity.cc certificate_issue.cc certificate_pem.cc
-            cluster_secret.cc crc.cc crc_fold.cc digest.cc join_token.cc key.cc key_wrapper.cc random.cc seal.cc secret_ring.cc stretch.cc web_signature.cc xxhash_state.cc
+            cluster_secret.cc crc.cc crc_fold.cc digest.cc gcm.cc join_token.cc key.cc key_wrapper.cc random.cc seal.cc secret_ring.cc stretch.cc web_signature.cc xxhash_state.cc
     DEPS hamster_runtime ext_openssl)
 hamster_test(crypto
     SOURCES body_cipher_test.cc certificate_test.cc cluster_secret_test.cc crc_test.cc digest_test.cc

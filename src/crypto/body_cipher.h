@@ -5,11 +5,11 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <memory>
 #include <string>
 
 #include "base/bytes.h"
 #include "base/result.h"
+#include "crypto/gcm.h"
 #include "crypto/key.h"
 
 namespace hamster::crypto {
@@ -18,7 +18,7 @@ using base::Bytes;
 using base::MutableBytes;
 
 inline constexpr std::size_t kPieceBytes = 64 * 1024;  // of plaintext; the last one may be shorter
-inline constexpr std::size_t kPieceTagBytes = 16;
+inline constexpr std::size_t kPieceTagBytes = Gcm::kTagBytes;
 inline constexpr std::size_t kSealedPieceBytes = kPieceBytes + kPieceTagBytes;
 
 // How long a body of `size` bytes is when it is encrypted, and back. 0: no body has this length.
@@ -27,19 +27,17 @@ std::uint64_t opened_length(std::uint64_t sealed_size);
 
 class BodyCipher {
   public:
-    explicit BodyCipher(const Key256& key);
-    BodyCipher(BodyCipher&&) noexcept;
-    BodyCipher& operator=(BodyCipher&&) noexcept;
-    ~BodyCipher();
+    explicit BodyCipher(const Key256& key) : gcm_(key) {}
 
-    // `piece` is longer than `plain` by the tag. They begin at the same place, or do not overlap.
-    void seal(std::uint64_t number, Bytes plain, MutableBytes piece);
-    // The same. kCorrupt: it is not this piece, and `plain` must not be used.
+    // A piece is sealed in as many steps as its bytes come. `out` is as long as `plain`; they begin
+    // at the same place, or do not overlap.
+    void begin_piece(std::uint64_t number);
+    void seal(Bytes plain, MutableBytes out) { gcm_.update(plain, out); }
+    Gcm::Tag end_piece() { return gcm_.end_sealing(); }
+    // `piece` is longer than `plain` by the tag. kCorrupt: it is not this piece, and `plain` must
+    // not be used.
     Result<void> open(std::uint64_t number, Bytes piece, MutableBytes plain);
     // In place: the plaintext is in front of the tag.
-    void seal(std::uint64_t number, MutableBytes piece) {
-        seal(number, piece.first(piece.size() - kPieceTagBytes), piece);
-    }
     Result<void> open(std::uint64_t number, MutableBytes piece) {
         return open(number, piece, piece.first(piece.size() - kPieceTagBytes));
     }
@@ -47,8 +45,7 @@ class BodyCipher {
     std::string length_tag(std::uint64_t size);
 
   private:
-    struct State;
-    std::unique_ptr<State> state_;
+    Gcm gcm_;
 };
 
 }  // namespace hamster::crypto

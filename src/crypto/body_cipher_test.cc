@@ -16,10 +16,22 @@ Key256 key_of(char fill) {
 MutableBytes writable(std::string& text) {
     return {reinterpret_cast<std::byte*>(text.data()), text.size()};
 }
-std::string sealed(const Key256& key, std::uint64_t number, std::string text) {
-    text.resize(text.size() + kPieceTagBytes);
-    BodyCipher(key).seal(number, writable(text));
-    return text;
+// The first `head` bytes are a step of their own.
+std::string sealed(const Key256& key, std::uint64_t number, std::string text,
+                   std::size_t head = 0) {
+    BodyCipher cipher(key);
+    cipher.begin_piece(number);
+    for (const MutableBytes step : {writable(text).first(head), writable(text).subspan(head)}) {
+        cipher.seal(step, step);
+    }
+    return text += base::as_text(cipher.end_piece());
+}
+
+TEST(BodyCipher, StepsChangeNothing) {
+    const std::string text(1000, 'x');
+    for (std::size_t head = 1; head <= text.size(); ++head) {
+        ASSERT_EQ(sealed(key_of('k'), 7, text, head), sealed(key_of('k'), 7, text)) << head;
+    }
 }
 
 TEST(BodyCipher, OpensWhatItSealed) {

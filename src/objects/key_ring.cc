@@ -77,19 +77,44 @@ Result<void> check_stays_outside(const meta::View& view, const std::string& name
 
 }  // namespace
 
+Result<crypto::Key256> KeyRing::open_version(const std::string& name,
+                                             const proto::MasterKey::Version& version) const {
+    if (!version.outside().empty()) {
+        const std::lock_guard lock(mutex_);
+        const auto found = opened_.find(version.sealed());
+        if (found != opened_.end()) return found->second;
+        return fail(Code::kUnavailable, shown(name) + " is not open yet");
+    }
+    const std::string context = crypto::for_master_key(name, version.number());
+    auto opened = key_of(secrets_->open(base::as_bytes(version.sealed()), base::as_bytes(context)));
+    if (!opened) return fail(std::move(opened).error(), shown(name));
+    return opened;
+}
+
+std::optional<crypto::Key256> KeyRing::remembered(const proto::Seal& seal) const {
+    const std::lock_guard lock(mutex_);
+    const auto known = newest_.find(seal.master());
+    if (known == newest_.end() || known->second.number != seal.version()) return std::nullopt;
+    return known->second.key;
+}
+
 Result<crypto::Key256> KeyRing::master(const proto::MasterKey& key, std::uint32_t number) const {
     for (const auto& version : key.versions()) {
         if (version.number() != number) continue;
-        if (!version.outside().empty()) {
+        {
+            // Nothing may be sealed under another key than the row has: the number is not enough.
             const std::lock_guard lock(mutex_);
-            const auto found = opened_.find(version.sealed());
-            if (found != opened_.end()) return found->second;
-            return fail(Code::kUnavailable, shown(key.name()) + " is not open yet");
+            const auto known = newest_.find(key.name());
+            if (known != newest_.end() && known->second.number == number &&
+                known->second.sealed == version.sealed()) {
+                return known->second.key;
+            }
         }
-        const std::string context = crypto::for_master_key(key.name(), number);
-        auto opened =
-            key_of(secrets_->open(base::as_bytes(version.sealed()), base::as_bytes(context)));
-        if (!opened) return fail(std::move(opened).error(), shown(key.name()));
+        TRY_ASSIGN(const crypto::Key256 opened, open_version(key.name(), version));
+        if (number == key.versions().rbegin()->number()) {
+            const std::lock_guard lock(mutex_);
+            newest_[key.name()] = {number, version.sealed(), opened};
+        }
         return opened;
     }
     return fail(Code::kCorrupt, fmt::format("{} has no version {}", shown(key.name()), number));
@@ -120,6 +145,10 @@ Result<crypto::Key256> KeyRing::open(const meta::View& view, const proto::Seal& 
     if (seal.is_clients()) {
         if (clients == nullptr) return fail(Code::kCorrupt, "only the client has the key");
         return open_body_key(*clients, seal.key());
+    }
+    if (const auto under = remembered(seal)) {  // no row is read: a wrong key opens nothing
+        auto opened = open_body_key(*under, seal.key());
+        if (opened) return opened;
     }
     TRY_ASSIGN(const proto::MasterKey key, find(view, seal.master()));
     TRY_ASSIGN(const crypto::Key256 under, master(key, seal.version()));

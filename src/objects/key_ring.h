@@ -77,6 +77,10 @@ class KeyRing {
   private:
     [[nodiscard]] Result<crypto::Key256> master(const proto::MasterKey& key,
                                                 std::uint32_t number) const;
+    [[nodiscard]] Result<crypto::Key256> open_version(
+        const std::string& name, const proto::MasterKey::Version& version) const;
+    // The version that `seal` names, if it is in newest_.
+    [[nodiscard]] std::optional<crypto::Key256> remembered(const proto::Seal& seal) const;
     [[nodiscard]] bool is_open(const proto::MasterKey::Version& version) const;
     // Control loop.
     runtime::Task<Result<bool>> unlock_here(proto::MasterKey key) const;
@@ -99,7 +103,15 @@ class KeyRing {
     mutable std::mutex mutex_;
     // What was wrapped outside, by its wrapped form. Guarded by mutex_.
     mutable std::map<std::string, crypto::Key256> opened_;
-    // Why that failed last, and when: a service that does not answer is not asked all the time.
+    // The newest version of each master key that was used, by name. Guarded by mutex_.
+    struct Newest {
+        std::uint32_t number = 0;
+        std::string sealed;
+        crypto::Key256 key;
+    };
+    mutable std::map<std::string, Newest> newest_;
+    // Why unwrapping failed last, and when: a service that does not answer is not asked all the
+    // time.
     struct Failure {
         Error error;
         runtime::Time at;

@@ -22,43 +22,47 @@ SealingSource::SealingSource(BodySource* source, const crypto::Key256& key,
                              std::optional<std::uint64_t> size_hint)
     : source_(source),
       cipher_(key),
-      plain_(kPieceBytes * (size_hint && *size_hint <= kPieceBytes ? 1 : kPiecesAtOnce)) {}
+      plain_(std::clamp<std::uint64_t>(size_hint.value_or(UINT64_MAX), 1,
+                                       kPiecesAtOnce * kPieceBytes)) {}
+
+base::MutableBytes SealingSource::seal_into(base::MutableBytes out) {
+    while (!out.empty()) {
+        std::size_t n = 0;
+        if (tag_left_ > 0) {
+            n = std::min(out.size(), tag_left_);
+            std::ranges::copy(std::span(tag_).last(tag_left_).first(n), out.begin());
+            tag_left_ -= n;
+        } else if (in_piece_ == kPieceBytes || (is_ended_ && in_piece_ > 0)) {
+            tag_ = cipher_.end_piece();
+            tag_left_ = tag_.size();
+            in_piece_ = 0;
+        } else if (sealed_ < plain_.size()) {
+            if (in_piece_ == 0) cipher_.begin_piece(number_++);
+            n = std::min({out.size(), plain_.size() - sealed_, kPieceBytes - in_piece_});
+            cipher_.seal(plain_.bytes().subspan(sealed_, n), out.first(n));
+            sealed_ += n;
+            in_piece_ += n;
+        } else {
+            break;
+        }
+        out = out.subspan(n);
+    }
+    return out;
+}
 
 Task<Result<std::size_t>> SealingSource::read(base::MutableBytes out) {
-    std::size_t filled = 0;
-    while (filled < out.size()) {
-        if (given_ == piece_.size() && sealed_ == plain_.size()) {
-            if (is_ended_) break;
-            plain_.resize(0);
-            sealed_ = 0;
-            auto got = co_await source_->read(plain_.spare());
-            CO_TRY_ASSIGN(const std::size_t n, got);
-            plain_.resize(n);
-            size_ += n;
-            is_ended_ = n == 0;
-            continue;
-        }
-        if (given_ == piece_.size()) {
-            const auto plain =
-                plain_.bytes().subspan(sealed_, std::min(kPieceBytes, plain_.size() - sealed_));
-            const std::size_t size = plain.size() + kPieceTagBytes;
-            sealed_ += plain.size();
-            if (size <= out.size() - filled) {
-                cipher_.seal(number_++, plain, out.subspan(filled, size));
-                filled += size;
-                continue;
-            }
-            if (piece_.capacity() < size) piece_ = base::Buffer(size);
-            piece_.resize(size);
-            given_ = 0;
-            cipher_.seal(number_++, plain, piece_.writable());
-        }
-        const std::size_t n = std::min(out.size() - filled, piece_.size() - given_);
-        std::memcpy(out.data() + filled, piece_.data() + given_, n);
-        filled += n;
-        given_ += n;
+    base::MutableBytes rest = seal_into(out);
+    while (!rest.empty() && !is_ended_) {
+        plain_.resize(0);
+        sealed_ = 0;
+        auto got = co_await source_->read(plain_.spare());
+        CO_TRY_ASSIGN(const std::size_t n, got);
+        plain_.resize(n);
+        size_ += n;
+        is_ended_ = n == 0;
+        rest = seal_into(rest);
     }
-    co_return filled;
+    co_return out.size() - rest.size();
 }
 
 Result<Opening> open_extent(Extent* extent, const proto::Blob& blob, const crypto::Key256& key) {

@@ -25,12 +25,16 @@ class SealingSource final : public BodySource {
     std::string length_tag() { return cipher_.length_tag(size_); }
 
   private:
+    // Encrypts what has been read, as far as it fits. Answers what is left of `out`.
+    base::MutableBytes seal_into(base::MutableBytes out);
+
     BodySource* source_;
     crypto::BodyCipher cipher_;
-    base::Buffer plain_;      // several pieces
-    std::size_t sealed_ = 0;  // of plain_
-    base::Buffer piece_;      // encrypted; one that did not fit into what was to be filled
-    std::size_t given_ = 0;
+    base::Buffer plain_;
+    std::size_t sealed_ = 0;    // of plain_
+    std::size_t in_piece_ = 0;  // bytes of the piece that has no tag yet
+    crypto::Gcm::Tag tag_{};
+    std::size_t tag_left_ = 0;  // bytes at its end that are still to be given out
     bool is_ended_ = false;
     std::uint64_t number_ = 0;
     std::uint64_t size_ = 0;

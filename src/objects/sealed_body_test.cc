@@ -67,6 +67,33 @@ Task<void> look_at_what_is_stored(SimNode* node) {
 }
 TEST(SealedBody, LiesEncrypted) { on_encrypting_node(look_at_what_is_stored); }
 
+Task<std::string> sealed_in_steps(std::uint64_t size, std::uint64_t announced, std::size_t step) {
+    testing::PatternSource plain(1, size);
+    SealingSource sealing(&plain, crypto::Key256(), announced);
+    std::string all;
+    std::vector<std::byte> room(step);
+    for (std::size_t n = step; n > 0;) {
+        const auto got = co_await sealing.read(room);
+        n = got.value();
+        all += base::as_text(std::span(room).first(n));
+    }
+    co_return all + sealing.length_tag();
+}
+
+Task<void> seal_in_all_steps() {
+    constexpr std::uint64_t kPiece = crypto::kPieceBytes;
+    for (const std::uint64_t size :
+         {0UL, 1UL, kPiece - 1, kPiece, kPiece + 1, 4 * kPiece, kEncrypted}) {
+        const std::string whole = co_await sealed_in_steps(size, size, 2 * kEncrypted);
+        EXPECT_EQ(whole.size(), crypto::sealed_length(size) + crypto::kPieceTagBytes);
+        for (const std::size_t step : {13UL, kPiece, kPiece + 7}) {  // tags are cut, too
+            const std::string stepped = co_await sealed_in_steps(size, size / 3, step);
+            EXPECT_TRUE(stepped == whole) << size << " in steps of " << step;
+        }
+    }
+}
+TEST(SealedBody, IsTheSameHoweverItIsRead) { Simulator(1).run(seal_in_all_steps()); }
+
 // Whether a segment holds 64 bytes of the body number `seed`.
 Task<bool> lies_readable(SimNode* node, std::uint64_t seed) {
     const std::string block = pattern_text(seed, {128, 64});
