@@ -38,7 +38,7 @@ class AbsentSnapshot final : public Snapshot {
     [[nodiscard]] Result<std::optional<std::string>> get(std::string_view /*key*/) const override {
         return std::unexpected(why_);
     }
-    [[nodiscard]] std::unique_ptr<Iterator> iterate() const override {
+    [[nodiscard]] std::unique_ptr<Iterator> iterate_below(std::string_view /*end*/) const override {
         return std::make_unique<AbsentIterator>(why_);
     }
 

@@ -93,10 +93,10 @@ class MemoryBatch final : public Batch {
 
 class MemoryIterator final : public Iterator {
   public:
-    explicit MemoryIterator(Tree tree) : tree_(std::move(tree)) {}
+    MemoryIterator(Tree tree, std::string_view end) : tree_(std::move(tree)), end_(end) {}
     void seek(std::string_view key) override { at_ = find_above(tree_.get(), TreeKey(key), true); }
     void seek_for_prev(std::string_view key) override {
-        at_ = find_below(tree_.get(), TreeKey(key), true);
+        at_ = find_below(tree_.get(), TreeKey(sees(key) ? key : end_), sees(key));
     }
     void next() override {
         HAMSTER_ASSERT(at_ != nullptr);
@@ -106,13 +106,16 @@ class MemoryIterator final : public Iterator {
         HAMSTER_ASSERT(at_ != nullptr);
         at_ = find_below(tree_.get(), at_->key, false);
     }
-    [[nodiscard]] bool valid() const override { return at_ != nullptr; }
+    [[nodiscard]] bool valid() const override { return at_ != nullptr && sees(key()); }
     [[nodiscard]] std::string_view key() const override { return at_->key.bytes; }
     [[nodiscard]] std::string_view value() const override { return at_->row->value; }
     [[nodiscard]] Result<void> status() const override { return {}; }
 
   private:
+    [[nodiscard]] bool sees(std::string_view key) const { return end_.empty() || key < end_; }
+
     Tree tree_;
+    std::string end_;
     const TreeNode* at_ = nullptr;
 };
 
@@ -122,8 +125,8 @@ class MemorySnapshot final : public Snapshot {
     [[nodiscard]] Result<std::optional<std::string>> get(std::string_view key) const override {
         return find(tree_, key);
     }
-    [[nodiscard]] std::unique_ptr<Iterator> iterate() const override {
-        return std::make_unique<MemoryIterator>(tree_);
+    [[nodiscard]] std::unique_ptr<Iterator> iterate_below(std::string_view end) const override {
+        return std::make_unique<MemoryIterator>(tree_, end);
     }
 
   private:

@@ -205,8 +205,11 @@ class RocksBatch final : public Batch {
 
 class RocksIterator final : public Iterator {
   public:
-    RocksIterator(const Database* database, const rocksdb::ReadOptions& options)
-        : database_(database), it_(database->db->NewIterator(options)) {}
+    RocksIterator(const Database* database, rocksdb::ReadOptions options, std::string_view end)
+        : database_(database), end_(end), bound_(end_) {
+        if (!end_.empty()) options.iterate_upper_bound = &bound_;
+        it_.reset(database->db->NewIterator(options));
+    }
     void seek(std::string_view key) override { it_->Seek(slice(key)); }
     void seek_for_prev(std::string_view key) override { it_->SeekForPrev(slice(key)); }
     void next() override { it_->Next(); }
@@ -218,6 +221,8 @@ class RocksIterator final : public Iterator {
 
   private:
     const Database* database_;
+    const std::string end_;
+    const rocksdb::Slice bound_;  // it_ points to it
     std::unique_ptr<rocksdb::Iterator> it_;
 };
 
@@ -244,8 +249,8 @@ class RocksSnapshot final : public Snapshot {
     [[nodiscard]] Result<std::optional<std::string>> get(std::string_view key) const override {
         return get_from(*database_, options_, key);
     }
-    [[nodiscard]] std::unique_ptr<Iterator> iterate() const override {
-        return std::make_unique<RocksIterator>(database_, options_);
+    [[nodiscard]] std::unique_ptr<Iterator> iterate_below(std::string_view end) const override {
+        return std::make_unique<RocksIterator>(database_, options_, end);
     }
 
   private:

@@ -4,13 +4,16 @@
 #include <gtest/gtest.h>
 #include <rocksdb/env.h>
 #include <rocksdb/file_system.h>
+#include <rocksdb/perf_context.h>
 #include <unistd.h>
 
 #include <atomic>
 #include <filesystem>
 #include <fstream>
+#include <set>
 
 #include "base/assert.h"
+#include "runtime/prng.h"
 #include "runtime/sim/simulator.h"
 
 namespace hamster::kv {
@@ -204,6 +207,48 @@ TEST_F(RocksDbTest, MissingFilesAreCorrupt) {
         }
     }
     EXPECT_EQ(open().error().code, Code::kCorrupt);
+}
+
+TEST_F(RocksDbTest, ARangeDoesNotPayForErasedRowsBehindIt) {
+    ASSERT_TRUE(open());
+    const auto batch = store_->batch();
+    for (int i = 0; i < 1000; ++i) batch->erase(fmt::format("b{}", i));
+    ASSERT_TRUE(store_->write(*batch));
+    const auto snapshot = store_->snapshot();
+    const auto skipped_below = [&](std::string_view end) {
+        rocksdb::get_perf_context()->Reset();
+        snapshot->iterate_below(end)->seek("a");
+        return rocksdb::get_perf_context()->internal_delete_skipped_count;
+    };
+    EXPECT_EQ(skipped_below("b"), 0);
+    EXPECT_EQ(skipped_below("c"), 1000);
+}
+
+TEST_F(RocksDbTest, RangesAreRightAcrossTablesAndErasedRanges) {
+    ASSERT_TRUE(open());
+    runtime::Prng random(1);
+    const auto key = [](std::uint64_t n) { return fmt::format("{:04}", n); };
+    std::set<std::string> rows;
+    for (int i = 1; i <= 3000; ++i) {
+        const std::uint64_t at = random.below(500);
+        const auto batch = store_->batch();
+        if (i % 20 == 0) {
+            batch->erase_range(key(at), key(at + 30));
+            rows.erase(rows.lower_bound(key(at)), rows.lower_bound(key(at + 30)));
+        } else {
+            batch->put(key(at), std::string(1000, 'v'));
+            rows.insert(key(at));
+        }
+        ASSERT_TRUE(store_->write(*batch));
+        if (i % 150 == 0) ASSERT_TRUE(flush());
+        const std::uint64_t from = random.below(500);
+        const std::string end = key(from + random.below(60));
+        const auto snapshot = store_->snapshot();
+        const auto it = snapshot->iterate_below(end);
+        std::set<std::string> seen;
+        for (it->seek(key(from)); it->valid(); it->next()) seen.emplace(it->key());
+        ASSERT_EQ(seen, std::set(rows.lower_bound(key(from)), rows.lower_bound(end))) << i;
+    }
 }
 
 }  // namespace

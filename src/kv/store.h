@@ -47,7 +47,10 @@ class Snapshot {
   public:
     virtual ~Snapshot() = default;
     [[nodiscard]] virtual Result<std::optional<std::string>> get(std::string_view key) const = 0;
-    [[nodiscard]] virtual std::unique_ptr<Iterator> iterate() const = 0;
+    // Sees only the keys below `end`; empty: all. Name the end of a range here: else the step
+    // behind its last row goes through all rows that were erased behind it, which may be millions.
+    [[nodiscard]] virtual std::unique_ptr<Iterator> iterate_below(std::string_view end) const = 0;
+    [[nodiscard]] std::unique_ptr<Iterator> iterate() const { return iterate_below({}); }
 };
 
 // One writer at a time (the control loop); reads and snapshots from any thread.

@@ -214,6 +214,23 @@ TEST_P(StoreTest, SnapshotsDoNotMove) {
     EXPECT_EQ(rows(), (Rows{{"a", "2"}, {"aa", "2"}}));
 }
 
+TEST_P(StoreTest, IteratorSeesNothingFromItsEndOn) {
+    for (const char* key : {"b", "d", "f"}) put(key, key);
+    const auto snapshot = store().snapshot();
+    const auto it = snapshot->iterate_below("f");
+    it->seek("c");
+    EXPECT_EQ(it->key(), "d");
+    it->next();
+    EXPECT_FALSE(it->valid());
+    for (const char* key : {"e", "f", "g"}) {
+        it->seek(key);
+        EXPECT_FALSE(it->valid()) << key;
+        it->seek_for_prev(key);
+        EXPECT_EQ(it->key(), "d") << key;
+    }
+    EXPECT_TRUE(it->status());
+}
+
 TEST_P(StoreTest, IteratorMovesBothWays) {
     for (const char* key : {"b", "d", "f"}) {
         put(key, std::string(key) + key);

@@ -122,8 +122,8 @@ Result<void> Expirer::run() {
     const std::string end = due_since(expiry_time(txn_->stamp_ms(), txn_->lock_ms()) + 1);
     const std::size_t time_bytes = end.size();
     std::set<std::string> seen;
-    const auto it = before_->iterate();
-    for (it->seek(table_prefix(Table::kDue)); it->valid() && it->key() < end; it->next()) {
+    const auto it = before_->iterate_below(end);
+    for (it->seek(table_prefix(Table::kDue)); it->valid(); it->next()) {
         if (work_left_ == 0) break;
         work(1);
         const std::string row(it->key());

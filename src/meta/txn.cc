@@ -49,8 +49,8 @@ Result<std::vector<Txn::Row>> Txn::scan(std::string_view from, std::string_view 
     HAMSTER_ASSERT(from <= to);
     std::vector<Row> rows;
     TRY_ASSIGN(const auto snapshot, rows_before());
-    const auto it = snapshot->iterate();
-    for (it->seek(from); it->valid() && it->key() < to && rows.size() < limit; it->next()) {
+    const auto it = snapshot->iterate_below(to);
+    for (it->seek(from); it->valid() && rows.size() < limit; it->next()) {
         rows.push_back({std::string(it->key()), std::string(it->value())});
     }
     TRY(it->status());

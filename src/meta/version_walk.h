@@ -20,7 +20,9 @@ class VersionWalk {
   public:
     // `snapshot` outlives it.
     VersionWalk(const kv::Snapshot& snapshot, const BucketId& bucket)
-        : snapshot_(snapshot), bucket_(bucket), it_(snapshot.iterate()) {}
+        : snapshot_(snapshot),
+          bucket_(bucket),
+          it_(snapshot.iterate_below(after_prefix(versions_of_bucket(bucket)))) {}
 
     // The next entry in front of the row `end`; nullopt: there is none. Begins where rows() stands,
     // or where resume() went.

@@ -137,10 +137,10 @@ Result<proto::ClusterInfo> View::cluster() const {
 }
 
 Result<std::optional<std::uint64_t>> View::next_due() const {
-    const auto it = snapshot_->iterate();
+    const auto it = snapshot_->iterate_below(after_prefix(table_prefix(Table::kDue)));
     it->seek(table_prefix(Table::kDue));
     TRY(it->status());
-    if (!it->valid() || it->key() >= after_prefix(table_prefix(Table::kDue))) return std::nullopt;
+    if (!it->valid()) return std::nullopt;
     const auto due = parse_due_row(it->key());
     return due ? due->due_ms : 0;  // one that cannot be read goes with the next look
 }

@@ -98,12 +98,12 @@ Result<PageEnd> View::visit_current(const BucketId& bucket, const ListQuery& que
     const std::string base = currents_of_bucket(bucket);
     HAMSTER_ASSERT(base.size() == kTableAndBucket);
     const std::string end = after_prefix(base + query.prefix);
-    const auto it = snapshot_->iterate();
+    const auto it = snapshot_->iterate_below(end);
     PageEnd page;
     proto::Current current;  // reused: no allocation per row
     it->seek(plain_start(base, query));
     std::size_t count = 0;
-    for (; count < query.limit && it->valid() && it->key() < end; ++count) {
+    for (; count < query.limit && it->valid(); ++count) {
         const std::string_view key = it->key().substr(kTableAndBucket);
         const std::string_view common = common_prefix(query, key);
         page.last_is_prefix = !common.empty();
@@ -121,7 +121,7 @@ Result<PageEnd> View::visit_current(const BucketId& bucket, const ListQuery& que
         it->next();
     }
     TRY(it->status());
-    page.truncated = query.limit > 0 && it->valid() && it->key() < end;
+    page.truncated = query.limit > 0 && it->valid();
     return page;
 }
 
@@ -190,10 +190,10 @@ Result<Page<UploadEntry>> View::list_uploads(const BucketId& bucket, const ListQ
     const std::string end = after_prefix(base + escape_prefix(query.prefix));
     std::optional<std::string> within;
     if (after_upload) within = upload_row(bucket, query.after, *after_upload) + '\0';
-    const auto it = snapshot_->iterate();
+    const auto it = snapshot_->iterate_below(end);
     it->seek(escaped_start(base, query, within));
     PageBuilder<UploadEntry> page(query.limit);
-    while (!page.full() && it->valid() && it->key() < end) {
+    while (!page.full() && it->valid()) {
         const auto row = split_keyed_row(it->key());
         if (!row) return corrupt(it->key());
         const std::string_view common = common_prefix(query, row->key);
@@ -212,7 +212,7 @@ Result<Page<UploadEntry>> View::list_uploads(const BucketId& bucket, const ListQ
         it->next();
     }
     TRY(it->status());
-    return page.finish(it->valid() && it->key() < end);
+    return page.finish(it->valid());
 }
 
 }  // namespace hamster::meta

@@ -31,9 +31,9 @@ Result<std::optional<Message>> load(const kv::Snapshot& snapshot, const std::str
 template <class Take>
 Result<void> each(const kv::Snapshot& snapshot, std::string_view from, std::string_view to,
                   std::size_t limit, Take take) {
-    const auto it = snapshot.iterate();
+    const auto it = snapshot.iterate_below(to);
     std::size_t count = 0;
-    for (it->seek(from); count < limit && it->valid() && it->key() < to; it->next()) {
+    for (it->seek(from); count < limit && it->valid(); it->next()) {
         TRY(take(it->key(), it->value()));
         ++count;
     }
@@ -46,8 +46,8 @@ template <class Entry, class Read>
 Result<std::vector<Entry>> load_readable(const kv::Snapshot& snapshot, std::string_view from,
                                          std::string_view to, std::size_t limit, Read read) {
     std::vector<Entry> out;
-    const auto it = snapshot.iterate();
-    for (it->seek(from); out.size() < limit && it->valid() && it->key() < to; it->next()) {
+    const auto it = snapshot.iterate_below(to);
+    for (it->seek(from); out.size() < limit && it->valid(); it->next()) {
         Result<Entry> entry = read(it->key(), it->value());
         if (!entry && entry.error().code != Code::kCorrupt) {
             return std::unexpected(std::move(entry).error());

@@ -55,9 +55,8 @@ Result<OldSecrets> View::old_secrets(const proto::Rotation& rotation) const {
     std::size_t rows = 0;
     for (const Table table : {Table::kMasterKey, Table::kCredential}) {
         const std::string all = table_prefix(table);
-        const auto it = snapshot_->iterate();
-        for (it->seek(std::max(all, rotation.resealed_to() + '\0'));
-             it->valid() && it->key() < after_prefix(all); it->next()) {
+        const auto it = snapshot_->iterate_below(after_prefix(all));
+        for (it->seek(std::max(all, rotation.resealed_to() + '\0')); it->valid(); it->next()) {
             if (out.size() >= kEnoughSecrets || ++rows > kMaxResealedRows) return out;
             add_old(table, it->value(), secret.number(), &out);
         }

@@ -61,6 +61,8 @@ std::string after_prefix(std::string key) {
     return key;
 }
 
+std::string after_table(char table) { return {static_cast<char>(table + 1)}; }
+
 std::string after_key(std::string key) {
     key.push_back('\0');
     return key;
@@ -143,10 +145,10 @@ Result<std::optional<Row>> Index::get(ShardId id) const {
 Result<std::vector<std::pair<ShardId, Row>>> Index::rows(std::optional<ShardId> after,
                                                          std::size_t limit) const {
     const auto snapshot = store_->snapshot();
-    const auto it = snapshot->iterate();
+    const auto it = snapshot->iterate_below(after_table(kRows));
     std::vector<std::pair<ShardId, Row>> out;
     it->seek(after ? after_key(row_key(*after)) : std::string(1, kRows));
-    while (out.size() < limit && it->valid() && it->key().starts_with(kRows)) {
+    while (out.size() < limit && it->valid()) {
         const auto id = parse_id(it->key().substr(1));
         if (!id) return damaged("index key");
         TRY_ASSIGN(Row row, decode_row(it->value()));
@@ -185,10 +187,9 @@ Result<void> Index::mark_created() {
 
 Result<std::map<std::uint32_t, SegmentRow>> Index::segments() const {
     const auto snapshot = store_->snapshot();
-    const auto it = snapshot->iterate();
+    const auto it = snapshot->iterate_below(after_table(kSegments));
     std::map<std::uint32_t, SegmentRow> out;
-    for (it->seek(std::string(1, kSegments)); it->valid() && it->key().starts_with(kSegments);
-         it->next()) {
+    for (it->seek(std::string(1, kSegments)); it->valid(); it->next()) {
         if (it->key().size() != 5) return damaged("index key");
         TRY_ASSIGN(const SegmentRow row, decode_segment_row(it->value()));
         out.emplace(base::get_be32(it->key().data() + 1), row);
@@ -199,10 +200,9 @@ Result<std::map<std::uint32_t, SegmentRow>> Index::segments() const {
 
 Result<std::vector<Hole>> Index::holes() const {
     const auto snapshot = store_->snapshot();
-    const auto it = snapshot->iterate();
+    const auto it = snapshot->iterate_below(after_table(kHoles));
     std::vector<Hole> out;
-    for (it->seek(std::string(1, kHoles)); it->valid() && it->key().starts_with(kHoles);
-         it->next()) {
+    for (it->seek(std::string(1, kHoles)); it->valid(); it->next()) {
         if (it->key().size() != 9 || it->value().size() != 16) return damaged("hole row");
         Hole hole;
         hole.segment = base::get_be32(it->key().data() + 1);
@@ -218,11 +218,11 @@ Result<std::vector<Hole>> Index::holes() const {
 Result<std::vector<ShardId>> Index::in_segment(std::uint32_t segment, std::optional<ShardId> after,
                                                std::size_t limit) const {
     const auto snapshot = store_->snapshot();
-    const auto it = snapshot->iterate();
     const std::string prefix = segment_key(kExtents, segment);
+    const auto it = snapshot->iterate_below(after_key(prefix + std::string(kIdBytes, '\xFF')));
     std::vector<ShardId> out;
     it->seek(after ? after_key(extent_key(segment, *after)) : prefix);
-    while (out.size() < limit && it->valid() && it->key().starts_with(prefix)) {
+    while (out.size() < limit && it->valid()) {
         const auto id = parse_id(it->key().substr(prefix.size()));
         if (!id) return damaged("index key");
         out.push_back(*id);
