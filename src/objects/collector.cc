@@ -26,6 +26,7 @@
 #include "objects/age.h"
 #include "objects/duty.h"
 #include "objects/exchange.h"
+#include "objects/stint.h"
 
 namespace hamster::objects {
 
@@ -37,6 +38,7 @@ namespace {
 
 constexpr std::size_t kGarbagePage = 512;    // rows looked at between two pauses
 constexpr std::size_t kDroppedAtOnce = 256;  // blobs, by one command and one request to each node
+constexpr std::size_t kMuchGarbage = 16;     // blobs that are due in one partition
 static_assert(kDroppedAtOnce <= kMaxKeptBlobs);
 constexpr std::uint64_t kFullGraceMs = 5'000;
 // With other nodes: twice the time between two keeps. Covers the seconds by which this node's idea
@@ -202,6 +204,7 @@ Task<Result<void>> Collector::collect_old() {
 Result<void> Collector::add_old(const meta::View& view, Place* place, std::vector<Due>* due) {
     const std::uint64_t now_ms = site_->router->system().stamp_now();
     const std::uint64_t before_ms = now_ms - std::min(now_ms, garbage_grace_ms());
+    const Stint stint(site_);
     for (std::size_t room = kGarbagePage; room > 0 && place->partition < base::partitions();) {
         TRY_ASSIGN(const bool is_mine, is_in(view, place->partition));
         std::vector<meta::View::GarbageEntry> entries;
@@ -216,6 +219,8 @@ Result<void> Collector::add_old(const meta::View& view, Place* place, std::vecto
         } else {
             place->after = std::move(entries.back());
         }
+        // With much to collect it must keep up with the clients, not make way for them.
+        if (entries.size() < kMuchGarbage && stint.is_over()) break;
     }
     return {};
 }

@@ -22,6 +22,7 @@
 #include "base/planted.h"
 #include "meta/limits.h"
 #include "objects/age.h"
+#include "objects/stint.h"
 
 namespace hamster::objects {
 
@@ -32,7 +33,7 @@ namespace {
 
 // Shards that are remembered, 12 MB or so; others are once there is room.
 constexpr std::size_t kMaxUnneeded = 128 * 1024;
-constexpr std::size_t kOrphanPage = 512;  // shards looked at between two pauses
+constexpr std::size_t kOrphanPage = 128;  // shards looked at between two pauses
 
 }  // namespace
 
@@ -60,7 +61,7 @@ Task<Result<void>> OrphanScan::scan() {
     do {
         auto next = co_await page(after);
         CO_TRY_ASSIGN(after, next);
-        const bool go_on = !after || co_await site_->pause(kPageGapMs);
+        const bool go_on = !after || co_await site_->pause(std::max(kPageGapMs, rest_ms_));
         if (!go_on) co_return Result<void>{};
     } while (after);
     std::erase_if(unneeded_, [this](const auto& entry) { return entry.second.scan != scan_; });
@@ -100,7 +101,9 @@ Task<Result<std::optional<ShardId>>> OrphanScan::page(std::optional<ShardId> aft
         listed.size() < kOrphanPage ? std::nullopt : std::optional(listed.back().id);
     auto viewed = co_await site_->router->system().view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
+    const Stint stint(site_);
     CO_TRY_ASSIGN(auto suspects, suspects_of(view, listed));
+    rest_ms_ = stint.rest_ms();
     if (suspects.empty()) co_return next;
     // The barrier of the proof above; it changes nothing.
     proto::Command barrier;

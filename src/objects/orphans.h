@@ -47,6 +47,7 @@ class OrphanScan {
     };
     std::map<shards::ShardId, Unneeded> unneeded_;
     std::uint64_t scan_ = 0;
+    std::uint64_t rest_ms_ = 0;  // after the last page
     struct Counters {
         base::Counter& orphans;
         base::Counter& orphan_bytes;

@@ -232,6 +232,23 @@ TEST(Reconcile, SlotsSettleAfterAMoveWithWritesInBetween) {
     run_scene({.nodes = 4, .seed = 8, .grace_ms = kGraceMs}, a_move);
 }
 
+// So many that some share a partition, and each is the only copy.
+Task<void> a_move_of_many(SimCluster* cluster) {
+    co_await cluster->lay(1, 0, {1});
+    for (std::uint64_t i = 0; i < 100; ++i) {
+        auto put = co_await put_on(cluster->node(1), std::to_string(i), i, 10);
+        EXPECT_TRUE(put.has_value());
+    }
+    co_await cluster->lay(1, 0, {2});
+    co_await collect_all(cluster, kGraceMs);
+    EXPECT_EQ(unsettled(cluster), 0U);
+    EXPECT_EQ(cluster->node(2)->shards->stats().shards, 100U);
+    co_await expect_sound(cluster);
+}
+TEST(Reconcile, PagesThatEndEarlyLeaveNothingOut) {
+    run_scene({.nodes = 2, .seed = 8, .grace_ms = kGraceMs, .stint = {}}, a_move_of_many);
+}
+
 // While the nodes that had the shards do not answer, nothing settles: the others suffice to
 // rebuild, but not all of it can be.
 Task<void> a_move_without_sources(SimCluster* cluster) {

@@ -11,6 +11,7 @@
 #include "objects/body_hash.h"
 #include "objects/hashed_source.h"
 #include "objects/shape.h"
+#include "objects/stint.h"
 #include "objects/stored_source.h"
 #include "runtime/sync.h"
 
@@ -115,6 +116,7 @@ Result<std::vector<meta::BlobEntry>> Reencoder::next(const meta::View& view,
                                                      Cursor* cursor) const {
     TRY_ASSIGN(const Members members, members_of(view));
     std::vector<meta::BlobEntry> found;
+    const Stint stint(site_);
     for (std::size_t room = kPage; room > 0 && cursor->partition < base::partitions();) {
         TRY_ASSIGN(const auto places, view.places(cursor->partition));
         std::vector<meta::BlobEntry> blobs;
@@ -128,6 +130,7 @@ Result<std::vector<meta::BlobEntry>> Reencoder::next(const meta::View& view,
             if (is_to_be_reencoded(entry.blob, wanted)) found.push_back(std::move(entry));
         }
         if (is_last) *cursor = {static_cast<std::uint16_t>(cursor->partition + 1), std::nullopt};
+        if (found.empty() && stint.is_over()) break;
     }
     return found;
 }

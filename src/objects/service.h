@@ -128,6 +128,7 @@ struct Options {
     // again.
     bool keeps_unknown_shards = false;
     std::uint64_t reconcile_interval_ms = 5'000;
+    runtime::Micros stint{2000};  // see stint.h; 0: pages are as short as they can be
     std::uint64_t orphan_scan_interval_ms = 600'000;
     // Every blob is held against the index of shards this often, besides when there is a reason.
     std::uint64_t full_walk_interval_ms = 600'000;

@@ -7,6 +7,7 @@
 #include "base/log.h"
 #include "base/partitions.h"
 #include "base/planted.h"
+#include "objects/stint.h"
 
 namespace hamster::objects {
 
@@ -117,7 +118,9 @@ bool Walker::passes_by(const Error& error, Cursor* cursor) {
 
 // One page, over as many partitions as it takes.
 Result<void> Walker::survey_some(const meta::View& view, bool all, Cursor* cursor) {
+    const Stint stint(site_);
     for (std::size_t room = kPage; room > 0 && cursor->partition < base::partitions();) {
+        if (room < kPage && stint.is_over()) break;
         const std::uint16_t partition = cursor->partition;
         const auto read = view.places(partition);
         --room;
@@ -161,13 +164,16 @@ Result<Walker::Page> Walker::read_page(const meta::View& view, std::uint16_t par
     page.has_sources = std::ranges::any_of(
         places.sources, [&](const auto& source) { return source.slot == *page.slot; });
     TRY_ASSIGN(const auto entries, view.blobs_of(partition, after, limit));
+    const Stint stint(site_);
+    page.last = after;
     for (const meta::BlobEntry& entry : entries) {
         TRY_ASSIGN(std::optional<Job> job, job_of(view, entry, places));
         if (job) page.jobs.push_back(std::move(*job));
+        ++page.blobs;
+        page.last = entry.id;
+        if (stint.is_over()) break;
     }
-    page.blobs = entries.size();
-    page.is_last = entries.size() < limit;
-    page.last = entries.empty() ? after : std::optional(entries.back().id);
+    page.is_last = page.blobs == entries.size() && entries.size() < limit;
     return page;
 }
 
@@ -299,6 +305,7 @@ Task<Result<void>> Walker::restore_partition(std::uint16_t partition, Troubles* 
     while (true) {
         co_await turns_->acquire(1);
         auto viewed = co_await view();
+        const Stint stint(site_);
         Result<Page> read =
             viewed ? read_page(*viewed, partition, after, kPage) : std::unexpected(viewed.error());
         turns_->release(1);
@@ -306,6 +313,9 @@ Task<Result<void>> Walker::restore_partition(std::uint16_t partition, Troubles* 
         // It has changed: the next survey begins with it anew.
         if (version && *version != page.version) co_return Result<void>{};
         version = page.version;
+        const bool all_wait =
+            !page.jobs.empty() && std::ranges::all_of(page.jobs, &Job::is_waiting);
+        if (all_wait) (void)co_await site_->pause(stint.rest_ms());
         const Tally failed = co_await run(std::move(page.jobs), troubles);
         lacks.missing += failed.missing;
         lacks.moving += failed.moving;

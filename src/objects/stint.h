@@ -1,0 +1,28 @@
+// A stretch of background work during which the control loop does nothing else. A request passes
+// that loop several times, and may wait for a stint each time. Rows take long or not, depending on
+// the cache: so pages of rows end by the clock, too. A simulated clock stands still meanwhile.
+#pragma once
+
+#include <cstdint>
+
+#include "objects/site.h"
+
+namespace hamster::objects {
+
+class Stint {
+  public:
+    explicit Stint(const Site* site) : site_(site), begun_(site->now()) {}
+
+    // To be asked after a step, so that each stint gets somewhere.
+    [[nodiscard]] bool is_over() const { return site_->now() - begun_ >= site_->options->stint; }
+    // The pause that leaves nine tenths of the loop to others: for work that can wait.
+    [[nodiscard]] std::uint64_t rest_ms() const {
+        return static_cast<std::uint64_t>((site_->now() - begun_).count()) * 9 / 1000;
+    }
+
+  private:
+    const Site* site_;
+    runtime::Time begun_;
+};
+
+}  // namespace hamster::objects
