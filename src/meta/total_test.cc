@@ -82,7 +82,40 @@ void read_everything(const kv::Store& store) {
     EXPECT_TRUE(view.contradictions());
 }
 
+// I8: a version under COMPLIANCE keeps its lock and its body until its time is over.
+class Compliance {
+  public:
+    // How many locks had to hold since the last call.
+    std::uint64_t check(const kv::Store& store) {
+        const View view(store.snapshot());
+        const std::uint64_t now_ms = view.times()->lock_ms;
+        std::erase_if(locked_,
+                      [&](const auto& one) { return one.second.retention().until_ms() <= now_ms; });
+        const auto before = std::exchange(locked_, {});
+        for (const auto& [row, value] : rows_of(store, Table::kVersion)) {
+            proto::Version version;
+            EXPECT_TRUE(version.ParseFromString(value));
+            if (version.retention().mode() == proto::RETENTION_COMPLIANCE) locked_[row] = version;
+        }
+        for (const auto& [row, was] : before) {
+            const proto::Version& is = locked_[row];
+            EXPECT_GE(is.retention().until_ms(), was.retention().until_ms()) << running;
+            EXPECT_EQ(is.etag(), was.etag()) << running;
+            EXPECT_EQ(is.modified_ms(), was.modified_ms()) << running;
+            for (const proto::Part& part : was.parts()) {
+                if (part.blob_id().empty()) continue;
+                EXPECT_TRUE(*view.find_blob(as_id<BlobId>(part.blob_id()))) << running;
+            }
+        }
+        return before.size();
+    }
+
+  private:
+    std::map<std::string, proto::Version> locked_;  // by row
+};
+
 struct Seen {
+    std::uint64_t locks = 0;
     std::uint64_t ok = 0;
     std::uint64_t refused = 0;
     std::uint64_t contradictions = 0;
@@ -92,6 +125,7 @@ void run(std::uint64_t seed, Seen& seen) {
     running = "total_test: run " + std::to_string(seed) + "\n";
     OddCommands odd(seed);
     Twins twins;
+    Compliance compliance;
     const bool damages = odd.dice().one_in(2);
     for (std::string& payload : odd.first_payloads()) {
         const Answer answer = twins.apply(Entry::COMMAND, std::move(payload), true);
@@ -109,6 +143,7 @@ void run(std::uint64_t seed, Seen& seen) {
         ++(answer.status() == Answer::OK              ? seen.ok
            : answer.status() == Answer::CONTRADICTION ? seen.contradictions
                                                       : seen.refused);
+        if (!damages && i % 10 == 0) seen.locks += compliance.check(twins.store());
     }
     twins.compare();
     read_everything(twins.store());
@@ -214,6 +249,7 @@ TEST(TotalApply, NothingStopsIt) {
     EXPECT_GT(seen.ok, runs * kEntriesPerRun / 10);
     EXPECT_GT(seen.refused, runs * kEntriesPerRun / 10);
     EXPECT_GT(seen.contradictions, runs);
+    if (runs >= 100) EXPECT_GT(seen.locks, runs);
     std::printf("%llu entries: %llu done, %llu refused, %llu met a contradiction\n",
                 static_cast<unsigned long long>(runs * kEntriesPerRun),
                 static_cast<unsigned long long>(seen.ok),

@@ -143,10 +143,16 @@ std::string SimCluster::unsettled() {
 bool SimCluster::is_laid_out() {
     Member* const head = leader();
     if (head == nullptr) return false;
+    // It is asked after every step, and few of them apply anything.
+    const std::uint64_t applied = head->node()->metadata().driver().applied().value;
+    if (applied == moving_at_) return false;
     const auto layout = head->node()->metadata().here().layout();
+    if (!layout || layout->version() == 0 || layout->unsettled() > 0) {
+        moving_at_ = applied;
+        return false;
+    }
     const auto wanted = placement::profile_for(serving().size());
-    return layout && layout->version() > 0 && layout->unsettled() == 0 && layout->k() == wanted.k &&
-           layout->m() == wanted.m;
+    return layout->k() == wanted.k && layout->m() == wanted.m;
 }
 
 std::vector<Member*> SimCluster::leaving() {

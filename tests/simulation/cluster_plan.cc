@@ -140,10 +140,16 @@ ClusterPlan draw_cluster_plan(std::uint64_t seed) {
     const bool is_near = runtime::Prng::split(seed, "old level").below(2) == 0;
     plan.old_level = is_near ? meta::kLevel - 1 : meta::kFirstLevel;
     plan.has_versions = runtime::Prng::split(seed, "versions").below(100) < 30;
+    plan.attacks_locks = runtime::Prng::split(seed, "attacks").below(100) < 25;
+    if (plan.attacks_locks) {
+        plan.has_versions = true;
+        plan.old_level = meta::kLevel - 1;  // an upgrade often ends only after the faults
+    }
     plan.has_lifecycle = runtime::Prng::split(seed, "lifecycle").below(100) < 50;
     plan.encrypts = runtime::Prng::split(seed, "encryption").below(100) < 25;
     plan.rotates = runtime::Prng::split(seed, "rotations?").below(100) < 25;
     plan.revokes = runtime::Prng::split(seed, "revocations").below(100) < 15;
+    if (runtime::Prng::split(seed, "short pages").below(100) < 2) plan.options.objects.stint = {};
     plan.has_outage = chance(40);
     plan.has_calamity = chance(35);
     plan.has_leap = chance(10);  // it takes as long as everything else

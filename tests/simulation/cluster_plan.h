@@ -65,6 +65,7 @@ struct ClusterPlan {
     bool has_two_parts = false;      // uploads of 5 MiB and more
     bool has_versions = false;       // somebody works with versions
     bool has_lifecycle = false;      // and lets old ones expire
+    bool attacks_locks = false;      // and tries all the time to remove locked ones
     bool encrypts = false;           // bodies, from some time on, with keys that rotate
     bool revokes = false;            // keys are given and taken away
     bool rotates = false;            // the cluster secret and the CA are replaced now and then

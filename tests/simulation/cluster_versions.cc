@@ -48,9 +48,17 @@ Task<void> VersionsClient::run(int operations) {
     for (int i = 0; i < operations && !stage_->stop; ++i) {
         Member* const member = stage_->cluster->any_serving();
         if (member != nullptr) co_await one_operation(member);
+        if (stage_->cluster->plan().attacks_locks) attack();
         const auto pause = random_.below(static_cast<std::uint64_t>(stage_->pace.count()));
         co_await stage_->world->clock.sleep(runtime::Micros(static_cast<std::int64_t>(pause)));
     }
+}
+
+void VersionsClient::attack() {
+    Member* const member = stage_->cluster->any_serving();
+    if (member == nullptr || locked_.empty() || stage_->stop) return;
+    const LockedVersion& target = locked_[random_.below(locked_.size())];
+    stage_->cluster->attack_lock(*member, target, random_.next());
 }
 
 Task<void> VersionsClient::one_operation(Member* member) {
@@ -104,7 +112,7 @@ Task<void> VersionsClient::make_bucket(Member* member) {
     S3Request request;
     request.method = "PUT";
     request.bucket = fmt::format("versions-{}", buckets_.size() + 1);
-    const bool has_lock = chance(50);
+    const bool has_lock = chance(50) || stage_->cluster->plan().attacks_locks;
     if (has_lock) request.headers.emplace_back("x-amz-bucket-object-lock-enabled", "true");
     const std::string name = request.bucket;
     buckets_[name];  // the next one has another name, whatever becomes of this one
@@ -198,7 +206,7 @@ Task<void> VersionsClient::put(Member* member, std::string* key) {
     S3Request request = to("PUT", *key);
     request.body = bytes_of(body.content, 0, size_of(body.content));
     request.headers.emplace_back(kTagHeader, std::to_string(tag));
-    const bool is_locked = has_lock_ && chance(40);
+    const bool is_locked = has_lock_ && (chance(40) || locked_.empty());
     if (is_locked) {
         request.mode = BodyMode::kTrailer;  // with a checksum, which locks need
         request.headers.emplace_back("x-amz-object-lock-mode", "COMPLIANCE");
@@ -206,7 +214,10 @@ Task<void> VersionsClient::put(Member* member, std::string* key) {
     }
     const auto reply = co_await call(member, std::move(request), "put");
     const std::string replaced(is_enabled_ ? "" : kNullId);
-    if (settle(key, reply, replaced)) add(&buckets_[bucket_][*key], reply, tag, is_locked);
+    if (!settle(key, reply, replaced)) co_return;
+    add(&buckets_[bucket_][*key], reply, tag, is_locked);
+    const auto id = base::VersionId::from_hex(reply.header("x-amz-version-id"));
+    if (is_locked && id) locked_.push_back({bucket_, *key, *id});
 }
 
 Task<void> VersionsClient::hide(Member* member, std::string* key) {
@@ -229,11 +240,6 @@ Task<void> VersionsClient::purge(Member* member, std::string* key) {
     // If it went, nobody could tell which one is the newest then.
     const bool is_newest = target.id == versions.front().id;
     if (is_newest && expiring_.contains(bucket_) && !target.is_locked) co_return;
-    const auto locked = base::VersionId::from_hex(target.id);
-    if (target.is_locked && locked && chance(50)) {
-        co_return stage_->cluster->attack_lock(*member, {bucket_, *key, *locked},
-                                               random_.below(1000));
-    }
     const std::string& id = target.id;
     S3Request request = to("DELETE", *key);
     request.query.emplace_back("versionId", id);

@@ -38,6 +38,7 @@ class VersionsClient {
     using Objects = std::map<std::string, Object>;  // by key
 
     Task<void> one_operation(Member* member);
+    void attack();
     Task<void> make_bucket(Member* member);
     Task<void> set_versioning(Member* member, bool is_enabled);
     Task<void> set_lifecycle(Member* member);
@@ -78,6 +79,7 @@ class VersionsClient {
     std::set<std::string> expiring_;  // buckets where old versions expire, maybe
     std::string bucket_;              // that it works with; empty: it has to make one
     std::vector<std::string> keys_;
+    std::vector<LockedVersion> locked_;
     bool is_enabled_ = false;
     bool was_enabled_ = false;
     bool has_lock_ = false;  // the bucket

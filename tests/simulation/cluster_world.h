@@ -190,6 +190,7 @@ class SimCluster {
     std::vector<std::unique_ptr<Member>> members_;
     std::vector<Pending> pending_;
     std::map<std::uint64_t, std::string> leader_of_;  // by term
+    std::uint64_t moving_at_ = 0;  // an entry after which the layout was not finished
     std::uint64_t highest_applied_ = 0;
     std::map<std::uint64_t, UnderWay> under_way_;
     std::uint64_t requests_ = 0;
