@@ -248,6 +248,7 @@ Task<void> KeyRing::unlock_all(meta::View view) const {
     const std::lock_guard lock(mutex_);
     std::erase_if(opened_, is_gone);
     std::erase_if(failed_, is_gone);
+    std::erase_if(newest_, [&](const auto& one) { return !needed.contains(one.second.sealed); });
 }
 
 std::string KeyRing::locked(const meta::View& view) const {

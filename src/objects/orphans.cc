@@ -34,6 +34,7 @@ namespace {
 // Shards that are remembered, 12 MB or so; others are once there is room.
 constexpr std::size_t kMaxUnneeded = 128 * 1024;
 constexpr std::size_t kOrphanPage = 128;  // shards looked at between two pauses
+constexpr std::size_t kHurriedPage = 512;
 
 }  // namespace
 
@@ -96,14 +97,17 @@ bool OrphanScan::note_unneeded(const ShardId& shard, Fate fate, std::uint64_t no
 }
 
 Task<Result<std::optional<ShardId>>> OrphanScan::page(std::optional<ShardId> after) {
-    CO_TRY_ASSIGN(const auto listed, site_->shards->list(after, kOrphanPage));
+    // Somebody may be waiting for the space.
+    const bool hurries = std::exchange(has_met_extra_, false) || site_->shards->is_full();
+    const std::size_t limit = hurries ? kHurriedPage : kOrphanPage;
+    CO_TRY_ASSIGN(const auto listed, site_->shards->list(after, limit));
     const std::optional<ShardId> next =
-        listed.size() < kOrphanPage ? std::nullopt : std::optional(listed.back().id);
+        listed.size() < limit ? std::nullopt : std::optional(listed.back().id);
     auto viewed = co_await site_->router->system().view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     const Stint stint(site_);
     CO_TRY_ASSIGN(auto suspects, suspects_of(view, listed));
-    rest_ms_ = stint.rest_ms();
+    rest_ms_ = hurries ? 0 : stint.rest_ms();
     if (suspects.empty()) co_return next;
     // The barrier of the proof above; it changes nothing.
     proto::Command barrier;
@@ -124,6 +128,7 @@ Result<std::vector<shards::ShardInfo>> OrphanScan::suspects_of(
     std::vector<shards::ShardInfo> suspects;
     for (const shards::ShardInfo& shard : listed) {
         TRY_ASSIGN(const Fate fate, fate_of(view, shard.id));
+        has_met_extra_ |= fate == Fate::kExtra;
         if (fate != Fate::kStays && note_unneeded(shard.id, fate, now_ms)) {
             suspects.push_back(shard);
         }

@@ -47,7 +47,8 @@ class OrphanScan {
     };
     std::map<shards::ShardId, Unneeded> unneeded_;
     std::uint64_t scan_ = 0;
-    std::uint64_t rest_ms_ = 0;  // after the last page
+    std::uint64_t rest_ms_ = 0;   // after the last page
+    bool has_met_extra_ = false;  // in it
     struct Counters {
         base::Counter& orphans;
         base::Counter& orphan_bytes;

@@ -213,5 +213,16 @@ Task<void> rotate(SimNode* node) {
 }
 TEST(SealedBody, FollowsItsMasterKey) { on_encrypting_node(rotate); }
 
+Task<void> drop_unused_master(SimNode* node) {
+    const auto seal = node->ring->seal(node->group->here(), Sealer{}, crypto::Key256());
+    auto rotated = co_await node->ring->rotate("");
+    EXPECT_TRUE(rotated.has_value());
+    EXPECT_TRUE(node->ring->open(node->group->here(), seal.value(), nullptr));
+    co_await node->objects->reconcile_once();
+    co_await node->ring->unlock_all(node->group->here());
+    EXPECT_FALSE(node->ring->open(node->group->here(), seal.value(), nullptr));
+}
+TEST(SealedBody, ADroppedMasterKeyLeavesTheMemory) { on_encrypting_node(drop_unused_master); }
+
 }  // namespace
 }  // namespace hamster::objects

@@ -3,6 +3,7 @@
 // the cache: so pages of rows end by the clock, too. A simulated clock stands still meanwhile.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 
 #include "objects/site.h"
@@ -17,7 +18,9 @@ class Stint {
     [[nodiscard]] bool is_over() const { return site_->now() - begun_ >= site_->options->stint; }
     // The pause that leaves nine tenths of the loop to others: for work that can wait.
     [[nodiscard]] std::uint64_t rest_ms() const {
-        return static_cast<std::uint64_t>((site_->now() - begun_).count()) * 9 / 1000;
+        constexpr std::uint64_t kMostMs = 50;  // or a slow disk would make it last for days
+        const auto took_us = static_cast<std::uint64_t>((site_->now() - begun_).count());
+        return std::min(kMostMs, took_us * 9 / 1000);
     }
 
   private:

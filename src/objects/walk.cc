@@ -19,6 +19,8 @@ namespace {
 
 // Blobs and partitions looked at between two pauses.
 constexpr std::size_t kPage = 256;
+// Blobs read without a look at the clock: a few rounds of restoring side by side.
+constexpr std::size_t kBlobsInOneGo = 64;
 // Slots settled by one command.
 constexpr std::size_t kSettled = 256;
 // A missing shard is a reason to look for others, this many times as often as without one.
@@ -134,14 +136,14 @@ Result<void> Walker::survey_some(const meta::View& view, bool all, Cursor* curso
         if (!cursor->has_begun || cursor->version != places.version) {
             *cursor = {partition, true, places.version, std::nullopt, {}};
         }
-        const std::size_t limit = room + 1;
+        const std::size_t limit = std::min(room + 1, kBlobsInOneGo);
         const auto next = read_page(view, partition, cursor->after, limit);
         if (!next && passes_by(next.error(), cursor)) continue;
         TRY_ASSIGN(const Page page, next);
         room -= std::min(room, page.blobs);
         for (const Job& job : page.jobs) cursor->tally.add(job);
         cursor->after = page.last;
-        if (!page.is_last) return {};
+        if (!page.is_last) continue;
         end_partition(partition, page, cursor->tally);
         *cursor = {};
         cursor->partition = static_cast<std::uint16_t>(partition + 1);
@@ -164,16 +166,13 @@ Result<Walker::Page> Walker::read_page(const meta::View& view, std::uint16_t par
     page.has_sources = std::ranges::any_of(
         places.sources, [&](const auto& source) { return source.slot == *page.slot; });
     TRY_ASSIGN(const auto entries, view.blobs_of(partition, after, limit));
-    const Stint stint(site_);
-    page.last = after;
     for (const meta::BlobEntry& entry : entries) {
         TRY_ASSIGN(std::optional<Job> job, job_of(view, entry, places));
         if (job) page.jobs.push_back(std::move(*job));
-        ++page.blobs;
-        page.last = entry.id;
-        if (stint.is_over()) break;
     }
-    page.is_last = page.blobs == entries.size() && entries.size() < limit;
+    page.blobs = entries.size();
+    page.is_last = entries.size() < limit;
+    page.last = entries.empty() ? after : std::optional(entries.back().id);
     return page;
 }
 
@@ -306,8 +305,8 @@ Task<Result<void>> Walker::restore_partition(std::uint16_t partition, Troubles* 
         co_await turns_->acquire(1);
         auto viewed = co_await view();
         const Stint stint(site_);
-        Result<Page> read =
-            viewed ? read_page(*viewed, partition, after, kPage) : std::unexpected(viewed.error());
+        Result<Page> read = viewed ? read_page(*viewed, partition, after, kBlobsInOneGo)
+                                   : std::unexpected(viewed.error());
         turns_->release(1);
         CO_TRY_ASSIGN(Page page, read);
         // It has changed: the next survey begins with it anew.
