@@ -366,6 +366,8 @@ std::vector<std::string> NodeImpl::root_marks() const {
         pairs.push_back({pair.access_key_id, pair.secret_access_key});
     }
     std::vector<std::string> marks;
+    // It shows none then: it may be behind, and who has joined since never knew its secret.
+    if (secrets_->is_being_replaced()) marks.emplace_back();
     for (const crypto::Key256& secret : secrets_->ring()->all()) {
         marks.push_back(cluster::root_mark(secret, pairs));
     }
