@@ -7,10 +7,12 @@ Prints the table and writes its section of docs/performance.md.
 Exit code 0 when everything could be measured; a promise that is missed is no failure.
 """
 
+import math
 import os
 import statistics
 import subprocess
 import sys
+from collections.abc import Callable
 from typing import Any
 
 import page
@@ -19,11 +21,13 @@ from nodes import Cluster, Node, bench, say, write_section
 sys.path.insert(0, os.path.join(page.ROOT, "tests"))
 from s3_client import Client
 
-TURNS = 2 if page.QUICK else 12
-SECONDS = 1  # of one turn
+LARGE_TURNS = 2 if page.QUICK else 20
+# The speed of a shared machine changes by more than encryption costs, from second to second.
+SMALL_TURNS = 4 if page.QUICK else 300
+SMALL_TURN = "200ms"
 MIB = 1 << 20
 LARGE = 64 * MIB
-LARGE_OBJECTS = 8
+LARGE_OBJECTS = 4
 SMALL_OBJECTS = 1000
 PIECE = 1 << 16  # what the product encrypts at a time: docs/formats/encryption.md
 OPEN, SEALED = "open", "sealed"  # the buckets
@@ -59,20 +63,40 @@ def aes_seconds() -> float:
 def large_seconds(node: Node, mode: str, bucket: str) -> float:
     """What one request takes when there are no others."""
     # Each PUT leaves 64 MiB of garbage for a minute, so there are only a few.
-    until = ["-requests", LARGE_OBJECTS] if mode == "put" else ["-duration", f"{SECONDS}s"]
+    until = ["-requests", LARGE_OBJECTS] if mode == "put" else ["-duration", "500ms"]
     flags = ["-prefix", "large/", "-size", LARGE, "-objects", LARGE_OBJECTS, "-clients", 1]
     return float(load(node, mode, bucket, *flags, *until)["latency_us"]["mean"]) / 1e6
 
 
 def small_rate(node: Node, mode: str, bucket: str) -> float:
     flags = ["-prefix", "small/", "-size", "4KiB", "-objects", SMALL_OBJECTS, "-clients", 64]
-    report = load(node, mode, bucket, *flags, "-duration", f"{SECONDS}s")
+    report = load(node, mode, bucket, *flags, "-duration", SMALL_TURN)
     return float(report["requests_per_second"])
 
 
 def load(node: Node, mode: str, bucket: str, *flags: object) -> Any:
     """What `hamster bench` reports. GET reads what PUT has written."""
     return bench(node, mode, "-bucket", bucket, "-reuse" if mode == "get" else "-keep", *flags)
+
+
+def both(turn: int, measure: Callable[[str], float]) -> tuple[float, float]:
+    """Without and with encryption. Each is the first in every second turn."""
+    order = (OPEN, SEALED) if turn % 2 == 0 else (SEALED, OPEN)
+    measured = {bucket: measure(bucket) for bucket in order}
+    return measured[OPEN], measured[SEALED]
+
+
+def interval(values: list[float]) -> tuple[float, float]:
+    """The true median lies between these, with a confidence of 95 %."""
+    outside = max(0, int(len(values) / 2 - 0.98 * math.sqrt(len(values))) - 1)
+    return sorted(values)[outside], sorted(values)[-1 - outside]
+
+
+def fill(node: Node) -> None:
+    """What GET reads. The rows of both buckets are equally old then, and cost the same to read."""
+    flags = ["-prefix", "small/", "-objects", SMALL_OBJECTS, "-requests", SMALL_OBJECTS]
+    for bucket in OPEN, SEALED:
+        load(node, "put", bucket, "-size", "4KiB", *flags)
 
 
 def row(work: str, promise: str, measured: str, reference: str, ratio: str, is_met: bool) -> str:
@@ -83,34 +107,36 @@ def row(work: str, promise: str, measured: str, reference: str, ratio: str, is_m
 def large(node: Node, mode: str) -> str:
     say(f"{mode} of 64 MiB")
     alone, without, more = [], [], []
-    for _ in range(TURNS):
+    for turn in range(LARGE_TURNS):
         alone.append(aes_seconds())
-        without.append(large_seconds(node, mode, OPEN))
-        more.append(large_seconds(node, mode, SEALED) - without[-1])
+        plain, sealed = both(turn, lambda bucket: large_seconds(node, mode, bucket))
+        without.append(plain)
+        more.append(sealed - plain)
     aes, added = statistics.median(alone), statistics.median(more)
+    low, high = interval(more)
     return row(
         f"{mode.upper()} 64 MiB, one client: time that encryption adds",
         "<= 1.2x AES-256-GCM alone",
         f"{added * 1000:.1f} ms on top of {statistics.median(without) * 1000:.0f} ms",
         f"{aes * 1000:.1f} ms",
-        f"{added / aes:.2f}x",
+        f"{added / aes:.2f}x ({low / aes:.2f} to {high / aes:.2f})",
         added <= 1.2 * aes,
     )
 
 
 def small(node: Node, mode: str) -> str:
     say(f"{mode} of 4 KiB")
-    without, sealed = [], []
-    for _ in range(TURNS):
-        without.append(small_rate(node, mode, OPEN))
-        sealed.append(small_rate(node, mode, SEALED))
-    kept = statistics.median(ours / theirs for ours, theirs in zip(sealed, without, strict=True))
+    fill(node)
+    pairs = [both(t, lambda bucket: small_rate(node, mode, bucket)) for t in range(SMALL_TURNS)]
+    without, sealed = zip(*pairs, strict=True)
+    shares = [ours / theirs for theirs, ours in pairs]
+    kept, (low, high) = statistics.median(shares), interval(shares)
     return row(
         f"{mode.upper()} 4 KiB, 64 clients",
         "> 95 % of the rate without encryption",
         f"{statistics.median(sealed):,.0f}/s",
         f"{statistics.median(without):,.0f}/s without",
-        f"{100 * kept:.1f} %",
+        f"{100 * kept:.1f} % ({100 * low:.1f} to {100 * high:.1f})",
         kept > 0.95,
     )
 
@@ -121,8 +147,9 @@ def document(rows: list[str]) -> str:
         "",
         page.paragraph(
             "One node has a bucket with encryption (`AES256`) and one without. They are measured in"
-            f" turns, {TURNS} times, and so is AES-256-GCM alone on one core (`openssl speed`). All"
-            " figures are medians."
+            f" turns: {SMALL_TURNS} times with small objects, and {LARGE_TURNS} times with large"
+            " ones and with AES-256-GCM alone on one core (`openssl speed`). All figures are"
+            " medians. In brackets is the 95 % confidence interval."
         ),
         "",
         "| work | promise | measured | reference | ratio | result |",
@@ -137,8 +164,8 @@ def main() -> None:
     with Cluster(1) as cluster:
         node = cluster.nodes[0]
         make_buckets(node)
-        # The small ones first, before large ones leave garbage that must be freed.
-        rows = [measure(node, mode) for measure in (small, large) for mode in ("put", "get")]
+        # Small GETs first: all other work leaves garbage that must be freed.
+        rows = [small(node, "get"), small(node, "put"), large(node, "put"), large(node, "get")]
     write_section("encryption.py", document(rows))
 
 

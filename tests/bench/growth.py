@@ -137,6 +137,12 @@ def joiner(cluster: Cluster, objects: int) -> None:
     load.wait()
 
 
+def used_mib(path: str) -> int:
+    """Files may go while they are counted."""
+    used = subprocess.run(["du", "-s", "-B1M", path], capture_output=True, check=False)
+    return int(used.stdout.split()[0])
+
+
 def overwrites(cluster: Cluster, seconds: int) -> None:
     node = cluster.any()
     flags = ["-size", "4KiB", "-objects", "10000", "-duration", f"{seconds}s"]
@@ -144,9 +150,8 @@ def overwrites(cluster: Cluster, seconds: int) -> None:
     begun = time.monotonic()
     while load.poll() is None:
         time.sleep(30)
-        used = subprocess.run(["du", "-s", "-B1M", node.data_dir], capture_output=True, check=False)
-        garbage = (node.status() or {}).get("garbage", {})
-        print(f"{time.monotonic() - begun:5.0f} s: {used.stdout.split()[0].decode()} MiB", garbage)
+        used, shards = used_mib(node.data_dir), used_mib(os.path.join(node.data_dir, "shards"))
+        print(f"{time.monotonic() - begun:5.0f} s: {shards} MiB of shards, {used} MiB in all")
 
 
 def main() -> None:
