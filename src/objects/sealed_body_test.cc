@@ -214,6 +214,8 @@ Task<void> rotate(SimNode* node) {
 TEST(SealedBody, FollowsItsMasterKey) { on_encrypting_node(rotate); }
 
 Task<void> drop_unused_master(SimNode* node) {
+    auto prepared = co_await node->ring->prepare(node->group->here());
+    EXPECT_TRUE(prepared.has_value());
     const auto seal = node->ring->seal(node->group->here(), Sealer{}, crypto::Key256());
     auto rotated = co_await node->ring->rotate("");
     EXPECT_TRUE(rotated.has_value());
