@@ -1,9 +1,8 @@
 #include "crypto/random.h"
 
-#include <openssl/rand.h>
+#include <sys/random.h>
 
-#include <algorithm>
-#include <climits>
+#include <cerrno>
 
 #include "base/assert.h"
 
@@ -11,11 +10,10 @@ namespace hamster::crypto {
 
 void random_bytes(MutableBytes out) {
     while (!out.empty()) {
-        const std::size_t n = std::min<std::size_t>(out.size(), INT_MAX);
-        const int ok =
-            RAND_bytes(reinterpret_cast<unsigned char*>(out.data()), static_cast<int>(n));
-        HAMSTER_ASSERT(ok == 1, out.size());
-        out = out.subspan(n);
+        const ssize_t n = ::getrandom(out.data(), out.size(), 0);
+        if (n < 0 && errno == EINTR) continue;
+        HAMSTER_ASSERT(n > 0, errno);
+        out = out.subspan(static_cast<std::size_t>(n));
     }
 }
 

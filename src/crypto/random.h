@@ -10,8 +10,8 @@ namespace hamster::crypto {
 
 using base::MutableBytes;
 
-// From the operating system's generator, through OpenSSL's. Aborts when there is no entropy: no
-// caller could do better. Any thread.
+// From the operating system's generator: the process has no state that a cloned machine would
+// repeat. Aborts when there is no entropy: no caller could do better. Any thread.
 void random_bytes(MutableBytes out);
 
 class KeySource {

@@ -162,6 +162,11 @@ Result<proto::Seal> KeyRing::reseal(const meta::View& view, const proto::Seal& o
     return out;
 }
 
+bool KeyRing::is_in_use(const std::string& master) const {
+    const std::lock_guard lock(mutex_);
+    return failed_.empty() && newest_.contains(master);
+}
+
 bool KeyRing::is_open(const proto::MasterKey::Version& version) const {
     if (version.outside().empty()) return true;
     const std::lock_guard lock(mutex_);
@@ -317,6 +322,7 @@ Task<Result<proto::Answer>> KeyRing::add_version(std::string name, std::uint32_t
 }
 
 Task<Result<void>> KeyRing::prepare(meta::View view, std::string master) {
+    if (is_in_use(master)) co_return Result<void>{};
     CO_TRY_ASSIGN(const auto known, view.master_key(master));
     if (known && std::ranges::all_of(known->versions(), std::bind_front(&KeyRing::is_open, this))) {
         co_return Result<void>{};

@@ -81,6 +81,8 @@ class KeyRing {
         const std::string& name, const proto::MasterKey::Version& version) const;
     // The version that `seal` names, if it is in newest_.
     [[nodiscard]] std::optional<crypto::Key256> remembered(const proto::Seal& seal) const;
+    // It has been open here, and nothing has failed to open. Who seals unlocks a newer version.
+    [[nodiscard]] bool is_in_use(const std::string& master) const;
     [[nodiscard]] bool is_open(const proto::MasterKey::Version& version) const;
     // Control loop.
     runtime::Task<Result<bool>> unlock_here(proto::MasterKey key) const;

@@ -97,6 +97,13 @@ class OpeningReader final : public BodyReader {
         if (at_ == openings_.size()) co_return base::Buffer();
         Opening* const opening = &openings_[at_];
         if (opening->key && !opening->cipher) opening->cipher.emplace(*opening->key);
+        if (opening->cipher && opening->stored <= kSealedPieceBytes && used_ == rest_.size()) {
+            auto more = co_await stored_->next();
+            CO_TRY_ASSIGN(rest_, more);
+            used_ = 0;
+            if (rest_.size() == opening->stored)
+                co_return open_last(opening, std::exchange(rest_, {}));
+        }
         auto read = opening->cipher ? next_pieces(opening) : next_plain(opening);
         auto piece = co_await std::move(read);
         co_return piece;
@@ -123,12 +130,24 @@ class OpeningReader final : public BodyReader {
             opening->stored -= room.size();
             out.resize(out.size() + plain.size());
         }
+        co_return wanted_of(opening, std::move(out));
+    }
+
+    // A last piece that has a buffer to itself, as every small body does, is decrypted there.
+    static Result<base::Buffer> open_last(Opening* opening, base::Buffer piece) {
+        TRY(opening->cipher->open(opening->number++, piece.writable()));
+        opening->stored = 0;
+        piece.resize(piece.size() - kPieceTagBytes);
+        return wanted_of(opening, std::move(piece));
+    }
+
+    static base::Buffer wanted_of(Opening* opening, base::Buffer plain) {
         const std::uint64_t skip = std::exchange(opening->skip, 0);
-        const std::uint64_t take = std::min<std::uint64_t>(opening->take, out.size() - skip);
+        const std::uint64_t take = std::min<std::uint64_t>(opening->take, plain.size() - skip);
         opening->take -= take;
-        if (skip != 0) std::memmove(out.data(), out.data() + skip, take);
-        out.resize(take);
-        co_return out;
+        if (skip != 0) std::memmove(plain.data(), plain.data() + skip, take);
+        plain.resize(take);
+        return plain;
     }
 
     // As many bytes as `room` has. They are copied there only if they came in several buffers.

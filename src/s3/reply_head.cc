@@ -4,6 +4,7 @@
 
 #include <boost/beast/http/status.hpp>
 #include <iterator>
+#include <span>
 
 #include "base/encoding.h"
 
@@ -12,9 +13,10 @@ namespace hamster::s3 {
 namespace {
 
 void append_value(std::string& out, std::string_view value) {
-    for (const char c : value) {
+    out += value;
+    for (char& c : std::span(out).last(value.size())) {
         const auto u = static_cast<unsigned char>(c);
-        out += (u < 0x20 && c != '\t') || u == 0x7F ? ' ' : c;
+        c = (u < 0x20 && c != '\t') || u == 0x7F ? ' ' : c;
     }
 }
 
