@@ -92,10 +92,13 @@ class Compliance {
         std::erase_if(locked_,
                       [&](const auto& one) { return one.second.retention().until_ms() <= now_ms; });
         const auto before = std::exchange(locked_, {});
-        for (const auto& [row, value] : rows_of(store, Table::kVersion)) {
-            proto::Version version;
-            EXPECT_TRUE(version.ParseFromString(value));
-            if (version.retention().mode() == proto::RETENTION_COMPLIANCE) locked_[row] = version;
+        const std::string all = table_prefix(Table::kVersion);
+        const auto it = view.rows().iterate_below(after_prefix(all));
+        proto::Version version;
+        for (it->seek(all); it->valid(); it->next()) {
+            EXPECT_TRUE(version.ParseFromString(std::string(it->value())));
+            if (version.retention().mode() != proto::RETENTION_COMPLIANCE) continue;
+            locked_.emplace(it->key(), version);
         }
         for (const auto& [row, was] : before) {
             const proto::Version& is = locked_[row];
@@ -234,6 +237,13 @@ TEST_F(Contradictions, ACursorThatLeadsElsewhereErasesNothing) {
     EXPECT_EQ(status(abort_upload(kBucket, "c", kUpload)), Answer::OK);
     EXPECT_TRUE(*view().bucket("photos"));
     EXPECT_TRUE(*view().newest(as_id<BucketId>(kBucket), "a"));
+}
+
+// A look at a bucket's uploads went on behind the prefix of its lifecycle rules.
+TEST(TotalApply, ACursorBehindItsRangeStopsNobody) {
+    Seen seen;
+    run(5447, seen);
+    EXPECT_EQ(seen.ok + seen.refused + seen.contradictions, kEntriesPerRun);
 }
 
 TEST(TotalApply, NothingStopsIt) {

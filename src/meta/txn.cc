@@ -46,8 +46,8 @@ Result<std::shared_ptr<const kv::Snapshot>> Txn::rows_before() const {
 
 Result<std::vector<Txn::Row>> Txn::scan(std::string_view from, std::string_view to,
                                         std::size_t limit) const {
-    HAMSTER_ASSERT(from <= to);
     std::vector<Row> rows;
+    if (from >= to) return rows;  // `from` may be a cursor, and a row can say anything
     TRY_ASSIGN(const auto snapshot, rows_before());
     const auto it = snapshot->iterate_below(to);
     for (it->seek(from); it->valid() && rows.size() < limit; it->next()) {
