@@ -31,8 +31,7 @@ Task<Result<void>> read_exactly(runtime::Stream* stream, base::MutableBytes out)
     co_return Result<void>{};
 }
 
-// Judged at the time when the token expires: it lies within the life of every certificate of its
-// cluster, however wrong this machine's clock is.
+// Judged at the time when the token expires: this machine's clock may be wrong.
 Result<void> judge_member(const runtime::Stream& stream, const crypto::TokenTerms& terms) {
     const std::vector<std::string> shown = stream.peer_certificates();
     if (shown.size() < 2) return fail(Code::kDenied, "it is no member of a cluster");

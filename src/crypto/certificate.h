@@ -30,7 +30,7 @@ using base::NodeId;
 inline constexpr std::size_t kMaxCertificate = 4096;
 // Longest PEM text that is read, in bytes: base 64, its lines and room for white space.
 inline constexpr std::size_t kMaxPem = 2 * kMaxCertificate;
-// No clock that is a day behind finds a new certificate not yet valid.
+// For releases up to 0.6.0, which refuse a certificate before its beginning.
 inline constexpr std::uint64_t kBackdatedMs = 24ULL * 3600 * 1000;
 // 100 years, for tools that insist on an end; identity_of() never looks at the times of a CA.
 inline constexpr std::uint64_t kCaLifeMs = 36524ULL * 24 * 3600 * 1000;
@@ -148,7 +148,8 @@ class Vouched {
   public:
     Vouched(Identity identity, std::int64_t first, std::int64_t last)
         : identity_(identity), first_(first), last_(last) {}
-    // kDenied outside its time.
+    // kDenied after its end. Its beginning is not looked at: a node that was away knows the time
+    // of its last entry, and learns a later one only from those who have newer certificates.
     [[nodiscard]] Result<Identity> at(std::uint64_t now_ms) const;
     // Its time, both included. Before 1970 counts as 1970.
     [[nodiscard]] std::uint64_t first_ms() const { return to_ms(first_); }
@@ -165,9 +166,9 @@ class Vouched {
 // identity_of() without a time.
 Result<Vouched> vouched_by(const ClusterCa& ca, const Certificate& certificate);
 
-// Whose certificate it is, when `ca` issued it as a node certificate and `now_ms` lies in its time;
-// else kDenied, and the context says what is wrong. Proves nothing about who sent it: the TLS
-// handshake does. Whether the node is still a member is the caller's question.
+// Whose certificate it is, when `ca` issued it as a node certificate and it has not ended at
+// `now_ms`; else kDenied, and the context says what is wrong. Proves nothing about who sent it: the
+// TLS handshake does. Whether the node is still a member is the caller's question.
 Result<Identity> identity_of(const Certificate& certificate, const ClusterCa& ca,
                              std::uint64_t now_ms);
 

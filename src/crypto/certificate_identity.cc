@@ -179,10 +179,6 @@ std::string date(std::int64_t second) {
 
 Result<Identity> Vouched::at(std::uint64_t now_ms) const {
     const auto now = static_cast<std::int64_t>(now_ms / 1000);
-    if (now < first_) {
-        return fail(Code::kDenied, "the certificate is not valid before " + date(first_) +
-                                       ", but the clock here says " + date(now));
-    }
     if (now > last_) {
         return fail(Code::kDenied, "the certificate expired on " + date(last_) +
                                        ", the clock here says " + date(now));

@@ -383,12 +383,16 @@ TEST(Certificate, ItsTimeIsChecked) {
     const std::uint64_t last = kNow + kNodeLifeMs;
     EXPECT_TRUE(identity_of(node, ca, first));
     EXPECT_TRUE(identity_of(node, ca, last));
-    expect_denied(identity_of(node, ca, first - 1), "not valid before 2027-01-14T08:00:00.000Z");
-    expect_denied(identity_of(node, ca, 0), "the clock here says 1970-01-01");
     expect_denied(identity_of(node, ca, last + 1000), "expired on 2037-01-14T08:00:00.000Z");
     expect_denied(identity_of(node, ca, ~0ULL), "expired");
-    expect_denied({.first_ms = kNow + 1000}, "not valid before");
     expect_denied({.last_ms = kNow - 1000}, "expired");
+}
+
+// The others have renewed theirs while this node was switched off.
+TEST(Certificate, WhoIsBehindInTimeAcceptsANewOne) {
+    for (const std::uint64_t known_ms : {kNow - 2 * kDay, std::uint64_t{0}}) {
+        EXPECT_TRUE(identity_of(golden_node(), golden_issuer().ca(), known_ms)) << known_ms;
+    }
 }
 
 // The end of a CA's life stops nothing; nor does a clock from before or after all of time.

@@ -15,9 +15,10 @@ namespace {
 
 constexpr runtime::Micros kProbeWithin = std::chrono::seconds(3);
 
-// Whether a member of this cluster answers at the address, whichever it is.
+// Whether a member of this cluster answers at the address, whichever it is, and whatever the clock
+// here says.
 Task<bool> answers(runtime::World* control, std::shared_ptr<const runtime::NodeTls> tls,
-                   cluster::Credentials own, std::string address, std::uint64_t now_ms) {
+                   cluster::Credentials own, std::string address) {
     auto stream =
         co_await control->network.connect_node(address, tls, control->clock.now() + kProbeWithin);
     if (!stream) co_return false;
@@ -25,8 +26,7 @@ Task<bool> answers(runtime::World* control, std::shared_ptr<const runtime::NodeT
     if (shown.empty()) co_return false;
     const auto certificate = crypto::Certificate::from_der(base::as_bytes(shown[0]));
     if (!certificate) co_return false;
-    const auto vouched = cluster::vouched_by(own, *certificate);
-    co_return vouched && vouched->at(now_ms).has_value();
+    co_return cluster::vouched_by(own, *certificate).has_value();
 }
 
 Task<Result<meta::GroupOptions>> prepare(runtime::World* control, Options options) {
@@ -68,8 +68,8 @@ Task<Result<Lost>> inspect_loss(runtime::World* control, Options options) {
         proto::Node node;
         if (found != standing.nodes.end()) node = found->second;
         node.set_node_id(std::string(id.view()));
-        const bool is_up = co_await answers(control, cluster::to_tls(credentials), credentials,
-                                            node.address(), control->clock.unix_ms());
+        const bool is_up =
+            co_await answers(control, cluster::to_tls(credentials), credentials, node.address());
         if (is_up) {
             co_return fail(
                 Code::kPrecondition,
