@@ -183,8 +183,7 @@ LayoutStep LayoutPolicy::dismiss_replaced() const {
     for (const auto& [id, node] : nodes_) {
         const bool is_empty = !has_places(id) && !facts_.sources.contains(id) && !node->holds_blobs;
         if (!node->leaving || node->votes || !is_empty) continue;
-        const LayoutNode* before = find(node->replaces);
-        if (before != nullptr && before->leaving) continue;
+        if (find(node->replaces) != nullptr) continue;
         const LayoutNode* by = heir_of(*node);
         if (by != nullptr) return Dismiss{id, label(*by) + " has replaced " + label(*node)};
     }
@@ -193,7 +192,11 @@ LayoutStep LayoutPolicy::dismiss_replaced() const {
 
 LayoutStep LayoutPolicy::begin_replacing() const {
     for (const auto& [id, node] : nodes_) {
-        const LayoutNode* by = node->leaving ? nullptr : successor_of(*node);
+        if (node->leaving) continue;
+        const LayoutNode* by = successor_of(*node);
+        // Its heir was replaced in turn, before it could begin.
+        const LayoutNode* heir = heir_of(*node);
+        if (by == nullptr && heir != nullptr && heir->leaving) by = heir_of(*heir);
         if (by != nullptr) return BeginLeaving{id, label(*by) + " replaces " + label(*node)};
     }
     return {};

@@ -458,6 +458,17 @@ TEST(LayoutPolicy, AReplacedSuccessorOutlivesItsPredecessor) {
     EXPECT_EQ(scene.placed(), (std::set<std::uint64_t>{1, 3, 5}));
 }
 
+// The machine that was to replace a dead one has died, too, before it took anything over.
+TEST(LayoutPolicy, WhoReplacesASuccessorAlsoEndsItsPredecessor) {
+    Scene scene = grown(3);
+    for (const std::uint64_t number : {4U, 5U}) scene.facts.nodes.push_back(node(number));
+    scene.at(2).ready = scene.at(4).ready = false;
+    scene.at(4).replaces = id(2);
+    scene.at(5).replaces = id(4);
+    EXPECT_EQ(scene.course(), "v4 v2 2+1/3 -2 -4");
+    EXPECT_EQ(scene.placed(), (std::set<std::uint64_t>{1, 3, 5}));
+}
+
 TEST(LayoutPolicy, SmallDifferencesOfCapacityMoveNothing) {
     Scene scene = grown(7);
     scene.at(1).capacity_bytes = kDisk * 103 / 100;
