@@ -38,7 +38,9 @@ class Secrets {
 
     // Lives as long as this.
     [[nodiscard]] crypto::SecretRing* ring() { return &ring_; }
-    [[nodiscard]] bool is_being_replaced() const { return other_.has_value(); }
+    // The files hold one secret, and it is the ring's present one. Not so during a rotation, and
+    // after a start while the log of one is applied again.
+    [[nodiscard]] bool is_settled() const { return !other_ && first_ == ring_.present(); }
     // Whether the files hold exactly these, by their marks. `other` may be empty: there is none.
     [[nodiscard]] bool are_kept(std::string_view present, std::string_view other) const;
     // From here on they do; both are in the ring. What they held goes to the past ones.

@@ -367,7 +367,7 @@ std::vector<std::string> NodeImpl::root_marks() const {
     }
     std::vector<std::string> marks;
     // It shows none then: it may be behind, and who has joined since never knew its secret.
-    if (secrets_->is_being_replaced()) marks.emplace_back();
+    if (!secrets_->is_settled()) marks.emplace_back();
     for (const crypto::Key256& secret : secrets_->ring()->all()) {
         marks.push_back(cluster::root_mark(secret, pairs));
     }
