@@ -190,6 +190,12 @@ void ClusterScenario::heal() {
     faults_.end_all();
     cluster_.has_healed = true;
     stage_.stop = true;
+    // Rot that is met only at a later flush would be a fault after healing.
+    for (Member* member : cluster_.serving()) {
+        const bool is_unnoticed =
+            member->has_rotten_metadata && !member->node()->metadata().is_in_doubt();
+        if (is_unnoticed) cluster_.power_off(*member, Micros(0));
+    }
     cluster_.revive_all();
     // Requests and errands under way still end as they may.
     if (!wait([this] { return working_ == 0 && !cluster_.has_errands(); }, seconds(62)) &&
