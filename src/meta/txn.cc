@@ -9,6 +9,11 @@
 
 namespace hamster::meta {
 
+namespace {
+// Rows of scans that change_of_sum() need not look up one by one: all of a layout, and more.
+constexpr std::size_t kMostRemembered = 8192;
+}  // namespace
+
 Result<std::optional<std::string>> Txn::get(const std::string& row) const {
     HAMSTER_ASSERT(!row.empty());
     if (const auto change = changes_.find(row); change != changes_.end()) {
@@ -52,6 +57,7 @@ Result<std::vector<Txn::Row>> Txn::scan(std::string_view from, std::string_view 
     const auto it = snapshot->iterate_below(to);
     for (it->seek(from); it->valid() && rows.size() < limit; it->next()) {
         rows.push_back({std::string(it->key()), std::string(it->value())});
+        if (read_.size() < kMostRemembered) read_.emplace(rows.back().key, rows.back().value);
     }
     TRY(it->status());
     return rows;

@@ -7,5 +7,6 @@ hamster_room(objects
 hamster_test(objects SOURCES ../../tests/simulation/partitions.cc body_write_test.cc collector_test.cc crash_test.cc duty_test.cc
     exchange_test.cc extent_test.cc incoming_test.cc judge_test.cc placing_test.cc real_test.cc
     reconcile_crash_test.cc reconcile_random_test.cc reconcile_test.cc
-    remote_test.cc parity_check_test.cc scrub_test.cc service_test.cc settle_test.cc stripe_fetch_test.cc urgent_test.cc sealed_body_test.cc DEPS ext_rapidcheck)
+    remote_test.cc parity_check_test.cc scrub_test.cc service_test.cc settle_test.cc stripe_fetch_test.cc urgent_test.cc sealed_body_test.cc
+    batch_size_test.cc DEPS ext_rapidcheck)
 hamster_fuzz(objects_exchange SOURCE exchange_fuzz.cc DEPS hamster_objects)

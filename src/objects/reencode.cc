@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "base/partitions.h"
+#include "objects/batch_size.h"
 #include "objects/body_hash.h"
 #include "objects/hashed_source.h"
 #include "objects/shape.h"
@@ -23,7 +24,6 @@ namespace {
 
 constexpr std::size_t kPage = 256;  // blobs and partitions looked at between two pauses
 // Small blobs are stored anew side by side: else each would wait for its own commit.
-constexpr std::size_t kAtOnce = 32;
 constexpr std::uint64_t kBytesAtOnce = 8ULL << 20;
 // How often a layout that changes may get in the way of one blob.
 constexpr int kTries = 4;
@@ -53,6 +53,7 @@ Reencoder::Reencoder(const Site* site, base::Metrics* metrics)
 
 Task<void> Reencoder::round() {
     Cursor cursor;
+    BatchSize at_once;
     while (cursor.partition < base::partitions() && !site_->is_stopping()) {
         co_await resolve_contradictions();
         auto viewed = co_await site_->router->system().view();
@@ -71,9 +72,11 @@ Task<void> Reencoder::round() {
             do {
                 bytes += next->blob.size();
                 tries.push_back(try_one(std::move(*next++), wanted));
-            } while (next != found->end() && tries.size() < kAtOnce &&
+            } while (next != found->end() && tries.size() < at_once.value() &&
                      bytes + next->blob.size() <= kBytesAtOnce);
+            const runtime::Time begun = site_->now();
             const std::vector<bool> go_on = co_await runtime::when_all(std::move(tries));
+            at_once.note(go_on.size(), site_->now() - begun);
             // Most likely the next one would fail as well.
             if (std::ranges::find(go_on, false) != go_on.end()) co_return;
         }

@@ -166,8 +166,9 @@ Result<Walker::Page> Walker::read_page(const meta::View& view, std::uint16_t par
     page.has_sources = std::ranges::any_of(
         places.sources, [&](const auto& source) { return source.slot == *page.slot; });
     TRY_ASSIGN(const auto entries, view.blobs_of(partition, after, limit));
+    Common common{&view};
     for (const meta::BlobEntry& entry : entries) {
-        TRY_ASSIGN(std::optional<Job> job, job_of(view, entry, places));
+        TRY_ASSIGN(std::optional<Job> job, job_of(&common, entry, places));
         if (job) page.jobs.push_back(std::move(*job));
     }
     page.blobs = entries.size();
@@ -176,8 +177,7 @@ Result<Walker::Page> Walker::read_page(const meta::View& view, std::uint16_t par
     return page;
 }
 
-Result<std::optional<Walker::Job>> Walker::job_of(const meta::View& view,
-                                                  const meta::BlobEntry& entry,
+Result<std::optional<Walker::Job>> Walker::job_of(Common* common, const meta::BlobEntry& entry,
                                                   const meta::PartitionPlaces& places) const {
     const Options& options = *site_->options;
     const auto duty = duty_of(entry.blob, places, options.self, options.founder);
@@ -193,24 +193,26 @@ Result<std::optional<Walker::Job>> Walker::job_of(const meta::View& view,
     job.version = places.version;
     job.is_to_fill = duty->is_to_fill;
     job.is_moving = duty->is_moving;
-    TRY(forget_strangers(view, &job.blob));
-    TRY_ASSIGN(job.is_waiting, waits_for_parity(view, job));
+    TRY(forget_strangers(common, &job.blob));
+    TRY_ASSIGN(job.is_waiting, waits_for_parity(common, job));
     return job;
 }
 
 // On another disk it would be no safer, and the way there would be for nothing. But a disk that is
 // full or fails is left at once, and what cannot be read as a whole gets no parity: such a blob is
 // moved as it is.
-Result<bool> Walker::waits_for_parity(const meta::View& view, const Job& job) const {
+Result<bool> Walker::waits_for_parity(Common* common, const Job& job) const {
     if (!job.is_moving || job.blob.shape.m() > 0 || job.blob.shards.empty()) return false;
     const bool is_safe_there = std::ranges::all_of(job.blob.shards, [this](const auto& shard) {
         return site_->service->has_good_disk(shard.node);
     });
     if (!is_safe_there) return false;
-    TRY_ASSIGN(const proto::Layout layout, view.layout());
-    TRY_ASSIGN(const proto::Level level, view.level());
-    return layout.m() > 0 && level.level() >= meta::kAddsParityFrom &&
-           !reencoder_->is_unreadable(job.blob.blob);
+    if (!common->adds_parity) {
+        TRY_ASSIGN(const proto::Layout layout, common->view->layout());
+        TRY_ASSIGN(const proto::Level level, common->view->level());
+        common->adds_parity = layout.m() > 0 && level.level() >= meta::kAddsParityFrom;
+    }
+    return *common->adds_parity && !reencoder_->is_unreadable(job.blob.blob);
 }
 
 void Walker::end_partition(std::uint16_t partition, const Page& page, const Tally& lacks) {

@@ -62,6 +62,12 @@ class Walker {
     [[nodiscard]] Report report() const;
 
   private:
+    // What is the same for all blobs of a page, as far as it has been looked up.
+    struct Common {
+        const meta::View* view;
+        std::set<base::NodeId> members{};
+        std::optional<bool> adds_parity{};
+    };
     // A shard to restore, and what the metadata is to hear then.
     struct Job {
         BlobPlace blob;
@@ -119,10 +125,9 @@ class Walker {
     Result<Page> read_page(const meta::View& view, std::uint16_t partition,
                            std::optional<base::BlobId> after, std::size_t limit) const;
     // Nullopt: nothing is to be done.
-    [[nodiscard]] Result<std::optional<Job>> job_of(const meta::View& view,
-                                                    const meta::BlobEntry& entry,
+    [[nodiscard]] Result<std::optional<Job>> job_of(Common* common, const meta::BlobEntry& entry,
                                                     const meta::PartitionPlaces& places) const;
-    [[nodiscard]] Result<bool> waits_for_parity(const meta::View& view, const Job& job) const;
+    [[nodiscard]] Result<bool> waits_for_parity(Common* common, const Job& job) const;
     void end_partition(std::uint16_t partition, const Page& page, const Tally& lacks);
     runtime::Task<void> settle();
     // walk_repair.cc
@@ -156,7 +161,7 @@ class Walker {
     runtime::Task<Restored> restore(const Job* job, Troubles* troubles);
     runtime::Task<bool> examine(const Job* job, Troubles* troubles);
     runtime::Task<void> fill(std::vector<const Job*> jobs);
-    Result<void> forget_strangers(const meta::View& view, BlobPlace* blob) const;
+    Result<void> forget_strangers(Common* common, BlobPlace* blob) const;
     runtime::Task<bool> is_still_expected(shards::ShardId shard);
     void note_failure(const Job& job, const Error& error, Troubles* troubles);
     void recheck_beyond_repair(const meta::View& view, bool again);

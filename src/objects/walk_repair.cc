@@ -115,7 +115,8 @@ Result<Walker::Jobs> Walker::fillings_of(const meta::View& view,
     for (const meta::BlobEntry& entry : blobs) {
         TRY_ASSIGN(const auto places, view.places(base::partition_of(entry.id)));
         if (is_at_risk(entry.blob, places) != (which == Which::kAtRisk)) continue;
-        auto read = job_of(view, entry, places);
+        Common common{&view};
+        auto read = job_of(&common, entry, places);
         if (!read && read.error().code == Code::kCorrupt) continue;  // a row that cannot be right
         TRY_ASSIGN(std::optional<Job> job, std::move(read));
         if (job && job->is_to_fill) jobs.push_back(std::move(*job));
@@ -173,7 +174,8 @@ Result<std::optional<Walker::Job>> Walker::expected(const meta::View& view,
     if (!duty || duty->slot != shard.slot) return std::nullopt;
     Job job;
     TRY_ASSIGN(job.blob, place_of(shard.blob, *blob, places, options.founder));
-    TRY(forget_strangers(view, &job.blob));
+    Common common{&view};
+    TRY(forget_strangers(&common, &job.blob));
     job.slot = shard.slot;
     job.version = places.version;
     job.is_to_fill = duty->is_to_fill;
@@ -182,13 +184,14 @@ Result<std::optional<Walker::Job>> Walker::expected(const meta::View& view,
 }
 
 // Who is no member never comes back: what only such nodes had is lost, and is to be called so.
-Result<void> Walker::forget_strangers(const meta::View& view, BlobPlace* blob) const {
+Result<void> Walker::forget_strangers(Common* common, BlobPlace* blob) const {
     std::vector<BlobPlace::Shard> there;
     for (const BlobPlace::Shard& shard : blob->shards) {
-        bool is_there = site_->is_self(shard.node);
+        bool is_there = site_->is_self(shard.node) || common->members.contains(shard.node);
         if (!is_there) {
-            TRY_ASSIGN(const auto row, view.node(shard.node));
+            TRY_ASSIGN(const auto row, common->view->node(shard.node));
             is_there = row.has_value();
+            if (is_there) common->members.insert(shard.node);
         }
         if (is_there) there.push_back(shard);
     }

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/signal_set.hpp>
 #include <chrono>
 #include <csignal>
@@ -42,7 +43,12 @@ class RealClock final : public Clock {
             std::chrono::duration_cast<std::chrono::milliseconds>(now).count());
     }
     Task<void> sleep(Micros duration) override {
-        asio::steady_timer timer(loop_, std::clamp(duration, Micros(0), kLongestSleep));
+        if (duration <= Micros(0)) {  // the caller may be of another loop: this one may be busy
+            const auto own = co_await asio::this_coro::executor;
+            co_await asio::post(own, kAwait);
+            co_return;
+        }
+        asio::steady_timer timer(loop_, std::min(duration, kLongestSleep));
         co_await timer.async_wait(kAwait);
     }
 
