@@ -62,11 +62,14 @@ class Prober(threading.Thread):
                 status = self.client.request(method, f"/probe/{number % 1000}", body=body)[0]
                 took = time.monotonic() - begun
                 self.took.append(took)
-                if took > 0.1:
-                    at = datetime.datetime.now(datetime.UTC) - datetime.timedelta(seconds=took)
-                    self.slow.append(f"{at:%H:%M:%S.%f} {method} {took * 1000:.0f} ms")
+                self.note_slow(method, took, 0.1)
                 self.failed += status != 200
                 time.sleep(0.005)
+
+    def note_slow(self, what: str, took: float, limit: float) -> None:
+        if took > limit:
+            at = datetime.datetime.now(datetime.UTC) - datetime.timedelta(seconds=took)
+            self.slow.append(f"{at:%H:%M:%S.%f} {what} {took * 1000:.0f} ms")
 
     def since(self, first: int) -> str:
         times = sorted(self.took[first:])
@@ -74,6 +77,17 @@ class Prober(threading.Thread):
         slow, self.slow = self.slow, []
         told = f"{len(times)} requests, p99.9 {p999:.1f} ms, longest {times[-1] * 1000:.1f} ms"
         return told + (f"; slow: {', '.join(slow)}" if slow else "")
+
+
+def watch_disk(path: str, prober: Prober) -> None:
+    """The nodes share a disk. When it stands still, so does every write."""
+    with open(path, "wb", buffering=0) as file:
+        while not prober.is_over:
+            begun = time.monotonic()
+            os.pwrite(file.fileno(), BODY, 0)
+            os.fdatasync(file.fileno())
+            prober.note_slow("the disk alone", time.monotonic() - begun, 0.05)
+            time.sleep(0.02)
 
 
 def is_all_redundant(cluster: Cluster) -> bool:
@@ -103,6 +117,8 @@ def growth(cluster: Cluster, objects: int) -> None:
     run_bench(founder, "put", *flags)
     prober = Prober(founder)
     prober.start()
+    path = founder.data_dir + ".probe"
+    threading.Thread(target=watch_disk, args=(path, prober), daemon=True).start()
     time.sleep(30)
     print("alone:", prober.since(0))
     for nodes in (2, 3):
