@@ -57,6 +57,8 @@ class LayoutPolicy {
     [[nodiscard]] const LayoutNode* successor_of(const LayoutNode& node) const;
     // Who replaces `node`, even when it is itself on its way out.
     [[nodiscard]] const LayoutNode* heir_of(const LayoutNode& node) const;
+    // `node`, unless its heir is replaced in turn: then the last of that chain to be replaced.
+    [[nodiscard]] const LayoutNode& last_replaced(const LayoutNode& node) const;
     [[nodiscard]] bool waits_for_places(const LayoutNode& node) const;
     [[nodiscard]] Profile wanted_profile() const { return profile_on(holders_.size()); }
     [[nodiscard]] Profile profile_on(std::size_t nodes) const;
@@ -120,6 +122,16 @@ const LayoutNode* LayoutPolicy::heir_of(const LayoutNode& node) const {
     return nullptr;
 }
 
+const LayoutNode& LayoutPolicy::last_replaced(const LayoutNode& node) const {
+    const LayoutNode* last = &node;
+    for (std::size_t i = 0; i < nodes_.size(); ++i) {
+        const LayoutNode* heir = heir_of(*last);
+        if (heir == nullptr || !heir->leaving || heir_of(*heir) == nullptr) break;
+        last = heir;
+    }
+    return *last;
+}
+
 // It gets the places of the node that it replaces, and no others before. While there are places of
 // nobody all are dealt out anew.
 bool LayoutPolicy::waits_for_places(const LayoutNode& node) const {
@@ -143,11 +155,11 @@ bool LayoutPolicy::has_strangers() const {
 
 const LayoutNode* LayoutPolicy::awaited_successor() const {
     if (has_strangers()) return nullptr;
-    for (const auto& [id, heir] : nodes_) {
-        const LayoutNode* node = heir->leaving ? nullptr : find(heir->replaces);
-        const bool is_awaited = node != nullptr && node->leaving && has_places(node->id) &&
-                                successor_of(*node) == nullptr;
-        if (is_awaited) return heir;
+    for (const auto& [id, node] : nodes_) {
+        if (!node->leaving || !has_places(id)) continue;
+        const LayoutNode& last = last_replaced(*node);
+        const LayoutNode* heir = heir_of(last);
+        if (heir != nullptr && !heir->leaving && successor_of(last) == nullptr) return heir;
     }
     return nullptr;
 }
@@ -192,11 +204,7 @@ LayoutStep LayoutPolicy::dismiss_replaced() const {
 
 LayoutStep LayoutPolicy::begin_replacing() const {
     for (const auto& [id, node] : nodes_) {
-        if (node->leaving) continue;
-        const LayoutNode* by = successor_of(*node);
-        // Its heir was replaced in turn, before it could begin.
-        const LayoutNode* heir = heir_of(*node);
-        if (by == nullptr && heir != nullptr && heir->leaving) by = heir_of(*heir);
+        const LayoutNode* by = node->leaving ? nullptr : successor_of(last_replaced(*node));
         if (by != nullptr) return BeginLeaving{id, label(*by) + " replaces " + label(*node)};
     }
     return {};

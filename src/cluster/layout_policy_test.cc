@@ -469,6 +469,21 @@ TEST(LayoutPolicy, WhoReplacesASuccessorAlsoEndsItsPredecessor) {
     EXPECT_EQ(scene.placed(), (std::set<std::uint64_t>{1, 3, 5}));
 }
 
+TEST(LayoutPolicy, TheLastOfAChainIsWaitedFor) {
+    for (const int steps : {1, 2}) {
+        Scene scene = grown(3);
+        for (const std::uint64_t number : {4U, 5U}) scene.facts.nodes.push_back(node(number));
+        scene.at(4).ready = false;
+        scene.at(4).replaces = id(2);
+        scene.at(5).replaces = id(4);
+        for (int i = 0; i < steps; ++i) scene.perform(next_layout_step(scene.facts));
+        scene.at(5).ready = false;
+        EXPECT_EQ(scene.course(), "") << steps;
+        scene.at(5).ready = true;
+        EXPECT_TRUE(scene.course().ends_with("2+1/3 -2 -4")) << steps;
+    }
+}
+
 TEST(LayoutPolicy, SmallDifferencesOfCapacityMoveNothing) {
     Scene scene = grown(7);
     scene.at(1).capacity_bytes = kDisk * 103 / 100;
