@@ -20,7 +20,7 @@ class BatchSize {
     void note(std::size_t count, std::chrono::microseconds took) {
         if (count < value_) return;
         // When even the smallest batches are slower, the fastest one had luck or nothing to do.
-        if (value_ == kLeast) fastest_ += std::chrono::microseconds(200);
+        if (value_ == kLeast) fastest_ += took / 128;
         fastest_ = std::min(took, fastest_);
         const bool is_queueing = took > fastest_ + fastest_ / 2 + kHarmless;
         value_ = std::clamp(is_queueing ? value_ * 3 / 4 : value_ + 1, kLeast, kMost);
