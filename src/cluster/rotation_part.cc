@@ -193,7 +193,7 @@ void RotationPart::note_life() {
     ends_ms_ = vouched->last_ms();
 }
 
-// It takes nothing but this node's own rows: also one whose certificate has ended can come back.
+// It takes nothing but this node's own rows, and goes by the time of its last entry.
 Task<Result<void>> RotationPart::renew_in_time() {
     const std::uint64_t now_ms = replica_->last_stamp();
     if (renew_at_ms_ == 0 || now_ms < renew_at_ms_) co_return Result<void>{};

@@ -30,7 +30,7 @@ using base::NodeId;
 inline constexpr std::size_t kMaxCertificate = 4096;
 // Longest PEM text that is read, in bytes: base 64, its lines and room for white space.
 inline constexpr std::size_t kMaxPem = 2 * kMaxCertificate;
-// For releases up to 0.6.0, which refuse a certificate before its beginning.
+// For older releases, which refuse a certificate before its beginning.
 inline constexpr std::uint64_t kBackdatedMs = 24ULL * 3600 * 1000;
 // 100 years, for tools that insist on an end; identity_of() never looks at the times of a CA.
 inline constexpr std::uint64_t kCaLifeMs = 36524ULL * 24 * 3600 * 1000;
