@@ -9,13 +9,9 @@ find_package(benchmark REQUIRED)
 set(HAMSTER_WARNINGS -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror)
 set(HAMSTER_ROOT ${CMAKE_CURRENT_LIST_DIR}/..)
 
-# Paths count relative to the source tree. What uses a precompiled header is still found only by the
-# clone that compiled it.
 find_program(CCACHE ccache)
 if(CCACHE)
-    set(CMAKE_CXX_COMPILER_LAUNCHER
-        ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1
-        CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${CCACHE})
+    set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_CURRENT_LIST_DIR}/cached ${CMAKE_SOURCE_DIR})
 endif()
 
 # Several sources are compiled as one: most of what a source costs is the code of templates that
