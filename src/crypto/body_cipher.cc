@@ -1,7 +1,9 @@
 #include "crypto/body_cipher.h"
 
+#include <array>
+#include <boost/endian/conversion.hpp>
+
 #include "base/assert.h"
-#include "base/encoding.h"
 
 namespace hamster::crypto {
 
@@ -10,10 +12,11 @@ namespace {
 constexpr std::uint32_t kPieces = 0;            // first part of a nonce
 constexpr std::uint32_t kLength = 0xFFFF'FFFF;  // the same, of the length
 
-std::string nonce(std::uint32_t what, std::uint64_t number) {
-    std::string out;
-    base::put_be32(out, what);
-    base::put_be64(out, number);
+std::array<std::byte, Gcm::kNonceBytes> nonce(std::uint32_t what, std::uint64_t number) {
+    std::array<std::byte, Gcm::kNonceBytes> out{};
+    auto* const octets = reinterpret_cast<unsigned char*>(out.data());
+    boost::endian::store_big_u32(octets, what);
+    boost::endian::store_big_u64(octets + sizeof(what), number);
     return out;
 }
 
@@ -30,22 +33,20 @@ std::uint64_t opened_length(std::uint64_t sealed_size) {
     return sealed_size - pieces * kPieceTagBytes;
 }
 
-void BodyCipher::begin_piece(std::uint64_t number) {
-    gcm_.begin_sealing(base::as_bytes(nonce(kPieces, number)));
-}
+void BodyCipher::begin_piece(std::uint64_t number) { gcm_.begin_sealing(nonce(kPieces, number)); }
 
 Result<void> BodyCipher::open(std::uint64_t number, Bytes piece, MutableBytes plain) {
     HAMSTER_ASSERT(!plain.empty() && plain.size() <= kPieceBytes, plain.size());
     HAMSTER_ASSERT(piece.size() == plain.size() + kPieceTagBytes, piece.size());
-    gcm_.begin_opening(base::as_bytes(nonce(kPieces, number)));
+    gcm_.begin_opening(nonce(kPieces, number));
     gcm_.update(piece.first(plain.size()), plain);
     if (gcm_.end_opening(piece.last(kPieceTagBytes))) return {};
     return fail(Code::kCorrupt, "an encrypted piece does not fit its key or its place");
 }
 
-std::string BodyCipher::length_tag(std::uint64_t size) {
-    gcm_.begin_sealing(base::as_bytes(nonce(kLength, size)));
-    return std::string(base::as_text(gcm_.end_sealing()));
+Gcm::Tag BodyCipher::length_tag(std::uint64_t size) {
+    gcm_.begin_sealing(nonce(kLength, size));
+    return gcm_.end_sealing();
 }
 
 }  // namespace hamster::crypto

@@ -5,7 +5,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <string>
 
 #include "base/bytes.h"
 #include "base/result.h"
@@ -42,7 +41,7 @@ class BodyCipher {
         return open(number, piece, piece.first(piece.size() - kPieceTagBytes));
     }
     // What only a body of this length has, 16 bytes: nobody can cut one off behind a piece.
-    std::string length_tag(std::uint64_t size);
+    Gcm::Tag length_tag(std::uint64_t size);
 
   private:
     Gcm gcm_;

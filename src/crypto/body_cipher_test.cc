@@ -74,7 +74,7 @@ TEST(BodyCipher, Golden) {
     const std::string text = sealed(key_of('\x01'), 2, "hamster");
     EXPECT_EQ(base::hex_encode(base::as_bytes(text)),
               "c5a4b40d51c330d6cc9f6ab207ca65e5a8594f5a24247e");
-    const std::string tag = BodyCipher(key_of('\x01')).length_tag(7);
+    const std::string tag(base::as_text(BodyCipher(key_of('\x01')).length_tag(7)));
     EXPECT_EQ(base::hex_encode(base::as_bytes(tag)), "5e333b208d68b3ad8bbece239cea6350");
 }
 

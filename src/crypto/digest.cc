@@ -17,7 +17,6 @@ namespace hamster::crypto {
 namespace {
 
 constexpr std::size_t kSha256Size = 32;
-constexpr std::size_t kHmacBlock = 64;  // of SHA-1 and SHA-256
 
 // Fetched once per process and never freed: a fetch costs more than hashing a small object.
 const EVP_MD* algorithm(DigestKind kind) {
@@ -197,34 +196,6 @@ std::string digest_of(DigestKind kind, Bytes bytes) {
 std::string md5(Bytes bytes) { return digest_of(DigestKind::kMd5, bytes); }
 std::string sha1(Bytes bytes) { return digest_of(DigestKind::kSha1, bytes); }
 std::string sha256(Bytes bytes) { return digest_of(DigestKind::kSha256, bytes); }
-
-namespace {
-
-std::string hmac(DigestKind kind, Bytes key, Bytes bytes) {
-    std::array<std::byte, kHmacBlock> pad{};
-    if (key.size() > pad.size()) {
-        const std::string short_key = digest_of(kind, key);
-        std::copy_n(base::as_bytes(short_key).begin(), short_key.size(), pad.begin());
-    } else {
-        std::copy(key.begin(), key.end(), pad.begin());
-    }
-    // Not EVP_MAC: in OpenSSL 3.0 setting one up costs more than these two hashes.
-    Digest digest(kind);
-    for (std::byte& b : pad) b ^= std::byte{0x36};
-    digest.update(pad);
-    digest.update(bytes);
-    const std::string inner = digest.finish();
-    for (std::byte& b : pad) b ^= std::byte{0x36 ^ 0x5C};
-    digest.update(pad);
-    digest.update(base::as_bytes(inner));
-    OPENSSL_cleanse(pad.data(), pad.size());
-    return digest.finish();
-}
-
-}  // namespace
-
-std::string hmac_sha1(Bytes key, Bytes bytes) { return hmac(DigestKind::kSha1, key, bytes); }
-std::string hmac_sha256(Bytes key, Bytes bytes) { return hmac(DigestKind::kSha256, key, bytes); }
 
 std::string combine_crc(DigestKind kind, Bytes crc_a, Bytes crc_b, std::uint64_t length_b) {
     HAMSTER_ASSERT(is_crc(kind), static_cast<int>(kind));

@@ -6,8 +6,6 @@
 
 namespace hamster::crypto {
 
-Key256::~Key256() { OPENSSL_cleanse(raw.data(), raw.size()); }
-
 std::optional<Key256> Key256::from_bytes(base::Bytes bytes) {
     if (bytes.size() != kSize) return std::nullopt;
     Key256 key;

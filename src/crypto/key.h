@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "base/bytes.h"
+#include "crypto/wipe.h"
 
 namespace hamster::crypto {
 
@@ -16,7 +17,7 @@ struct Key256 {
     Key256() = default;
     Key256(const Key256&) = default;
     Key256& operator=(const Key256&) = default;
-    ~Key256();
+    ~Key256() { wipe(raw); }
 
     // Exactly 32 bytes, else nullopt.
     static std::optional<Key256> from_bytes(base::Bytes bytes);

@@ -23,8 +23,13 @@ inline constexpr std::size_t kMaxSecret = 64 * 1024;
 // that a sealed value moved to another place does not open. With random nonces one key may seal
 // 2^32 secrets (NIST SP 800-38D section 8.3). plaintext.size() <= kMaxSecret.
 std::string seal(KeySource* nonces, const Key256& key, Bytes plaintext, Bytes context);
+// The same with a nonce that the caller has drawn.
+void append_sealed(Bytes nonce, const Key256& key, Bytes plaintext, Bytes context,
+                   std::string* out);
 
 // kUnsupported: a newer format. kCorrupt: damaged, or another key or context.
 Result<std::string> open(const Key256& key, Bytes sealed, Bytes context);
+// The same for a secret that must be as long as `out`.
+Result<void> open_into(const Key256& key, Bytes sealed, Bytes context, MutableBytes out);
 
 }  // namespace hamster::crypto

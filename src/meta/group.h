@@ -41,6 +41,8 @@ class Group {
     // What is applied here, without asking anybody: it may lag behind what others know, but not
     // behind a view that was taken here before. Any loop.
     [[nodiscard]] virtual View here() = 0;
+    // Grows after here() has got another newest version of a master key, or may have. Any loop.
+    [[nodiscard]] virtual std::uint64_t master_key_changes() const = 0;
     // Cluster time, ms since 1970: the stamp the next command would get. Any loop.
     virtual std::uint64_t stamp_now() = 0;
     // What most clocks of the cluster say now, as far as this node has heard: cluster time may be

@@ -22,6 +22,15 @@ Version* version_of(proto::MasterKey& key, std::uint32_t number) {
     return nullptr;
 }
 
+// Valid until the next call; without versions if there is no such row. Each encrypted body needs
+// the row up to three times, so the memory of the message is used again.
+Result<proto::MasterKey*> peek_master_key(const Txn& txn, const std::string& row) {
+    thread_local proto::MasterKey key;
+    TRY_ASSIGN(auto bytes, txn.get(row));
+    if (!key.ParseFromString(std::move(bytes).value_or(""))) return Txn::contradiction(row);
+    return &key;
+}
+
 bool is_sealed_key(const std::string& bytes) {
     return !bytes.empty() && bytes.size() <= kMaxSealedKeyBytes;
 }
@@ -61,8 +70,8 @@ Result<std::optional<Answer>> judge_seal(const Txn& txn, const proto::Seal& seal
         return refuse(Answer::INVALID_REQUEST, "malformed seal");
     }
     if (seal.is_clients()) return std::nullopt;
-    TRY_ASSIGN(auto key, txn.load<proto::MasterKey>(master_key_row(seal.master())));
-    if (key && version_of(*key, seal.version()) != nullptr) return std::nullopt;
+    TRY_ASSIGN(proto::MasterKey* const key, peek_master_key(txn, master_key_row(seal.master())));
+    if (version_of(*key, seal.version()) != nullptr) return std::nullopt;
     return refuse(Answer::MASTER_KEY_CHANGED, "no such version of a master key");
 }
 
@@ -76,8 +85,8 @@ Result<std::optional<Answer>> judge_unsealed(const Txn& txn, const proto::Blob& 
 Result<void> count_seal(Txn& txn, const proto::Seal& seal, std::uint64_t more, std::uint64_t less) {
     if (seal.is_clients()) return {};
     const std::string row = master_key_row(seal.master());
-    TRY_ASSIGN(auto key, txn.load<proto::MasterKey>(row));
-    Version* const version = key ? version_of(*key, seal.version()) : nullptr;
+    TRY_ASSIGN(proto::MasterKey* const key, peek_master_key(txn, row));
+    Version* const version = version_of(*key, seal.version());
     if (version == nullptr) return Txn::contradiction(row);
     TRY_ASSIGN(const std::uint64_t bodies, Txn::recount(row, version->bodies(), more, less));
     version->set_bodies(bodies);

@@ -121,12 +121,12 @@ Task<Result<Answer>> ReplicaImpl::propose_until_known(Command command) {
 }
 
 // `command` lives in the frame that awaits this.
-Task<Result<Answer>> ReplicaImpl::attempt(const Command* command) {
+Task<Result<Answer>> ReplicaImpl::attempt(Command* command) {
     if (auto error = obstacle()) co_return std::unexpected(*error);
     if (auto error = obstacle_in(*command)) co_return std::unexpected(*error);
     const raft::Core& core = driver_->core();
     if (core.role() == raft::Role::kLeader) {
-        auto answer = co_await propose_as_leader(*command);
+        auto answer = co_await propose_as_leader(command);
         co_return answer;
     }
     const base::NodeId leader = core.leader();
@@ -135,19 +135,23 @@ Task<Result<Answer>> ReplicaImpl::attempt(const Command* command) {
     co_return answer;
 }
 
-Task<Result<Answer>> ReplicaImpl::propose_as_leader(Command command) {
+Task<Result<Answer>> ReplicaImpl::propose_as_leader(Command* command) {
     // Before it is stamped: stamps are in the order of the log.
-    auto admitted = co_await driver_->wait_for_followers(command.ByteSizeLong());
+    auto admitted = co_await driver_->wait_for_followers(command->ByteSizeLong());
     CO_TRY(admitted);
     // A new leader has only its own clock until it has heard a majority.
     if (!driver_->knows_cluster_time()) {
         co_return fail(Code::kUnavailable, "the leader does not know the time yet");
     }
-    command.set_stamp_ms(next_stamp());
-    if (level_ >= kCountsLockTimeFrom) command.set_steady_ms(steady_.at(control_->clock.now()));
-    const std::uint32_t needed = level_needed_by(command);
-    command.set_level(needed == kFirstLevel ? 0 : needed);
-    std::string payload = command.SerializeAsString();
+    command->set_stamp_ms(next_stamp());
+    if (level_ >= kCountsLockTimeFrom) command->set_steady_ms(steady_.at(control_->clock.now()));
+    const std::uint32_t needed = level_needed_by(*command);
+    command->set_level(needed == kFirstLevel ? 0 : needed);
+    std::string payload = command->SerializeAsString();
+    // The next attempt may go to another leader, who sets these.
+    command->clear_stamp_ms();
+    command->clear_steady_ms();
+    command->clear_level();
     if (payload.size() > kMaxCommandBytes) {
         co_return fail(Code::kTooLarge,
                        "a change of the metadata of " + std::to_string(payload.size()) + " bytes");
@@ -226,7 +230,7 @@ Task<Result<std::string>> ReplicaImpl::serve(base::NodeId from, Ask what, std::s
         } else if (auto odd = command ? obstacle_in(*command) : std::nullopt) {
             answer = std::unexpected(*odd);
         } else if (command) {
-            answer = co_await propose_as_leader(std::move(*command));
+            answer = co_await propose_as_leader(&*command);
         }
         if (answer) reply = answer->SerializeAsString();
         if (!answer) reply = std::unexpected(std::move(answer).error());

@@ -42,6 +42,7 @@ Result<Answer> ReplicaImpl::apply_entry(Staging& staging, const Entry& entry) {
     const auto look = [this, is_replayed](Command& command) {
         is_changed_ |= changes_members(command);
         are_identities_changed_ |= changes_identities(command);
+        is_master_key_changed_ |= command.has_put_master_key();
         const bool forgets = is_replayed && base::planted(base::Bug::kDeleteForgotten);
         if (forgets && command.has_delete_object()) command.mutable_drop_garbage();
         const bool differs =
@@ -79,6 +80,7 @@ Result<void> ReplicaImpl::apply(const std::vector<Entry>& entries,
         fail_store(written.error());
         return written;
     }
+    if (std::exchange(is_master_key_changed_, false)) ++master_key_changes_;
     for (const Entry& entry : entries) note_applied(entry);
     commits_.add(entries.size());
     auto state = applied(*store);

@@ -58,6 +58,7 @@ class ReplicaImpl final : public Replica, public raft::Transport, public raft::S
     runtime::Task<Result<std::string>> serve(base::NodeId from, Ask what,
                                              std::string payload) override;
     View here() override { return View(snapshot()); }
+    [[nodiscard]] std::uint64_t master_key_changes() const override { return master_key_changes_; }
     [[nodiscard]] std::uint64_t last_stamp() const override { return stamps_.last(); }
     void watch(std::function<void()> changed) override { changed_ = std::move(changed); }
     void watch_identities(std::function<void()> changed) override {
@@ -90,8 +91,8 @@ class ReplicaImpl final : public Replica, public raft::Transport, public raft::S
 
     runtime::Task<Result<proto::Answer>> propose_counted(proto::Command command);
     runtime::Task<Result<proto::Answer>> propose_until_known(proto::Command command);
-    runtime::Task<Result<proto::Answer>> attempt(const proto::Command* command);
-    runtime::Task<Result<proto::Answer>> propose_as_leader(proto::Command command);
+    runtime::Task<Result<proto::Answer>> attempt(proto::Command* command);
+    runtime::Task<Result<proto::Answer>> propose_as_leader(proto::Command* command);
     runtime::Task<Result<proto::Answer>> propose_elsewhere(base::NodeId leader, std::string bytes);
     // A proposal that another node has; waits for the answer, or for another leader.
     struct Forwarded {
@@ -205,6 +206,8 @@ class ReplicaImpl final : public Replica, public raft::Transport, public raft::S
     bool is_changed_ = false;
     std::function<void()> identities_changed_;
     bool are_identities_changed_ = false;
+    bool is_master_key_changed_ = false;
+    std::atomic<std::uint64_t> master_key_changes_ = 0;
     bool is_ending_ = false;
 
     std::optional<Checkpoints> checkpoints_;

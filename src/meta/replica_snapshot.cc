@@ -191,6 +191,7 @@ Task<Result<void>> ReplicaImpl::install() {
         replaced_ = received;
     }
     if (identities_changed_) identities_changed_();  // before anybody can read the new rows
+    ++master_key_changes_;
     outgoing_.clear();
     for (;;) {  // the log is emptied next, and there is no way back
         auto footed = co_await note_footing();

@@ -294,6 +294,9 @@ class SlowGroup final : public meta::Group {
         co_return view;
     }
     meta::View here() override { return inner_->here(); }
+    [[nodiscard]] std::uint64_t master_key_changes() const override {
+        return inner_->master_key_changes();
+    }
     std::uint64_t stamp_now() override { return inner_->stamp_now(); }
     std::uint64_t clocks_now() override { return inner_->clocks_now(); }
     Task<void> stop() override { co_return; }

@@ -10,8 +10,7 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "crypto/digest.h"
-#include "crypto/seal.h"
+#include "crypto/body_key.h"
 #include "crypto/sealed_for.h"
 #include "crypto/wipe.h"
 #include "meta/sealed_proposal.h"
@@ -22,8 +21,6 @@ using runtime::Task;
 
 namespace {
 
-constexpr std::string_view kBodyContext = "body key";
-constexpr std::size_t kSaltBytes = 16;
 constexpr runtime::Micros kAskAgain = std::chrono::seconds(2);
 
 Result<crypto::Key256> key_of(Result<std::string> opened) {
@@ -32,22 +29,6 @@ Result<crypto::Key256> key_of(Result<std::string> opened) {
     crypto::wipe(*opened);
     if (!key) return fail(Code::kCorrupt, "a sealed key has a wrong length");
     return *key;
-}
-
-// Of a master key, for one body. Nonces are drawn by chance, so no key may seal too much.
-Result<crypto::Key256> subkey(const crypto::Key256& master, std::string_view salt) {
-    std::string derived = crypto::hmac_sha256(master.bytes(), base::as_bytes(salt));
-    const auto key = crypto::Key256::from_bytes(base::as_bytes(derived));
-    crypto::wipe(derived);
-    if (salt.size() != kSaltBytes || !key) return fail(Code::kCorrupt, "a sealed key is too short");
-    return *key;
-}
-
-Result<crypto::Key256> open_body_key(const crypto::Key256& master, const std::string& sealed) {
-    const std::size_t end = std::min(kSaltBytes, sealed.size());
-    TRY_ASSIGN(const crypto::Key256 under, subkey(master, std::string_view(sealed).substr(0, end)));
-    const base::Bytes bytes = base::as_bytes(sealed).subspan(end);
-    return key_of(crypto::open(under, bytes, base::as_bytes(kBodyContext)));
 }
 
 std::string shown(std::string_view name) {
@@ -91,14 +72,14 @@ Result<crypto::Key256> KeyRing::open_version(const std::string& name,
     return opened;
 }
 
-std::optional<crypto::Key256> KeyRing::remembered(const proto::Seal& seal) const {
+std::optional<crypto::HmacKey> KeyRing::remembered(const proto::Seal& seal) const {
     const std::lock_guard lock(mutex_);
     const auto known = newest_.find(seal.master());
     if (known == newest_.end() || known->second.number != seal.version()) return std::nullopt;
     return known->second.key;
 }
 
-Result<crypto::Key256> KeyRing::master(const proto::MasterKey& key, std::uint32_t number) const {
+Result<crypto::HmacKey> KeyRing::master(const proto::MasterKey& key, std::uint32_t number) const {
     for (const auto& version : key.versions()) {
         if (version.number() != number) continue;
         {
@@ -110,33 +91,46 @@ Result<crypto::Key256> KeyRing::master(const proto::MasterKey& key, std::uint32_
                 return known->second.key;
             }
         }
-        TRY_ASSIGN(const crypto::Key256 opened, open_version(key.name(), version));
+        TRY_ASSIGN(const crypto::Key256 raw, open_version(key.name(), version));
+        const crypto::HmacKey opened(raw);
         if (number == key.versions().rbegin()->number()) {
             const std::lock_guard lock(mutex_);
-            newest_[key.name()] = {number, version.sealed(), opened};
+            newest_.insert_or_assign(key.name(), Newest{number, version.sealed(), opened});
         }
         return opened;
     }
     return fail(Code::kCorrupt, fmt::format("{} has no version {}", shown(key.name()), number));
 }
 
-Result<proto::Seal> KeyRing::seal(const meta::View& view, const Sealer& sealer,
-                                  const crypto::Key256& secret) const {
+Result<KeyRing::OpenVersion> KeyRing::present(const std::string& name) const {
+    // Before the row is read: a change in between makes the next caller read it again.
+    const std::uint64_t changes = router_->system().master_key_changes();
+    {
+        const std::lock_guard lock(mutex_);
+        const auto known = newest_.find(name);
+        if (known != newest_.end() && known->second.seen_at == changes) {
+            return OpenVersion{known->second.number, known->second.key};
+        }
+    }
+    TRY_ASSIGN(const proto::MasterKey key, find(router_->system().here(), name));
+    const proto::MasterKey::Version& version = *key.versions().rbegin();
+    TRY_ASSIGN(const crypto::HmacKey opened, master(key, version.number()));
+    const std::lock_guard lock(mutex_);
+    newest_.insert_or_assign(name, Newest{version.number(), version.sealed(), opened, changes});
+    return OpenVersion{version.number(), opened};
+}
+
+Result<proto::Seal> KeyRing::seal(const Sealer& sealer, const crypto::Key256& secret) const {
     proto::Seal out;
-    crypto::Key256 under;
     if (sealer.clients) {
         out.set_is_clients(true);
-        under = *sealer.clients;
-    } else {
-        TRY_ASSIGN(const proto::MasterKey key, find(view, sealer.master));
-        out.set_master(sealer.master);
-        out.set_version(key.versions().rbegin()->number());
-        TRY_ASSIGN(under, master(key, out.version()));
+        out.set_key(crypto::seal_body_key(random_, crypto::HmacKey(*sealer.clients), secret));
+        return out;
     }
-    std::string salt(kSaltBytes, '\0');
-    random_->fill({reinterpret_cast<std::byte*>(salt.data()), salt.size()});
-    TRY_ASSIGN(under, subkey(under, salt));
-    out.set_key(salt + crypto::seal(random_, under, secret.bytes(), base::as_bytes(kBodyContext)));
+    TRY_ASSIGN(const OpenVersion under, present(sealer.master));
+    if (!sealer.master.empty()) out.set_master(sealer.master);
+    out.set_version(under.number);
+    out.set_key(crypto::seal_body_key(random_, under.key, secret));
     return out;
 }
 
@@ -144,21 +138,24 @@ Result<crypto::Key256> KeyRing::open(const meta::View& view, const proto::Seal& 
                                      const crypto::Key256* clients) const {
     if (seal.is_clients()) {
         if (clients == nullptr) return fail(Code::kCorrupt, "only the client has the key");
-        return open_body_key(*clients, seal.key());
+        return crypto::open_body_key(crypto::HmacKey(*clients), seal.key());
     }
     if (const auto under = remembered(seal)) {  // no row is read: a wrong key opens nothing
-        auto opened = open_body_key(*under, seal.key());
+        auto opened = crypto::open_body_key(*under, seal.key());
         if (opened) return opened;
     }
     TRY_ASSIGN(const proto::MasterKey key, find(view, seal.master()));
-    TRY_ASSIGN(const crypto::Key256 under, master(key, seal.version()));
-    return open_body_key(under, seal.key());
+    TRY_ASSIGN(const crypto::HmacKey under, master(key, seal.version()));
+    return crypto::open_body_key(under, seal.key());
 }
 
 Result<proto::Seal> KeyRing::reseal(const meta::View& view, const proto::Seal& old) const {
     TRY_ASSIGN(const crypto::Key256 secret, open(view, old, nullptr));
-    TRY_ASSIGN(proto::Seal out, seal(view, Sealer{old.master()}, secret));
-    out.set_length_tag(old.length_tag());
+    TRY_ASSIGN(const proto::MasterKey key, find(view, old.master()));
+    proto::Seal out = old;
+    out.set_version(key.versions().rbegin()->number());
+    TRY_ASSIGN(const crypto::HmacKey under, master(key, out.version()));
+    out.set_key(crypto::seal_body_key(random_, under, secret));
     return out;
 }
 

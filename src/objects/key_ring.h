@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "base/result.h"
+#include "crypto/hmac.h"
 #include "crypto/key.h"
 #include "crypto/key_wrapper.h"
 #include "crypto/random.h"
@@ -58,13 +59,13 @@ class KeyRing {
     [[nodiscard]] std::string locked(const meta::View& view) const;
 
     // These three want the master key unlocked, else they fail with kUnavailable.
-    // Under the newest version. kNotFound: there is no such master key.
-    [[nodiscard]] Result<proto::Seal> seal(const meta::View& view, const Sealer& sealer,
+    // Under the newest version that this node knows. kNotFound: there is no such master key.
+    [[nodiscard]] Result<proto::Seal> seal(const Sealer& sealer,
                                            const crypto::Key256& secret) const;
     // `clients`: null if the client has sent none. kCorrupt: it was sealed under another key.
     [[nodiscard]] Result<crypto::Key256> open(const meta::View& view, const proto::Seal& seal,
                                               const crypto::Key256* clients) const;
-    // The same key under the newest version. kNotFound.
+    // The same key under the newest version that `view` has. kNotFound.
     [[nodiscard]] Result<proto::Seal> reseal(const meta::View& view, const proto::Seal& seal) const;
 
     // Any loop. The master key is about to seal something: unlocks it. Makes the cluster's own one
@@ -75,12 +76,18 @@ class KeyRing {
     runtime::Task<Result<void>> rotate(std::string name);
 
   private:
-    [[nodiscard]] Result<crypto::Key256> master(const proto::MasterKey& key,
-                                                std::uint32_t number) const;
+    struct OpenVersion {
+        std::uint32_t number = 0;
+        crypto::HmacKey key;
+    };
+    // The newest one. Its row is read once after each change of master keys.
+    [[nodiscard]] Result<OpenVersion> present(const std::string& name) const;
+    [[nodiscard]] Result<crypto::HmacKey> master(const proto::MasterKey& key,
+                                                 std::uint32_t number) const;
     [[nodiscard]] Result<crypto::Key256> open_version(
         const std::string& name, const proto::MasterKey::Version& version) const;
     // The version that `seal` names, if it is in newest_.
-    [[nodiscard]] std::optional<crypto::Key256> remembered(const proto::Seal& seal) const;
+    [[nodiscard]] std::optional<crypto::HmacKey> remembered(const proto::Seal& seal) const;
     // It has been open here, and nothing has failed to open. Who seals unlocks a newer version.
     [[nodiscard]] bool is_in_use(const std::string& master) const;
     [[nodiscard]] bool is_open(const proto::MasterKey::Version& version) const;
@@ -109,7 +116,8 @@ class KeyRing {
     struct Newest {
         std::uint32_t number = 0;
         std::string sealed;
-        crypto::Key256 key;
+        crypto::HmacKey key;
+        std::optional<std::uint64_t> seen_at{};  // Group::master_key_changes(), see present()
     };
     mutable std::map<std::string, Newest> newest_;
     // Why unwrapping failed last, and when: a service that does not answer is not asked all the

@@ -23,6 +23,9 @@ using runtime::Task;
 
 namespace {
 
+// For one body. While a key service opens a master key, the next version may come.
+constexpr int kUnlocks = 3;
+
 // Reads until the buffer is full or the body has ended and been verified; true in that case.
 Task<Result<bool>> fill(BodySource* source, base::Buffer* buffer) {
     while (buffer->size() < buffer->capacity()) {
@@ -135,15 +138,17 @@ Result<Target> ServiceImpl::choose_from(const LayoutTable& table, bool is_small)
     return fail(Code::kUnavailable, "too few nodes are up, and have space, to store a body");
 }
 
-// A disk that became full under a body is no reason to refuse it for good while others have space:
-// the next attempt goes to them.
 Task<Result<StoredBody>> ServiceImpl::store(BodySource* source,
                                             std::optional<std::uint64_t> size_hint,
                                             const Sealer* sealer) {
-    if (sealer != nullptr) {
-        auto sealed = co_await store_sealed(source, size_hint, sealer);
-        co_return sealed;
-    }
+    if (sealer != nullptr) return store_sealed(source, size_hint, sealer);
+    return store_as_it_is(source, size_hint);
+}
+
+// A disk that became full under a body is no reason to refuse it for good while others have space:
+// the next attempt goes to them.
+Task<Result<StoredBody>> ServiceImpl::store_as_it_is(BodySource* source,
+                                                     std::optional<std::uint64_t> size_hint) {
     auto stored = co_await store_somewhere(source, size_hint);
     if (stored || stored.error().code != Code::kNoSpace) co_return stored;
     const auto table = layout_.table();
@@ -159,17 +164,20 @@ Task<Result<StoredBody>> ServiceImpl::store_sealed(BodySource* source,
         base::planted(base::Bug::kBodyKeyReused) ? crypto::Key256() : options_.keys->random().key();
     SealingSource sealing(source, secret, size_hint);
     if (size_hint) size_hint = crypto::sealed_length(*size_hint);
-    auto stored = co_await store(&sealing, size_hint, nullptr);
+    auto stored = co_await store_as_it_is(&sealing, size_hint);
     CO_TRY(stored);
     stored->size = sealing.size();
     if (stored->blob) {
         // Only now: a master key may have been rotated while the body came in.
-        const meta::View view = router_->system().here();
-        auto sealed = options_.keys->seal(view, *sealer, secret);
-        if (!sealed && sealed.error().code == Code::kUnavailable) {
+        auto sealed = options_.keys->seal(*sealer, secret);
+        for (int i = 0; i < kUnlocks && !sealed && sealed.error().code == Code::kUnavailable; ++i) {
+            const meta::View view = router_->system().here();
             const auto unlocked = co_await options_.keys->unlock(view, sealer->master);
-            if (unlocked) sealed = options_.keys->seal(view, *sealer, secret);
-            if (!unlocked) sealed = std::unexpected(unlocked.error());
+            if (!unlocked) {
+                sealed = std::unexpected(unlocked.error());
+                break;
+            }
+            sealed = options_.keys->seal(*sealer, secret);
         }
         if (!sealed) {
             co_await discard(std::move(*stored));

@@ -22,8 +22,21 @@ SealingSource::SealingSource(BodySource* source, const crypto::Key256& key,
                              std::optional<std::uint64_t> size_hint)
     : source_(source),
       cipher_(key),
-      plain_(std::clamp<std::uint64_t>(size_hint.value_or(UINT64_MAX), 1,
-                                       kPiecesAtOnce * kPieceBytes)) {}
+      read_bytes_(base::round_up(
+          std::clamp<std::uint64_t>(size_hint.value_or(UINT64_MAX), 1, kPiecesAtOnce * kPieceBytes),
+          base::kBlock)) {}
+
+std::string SealingSource::length_tag() const {
+    HAMSTER_ASSERT(!cipher_);
+    return std::string(base::as_text(length_tag_));
+}
+
+// A small body is encrypted in place: no tag comes between its bytes.
+base::MutableBytes SealingSource::room_for(base::MutableBytes out) {
+    if (size_ + read_bytes_ <= kPieceBytes) return out.first(std::min(out.size(), read_bytes_));
+    if (buffer_.capacity() == 0) buffer_ = base::Buffer(read_bytes_);
+    return buffer_.spare();
+}
 
 base::MutableBytes SealingSource::seal_into(base::MutableBytes out) {
     while (!out.empty()) {
@@ -33,14 +46,14 @@ base::MutableBytes SealingSource::seal_into(base::MutableBytes out) {
             std::ranges::copy(std::span(tag_).last(tag_left_).first(n), out.begin());
             tag_left_ -= n;
         } else if (in_piece_ == kPieceBytes || (is_ended_ && in_piece_ > 0)) {
-            tag_ = cipher_.end_piece();
+            tag_ = cipher_->end_piece();
             tag_left_ = tag_.size();
             in_piece_ = 0;
-        } else if (sealed_ < plain_.size()) {
-            if (in_piece_ == 0) cipher_.begin_piece(number_++);
-            n = std::min({out.size(), plain_.size() - sealed_, kPieceBytes - in_piece_});
-            cipher_.seal(plain_.bytes().subspan(sealed_, n), out.first(n));
-            sealed_ += n;
+        } else if (!plain_.empty()) {
+            if (in_piece_ == 0) cipher_->begin_piece(number_++);
+            n = std::min({out.size(), plain_.size(), kPieceBytes - in_piece_});
+            cipher_->seal(plain_.first(n), out.first(n));
+            plain_ = plain_.subspan(n);
             in_piece_ += n;
         } else {
             break;
@@ -53,14 +66,18 @@ base::MutableBytes SealingSource::seal_into(base::MutableBytes out) {
 Task<Result<std::size_t>> SealingSource::read(base::MutableBytes out) {
     base::MutableBytes rest = seal_into(out);
     while (!rest.empty() && !is_ended_) {
-        plain_.resize(0);
-        sealed_ = 0;
-        auto got = co_await source_->read(plain_.spare());
+        const base::MutableBytes room = room_for(rest);
+        auto got = co_await source_->read(room);
         CO_TRY_ASSIGN(const std::size_t n, got);
-        plain_.resize(n);
+        plain_ = room.first(n);
         size_ += n;
         is_ended_ = n == 0;
         rest = seal_into(rest);
+    }
+    if (is_ended_ && cipher_) {
+        HAMSTER_ASSERT(in_piece_ == 0, in_piece_);
+        length_tag_ = cipher_->length_tag(size_);
+        cipher_.reset();
     }
     co_return out.size() - rest.size();
 }
@@ -68,7 +85,12 @@ Task<Result<std::size_t>> SealingSource::read(base::MutableBytes out) {
 Result<Opening> open_extent(Extent* extent, const proto::Blob& blob, const crypto::Key256& key) {
     Opening opening;
     opening.key = key;
-    if (opening.cipher.emplace(key).length_tag(extent->blob_size) != blob.seal().length_tag()) {
+    crypto::BodyCipher& cipher = opening.cipher.emplace(key);
+    // Only the last piece is short, and its tag covers its length. If it is the first one, too,
+    // every read opens it.
+    const bool is_one_piece = extent->blob_size < kPieceBytes;
+    if (!is_one_piece &&
+        base::as_text(cipher.length_tag(extent->blob_size)) != blob.seal().length_tag()) {
         return fail(Code::kCorrupt, "an encrypted body does not have the length it had");
     }
     const std::uint64_t end = extent->offset + extent->length;
@@ -136,6 +158,7 @@ class OpeningReader final : public BodyReader {
     // A last piece that has a buffer to itself, as every small body does, is decrypted there.
     static Result<base::Buffer> open_last(Opening* opening, base::Buffer piece) {
         TRY(opening->cipher->open(opening->number++, piece.writable()));
+        opening->cipher.reset();
         opening->stored = 0;
         piece.resize(piece.size() - kPieceTagBytes);
         return wanted_of(opening, std::move(piece));

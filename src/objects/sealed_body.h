@@ -22,17 +22,22 @@ class SealingSource final : public BodySource {
     runtime::Task<Result<std::size_t>> read(base::MutableBytes out) override;
     // Of the plaintext, so far.
     [[nodiscard]] std::uint64_t size() const { return size_; }
-    std::string length_tag() { return cipher_.length_tag(size_); }
+    // After the end.
+    [[nodiscard]] std::string length_tag() const;
 
   private:
+    // Where the next plaintext goes.
+    base::MutableBytes room_for(base::MutableBytes out);
     // Encrypts what has been read, as far as it fits. Answers what is left of `out`.
     base::MutableBytes seal_into(base::MutableBytes out);
 
     BodySource* source_;
-    crypto::BodyCipher cipher_;
-    base::Buffer plain_;
-    std::size_t sealed_ = 0;    // of plain_
-    std::size_t in_piece_ = 0;  // bytes of the piece that has no tag yet
+    std::optional<crypto::BodyCipher> cipher_;  // until the end
+    crypto::Gcm::Tag length_tag_{};
+    const std::size_t read_bytes_;  // of the source at a time
+    base::Buffer buffer_;           // made when it is needed
+    base::Bytes plain_;             // read, and not encrypted yet
+    std::size_t in_piece_ = 0;      // bytes of the piece that has no tag yet
     crypto::Gcm::Tag tag_{};
     std::size_t tag_left_ = 0;  // bytes at its end that are still to be given out
     bool is_ended_ = false;
@@ -50,7 +55,7 @@ struct Opening {
     std::optional<crypto::BodyCipher> cipher = {};  // of the key; made when it is needed
 };
 // Widens the extent of an encrypted blob to whole pieces. kCorrupt: the blob is longer or shorter
-// than it was.
+// than it was; of a single short piece, its reader says so.
 Result<Opening> open_extent(Extent* extent, const proto::Blob& blob, const crypto::Key256& key);
 
 std::unique_ptr<BodyReader> opening_reader(std::unique_ptr<BodyReader> stored,

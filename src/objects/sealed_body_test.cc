@@ -170,6 +170,45 @@ Task<void> change_bodies(SimNode* node) {
 }
 TEST(SealedBody, KnowsItsLengthAndKey) { on_encrypting_node(change_bodies); }
 
+class OnePiece final : public BodyReader {
+  public:
+    explicit OnePiece(std::string_view text)
+        : piece_(base::Buffer::copy_of(base::as_bytes(text))) {}
+    Task<Result<base::Buffer>> next() override { co_return std::exchange(piece_, {}); }
+
+  private:
+    base::Buffer piece_;
+};
+
+// The first `left` bytes of a body of `size`, as if they were all, with a row that says so.
+Task<bool> opens_when_cut(std::uint64_t size, std::uint64_t left) {
+    const std::string whole = co_await sealed_in_steps(size, size, 2 * kEncrypted);
+    proto::Blob blob;
+    blob.set_size(crypto::sealed_length(left));
+    blob.mutable_seal()->set_length_tag(whole.substr(crypto::sealed_length(size)));
+    Extent extent{base::BlobId(), 0, 1, left, nullptr};
+    std::vector<Opening> openings;
+    auto opening = open_extent(&extent, blob, crypto::Key256());
+    if (!opening) co_return false;
+    openings.push_back(std::move(*opening));
+    const auto reader = opening_reader(std::make_unique<OnePiece>(whole.substr(0, extent.length)),
+                                       std::move(openings));
+    const auto first = co_await reader->next();
+    co_return first.has_value();
+}
+Task<void> cut_in_all_places() {
+    constexpr std::uint64_t kPiece = crypto::kPieceBytes;
+    const std::array<std::uint64_t, 6> sizes{1, 100, kPiece - 1, kPiece, kPiece + 1, 2 * kPiece};
+    for (const std::uint64_t size : sizes) {
+        for (const std::uint64_t left : sizes) {
+            if (left > size) continue;
+            const bool opens = co_await opens_when_cut(size, left);
+            EXPECT_EQ(opens, left == size) << left << " of " << size;
+        }
+    }
+}
+TEST(SealedBody, GivesNoByteWhenItIsCut) { Simulator(1).run(cut_in_all_places()); }
+
 Task<proto::MasterKey> own_master(SimNode* node) {
     auto view = co_await node->group->view();
     co_return **view->master_key("");
@@ -216,7 +255,7 @@ TEST(SealedBody, FollowsItsMasterKey) { on_encrypting_node(rotate); }
 Task<void> drop_unused_master(SimNode* node) {
     auto prepared = co_await node->ring->prepare(node->group->here());
     EXPECT_TRUE(prepared.has_value());
-    const auto seal = node->ring->seal(node->group->here(), Sealer{}, crypto::Key256());
+    const auto seal = node->ring->seal(Sealer{}, crypto::Key256());
     auto rotated = co_await node->ring->rotate("");
     EXPECT_TRUE(rotated.has_value());
     EXPECT_TRUE(node->ring->open(node->group->here(), seal.value(), nullptr));

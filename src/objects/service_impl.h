@@ -171,6 +171,8 @@ class ServiceImpl final : public Service {
     runtime::Task<Result<StoredBody>> store_sealed(BodySource* source,
                                                    std::optional<std::uint64_t> size_hint,
                                                    const Sealer* sealer);
+    runtime::Task<Result<StoredBody>> store_as_it_is(BodySource* source,
+                                                     std::optional<std::uint64_t> size_hint);
     runtime::Task<Result<StoredBody>> store_somewhere(BodySource* source,
                                                       std::optional<std::uint64_t> size_hint);
     runtime::Task<Result<Target>> choose_target(bool is_small);

@@ -103,17 +103,23 @@ S3Error error_of(const Answer& answer) {
 
 runtime::Task<S3Result<Committed>> commit(runtime::World* world, meta::Group* group,
                                           proto::Command command) {
+    auto committed = co_await commit_kept(world, group, &command);
+    co_return committed;
+}
+
+runtime::Task<S3Result<Committed>> commit_kept(runtime::World* world, meta::Group* group,
+                                               proto::Command* command) {
     // Minted here, so that a second proposal is recognised as the same one.
     const base::RequestId id =
         meta::mint_request_id(group->stamp_now(), world->random.id<base::RequestId>());
-    command.set_request_id(std::string(id.view()));
+    command->set_request_id(std::string(id.view()));
     if (base::planted(base::Bug::kRetryAsNew)) {
-        proto::Command first = command;
+        proto::Command first = *command;
         first.clear_request_id();
         (void)co_await group->propose(std::move(first));
     }
     for (int attempt = 1;; ++attempt) {
-        proto::Command copy = command;
+        proto::Command copy = *command;
         auto answer = co_await group->propose(std::move(copy));
         if (answer && answer->status() != Answer::REQUEST_EXPIRED) {
             co_return Committed{std::move(*answer)};

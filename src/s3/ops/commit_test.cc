@@ -25,6 +25,7 @@ class ToldGroup final : public meta::Group {
     }
     Task<Result<meta::View>> view() override { co_return fail(Code::kUnavailable, "no view"); }
     meta::View here() override { return meta::View(nullptr); }
+    [[nodiscard]] std::uint64_t master_key_changes() const override { return 0; }
     std::uint64_t stamp_now() override { return 1'700'000'000'000; }
     std::uint64_t clocks_now() override { return stamp_now(); }
     Task<void> stop() override { co_return; }
