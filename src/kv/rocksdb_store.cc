@@ -7,6 +7,7 @@
 #include <rocksdb/listener.h>
 #include <rocksdb/table.h>
 #include <rocksdb/write_batch.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
@@ -130,6 +131,17 @@ class HealthListener final : public rocksdb::EventListener {
     std::mutex mutex_;
     std::condition_variable changed_;
     rocksdb::SequenceNumber flushed_ = 0;
+};
+
+// Compactions keep a core busy for seconds. They get a third of the weight of threads that serve
+// requests. RocksDB's own low priority would starve them on a busy node, until writes stall.
+class NiceListener final : public rocksdb::EventListener {
+  public:
+    void OnCompactionBegin(rocksdb::DB* /*db*/,
+                           const rocksdb::CompactionJobInfo& /*info*/) override {
+        [[maybe_unused]] static thread_local const int kNiceness =
+            ::nice(5);  // of this thread only
+    }
 };
 
 // What outlives the Store while work for it is on the pool.
@@ -402,6 +414,7 @@ Result<std::unique_ptr<Store>> open_rocksdb(runtime::World* world, const std::st
     database->listener = std::make_shared<HealthListener>();
     rocksdb::Options tuning = tuned(options, env);
     tuning.listeners.push_back(database->listener);
+    tuning.listeners.push_back(std::make_shared<NiceListener>());
     TRY(refuse_headless(tuning.env, path));
     rocksdb::DB* db = nullptr;
     const rocksdb::Status opened = rocksdb::DB::Open(tuning, path, &db);

@@ -5,8 +5,10 @@
 #include <rocksdb/env.h>
 #include <rocksdb/file_system.h>
 #include <rocksdb/perf_context.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <atomic>
 #include <filesystem>
 #include <fstream>
@@ -117,6 +119,24 @@ class RocksDbTest : public testing::Test {
     Result<void> flushed_;
     Result<void> verified_;
 };
+
+bool has_thread_of_niceness(int niceness) {
+    return std::ranges::any_of(fs::directory_iterator("/proc/self/task"), [&](const auto& task) {
+        const auto thread = static_cast<id_t>(std::stoul(task.path().filename()));
+        return ::getpriority(PRIO_PROCESS, thread) == niceness;
+    });
+}
+
+TEST_F(RocksDbTest, CompactionsMakeWayForOtherThreads) {
+    const int own = ::getpriority(PRIO_PROCESS, 0);
+    ASSERT_TRUE(open());
+    for (int i = 0; i < 40; ++i) {  // more tables than RocksDB takes without a compaction
+        ASSERT_TRUE(put("key", "value"));
+        ASSERT_TRUE(flush());
+    }
+    EXPECT_TRUE(has_thread_of_niceness(std::min(own + 5, 19)));
+    EXPECT_EQ(::getpriority(PRIO_PROCESS, 0), own);
+}
 
 TEST_F(RocksDbTest, FullDiskIsSurvived) {
     ASSERT_TRUE(open());

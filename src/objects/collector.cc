@@ -38,7 +38,10 @@ namespace {
 
 constexpr std::size_t kGarbagePage = 512;    // rows looked at between two pauses
 constexpr std::size_t kDroppedAtOnce = 256;  // blobs, by one command and one request to each node
-constexpr std::size_t kMuchGarbage = 16;     // blobs that are due in one partition
+// The same, and the rows of one step, while the collector keeps up: requests wait for each step.
+constexpr std::size_t kGentlyAtOnce = 64;
+constexpr std::uint64_t kBehindMs = 20'000;  // it does not, when garbage has been due for so long
+constexpr std::size_t kMuchGarbage = 8;      // and one step meets so many such blobs
 static_assert(kDroppedAtOnce <= kMaxKeptBlobs);
 constexpr std::uint64_t kFullGraceMs = 5'000;
 // With other nodes: twice the time between two keeps. Covers the seconds by which this node's idea
@@ -205,22 +208,25 @@ Result<void> Collector::add_old(const meta::View& view, Place* place, std::vecto
     const std::uint64_t now_ms = site_->router->system().stamp_now();
     const std::uint64_t before_ms = now_ms - std::min(now_ms, garbage_grace_ms());
     const Stint stint(site_);
-    for (std::size_t room = kGarbagePage; room > 0 && place->partition < base::partitions();) {
+    // A step with less room could not tell whether the collector is behind.
+    for (std::size_t room = kGarbagePage;
+         room >= kMuchGarbage && place->partition < base::partitions();) {
         TRY_ASSIGN(const bool is_mine, is_in(view, place->partition));
+        const std::size_t step = is_behind_ ? room : std::min(room, kGentlyAtOnce);
         std::vector<meta::View::GarbageEntry> entries;
         if (is_mine) {
-            TRY_ASSIGN(entries, view.old_garbage(place->partition, before_ms, place->after, room));
+            TRY_ASSIGN(entries, view.old_garbage(place->partition, before_ms, place->after, step));
             TRY(add_due(view, entries, due));
         }
-        const bool is_last = entries.size() < room;
+        const bool is_last = entries.size() < step;
         room -= std::min(room, entries.size() + 1);
         if (is_last) {
             *place = {static_cast<std::uint16_t>(place->partition + 1), std::nullopt};
         } else {
             place->after = std::move(entries.back());
         }
-        // With much to collect it must keep up with the clients, not make way for them.
-        if (entries.size() < kMuchGarbage && stint.is_over()) break;
+        // When it is behind it must keep up with the clients, not make way for them.
+        if ((!is_behind_ || entries.empty()) && stint.is_over()) break;
     }
     return {};
 }
@@ -234,9 +240,10 @@ Result<bool> Collector::is_in(const meta::View& view, std::uint16_t partition) c
 }
 
 Task<Result<void>> Collector::drop_some(std::vector<Due>* due, bool is_last) {
-    while (due->size() >= kDroppedAtOnce || (is_last && !due->empty())) {
-        const auto rest =
-            due->end() - static_cast<std::ptrdiff_t>(std::min(due->size(), kDroppedAtOnce));
+    const std::size_t at_once =
+        is_behind_ || site_->shards->is_full() ? kDroppedAtOnce : kGentlyAtOnce;
+    while (due->size() >= at_once || (is_last && !due->empty())) {
+        const auto rest = due->end() - static_cast<std::ptrdiff_t>(std::min(due->size(), at_once));
         std::vector<Due> now(std::make_move_iterator(rest), std::make_move_iterator(due->end()));
         due->erase(rest, due->end());
         auto dropped = co_await drop(std::move(now));
@@ -260,10 +267,13 @@ Result<void> Collector::add_due(const meta::View& view,
                                 std::vector<Due>* due) {
     const std::uint64_t now_ms = site_->router->system().stamp_now();
     const std::uint64_t grace_ms = garbage_grace_ms();
+    std::size_t overdue = 0;  // of what can go: haste does nothing for the rest
+    bool is_of_others = !entries.empty();
     Homes all_homes(&view, site_);
     for (const auto& entry : entries) {
         TRY_ASSIGN(std::vector<NodeId> homes, all_homes.of(entry.blob, entry.garbage.blob()));
         if (!is_collector(homes)) continue;
+        is_of_others = false;
         const std::uint64_t bytes = entry.garbage.blob().size();
         const bool is_old = is_older(now_ms, entry.garbage.since_ms(), grace_ms);
         const bool is_waiting =
@@ -271,11 +281,13 @@ Result<void> Collector::add_due(const meta::View& view,
             !std::ranges::all_of(homes, [this](const NodeId& n) { return site_->is_up(n); });
         if (is_old && is_free(entry.blob) && !is_waiting) {
             due->push_back({entry.blob, bytes, std::move(homes)});
+            if (is_older(now_ms, entry.garbage.since_ms(), grace_ms + kBehindMs)) ++overdue;
         } else {
             ++seen_blobs_;
             seen_bytes_ += bytes;
         }
     }
+    if (!is_of_others) is_behind_ = overdue >= kMuchGarbage;
     return {};
 }
 

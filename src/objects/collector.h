@@ -73,6 +73,7 @@ class Collector {
     std::uint64_t round_ms_ = 0;  // cluster time in the last round
     runtime::Time told_time_at_{0};
     runtime::Time walk_at_{INT64_MIN / 2};
+    bool is_behind_ = false;  // by the last garbage that was looked at
     // Garbage that stays, as far as this walk has seen.
     std::uint64_t seen_blobs_ = 0;
     std::uint64_t seen_bytes_ = 0;

@@ -57,6 +57,31 @@ TEST(Collect, OldGarbageGoesBetweenTwoWalks) {
     run_scene({.nodes = 1, .seed = 9, .grace_ms = 150, .level = meta::kLevel}, between_two_walks);
 }
 
+// How many requests the nodes send each other for 500 blobs that have been due for so long.
+Task<int> removals_after(SimCluster* cluster, std::uint64_t due_ms) {
+    for (std::uint64_t i = 0; i < 500; ++i) {
+        auto put = co_await put_on(cluster->node(1), "key", i, 100);
+        EXPECT_TRUE(put.has_value());
+    }
+    co_await cluster->sleep_ms(kGraceMs + due_ms);
+    const int before = cluster->network.calls[RemoteMethod::kRemove];
+    co_await reconcile_all(cluster);
+    EXPECT_EQ(garbage(cluster), 0U);
+    co_return cluster->network.calls[RemoteMethod::kRemove] - before;
+}
+
+Task<void> small_and_large_steps(SimCluster* cluster) {
+    co_await cluster->lay(1, 1, {1, 2});
+    co_await cluster->sleep_ms(130'000);
+    const int in_time = co_await removals_after(cluster, 1'000);
+    EXPECT_GE(in_time, 8);
+    const int behind = co_await removals_after(cluster, 60'000);
+    EXPECT_LE(behind, 3);
+}
+TEST(Collect, TakesSmallStepsUnlessItIsBehind) {
+    run_scene({.nodes = 2, .seed = 10, .grace_ms = kGraceMs}, small_and_large_steps);
+}
+
 Task<void> with_a_node_down(SimCluster* cluster) {
     co_await cluster->lay(1, 2, {1, 2, 3});
     co_await put_all(cluster, 1);

@@ -6,6 +6,12 @@
 
 namespace hamster::shards {
 
+namespace {
+// Each record costs a look into the index, and requests wait for the same loop.
+constexpr std::size_t kRecordsPerTurn = 128;
+constexpr std::size_t kMovesAtOnce = 256;
+}  // namespace
+
 std::shared_ptr<Append> make_seal(ShardId id, const Geometry& geometry, std::uint64_t sealed_ms) {
     std::string payload;
     encode_geometry(payload, geometry);
@@ -108,7 +114,8 @@ runtime::Task<Result<void>> Compactor::rewrite_small(SegmentRef segment) {
     Window window(&core_->files, segment, kSegmentStart, segment->end);
     Appends appends;
     std::size_t bytes = 0;
-    for (;;) {
+    for (std::size_t seen = 1;; ++seen) {
+        if (seen % kRecordsPerTurn == 0) co_await core_->world->clock.sleep(runtime::Micros(0));
         auto step = co_await window.next();
         CO_TRY_ASSIGN(const std::optional<ScanRecord> record, step);
         if (record) {
@@ -118,7 +125,8 @@ runtime::Task<Result<void>> Compactor::rewrite_small(SegmentRef segment) {
             bytes += move->payload.size() + kHeaderBytes;
             appends.push_back(std::move(move));
         }
-        if (bytes >= SmallLane::kGroupBytes || (!record && !appends.empty())) {
+        const bool is_full = bytes >= SmallLane::kGroupBytes || appends.size() == kMovesAtOnce;
+        if (is_full || (!record && !appends.empty())) {
             auto done = co_await append_all(std::exchange(appends, {}));
             CO_TRY(done);
             bytes = 0;

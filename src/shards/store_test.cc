@@ -162,6 +162,28 @@ TEST_F(StoreTest, RemovedSpaceComesBack) {
     EXPECT_LT(machine().allocated_bytes(), 7 * kTinySegment);
 }
 
+// More than the compaction moves at once.
+TEST_F(StoreTest, CompactionKeepsManyTinyShards) {
+    constexpr std::uint64_t kTinyShards = 1000;
+    std::vector<ShardId> gone;
+    for (std::uint64_t i = 0; i < kTinyShards; ++i) {
+        ASSERT_TRUE(is_ok(scene.put(shard(i), pattern(i, 10))));
+        if (i % 5 == 0) gone.push_back(shard(i));
+    }
+    ASSERT_TRUE(is_ok(scene.remove(gone)));
+    for (int round = 0; round < 2; ++round) {  // the first one packs them into one segment
+        ASSERT_TRUE(is_ok(scene.stop_and_restart()));
+        int compacted = 0;
+        while (scene.compact().value()) ASSERT_LT(++compacted, 100);
+        EXPECT_GT(compacted, 0);
+    }
+    EXPECT_EQ(store().stats().shards, kTinyShards - gone.size());
+    for (std::uint64_t i = 0; i < kTinyShards; ++i) {
+        if (i % 5 == 0) continue;
+        ASSERT_EQ(scene.read(shard(i)), pattern(i, 10)) << i;
+    }
+}
+
 TEST_F(StoreTest, CompactionKeepsWhatIsLive) {
     std::vector<ShardId> gone;
     for (std::uint64_t i = 0; i < 200; ++i) {
