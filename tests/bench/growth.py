@@ -18,7 +18,7 @@ import tempfile
 import threading
 import time
 from collections.abc import Callable
-from typing import Any
+from typing import Any, NamedTuple
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path[:0] = [os.path.join(ROOT, "tests", "e2e"), os.path.join(ROOT, "tests")]
@@ -27,6 +27,8 @@ from cluster import BINARY, Cluster, environment, wait_for
 
 BODY = b"x" * 1024
 PATIENCE_S = 7200
+HEARTBEAT_S = 0.1
+DISK_PAUSE_S = 0.05  # a small write that takes longer has met a disk that stood still
 
 
 def bench(node: Any, mode: str, *flags: str) -> subprocess.Popen[bytes]:
@@ -41,14 +43,27 @@ def run_bench(node: Any, mode: str, *flags: str) -> None:
         sys.exit(f"hamster bench {mode} failed")
 
 
+class Span(NamedTuple):
+    begun: float  # of time.time(), as in the logs of the nodes
+    took: float
+
+    def shared_with(self, other: "Span") -> float:
+        end = min(self.begun + self.took, other.begun + other.took)
+        return max(0, end - max(self.begun, other.begun))
+
+
+def p999(spans: list[Span]) -> float:
+    return sorted(span.took for span in spans)[len(spans) * 999 // 1000]
+
+
 class Prober(threading.Thread):
     """Writes and reads small objects through one node, about a hundred a second."""
 
     def __init__(self, node: Any) -> None:
         super().__init__(daemon=True)
         self.client = node.client(60)
-        self.took: list[float] = []
-        self.slow: list[str] = []  # when they began, as in the logs of the nodes
+        self.requests: list[Span] = []
+        self.disk_pauses: list[Span] = []
         self.failed = 0
         self.is_over = False
 
@@ -57,36 +72,40 @@ class Prober(threading.Thread):
         while not self.is_over:
             number += 1
             for method in ("PUT", "GET"):
-                begun = time.monotonic()
+                begun = time.time()
                 body = BODY if method == "PUT" else b""
                 status = self.client.request(method, f"/probe/{number % 1000}", body=body)[0]
-                took = time.monotonic() - begun
-                self.took.append(took)
-                self.note_slow(method, took, 0.1)
+                self.requests.append(Span(begun, time.time() - begun))
                 self.failed += status != 200
                 time.sleep(0.005)
 
-    def note_slow(self, what: str, took: float, limit: float) -> None:
-        if took > limit:
-            at = datetime.datetime.now(datetime.UTC) - datetime.timedelta(seconds=took)
-            self.slow.append(f"{at:%H:%M:%S.%f} {what} {took * 1000:.0f} ms")
-
-    def since(self, first: int) -> str:
-        times = sorted(self.took[first:])
-        p999 = times[len(times) * 999 // 1000] * 1000
-        slow, self.slow = self.slow, []
-        told = f"{len(times)} requests, p99.9 {p999:.1f} ms, longest {times[-1] * 1000:.1f} ms"
-        return told + (f"; slow: {', '.join(slow)}" if slow else "")
+    def since(self, first: int, limit: float) -> str:
+        spans = self.requests[first:]
+        slow = [span for span in spans if span.took > limit]
+        lines = [
+            f"{len(spans)} requests, p99.9 {p999(spans) * 1000:.0f} ms,"
+            f" longest {max(span.took for span in spans) * 1000:.0f} ms,"
+            f" {len(slow)} above {limit * 1000:.0f} ms"
+        ]
+        for span in slow:
+            at = datetime.datetime.fromtimestamp(span.begun, datetime.UTC)
+            still = sum(span.shared_with(pause) for pause in self.disk_pauses)
+            lines.append(
+                f"  {at:%H:%M:%S.%f} {span.took * 1000:.0f} ms,"
+                f" of which the disk stood still for {still * 1000:.0f} ms"
+            )
+        return "\n".join(lines)
 
 
 def watch_disk(path: str, prober: Prober) -> None:
     """The nodes share a disk. When it stands still, so does every write."""
     with open(path, "wb", buffering=0) as file:
         while not prober.is_over:
-            begun = time.monotonic()
+            begun = time.time()
             os.pwrite(file.fileno(), BODY, 0)
             os.fdatasync(file.fileno())
-            prober.note_slow("the disk alone", time.monotonic() - begun, 0.05)
+            if (took := time.time() - begun) > DISK_PAUSE_S:
+                prober.disk_pauses.append(Span(begun, took))
             time.sleep(0.02)
 
 
@@ -120,16 +139,17 @@ def growth(cluster: Cluster, objects: int) -> None:
     path = founder.data_dir + ".probe"
     threading.Thread(target=watch_disk, args=(path, prober), daemon=True).start()
     time.sleep(30)
-    print("alone:", prober.since(0))
+    limit = p999(prober.requests[:]) + HEARTBEAT_S
+    print("alone:", prober.since(0, limit))
     for nodes in (2, 3):
-        first, begun = len(prober.took), time.monotonic()
+        first, begun = len(prober.requests), time.monotonic()
         cluster.grow()
         cluster.wait_voters(nodes, lag=1000, limit_s=PATIENCE_S)
-        print(f"{nodes} nodes after {time.monotonic() - begun:.1f} s:", prober.since(first))
-    first, begun = len(prober.took), time.monotonic()
+        print(f"{nodes} nodes after {time.monotonic() - begun:.1f} s:", prober.since(first, limit))
+    first, begun = len(prober.requests), time.monotonic()
     wait_for("redundancy of all objects", lambda: is_all_redundant(cluster), PATIENCE_S, 2)
     cluster.wait_redundant(PATIENCE_S)
-    print(f"redundant after {time.monotonic() - begun:.0f} s:", prober.since(first))
+    print(f"redundant after {time.monotonic() - begun:.0f} s:", prober.since(first, limit))
     prober.is_over = True
     prober.join()
     print("failed requests:", prober.failed)
