@@ -35,13 +35,20 @@ std::uint64_t opened_length(std::uint64_t sealed_size) {
 
 void BodyCipher::begin_piece(std::uint64_t number) { gcm_.begin_sealing(nonce(kPieces, number)); }
 
-Result<void> BodyCipher::open(std::uint64_t number, Bytes piece, MutableBytes plain) {
-    HAMSTER_ASSERT(!plain.empty() && plain.size() <= kPieceBytes, plain.size());
-    HAMSTER_ASSERT(piece.size() == plain.size() + kPieceTagBytes, piece.size());
-    gcm_.begin_opening(nonce(kPieces, number));
-    gcm_.update(piece.first(plain.size()), plain);
-    if (gcm_.end_opening(piece.last(kPieceTagBytes))) return {};
+void BodyCipher::begin_opening(std::uint64_t number) { gcm_.begin_opening(nonce(kPieces, number)); }
+
+Result<void> BodyCipher::end_opening(Bytes tag) {
+    if (gcm_.end_opening(tag)) return {};
     return fail(Code::kCorrupt, "an encrypted piece does not fit its key or its place");
+}
+
+Result<void> BodyCipher::open(std::uint64_t number, MutableBytes piece) {
+    HAMSTER_ASSERT(piece.size() > kPieceTagBytes && piece.size() <= kSealedPieceBytes,
+                   piece.size());
+    const MutableBytes plain = piece.first(piece.size() - kPieceTagBytes);
+    begin_opening(number);
+    decrypt(plain, plain);
+    return end_opening(piece.last(kPieceTagBytes));
 }
 
 Gcm::Tag BodyCipher::length_tag(std::uint64_t size) {

@@ -33,13 +33,13 @@ class BodyCipher {
     void begin_piece(std::uint64_t number);
     void seal(Bytes plain, MutableBytes out) { gcm_.update(plain, out); }
     Gcm::Tag end_piece() { return gcm_.end_sealing(); }
-    // `piece` is longer than `plain` by the tag. kCorrupt: it is not this piece, and `plain` must
-    // not be used.
-    Result<void> open(std::uint64_t number, Bytes piece, MutableBytes plain);
-    // In place: the plaintext is in front of the tag.
-    Result<void> open(std::uint64_t number, MutableBytes piece) {
-        return open(number, piece, piece.first(piece.size() - kPieceTagBytes));
-    }
+    // It is opened in the same way. kCorrupt: it is not this piece, and the plaintext must not be
+    // used.
+    void begin_opening(std::uint64_t number);
+    void decrypt(Bytes sealed, MutableBytes plain) { gcm_.update(sealed, plain); }
+    Result<void> end_opening(Bytes tag);
+    // All three steps, in place: the plaintext is in front of the tag.
+    Result<void> open(std::uint64_t number, MutableBytes piece);
     // What only a body of this length has, 16 bytes: nobody can cut one off behind a piece.
     Gcm::Tag length_tag(std::uint64_t size);
 

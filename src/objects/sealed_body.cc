@@ -140,19 +140,37 @@ class OpeningReader final : public BodyReader {
     }
 
     Task<Result<base::Buffer>> next_pieces(Opening* opening) {
-        base::Buffer out(
-            std::min<std::uint64_t>(kPiecesAtOnce * kSealedPieceBytes, opening->stored));
+        base::Buffer out(std::min<std::uint64_t>(kPiecesAtOnce * kPieceBytes, opening->stored));
         for (std::size_t i = 0; i < kPiecesAtOnce && opening->stored > 0; ++i) {
-            const base::MutableBytes room =
-                out.spare().first(std::min<std::uint64_t>(kSealedPieceBytes, opening->stored));
-            auto piece = co_await next_sealed(room);
-            CO_TRY(piece);
-            const base::MutableBytes plain = room.first(room.size() - kPieceTagBytes);
-            CO_TRY(opening->cipher->open(opening->number++, *piece, plain));
-            opening->stored -= room.size();
+            const std::size_t sealed = std::min<std::uint64_t>(kSealedPieceBytes, opening->stored);
+            const base::MutableBytes plain = out.spare().first(sealed - kPieceTagBytes);
+            auto opened = co_await open_next(opening, plain);
+            CO_TRY(opened);
+            opening->stored -= sealed;
             out.resize(out.size() + plain.size());
         }
         co_return wanted_of(opening, std::move(out));
+    }
+
+    // A piece and its tag may lie in several buffers. Nothing but the tag is copied.
+    Task<Result<void>> open_next(Opening* opening, base::MutableBytes plain) {
+        opening->cipher->begin_opening(opening->number++);
+        crypto::Gcm::Tag tag{};
+        for (base::MutableBytes tag_left = tag; !tag_left.empty();) {
+            if (used_ == rest_.size()) {
+                auto more = co_await stored_->next();
+                CO_TRY_ASSIGN(rest_, more);
+                used_ = 0;
+                if (rest_.empty()) co_return fail(Code::kCorrupt, "an encrypted body ends early");
+            }
+            const base::Bytes sealed = take(plain.size());
+            opening->cipher->decrypt(sealed, plain.first(sealed.size()));
+            plain = plain.subspan(sealed.size());
+            const base::Bytes of_tag = take(tag_left.size());  // nothing while `plain` has room
+            std::ranges::copy(of_tag, tag_left.begin());
+            tag_left = tag_left.subspan(of_tag.size());
+        }
+        co_return opening->cipher->end_opening(tag);
     }
 
     // A last piece that has a buffer to itself, as every small body does, is decrypted there.
@@ -173,23 +191,11 @@ class OpeningReader final : public BodyReader {
         return plain;
     }
 
-    // As many bytes as `room` has. They are copied there only if they came in several buffers.
-    Task<Result<base::Bytes>> next_sealed(base::MutableBytes room) {
-        for (std::size_t filled = 0; filled < room.size();) {
-            if (used_ == rest_.size()) {
-                auto more = co_await stored_->next();
-                CO_TRY_ASSIGN(rest_, more);
-                used_ = 0;
-                if (rest_.empty()) co_return fail(Code::kCorrupt, "an encrypted body ends early");
-            }
-            const auto some =
-                rest_.bytes().subspan(used_, std::min(room.size() - filled, rest_.size() - used_));
-            used_ += some.size();
-            if (some.size() == room.size()) co_return some;
-            std::memcpy(room.data() + filled, some.data(), some.size());
-            filled += some.size();
-        }
-        co_return room;
+    // Of the buffer in hand.
+    base::Bytes take(std::size_t most) {
+        const base::Bytes some = rest_.bytes().subspan(used_, std::min(most, rest_.size() - used_));
+        used_ += some.size();
+        return some;
     }
 
     std::unique_ptr<BodyReader> stored_;

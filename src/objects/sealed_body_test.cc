@@ -170,30 +170,66 @@ Task<void> change_bodies(SimNode* node) {
 }
 TEST(SealedBody, KnowsItsLengthAndKey) { on_encrypting_node(change_bodies); }
 
-class OnePiece final : public BodyReader {
+class SteppedReader final : public BodyReader {
   public:
-    explicit OnePiece(std::string_view text)
-        : piece_(base::Buffer::copy_of(base::as_bytes(text))) {}
-    Task<Result<base::Buffer>> next() override { co_return std::exchange(piece_, {}); }
+    SteppedReader(std::string text, std::size_t step) : text_(std::move(text)), step_(step) {}
+    Task<Result<base::Buffer>> next() override {
+        const std::string_view some = std::string_view(text_).substr(given_, step_);
+        given_ += some.size();
+        co_return base::Buffer::copy_of(base::as_bytes(some));
+    }
 
   private:
-    base::Buffer piece_;
+    std::string text_;
+    std::size_t step_;
+    std::size_t given_ = 0;
 };
 
-// The first `left` bytes of a body of `size`, as if they were all, with a row that says so.
-Task<bool> opens_when_cut(std::uint64_t size, std::uint64_t left) {
-    const std::string whole = co_await sealed_in_steps(size, size, 2 * kEncrypted);
+// Of `size` bytes, as if `stored` were all of a body, with a row that says so.
+Result<std::unique_ptr<BodyReader>> reader_of(const std::string& stored, std::uint64_t size,
+                                              std::size_t step) {
     proto::Blob blob;
-    blob.set_size(crypto::sealed_length(left));
-    blob.mutable_seal()->set_length_tag(whole.substr(crypto::sealed_length(size)));
-    Extent extent{base::BlobId(), 0, 1, left, nullptr};
+    blob.set_size(crypto::sealed_length(size));
+    blob.mutable_seal()->set_length_tag(stored.substr(stored.size() - crypto::kPieceTagBytes));
+    Extent extent{base::BlobId(), 0, size, size, nullptr};
+    TRY_ASSIGN(Opening opening, open_extent(&extent, blob, crypto::Key256()));
     std::vector<Opening> openings;
-    auto opening = open_extent(&extent, blob, crypto::Key256());
-    if (!opening) co_return false;
-    openings.push_back(std::move(*opening));
-    const auto reader = opening_reader(std::make_unique<OnePiece>(whole.substr(0, extent.length)),
-                                       std::move(openings));
-    const auto first = co_await reader->next();
+    openings.push_back(std::move(opening));
+    return opening_reader(std::make_unique<SteppedReader>(stored.substr(0, extent.length), step),
+                          std::move(openings));
+}
+
+Task<Result<std::string>> opened_in_steps(std::string stored, std::size_t step) {
+    CO_TRY_ASSIGN(const auto reader, reader_of(stored, kEncrypted, step));
+    std::string all;
+    while (true) {
+        auto next = co_await reader->next();
+        CO_TRY(next);
+        if (next->empty()) co_return all;
+        all += base::as_text(next->bytes());
+    }
+}
+Task<void> open_in_all_steps() {
+    constexpr std::size_t kPiece = crypto::kPieceBytes;
+    const std::string stored = co_await sealed_in_steps(kEncrypted, kEncrypted, 2 * kEncrypted);
+    for (const std::size_t step : {13UL, kPiece, kPiece + 7, kPiece + 16, kEncrypted}) {
+        const auto text = co_await opened_in_steps(stored, step);
+        EXPECT_TRUE(text == pattern_text(1, {0, kEncrypted})) << step;
+        for (const std::size_t at : {kPiece - 1, kPiece, kPiece + 15, kEncrypted}) {
+            std::string changed = stored;
+            changed[at] ^= 1;
+            const auto refused = co_await opened_in_steps(std::move(changed), step);
+            EXPECT_FALSE(refused.has_value()) << at << " in steps of " << step;
+        }
+    }
+}
+TEST(SealedBody, OpensHoweverItComes) { Simulator(1).run(open_in_all_steps()); }
+
+Task<bool> opens_when_cut(std::uint64_t size, std::uint64_t left) {
+    const std::string stored = co_await sealed_in_steps(size, size, 2 * kEncrypted);
+    const auto reader = reader_of(stored, left, kEncrypted);
+    if (!reader) co_return false;
+    const auto first = co_await (*reader)->next();
     co_return first.has_value();
 }
 Task<void> cut_in_all_places() {
