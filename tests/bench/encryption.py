@@ -141,7 +141,14 @@ def small(node: Node, mode: str) -> str:
     )
 
 
-def document(rows: list[str]) -> str:
+def cpu_ticks() -> tuple[int, int]:
+    """Since the boot: those that the host of this virtual machine gave to others, and all."""
+    with open("/proc/stat", encoding="ascii") as stat:
+        ticks = [int(word) for word in stat.readline().split()[1:9]]
+    return ticks[-1], sum(ticks)
+
+
+def document(rows: list[str], stolen_share: float) -> str:
     lines = [
         "## Encryption",
         "",
@@ -149,7 +156,8 @@ def document(rows: list[str]) -> str:
             "One node has a bucket with encryption (`AES256`) and one without. They are measured in"
             f" turns: {SMALL_TURNS} times with small objects, and {LARGE_TURNS} times with large"
             " ones and with AES-256-GCM alone on one core (`openssl speed`). All figures are"
-            " medians. In brackets is the 95 % confidence interval."
+            " medians. In brackets is the 95 % confidence interval. Other virtual machines"
+            f" took {100 * stolen_share:.0f} % of the CPU time (steal); that widens the intervals."
         ),
         "",
         "| work | promise | measured | reference | ratio | result |",
@@ -161,12 +169,14 @@ def document(rows: list[str]) -> str:
 
 
 def main() -> None:
+    before = cpu_ticks()
     with Cluster(1) as cluster:
         node = cluster.nodes[0]
         make_buckets(node)
         # Small GETs first: all other work leaves garbage that must be freed.
         rows = [small(node, "get"), small(node, "put"), large(node, "put"), large(node, "get")]
-    write_section("encryption.py", document(rows))
+    stolen, passed = (now - then for now, then in zip(cpu_ticks(), before, strict=True))
+    write_section("encryption.py", document(rows, stolen / passed))
 
 
 if __name__ == "__main__":

@@ -82,11 +82,12 @@ class Prober(threading.Thread):
     def since(self, first: int, limit: float) -> str:
         spans = self.requests[first:]
         slow = [span for span in spans if span.took > limit]
-        lines = [
+        summary = (
             f"{len(spans)} requests, p99.9 {p999(spans) * 1000:.0f} ms,"
             f" longest {max(span.took for span in spans) * 1000:.0f} ms,"
             f" {len(slow)} above {limit * 1000:.0f} ms"
-        ]
+        )
+        lines = [summary]
         for span in slow:
             at = datetime.datetime.fromtimestamp(span.begun, datetime.UTC)
             still = sum(span.shared_with(pause) for pause in self.disk_pauses)
