@@ -5,6 +5,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "objects/ahead_reader.h"
 #include "objects/sealed_body.h"
 #include "objects/service_impl.h"
 #include "objects/stripe_fetch.h"
@@ -268,7 +269,17 @@ Task<Result<std::unique_ptr<BodyReader>>> ServiceImpl::open(meta::View view,
     }
     auto opened = co_await open_extents(std::move(extents));
     if (!opened || !has_sealed) co_return opened;
-    co_return opening_reader(std::move(*opened), std::move(openings));
+    // A long body is decrypted on the pool while the loop sends, if the node has room for that:
+    // for the buffers ahead, the reader's, and the ciphertext of one.
+    const std::uint64_t job_bytes = kPiecesOnPool * crypto::kPieceBytes;
+    Lease lease(budget_);
+    if (range.length <= kBuffersAhead * job_bytes ||
+        !lease.widen_to((kBuffersAhead + 2) * job_bytes)) {
+        co_return opening_reader(std::move(*opened), std::move(openings), nullptr);
+    }
+    LoopState* const loop = loop_of(co_await runtime::asio::this_coro::executor);
+    co_return ahead_reader(opening_reader(std::move(*opened), std::move(openings), &control_->pool),
+                           &loop->gate, std::move(lease));
 }
 
 Task<Result<std::unique_ptr<BodyReader>>> ServiceImpl::open_blob(meta::View view,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <list>
 #include <utility>
 
 #include "base/assert.h"
@@ -109,8 +110,9 @@ namespace {
 
 class OpeningReader final : public BodyReader {
   public:
-    OpeningReader(std::unique_ptr<BodyReader> stored, std::vector<Opening> openings)
-        : stored_(std::move(stored)), openings_(std::move(openings)) {}
+    OpeningReader(std::unique_ptr<BodyReader> stored, std::vector<Opening> openings,
+                  runtime::BlockingPool* pool)
+        : stored_(std::move(stored)), openings_(std::move(openings)), pool_(pool) {}
 
     Task<Result<base::Buffer>> next() override {
         while (at_ < openings_.size() && openings_[at_].take == 0) {
@@ -118,59 +120,51 @@ class OpeningReader final : public BodyReader {
         }
         if (at_ == openings_.size()) co_return base::Buffer();
         Opening* const opening = &openings_[at_];
-        if (opening->key && !opening->cipher) opening->cipher.emplace(*opening->key);
-        if (opening->cipher && opening->stored <= kSealedPieceBytes && used_ == rest_.size()) {
-            auto more = co_await stored_->next();
-            CO_TRY_ASSIGN(rest_, more);
-            used_ = 0;
-            if (rest_.size() == opening->stored)
-                co_return open_last(opening, std::exchange(rest_, {}));
+        if (!opening->key) {
+            // What comes in one buffer from below never belongs to two extents.
+            auto plain = co_await stored_->next();
+            if (plain) opening->take -= std::min<std::uint64_t>(opening->take, plain->size());
+            co_return plain;
         }
-        auto read = opening->cipher ? next_pieces(opening) : next_plain(opening);
-        auto piece = co_await std::move(read);
-        co_return piece;
-    }
-
-  private:
-    // What comes in one piece from below never belongs to two extents.
-    Task<Result<base::Buffer>> next_plain(Opening* opening) {
-        auto plain = co_await stored_->next();
-        if (plain) opening->take -= std::min<std::uint64_t>(opening->take, plain->size());
+        if (!opening->cipher) opening->cipher.emplace(*opening->key);
+        const std::size_t pieces = pool_ != nullptr ? kPiecesOnPool : kPiecesAtOnce;
+        const std::size_t sealed = std::min(pieces * kSealedPieceBytes, opening->stored);
+        while (unused_ < sealed) {
+            auto more = co_await stored_->next();
+            CO_TRY(more);
+            if (more->empty()) co_return fail(Code::kCorrupt, "an encrypted body ends early");
+            if (sealed <= kSealedPieceBytes && unused_ == 0 && more->size() == sealed) {
+                co_return open_last(opening, std::move(*more));
+            }
+            unused_ += more->size();
+            in_hand_.push_back(std::move(*more));
+        }
+        if (pool_ == nullptr) co_return open_pieces(opening, sealed);
+        auto work = [this, opening, sealed] { return open_pieces(opening, sealed); };
+        auto plain = co_await runtime::run_blocking(pool_, work, runtime::WorkKind::kComputes);
         co_return plain;
     }
 
-    Task<Result<base::Buffer>> next_pieces(Opening* opening) {
-        base::Buffer out(std::min<std::uint64_t>(kPiecesAtOnce * kPieceBytes, opening->stored));
-        for (std::size_t i = 0; i < kPiecesAtOnce && opening->stored > 0; ++i) {
-            const std::size_t sealed = std::min<std::uint64_t>(kSealedPieceBytes, opening->stored);
-            const base::MutableBytes plain = out.spare().first(sealed - kPieceTagBytes);
-            auto opened = co_await open_next(opening, plain);
-            CO_TRY(opened);
-            opening->stored -= sealed;
-            out.resize(out.size() + plain.size());
+  private:
+    // The pieces in the next `sealed` bytes. One may lie in several buffers; only tags are copied.
+    Result<base::Buffer> open_pieces(Opening* opening, std::size_t sealed) {
+        base::Buffer out(crypto::opened_length(sealed));
+        opening->stored -= sealed;
+        while (sealed > 0) {
+            const std::size_t length = std::min(kSealedPieceBytes, sealed) - kPieceTagBytes;
+            sealed -= length + kPieceTagBytes;
+            opening->cipher->begin_opening(opening->number++);
+            consume(out.spare().first(length), [&](base::Bytes some, base::MutableBytes plain) {
+                opening->cipher->decrypt(some, plain);
+            });
+            crypto::Gcm::Tag tag{};
+            consume(tag, [](base::Bytes some, base::MutableBytes copy) {
+                std::ranges::copy(some, copy.begin());
+            });
+            TRY(opening->cipher->end_opening(tag));
+            out.resize(out.size() + length);
         }
-        co_return wanted_of(opening, std::move(out));
-    }
-
-    // A piece and its tag may lie in several buffers. Nothing but the tag is copied.
-    Task<Result<void>> open_next(Opening* opening, base::MutableBytes plain) {
-        opening->cipher->begin_opening(opening->number++);
-        crypto::Gcm::Tag tag{};
-        for (base::MutableBytes tag_left = tag; !tag_left.empty();) {
-            if (used_ == rest_.size()) {
-                auto more = co_await stored_->next();
-                CO_TRY_ASSIGN(rest_, more);
-                used_ = 0;
-                if (rest_.empty()) co_return fail(Code::kCorrupt, "an encrypted body ends early");
-            }
-            const base::Bytes sealed = take(plain.size());
-            opening->cipher->decrypt(sealed, plain.first(sealed.size()));
-            plain = plain.subspan(sealed.size());
-            const base::Bytes of_tag = take(tag_left.size());  // nothing while `plain` has room
-            std::ranges::copy(of_tag, tag_left.begin());
-            tag_left = tag_left.subspan(of_tag.size());
-        }
-        co_return opening->cipher->end_opening(tag);
+        return wanted_of(opening, std::move(out));
     }
 
     // A last piece that has a buffer to itself, as every small body does, is decrypted there.
@@ -191,25 +185,35 @@ class OpeningReader final : public BodyReader {
         return plain;
     }
 
-    // Of the buffer in hand.
-    base::Bytes take(std::size_t most) {
-        const base::Bytes some = rest_.bytes().subspan(used_, std::min(most, rest_.size() - used_));
-        used_ += some.size();
-        return some;
+    // Hands as many bytes as `out` has to `use`, buffer by buffer, each with its part of `out`.
+    template <class Use>
+    void consume(base::MutableBytes out, const Use& use) {
+        unused_ -= out.size();
+        while (!out.empty()) {
+            const base::Bytes left = in_hand_.front().bytes().subspan(used_);
+            const std::size_t n = std::min(out.size(), left.size());
+            use(left.first(n), out.first(n));
+            out = out.subspan(n);
+            used_ = n == left.size() ? 0 : used_ + n;
+            if (used_ == 0) in_hand_.pop_front();
+        }
     }
 
     std::unique_ptr<BodyReader> stored_;
     std::vector<Opening> openings_;
+    runtime::BlockingPool* pool_;
     std::size_t at_ = 0;
-    base::Buffer rest_;
-    std::size_t used_ = 0;
+    std::list<base::Buffer> in_hand_;  // an empty deque would allocate, for each small GET
+    std::size_t used_ = 0;             // bytes of the first of them
+    std::size_t unused_ = 0;           // of all
 };
 
 }  // namespace
 
 std::unique_ptr<BodyReader> opening_reader(std::unique_ptr<BodyReader> stored,
-                                           std::vector<Opening> openings) {
-    return std::make_unique<OpeningReader>(std::move(stored), std::move(openings));
+                                           std::vector<Opening> openings,
+                                           runtime::BlockingPool* pool) {
+    return std::make_unique<OpeningReader>(std::move(stored), std::move(openings), pool);
 }
 
 }  // namespace hamster::objects

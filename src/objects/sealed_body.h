@@ -58,7 +58,12 @@ struct Opening {
 // than it was; of a single short piece, its reader says so.
 Result<Opening> open_extent(Extent* extent, const proto::Blob& blob, const crypto::Key256& key);
 
+// Decrypted in one job of the pool: enough to pay for the two changes of thread.
+inline constexpr std::size_t kPiecesOnPool = 8;
+
+// Decrypts on `pool`; without one, on the loop.
 std::unique_ptr<BodyReader> opening_reader(std::unique_ptr<BodyReader> stored,
-                                           std::vector<Opening> openings);
+                                           std::vector<Opening> openings,
+                                           runtime::BlockingPool* pool);
 
 }  // namespace hamster::objects

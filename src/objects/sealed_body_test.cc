@@ -67,6 +67,22 @@ Task<void> look_at_what_is_stored(SimNode* node) {
 }
 TEST(SealedBody, LiesEncrypted) { on_encrypting_node(look_at_what_is_stored); }
 
+// Long enough to be decrypted on the pool, in ranges that begin and end anywhere.
+Task<void> read_long_ranges(SimNode* node) {
+    constexpr std::uint64_t kJob = kPiecesOnPool * crypto::kPieceBytes;
+    constexpr std::uint64_t kLong = 5 * kJob + 1;
+    auto put = co_await node->put("key", 1, kLong);
+    EXPECT_TRUE(put.has_value());
+    for (const std::uint64_t from : {0UL, 1UL, kJob - 1, kJob + crypto::kPieceBytes}) {
+        for (const std::uint64_t to : {kLong - kJob, kLong - 1, kLong}) {
+            const ByteRange range{from, to - from};
+            auto text = co_await node->get("key", range);
+            EXPECT_TRUE(text == pattern_text(1, range)) << from << " to " << to;
+        }
+    }
+}
+TEST(SealedBody, OpensLongRanges) { on_encrypting_node(read_long_ranges); }
+
 Task<std::string> sealed_in_steps(std::uint64_t size, std::uint64_t announced, std::size_t step) {
     testing::PatternSource plain(1, size);
     SealingSource sealing(&plain, crypto::Key256(), announced);
@@ -196,7 +212,7 @@ Result<std::unique_ptr<BodyReader>> reader_of(const std::string& stored, std::ui
     std::vector<Opening> openings;
     openings.push_back(std::move(opening));
     return opening_reader(std::make_unique<SteppedReader>(stored.substr(0, extent.length), step),
-                          std::move(openings));
+                          std::move(openings), nullptr);
 }
 
 Task<Result<std::string>> opened_in_steps(std::string stored, std::size_t step) {
