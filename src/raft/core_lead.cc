@@ -183,7 +183,7 @@ void Core::on_accepted(const NodeId& from, Progress& peer, const RaftMessage::Ap
     if (is_news) {
         peer.match = index;
         peer.next = std::max(peer.next, LogIndex{index.value + 1});
-        peer.lags = false;
+        peer.lags_since.reset();
     }
     while (!peer.in_flight.empty() && peer.in_flight.front() <= index) peer.in_flight.pop_front();
     const LogIndex received{reply.received()};
@@ -196,11 +196,13 @@ void Core::on_accepted(const NodeId& from, Progress& peer, const RaftMessage::Ap
         peer.waits_for_reply = false;
         peer.next = LogIndex{std::max(peer.match, std::min(received, log_.last().index)).value + 1};
     } else if (peer.state == State::kReplicate && received < expected && !is_news) {
-        // Twice in a row: what was sent before both heartbeats did not arrive.
-        if (peer.lags) {
+        // Twice in a row: what was sent before both heartbeats did not arrive. Not within one tick:
+        // each round of reads is a heartbeat, and who was busy answers hundreds of old ones at
+        // once.
+        if (!peer.lags_since) {
+            peer.lags_since = ticks_;
+        } else if (*peer.lags_since < ticks_) {
             peer.probe_from(LogIndex{std::max(peer.match, received).value + 1});
-        } else {
-            peer.lags = true;
         }
     }
     if (!is_news) return;

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <optional>
 
 #include "base/ids.h"
 
@@ -19,17 +20,18 @@ struct Progress {
     base::LogIndex next;                   // to be sent
     bool is_loading = false;               // a Send is with the driver
     bool waits_for_reply = false;          // kProbe: sent, not answered
-    bool lags = false;                     // kReplicate: a heartbeat's reply lacked what was sent
     bool is_active = true;                 // heard since the last quorum check
     std::uint64_t ticks_since_heard = 0;   // or since this node began to lead it
     std::uint64_t round = 0;               // the latest one it confirmed
     std::deque<base::LogIndex> in_flight;  // last entries of appends under way
+    // kReplicate: the tick at which a heartbeat's reply lacked what was sent.
+    std::optional<std::uint64_t> lags_since;
 
     void probe_from(base::LogIndex index) {
         state = State::kProbe;
         next = index;
         waits_for_reply = false;
-        lags = false;
+        lags_since.reset();
         in_flight.clear();
     }
 };

@@ -18,6 +18,7 @@ constexpr runtime::Micros kFullDiskRetry{1'000'000};
 constexpr std::uint64_t kMostWaiting = 4;
 constexpr runtime::Micros kLogBehindState{2'000'000};
 constexpr runtime::Micros kLookAgain{10'000};
+constexpr runtime::Micros kBacklogGap{1'000};
 // Reading so much takes a newcomer longer than a snapshot of most states.
 constexpr std::uint64_t kLongLogBytes = 64ULL << 20;
 constexpr int kUnledElections = 4;  // so long others may find a leader among themselves
@@ -271,11 +272,10 @@ void Driver::pump() {
         enqueue(output);
         for (proto::RaftMessage& message : output.messages) post(std::move(message));
         for (Send& send : output.sends) {
-            if (send.first > send.last || is_cached(send.first)) {
+            if (send.first > send.last || last_in_message(send) == send.last) {
                 send_from_cache(std::move(send));
             } else {
-                runtime::spawn(world_->executor, gate_, "raft load",
-                               send_from_disk(std::move(send)));
+                runtime::spawn(world_->executor, gate_, "raft load", send_backlog(std::move(send)));
             }
         }
         for (const NodeId& to : output.snapshots) transport_->send_snapshot(to);
@@ -387,17 +387,36 @@ bool Driver::is_cached(LogIndex index) const {
            index.value <= cache_.back().index();
 }
 
-void Driver::send_from_cache(Send send) {
+// As far as one message takes the entries from the cache. Before `send.first`: it has none.
+LogIndex Driver::last_in_message(const Send& send) const {
     std::uint64_t bytes = 0;
-    LogIndex last{send.first.value - 1};
-    for (LogIndex at = send.first; at <= send.last && is_cached(at); ++at.value) {
-        const Entry& entry = cache_[at.value - cache_.front().index()];
-        bytes += cost_of(entry);
+    LogIndex at = send.first;
+    for (; at <= send.last && is_cached(at); ++at.value) {
+        bytes += cost_of(cache_[at.value - cache_.front().index()]);
         if (at > send.first && bytes > options_.message_bytes) break;
-        *send.message.mutable_append()->add_entries() = entry;
-        last = at;
+    }
+    return LogIndex{at.value - 1};
+}
+
+void Driver::send_from_cache(Send send) {
+    const LogIndex last = last_in_message(send);
+    for (LogIndex at = send.first; at <= last; ++at.value) {
+        *send.message.mutable_append()->add_entries() = cache_[at.value - cache_.front().index()];
     }
     finish_send(std::move(send), last);
+}
+
+// One message at a time, with the loop's other work in between: a whole window would keep all
+// requests waiting.
+Task<void> Driver::send_backlog(Send send) {
+    if (is_cached(send.first)) co_await world_->clock.sleep(kBacklogGap);
+    if (stopping_ || failed_ || core_->term().value != send.message.term()) co_return;
+    if (is_cached(send.first)) {
+        send_from_cache(std::move(send));
+    } else {
+        co_await send_from_disk(std::move(send));
+    }
+    pump();
 }
 
 // The entries may be cut off or replaced while they are read: then the term has changed as well.
@@ -422,7 +441,6 @@ Task<void> Driver::send_from_disk(Send send) {
         last = LogIndex{send.first.value - 1};
     }
     finish_send(std::move(send), last);
-    pump();
 }
 
 void Driver::finish_send(Send send, LogIndex last) {

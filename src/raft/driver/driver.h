@@ -51,9 +51,9 @@ class StateMachine {
 struct DriverOptions {
     Options core;
     runtime::Micros tick{50'000};
-    std::uint64_t cache_bytes = 32ULL << 20;   // of entries, for followers that keep up
-    std::uint64_t message_bytes = 1ULL << 20;  // of entries in one append, at least one entry
-    std::size_t max_waiting = 4096;            // proposals and reads under way
+    std::uint64_t cache_bytes = 32ULL << 20;  // of entries, for followers that keep up
+    std::uint64_t message_bytes = 256 << 10;  // of entries in one append, at least one entry
+    std::size_t max_waiting = 4096;           // proposals and reads under way
     CatchUpOptions catch_up;
     // Role, term, leader or members changed. May look, must not call anything that acts; may be
     // empty.
@@ -218,7 +218,9 @@ class Driver {
     void note_chains(const std::vector<proto::Entry>& written);
     void uncache_from(LogIndex index);
     void trim_cache();
+    [[nodiscard]] LogIndex last_in_message(const Send& send) const;
     void send_from_cache(Send send);
+    runtime::Task<void> send_backlog(Send send);
     runtime::Task<void> send_from_disk(Send send);
     [[nodiscard]] bool is_cached(LogIndex index) const;
     void finish_send(Send send, LogIndex last);

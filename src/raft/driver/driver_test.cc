@@ -294,6 +294,56 @@ TEST(Driver, WhoComesBackCatchesUpWithFasterWriters) {
     }
 }
 
+// Simulated time stands still while the loop works.
+TEST(Driver, ABacklogIsNotSentInOneGo) {
+    Cluster cluster(9, 3, 0, {.cache_bytes = 1 << 20, .catch_up = {1 << 20, 1024}});
+    ASSERT_TRUE(work_until(cluster, [&] { return cluster.acknowledged.size() >= 3; }));
+    Member& behind = cluster.members[(cluster.leader()->number + 1) % 3];
+    cluster.crash(behind);
+    write_hard(cluster, Micros(1'000'000));
+    std::map<runtime::Time, std::size_t> appends;
+    cluster.holds_back = [&](const proto::RaftMessage& message) {
+        const bool is_for_it = message.to() == node_id(behind.number).view();
+        if (is_for_it && message.append().entries_size() > 0) ++appends[cluster.sim.now()];
+        return false;
+    };
+    cluster.max_delay_us = 1;  // in order
+    cluster.boot(behind);
+    cluster.sim.run_for(Micros(5'000'000));
+    cluster.holds_back = nullptr;
+    ASSERT_TRUE(is_settled(cluster)) << describe(cluster);
+    EXPECT_GT(appends.size(), Options().window);
+    for (const auto& [at, count] : appends) EXPECT_LE(count, 2U);  // the last one need not wait
+    check_end(cluster);
+}
+
+// A follower that was busy answers many old heartbeats at once.
+TEST(Driver, OldAnswersDoNotMakeTheLeaderSendAgainAndAgain) {
+    Cluster cluster(9, 3);
+    ASSERT_TRUE(work_until(cluster, [&] { return cluster.acknowledged.size() >= 3; }));
+    cluster.sim.run_for(Micros(1'000'000));
+    Member& leader = *cluster.leader();
+    const std::string busy(node_id((leader.number + 1) % 3).view());
+    proto::RaftMessage answer;
+    std::size_t appends = 0;
+    cluster.holds_back = [&](const proto::RaftMessage& message) {
+        if (message.from() == busy && message.has_append_reply()) answer = message;
+        const bool is_append = message.to() == busy && message.append().entries_size() > 0;
+        appends += is_append ? 1 : 0;
+        return is_append;
+    };
+    runtime::spawn(leader.machine->world().executor, *leader.gate, "propose",
+                   propose(&leader, "command"));
+    cluster.sim.run_for(Micros(300'000));
+    ASSERT_TRUE(answer.append_reply().accepted());
+    appends = 0;
+    for (int i = 0; i < 300; ++i) leader.driver->receive(answer);
+    EXPECT_LE(appends, 2U);
+    cluster.holds_back = nullptr;
+    cluster.sim.run_for(Micros(1'000'000));
+    EXPECT_TRUE(is_settled(cluster)) << describe(cluster);
+}
+
 // Its heartbeats go on, for they need no disk.
 TEST(Driver, ALeaderWhoseDiskHangsMakesWay) {
     constexpr Micros kThousandTimes{400'000};
