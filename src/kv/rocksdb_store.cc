@@ -7,9 +7,13 @@
 #include <rocksdb/listener.h>
 #include <rocksdb/table.h>
 #include <rocksdb/write_batch.h>
+#include <sched.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <condition_variable>
 #include <mutex>
@@ -133,14 +137,41 @@ class HealthListener final : public rocksdb::EventListener {
     rocksdb::SequenceNumber flushed_ = 0;
 };
 
-// Compactions keep a core busy for seconds. They get a third of the weight of threads that serve
-// requests. RocksDB's own low priority would starve them on a busy node, until writes stall.
-class NiceListener final : public rocksdb::EventListener {
+// Flushes and compactions keep a core busy for seconds, on all nodes at the same time.
+class YieldingListener final : public rocksdb::EventListener {
   public:
+    void OnFlushBegin(rocksdb::DB* /*db*/, const rocksdb::FlushJobInfo& /*info*/) override {
+        yield_once();
+    }
     void OnCompactionBegin(rocksdb::DB* /*db*/,
                            const rocksdb::CompactionJobInfo& /*info*/) override {
-        [[maybe_unused]] static thread_local const int kNiceness =
-            ::nice(5);  // of this thread only
+        yield_once();
+    }
+
+  private:
+    static constexpr int kNicer = 5;
+    static constexpr std::uint64_t kLongSliceNs = 20'000'000;
+
+    // struct sched_attr of sched_setattr(2), which glibc 2.36 does not have.
+    struct Scheduling {
+        std::uint32_t size = sizeof(Scheduling);
+        std::uint32_t policy = SCHED_BATCH;
+        std::uint64_t flags = 0;
+        std::int32_t niceness = 0;
+        std::uint32_t priority = 0;
+        std::uint64_t slice_ns = 0;
+        std::array<std::uint64_t, 2> unused{};
+    };
+
+    // The thread gets a third of the weight of those that serve requests. RocksDB's own low
+    // priority would starve it on a busy node, until writes stall. Since Linux 6.12 a thread with
+    // a long time slice gives up its core at once when one with a shorter slice wakes up.
+    static void yield_once() {
+        static thread_local bool has_yielded = false;
+        if (std::exchange(has_yielded, true)) return;
+        [[maybe_unused]] const int niceness = ::nice(kNicer);  // of this thread only
+        Scheduling scheduling{.niceness = ::getpriority(PRIO_PROCESS, 0), .slice_ns = kLongSliceNs};
+        (void)::syscall(SYS_sched_setattr, 0, &scheduling, 0);  // if refused, it is nice at least
     }
 };
 
@@ -414,7 +445,7 @@ Result<std::unique_ptr<Store>> open_rocksdb(runtime::World* world, const std::st
     database->listener = std::make_shared<HealthListener>();
     rocksdb::Options tuning = tuned(options, env);
     tuning.listeners.push_back(database->listener);
-    tuning.listeners.push_back(std::make_shared<NiceListener>());
+    tuning.listeners.push_back(std::make_shared<YieldingListener>());
     TRY(refuse_headless(tuning.env, path));
     rocksdb::DB* db = nullptr;
     const rocksdb::Status opened = rocksdb::DB::Open(tuning, path, &db);

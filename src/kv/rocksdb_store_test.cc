@@ -120,21 +120,22 @@ class RocksDbTest : public testing::Test {
     Result<void> verified_;
 };
 
-bool has_thread_of_niceness(int niceness) {
-    return std::ranges::any_of(fs::directory_iterator("/proc/self/task"), [&](const auto& task) {
+std::ptrdiff_t batch_threads_of_niceness(int niceness) {
+    return std::ranges::count_if(fs::directory_iterator("/proc/self/task"), [&](const auto& task) {
         const auto thread = static_cast<id_t>(std::stoul(task.path().filename()));
-        return ::getpriority(PRIO_PROCESS, thread) == niceness;
+        return ::getpriority(PRIO_PROCESS, thread) == niceness &&
+               ::sched_getscheduler(static_cast<pid_t>(thread)) == SCHED_BATCH;
     });
 }
 
-TEST_F(RocksDbTest, CompactionsMakeWayForOtherThreads) {
+TEST_F(RocksDbTest, FlushesAndCompactionsMakeWayForOtherThreads) {
     const int own = ::getpriority(PRIO_PROCESS, 0);
     ASSERT_TRUE(open());
     for (int i = 0; i < 40; ++i) {  // more tables than RocksDB takes without a compaction
         ASSERT_TRUE(put("key", "value"));
         ASSERT_TRUE(flush());
     }
-    EXPECT_TRUE(has_thread_of_niceness(std::min(own + 5, 19)));
+    EXPECT_GE(batch_threads_of_niceness(std::min(own + 5, 19)), 2);
     EXPECT_EQ(::getpriority(PRIO_PROCESS, 0), own);
 }
 

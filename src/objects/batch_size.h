@@ -11,7 +11,7 @@ namespace hamster::objects {
 
 class BatchSize {
   public:
-    static constexpr std::size_t kLeast = 4;
+    static constexpr std::size_t kLeast = 2;
     static constexpr std::size_t kMost = 32;
 
     [[nodiscard]] std::size_t value() const { return value_; }
@@ -27,9 +27,9 @@ class BatchSize {
     }
 
   private:
-    static constexpr std::chrono::milliseconds kHarmless{20};
+    static constexpr std::chrono::milliseconds kHarmless{10};
 
-    std::size_t value_ = 2 * kLeast;
+    std::size_t value_ = 4 * kLeast;
     std::chrono::microseconds fastest_ = std::chrono::hours(1);
 };
 

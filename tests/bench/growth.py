@@ -7,6 +7,8 @@ usage: tests/bench/growth.py growth|joiner|overwrites [NUMBER]      needs a rele
               notice, and whether all objects can be read while any one of the nodes is down
   joiner      a node joins one that has so many objects (1,000,000), while 64 clients write
   overwrites  64 clients write over 10,000 objects of 4 KiB for so many seconds (600): the disk
+
+The nodes' directories are made in TMPDIR. With TMPDIR=/dev/shm no pause of a disk is measured.
 """
 
 import datetime
@@ -23,12 +25,17 @@ from typing import Any, NamedTuple
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path[:0] = [os.path.join(ROOT, "tests", "e2e"), os.path.join(ROOT, "tests")]
 
-from cluster import BINARY, Cluster, environment, wait_for
+from cluster import BINARY, Cluster, Node, environment, wait_for
 
 BODY = b"x" * 1024
 PATIENCE_S = 7200
 HEARTBEAT_S = 0.1
+STATUS_EVERY_S = 2  # as an operator would ask: each answer reads the whole layout
 DISK_PAUSE_S = 0.05  # a small write that takes longer has met a disk that stood still
+
+# On machines of their own, the compactions of one node would take no core from the requests of
+# another. In one session their niceness counts for all nodes.
+Node.has_own_session = False
 
 
 def bench(node: Any, mode: str, *flags: str) -> subprocess.Popen[bytes]:
@@ -64,6 +71,7 @@ class Prober(threading.Thread):
         self.client = node.client(60)
         self.requests: list[Span] = []
         self.disk_pauses: list[Span] = []
+        self.stolen: list[Span] = []
         self.failed = 0
         self.is_over = False
 
@@ -91,9 +99,11 @@ class Prober(threading.Thread):
         for span in slow:
             at = datetime.datetime.fromtimestamp(span.begun, datetime.UTC)
             still = sum(span.shared_with(pause) for pause in self.disk_pauses)
+            stolen = sum(span.shared_with(theft) for theft in self.stolen)
             lines.append(
                 f"  {at:%H:%M:%S.%f} {span.took * 1000:.0f} ms,"
-                f" of which the disk stood still for {still * 1000:.0f} ms"
+                f" of which the disk stood still for {still * 1000:.0f} ms;"
+                f" other virtual machines took {stolen * 1000:.0f} ms of CPU time"
             )
         return "\n".join(lines)
 
@@ -108,6 +118,21 @@ def watch_disk(path: str, prober: Prober) -> None:
             if (took := time.time() - begun) > DISK_PAUSE_S:
                 prober.disk_pauses.append(Span(begun, took))
             time.sleep(0.02)
+
+
+def stolen_s() -> float:
+    """CPU time that the host has given to other virtual machines since the boot."""
+    with open("/proc/stat", encoding="ascii") as stat:
+        return int(stat.readline().split()[8]) / os.sysconf("SC_CLK_TCK")
+
+
+def watch_host(prober: Prober) -> None:
+    before = stolen_s()
+    while not prober.is_over:
+        time.sleep(0.02)
+        if (took := stolen_s() - before) > 0:
+            prober.stolen.append(Span(time.time() - took, took))
+            before += took
 
 
 def is_all_redundant(cluster: Cluster) -> bool:
@@ -139,17 +164,18 @@ def growth(cluster: Cluster, objects: int) -> None:
     prober.start()
     path = founder.data_dir + ".probe"
     threading.Thread(target=watch_disk, args=(path, prober), daemon=True).start()
+    threading.Thread(target=watch_host, args=(prober,), daemon=True).start()
     time.sleep(30)
     limit = p999(prober.requests[:]) + HEARTBEAT_S
     print("alone:", prober.since(0, limit))
     for nodes in (2, 3):
         first, begun = len(prober.requests), time.monotonic()
         cluster.grow()
-        cluster.wait_voters(nodes, lag=1000, limit_s=PATIENCE_S)
+        cluster.wait_voters(nodes, lag=1000, limit_s=PATIENCE_S, every_s=STATUS_EVERY_S)
         print(f"{nodes} nodes after {time.monotonic() - begun:.1f} s:", prober.since(first, limit))
     first, begun = len(prober.requests), time.monotonic()
-    wait_for("redundancy of all objects", lambda: is_all_redundant(cluster), PATIENCE_S, 2)
-    cluster.wait_redundant(PATIENCE_S)
+    wait_for("parity for all", lambda: is_all_redundant(cluster), PATIENCE_S, STATUS_EVERY_S)
+    cluster.wait_redundant(PATIENCE_S, STATUS_EVERY_S)
     print(f"redundant after {time.monotonic() - begun:.0f} s:", prober.since(first, limit))
     prober.is_over = True
     prober.join()

@@ -87,6 +87,9 @@ def hamster(*args, cwd=None, limit_s=CLI_LIMIT_S, binary=BINARY):
 class Node:
     """One node: a directory, and at times a process."""
 
+    # Linux shares the cores evenly between sessions (autogroup), whatever their threads' niceness.
+    has_own_session = True
+
     def __init__(self, home, name, listen_port=None, s3_port=None, data_dir=None):
         self.name = name
         self.data_dir = data_dir or os.path.join(str(home), name)
@@ -122,7 +125,8 @@ class Node:
             self.log_start = log.tell()
             self.process = subprocess.Popen([*self.prefix, self.binary, *args, *extra],
                                             env=environment(), stdout=log, stderr=log,
-                                            start_new_session=True)
+                                            start_new_session=self.has_own_session,
+                                            process_group=None if self.has_own_session else 0)
         if wait:
             self.wait_ready()
         return self
@@ -147,7 +151,7 @@ class Node:
             raise AssertionError(f"{self.name} still runs:\n{self.log()}") from None
 
     def signal(self, number):
-        os.killpg(self.process.pid, number)  # a session of its own, see start
+        os.killpg(self.process.pid, number)  # a process group of its own, see start
         self.stopped = number == signal.SIGSTOP
 
     def kill(self):
@@ -273,14 +277,14 @@ class Cluster:
         leader = self.leader()
         return [n for n in self.running() if n is not leader]
 
-    def wait_voters(self, count, lag=0, limit_s=LIMIT_S, of=None):
+    def wait_voters(self, count, lag=0, limit_s=LIMIT_S, of=None, every_s=0.05):
         """Until so many voters are up and at most `lag` entries behind."""
         def enough():
             members = (of or self.any()).members()
             fit = [m for m in (members or {}).values()
                    if m["role"] in ("leader", "voter") and m["state"] == "up" and m["lag"] <= lag]
             return members if len(fit) == count else None
-        return wait_for(f"{count} voters that are up and caught up", enough, limit_s)
+        return wait_for(f"{count} voters that are up and caught up", enough, limit_s, every_s)
 
     def layout(self, of=None):
         """What the leader says of the layout; None while there is no leader."""
@@ -295,7 +299,7 @@ class Cluster:
             return told.get("profile") == profile and told.get("slots_moving") == 0
         wait_for(lambda: f"the layout of {profile}: {told}", there, limit_s)
 
-    def wait_redundant(self, limit_s=LIMIT_S):
+    def wait_redundant(self, limit_s=LIMIT_S, every_s=0.05):
         """Until every node is up and status says that no shard is missing, moving or damaged."""
         told = {}
         def whole():
@@ -305,7 +309,7 @@ class Cluster:
             return (layout and members and layout["slots_moving"] == 0 and not layout["degraded"]
                     and all(m["state"] in ("up", "drained") and is_whole(m["repair"])
                             for m in members))
-        wait_for(lambda: f"redundancy: {told}", whole, limit_s)
+        wait_for(lambda: f"redundancy: {told}", whole, limit_s, every_s)
 
     def forget(self, node):
         """Of a node that left: no test asks it any more."""
