@@ -24,8 +24,9 @@ Result<std::shared_ptr<const LayoutPlaces>> read_places(const meta::View& view,
     auto read = std::make_shared<LayoutPlaces>();
     read->version = layout.version();
     read->table = placement::Table::of_width(layout.width());
+    auto all = view.places_of(0, base::partitions());
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
-        TRY_ASSIGN(const meta::PartitionPlaces places, view.places(partition));
+        TRY_ASSIGN(const meta::PartitionPlaces places, std::move(all[partition]));
         if (places.nodes.size() != layout.width()) {
             return std::unexpected(corrupt("a partition of another width"));
         }

@@ -1,6 +1,7 @@
 #include <functional>
 
 #include "meta/testing_layout.h"
+#include "meta/txn.h"
 
 namespace hamster::meta {
 namespace {
@@ -34,6 +35,42 @@ TEST_F(LayoutTest, OnlyPartitionsThatChangeGetTheVersion) {
     EXPECT_EQ(places(5).version, 2U);
     refused(set_layout(2, 1, 1, table), Answer::LAYOUT_CHANGED);
     refused(set_layout(4, 1, 1, table), Answer::LAYOUT_CHANGED);
+}
+
+TEST_F(LayoutTest, ManyPartitionsAreReadAsEachAlone) {
+    found(3);
+    const auto expect_same = [this](std::uint16_t first, std::uint16_t end) {
+        const auto all = replica_.view().places_of(first, end);
+        ASSERT_EQ(all.size(), end - first);
+        for (std::uint16_t at = first; at < end; ++at) EXPECT_EQ(all[at - first], places(at)) << at;
+    };
+    expect_same(0, 10);
+    placement::Table table = table_of({1});
+    testing::lay(table, 5, {2});  // the only one with a row
+    EXPECT_EQ(replica_.status(set_layout(0, 1, 0, table)), Answer::OK);
+    expect_same(0, 10);
+    expect_same(6, 10);
+    EXPECT_EQ(lay(1, 1, {1, 2}), Answer::OK);
+    expect_same(0, base::partitions());
+}
+
+TEST_F(LayoutTest, AScanDoesNotChangeTheSum) {
+    found(2);
+    placement::Table table = table_of({1});
+    for (std::uint16_t partition = 5; partition < 9; ++partition)
+        testing::lay(table, partition, {2});
+    EXPECT_EQ(replica_.status(set_layout(0, 1, 0, table)), Answer::OK);
+    const auto change_after = [this](std::uint16_t from, std::uint16_t to, std::size_t limit) {
+        Staging staging(replica_.store());
+        Txn txn(staging, base::LogIndex{1}, 1);
+        EXPECT_TRUE(txn.scan(layout_row(from), layout_row(to), limit).has_value());
+        for (std::uint16_t at = 0; at < 12; ++at) txn.put(layout_row(at), "other");
+        return txn.change_of_sum().value();
+    };
+    const std::uint64_t without = change_after(0, 0, 0);
+    EXPECT_EQ(change_after(0, 12, 100), without);
+    EXPECT_EQ(change_after(6, 8, 100), without);
+    EXPECT_EQ(change_after(0, 12, 2), without);
 }
 
 TEST_F(LayoutTest, OneNodeHasOneSlotAndNeedsNoRows) {

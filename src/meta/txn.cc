@@ -60,6 +60,8 @@ Result<std::vector<Txn::Row>> Txn::scan(std::string_view from, std::string_view 
         if (read_.size() < kMostRemembered) read_.emplace(rows.back().key, rows.back().value);
     }
     TRY(it->status());
+    if (!it->valid() && read_.size() < kMostRemembered)
+        all_read_ = {std::string(from), std::string(to)};
     return rows;
 }
 
@@ -69,7 +71,7 @@ Result<std::uint64_t> Txn::change_of_sum() const {
         if (!is_counted(row)) continue;
         const auto known = read_.find(row);
         std::optional<std::string> looked_up;
-        if (known == read_.end()) {
+        if (known == read_.end() && (row < all_read_.from || row >= all_read_.to)) {
             TRY_ASSIGN(looked_up, staging_.get(row));
         }
         const auto& before = known == read_.end() ? looked_up : known->second;

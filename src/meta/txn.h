@@ -122,7 +122,8 @@ class Txn {
     std::uint64_t lock_ms_;
     Txn* whole_ = nullptr;
     Changes changes_;
-    mutable Changes read_;  // of the rows as they were, for the sum
+    mutable Changes read_;    // of the rows as they were, for the sum
+    mutable Range all_read_;  // of a scan: what read_ lacks of it was not there
     std::vector<Range> ranges_;
     Noted noted_;
 };

@@ -138,6 +138,9 @@ class View {
     [[nodiscard]] Result<proto::Layout> layout() const;
     // first_places() without a row: the founder, or zeros when there is none yet. partition < 4096.
     [[nodiscard]] Result<PartitionPlaces> places(std::uint16_t partition) const;
+    // The same of the partitions from `first` to before `end`, at a fraction of the cost.
+    [[nodiscard]] std::vector<Result<PartitionPlaces>> places_of(std::uint16_t first,
+                                                                 std::uint16_t end) const;
     struct GarbageEntry {
         base::BlobId blob;
         proto::Garbage garbage;

@@ -39,6 +39,20 @@ Result<PartitionPlaces> View::places(std::uint16_t partition) const {
     return first_places(*founder);
 }
 
+std::vector<Result<PartitionPlaces>> View::places_of(std::uint16_t first, std::uint16_t end) const {
+    std::vector<Result<PartitionPlaces>> all;
+    all.reserve(end - first);
+    const auto it = snapshot_->iterate_below(after_prefix(table_prefix(Table::kLayout)));
+    it->seek(layout_row(first));
+    for (std::uint16_t partition = first; partition < end; ++partition) {
+        // A get tells a row that is absent from one that is damaged.
+        const bool is_met = it->valid() && it->key() == layout_row(partition);
+        all.push_back(is_met ? parse_places(it->value()) : places(partition));
+        if (is_met) it->next();
+    }
+    return all;
+}
+
 Result<std::optional<BlobEntry>> View::find_blob(const BlobId& named) const {
     TRY_ASSIGN(auto direct, blob(named));
     if (direct) return BlobEntry{named, std::move(*direct)};

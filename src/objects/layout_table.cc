@@ -12,7 +12,7 @@ using runtime::Task;
 namespace {
 
 // Partitions read between two chances for other requests of the loop.
-constexpr std::uint16_t kPartitionsPerTurn = 64;
+constexpr std::uint16_t kPartitionsPerTurn = 512;
 
 }  // namespace
 
@@ -41,14 +41,15 @@ Task<Result<std::shared_ptr<const LayoutTable>>> LayoutTable::read(runtime::Worl
     // Before the first SetLayout all partitions are alike.
     const std::uint16_t count = layout.version() == 0 ? 1 : base::partitions();
     std::vector<std::vector<base::NodeId>> partitions;
-    for (std::uint16_t partition = 0; partition < count; ++partition) {
-        auto places = view.places(partition);
-        // One partition whose row cannot be read takes nothing new; the others do.
-        const bool is_unreadable = !places && places.error().code == Code::kCorrupt && count > 1;
-        if (!places && !is_unreadable) co_return std::unexpected(std::move(places).error());
-        partitions.push_back(places ? std::move(places->nodes) : std::vector<base::NodeId>{});
-        if ((partition + 1) % kPartitionsPerTurn == 0) {
-            co_await world->clock.sleep(runtime::Micros(0));
+    for (std::uint16_t first = 0; first < count; first += kPartitionsPerTurn) {
+        if (first > 0) co_await world->clock.sleep(runtime::Micros(0));
+        const auto end = std::min(count, static_cast<std::uint16_t>(first + kPartitionsPerTurn));
+        for (auto& places : view.places_of(first, end)) {
+            // One partition whose row cannot be read takes nothing new; the others do.
+            const bool is_unreadable =
+                !places && places.error().code == Code::kCorrupt && count > 1;
+            if (!places && !is_unreadable) co_return std::unexpected(std::move(places).error());
+            partitions.push_back(places ? std::move(places->nodes) : std::vector<base::NodeId>{});
         }
     }
     CO_TRY_ASSIGN(auto leaving, leaving_of(view));

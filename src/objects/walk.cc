@@ -260,10 +260,12 @@ std::vector<std::uint16_t> Walker::partitions_to_restore(const meta::View& view)
         auto operator<=>(const Due&) const = default;
     };
     std::vector<Due> due;
+    std::vector<Result<meta::PartitionPlaces>> all;
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
         const Tally& lacks = partitions_[partition].lacks;
         if (lacks.is_empty()) continue;
-        const auto places = view.places(partition);
+        if (all.empty()) all = view.places_of(0, base::partitions());
+        const auto& places = all[partition];
         const std::ptrdiff_t in_reach = places ? slots_in_reach(*places) : 0;
         due.push_back({lacks.missing.blobs == 0, in_reach, partition});
     }
