@@ -85,7 +85,8 @@ std::set<NodeId> LayoutKeeper::up_now() const {
 
 Task<Result<LayoutRows>> LayoutKeeper::read_rows(meta::View view) {
     auto work = [view, before = places_] { return read_layout(view, before); };
-    auto read = co_await runtime::run_blocking(&control_->pool, std::move(work));
+    auto read = co_await runtime::run_blocking(&control_->pool, std::move(work),
+                                               runtime::WorkKind::kBackground);
     if (read) places_ = read->places;
     co_return read;
 }
@@ -98,14 +99,16 @@ Task<Result<LayoutRows>> LayoutKeeper::read() {
     auto work = [view, all = rows.geometries, now = rows.profile()] {
         return live_geometries(view, all, now);
     };
-    auto live = co_await runtime::run_blocking(&control_->pool, std::move(work));
+    auto live = co_await runtime::run_blocking(&control_->pool, std::move(work),
+                                               runtime::WorkKind::kBackground);
     CO_TRY_ASSIGN(rows.live, live);
     co_return rows;
 }
 
 Task<Result<ReencodeLeft>> LayoutKeeper::count_left(meta::View view, proto::Reencode wanted) {
     auto work = [view, wanted] { return reencode_left(view, wanted); };
-    auto left = co_await runtime::run_blocking(&control_->pool, std::move(work));
+    auto left = co_await runtime::run_blocking(&control_->pool, std::move(work),
+                                               runtime::WorkKind::kBackground);
     co_return left;
 }
 
@@ -139,7 +142,8 @@ Task<Result<bool>> LayoutKeeper::look_for_parity(meta::View view, const LayoutRo
     auto work = [view = std::move(view), all = rows->geometries, now] {
         return live_geometries(view, all, now);
     };
-    auto live = co_await runtime::run_blocking(&control_->pool, std::move(work));
+    auto live = co_await runtime::run_blocking(&control_->pool, std::move(work),
+                                               runtime::WorkKind::kBackground);
     parity_looked_at_ = control_->clock.now();
     parity_look_took_ = parity_looked_at_ - begun;
     CO_TRY(live);
@@ -239,7 +243,7 @@ Task<Result<LayoutStep>> LayoutKeeper::decide(LayoutFacts facts) {
         return next_layout_step(facts);
     };
     auto decided = co_await runtime::run_blocking(&control_->pool, std::move(work),
-                                                  runtime::WorkKind::kComputes);
+                                                  runtime::WorkKind::kBackground);
     co_return decided;
 }
 

@@ -80,8 +80,8 @@ Task<Result<ClusterStatus>> LayoutKeeper::complete(ClusterStatus status) {
     LayoutStatus& layout = *status.mutable_layout();
     layout = status_of(rows);
     auto work = [rows, up = up_now()] { return tolerance_of(rows, up); };
-    const placement::Tolerance tolerance =
-        co_await runtime::run_blocking(&control_->pool, std::move(work));
+    const placement::Tolerance tolerance = co_await runtime::run_blocking(
+        &control_->pool, std::move(work), runtime::WorkKind::kBackground);
     layout.set_tolerated_zones(tolerance.zones);
     layout.set_tolerated_hosts(tolerance.hosts);
     layout.set_tolerated_nodes(tolerance.nodes);

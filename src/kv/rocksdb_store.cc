@@ -7,13 +7,8 @@
 #include <rocksdb/listener.h>
 #include <rocksdb/table.h>
 #include <rocksdb/write_batch.h>
-#include <sched.h>
-#include <sys/resource.h>
-#include <sys/syscall.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <atomic>
 #include <condition_variable>
 #include <mutex>
@@ -21,6 +16,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "runtime/real/priority.h"
 
 namespace hamster::kv {
 namespace {
@@ -138,40 +134,15 @@ class HealthListener final : public rocksdb::EventListener {
 };
 
 // Flushes and compactions keep a core busy for seconds, on all nodes at the same time.
+// RocksDB's own low priority would starve them on a busy node, until writes stall.
 class YieldingListener final : public rocksdb::EventListener {
   public:
     void OnFlushBegin(rocksdb::DB* /*db*/, const rocksdb::FlushJobInfo& /*info*/) override {
-        yield_once();
+        runtime::real::make_way();
     }
     void OnCompactionBegin(rocksdb::DB* /*db*/,
                            const rocksdb::CompactionJobInfo& /*info*/) override {
-        yield_once();
-    }
-
-  private:
-    static constexpr int kNicer = 5;
-    static constexpr std::uint64_t kLongSliceNs = 20'000'000;
-
-    // struct sched_attr of sched_setattr(2), which glibc 2.36 does not have.
-    struct Scheduling {
-        std::uint32_t size = sizeof(Scheduling);
-        std::uint32_t policy = SCHED_BATCH;
-        std::uint64_t flags = 0;
-        std::int32_t niceness = 0;
-        std::uint32_t priority = 0;
-        std::uint64_t slice_ns = 0;
-        std::array<std::uint64_t, 2> unused{};
-    };
-
-    // The thread gets a third of the weight of those that serve requests. RocksDB's own low
-    // priority would starve it on a busy node, until writes stall. Since Linux 6.12 a thread with
-    // a long time slice gives up its core at once when one with a shorter slice wakes up.
-    static void yield_once() {
-        static thread_local bool has_yielded = false;
-        if (std::exchange(has_yielded, true)) return;
-        [[maybe_unused]] const int niceness = ::nice(kNicer);  // of this thread only
-        Scheduling scheduling{.niceness = ::getpriority(PRIO_PROCESS, 0), .slice_ns = kLongSliceNs};
-        (void)::syscall(SYS_sched_setattr, 0, &scheduling, 0);  // if refused, it is nice at least
+        runtime::real::make_way();
     }
 };
 
@@ -338,7 +309,8 @@ class RocksStore final : public Store {
         auto work = [database = database_] {
             return database->judge(database->db->VerifyChecksum());
         };
-        co_return co_await runtime::run_blocking(&world_->pool, std::move(work));
+        co_return co_await runtime::run_blocking(&world_->pool, std::move(work),
+                                                 runtime::WorkKind::kBackground);
     }
 
     [[nodiscard]] std::uint64_t disk_bytes() const override {

@@ -57,8 +57,9 @@ TEST_F(LayoutTest, ManyPartitionsAreReadAsEachAlone) {
 TEST_F(LayoutTest, AScanDoesNotChangeTheSum) {
     found(2);
     placement::Table table = table_of({1});
-    for (std::uint16_t partition = 5; partition < 9; ++partition)
+    for (std::uint16_t partition = 5; partition < 9; ++partition) {
         testing::lay(table, partition, {2});
+    }
     EXPECT_EQ(replica_.status(set_layout(0, 1, 0, table)), Answer::OK);
     const auto change_after = [this](std::uint16_t from, std::uint16_t to, std::size_t limit) {
         Staging staging(replica_.store());

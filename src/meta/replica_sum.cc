@@ -64,7 +64,8 @@ Result<void> ReplicaImpl::begin_sum(bool is_copy) {
 
 Task<void> ReplicaImpl::count_rows(std::shared_ptr<kv::Store> store, Rows rows) {
     auto counted = co_await runtime::run_blocking(
-        &control_->pool, [this, rows] { return sum_of_rows(*rows, is_closing_); });
+        &control_->pool, [this, rows] { return sum_of_rows(*rows, is_closing_); },
+        runtime::WorkKind::kBackground);
     rows.reset();
     if (is_closing_ || store != this->store()) co_return;
     auto state = applied(*store);

@@ -60,8 +60,9 @@ Result<std::vector<Txn::Row>> Txn::scan(std::string_view from, std::string_view 
         if (read_.size() < kMostRemembered) read_.emplace(rows.back().key, rows.back().value);
     }
     TRY(it->status());
-    if (!it->valid() && read_.size() < kMostRemembered)
+    if (!it->valid() && read_.size() < kMostRemembered) {
         all_read_ = {std::string(from), std::string(to)};
+    }
     return rows;
 }
 

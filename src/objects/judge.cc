@@ -197,7 +197,8 @@ Task<meta::View> ServiceImpl::newest_view() {
 Task<Result<JudgedPage>> ServiceImpl::judge_versions(VersionPlace after) {
     const meta::View view = co_await newest_view();
     auto work = [&view, &after, this] { return Surveyor(&view, options_.founder).run(after); };
-    auto surveyed = co_await runtime::run_blocking(&control_->pool, std::move(work));
+    auto surveyed = co_await runtime::run_blocking(&control_->pool, std::move(work),
+                                                   runtime::WorkKind::kBackground);
     CO_TRY_ASSIGN(Survey survey, surveyed);
     std::vector<Task<std::vector<Holding>>> asking;
     asking.reserve(survey.inquiries.size());

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "runtime/real/priority.h"
 
 namespace hamster::runtime::real {
 
@@ -19,6 +20,10 @@ ThreadPool::ThreadPool(std::size_t threads, std::size_t computing) : max_computi
 ThreadPool::~ThreadPool() { stop(); }
 
 void ThreadPool::post(std::move_only_function<void()> work, WorkKind kind) {
+    if (kind == WorkKind::kBackground) {
+        post_background(std::move(work));
+        return;
+    }
     {
         const std::lock_guard lock(mutex_);
         const bool computes = kind == WorkKind::kComputes;
@@ -27,12 +32,29 @@ void ThreadPool::post(std::move_only_function<void()> work, WorkKind kind) {
     filled_.notify_one();
 }
 
+void ThreadPool::post_background(std::move_only_function<void()> work) {
+    {
+        const std::lock_guard lock(mutex_);
+        if (stopping_) {  // it never runs
+            waits_.push_back({std::move(work), false, posted_++});
+            return;
+        }
+        if (!background_) background_ = std::make_unique<ThreadPool>(kBackgroundThreads, 1);
+    }
+    auto job = [work = std::move(work)]() mutable {
+        make_way();
+        work();
+    };
+    background_->post(std::move(job), WorkKind::kWaits);
+}
+
 void ThreadPool::stop() {
     {
         const std::lock_guard lock(mutex_);
         stopping_ = true;
     }
     filled_.notify_all();
+    if (background_) background_->stop();
     for (auto& thread : threads_) {
         thread.join();
     }

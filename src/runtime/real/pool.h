@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <thread>
@@ -18,6 +19,9 @@ namespace hamster::runtime::real {
 
 class ThreadPool final : public BlockingPool {
   public:
+    // Beside `threads`, from the first such job on. A short job seldom waits for a long one.
+    static constexpr std::size_t kBackgroundThreads = 4;
+
     // `computing`: of the threads, how many may calculate at the same time; at least 1.
     ThreadPool(std::size_t threads, std::size_t computing);
     ThreadPool(const ThreadPool&) = delete;
@@ -35,6 +39,7 @@ class ThreadPool final : public BlockingPool {
         std::uint64_t number = 0;  // in order of arrival
     };
     void run();
+    void post_background(std::move_only_function<void()> work);
     std::optional<Job> next();  // under mutex_
 
     const std::size_t max_computing_;
@@ -46,6 +51,7 @@ class ThreadPool final : public BlockingPool {
     std::size_t computing_ = 0;
     bool stopping_ = false;
     std::vector<std::thread> threads_;
+    std::unique_ptr<ThreadPool> background_;  // a thread cannot get its priority back
 };
 
 }  // namespace hamster::runtime::real

@@ -1,10 +1,13 @@
 #include "runtime/real/pool.h"
 
 #include <gtest/gtest.h>
+#include <sys/resource.h>
 
 #include <atomic>
 #include <latch>
 #include <string>
+
+#include "runtime/real/priority.h"
 
 namespace hamster::runtime::real {
 namespace {
@@ -52,6 +55,31 @@ TEST(ThreadPool, TheOldestJobGoesFirst) {
     go.count_down();
     done.wait();
     EXPECT_EQ(order, "aBcDe");
+}
+
+TEST(ThreadPool, WorkInTheBackgroundMakesWayAndTakesNoThreadOfTheOthers) {
+    const auto niceness = [] { return ::getpriority(PRIO_PROCESS, 0); };
+    std::latch served(1);
+    std::latch done(1);
+    int of_scan = 0;
+    int of_request = 0;
+    ThreadPool pool(1, 1);
+    pool.post(
+        [&] {
+            of_scan = niceness();
+            served.wait();
+            done.count_down();
+        },
+        WorkKind::kBackground);
+    pool.post(
+        [&] {
+            of_request = niceness();
+            served.count_down();
+        },
+        WorkKind::kWaits);
+    done.wait();
+    EXPECT_EQ(of_scan, std::min(niceness() + kNicer, 19));
+    EXPECT_EQ(of_request, niceness());
 }
 
 }  // namespace

@@ -1,0 +1,13 @@
+// Threads that keep a core busy for seconds must not delay those that serve requests.
+#pragma once
+
+namespace hamster::runtime::real {
+
+// What make_way() adds to the niceness of a thread. It then has a third of the weight of the
+// others: with less, it would starve on a busy node.
+inline constexpr int kNicer = 5;
+
+// Lowers the priority of the calling thread, for good. A second call does nothing.
+void make_way();
+
+}  // namespace hamster::runtime::real
