@@ -13,8 +13,7 @@ Task<Result<Reencoding>> LayoutKeeper::look_at_encryption() {
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY_ASSIGN(const proto::Layout layout, view.layout());
     auto work = [view] { return unencrypted(view); };
-    auto counted = co_await runtime::run_blocking(&control_->pool, std::move(work),
-                                                  runtime::WorkKind::kBackground);
+    auto counted = co_await runtime::run_blocking(&control_->pool, std::move(work));
     Reencoding now;
     CO_TRY_ASSIGN(now.left, counted);
     now.profile = Profile{layout.k(), layout.m()};

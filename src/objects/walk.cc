@@ -260,12 +260,15 @@ std::vector<std::uint16_t> Walker::partitions_to_restore(const meta::View& view)
         auto operator<=>(const Due&) const = default;
     };
     std::vector<Due> due;
+    // A scan of all rows pays only when many are needed.
+    const auto lacking = std::ranges::count_if(
+        partitions_, [](const auto& partition) { return !partition.lacks.is_empty(); });
     std::vector<Result<meta::PartitionPlaces>> all;
+    if (lacking > base::partitions() / 8) all = view.places_of(0, base::partitions());
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
         const Tally& lacks = partitions_[partition].lacks;
         if (lacks.is_empty()) continue;
-        if (all.empty()) all = view.places_of(0, base::partitions());
-        const auto& places = all[partition];
+        const auto places = all.empty() ? view.places(partition) : std::move(all[partition]);
         const std::ptrdiff_t in_reach = places ? slots_in_reach(*places) : 0;
         due.push_back({lacks.missing.blobs == 0, in_reach, partition});
     }
