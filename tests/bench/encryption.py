@@ -7,11 +7,13 @@ Prints the table and writes its section of docs/performance.md.
 Exit code 0 when everything could be measured; a promise that is missed is no failure.
 """
 
+import hashlib
 import math
 import os
 import statistics
 import subprocess
 import sys
+import time
 from collections.abc import Callable
 from typing import Any
 
@@ -21,13 +23,16 @@ from nodes import Cluster, Node, bench, say, write_section
 sys.path.insert(0, os.path.join(page.ROOT, "tests"))
 from s3_client import Client
 
-LARGE_TURNS = 2 if page.QUICK else 20
-# The speed of a shared machine changes by more than encryption costs, from second to second.
+# The speed of a shared machine changes by more than encryption costs, from second to second: so
+# the turns are short, and there are many.
+LARGE_TURNS = 2 if page.QUICK else 40
+PARTS_PER_TURN = 2 if page.QUICK else 24  # 15 GiB in all; each part is garbage for a minute
 SMALL_TURNS = 4 if page.QUICK else 300
 SMALL_TURN = "200ms"
 MIB = 1 << 20
 LARGE = 64 * MIB
 LARGE_OBJECTS = 4
+PART = 8 * MIB  # the aws CLI and boto3 upload large files in parts of this size
 SMALL_OBJECTS = 1000
 PIECE = 1 << 16  # what the product encrypts at a time: docs/formats/encryption.md
 OPEN, SEALED = "open", "sealed"  # the buckets
@@ -38,8 +43,12 @@ ENCRYPTED = (
 )
 
 
+def client_of(node: Node) -> Any:
+    return Client(int(node.s3.rpartition(":")[2]))
+
+
 def make_buckets(node: Node) -> None:
-    client = Client(int(node.s3.rpartition(":")[2]))
+    client = client_of(node)
     for bucket in OPEN, SEALED:
         client.request("PUT", f"/{bucket}")
     client.request("PUT", f"/{SEALED}", {"encryption": ""}, body=ENCRYPTED)
@@ -49,23 +58,15 @@ def make_buckets(node: Node) -> None:
             raise RuntimeError(f"{bucket}: {status} {headers} {body!r}")
 
 
-def aes_seconds() -> float:
-    """What AES-256-GCM alone needs for the bytes of a large object, on one core."""
+def aes_seconds(size: int) -> float:
+    """What AES-256-GCM alone needs for so many bytes, on one core."""
     words = ["speed", "-elapsed", "-mr", "-seconds", "1", "-bytes", str(PIECE)]
     run = subprocess.run(
         ["openssl", *words, "-evp", "aes-256-gcm"], capture_output=True, text=True, check=True
     )
     # +F:25:AES-256-GCM:4645692404.49, in bytes per second
     (rate,) = (line.split(":")[3] for line in run.stdout.splitlines() if line.startswith("+F:"))
-    return LARGE / float(rate)
-
-
-def large_seconds(node: Node, mode: str, bucket: str) -> float:
-    """What one request takes when there are no others."""
-    # Each PUT leaves 64 MiB of garbage for a minute, so there are only a few.
-    until = ["-requests", LARGE_OBJECTS] if mode == "put" else ["-duration", "500ms"]
-    flags = ["-prefix", "large/", "-size", LARGE, "-objects", LARGE_OBJECTS, "-clients", 1]
-    return float(load(node, mode, bucket, *flags, *until)["latency_us"]["mean"]) / 1e6
+    return size / float(rate)
 
 
 def small_rate(node: Node, mode: str, bucket: str) -> float:
@@ -104,24 +105,53 @@ def row(work: str, promise: str, measured: str, reference: str, ratio: str, is_m
     return f"| {work} | {promise} | {measured} | {reference} | {ratio} | {result} |"
 
 
-def large(node: Node, mode: str) -> str:
-    say(f"{mode} of 64 MiB")
+def added_time(mode: str, size: int, pairs_per_turn: int, seconds: Callable[[str], float]) -> str:
+    """`seconds`: what one request for a bucket takes when there are no others."""
+    work = f"{mode} {size // MIB} MiB"
+    say(work)
     alone, without, more = [], [], []
+    # The pairs of a turn share what else the machine does: together they count as one value.
     for turn in range(LARGE_TURNS):
-        alone.append(aes_seconds())
-        plain, sealed = both(turn, lambda bucket: large_seconds(node, mode, bucket))
-        without.append(plain)
-        more.append(sealed - plain)
+        alone.append(aes_seconds(size))
+        pairs = [both(turn + pair, seconds) for pair in range(pairs_per_turn)]
+        without.append(statistics.median(plain for plain, _ in pairs))
+        more.append(statistics.median(sealed - plain for plain, sealed in pairs))
     aes, added = statistics.median(alone), statistics.median(more)
     low, high = interval(more)
     return row(
-        f"{mode.upper()} 64 MiB, one client: time that encryption adds",
+        f"{work}, one client: time that encryption adds",
         "<= 1.2x AES-256-GCM alone",
         f"{added * 1000:.1f} ms on top of {statistics.median(without) * 1000:.0f} ms",
         f"{aes * 1000:.1f} ms",
         f"{added / aes:.2f}x ({low / aes:.2f} to {high / aes:.2f})",
         added <= 1.2 * aes,
     )
+
+
+def large_put(node: Node) -> str:
+    client, body = client_of(node), os.urandom(PART)
+    digest = hashlib.sha256(body).hexdigest()
+
+    def seconds(bucket: str) -> float:
+        begun = time.perf_counter()
+        status, _, answer = client.request("PUT", f"/{bucket}/part", body=body, payload_hash=digest)
+        if status != 200:
+            raise RuntimeError(f"{bucket}: {status} {answer!r}")
+        return time.perf_counter() - begun
+
+    return added_time("PUT", PART, PARTS_PER_TURN, seconds)
+
+
+def large_get(node: Node) -> str:
+    flags = ["-prefix", "large/", "-size", LARGE, "-objects", LARGE_OBJECTS, "-clients", 1]
+    for bucket in OPEN, SEALED:
+        load(node, "put", bucket, *flags, "-requests", LARGE_OBJECTS)
+
+    def seconds(bucket: str) -> float:
+        report = load(node, "get", bucket, *flags, "-duration", "500ms")
+        return float(report["latency_us"]["mean"]) / 1e6
+
+    return added_time("GET", LARGE, 1, seconds)
 
 
 def small(node: Node, mode: str) -> str:
@@ -154,8 +184,9 @@ def document(rows: list[str], stolen_share: float) -> str:
         "",
         page.paragraph(
             "One node has a bucket with encryption (`AES256`) and one without. They are measured in"
-            f" turns: {SMALL_TURNS} times with small objects, and {LARGE_TURNS} times with large"
-            " ones and with AES-256-GCM alone on one core (`openssl speed`). All figures are"
+            f" turns: {SMALL_TURNS} times with small objects, {LARGE_TURNS} times with large GETs,"
+            f" and {LARGE_TURNS * PARTS_PER_TURN:,} times with large PUTs. AES-256-GCM alone is"
+            " measured in between, on one core (`openssl speed`). All figures are"
             " medians. In brackets is the 95 % confidence interval. Other virtual machines"
             f" took {100 * stolen_share:.0f} % of the CPU time (steal); that widens the intervals."
         ),
@@ -174,7 +205,7 @@ def main() -> None:
         node = cluster.nodes[0]
         make_buckets(node)
         # Small GETs first: all other work leaves garbage that must be freed.
-        rows = [small(node, "get"), small(node, "put"), large(node, "put"), large(node, "get")]
+        rows = [small(node, "get"), small(node, "put"), large_get(node), large_put(node)]
     stolen, passed = (now - then for now, then in zip(cpu_ticks(), before, strict=True))
     write_section("encryption.py", document(rows, stolen / passed))
 
