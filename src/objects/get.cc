@@ -267,8 +267,9 @@ Task<Result<std::unique_ptr<BodyReader>>> ServiceImpl::open(meta::View view,
         }
         if ((i + 1) % kLookUpsPerTurn == 0) co_await control_->clock.sleep(runtime::Micros(0));
     }
-    auto opened = co_await open_extents(std::move(extents));
-    if (!opened || !has_sealed) co_return opened;
+    Opening* const only = has_sealed && openings.size() == 1 ? &openings.front() : nullptr;
+    auto opened = co_await open_extents(std::move(extents), only);
+    if (!opened || !has_sealed || (only != nullptr && only->stored == 0)) co_return opened;
     // A long body is decrypted on the pool while the loop sends, if the node has room for that:
     // for the buffers ahead, the reader's, and the ciphertext of one.
     const std::uint64_t job_bytes = kPiecesOnPool * crypto::kPieceBytes;
@@ -295,7 +296,8 @@ Task<Result<std::unique_ptr<BodyReader>>> ServiceImpl::open_blob(meta::View view
 }
 
 // Of blobs that have been looked up, at least one.
-Task<Result<std::unique_ptr<BodyReader>>> ServiceImpl::open_extents(std::vector<Extent> extents) {
+Task<Result<std::unique_ptr<BodyReader>>> ServiceImpl::open_extents(std::vector<Extent> extents,
+                                                                    Opening* only) {
     const auto wanted = [](std::uint64_t sum, const Extent& extent) { return sum + extent.length; };
     const std::uint64_t length =
         std::accumulate(extents.begin(), extents.end(), std::uint64_t{0}, wanted);
@@ -314,6 +316,9 @@ Task<Result<std::unique_ptr<BodyReader>>> ServiceImpl::open_extents(std::vector<
     CO_TRY(room);
     auto first = co_await read_stripe(this, state->loop, std::move(*read));
     CO_TRY_ASSIGN(Pieces pieces, first);
+    if (only != nullptr && is_last_piece(*only, pieces.front())) {
+        CO_TRY_ASSIGN(pieces.front(), open_last_piece(only, std::move(pieces.front())));
+    }
     co_return std::make_unique<Reader>(std::move(state), std::move(pieces));
 }
 

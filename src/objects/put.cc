@@ -162,7 +162,7 @@ Task<Result<StoredBody>> ServiceImpl::store_sealed(BodySource* source,
     HAMSTER_ASSERT(options_.keys != nullptr);
     const crypto::Key256 secret =
         base::planted(base::Bug::kBodyKeyReused) ? crypto::Key256() : options_.keys->random().key();
-    SealingSource sealing(source, secret, size_hint);
+    SealingSource sealing(source, secret, size_hint, &control_->pool, Lease(budget_));
     if (size_hint) size_hint = crypto::sealed_length(*size_hint);
     auto stored = co_await store_as_it_is(&sealing, size_hint);
     CO_TRY(stored);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "runtime/sync.h"
 
 namespace hamster::objects {
 
@@ -17,15 +18,28 @@ using runtime::Task;
 namespace {
 // As much as a slice: sockets, the pool and the disk are asked as often as without encryption.
 constexpr std::size_t kPiecesAtOnce = 4;
+constexpr std::size_t kBytesAtOnce = kPiecesAtOnce * kPieceBytes;
+
+base::Buffer wanted_of(Opening* opening, base::Buffer plain) {
+    const std::uint64_t skip = std::exchange(opening->skip, 0);
+    const std::uint64_t take = std::min<std::uint64_t>(opening->take, plain.size() - skip);
+    opening->take -= take;
+    if (skip != 0) std::memmove(plain.data(), plain.data() + skip, take);
+    plain.resize(take);
+    return plain;
+}
 }  // namespace
 
 SealingSource::SealingSource(BodySource* source, const crypto::Key256& key,
-                             std::optional<std::uint64_t> size_hint)
+                             std::optional<std::uint64_t> size_hint, runtime::BlockingPool* pool,
+                             Lease lease)
     : source_(source),
+      pool_(pool),
+      lease_(std::move(lease)),
       cipher_(key),
-      read_bytes_(base::round_up(
-          std::clamp<std::uint64_t>(size_hint.value_or(UINT64_MAX), 1, kPiecesAtOnce * kPieceBytes),
-          base::kBlock)) {}
+      read_bytes_(
+          base::round_up(std::clamp<std::uint64_t>(size_hint.value_or(UINT64_MAX), 1, kBytesAtOnce),
+                         base::kBlock)) {}
 
 std::string SealingSource::length_tag() const {
     HAMSTER_ASSERT(!cipher_);
@@ -64,16 +78,49 @@ base::MutableBytes SealingSource::seal_into(base::MutableBytes out) {
     return out;
 }
 
+void SealingSource::take(base::Bytes plain) {
+    plain_ = plain;
+    size_ += plain.size();
+    is_ended_ = plain.empty();
+}
+
+// Not at the beginning of a body: by then it has its own share of the budget, and never waits for
+// that one while it holds this.
+bool SealingSource::can_read_ahead(base::MutableBytes out) {
+    const bool is_worth_it = std::min(plain_.size(), out.size()) >= 2 * kPieceBytes;
+    return is_worth_it && !ahead_ && size_ > 2 * kBytesAtOnce && lease_.widen_to(read_bytes_);
+}
+
+Task<Result<base::MutableBytes>> SealingSource::seal_and_read_ahead(base::MutableBytes out) {
+    if (second_.capacity() == 0) second_ = base::Buffer(read_bytes_);
+    auto work = [this, out]() -> Result<std::size_t> { return seal_into(out).size(); };
+    std::vector<Task<Result<std::size_t>>> both;
+    both.push_back(runtime::run_blocking(pool_, work, runtime::WorkKind::kComputes));
+    both.push_back(source_->read(second_.spare()));
+    auto done = co_await runtime::when_all(std::move(both));
+    CO_TRY_ASSIGN(ahead_, done.back());
+    co_return out.last(*done.front());
+}
+
 Task<Result<std::size_t>> SealingSource::read(base::MutableBytes out) {
-    base::MutableBytes rest = seal_into(out);
-    while (!rest.empty() && !is_ended_) {
-        const base::MutableBytes room = room_for(rest);
-        auto got = co_await source_->read(room);
-        CO_TRY_ASSIGN(const std::size_t n, got);
-        plain_ = room.first(n);
-        size_ += n;
-        is_ended_ = n == 0;
-        rest = seal_into(rest);
+    base::MutableBytes rest = out;
+    while (true) {
+        if (can_read_ahead(rest)) {
+            auto sealed = co_await seal_and_read_ahead(rest);
+            CO_TRY_ASSIGN(rest, sealed);
+        } else {
+            rest = seal_into(rest);
+        }
+        if (rest.empty() || is_ended_) break;
+        if (ahead_) {
+            std::swap(buffer_, second_);
+            take(buffer_.spare().first(*std::exchange(ahead_, std::nullopt)));
+        } else {
+            const base::MutableBytes room = room_for(rest);
+            auto got = co_await source_->read(room);
+            CO_TRY_ASSIGN(const std::size_t n, got);
+            take(room.first(n));
+        }
     }
     if (is_ended_ && cipher_) {
         HAMSTER_ASSERT(in_piece_ == 0, in_piece_);
@@ -106,6 +153,17 @@ Result<Opening> open_extent(Extent* extent, const proto::Blob& blob, const crypt
     return opening;
 }
 
+bool is_last_piece(const Opening& opening, const base::Buffer& stored) {
+    return opening.stored <= kSealedPieceBytes && opening.stored == stored.size();
+}
+
+Result<base::Buffer> open_last_piece(Opening* opening, base::Buffer piece) {
+    TRY(opening->cipher->open(opening->number++, piece.writable()));
+    opening->stored = 0;
+    piece.resize(piece.size() - kPieceTagBytes);
+    return wanted_of(opening, std::move(piece));
+}
+
 namespace {
 
 class OpeningReader final : public BodyReader {
@@ -133,9 +191,6 @@ class OpeningReader final : public BodyReader {
             auto more = co_await stored_->next();
             CO_TRY(more);
             if (more->empty()) co_return fail(Code::kCorrupt, "an encrypted body ends early");
-            if (sealed <= kSealedPieceBytes && unused_ == 0 && more->size() == sealed) {
-                co_return open_last(opening, std::move(*more));
-            }
             unused_ += more->size();
             in_hand_.push_back(std::move(*more));
         }
@@ -165,24 +220,6 @@ class OpeningReader final : public BodyReader {
             out.resize(out.size() + length);
         }
         return wanted_of(opening, std::move(out));
-    }
-
-    // A last piece that has a buffer to itself, as every small body does, is decrypted there.
-    static Result<base::Buffer> open_last(Opening* opening, base::Buffer piece) {
-        TRY(opening->cipher->open(opening->number++, piece.writable()));
-        opening->cipher.reset();
-        opening->stored = 0;
-        piece.resize(piece.size() - kPieceTagBytes);
-        return wanted_of(opening, std::move(piece));
-    }
-
-    static base::Buffer wanted_of(Opening* opening, base::Buffer plain) {
-        const std::uint64_t skip = std::exchange(opening->skip, 0);
-        const std::uint64_t take = std::min<std::uint64_t>(opening->take, plain.size() - skip);
-        opening->take -= take;
-        if (skip != 0) std::memmove(plain.data(), plain.data() + skip, take);
-        plain.resize(take);
-        return plain;
     }
 
     // Hands as many bytes as `out` has to `use`, buffer by buffer, each with its part of `out`.

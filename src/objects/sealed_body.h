@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "crypto/body_cipher.h"
+#include "objects/budget.h"
 #include "objects/extent.h"
 #include "objects/service.h"
 
@@ -16,9 +17,10 @@ namespace hamster::objects {
 // Encrypts a body on its way in.
 class SealingSource final : public BodySource {
   public:
-    // `source` outlives it.
+    // `source` outlives it. A long body is encrypted on `pool` while the loop reads on, if `lease`
+    // can grow by a second buffer.
     SealingSource(BodySource* source, const crypto::Key256& key,
-                  std::optional<std::uint64_t> size_hint);
+                  std::optional<std::uint64_t> size_hint, runtime::BlockingPool* pool, Lease lease);
     runtime::Task<Result<std::size_t>> read(base::MutableBytes out) override;
     // Of the plaintext, so far.
     [[nodiscard]] std::uint64_t size() const { return size_; }
@@ -30,14 +32,23 @@ class SealingSource final : public BodySource {
     base::MutableBytes room_for(base::MutableBytes out);
     // Encrypts what has been read, as far as it fits. Answers what is left of `out`.
     base::MutableBytes seal_into(base::MutableBytes out);
+    // The next bytes of the source; none at its end.
+    void take(base::Bytes plain);
+    bool can_read_ahead(base::MutableBytes out);
+    // seal_into() on the pool; meanwhile the source is read into second_.
+    runtime::Task<Result<base::MutableBytes>> seal_and_read_ahead(base::MutableBytes out);
 
     BodySource* source_;
+    runtime::BlockingPool* pool_;
+    Lease lease_;
     std::optional<crypto::BodyCipher> cipher_;  // until the end
     crypto::Gcm::Tag length_tag_{};
-    const std::size_t read_bytes_;  // of the source at a time
-    base::Buffer buffer_;           // made when it is needed
-    base::Bytes plain_;             // read, and not encrypted yet
-    std::size_t in_piece_ = 0;      // bytes of the piece that has no tag yet
+    const std::size_t read_bytes_;      // of the source at a time
+    base::Buffer buffer_;               // made when it is needed
+    base::Buffer second_;               // the same
+    std::optional<std::size_t> ahead_;  // bytes that have been read into second_
+    base::Bytes plain_;                 // read, and not encrypted yet
+    std::size_t in_piece_ = 0;          // bytes of the piece that has no tag yet
     crypto::Gcm::Tag tag_{};
     std::size_t tag_left_ = 0;  // bytes at its end that are still to be given out
     bool is_ended_ = false;
@@ -57,6 +68,11 @@ struct Opening {
 // Widens the extent of an encrypted blob to whole pieces. kCorrupt: the blob is longer or shorter
 // than it was; of a single short piece, its reader says so.
 Result<Opening> open_extent(Extent* extent, const proto::Blob& blob, const crypto::Key256& key);
+
+// Whether `stored` is all that `opening` waits for, and one piece, as every small body is.
+bool is_last_piece(const Opening& opening, const base::Buffer& stored);
+// Decrypts such a piece where it lies.
+Result<base::Buffer> open_last_piece(Opening* opening, base::Buffer piece);
 
 // Decrypted in one job of the pool: enough to pay for the two changes of thread.
 inline constexpr std::size_t kPiecesOnPool = 8;

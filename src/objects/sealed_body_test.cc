@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include <boost/asio/post.hpp>
+
 #include "meta/level.h"
 #include "objects/sim_node.h"
 
@@ -83,9 +85,26 @@ Task<void> read_long_ranges(SimNode* node) {
 }
 TEST(SealedBody, OpensLongRanges) { on_encrypting_node(read_long_ranges); }
 
-Task<std::string> sealed_in_steps(std::uint64_t size, std::uint64_t announced, std::size_t step) {
+// Works at once, or only when the loop has done all else.
+struct CountingPool final : runtime::BlockingPool {
+    void post(std::move_only_function<void()> work, runtime::WorkKind /*kind*/) override {
+        if (++jobs % 2 == 0) return work();
+        runtime::asio::post(loop, [on = loop, work = std::move(work)]() mutable {
+            runtime::asio::post(on, std::move(work));
+        });
+    }
+    runtime::Executor loop;
+    int jobs = 0;
+};
+
+Lease lease_of(std::uint64_t budget) { return Lease(std::make_shared<MemoryBudget>(budget)); }
+
+// Without a pool the budget has no room.
+Task<std::string> sealed_in_steps(std::uint64_t size, std::uint64_t announced, std::size_t step,
+                                  CountingPool* pool = nullptr) {
     testing::PatternSource plain(1, size);
-    SealingSource sealing(&plain, crypto::Key256(), announced);
+    SealingSource sealing(&plain, crypto::Key256(), announced, pool,
+                          lease_of(pool != nullptr ? 1U << 20U : 0));
     std::string all;
     std::vector<std::byte> room(step);
     for (std::size_t n = step; n > 0;) {
@@ -109,6 +128,36 @@ Task<void> seal_in_all_steps() {
     }
 }
 TEST(SealedBody, IsTheSameHoweverItIsRead) { Simulator(1).run(seal_in_all_steps()); }
+
+Task<void> seal_on_the_pool() {
+    constexpr std::uint64_t kStep = shards::kSliceBytes;
+    CountingPool pool;
+    pool.loop = co_await runtime::asio::this_coro::executor;
+    for (const std::uint64_t size : {3 * kStep, 4 * kStep + 1, 9 * kStep - 1, 9 * kStep}) {
+        const std::string on_loop = co_await sealed_in_steps(size, size, kStep);
+        for (const std::size_t step : {kStep / 2 + 7, kStep, 3 * kStep}) {
+            pool.jobs = 0;
+            const std::string on_pool = co_await sealed_in_steps(size, size, step, &pool);
+            EXPECT_TRUE(on_pool == on_loop) << size << " in steps of " << step;
+            EXPECT_GT(pool.jobs, 0) << size << " in steps of " << step;
+        }
+    }
+}
+TEST(SealedBody, IsTheSameOnThePool) { Simulator(1).run(seal_on_the_pool()); }
+
+// The end of a body is where its checksum turns out to be wrong.
+Task<void> fail_while_reading_ahead() {
+    CountingPool pool;
+    pool.loop = co_await runtime::asio::this_coro::executor;
+    testing::PatternSource plain(1, 4 * shards::kSliceBytes, true);
+    SealingSource sealing(&plain, crypto::Key256(), std::nullopt, &pool, lease_of(1U << 20U));
+    std::vector<std::byte> room(shards::kSliceBytes);
+    Result<std::size_t> got = 1;
+    while (got && *got > 0) got = co_await sealing.read(room);
+    EXPECT_EQ(pool.jobs, 2);
+    EXPECT_TRUE(!got && got.error().code == Code::kInvalid);
+}
+TEST(SealedBody, AnErrorOfTheReadAheadFailsIt) { Simulator(1).run(fail_while_reading_ahead()); }
 
 // Whether a segment holds 64 bytes of the body number `seed`.
 Task<bool> lies_readable(SimNode* node, std::uint64_t seed) {

@@ -24,6 +24,7 @@
 #include "objects/layout_table.h"
 #include "objects/pins.h"
 #include "objects/placing.h"
+#include "objects/sealed_body.h"
 #include "objects/service.h"
 #include "objects/shunned.h"
 #include "objects/watch.h"
@@ -199,7 +200,10 @@ class ServiceImpl final : public Service {
     runtime::Task<bool> pull_to(base::NodeId node, PullOrder order);
     runtime::Task<Result<StoredBody>> store_anew(StoredBody body, base::BlobId blob, Shape shape);
     // get.cc
-    runtime::Task<Result<std::unique_ptr<BodyReader>>> open_extents(std::vector<Extent> extents);
+    // `only`: of the one extent of an encrypted read. If that is a single piece, it is decrypted at
+    // once, and nothing of `only` is left to come.
+    runtime::Task<Result<std::unique_ptr<BodyReader>>> open_extents(std::vector<Extent> extents,
+                                                                    Opening* only = nullptr);
     LoopState* loop_of(const runtime::Executor& executor);
     runtime::Task<void> tick(LoopState* loop);
     // remote.cc
