@@ -26,11 +26,20 @@ def pick_lost(cluster):
 
 def listed(cluster, *flags):
     """{path: state} of what `hamster objects` lists, the same through every node."""
-    told = []
-    for node in cluster.running():
+
+    def told_by(node):
         found = node.json("objects", *flags)["objects"]
-        told.append({f"/{o['bucket']}/{o['key']}": o["state"] for o in found})
-    assert all(some == told[0] for some in told), told
+        return {f"/{o['bucket']}/{o['key']}": o["state"] for o in found}
+
+    def told_at_rest():
+        """Repair shortens the list. It did not if the first node says the same at the end."""
+        nodes = cluster.running()
+        told = [told_by(node) for node in [*nodes, nodes[0]]]
+        return told if told[0] == told[-1] else None
+
+    told = wait_for("a pause of the repair", told_at_rest, LIMIT_S)
+    for some in told:
+        assert some == told[0]
     return told[0]
 
 
