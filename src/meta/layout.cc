@@ -20,9 +20,12 @@ using Source = PartitionPlaces::Source;
 static_assert(kMaxSlots == erasure::kMaxSlots && placement::kMaxWidth <= kMaxSlots);
 static_assert(kMaxSlots <= 64, "Blob.missing has a bit for each slot");
 
-bool has_twice(std::vector<NodeId> nodes) {
-    std::ranges::sort(nodes);
-    return std::ranges::adjacent_find(nodes) != nodes.end();
+template <class Element>
+bool has_twice(const std::vector<Element>& few) {
+    for (auto at = few.begin(); at != few.end(); ++at) {
+        if (std::find(few.begin(), at, *at) != at) return true;
+    }
+    return false;
 }
 
 bool is_well_formed(const PartitionPlaces& places) {
@@ -30,13 +33,19 @@ bool is_well_formed(const PartitionPlaces& places) {
         has_twice(places.nodes)) {
         return false;
     }
-    if (places.sources.size() > kMaxSources) return false;
-    for (auto at = places.sources.begin(); at != places.sources.end(); ++at) {
-        if (at->slot.value >= places.nodes.size()) return false;
-        if (places.nodes[at->slot.value] == at->node) return false;
-        if (std::find(places.sources.begin(), at, *at) != at) return false;
-    }
-    return true;
+    if (places.sources.size() > kMaxSources || has_twice(places.sources)) return false;
+    return std::ranges::all_of(places.sources, [&places](const Source& source) {
+        return source.slot.value < places.nodes.size() &&
+               places.nodes[source.slot.value] != source.node;
+    });
+}
+
+// Empty, but with the memory of earlier rows. A change of the layout reads and writes thousands of
+// them while requests wait, and a new message allocates for every node.
+proto::PartitionLayout& reused_row() {
+    thread_local proto::PartitionLayout row;
+    row.Clear();
+    return row;
 }
 
 std::unexpected<Error> malformed(const char* what) {
@@ -84,10 +93,12 @@ PartitionPlaces first_places(const NodeId& founder) { return {0, {founder}, {}};
 
 Result<PartitionPlaces> parse_places(std::string_view row) {
     constexpr const char* kWhat = "a partition";
-    proto::PartitionLayout message;
+    proto::PartitionLayout& message = reused_row();
     if (!message.ParseFromArray(row.data(), static_cast<int>(row.size()))) return malformed(kWhat);
     PartitionPlaces places;
     places.version = message.version();
+    places.nodes.reserve(static_cast<std::size_t>(message.nodes_size()));
+    places.sources.reserve(static_cast<std::size_t>(message.sources_size()));
     for (const std::string& bytes : message.nodes()) {
         const auto node = NodeId::from_bytes(bytes);
         if (!node) return malformed(kWhat);
@@ -102,19 +113,19 @@ Result<PartitionPlaces> parse_places(std::string_view row) {
     return places;
 }
 
-proto::PartitionLayout row_of(const PartitionPlaces& places) {
+std::string row_of(const PartitionPlaces& places) {
     HAMSTER_ASSERT(is_well_formed(places), places.version, places.nodes.size());
-    proto::PartitionLayout row;
+    proto::PartitionLayout& row = reused_row();
     row.set_version(places.version);
     for (const NodeId& node : places.nodes) {
-        row.add_nodes(std::string(node.view()));
+        row.add_nodes()->assign(node.view());
     }
     for (const Source& source : places.sources) {
         auto& added = *row.add_sources();
         added.set_slot(source.slot.value);
-        added.set_node(std::string(source.node.view()));
+        added.mutable_node()->assign(source.node.view());
     }
-    return row;
+    return row.SerializeAsString();
 }
 
 Result<proto::Layout> parse_layout(std::string_view row) {

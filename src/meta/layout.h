@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -62,7 +63,7 @@ PartitionPlaces first_places(const base::NodeId& founder);
 // A partition's row. kCorrupt when it is not well formed: no nodes or more than a table has, a node
 // twice, more than kMaxSources, a source of no slot, twice, or that is the slot's node.
 Result<PartitionPlaces> parse_places(std::string_view row);
-proto::PartitionLayout row_of(const PartitionPlaces& places);
+std::string row_of(const PartitionPlaces& places);
 // The row of the whole layout. kCorrupt: a geometry or a width that cannot be.
 Result<proto::Layout> parse_layout(std::string_view row);
 

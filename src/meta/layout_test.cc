@@ -57,14 +57,32 @@ TEST(Layout, ABlobThatIsNotPlacedLiesWithItsHolderOrTheFounder) {
 
 TEST(Layout, APartitionsRowComesBack) {
     const PartitionPlaces places = three();
-    EXPECT_EQ(*parse_places(row_of(places).SerializeAsString()), places);
+    EXPECT_EQ(*parse_places(row_of(places)), places);
     const PartitionPlaces first = first_places(n(1));
-    EXPECT_EQ(*parse_places(row_of(first).SerializeAsString()), first);
+    EXPECT_EQ(*parse_places(row_of(first)), first);
+}
+
+// Replicas read different rows in between, and must write the same bytes.
+TEST(Layout, APartitionsRowKeepsNothingOfEarlierOnes) {
+    const PartitionPlaces small{0, {n(1), n(2)}, {{slot(0), n(3)}}};
+    proto::PartitionLayout fresh;
+    fresh.add_nodes(node_id(1));
+    fresh.add_nodes(node_id(2));
+    fresh.add_sources()->set_node(node_id(3));
+    const std::string unknown_field = "\x78\x01";
+    const std::string large = row_of(three());
+    for (const std::string& earlier : {large, large + unknown_field, large + "\xFF"}) {
+        (void)parse_places(earlier);
+        EXPECT_EQ(row_of(small), fresh.SerializeAsString());
+        (void)parse_places(earlier);
+        EXPECT_EQ(*parse_places(fresh.SerializeAsString()), small);
+    }
 }
 
 TEST(Layout, MalformedPartitionsAreCorrupt) {
     const auto refused = [](const std::function<void(proto::PartitionLayout&)>& spoil) {
-        proto::PartitionLayout row = row_of(three());
+        proto::PartitionLayout row;
+        ASSERT_TRUE(row.ParseFromString(row_of(three())));
         spoil(row);
         const auto parsed = parse_places(row.SerializeAsString());
         ASSERT_FALSE(parsed) << row.ShortDebugString();
@@ -142,7 +160,7 @@ TEST_F(LayoutView, ReadsTheRows) {
     proto::Layout layout = first_layout();
     layout.set_version(7);
     write(system_row("layout"), layout.SerializeAsString());
-    write(layout_row(9), row_of(three()).SerializeAsString());
+    write(layout_row(9), row_of(three()));
     EXPECT_EQ(replica_.view().layout()->version(), 7U);
     EXPECT_EQ(*replica_.view().places(9), three());
     EXPECT_EQ(replica_.view().places(8)->version, 0U);

@@ -28,6 +28,7 @@ void Staging::take(Changes changes) {
     for (const auto& [row, value] : changes) {
         bytes_ += row.size() + (value ? value->size() : 0) + kRowOverheadBytes;
     }
+    if (changes_.empty()) changes_.swap(changes);
     while (!changes.empty()) {
         auto placed = changes_.insert(changes.extract(changes.begin()));
         if (!placed.inserted) placed.position->second = std::move(placed.node.mapped());

@@ -1,5 +1,6 @@
 #include "meta/txn.h"
 
+#include <iterator>
 #include <limits>
 #include <utility>
 
@@ -55,9 +56,11 @@ Result<std::vector<Txn::Row>> Txn::scan(std::string_view from, std::string_view 
     if (from >= to) return rows;  // `from` may be a cursor, and a row can say anything
     TRY_ASSIGN(const auto snapshot, rows_before());
     const auto it = snapshot->iterate_below(to);
+    auto behind = read_.lower_bound(from);  // rows come in order: no search for their place
     for (it->seek(from); it->valid() && rows.size() < limit; it->next()) {
-        rows.push_back({std::string(it->key()), std::string(it->value())});
-        if (read_.size() < kMostRemembered) read_.emplace(rows.back().key, rows.back().value);
+        const Row& row = rows.emplace_back(std::string(it->key()), std::string(it->value()));
+        if (read_.size() >= kMostRemembered) continue;
+        behind = std::next(read_.try_emplace(behind, row.key, row.value));
     }
     TRY(it->status());
     if (!it->valid() && read_.size() < kMostRemembered) {

@@ -48,7 +48,10 @@ class Txn {
         if (!message.ParseFromString(*bytes)) return contradiction(row);
         return message;
     }
-    void put(std::string row, std::string value) { changes_[std::move(row)] = std::move(value); }
+    // Cheapest in the order of the rows.
+    void put(std::string row, std::string value) {
+        changes_.insert_or_assign(changes_.end(), std::move(row), std::move(value));
+    }
     void put(std::string row, const google::protobuf::MessageLite& message);
     void erase(std::string row) { changes_[std::move(row)] = std::nullopt; }
     // Applies to the rows that were there before this command. Only of rows that are not counted in
