@@ -126,6 +126,8 @@ class Core {
     void read(std::uint64_t id);
     // Hands leadership over once the voter has caught up; given up after an election's time.
     Result<void> transfer(const NodeId& to);
+    // A leader says now how far it has committed. Otherwise that goes with its next message.
+    void tell_commit();
     // A leader becomes a follower of its own term; who waits for it is told nothing.
     void step_down();
     // False: this node waits to be led, and gives up an election it began. Its votes for others are

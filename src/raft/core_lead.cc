@@ -143,6 +143,10 @@ void Core::sent(const NodeId& to, Term term, LogIndex last) {
     }
 }
 
+void Core::tell_commit() {
+    if (role_ == Role::kLeader) heartbeat_to_all();
+}
+
 // Always fits: it builds on what the follower is known to have. Without entries it is answered at
 // once, whatever its disk does.
 void Core::heartbeat_to_all() {

@@ -51,9 +51,10 @@ class StateMachine {
 struct DriverOptions {
     Options core;
     runtime::Micros tick{50'000};
-    std::uint64_t cache_bytes = 32ULL << 20;  // of entries, for followers that keep up
-    std::uint64_t message_bytes = 256 << 10;  // of entries in one append, at least one entry
-    std::size_t max_waiting = 4096;           // proposals and reads under way
+    std::uint64_t cache_bytes = 32ULL << 20;    // of entries, for followers that keep up
+    std::uint64_t message_bytes = 256 << 10;    // of entries in one append, at least one entry
+    std::uint64_t long_entry_bytes = 16 << 10;  // such an entry takes long to apply
+    std::size_t max_waiting = 4096;             // proposals and reads under way
     CatchUpOptions catch_up;
     // Role, term, leader or members changed. May look, must not call anything that acts; may be
     // empty.
@@ -225,6 +226,8 @@ class Driver {
     [[nodiscard]] bool is_cached(LogIndex index) const;
     void finish_send(Send send, LogIndex last);
     void apply_committed();
+    [[nodiscard]] bool is_to_be_told(LogIndex index) const;
+    runtime::Task<void> tell_commit(LogIndex index);
     void answer_applied(const std::vector<proto::Entry>& entries);
     void answer_reads();
     void note_read(const Read& read);
@@ -243,6 +246,7 @@ class Driver {
 
     std::unique_ptr<Core> core_;
     LogIndex applied_;
+    LogIndex told_;                   // tell_commit() is done up to here
     Term led_term_;                   // proposals under way are of this term
     std::deque<proto::Entry> cache_;  // contiguous, ending with the core's last entry
     std::uint64_t cache_bytes_ = 0;
@@ -260,6 +264,7 @@ class Driver {
     bool is_ending_ = false;  // install() does not wait for space any more
     bool stopping_ = false;
     bool writing_ = false;
+    bool is_telling_ = false;    // tell_commit() runs
     bool disk_is_full_ = false;  // a write waits for space
     bool is_distrusted_ = false;
     int ticks_unled_ = 0;  // while distrusted

@@ -1,6 +1,7 @@
 // Applies what is committed and answers who waits.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/assert.h"
@@ -14,6 +15,9 @@ using runtime::Task;
 namespace {
 
 constexpr std::uint64_t kHeardLately = 20;  // ticks
+// A long entry waits one step for its commit to be sent, and before that a few for followers.
+constexpr runtime::Micros kTellStep{1'000};
+constexpr int kMostTellSteps = 5;
 
 const Error kNoLeader{Code::kUnavailable, "this node does not lead the metadata"};
 const Error kNotConfirmed{Code::kUnavailable, "no leader could confirm the read"};
@@ -55,13 +59,20 @@ std::string reason_for(const Unconfirmed& read, const Core& core, const NodeId& 
 
 void Driver::apply_committed() {
     while (!failed_ && !is_distrusted_ && applied_ < core_->can_apply()) {
+        if (is_to_be_told({applied_.value + 1})) {
+            if (!std::exchange(is_telling_, true)) {
+                runtime::spawn(world_->executor, gate_, "raft commit",
+                               tell_commit(core_->commit()));
+            }
+            break;
+        }
         std::vector<Entry> entries;
         std::vector<bool> wanted;
         std::uint64_t bytes = 0;
         while (applied_.value + entries.size() < core_->can_apply().value &&
                bytes < options_.message_bytes) {
             const LogIndex at{applied_.value + entries.size() + 1};
-            HAMSTER_ASSERT(is_cached(at), at.value);
+            if (is_to_be_told(at)) break;
             const Entry& entry = cache_[at.value - cache_.front().index()];
             const auto waiter = proposals_.find(at);
             wanted.push_back(waiter != proposals_.end() &&
@@ -80,6 +91,35 @@ void Driver::apply_committed() {
         trim_cache();
     }
     answer_reads();
+}
+
+// No message leaves while an entry is applied. So followers would begin a long one only when the
+// leader is done with it, and writes that need them would wait twice.
+bool Driver::is_to_be_told(LogIndex index) const {
+    HAMSTER_ASSERT(is_cached(index), index.value);
+    const Entry& entry = cache_[index.value - cache_.front().index()];
+    return entry.payload().size() >= options_.long_entry_bytes && index > told_ &&
+           core_->role() == Role::kLeader && core_->members().voters.size() > 1;
+}
+
+// A follower takes note of a commit only as far as it is known to have the entries. Those to whom
+// they are on their way get a moment.
+Task<void> Driver::tell_commit(LogIndex index) {
+    co_await runtime::yield();  // pump() ends first
+    const auto gets_it_now = [index](const auto& follower) {
+        const Progress& peer = follower.second;
+        return peer.match < index && peer.next > index && peer.ticks_since_heard <= kHeardLately;
+    };
+    for (int i = 0; i < kMostTellSteps; ++i) {
+        if (std::ranges::none_of(core_->progress(), gets_it_now)) break;
+        co_await world_->clock.sleep(kTellStep);
+    }
+    core_->tell_commit();
+    pump();
+    co_await world_->clock.sleep(kTellStep);
+    told_ = index;
+    is_telling_ = false;
+    pump();
 }
 
 // A waiter is answered by its own entry, index and term, or told that it does not know.

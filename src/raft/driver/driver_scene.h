@@ -39,6 +39,7 @@ struct ClusterOptions {
     wal::Options files = kSmallFiles;
     std::uint64_t cache_bytes = 2000;
     std::uint64_t message_bytes = 1000;
+    std::uint64_t long_entry_bytes = 16 << 10;
     CatchUpOptions catch_up = {};
     Micros snapshot_takes{50'000};  // on its way
 };
@@ -235,6 +236,7 @@ inline Task<void> open(Member* member, std::optional<Error>* error) {
     options.cache_bytes = cluster.options.cache_bytes;
     options.catch_up = cluster.options.catch_up;
     options.message_bytes = cluster.options.message_bytes;
+    options.long_entry_bytes = cluster.options.long_entry_bytes;
     options.on_change = [member] { ++member->changes; };
     auto driver =
         std::make_unique<Driver>(world, options, std::move(*log), member, member, &member->metrics);

@@ -35,12 +35,13 @@ struct Reached {
 };
 
 // Faults, then none.
-void run(std::uint64_t seed, Reached* reached, bool flips_bits = true) {
+void run(std::uint64_t seed, Reached* reached, bool is_old_failure = false) {
     SCOPED_TRACE(seed);
     // In every other seed the log is cut whoever needs it.
-    const ClusterOptions options{.catch_up = {(seed / 3) % 2 * 12 * base::kBlock, 200}};
+    ClusterOptions options{.catch_up = {(seed / 3) % 2 * 12 * base::kBlock, 200}};
+    if (!is_old_failure && (seed / 6) % 2 == 0) options.long_entry_bytes = 200;  // a third of them
     Cluster cluster(seed, 1 + 2 * (seed % 3), 0, options);
-    cluster.flips_bits = flips_bits;
+    cluster.flips_bits = !is_old_failure;
     cluster.loss_percent = cluster.sim.random().below(2) * cluster.sim.random().below(20);
     cluster.max_delay_us = 1 + static_cast<std::int64_t>(cluster.sim.random().below(60'000));
     for (int i = 0; i < 400 && cluster.broken.empty(); ++i) {
@@ -111,7 +112,7 @@ TEST_P(DriverTest, ProposersAreToldTheTruth) {
 TEST(Driver, SeedsThatOnceFailed) {
     Reached ignored;
     for (const std::uint64_t seed : {1103UL, 3079UL, 3436UL, 4345UL, 4571UL, 7645UL}) {
-        run(seed, &ignored, false);  // as they were then
+        run(seed, &ignored, true);  // as they were then
     }
 }
 
@@ -315,6 +316,51 @@ TEST(Driver, ABacklogIsNotSentInOneGo) {
     EXPECT_GT(appends.size(), Options().window);
     for (const auto& [at, count] : appends) EXPECT_LE(count, 2U);  // the last one need not wait
     check_end(cluster);
+}
+
+// What happens on the leader between the commit of an entry and its apply.
+struct BeforeApply {
+    std::size_t told = 0;  // followers that it sends the commit to
+    Micros took{0};
+};
+
+BeforeApply commit_one(Cluster& cluster, std::size_t bytes) {
+    Member& leader = *cluster.leader();
+    const Core& core = leader.driver->core();
+    const std::uint64_t index = core.log().last().index.value + 1;
+    std::map<std::string, runtime::Time> told_at;
+    cluster.holds_back = [&](const proto::RaftMessage& message) {
+        if (message.append().commit() >= index) told_at.emplace(message.to(), cluster.sim.now());
+        return false;
+    };
+    runtime::spawn(leader.machine->world().executor, *leader.gate, "propose",
+                   propose(&leader, std::to_string(index) + std::string(bytes, '.')));
+    const Micros limit(1'000'000);
+    EXPECT_TRUE(cluster.sim.run_until([&] { return core.can_apply().value == index; }, limit));
+    const runtime::Time committed = cluster.sim.now();
+    EXPECT_TRUE(cluster.sim.run_until([&] { return leader.applied.size() == index; }, limit));
+    cluster.holds_back = nullptr;
+    BeforeApply before{.took = cluster.sim.now() - committed};
+    for (const auto& [to, at] : told_at) before.told += at < cluster.sim.now() ? 1U : 0U;
+    return before;
+}
+
+TEST(Driver, FollowersApplyALongEntryAlongWithTheLeader) {
+    Cluster cluster(9, 3, 0, {.long_entry_bytes = 500});
+    cluster.max_delay_us = 500;
+    ASSERT_TRUE(work_until(cluster, [&] { return cluster.acknowledged.size() >= 3; }));
+    cluster.sim.run_for(Micros(1'000'000));
+    for (int i = 0; i < 20; ++i) {
+        EXPECT_EQ(commit_one(cluster, 500).told, 2U) << "a long entry, round " << i;
+        EXPECT_EQ(commit_one(cluster, 400).took, Micros(0)) << "a short one, round " << i;
+    }
+    cluster.crash(cluster.members[(cluster.leader()->number + 1) % 3]);
+    const BeforeApply just_gone = commit_one(cluster, 500);
+    EXPECT_EQ(just_gone.told, 1U);
+    EXPECT_LT(just_gone.took, Micros(7'000));
+    cluster.sim.run_for(Micros(2'000'000));
+    EXPECT_LT(commit_one(cluster, 500).took, Micros(2'000)) << "nobody waits for who is silent";
+    EXPECT_EQ(cluster.broken, "");
 }
 
 // A follower that was busy answers many old heartbeats at once.
