@@ -11,6 +11,7 @@ usage: tests/bench/growth.py growth|joiner|overwrites [NUMBER]      needs a rele
 The nodes' directories are made in TMPDIR. With TMPDIR=/dev/shm no pause of a disk is measured.
 """
 
+import contextlib
 import datetime
 import json
 import os
@@ -19,7 +20,7 @@ import sys
 import tempfile
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
@@ -135,6 +136,23 @@ def watch_host(prober: Prober) -> None:
             before += took
 
 
+@contextlib.contextmanager
+def cores_awake() -> Iterator[None]:
+    """A core of a virtual machine that sleeps can take 50 ms to wake, and a request wakes cores
+    many times. These loops run only when nothing else wants to, and end with this process."""
+    program = (
+        "import os; os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))\n"
+        f"while os.getppid() == {os.getpid()}: pass"
+    )
+    loops = [subprocess.Popen([sys.executable, "-c", program]) for _ in os.sched_getaffinity(0)]
+    try:
+        yield
+    finally:
+        for loop in loops:
+            loop.kill()
+            loop.wait()
+
+
 def is_all_redundant(cluster: Cluster) -> bool:
     layout = cluster.layout() or {}
     stored = layout.get("stored", [])
@@ -154,6 +172,7 @@ def read_without(cluster: Cluster, node: Any, objects: int) -> None:
     cluster.wait_voters(3)
 
 
+@cores_awake()
 def growth(cluster: Cluster, objects: int) -> None:
     founder = cluster.any()
     founder.client().request("PUT", "/probe")
