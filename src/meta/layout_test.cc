@@ -71,10 +71,11 @@ TEST(Layout, APartitionsRowKeepsNothingOfEarlierOnes) {
     fresh.add_sources()->set_node(node_id(3));
     const std::string unknown_field = "\x78\x01";
     const std::string large = row_of(three());
-    for (const std::string& earlier : {large, large + unknown_field, large + "\xFF"}) {
-        (void)parse_places(earlier);
+    const std::string broken = large + "\xFF";
+    for (const std::string& earlier : {large, large + unknown_field, broken}) {
+        EXPECT_EQ(parse_places(earlier).has_value(), earlier != broken);
         EXPECT_EQ(row_of(small), fresh.SerializeAsString());
-        (void)parse_places(earlier);
+        EXPECT_EQ(parse_places(earlier).has_value(), earlier != broken);
         EXPECT_EQ(*parse_places(fresh.SerializeAsString()), small);
     }
 }
