@@ -53,6 +53,9 @@ class Collector {
     [[nodiscard]] bool is_collector(const std::vector<base::NodeId>& homes) const;
     [[nodiscard]] bool is_free(const base::BlobId& blob) const;
     [[nodiscard]] std::uint64_t garbage_grace_ms() const;
+    // The age from which garbage that could go shows that the collector is behind.
+    [[nodiscard]] std::uint64_t overdue_after_ms() const;
+    [[nodiscard]] bool is_in_haste() const;
     runtime::Task<Result<void>> drop(std::vector<Due> due);
     // What is left on some node.
     struct Left {
@@ -73,7 +76,8 @@ class Collector {
     std::uint64_t round_ms_ = 0;  // cluster time in the last round
     runtime::Time told_time_at_{0};
     runtime::Time walk_at_{INT64_MIN / 2};
-    bool is_behind_ = false;  // by the last garbage that was looked at
+    runtime::Time met_kept_at_{INT64_MIN / 2};  // old garbage that stayed for a reader
+    bool is_behind_ = false;                    // by the last garbage that was looked at
     // Garbage that stays, as far as this walk has seen.
     std::uint64_t seen_blobs_ = 0;
     std::uint64_t seen_bytes_ = 0;

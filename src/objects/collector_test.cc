@@ -82,6 +82,42 @@ TEST(Collect, TakesSmallStepsUnlessItIsBehind) {
     run_scene({.nodes = 2, .seed = 10, .grace_ms = kGraceMs}, small_and_large_steps);
 }
 
+// As after re-encoding: `keeper` was told that another node reads what is garbage now.
+Task<void> kept_and_let_go(SimCluster* cluster, std::uint64_t keeper) {
+    co_await cluster->lay(1, 1, {1, 2});
+    co_await cluster->sleep_ms(130'000);
+    for (std::uint64_t i = 0; i < 500; ++i) {
+        auto put = co_await put_on(cluster->node(1), "key", i, 100);
+        EXPECT_TRUE(put.has_value());
+    }
+    std::vector<base::BlobId> blobs;
+    const auto entries = view_of(cluster).garbage(std::nullopt, 1000);
+    for (const auto& entry : *entries) blobs.push_back(entry.blob);
+    SimNode* const node = cluster->node(keeper);
+    auto kept = co_await runtime::run_on(
+        node->world->executor,
+        node->objects->serve(node_id(3 - keeper), RemoteMethod::kKeep, encode_keep(blobs)));
+    EXPECT_TRUE(kept.has_value());
+
+    std::uint64_t age_ms = 0;
+    int removals = 0;
+    for (; garbage(cluster) == blobs.size() && age_ms < 4 * kGraceMs; age_ms += 10'000) {
+        co_await cluster->sleep_ms(10'000);
+        const int before = cluster->network.calls[RemoteMethod::kRemove];
+        co_await reconcile_all(cluster);
+        removals = cluster->network.calls[RemoteMethod::kRemove] - before;
+    }
+    EXPECT_GT(age_ms, kGraceMs + 20'000) << "it must look overdue";
+    EXPECT_EQ(garbage(cluster), 0U);
+    EXPECT_GE(removals, 8);
+}
+TEST(Collect, IsNotBehindWithWhatWasKeptForReaders) {
+    run_scene({.nodes = 2, .seed = 11, .grace_ms = kGraceMs},
+              [](SimCluster* cluster) { return kept_and_let_go(cluster, 1); });
+    run_scene({.nodes = 2, .seed = 12, .grace_ms = kGraceMs, .level = meta::kLevel},
+              [](SimCluster* cluster) { return kept_and_let_go(cluster, 2); });
+}
+
 Task<void> with_a_node_down(SimCluster* cluster) {
     co_await cluster->lay(1, 2, {1, 2, 3});
     co_await put_all(cluster, 1);
