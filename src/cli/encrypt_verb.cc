@@ -17,17 +17,18 @@ namespace json = boost::json;
 
 namespace {
 
-Result<json::object> post(const Args& args, const std::string& what) {
+Result<json::object> ask_encryption(const Args& args, const std::string& what) {
     return ask_node(args.at("data-dir"), "POST", "/v1/encryption", json::object{{"do", what}});
 }
 
-int show(const Args& args, Console& console, const json::object& answer, const std::string& text) {
+int show_encryption(const Args& args, Console& console, const json::object& answer,
+                    const std::string& text) {
     console.out << (args.is_on("json") ? json::serialize(answer) : text) << "\n";
     return kExitOk;
 }
 
 Result<json::object> look(const Args& args, ProgressLine& line) {
-    TRY_ASSIGN(json::object now, post(args, "look"));
+    TRY_ASSIGN(json::object now, ask_encryption(args, "look"));
     if (!bool_of(now, "running")) {
         now["done"] = true;
         return now;
@@ -38,7 +39,7 @@ Result<json::object> look(const Args& args, ProgressLine& line) {
 
 int show_encrypted(const Args& args, Console& console, const json::object& now) {
     if (number_of(now, "blobs_left") == 0) {
-        return show(args, console, now, "All objects are encrypted.");
+        return show_encryption(args, console, now, "All objects are encrypted.");
     }
     if (args.is_on("json")) console.out << json::serialize(now) << "\n";
     console.err << fmt::format("hamster: it was ended before all were encrypted: {} are left\n",
@@ -47,14 +48,15 @@ int show_encrypted(const Args& args, Console& console, const json::object& now) 
 }
 
 int encrypt_existing(const Args& args, Console& console) {
-    const auto begun = post(args, "existing");
+    const auto begun = ask_encryption(args, "existing");
     if (!begun) return report_failure(console, begun.error());
     if (number_of(*begun, "blobs_left") == 0) return show_encrypted(args, console, *begun);
     if (args.is_on("no-wait")) {
-        return show(args, console, *begun,
-                    fmt::format("New objects are encrypted from now on. {} in older ones follow: "
-                                "`hamster status` shows how far it is.",
-                                bytes_text(number_of(*begun, "bytes_left"))));
+        return show_encryption(
+            args, console, *begun,
+            fmt::format("New objects are encrypted from now on. {} in older ones follow: "
+                        "`hamster status` shows how far it is.",
+                        bytes_text(number_of(*begun, "bytes_left"))));
     }
     const auto done = watch(args, console, look);
     if (!done) return report_failure(console, done.error());
@@ -73,13 +75,14 @@ int run_encrypt(const Args& args, Console& console) {
     if (args.is_on("existing")) return encrypt_existing(args, console);
     const bool is_off = args.is_on("off");
     const bool stops = args.is_on("stop");
-    const auto answer = post(args, is_off ? "off" : stops ? "stop" : "on");
+    const auto answer = ask_encryption(args, is_off ? "off" : stops ? "stop" : "on");
     if (!answer) return report_failure(console, answer.error());
-    return show(args, console, *answer,
-                is_off  ? "New objects are encrypted only if a client or a bucket asks for it."
-                : stops ? "No more older objects are encrypted. Those that are stay so."
-                        : "New objects are encrypted from now on. To encrypt older ones, too: "
-                          "hamster encrypt -existing");
+    return show_encryption(
+        args, console, *answer,
+        is_off  ? "New objects are encrypted only if a client or a bucket asks for it."
+        : stops ? "No more older objects are encrypted. Those that are stay so."
+                : "New objects are encrypted from now on. To encrypt older ones, too: "
+                  "hamster encrypt -existing");
 }
 
 }  // namespace hamster::cli

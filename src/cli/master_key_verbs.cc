@@ -18,7 +18,7 @@ namespace json = boost::json;
 
 namespace {
 
-int change(const Args& args, Console& console, const std::string& what) {
+int change_master_keys(const Args& args, Console& console, const std::string& what) {
     const auto done = ask_node(args.at("data-dir"), "POST", "/v1/master-keys/" + what,
                                json::object{{"name", args.operands()[0]}});
     if (!done) return report_failure(console, done.error());
@@ -76,9 +76,15 @@ int rotate(const Args& args, Console& console, const std::string& name) {
 
 }  // namespace
 
-int run_kms_create(const Args& args, Console& console) { return change(args, console, "create"); }
-int run_kms_disable(const Args& args, Console& console) { return change(args, console, "disable"); }
-int run_kms_enable(const Args& args, Console& console) { return change(args, console, "enable"); }
+int run_kms_create(const Args& args, Console& console) {
+    return change_master_keys(args, console, "create");
+}
+int run_kms_disable(const Args& args, Console& console) {
+    return change_master_keys(args, console, "disable");
+}
+int run_kms_enable(const Args& args, Console& console) {
+    return change_master_keys(args, console, "enable");
+}
 int run_kms_rotate(const Args& args, Console& console) {
     return rotate(args, console, args.operands()[0]);
 }

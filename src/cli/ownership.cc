@@ -20,7 +20,7 @@ namespace {
 
 // As commands take it: the name, or the number of a user without one. A static binary cannot ask
 // the C library, which loads plugins for that.
-std::string name_of(uid_t id) {
+std::string user_name(uid_t id) {
     std::ifstream users("/etc/passwd");
     for (std::string line; std::getline(users, line);) {  // name:password:id:...
         const std::size_t name = line.find(':');
@@ -51,7 +51,7 @@ std::string how_to_run_as(uid_t owner) {
     if (owner == 0) return "Run hamster as root";
     return fmt::format(
         "Run hamster as user {0}. Root can do this with: runuser -u {0} -- hamster ...",
-        name_of(owner));
+        user_name(owner));
 }
 
 bool is_refused(const std::string& path, int wanted) {
@@ -100,7 +100,7 @@ std::string way_in(const std::string& data_dir, uid_t owner) {
     return fmt::format(
         "Stop the node if it runs. Then, as root, give the whole directory to user {0}: "
         "chown -R {0} {1}",
-        name_of(self), data_dir);
+        user_name(self), data_dir);
 }
 
 // On file systems that give every file to one user it does no harm to be root.
@@ -126,7 +126,7 @@ Result<void> check_as_root(const std::string& data_dir) {
     return fail(Code::kDenied,
                 fmt::format("{} belongs to user {}, who could not open the files that root makes "
                             "there. Nothing has been changed. {}",
-                            data_dir, name_of(*owner), how_to_run_as(*owner)));
+                            data_dir, user_name(*owner), how_to_run_as(*owner)));
 }
 
 }  // namespace
@@ -134,13 +134,14 @@ Result<void> check_as_root(const std::string& data_dir) {
 Result<void> check_access(const std::string& data_dir) {
     const std::string socket = data_dir + "/" + std::string(node::kControlSocket);
     if (!is_refused(socket, W_OK)) return {};
-    const std::string self = name_of(::geteuid());
+    const std::string self = user_name(::geteuid());
     const auto owner = owner_of(data_dir);
     if (!owner) {
         return fail(Code::kDenied, fmt::format("user {} may not look into {}", self, data_dir));
     }
-    return fail(Code::kDenied, fmt::format("{} belongs to user {}, and this is user {}. {}",
-                                           data_dir, name_of(*owner), self, how_to_run_as(*owner)));
+    return fail(Code::kDenied,
+                fmt::format("{} belongs to user {}, and this is user {}. {}", data_dir,
+                            user_name(*owner), self, how_to_run_as(*owner)));
 }
 
 Result<void> check_ownership(const std::string& data_dir) {
@@ -155,10 +156,11 @@ Result<void> check_ownership(const std::string& data_dir) {
     }
     if (closed.empty()) return {};
     const uid_t owner = owner_of(closed).value_or(0);
-    return fail(Code::kDenied,
-                fmt::format("{} belongs to user {}, and this is user {}, who may not write it. "
-                            "Nothing has been changed. {}",
-                            closed, name_of(owner), name_of(::geteuid()), way_in(data_dir, owner)));
+    return fail(
+        Code::kDenied,
+        fmt::format("{} belongs to user {}, and this is user {}, who may not write it. "
+                    "Nothing has been changed. {}",
+                    closed, user_name(owner), user_name(::geteuid()), way_in(data_dir, owner)));
 }
 
 }  // namespace hamster::cli

@@ -28,7 +28,7 @@ std::string known_text(const json::object& object, std::string_view name) {
     return is_known(object, name) ? text_of(object, name) : std::string();
 }
 
-std::string line_of(const json::object& version) {
+std::string version_line(const json::object& version) {
     std::string lock;
     if (const std::string mode = text_of(version, "mode"); !mode.empty()) {
         lock = fmt::format("{} until {}", mode, known_text(version, "retain_until"));
@@ -89,7 +89,7 @@ class Report {
         if (form_ == Form::kJson) {
             *out_ << (count_ == 0 ? "\n" : ",\n") << json::serialize(version);
         } else {
-            *out_ << (form_ == Form::kCsv ? csv_of(version) : line_of(version));
+            *out_ << (form_ == Form::kCsv ? csv_of(version) : version_line(version));
         }
         ++count_;
     }

@@ -15,7 +15,7 @@ namespace hamster::cli {
 
 namespace {
 
-constexpr std::size_t kMaxKeyFile = 64 * 1024;
+constexpr std::size_t kMaxRootKeyFile = 64 * 1024;
 constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 constexpr std::string_view kBlank = " \t\r";
 constexpr std::string_view kId = "HAMSTER_ACCESS_KEY_ID";
@@ -94,7 +94,7 @@ Result<admin::RootCredentials> parse_root_keys(std::string_view text) {
 Result<admin::RootCredentials> read_root_keys(const std::string& path) {
     errno = 0;
     std::ifstream file(path, std::ios::binary);
-    std::string text(kMaxKeyFile + 1, '\0');
+    std::string text(kMaxRootKeyFile + 1, '\0');
     file.read(text.data(), static_cast<std::streamsize>(text.size()));
     if (!file.eof()) {
         const bool is_long = file.good();

@@ -14,7 +14,7 @@ namespace json = boost::json;
 
 namespace {
 
-int show(const Args& args, Console& console, const Result<json::object>& settings) {
+int show_settings(const Args& args, Console& console, const Result<json::object>& settings) {
     if (!settings) return report_failure(console, settings.error());
     if (args.is_on("json")) {
         console.out << json::serialize(*settings) << "\n";
@@ -32,12 +32,13 @@ int show(const Args& args, Console& console, const Result<json::object>& setting
 }  // namespace
 
 int run_settings_show(const Args& args, Console& console) {
-    return show(args, console, ask_node(args.at("data-dir"), "GET", "/v1/settings", {}));
+    return show_settings(args, console, ask_node(args.at("data-dir"), "GET", "/v1/settings", {}));
 }
 
 int run_settings_set(const Args& args, Console& console) {
     const json::object body{{"name", args.operands()[0]}, {"value", args.operands()[1]}};
-    return show(args, console, ask_node(args.at("data-dir"), "POST", "/v1/settings/set", body));
+    return show_settings(args, console,
+                         ask_node(args.at("data-dir"), "POST", "/v1/settings/set", body));
 }
 
 }  // namespace hamster::cli

@@ -6,4 +6,3 @@ hamster_room(cluster
     DEPS hamster_meta hamster_placement hamster_rpc hamster_objects)
 hamster_test(cluster SOURCES labels_test.cc layout_facts_test.cc layout_keeper_test.cc
     layout_policy_test.cc level_policy_test.cc mixup_keeper_test.cc policy_test.cc rotation_policy_test.cc secrets_test.cc sightings_test.cc state_policy_test.cc topology_test.cc DEPS ext_rapidcheck)
-set_source_files_properties(layout_policy_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # shares names with other tests

@@ -13,7 +13,7 @@
 #include "placement/movement.h"
 #include "runtime/prng.h"
 
-namespace hamster::cluster {
+namespace hamster::cluster::layout_policy_test {
 namespace {
 
 using placement::Table;
@@ -625,4 +625,4 @@ TEST(LayoutPolicyProperty, EveryStepIsOneThatApplyTakesAndThereIsAnEnd) {
 }
 
 }  // namespace
-}  // namespace hamster::cluster
+}  // namespace hamster::cluster::layout_policy_test

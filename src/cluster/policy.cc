@@ -13,8 +13,6 @@ namespace hamster::cluster {
 
 namespace {
 
-std::string label(const NodeFacts& node) { return node.name.empty() ? node.id.hex() : node.name; }
-
 NodeList with(NodeList nodes, const NodeFacts* more) {
     nodes.push_back(more);
     return nodes;

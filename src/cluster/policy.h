@@ -32,6 +32,11 @@ struct NodeFacts {
     std::string refusal{};    // why it takes no new data; empty: it does
 };
 
+// What messages call it.
+inline std::string label(const NodeFacts& node) {
+    return node.name.empty() ? node.id.hex() : node.name;
+}
+
 // Who is in `members` but not in `nodes` was removed from the cluster. The leader is taken to be
 // reachable and caught up, whatever its facts say; removed nodes to be cut off.
 struct Facts {

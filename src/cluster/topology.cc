@@ -8,8 +8,6 @@ namespace hamster::cluster {
 
 namespace {
 
-std::string label(const NodeFacts& node) { return node.name.empty() ? node.id.hex() : node.name; }
-
 bool is_up(const Facts& facts, const NodeFacts& node) {
     return node.reachable || node.id == facts.leader;
 }

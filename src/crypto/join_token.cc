@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::string_view kFamily = "hamster";
 constexpr std::string_view kPrefix = "hamster1.";
-constexpr std::string_view kSpace = " \t\r\n";
+constexpr std::string_view kAroundToken = " \t\r\n";
 constexpr std::size_t kChecksum = 4;
 // Token id, secret, cluster, expiry, fingerprint, number of addresses.
 constexpr std::size_t kFixed = 16 + Key256::kSize + 16 + 8 + 32 + 1;
@@ -127,13 +127,13 @@ Result<JoinToken> parse(std::string_view bytes) {
 
 // The base 64 digits of a token: what is left without white space and prefix.
 Result<std::string_view> digits_of(std::string_view text) {
-    const std::size_t first = text.find_first_not_of(kSpace);
+    const std::size_t first = text.find_first_not_of(kAroundToken);
     if (first == std::string_view::npos) return refuse("the join token is empty", kMintAgain);
-    text = text.substr(first, text.find_last_not_of(kSpace) - first + 1);
+    text = text.substr(first, text.find_last_not_of(kAroundToken) - first + 1);
     if (text.size() > kMaxTokenText) {
         return refuse("this is too long for a join token", kCopyAgain);
     }
-    if (text.find_first_of(kSpace) != std::string_view::npos) {
+    if (text.find_first_of(kAroundToken) != std::string_view::npos) {
         return refuse("there is a blank or a line break inside the join token", kCopyAgain);
     }
     if (text.starts_with(kPrefix)) return text.substr(kPrefix.size());

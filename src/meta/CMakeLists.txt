@@ -11,4 +11,3 @@ hamster_test(meta
             group_test.cc damage_test.cc recover_test.cc stamp_clock_test.cc level_test.cc total_test.cc checkpoint_test.cc
             mend_test.cc versions_test.cc object_lock_test.cc lifecycle_test.cc expire_test.cc steady_time_test.cc master_keys_test.cc policies_test.cc rotation_test.cc)
 hamster_fuzz(command SOURCE command_fuzz.cc DEPS hamster_meta)
-set_source_files_properties(group_test.cc damage_test.cc recover_test.cc replica_test.cc checkpoint_test.cc mend_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # their scenes share names

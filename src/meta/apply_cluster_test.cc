@@ -33,7 +33,7 @@ class ClusterTest : public ::testing::Test {
         command.mutable_drop_garbage()->add_blob_ids(blob);
         return replica_.status(command);
     }
-    Replica replica_;
+    BareReplica replica_;
 };
 
 TEST_F(ClusterTest, TrustIsFoundedOnceWithItsFirstMember) {
@@ -423,8 +423,8 @@ std::vector<Command> history() {
 }
 
 TEST(ClusterReplicas, TheSameCommandsGiveTheSameBytes) {
-    Replica one;
-    Replica two;
+    BareReplica one;
+    BareReplica two;
     Staging staging(two.store());  // as a group applies them: in one batch
     std::uint64_t index = 0;
     for (const Command& command : history()) {
@@ -440,7 +440,7 @@ TEST(ClusterReplicas, TheSameCommandsGiveTheSameBytes) {
 
 // Rows of version 1 of the format. A change here is a change of the format.
 TEST(ClusterGolden, Rows) {
-    Replica replica;
+    BareReplica replica;
     for (const Command& command : history()) replica.apply(command);
     const auto hex = [&](const std::string& row) {
         return base::hex_encode(base::as_bytes(*replica.store().get(row).value()));

@@ -459,8 +459,8 @@ std::vector<Command> layout_history() {
 }
 
 TEST(LayoutReplicas, TheSameCommandsGiveTheSameBytes) {
-    Replica one;
-    Replica two;
+    BareReplica one;
+    BareReplica two;
     Staging staging(two.store());  // as a group applies them: in one batch
     std::uint64_t index = 0;
     for (const Command& command : layout_history()) {
@@ -482,7 +482,7 @@ TEST(LayoutReplicas, TheSameCommandsGiveTheSameBytes) {
 
 // Rows of version 1 of the format. A change here is a change of the format.
 TEST(LayoutGolden, Rows) {
-    Replica replica;
+    BareReplica replica;
     for (const Command& command : layout_history()) replica.apply(command);
     const auto hex = [&](const std::string& row) {
         return base::hex_encode(base::as_bytes(replica.store().get(row).value().value_or("none")));

@@ -22,7 +22,7 @@ class ApplyTest : public ::testing::Test {
     std::optional<proto::Version> newest(const std::string& key) {
         return *replica_.view().newest(as_id<BucketId>(kBucket), key);
     }
-    Replica replica_;
+    BareReplica replica_;
 };
 
 TEST_F(ApplyTest, PutReplacesTheNullVersionAndLetsItsBlobGo) {
@@ -305,7 +305,7 @@ TEST_F(ApplyTest, GarbageIsDroppedOnlyWhenItIsGarbage) {
 
 // What one PUT leaves in the store, byte for byte. A change here is a change of the format.
 TEST(ApplyGolden, OnePut) {
-    Replica replica;
+    BareReplica replica;
     replica.apply(create_bucket("photos", kBucket));
     replica.apply(put_object(kBucket, "k", kBlob1, 10));
     const auto hex = [&](const std::string& row) {

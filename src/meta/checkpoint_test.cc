@@ -4,7 +4,7 @@
 #include "meta/checkpoint_file.h"
 #include "meta/testing.h"
 
-namespace hamster::meta {
+namespace hamster::meta::checkpoint_test {
 namespace {
 
 using namespace testing;
@@ -132,4 +132,4 @@ TEST(CheckpointFile, HasAllRowsOfManyParts) {
 }
 
 }  // namespace
-}  // namespace hamster::meta
+}  // namespace hamster::meta::checkpoint_test

@@ -10,7 +10,7 @@
 #include "meta/testing.h"
 #include "raft/vote.h"
 
-namespace hamster::meta {
+namespace hamster::meta::damage_test {
 namespace {
 
 using namespace testing;
@@ -454,7 +454,7 @@ TEST(Footing, GoldenFileAndDamage) {
 }
 
 TEST(Footing, IsThatOfRowsThatSayWhoVotes) {
-    testing::Replica replica;
+    BareReplica replica;
     EXPECT_FALSE(*footing_of(*replica.store().snapshot()));
     EXPECT_EQ(replica.status(create_bucket("photos", kBucket)), Answer::OK);
     EXPECT_FALSE(*footing_of(*replica.store().snapshot()));  // it was always alone
@@ -465,4 +465,4 @@ TEST(Footing, IsThatOfRowsThatSayWhoVotes) {
 }
 
 }  // namespace
-}  // namespace hamster::meta
+}  // namespace hamster::meta::damage_test

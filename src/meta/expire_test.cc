@@ -66,7 +66,7 @@ class Expire : public ::testing::Test {
         return out;
     }
 
-    Replica replica_;
+    BareReplica replica_;
     proto::Lifecycle rules_;
     std::uint64_t blobs_ = 0;
 };

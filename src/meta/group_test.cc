@@ -8,7 +8,7 @@
 #include "meta/testing.h"
 #include "runtime/sync.h"
 
-namespace hamster::meta {
+namespace hamster::meta::group_test {
 namespace {
 
 using namespace testing;
@@ -192,7 +192,7 @@ TEST(Group, AnOlderReleaseStopsBeforeWhatItDoesNotKnow) {
 }
 
 TEST(Group, RowsOfALaterReleaseAreRefusedAndDamagedOnesAreNot) {
-    testing::Replica replica;
+    BareReplica replica;
     const auto judged = [&replica](const std::string& row) {
         const auto batch = replica.store().batch();
         batch->put(system_row("level"), row);
@@ -529,4 +529,4 @@ TEST(GroupCrash, AgainAndAgain) {
 }
 
 }  // namespace
-}  // namespace hamster::meta
+}  // namespace hamster::meta::group_test

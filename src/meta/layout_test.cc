@@ -146,7 +146,7 @@ class LayoutView : public ::testing::Test {
         for (const BlobEntry& entry : entries) out.push_back(entry.blob.size());
         return out;
     }
-    Replica replica_;
+    BareReplica replica_;
 };
 
 TEST_F(LayoutView, WithoutRowsAllIsOnTheFounder) {

@@ -77,7 +77,7 @@ class RaiseLevel : public ::testing::Test {
         EXPECT_EQ(replica_.status(admit_node(2, node(2))), Answer::OK);
     }
     std::uint32_t level() { return replica_.view().level()->level(); }
-    testing::Replica replica_;
+    testing::BareReplica replica_;
 };
 
 TEST_F(RaiseLevel, TakesThePromiseOfEveryMember) {

@@ -27,7 +27,7 @@ class MasterKeys : public ::testing::Test {
         }
         return out;
     }
-    Replica replica_;
+    BareReplica replica_;
 };
 
 TEST_F(MasterKeys, OldVersionsGoWhenNothingNeedsThem) {

@@ -11,7 +11,7 @@
 #include "meta/testing.h"
 #include "raft/vote.h"
 
-namespace hamster::meta {
+namespace hamster::meta::mend_test {
 namespace {
 
 using namespace testing;
@@ -601,4 +601,4 @@ TEST(Rescue, AMemberOfAClusterIsNotMadeALoneVoter) {
 }
 
 }  // namespace
-}  // namespace hamster::meta
+}  // namespace hamster::meta::mend_test

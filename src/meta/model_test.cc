@@ -373,7 +373,7 @@ class Generator {
 };
 
 // Counts everything again from the rows that are the truth.
-void check(Replica& replica, const Model& model) {
+void check(BareReplica& replica, const Model& model) {
     std::map<std::string, std::uint32_t> references;
     for (const auto& [row, value] : rows_of(replica.store(), Table::kVersion)) {
         proto::Version version;
@@ -431,7 +431,7 @@ void check(Replica& replica, const Model& model) {
     }
 }
 
-Rows without_progress(Replica& replica) {
+Rows rows_but_progress(BareReplica& replica) {
     Rows rows = rows_of(replica.store());
     rows.erase(system_row("applied"));
     return rows;
@@ -441,7 +441,7 @@ class ModelTest : public ::testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(ModelTest, TheStoreMeansWhatTheModelSays) {
     Generator generator(GetParam());
-    Replica replica;
+    BareReplica replica;
     Model model;
     std::map<int, int> outcomes;
     std::vector<Command> done;
@@ -460,9 +460,9 @@ TEST_P(ModelTest, TheStoreMeansWhatTheModelSays) {
         done.push_back(replica.last);
         ASSERT_NO_FATAL_FAILURE(check(replica, model)) << command.ShortDebugString();
         if (generator.dice.one_in(4)) {  // a replay of something earlier
-            const Rows before = without_progress(replica);
+            const Rows before = rows_but_progress(replica);
             replica.apply(done[generator.dice.below(done.size())]);
-            ASSERT_EQ(without_progress(replica), before);
+            ASSERT_EQ(rows_but_progress(replica), before);
         }
     }
     EXPECT_GT(outcomes[Answer::OK], 50);
@@ -480,7 +480,7 @@ TEST(ModelReplicas, RocksDbAndMemoryHoldTheSameBytes) {
         ASSERT_TRUE(rocks) << rocks.error().context;
         Generator generator(99);
         Staging staging(**rocks);
-        Replica replica;
+        BareReplica replica;
         Model model;
         for (std::uint64_t step = 1; step <= 300; ++step) {
             const Command command = generator.next(model);

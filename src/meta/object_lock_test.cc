@@ -16,7 +16,7 @@ namespace {
 
 using namespace testing;
 
-constexpr std::uint64_t kDay = 86'400'000;
+constexpr std::uint64_t kDayMs = 86'400'000;
 constexpr auto kGovernance = proto::RETENTION_GOVERNANCE;
 
 class ObjectLock : public ::testing::Test {
@@ -42,13 +42,13 @@ class ObjectLock : public ::testing::Test {
         return replica_.status(put_retention(kBucket, "k", wanted, bypasses));
     }
 
-    Replica replica_;
+    BareReplica replica_;
     std::string id_;
     std::uint64_t blobs_ = 0;
 };
 
 TEST_F(ObjectLock, ComplianceEndsWithItsTimeOnly) {
-    const std::uint64_t end = replica_.now + kDay;
+    const std::uint64_t end = replica_.now + kDayMs;
     EXPECT_EQ(retain(retention(end)), Answer::OK);
     EXPECT_EQ(purge(), Answer::OBJECT_LOCKED);
     EXPECT_EQ(purge(true), Answer::OBJECT_LOCKED);
@@ -63,7 +63,7 @@ TEST_F(ObjectLock, ComplianceEndsWithItsTimeOnly) {
 }
 
 TEST_F(ObjectLock, GovernanceYieldsToWhoAsks) {
-    const std::uint64_t end = replica_.now + kDay;
+    const std::uint64_t end = replica_.now + kDayMs;
     EXPECT_EQ(retain(retention(end, kGovernance)), Answer::OK);
     EXPECT_EQ(retain(retention(end - 1, kGovernance)), Answer::OBJECT_LOCKED);
     EXPECT_EQ(retain(std::nullopt), Answer::OBJECT_LOCKED);
@@ -75,7 +75,7 @@ TEST_F(ObjectLock, GovernanceYieldsToWhoAsks) {
 
 TEST_F(ObjectLock, ALegalHoldStandsByItself) {
     EXPECT_EQ(replica_.status(put_legal_hold(kBucket, "k", true)), Answer::OK);
-    replica_.now += 1000 * kDay;
+    replica_.now += 1000 * kDayMs;
     EXPECT_EQ(purge(true), Answer::OBJECT_LOCKED);
     EXPECT_EQ(replica_.status(put_legal_hold(kBucket, "k", false)), Answer::OK);
     EXPECT_EQ(purge(), Answer::OK);
@@ -101,12 +101,12 @@ TEST_F(ObjectLock, NewVersionsGetWhatTheBucketSays) {
         replica_.view().version(as_id<BucketId>(kBucket), "k", as_id<VersionId>(id_));
     ASSERT_TRUE(version && *version);
     EXPECT_EQ((*version)->retention().mode(), kGovernance);
-    EXPECT_EQ((*version)->retention().until_ms(), replica_.now + 3 * kDay);
+    EXPECT_EQ((*version)->retention().until_ms(), replica_.now + 3 * kDayMs);
     proto::ObjectLock lock;
     lock.set_mode(kGovernance);
     lock.set_years(1);
     constexpr std::uint64_t kLeapDay = 1'709'208'000'000;  // 2024-02-29 12:00
-    EXPECT_EQ(default_retention(lock, kLeapDay)->until_ms(), kLeapDay + 366 * kDay);
+    EXPECT_EQ(default_retention(lock, kLeapDay)->until_ms(), kLeapDay + 366 * kDayMs);
 }
 
 TEST_F(ObjectLock, IsForGood) {
@@ -116,11 +116,11 @@ TEST_F(ObjectLock, IsForGood) {
     EXPECT_EQ(replica_.status(create_bucket("plain", other)), Answer::OK);
     EXPECT_EQ(replica_.status(set_object_lock(other)), Answer::INVALID_BUCKET_STATE);
     EXPECT_EQ(replica_.status(put_object(other, "k", id16('x', 99), 5)), Answer::OK);
-    EXPECT_EQ(replica_.status(put_retention(other, "k", retention(kStart + kDay))),
+    EXPECT_EQ(replica_.status(put_retention(other, "k", retention(kStart + kDayMs))),
               Answer::NO_OBJECT_LOCK);
     Command command = put_object(other, "k", id16('x', 98), 5);
     *command.mutable_put_object()->mutable_version()->mutable_retention() =
-        retention(kStart + kDay);
+        retention(kStart + kDayMs);
     EXPECT_EQ(replica_.status(command), Answer::NO_OBJECT_LOCK);
 }
 

@@ -31,7 +31,7 @@ class Policies : public ::testing::Test {
             .credential(put.put_session().credential().access_key_id())
             ->has_value();
     }
-    Replica replica_;
+    BareReplica replica_;
 };
 
 TEST_F(Policies, ABucketKnowsWhetherItHasRules) {

@@ -5,7 +5,7 @@
 #include "meta/testing.h"
 #include "raft/log.h"
 
-namespace hamster::meta {
+namespace hamster::meta::recover_test {
 namespace {
 
 using namespace testing;
@@ -170,4 +170,4 @@ TEST(Recover, IsForVotersOnly) {
 }
 
 }  // namespace
-}  // namespace hamster::meta
+}  // namespace hamster::meta::recover_test

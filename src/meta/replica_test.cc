@@ -12,7 +12,7 @@
 #include "runtime/sim/simulator.h"
 #include "runtime/sync.h"
 
-namespace hamster::meta {
+namespace hamster::meta::replica_test {
 namespace {
 
 class RefusingWire final : public Wire {
@@ -96,4 +96,4 @@ TEST(Replica, WritersWhoHaveToWaitDoNotFloodTheLeader) {
 }
 
 }  // namespace
-}  // namespace hamster::meta
+}  // namespace hamster::meta::replica_test

@@ -41,7 +41,7 @@ class Rotations : public ::testing::Test {
         }
         return out;
     }
-    Replica replica_;
+    BareReplica replica_;
 };
 
 TEST_F(Rotations, OfTheSecretEndWhenNothingIsLeftUnderTheOldOne) {

@@ -26,7 +26,7 @@ TEST(SteadyTime, GoesOnFromWhatWasApplied) {
 
 // What clocks leap over does not count for locks, until somebody says that it does.
 TEST(LockTime, DoesNotLeap) {
-    Replica replica;
+    BareReplica replica;
     Command command = create_bucket("records", kBucket);
     command.mutable_create_bucket()->set_object_lock(true);
     ASSERT_EQ(replica.status(command), Answer::OK);

@@ -582,9 +582,9 @@ inline Rows rows_of(const kv::Store& store, Table table) {
 }
 
 // A store of its own, a cluster clock and the next log index.
-class Replica {
+class BareReplica {
   public:
-    Replica() { sim_.run(open(this)); }
+    BareReplica() { sim_.run(open(this)); }
     kv::Store& store() { return *store_; }
     View view() { return View(store_->snapshot()); }
     std::uint64_t now = kStart;
@@ -608,7 +608,7 @@ class Replica {
     Command last;  // as it was applied
 
   private:
-    static runtime::Task<void> open(Replica* self) {
+    static runtime::Task<void> open(BareReplica* self) {
         auto store = co_await kv::open(&self->sim_.harness(), "store", kv::Options{});
         EXPECT_TRUE(store);
         self->store_ = std::move(*store);

@@ -12,7 +12,7 @@ inline NodeId n(std::uint64_t number) { return as_id<NodeId>(node_id(number)); }
 inline base::Slot slot(std::uint8_t value) { return base::Slot{value}; }
 
 // Without what every command changes.
-inline Rows without_progress(Replica& replica) {
+inline Rows without_progress(BareReplica& replica) {
     Rows rows = rows_of(replica.store());
     rows.erase(system_row("applied"));
     std::erase_if(rows, [](const auto& row) {
@@ -60,7 +60,7 @@ class LayoutTest : public ::testing::Test {
         command.mutable_drop_garbage()->add_blob_ids(id);
         return replica_.status(command);
     }
-    Replica replica_;
+    BareReplica replica_;
 
   private:
     std::uint64_t tokens_ = 0;

@@ -27,7 +27,7 @@ class UploadTest : public ::testing::Test {
     Answer complete(const Listed& parts) {
         return replica_.apply(complete_upload(kBucket, kKey, kUpload, parts));
     }
-    Replica replica_;
+    BareReplica replica_;
 };
 
 TEST_F(UploadTest, CompleteJoinsPartsAndLetsTheOthersGo) {

@@ -108,7 +108,7 @@ class Versions : public ::testing::Test {
         }
     }
 
-    Replica replica_;
+    BareReplica replica_;
     Dice dice_{17};
 
   private:

@@ -59,7 +59,7 @@ class ViewTest : public ::testing::Test {
         batch->put(version_row(as_id<BucketId>(kBucket), key, id), version.SerializeAsString());
         EXPECT_TRUE(replica_.store().write(*batch));
     }
-    Replica replica_;
+    BareReplica replica_;
     int buckets_ = 0;
 };
 

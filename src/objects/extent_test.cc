@@ -14,7 +14,7 @@
 namespace hamster::objects {
 namespace {
 
-base::BlobId blob_id(int n) {
+base::BlobId numbered_blob(int n) {
     base::BlobId id;
     id.raw[15] = static_cast<std::byte>(n);
     return id;
@@ -25,7 +25,7 @@ std::vector<proto::Part> parts_of(const std::vector<std::uint64_t>& sizes) {
     for (std::size_t i = 0; i < sizes.size(); ++i) {
         proto::Part part;
         part.set_size(sizes[i]);
-        if (sizes[i] > 0) part.set_blob_id(std::string(blob_id(static_cast<int>(i)).view()));
+        if (sizes[i] > 0) part.set_blob_id(std::string(numbered_blob(static_cast<int>(i)).view()));
         parts.push_back(part);
     }
     return parts;
@@ -68,7 +68,7 @@ TEST(Extent, EveryRangeOfSeveralPartsMapsToTheBytesAsked) {
     std::vector<Address> model;
     for (std::size_t i = 0; i < sizes.size(); ++i) {
         for (std::uint64_t at = 0; at < sizes[i]; ++at)
-            model.emplace_back(blob_id(static_cast<int>(i)), at);
+            model.emplace_back(numbered_blob(static_cast<int>(i)), at);
     }
     for (const erasure::Profile profile :
          {erasure::Profile{1, 0}, {1, 2}, {2, 1}, {3, 2}, {4, 2}}) {
@@ -94,7 +94,7 @@ TEST(Extent, EveryRangeOfSeveralPartsMapsToTheBytesAsked) {
 }
 
 TEST(Extent, ARangeTouchesOnlyTheSlicesItNeeds) {
-    const auto blob = blob_map(blob_id(1), 100, {4, 2}, 10);
+    const auto blob = blob_map(numbered_blob(1), 100, {4, 2}, 10);
     EXPECT_EQ(parts_of(StripeRead{blob, 0, 10, 10}),
               (std::vector<SlicePart>{{base::Slot{1}, 0, 10}}));
     EXPECT_EQ(parts_of(StripeRead{blob, 1, 9, 2}),
@@ -151,12 +151,13 @@ TEST(MemoryBudget, WhatWidensLeavesHalfToThoseThatCome) {
 
 TEST(PinTable, ABlobStaysPinnedUntilItsLastReaderLeaves) {
     auto table = std::make_shared<PinTable>();
-    auto one = std::make_unique<Pins>(table, std::vector{blob_id(1), blob_id(2), blob_id(1)});
+    auto one = std::make_unique<Pins>(
+        table, std::vector{numbered_blob(1), numbered_blob(2), numbered_blob(1)});
     {
-        const Pins two(table, {blob_id(2)});
+        const Pins two(table, {numbered_blob(2)});
         one.reset();
-        EXPECT_FALSE(table->is_pinned(blob_id(1)));
-        EXPECT_TRUE(table->is_pinned(blob_id(2)));
+        EXPECT_FALSE(table->is_pinned(numbered_blob(1)));
+        EXPECT_TRUE(table->is_pinned(numbered_blob(2)));
     }
     EXPECT_EQ(table->size(), 0U);
 }

@@ -4,7 +4,7 @@
 
 #include "objects/reconcile_scene.h"
 
-namespace hamster::objects {
+namespace hamster::objects::reconcile_crash_test {
 namespace {
 
 using namespace testing;  // NOLINT(google-build-using-namespace): its own scene
@@ -125,4 +125,4 @@ TEST(ReconcileCrash, DamageIsRepaired) { crash_at_many({damage_one, restore}); }
 TEST(ReconcileCrash, DegradedWritesAreCompleted) { crash_at_many({write_degraded, restore}); }
 
 }  // namespace
-}  // namespace hamster::objects
+}  // namespace hamster::objects::reconcile_crash_test

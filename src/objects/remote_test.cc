@@ -58,7 +58,7 @@ Task<StoredBody> store_as_before_on(SimNode* node, std::uint64_t seed, std::uint
         co_await runtime::run_on(node->world->executor, store_as_before(node, seed, size));
     co_return stored;
 }
-Task<void> commit(SimCluster* cluster, std::string key, StoredBody body) {
+Task<void> commit_body(SimCluster* cluster, std::string key, StoredBody body) {
     std::vector<StoredBody> bodies;
     bodies.push_back(std::move(body));
     auto committed = co_await cluster->node(1)->commit(std::move(key), std::move(bodies));
@@ -120,7 +120,7 @@ TEST(Remote, RangesOfPartsOnDifferentNodes) { run_scene({.seed = 2}, ranges_of_m
 Task<void> of_the_founder(SimCluster* cluster) {
     StoredBody body = co_await store_as_before(cluster->node(1), 1, 500'000);
     body.blob->mutable_geometry()->clear_holder();
-    co_await commit(cluster, "key", std::move(body));
+    co_await commit_body(cluster, "key", std::move(body));
     for (SimNode* reader : {cluster->node(1), cluster->node(2)}) {
         auto text = co_await get_on(reader, "key", std::nullopt);
         EXPECT_TRUE(text == pattern_text(1, {0, 500'000}));

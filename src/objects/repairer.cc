@@ -175,7 +175,7 @@ class Rebuild {
 };
 
 // What one restore holds at most: the slices of a few stripes.
-std::size_t memory_of(const Shape& shape) {
+std::size_t memory_to_repair(const Shape& shape) {
     const std::size_t stripes = std::min(shape.stripes(), Repairer::kStripesAtOnce);
     return stripes * (shape.k() + 1) * shape.slice_length(0);
 }
@@ -312,7 +312,7 @@ Task<Result<void>> Repairer::restore_alone(BlobPlace blob, Slot slot, Pace pace)
     if (site_->shards->is_full()) co_return fail(Code::kNoSpace, "the disk is full");
     const shards::ShardId shard{blob.blob, slot};
     const std::uint64_t bytes = blob.shape.shard_bytes();
-    const std::size_t memory = memory_of(blob.shape);
+    const std::size_t memory = memory_to_repair(blob.shape);
     Rebuild rebuild(site_, this, std::move(blob), slot, pace == Pace::kUrgent);
     const Allowance allowance{pace == Pace::kUrgent ? nullptr : &pacer_,
                               site_->options->repair_bytes_per_s};

@@ -18,7 +18,7 @@ using runtime::Task;
 namespace {
 // As much as a slice: sockets, the pool and the disk are asked as often as without encryption.
 constexpr std::size_t kPiecesAtOnce = 4;
-constexpr std::size_t kBytesAtOnce = kPiecesAtOnce * kPieceBytes;
+constexpr std::size_t kSealedAtOnce = kPiecesAtOnce * kPieceBytes;
 
 base::Buffer wanted_of(Opening* opening, base::Buffer plain) {
     const std::uint64_t skip = std::exchange(opening->skip, 0);
@@ -37,9 +37,9 @@ SealingSource::SealingSource(BodySource* source, const crypto::Key256& key,
       pool_(pool),
       lease_(std::move(lease)),
       cipher_(key),
-      read_bytes_(
-          base::round_up(std::clamp<std::uint64_t>(size_hint.value_or(UINT64_MAX), 1, kBytesAtOnce),
-                         base::kBlock)) {}
+      read_bytes_(base::round_up(
+          std::clamp<std::uint64_t>(size_hint.value_or(UINT64_MAX), 1, kSealedAtOnce),
+          base::kBlock)) {}
 
 std::string SealingSource::length_tag() const {
     HAMSTER_ASSERT(!cipher_);
@@ -88,7 +88,7 @@ void SealingSource::take(base::Bytes plain) {
 // that one while it holds this.
 bool SealingSource::can_read_ahead(base::MutableBytes out) {
     const bool is_worth_it = std::min(plain_.size(), out.size()) >= 2 * kPieceBytes;
-    return is_worth_it && !ahead_ && size_ > 2 * kBytesAtOnce && lease_.widen_to(read_bytes_);
+    return is_worth_it && !ahead_ && size_ > 2 * kSealedAtOnce && lease_.widen_to(read_bytes_);
 }
 
 Task<Result<base::MutableBytes>> SealingSource::seal_and_read_ahead(base::MutableBytes out) {

@@ -23,7 +23,7 @@ using testing::SimCluster;
 using testing::SimNode;
 using testing::Traffic;
 
-constexpr std::uint64_t kSlice = shards::kSliceBytes;
+constexpr std::uint64_t kOneSlice = shards::kSliceBytes;
 
 std::vector<std::uint64_t> first(std::uint64_t count) {
     std::vector<std::uint64_t> numbers;
@@ -33,8 +33,18 @@ std::vector<std::uint64_t> first(std::uint64_t count) {
 
 // Around every border there is: of small bodies, slices, stripes and their padding.
 std::vector<std::uint64_t> sizes_for(std::uint32_t k) {
-    return {0,          1,          131'072,        131'073,        kSlice - 1,     kSlice,
-            kSlice + 1, k * kSlice, k * kSlice - 1, k * kSlice + 1, 2 * k * kSlice, 2'500'003};
+    return {0,
+            1,
+            131'072,
+            131'073,
+            kOneSlice - 1,
+            kOneSlice,
+            kOneSlice + 1,
+            k * kOneSlice,
+            k * kOneSlice - 1,
+            k * kOneSlice + 1,
+            2 * k * kOneSlice,
+            2'500'003};
 }
 
 // Every way to take `count` of the nodes away.
@@ -141,7 +151,7 @@ TEST(StripeFetch, RangesOfParts) { run_scene({.nodes = 6, .seed = 2}, ranges); }
 
 Task<void> needed_slices(SimCluster* cluster) {
     co_await cluster->lay(4, 2, first(6));
-    auto put = co_await put_on(cluster->node(1), "key", 1, 8 * kSlice);
+    auto put = co_await put_on(cluster->node(1), "key", 1, 8 * kOneSlice);
     EXPECT_TRUE(put.has_value());
     const auto reads_of = [cluster](std::uint64_t before) {
         std::uint64_t all = 0;
@@ -153,11 +163,11 @@ Task<void> needed_slices(SimCluster* cluster) {
     // From a node that has some slot: one of the slices may lie on it.
     for (const auto& [offset, length, most] :
          {std::tuple<std::uint64_t, std::uint64_t, std::uint64_t>{0, 1, 1},
-          {kSlice - 1, 1, 1},
-          {kSlice - 1, 2, 2},
-          {3 * kSlice + 7, kSlice, 2},
-          {0, 4 * kSlice, 4},
-          {0, 8 * kSlice, 8}}) {
+          {kOneSlice - 1, 1, 1},
+          {kOneSlice - 1, 2, 2},
+          {3 * kOneSlice + 7, kOneSlice, 2},
+          {0, 4 * kOneSlice, 4},
+          {0, 8 * kOneSlice, 8}}) {
         const std::uint64_t before = reads_of(0);
         auto text = co_await get_on(cluster->node(2), "key", ByteRange{offset, length});
         EXPECT_TRUE(text == pattern_text(1, {offset, length}));
@@ -191,7 +201,7 @@ TEST(StripeFetch, ASmallBodyIsOneFetch) { run_scene({.nodes = 6, .seed = 4}, one
 // Whatever a node answers: right bytes.
 Task<void> wrong_bytes(SimCluster* cluster) {
     co_await cluster->lay(2, 1, first(3));
-    const std::uint64_t size = 5 * kSlice + 12'345;
+    const std::uint64_t size = 5 * kOneSlice + 12'345;
     auto put = co_await put_on(cluster->node(1), "key", 1, size);
     auto small = co_await put_on(cluster->node(1), "small", 2, 70'000);
     EXPECT_TRUE(put && small);
@@ -243,7 +253,7 @@ Task<void> lose(SimCluster* cluster, const StoredBody* body, std::vector<std::si
 
 Task<void> lost_shards(SimCluster* cluster) {
     co_await cluster->lay(3, 2, first(5));
-    const std::uint64_t size = 4 * kSlice + 5;
+    const std::uint64_t size = 4 * kOneSlice + 5;
     auto body = co_await testing::store_on(cluster->node(1), 1, size);
     EXPECT_TRUE(body.has_value());
     std::vector<StoredBody> bodies{*body};
@@ -270,7 +280,7 @@ TEST(StripeFetch, LostShardsAreRebuiltAsLongAsEnoughAreLeft) {
 
 Task<void> slow_node(SimCluster* cluster) {
     co_await cluster->lay(4, 2, first(6));
-    const std::uint64_t size = 4 * kSlice;
+    const std::uint64_t size = 4 * kOneSlice;
     auto put = co_await put_on(cluster->node(1), "key", 1, size);
     auto small = co_await put_on(cluster->node(1), "small", 2, 50'000);
     EXPECT_TRUE(put && small);
@@ -295,7 +305,7 @@ TEST(StripeFetch, ASlowNodeIsNotWaitedFor) { run_scene({.nodes = 6, .seed = 7}, 
 // In the middle of a body nodes go and come: no more than two at a time.
 Task<void> flapping(SimCluster* cluster) {
     co_await cluster->lay(4, 2, first(6));
-    const std::uint64_t size = 24 * kSlice + 77;
+    const std::uint64_t size = 24 * kOneSlice + 77;
     auto put = co_await put_on(cluster->node(1), "key", 1, size);
     EXPECT_TRUE(put.has_value());
     for (int round = 0; round < 20; ++round) {
@@ -322,7 +332,7 @@ TEST(StripeFetch, NodesMayGoInMidBody) { run_scene({.nodes = 6, .seed = 8}, flap
 // Degraded reads with hardly any memory: slower, but none fails, and all of it comes back.
 Task<void> short_of_memory(SimCluster* cluster) {
     co_await cluster->lay(4, 2, first(6));
-    const std::uint64_t size = 9 * kSlice;
+    const std::uint64_t size = 9 * kOneSlice;
     auto put = co_await put_on(cluster->node(1), "key", 1, size);
     EXPECT_TRUE(put.has_value());
     cluster->network.take_down(5);

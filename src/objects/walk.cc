@@ -18,7 +18,7 @@ using runtime::Task;
 namespace {
 
 // Blobs and partitions looked at between two pauses.
-constexpr std::size_t kPage = 256;
+constexpr std::size_t kWalkPage = 256;
 // Blobs read without a look at the clock: a few rounds of restoring side by side.
 constexpr std::size_t kBlobsInOneGo = 64;
 // Slots settled by one command.
@@ -121,8 +121,8 @@ bool Walker::passes_by(const Error& error, Cursor* cursor) {
 // One page, over as many partitions as it takes.
 Result<void> Walker::survey_some(const meta::View& view, bool all, Cursor* cursor) {
     const Stint stint(site_);
-    for (std::size_t room = kPage; room > 0 && cursor->partition < base::partitions();) {
-        if (room < kPage && stint.is_over()) break;
+    for (std::size_t room = kWalkPage; room > 0 && cursor->partition < base::partitions();) {
+        if (room < kWalkPage && stint.is_over()) break;
         const std::uint16_t partition = cursor->partition;
         const auto read = view.places(partition);
         --room;

@@ -10,7 +10,7 @@
 #include "base/hash.h"
 #include "runtime/sim/simulator.h"
 
-namespace hamster::raft {
+namespace hamster::raft::log_test {
 namespace {
 
 using runtime::Task;
@@ -445,7 +445,7 @@ TEST(RaftLog, CrashesAnywhere) {
     int crashes = 0;
     for (std::uint64_t seed = 1; seed <= 60; ++seed) {
         crash_and_check(seed, &crashes);
-        if (testing::Test::HasFatalFailure()) {
+        if (::testing::Test::HasFatalFailure()) {
             return;
         }
     }
@@ -453,4 +453,4 @@ TEST(RaftLog, CrashesAnywhere) {
 }
 
 }  // namespace
-}  // namespace hamster::raft
+}  // namespace hamster::raft::log_test

@@ -37,7 +37,7 @@ bool parse_signed_headers(std::string_view text, std::vector<std::string>& out) 
     }
 }
 
-std::string_view trimmed(std::string_view text) {
+std::string_view without_spaces(std::string_view text) {
     while (text.starts_with(' ')) text.remove_prefix(1);
     while (text.ends_with(' ')) text.remove_suffix(1);
     return text;
@@ -92,7 +92,7 @@ S3Result<Claim> parse_authorization(std::string_view value) {
     std::string_view rest = space == std::string_view::npos ? "" : value.substr(space + 1);
     while (true) {
         const std::size_t comma = rest.find(',');
-        const std::string_view part = trimmed(rest.substr(0, comma));
+        const std::string_view part = without_spaces(rest.substr(0, comma));
         const std::size_t equals = part.find('=');
         const std::string_view name = part.substr(0, equals);
         auto* target = name == "Credential"      ? &credential

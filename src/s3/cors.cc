@@ -43,7 +43,7 @@ bool allows_header(const proto::Cors::Rule& rule, const std::string& name) {
                                [&name](const std::string& pattern) { return fits(pattern, name); });
 }
 
-std::string joined(const auto& texts) {
+std::string comma_list(const auto& texts) {
     std::string out;
     for (const std::string& text : texts) {
         if (!out.empty()) out += ", ";
@@ -100,12 +100,12 @@ void add_cors_headers(std::vector<std::pair<std::string, std::string>>& headers,
     if (rule == nullptr) return;
     const bool is_anybody = std::ranges::find(rule->origins(), "*") != rule->origins().end();
     headers.emplace_back("Access-Control-Allow-Origin", is_anybody ? "*" : question.origin);
-    headers.emplace_back("Access-Control-Allow-Methods", joined(rule->methods()));
+    headers.emplace_back("Access-Control-Allow-Methods", comma_list(rule->methods()));
     if (!question.headers.empty()) {
-        headers.emplace_back("Access-Control-Allow-Headers", joined(question.headers));
+        headers.emplace_back("Access-Control-Allow-Headers", comma_list(question.headers));
     }
     if (!rule->exposed().empty()) {
-        headers.emplace_back("Access-Control-Expose-Headers", joined(rule->exposed()));
+        headers.emplace_back("Access-Control-Expose-Headers", comma_list(rule->exposed()));
     }
     if (rule->has_max_age_seconds()) {
         headers.emplace_back("Access-Control-Max-Age", std::to_string(rule->max_age_seconds()));

@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/encoding.h"
+#include "s3/request.h"
 
 namespace hamster::s3 {
 
@@ -17,12 +18,6 @@ constexpr std::size_t kMaxBoundary = 70;  // RFC 2046
 
 std::unexpected<S3Error> malformed() { return refuse(ErrorCode::kMalformedPostRequest); }
 std::unexpected<S3Error> too_long() { return refuse(ErrorCode::kMaxPostPreDataLengthExceeded); }
-
-std::string_view trimmed(std::string_view text) {
-    while (text.starts_with(' ') || text.starts_with('\t')) text.remove_prefix(1);
-    while (text.ends_with(' ') || text.ends_with('\t')) text.remove_suffix(1);
-    return text;
-}
 
 // Takes the value off the front of `rest`: a token, or a text in quotes. There \" is a quote; any
 // other backslash is one, since some browsers send whole paths.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <ranges>
 
+#include "s3/request.h"
+
 namespace hamster::s3 {
 
 namespace {
@@ -12,12 +14,6 @@ bool is_proxy(std::string_view address, std::span<const access::AddressRange> pr
     return parsed && std::ranges::any_of(proxies, [&](const access::AddressRange& range) {
                return access::contains(range, *parsed);
            });
-}
-
-std::string_view without_spaces(std::string_view text) {
-    while (text.starts_with(' ')) text.remove_prefix(1);
-    while (text.ends_with(' ')) text.remove_suffix(1);
-    return text;
 }
 
 }  // namespace
@@ -39,7 +35,7 @@ std::string_view source_of(const RequestHead& head, std::span<const access::Addr
             if (!is_proxy(source, proxies)) return source;
             const std::size_t comma = rest.rfind(',');
             const bool is_first = comma == std::string_view::npos;
-            source = without_port(without_spaces(is_first ? rest : rest.substr(comma + 1)));
+            source = without_port(trimmed(is_first ? rest : rest.substr(comma + 1)));
             rest = is_first ? std::string_view() : rest.substr(0, comma);
         }
     }

@@ -40,4 +40,10 @@ std::string RequestHead::url() const {
     return out + raw_path;
 }
 
+std::string_view trimmed(std::string_view text) {
+    while (text.starts_with(' ') || text.starts_with('\t')) text.remove_prefix(1);
+    while (text.ends_with(' ') || text.ends_with('\t')) text.remove_suffix(1);
+    return text;
+}
+
 }  // namespace hamster::s3

@@ -55,6 +55,9 @@ struct RequestHead {
 
 struct Rights;
 
+// Without the spaces and tabs that HTTP allows around a value.
+std::string_view trimmed(std::string_view text);
+
 struct Identity {
     base::UserId user;  // or role; zero: root, also where a session may do less than root
     std::string name;   // display name

@@ -29,7 +29,7 @@ std::string plain_source(std::string_view header) {
 }
 
 // Whether an object is there when the operation has succeeded, and not only a part of it.
-bool makes_object(Action action) {
+bool commits_object(Action action) {
     return action == Action::kPutObject || action == Action::kPostObject ||
            action == Action::kCopyObject || action == Action::kCompleteMultipartUpload;
 }
@@ -111,7 +111,7 @@ RequestFacts::Values RequestFacts::of_request(std::string_view key) const {
     }
     if (key == "s3:if-match" || key == "s3:if-none-match") return header(key.substr(3));
     if (key == "s3:objectcreationoperation") {
-        return {truth(makes_object(about_.request->action()))};
+        return {truth(commits_object(about_.request->action()))};
     }
     return {};
 }

@@ -15,7 +15,7 @@ using enum Action;
 
 // Operations of S3. What stands nowhere here is refused, so that one which we do not know never
 // becomes another one.
-struct Row {
+struct RouteRow {
     Level level;
     std::string_view method;
     std::string_view subresource;  // query key; "" none
@@ -32,84 +32,84 @@ constexpr std::string_view kListing =
 constexpr std::string_view kVersioned = " versionId ";
 constexpr std::string_view kPaged = " id continuation-token ";
 
-constexpr std::array kRows = {
-    Row{Level::kService, "GET", "", kListBuckets,
-        " prefix bucket-region max-buckets continuation-token "},
-    Row{Level::kBucket, "GET", "", kListObjects, kListing},  // list-type=2: kListObjectsV2
-    Row{Level::kBucket, "PUT", "", kCreateBucket, ""},
-    Row{Level::kBucket, "HEAD", "", kHeadBucket, ""},
-    Row{Level::kBucket, "DELETE", "", kDeleteBucket, ""},
-    Row{Level::kBucket, "POST", "delete", kDeleteObjects, ""},
-    Row{Level::kBucket, "GET", "location", kGetBucketLocation, ""},
-    Row{Level::kBucket, "GET", "versions", kListObjectVersions,
-        " prefix delimiter max-keys encoding-type key-marker version-id-marker "},
-    Row{Level::kBucket, "GET", "uploads", kListMultipartUploads,
-        " prefix delimiter max-uploads encoding-type key-marker upload-id-marker "},
-    Row{Level::kBucket, "GET", "acl", kGetBucketAcl, ""},
-    Row{Level::kBucket, "PUT", "acl", kPutBucketAcl, ""},
-    Row{Level::kBucket, "GET", "versioning", kGetBucketVersioning, ""},
-    Row{Level::kBucket, "PUT", "versioning", kPutBucketVersioning, ""},
-    Row{Level::kBucket, "GET", "object-lock", kGetObjectLockConfiguration, ""},
-    Row{Level::kBucket, "PUT", "object-lock", kPutObjectLockConfiguration, ""},
-    Row{Level::kBucket, "GET", "tagging", kGetBucketTagging, ""},
-    Row{Level::kBucket, "PUT", "tagging", kPutBucketTagging, ""},
-    Row{Level::kBucket, "DELETE", "tagging", kDeleteBucketTagging, ""},
-    Row{Level::kBucket, "GET", "cors", kGetBucketCors, ""},
-    Row{Level::kBucket, "PUT", "cors", kPutBucketCors, ""},
-    Row{Level::kBucket, "DELETE", "cors", kDeleteBucketCors, ""},
-    Row{Level::kBucket, "GET", "encryption", kGetBucketEncryption, ""},
-    Row{Level::kBucket, "PUT", "encryption", kPutBucketEncryption, ""},
-    Row{Level::kBucket, "DELETE", "encryption", kDeleteBucketEncryption, ""},
-    Row{Level::kBucket, "GET", "lifecycle", kGetBucketLifecycleConfiguration, ""},
-    Row{Level::kBucket, "PUT", "lifecycle", kPutBucketLifecycleConfiguration, ""},
-    Row{Level::kBucket, "DELETE", "lifecycle", kDeleteBucketLifecycle, ""},
-    Row{Level::kBucket, "GET", "policy", kGetBucketPolicy, ""},
-    Row{Level::kBucket, "PUT", "policy", kPutBucketPolicy, ""},
-    Row{Level::kBucket, "DELETE", "policy", kDeleteBucketPolicy, ""},
-    Row{Level::kBucket, "GET", "policyStatus", kGetBucketPolicyStatus, ""},
-    Row{Level::kBucket, "GET", "publicAccessBlock", kGetPublicAccessBlock, ""},
-    Row{Level::kBucket, "PUT", "publicAccessBlock", kPutPublicAccessBlock, ""},
-    Row{Level::kBucket, "DELETE", "publicAccessBlock", kDeletePublicAccessBlock, ""},
-    Row{Level::kBucket, "GET", "ownershipControls", kGetBucketOwnershipControls, ""},
-    Row{Level::kBucket, "PUT", "ownershipControls", kPutBucketOwnershipControls, ""},
-    Row{Level::kBucket, "DELETE", "ownershipControls", kDeleteBucketOwnershipControls, ""},
+constexpr std::array kRouteRows = {
+    RouteRow{Level::kService, "GET", "", kListBuckets,
+             " prefix bucket-region max-buckets continuation-token "},
+    RouteRow{Level::kBucket, "GET", "", kListObjects, kListing},  // list-type=2: kListObjectsV2
+    RouteRow{Level::kBucket, "PUT", "", kCreateBucket, ""},
+    RouteRow{Level::kBucket, "HEAD", "", kHeadBucket, ""},
+    RouteRow{Level::kBucket, "DELETE", "", kDeleteBucket, ""},
+    RouteRow{Level::kBucket, "POST", "delete", kDeleteObjects, ""},
+    RouteRow{Level::kBucket, "GET", "location", kGetBucketLocation, ""},
+    RouteRow{Level::kBucket, "GET", "versions", kListObjectVersions,
+             " prefix delimiter max-keys encoding-type key-marker version-id-marker "},
+    RouteRow{Level::kBucket, "GET", "uploads", kListMultipartUploads,
+             " prefix delimiter max-uploads encoding-type key-marker upload-id-marker "},
+    RouteRow{Level::kBucket, "GET", "acl", kGetBucketAcl, ""},
+    RouteRow{Level::kBucket, "PUT", "acl", kPutBucketAcl, ""},
+    RouteRow{Level::kBucket, "GET", "versioning", kGetBucketVersioning, ""},
+    RouteRow{Level::kBucket, "PUT", "versioning", kPutBucketVersioning, ""},
+    RouteRow{Level::kBucket, "GET", "object-lock", kGetObjectLockConfiguration, ""},
+    RouteRow{Level::kBucket, "PUT", "object-lock", kPutObjectLockConfiguration, ""},
+    RouteRow{Level::kBucket, "GET", "tagging", kGetBucketTagging, ""},
+    RouteRow{Level::kBucket, "PUT", "tagging", kPutBucketTagging, ""},
+    RouteRow{Level::kBucket, "DELETE", "tagging", kDeleteBucketTagging, ""},
+    RouteRow{Level::kBucket, "GET", "cors", kGetBucketCors, ""},
+    RouteRow{Level::kBucket, "PUT", "cors", kPutBucketCors, ""},
+    RouteRow{Level::kBucket, "DELETE", "cors", kDeleteBucketCors, ""},
+    RouteRow{Level::kBucket, "GET", "encryption", kGetBucketEncryption, ""},
+    RouteRow{Level::kBucket, "PUT", "encryption", kPutBucketEncryption, ""},
+    RouteRow{Level::kBucket, "DELETE", "encryption", kDeleteBucketEncryption, ""},
+    RouteRow{Level::kBucket, "GET", "lifecycle", kGetBucketLifecycleConfiguration, ""},
+    RouteRow{Level::kBucket, "PUT", "lifecycle", kPutBucketLifecycleConfiguration, ""},
+    RouteRow{Level::kBucket, "DELETE", "lifecycle", kDeleteBucketLifecycle, ""},
+    RouteRow{Level::kBucket, "GET", "policy", kGetBucketPolicy, ""},
+    RouteRow{Level::kBucket, "PUT", "policy", kPutBucketPolicy, ""},
+    RouteRow{Level::kBucket, "DELETE", "policy", kDeleteBucketPolicy, ""},
+    RouteRow{Level::kBucket, "GET", "policyStatus", kGetBucketPolicyStatus, ""},
+    RouteRow{Level::kBucket, "GET", "publicAccessBlock", kGetPublicAccessBlock, ""},
+    RouteRow{Level::kBucket, "PUT", "publicAccessBlock", kPutPublicAccessBlock, ""},
+    RouteRow{Level::kBucket, "DELETE", "publicAccessBlock", kDeletePublicAccessBlock, ""},
+    RouteRow{Level::kBucket, "GET", "ownershipControls", kGetBucketOwnershipControls, ""},
+    RouteRow{Level::kBucket, "PUT", "ownershipControls", kPutBucketOwnershipControls, ""},
+    RouteRow{Level::kBucket, "DELETE", "ownershipControls", kDeleteBucketOwnershipControls, ""},
     // Settings that nobody can make yet.
-    Row{Level::kBucket, "GET", "abac", kGetBucketAbac, ""},
-    Row{Level::kBucket, "GET", "accelerate", kGetBucketAccelerateConfiguration, ""},
-    Row{Level::kBucket, "GET", "analytics", kListBucketAnalyticsConfigurations, kPaged},
-    Row{Level::kBucket, "GET", "default-storage-class", kGetBucketDefaultStorageClass, ""},
-    Row{Level::kBucket, "GET", "intelligent-tiering", kListBucketIntelligentTieringConfigurations,
-        kPaged},
-    Row{Level::kBucket, "GET", "inventory", kListBucketInventoryConfigurations, kPaged},
-    Row{Level::kBucket, "GET", "logging", kGetBucketLogging, ""},
-    Row{Level::kBucket, "GET", "metadataConfiguration", kGetBucketMetadataConfiguration, ""},
-    Row{Level::kBucket, "GET", "metadataTable", kGetBucketMetadataTableConfiguration, ""},
-    Row{Level::kBucket, "GET", "metrics", kListBucketMetricsConfigurations, kPaged},
-    Row{Level::kBucket, "GET", "notification", kGetBucketNotificationConfiguration, ""},
-    Row{Level::kBucket, "GET", "replication", kGetBucketReplication, ""},
-    Row{Level::kBucket, "GET", "requestPayment", kGetBucketRequestPayment, ""},
-    Row{Level::kBucket, "GET", "website", kGetBucketWebsite, ""},
+    RouteRow{Level::kBucket, "GET", "abac", kGetBucketAbac, ""},
+    RouteRow{Level::kBucket, "GET", "accelerate", kGetBucketAccelerateConfiguration, ""},
+    RouteRow{Level::kBucket, "GET", "analytics", kListBucketAnalyticsConfigurations, kPaged},
+    RouteRow{Level::kBucket, "GET", "default-storage-class", kGetBucketDefaultStorageClass, ""},
+    RouteRow{Level::kBucket, "GET", "intelligent-tiering",
+             kListBucketIntelligentTieringConfigurations, kPaged},
+    RouteRow{Level::kBucket, "GET", "inventory", kListBucketInventoryConfigurations, kPaged},
+    RouteRow{Level::kBucket, "GET", "logging", kGetBucketLogging, ""},
+    RouteRow{Level::kBucket, "GET", "metadataConfiguration", kGetBucketMetadataConfiguration, ""},
+    RouteRow{Level::kBucket, "GET", "metadataTable", kGetBucketMetadataTableConfiguration, ""},
+    RouteRow{Level::kBucket, "GET", "metrics", kListBucketMetricsConfigurations, kPaged},
+    RouteRow{Level::kBucket, "GET", "notification", kGetBucketNotificationConfiguration, ""},
+    RouteRow{Level::kBucket, "GET", "replication", kGetBucketReplication, ""},
+    RouteRow{Level::kBucket, "GET", "requestPayment", kGetBucketRequestPayment, ""},
+    RouteRow{Level::kBucket, "GET", "website", kGetBucketWebsite, ""},
 
-    Row{Level::kObject, "PUT", "", kPutObject, ""},  // with x-amz-copy-source: kCopyObject
-    Row{Level::kObject, "GET", "", kGetObject, kReads},
-    Row{Level::kObject, "HEAD", "", kHeadObject, kReads},
-    Row{Level::kObject, "DELETE", "", kDeleteObject, kVersioned},
-    Row{Level::kObject, "GET", "attributes", kGetObjectAttributes, kVersioned},
-    Row{Level::kObject, "GET", "tagging", kGetObjectTagging, kVersioned},
-    Row{Level::kObject, "PUT", "tagging", kPutObjectTagging, kVersioned},
-    Row{Level::kObject, "DELETE", "tagging", kDeleteObjectTagging, kVersioned},
-    Row{Level::kObject, "GET", "acl", kGetObjectAcl, kVersioned},
-    Row{Level::kObject, "PUT", "acl", kPutObjectAcl, kVersioned},
-    Row{Level::kObject, "GET", "retention", kGetObjectRetention, kVersioned},
-    Row{Level::kObject, "PUT", "retention", kPutObjectRetention, kVersioned},
-    Row{Level::kObject, "GET", "legal-hold", kGetObjectLegalHold, kVersioned},
-    Row{Level::kObject, "PUT", "legal-hold", kPutObjectLegalHold, kVersioned},
-    Row{Level::kObject, "POST", "uploads", kCreateMultipartUpload, ""},
-    Row{Level::kObject, "PUT", "uploadId", kUploadPart, " partNumber "},  // or kUploadPartCopy
-    Row{Level::kObject, "GET", "uploadId", kListParts,
-        " max-parts part-number-marker encoding-type "},
-    Row{Level::kObject, "POST", "uploadId", kCompleteMultipartUpload, ""},
-    Row{Level::kObject, "DELETE", "uploadId", kAbortMultipartUpload, ""},
+    RouteRow{Level::kObject, "PUT", "", kPutObject, ""},  // with x-amz-copy-source: kCopyObject
+    RouteRow{Level::kObject, "GET", "", kGetObject, kReads},
+    RouteRow{Level::kObject, "HEAD", "", kHeadObject, kReads},
+    RouteRow{Level::kObject, "DELETE", "", kDeleteObject, kVersioned},
+    RouteRow{Level::kObject, "GET", "attributes", kGetObjectAttributes, kVersioned},
+    RouteRow{Level::kObject, "GET", "tagging", kGetObjectTagging, kVersioned},
+    RouteRow{Level::kObject, "PUT", "tagging", kPutObjectTagging, kVersioned},
+    RouteRow{Level::kObject, "DELETE", "tagging", kDeleteObjectTagging, kVersioned},
+    RouteRow{Level::kObject, "GET", "acl", kGetObjectAcl, kVersioned},
+    RouteRow{Level::kObject, "PUT", "acl", kPutObjectAcl, kVersioned},
+    RouteRow{Level::kObject, "GET", "retention", kGetObjectRetention, kVersioned},
+    RouteRow{Level::kObject, "PUT", "retention", kPutObjectRetention, kVersioned},
+    RouteRow{Level::kObject, "GET", "legal-hold", kGetObjectLegalHold, kVersioned},
+    RouteRow{Level::kObject, "PUT", "legal-hold", kPutObjectLegalHold, kVersioned},
+    RouteRow{Level::kObject, "POST", "uploads", kCreateMultipartUpload, ""},
+    RouteRow{Level::kObject, "PUT", "uploadId", kUploadPart, " partNumber "},  // or kUploadPartCopy
+    RouteRow{Level::kObject, "GET", "uploadId", kListParts,
+             " max-parts part-number-marker encoding-type "},
+    RouteRow{Level::kObject, "POST", "uploadId", kCompleteMultipartUpload, ""},
+    RouteRow{Level::kObject, "DELETE", "uploadId", kAbortMultipartUpload, ""},
 };
 
 bool is_write(std::string_view method) {
@@ -230,7 +230,8 @@ S3Result<Action> check_stated(const RequestHead& head, S3Result<Action> found) {
 // Whether some operation is meant that there is no row for.
 bool has_subresource(const RequestHead& head) {
     return std::ranges::any_of(head.query, [](const QueryParam& param) {
-        const bool is_ours = std::ranges::find(kRows, param.name, &Row::subresource) != kRows.end();
+        const bool is_ours =
+            std::ranges::find(kRouteRows, param.name, &RouteRow::subresource) != kRouteRows.end();
         return !param.name.empty() && (is_ours || (param.value.empty() && !is_common(param.name)));
     });
 }
@@ -277,8 +278,8 @@ S3Result<std::string_view> subresource_of(const RequestHead& head) {
     std::string_view found;
     for (const QueryParam& param : head.query) {
         if (param.name.empty()) continue;
-        const auto row = std::ranges::find(kRows, param.name, &Row::subresource);
-        if (row == kRows.end()) continue;
+        const auto row = std::ranges::find(kRouteRows, param.name, &RouteRow::subresource);
+        if (row == kRouteRows.end()) continue;
         if (!found.empty()) {
             return refuse(ErrorCode::kInvalidArgument,
                           "Conflicting or repeated sub-resources in the query string.");
@@ -295,10 +296,10 @@ S3Result<Action> route(const RequestHead& head, Level level) {
         TRY(check_params(head, {}, {}));
         return kPostObject;
     }
-    const auto row = std::ranges::find_if(kRows, [&](const Row& r) {
+    const auto row = std::ranges::find_if(kRouteRows, [&](const RouteRow& r) {
         return r.level == level && r.method == head.method && r.subresource == subresource;
     });
-    if (row == kRows.end()) return refuse_unknown(head, level);
+    if (row == kRouteRows.end()) return refuse_unknown(head, level);
     if (level == Level::kService && head.has_param("list-type")) return refuse_unknown(head, level);
     auto action = check_stated(head, refine(head, row->action));
     if (!action) return action;

@@ -8,14 +8,14 @@
 namespace hamster::s3 {
 
 namespace {
-constexpr std::size_t kMaxLine = 18;  // 16 hex digits and CRLF
+constexpr std::size_t kMaxChunkLine = 18;  // 16 hex digits and CRLF
 }
 
 S3Result<std::size_t> TransferChunks::framing(std::string_view input) {
     std::size_t used = 0;
     while (used < input.size() && state_ != State::kPayload && state_ != State::kDone) {
         line_ += input[used++];
-        if (line_.size() > kMaxLine) return refuse(ErrorCode::kIncompleteBody);
+        if (line_.size() > kMaxChunkLine) return refuse(ErrorCode::kIncompleteBody);
         if (!line_.ends_with('\n')) continue;
         if (!line_.ends_with("\r\n")) return refuse(ErrorCode::kIncompleteBody);
         line_.resize(line_.size() - 2);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "plan.h"
 #include "runtime/prng.h"
 #include "s3_client.h"
 
@@ -12,11 +13,7 @@ namespace hamster::simulation {
 
 namespace {
 
-std::uint64_t pick(runtime::Prng& random, std::uint64_t low, std::uint64_t high) {
-    return low + random.below(high - low + 1);
-}
-
-node::Options draw_options(runtime::Prng& random) {
+node::Options draw_member_options(runtime::Prng& random) {
     constexpr std::uint64_t kKiB = 1024;
     node::Options options;
     options.root = {std::string(kAccessKey), std::string(kSecretKey)};
@@ -112,7 +109,7 @@ ClusterPlan draw_cluster_plan(std::uint64_t seed) {
                         : static_cast<int>(pick(random, 1, static_cast<unsigned>(plan.nodes)));
     plan.workers = static_cast<int>(pick(random, 1, 4));
     plan.operations = static_cast<int>(pick(random, 8, 40));
-    plan.options = draw_options(random);
+    plan.options = draw_member_options(random);
     const std::uint64_t keys = pick(random, 1, 4);
     for (std::uint64_t i = 0; i < keys; ++i) plan.keys.push_back(fmt::format("k{}", i));
     plan.only_empty_bodies = chance(40);

@@ -12,7 +12,7 @@ namespace hamster::simulation {
 namespace {
 
 constexpr std::uint64_t kLeastPart = 5ULL << 20;
-constexpr int kCompleteAttempts = 3;
+constexpr int kClusterCompleteAttempts = 3;
 
 std::string source_of(const std::string& key) { return fmt::format("{}/{}", kClusterBucket, key); }
 
@@ -171,7 +171,7 @@ Task<void> ClusterClient::complete(Upload upload) {
     const auto token = begin(upload.key, asked);
     S3Reply reply;
     bool is_repeated = false;
-    for (int attempt = 0; attempt < kCompleteAttempts; ++attempt) {
+    for (int attempt = 0; attempt < kClusterCompleteAttempts; ++attempt) {
         Member* const member = stage_->cluster->any_serving();
         if (member != nullptr) {
             S3Request request = to_key("POST", upload.key);

@@ -17,10 +17,6 @@ constexpr std::array<std::string_view, 14> kKeys = {"a",   "a/b", "a/b/c",      
                                                     "k1",  "k2",  "k3",         "k4",        "a//",
                                                     "z..", "..",  "k/\xC3\xBC", "with space"};
 
-std::uint64_t pick(runtime::Prng& random, std::uint64_t low, std::uint64_t high) {
-    return low + random.below(high - low + 1);
-}
-
 node::Options draw_options(runtime::Prng& random) {
     constexpr std::uint64_t kKiB = 1024;
     node::Options options;

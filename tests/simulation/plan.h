@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "node/node.h"
+#include "runtime/prng.h"
 
 namespace hamster::simulation {
 
@@ -44,5 +45,10 @@ struct Plan {
 };
 
 Plan draw_plan(std::uint64_t seed);
+
+// From `low` to `high`, both included.
+inline std::uint64_t pick(runtime::Prng& random, std::uint64_t low, std::uint64_t high) {
+    return low + random.below(high - low + 1);
+}
 
 }  // namespace hamster::simulation

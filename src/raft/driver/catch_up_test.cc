@@ -8,7 +8,7 @@
 
 #include "runtime/prng.h"
 
-namespace hamster::raft {
+namespace hamster::raft::catch_up_test {
 namespace {
 
 using base::LogIndex;
@@ -104,7 +104,7 @@ TEST(CatchUp, EndsAtAnyPaceOfWriters) {
         figures.writers = random.below(3) == 0 ? figures.follower : 1 + random.below(1000);
         // Up to half of what the last floor leaves time for.
         figures.snapshot = 1 + random.below(8 * figures.kept / figures.floor * figures.follower);
-        SCOPED_TRACE(testing::Message()
+        SCOPED_TRACE(::testing::Message()
                      << "run " << run << ": writers " << figures.writers << ", follower "
                      << figures.follower << ", snapshot " << figures.snapshot);
         Model model(figures);
@@ -161,4 +161,4 @@ TEST(CatchUp, WhoKeepsUpSlowsNobodyDown) {
 }
 
 }  // namespace
-}  // namespace hamster::raft
+}  // namespace hamster::raft::catch_up_test

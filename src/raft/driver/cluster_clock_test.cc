@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace hamster::raft {
+namespace hamster::raft::cluster_clock_test {
 namespace {
 
 constexpr std::uint64_t kNow = 1'800'000'000'000;
@@ -88,4 +88,4 @@ TEST(ClusterClock, IgnoresWhatCannotBeATime) {
 }
 
 }  // namespace
-}  // namespace hamster::raft
+}  // namespace hamster::raft::cluster_clock_test

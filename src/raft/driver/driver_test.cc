@@ -7,7 +7,7 @@
 
 #include "raft/driver/driver_scene.h"
 
-namespace hamster::raft {
+namespace hamster::raft::driver_test {
 namespace {
 
 using namespace testing;
@@ -783,4 +783,4 @@ TEST(Driver, OfTwoVotersEachGetsADamagedLogBackFromTheOther) {
 INSTANTIATE_TEST_SUITE_P(Seeds, DriverTest, ::testing::Range<std::uint64_t>(0, campaign_tens()));
 
 }  // namespace
-}  // namespace hamster::raft
+}  // namespace hamster::raft::driver_test

@@ -13,7 +13,7 @@
 #include "runtime/real/pool.h"
 #include "runtime/real/test_loops.h"
 
-namespace hamster::runtime::real {
+namespace hamster::runtime::real::disk_test {
 namespace {
 
 using base::Buffer;
@@ -211,4 +211,4 @@ TEST(RealDisk, DataDirectoryIsMadeOnlyWhenAsked) {
 }
 
 }  // namespace
-}  // namespace hamster::runtime::real
+}  // namespace hamster::runtime::real::disk_test

@@ -10,7 +10,7 @@
 
 #include "runtime/real/test_loops.h"
 
-namespace hamster::runtime::real {
+namespace hamster::runtime::real::node_tls_test {
 namespace {
 
 using std::chrono::seconds;
@@ -365,4 +365,4 @@ Task<void> give_nonsense(Scene* scene) {
 TEST(NodeTls, MalformedCertificatesAndKeysAreRefused) { run_scene(give_nonsense); }
 
 }  // namespace
-}  // namespace hamster::runtime::real
+}  // namespace hamster::runtime::real::node_tls_test

@@ -13,16 +13,17 @@ namespace hamster::s3::ops {
 
 namespace {
 
-constexpr auto kKind = proto::BucketSetting::kCors;
+constexpr auto kCorsKind = proto::BucketSetting::kCors;
 constexpr std::array<std::string_view, 5> kMethods = {"GET", "PUT", "POST", "DELETE", "HEAD"};
 
-std::unexpected<S3Error> invalid(std::string message) {
+std::unexpected<S3Error> invalid_cors(std::string message) {
     return refuse(ErrorCode::kInvalidRequest, std::move(message));
 }
 
 S3Result<> check_wildcards(const XmlElement& element) {
     if (std::ranges::count(element.text, '*') <= 1) return {};
-    return invalid(element.name + " \"" + element.text + "\" can not have more than one wildcard.");
+    return invalid_cors(element.name + " \"" + element.text +
+                        "\" can not have more than one wildcard.");
 }
 
 S3Result<> take_max_age(const XmlElement& element, proto::Cors::Rule& rule) {
@@ -40,8 +41,8 @@ S3Result<> take_element(const XmlElement& element, proto::Cors::Rule& rule) {
         rule.add_origins(text);
     } else if (element.name == "AllowedMethod") {
         if (std::ranges::find(kMethods, text) == kMethods.end()) {
-            return invalid("Found unsupported HTTP method in CORS config. Unsupported method is " +
-                           text);
+            return invalid_cors(
+                "Found unsupported HTTP method in CORS config. Unsupported method is " + text);
         }
         rule.add_methods(text);
     } else if (element.name == "AllowedHeader") {
@@ -49,9 +50,9 @@ S3Result<> take_element(const XmlElement& element, proto::Cors::Rule& rule) {
         rule.add_headers(text);
     } else if (element.name == "ExposeHeader") {
         if (text.find('*') != std::string::npos) {
-            return invalid("ExposeHeader \"" + text +
-                           "\" contains wildcard. We currently do not support wildcard for "
-                           "ExposeHeader.");
+            return invalid_cors("ExposeHeader \"" + text +
+                                "\" contains wildcard. We currently do not support wildcard for "
+                                "ExposeHeader.");
         }
         rule.add_exposed(text);
     } else if (element.name == "MaxAgeSeconds") {
@@ -65,7 +66,7 @@ S3Result<> take_element(const XmlElement& element, proto::Cors::Rule& rule) {
     return {};
 }
 
-S3Result<proto::Cors::Rule> parse_rule(const XmlElement& element) {
+S3Result<proto::Cors::Rule> parse_cors_rule(const XmlElement& element) {
     if (element.name != "CORSRule") return refuse(ErrorCode::kMalformedXml);
     proto::Cors::Rule rule;
     for (const XmlElement& part : element.children) {
@@ -87,12 +88,12 @@ S3Result<proto::Cors> parse_cors(std::string_view body) {
     TRY_ASSIGN(const XmlElement root, parse_xml(body, "CORSConfiguration"));
     if (root.children.empty()) return refuse(ErrorCode::kMalformedXml);
     if (root.children.size() > kMaxCorsRules) {
-        return invalid("The number of CORS rules should not exceed allowed limit of " +
-                       std::to_string(kMaxCorsRules) + " rules.");
+        return invalid_cors("The number of CORS rules should not exceed allowed limit of " +
+                            std::to_string(kMaxCorsRules) + " rules.");
     }
     proto::Cors cors;
     for (const XmlElement& element : root.children) {
-        TRY_ASSIGN(*cors.add_rules(), parse_rule(element));
+        TRY_ASSIGN(*cors.add_rules(), parse_cors_rule(element));
     }
     return cors;
 }
@@ -117,7 +118,7 @@ std::string render_cors(const proto::Cors& cors) {
 runtime::Task<S3Result<Reply>> get_bucket_cors(Context* context, const VerifiedRequest* request,
                                                RequestBody*) {
     auto found =
-        co_await read_setting(context, request, kKind, ErrorCode::kNoSuchCorsConfiguration);
+        co_await read_setting(context, request, kCorsKind, ErrorCode::kNoSuchCorsConfiguration);
     CO_TRY_ASSIGN(const proto::BucketSetting setting, found);
     co_return xml_reply(render_cors(setting.cors()));
 }
@@ -128,13 +129,13 @@ runtime::Task<S3Result<Reply>> put_bucket_cors(Context* context, const VerifiedR
     CO_TRY(text);
     std::optional<proto::BucketSetting> setting(std::in_place);
     CO_TRY_ASSIGN(*setting->mutable_cors(), parse_cors(*text));
-    auto written = co_await write_setting(context, request, kKind, std::move(setting), 200);
+    auto written = co_await write_setting(context, request, kCorsKind, std::move(setting), 200);
     co_return written;
 }
 
 runtime::Task<S3Result<Reply>> delete_bucket_cors(Context* context, const VerifiedRequest* request,
                                                   RequestBody*) {
-    auto written = co_await write_setting(context, request, kKind, std::nullopt, 204);
+    auto written = co_await write_setting(context, request, kCorsKind, std::nullopt, 204);
     co_return written;
 }
 

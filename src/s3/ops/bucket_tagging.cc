@@ -9,12 +9,12 @@
 namespace hamster::s3::ops {
 
 namespace {
-constexpr auto kKind = proto::BucketSetting::kTags;
+constexpr auto kTagsKind = proto::BucketSetting::kTags;
 }  // namespace
 
 runtime::Task<S3Result<Reply>> get_bucket_tagging(Context* context, const VerifiedRequest* request,
                                                   RequestBody*) {
-    auto found = co_await read_setting(context, request, kKind, ErrorCode::kNoSuchTagSet);
+    auto found = co_await read_setting(context, request, kTagsKind, ErrorCode::kNoSuchTagSet);
     CO_TRY_ASSIGN(const proto::BucketSetting setting, found);
     co_return xml_reply(render_tags(setting.tags().tags()));
 }
@@ -26,13 +26,13 @@ runtime::Task<S3Result<Reply>> put_bucket_tagging(Context* context, const Verifi
     CO_TRY_ASSIGN(Tags tags, parse_tag_xml(*text, kMaxBucketTags));
     std::optional<proto::BucketSetting> setting;
     if (!tags.empty()) *setting.emplace().mutable_tags()->mutable_tags() = std::move(tags);
-    auto written = co_await write_setting(context, request, kKind, std::move(setting), 204);
+    auto written = co_await write_setting(context, request, kTagsKind, std::move(setting), 204);
     co_return written;
 }
 
 runtime::Task<S3Result<Reply>> delete_bucket_tagging(Context* context,
                                                      const VerifiedRequest* request, RequestBody*) {
-    auto written = co_await write_setting(context, request, kKind, std::nullopt, 204);
+    auto written = co_await write_setting(context, request, kTagsKind, std::nullopt, 204);
     co_return written;
 }
 

@@ -2,16 +2,11 @@
 
 #include "base/encoding.h"
 #include "s3/ops/arguments.h"
+#include "s3/request.h"
 
 namespace hamster::s3::ops {
 
 namespace {
-
-std::string_view trimmed(std::string_view text) {
-    while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
-    while (!text.empty() && (text.back() == ' ' || text.back() == '\t')) text.remove_suffix(1);
-    return text;
-}
 
 std::optional<std::uint64_t> date_of(const RequestHead& head, std::string_view name) {
     const auto value = head.header(name);

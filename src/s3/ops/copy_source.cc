@@ -16,7 +16,7 @@ namespace hamster::s3::ops {
 
 namespace {
 
-constexpr std::string_view kName = "x-amz-copy-source";
+constexpr std::string_view kCopySourceHeader = "x-amz-copy-source";
 
 // All four answer 412 when they do not hold: a copy has no 304.
 S3Result<> check_source_conditions(const RequestHead& head, const proto::Version& version,
@@ -45,24 +45,26 @@ S3Result<CopySource> parse_copy_source(std::string_view header) {
     std::string_view path = header;
     if (const auto at = path.rfind(kVersion); at != std::string_view::npos) {
         out.version = parse_version_text(path.substr(at + kVersion.size()));
-        if (!out.version) return invalid_argument(kName, header, "Invalid version id specified");
+        if (!out.version)
+            return invalid_argument(kCopySourceHeader, header, "Invalid version id specified");
         path = path.substr(0, at);
     }
     const auto decoded = base::uri_decode(path, true);
-    if (!decoded) return invalid_argument(kName, header, "Invalid copy source encoding.");
+    if (!decoded)
+        return invalid_argument(kCopySourceHeader, header, "Invalid copy source encoding.");
     std::string_view plain = *decoded;
     if (plain.starts_with('/')) plain.remove_prefix(1);
     const auto slash = plain.find('/');
     if (slash == std::string_view::npos || slash == 0 || slash + 1 == plain.size()) {
         return invalid_argument(
-            kName, header,
+            kCopySourceHeader, header,
             "Copy Source must mention the source bucket and key: sourcebucket/sourcekey");
     }
     out.bucket = plain.substr(0, slash);
     out.key = plain.substr(slash + 1);
     if (!is_valid_bucket_name(out.bucket)) return refuse(ErrorCode::kInvalidBucketName);
     if (!base::is_valid_utf8(out.key)) {
-        return invalid_argument(kName, header, "Invalid copy source encoding.");
+        return invalid_argument(kCopySourceHeader, header, "Invalid copy source encoding.");
     }
     TRY(check_key(out.key));
     return out;

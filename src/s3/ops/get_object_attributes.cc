@@ -15,7 +15,7 @@ namespace hamster::s3::ops {
 
 namespace {
 
-constexpr std::string_view kName = "x-amz-object-attributes";
+constexpr std::string_view kAttributesHeader = "x-amz-object-attributes";
 
 S3Result<> take_attribute(std::string_view name, Attributes& out) {
     const std::pair<std::string_view, bool*> known[] = {
@@ -29,7 +29,7 @@ S3Result<> take_attribute(std::string_view name, Attributes& out) {
             return {};
         }
     }
-    return invalid_argument(kName, name, "Invalid attribute name specified.");
+    return invalid_argument(kAttributesHeader, name, "Invalid attribute name specified.");
 }
 
 S3Result<> take_attributes(std::string_view list, Attributes& out) {
@@ -74,12 +74,12 @@ S3Result<Attributes> parse_attributes(const RequestHead& head) {
     Attributes out;
     bool found = false;
     for (const Header& header : head.headers) {
-        if (header.name != kName) continue;
+        if (header.name != kAttributesHeader) continue;
         TRY(take_attributes(header.value, out));
         found = found || !header.value.empty();
     }
     if (!found) {
-        return invalid_argument(kName, "",
+        return invalid_argument(kAttributesHeader, "",
                                 "The x-amz-object-attributes header is required and must name at "
                                 "least one attribute.");
     }

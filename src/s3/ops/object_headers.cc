@@ -9,6 +9,7 @@
 #include "s3/ops/arguments.h"
 #include "s3/ops/mail_words.h"
 #include "s3/ops/tags.h"
+#include "s3/request.h"
 
 namespace hamster::s3::ops {
 
@@ -32,12 +33,6 @@ bool is_header_name(std::string_view name) {
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
                kPunctuation.contains(c);
     });
-}
-
-std::string_view trimmed(std::string_view text) {
-    while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
-    while (!text.empty() && (text.back() == ' ' || text.back() == '\t')) text.remove_suffix(1);
-    return text;
 }
 
 // A header's values, joined as RFC 9110 section 5.2 says when it was repeated.

@@ -7,6 +7,7 @@
 #include <limits>
 
 #include "s3/ops/arguments.h"
+#include "s3/request.h"
 
 namespace hamster::s3::ops {
 
@@ -16,12 +17,6 @@ struct Spec {
     std::optional<std::uint64_t> first;
     std::optional<std::uint64_t> last;  // without `first`: a suffix length
 };
-
-std::string_view trimmed(std::string_view text) {
-    while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
-    while (!text.empty() && (text.back() == ' ' || text.back() == '\t')) text.remove_suffix(1);
-    return text;
-}
 
 // Digits only; leading zeros are fine; what does not fit is as large as can be.
 std::optional<std::uint64_t> digits(std::string_view text) {

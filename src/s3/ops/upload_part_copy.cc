@@ -37,17 +37,18 @@ proto::Part shared_part(const proto::Version& source, std::uint32_t number) {
     return part;
 }
 
-struct Copied {
+struct CopiedPart {
     proto::Answer answer;
     std::string source_version;
     proto::Encryption encryption;
 };
 
 // nullopt: the source's blob went away under it.
-runtime::Task<S3Result<std::optional<Copied>>> copy_once(Context* context,
-                                                         const VerifiedRequest* request,
-                                                         const CopySource* source,
-                                                         std::uint32_t number, bool by_value) {
+runtime::Task<S3Result<std::optional<CopiedPart>>> copy_part_once(Context* context,
+                                                                  const VerifiedRequest* request,
+                                                                  const CopySource* source,
+                                                                  std::uint32_t number,
+                                                                  bool by_value) {
     const RequestHead& head = request->head();
     CO_TRY_ASSIGN(const base::UploadId id, requested_upload(head));
     auto target_opened = co_await open_bucket(context, request);
@@ -78,7 +79,8 @@ runtime::Task<S3Result<std::optional<Copied>>> copy_once(Context* context,
     auto committed = co_await commit_body(context, target.group, std::move(command), body);
     CO_TRY_ASSIGN(Committed outcome, committed);
     if (outcome.ok()) {
-        co_return Copied{std::move(outcome.answer), origin.version.version_id(), encryption.record};
+        co_return CopiedPart{std::move(outcome.answer), origin.version.version_id(),
+                             encryption.record};
     }
     if (stored) co_await context->objects->discard(std::move(stored->body));
     if (outcome.answer.status() == proto::Answer::BLOB_GONE) co_return std::nullopt;
@@ -108,8 +110,8 @@ runtime::Task<S3Result<Reply>> upload_part_copy(Context* context, const Verified
     if (context->objects->refuses_bodies()) co_return refuse(ErrorCode::kInsufficientStorage);
     for (int attempt = 0; attempt < kMaxCopyAttempts; ++attempt) {
         const bool by_value = attempt + 1 == kMaxCopyAttempts;
-        auto tried = co_await copy_once(context, request, &source, number, by_value);
-        CO_TRY_ASSIGN(const std::optional<Copied> copied, tried);
+        auto tried = co_await copy_part_once(context, request, &source, number, by_value);
+        CO_TRY_ASSIGN(const std::optional<CopiedPart> copied, tried);
         if (!copied) continue;
         Reply reply = xml_reply(render(copied->answer));
         if (const std::string id = version_text(copied->source_version); id != "null") {
