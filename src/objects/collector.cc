@@ -26,7 +26,6 @@
 #include "objects/age.h"
 #include "objects/duty.h"
 #include "objects/exchange.h"
-#include "objects/pins.h"
 #include "objects/stint.h"
 
 namespace hamster::objects {
@@ -43,7 +42,6 @@ constexpr std::size_t kDroppedAtOnce = 256;  // blobs, by one command and one re
 constexpr std::size_t kGentlyAtOnce = 64;
 constexpr std::uint64_t kBehindMs = 20'000;  // it does not, when garbage has been due for so long
 constexpr std::size_t kMuchGarbage = 8;      // and one step meets so many such blobs
-constexpr std::uint64_t kKeptAtMostMs = 2 * KeptTable::kKept / std::chrono::milliseconds(1);
 static_assert(kDroppedAtOnce <= kMaxKeptBlobs);
 constexpr std::uint64_t kFullGraceMs = 5'000;
 // With other nodes: twice the time between two keeps. Covers the seconds by which this node's idea
@@ -176,11 +174,7 @@ Task<Result<void>> Collector::walk() {
         auto viewed = co_await site_->router->system().view();
         waited += site_->now() - asked;
         CO_TRY_ASSIGN(const meta::View view, viewed);
-        const std::size_t page = is_in_haste() ? kGarbagePage : kGentlyAtOnce;
-        CO_TRY_ASSIGN(const auto entries, view.garbage(after, page));
-        CO_TRY(add_due(view, entries, &due));
-        is_last = entries.size() < page;
-        if (!is_last) after = entries.back().blob;
+        CO_TRY_ASSIGN(is_last, add_next(view, &after, &due));
         auto dropped = co_await drop_some(&due, is_last);
         CO_TRY(dropped);
         const bool go_on = is_last || co_await site_->pause(kPageGapMs);
@@ -191,6 +185,21 @@ Task<Result<void>> Collector::walk() {
     const runtime::Micros took = site_->now() - begun - waited;
     walk_at_ = site_->now() + std::min(took * kWalkShare, kWalkAtLeastEvery);
     co_return Result<void>{};
+}
+
+Result<bool> Collector::add_next(const meta::View& view, std::optional<BlobId>* after,
+                                 std::vector<Due>* due) {
+    const Stint stint(site_);
+    for (std::size_t room = kGarbagePage; room > 0;) {
+        const std::size_t step = is_behind_ ? room : std::min(room, kGentlyAtOnce);
+        TRY_ASSIGN(const auto entries, view.garbage(*after, step));
+        TRY(add_due(view, entries, due));
+        if (entries.size() < step) return true;
+        *after = entries.back().blob;
+        room -= step;
+        if (!is_behind_ && stint.is_over()) break;
+    }
+    return false;
 }
 
 // What is garbage in any view stays garbage, so nobody need be asked for a newer one.
@@ -243,7 +252,8 @@ Result<bool> Collector::is_in(const meta::View& view, std::uint16_t partition) c
 }
 
 Task<Result<void>> Collector::drop_some(std::vector<Due>* due, bool is_last) {
-    const std::size_t at_once = is_in_haste() ? kDroppedAtOnce : kGentlyAtOnce;
+    const std::size_t at_once =
+        is_behind_ || site_->shards->is_full() ? kDroppedAtOnce : kGentlyAtOnce;
     while (due->size() >= at_once || (is_last && !due->empty())) {
         const auto rest = due->end() - static_cast<std::ptrdiff_t>(std::min(due->size(), at_once));
         std::vector<Due> now(std::make_move_iterator(rest), std::make_move_iterator(due->end()));
@@ -260,15 +270,6 @@ std::uint64_t Collector::garbage_grace_ms() const {
     return site_->shards->is_full() ? std::min(grace_ms, full_ms) : grace_ms;
 }
 
-// What other nodes have read is kept for a while and then let go all at once, as are the old copies
-// of re-encoded blobs. Until then it has not waited for the collector.
-std::uint64_t Collector::overdue_after_ms() const {
-    const bool was_kept = site_->is_shared() && site_->now() - met_kept_at_ < KeptTable::kKept;
-    return std::max(garbage_grace_ms(), was_kept ? kKeptAtMostMs : 0) + kBehindMs;
-}
-
-bool Collector::is_in_haste() const { return is_behind_ || site_->shards->is_full(); }
-
 bool Collector::is_free(const BlobId& blob) const {
     return !site_->is_read(blob) || base::planted(base::Bug::kCollectPinned);
 }
@@ -278,7 +279,6 @@ Result<void> Collector::add_due(const meta::View& view,
                                 std::vector<Due>* due) {
     const std::uint64_t now_ms = site_->router->system().stamp_now();
     const std::uint64_t grace_ms = garbage_grace_ms();
-    const std::uint64_t overdue_ms = overdue_after_ms();
     std::size_t overdue = 0;  // of what can go: haste does nothing for the rest
     bool is_of_others = !entries.empty();
     Homes all_homes(&view, site_);
@@ -293,9 +293,8 @@ Result<void> Collector::add_due(const meta::View& view,
             !std::ranges::all_of(homes, [this](const NodeId& n) { return site_->is_up(n); });
         if (is_old && is_free(entry.blob) && !is_waiting) {
             due->push_back({entry.blob, bytes, std::move(homes)});
-            if (is_older(now_ms, entry.garbage.since_ms(), overdue_ms)) ++overdue;
+            if (is_older(now_ms, entry.garbage.since_ms(), grace_ms + kBehindMs)) ++overdue;
         } else {
-            if (is_old && !is_waiting) met_kept_at_ = site_->now();
             ++seen_blobs_;
             seen_bytes_ += bytes;
         }
@@ -335,7 +334,6 @@ Task<Result<void>> Collector::drop(std::vector<Due> due) {
         }
         ++in_use;
     }
-    if (!left.in_use.empty()) met_kept_at_ = site_->now();
     std::vector<BlobId> here;
     for (const Due& garbage : due) {
         if (!is_free(garbage.blob)) left.in_use.insert(garbage.blob);  // by now

@@ -36,6 +36,9 @@ class Collector {
     runtime::Task<void> keep_time_going();
     // All garbage of the cluster.
     runtime::Task<Result<void>> walk();
+    // Up to a page of it after `after`, which moves. True at the end.
+    Result<bool> add_next(const meta::View& view, std::optional<base::BlobId>* after,
+                          std::vector<Due>* due);
     // What is old enough of the garbage in partitions that this node is in, oldest first.
     runtime::Task<Result<void>> collect_old();
     struct Place {
@@ -53,9 +56,6 @@ class Collector {
     [[nodiscard]] bool is_collector(const std::vector<base::NodeId>& homes) const;
     [[nodiscard]] bool is_free(const base::BlobId& blob) const;
     [[nodiscard]] std::uint64_t garbage_grace_ms() const;
-    // The age from which garbage that could go shows that the collector is behind.
-    [[nodiscard]] std::uint64_t overdue_after_ms() const;
-    [[nodiscard]] bool is_in_haste() const;
     runtime::Task<Result<void>> drop(std::vector<Due> due);
     // What is left on some node.
     struct Left {
@@ -76,8 +76,7 @@ class Collector {
     std::uint64_t round_ms_ = 0;  // cluster time in the last round
     runtime::Time told_time_at_{0};
     runtime::Time walk_at_{INT64_MIN / 2};
-    runtime::Time met_kept_at_{INT64_MIN / 2};  // old garbage that stayed for a reader
-    bool is_behind_ = false;                    // by the last garbage that was looked at
+    bool is_behind_ = false;  // by the last garbage that was looked at
     // Garbage that stays, as far as this walk has seen.
     std::uint64_t seen_blobs_ = 0;
     std::uint64_t seen_bytes_ = 0;

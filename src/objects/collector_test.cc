@@ -99,20 +99,17 @@ Task<void> kept_and_let_go(SimCluster* cluster, std::uint64_t keeper) {
         node->objects->serve(node_id(3 - keeper), RemoteMethod::kKeep, encode_keep(blobs)));
     EXPECT_TRUE(kept.has_value());
 
-    std::uint64_t age_ms = 0;
-    int removals = 0;
-    for (; garbage(cluster) == blobs.size() && age_ms < 4 * kGraceMs; age_ms += 10'000) {
-        co_await cluster->sleep_ms(10'000);
-        const int before = cluster->network.calls[RemoteMethod::kRemove];
-        co_await reconcile_all(cluster);
-        removals = cluster->network.calls[RemoteMethod::kRemove] - before;
-    }
-    EXPECT_GT(age_ms, kGraceMs + 20'000) << "it must look overdue";
+    co_await cluster->sleep_ms(kGraceMs);
+    co_await reconcile_all(cluster);
+    EXPECT_EQ(garbage(cluster), blobs.size());
+    co_await cluster->sleep_ms(5'000);
+    const int before = cluster->network.calls[RemoteMethod::kRemove];
+    co_await reconcile_all(cluster);
     EXPECT_EQ(garbage(cluster), 0U);
-    EXPECT_GE(removals, 8);
+    EXPECT_GE(cluster->network.calls[RemoteMethod::kRemove] - before, 8) << "in small steps";
 }
 TEST(Collect, IsNotBehindWithWhatWasKeptForReaders) {
-    run_scene({.nodes = 2, .seed = 11, .grace_ms = kGraceMs},
+    run_scene({.nodes = 2, .seed = 11, .grace_ms = kGraceMs, .stint = {}},
               [](SimCluster* cluster) { return kept_and_let_go(cluster, 1); });
     run_scene({.nodes = 2, .seed = 12, .grace_ms = kGraceMs, .level = meta::kLevel},
               [](SimCluster* cluster) { return kept_and_let_go(cluster, 2); });

@@ -1,5 +1,7 @@
 #include "objects/pins.h"
 
+#include <algorithm>
+
 namespace hamster::objects {
 
 std::optional<base::NodeId> AwayTable::next_holder(std::optional<base::NodeId> after) const {
@@ -25,13 +27,16 @@ std::vector<base::BlobId> AwayTable::blobs_of(base::NodeId holder,
     return blobs;
 }
 
-std::vector<KeptTable::Generation> KeptTable::turn(runtime::Time now) {
+KeptTable::KeptTable(runtime::Time now, bool after_start) {
+    if (after_start) generations_.push_back({.ends_at = now + kKept, .all = true});
+}
+
+std::vector<KeptTable::Generation> KeptTable::expire(runtime::Time now) {
     std::vector<Generation> expired;
-    while (now - turned_at_ >= kKept) {
-        const bool is_long_ago = now - turned_at_ >= 3 * kKept;
-        turned_at_ = is_long_ago ? now : turned_at_ + kKept;
-        expired.push_back(std::exchange(old_, std::exchange(young_, {})));
-        if (is_long_ago) expired.push_back(std::exchange(old_, {}));
+    while (!generations_.empty() && generations_.front().ends_at <= now) {
+        blobs_ -= generations_.front().blobs.size();
+        expired.push_back(std::move(generations_.front()));
+        generations_.pop_front();
     }
     return expired;
 }
@@ -39,21 +44,30 @@ std::vector<KeptTable::Generation> KeptTable::turn(runtime::Time now) {
 void KeptTable::keep(const std::vector<base::BlobId>& blobs, runtime::Time now) {
     std::vector<Generation> expired;
     const std::lock_guard lock(mutex_);
-    expired = turn(now);
+    expired = expire(now);
+    if (generations_.empty() || generations_.back().ends_at <= now + kKept) {
+        generations_.push_back({.ends_at = now + kKept + kStep});
+    }
+    Generation& young = generations_.back();
     for (const base::BlobId& blob : blobs) {
-        if (young_.blobs.size() == kMaxBlobs && !young_.blobs.contains(blob)) {
-            young_.all = true;
+        if (young.blobs.contains(blob)) continue;
+        for (Generation& generation : generations_) blobs_ -= generation.blobs.erase(blob);
+        if (blobs_ == kMaxBlobs) {
+            young.all = true;
             return;
         }
-        young_.blobs.insert(blob);
+        young.blobs.insert(blob);
+        ++blobs_;
     }
 }
 
 bool KeptTable::is_kept(const base::BlobId& blob, runtime::Time now) {
     std::vector<Generation> expired;
     const std::lock_guard lock(mutex_);
-    expired = turn(now);
-    return young_.all || old_.all || young_.blobs.contains(blob) || old_.blobs.contains(blob);
+    expired = expire(now);
+    return std::ranges::any_of(generations_, [&blob](const Generation& generation) {
+        return generation.all || generation.blobs.contains(blob);
+    });
 }
 
 }  // namespace hamster::objects

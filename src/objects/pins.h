@@ -10,6 +10,7 @@
 #include <compare>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -89,34 +90,36 @@ class AwayTable {
     std::map<AwayBlob, std::uint32_t> readers_;
 };
 
-// Remembers what is kept for kKept after the last mention, and up to twice as long. In two
-// generations, so that nothing has to be searched for what has expired.
+// Remembers what is kept for kKept after the last mention, and up to kStep longer. In generations,
+// so that nothing has to be searched for what has expired. They are short: what a generation lets
+// go reaches the collector all at once, and after re-encoding that is every old copy.
 class KeptTable {
   public:
     static constexpr runtime::Micros kKept = std::chrono::seconds(60);
-    // Blobs of one generation, 12 MB or so. Once it is full, everything counts as kept until the
-    // generation has passed: garbage waits, nobody loses what he reads.
-    static constexpr std::size_t kMaxBlobs = 256 * 1024;
+    static constexpr runtime::Micros kStep = std::chrono::seconds(5);
+    // 24 MB or so. When there is no room for a blob, everything counts as kept for as long as that
+    // one would have: garbage waits, nobody loses what he reads.
+    static constexpr std::size_t kMaxBlobs = 512 * 1024;
 
     // `after_start`: everything is kept at first, because what other nodes said to the process
     // before this one is forgotten.
-    KeptTable(runtime::Time now, bool after_start) : turned_at_(now) { old_.all = after_start; }
+    KeptTable(runtime::Time now, bool after_start);
 
     void keep(const std::vector<base::BlobId>& blobs, runtime::Time now);
     [[nodiscard]] bool is_kept(const base::BlobId& blob, runtime::Time now);
 
   private:
     struct Generation {
-        std::unordered_set<base::BlobId> blobs;  // never iterated
+        runtime::Time ends_at;
         bool all = false;
+        std::unordered_set<base::BlobId> blobs{};  // never iterated
     };
     // Answers what has expired, to be destroyed without the mutex.
-    std::vector<Generation> turn(runtime::Time now);
+    std::vector<Generation> expire(runtime::Time now);
 
     std::mutex mutex_;
-    runtime::Time turned_at_;
-    Generation young_;
-    Generation old_;
+    std::deque<Generation> generations_;  // oldest first; a blob is in one at most
+    std::size_t blobs_ = 0;               // in all of them
 };
 
 // What one reader has in a PinTable or AwayTable while it lives.

@@ -164,7 +164,7 @@ class Life {
         cluster_->network.forget();
         co_await note_damage();
         co_await collect_all(cluster_, kShortGraceMs);
-        // What a node was asked for, by repair as well, counts as read for up to two minutes.
+        // What a node was asked for, by repair as well, counts as read for over a minute.
         co_await cluster_->sleep_ms(60'000);
         co_await collect_all(cluster_, kShortGraceMs);
         co_await expect_sound(cluster_);

@@ -70,11 +70,12 @@ Task<std::size_t> garbage_of(SimCluster* cluster) {
     co_return garbage_rows(*viewed);
 }
 
-constexpr std::uint64_t kSizes[] = {0, 1, 4095, 131072, 131073, 262144, 262145, 524288, 1'000'003};
+constexpr std::uint64_t kRemoteSizes[] = {0,      1,      4095,   131072,   131073,
+                                          262144, 262145, 524288, 1'000'003};
 
 Task<void> every_size(SimCluster* cluster) {
     std::uint64_t seed = 0;
-    for (const std::uint64_t size : kSizes) {
+    for (const std::uint64_t size : kRemoteSizes) {
         for (SimNode* writer : {cluster->node(1), cluster->node(2)}) {
             ++seed;
             auto put = co_await put_on(writer, "key", seed, size);
@@ -357,7 +358,7 @@ base::BlobId blob_id(std::uint64_t n) {
     return id;
 }
 
-TEST(KeptTable, ForgetsAfterOneToTwoPeriods) {
+TEST(KeptTable, ForgetsSoonAfterAMinute) {
     const runtime::Time start{5};
     const Micros second = std::chrono::seconds(1);
     for (int at = 0; at < 200; at += 7) {
@@ -368,7 +369,7 @@ TEST(KeptTable, ForgetsAfterOneToTwoPeriods) {
             EXPECT_TRUE(table.is_kept(blob_id(1), start + later * second)) << at << " " << later;
             EXPECT_FALSE(table.is_kept(blob_id(2), start + later * second));
         }
-        EXPECT_FALSE(table.is_kept(blob_id(1), start + (at + 120) * second)) << at;
+        EXPECT_FALSE(table.is_kept(blob_id(1), start + (at + 65) * second)) << at;
     }
     KeptTable renewed(start, false);
     for (int at = 0; at < 1000; at += 20) {
@@ -441,6 +442,19 @@ TEST(KeptTable, KeepsEverythingAtFirstAndWhenItIsFull) {
     EXPECT_TRUE(table.is_kept(beyond, start + 63 * second));
     EXPECT_TRUE(table.is_kept(beyond, start + 122 * second));
     EXPECT_FALSE(table.is_kept(beyond, start + 183 * second));
+}
+
+TEST(KeptTable, CountsABlobOnceHoweverOftenItIsKept) {
+    const runtime::Time start{0};
+    const Micros second = std::chrono::seconds(1);
+    KeptTable table(start, false);
+    std::vector<base::BlobId> blobs;
+    blobs.reserve(KeptTable::kMaxBlobs / 2 + 1);
+    for (std::uint64_t i = 0; i <= KeptTable::kMaxBlobs / 2; ++i) blobs.push_back(blob_id(i));
+    table.keep(blobs, start);
+    table.keep(blobs, start + 20 * second);
+    EXPECT_FALSE(table.is_kept(blob_id(KeptTable::kMaxBlobs), start + 20 * second));
+    EXPECT_TRUE(table.is_kept(blob_id(1), start + 80 * second));
 }
 
 TEST(AwayTable, WalksHolderByHolder) {
