@@ -66,8 +66,10 @@ def steady_port():
 
 def wait_for(what, condition, limit_s=LIMIT_S, every_s=0.05):
     """What the condition returns once it is true; fails with `what` (a text, or what makes one)
-    after the limit."""
-    deadline = time.monotonic() + limit_s
+    after the limit. The longer it takes, the less often it asks: most conditions start a process, and
+    would keep a core busy."""
+    begun = time.monotonic()
+    deadline = begun + limit_s
     while True:
         found = condition()
         if found:
@@ -75,7 +77,7 @@ def wait_for(what, condition, limit_s=LIMIT_S, every_s=0.05):
         if time.monotonic() >= deadline:
             told = what() if callable(what) else what
             raise AssertionError(f"waited {limit_s} s in vain for: {told}")
-        time.sleep(every_s)
+        time.sleep(max(every_s, min((time.monotonic() - begun) / 5, 0.5)))
 
 
 def hamster(*args, cwd=None, limit_s=CLI_LIMIT_S, binary=BINARY):
