@@ -17,7 +17,7 @@ endif()
 # The sources of a room are compiled as one: most of what a source costs is headers and templates that
 # the next one needs again. So names in anonymous namespaces are unique within a room.
 set(CMAKE_UNITY_BUILD ON)
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 0 CACHE STRING "Sources that are compiled as one; 0: all of a room")
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
 
 add_compile_definitions(
     BOOST_ASIO_NO_DEPRECATED
