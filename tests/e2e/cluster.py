@@ -64,10 +64,10 @@ def steady_port():
             return port
 
 
-def wait_for(what, condition, limit_s=LIMIT_S, every_s=0.05):
+def wait_for(what, condition, limit_s=LIMIT_S, every_s=None):
     """What the condition returns once it is true; fails with `what` (a text, or what makes one)
-    after the limit. The longer it takes, the less often it asks: most conditions start a process, and
-    would keep a core busy."""
+    after the limit. Without `every_s` it asks less often the longer it takes: most conditions start
+    a process, and would keep a core busy."""
     begun = time.monotonic()
     deadline = begun + limit_s
     while True:
@@ -77,7 +77,7 @@ def wait_for(what, condition, limit_s=LIMIT_S, every_s=0.05):
         if time.monotonic() >= deadline:
             told = what() if callable(what) else what
             raise AssertionError(f"waited {limit_s} s in vain for: {told}")
-        time.sleep(max(every_s, min((time.monotonic() - begun) / 5, 0.5)))
+        time.sleep(every_s or min(max(0.05, (time.monotonic() - begun) / 5), 0.5))
 
 
 def hamster(*args, cwd=None, limit_s=CLI_LIMIT_S, binary=BINARY):
@@ -279,7 +279,7 @@ class Cluster:
         leader = self.leader()
         return [n for n in self.running() if n is not leader]
 
-    def wait_voters(self, count, lag=0, limit_s=LIMIT_S, of=None, every_s=0.05):
+    def wait_voters(self, count, lag=0, limit_s=LIMIT_S, of=None, every_s=None):
         """Until so many voters are up and at most `lag` entries behind."""
         def enough():
             members = (of or self.any()).members()
@@ -301,7 +301,7 @@ class Cluster:
             return told.get("profile") == profile and told.get("slots_moving") == 0
         wait_for(lambda: f"the layout of {profile}: {told}", there, limit_s)
 
-    def wait_redundant(self, limit_s=LIMIT_S, every_s=0.05):
+    def wait_redundant(self, limit_s=LIMIT_S, every_s=None):
         """Until every node is up and status says that no shard is missing, moving or damaged."""
         told = {}
         def whole():
