@@ -42,6 +42,7 @@ constexpr std::size_t kDroppedAtOnce = 256;  // blobs, by one command and one re
 constexpr std::size_t kGentlyAtOnce = 64;
 constexpr std::uint64_t kBehindMs = 20'000;  // it does not, when garbage has been due for so long
 constexpr std::size_t kMuchGarbage = 8;      // and one step meets so many such blobs
+constexpr std::uint64_t kMostRestMs = 100;   // a longer step has waited, not worked
 static_assert(kDroppedAtOnce <= kMaxKeptBlobs);
 constexpr std::uint64_t kFullGraceMs = 5'000;
 // With other nodes: twice the time between two keeps. Covers the seconds by which this node's idea
@@ -251,6 +252,7 @@ Result<bool> Collector::is_in(const meta::View& view, std::uint16_t partition) c
            std::ranges::any_of(places.sources, is_here, &meta::PartitionPlaces::Source::node);
 }
 
+// Clients get half of the time, unless they wait for the space.
 Task<Result<void>> Collector::drop_some(std::vector<Due>* due, bool is_last) {
     const std::size_t at_once =
         is_behind_ || site_->shards->is_full() ? kDroppedAtOnce : kGentlyAtOnce;
@@ -258,8 +260,12 @@ Task<Result<void>> Collector::drop_some(std::vector<Due>* due, bool is_last) {
         const auto rest = due->end() - static_cast<std::ptrdiff_t>(std::min(due->size(), at_once));
         std::vector<Due> now(std::make_move_iterator(rest), std::make_move_iterator(due->end()));
         due->erase(rest, due->end());
+        const runtime::Time begun = site_->now();
         auto dropped = co_await drop(std::move(now));
         CO_TRY(dropped);
+        if ((is_last && due->empty()) || site_->shards->is_full()) continue;
+        const bool go_on = co_await site_->pause(std::min(site_->ms_since(begun), kMostRestMs));
+        if (!go_on) break;
     }
     co_return Result<void>{};
 }

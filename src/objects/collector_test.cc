@@ -82,6 +82,25 @@ TEST(Collect, TakesSmallStepsUnlessItIsBehind) {
     run_scene({.nodes = 2, .seed = 10, .grace_ms = kGraceMs}, small_and_large_steps);
 }
 
+Task<void> steps_and_rests(SimCluster* cluster) {
+    constexpr runtime::Micros kStep = std::chrono::milliseconds(40);
+    co_await cluster->lay(1, 1, {1, 2});
+    co_await cluster->sleep_ms(130'000);
+    std::vector<runtime::Time> asked;
+    cluster->network.delay = [&](const Traffic& traffic) {
+        if (traffic.what != RemoteMethod::kRemove) return runtime::Micros(0);
+        if (traffic.from == node_id(1)) asked.push_back(cluster->node(1)->world->clock.now());
+        return kStep;
+    };
+    (void)co_await removals_after(cluster, 1'000);
+    cluster->network.delay = nullptr;
+    EXPECT_GE(asked.size(), 3U);
+    for (std::size_t i = 1; i < asked.size(); ++i) EXPECT_GE(asked[i] - asked[i - 1], 2 * kStep);
+}
+TEST(Collect, RestsAfterEachStep) {
+    run_scene({.nodes = 2, .seed = 13, .grace_ms = kGraceMs}, steps_and_rests);
+}
+
 // As after re-encoding: `keeper` was told that another node reads what is garbage now.
 Task<void> kept_and_let_go(SimCluster* cluster, std::uint64_t keeper) {
     co_await cluster->lay(1, 1, {1, 2});

@@ -52,7 +52,7 @@ Task<void> Expirer::round() {
         const auto expired = co_await expire_some();
         if (!expired) LOG_INFO("objects", "lifecycle rules: {}", expired.error().context);
         if (!expired || !*expired) break;
-        const auto took_ms = static_cast<std::uint64_t>((site_->now() - begun).count()) / 1000;
+        const std::uint64_t took_ms = site_->ms_since(begun);
         go_on = co_await site_->pause(std::max(kPageGapMs, took_ms));
     }
     one_round_.release(1);

@@ -21,10 +21,6 @@ constexpr std::uint64_t kMostRetryMs = 60'000;
 // Looks whether something is due; one read if not.
 constexpr std::uint64_t kExpireEveryMs = 1'000;
 
-std::uint64_t millis_since(const Site& site, runtime::Time begun) {
-    return static_cast<std::uint64_t>((site.now() - begun).count()) / 1000;
-}
-
 }  // namespace
 
 Reconciler::Reconciler(Site site, base::Metrics* m)
@@ -73,7 +69,7 @@ void Reconciler::start(runtime::Gate* gate) {
 std::uint64_t Reconciler::pause_after(runtime::Time begun, bool is_done) const {
     const std::uint64_t interval_ms = site_.options->reconcile_interval_ms;
     if (is_done) return interval_ms;
-    return std::max(interval_ms, std::min(kRetryFactor * millis_since(site_, begun), kMostRetryMs));
+    return std::max(interval_ms, std::min(kRetryFactor * site_.ms_since(begun), kMostRetryMs));
 }
 
 Task<void> Reconciler::urgent_loop() {
@@ -99,16 +95,11 @@ Task<void> Reconciler::repair_loop() {
     }
 }
 
-// Much garbage takes long to walk: half of the time at most.
 Task<void> Reconciler::collect_loop() {
-    const std::uint64_t interval_ms = site_.options->reconcile_interval_ms;
-    std::uint64_t wait_ms = interval_ms;
     while (true) {
-        const bool go_on = co_await site_.pause(wait_ms);
+        const bool go_on = co_await site_.pause(site_.options->reconcile_interval_ms);
         if (!go_on) co_return;
-        const runtime::Time begun = site_.now();
         co_await collector_.round();
-        wait_ms = std::max(interval_ms, millis_since(site_, begun));
     }
 }
 
@@ -156,7 +147,7 @@ Task<void> Reconciler::compact() {
         if (!compacted) LOG_WARN("objects", "compaction: {}", compacted.error().context);
         if (!compacted || !*compacted) break;
         compactions_.add();
-        const std::uint64_t rest_ms = site_.shards->is_full() ? 0 : millis_since(site_, begun);
+        const std::uint64_t rest_ms = site_.shards->is_full() ? 0 : site_.ms_since(begun);
         go_on = co_await site_.pause(std::max(kPageGapMs, rest_ms));
     }
     one_compaction_.release(1);

@@ -53,6 +53,9 @@ struct Site {
     // collector removes it in time. Any loop.
     [[nodiscard]] Result<bool> needs(const meta::View& view, const shards::ShardId& shard) const;
     [[nodiscard]] runtime::Time now() const { return control->clock.now(); }
+    [[nodiscard]] std::uint64_t ms_since(runtime::Time begun) const {
+        return static_cast<std::uint64_t>((now() - begun).count()) / 1000;
+    }
 };
 
 }  // namespace hamster::objects

@@ -8,8 +8,8 @@ namespace hamster::shards {
 
 namespace {
 // Each record costs a look into the index, and requests wait for the same loop.
-constexpr std::size_t kRecordsPerTurn = 128;
-constexpr std::size_t kMovesAtOnce = 256;
+constexpr std::size_t kRecordsPerTurn = 32;
+constexpr std::size_t kMovesAtOnce = 64;
 }  // namespace
 
 std::shared_ptr<Append> make_seal(ShardId id, const Geometry& geometry, std::uint64_t sealed_ms) {
