@@ -73,6 +73,7 @@ class Prober(threading.Thread):
         self.requests: list[Span] = []
         self.disk_pauses: list[Span] = []
         self.stolen: list[Span] = []
+        self.core_pauses: list[Span] = []
         self.failed = 0
         self.is_over = False
 
@@ -101,9 +102,11 @@ class Prober(threading.Thread):
             at = datetime.datetime.fromtimestamp(span.begun, datetime.UTC)
             still = sum(span.shared_with(pause) for pause in self.disk_pauses)
             stolen = sum(span.shared_with(theft) for theft in self.stolen)
+            paused = max((span.shared_with(pause) for pause in self.core_pauses), default=0)
             lines.append(
                 f"  {at:%H:%M:%S.%f} {span.took * 1000:.0f} ms,"
-                f" of which the disk stood still for {still * 1000:.0f} ms;"
+                f" of which the disk stood still for {still * 1000:.0f} ms"
+                f" and a core for {paused * 1000:.0f} ms;"
                 f" other virtual machines took {stolen * 1000:.0f} ms of CPU time"
             )
         return "\n".join(lines)
@@ -134,6 +137,15 @@ def watch_host(prober: Prober) -> None:
         if (took := stolen_s() - before) > 0:
             prober.stolen.append(Span(time.time() - took, took))
             before += took
+
+
+def watch_core(core: int, prober: Prober) -> None:
+    """A host can stop a core without counting that as stolen time."""
+    program = os.path.join(ROOT, "tests", "bench", "core_pauses.py")
+    command = [sys.executable, program, str(core)]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as watcher:
+        for line in watcher.stdout or []:
+            prober.core_pauses.append(Span(*map(float, line.split())))
 
 
 @contextlib.contextmanager
@@ -184,6 +196,8 @@ def growth(cluster: Cluster, objects: int) -> None:
     path = founder.data_dir + ".probe"
     threading.Thread(target=watch_disk, args=(path, prober), daemon=True).start()
     threading.Thread(target=watch_host, args=(prober,), daemon=True).start()
+    for core in os.sched_getaffinity(0):
+        threading.Thread(target=watch_core, args=(core, prober), daemon=True).start()
     time.sleep(30)
     limit = p999(prober.requests[:]) + HEARTBEAT_S
     print("alone:", prober.since(0, limit))
@@ -199,6 +213,8 @@ def growth(cluster: Cluster, objects: int) -> None:
     prober.is_over = True
     prober.join()
     print("failed requests:", prober.failed)
+    longest = sorted((round(pause.took * 1000) for pause in prober.core_pauses), reverse=True)
+    print("longest pauses of a core, in ms:", longest[:10])
     for node in cluster.nodes:
         read_without(cluster, node, objects)
 
