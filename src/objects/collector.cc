@@ -26,7 +26,6 @@
 #include "objects/age.h"
 #include "objects/duty.h"
 #include "objects/exchange.h"
-#include "objects/stint.h"
 
 namespace hamster::objects {
 
@@ -175,10 +174,13 @@ Task<Result<void>> Collector::walk() {
         auto viewed = co_await site_->router->system().view();
         waited += site_->now() - asked;
         CO_TRY_ASSIGN(const meta::View view, viewed);
-        CO_TRY_ASSIGN(is_last, add_next(view, &after, &due));
+        const Stint stint(site_);
+        const std::size_t had = due.size();
+        CO_TRY_ASSIGN(is_last, add_next(view, stint, &after, &due));
+        const std::uint64_t rest_ms = rest_after(stint, due.size() > had);
         auto dropped = co_await drop_some(&due, is_last);
         CO_TRY(dropped);
-        const bool go_on = is_last || co_await site_->pause(kPageGapMs);
+        const bool go_on = is_last || co_await site_->pause(rest_ms);
         if (!go_on) co_return Result<void>{};
     }
     counters_.pending_blobs.set(static_cast<std::int64_t>(seen_blobs_));
@@ -188,9 +190,15 @@ Task<Result<void>> Collector::walk() {
     co_return Result<void>{};
 }
 
-Result<bool> Collector::add_next(const meta::View& view, std::optional<BlobId>* after,
-                                 std::vector<Due>* due) {
-    const Stint stint(site_);
+bool Collector::hurries() const { return is_behind_ || site_->shards->is_full(); }
+
+// Most nodes find most pages empty, or full of what others look after. That can wait.
+std::uint64_t Collector::rest_after(const Stint& page, bool has_found) const {
+    return has_found || hurries() ? kPageGapMs : std::max(kPageGapMs, page.rest_ms());
+}
+
+Result<bool> Collector::add_next(const meta::View& view, const Stint& stint,
+                                 std::optional<BlobId>* after, std::vector<Due>* due) {
     for (std::size_t room = kGarbagePage; room > 0;) {
         const std::size_t step = is_behind_ ? room : std::min(room, kGentlyAtOnce);
         TRY_ASSIGN(const auto entries, view.garbage(*after, step));
@@ -208,19 +216,22 @@ Task<Result<void>> Collector::collect_old() {
     Place place;
     std::vector<Due> due;
     while (place.partition < base::partitions()) {
-        CO_TRY(add_old(site_->router->system().here(), &place, &due));
+        const Stint stint(site_);
+        const std::size_t had = due.size();
+        CO_TRY(add_old(site_->router->system().here(), stint, &place, &due));
+        const std::uint64_t rest_ms = rest_after(stint, due.size() > had);
         auto dropped = co_await drop_some(&due, place.partition == base::partitions());
         CO_TRY(dropped);
-        const bool go_on = co_await site_->pause(kPageGapMs);
+        const bool go_on = co_await site_->pause(rest_ms);
         if (!go_on) co_return Result<void>{};
     }
     co_return Result<void>{};
 }
 
-Result<void> Collector::add_old(const meta::View& view, Place* place, std::vector<Due>* due) {
+Result<void> Collector::add_old(const meta::View& view, const Stint& stint, Place* place,
+                                std::vector<Due>* due) {
     const std::uint64_t now_ms = site_->router->system().stamp_now();
     const std::uint64_t before_ms = now_ms - std::min(now_ms, garbage_grace_ms());
-    const Stint stint(site_);
     // A step with less room could not tell whether the collector is behind.
     for (std::size_t room = kGarbagePage;
          room >= kMuchGarbage && place->partition < base::partitions();) {
@@ -254,8 +265,7 @@ Result<bool> Collector::is_in(const meta::View& view, std::uint16_t partition) c
 
 // Clients get half of the time, unless they wait for the space.
 Task<Result<void>> Collector::drop_some(std::vector<Due>* due, bool is_last) {
-    const std::size_t at_once =
-        is_behind_ || site_->shards->is_full() ? kDroppedAtOnce : kGentlyAtOnce;
+    const std::size_t at_once = hurries() ? kDroppedAtOnce : kGentlyAtOnce;
     while (due->size() >= at_once || (is_last && !due->empty())) {
         const auto rest = due->end() - static_cast<std::ptrdiff_t>(std::min(due->size(), at_once));
         std::vector<Due> now(std::make_move_iterator(rest), std::make_move_iterator(due->end()));
@@ -340,12 +350,7 @@ Task<Result<void>> Collector::drop(std::vector<Due> due) {
         }
         ++in_use;
     }
-    std::vector<BlobId> here;
-    for (const Due& garbage : due) {
-        if (!is_free(garbage.blob)) left.in_use.insert(garbage.blob);  // by now
-        if (!left.in_use.contains(garbage.blob)) here.push_back(garbage.blob);
-    }
-    auto removed = co_await remove_here(std::move(here));
+    auto removed = co_await remove_here(&due, &left);
     CO_TRY(removed);
     auto dropped = co_await drop_rows(&due, &left);
     co_return dropped;
@@ -364,14 +369,32 @@ Task<Result<std::vector<BlobId>>> Collector::remove_at(NodeId node,
     co_return in_use;
 }
 
-Task<Result<void>> Collector::remove_here(std::vector<BlobId> blobs) {
-    std::vector<shards::ShardId> ids;
+// No pause between the look for readers and the removal.
+Task<Result<void>> Collector::remove_here(const std::vector<Due>* due, Left* left) {
+    std::vector<BlobId> blobs;
+    blobs.reserve(due->size());
+    for (const Due& garbage : *due) blobs.push_back(garbage.blob);
+    auto found = co_await shards_of(&blobs);
+    CO_TRY_ASSIGN(std::vector<shards::ShardId> ids, found);
     for (const BlobId& blob : blobs) {
-        CO_TRY(append_shards(blob, &ids));
+        if (!is_free(blob)) left->in_use.insert(blob);  // by now
     }
+    std::erase_if(ids,
+                  [left](const shards::ShardId& id) { return left->in_use.contains(id.blob); });
     if (ids.empty()) co_return Result<void>{};
     auto removed = co_await site_->shards->remove(std::move(ids));
     co_return removed;
+}
+
+Task<Result<std::vector<shards::ShardId>>> Collector::shards_of(
+    const std::vector<BlobId>* blobs) const {
+    std::vector<shards::ShardId> ids;
+    Stint stint(site_);
+    for (const BlobId& blob : *blobs) {
+        if (stint.is_over()) co_await stint.renew_after(1);
+        CO_TRY(append_shards(blob, &ids));
+    }
+    co_return ids;
 }
 
 // Whatever this node has of the blob, of any slot: seldom more than one.
@@ -425,20 +448,22 @@ Task<Result<std::string>> Collector::serve_remove(std::string payload) {
     CO_TRY_ASSIGN(const std::vector<BlobId> blobs, decode_remove(payload));
     auto viewed = co_await site_->router->system().view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
+    auto found = co_await shards_of(&blobs);
+    CO_TRY_ASSIGN(const std::vector<shards::ShardId> here, found);
     std::vector<BlobId> stay;
     std::vector<shards::ShardId> go;
-    for (const BlobId& blob : blobs) {
-        CO_TRY_ASSIGN(const bool is_known, view.knows_blob(blob));
-        CO_TRY_ASSIGN(const auto live, view.blob(blob));
+    for (const shards::ShardId& id : here) {
+        if (!stay.empty() && stay.back() == id.blob) continue;
+        CO_TRY_ASSIGN(const bool is_known, view.knows_blob(id.blob));
+        CO_TRY_ASSIGN(const auto live, view.blob(id.blob));
         const bool is_garbage = is_known && !live;
-        const std::size_t had = go.size();
-        CO_TRY(append_shards(blob, &go));
-        if (go.size() == had) continue;  // nothing here
-        if (is_garbage && !site_->is_read(blob)) continue;
-        go.resize(had);
-        stay.push_back(blob);
+        if (is_garbage && !site_->is_read(id.blob)) {
+            go.push_back(id);
+            continue;
+        }
+        stay.push_back(id.blob);
         if (!is_garbage) {
-            LOG_WARN("objects", "asked to remove blob {}, which is no garbage", blob.hex());
+            LOG_WARN("objects", "asked to remove blob {}, which is no garbage", id.blob.hex());
         }
     }
     counters_.refused.add(stay.size());

@@ -11,6 +11,7 @@
 #include "base/metrics.h"
 #include "meta/view.h"
 #include "objects/site.h"
+#include "objects/stint.h"
 #include "runtime/sync.h"
 
 namespace hamster::objects {
@@ -34,11 +35,13 @@ class Collector {
     };
     using Blobs = std::set<base::BlobId>;
     runtime::Task<void> keep_time_going();
+    [[nodiscard]] bool hurries() const;
+    [[nodiscard]] std::uint64_t rest_after(const Stint& page, bool has_found) const;
     // All garbage of the cluster.
     runtime::Task<Result<void>> walk();
     // Up to a page of it after `after`, which moves. True at the end.
-    Result<bool> add_next(const meta::View& view, std::optional<base::BlobId>* after,
-                          std::vector<Due>* due);
+    Result<bool> add_next(const meta::View& view, const Stint& stint,
+                          std::optional<base::BlobId>* after, std::vector<Due>* due);
     // What is old enough of the garbage in partitions that this node is in, oldest first.
     runtime::Task<Result<void>> collect_old();
     struct Place {
@@ -46,7 +49,8 @@ class Collector {
         std::optional<meta::View::GarbageEntry> after;
     };
     // Up to a page of it from `place` on, which moves.
-    Result<void> add_old(const meta::View& view, Place* place, std::vector<Due>* due);
+    Result<void> add_old(const meta::View& view, const Stint& stint, Place* place,
+                         std::vector<Due>* due);
     [[nodiscard]] Result<bool> is_in(const meta::View& view, std::uint16_t partition) const;
     runtime::Task<Result<void>> drop_some(std::vector<Due>* due, bool is_last);
     // Adds what of the garbage this node is to have removed now.
@@ -67,7 +71,10 @@ class Collector {
     };
     runtime::Task<Result<std::vector<base::BlobId>>> remove_at(
         base::NodeId node, const std::vector<base::BlobId>* blobs);
-    runtime::Task<Result<void>> remove_here(std::vector<base::BlobId> blobs);
+    runtime::Task<Result<void>> remove_here(const std::vector<Due>* due, Left* left);
+    // Those that lie here, blob after blob.
+    runtime::Task<Result<std::vector<shards::ShardId>>> shards_of(
+        const std::vector<base::BlobId>* blobs) const;
     runtime::Task<Result<void>> drop_rows(const std::vector<Due>* due, const Left* left);
     Result<void> append_shards(const base::BlobId& blob, std::vector<shards::ShardId>* ids) const;
 

@@ -112,16 +112,17 @@ Task<void> kept_and_let_go(SimCluster* cluster, std::uint64_t keeper) {
     std::vector<base::BlobId> blobs;
     const auto entries = view_of(cluster).garbage(std::nullopt, 1000);
     for (const auto& entry : *entries) blobs.push_back(entry.blob);
+    co_await cluster->sleep_ms(5'000);  // the first round takes seconds, and must end in the keep
     SimNode* const node = cluster->node(keeper);
     auto kept = co_await runtime::run_on(
         node->world->executor,
         node->objects->serve(node_id(3 - keeper), RemoteMethod::kKeep, encode_keep(blobs)));
     EXPECT_TRUE(kept.has_value());
 
-    co_await cluster->sleep_ms(kGraceMs);
+    co_await cluster->sleep_ms(kGraceMs - 5'000);
     co_await reconcile_all(cluster);
     EXPECT_EQ(garbage(cluster), blobs.size());
-    co_await cluster->sleep_ms(5'000);
+    co_await cluster->sleep_ms(10'000);
     const int before = cluster->network.calls[RemoteMethod::kRemove];
     co_await reconcile_all(cluster);
     EXPECT_EQ(garbage(cluster), 0U);
@@ -132,6 +133,50 @@ TEST(Collect, IsNotBehindWithWhatWasKeptForReaders) {
               [](SimCluster* cluster) { return kept_and_let_go(cluster, 1); });
     run_scene({.nodes = 2, .seed = 12, .grace_ms = kGraceMs, .level = meta::kLevel},
               [](SimCluster* cluster) { return kept_and_let_go(cluster, 2); });
+}
+
+// Node 1 collects. `keeper` hears of a reader while it looks for its shards, in short stints.
+Task<void> kept_in_a_pause(SimCluster* cluster, std::uint64_t keeper) {
+    co_await cluster->lay(1, 1, {1, 2});
+    co_await cluster->sleep_ms(130'000);
+    for (std::uint64_t i = 0; i < 60; ++i) {
+        auto put = co_await put_on(cluster->node(1), "key", i, 100);
+        EXPECT_TRUE(put.has_value());
+    }
+    std::vector<base::BlobId> blobs;
+    const auto entries = view_of(cluster).garbage(std::nullopt, 1000);
+    for (const auto& entry : *entries) blobs.push_back(entry.blob);
+    co_await cluster->sleep_ms(kGraceMs);
+    SimNode* const node = cluster->node(keeper);
+    const auto keep_soon = [&]() -> Task<bool> {
+        while (cluster->network.calls[RemoteMethod::kRemove] == 0) co_await cluster->sleep_ms(1);
+        // Node 1 begins when node 2 has answered.
+        while (keeper == 1 && cluster->node(2)->shards->stats().shards == 60) {
+            co_await cluster->sleep_ms(1);
+        }
+        co_await cluster->sleep_ms(15);
+        auto kept = co_await runtime::run_on(
+            node->world->executor,
+            node->objects->serve(node_id(3 - keeper), RemoteMethod::kKeep, encode_keep(blobs)));
+        co_return kept.has_value();
+    };
+    const auto collect = [&]() -> Task<bool> {
+        co_await reconcile_on(cluster->node(1));
+        co_return true;
+    };
+    std::vector<Task<bool>> both;
+    both.push_back(keep_soon());
+    both.push_back(collect());
+    const std::vector<bool> done = co_await runtime::when_all(std::move(both));
+    EXPECT_TRUE(done.front());
+    EXPECT_EQ(node->shards->stats().shards, 60U);
+    EXPECT_EQ(garbage(cluster), blobs.size());
+}
+TEST(Collect, SparesWhatGetsAReaderWhileItLooksForShards) {
+    run_scene({.nodes = 2, .seed = 14, .grace_ms = kGraceMs, .stint = {}},
+              [](SimCluster* cluster) { return kept_in_a_pause(cluster, 1); });
+    run_scene({.nodes = 2, .seed = 15, .grace_ms = kGraceMs, .stint = {}},
+              [](SimCluster* cluster) { return kept_in_a_pause(cluster, 2); });
 }
 
 Task<void> with_a_node_down(SimCluster* cluster) {
@@ -355,6 +400,7 @@ Task<void> orphans(SimCluster* cluster) {
 }
 TEST(Collect, OrphansGoFromAllNodes) {
     run_scene({.nodes = 3, .seed = 7, .grace_ms = kGraceMs}, orphans);
+    run_scene({.nodes = 3, .seed = 7, .grace_ms = kGraceMs, .stint = {}}, orphans);
 }
 
 // Metadata that takes seconds to confirm a read, as while nobody leads.

@@ -33,7 +33,7 @@ namespace {
 
 // Shards that are remembered, 12 MB or so; others are once there is room.
 constexpr std::size_t kMaxUnneeded = 128 * 1024;
-constexpr std::size_t kOrphanPage = 128;  // shards looked at between two pauses
+constexpr std::size_t kOrphanPage = 128;  // shards for one view and one barrier
 constexpr std::size_t kHurriedPage = 512;
 
 }  // namespace
@@ -105,9 +105,8 @@ Task<Result<std::optional<ShardId>>> OrphanScan::page(std::optional<ShardId> aft
         listed.size() < limit ? std::nullopt : std::optional(listed.back().id);
     auto viewed = co_await site_->router->system().view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
-    const Stint stint(site_);
-    CO_TRY_ASSIGN(auto suspects, suspects_of(view, listed));
-    rest_ms_ = hurries ? 0 : stint.rest_ms();
+    auto looked = co_await suspects_of(&view, &listed, hurries);
+    CO_TRY_ASSIGN(auto suspects, looked);
     if (suspects.empty()) co_return next;
     // The barrier of the proof above; it changes nothing.
     proto::Command barrier;
@@ -122,18 +121,21 @@ Task<Result<std::optional<ShardId>>> OrphanScan::page(std::optional<ShardId> aft
 }
 
 // Those that have not been needed for long enough.
-Result<std::vector<shards::ShardInfo>> OrphanScan::suspects_of(
-    const meta::View& view, const std::vector<shards::ShardInfo>& listed) {
+Task<Result<std::vector<shards::ShardInfo>>> OrphanScan::suspects_of(
+    const meta::View* view, const std::vector<shards::ShardInfo>* listed, bool hurries) {
     const std::uint64_t now_ms = site_->router->system().stamp_now();
     std::vector<shards::ShardInfo> suspects;
-    for (const shards::ShardInfo& shard : listed) {
-        TRY_ASSIGN(const Fate fate, fate_of(view, shard.id));
+    Stint stint(site_);
+    for (const shards::ShardInfo& shard : *listed) {
+        if (stint.is_over()) co_await stint.renew_after(hurries ? kPageGapMs : stint.rest_ms());
+        CO_TRY_ASSIGN(const Fate fate, fate_of(*view, shard.id));
         has_met_extra_ |= fate == Fate::kExtra;
         if (fate != Fate::kStays && note_unneeded(shard.id, fate, now_ms)) {
             suspects.push_back(shard);
         }
     }
-    return suspects;
+    rest_ms_ = hurries ? 0 : stint.rest_ms();
+    co_return suspects;
 }
 
 // After the barrier, in turn.

@@ -28,8 +28,8 @@ class OrphanScan {
     runtime::Task<Result<void>> scan();
     runtime::Task<Result<std::optional<shards::ShardId>>> page(
         std::optional<shards::ShardId> after);
-    Result<std::vector<shards::ShardInfo>> suspects_of(
-        const meta::View& view, const std::vector<shards::ShardInfo>& listed);
+    runtime::Task<Result<std::vector<shards::ShardInfo>>> suspects_of(
+        const meta::View* view, const std::vector<shards::ShardInfo>* listed, bool hurries);
     Result<Fate> fate_of(const meta::View& view, const shards::ShardId& shard) const;
     bool note_unneeded(const shards::ShardId& shard, Fate fate, std::uint64_t now_ms);
     runtime::Task<Result<void>> remove_unneeded(std::vector<shards::ShardInfo> suspects);

@@ -22,6 +22,11 @@ class Stint {
         const auto took_us = static_cast<std::uint64_t>((site_->now() - begun_).count());
         return std::min(kMostMs, took_us * 9 / 1000);
     }
+    // In work that cannot end with the stint: others get the loop, and the next stint begins.
+    runtime::Task<void> renew_after(std::uint64_t ms) {
+        (void)co_await site_->pause(ms);
+        begun_ = site_->now();
+    }
 
   private:
     const Site* site_;
