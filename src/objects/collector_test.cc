@@ -135,6 +135,26 @@ TEST(Collect, IsNotBehindWithWhatWasKeptForReaders) {
               [](SimCluster* cluster) { return kept_and_let_go(cluster, 2); });
 }
 
+Task<bool> keep_soon(SimCluster* cluster, std::uint64_t keeper,
+                     const std::vector<base::BlobId>* blobs) {
+    while (cluster->network.calls[RemoteMethod::kRemove] == 0) co_await cluster->sleep_ms(1);
+    // Node 1 begins when node 2 has answered.
+    while (keeper == 1 && cluster->node(2)->shards->stats().shards > blobs->size()) {
+        co_await cluster->sleep_ms(1);
+    }
+    co_await cluster->sleep_ms(15);
+    SimNode* const node = cluster->node(keeper);
+    auto kept = co_await runtime::run_on(
+        node->world->executor,
+        node->objects->serve(node_id(3 - keeper), RemoteMethod::kKeep, encode_keep(*blobs)));
+    co_return kept.has_value();
+}
+
+Task<bool> collect_on_first(SimCluster* cluster) {
+    co_await reconcile_on(cluster->node(1));
+    co_return true;
+}
+
 // Node 1 collects. `keeper` hears of a reader while it looks for its shards, in short stints.
 Task<void> kept_in_a_pause(SimCluster* cluster, std::uint64_t keeper) {
     co_await cluster->lay(1, 1, {1, 2});
@@ -147,29 +167,12 @@ Task<void> kept_in_a_pause(SimCluster* cluster, std::uint64_t keeper) {
     const auto entries = view_of(cluster).garbage(std::nullopt, 1000);
     for (const auto& entry : *entries) blobs.push_back(entry.blob);
     co_await cluster->sleep_ms(kGraceMs);
-    SimNode* const node = cluster->node(keeper);
-    const auto keep_soon = [&]() -> Task<bool> {
-        while (cluster->network.calls[RemoteMethod::kRemove] == 0) co_await cluster->sleep_ms(1);
-        // Node 1 begins when node 2 has answered.
-        while (keeper == 1 && cluster->node(2)->shards->stats().shards == 60) {
-            co_await cluster->sleep_ms(1);
-        }
-        co_await cluster->sleep_ms(15);
-        auto kept = co_await runtime::run_on(
-            node->world->executor,
-            node->objects->serve(node_id(3 - keeper), RemoteMethod::kKeep, encode_keep(blobs)));
-        co_return kept.has_value();
-    };
-    const auto collect = [&]() -> Task<bool> {
-        co_await reconcile_on(cluster->node(1));
-        co_return true;
-    };
     std::vector<Task<bool>> both;
-    both.push_back(keep_soon());
-    both.push_back(collect());
+    both.push_back(keep_soon(cluster, keeper, &blobs));
+    both.push_back(collect_on_first(cluster));
     const std::vector<bool> done = co_await runtime::when_all(std::move(both));
     EXPECT_TRUE(done.front());
-    EXPECT_EQ(node->shards->stats().shards, 60U);
+    EXPECT_EQ(cluster->node(keeper)->shards->stats().shards, 60U);
     EXPECT_EQ(garbage(cluster), blobs.size());
 }
 TEST(Collect, SparesWhatGetsAReaderWhileItLooksForShards) {
