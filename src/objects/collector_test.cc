@@ -101,17 +101,22 @@ TEST(Collect, RestsAfterEachStep) {
     run_scene({.nodes = 2, .seed = 13, .grace_ms = kGraceMs}, steps_and_rests);
 }
 
-// As after re-encoding: `keeper` was told that another node reads what is garbage now.
-Task<void> kept_and_let_go(SimCluster* cluster, std::uint64_t keeper) {
+Task<std::vector<base::BlobId>> garbage_on_two_nodes(SimCluster* cluster, std::uint64_t writes) {
     co_await cluster->lay(1, 1, {1, 2});
     co_await cluster->sleep_ms(130'000);
-    for (std::uint64_t i = 0; i < 500; ++i) {
+    for (std::uint64_t i = 0; i < writes; ++i) {
         auto put = co_await put_on(cluster->node(1), "key", i, 100);
         EXPECT_TRUE(put.has_value());
     }
     std::vector<base::BlobId> blobs;
     const auto entries = view_of(cluster).garbage(std::nullopt, 1000);
     for (const auto& entry : *entries) blobs.push_back(entry.blob);
+    co_return blobs;
+}
+
+// As after re-encoding: `keeper` was told that another node reads what is garbage now.
+Task<void> kept_and_let_go(SimCluster* cluster, std::uint64_t keeper) {
+    const auto blobs = co_await garbage_on_two_nodes(cluster, 500);
     co_await cluster->sleep_ms(5'000);  // the first round takes seconds, and must end in the keep
     SimNode* const node = cluster->node(keeper);
     auto kept = co_await runtime::run_on(
@@ -157,15 +162,7 @@ Task<bool> collect_on_first(SimCluster* cluster) {
 
 // Node 1 collects. `keeper` hears of a reader while it looks for its shards, in short stints.
 Task<void> kept_in_a_pause(SimCluster* cluster, std::uint64_t keeper) {
-    co_await cluster->lay(1, 1, {1, 2});
-    co_await cluster->sleep_ms(130'000);
-    for (std::uint64_t i = 0; i < 60; ++i) {
-        auto put = co_await put_on(cluster->node(1), "key", i, 100);
-        EXPECT_TRUE(put.has_value());
-    }
-    std::vector<base::BlobId> blobs;
-    const auto entries = view_of(cluster).garbage(std::nullopt, 1000);
-    for (const auto& entry : *entries) blobs.push_back(entry.blob);
+    const auto blobs = co_await garbage_on_two_nodes(cluster, 60);
     co_await cluster->sleep_ms(kGraceMs);
     std::vector<Task<bool>> both;
     both.push_back(keep_soon(cluster, keeper, &blobs));
