@@ -4,7 +4,9 @@
 
 #include <algorithm>
 #include <boost/json/array.hpp>
+#include <map>
 
+#include "base/encoding.h"
 #include "cli/json_fields.h"
 
 namespace hamster::cli {
@@ -52,20 +54,29 @@ std::string stored_text(const json::object& layout) {
     return out;
 }
 
-// The worst comes first: objects that one lost disk takes with it, while new ones survive that.
+// The m of "k+m": how many nodes an object of this profile can lose.
+std::uint64_t parity_of(const json::object& geometry) {
+    const std::string profile = text_of(geometry, "profile");
+    return base::parse_u64(profile.substr(profile.find('+') + 1)).value_or(0);
+}
+
+// The worst comes first: the objects that survive least, if new ones survive more.
 std::string alarm_text(const json::object& layout) {
     const json::value* stored = layout.if_contains("stored");
     if (stored == nullptr || !stored->is_array()) return {};
-    if (text_of(layout, "profile").ends_with("+0")) return {};
-    std::uint64_t bytes = 0;
-    std::uint64_t blobs = 0;
+    std::map<std::uint64_t, std::uint64_t> bytes_by_parity;
     for (const json::value& value : stored->get_array()) {
         const json::object* geometry = value.if_object();
-        if (geometry == nullptr || !text_of(*geometry, "profile").ends_with("+0")) continue;
-        bytes += number_of(*geometry, "bytes");
-        blobs += number_of(*geometry, "blobs");
+        if (geometry == nullptr || number_of(*geometry, "blobs") == 0) continue;
+        bytes_by_parity[parity_of(*geometry)] += number_of(*geometry, "bytes");
     }
-    if (blobs == 0) return {};
+    if (bytes_by_parity.empty()) return {};
+    const auto [parity, bytes] = *bytes_by_parity.begin();
+    if (parity >= parity_of(layout)) return {};
+    if (parity > 0) {
+        return fmt::format("Least protected: {} in older objects survive the loss of only {}\n",
+                           bytes_text(bytes), count_text(parity, "node"));
+    }
     return fmt::format(
         "AT RISK: {} in older objects are on one disk only. They are being stored again, with "
         "redundancy.\n",

@@ -71,6 +71,24 @@ TEST(LayoutText, TheWorstObjectsComeFirst) {
     EXPECT_THAT(layout_text(some, false), StartsWith("Layout 7, profile 1+0"));
 }
 
+TEST(LayoutText, SoDoThoseOfFewerNodes) {
+    json::object some = layout();
+    json::array& stored = some["stored"].as_array();
+    stored.push_back(json::object{{"profile", "3+2"}, {"blobs", 1}, {"bytes", 4096}});
+    stored.push_back(json::object{{"profile", "1+0"}, {"blobs", 0}, {"bytes", 0}});
+    EXPECT_THAT(layout_text(some, false), StartsWith("Layout 7"));
+    stored.push_back(json::object{{"profile", "2+1"}, {"blobs", 3}, {"bytes", 2048}});
+    stored.push_back(json::object{{"profile", "1+1"}, {"blobs", 3}, {"bytes", 1024}});
+    const std::string start =
+        "Least protected: 3.0 KiB in older objects survive the loss of only 1 node\n"
+        "Layout 7, profile 4+2: 67 % of the capacity is usable; new objects survive";
+    EXPECT_THAT(layout_text(some, false), StartsWith(start));
+    some["reencode"] = json::object{{"profile", "4+2"}};
+    EXPECT_THAT(layout_text(some, false), StartsWith(start));
+    some["profile"] = "2+1";
+    EXPECT_THAT(layout_text(some, false), StartsWith("Layout 7"));
+}
+
 TEST(LayoutText, ProgressHasAnEnd) {
     EXPECT_EQ(progress_text(0, 0), "[##############################] 100 %, 0 B left");
     EXPECT_EQ(progress_text(10, 20), "[..............................] 0 %, 20 B left");

@@ -46,7 +46,9 @@ def test_grow_optimize_drain_replace_and_remove_under_load(tmp_path):
             cluster.wait_profile(profile, LIMIT_S)
             check(cluster, stored, f"{count} nodes")
 
+        assert "older objects survive the loss of only 1 node" in verb(cluster, "status")
         verb(cluster, "optimize")
+        assert "older objects survive" not in verb(cluster, "status")
         kinds = {s["profile"] for s in cluster.layout()["stored"]}
         assert kinds <= {"4+2", "1+2"}, kinds
         check(cluster, stored, "optimized")
