@@ -1,23 +1,37 @@
-"""A process that may open few files: clients who take all connections leave the stores theirs."""
+"""A process that may open few files: it serves any number of segments, and clients who take all
+connections leave the stores their files."""
 
 import os
+import pathlib
+import resource
+import shutil
 import socket
+import struct
 
 import hamster_process
 import pytest
+import xxhash
 from s3_client import Client
 
 from cluster import wait_for
 
 LIMIT = 512
 OBJECTS = 50
+SEGMENTS = 20_000
+OBJECT_BYTES = 1000
+
+# docs/formats/segments.md
+BLOCK = 4096
+HEADER_BYTES = 80
+SLICE_START = b"HMR1\x01\x02"
+GROUP_START = 1
 
 
 @pytest.fixture
-def limited(tmp_path, monkeypatch):
-    """A node whose process may never open more files."""
+def limited(request, tmp_path, monkeypatch):
+    """A node that is started after `ulimit` with the parameter of the test."""
     script = tmp_path / "hamster"
-    script.write_text(f'#!/bin/sh\nulimit -n {LIMIT}\nexec {hamster_process.BINARY} "$@"\n')
+    script.write_text(f'#!/bin/sh\nulimit {request.param}\nexec {hamster_process.BINARY} "$@"\n')
     script.chmod(0o755)
     monkeypatch.setattr(hamster_process, "BINARY", str(script))
     with hamster_process.Hamster() as node:
@@ -32,6 +46,61 @@ def connections(node):
     return node.metric("hamster_s3_connections")
 
 
+def bench(node, mode, *flags):
+    which = ["-size", str(OBJECT_BYTES), "-objects", str(SEGMENTS), "-requests", str(SEGMENTS)]
+    run = node.cli("bench", mode, "-endpoint", node.endpoint, *which, *flags)
+    assert run.returncode == 0, run.stdout + run.stderr
+
+
+def moved(header, segment, offset, flags=0):
+    """The header of a record as it would be at another place."""
+    fields = header[:7] + struct.pack("<BIIQ", flags, segment, offset, segment) + header[24:72]
+    return fields + struct.pack("<Q", xxhash.xxh3_64_intdigest(fields))
+
+
+def give_each_shard_a_segment(shards):
+    """As if the node had been restarted after each write. It makes a new index by itself."""
+    files = {path: path.read_bytes() for path in (shards / "segments").glob("*.small")}
+    for path in files:
+        path.unlink()
+    shutil.rmtree(shards / "index")
+    segment = 0
+    for old in files.values():
+        at = 0
+        while (at := old.find(SLICE_START, at)) >= 0:
+            segment += 1
+            header = old[at : at + HEADER_BYTES]
+            payload = old[at + HEADER_BYTES : at + HEADER_BYTES + OBJECT_BYTES]
+            blocks = [moved(old, segment, 0), moved(old, segment, BLOCK)]
+            blocks.append(moved(header, segment, 2 * BLOCK, GROUP_START) + payload)
+            content = b"".join(block.ljust(BLOCK, b"\0") for block in blocks)
+            (shards / "segments" / f"{segment:08x}.small").write_bytes(content)
+            at += HEADER_BYTES + OBJECT_BYTES
+    assert segment == SEGMENTS
+
+
+@pytest.mark.parametrize("limited", ["-n 1024"], indirect=True)
+def test_far_more_segments_than_open_files(limited):
+    bench(limited, "put", "-keep")
+    assert limited.stop() == 0
+    give_each_shard_a_segment(pathlib.Path(limited.data_dir, "shards"))
+    for _ in range(2):
+        limited.start()
+        at_start = limited.metric("hamster_shards_segments")
+        assert at_start > 2 * 1024
+        bench(limited, "get", "-reuse", "-verify")
+        assert Client(limited.port).request("PUT", "/hamster-bench/new", body=b"new")[0] == 200
+        wait_for("compaction", lambda n=at_start: limited.metric("hamster_shards_segments") < n)
+        assert limited.stop() == 0
+
+
+@pytest.mark.parametrize("limited", [f"-S -n {LIMIT}"], indirect=True)
+def test_a_soft_limit_is_raised(limited):
+    soft, hard = resource.prlimit(limited.process.pid, resource.RLIMIT_NOFILE)
+    assert soft == hard > LIMIT
+
+
+@pytest.mark.parametrize("limited", [f"-n {LIMIT}"], indirect=True)
 def test_connections_leave_room(limited):
     client = Client(limited.port)
     assert client.request("PUT", "/few")[0] == 200
