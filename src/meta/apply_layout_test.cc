@@ -256,6 +256,29 @@ TEST_F(LayoutTest, GeometriesCountLiveBlobsAndGarbage) {
     EXPECT_EQ(replica_.view().geometries()->size(), 2U);
 }
 
+TEST_F(LayoutTest, GarbageOfOnePartitionComesOldestFirst) {
+    found(1);
+    ASSERT_EQ(replica_.status(raise_level(kListsGarbageFrom, {1})), Answer::OK);
+    const std::vector<std::string> by_age{id16('x', 3), id16('x', 1), id16('x', 2), id16('x', 4)};
+    for (const std::string& blob : {kBlob2, by_age[0], by_age[1], by_age[2], by_age[3]}) {
+        replica_.now += 1000;
+        replica_.apply(put_object(kBucket, "k", blob, 3));
+        replica_.apply(delete_object(kBucket, "k"));
+    }
+    std::vector<std::string> seen;
+    std::optional<View::GarbageEntry> after;
+    for (std::size_t page = 0; page < by_age.size(); ++page) {
+        const auto entries = replica_.view().old_garbage(kPartition1, replica_.now, after, 2);
+        ASSERT_TRUE(entries.has_value());
+        for (const View::GarbageEntry& entry : *entries) {
+            seen.emplace_back(entry.blob.view());
+            after = entry;
+        }
+    }
+    // Not that of another partition, nor the one that is too young.
+    EXPECT_EQ(seen, std::vector(by_age.begin(), by_age.end() - 1));
+}
+
 TEST_F(LayoutTest, ACommitNamesTheLayoutThatItsShardsLieUnder) {
     found(4);
     lay(2, 1, {1, 2, 3});

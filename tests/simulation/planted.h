@@ -11,11 +11,11 @@ namespace hamster::simulation {
 void plant(base::Bug bug);
 base::Bug what_is_planted();
 
-// Those that clusters are to find. The rest of one node's are found by one node. Four of consensus
+// Those that clusters are to find. The rest of one node's are found by one node. Five of consensus
 // are left to raft_test: no seed of the first thousand has the power cuts that show entries counted
 // before they are durable, entries of an earlier term committed by counting need a schedule that
-// dice do not find, the policy never asks for two changes of the membership at once, and no node
-// opens a damaged log to rejoin.
+// dice do not find, the policy never asks for two changes of the membership at once, no node
+// opens a damaged log to rejoin, and a leader whose disk hangs is not timed here.
 inline constexpr std::array kClusterBugs = {
     base::PlantedBug{base::Bug::kRaftVoteLost, "raft-vote-lost"},
     base::PlantedBug{base::Bug::kRaftAckBeforeSync, "raft-ack-before-sync"},

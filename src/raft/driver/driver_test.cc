@@ -318,6 +318,22 @@ TEST(Driver, ABacklogIsNotSentInOneGo) {
     check_end(cluster);
 }
 
+TEST(Driver, SaysThatAReadWaitedForEntries) {
+    Cluster cluster(9, 3);
+    ASSERT_TRUE(work_until(cluster, [&] { return cluster.acknowledged.size() >= 3; }));
+    Member& behind = cluster.members[(cluster.leader()->number + 1) % 3];
+    cluster.holds_back = [&](const proto::RaftMessage& message) {
+        return message.to() == node_id(behind.number).view() && message.append().entries_size() > 0;
+    };
+    ASSERT_TRUE(work_until(cluster, [&] { return cluster.acknowledged.size() >= 9; }));
+    cluster.sim.run_for(Micros(500'000));
+    const std::string why = why_not_read(cluster, behind);
+    EXPECT_EQ(why, "no leader could confirm the read: this node is behind, it has applied entry " +
+                       std::to_string(behind.applied.size()) + " of " +
+                       std::to_string(cluster.leader()->applied.size()));
+    cluster.holds_back = nullptr;
+}
+
 // What happens on the leader between the commit of an entry and its apply.
 struct BeforeApply {
     std::size_t told = 0;  // followers that it sends the commit to
