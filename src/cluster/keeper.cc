@@ -140,7 +140,7 @@ Task<void> Keeper::lead_loop() {
             ask_at = control_->clock.now() + kAskEvery;
             if (leads()) {
                 states_.begin_round();
-                mixups_.log_notes(control_->clock.now());
+                mixups_.log_notes(true, control_->clock.now());
             }
             co_await ask_all();
         }
@@ -221,6 +221,7 @@ Task<Result<std::string>> Keeper::answer_health(NodeId from, std::string payload
     proto::Health health = this->health();
     states_.answer(request, &health);
     mixups_.answer(from, request, control_->clock.now(), &health);
+    if (!leads()) mixups_.log_notes(false, control_->clock.now());
     if (request.address().empty()) co_return health.SerializeAsString();
     note_sighting(from, request.address(), Sightings::Source::kItself);
     for (const NodeId& voter : replica_->driver().core().members().voters) {

@@ -1,5 +1,7 @@
 // What people ask of a cluster: how it is, whether a node may be stopped, who should lead, and to
 // take a node out.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -60,7 +62,14 @@ Task<Result<std::string>> Keeper::ask_leader(rpc::Method method, std::string pay
                                             : no_leader(core.members(), *roster_, *links_));
     }
     auto answered = co_await links_->call(leader, method, std::move(payload), kLeaderWithin);
-    co_return answered;
+    if (answered || answered.error().code != Code::kUnavailable) co_return answered;
+    // The question may have gone to a copy of the leader.
+    const std::string twice = mixups_.note_of(leader, control_->clock.now());
+    const proto::Node* known = roster_->find(leader);
+    if (twice.empty() || known == nullptr) co_return answered;
+    co_return fail(Code::kUnavailable,
+                   fmt::format("this node does not reach {}, which leads at {}. {}", known->name(),
+                               known->address(), twice));
 }
 
 // ---- status ---------------------------------------------------------------------------------

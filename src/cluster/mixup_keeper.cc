@@ -120,14 +120,24 @@ std::map<NodeId, std::string> MixupKeeper::doubles(Time now) const {
     return out;
 }
 
-std::vector<std::string> MixupKeeper::notes(Time now) const {
+std::string MixupKeeper::note_of(const NodeId& node, Time now) const {
+    const std::map<NodeId, std::string> all = doubles(now);
+    const auto one = all.find(node);
+    if (one == all.end()) return {};
+    return fmt::format(
+        "{} runs twice{}: one of the processes uses a copy of its data directory. Stop the "
+        "copy, and never start it again",
+        roster_->name_of(node), one->second.empty() ? "" : ", also at " + one->second);
+}
+
+std::vector<std::string> MixupKeeper::notes_of_doubles(Time now) const {
     std::vector<std::string> notes;
-    for (const auto& [node, address] : doubles(now)) {
-        notes.push_back(fmt::format(
-            "{} runs twice{}: one of the processes uses a copy of its data directory. Stop the "
-            "copy, and never start it again",
-            roster_->name_of(node), address.empty() ? "" : ", also at " + address));
-    }
+    for (const auto& [node, address] : doubles(now)) notes.push_back(note_of(node, now));
+    return notes;
+}
+
+std::vector<std::string> MixupKeeper::notes(Time now) const {
+    std::vector<std::string> notes = notes_of_doubles(now);
     std::vector<RootMark> marks{{roster_->name_of(self_), root_mark()}};
     for (const auto& [node, said] : said_) {
         if (now - said.at > kFresh || roster_->find(node) == nullptr) continue;
@@ -142,8 +152,8 @@ std::vector<std::string> MixupKeeper::notes(Time now) const {
     return notes;
 }
 
-void MixupKeeper::log_notes(Time now) {
-    std::vector<std::string> notes = this->notes(now);
+void MixupKeeper::log_notes(bool leads, Time now) {
+    std::vector<std::string> notes = leads ? this->notes(now) : notes_of_doubles(now);
     for (const std::string& note : notes) {
         if (std::ranges::find(logged_, note) == logged_.end()) LOG_WARN("cluster", "{}", note);
     }

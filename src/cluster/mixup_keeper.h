@@ -34,8 +34,10 @@ class MixupKeeper {
 
     // For people; of the leader.
     [[nodiscard]] std::vector<std::string> notes(runtime::Time now) const;
-    // Logs what it has not logged yet.
-    void log_notes(runtime::Time now);
+    // The one that says that this member runs twice; empty if it does not. Of any node.
+    [[nodiscard]] std::string note_of(const NodeId& node, runtime::Time now) const;
+    // Logs what it has not logged yet. Only the leader knows all key pairs.
+    void log_notes(bool leads, runtime::Time now);
     // Others hear two processes of this node. Who is left without a leader may be the second one.
     [[nodiscard]] bool runs_twice(runtime::Time now) const;
 
@@ -49,6 +51,7 @@ class MixupKeeper {
     [[nodiscard]] std::vector<proto::Whereabouts> found(runtime::Time now) const;
     // Also what others have found, by node: where its other process is.
     [[nodiscard]] std::map<NodeId, std::string> doubles(runtime::Time now) const;
+    [[nodiscard]] std::vector<std::string> notes_of_doubles(runtime::Time now) const;
     void note_own_double(runtime::Time now);
     void compare_root(const std::string& mark);
     // What this node shows, if the mark is of the same key pairs.

@@ -178,6 +178,8 @@ TEST_F(Mixups, TheLeaderHearsOfItsOwnCopyFromOthers) {
         ask(*n1, '1', true, *n2, '2');
         ask(*copy, '1', false, *n2, '2', "10.0.0.9");
     }
+    EXPECT_TRUE(n2->note_of(node_id('1'), now_).starts_with("n1 runs twice, also at 10.0.0.9:"));
+    EXPECT_EQ(n2->note_of(node_id('3'), now_), "");
     ask(*n1, '1', true, *n2, '2');
     ASSERT_EQ(n1->notes(now_).size(), 1U);
     EXPECT_TRUE(n1->notes(now_)[0].starts_with("n1 runs twice, also at 10.0.0.9:"));

@@ -63,10 +63,14 @@ def test_a_new_cluster_in_the_place_of_a_member(three):
     assert lost.client().request("HEAD", "/bucket")[0] == 200
 
 
-@pytest.mark.parametrize("leads", [False, True])
-def test_a_member_that_runs_twice(three, leads):
-    """The second process uses a copy of the data directory, as on another machine."""
+@pytest.mark.parametrize("leads, splits", [(False, False), (True, False), (True, True)])
+def test_a_member_that_runs_twice(three, leads, splits):
+    """The second process uses a copy of the data directory, as on another machine. It `splits` the
+    followers if one of them has lost a connection to the member before: that one talks to the copy."""
     node = three.followers()[0]
+    others = [n for n in three.nodes if n is not node]
+    if splits:
+        node.json("transfer-leadership", "-to", node.name)
     assert node.stop() == 0
     copy = Node(three.home, "copy")
     shutil.copytree(node.data_dir, copy.data_dir, ignore=shutil.ignore_patterns("admin.sock"))
@@ -74,16 +78,19 @@ def test_a_member_that_runs_twice(three, leads):
     three.wait_voters(3)
     if leads:
         node.json("transfer-leadership", "-to", node.name)
+    if splits:
+        assert others[0].stop() == 0
+        others[0].start()
+        three.wait_voters(3)
     assert "twice" not in notes(node)
     both = {node.listen, copy.listen}
 
     def places(asked):
         listed = (asked.members() or {}).get(node.name, {}).get("address")
-        return {listed, *re.findall(r"also at ([\d.:]+\d)", notes(asked))}
+        return {listed, *re.findall(r"(?:also|leads) at ([\d.:]+\d)", notes(asked))} - {None}
 
     try:
         copy.start("-listen", copy.listen, wait=False)
-        others = [n for n in three.nodes if n is not node]
         all_say(others, f"{node.name} runs twice, also at ")
         # Only one of the two has a leader, and it may be either of them.
         all_say([node, copy], "runs twice")
@@ -91,6 +98,8 @@ def test_a_member_that_runs_twice(three, leads):
             wait_for("both addresses are in status", lambda o=other: places(o) == both)
         for process in (node, copy):
             wait_for("its log says so", lambda p=process: "this node runs twice" in p.log())
+        if splits:
+            wait_for("so does the follower's", lambda: f"{node.name} runs twice" in others[1].log())
     finally:
         copy.close()
     nobody_says(others, "twice")
