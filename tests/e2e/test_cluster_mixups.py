@@ -66,7 +66,7 @@ def test_a_new_cluster_in_the_place_of_a_member(three):
 @pytest.mark.parametrize("leads, splits", [(False, False), (True, False), (True, True)])
 def test_a_member_that_runs_twice(three, leads, splits):
     """The second process uses a copy of the data directory, as on another machine. It `splits` the
-    followers if one of them has lost a connection to the member before: that one talks to the copy."""
+    followers if one has lost a connection to the member before: it talks to the copy."""
     node = three.followers()[0]
     others = [n for n in three.nodes if n is not node]
     if splits:
