@@ -129,6 +129,7 @@ def write_until_two(node):
     last = {}
     written = 0
     while len(checkpoints(node)) < 2:
+        assert written * BLOCK < 256 << 20, "the log of eight checkpoints, and not two are there"
         for _ in range(200):
             path = f"/bucket/{written % 500}"
             headers = {"x-amz-meta-count": str(written)}
