@@ -153,6 +153,20 @@ def test_copy_and_tags(s3, bucket):
                    CopySource=f"{bucket}/to") == "InvalidRequest"
 
 
+def test_a_copy_that_is_stored_anew_has_another_etag_for_if_match(s3, bucket):
+    at = {"Bucket": bucket, "Key": "k"}
+    upload = s3.create_multipart_upload(**at)["UploadId"]
+    part = s3.upload_part(**at, UploadId=upload, PartNumber=1, Body=b"same bytes")["ETag"]
+    old = s3.complete_multipart_upload(
+        **at, UploadId=upload, MultipartUpload={"Parts": [{"PartNumber": 1, "ETag": part}]})["ETag"]
+    s3.copy_object(Bucket=bucket, Key="between", CopySource=at, ChecksumAlgorithm="SHA256")
+    new = s3.copy_object(**at, CopySource=f"{bucket}/between")["CopyObjectResult"]["ETag"]
+    assert old.endswith('-1"') and new == f'"{hashlib.md5(b"same bytes").hexdigest()}"'
+    assert code_of(s3.put_object, **at, Body=b"next", IfMatch=old) == "PreconditionFailed"
+    s3.put_object(**at, Body=b"next", IfMatch=new)
+    assert s3.get_object(**at)["Body"].read() == b"next"
+
+
 # At its defaults boto3 presigns with signature version 2 for endpoints that are not AWS's.
 @pytest.mark.parametrize("config", [None, Config(signature_version="s3v4")], ids=["default", "v4"])
 def test_presigned_and_post(hamster, bucket, config):

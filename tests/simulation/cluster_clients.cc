@@ -179,7 +179,14 @@ Task<bool> ClusterClient::put(Member* member, std::string key) {
     const bool is_conditional = asked.if_none_match || asked.if_match;
     const auto token = begin(key, asked);
     auto reply = co_await call(member, std::move(request), what);
-    settle_write(token, reply, is_conditional);
+    // A copy that began meanwhile may have put the same body there with its other ETag.
+    const bool may_have_other_etag =
+        asked.if_match && stage_->bodies.find(*asked.if_match)->has_two_etags;
+    if (reply.status == 412 && may_have_other_etag) {
+        stage_->history.refused(token);
+    } else {
+        settle_write(token, reply, is_conditional);
+    }
     last_status_ = reply.status;
     if (reply.ok()) seen_[key] = {asked.tag, etag};
     co_return reply.ok() || (is_conditional && (reply.status == 412 || reply.status == 404));
