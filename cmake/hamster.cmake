@@ -112,6 +112,15 @@ function(hamster_precompile_test target room)
     endif()
 endfunction()
 
+# What guides a fuzzer makes code slower to compile and to run: code that no fuzzer runs has none.
+set(HAMSTER_UNFUZZED "^hamster_(raft|erasure|cluster|admin|node|cli|scripts)$")
+function(hamster_unfuzzed target)
+    if(HAMSTER_FUZZ)  # not -fno-sanitize: the precompiled header would not fit
+        target_compile_options(${target} PRIVATE
+            -fno-sanitize-coverage=inline-8bit-counters,indirect-calls,trace-cmp,pc-table,stack-depth)
+    endif()
+endfunction()
+
 # hamster_room(name SOURCES a.cc ... DEPS room ext ...)
 function(hamster_room name)
     cmake_parse_arguments(R "" "" "SOURCES;DEPS" ${ARGN})
@@ -126,6 +135,9 @@ function(hamster_room name)
     target_compile_options(hamster_${name} PRIVATE ${HAMSTER_WARNINGS})
     target_link_libraries(hamster_${name} PUBLIC ${R_DEPS})
     hamster_precompile(hamster_${name} ${name})
+    if("hamster_${name}" MATCHES "${HAMSTER_UNFUZZED}")
+        hamster_unfuzzed(hamster_${name})
+    endif()
 endfunction()
 
 # hamster_test(room SOURCES x_test.cc ... DEPS ...): one test binary per room, one ctest entry.
@@ -156,6 +168,11 @@ function(hamster_fuzz name)
     if(NOT HAMSTER_FUZZ)
         return()
     endif()
+    foreach(room ${F_DEPS})
+        if(room MATCHES "${HAMSTER_UNFUZZED}")
+            message(FATAL_ERROR "${name}_fuzz would be blind: take ${room} out of HAMSTER_UNFUZZED")
+        endif()
+    endforeach()
     add_executable(${name}_fuzz ${F_SOURCE})
     target_compile_options(${name}_fuzz PRIVATE ${HAMSTER_WARNINGS})
     target_link_options(${name}_fuzz PRIVATE -fsanitize=fuzzer)

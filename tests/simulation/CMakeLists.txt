@@ -3,6 +3,7 @@ add_library(hamster_simulation STATIC history.cc linearizability.cc)
 target_include_directories(hamster_simulation PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_compile_options(hamster_simulation PRIVATE ${HAMSTER_WARNINGS})
 hamster_precompile(hamster_simulation simulation)
+hamster_unfuzzed(hamster_simulation)
 target_link_libraries(hamster_simulation PUBLIC hamster_runtime)
 hamster_test(simulation SOURCES linearizability_test.cc)
 
@@ -13,6 +14,7 @@ add_executable(hamster-sim
 target_include_directories(hamster-sim PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 target_compile_options(hamster-sim PRIVATE ${HAMSTER_WARNINGS})
 hamster_precompile(hamster-sim simulation)
+hamster_unfuzzed(hamster-sim)
 target_link_libraries(hamster-sim PRIVATE hamster_node hamster_simulation ext_malloc)
 set_target_properties(hamster-sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 
