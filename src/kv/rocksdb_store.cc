@@ -48,7 +48,12 @@ Error to_error(const rocksdb::Status& status) {
     } else if (status.IsIncomplete() || status.IsBusy() || status.IsTryAgain()) {
         code = Code::kUnavailable;
     }
-    return Error{code, "metadata store: " + status.ToString()};
+    // RocksDB looks for a missing table under LevelDB's name last, and reports only that one.
+    constexpr std::string_view kOtherName = ".ldb: ";
+    std::string text = status.ToString();
+    const std::size_t at = text.rfind(kOtherName);
+    if (at != std::string::npos) text.replace(at, kOtherName.size(), ".sst: ");
+    return Error{code, "metadata store: " + text};
 }
 
 Result<void> to_result(const rocksdb::Status& status) {

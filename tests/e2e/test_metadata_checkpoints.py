@@ -99,10 +99,12 @@ def delete_a_table(node):
 @pytest.mark.parametrize("damage", [flip_tables, delete_a_table])
 def test_a_damaged_store_is_made_anew(filled, damage):
     node, paths = filled
+    names = [os.path.basename(path) for path in tables(node)]
     damage(node)
     node.start()
     all_are_there(node, paths)
     assert "nothing is lost" in node.log()
+    assert any(name in node.log() for name in names), "it names the damaged file"
     assert os.path.isdir(os.path.join(node.data_dir, "meta", "damaged-store"))
     paths += put_many(node, "third", 20)
     node.kill(signal.SIGKILL)
