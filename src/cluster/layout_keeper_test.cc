@@ -87,17 +87,20 @@ Task<void> admit(Scene* scene, std::uint64_t number, std::uint64_t replaces = 0)
     co_await propose(scene, admit_node(token, newcomer));
 }
 
-Task<void> open(Scene* scene, std::uint64_t nodes) {
+Task<void> open(Scene* scene, std::uint64_t nodes, std::uint32_t level = meta::kFirstLevel) {
     proto::ClusterInfo info;
     info.set_cluster_id(id16('C', 1));
     info.set_format(1);
     meta::GroupOptions options;
     options.wal_file_bytes = 1U << 20U;
-    options.level = meta::kFirstLevel;  // as the nodes of meta/testing.h
+    options.level = level;  // the nodes of meta/testing.h know only the first
     auto opened = co_await meta::open_group(scene->world, "meta", options, &info, &scene->metrics);
     EXPECT_TRUE(opened) << opened.error().context;
     scene->group = std::move(*opened);
-    co_await propose(scene, found_trust());
+    Command trust = found_trust();
+    trust.mutable_found_trust()->mutable_founder()->set_version(
+        std::string(meta::release_of(level)));
+    co_await propose(scene, std::move(trust));
     for (std::uint64_t i = 2; i <= nodes; ++i) co_await admit(scene, i);
     scene->ready = nodes;
     co_await propose(scene, create_bucket("photos", kBucket));
@@ -283,6 +286,20 @@ Task<void> drains_from_lasting_nodes(Scene* scene) {
 TEST(LayoutKeeper, ADrainCountsNodesThatLast) {
     Scene scene(6);
     EXPECT_TRUE(scene.run(drains_from_lasting_nodes(&scene)));
+}
+
+// Else the first layout counts all of them in one command, while all requests wait.
+Task<void> counts_while_alone(Scene* scene) {
+    co_await open(scene, 1, meta::kCountsBlobsFrom);
+    co_await propose(scene, put_object(kBucket, "k", kBlob1, 3, scene->group->stamp_now()));
+    co_await until(scene, "counted", [scene] { return *scene->here().counts_blobs(); });
+    EXPECT_EQ(scene->layout().version(), 0U);
+    EXPECT_EQ(scene->here().geometries()->size(), 1U);
+    co_await close(scene);
+}
+TEST(LayoutKeeper, CountsBlobsBeforeASecondNodeComes) {
+    Scene scene(7);
+    EXPECT_TRUE(scene.run(counts_while_alone(&scene)));
 }
 
 TEST(LayoutKeeper, AReplacedNodeGoes) {

@@ -7,7 +7,7 @@ hamster_room(meta
     DEPS hamster_raft hamster_shards hamster_placement hamster_crypto)
 hamster_test(meta
     SOURCES replica_test.cc keyspace_test.cc apply_test.cc apply_cluster_test.cc layout_test.cc apply_layout_test.cc
-            apply_reencode_test.cc upload_test.cc view_test.cc model_test.cc layout_model_test.cc
+            apply_cost_test.cc apply_reencode_test.cc upload_test.cc view_test.cc model_test.cc layout_model_test.cc
             group_test.cc damage_test.cc recover_test.cc stamp_clock_test.cc level_test.cc total_test.cc checkpoint_test.cc
             mend_test.cc versions_test.cc object_lock_test.cc lifecycle_test.cc expire_test.cc steady_time_test.cc master_keys_test.cc policies_test.cc rotation_test.cc)
 hamster_fuzz(command SOURCE command_fuzz.cc DEPS hamster_meta)

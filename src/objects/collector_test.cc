@@ -57,6 +57,49 @@ TEST(Collect, OldGarbageGoesBetweenTwoWalks) {
     run_scene({.nodes = 1, .seed = 9, .grace_ms = 150, .level = meta::kLevel}, between_two_walks);
 }
 
+// Rows without shards: an object of many parts is put and deleted.
+Task<void> make_garbage_rows(SimCluster* cluster, std::uint64_t first, std::uint64_t count) {
+    SimNode* const node = cluster->node(1);
+    proto::Command command;
+    proto::PutObject& put = *command.mutable_put_object();
+    put.set_bucket_id(std::string(node->bucket.view()));
+    put.set_key("key");
+    put.mutable_version()->set_size(count);
+    put.mutable_version()->set_etag("etag");
+    for (std::uint64_t i = first; i < first + count; ++i) {
+        proto::Part& part = *put.mutable_version()->add_parts();
+        part.set_size(1);
+        part.set_blob_id(meta::testing::id16(static_cast<char>(i % 251), i));
+        meta::testing::add_new_blob(*put.add_new_blobs(), part.blob_id(), 1,
+                                    node->group->stamp_now());
+    }
+    const auto status = co_await cluster->propose(std::move(command));
+    EXPECT_EQ(status, proto::Answer::OK);
+    co_await erase_on(node, "key");
+}
+
+// The collector's own pauses and limits must not bound its rate: only the machine may.
+Task<void> as_fast_as_it_comes(SimCluster* cluster) {
+    constexpr std::uint64_t kBlobs = 20'000;
+    constexpr std::uint64_t kPerSecond = 10'000;
+    const std::string collected = "hamster_garbage_collected_blobs_total";
+    for (std::uint64_t i = 0; i < kBlobs; i += 1000) co_await make_garbage_rows(cluster, i, 1000);
+    for (int i = 0; i < 3000 && cluster->metric(collected) == 0; ++i) {
+        co_await cluster->sleep_ms(100);
+    }
+    co_await cluster->sleep_ms(1000 * kBlobs / kPerSecond);
+    EXPECT_EQ(cluster->metric(collected), kBlobs);
+    EXPECT_EQ(garbage(cluster), 0U);
+}
+TEST(Collect, TakesTenThousandBlobsASecond) {
+    run_scene({.nodes = 1,
+               .seed = 14,
+               .grace_ms = 10'000,
+               .reconcile_interval_ms = Options().reconcile_interval_ms,
+               .level = meta::kLevel},
+              as_fast_as_it_comes);
+}
+
 // How many requests the nodes send each other for 500 blobs that have been due for so long.
 Task<int> removals_after(SimCluster* cluster, std::uint64_t due_ms) {
     for (std::uint64_t i = 0; i < 500; ++i) {
@@ -465,6 +508,47 @@ TEST(Collect, AWaitForALeaderPutsOffNoWalk) {
     node.group = &slow;
     node.dir = "b/";
     EXPECT_TRUE(sim.run_on(machine, walks_after_a_wait(&first, &node, &slow)));
+}
+
+// One scan for orphans follows the other, and each takes 40 s: it waits for a view for each page.
+Task<void> collects_beside_scans(SimNode* first, SimNode* node, SlowGroup* slow) {
+    const bool opened = co_await first->open();
+    EXPECT_TRUE(opened);
+    *slow = SlowGroup(first->world, first->group);
+    const bool opened_too = co_await node->open();
+    EXPECT_TRUE(opened_too);
+    constexpr std::uint64_t kShards = 1000;
+    for (std::uint64_t i = 0; i < kShards; ++i) {
+        auto put = co_await node->put("key " + std::to_string(i), i, 100);
+        EXPECT_TRUE(put.has_value());
+    }
+    slow->is_slow = true;
+    co_await node->world->clock.sleep(std::chrono::seconds(130));
+    for (std::uint64_t i = 0; i < 4; ++i) {
+        auto erased = co_await node->erase("key " + std::to_string(i));
+        EXPECT_TRUE(erased.has_value());
+        co_await node->world->clock.sleep(std::chrono::seconds(15));
+        EXPECT_EQ(node->shards->stats().shards, kShards - 1 - i);
+    }
+    co_await node->close();
+    co_await first->close();
+}
+TEST(Collect, WaitsForNoOrphanScan) {
+    runtime::sim::Simulator sim(1);
+    auto& machine = sim.machine("a");
+    runtime::World* const world = &machine.boot();
+    Options options;
+    options.reconcile_interval_ms = 1'000'000'000;
+    SimNode first(world, options);
+    options.reconcile_interval_ms = 1000;
+    options.orphan_scan_interval_ms = 1000;
+    options.gc_grace_ms = 1000;
+    SimNode node(world, options);
+    SlowGroup slow(world, nullptr);
+    first.level = meta::kListsGarbageFrom;
+    node.group = &slow;
+    node.dir = "b/";
+    EXPECT_TRUE(sim.run_on(machine, collects_beside_scans(&first, &node, &slow)));
 }
 
 }  // namespace
