@@ -5,6 +5,7 @@
 #include <rocksdb/env.h>
 #include <rocksdb/filter_policy.h>
 #include <rocksdb/listener.h>
+#include <rocksdb/sst_file_reader.h>
 #include <rocksdb/table.h>
 #include <rocksdb/write_batch.h>
 
@@ -39,6 +40,15 @@ bool is_damage(const rocksdb::Status& status) {
     return status.IsCorruption() || status.IsPathNotFound();
 }
 
+// RocksDB looks for a missing table under LevelDB's name last, and reports only that one.
+std::string text_of(const rocksdb::Status& status) {
+    constexpr std::string_view kOtherName = ".ldb: ";
+    std::string text = status.ToString();
+    const std::size_t at = text.rfind(kOtherName);
+    if (at != std::string::npos) text.replace(at, kOtherName.size(), ".sst: ");
+    return text;
+}
+
 Error to_error(const rocksdb::Status& status) {
     Code code = Code::kIo;
     if (status.IsNoSpace()) {
@@ -48,12 +58,7 @@ Error to_error(const rocksdb::Status& status) {
     } else if (status.IsIncomplete() || status.IsBusy() || status.IsTryAgain()) {
         code = Code::kUnavailable;
     }
-    // RocksDB looks for a missing table under LevelDB's name last, and reports only that one.
-    constexpr std::string_view kOtherName = ".ldb: ";
-    std::string text = status.ToString();
-    const std::size_t at = text.rfind(kOtherName);
-    if (at != std::string::npos) text.replace(at, kOtherName.size(), ".sst: ");
-    return Error{code, "metadata store: " + text};
+    return Error{code, "metadata store: " + text_of(status)};
 }
 
 Result<void> to_result(const rocksdb::Status& status) {
@@ -83,7 +88,7 @@ class HealthListener final : public rocksdb::EventListener {
                 note_damage();
             }
             change_health(Health::kFailed);
-            LOG_ERROR("kv", "the metadata store stops taking writes: {}", status->ToString());
+            LOG_ERROR("kv", "the metadata store stops taking writes: {}", text_of(*status));
             return;
         }
         if (health() == Health::kGood) {
@@ -414,6 +419,23 @@ Result<void> refuse_headless(rocksdb::Env* env, const std::string& path) {
     return {};
 }
 
+// For some damage of a table RocksDB names only the manifest, which lists it. Reads the end of each
+// table, and changes nothing.
+void name_damaged_table(const rocksdb::Options& tuning, const std::string& path, Error* error) {
+    std::vector<std::string> names;
+    if (error->context.contains(".sst") || !tuning.env->GetChildren(path, &names).ok()) {
+        return;
+    }
+    std::ranges::sort(names);  // the newest one may be unfinished, and then does not count
+    for (const std::string& name : names) {
+        const std::string table = fmt::format("{}/{}", path, name);
+        if (name.ends_with(".sst") && rocksdb::SstFileReader(tuning).Open(table).IsCorruption()) {
+            error->context += fmt::format("; the table {} is damaged", table);
+            return;
+        }
+    }
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Store>> open_rocksdb(runtime::World* world, const std::string& path,
@@ -432,6 +454,7 @@ Result<std::unique_ptr<Store>> open_rocksdb(runtime::World* world, const std::st
         if (opened.IsPathNotFound() || opened.IsNotFound() || opened.IsInvalidArgument()) {
             error.code = Code::kCorrupt;
         }
+        if (opened.IsCorruption()) name_damaged_table(tuning, path, &error);
         return std::unexpected(std::move(error));
     }
     database->db.reset(db);

@@ -211,6 +211,33 @@ TEST_F(RocksDbTest, DamagedTableIsCorrupt) {
     EXPECT_EQ(it->status().error().code, Code::kCorrupt);
 }
 
+TEST_F(RocksDbTest, ATableThatKeepsItFromOpeningIsNamed) {
+    ASSERT_TRUE(open());
+    ASSERT_TRUE(put("a", "1"));
+    ASSERT_TRUE(flush());
+    store_.reset();
+    const fs::path table = find_file(".sst");
+    const auto flip = [&table](std::uintmax_t at) {
+        std::fstream file(table, std::ios::in | std::ios::out | std::ios::binary);
+        const int byte = file.seekg(static_cast<std::streamoff>(at)).get();
+        file.seekp(static_cast<std::streamoff>(at)).put(static_cast<char>(~byte));
+    };
+    int refused = 0;
+    // Not every byte: with the last one of the table's properties flipped, RocksDB aborts.
+    for (std::uintmax_t behind = 1; behind < fs::file_size(table); behind += 11) {
+        const std::uintmax_t at = fs::file_size(table) - behind;
+        flip(at);
+        const auto opened = open();
+        store_.reset();
+        flip(at);
+        if (opened) continue;
+        ++refused;
+        const std::string& said = opened.error().context;
+        EXPECT_NE(said.find(table.filename().string()), std::string::npos) << at << ": " << said;
+    }
+    EXPECT_GT(refused, 50);
+}
+
 TEST_F(RocksDbTest, MissingFilesAreCorrupt) {
     for (const char* suffix : {".sst", "CURRENT"}) {
         ASSERT_TRUE(open());

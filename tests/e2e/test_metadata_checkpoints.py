@@ -69,8 +69,10 @@ def flip(path, offset=None):
 
 
 def flip_tables(node):
-    for path in tables(node):
+    paths = tables(node)
+    for path in paths:
         flip(path)
+    return paths
 
 
 def damage_log(node):
@@ -93,18 +95,19 @@ def filled():
 
 
 def delete_a_table(node):
-    os.remove(tables(node)[0])
+    path = tables(node)[0]
+    os.remove(path)
+    return [path]
 
 
 @pytest.mark.parametrize("damage", [flip_tables, delete_a_table])
 def test_a_damaged_store_is_made_anew(filled, damage):
     node, paths = filled
-    names = [os.path.basename(path) for path in tables(node)]
-    damage(node)
+    names = [os.path.basename(path) for path in damage(node)]
     node.start()
     all_are_there(node, paths)
     assert "nothing is lost" in node.log()
-    assert any(name in node.log() for name in names), "it names the damaged file"
+    assert any(name in node.log() for name in names), (names, node.log())
     assert os.path.isdir(os.path.join(node.data_dir, "meta", "damaged-store"))
     paths += put_many(node, "third", 20)
     node.kill(signal.SIGKILL)
