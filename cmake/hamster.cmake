@@ -112,8 +112,9 @@ function(hamster_precompile_test target room)
     endif()
 endfunction()
 
-# What guides a fuzzer makes code slower to compile and to run: code that no fuzzer runs has none.
-set(HAMSTER_UNFUZZED "^hamster_(raft|erasure|cluster|admin|node|cli|scripts)$")
+# The counters that guide a fuzzer make code slower to compile and to run. Rooms that judge no input
+# of a fuzzer have none.
+set(HAMSTER_UNFUZZED "^hamster_(raft|cluster|admin|node|cli|scripts)$")
 function(hamster_unfuzzed target)
     if(HAMSTER_FUZZ)  # not -fno-sanitize: the precompiled header would not fit
         target_compile_options(${target} PRIVATE

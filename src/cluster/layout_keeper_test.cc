@@ -87,13 +87,14 @@ Task<void> admit(Scene* scene, std::uint64_t number, std::uint64_t replaces = 0)
     co_await propose(scene, admit_node(token, newcomer));
 }
 
+// Above the first level the founder stays alone: the nodes of meta/testing.h know no other.
 Task<void> open(Scene* scene, std::uint64_t nodes, std::uint32_t level = meta::kFirstLevel) {
     proto::ClusterInfo info;
     info.set_cluster_id(id16('C', 1));
     info.set_format(1);
     meta::GroupOptions options;
     options.wal_file_bytes = 1U << 20U;
-    options.level = level;  // the nodes of meta/testing.h know only the first
+    options.level = level;
     auto opened = co_await meta::open_group(scene->world, "meta", options, &info, &scene->metrics);
     EXPECT_TRUE(opened) << opened.error().context;
     scene->group = std::move(*opened);
@@ -288,7 +289,7 @@ TEST(LayoutKeeper, ADrainCountsNodesThatLast) {
     EXPECT_TRUE(scene.run(drains_from_lasting_nodes(&scene)));
 }
 
-// Else the first layout counts all of them in one command, while all requests wait.
+// Otherwise the first layout counts all blobs in one command, while all requests wait.
 Task<void> counts_while_alone(Scene* scene) {
     co_await open(scene, 1, meta::kCountsBlobsFrom);
     co_await propose(scene, put_object(kBucket, "k", kBlob1, 3, scene->group->stamp_now()));

@@ -1,5 +1,5 @@
-// No command costs more than its own change: it reads as many rows of a large store as of a small
-// one. While a command is applied, all requests wait.
+// The commands by which a cluster grows read as many rows of a large store as of a small one, once
+// its blobs are counted. While a command is applied, all requests wait.
 #include <utility>
 
 #include "meta/testing_layout.h"
@@ -73,7 +73,8 @@ class CountingStore final : public kv::Store {
     std::uint64_t* reads_;
 };
 
-// Tries the command and counts what it reads; then applies it.
+// Tries the command and counts what it reads; then applies it. Not for commands that erase a range:
+// they write at once.
 std::uint64_t reads_of(BareReplica* replica, Command command) {
     const auto salt = as_id<base::RequestId>(id16('c', replica->index()));
     command.set_stamp_ms(replica->now);
@@ -97,7 +98,8 @@ std::vector<std::uint64_t> reads_of_growth(std::uint64_t blobs) {
         replica.apply(put_object(kBucket, "k" + std::to_string(i), id16('x', i), 3));
     }
     std::vector<std::uint64_t> reads{reads_of(&replica, count_blobs(50))};
-    while (!*replica.view().counts_blobs()) replica.apply(count_blobs(50));
+    for (std::uint64_t i = 0; i < blobs; i += 50) replica.apply(count_blobs(50));
+    EXPECT_TRUE(*replica.view().counts_blobs());
     reads.push_back(reads_of(&replica, put_token(1)));
     reads.push_back(reads_of(&replica, admit_node(1, node(2))));
     reads.push_back(reads_of(&replica, set_layout(0, 1, 1, table_of({1, 2}))));

@@ -78,7 +78,8 @@ Task<void> make_garbage_rows(SimCluster* cluster, std::uint64_t first, std::uint
     co_await erase_on(node, "key");
 }
 
-// The collector's own pauses and limits must not bound its rate: only the machine may.
+// Once the collector is behind, no pause or limit of its own may keep it below the clients' rate.
+// It is behind here, because a node that starts keeps everything for a while.
 Task<void> as_fast_as_it_comes(SimCluster* cluster) {
     constexpr std::uint64_t kBlobs = 20'000;
     constexpr std::uint64_t kPerSecond = 10'000;
@@ -510,7 +511,8 @@ TEST(Collect, AWaitForALeaderPutsOffNoWalk) {
     EXPECT_TRUE(sim.run_on(machine, walks_after_a_wait(&first, &node, &slow)));
 }
 
-// One scan for orphans follows the other, and each takes 40 s: it waits for a view for each page.
+// One scan for orphans follows the other, and each takes 40 s: it waits for a view for each page
+// of 128 shards.
 Task<void> collects_beside_scans(SimNode* first, SimNode* node, SlowGroup* slow) {
     const bool opened = co_await first->open();
     EXPECT_TRUE(opened);
