@@ -358,6 +358,64 @@ TEST(Damage, WhoNeedsTheRowsAgainAndAgainHasToWait) {
     EXPECT_TRUE(trio.has("before99"));
 }
 
+// Between the rows' arrival and the end of the install there are writes to wait for.
+void expect_a_doubt_to_be_met(Trio& trio, Peer& victim) {
+    victim.replica->doubt(victim.replica->driver().applied());
+    ASSERT_TRUE(victim.replica->is_in_doubt());
+    trio.sim.run_for(Micros(300'000));
+    EXPECT_TRUE(victim.replica->driver().is_state_distrusted());
+    EXPECT_TRUE(victim.machine->durable_content("meta/in-doubt"));
+    ASSERT_TRUE(trio.wait([&victim] { return !victim.replica->is_in_doubt(); }));
+    trio.write("after", 5);
+    EXPECT_TRUE(trio.has("after4"));
+}
+
+TEST(Damage, ADoubtThatFollowsAnotherAtOnceEndsToo) {
+    Trio trio(6);
+    trio.form(3);
+    trio.write("before", 100);
+    Peer& victim = follower(trio);
+    damage_while_it_runs(trio, victim);
+    ASSERT_TRUE(trio.wait([&victim] { return !victim.replica->is_in_doubt(); }));
+    expect_a_doubt_to_be_met(trio, victim);
+}
+
+TEST(Damage, ADoubtWhileTheLogIsEmptiedBehindASnapshotEndsToo) {
+    Trio trio(7);
+    trio.form(3);
+    Peer& victim = follower(trio);
+    const raft::LogIndex copied = victim.replica->copied();
+    trio.crash(victim);
+    trio.sim.run_for(std::chrono::minutes(10));  // the log is not kept for it any more
+    trio.write("before", 1000);
+    trio.boot(victim);
+    ASSERT_TRUE(trio.wait([&] { return victim.replica->copied() > copied; }));
+    expect_a_doubt_to_be_met(trio, victim);
+}
+
+Task<void> stop(Peer* peer) { co_await peer->replica->stop(); }
+
+// Else it would apply to the new rows what follows the old ones.
+TEST(Damage, WhoStopsOnAFullDiskBehindNewRowsAppliesNothingMore) {
+    Trio trio(8);
+    trio.form(3);
+    trio.write("before", 100);
+    Peer& victim = follower(trio);
+    damage_while_it_runs(trio, victim);
+    const std::uint64_t stores = victim.replica->master_key_changes();  // counts each new store
+    ASSERT_TRUE(trio.wait([&] { return victim.replica->master_key_changes() > stores; }));
+    victim.machine->set_faults({.capacity_bytes = 0});
+    trio.sim.run_for(Micros(300'000));
+    ASSERT_TRUE(trio.sim.run_on(*victim.machine, stop(&victim)));
+    EXPECT_TRUE(victim.replica->driver().failure());
+    trio.crash(victim);
+    victim.machine->set_faults({});
+    trio.boot(victim);
+    ASSERT_FALSE(victim.error) << victim.error->context;
+    ASSERT_TRUE(trio.wait([&victim] { return !victim.replica->is_in_doubt(); }));
+    EXPECT_TRUE(trio.has("before99"));
+}
+
 TEST(Damage, ARestartKnowsWhyTheRowsAreInDoubt) {
     Trio trio(5);
     trio.form(3);

@@ -21,6 +21,12 @@ constexpr Micros kPartWithin = std::chrono::seconds(20);
 constexpr Micros kInstallWithin = std::chrono::seconds(120);
 constexpr Micros kFullDiskRetry = std::chrono::seconds(1);
 
+// Of a state that is replaced already: kNoSpace would tell the driver that it is as it was.
+Result<void> past_return(Result<void> done) {
+    if (done || done.error().code != Code::kNoSpace) return done;
+    return fail(Code::kUnavailable, done.error().context);
+}
+
 raft::Tail tail_of(const SnapshotPart& part) {
     return {{part.index()}, {part.term()}, part.chain()};
 }
@@ -158,14 +164,17 @@ Task<Result<void>> ReplicaImpl::finish_incoming() {
     auto installed = co_await driver_->install(incoming_->at(), incoming_->members());
     CO_TRY(installed);
     if (!*installed) {  // entries came meanwhile
+        HAMSTER_ASSERT(!is_in_doubt_, applied_.index.value);
         co_await drop_incoming();
         co_return Result<void>{};
     }
     place_.is_installed = false;
     auto noted = co_await write_place(&control_->disk, dir_, place_);
     CO_TRY(noted);
-    auto trusted = co_await forget_doubt();
-    CO_TRY(trusted);
+    if (!is_in_doubt_) {  // else of the new rows
+        auto trusted = co_await forget_doubt();
+        CO_TRY(trusted);
+    }
     LOG_INFO("meta", "installed a snapshot up to entry {}", applied_.index.value);
     note_members();
     co_await tidy_stores();
@@ -184,7 +193,8 @@ Task<Result<void>> ReplicaImpl::install() {
     std::shared_ptr<kv::Store> received = incoming_->release();
     if (const auto state = applied(*received)) note_time(*state);
     incoming_.reset();
-    is_in_doubt_ = lacks_rows_ = store_failed_ = false;
+    lacks_rows_ = store_failed_ = false;
+    sums_.clear();  // of the rows that go
     {
         const std::lock_guard lock(store_mutex_);
         std::swap(store_, received);
@@ -196,10 +206,12 @@ Task<Result<void>> ReplicaImpl::install() {
     for (;;) {  // the log is emptied next, and there is no way back
         auto footed = co_await note_footing();
         if (footed) break;
-        if (footed.error().code != Code::kNoSpace || is_closing_) co_return footed;
+        if (footed.error().code != Code::kNoSpace || is_closing_) co_return past_return(footed);
         co_await control_->clock.sleep(kFullDiskRetry);
     }
-    co_return begin_sum(true);
+    // Last of all: the driver trusts the state as this returns, and the two never disagree.
+    is_in_doubt_ = false;
+    co_return past_return(begin_sum(true));
 }
 
 Task<void> ReplicaImpl::drop_incoming() {

@@ -526,9 +526,11 @@ Task<Result<bool>> Driver::install(Tail at, Members members) {
     }
     const Position position{at.index, at.term};
     if (!core_->needs_install(position)) {
+        const bool was_distrusted = is_distrusted_;  // else the caller may have no rows
         core_->install(position, members);
         pump();
         if (!is_distrusted_) co_return false;
+        if (!was_distrusted) co_return fail(Code::kUnavailable, "the state was given up just now");
         auto replaced = co_await replace_state(at);
         co_return replaced;
     }
@@ -588,6 +590,7 @@ Task<Result<void>> Driver::replace(Tail at, Members members) {
     // First the state, then the log: a state ahead of its log is known for what it is.
     auto placed = co_await machine_->install();
     CO_TRY(placed);
+    trust_state();  // at once: a doubt from here on is of the new state, and stands
     auto emptied = co_await empty_log(at);
     CO_TRY(emptied);
     const bool replaced = core_->install({at.index, at.term}, members);
@@ -595,7 +598,6 @@ Task<Result<void>> Driver::replace(Tail at, Members members) {
     cache_.clear();
     cache_bytes_ = 0;
     applied_ = at.index;
-    trust_state();
     co_return Result<void>{};
 }
 

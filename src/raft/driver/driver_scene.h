@@ -63,6 +63,7 @@ struct Member final : Transport, StateMachine {
     std::vector<Tail> tails;
     bool flushed_is_installed = false;
     bool is_in_doubt = false;
+    bool is_damaged = false;            // the next apply gives the state up
     bool is_receiving = false;          // a state for one that is in doubt
     std::vector<std::string> received;  // a snapshot, whole
     Tail received_at;
@@ -139,6 +140,11 @@ struct Cluster {
 };
 
 inline Result<void> Member::apply(const std::vector<Entry>& entries, const std::vector<bool>&) {
+    if (std::exchange(is_damaged, false)) {
+        is_in_doubt = true;
+        driver->distrust_state();
+        return fail(Code::kCorrupt, "the state is damaged");
+    }
     for (const Entry& entry : entries) {
         if (entry.index() != applied.size() + 1) cluster->broken = "entries are not contiguous";
         const std::string text = entry.kind() == Entry::COMMAND ? entry.payload() : std::string();

@@ -549,6 +549,34 @@ TEST(Driver, TheLongestLogIsPassedOnThoughItsStateIsWrong) {
     check_end(cluster);
 }
 
+// Who has the entries says so before any row comes: there is nothing to put in place of its state.
+TEST(Driver, AStateGivenUpOnNewsOfASnapshotWaitsForTheRows) {
+    Cluster cluster(4, 3);
+    ASSERT_TRUE(work_until(cluster, [&] { return cluster.acknowledged.size() >= 3; }));
+    cluster.sim.run_for(Micros(1'000'000));
+    Member& leader = *cluster.leader();
+    Member& victim = cluster.members[(leader.number + 1) % 3];
+    const std::size_t had = victim.applied.size();
+    cluster.holds_back = [&](const proto::RaftMessage& message) {
+        return message.to() == node_id(victim.number).view() && message.append().commit() > had;
+    };
+    runtime::spawn(leader.machine->world().executor, *leader.gate, "propose",
+                   propose(&leader, "one more"));
+    cluster.sim.run_for(Micros(200'000));
+    ASSERT_EQ(leader.applied.size(), had + 1);
+    ASSERT_EQ(victim.applied.size(), had);
+    victim.is_damaged = true;
+    ASSERT_TRUE(cluster.sim.run_on(*victim.machine, receive_state(&victim.machine->world(), &victim,
+                                                                  {}, leader.tails.back())));
+    ASSERT_EQ(victim.snapshots_installed, 0U);
+    EXPECT_TRUE(victim.driver->is_state_distrusted());
+    cluster.holds_back = nullptr;
+    mend(cluster);
+    cluster.sim.run_for(Micros(5'000'000));
+    EXPECT_TRUE(is_settled(cluster)) << describe(cluster);
+    check_end(cluster);
+}
+
 // The others have longer logs, and would hand over to each other for ever.
 TEST(Driver, TheOnlyRightStateComesToLead) {
     Cluster cluster(8, 3);
