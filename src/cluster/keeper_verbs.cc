@@ -291,8 +291,13 @@ Task<Result<void>> Keeper::let_go(NodeId node, bool lost) {
     if (!proposed && node == self_id_ && is_told_) co_return Result<void>{};
     CO_TRY_ASSIGN(const Answer answer, proposed);
     if (answer.status() == Answer::OK) co_return Result<void>{};
-    co_return fail(Code::kPrecondition,
-                   roster_->name_of(node) + " cannot be removed: " + answer.detail());
+    const std::string name = roster_->name_of(node);
+    if (answer.status() == Answer::NODE_NOT_EMPTY) {  // since it was judged
+        co_return fail(
+            Code::kPrecondition,
+            fmt::format("{0} has just got a place for objects: `hamster drain {0}` first", name));
+    }
+    co_return fail(Code::kPrecondition, name + " cannot be removed: " + answer.detail());
 }
 
 Task<Result<void>> Keeper::remove(NodeId node) {

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -33,18 +34,20 @@ struct Process {
     explicit Process(runtime::World* w) : world(w), keys(&w->random) {}
     runtime::World* world;
     crypto::PredictableKeySource keys;
+    Options options = small();
     std::unique_ptr<Node> node;
     std::optional<Error> error;
 };
 
 Task<void> init(Process* process) {
-    auto made = co_await init_data_dir(process->world, &process->keys, small());
+    auto made = co_await init_data_dir(process->world, &process->keys, process->options);
     if (!made) process->error = made.error();
 }
 
 Task<void> serve(Process* process) {
     std::vector<runtime::World*> io{process->world};
-    auto opened = co_await Node::open(process->world, std::move(io), &process->keys, small());
+    auto opened =
+        co_await Node::open(process->world, std::move(io), &process->keys, process->options);
     if (!opened) {
         process->error = opened.error();
         co_return;
@@ -323,6 +326,79 @@ TEST_F(NodeTest, AnEmptyDirectoryOfSegmentsIsRefused) {
 }
 
 // An init that is interrupted anywhere can be repeated, and the node it makes then serves.
+Task<void> mint(Process* founder, std::string* token) {
+    auto minted =
+        co_await founder->node->cluster().admission().mint(60'000, founder->options.listen);
+    if (minted) *token = minted->text;
+}
+
+Task<void> join(Process* process, std::string token) {
+    auto made =
+        co_await join_data_dir(process->world, &process->keys, process->options, std::move(token));
+    if (!made) process->error = made.error();
+}
+
+Task<void> take_out(Process* at, base::NodeId node, std::string* refusal) {
+    auto removed = co_await at->node->cluster().keeper().remove(node);
+    if (!removed) *refusal = removed.error().context;
+}
+
+class GrowthTest : public NodeTest {
+  protected:
+    void SetUp() override {
+        found();
+        boot();
+        process_->options.listen = "10.0.0.1:7946";
+        ASSERT_TRUE(sim_.run_on(machine_, serve(process_.get())));
+        ASSERT_FALSE(process_->error) << process_->error->context;
+    }
+    void TearDown() override {
+        for (auto& [name, process] : joined_)
+            sim_.machine(name).crash([&process] { process.reset(); });
+        crash();
+    }
+    void add(int number) {
+        std::string token;
+        ASSERT_TRUE(sim_.run_on(machine_, mint(process_.get(), &token)));
+        Options options = small();
+        options.name = "n" + std::to_string(number);
+        options.listen = "10.0.0." + std::to_string(number) + ":7946";
+        options.s3_address = options.admin_address = options.control_address = "";
+        runtime::sim::Machine& machine = sim_.machine(options.name);
+        std::unique_ptr<Process>& process = joined_[options.name];
+        process = std::make_unique<Process>(&machine.boot());
+        process->options = options;
+        ASSERT_TRUE(sim_.run_on(machine, join(process.get(), token)));
+        ASSERT_FALSE(process->error) << process->error->context;
+        machine.crash([&process] { process.reset(); });
+        process = std::make_unique<Process>(&machine.boot());
+        process->options = options;
+        ASSERT_TRUE(sim_.run_on(machine, serve(process.get())));
+        ASSERT_FALSE(process->error) << process->error->context;
+    }
+    std::map<std::string, std::unique_ptr<Process>> joined_;
+};
+
+// The layout that gives it places is in the log and not yet applied: it looks empty, and is not.
+TEST_F(GrowthTest, ANewcomerThatGetsPlacesWhileItIsRemovedIsToBeDrained) {
+    const Micros minute(60'000'000);
+    for (const int number : {2, 3}) ASSERT_NO_FATAL_FAILURE(add(number));
+    sim_.run_for(minute);
+    for (const char* voter : {"a", "n2", "n3"}) {  // a commit takes longer than a read
+        sim_.machine(voter).set_faults({.extra_latency = Micros(20'000)});
+    }
+    ASSERT_NO_FATAL_FAILURE(add(4));  // it does not get to vote
+    const base::NodeId id = joined_.at("n4")->node->identity().node;
+    const raft::Driver& driver = process_->node->metadata().driver();
+    const auto is_applied = [&] { return driver.applied() == driver.core().log().last().index; };
+    const auto is_learner = [&] { return driver.core().members().learners.contains(id); };
+    ASSERT_TRUE(sim_.run_until([&] { return is_learner() && is_applied(); }, minute));
+    ASSERT_TRUE(sim_.run_until([&] { return !is_applied(); }, minute));
+    std::string refusal;
+    ASSERT_TRUE(sim_.run_on(machine_, take_out(process_.get(), id, &refusal)));
+    EXPECT_EQ(refusal, "n4 has just got a place for objects: `hamster drain n4` first");
+}
+
 TEST(NodeInit, CrashesAtEveryBoundary) {
     for (std::uint64_t boundary = 1;; ++boundary) {
         SCOPED_TRACE(boundary);
