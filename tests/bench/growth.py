@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 """Measures what needs many objects, on three nodes of this machine.
 
-usage: tests/bench/growth.py growth|joiner|overwrites [NUMBER]      needs a release build
+usage: tests/bench/growth.py growth|awake|joiner|overwrites [NUMBER]      needs a release build
 
   growth      a node with so many objects (1,000,000) becomes a cluster of three: what clients
               notice, and whether all objects can be read while any one of the nodes is down
+  awake       the same, and no core ever sleeps. For a virtual machine that wakes its cores late.
+              It harms on one whose host stops cores that are always busy
   joiner      a node joins one that has so many objects (1,000,000), while 64 clients write
   overwrites  64 clients write over 10,000 objects of 4 KiB for so many seconds (600): the disk
 
@@ -184,7 +186,6 @@ def read_without(cluster: Cluster, node: Any, objects: int) -> None:
     cluster.wait_voters(3)
 
 
-@cores_awake()
 def growth(cluster: Cluster, objects: int) -> None:
     founder = cluster.any()
     founder.client().request("PUT", "/probe")
@@ -255,6 +256,7 @@ def overwrites(cluster: Cluster, seconds: int) -> None:
 def main() -> None:
     modes: dict[str, tuple[Callable[[Cluster, int], None], int]] = {
         "growth": (growth, 1_000_000),
+        "awake": (cores_awake()(growth), 1_000_000),
         "joiner": (joiner, 1_000_000),
         "overwrites": (overwrites, 600),
     }
