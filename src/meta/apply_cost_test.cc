@@ -113,5 +113,14 @@ TEST(ApplyCost, GrowthReadsNoMoreRowsOfALargerStore) {
     EXPECT_EQ(reads_of_growth(100), reads_of_growth(1000));
 }
 
+TEST(ApplyCost, TheFirstLayoutLooksUpNoRowThatItsScanDidNotFind) {
+    BareReplica replica;
+    EXPECT_EQ(replica.status(found_trust()), Answer::OK);
+    EXPECT_EQ(replica.status(count_blobs(50)), Answer::OK);
+    EXPECT_EQ(replica.status(put_token(1)), Answer::OK);
+    EXPECT_EQ(replica.status(admit_node(1, node(2))), Answer::OK);
+    EXPECT_LT(reads_of(&replica, set_layout(0, 1, 1, table_of({1, 2}))), 50U);
+}
+
 }  // namespace
 }  // namespace hamster::meta

@@ -65,6 +65,7 @@ TEST_F(LayoutTest, AScanDoesNotChangeTheSum) {
         Staging staging(replica_.store());
         Txn txn(staging, base::LogIndex{1}, 1);
         EXPECT_TRUE(txn.scan(layout_row(from), layout_row(to), limit).has_value());
+        EXPECT_TRUE(txn.scan(layout_row(10), layout_row(11), limit).has_value());
         for (std::uint16_t at = 0; at < 12; ++at) txn.put(layout_row(at), "other");
         return txn.change_of_sum().value();
     };

@@ -1,5 +1,6 @@
 #include "meta/txn.h"
 
+#include <algorithm>
 #include <iterator>
 #include <limits>
 #include <utility>
@@ -13,6 +14,7 @@ namespace hamster::meta {
 namespace {
 // Rows of scans that change_of_sum() need not look up one by one: all of a layout, and more.
 constexpr std::size_t kMostRemembered = 8192;
+constexpr std::size_t kMostScansRemembered = 16;  // each changed row is compared with all of them
 }  // namespace
 
 Result<std::optional<std::string>> Txn::get(const std::string& row) const {
@@ -63,10 +65,15 @@ Result<std::vector<Txn::Row>> Txn::scan(std::string_view from, std::string_view 
         behind = std::next(read_.try_emplace(behind, row.key, row.value));
     }
     TRY(it->status());
-    if (!it->valid() && read_.size() < kMostRemembered) {
-        all_read_ = {std::string(from), std::string(to)};
+    if (!it->valid() && read_.size() < kMostRemembered && scanned_.size() < kMostScansRemembered) {
+        scanned_.push_back({std::string(from), std::string(to)});
     }
     return rows;
+}
+
+bool Txn::was_scanned(std::string_view row) const {
+    return std::ranges::any_of(
+        scanned_, [row](const Range& range) { return range.from <= row && row < range.to; });
 }
 
 Result<std::uint64_t> Txn::change_of_sum() const {
@@ -75,7 +82,7 @@ Result<std::uint64_t> Txn::change_of_sum() const {
         if (!is_counted(row)) continue;
         const auto known = read_.find(row);
         std::optional<std::string> looked_up;
-        if (known == read_.end() && (row < all_read_.from || row >= all_read_.to)) {
+        if (known == read_.end() && !was_scanned(row)) {
             TRY_ASSIGN(looked_up, staging_.get(row));
         }
         const auto& before = known == read_.end() ? looked_up : known->second;

@@ -114,6 +114,7 @@ class Txn {
           lock_ms_(whole->lock_ms_),
           whole_(whole) {}
     void join();
+    [[nodiscard]] bool was_scanned(std::string_view row) const;
 
     struct Range {
         std::string from;
@@ -125,8 +126,8 @@ class Txn {
     std::uint64_t lock_ms_;
     Txn* whole_ = nullptr;
     Changes changes_;
-    mutable Changes read_;    // of the rows as they were, for the sum
-    mutable Range all_read_;  // of a scan: what read_ lacks of it was not there
+    mutable Changes read_;                // of the rows as they were, for the sum
+    mutable std::vector<Range> scanned_;  // what read_ lacks of these was not there
     std::vector<Range> ranges_;
     Noted noted_;
 };
