@@ -35,6 +35,7 @@ PATIENCE_S = 7200
 HEARTBEAT_S = 0.1
 STATUS_EVERY_S = 2  # as an operator would ask: each answer reads the whole layout
 DISK_PAUSE_S = 0.05  # a small write that takes longer has met a disk that stood still
+WATCHERS_LAG_S = 0.05  # by then those who watch the machine have noted a pause
 
 # On machines of their own, the compactions of one node would take no core from the requests of
 # another. In one session their niceness counts for all nodes.
@@ -76,6 +77,7 @@ class Prober(threading.Thread):
         self.disk_pauses: list[Span] = []
         self.stolen: list[Span] = []
         self.core_pauses: list[Span] = []
+        self.told = 0
         self.failed = 0
         self.is_over = False
 
@@ -91,27 +93,35 @@ class Prober(threading.Thread):
                 self.failed += status != 200
                 time.sleep(0.005)
 
-    def since(self, first: int, limit: float) -> str:
-        spans = self.requests[first:]
-        slow = [span for span in spans if span.took > limit]
-        summary = (
-            f"{len(spans)} requests, p99.9 {p999(spans) * 1000:.0f} ms,"
-            f" longest {max(span.took for span in spans) * 1000:.0f} ms,"
-            f" {len(slow)} above {limit * 1000:.0f} ms"
+    def describe(self, span: Span) -> str:
+        at = datetime.datetime.fromtimestamp(span.begun, datetime.UTC)
+        still = sum(span.shared_with(pause) for pause in self.disk_pauses)
+        stolen = sum(span.shared_with(theft) for theft in self.stolen)
+        paused = max((span.shared_with(pause) for pause in self.core_pauses), default=0)
+        return (
+            f"{at:%H:%M:%S.%f} {span.took * 1000:.0f} ms,"
+            f" of which the disk stood still for {still * 1000:.0f} ms"
+            f" and a core for {paused * 1000:.0f} ms;"
+            f" other virtual machines took {stolen * 1000:.0f} ms of CPU time"
         )
-        lines = [summary]
-        for span in slow:
-            at = datetime.datetime.fromtimestamp(span.begun, datetime.UTC)
-            still = sum(span.shared_with(pause) for pause in self.disk_pauses)
-            stolen = sum(span.shared_with(theft) for theft in self.stolen)
-            paused = max((span.shared_with(pause) for pause in self.core_pauses), default=0)
-            lines.append(
-                f"  {at:%H:%M:%S.%f} {span.took * 1000:.0f} ms,"
-                f" of which the disk stood still for {still * 1000:.0f} ms"
-                f" and a core for {paused * 1000:.0f} ms;"
-                f" other virtual machines took {stolen * 1000:.0f} ms of CPU time"
-            )
-        return "\n".join(lines)
+
+    def tell_slow(self, limit: float) -> None:
+        """Prints the requests above the limit that were not printed yet."""
+        spans = self.requests[self.told :]
+        self.told += len(spans)
+        for span in spans:
+            if span.took > limit:
+                time.sleep(WATCHERS_LAG_S)
+                print("  slow:", self.describe(span))
+
+    def report(self, step: str, first: int, limit: float) -> None:
+        spans = self.requests[first:]
+        self.tell_slow(limit)
+        print(
+            f"{step}: {len(spans)} requests, p99.9 {p999(spans) * 1000:.0f} ms,"
+            f" longest {max(span.took for span in spans) * 1000:.0f} ms,"
+            f" {sum(span.took > limit for span in spans)} above {limit * 1000:.0f} ms"
+        )
 
 
 def watch_disk(path: str, prober: Prober) -> None:
@@ -201,16 +211,21 @@ def growth(cluster: Cluster, objects: int) -> None:
         threading.Thread(target=watch_core, args=(core, prober), daemon=True).start()
     time.sleep(30)
     limit = p999(prober.requests[:]) + HEARTBEAT_S
-    print("alone:", prober.since(0, limit))
+    prober.report("alone", 0, limit)
     for nodes in (2, 3):
         first, begun = len(prober.requests), time.monotonic()
         cluster.grow()
         cluster.wait_voters(nodes, lag=1000, limit_s=PATIENCE_S, every_s=STATUS_EVERY_S)
-        print(f"{nodes} nodes after {time.monotonic() - begun:.1f} s:", prober.since(first, limit))
+        prober.report(f"{nodes} nodes after {time.monotonic() - begun:.1f} s", first, limit)
     first, begun = len(prober.requests), time.monotonic()
-    wait_for("parity for all", lambda: is_all_redundant(cluster), PATIENCE_S, STATUS_EVERY_S)
+
+    def has_parity() -> bool:
+        prober.tell_slow(limit)
+        return is_all_redundant(cluster)
+
+    wait_for("parity for all", has_parity, PATIENCE_S, STATUS_EVERY_S)
     cluster.wait_redundant(PATIENCE_S, STATUS_EVERY_S)
-    print(f"redundant after {time.monotonic() - begun:.0f} s:", prober.since(first, limit))
+    prober.report(f"redundant after {time.monotonic() - begun:.0f} s", first, limit)
     prober.is_over = True
     prober.join()
     print("failed requests:", prober.failed)
