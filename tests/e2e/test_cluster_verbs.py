@@ -401,3 +401,9 @@ def test_who_stayed_is_behind_when_all_others_move(tmp_path):
             node.start("-listen", node.listen, wait=False)
         five.wait_voters(5)
         serves(five)
+
+
+def test_verbs_reach_a_node_whose_directory_has_a_long_path(tmp_path):
+    """The address of a socket holds 107 bytes."""
+    with Cluster(tmp_path / ("long" * 40), size=1) as cluster:
+        assert cluster.any().json("status")["cluster"]["leader"]

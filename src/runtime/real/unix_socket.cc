@@ -1,5 +1,6 @@
 #include "runtime/real/unix_socket.h"
 
+#include <fcntl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -16,19 +17,29 @@ constexpr std::string_view kPrefix = "unix:";
 
 struct Endpoint {
     Fd socket;
+    Fd directory;  // open while the address leads through it
     sockaddr_un address{};
     [[nodiscard]] const sockaddr* raw() const {
         return reinterpret_cast<const sockaddr*>(&address);
     }
 };
 
+// An address has room for 107 bytes. A longer path goes through a descriptor of its directory.
 Result<Endpoint> open_endpoint(const std::string& path) {
     Endpoint endpoint;
-    if (path.size() >= sizeof(endpoint.address.sun_path)) {
-        return fail(Code::kTooLarge, "the path of the socket " + path + " is too long");
+    std::string way = path;
+    const std::size_t slash = path.rfind('/');
+    if (way.size() >= sizeof(endpoint.address.sun_path) && slash != std::string::npos) {
+        const std::string directory = path.substr(0, slash + 1);
+        endpoint.directory = Fd(::open(directory.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+        if (!endpoint.directory) return os_error(errno, "open " + directory);
+        way = "/proc/self/fd/" + std::to_string(endpoint.directory.get()) + path.substr(slash);
+    }
+    if (way.size() >= sizeof(endpoint.address.sun_path)) {
+        return fail(Code::kTooLarge, "the name of the socket " + path + " is too long");
     }
     endpoint.address.sun_family = AF_UNIX;
-    std::ranges::copy(path, endpoint.address.sun_path);
+    std::ranges::copy(way, endpoint.address.sun_path);
     endpoint.socket = Fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
     if (!endpoint.socket) return os_error(errno, "open a unix socket");
     return endpoint;
