@@ -168,6 +168,8 @@ class Core {
     [[nodiscard]] LogIndex commit() const { return commit_; }
     // Committed and durable here: may be applied.
     [[nodiscard]] LogIndex can_apply() const { return std::min(commit_, durable_); }
+    // A write has waited for the disk for an election's time.
+    [[nodiscard]] bool is_disk_late() const;
     [[nodiscard]] const TermMap& log() const { return log_; }
     [[nodiscard]] const Members& members() const { return memberships_.back().second; }
     [[nodiscard]] bool has_pending_membership() const {
@@ -198,7 +200,6 @@ class Core {
     void review_only_peer();
     void reset_election_timer();
     [[nodiscard]] bool may_campaign() const;
-    [[nodiscard]] bool is_disk_late() const;
     [[nodiscard]] bool is_majority(const std::set<NodeId>& ids) const;
     bool step_up_to(const NodeId& from, const proto::RaftMessage& message);
     [[nodiscard]] bool is_bound_to_leader(const proto::RaftMessage& message) const;

@@ -36,6 +36,8 @@ struct Unconfirmed {
 };
 
 std::string reason_for(const Unconfirmed& read, const Core& core, const NodeId& self) {
+    // Such a node applies nothing, and after an election it cannot even ask.
+    if (core.is_disk_late() && core.role() != Role::kLeader) return "the disk of this node hangs";
     if (read.index) {
         return fmt::format("this node is behind, it has applied entry {} of {}", read.applied.value,
                            read.index->value);

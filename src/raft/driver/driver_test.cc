@@ -156,6 +156,19 @@ TEST(Driver, SaysWhyAReadIsNotConfirmed) {
     EXPECT_EQ(why_not_read(cluster, *leader), unled);
 }
 
+// It cannot note the new term, and so it says nothing: that is no fault of the new leader.
+TEST(Driver, BlamesItsOwnDiskWhenThatHangs) {
+    Cluster cluster(6, 3);
+    const auto is_led = [&] { return cluster.leader() != nullptr && is_settled(cluster); };
+    ASSERT_TRUE(cluster.sim.run_until(is_led, Micros(5'000'000)));
+    Member* hung = cluster.leader();
+    hung->machine->set_faults({.extra_latency = Micros(60'000'000)});
+    runtime::spawn(hung->machine->world().executor, *hung->gate, "propose", propose(hung, "one"));
+    cluster.sim.run_for(Micros(3'000'000));
+    EXPECT_EQ(why_not_read(cluster, *hung),
+              "no leader could confirm the read: the disk of this node hangs");
+}
+
 Task<void> change(Member* member, Members next, std::optional<Result<void>>* outcome) {
     *outcome = co_await member->driver->change_members(std::move(next));
 }
