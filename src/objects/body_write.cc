@@ -221,17 +221,30 @@ Task<Result<std::uint64_t>> BodyWrite::finish() {
     co_return missing;
 }
 
-// Enough others are where this lane should be, and the body waits for nothing else.
+// Only a lane that is behind others is dropped, and only while the body waits for it.
 void BodyWrite::on_tick(runtime::Time now) {
     keep_writes(now);
     if (!is_waiting_) return;
     const auto is_ahead = [](const Lane& lane) { return lane.is_live() && lane.is_idle(); };
-    if (std::ranges::count_if(lanes_, is_ahead) < floor_of(target_.profile)) return;
+    const auto ahead = std::ranges::count_if(lanes_, is_ahead);
+    if (ahead == 0) return;
     for (std::size_t slot = 0; slot < lanes_.size(); ++slot) {
         const Lane& lane = lanes_[slot];
-        if (!lane.is_live() || lane.is_idle() || now - lane.moved_at < kStall) continue;
-        drop(slot, {Code::kTimeout, "it takes nothing, and the others have to wait"});
+        if (!lane.is_live() || lane.is_idle()) continue;
+        const runtime::Micros waited = now - lane.moved_at;
+        if (waited >= kHang && leaves_hanging_disk(slot)) {
+            drop(slot, {Code::kTimeout, "its disk hangs"});
+        } else if (waited >= kStall && ahead >= floor_of(target_.profile)) {
+            drop(slot, {Code::kTimeout, "it takes nothing, and the others have to wait"});
+        }
     }
+}
+
+// To find that there is no other place takes a look at all partitions: once for a body.
+bool BodyWrite::leaves_hanging_disk(std::size_t slot) {
+    if (has_no_choice_ || !service_->hangs(target_.nodes[slot])) return false;
+    has_no_choice_ = !service_->has_good_place();
+    return !has_no_choice_;
 }
 
 // Slices leave when a whole stripe is there, and clients may be slow.
@@ -267,6 +280,8 @@ void BodyWrite::give_up() {
         runtime::spawn(loop_->executor, loop_->gate, "body abandon",
                        abandon(shared_from_this(), slot));
     }
+    // A node that hangs keeps this alive for long, and the next attempt needs the memory.
+    lease_.shrink_to(held_ * shards::kSliceBytes);
 }
 
 // What cannot be said now is found by the node itself: a write that goes silent, or an orphan.

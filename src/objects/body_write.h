@@ -3,8 +3,9 @@
 // memory is leased for all that is on its way.
 //
 // A lane whose node fails is dropped, and the body goes on without it while enough are left
-// (floor_of); so is one that holds up the body although enough others could go on. Below the floor
-// the write fails, and nothing is left behind. On the loop that made it.
+// (floor_of); so is one that holds up the body although enough others could go on, and one whose
+// disk hangs while the next attempt would find other nodes. Below the floor the write fails, and
+// nothing is left behind. On the loop that made it.
 #pragma once
 
 #include <atomic>
@@ -36,6 +37,9 @@ inline constexpr std::size_t kLaneWindow = 2;
 // A lane that has taken nothing for so long is dropped, if the body waits for it and enough others
 // wait as well.
 inline constexpr runtime::Micros kStall = std::chrono::seconds(3);
+// The same if its node says that its disk hangs, however few lanes are left then. That is known by
+// now: the node needs a second to see it, and is asked each second.
+inline constexpr runtime::Micros kHang = std::chrono::seconds(2);
 // So often a node that has nothing to take for now is told that more will come: well within
 // IncomingWrites::kIdle.
 inline constexpr runtime::Micros kKeepWriteInterval = std::chrono::seconds(15);
@@ -96,6 +100,7 @@ class BodyWrite final : public Watched, public std::enable_shared_from_this<Body
     static runtime::Task<void> abandon(std::shared_ptr<BodyWrite> self, std::size_t slot);
     void keep_writes(runtime::Time now);
     static runtime::Task<void> keep_write(std::shared_ptr<BodyWrite> self, std::size_t slot);
+    [[nodiscard]] bool leaves_hanging_disk(std::size_t slot);
     [[nodiscard]] std::uint32_t live_lanes() const;
     [[nodiscard]] bool has_room();
     [[nodiscard]] Error too_few() const;
@@ -112,6 +117,7 @@ class BodyWrite final : public Watched, public std::enable_shared_from_this<Body
     std::uint64_t held_ = 0;  // slices in memory
     bool is_waiting_ = false;
     bool has_failed_ = false;
+    bool has_no_choice_ = false;  // a disk hangs, and no other place was found
     runtime::Signal changed_;
 };
 

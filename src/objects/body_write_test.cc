@@ -283,6 +283,103 @@ Task<void> slow_holder(SimCluster* cluster) {
 }
 TEST(BodyWrite, AStuckNodeIsGivenUpOn) { run_scene({.nodes = 6, .seed = 8}, slow_holder); }
 
+// Until the test ends, or nearly.
+void hang_disk(SimCluster* cluster, std::uint64_t number) {
+    cluster->machine(number)->set_faults({.extra_latency = std::chrono::seconds(100)});
+}
+
+// As a client does it: sent again after a 503. Answers how long that took.
+Task<Micros> store_patiently(SimCluster* cluster, std::uint64_t through, std::uint64_t size) {
+    const runtime::Time begun = cluster->node(1)->world->clock.now();
+    auto body = co_await store_on(cluster->node(through), size, size);
+    if (!body) {
+        EXPECT_EQ(body.error().code, Code::kUnavailable);
+        body = co_await store_on(cluster->node(through), size, size);
+    }
+    const Micros took = cluster->node(1)->world->clock.now() - begun;
+    EXPECT_TRUE(body.has_value());
+    if (!body) co_return took;
+    EXPECT_EQ(body->blob->geometry().missing(), 0U) << "it can lose a node";
+    co_await commit(cluster, "key", std::move(*body));
+    auto text = co_await get_on(cluster->node(1), "key");
+    EXPECT_TRUE(text == pattern_text(size, {0, size}));
+    co_return took;
+}
+
+// Each of three nodes is needed for 2+1, and both for two copies: no lane can simply be dropped.
+template <std::uint64_t Through, std::uint64_t Size>
+Task<void> one_of_three_hangs(SimCluster* cluster) {
+    co_await cluster->lay(2, 1, {1, 2, 3});
+    hang_disk(cluster, 3);
+    std::vector<Micros> waits;
+    for (int second = 0; second < 40; ++second) {
+        const Micros took = co_await store_patiently(cluster, Through, Size);
+        if (took > std::chrono::milliseconds(500)) waits.push_back(took);
+        co_await cluster->sleep_ms(1000);
+    }
+    EXPECT_EQ(waits.size(), 1U) << "one body finds out, and no later one";
+    for (const Micros took : waits) EXPECT_LT(took, std::chrono::milliseconds(2400));
+    EXPECT_EQ(cluster->node(3)->objects->refusal(), "its disk hangs");
+    cluster->machine(3)->set_faults({});
+    co_await cluster->sleep_ms(120'000);
+    EXPECT_EQ(cluster->node(3)->objects->refusal(), "");
+    EXPECT_EQ(cluster->metric("hamster_body_memory_bytes"), 0U);
+    auto wide = co_await store_on(cluster->node(Through), 1, 1'000'000);
+    EXPECT_EQ(wide->blob->geometry().k(), 2U) << "it takes part again";
+}
+TEST(BodyWrite, ANodeWhoseDiskHangsCountsLikeOneThatIsDown) {
+    run_scene({.nodes = 3, .seed = 19}, one_of_three_hangs<2, 1'000>);
+    run_scene({.nodes = 3, .seed = 20}, one_of_three_hangs<2, 1'000'000>);
+    run_scene({.nodes = 3, .seed = 21}, one_of_three_hangs<2, 8'000'000>);
+}
+TEST(BodyWrite, ANodeDoesWithoutItsOwnDiskWhenThatHangs) {
+    run_scene({.nodes = 3, .seed = 22}, one_of_three_hangs<3, 1'000>);
+    run_scene({.nodes = 3, .seed = 23}, one_of_three_hangs<3, 8'000'000>);
+}
+
+// The disk of node 2 stands still for a while, with a body on its way.
+Task<void> waits_for_a_pause(SimCluster* cluster, Micros pause) {
+    cluster->machine(2)->set_faults({.extra_latency = pause});
+    struct Steps {
+        static Task<void> end_pause(SimCluster* cluster) {
+            co_await cluster->sleep_ms(100);
+            cluster->machine(2)->set_faults({});
+        }
+    };
+    runtime::Gate gate;
+    runtime::spawn(cluster->node(1)->world->executor, gate, "pause", Steps::end_pause(cluster));
+    auto body = co_await store_on(cluster->node(1), 1, 1'000'000);
+    co_await gate.close();
+    EXPECT_TRUE(body.has_value());
+    EXPECT_EQ(cluster->metric("hamster_dropped_holders_total"), 0U);
+}
+
+Task<void> short_pause(SimCluster* cluster) {
+    co_await cluster->lay(2, 1, {1, 2, 3});
+    for (int i = 0; i < 5; ++i) co_await waits_for_a_pause(cluster, Micros(1'800'000));
+}
+TEST(BodyWrite, AShortPauseOfADiskFailsNoBody) { run_scene({.nodes = 3}, short_pause); }
+
+Task<void> no_other_place(SimCluster* cluster) {
+    co_await cluster->lay(1, 1, {1, 2});
+    co_await waits_for_a_pause(cluster, std::chrono::seconds(7));
+}
+TEST(BodyWrite, ADiskThatHangsIsWaitedForWithoutAnotherPlace) { run_scene({}, no_other_place); }
+
+// Slices wait for seconds, behind those of other bodies, but the disk works all the time.
+Task<void> long_queue(SimCluster* cluster) {
+    co_await cluster->lay(2, 1, {1, 2, 3});
+    cluster->machine(3)->set_faults({.extra_latency = std::chrono::milliseconds(150)});
+    std::vector<Task<Result<StoredBody>>> stores;
+    for (std::uint64_t i = 0; i < 60; ++i) stores.push_back(store_on(cluster->node(1), i, 600'000));
+    const runtime::Time begun = cluster->node(1)->world->clock.now();
+    const auto bodies = co_await runtime::when_all(std::move(stores));
+    EXPECT_GT(cluster->node(1)->world->clock.now() - begun, std::chrono::seconds(5));
+    for (const auto& body : bodies) EXPECT_TRUE(body.has_value());
+    EXPECT_EQ(cluster->metric("hamster_dropped_holders_total"), 0U);
+}
+TEST(BodyWrite, ABusyDiskDoesNotHang) { run_scene({.nodes = 3, .seed = 24}, long_queue); }
+
 // The first body finds out; the next ones go elsewhere, and try again after a while.
 Task<void> full_holder(SimCluster* cluster) {
     co_await cluster->lay(2, 1, {1, 2, 3, 4});

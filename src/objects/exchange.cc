@@ -173,11 +173,12 @@ std::string encode_intake(const Intake& intake) {
     proto::KeepBlobsReply reply;
     reply.set_is_full(intake.is_full);
     reply.set_is_failing(intake.is_failing);
+    reply.set_hangs(intake.hangs);
     return reply.SerializeAsString();
 }
 Result<Intake> decode_intake(std::string_view answer) {
     TRY_ASSIGN(const auto reply, parse<proto::KeepBlobsReply>(answer));
-    return Intake{reply.is_full(), reply.is_failing()};
+    return Intake{reply.is_full(), reply.is_failing(), reply.hangs()};
 }
 
 Result<shards::ShardId> decode_abandon(std::string_view payload) {

@@ -66,6 +66,7 @@ Result<VerifiedWrite> decode_write(std::string_view payload);
 struct Intake {
     bool is_full = false;     // its disk has no space
     bool is_failing = false;  // its disk has just failed to store some
+    bool hangs = false;       // its disk finishes no write
     bool operator==(const Intake&) const = default;
 };
 std::string encode_intake(const Intake& intake);

@@ -36,7 +36,9 @@ TEST(Exchange, GoldenBytesOfIntake) {
     EXPECT_EQ(encode_intake({}), "");
     EXPECT_EQ(base::hex_encode(base::as_bytes(encode_intake({true, false}))), "0801");
     EXPECT_EQ(base::hex_encode(base::as_bytes(encode_intake({false, true}))), "1001");
-    for (const Intake intake : {Intake{}, Intake{true, false}, Intake{false, true}}) {
+    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_intake({.hangs = true}))), "1801");
+    for (const Intake intake :
+         {Intake{}, Intake{true, false}, Intake{false, true}, Intake{.hangs = true}}) {
         EXPECT_EQ(decode_intake(encode_intake(intake)), intake);
     }
     EXPECT_EQ(decode_intake("\x08").error().code, Code::kInvalid);

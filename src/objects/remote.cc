@@ -245,6 +245,7 @@ Task<void> ServiceImpl::probe(base::NodeId node) {
         answer ? decode_intake(*answer) : std::unexpected(std::move(answer).error());
     if (intake && intake->is_full) shunned_.add_full(node, now());
     if (intake && intake->is_failing) shunned_.add_failing(node, now());
+    if (intake) shunned_.set_hangs(node, intake->hangs);
     probed_.erase(node);
 }
 

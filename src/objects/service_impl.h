@@ -124,6 +124,10 @@ class ServiceImpl final : public Service {
     [[nodiscard]] bool takes_shards(const base::NodeId& node) const;
     // Why it does not.
     [[nodiscard]] Error why_left_out(const base::NodeId& node) const;
+    // Whether its disk finishes no write, as far as is known here.
+    [[nodiscard]] bool hangs(const base::NodeId& node) const;
+    // Whether a new body would find a place on nodes that take shards.
+    [[nodiscard]] bool has_good_place() const;
     // A node, this one too, failed to take a shard.
     void note_failure(const base::NodeId& node, Code code);
     // Whom to ask for a shard, in order; nobody if it is known to be missing.

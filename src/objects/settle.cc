@@ -38,11 +38,12 @@ bool ServiceImpl::refuses_bodies() const {
 }
 
 Intake ServiceImpl::intake() const {
-    return {is_full(), shunned_.is_failing(options_.self, now())};
+    return {is_full(), shunned_.is_failing(options_.self, now()), shards_->hangs()};
 }
 
 // A disk that is nearly full takes something now and then: people hear a little longer that it is.
 std::string ServiceImpl::refusal() const {
+    if (shards_->hangs()) return "its disk hangs";
     if (!is_full() && shunned_.is_failing(options_.self, now())) return "its disk fails";
     return is_full() || shunned_.has(options_.self, now()) ? "its disk is full" : "";
 }
@@ -63,8 +64,19 @@ bool ServiceImpl::lacks_space(const LayoutTable& table) const {
 }
 
 bool ServiceImpl::takes_shards(const base::NodeId& node) const {
-    if (is_self(node)) return !is_full() && !shunned_.has(options_.self, now());
+    if (is_self(node))
+        return !is_full() && !shards_->hangs() && !shunned_.has(options_.self, now());
     return is_up(node) && !shunned_.has(node, now());
+}
+
+bool ServiceImpl::hangs(const base::NodeId& node) const {
+    return is_self(node) ? shards_->hangs() : shunned_.hangs(node);
+}
+
+bool ServiceImpl::has_good_place() const {
+    const auto table = layout_.table();
+    return table != nullptr && table->version() > 0 &&
+           has_place(*table, [this](const base::NodeId& node) { return takes_shards(node); });
 }
 
 Error ServiceImpl::why_left_out(const base::NodeId& node) const {

@@ -1,6 +1,6 @@
-// Nodes that took nothing a moment ago: one that has just gone, is stuck, or whose disk is full or
-// fails. Bodies go elsewhere for a while, if there is a choice; reads do not mind. This node is
-// among them when its own disk refuses. Any thread; the mutex is held for a moment.
+// Nodes that took nothing a moment ago: one that has just gone, is stuck, or whose disk is full,
+// fails or hangs. Bodies go elsewhere for a while, if there is a choice; reads do not mind. This
+// node is among them when its own disk refuses. Any thread; the mutex is held for a moment.
 #pragma once
 
 #include <algorithm>
@@ -30,9 +30,16 @@ class ShunnedNodes {
     void add_full(const base::NodeId& node, runtime::Time now) {
         add(node, now + kFull, now + kSurelyFull);
     }
-    [[nodiscard]] bool has(const base::NodeId& node, runtime::Time now) const {
-        return now < find(node).until;
+    // What the node has said last. It counts until it says the opposite.
+    void set_hangs(const base::NodeId& node, bool hangs) {
+        const std::lock_guard lock(mutex_);
+        nodes_[node].hangs = hangs;
     }
+    [[nodiscard]] bool has(const base::NodeId& node, runtime::Time now) const {
+        const Shunned it = find(node);
+        return it.hangs || now < it.until;
+    }
+    [[nodiscard]] bool hangs(const base::NodeId& node) const { return find(node).hangs; }
     [[nodiscard]] bool is_full(const base::NodeId& node, runtime::Time now) const {
         return now < find(node).full_until;
     }
@@ -46,6 +53,7 @@ class ShunnedNodes {
         runtime::Time until{};
         runtime::Time full_until{};
         runtime::Time failing_until{};
+        bool hangs = false;
     };
     // What lasts longer counts.
     void add(const base::NodeId& node, runtime::Time until, runtime::Time full_until,

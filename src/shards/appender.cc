@@ -179,8 +179,7 @@ runtime::Task<void> SmallLane::write_group() {
     HAMSTER_ASSERT(active_ == segment);
     Result<void> outcome = written;
     if (written) {
-        const auto took = core_->world->clock.now() - begun;
-        core_->meters.wrote(bytes, static_cast<std::uint64_t>(took.count()), group.size());
+        core_->note_written(bytes, begun, group.size());
         outcome = commit(group, placed, bytes);
     } else {
         // What reached the disk is unknown; blocks behind `end` are never written again.

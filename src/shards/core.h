@@ -7,6 +7,7 @@
 #include <string>
 
 #include "runtime/sync.h"
+#include "shards/hang_watch.h"
 #include "shards/index.h"
 #include "shards/meters.h"
 #include "shards/segment.h"
@@ -39,6 +40,7 @@ struct Core {
     Files files;
     SegmentTable table;
     Space space;
+    HangWatch hang_watch;
     std::unique_ptr<Index> index;  // set by open, then never changed
     runtime::Gate gate;
     runtime::Semaphore write_budget{kWriteBudget};
@@ -47,6 +49,8 @@ struct Core {
     std::uint64_t next_sequence = 1;
 
     [[nodiscard]] Change change() { return {index.get(), &table, &meters}; }
+    // A durable write of so many small records has ended well.
+    void note_written(std::uint64_t bytes, runtime::Time begun, std::uint64_t records);
     // Takes it out of use after a failed write. Logged and counted.
     void poison(Segment* segment, const Error& error);
 };

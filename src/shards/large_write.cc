@@ -160,8 +160,7 @@ runtime::Task<Result<void>> LargeWrite::write_pieces(const std::vector<Piece>* p
     const runtime::Time begun = core_->world->clock.now();
     auto written = co_await file->write_durable(pieces->front().offset, std::move(parts));
     if (written) {
-        const auto took = core_->world->clock.now() - begun;
-        core_->meters.wrote(bytes, static_cast<std::uint64_t>(took.count()), 0);
+        core_->note_written(bytes, begun, 0);
     } else if (written.error().code == Code::kNoSpace) {
         core_->space.ran_out();
     } else {

@@ -159,7 +159,9 @@ runtime::Task<Result<void>> StoreImpl::put_here(ShardId id, base::Buffer slice, 
     record->payload_hash = hash;
     record->sealed_ms = core_.world->clock.unix_ms();
     record->mode = mode;
+    core_.hang_watch.begin_wait(core_.world->clock.now());
     auto done = co_await small_.append(std::move(record));
+    core_.hang_watch.end_wait();
     if (has_chores()) chores_.notify_all();
     CO_TRY(done);
     co_return Result<void>();
@@ -181,18 +183,24 @@ runtime::Task<Result<std::unique_ptr<Writer>>> StoreImpl::create_here(ShardId id
 runtime::Task<Result<void>> StoreImpl::append_here(std::shared_ptr<LargeWrite> write,
                                                    base::Buffer slice, std::uint64_t hash) {
     CO_TRY(check_space(slice.size()));
+    core_.hang_watch.begin_wait(core_.world->clock.now());
     auto done = co_await write->add(std::move(slice), hash);
+    core_.hang_watch.end_wait();
     co_return done;
 }
 
 runtime::Task<Result<void>> StoreImpl::finish_here(std::shared_ptr<LargeWrite> write, Mode mode) {
+    core_.hang_watch.begin_wait(core_.world->clock.now());
     auto drained = co_await write->drain();
+    core_.hang_watch.end_wait();
     CO_TRY(drained);  // the handle's end gives up what was written
     if (write->geometry().bytes == 0) co_return fail(Code::kInvalid, "a shard without slices");
     if (!write->geometry().is_sound()) co_return fail(Code::kTooLarge, "too many extents");
     auto seal = make_seal(write->id(), write->geometry(), core_.world->clock.unix_ms());
     seal->mode = mode;
+    core_.hang_watch.begin_wait(core_.world->clock.now());
     auto done = co_await small_.append(std::move(seal));
+    core_.hang_watch.end_wait();
     if (has_chores()) chores_.notify_all();
     // A seal whose write failed may be on the disk all the same and be found by recovery. It would
     // take the place of a shard whose other slices are good, so what it seals must not be punched:

@@ -113,6 +113,8 @@ class Store {
     [[nodiscard]] virtual Stats stats() const = 0;
     // True while new shards are refused for lack of space.
     [[nodiscard]] virtual bool is_full() const = 0;
+    // True while shards wait for the disk, and it has finished no write for a second.
+    [[nodiscard]] virtual bool hangs() const = 0;
     virtual runtime::Task<void> stop() = 0;
 };
 

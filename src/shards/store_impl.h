@@ -34,6 +34,9 @@ class StoreImpl final : public Store {
     runtime::Task<Result<bool>> compact_one() override;
     [[nodiscard]] Stats stats() const override { return core_.meters.stats(); }
     [[nodiscard]] bool is_full() const override { return core_.space.is_full(); }
+    [[nodiscard]] bool hangs() const override {
+        return core_.hang_watch.hangs(core_.world->clock.now());
+    }
     runtime::Task<void> stop() override;
 
     // For the writer's handle, from any loop.

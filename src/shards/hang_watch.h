@@ -1,0 +1,41 @@
+// Whether the disk hangs: somebody waits for a write, and none has ended for a while. How long one
+// writer waits would not say that: on a busy disk it waits behind others. Control loop, except
+// hangs(): any.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+
+#include "base/assert.h"
+#include "runtime/world.h"
+
+namespace hamster::shards {
+
+class HangWatch {
+  public:
+    // A hard disk needs about a hundredth of this for a durable write.
+    static constexpr runtime::Micros kLimit = std::chrono::seconds(1);
+
+    void begin_wait(runtime::Time now) {
+        if (waiting_++ == 0) since_us_ = now.us;
+    }
+    void end_wait() {
+        HAMSTER_ASSERT(waiting_ > 0);
+        if (--waiting_ == 0) since_us_ = kNobodyWaits;
+    }
+    // A durable write has ended, for whomever.
+    void wrote(runtime::Time now) {
+        if (waiting_ > 0) since_us_ = now.us;
+    }
+    [[nodiscard]] bool hangs(runtime::Time now) const {
+        return since_us_.load() <= now.us - kLimit.count();
+    }
+
+  private:
+    static constexpr std::int64_t kNobodyWaits = INT64_MAX;
+
+    std::uint64_t waiting_ = 0;
+    std::atomic<std::int64_t> since_us_{kNobodyWaits};
+};
+
+}  // namespace hamster::shards
