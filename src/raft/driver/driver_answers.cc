@@ -33,11 +33,14 @@ struct Unconfirmed {
     bool is_late = false;           // it got no answer in time, else a refusal
     std::optional<LogIndex> index;  // it was confirmed up to here
     LogIndex applied;
+    bool is_full = false;  // a write of this node waits for space
 };
 
 std::string reason_for(const Unconfirmed& read, const Core& core, const NodeId& self) {
     // Such a node applies nothing, and after an election it cannot even ask.
-    if (core.is_disk_late() && core.role() != Role::kLeader) return "the disk of this node hangs";
+    if (core.is_disk_late() && core.role() != Role::kLeader) {
+        return read.is_full ? "the disk of this node is full" : "the disk of this node hangs";
+    }
     if (read.index) {
         return fmt::format("this node is behind, it has applied entry {} of {}", read.applied.value,
                            read.index->value);
@@ -233,7 +236,8 @@ Task<Result<void>> Driver::read_barrier() {
     pump();
     if (!mine.outcome) co_await mine.done.wait();
     if (*mine.outcome || mine.outcome->error() != kNotConfirmed) co_return *mine.outcome;
-    const Unconfirmed read{asked, mine.ticks > patience(options_.core), mine.index, applied_};
+    const Unconfirmed read{asked, mine.ticks > patience(options_.core), mine.index, applied_,
+                           disk_is_full_};
     co_return fail(kNotConfirmed.code,
                    kNotConfirmed.context + ": " + reason_for(read, *core_, self));
 }

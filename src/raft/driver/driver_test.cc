@@ -228,6 +228,8 @@ TEST(Driver, ALeaderWithAFullDiskMakesRoomForAnother) {
     cluster.sim.run_for(Micros(10'000'000));
     ASSERT_NE(cluster.leader(), nullptr);
     EXPECT_EQ(cluster.leader()->driver->core().term(), term);
+    EXPECT_EQ(why_not_read(cluster, *first),
+              "no leader could confirm the read: the disk of this node is full");
     first->machine->set_faults({});
     cluster.sim.run_for(Micros(5'000'000));
     EXPECT_TRUE(is_settled(cluster)) << describe(cluster);
