@@ -214,6 +214,7 @@ Task<Result<std::uint64_t>> BodyWrite::finish() {
     }
     watch_.reset();
     if (has_failed_) co_return std::unexpected(too_few());
+    give_back_memory();
     std::uint64_t missing = 0;
     for (std::size_t slot = 0; slot < lanes_.size(); ++slot) {
         if (lanes_[slot].failed) missing |= 1ULL << slot;
@@ -232,7 +233,7 @@ void BodyWrite::on_tick(runtime::Time now) {
         const Lane& lane = lanes_[slot];
         if (!lane.is_live() || lane.is_idle()) continue;
         const runtime::Micros waited = now - lane.moved_at;
-        if (waited >= kHang && leaves_hanging_disk(slot)) {
+        if (waited >= kHang && leaves_hanging_disk(slot, now)) {
             drop(slot, {Code::kTimeout, "its disk hangs"});
         } else if (waited >= kStall && ahead >= floor_of(target_.profile)) {
             drop(slot, {Code::kTimeout, "it takes nothing, and the others have to wait"});
@@ -240,11 +241,12 @@ void BodyWrite::on_tick(runtime::Time now) {
     }
 }
 
-// To find that there is no other place takes a look at all partitions: once for a body.
-bool BodyWrite::leaves_hanging_disk(std::size_t slot) {
-    if (has_no_choice_ || !service_->hangs(target_.nodes[slot])) return false;
-    has_no_choice_ = !service_->has_good_place();
-    return !has_no_choice_;
+// To find that there is no other place takes a look at all partitions: once a second at most.
+bool BodyWrite::leaves_hanging_disk(std::size_t slot, runtime::Time now) {
+    if (now < look_again_at_ || !service_->hangs(target_.nodes[slot])) return false;
+    if (service_->has_good_place()) return true;
+    look_again_at_ = now + std::chrono::seconds(1);
+    return false;
 }
 
 // Slices leave when a whole stripe is there, and clients may be slow.
@@ -280,9 +282,11 @@ void BodyWrite::give_up() {
         runtime::spawn(loop_->executor, loop_->gate, "body abandon",
                        abandon(shared_from_this(), slot));
     }
-    // A node that hangs keeps this alive for long, and the next attempt needs the memory.
-    lease_.shrink_to(held_ * shards::kSliceBytes);
+    give_back_memory();
 }
+
+// A dropped lane keeps this alive for as long as its node hangs. Other bodies need the memory.
+void BodyWrite::give_back_memory() { lease_.shrink_to(held_ * shards::kSliceBytes); }
 
 // What cannot be said now is found by the node itself: a write that goes silent, or an orphan.
 Task<void> BodyWrite::abandon(std::shared_ptr<BodyWrite> self, std::size_t slot) {

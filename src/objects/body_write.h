@@ -100,7 +100,8 @@ class BodyWrite final : public Watched, public std::enable_shared_from_this<Body
     static runtime::Task<void> abandon(std::shared_ptr<BodyWrite> self, std::size_t slot);
     void keep_writes(runtime::Time now);
     static runtime::Task<void> keep_write(std::shared_ptr<BodyWrite> self, std::size_t slot);
-    [[nodiscard]] bool leaves_hanging_disk(std::size_t slot);
+    [[nodiscard]] bool leaves_hanging_disk(std::size_t slot, runtime::Time now);
+    void give_back_memory();
     [[nodiscard]] std::uint32_t live_lanes() const;
     [[nodiscard]] bool has_room();
     [[nodiscard]] Error too_few() const;
@@ -117,7 +118,7 @@ class BodyWrite final : public Watched, public std::enable_shared_from_this<Body
     std::uint64_t held_ = 0;  // slices in memory
     bool is_waiting_ = false;
     bool has_failed_ = false;
-    bool has_no_choice_ = false;  // a disk hangs, and no other place was found
+    runtime::Time look_again_at_{INT64_MIN / 2};  // for another place than a disk that hangs
     runtime::Signal changed_;
 };
 

@@ -337,6 +337,40 @@ TEST(BodyWrite, ANodeDoesWithoutItsOwnDiskWhenThatHangs) {
     run_scene({.nodes = 3, .seed = 23}, one_of_three_hangs<3, 8'000'000>);
 }
 
+Task<void> one_of_six_hangs(SimCluster* cluster) {
+    co_await cluster->lay(4, 2, {1, 2, 3, 4, 5, 6});
+    hang_disk(cluster, 3);
+    auto body = co_await store_on(cluster->node(2), 1, 8'000'000);
+    EXPECT_TRUE(body.has_value());
+    if (body) EXPECT_EQ(std::popcount(body->blob->geometry().missing()), 1);
+    EXPECT_LE(cluster->metric("hamster_body_memory_bytes"), kLaneWindow * kSlice);
+    cluster->machine(3)->set_faults({});
+}
+TEST(BodyWrite, ADiskThatHangsHoldsOnlyTheMemoryOfItsSlices) {
+    run_scene({.nodes = 6}, one_of_six_hangs);
+}
+
+// Node 2 seems to be down when the body first looks for another place.
+Task<void> place_comes_late(SimCluster* cluster) {
+    co_await cluster->lay(2, 1, {1, 2, 3});
+    hang_disk(cluster, 3);
+    const runtime::Time begun = cluster->node(1)->world->clock.now();
+    cluster->network.trouble = [=](const Traffic& traffic) -> std::optional<Error> {
+        const Micros since = cluster->node(1)->world->clock.now() - begun;
+        const bool is_away = since > Micros(200'000) && since < Micros(4'000'000);
+        if (!is_away || traffic.to != node_id(2)) return std::nullopt;
+        cluster->network.doubted.insert(node_id(2));
+        return Error{Code::kUnavailable, "nobody there"};
+    };
+    const Micros took = co_await store_patiently(cluster, 1, 300'000);
+    EXPECT_GT(took, std::chrono::seconds(4));
+    EXPECT_LT(took, std::chrono::seconds(7));
+    cluster->machine(3)->set_faults({});
+}
+TEST(BodyWrite, ADiskThatHangsIsLeftWhenAPlaceComesLater) {
+    run_scene({.nodes = 3}, place_comes_late);
+}
+
 // The disk of node 2 stands still for a while, with a body on its way.
 Task<void> waits_for_a_pause(SimCluster* cluster, Micros pause) {
     cluster->machine(2)->set_faults({.extra_latency = pause});

@@ -30,7 +30,10 @@ def frozen(mount: str) -> Iterator[None]:
     """A shell thaws it at the end of its input, so also when this process is killed."""
     assert os.path.exists(mount + ".image"), "only a disk of own_disk()"
     assert os.path.ismount(mount), "it would freeze the file system around it"
-    script = 'fsfreeze -f "$0" || exit; echo frozen; read -r _; fsfreeze -u "$0"'
+    script = (
+        'trap "" PIPE HUP INT TERM; fsfreeze -f "$0" || exit;'
+        ' echo frozen; read -r _; fsfreeze -u "$0"'
+    )
     with subprocess.Popen(
         ["sh", "-c", script, mount],
         stdin=subprocess.PIPE,

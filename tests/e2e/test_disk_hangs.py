@@ -36,7 +36,8 @@ def test_writes_go_on_while_the_disk_of_the_leader_hangs(tmp_path, disk):
             assert cluster.leader(others[0]) is not hung
             for node in others:
                 all_there(node, stored)
-            assert others[0].verb("can-stop", "-node", "n3").returncode == 1
+            answer = others[0].verb("can-stop", "-node", "n3")
+            assert "takes no new data: its disk hangs" in answer.stdout, answer
             assert hung.client(30).request("GET", "/bucket/0")[0] == 503
             wait_for(hung.log, lambda: "the disk of this node hangs" in hung.log())
         cluster.wait_voters(3)
