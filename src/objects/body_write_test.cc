@@ -405,6 +405,7 @@ Task<void> long_queue(SimCluster* cluster) {
     co_await cluster->lay(2, 1, {1, 2, 3});
     cluster->machine(3)->set_faults({.extra_latency = std::chrono::milliseconds(150)});
     std::vector<Task<Result<StoredBody>>> stores;
+    stores.reserve(60);
     for (std::uint64_t i = 0; i < 60; ++i) stores.push_back(store_on(cluster->node(1), i, 600'000));
     const runtime::Time begun = cluster->node(1)->world->clock.now();
     const auto bodies = co_await runtime::when_all(std::move(stores));

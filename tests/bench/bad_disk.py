@@ -20,9 +20,10 @@ from collections.abc import Callable
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path[:0] = [os.path.join(ROOT, "tests", "e2e"), os.path.join(ROOT, "tests")]
 
-from cluster import Cluster, Node
 from own_disk import can_make_disks, frozen, own_disk
 from steady_load import PatientClient
+
+from cluster import Cluster, Node
 
 SECONDS = 30
 SIZES = [1000, 1_000_000, 8 << 20]

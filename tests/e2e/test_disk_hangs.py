@@ -2,9 +2,10 @@
 
 import pytest
 from bodies import content
-from cluster import Cluster, all_there, wait_for
 from own_disk import can_make_disks, frozen, own_disk
 from steady_load import PatientClient
+
+from cluster import Cluster, all_there, wait_for
 
 
 @pytest.fixture
