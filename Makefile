@@ -37,7 +37,7 @@ test-asan: setup ## unit tests and seeds under ASan and UBSan, and a short run o
 test-tsan: setup ## threaded code under TSan
 	@scripts/test tsan
 
-bench: setup ## measure everything and write the figures into docs/performance.md
+bench: setup ## measure everything and write the figures into docs/internals/performance.md
 	@$(call BUILD,release) hamster hamster-erasure-bench hamster-micro-bench
 	@python3 tests/bench/run.py build/release/hamster
 	@python3 tests/bench/cluster.py build/release/hamster

@@ -2,7 +2,7 @@
 """Measures three nodes on this machine beside one: commits, linearizable reads, a late joiner.
 
 usage: tests/bench/cluster.py BINARY        (part of make bench)
-Prints the tables and writes its section of docs/performance.md.
+Prints the tables and writes its section of docs/internals/performance.md.
   BENCH_QUICK=1     a short run, to see that everything works; the document stays as it is
   BENCH_VERSIONS=n  versions in the store that the joiner catches up on (default 1,000,000)
 Exit code 0 when everything could be measured.

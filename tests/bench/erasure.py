@@ -2,7 +2,7 @@
 """Measures 4+2 on six processes of this machine, over mTLS: throughput, degraded reads, repair.
 
 usage: tests/bench/erasure.py BINARY        (part of make bench)
-Prints the tables and writes its section of docs/performance.md.
+Prints the tables and writes its section of docs/internals/performance.md.
   BENCH_QUICK=1     a short run, to see that everything works; the document stays as it is
 Exit code 0 when everything could be measured.
 """

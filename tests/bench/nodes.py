@@ -159,7 +159,7 @@ def median_of(values):
 
 
 def write_section(program, text):
-    """Into docs/performance.md, unless the run was a quick one."""
+    """Into docs/internals/performance.md, unless the run was a quick one."""
     print(text)
     if not QUICK:
         page.write_section(program, text)

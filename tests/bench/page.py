@@ -1,4 +1,4 @@
-"""docs/performance.md: each benchmark writes its own section and leaves the rest as it is.
+"""docs/internals/performance.md: each benchmark writes its own section and leaves the rest.
 
 A section stands between two HTML comments. Everything outside of them is written by hand.
 """
@@ -7,7 +7,7 @@ import os
 import textwrap
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-PAGE = os.path.join(ROOT, "docs", "performance.md")
+PAGE = os.path.join(ROOT, "docs", "internals", "performance.md")
 QUICK = os.environ.get("BENCH_QUICK", "") not in ("", "0")  # a short run changes no page
 
 

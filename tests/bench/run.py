@@ -2,9 +2,9 @@
 """Measures the promises that one node can show, each beside its reference, in one run.
 
 usage: tests/bench/run.py BINARY        (make bench)
-Prints the tables, writes its section of docs/performance.md, and keeps the raw figures in
+Prints the tables, writes its section of docs/internals/performance.md, and keeps the raw figures in
 build/bench/.
-  BENCH_QUICK=1     a short run, to see that everything works; docs/performance.md stays as it is
+  BENCH_QUICK=1     a short run, to see that everything works; docs/internals/performance.md stays as it is
   BENCH_KEYS=n      keys for LIST, idle memory and start-up (default 1,000,000)
   BENCH_ONLY=a,b    only these rows
 Exit code 0 when every row could be measured; a promise that is missed is no failure of this script.

@@ -1,4 +1,4 @@
-"""Tokens of a real OpenID provider; and the examples of docs/access.md, which need one."""
+"""Tokens of a real OpenID provider; and the examples of docs/guides/access.md, which need one."""
 
 import base64
 import json
@@ -168,7 +168,7 @@ def test_the_examples_of_the_manual(run, node, provider, tmp_path):
         s3.create_bucket(Bucket=bucket)
     s3.put_object(Bucket="photos", Key="public/cat.jpg", Body=b"cat")
     (tmp_path / "token.jwt").write_text(provider.token() + "\n")
-    page = pathlib.Path(ROOT, "docs", "access.md").read_text()
+    page = pathlib.Path(ROOT, "docs", "guides", "access.md").read_text()
     script = "".join(re.findall(r"```\n(.*?)```\n", page, re.DOTALL))
     script = script.replace("/var/lib/hamster", node.data_dir)
     script = script.replace("http://127.0.0.1:9000", node.endpoint)

@@ -50,7 +50,7 @@ def counted(hamster, operation):
 
 
 def test_the_manual_agrees():
-    with open(os.path.join(ROOT, "docs", "s3-api.md"), encoding="utf-8") as manual:
+    with open(os.path.join(ROOT, "docs", "reference", "s3-api.md"), encoding="utf-8") as manual:
         text = manual.read()
     offered = text[: text.index("## Signatures")]
     missing = [

@@ -24,7 +24,7 @@ SIZES = [10, 300_000, 8 << 20]
 
 def haproxy(home, port, target):
     """With the backend of the manual; the admin address has another path for checks."""
-    with open(os.path.join(ROOT, "docs", "monitoring.md"), encoding="utf-8") as manual:
+    with open(os.path.join(ROOT, "docs", "guides", "monitoring.md"), encoding="utf-8") as manual:
         backend = re.search(r"^backend hamster\n(?: .*\n)+", manual.read(), re.MULTILINE)[0]
     backend = re.sub(r"10\.0\.0\.\d:9000", f"127.0.0.1:{target.port}", backend)
     (home / "haproxy.cfg").write_text(

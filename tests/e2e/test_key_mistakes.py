@@ -144,7 +144,7 @@ def test_a_lost_master_key(tmp_path, node):  # noqa: F811
 
 
 def test_what_a_data_directory_gives_without_the_master_key(tmp_path, node):  # noqa: F811
-    """The table in docs/encryption.md."""
+    """The table in docs/guides/encryption.md."""
     node.start()
     make_bucket(node)
     assert put(node, "clear")[0] == 200

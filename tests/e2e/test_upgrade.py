@@ -1,4 +1,4 @@
-"""Nodes of the last release are upgraded as docs/upgrades.md says, one at a time, go back once, and are upgraded
+"""Nodes of the last release are upgraded as docs/guides/upgrades.md says, one at a time, go back once, and are upgraded
 again. Clients go on meanwhile, and nothing is lost or changed."""
 import os
 import subprocess
