@@ -24,8 +24,8 @@ SIZES = [10, 300_000, 8 << 20]
 
 def haproxy(home, port, target):
     """With the backend of the manual; the admin address has another path for checks."""
-    with open(os.path.join(ROOT, "docs", "guides", "monitoring.md"), encoding="utf-8") as manual:
-        backend = re.search(r"^backend hamster\n(?: .*\n)+", manual.read(), re.MULTILINE)[0]
+    with open(os.path.join(ROOT, "docs", "guides", "load-balancer.md"), encoding="utf-8") as page:
+        backend = re.search(r"^backend hamster\n(?: .*\n)+", page.read(), re.MULTILINE)[0]
     backend = re.sub(r"10\.0\.0\.\d:9000", f"127.0.0.1:{target.port}", backend)
     (home / "haproxy.cfg").write_text(
         "defaults\n mode http\n timeout connect 5s\n timeout client 60s\n timeout server 60s\n"

@@ -113,7 +113,7 @@ def test_space_comes_back(tmp_path):
 
 
 def bound(report):
-    """Of docs/guides/recovery.md: what the segments of a node occupy at most."""
+    """Of docs/guides/recover-node.md: what the segments of a node occupy at most."""
     share = report["disk_total_bytes"]
     large = min(max(share // 32, 16 * MIB), 256 * MIB)
     small = min(max(share // 64, 8 * MIB), 64 * MIB)
