@@ -4,7 +4,7 @@ hamster_room(access
             public.cc reach.cc refusal.cc values.cc
     DEPS hamster_base ext_boost_json)
 hamster_test(access
-    SOURCES condition_test.cc evaluate_test.cc model_test.cc policy_test.cc public_test.cc)
+    SOURCES condition_test.cc evaluate_test.cc testing/model_test.cc policy_test.cc public_test.cc)
 
 # It replaces operator new, which jemalloc does too: a program of its own.
 add_executable(access_heap_test heap_test.cc)

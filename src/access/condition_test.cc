@@ -2,7 +2,7 @@
 // https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements_condition_operators.html
 #include "access/condition.h"
 
-#include "access/scene.h"
+#include "access/testing/scene.h"
 
 namespace hamster::access {
 namespace {

@@ -5,7 +5,7 @@
 #include <array>
 #include <memory>
 
-#include "access/scene.h"
+#include "access/testing/scene.h"
 
 namespace hamster::access {
 namespace {

@@ -2,7 +2,7 @@
 #include <cstdlib>
 #include <new>
 
-#include "access/scene.h"
+#include "access/testing/scene.h"
 
 namespace {
 std::size_t allocations = 0;

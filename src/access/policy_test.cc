@@ -1,7 +1,7 @@
 // Documents that are policies, and what is said to those that are not.
 #include "access/policy.h"
 
-#include "access/scene.h"
+#include "access/testing/scene.h"
 
 namespace hamster::access {
 namespace {

@@ -1,7 +1,7 @@
 // https://docs.aws.amazon.com/AmazonS3/latest/userguide/access-control-block-public-access.html#access-control-block-public-access-policy-status
 #include "access/public.h"
 
-#include "access/scene.h"
+#include "access/testing/scene.h"
 
 namespace hamster::access {
 namespace {

@@ -10,9 +10,9 @@
 #include "iam/change.h"
 #include "iam/rules.h"
 #include "iam/web_token.h"
-#include "s3/built_in_policies.h"
-#include "s3/explain_access.h"
-#include "s3/principals.h"
+#include "s3/auth/built_in_policies.h"
+#include "s3/auth/explain_access.h"
+#include "s3/auth/principals.h"
 
 namespace hamster::admin {
 

@@ -23,12 +23,12 @@ std::string backup_progress(const Result<BackupReport>& report) {
                                         {"time", base::iso8601(report->stamp_ms)}});
 }
 
-Task<Result<std::string>> note_backup(Subject* subject, json::object body) {
+Task<Result<std::string>> note_backup(Backend* backend, json::object body) {
     const json::value* entry = body.if_contains("log_entry");
     if (entry == nullptr || !entry->is_int64()) {
         co_return fail(Code::kInvalid, R"(send a JSON object with "log_entry")");
     }
-    const auto written = subject->look_at_backup();
+    const auto written = backend->look_at_backup();
     if (!written || written->file.empty() ||
         std::cmp_not_equal(written->index, entry->get_int64())) {
         co_return fail(Code::kConflict, "it is not the last backup that this node wrote");
@@ -37,8 +37,8 @@ Task<Result<std::string>> note_backup(Subject* subject, json::object body) {
     proto::Backup& backup = *command.mutable_note_backup()->mutable_backup();
     backup.set_index(written->index);
     backup.set_state_ms(written->stamp_ms);
-    if (const proto::Node* self = subject->cluster().self()) backup.set_node(self->name());
-    auto answer = co_await subject->objects().router().system().propose(std::move(command));
+    if (const proto::Node* self = backend->cluster().self()) backup.set_node(self->name());
+    auto answer = co_await backend->objects().router().system().propose(std::move(command));
     if (!answer && answer.error().code != Code::kUnsupported) {
         co_return std::unexpected(answer.error());
     }
@@ -54,16 +54,16 @@ json::value time_of_change(const proto::BackupState::Change& change) {
 
 }  // namespace
 
-Task<Result<std::string>> perform_on_backup(Subject* subject, std::string path, json::object body) {
-    if (subject->state() == State::kStarting) {
+Task<Result<std::string>> perform_on_backup(Backend* backend, std::string path, json::object body) {
+    if (backend->state() == State::kStarting) {
         co_return fail(Code::kUnavailable, "the node is starting");
     }
-    if (path.ends_with("/look")) co_return backup_progress(subject->look_at_backup());
+    if (path.ends_with("/look")) co_return backup_progress(backend->look_at_backup());
     if (path.ends_with("/kept")) {
-        auto noted = co_await note_backup(subject, std::move(body));
+        auto noted = co_await note_backup(backend, std::move(body));
         co_return noted;
     }
-    CO_TRY(subject->begin_backup());
+    CO_TRY(backend->begin_backup());
     co_return std::string("{}");
 }
 

@@ -10,12 +10,12 @@
 #include <boost/json/value.hpp>
 #include <string>
 
-#include "admin/subject.h"
+#include "admin/backend.h"
 
 namespace hamster::admin {
 
-// `subject` outlives the task.
-runtime::Task<Result<std::string>> perform_on_backup(Subject* subject, std::string path,
+// `backend` outlives the task.
+runtime::Task<Result<std::string>> perform_on_backup(Backend* backend, std::string path,
                                                      boost::json::object body);
 // null: none is known.
 boost::json::value backup_status(const proto::BackupState& state);

@@ -11,7 +11,7 @@
 #include "admin/layout_api.h"
 #include "base/encoding.h"
 #include "base/node_names.h"
-#include "cluster/level_policy.h"
+#include "cluster/membership/level_policy.h"
 
 namespace hamster::admin {
 
@@ -161,7 +161,7 @@ Task<Result<std::string>> mint_token(cluster::Cluster* cluster, json::object bod
     const auto ttl_ms =
         ttl == nullptr ? cluster::kDefaultTokenLifeMs : ttl->to_number<std::uint64_t>(error);
     if (error) co_return fail(Code::kInvalid, "\"ttl_ms\" is not a number");
-    auto minted = co_await cluster->admission().mint(ttl_ms, cluster->address());
+    auto minted = co_await cluster->join_server().mint(ttl_ms, cluster->address());
     CO_TRY(minted);
     co_return json::serialize(
         json::object{{"token", minted->text}, {"expires", base::iso8601(minted->expires_ms)}});

@@ -201,7 +201,7 @@ Task<HttpAnswer> Control::handle(HttpRequest request) {
         co_return answer;
     }
     auto task = request.path.starts_with("/v1/losses")
-                    ? perform_on_losses(subject_, std::move(request.path), std::move(request.body))
+                    ? perform_on_losses(backend_, std::move(request.path), std::move(request.body))
                     : perform(std::move(request));
     auto performed = co_await std::move(task);
     if (!performed) co_return error_answer(performed.error());
@@ -210,26 +210,26 @@ Task<HttpAnswer> Control::handle(HttpRequest request) {
 
 Task<Result<std::string>> Control::perform(HttpRequest request) {
     if (request.path == "/v1/status") {
-        auto report = co_await subject_->report();
+        auto report = co_await backend_->report();
         CO_TRY_ASSIGN(const Report r, report);
         json::object answer = to_json(r);
-        answer["cluster"] = co_await cluster_status(&subject_->cluster());
+        answer["cluster"] = co_await cluster_status(&backend_->cluster());
         co_return json::serialize(answer);
     }
     if (is_cluster_change(request.path)) {
         CO_TRY_ASSIGN(json::object body, object_in(request.body));
-        auto changed = co_await change_cluster(&subject_->cluster(), request.path, std::move(body));
+        auto changed = co_await change_cluster(&backend_->cluster(), request.path, std::move(body));
         co_return changed;
     }
     if (request.path == "/v1/scrub") {
-        if (subject_->state() == State::kStarting) {
+        if (backend_->state() == State::kStarting) {
             co_return fail(Code::kUnavailable, "the node is starting");
         }
-        co_return json::serialize(json::object{{"scrub_passes", subject_->scrub_now()}});
+        co_return json::serialize(json::object{{"scrub_passes", backend_->scrub_now()}});
     }
     if (request.path.starts_with("/v1/metadata/backup")) {
         json::object body = object_in(request.body).value_or(json::object());
-        auto answered = co_await perform_on_backup(subject_, request.path, std::move(body));
+        auto answered = co_await perform_on_backup(backend_, request.path, std::move(body));
         co_return answered;
     }
     if (request.path.starts_with("/v1/retention") || request.path == "/v1/time/accept") {
@@ -238,22 +238,22 @@ Task<Result<std::string>> Control::perform(HttpRequest request) {
     }
     if (request.path == "/v1/objects/unsafe") {
         CO_TRY_ASSIGN(json::object body, object_in(request.body));
-        auto found = co_await unsafe_objects(&subject_->objects(), std::move(body));
+        auto found = co_await unsafe_objects(&backend_->objects(), std::move(body));
         co_return found;
     }
     if (is_about_access(request.path)) {
-        meta::Group* const group = &subject_->objects().router().system();
+        meta::Group* const group = &backend_->objects().router().system();
         json::object body;
         if (request.method == "POST") {
             CO_TRY_ASSIGN(body, object_in(request.body));
         }
         auto answered =
-            co_await perform_on_access(group, &subject_->pool(), subject_->identities().key_maker(),
+            co_await perform_on_access(group, &backend_->pool(), backend_->identities().key_maker(),
                                        std::move(request.path), std::move(body));
         co_return answered;
     }
     if (request.path.starts_with("/v1/settings")) {
-        meta::Group* const group = &subject_->objects().router().system();
+        meta::Group* const group = &backend_->objects().router().system();
         const bool changes = request.path == "/v1/settings/set";
         json::object body;
         if (changes) {
@@ -264,11 +264,11 @@ Task<Result<std::string>> Control::perform(HttpRequest request) {
         co_return answered;
     }
     if (request.path == "/v1/encryption") {
-        if (subject_->state() == State::kStarting) {
+        if (backend_->state() == State::kStarting) {
             co_return fail(Code::kUnavailable, "the node is starting");
         }
         CO_TRY_ASSIGN(json::object body, object_in(request.body));
-        auto changed = co_await change_encryption(subject_, std::move(body));
+        auto changed = co_await change_encryption(backend_, std::move(body));
         co_return changed;
     }
     if (request.path.starts_with("/v1/master-keys")) {
@@ -278,8 +278,8 @@ Task<Result<std::string>> Control::perform(HttpRequest request) {
     if (request.path == "/v1/rotation" || is_rotation(request.path)) {
         auto task =
             is_rotation(request.path)
-                ? begin_rotation(&subject_->cluster(), request.path)
-                : look_at_rotation(&subject_->cluster(), &subject_->objects().router().system());
+                ? begin_rotation(&backend_->cluster(), request.path)
+                : look_at_rotation(&backend_->cluster(), &backend_->objects().router().system());
         auto answered = co_await std::move(task);
         co_return answered;
     }
@@ -296,7 +296,7 @@ std::size_t Control::max_body_bytes(std::string_view path) const {
 
 Task<Result<std::string>> Control::perform_on_locks(HttpRequest request) {
     CO_TRY_ASSIGN(json::object body, object_in(request.body));
-    meta::Group* const group = &subject_->objects().router().system();
+    meta::Group* const group = &backend_->objects().router().system();
     if (request.path == "/v1/retention" || request.path == "/v1/retention/hold") {
         const auto read = request.path == "/v1/retention" ? retention_report : bucket_hold;
         Reader reader = [read, &body](const meta::View& view) { return read(view, body); };
@@ -309,31 +309,31 @@ Task<Result<std::string>> Control::perform_on_locks(HttpRequest request) {
 }
 
 Task<Result<std::string>> Control::perform_on_keys(HttpRequest request) {
-    if (subject_->state() == State::kStarting) {
+    if (backend_->state() == State::kStarting) {
         co_return fail(Code::kUnavailable, "the node is starting");
     }
     if (request.path == "/v1/master-keys") {
-        auto keys = co_await master_keys(subject_);
+        auto keys = co_await master_keys(backend_);
         co_return keys;
     }
     CO_TRY_ASSIGN(std::string name, string_field(request.body, "name"));
     CO_TRY_ASSIGN(const json::object body, object_in(request.body));
-    auto changed = co_await change_master_key(subject_, std::move(request.path), std::move(name),
+    auto changed = co_await change_master_key(backend_, std::move(request.path), std::move(name),
                                               is_true(body, "lost"));
     co_return changed;
 }
 
 Task<Result<std::string>> Control::read_apart(Reader reader) {
-    auto viewed = co_await subject_->objects().router().system().view();
+    auto viewed = co_await backend_->objects().router().system().view();
     CO_TRY(viewed);
     auto work = [&reader, &viewed] { return reader(*viewed); };
     auto answer =
-        co_await runtime::run_blocking(&subject_->pool(), work, runtime::WorkKind::kBackground);
+        co_await runtime::run_blocking(&backend_->pool(), work, runtime::WorkKind::kBackground);
     co_return answer;
 }
 
 Task<Result<std::string>> Control::change(std::string path, std::string name, KeyLimits limits) {
-    Identities& identities = subject_->identities();
+    Identities& identities = backend_->identities();
     if (path == "/v1/users/create" || path.starts_with("/v1/keys/create")) {
         auto task = path == "/v1/users/create" ? identities.create_user(name)
                                                : identities.create_key(name, std::move(limits));

@@ -18,8 +18,8 @@
 #include <string_view>
 #include <vector>
 
+#include "admin/backend.h"
 #include "admin/http_server.h"
-#include "admin/subject.h"
 
 namespace hamster::admin {
 
@@ -29,7 +29,7 @@ std::vector<std::string_view> control_changes();
 
 class Control final : public HttpHandler {
   public:
-    explicit Control(Subject* subject) : subject_(subject) {}
+    explicit Control(Backend* backend) : backend_(backend) {}
     runtime::Task<HttpAnswer> handle(HttpRequest request) override;
     [[nodiscard]] std::size_t max_body_bytes(std::string_view path) const override;
 
@@ -42,7 +42,7 @@ class Control final : public HttpHandler {
     runtime::Task<Result<std::string>> read_apart(Reader reader);
     runtime::Task<Result<std::string>> change(std::string path, std::string name, KeyLimits limits);
 
-    Subject* subject_;
+    Backend* backend_;
 };
 
 }  // namespace hamster::admin

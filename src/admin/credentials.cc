@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "s3/rights.h"
+#include "s3/auth/rights.h"
 
 namespace hamster::admin {
 

@@ -13,7 +13,7 @@
 #include "admin/identities.h"
 #include "admin/root_pairs.h"
 #include "meta/group.h"
-#include "s3/authenticator.h"
+#include "s3/auth/authenticator.h"
 
 namespace hamster::admin {
 

@@ -10,13 +10,13 @@
 #include <boost/json/object.hpp>
 #include <string>
 
-#include "admin/subject.h"
+#include "admin/backend.h"
 #include "base/result.h"
 #include "runtime/task.h"
 
 namespace hamster::admin {
 
-// `subject` outlives the task. Not while it is starting.
-runtime::Task<Result<std::string>> change_encryption(Subject* subject, boost::json::object body);
+// `backend` outlives the task. Not while it is starting.
+runtime::Task<Result<std::string>> change_encryption(Backend* backend, boost::json::object body);
 
 }  // namespace hamster::admin

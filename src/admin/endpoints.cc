@@ -80,8 +80,8 @@ std::string_view to_string(State state) {
     return "unknown";
 }
 
-Endpoints::Endpoints(Subject* subject)
-    : subject_(subject), gauges_(std::make_shared<Gauges>(subject->metrics())) {}
+Endpoints::Endpoints(Backend* backend)
+    : backend_(backend), gauges_(std::make_shared<Gauges>(backend->metrics())) {}
 
 Task<HttpAnswer> Endpoints::handle(HttpRequest request) {
     const bool is_known =
@@ -98,7 +98,7 @@ Task<HttpAnswer> Endpoints::handle(HttpRequest request) {
 }
 
 Task<HttpAnswer> Endpoints::metrics() {
-    auto report = co_await subject_->report();
+    auto report = co_await backend_->report();
     if (report) {  // otherwise the last values stay
         gauges_->uptime.set(as_gauge(report->uptime_s));
         gauges_->buckets.set(as_gauge(report->buckets));
@@ -117,19 +117,19 @@ Task<HttpAnswer> Endpoints::metrics() {
         gauges_->certificate_end.set(as_gauge(report->certificate_ends_ms / 1000));
         gauges_->rotating.set(report->is_rotating ? 1 : 0);
     }
-    const bool is_ready = subject_->state() == State::kServing && subject_->check_ready();
+    const bool is_ready = backend_->state() == State::kServing && backend_->check_ready();
     gauges_->ready.set(is_ready ? 1 : 0);
     HttpAnswer answer;
     answer.content_type = "text/plain; version=0.0.4; charset=utf-8";
-    answer.body = subject_->metrics().render();
+    answer.body = backend_->metrics().render();
     co_return answer;
 }
 
 // Would a restart help? A node whose log has failed answers 503, so that it is restarted or
 // replaced. What other nodes do, and a full disk, are no ill health.
 HttpAnswer Endpoints::health() {
-    if (subject_->state() == State::kStarting) return text(200, "ok");
-    const Result<void> checked = subject_->check_health();
+    if (backend_->state() == State::kStarting) return text(200, "ok");
+    const Result<void> checked = backend_->check_health();
     if (!checked) return text(503, "unhealthy: " + checked.error().context);
     return text(200, "ok");
 }
@@ -137,15 +137,15 @@ HttpAnswer Endpoints::health() {
 // Should clients be sent here? A full node stays ready: it still reads and deletes, and deleting is
 // how space comes back.
 HttpAnswer Endpoints::ready() {
-    const State state = subject_->state();
+    const State state = backend_->state();
     if (state != State::kServing) return text(503, std::string(to_string(state)));
-    const Result<void> healthy = subject_->check_health();
+    const Result<void> healthy = backend_->check_health();
     if (!healthy) return text(503, "unhealthy: " + healthy.error().context);
-    const Result<void> checked = subject_->check_ready();
+    const Result<void> checked = backend_->check_ready();
     if (!checked) {
         return text(503, "not ready: " + base::with_node_names(checked.error().context));
     }
-    return text(200, subject_->is_full() ? "ready, but full: writes answer 507" : "ready");
+    return text(200, backend_->is_full() ? "ready, but full: writes answer 507" : "ready");
 }
 
 }  // namespace hamster::admin

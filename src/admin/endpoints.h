@@ -2,14 +2,14 @@
 // here changes anything or shows a secret.
 #pragma once
 
+#include "admin/backend.h"
 #include "admin/http_server.h"
-#include "admin/subject.h"
 
 namespace hamster::admin {
 
 class Endpoints final : public HttpHandler {
   public:
-    explicit Endpoints(Subject* subject);
+    explicit Endpoints(Backend* backend);
     runtime::Task<HttpAnswer> handle(HttpRequest request) override;
 
   private:
@@ -17,7 +17,7 @@ class Endpoints final : public HttpHandler {
     HttpAnswer health();
     HttpAnswer ready();
 
-    Subject* subject_;
+    Backend* backend_;
     struct Gauges;
     std::shared_ptr<Gauges> gauges_;
 };

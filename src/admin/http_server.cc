@@ -7,7 +7,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
-#include "s3/http_parser.h"
+#include "s3/wire/http_parser.h"
 
 namespace hamster::admin {
 

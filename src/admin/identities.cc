@@ -8,7 +8,7 @@
 #include "admin/users_api.h"
 #include "crypto/sealed_for.h"
 #include "iam/rules.h"
-#include "meta/sealed_proposal.h"
+#include "meta/replica/sealed_proposal.h"
 
 namespace hamster::admin {
 

@@ -54,7 +54,7 @@ class Identities {
 
   private:
     runtime::Task<Result<void>> propose(proto::Command command);
-    // What holds something sealed: meta/sealed_proposal.h.
+    // What holds something sealed: meta/replica/sealed_proposal.h.
     runtime::Task<Result<void>> propose_sealed(std::function<proto::Command()> make);
     runtime::Task<Result<KeyPair>> create_key_for(proto::User user, KeyLimits limits = {});
 

@@ -13,7 +13,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "cluster/layout_keeper.h"
+#include "cluster/layout/layout_keeper.h"
 #include "proto/cluster.pb.h"
 #include "runtime/task.h"
 

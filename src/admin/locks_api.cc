@@ -9,8 +9,8 @@
 
 #include "base/dates.h"
 #include "base/encoding.h"
-#include "meta/held_buckets.h"
-#include "meta/object_lock.h"
+#include "meta/schema/held_buckets.h"
+#include "meta/schema/object_lock.h"
 
 namespace hamster::admin {
 

@@ -124,18 +124,18 @@ Task<Result<std::string>> take_piece(objects::Losses* losses, std::string body) 
 
 }  // namespace
 
-Task<Result<std::string>> perform_on_losses(Subject* subject, std::string path, std::string body) {
-    if (subject->state() == State::kStarting) {
+Task<Result<std::string>> perform_on_losses(Backend* backend, std::string path, std::string body) {
+    if (backend->state() == State::kStarting) {
         co_return fail(Code::kUnavailable, "the node is starting");
     }
-    objects::Losses* const losses = &subject->objects().losses();
+    objects::Losses* const losses = &backend->objects().losses();
     if (path == kPiecePath) {
         auto taken = co_await take_piece(losses, std::move(body));
         co_return taken;
     }
     CO_TRY_ASSIGN(const auto request, LossRequest::parse(body));
     // The record follows a report, which has brought this replica up to date if there is a leader.
-    const meta::View view = subject->objects().router().system().here();
+    const meta::View view = backend->objects().router().system().here();
     if (path == "/v1/losses") co_return list_losses(view, request);
     CO_TRY_ASSIGN(objects::VersionPlace place, request.version());
     if (path == "/v1/losses/accept") {
@@ -145,9 +145,9 @@ Task<Result<std::string>> perform_on_losses(Subject* subject, std::string path, 
     }
     CO_TRY_ASSIGN(const std::uint64_t size, request.number("size"));
     CO_TRY_ASSIGN(auto key, request.clients_key());
-    CO_TRY_ASSIGN(const bool encrypts_all, subject->key_ring().encrypts_all(view));
+    CO_TRY_ASSIGN(const bool encrypts_all, backend->key_ring().encrypts_all(view));
     if (encrypts_all) {
-        auto prepared = co_await subject->key_ring().prepare(view);
+        auto prepared = co_await backend->key_ring().prepare(view);
         CO_TRY(prepared);
     }
     const auto step = co_await losses->begin_put_back(std::move(place), size, std::move(key));

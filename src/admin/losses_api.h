@@ -16,7 +16,7 @@
 #include <string>
 #include <string_view>
 
-#include "admin/subject.h"
+#include "admin/backend.h"
 #include "base/result.h"
 #include "objects/file_feed.h"
 #include "runtime/task.h"
@@ -26,8 +26,8 @@ namespace hamster::admin {
 inline constexpr std::string_view kPiecePath = "/v1/losses/piece";
 inline constexpr std::size_t kMaxPieceBodyBytes = objects::FileFeed::kPieceBytes + 1024;
 
-// `subject` outlives the task. kInvalid: the body makes no sense.
-runtime::Task<Result<std::string>> perform_on_losses(Subject* subject, std::string path,
+// `backend` outlives the task. kInvalid: the body makes no sense.
+runtime::Task<Result<std::string>> perform_on_losses(Backend* backend, std::string path,
                                                      std::string body);
 
 }  // namespace hamster::admin

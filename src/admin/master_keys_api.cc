@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "base/encoding.h"
-#include "objects/key_ring.h"
+#include "keys/key_ring.h"
 #include "s3/ops/encryption.h"
 
 namespace hamster::admin {
@@ -41,7 +41,7 @@ Task<LockedElsewhere> locked_elsewhere(cluster::Cluster* cluster) {
     co_return out;
 }
 
-json::object to_json(const proto::MasterKey& key, const objects::KeySurvey& here,
+json::object to_json(const proto::MasterKey& key, const keys::KeySurvey& here,
                      const LockedElsewhere& elsewhere) {
     std::uint64_t all = 0;
     std::uint64_t locked_bodies = 0;
@@ -49,7 +49,7 @@ json::object to_json(const proto::MasterKey& key, const objects::KeySurvey& here
     std::string locked;
     for (const auto& version : key.versions()) {
         all += version.bodies();
-        const objects::LockedVersion* const own = here.find(key.name(), version.number());
+        const keys::LockedVersion* const own = here.find(key.name(), version.number());
         const auto other = elsewhere.find({key.name(), version.number()});
         if (own == nullptr && other == elsewhere.end()) continue;
         locked = own != nullptr ? own->why : other->second;
@@ -73,10 +73,10 @@ json::object to_json(const proto::MasterKey& key, const objects::KeySurvey& here
 }
 
 // Not for a loop.
-Result<std::string> list_keys(const meta::View& view, const objects::KeyRing& ring,
+Result<std::string> list_keys(const meta::View& view, const keys::KeyRing& ring,
                               const LockedElsewhere& elsewhere) {
     TRY_ASSIGN(const auto keys, view.master_keys());
-    TRY_ASSIGN(const objects::KeySurvey here, ring.survey(view));
+    TRY_ASSIGN(const keys::KeySurvey here, ring.survey(view));
     json::array out;
     for (const proto::MasterKey& key : keys) {
         if (!key.versions().empty()) out.push_back(to_json(key, here, elsewhere));
@@ -93,7 +93,7 @@ Result<void> check_name(const std::string& name) {
 }
 
 // A node that is down is not asked: it says what it lacks when it is back.
-Task<Result<void>> judge_nodes(cluster::Cluster* cluster, const objects::KeyRing* ring) {
+Task<Result<void>> judge_nodes(cluster::Cluster* cluster, const keys::KeyRing* ring) {
     if (ring->wrapper() == nullptr) co_return Result<void>{};
     auto asked = co_await cluster->keeper().status();
     CO_TRY_ASSIGN(const proto::ClusterStatus status, asked);
@@ -117,15 +117,15 @@ Task<Result<void>> judge_nodes(cluster::Cluster* cluster, const objects::KeyRing
 }
 
 // Any node may be the one that seals the bodies again. What this node lacks, its ring says.
-Task<Result<void>> judge_old_versions(Subject* subject, std::string name) {
-    const LockedElsewhere elsewhere = co_await locked_elsewhere(&subject->cluster());
-    const meta::View view = subject->objects().router().system().here();
+Task<Result<void>> judge_old_versions(Backend* backend, std::string name) {
+    const LockedElsewhere elsewhere = co_await locked_elsewhere(&backend->cluster());
+    const meta::View view = backend->objects().router().system().here();
     CO_TRY_ASSIGN(const auto key, view.master_key(name));
     if (!key) co_return Result<void>{};
     for (const auto& version : key->versions()) {
         const auto other = elsewhere.find({name, version.number()});
         if (other == elsewhere.end() || version.bodies() == 0) continue;
-        if (!subject->key_ring().is_open(version)) continue;
+        if (!backend->key_ring().is_open(version)) continue;
         co_return fail(Code::kPrecondition,
                        fmt::format("the key cannot be rotated: {}. Start that node with the same "
                                    "-old-master-key as this one",
@@ -136,29 +136,29 @@ Task<Result<void>> judge_old_versions(Subject* subject, std::string name) {
 
 }  // namespace
 
-Task<Result<std::string>> master_keys(Subject* subject) {
-    const LockedElsewhere elsewhere = co_await locked_elsewhere(&subject->cluster());
-    auto viewed = co_await subject->objects().router().system().view();
+Task<Result<std::string>> master_keys(Backend* backend) {
+    const LockedElsewhere elsewhere = co_await locked_elsewhere(&backend->cluster());
+    auto viewed = co_await backend->objects().router().system().view();
     CO_TRY(viewed);
-    const objects::KeyRing* const ring = &subject->key_ring();
+    const keys::KeyRing* const ring = &backend->key_ring();
     auto work = [&viewed, ring, &elsewhere] { return list_keys(*viewed, *ring, elsewhere); };
     auto listed =
-        co_await runtime::run_blocking(&subject->pool(), work, runtime::WorkKind::kBackground);
+        co_await runtime::run_blocking(&backend->pool(), work, runtime::WorkKind::kBackground);
     co_return listed;
 }
 
-Task<Result<std::string>> change_master_key(Subject* subject, std::string path, std::string name,
+Task<Result<std::string>> change_master_key(Backend* backend, std::string path, std::string name,
                                             bool is_lost) {
-    objects::KeyRing* const ring = &subject->key_ring();
+    keys::KeyRing* const ring = &backend->key_ring();
     const std::string_view change = std::string_view(path).substr(kPath.size());
     if (change == "create") {
         CO_TRY(check_name(name));
     }
     if (change == "create" || change == "rotate") {
-        const auto judged = co_await judge_nodes(&subject->cluster(), ring);
+        const auto judged = co_await judge_nodes(&backend->cluster(), ring);
         CO_TRY(judged);
         if (change == "rotate" && !is_lost) {
-            const auto opens = co_await judge_old_versions(subject, name);
+            const auto opens = co_await judge_old_versions(backend, name);
             CO_TRY(opens);
         }
         auto task = change == "create" ? ring->create(std::move(name))
@@ -170,7 +170,7 @@ Task<Result<std::string>> change_master_key(Subject* subject, std::string path, 
     proto::Command command;
     command.mutable_disable_master_key()->set_name(name);
     command.mutable_disable_master_key()->set_disabled(change == "disable");
-    auto proposed = co_await subject->objects().router().system().propose(std::move(command));
+    auto proposed = co_await backend->objects().router().system().propose(std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     if (answer.status() == proto::Answer::OK) co_return std::string("{}");
     co_return fail(Code::kNotFound, answer.detail());

@@ -18,16 +18,16 @@
 #include <string>
 #include <string_view>
 
-#include "admin/subject.h"
+#include "admin/backend.h"
 #include "base/result.h"
 #include "runtime/task.h"
 
 namespace hamster::admin {
 
-// `subject` outlives the tasks, and is not starting.
-runtime::Task<Result<std::string>> master_keys(Subject* subject);
+// `backend` outlives the tasks, and is not starting.
+runtime::Task<Result<std::string>> master_keys(Backend* backend);
 // kPrecondition: a node could not open the new key, or the old one.
-runtime::Task<Result<std::string>> change_master_key(Subject* subject, std::string path,
+runtime::Task<Result<std::string>> change_master_key(Backend* backend, std::string path,
                                                      std::string name, bool is_lost);
 
 }  // namespace hamster::admin

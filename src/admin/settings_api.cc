@@ -4,7 +4,7 @@
 #include <string_view>
 #include <utility>
 
-#include "s3/ops/bucket_ownership.h"
+#include "s3/ops/bucket/bucket_ownership.h"
 
 namespace hamster::admin {
 

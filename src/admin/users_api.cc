@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/encoding.h"
-#include "meta/level.h"
+#include "meta/schema/level.h"
 
 namespace hamster::admin {
 

@@ -7,7 +7,7 @@
 
 #include "base/result.h"
 #include "iam/fault.h"
-#include "meta/view.h"
+#include "meta/view/view.h"
 #include "proto/commands.pb.h"
 
 namespace hamster::admin {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/property_test.h"
+#include "base/testing/property.h"
 
 namespace hamster::base {
 namespace {

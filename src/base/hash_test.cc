@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/hash_kernel.h"
-#include "base/property_test.h"
+#include "base/testing/property.h"
 
 namespace hamster::base {
 namespace {

@@ -23,8 +23,8 @@ struct Flag {
 };
 
 class Args;
-struct Console;
-using Run = int (*)(const Args& args, Console& console);
+struct Terminal;
+using Run = int (*)(const Args& args, Terminal& terminal);
 
 struct Verb {
     std::string_view path;      // "init", "user create"; none begins with another one

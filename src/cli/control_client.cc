@@ -105,8 +105,8 @@ Result<json::object> ask_node(const std::string& data_dir, const std::string& me
     return answer.get_object();
 }
 
-int report_failure(Console& console, const Error& error) {
-    return report_error(console, error,
+int report_failure(Terminal& terminal, const Error& error) {
+    return report_error(terminal, error,
                         error.code == Code::kUnavailable ? kExitNotRunning : kExitFailed);
 }
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "cli/console.h"
+#include "cli/terminal.h"
 
 namespace hamster::cli {
 
@@ -23,6 +23,6 @@ Result<boost::json::object> ask_node(const std::string& data_dir, const std::str
                                      const std::string& path, const boost::json::object& body);
 
 // Says what went wrong; the exit code, which is another one when no node is running.
-int report_failure(Console& console, const Error& error);
+int report_failure(Terminal& terminal, const Error& error);
 
 }  // namespace hamster::cli

@@ -6,7 +6,7 @@
 #include <map>
 #include <vector>
 
-#include "cli/console.h"
+#include "cli/terminal.h"
 
 namespace hamster::cli {
 

@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 
-#include "cli/key_program.h"
-#include "cli/key_vault.h"
 #include "crypto/wipe.h"
+#include "keys/key_program.h"
+#include "keys/key_vault.h"
 #include "runtime/real/text_file.h"
 
 namespace hamster::cli {
@@ -36,17 +36,17 @@ constexpr std::array<Kind, 3> kKinds{{{"file", "master-key-file"},
                                       {"command", "master-key-command"},
                                       {"vault", "master-key-vault"}}};
 
-Result<Wrapper> make(std::string_view kind, const std::string& value, VaultRole role,
-                     const Console& console, crypto::KeySource* random) {
+Result<Wrapper> make(std::string_view kind, const std::string& value, keys::VaultRole role,
+                     const Terminal& terminal, crypto::KeySource* random) {
     if (kind == "file") return from_file(value, random);
-    if (kind == "command") return make_key_program(value, role == VaultRole::kPresent);
-    TRY_ASSIGN(VaultSettings settings, vault_settings(value, role, console));
-    return make_key_vault(std::move(settings));
+    if (kind == "command") return keys::make_key_program(value, role == keys::VaultRole::kPresent);
+    TRY_ASSIGN(keys::VaultSettings settings, keys::vault_settings(value, role, terminal.env));
+    return keys::make_key_vault(std::move(settings));
 }
 
 }  // namespace
 
-Result<crypto::KeyWrappers> first_key_wrappers(const Args& args, const Console& console,
+Result<crypto::KeyWrappers> first_key_wrappers(const Args& args, const Terminal& terminal,
                                                crypto::KeySource* random) {
     crypto::KeyWrappers out;
     for (const auto& [name, flag] : kKinds) {
@@ -57,21 +57,22 @@ Result<crypto::KeyWrappers> first_key_wrappers(const Args& args, const Console& 
                         "give one of -master-key-file, -master-key-command and -master-key-vault; "
                         "the one before it with -old-master-key");
         }
-        auto made = make(name, *value, VaultRole::kPresent, console, random);
+        auto made = make(name, *value, keys::VaultRole::kPresent, terminal, random);
         if (!made) return fail(std::move(made).error(), fmt::format("-{}", flag));
         out.present = std::move(*made);
     }
     return out;
 }
 
-Result<crypto::KeyWrappers> key_wrappers(const Args& args, const Console& console,
+Result<crypto::KeyWrappers> key_wrappers(const Args& args, const Terminal& terminal,
                                          crypto::KeySource* random) {
-    TRY_ASSIGN(crypto::KeyWrappers out, first_key_wrappers(args, console, random));
+    TRY_ASSIGN(crypto::KeyWrappers out, first_key_wrappers(args, terminal, random));
     const auto old = args.value("old-master-key");
     if (!old) return out;
     for (const auto& [name, flag] : kKinds) {
         if (!old->starts_with(fmt::format("{}:", name))) continue;
-        auto made = make(name, old->substr(name.size() + 1), VaultRole::kOld, console, random);
+        auto made =
+            make(name, old->substr(name.size() + 1), keys::VaultRole::kOld, terminal, random);
         if (!made) return fail(std::move(made).error(), "-old-master-key");
         out.older.push_back(std::move(*made));
         return out;

@@ -10,16 +10,16 @@
 
 namespace hamster::cli {
 
-int work_on(const std::string& data_dir, Absent absent, Console& console,
+int work_on(const std::string& data_dir, Absent absent, Terminal& terminal,
             const std::function<runtime::Task<int>(runtime::World*)>& work) {
     const auto ours = check_ownership(data_dir);
-    if (!ours) return report_error(console, ours.error());
+    if (!ours) return report_error(terminal, ours.error());
     runtime::real::Options options;
     options.data_dir = data_dir;
     options.create_data_dir = absent == Absent::kCreate;
     options.io_loops = 1;
     const auto loops = runtime::real::Loops::create(options);
-    if (!loops) return report_error(console, loops.error());
+    if (!loops) return report_error(terminal, loops.error());
     return (*loops)->run(work(&(*loops)->control()), [](int) { ::_exit(kExitFailed); });
 }
 

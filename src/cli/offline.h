@@ -4,7 +4,7 @@
 #include <functional>
 #include <string>
 
-#include "cli/console.h"
+#include "cli/terminal.h"
 #include "runtime/world.h"
 
 namespace hamster::cli {
@@ -12,7 +12,7 @@ namespace hamster::cli {
 enum class Absent { kRefuse, kCreate };
 
 // Runs `work`, which answers the exit code. Before it, whether this user may use the directory.
-int work_on(const std::string& data_dir, Absent absent, Console& console,
+int work_on(const std::string& data_dir, Absent absent, Terminal& terminal,
             const std::function<runtime::Task<int>(runtime::World*)>& work);
 
 // Lines that say how to start the node of this directory.

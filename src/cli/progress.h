@@ -11,8 +11,8 @@
 
 #include "base/result.h"
 #include "cli/args.h"
-#include "cli/console.h"
 #include "cli/json_fields.h"
+#include "cli/terminal.h"
 
 namespace hamster::cli {
 
@@ -22,22 +22,22 @@ inline constexpr int kMaxFailures = 60;  // looks in a row: the node restarts, o
 // One line, written over again on a terminal.
 class ProgressLine {
   public:
-    explicit ProgressLine(Console* console)
-        : console_(console), is_terminal_(::isatty(STDERR_FILENO) == 1) {}
+    explicit ProgressLine(Terminal* terminal)
+        : terminal_(terminal), is_terminal_(::isatty(STDERR_FILENO) == 1) {}
     void show(const std::string& text) {
         if (is_terminal_) {
-            console_->err << "\r\x1b[K" << text << std::flush;
+            terminal_->err << "\r\x1b[K" << text << std::flush;
         } else if (text != shown_) {
-            console_->err << text << "\n" << std::flush;
+            terminal_->err << text << "\n" << std::flush;
         }
         shown_ = text;
     }
     void end() {
-        if (is_terminal_ && !shown_.empty()) console_->err << "\n";
+        if (is_terminal_ && !shown_.empty()) terminal_->err << "\n";
     }
 
   private:
-    Console* console_;
+    Terminal* terminal_;
     bool is_terminal_;
     std::string shown_;
 };
@@ -45,8 +45,8 @@ class ProgressLine {
 // Looks again and again until `step` says that it is done; its answer then. Failures are borne for
 // a while.
 template <class Step>
-Result<boost::json::object> watch(const Args& args, Console& console, Step step) {
-    ProgressLine line(&console);
+Result<boost::json::object> watch(const Args& args, Terminal& terminal, Step step) {
+    ProgressLine line(&terminal);
     for (int failures = 0;;) {
         Result<boost::json::object> looked = step(args, line);
         if (looked && bool_of(*looked, "done")) {

@@ -34,10 +34,10 @@ Task<Result<std::string>> fetch_from_provider(http::ClientOptions options, runti
 
 }  // namespace
 
-Result<iam::Fetch> provider_fetch(const Args& args, const Console& console) {
+Result<iam::Fetch> provider_fetch(const Args& args, const Terminal& terminal) {
     http::ClientOptions options;
     options.ca_path = args.value("oidc-ca").value_or("");
-    options.proxies = http::Proxies::from(console.env);
+    options.proxies = http::Proxies::from(terminal.env);
     if (!options.ca_path.empty()) {
         const auto usable = runtime::real::check_ca_file(options.ca_path);
         if (!usable) return fail(usable.error(), "-oidc-ca");

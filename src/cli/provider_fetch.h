@@ -2,11 +2,11 @@
 #pragma once
 
 #include "cli/args.h"
-#include "cli/console.h"
+#include "cli/terminal.h"
 #include "iam/provider_keys.h"
 
 namespace hamster::cli {
 
-Result<iam::Fetch> provider_fetch(const Args& args, const Console& console);
+Result<iam::Fetch> provider_fetch(const Args& args, const Terminal& terminal);
 
 }  // namespace hamster::cli

@@ -4,11 +4,11 @@
 #include <string>
 #include <string_view>
 
-#include "cli/console.h"
+#include "cli/terminal.h"
 
 namespace hamster::cli {
 
 // `question` ends with "[y/N] ". No without a terminal, and then says which flag agrees.
-bool agrees(const std::string& question, std::string_view flag, Console& console);
+bool agrees(const std::string& question, std::string_view flag, Terminal& terminal);
 
 }  // namespace hamster::cli

@@ -13,8 +13,8 @@ namespace hamster::cli {
 
 namespace {
 
-int usage_error(Console& console, const Error& error, std::string_view help) {
-    console.err << fmt::format("hamster: {}\nSee `{}`.\n", error.context, help);
+int usage_error(Terminal& terminal, const Error& error, std::string_view help) {
+    terminal.err << fmt::format("hamster: {}\nSee `{}`.\n", error.context, help);
     return kExitUsage;
 }
 
@@ -26,9 +26,9 @@ bool asks_for_help(std::span<const std::string> words) {
     return false;
 }
 
-int help(std::span<const std::string> words, Console& console) {
+int help(std::span<const std::string> words, Terminal& terminal) {
     if (words.empty() || words[0] == "help") {
-        console.out << overview(verbs());
+        terminal.out << overview(verbs());
         return kExitOk;
     }
     // Of a group such as `user`: every verb in it.
@@ -36,61 +36,61 @@ int help(std::span<const std::string> words, Console& console) {
     const std::string group = fmt::format("{} ", fmt::join(words, " "));
     for (const Verb& verb : verbs()) {
         if (verb.path.starts_with(group)) {
-            console.out << (is_group ? "\n" : "") << help_of(verb);
+            terminal.out << (is_group ? "\n" : "") << help_of(verb);
             is_group = true;
         }
     }
     if (is_group) return kExitOk;
     const auto match = find_verb(verbs(), words);
-    if (!match) return usage_error(console, match.error(), "hamster help");
-    console.out << help_of(*match->verb);
+    if (!match) return usage_error(terminal, match.error(), "hamster help");
+    terminal.out << help_of(*match->verb);
     return kExitOk;
 }
 
 }  // namespace
 
-int run(const std::vector<std::string>& words, Console& console) {
+int run(const std::vector<std::string>& words, Terminal& terminal) {
     const std::span<const std::string> all(words);
     if (words.empty()) {
-        console.err << overview(verbs());
+        terminal.err << overview(verbs());
         return kExitUsage;
     }
     if (words[0] == "help" || words[0] == "-h" || words[0] == "-help" || words[0] == "--help") {
-        return help(all.subspan(1), console);
+        return help(all.subspan(1), terminal);
     }
     if (words[0] == "-version" || words[0] == "--version") {
-        return run({"version"}, console);
+        return run({"version"}, terminal);
     }
     const auto match = find_verb(verbs(), all);
-    if (!match) return usage_error(console, match.error(), "hamster help");
+    if (!match) return usage_error(terminal, match.error(), "hamster help");
     const auto rest = all.subspan(match->words);
     if (asks_for_help(rest)) {
-        console.out << help_of(*match->verb);
+        terminal.out << help_of(*match->verb);
         return kExitOk;
     }
     const auto args = parse(*match->verb, rest);
     if (!args) {
-        return usage_error(console, args.error(),
+        return usage_error(terminal, args.error(),
                            fmt::format("hamster help {}", match->verb->path));
     }
-    return match->verb->run(*args, console);
+    return match->verb->run(*args, terminal);
 }
 
-int run_completion(const Args& args, Console& console) {
+int run_completion(const Args& args, Terminal& terminal) {
     const auto script = completion(verbs(), args.operands()[0]);
     if (!script) {
-        console.err << "hamster: there are completions for bash, zsh and fish\n";
+        terminal.err << "hamster: there are completions for bash, zsh and fish\n";
         return kExitUsage;
     }
-    console.out << *script;
+    terminal.out << *script;
     return kExitOk;
 }
 
-int run_version(const Args& args, Console& console) {
+int run_version(const Args& args, Terminal& terminal) {
     if (args.is_on("json")) {
-        console.out << fmt::format("{{\"version\":\"{}\"}}\n", node::version());
+        terminal.out << fmt::format("{{\"version\":\"{}\"}}\n", node::version());
     } else {
-        console.out << fmt::format("hamster {}\n", node::version());
+        terminal.out << fmt::format("hamster {}\n", node::version());
     }
     return kExitOk;
 }

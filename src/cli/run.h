@@ -4,11 +4,11 @@
 #include <string>
 #include <vector>
 
-#include "cli/console.h"
+#include "cli/terminal.h"
 
 namespace hamster::cli {
 
 // `words` are those after the program's name; answers the exit code.
-int run(const std::vector<std::string>& words, Console& console);
+int run(const std::vector<std::string>& words, Terminal& terminal);
 
 }  // namespace hamster::cli

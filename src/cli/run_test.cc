@@ -21,8 +21,8 @@ struct Outcome {
 Outcome type(const std::vector<std::string>& words) {
     std::ostringstream out;
     std::ostringstream err;
-    Console console{out, err, no_environment};
-    const int code = run(words, console);
+    Terminal terminal{out, err, no_environment};
+    const int code = run(words, terminal);
     return {code, out.str(), err.str()};
 }
 

@@ -9,13 +9,13 @@
 
 #include "base/encoding.h"
 #include "base/log.h"
-#include "cli/bench_options.h"
+#include "bench/options.h"
 #include "cli/control_client.h"
 #include "cli/root_key_file.h"
-#include "cluster/labels.h"
-#include "meta/lifecycle.h"
+#include "cluster/membership/labels.h"
+#include "meta/schema/lifecycle.h"
 #include "runtime/real/network.h"
-#include "s3/address.h"
+#include "s3/front/address.h"
 
 namespace hamster::cli {
 
@@ -24,8 +24,8 @@ namespace {
 constexpr std::uint64_t kAdminPortStep = 1000;
 constexpr std::uint64_t kHighestPort = 65535;
 
-std::string env_or_empty(const Console& console, const char* name) {
-    const char* value = console.env(name);
+std::string env_or_empty(const Terminal& terminal, const char* name) {
+    const char* value = terminal.env(name);
     return value == nullptr ? std::string() : std::string(value);
 }
 
@@ -87,9 +87,9 @@ Result<std::vector<access::AddressRange>> trusted_proxies(std::string_view text)
 
 }  // namespace
 
-Result<void> set_up_log(const Args& args, const Console& console) {
+Result<void> set_up_log(const Args& args, const Terminal& terminal) {
     TRY_ASSIGN(const base::LogLevel level, log_level(args.at("log-level")));
-    const std::string format = env_or_empty(console, "HAMSTER_LOG_FORMAT");
+    const std::string format = env_or_empty(terminal, "HAMSTER_LOG_FORMAT");
     if (!format.empty() && format != "json" && format != "human") {
         return fail(Code::kInvalid, "HAMSTER_LOG_FORMAT is json or human");
     }
@@ -116,7 +116,7 @@ Result<node::Options> node_options(const Args& args) {
     return options;
 }
 
-Result<node::Options> serve_options(const Args& args, const Console& console) {
+Result<node::Options> serve_options(const Args& args, const Terminal& terminal) {
     TRY_ASSIGN(node::Options options, node_options(args));
     options.replaces = args.value("replaces").value_or("");
     if (!options.replaces.empty() && !args.was_given("token")) {
@@ -138,8 +138,8 @@ Result<node::Options> serve_options(const Args& args, const Console& console) {
         options.root = pairs->front();
         if (pairs->size() > 1) options.second_root = pairs->back();
     } else {
-        options.root = {env_or_empty(console, "HAMSTER_ACCESS_KEY_ID"),
-                        env_or_empty(console, "HAMSTER_SECRET_ACCESS_KEY")};
+        options.root = {env_or_empty(terminal, "HAMSTER_ACCESS_KEY_ID"),
+                        env_or_empty(terminal, "HAMSTER_SECRET_ACCESS_KEY")};
     }
     TRY(admin::check_root_credential(options.root.access_key_id, options.root.secret_access_key));
     if (const std::string region = args.value("region").value_or(""); !region.empty()) {

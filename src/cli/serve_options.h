@@ -4,17 +4,17 @@
 
 #include "base/result.h"
 #include "cli/args.h"
-#include "cli/console.h"
+#include "cli/terminal.h"
 #include "node/node.h"
 
 namespace hamster::cli {
 
 // -log-level and HAMSTER_LOG_FORMAT.
-Result<void> set_up_log(const Args& args, const Console& console);
+Result<void> set_up_log(const Args& args, const Terminal& terminal);
 
 // What a node says about itself; only what is given on the command line.
 Result<node::Options> node_options(const Args& args);
 
-Result<node::Options> serve_options(const Args& args, const Console& console);
+Result<node::Options> serve_options(const Args& args, const Terminal& terminal);
 
 }  // namespace hamster::cli

@@ -1,8 +1,23 @@
 hamster_room(cluster
-    SOURCES admission.cc cluster.cc doubles.cc encryption_verbs.cc epoch.cc homecoming.cc join.cc keeper.cc keeper_return.cc keeper_verbs.cc labels.cc layout_facts.cc level_keeper.cc level_policy.cc
-            layout_keeper.cc layout_policy.cc layout_verbs.cc links.cc mistaken.cc mixup_keeper.cc policy.cc port.cc root_keys.cc roster.cc
-            rotation_keeper.cc rotation_part.cc rotation_policy.cc secrets.cc
-            sightings.cc spread.cc state_keeper.cc state_policy.cc survey.cc topology.cc trust.cc
+    SOURCES
+        cluster.cc
+        layout/encryption_verbs.cc layout/layout_facts.cc layout/layout_keeper.cc layout/layout_policy.cc
+        layout/layout_verbs.cc
+        membership/duplicate_nodes.cc membership/epoch.cc membership/homecoming.cc membership/join.cc
+        membership/join_server.cc membership/keeper.cc membership/keeper_return.cc membership/keeper_verbs.cc
+        membership/labels.cc membership/level_keeper.cc membership/level_policy.cc membership/mixup_keeper.cc
+        membership/spread.cc membership/state_keeper.cc membership/state_policy.cc membership/survey.cc
+        membership/topology.cc membership/voter_policy.cc membership/wrong_cluster.cc
+        transport/links.cc transport/port.cc transport/roster.cc transport/sightings.cc
+        trust/root_keys.cc trust/rotation_keeper.cc trust/rotation_part.cc trust/rotation_policy.cc
+        trust/secrets.cc trust/trust.cc
     DEPS hamster_meta hamster_placement hamster_rpc hamster_objects)
-hamster_test(cluster SOURCES epoch_test.cc labels_test.cc layout_facts_test.cc layout_keeper_test.cc
-    layout_policy_test.cc level_policy_test.cc mixup_keeper_test.cc policy_test.cc rotation_policy_test.cc secrets_test.cc sightings_test.cc state_policy_test.cc topology_test.cc DEPS ext_rapidcheck)
+hamster_test(cluster
+    SOURCES
+        layout/layout_facts_test.cc layout/layout_keeper_test.cc layout/layout_policy_test.cc
+        membership/epoch_test.cc membership/labels_test.cc membership/level_policy_test.cc
+        membership/mixup_keeper_test.cc membership/state_policy_test.cc membership/topology_test.cc
+        membership/voter_policy_test.cc
+        transport/sightings_test.cc
+        trust/rotation_policy_test.cc trust/secrets_test.cc
+    DEPS ext_rapidcheck)

@@ -134,8 +134,8 @@ void Cluster::on_change() {
 Result<void> Cluster::open(proto::Node self, Host host) {
     HAMSTER_ASSERT(replica_ != nullptr);
     address_ = self.address();
-    admission_ = std::make_unique<Admission>(control_, keys_, replica_, secrets_->ring(),
-                                             &homecoming_.epoch());
+    join_server_ = std::make_unique<JoinServer>(control_, keys_, replica_, secrets_->ring(),
+                                                &homecoming_.epoch());
     links_.set_mark(host.seeker_mark);
     homecoming_.watch(
         [this, call = host.on_superseded] {
@@ -145,7 +145,7 @@ Result<void> Cluster::open(proto::Node self, Host host) {
         [this] { return replica_->here().times().value_or(meta::View::Times{}).changed_ms; });
     keeper_ = std::make_unique<Keeper>(control_, replica_, &links_, &roster_, &homecoming_,
                                        std::move(self), std::move(host));
-    port_ = std::make_unique<Port>(control_, &links_, admission_.get());
+    port_ = std::make_unique<Port>(control_, &links_, join_server_.get());
     rotation_part_ =
         std::make_unique<RotationPart>(control_, keys_, replica_, &links_, secrets_, self_);
     rotation_ =

@@ -6,15 +6,15 @@
 #include <string>
 
 #include "base/result.h"
-#include "cluster/admission.h"
-#include "cluster/keeper.h"
-#include "cluster/links.h"
-#include "cluster/port.h"
-#include "cluster/roster.h"
-#include "cluster/rotation_keeper.h"
-#include "cluster/rotation_part.h"
-#include "cluster/secrets.h"
-#include "cluster/trust.h"
+#include "cluster/membership/join_server.h"
+#include "cluster/membership/keeper.h"
+#include "cluster/transport/links.h"
+#include "cluster/transport/port.h"
+#include "cluster/transport/roster.h"
+#include "cluster/trust/rotation_keeper.h"
+#include "cluster/trust/rotation_part.h"
+#include "cluster/trust/secrets.h"
+#include "cluster/trust/trust.h"
 
 namespace hamster::cluster {
 
@@ -42,7 +42,7 @@ class Cluster {
     [[nodiscard]] const Roster& roster() const { return roster_; }
     [[nodiscard]] Homecoming& homecoming() { return homecoming_; }
     [[nodiscard]] Keeper& keeper() { return *keeper_; }
-    [[nodiscard]] Admission& admission() { return *admission_; }
+    [[nodiscard]] JoinServer& join_server() { return *join_server_; }
     // Of the cluster secret and the CA; after open().
     [[nodiscard]] RotationPart& rotation() { return *rotation_part_; }
     // ms since 1970; 0: it is not known yet.
@@ -80,7 +80,7 @@ class Cluster {
     Homecoming homecoming_;
     Links links_;
     meta::Replica* replica_ = nullptr;
-    std::unique_ptr<Admission> admission_;
+    std::unique_ptr<JoinServer> join_server_;
     std::unique_ptr<Keeper> keeper_;
     std::unique_ptr<RotationPart> rotation_part_;
     std::unique_ptr<RotationKeeper> rotation_;

@@ -7,7 +7,7 @@
 
 #include "base/ids.h"
 #include "base/result.h"
-#include "meta/level.h"
+#include "meta/schema/level.h"
 #include "proto/cluster.pb.h"
 #include "runtime/task.h"
 

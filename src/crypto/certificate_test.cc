@@ -9,10 +9,10 @@
 #include <utility>
 
 #include "base/encoding.h"
-#include "base/property_test.h"
+#include "base/testing/property.h"
 #include "crypto/certificate_x509.h"
-#include "crypto/counting_key_source.h"
 #include "crypto/digest.h"
+#include "crypto/testing/counting_key_source.h"
 
 namespace hamster::crypto {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "base/property_test.h"
+#include "base/testing/property.h"
 #include "crypto/crc_table.h"
 
 namespace hamster::crypto {

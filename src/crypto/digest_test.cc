@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/encoding.h"
-#include "base/property_test.h"
+#include "base/testing/property.h"
 #include "crypto/stretch.h"
 
 namespace hamster::crypto {

@@ -4,10 +4,10 @@
 #include <gtest/gtest.h>
 
 #include "base/encoding.h"
-#include "base/property_test.h"
-#include "crypto/counting_key_source.h"
+#include "base/testing/property.h"
 #include "crypto/crc.h"
 #include "crypto/digest.h"
+#include "crypto/testing/counting_key_source.h"
 
 namespace hamster::crypto {
 namespace {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/encoding.h"
-#include "crypto/counting_key_source.h"
+#include "crypto/testing/counting_key_source.h"
 
 namespace hamster::crypto {
 namespace {

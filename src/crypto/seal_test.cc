@@ -5,9 +5,9 @@
 #include <set>
 
 #include "base/encoding.h"
-#include "base/property_test.h"
-#include "crypto/counting_key_source.h"
+#include "base/testing/property.h"
 #include "crypto/random.h"
+#include "crypto/testing/counting_key_source.h"
 
 namespace hamster::crypto {
 namespace {

@@ -12,8 +12,8 @@
 #include <tuple>
 
 #include "base/encoding.h"
-#include "base/property_test.h"
-#include "erasure/scene.h"
+#include "base/testing/property.h"
+#include "erasure/testing/scene.h"
 
 namespace hamster::erasure {
 namespace {

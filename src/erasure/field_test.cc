@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "base/property_test.h"
+#include "base/testing/property.h"
 #include "erasure/matrix.h"
 
 namespace hamster::erasure {

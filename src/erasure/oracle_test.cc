@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/property_test.h"
+#include "base/testing/property.h"
 #include "erasure/codec.h"
-#include "erasure/scene.h"
+#include "erasure/testing/scene.h"
 
 namespace hamster::erasure {
 namespace {

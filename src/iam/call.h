@@ -12,8 +12,8 @@
 #include "iam/keys.h"
 #include "iam/rules.h"
 #include "iam/web_token.h"
-#include "s3/authorize.h"
-#include "s3/xml.h"
+#include "s3/auth/authorize.h"
+#include "s3/wire/xml.h"
 
 namespace hamster::iam {
 

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "iam/entity_xml.h"
-#include "meta/level.h"
-#include "s3/principals.h"
+#include "meta/schema/level.h"
+#include "s3/auth/principals.h"
 
 namespace hamster::iam {
 

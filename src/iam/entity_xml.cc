@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/encoding.h"
-#include "s3/principals.h"
+#include "s3/auth/principals.h"
 
 namespace hamster::iam {
 

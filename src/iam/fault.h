@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "s3/error.h"
+#include "s3/wire/error.h"
 
 namespace hamster::iam {
 

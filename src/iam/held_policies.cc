@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "iam/entity_xml.h"
-#include "s3/built_in_policies.h"
-#include "s3/principals.h"
+#include "s3/auth/built_in_policies.h"
+#include "s3/auth/principals.h"
 
 namespace hamster::iam {
 

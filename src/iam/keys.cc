@@ -6,7 +6,7 @@
 #include "base/encoding.h"
 #include "crypto/digest.h"
 #include "crypto/sealed_for.h"
-#include "meta/keyspace.h"
+#include "meta/schema/keyspace.h"
 
 namespace hamster::iam {
 

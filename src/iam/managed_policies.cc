@@ -6,8 +6,8 @@
 
 #include "iam/entities.h"
 #include "iam/entity_xml.h"
-#include "s3/built_in_policies.h"
-#include "s3/principals.h"
+#include "s3/auth/built_in_policies.h"
+#include "s3/auth/principals.h"
 
 namespace hamster::iam {
 

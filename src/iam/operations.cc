@@ -11,8 +11,8 @@
 #include "iam/providers.h"
 #include "iam/sts.h"
 #include "iam/tags.h"
-#include "s3/built_in_policies.h"
-#include "s3/principals.h"
+#include "s3/auth/built_in_policies.h"
+#include "s3/auth/principals.h"
 
 namespace hamster::iam {
 

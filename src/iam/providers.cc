@@ -1,7 +1,7 @@
 #include "iam/providers.h"
 
 #include "iam/entity_xml.h"
-#include "s3/principals.h"
+#include "s3/auth/principals.h"
 
 namespace hamster::iam {
 

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "access/letters.h"
-#include "meta/limits.h"
-#include "s3/principals.h"
-#include "s3/request.h"
+#include "meta/schema/limits.h"
+#include "s3/auth/principals.h"
+#include "s3/front/request.h"
 
 namespace hamster::iam {
 

@@ -10,7 +10,7 @@
 
 #include "access/policy.h"
 #include "iam/fault.h"
-#include "meta/view.h"
+#include "meta/view/view.h"
 
 namespace hamster::iam {
 

@@ -6,8 +6,8 @@
 
 #include "iam/keys.h"
 #include "iam/provider_keys.h"
-#include "s3/context.h"
-#include "s3/query.h"
+#include "s3/front/context.h"
+#include "s3/front/query.h"
 
 namespace hamster::iam {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "crypto/digest.h"
-#include "meta/level.h"
+#include "meta/schema/level.h"
 
 namespace hamster::iam {
 

@@ -6,8 +6,8 @@
 
 #include "iam/provider_keys.h"
 #include "iam/sessions.h"
-#include "s3/built_in_policies.h"
-#include "s3/principals.h"
+#include "s3/auth/built_in_policies.h"
+#include "s3/auth/principals.h"
 
 namespace hamster::iam {
 

@@ -10,7 +10,7 @@
 #include "crypto/web_signature.h"
 #include "iam/fault.h"
 #include "proto/records.pb.h"
-#include "s3/rights.h"
+#include "s3/auth/rights.h"
 
 namespace hamster::iam {
 

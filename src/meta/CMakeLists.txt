@@ -1,15 +1,36 @@
 hamster_room(meta
-    SOURCES key_versions.cc upload_watch.cc keyspace.cc layout.cc staging.cc txn.cc blob_rows.cc blob_counts.cc layout_rows.cc admission.cc references.cc composite.cc apply.cc level.cc apply_level.cc state_sum.cc apply_bucket.cc apply_bucket_setting.cc apply_object.cc apply_versioning.cc object_lock.cc lifecycle.cc due.cc apply_expire.cc bypasses.cc master_keys.cc
-            apply_upload.cc apply_complete.cc apply_identity.cc apply_layout.cc apply_reencode.cc apply_access.cc apply_rotation.cc apply_recovery.cc apply_cluster.cc apply_cluster_nodes.cc
-            apply_cluster_rules.cc view.cc view_access.cc view_cluster.cc view_secrets.cc view_layout.cc view_list.cc version_walk.cc places.cc recover.cc session_counts.cc snapshot.cc checkpoint_file.cc checkpoints.cc
-            apply_loss.cc origins.cc log_behind.cc mend.cc rescue.cc footing.cc sealed_proposal.cc damaged_store.cc stamp_clock.cc steady_time.cc replica.cc
-            replica_apply.cc replica_checkpoint.cc replica_damage.cc replica_open.cc replica_snapshot.cc replica_sum.cc
-            replica_time.cc time_note.cc held_buckets.cc backup_state.cc
+    SOURCES
+        apply/apply.cc apply/apply_access.cc apply/apply_bucket.cc apply/apply_bucket_setting.cc
+        apply/apply_cluster.cc apply/apply_cluster_nodes.cc apply/apply_complete.cc apply/apply_expire.cc
+        apply/apply_identity.cc apply/apply_layout.cc apply/apply_level.cc apply/apply_loss.cc
+        apply/apply_object.cc apply/apply_recovery.cc apply/apply_reencode.cc apply/apply_rotation.cc
+        apply/apply_upload.cc apply/apply_versioning.cc apply/blob_counts.cc apply/blob_rows.cc
+        apply/bypasses.cc apply/due.cc apply/key_versions.cc apply/layout_rows.cc apply/master_keys.cc
+        apply/new_blob.cc apply/references.cc apply/session_counts.cc apply/staging.cc apply/txn.cc
+        apply/upload_watch.cc
+        recovery/backup_state.cc recovery/checkpoint_file.cc recovery/checkpoints.cc recovery/log_check.cc
+        recovery/open_without_store.cc recovery/rebuild_store.cc recovery/restore_older.cc
+        recovery/sole_voter.cc recovery/starting_points.cc
+        replica/log_anchor.cc replica/replica.cc replica/replica_apply.cc replica/replica_checkpoint.cc
+        replica/replica_damage.cc replica/replica_open.cc replica/replica_snapshot.cc replica/replica_sum.cc
+        replica/replica_time.cc replica/sealed_proposal.cc replica/snapshot.cc replica/stamp_clock.cc
+        replica/state_sum.cc replica/store_dirs.cc replica/time_note.cc
+        schema/composite.cc schema/held_buckets.cc schema/keyspace.cc schema/layout.cc schema/level.cc
+        schema/lifecycle.cc schema/node_rules.cc schema/object_lock.cc schema/steady_time.cc
+        view/version_walk.cc view/view.cc view/view_access.cc view/view_cluster.cc view/view_layout.cc
+        view/view_list.cc view/view_secrets.cc
     DEPS hamster_raft hamster_shards hamster_placement hamster_crypto)
 hamster_test(meta
-    SOURCES replica_test.cc keyspace_test.cc apply_test.cc apply_cluster_test.cc layout_test.cc apply_layout_test.cc
-            apply_cost_test.cc apply_loss_test.cc apply_reencode_test.cc upload_test.cc view_test.cc model_test.cc layout_model_test.cc
-            held_buckets_test.cc backup_state_test.cc time_note_test.cc
-            group_test.cc damage_test.cc recover_test.cc stamp_clock_test.cc level_test.cc total_test.cc checkpoint_test.cc
-            mend_test.cc versions_test.cc object_lock_test.cc lifecycle_test.cc expire_test.cc steady_time_test.cc master_keys_test.cc policies_test.cc rotation_test.cc)
-hamster_fuzz(command SOURCE command_fuzz.cc DEPS hamster_meta)
+    SOURCES
+        group_test.cc
+        apply/apply_cluster_test.cc apply/apply_cost_test.cc apply/apply_layout_test.cc
+        apply/apply_loss_test.cc apply/apply_reencode_test.cc apply/apply_test.cc apply/expire_test.cc
+        apply/layout_model_test.cc apply/master_keys_test.cc apply/model_test.cc apply/policies_test.cc
+        apply/rotation_test.cc apply/total_test.cc apply/upload_test.cc apply/versions_test.cc
+        recovery/backup_state_test.cc recovery/checkpoint_test.cc recovery/damage_test.cc
+        recovery/rebuild_store_test.cc recovery/sole_voter_test.cc
+        replica/replica_test.cc replica/stamp_clock_test.cc replica/time_note_test.cc
+        schema/held_buckets_test.cc schema/keyspace_test.cc schema/layout_test.cc schema/level_test.cc
+        schema/lifecycle_test.cc schema/object_lock_test.cc schema/steady_time_test.cc
+        view/view_test.cc)
+hamster_fuzz(command SOURCE apply/command_fuzz.cc DEPS hamster_meta)

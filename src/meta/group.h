@@ -14,14 +14,14 @@
 #include "base/metrics.h"
 #include "base/result.h"
 #include "kv/store.h"
-#include "meta/level.h"
-#include "meta/view.h"
+#include "meta/schema/level.h"
+#include "meta/view/view.h"
 #include "proto/commands.pb.h"
 #include "runtime/world.h"
 
 namespace hamster::meta {
 
-class Wire;  // meta/replica.h
+class Wire;  // meta/replica/replica.h
 class Replica;
 
 class Group {
@@ -65,7 +65,7 @@ class Router {
     Group* group_;
 };
 
-// Of the metadata of a node that votes alone: nobody else has it. meta/checkpoints.h
+// Of the metadata of a node that votes alone: nobody else has it. meta/recovery/checkpoints.h
 struct CheckpointOptions {
     std::string_view dir;  // beside the group's, a literal; empty: none are made
     std::uint64_t after_bytes = 256ULL << 20;         // of the log, or as many as the metadata has

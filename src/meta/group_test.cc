@@ -2,10 +2,10 @@
 // failing disks.
 #include <algorithm>
 
-#include "meta/group_files.h"
-#include "meta/replica.h"
-#include "meta/state_sum.h"
-#include "meta/testing.h"
+#include "meta/replica/group_files.h"
+#include "meta/replica/replica.h"
+#include "meta/replica/state_sum.h"
+#include "meta/testing/scene.h"
 #include "runtime/sync.h"
 
 namespace hamster::meta::group_test {

@@ -4,7 +4,7 @@
 
 #include "admin/control.h"
 #include "iam/operations.h"
-#include "node/node_scene.h"
+#include "node/testing/node_scene.h"
 
 namespace hamster::node::scene {
 namespace {

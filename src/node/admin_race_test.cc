@@ -1,6 +1,6 @@
 // Changes that are made at the same time: none undoes another. In each round the second one comes a
 // little later, so that it meets the first one at each of its steps.
-#include "node/node_scene.h"
+#include "node/testing/node_scene.h"
 
 namespace hamster::node::scene {
 namespace {

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "base/log.h"
-#include "cluster/epoch.h"
-#include "meta/recover.h"
-#include "node/told.h"
+#include "cluster/membership/epoch.h"
+#include "meta/recovery/sole_voter.h"
+#include "node/saved_flags.h"
 
 namespace hamster::node {
 
@@ -77,7 +77,7 @@ Task<Result<bool>> has_lost_metadata(runtime::Disk* disk, bool is_newcomer) {
     if (*has || !is_newcomer) co_return !*has;
     auto top = co_await disk->list("");
     CO_TRY(top);
-    co_return has_name(*top, kToldFile);
+    co_return has_name(*top, kSavedFlagsFile);
 }
 
 }  // namespace

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "admin/subject.h"
-#include "meta/replica.h"
+#include "admin/backend.h"
+#include "meta/replica/replica.h"
 #include "runtime/sync.h"
 #include "runtime/world.h"
 

@@ -11,8 +11,8 @@
 #include "base/dates.h"
 #include "base/encoding.h"
 #include "base/hash.h"
-#include "cluster/epoch.h"
-#include "cluster/trust.h"
+#include "cluster/membership/epoch.h"
+#include "cluster/trust/trust.h"
 
 namespace hamster::node {
 

@@ -2,14 +2,14 @@
 //
 //   hamster.format   identity and format version, human readable, checksummed; written last by
 //                    init, so a directory with it is complete. docs/formats/data-directory.md
-//   cluster.secret   0600; seals the secrets in the metadata. It and its like: cluster/secrets.h
-//   node.key  node.crt  ca.crt  cluster.acquaintances   cluster/trust.h
-//   cluster.epoch    after a recovery: cluster/epoch.h
+//   cluster.secret   0600; seals the secrets in the metadata. It and its like:
+//   cluster/trust/secrets.h node.key  node.crt  ca.crt  cluster.acquaintances cluster/trust/trust.h
+//   cluster.epoch    after a recovery: cluster/membership/epoch.h
 //   node.told        what `serve` was told last about the node: told.h
 //   lock             held by the process that uses the directory
 //   reserve          space against a full disk: reserve.h
 //   meta/  shards/   the stores
-//   checkpoints/     copies of the metadata: meta/checkpoints.h
+//   checkpoints/     copies of the metadata: meta/recovery/checkpoints.h
 //   admin.sock       the control socket of the running node
 //
 // Errors say what to do.
@@ -21,8 +21,8 @@
 
 #include "base/ids.h"
 #include "base/result.h"
-#include "cluster/secrets.h"
-#include "meta/level.h"
+#include "cluster/trust/secrets.h"
+#include "meta/schema/level.h"
 #include "runtime/world.h"
 
 namespace hamster::node {

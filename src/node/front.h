@@ -12,8 +12,8 @@
 #include "node/health_checks.h"
 #include "objects/service.h"
 #include "runtime/world.h"
-#include "s3/context.h"
-#include "s3/server.h"
+#include "s3/front/context.h"
+#include "s3/front/server.h"
 
 namespace hamster::node {
 
@@ -21,7 +21,7 @@ class Front {
   public:
     // All pointers must outlive the front; `world` is that of its loop.
     Front(runtime::World* world, objects::Service* objects, const s3::Settings* settings,
-          base::Metrics* metrics, objects::KeyRing* keys, const HealthChecks* checks,
+          base::Metrics* metrics, keys::KeyRing* keys, const HealthChecks* checks,
           const admin::RootPairs* root, meta::Router* router, const admin::Identities* identities,
           iam::Fetch fetch, const s3::ServerOptions& options);
 

@@ -14,7 +14,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "meta/replica.h"
+#include "meta/replica/replica.h"
 #include "runtime/sync.h"
 #include "runtime/world.h"
 

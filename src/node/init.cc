@@ -2,14 +2,14 @@
 #include <utility>
 
 #include "base/log.h"
-#include "cluster/epoch.h"
-#include "cluster/join.h"
-#include "cluster/secrets.h"
-#include "cluster/trust.h"
+#include "cluster/membership/epoch.h"
+#include "cluster/membership/join.h"
+#include "cluster/trust/secrets.h"
+#include "cluster/trust/trust.h"
 #include "crypto/cluster_secret.h"
+#include "keys/key_ring.h"
 #include "node/node.h"
 #include "node/self.h"
-#include "objects/key_ring.h"
 
 namespace hamster::node {
 
@@ -53,7 +53,7 @@ Task<Result<void>> found_cluster(runtime::World* control, crypto::KeySource* key
 }
 
 // What `hamster encrypt` does, before the first object comes.
-Task<Result<void>> encrypt_from_the_start(meta::Group* group, objects::KeyRing* ring) {
+Task<Result<void>> encrypt_from_the_start(meta::Group* group, keys::KeyRing* ring) {
     auto viewed = co_await group->view();
     CO_TRY(viewed);
     auto prepared = co_await ring->prepare(*viewed);
@@ -80,7 +80,7 @@ Task<Result<void>> found_meta(runtime::World* control, crypto::KeySource* keys, 
         co_await found_cluster(control, keys, group.get(), identity, secrets, std::move(self));
     if (founded && options.key_wrappers.present != nullptr) {
         meta::Router router(group.get());
-        objects::KeyRing ring(&router, keys, secrets, options.key_wrappers, control);
+        keys::KeyRing ring(&router, keys, secrets, options.key_wrappers, control);
         founded = co_await encrypt_from_the_start(group.get(), &ring);
     }
     co_await group->stop();

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "base/log.h"
-#include "meta/level.h"
+#include "meta/schema/level.h"
 #include "node/key_comparison.h"
 
 namespace hamster::node {
@@ -39,7 +39,7 @@ std::string key_names(const std::vector<std::string>& names) {
 
 }  // namespace
 
-KeyAlarms::KeyAlarms(runtime::World* control, meta::Replica* replica, objects::KeyRing* ring,
+KeyAlarms::KeyAlarms(runtime::World* control, meta::Replica* replica, keys::KeyRing* ring,
                      base::Metrics* metrics)
     : control_(control),
       replica_(replica),
@@ -176,7 +176,7 @@ void KeyAlarms::fill_in(proto::Health* health) const {
     if (!survey) return health->set_locked_keys(survey.error().context);
     health->set_key_lack(survey->lack);
     if (!survey->locked.empty()) health->set_locked_keys(survey->locked.front().why);
-    for (const objects::LockedVersion& locked : survey->locked) {
+    for (const keys::LockedVersion& locked : survey->locked) {
         if (health->locked_versions_size() == kMaxLockedVersionsSent) break;
         proto::Health::LockedKey& sent = *health->add_locked_versions();
         sent.set_name(locked.name);

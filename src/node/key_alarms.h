@@ -9,8 +9,8 @@
 
 #include "base/metrics.h"
 #include "cluster/host.h"
-#include "meta/replica.h"
-#include "objects/key_ring.h"
+#include "keys/key_ring.h"
+#include "meta/replica/replica.h"
 #include "proto/cluster.pb.h"
 #include "runtime/world.h"
 
@@ -19,7 +19,7 @@ namespace hamster::node {
 class KeyAlarms {
   public:
     // All outlive it.
-    KeyAlarms(runtime::World* control, meta::Replica* replica, objects::KeyRing* ring,
+    KeyAlarms(runtime::World* control, meta::Replica* replica, keys::KeyRing* ring,
               base::Metrics* metrics);
 
     // cluster::Host::compare_keys and on_key_difference.
@@ -57,7 +57,7 @@ class KeyAlarms {
 
     runtime::World* control_;
     meta::Replica* replica_;
-    objects::KeyRing* ring_;
+    keys::KeyRing* ring_;
     std::vector<cluster::NodeKeys> nodes_;  // empty while another node leads
     std::map<std::string, Trial> trials_;   // by sample
     std::string difference_;

@@ -14,7 +14,7 @@ constexpr int kNaps = 15;                                         // between two
 constexpr runtime::Micros kAlarmAgainAfter = std::chrono::hours(1);  // in the log
 }  // namespace
 
-KeyWatch::KeyWatch(runtime::World* control, meta::Replica* replica, objects::KeyRing* ring,
+KeyWatch::KeyWatch(runtime::World* control, meta::Replica* replica, keys::KeyRing* ring,
                    KeyAlarms* alarms, base::Metrics* metrics)
     : control_(control),
       replica_(replica),

@@ -6,9 +6,9 @@
 #include <string>
 
 #include "base/metrics.h"
-#include "meta/replica.h"
+#include "keys/key_ring.h"
+#include "meta/replica/replica.h"
 #include "node/key_alarms.h"
-#include "objects/key_ring.h"
 #include "runtime/sync.h"
 #include "runtime/world.h"
 
@@ -17,7 +17,7 @@ namespace hamster::node {
 class KeyWatch {
   public:
     // All outlive it.
-    KeyWatch(runtime::World* control, meta::Replica* replica, objects::KeyRing* ring,
+    KeyWatch(runtime::World* control, meta::Replica* replica, keys::KeyRing* ring,
              KeyAlarms* alarms, base::Metrics* metrics);
     // Does nothing where nothing is wrapped outside.
     void start();
@@ -33,7 +33,7 @@ class KeyWatch {
 
     runtime::World* control_;
     meta::Replica* replica_;
-    objects::KeyRing* ring_;
+    keys::KeyRing* ring_;
     KeyAlarms* alarms_;
     base::Gauge* alarm_;
     base::Gauge* token_end_;

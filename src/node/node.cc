@@ -9,10 +9,10 @@
 #include "admin/http_server.h"
 #include "base/assert.h"
 #include "base/log.h"
-#include "cluster/root_keys.h"
-#include "meta/held_buckets.h"
-#include "meta/mend.h"
-#include "meta/rescue.h"
+#include "cluster/trust/root_keys.h"
+#include "meta/recovery/rebuild_store.h"
+#include "meta/recovery/restore_older.h"
+#include "meta/schema/held_buckets.h"
 #include "node/aside.h"
 #include "node/backup.h"
 #include "node/front.h"
@@ -20,8 +20,8 @@
 #include "node/key_alarms.h"
 #include "node/key_watch.h"
 #include "node/reserve.h"
+#include "node/saved_flags.h"
 #include "node/self.h"
-#include "node/told.h"
 
 namespace hamster::node {
 
@@ -87,7 +87,7 @@ Result<void> count_objects(const meta::View& view, admin::Report* report) {
     }
 }
 
-class NodeImpl final : public Node, public admin::Subject {
+class NodeImpl final : public Node, public admin::Backend {
   public:
     NodeImpl(runtime::World* control, std::vector<runtime::World*> io, crypto::KeySource* keys,
              Options options)
@@ -109,12 +109,12 @@ class NodeImpl final : public Node, public admin::Subject {
     Result<void> set_root(admin::RootCredentials pairs) override;
     [[nodiscard]] const Identity& identity() const override { return identity_; }
     objects::Service& objects() override { return *objects_; }
-    objects::KeyRing& key_ring() override { return *ring_; }
+    keys::KeyRing& key_ring() override { return *ring_; }
     shards::Store& shards() override { return *shards_; }
     cluster::Cluster& cluster() override { return *cluster_; }
     meta::Replica& metadata() override { return *group_; }
 
-    // admin::Subject
+    // admin::Backend
     [[nodiscard]] State state() const override { return state_; }
     Task<Result<admin::Report>> report() override;
     [[nodiscard]] Result<void> check_ready() override { return checks_->readiness(); }
@@ -169,12 +169,12 @@ class NodeImpl final : public Node, public admin::Subject {
     std::unique_ptr<meta::Replica> group_;
     std::unique_ptr<HealthChecks> checks_;
     std::unique_ptr<MetadataBackup> backup_;
-    std::optional<std::uint64_t> rescued_to_;  // ms since 1970: meta/rescue.h
-    std::string damage_;                       // of the metadata store: meta/mend.h
+    std::optional<std::uint64_t> rescued_to_;  // ms since 1970: meta/recovery/restore_older.h
+    std::string damage_;  // of the metadata store: meta/recovery/rebuild_store.h
     std::unique_ptr<meta::Router> router_;
     std::unique_ptr<shards::Store> shards_;
     std::unique_ptr<admin::Identities> identities_;
-    std::unique_ptr<objects::KeyRing> ring_;
+    std::unique_ptr<keys::KeyRing> ring_;
     std::unique_ptr<KeyAlarms> key_alarms_;
     std::unique_ptr<KeyWatch> key_watch_;
     std::unique_ptr<objects::Service> objects_;
@@ -333,8 +333,8 @@ Task<Result<void>> NodeImpl::open_stores() {
     CO_TRY_ASSIGN(shards_, shards);
     router_ = std::make_unique<meta::Router>(group_.get());
     identities_ = std::make_unique<admin::Identities>(router_.get(), keys_, secrets_->ring());
-    ring_ = std::make_unique<objects::KeyRing>(router_.get(), keys_, secrets_->ring(),
-                                               options_.key_wrappers, control_);
+    ring_ = std::make_unique<keys::KeyRing>(router_.get(), keys_, secrets_->ring(),
+                                            options_.key_wrappers, control_);
     key_alarms_ = std::make_unique<KeyAlarms>(control_, group_.get(), ring_.get(), &metrics_);
     key_watch_ = std::make_unique<KeyWatch>(control_, group_.get(), ring_.get(), key_alarms_.get(),
                                             &metrics_);
@@ -356,7 +356,7 @@ Task<Result<void>> NodeImpl::open_stores() {
 
 // What this node was told before this start.
 Task<proto::Node> NodeImpl::recall_self() {
-    told_ = co_await load_told(&control_->disk);
+    told_ = co_await load_saved_flags(&control_->disk);
     const proto::Node* row = cluster_->self();
     // Without rows, what is known of this node is from when it joined.
     const bool has_rows = group_->here().nodes().has_value();
@@ -373,7 +373,7 @@ Task<Result<void>> NodeImpl::keep_told(proto::Node self, proto::Node before) {
     const bool is_new = !say_the_same(self, before);
     if (!is_new && say_the_same(self, told_.node())) co_return Result<void>{};
     proto::ToldSelf next = tell_anew(told_, self);
-    auto stored = co_await store_told(&control_->disk, next);
+    auto stored = co_await store_saved_flags(&control_->disk, next);
     if (stored) {
         told_ = std::move(next);
     } else if (is_new) {
@@ -388,7 +388,7 @@ Task<void> NodeImpl::note_known(base::LogIndex index) {
     if (!told_.has_node() || told_.known_index() != 0 || index.value == 0) co_return;
     proto::ToldSelf next = told_;
     next.set_known_index(index.value);
-    auto stored = co_await store_told(&control_->disk, next);
+    auto stored = co_await store_saved_flags(&control_->disk, next);
     if (stored) told_ = std::move(next);
 }
 

@@ -8,20 +8,20 @@
 #include <string>
 #include <vector>
 
+#include "admin/backend.h"
 #include "admin/credentials.h"
-#include "admin/subject.h"
 #include "base/metrics.h"
 #include "base/result.h"
 #include "cluster/cluster.h"
-#include "cluster/root_keys.h"
+#include "cluster/trust/root_keys.h"
 #include "crypto/key_wrapper.h"
 #include "crypto/random.h"
 #include "iam/provider_keys.h"
-#include "meta/replica.h"
+#include "meta/replica/replica.h"
 #include "node/data_dir.h"
 #include "objects/service.h"
 #include "runtime/world.h"
-#include "s3/context.h"
+#include "s3/front/context.h"
 #include "shards/store.h"
 
 namespace hamster::node {
@@ -105,7 +105,7 @@ class Node {
     [[nodiscard]] virtual const Identity& identity() const = 0;
     virtual admin::Identities& identities() = 0;
     virtual objects::Service& objects() = 0;
-    virtual objects::KeyRing& key_ring() = 0;
+    virtual keys::KeyRing& key_ring() = 0;
     virtual shards::Store& shards() = 0;
     virtual cluster::Cluster& cluster() = 0;
     virtual meta::Replica& metadata() = 0;

@@ -338,7 +338,7 @@ TEST_F(NodeTest, AnEmptyDirectoryOfSegmentsIsRefused) {
 // An init that is interrupted anywhere can be repeated, and the node it makes then serves.
 Task<void> mint(Process* founder, std::string* token) {
     auto minted =
-        co_await founder->node->cluster().admission().mint(60'000, founder->options.listen);
+        co_await founder->node->cluster().join_server().mint(60'000, founder->options.listen);
     if (minted) *token = minted->text;
 }
 

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/epoch.h"
-#include "cluster/survey.h"
-#include "cluster/trust.h"
+#include "cluster/membership/epoch.h"
+#include "cluster/membership/survey.h"
+#include "cluster/trust/trust.h"
 #include "node/aside.h"
 #include "objects/duty.h"
 

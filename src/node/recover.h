@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "base/result.h"
-#include "meta/recover.h"
-#include "meta/rescue.h"
+#include "meta/recovery/restore_older.h"
+#include "meta/recovery/sole_voter.h"
 #include "node/node.h"
 
 namespace hamster::node {

@@ -2,8 +2,8 @@
 // number. tests/s3_scripts/sts.script has the rest.
 #include "iam/sessions.h"
 
-#include "node/node_scene.h"
-#include "s3/rights.h"
+#include "node/testing/node_scene.h"
+#include "s3/auth/rights.h"
 
 namespace hamster::node::scene {
 namespace {

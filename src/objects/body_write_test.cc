@@ -7,7 +7,7 @@
 
 #include "base/partitions.h"
 #include "objects/exchange.h"
-#include "objects/sim_cluster.h"
+#include "objects/testing/sim_cluster.h"
 
 namespace hamster::objects {
 namespace {

@@ -21,8 +21,8 @@
 #include "base/log.h"
 #include "base/partitions.h"
 #include "base/planted.h"
-#include "meta/level.h"
-#include "meta/limits.h"
+#include "meta/schema/level.h"
+#include "meta/schema/limits.h"
 #include "objects/age.h"
 #include "objects/duty.h"
 #include "objects/exchange.h"
@@ -148,9 +148,10 @@ Task<void> Collector::round() {
     one_round_.release(1);
 }
 
-// While all clocks are behind cluster time nothing moves it but commands (meta/stamp_clock.h), and
-// nothing would become old in a cluster at rest. This one changes nothing else. Now and then it
-// goes out anyway: what comes before a restart counts for locks only as far as the log tells of it.
+// While all clocks are behind cluster time nothing moves it but commands
+// (meta/replica/stamp_clock.h), and nothing would become old in a cluster at rest. This one changes
+// nothing else. Now and then it goes out anyway: what comes before a restart counts for locks only
+// as far as the log tells of it.
 Task<void> Collector::keep_time_going() {
     const std::uint64_t now_ms = site_->router->system().stamp_now();
     const bool stands_still = std::exchange(round_ms_, now_ms) == now_ms;

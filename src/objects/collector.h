@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/metrics.h"
-#include "meta/view.h"
+#include "meta/view/view.h"
 #include "objects/site.h"
 #include "objects/stint.h"
 #include "runtime/sync.h"

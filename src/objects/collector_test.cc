@@ -1,7 +1,7 @@
 // What goes, and what must not: garbage, orphans and extra shards on several nodes.
 #include <gtest/gtest.h>
 
-#include "objects/reconcile_scene.h"
+#include "objects/testing/reconcile_scene.h"
 
 namespace hamster::objects {
 namespace {

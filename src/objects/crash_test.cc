@@ -2,7 +2,7 @@
 // as a whole or not at all, and nothing is left on the disk in the end.
 #include <gtest/gtest.h>
 
-#include "objects/sim_node.h"
+#include "objects/testing/sim_node.h"
 
 namespace hamster::objects {
 namespace {

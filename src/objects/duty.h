@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "meta/layout.h"
+#include "meta/schema/layout.h"
 #include "objects/exchange.h"
 #include "proto/records.pb.h"
 

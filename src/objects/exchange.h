@@ -12,7 +12,7 @@
 #include "base/bytes.h"
 #include "base/ids.h"
 #include "base/result.h"
-#include "meta/limits.h"
+#include "meta/schema/limits.h"
 #include "objects/shape.h"
 #include "objects/standing.h"
 #include "shards/store.h"

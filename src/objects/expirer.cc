@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/log.h"
-#include "meta/lifecycle.h"
+#include "meta/schema/lifecycle.h"
 
 namespace hamster::objects {
 

@@ -9,7 +9,7 @@
 
 #include "base/ids.h"
 #include "base/result.h"
-#include "meta/layout.h"
+#include "meta/schema/layout.h"
 #include "objects/service.h"
 #include "objects/shape.h"
 #include "proto/records.pb.h"

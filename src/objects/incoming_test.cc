@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "objects/sim_node.h"
+#include "objects/testing/sim_node.h"
 
 namespace hamster::objects {
 namespace {

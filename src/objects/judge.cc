@@ -8,8 +8,8 @@
 
 #include "base/assert.h"
 #include "base/partitions.h"
+#include "keys/key_ring.h"
 #include "objects/exchange.h"
-#include "objects/key_ring.h"
 #include "objects/lost_version.h"
 #include "objects/reconciler.h"
 #include "objects/service_impl.h"
@@ -63,7 +63,7 @@ struct Survey {
 
 class Surveyor {
   public:
-    Surveyor(const meta::View* view, base::NodeId founder, const KeyRing* ring)
+    Surveyor(const meta::View* view, base::NodeId founder, const keys::KeyRing* ring)
         : view_(view), founder_(founder), ring_(ring) {}
     Result<Survey> run(VersionPlace at);
 
@@ -80,8 +80,8 @@ class Surveyor {
 
     const meta::View* view_;
     const base::NodeId founder_;
-    const KeyRing* ring_;  // may be null
-    KeySurvey keys_;
+    const keys::KeyRing* ring_;  // may be null
+    keys::KeySurvey keys_;
     std::set<base::NodeId> members_;
     std::map<std::uint16_t, meta::PartitionPlaces> places_;
     Survey out_;
@@ -108,7 +108,7 @@ Result<void> Surveyor::read_members() {
 
 Result<Survey> Surveyor::run(VersionPlace at) {
     TRY(read_members());
-    if (ring_ != nullptr) keys_ = ring_->survey(*view_).value_or(KeySurvey{});
+    if (ring_ != nullptr) keys_ = ring_->survey(*view_).value_or(keys::KeySurvey{});
     for (std::size_t reads = 0; reads < kPageVersions; ++reads) {  // buckets may be empty
         TRY_ASSIGN(const auto bucket, bucket_at(at));
         if (!bucket) return std::move(out_);

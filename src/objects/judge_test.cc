@@ -3,8 +3,8 @@
 
 #include <map>
 
-#include "objects/sim_cluster.h"
 #include "objects/standing.h"
+#include "objects/testing/sim_cluster.h"
 
 namespace hamster::objects {
 namespace {

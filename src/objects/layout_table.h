@@ -13,8 +13,8 @@
 #include "base/ids.h"
 #include "base/result.h"
 #include "erasure/codec.h"
-#include "meta/level.h"
-#include "meta/view.h"
+#include "meta/schema/level.h"
+#include "meta/view/view.h"
 #include "runtime/world.h"
 
 namespace hamster::objects {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/partitions.h"
-#include "meta/level.h"
+#include "meta/schema/level.h"
 #include "objects/duty.h"
 #include "objects/service_impl.h"
 

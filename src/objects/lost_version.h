@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-#include "meta/view.h"
+#include "meta/view/view.h"
 #include "objects/exchange.h"
 #include "objects/site.h"
 #include "objects/standing.h"

@@ -21,7 +21,7 @@
 
 #include "base/log.h"
 #include "base/planted.h"
-#include "meta/limits.h"
+#include "meta/schema/limits.h"
 #include "objects/age.h"
 #include "objects/stint.h"
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/metrics.h"
-#include "meta/view.h"
+#include "meta/view/view.h"
 #include "objects/report.h"
 #include "objects/site.h"
 #include "runtime/sync.h"

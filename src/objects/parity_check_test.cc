@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "objects/reconcile_scene.h"
 #include "objects/shard_write.h"
+#include "objects/testing/reconcile_scene.h"
 
 namespace hamster::objects {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "base/encoding.h"
 #include "erasure/stripe.h"
-#include "meta/composite.h"
+#include "meta/schema/composite.h"
 #include "objects/hashed_source.h"
 #include "objects/sealed_body.h"
 #include "objects/service_impl.h"

@@ -11,7 +11,7 @@
 #include "base/hash.h"
 #include "base/log.h"
 #include "base/planted.h"
-#include "meta/level.h"
+#include "meta/schema/level.h"
 #include "objects/body_hash.h"
 #include "objects/body_write.h"
 #include "objects/sealed_body.h"
@@ -149,7 +149,7 @@ Result<Target> ServiceImpl::choose_from(const LayoutTable& table, bool is_small)
 
 Task<Result<StoredBody>> ServiceImpl::store(BodySource* source,
                                             std::optional<std::uint64_t> size_hint,
-                                            const Sealer* sealer) {
+                                            const keys::Sealer* sealer) {
     if (sealer != nullptr) return store_sealed(source, size_hint, sealer);
     return store_as_it_is(source, size_hint);
 }
@@ -167,7 +167,7 @@ Task<Result<StoredBody>> ServiceImpl::store_as_it_is(BodySource* source,
 
 Task<Result<StoredBody>> ServiceImpl::store_sealed(BodySource* source,
                                                    std::optional<std::uint64_t> size_hint,
-                                                   const Sealer* sealer) {
+                                                   const keys::Sealer* sealer) {
     HAMSTER_ASSERT(options_.keys != nullptr);
     const crypto::Key256 secret =
         base::planted(base::Bug::kBodyKeyReused) ? crypto::Key256() : options_.keys->random().key();

@@ -42,7 +42,7 @@ Task<Result<void>> PutBack::run() {
 // By the row as it is now: its master key may have been rotated since this began.
 Task<Result<std::optional<crypto::Key256>>> PutBack::key_of(const Part* part) {
     if (!part->remains.entry.blob.has_seal()) co_return std::nullopt;
-    const KeyRing* const keys = site_->options->keys;
+    const keys::KeyRing* const keys = site_->options->keys;
     if (keys == nullptr) co_return fail(Code::kCorrupt, "a body is encrypted");
     auto viewed = co_await site_->router->system().view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
@@ -71,7 +71,7 @@ Task<Result<StoredBody>> PutBack::store(const Part* part, PieceMarks* marks) {
     auto key = co_await key_of(part);
     CO_TRY(key);
     const proto::Blob& old = part->remains.entry.blob;
-    const KeyRing* const keys = site_->options->keys;
+    const keys::KeyRing* const keys = site_->options->keys;
     bool gets_key = false;
     if (!*key && keys != nullptr) {
         CO_TRY_ASSIGN(gets_key, keys->encrypts_all(site_->router->system().here()));
@@ -84,7 +84,7 @@ Task<Result<StoredBody>> PutBack::store(const Part* part, PieceMarks* marks) {
                        Lease(service_->body_budget()));
     }
     BodySource* const source = sealed ? static_cast<BodySource*>(&*sealed) : &plain;
-    const Sealer own;
+    const keys::Sealer own;
     auto stored = co_await service_->store(source, old.size(), gets_key ? &own : nullptr);
     CO_TRY(stored);
     if (gets_key || compare(stored->blob->geometry(), old) == Likeness::kSame) co_return stored;

@@ -2,8 +2,8 @@
 // a pause. Neither happens in the simulator.
 #include <gtest/gtest.h>
 
-#include "objects/reconcile_scene.h"
-#include "runtime/real/test_loops.h"
+#include "objects/testing/reconcile_scene.h"
+#include "runtime/testing/loops.h"
 
 namespace hamster::objects {
 namespace {

@@ -2,7 +2,7 @@
 // is there as before, and the repair that begins anew comes to its end.
 #include <gtest/gtest.h>
 
-#include "objects/reconcile_scene.h"
+#include "objects/testing/reconcile_scene.h"
 
 namespace hamster::objects::reconcile_crash_test {
 namespace {

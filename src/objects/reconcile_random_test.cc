@@ -5,7 +5,7 @@
 
 #include <map>
 
-#include "objects/reconcile_scene.h"
+#include "objects/testing/reconcile_scene.h"
 
 namespace hamster::objects {
 namespace {

@@ -1,7 +1,7 @@
 // The reconciler of several nodes in one simulated world.
 #include <gtest/gtest.h>
 
-#include "objects/reconcile_scene.h"
+#include "objects/testing/reconcile_scene.h"
 
 namespace hamster::objects {
 namespace {

@@ -170,7 +170,7 @@ Task<bool> Reencoder::try_one(meta::BlobEntry entry, proto::Reencode wanted) {
     if (!due) note_failure(entry.id, due.error());
     if (!due || !*due) co_return due.has_value();
     entry.blob = std::move(**due);
-    const Sealer own;  // the cluster's own key
+    const keys::Sealer own;  // the cluster's own key
     const bool encrypts = wanted.encrypts() && !entry.blob.has_seal();
     Copy copied = co_await copy(&entry, encrypts ? &own : nullptr);
     if (!copied.stored) {
@@ -201,7 +201,7 @@ Task<Result<void>> Reencoder::replace_by(StoredBody body, const meta::BlobEntry*
 }
 
 // One shard may be wrong. Parity is read only for data that is left out.
-Task<Reencoder::Copy> Reencoder::copy(const meta::BlobEntry* entry, const Sealer* sealer) {
+Task<Reencoder::Copy> Reencoder::copy(const meta::BlobEntry* entry, const keys::Sealer* sealer) {
     const proto::Blob& old = entry->blob;
     const std::uint32_t read = old.k() == 1 ? old.k() + old.m() : old.k();
     Copy copied = co_await copy_without(entry, 0, sealer);
@@ -213,7 +213,7 @@ Task<Reencoder::Copy> Reencoder::copy(const meta::BlobEntry* entry, const Sealer
 }
 
 Task<Reencoder::Copy> Reencoder::copy_without(const meta::BlobEntry* entry, std::uint64_t slots,
-                                              const Sealer* sealer) {
+                                              const keys::Sealer* sealer) {
     co_await pacer_.take(entry->blob.size(), site_->options->repair_bytes_per_s);
     meta::BlobEntry old = *entry;
     old.blob.set_missing(old.blob.missing() | slots);

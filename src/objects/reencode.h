@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "base/metrics.h"
-#include "meta/view.h"
+#include "meta/view/view.h"
 #include "objects/pacer.h"
 #include "objects/site.h"
 
@@ -81,9 +81,9 @@ class Reencoder {
         bool has_other_hash = false;
     };
     // Stores the body of the blob once more, encrypted if `sealer` is not null.
-    runtime::Task<Copy> copy(const meta::BlobEntry* entry, const Sealer* sealer);
+    runtime::Task<Copy> copy(const meta::BlobEntry* entry, const keys::Sealer* sealer);
     runtime::Task<Copy> copy_without(const meta::BlobEntry* entry, std::uint64_t slots,
-                                     const Sealer* sealer);
+                                     const keys::Sealer* sealer);
     runtime::Task<Result<bool>> replace(const meta::BlobEntry* entry, StoredBody* body,
                                         Wanted wanted);
 

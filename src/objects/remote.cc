@@ -7,7 +7,7 @@
 
 #include "base/log.h"
 #include "base/planted.h"
-#include "meta/limits.h"
+#include "meta/schema/limits.h"
 #include "objects/exchange.h"
 #include "objects/service_impl.h"
 

@@ -6,7 +6,7 @@
 
 #include "objects/exchange.h"
 #include "objects/pins.h"
-#include "objects/sim_cluster.h"
+#include "objects/testing/sim_cluster.h"
 
 namespace hamster::objects {
 namespace {

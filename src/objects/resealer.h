@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/metrics.h"
-#include "objects/key_ring.h"
+#include "keys/key_ring.h"
 #include "objects/site.h"
 
 namespace hamster::objects {

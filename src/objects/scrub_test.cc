@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "objects/reconcile_scene.h"
+#include "objects/testing/reconcile_scene.h"
 
 namespace hamster::objects {
 namespace {

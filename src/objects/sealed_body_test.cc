@@ -6,8 +6,8 @@
 
 #include <boost/asio/post.hpp>
 
-#include "meta/level.h"
-#include "objects/sim_node.h"
+#include "meta/schema/level.h"
+#include "objects/testing/sim_node.h"
 
 namespace hamster::objects {
 namespace {
@@ -356,7 +356,7 @@ TEST(SealedBody, FollowsItsMasterKey) { on_encrypting_node(rotate); }
 Task<void> drop_unused_master(SimNode* node) {
     auto prepared = co_await node->ring->prepare(node->group->here());
     EXPECT_TRUE(prepared.has_value());
-    const auto seal = node->ring->seal(Sealer{}, crypto::Key256());
+    const auto seal = node->ring->seal(keys::Sealer{}, crypto::Key256());
     auto rotated = co_await node->ring->rotate("");
     EXPECT_TRUE(rotated.has_value());
     EXPECT_TRUE(node->ring->open(node->group->here(), seal.value(), nullptr));

@@ -16,8 +16,8 @@
 #include "base/ids.h"
 #include "base/metrics.h"
 #include "base/result.h"
+#include "keys/key_ring.h"
 #include "meta/group.h"
-#include "objects/key_ring.h"
 #include "objects/remote.h"
 #include "objects/report.h"
 #include "objects/standing.h"
@@ -70,7 +70,7 @@ class Service {
     // the caller's. With a `sealer` the body is encrypted; null: it is stored as it comes.
     virtual runtime::Task<Result<StoredBody>> store(BodySource* source,
                                                     std::optional<std::uint64_t> size_hint,
-                                                    const Sealer* sealer = nullptr) = 0;
+                                                    const keys::Sealer* sealer = nullptr) = 0;
     // After a commit was refused because the layout had changed: has the nodes that the slots moved
     // to fetch their shards, or stores the body anew when it is too wide for the layout. Answers
     // what is to be committed instead, maybe another blob; kUnavailable when too few nodes could,
@@ -149,7 +149,7 @@ struct Options {
     // Lifecycle rules may count days that are shorter than 24 h, as tests want them.
     bool allows_short_days = false;
     // Of encrypted bodies; outlives the service. Null: there are none.
-    const KeyRing* keys = nullptr;
+    const keys::KeyRing* keys = nullptr;
     // Whose shards these are. Zero: there are no other nodes, and everything lies here.
     base::NodeId self{};
     // Who holds the blobs that name no holder. Zero: this node.

@@ -82,7 +82,7 @@ class ServiceImpl final : public Service {
 
     runtime::Task<Result<StoredBody>> store(BodySource* source,
                                             std::optional<std::uint64_t> size_hint,
-                                            const Sealer* sealer) override;
+                                            const keys::Sealer* sealer) override;
     runtime::Task<Result<StoredBody>> settle(StoredBody body) override;
     runtime::Task<void> discard(StoredBody body) override;
     runtime::Task<Result<std::unique_ptr<BodyReader>>> open(meta::View view,
@@ -181,7 +181,7 @@ class ServiceImpl final : public Service {
     base::BlobId mint_blob_id();
     runtime::Task<Result<StoredBody>> store_sealed(BodySource* source,
                                                    std::optional<std::uint64_t> size_hint,
-                                                   const Sealer* sealer);
+                                                   const keys::Sealer* sealer);
     runtime::Task<Result<StoredBody>> store_as_it_is(BodySource* source,
                                                      std::optional<std::uint64_t> size_hint);
     runtime::Task<Result<StoredBody>> store_somewhere(BodySource* source,

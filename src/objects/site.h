@@ -7,7 +7,7 @@
 
 #include "base/ids.h"
 #include "meta/group.h"
-#include "meta/view.h"
+#include "meta/view/view.h"
 #include "objects/budget.h"
 #include "objects/pins.h"
 #include "objects/remote.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "meta/view.h"
+#include "meta/view/view.h"
 
 namespace hamster::objects {
 

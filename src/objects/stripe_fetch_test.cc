@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "objects/exchange.h"
-#include "objects/sim_cluster.h"
+#include "objects/testing/sim_cluster.h"
 
 namespace hamster::objects {
 namespace {

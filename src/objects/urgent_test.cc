@@ -1,7 +1,7 @@
 // What repair does first.
 #include <gtest/gtest.h>
 
-#include "objects/reconcile_scene.h"
+#include "objects/testing/reconcile_scene.h"
 
 namespace hamster::objects {
 namespace {

@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "base/hash.h"
-#include "base/property_test.h"
-#include "placement/scene.h"
+#include "base/testing/property.h"
+#include "placement/testing/scene.h"
 
 namespace hamster::placement {
 namespace {

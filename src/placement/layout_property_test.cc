@@ -1,11 +1,11 @@
 // Random clusters, and random sequences of changes to them.
 #include <gtest/gtest.h>
 
-#include "base/property_test.h"
+#include "base/testing/property.h"
 #include "placement/encoding.h"
 #include "placement/layout.h"
 #include "placement/movement.h"
-#include "placement/scene.h"
+#include "placement/testing/scene.h"
 
 namespace hamster::placement {
 namespace {

@@ -5,7 +5,7 @@
 #include "base/hash.h"
 #include "placement/encoding.h"
 #include "placement/movement.h"
-#include "placement/scene.h"
+#include "placement/testing/scene.h"
 #include "placement/tolerance.h"
 
 namespace hamster::placement {

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "base/property_test.h"
-#include "placement/scene.h"
+#include "base/testing/property.h"
+#include "placement/testing/scene.h"
 
 namespace hamster::placement {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "placement/encoding.h"
 #include "placement/movement.h"
-#include "placement/scene.h"
+#include "placement/testing/scene.h"
 #include "placement/tolerance.h"
 
 namespace hamster::placement {

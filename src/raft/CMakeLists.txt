@@ -4,4 +4,4 @@ hamster_room(raft
     DEPS hamster_wal hamster_kv hamster_proto)
 hamster_test(raft SOURCES core_test.cc driver/catch_up_test.cc driver/cluster_clock_test.cc
                           driver/driver_test.cc log_test.cc)
-set_source_files_properties(core_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # core_scene.h has the words of driver_scene.h
+set_source_files_properties(core_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # testing/core_scene.h has the words of driver_scene.h

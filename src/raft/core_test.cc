@@ -9,7 +9,7 @@
 #include <string>
 
 #include "base/planted.h"
-#include "raft/core_scene.h"
+#include "raft/testing/core_scene.h"
 
 namespace hamster {
 

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "rpc/scene.h"
+#include "rpc/testing/scene.h"
 
 namespace hamster::rpc::testing {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "rpc/scene.h"
+#include "rpc/testing/scene.h"
 
 namespace hamster::rpc::testing {
 namespace {

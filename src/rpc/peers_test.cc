@@ -6,7 +6,7 @@
 
 #include <cstdlib>
 
-#include "rpc/scene.h"
+#include "rpc/testing/scene.h"
 
 namespace hamster::rpc::testing {
 namespace {

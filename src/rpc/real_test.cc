@@ -1,8 +1,8 @@
 // The same over real sockets.
 #include <gtest/gtest.h>
 
-#include "rpc/scene.h"
-#include "runtime/real/test_loops.h"
+#include "rpc/testing/scene.h"
+#include "runtime/testing/loops.h"
 
 namespace hamster::rpc::testing {
 namespace {

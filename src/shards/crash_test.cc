@@ -10,7 +10,7 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "runtime/sync.h"
-#include "shards/store_scene.h"
+#include "shards/testing/store_scene.h"
 
 namespace hamster::shards {
 namespace {

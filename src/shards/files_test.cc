@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "shards/segment.h"
-#include "shards/store_scene.h"
+#include "shards/testing/store_scene.h"
 
 namespace hamster::shards {
 namespace {

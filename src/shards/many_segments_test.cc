@@ -5,9 +5,9 @@
 #include <cstring>
 #include <fstream>
 
-#include "runtime/real/test_loops.h"
+#include "runtime/testing/loops.h"
 #include "shards/segment.h"
-#include "shards/store_scene.h"
+#include "shards/testing/store_scene.h"
 
 namespace hamster::shards {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "base/hash.h"
 #include "shards/segment.h"
-#include "shards/store_scene.h"
+#include "shards/testing/store_scene.h"
 
 namespace hamster::shards {
 namespace {

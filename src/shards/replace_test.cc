@@ -1,6 +1,6 @@
 // Shards that take the place of others: repair writes a damaged one anew.
 #include "shards/segment.h"
-#include "shards/store_scene.h"
+#include "shards/testing/store_scene.h"
 
 namespace hamster::shards {
 namespace {

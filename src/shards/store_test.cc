@@ -1,6 +1,6 @@
 #include "shards/store.h"
 
-#include "shards/store_scene.h"
+#include "shards/testing/store_scene.h"
 
 namespace hamster::shards {
 namespace {

@@ -11,10 +11,10 @@
 #include "crypto/digest.h"
 #include "proto/commands.pb.h"
 #include "runtime/prng.h"
-#include "s3/auth_header.h"
-#include "s3/http_parser.h"
-#include "s3/sigv4.h"
-#include "s3/xml.h"
+#include "s3/auth/auth_header.h"
+#include "s3/auth/sigv4.h"
+#include "s3/wire/http_parser.h"
+#include "s3/wire/xml.h"
 
 namespace hamster {
 namespace {

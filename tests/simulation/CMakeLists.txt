@@ -8,9 +8,9 @@ target_link_libraries(hamster_simulation PUBLIC hamster_runtime)
 hamster_test(simulation SOURCES linearizability_test.cc)
 
 add_executable(hamster-sim
-    campaign.cc cluster_attack.cc cluster_bodies.cc cluster_checks.cc cluster_clients.cc cluster_disks.cc cluster_encryption.cc cluster_errands.cc cluster_faults.cc
-    cluster_member.cc cluster_plan.cc cluster_promises.cc cluster_recovery.cc cluster_releases.cc cluster_rotations.cc cluster_scenario.cc cluster_storage.cc cluster_uploads.cc cluster_verbs.cc cluster_versions.cc cluster_world.cc content.cc main.cc model.cc odd_headers.cc
-    plan.cc partitions.cc planted.cc s3_client.cc scenario.cc workload.cc workload_list.cc workload_upload.cc cluster_access.cc)
+    campaign.cc clusters/attack.cc clusters/bodies.cc clusters/checks.cc clusters/clients.cc clusters/disks.cc clusters/encryption.cc clusters/errands.cc clusters/faults.cc
+    clusters/member.cc clusters/cluster_plan.cc clusters/promises.cc clusters/recovery.cc clusters/releases.cc clusters/rotations.cc clusters/cluster_scenario.cc clusters/storage.cc clusters/uploads.cc clusters/verbs.cc clusters/versions.cc clusters/world.cc content.cc main.cc model.cc odd_headers.cc
+    plan.cc partitions.cc planted.cc s3_client.cc scenario.cc workload.cc workload_list.cc workload_upload.cc clusters/access.cc)
 target_include_directories(hamster-sim PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 target_compile_options(hamster-sim PRIVATE ${HAMSTER_WARNINGS})
 hamster_precompile(hamster-sim simulation)

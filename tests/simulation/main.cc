@@ -15,7 +15,7 @@
 #include "base/encoding.h"
 #include "base/log.h"
 #include "campaign.h"
-#include "cluster_scenario.h"
+#include "clusters/cluster_scenario.h"
 #include "planted.h"
 
 namespace hamster::simulation {

@@ -7,7 +7,7 @@
 
 #include "base/encoding.h"
 #include "crypto/digest.h"
-#include "s3/payload.h"
+#include "s3/auth/payload.h"
 
 namespace hamster::simulation {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "runtime/world.h"
-#include "s3/sigv4.h"
+#include "s3/auth/sigv4.h"
 
 namespace hamster::simulation {
 

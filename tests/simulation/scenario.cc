@@ -9,7 +9,7 @@
 
 #include "base/assert.h"
 #include "crypto/random.h"
-#include "meta/limits.h"
+#include "meta/schema/limits.h"
 #include "node/node.h"
 #include "plan.h"
 #include "runtime/sim/simulator.h"

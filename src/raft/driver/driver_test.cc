@@ -5,7 +5,7 @@
 
 #include <cstdlib>
 
-#include "raft/driver/driver_scene.h"
+#include "raft/testing/driver_scene.h"
 
 namespace hamster::raft::driver_test {
 namespace {

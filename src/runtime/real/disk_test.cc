@@ -11,7 +11,7 @@
 
 #include "runtime/real/file.h"
 #include "runtime/real/pool.h"
-#include "runtime/real/test_loops.h"
+#include "runtime/testing/loops.h"
 
 namespace hamster::runtime::real::disk_test {
 namespace {

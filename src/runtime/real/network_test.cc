@@ -13,7 +13,7 @@
 #include <thread>
 #include <vector>
 
-#include "runtime/real/test_loops.h"
+#include "runtime/testing/loops.h"
 
 namespace hamster::runtime::real {
 namespace {

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "runtime/real/test_loops.h"
+#include "runtime/testing/loops.h"
 
 namespace hamster::runtime::real::node_tls_test {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "runtime/sim/fault_scene.h"
+#include "runtime/testing/fault_scene.h"
 
 namespace hamster::runtime::sim {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "runtime/sim/fault_scene.h"
+#include "runtime/testing/fault_scene.h"
 
 namespace hamster::runtime::sim {
 namespace {

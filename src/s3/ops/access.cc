@@ -2,9 +2,9 @@
 
 #include <utility>
 
-#include "s3/fact_sources.h"
+#include "s3/auth/fact_sources.h"
+#include "s3/auth/principals.h"
 #include "s3/ops/version_ids.h"
-#include "s3/principals.h"
 
 namespace hamster::s3::ops {
 

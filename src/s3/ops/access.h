@@ -5,10 +5,10 @@
 #include <string_view>
 
 #include "meta/group.h"
-#include "s3/authorize.h"
-#include "s3/context.h"
-#include "s3/error.h"
-#include "s3/request.h"
+#include "s3/auth/authorize.h"
+#include "s3/front/context.h"
+#include "s3/front/request.h"
+#include "s3/wire/error.h"
 
 namespace hamster::s3::ops {
 

@@ -4,12 +4,12 @@
 #include <array>
 #include <utility>
 
-#include "meta/limits.h"
-#include "s3/acl.h"
+#include "meta/schema/limits.h"
+#include "s3/auth/acl.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/owner.h"
-#include "s3/xml.h"
-#include "s3/xml_documents.h"
+#include "s3/wire/xml.h"
+#include "s3/wire/xml_documents.h"
 
 namespace hamster::s3::ops {
 

@@ -6,10 +6,10 @@
 #include <string>
 #include <string_view>
 
-#include "meta/view.h"
-#include "s3/error.h"
+#include "meta/view/view.h"
+#include "s3/front/request.h"
 #include "s3/ops/access.h"
-#include "s3/request.h"
+#include "s3/wire/error.h"
 
 namespace hamster::s3::ops {
 

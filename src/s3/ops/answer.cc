@@ -6,8 +6,8 @@
 
 #include "base/log.h"
 #include "base/planted.h"
-#include "meta/keyspace.h"
-#include "meta/limits.h"
+#include "meta/schema/keyspace.h"
+#include "meta/schema/limits.h"
 #include "s3/ops/conditions.h"
 
 namespace hamster::s3::ops {

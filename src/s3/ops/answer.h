@@ -4,7 +4,7 @@
 #include "meta/group.h"
 #include "proto/commands.pb.h"
 #include "runtime/world.h"
-#include "s3/error.h"
+#include "s3/wire/error.h"
 
 namespace hamster::s3::ops {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "base/encoding.h"
-#include "meta/limits.h"
+#include "meta/schema/limits.h"
 
 namespace hamster::s3::ops {
 

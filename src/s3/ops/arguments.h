@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "s3/error.h"
-#include "s3/request.h"
+#include "s3/front/request.h"
+#include "s3/wire/error.h"
 
 namespace hamster::s3::ops {
 

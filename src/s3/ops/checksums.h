@@ -7,11 +7,11 @@
 #include <string_view>
 
 #include "proto/records.pb.h"
-#include "s3/checksum_names.h"
-#include "s3/error.h"
-#include "s3/reply.h"
-#include "s3/request.h"
-#include "s3/xml.h"
+#include "s3/front/request.h"
+#include "s3/wire/checksum_names.h"
+#include "s3/wire/error.h"
+#include "s3/wire/reply.h"
+#include "s3/wire/xml.h"
 
 namespace hamster::s3::ops {
 

@@ -4,8 +4,8 @@
 #include <set>
 
 #include "s3/ops/answer.h"
-#include "s3/ops/sim_stack.h"
 #include "s3/ops/stored.h"
+#include "s3/testing/sim_stack.h"
 
 namespace hamster::s3::ops {
 namespace {

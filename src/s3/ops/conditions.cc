@@ -2,8 +2,8 @@
 
 #include "base/dates.h"
 #include "base/encoding.h"
+#include "s3/front/request.h"
 #include "s3/ops/arguments.h"
-#include "s3/request.h"
 
 namespace hamster::s3::ops {
 

@@ -8,8 +8,8 @@
 #include <string_view>
 
 #include "proto/commands.pb.h"
-#include "s3/error.h"
-#include "s3/request.h"
+#include "s3/front/request.h"
+#include "s3/wire/error.h"
 
 namespace hamster::s3::ops {
 

@@ -4,12 +4,12 @@
 #include <utility>
 
 #include "base/encoding.h"
-#include "s3/address.h"
-#include "s3/bucket_name.h"
+#include "s3/front/address.h"
+#include "s3/front/bucket_name.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/conditions.h"
 #include "s3/ops/encryption.h"
-#include "s3/ops/read_object.h"
+#include "s3/ops/object/read_object.h"
 #include "s3/ops/version_ids.h"
 
 namespace hamster::s3::ops {

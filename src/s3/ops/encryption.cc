@@ -11,8 +11,8 @@
 #include "base/encoding.h"
 #include "crypto/digest.h"
 #include "crypto/wipe.h"
+#include "s3/auth/principals.h"
 #include "s3/ops/arguments.h"
-#include "s3/principals.h"
 
 namespace hamster::s3::ops {
 
@@ -111,7 +111,7 @@ NewEncryption by_client(const Context& context, const crypto::Key256& key) {
     context.keys->random().fill({reinterpret_cast<std::byte*>(salt.data()), salt.size()});
     out.record.set_kind(proto::Encryption::CLIENT);
     out.record.set_key_check(check_of(key, salt));
-    out.sealer = objects::Sealer{"", key};
+    out.sealer = keys::Sealer{"", key};
     return out;
 }
 
@@ -139,13 +139,13 @@ std::string key_arn(const std::string& key_id, std::string_view region) {
 NewEncryption by_cluster() {
     NewEncryption out;
     out.record.set_kind(proto::Encryption::AES256);
-    out.sealer = objects::Sealer{};
+    out.sealer = keys::Sealer{};
     return out;
 }
 
 NewEncryption by_record(const proto::Encryption& record) {
     if (record.kind() == proto::Encryption::NONE) return {};
-    return {record, objects::Sealer{std::string(master_of(record.key_id()))}};
+    return {record, keys::Sealer{std::string(master_of(record.key_id()))}};
 }
 
 // What the key is for, as AWS wants it: a map of strings.
@@ -335,7 +335,7 @@ S3Result<NewEncryption> part_encryption(const Context& context, const RequestHea
         TRY_ASSIGN(const bool is_on, is_all_encrypted(context, access.view));
         const auto own = access.view.master_key("");  // only what begins an object makes it
         if (!own) return std::unexpected(from_error(own.error()));
-        return is_on && *own ? NewEncryption{{}, objects::Sealer{}} : NewEncryption{};
+        return is_on && *own ? NewEncryption{{}, keys::Sealer{}} : NewEncryption{};
     }
     if (!key) {
         return refuse(
@@ -346,7 +346,7 @@ S3Result<NewEncryption> part_encryption(const Context& context, const RequestHea
     if (!is_key_of(*key, encryption)) {
         return refuse(ErrorCode::kInvalidRequest, kOtherKey);
     }
-    return NewEncryption{encryption, objects::Sealer{"", key}};
+    return NewEncryption{encryption, keys::Sealer{"", key}};
 }
 
 S3Result<> check_upload_key(const Context& context, const RequestHead& head,

@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
-#include "objects/key_ring.h"
+#include "keys/key_ring.h"
 #include "proto/records.pb.h"
-#include "s3/context.h"
+#include "s3/front/context.h"
 #include "s3/ops/access.h"
 
 namespace hamster::s3::ops {
@@ -19,8 +19,8 @@ enum class KeyFor { kObject, kCopySource };
 
 // How a new body is encrypted.
 struct NewEncryption {
-    proto::Encryption record;               // for clients; kind NONE: not at all
-    std::optional<objects::Sealer> sealer;  // nullopt: the same
+    proto::Encryption record;            // for clients; kind NONE: not at all
+    std::optional<keys::Sealer> sealer;  // nullopt: the same
     // Into a Version or an Upload.
     template <class Record>
     void put_into(Record& to) const {

@@ -1,8 +1,8 @@
 // The whole front door over a whole node in the simulator: bytes on a connection in, bytes out.
 #include <gtest/gtest.h>
 
-#include "s3/ops/front_door.h"
 #include "s3/ops/owner.h"
+#include "s3/testing/front_door.h"
 
 namespace hamster::s3::ops {
 namespace {

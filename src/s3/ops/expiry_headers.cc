@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/encoding.h"
-#include "meta/lifecycle.h"
+#include "meta/schema/lifecycle.h"
 
 namespace hamster::s3::ops {
 

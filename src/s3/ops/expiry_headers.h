@@ -6,7 +6,7 @@
 
 #include "proto/records.pb.h"
 #include "s3/ops/access.h"
-#include "s3/reply.h"
+#include "s3/wire/reply.h"
 
 namespace hamster::s3::ops {
 

@@ -1,8 +1,8 @@
 // Which function performs which action.
 #pragma once
 
-#include "s3/action.h"
-#include "s3/context.h"
+#include "s3/front/action.h"
+#include "s3/front/context.h"
 
 namespace hamster::s3::ops {
 

@@ -6,9 +6,9 @@
 #include <string_view>
 
 #include "proto/records.pb.h"
-#include "s3/error.h"
-#include "s3/reply.h"
-#include "s3/request.h"
+#include "s3/front/request.h"
+#include "s3/wire/error.h"
+#include "s3/wire/reply.h"
 
 namespace hamster::s3::ops {
 

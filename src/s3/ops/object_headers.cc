@@ -5,12 +5,12 @@
 #include <map>
 #include <utility>
 
-#include "meta/limits.h"
-#include "s3/http_parser.h"
+#include "meta/schema/limits.h"
+#include "s3/front/request.h"
 #include "s3/ops/arguments.h"
-#include "s3/ops/mail_words.h"
 #include "s3/ops/tags.h"
-#include "s3/request.h"
+#include "s3/wire/http_parser.h"
+#include "s3/wire/rfc2047.h"
 
 namespace hamster::s3::ops {
 
@@ -57,7 +57,7 @@ S3Result<std::map<std::string, std::string>> collect_user_metadata(const Request
         }
         auto [row, is_new] = out.try_emplace(std::string(name));
         if (!is_new) row->second += ',';
-        row->second += decode_mail_words(header.value);
+        row->second += decode_rfc2047(header.value);
     }
     for (const auto& [name, value] : out) bytes += name.size() + value.size();
     if (bytes > meta::kMaxUserMetadataBytes) {
@@ -199,7 +199,7 @@ void add_object_headers(Reply& reply, const proto::ObjectHeaders& headers,
     std::size_t missing = 0;  // stored by release 0.1.0 under a name that no header can have
     for (const proto::Pair& pair : headers.user_metadata()) {
         if (is_header_name(pair.name())) {
-            reply.header(std::string(kMetaPrefix) + pair.name(), encode_mail_word(pair.value()));
+            reply.header(std::string(kMetaPrefix) + pair.name(), encode_rfc2047(pair.value()));
         } else {
             ++missing;
         }

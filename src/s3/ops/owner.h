@@ -5,9 +5,9 @@
 #include <string>
 #include <string_view>
 
-#include "meta/view.h"
-#include "s3/error.h"
-#include "s3/xml.h"
+#include "meta/view/view.h"
+#include "s3/wire/error.h"
+#include "s3/wire/xml.h"
 
 namespace hamster::s3::ops {
 

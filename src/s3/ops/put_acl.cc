@@ -6,9 +6,9 @@
 
 #include "s3/ops/acl.h"
 #include "s3/ops/answer.h"
-#include "s3/ops/bucket_setting.h"
+#include "s3/ops/bucket/bucket_setting.h"
+#include "s3/ops/object/read_object.h"
 #include "s3/ops/owner.h"
-#include "s3/ops/read_object.h"
 #include "s3/ops/version_ids.h"
 
 namespace hamster::s3::ops {

@@ -5,7 +5,7 @@
 
 #include <cstddef>
 
-#include "s3/context.h"
+#include "s3/front/context.h"
 
 namespace hamster::s3::ops {
 

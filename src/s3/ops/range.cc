@@ -6,8 +6,8 @@
 #include <cctype>
 #include <limits>
 
+#include "s3/front/request.h"
 #include "s3/ops/arguments.h"
-#include "s3/request.h"
 
 namespace hamster::s3::ops {
 

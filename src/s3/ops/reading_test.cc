@@ -2,8 +2,8 @@
 #include <gtest/gtest.h>
 
 #include "s3/ops/conditions.h"
+#include "s3/ops/object/read_object.h"
 #include "s3/ops/range.h"
-#include "s3/ops/read_object.h"
 
 namespace hamster::s3::ops {
 namespace {

@@ -10,8 +10,8 @@
 #include "base/encoding.h"
 #include "base/log.h"
 #include "crypto/digest.h"
-#include "meta/limits.h"
-#include "s3/checksum_names.h"
+#include "meta/schema/limits.h"
+#include "s3/wire/checksum_names.h"
 
 namespace hamster::s3::ops {
 
@@ -120,7 +120,7 @@ S3Result<> check_before_body(const Context& context, const RequestBody& body) {
 
 runtime::Task<S3Result<Stored>> store_request_body(Context* context, RequestBody* body,
                                                    proto::ChecksumAlgorithm algorithm,
-                                                   std::optional<objects::Sealer> sealer) {
+                                                   std::optional<keys::Sealer> sealer) {
     body->want_md5();
     if (algorithm != proto::CHECKSUM_NONE) body->want_checksum(algorithm);
     auto stored =
@@ -140,12 +140,12 @@ runtime::Task<S3Result<Stored>> store_request_body(Context* context, RequestBody
 runtime::Task<S3Result<Stored>> store_copy(Context* context, const CopyOrigin* from,
                                            objects::ByteRange range,
                                            proto::ChecksumAlgorithm algorithm,
-                                           std::optional<objects::Sealer> sealer) {
+                                           std::optional<keys::Sealer> sealer) {
     CO_TRY_ASSIGN(const bool was_sealed, has_sealed_bytes(*from, range));
     if (was_sealed && !sealer) {  // no copy puts onto a disk what encryption has kept from it
         const auto prepared = co_await context->keys->prepare(from->view);
         if (!prepared) co_return std::unexpected(from_error(prepared.error()));
-        sealer = objects::Sealer{};
+        sealer = keys::Sealer{};
     }
     std::unique_ptr<objects::BodyReader> reader;
     if (range.length > 0) {

@@ -7,10 +7,10 @@
 #include <string>
 
 #include "objects/service.h"
-#include "s3/context.h"
-#include "s3/error.h"
+#include "s3/front/context.h"
 #include "s3/ops/answer.h"
 #include "s3/ops/copy_source.h"
+#include "s3/wire/error.h"
 
 namespace hamster::s3::ops {
 
@@ -34,12 +34,12 @@ S3Result<> check_before_body(const Context& context, const RequestBody& body);
 // when it is NONE. With a `sealer` the body is encrypted.
 runtime::Task<S3Result<Stored>> store_request_body(Context* context, RequestBody* body,
                                                    proto::ChecksumAlgorithm algorithm,
-                                                   std::optional<objects::Sealer> sealer);
+                                                   std::optional<keys::Sealer> sealer);
 // Reads `range` of a copy's source and stores it anew, hashed. With a `sealer` it is encrypted.
 runtime::Task<S3Result<Stored>> store_copy(Context* context, const CopyOrigin* from,
                                            objects::ByteRange range,
                                            proto::ChecksumAlgorithm algorithm,
-                                           std::optional<objects::Sealer> sealer);
+                                           std::optional<keys::Sealer> sealer);
 
 inline constexpr int kMaxSettles = 4;  // of one body, while the layout keeps changing
 

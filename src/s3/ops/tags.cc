@@ -4,9 +4,9 @@
 #include <set>
 
 #include "base/encoding.h"
-#include "meta/limits.h"
+#include "meta/schema/limits.h"
 #include "s3/ops/arguments.h"
-#include "s3/xml_documents.h"
+#include "s3/wire/xml_documents.h"
 
 namespace hamster::s3::ops {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "proto/records.pb.h"
-#include "s3/error.h"
-#include "s3/xml.h"
+#include "s3/wire/error.h"
+#include "s3/wire/xml.h"
 
 namespace hamster::s3::ops {
 

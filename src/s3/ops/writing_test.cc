@@ -3,20 +3,20 @@
 
 #include "base/encoding.h"
 #include "s3/ops/answer.h"
+#include "s3/ops/bucket/create_bucket.h"
 #include "s3/ops/checksums.h"
-#include "s3/ops/complete_multipart_upload.h"
 #include "s3/ops/conditions.h"
-#include "s3/ops/copy_object.h"
 #include "s3/ops/copy_source.h"
-#include "s3/ops/create_bucket.h"
-#include "s3/ops/delete_objects.h"
-#include "s3/ops/mail_words.h"
+#include "s3/ops/multipart/complete_multipart_upload.h"
+#include "s3/ops/multipart/upload_part.h"
+#include "s3/ops/multipart/upload_part_copy.h"
+#include "s3/ops/object/copy_object.h"
+#include "s3/ops/object/delete_objects.h"
+#include "s3/ops/object/post_object.h"
+#include "s3/ops/object/put_object.h"
 #include "s3/ops/object_headers.h"
-#include "s3/ops/post_object.h"
-#include "s3/ops/put_object.h"
 #include "s3/ops/tags.h"
-#include "s3/ops/upload_part.h"
-#include "s3/ops/upload_part_copy.h"
+#include "s3/wire/rfc2047.h"
 
 namespace hamster::s3::ops {
 namespace {
@@ -90,29 +90,29 @@ TEST(Checksums, OfPartsFitTheirUpload) {
 }
 
 TEST(MailWords, RoundTrip) {
-    EXPECT_EQ(encode_mail_word("plain"), "plain");
-    EXPECT_EQ(encode_mail_word("gr\xC3\xBC\xC3\x9F"), "=?UTF-8?B?Z3LDvMOf?=");
-    EXPECT_EQ(decode_mail_words("=?UTF-8?B?Z3LDvMOf?="), "gr\xC3\xBC\xC3\x9F");
-    EXPECT_EQ(decode_mail_words("a =?utf-8?q?b=C3=BC_c?= d"), "a b\xC3\xBC c d");
+    EXPECT_EQ(encode_rfc2047("plain"), "plain");
+    EXPECT_EQ(encode_rfc2047("gr\xC3\xBC\xC3\x9F"), "=?UTF-8?B?Z3LDvMOf?=");
+    EXPECT_EQ(decode_rfc2047("=?UTF-8?B?Z3LDvMOf?="), "gr\xC3\xBC\xC3\x9F");
+    EXPECT_EQ(decode_rfc2047("a =?utf-8?q?b=C3=BC_c?= d"), "a b\xC3\xBC c d");
     for (const char* text : {"=?UTF-8?B?***?=", "=?", "=?UTF-8?X?a?=", "=?UTF-8?B?/w==?=", "a=?b",
                              "=?UTF-8?Q?=C?=", "=?latin-1?Q?a?="}) {
-        EXPECT_EQ(decode_mail_words(text), text);
+        EXPECT_EQ(decode_rfc2047(text), text);
     }
 }
 
 // As Python's email.header writes long text.
 TEST(MailWords, AdjacentOnesAreOneText) {
-    EXPECT_EQ(decode_mail_words("=?UTF-8?Q?a=C3=BC?= =?UTF-8?Q?b?=\t=?UTF-8?Q?c?= d"),
+    EXPECT_EQ(decode_rfc2047("=?UTF-8?Q?a=C3=BC?= =?UTF-8?Q?b?=\t=?UTF-8?Q?c?= d"),
               "a\xC3\xBC"
               "bc d");
-    EXPECT_EQ(decode_mail_words("=?UTF-8?Q?a?= x =?UTF-8?Q?b?="), "a x b");
-    EXPECT_EQ(decode_mail_words("=?UTF-8?Q?a?= =?latin-1?Q?b?="), "a =?latin-1?Q?b?=");
+    EXPECT_EQ(decode_rfc2047("=?UTF-8?Q?a?= x =?UTF-8?Q?b?="), "a x b");
+    EXPECT_EQ(decode_rfc2047("=?UTF-8?Q?a?= =?latin-1?Q?b?="), "a =?latin-1?Q?b?=");
 }
 
 TEST(MailWords, WhatNoHeaderHoldsIsEncoded) {
-    EXPECT_EQ(encode_mail_word("caf\xE9"), "=?ISO-8859-1?B?Y2Fm6Q==?=");
-    EXPECT_EQ(encode_mail_word("a\nb"), "=?UTF-8?B?YQpi?=");
-    EXPECT_EQ(encode_mail_word("a\tb"), "a\tb");
+    EXPECT_EQ(encode_rfc2047("caf\xE9"), "=?ISO-8859-1?B?Y2Fm6Q==?=");
+    EXPECT_EQ(encode_rfc2047("a\nb"), "=?UTF-8?B?YQpi?=");
+    EXPECT_EQ(encode_rfc2047("a\tb"), "a\tb");
 }
 
 TEST(ObjectHeaders, NamesThatNoHeaderCanHaveAreRefusedOrLeftOut) {

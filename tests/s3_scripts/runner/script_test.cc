@@ -16,7 +16,7 @@
 #include "admin/credentials.h"
 #include "base/encoding.h"
 #include "iam/service.h"
-#include "s3/ops/front_door.h"
+#include "s3/testing/front_door.h"
 
 namespace hamster::s3::ops {
 namespace {

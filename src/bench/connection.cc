@@ -1,0 +1,168 @@
+#include "bench/connection.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstring>
+#include <utility>
+#include <vector>
+
+#include "base/assert.h"
+#include "bench/xml.h"
+
+namespace hamster::bench {
+
+using runtime::Micros;
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kSmallInput = 64 << 10;  // bytes of the read buffer
+constexpr std::size_t kLargeInput = 256 << 10;
+constexpr std::size_t kSendAtOnce = 8 << 20;  // bytes per write
+constexpr std::size_t kMaxKept = 16 << 20;  // bytes; a page of 1,000 listed keys has at most 4 MiB
+// A server that is silent for so long has failed the request.
+constexpr Micros kPatience = std::chrono::seconds(120);
+
+std::string text_of(const Error& error) {
+    switch (error.code) {
+        case Code::kClosed:
+            return "connection closed";
+        case Code::kTimeout:
+            return "timeout";
+        default:
+            return error.context;
+    }
+}
+
+bool is_success(unsigned status) { return status >= 200 && status < 300; }
+
+}  // namespace
+
+Connection::Connection(runtime::World* world, const Options* options, const Content* content,
+                       Signer* signer, std::string address)
+    : world_(world),
+      options_(options),
+      content_(content),
+      signer_(signer),
+      address_(std::move(address)) {}
+
+Task<Result<void>> Connection::connect() {
+    const runtime::Time deadline = world_->clock.now() + kPatience;
+    auto stream = co_await world_->network.connect(address_, deadline);
+    if (stream && options_->endpoint.tls) {
+        runtime::TlsTarget target{options_->endpoint.host, !options_->insecure, {}};
+        stream =
+            co_await world_->network.start_tls(std::move(*stream), std::move(target), deadline);
+    }
+    CO_TRY(stream);
+    http_ = std::make_unique<http::Connection>(
+        std::move(*stream), options_->size > kLargeInput ? kLargeInput : kSmallInput);
+    co_return Result<void>{};
+}
+
+Task<Outcome> Connection::exchange(const Request* request) {
+    Outcome outcome;
+    // A server may close an idle connection just as the next request leaves: that one is sent
+    // again, once, on a new connection.
+    const bool reused = http_ != nullptr;
+    auto done = co_await attempt(request, &outcome);
+    if (!done && reused && !answered_ && done.error().code == Code::kClosed) {
+        http_.reset();
+        outcome = {};
+        done = co_await attempt(request, &outcome);
+    }
+    if (!done) {
+        http_.reset();
+        outcome.error = text_of(done.error());
+    } else if (!is_success(outcome.status)) {
+        const std::string_view code = xml_text(kept_, "Code");
+        outcome.error = fmt::format("{}{}{}", outcome.status, code.empty() ? "" : " ", code);
+    }
+    co_return outcome;
+}
+
+Task<Result<void>> Connection::attempt(const Request* request, Outcome* outcome) {
+    answered_ = false;
+    if (http_ == nullptr) {
+        auto connected = co_await connect();
+        CO_TRY(connected);
+    }
+    http_->stream().set_deadline(world_->clock.now() + kPatience);
+    auto sent = co_await send(request);
+    // A server that refuses early answers, and then stops reading: the answer says more.
+    if (!sent && request->sends_object == 0) co_return sent;
+    auto answer = co_await http_->read_head(request->op != Op::kStat);
+    answered_ = http_->was_answered();
+    if (!answer) co_return sent ? answer : sent;
+    outcome->status = http_->head().status;
+    auto read = co_await read_body(request, outcome);
+    CO_TRY(read);
+    if (sent && is_success(outcome->status)) outcome->bytes += request->sends_object;
+    if (!sent || !http_->is_reusable()) http_.reset();
+    co_return Result<void>{};
+}
+
+Task<Result<void>> Connection::send(const Request* request) {
+    const bool has_object = request->sends_object > 0;
+    head_.clear();
+    const std::string own_hash =
+        request->body.empty() ? std::string(s3::kEmptySha256) : s3::sha256_hex(request->body);
+    signer_->append_head(&head_, *request,
+                         has_object ? content_->sha256(request->object) : own_hash,
+                         world_->clock.unix_ms());
+    std::vector<base::Bytes> pieces = {base::as_bytes(head_)};
+    if (!request->body.empty()) pieces.push_back(base::as_bytes(request->body));
+    std::uint64_t offset = 0;
+    do {
+        const std::uint64_t end =
+            std::min<std::uint64_t>(offset + kSendAtOnce, request->sends_object);
+        while (offset < end) {
+            pieces.push_back(content_->at(request->object, offset, end - offset));
+            offset += pieces.back().size();
+        }
+        auto written = co_await http_->stream().write(std::move(pieces));
+        CO_TRY(written);
+        pieces.clear();
+        if (has_object) http_->stream().set_deadline(world_->clock.now() + kPatience);
+    } while (offset < request->sends_object);
+    co_return Result<void>{};
+}
+
+Task<Result<void>> Connection::read_body(const Request* request, Outcome* outcome) {
+    kept_.clear();
+    const bool is_object = request->op == Op::kGet && is_success(outcome->status);
+    while (!http_->is_answer_done()) {
+        auto piece = co_await http_->read_body();
+        CO_TRY(piece);
+        CO_TRY(take(*request, *piece, is_object, outcome));
+    }
+    const bool checks_length = is_object && (options_->path.empty() || options_->size > 0);
+    if (checks_length && outcome->bytes != options_->size) {
+        co_return fail(Code::kCorrupt, fmt::format("wrong length: {} bytes", outcome->bytes));
+    }
+    co_return Result<void>{};
+}
+
+Result<void> Connection::take(const Request& request, base::Bytes content, bool is_object,
+                              Outcome* outcome) {
+    if (!is_object) {
+        if (kept_.size() + content.size() > kMaxKept) {
+            return fail(Code::kTooLarge, "an endless reply");
+        }
+        kept_ += base::as_text(content);
+        return {};
+    }
+    for (std::size_t done = 0; options_->verify && done < content.size();) {
+        const base::Bytes wanted =
+            content_->at(request.object, outcome->bytes + done, content.size() - done);
+        if (std::memcmp(wanted.data(), content.data() + done, wanted.size()) != 0) {
+            return fail(Code::kCorrupt, "wrong content");
+        }
+        done += wanted.size();
+    }
+    outcome->bytes += content.size();
+    return {};
+}
+
+}  // namespace hamster::bench

@@ -1,0 +1,47 @@
+#include "cli/text/first_commands.h"
+
+#include <fmt/format.h>
+
+#include <string_view>
+
+namespace hamster::cli {
+
+namespace {
+
+// One word for a shell, whatever is in it.
+std::string shell_word(std::string_view text) {
+    constexpr std::string_view kPlain =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789+-./:=@_";
+    if (!text.empty() && text.find_first_not_of(kPlain) == std::string_view::npos) {
+        return std::string(text);
+    }
+    std::string word = "'";
+    for (const char c : text) word += c == '\'' ? std::string("'\\''") : std::string(1, c);
+    return word + "'";
+}
+
+// Nobody can connect to "all addresses"; a certificate is for a name.
+std::string url_of(const node::Options& options) {
+    const std::string& address = options.s3_address;
+    const std::string port = address.substr(address.rfind(':') + 1);
+    if (!options.tls_cert.empty()) return fmt::format("https://{}:{}", options.host, port);
+    const bool is_any = address.starts_with("0.0.0.0:") || address.starts_with("[::]:");
+    return fmt::format("http://{}", is_any ? "127.0.0.1:" + port : address);
+}
+
+}  // namespace
+
+std::string first_commands(const node::Options& options) {
+    if (options.s3_address.empty()) return {};
+    return fmt::format(
+        "\nTo use it from another terminal:\n"
+        "  export AWS_ACCESS_KEY_ID={0}\n"
+        "  export AWS_SECRET_ACCESS_KEY={1}\n"
+        "  export AWS_DEFAULT_REGION={2}\n"
+        "  aws --endpoint-url {3} s3 mb s3://first-bucket\n"
+        "  aws --endpoint-url {3} s3 ls\n\n",
+        shell_word(options.root.access_key_id), shell_word(options.root.secret_access_key),
+        shell_word(options.s3.region), url_of(options));
+}
+
+}  // namespace hamster::cli

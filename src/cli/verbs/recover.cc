@@ -1,0 +1,240 @@
+// recover: the last resort, on the data directory of a node that is not running.
+#include "node/recover.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <filesystem>
+#include <iostream>
+#include <memory>
+#include <ostream>
+#include <string>
+#include <utility>
+
+#include "base/encoding.h"
+#include "cli/json_fields.h"
+#include "cli/offline.h"
+#include "cli/ownership.h"
+#include "cli/verbs.h"
+#include "runtime/real/disk.h"
+
+namespace hamster::cli {
+
+namespace {
+
+using node::Awaited;
+using node::RecoveryPlan;
+
+struct Wanted {
+    std::string data_dir;
+    bool is_forced = false;
+    std::string backup;    // as it was named; empty: none
+    std::string readable;  // the same file, or a copy; absolute
+};
+
+std::string source_text(const RecoveryPlan& plan, const Wanted& wanted) {
+    const std::string state =
+        fmt::format("the state of {}, up to log entry {}", base::iso8601(plan.state.stamp_ms),
+                    plan.state.index.value);
+    if (!plan.rescue) {
+        return fmt::format(
+            "This node becomes the only voter, with its log up to entry {}: the "
+            "state of {}.\n{}",
+            plan.state.index.value, base::iso8601(plan.state.stamp_ms),
+            plan.is_in_doubt ? "Its metadata was found to differ from that of the "
+                               "others. If another node can start, recover there.\n"
+                             : "");
+    }
+    const meta::Rescue& rescue = *plan.rescue;
+    const bool is_backup = plan.state.source == proto::Recovery::BACKUP;
+    const std::string source = rescue.origin.path.empty()
+                                   ? "its store"
+                                   : "the file " + (is_backup ? wanted.backup : rescue.origin.path);
+    std::string text = fmt::format("The metadata of this node is damaged: {}.\n", rescue.damage);
+    if (!wanted.backup.empty() && !is_backup) {
+        text += fmt::format("{} is NOT used: this node has something newer.\n", wanted.backup);
+    }
+    if (rescue.is_complete) {
+        return text +
+               fmt::format("It is made anew from {} and the log: nothing is lost.\n", source);
+    }
+    return text + fmt::format("What is left of it is in {}: {}.\n{}", source, state,
+                              rescue.knows_voters || !plan.others.empty()
+                                  ? ""
+                                  : "It is not known who else votes. If other nodes have joined "
+                                    "this one since, stop here, and recover on one of them.\n");
+}
+
+std::string has_text(const Awaited& other) {
+    switch (other.has) {
+        case Awaited::Has::kNoAnswer:
+            return "does not answer";
+        case Awaited::Has::kNoMetadata:
+            return "answers, and has no metadata";
+        case Awaited::Has::kOlder:
+            return fmt::format("answers, and has nothing newer (entry {})", other.log_index);
+        case Awaited::Has::kNewer:
+            break;
+    }
+    return fmt::format("answers, and has NEWER metadata (entry {})", other.log_index);
+}
+
+std::string others_text(const RecoveryPlan& plan) {
+    if (plan.others.empty()) return {};
+    std::string text =
+        "\nIt waits for these nodes. Each one comes back with its shards when it starts, also "
+        "days later:\n";
+    std::vector<std::string> newer;
+    bool is_any_silent = false;
+    for (const Awaited& other : plan.others) {
+        text += fmt::format("  {:<16} {:<22} {}\n", other.node.name(), other.node.address(),
+                            has_text(other));
+        if (other.has == Awaited::Has::kNewer) newer.push_back(other.node.name());
+        is_any_silent |= other.has == Awaited::Has::kNoAnswer;
+    }
+    if (!newer.empty()) {
+        text += fmt::format(
+            "STOP: less is lost if you recover on {} instead. Take the one with the highest "
+            "entry.\n",
+            fmt::join(newer, " or "));
+    }
+    if (is_any_silent) {
+        text +=
+            "A node that does not answer may have newer metadata. If its disk is good, start it "
+            "and run this again.\n";
+    }
+    return text;
+}
+
+std::string loss_text(const RecoveryPlan& plan) {
+    std::string text = fmt::format(
+        "\nWhat was changed later than {} is lost:\n"
+        "- Objects that were written since are gone. Objects that were deleted since are listed "
+        "again, perhaps without content.\n"
+        "- Legal holds and retention dates that were set or extended since are gone. So no version "
+        "in a bucket with\n  object lock can be removed until you have checked the bucket and run "
+        "`hamster retention release BUCKET`.\n"
+        "- Users, keys and policies are as they were then: who was disabled or deleted since has "
+        "access again.\n",
+        base::iso8601(plan.state.stamp_ms));
+    if (!plan.rescue) return text;
+    return text +
+           "- Objects that were encrypted or re-encoded since cannot be read. If the disk can be "
+           "saved, or there is a newer\n  backup, stop here.\n";
+}
+
+bool is_agreed(const Wanted& wanted, const std::string& consequences, Terminal* terminal) {
+    if (!wanted.is_forced) terminal->err << "Nothing has been changed yet. If you type yes:\n\n";
+    terminal->err << consequences;
+    if (wanted.is_forced) return true;
+    terminal->err << "\nType yes to go on: " << std::flush;
+    std::string answer;
+    std::getline(std::cin, answer);
+    if (answer.ends_with('\r')) answer.pop_back();
+    if (answer != "yes") terminal->err << "hamster: nothing has been changed\n";
+    return answer == "yes";
+}
+
+int report_done(const Wanted& wanted, std::string_view more, Terminal* terminal) {
+    terminal->out << "Done. " << next_step(wanted.data_dir) << more;
+    return kExitOk;
+}
+
+runtime::Task<int> recover(runtime::World* world, Wanted wanted, Terminal* terminal) {
+    const std::filesystem::path backup(wanted.readable);
+    std::unique_ptr<runtime::Disk> disk;  // where the backup is
+    if (!backup.empty()) {
+        auto opened = runtime::real::open_disk(backup.parent_path().string(), false, &world->pool);
+        if (!opened) co_return report_error(*terminal, opened.error());
+        disk = std::move(*opened);
+    }
+    auto planned = co_await node::plan_recovery(world, node::Options{}, disk.get(),
+                                                backup.filename().string());
+    if (!planned) co_return report_error(*terminal, planned.error());
+    if (planned->is_done) co_return report_done(wanted, "", terminal);
+    std::string question = source_text(*planned, wanted);
+    std::string then;
+    if (!planned->others.empty()) {
+        then = "Then start the other nodes, with their data directories as they are.\n";
+    }
+    if (!planned->loses_nothing()) {
+        question += others_text(*planned) + loss_text(*planned);
+        then += fmt::format(
+            "Shards that this metadata does not know are kept, until you say that nothing newer "
+            "will be restored:\n  hamster recover -data-dir {} -drop-unknown\n",
+            wanted.data_dir);
+    }
+    if (!is_agreed(wanted, question, terminal)) co_return kExitFailed;
+    auto done = co_await node::perform_recovery(world, node::Options{}, std::move(*planned));
+    if (!done) co_return report_error(*terminal, done.error());
+    co_return report_done(wanted, then, terminal);
+}
+
+runtime::Task<int> rejoin(runtime::World* world, Wanted wanted, Terminal* terminal) {
+    auto checked = co_await node::check_rejoin(world);
+    if (!checked) co_return report_error(*terminal, checked.error());
+    const std::string question =
+        "This node sets its metadata aside, in meta/set-aside-N/. At its next start it gets the "
+        "metadata of the others.\nIts shards stay. Do this only if other nodes have the metadata "
+        "that is to count.\n";
+    if (!is_agreed(wanted, question, terminal)) co_return kExitFailed;
+    auto done = co_await node::rejoin(world);
+    if (!done) co_return report_error(*terminal, done.error());
+    co_return report_done(wanted, "", terminal);
+}
+
+std::string kept_text(const node::KeptShards& kept) {
+    std::string text = fmt::format(
+        "These shards of this node are removed for good:\n"
+        "  {} ({}) that the metadata does not know. Newer metadata could need them.\n"
+        "  {} ({}) that it expects on other nodes. While `hamster status` shows missing shards, "
+        "they may be the only ones.\n",
+        kept.unknown.shards, bytes_text(kept.unknown.bytes), kept.misplaced.shards,
+        bytes_text(kept.misplaced.bytes));
+    if (kept.awaited.empty()) return text;
+    return text +
+           fmt::format("STOP: {} did not come back yet. Better start or remove them first.\n",
+                       fmt::join(kept.awaited, ", "));
+}
+
+runtime::Task<int> drop_unknown(runtime::World* world, Wanted wanted, Terminal* terminal) {
+    auto kept = co_await node::count_kept_shards(world, node::Options{});
+    if (!kept) co_return report_error(*terminal, kept.error());
+    if (kept->unknown.shards + kept->misplaced.shards == 0) {
+        terminal->out << "This node keeps 0 shards because of a recovery.\n";
+    } else if (!is_agreed(wanted, kept_text(*kept), terminal)) {
+        co_return kExitFailed;
+    }
+    auto done = co_await node::release_kept_shards(world);
+    if (!done) co_return report_error(*terminal, done.error());
+    terminal->out << "Shards without metadata are removed again, two hours after the start.\n";
+    co_return report_done(wanted, "", terminal);
+}
+
+}  // namespace
+
+int run_recover(const Args& args, Terminal& terminal) {
+    Wanted wanted{args.at("data-dir"), args.is_on("force"), args.value("from").value_or(""), {}};
+    const bool drops = args.is_on("drop-unknown");
+    const bool rejoins = args.is_on("rejoin");
+    if (rejoins && (drops || !wanted.backup.empty())) {
+        return report_error(terminal,
+                            {Code::kInvalid, "-rejoin goes with neither -from nor -drop-unknown"},
+                            kExitUsage);
+    }
+    Result<ReadableFile> backup;
+    if (!wanted.backup.empty() && !drops) backup = read_as_owner(wanted.data_dir, wanted.backup);
+    if (!backup) return report_error(terminal, backup.error());
+    wanted.readable = backup->path;
+    const int code =
+        work_on(wanted.data_dir, Absent::kRefuse, terminal, [&](runtime::World* world) {
+            if (rejoins) return rejoin(world, wanted, &terminal);
+            return drops ? drop_unknown(world, wanted, &terminal)
+                         : recover(world, wanted, &terminal);
+        });
+    std::error_code ignored;
+    if (backup->is_copy) std::filesystem::remove(backup->path, ignored);
+    return code;
+}
+
+}  // namespace hamster::cli

@@ -1,0 +1,211 @@
+// serve: runs the node until it is told to stop.
+#include <fmt/format.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+#include <memory>
+#include <ostream>
+#include <utility>
+
+#include "base/log.h"
+#include "cli/key_wrappers.h"
+#include "cli/ownership.h"
+#include "cli/provider_fetch.h"
+#include "cli/root_key_file.h"
+#include "cli/serve_options.h"
+#include "cli/text/first_commands.h"
+#include "cli/verbs.h"
+#include "node/node.h"
+#include "runtime/real/descriptors.h"
+#include "runtime/real/loops.h"
+#include "runtime/sync.h"
+
+namespace hamster::cli {
+
+using runtime::Task;
+using runtime::real::Loops;
+
+namespace {
+
+// Control loop, but for nothing: signals are delivered there too.
+struct Serving {
+    runtime::Signal changed;
+    bool is_stop_asked = false;
+    bool is_superseded = false;  // the node is to be opened again
+    bool was_removed = false;
+    node::Node* node = nullptr;
+    std::string root_key_file;  // empty: root's key pair came from the environment
+    bool has_tls = false;
+
+    void read_tls_again() {
+        const auto reloaded = node->reload_tls();
+        if (reloaded) {
+            LOG_INFO("cli", "TLS certificate read again");
+        } else {
+            LOG_ERROR("cli", "the old TLS certificate stays: {}", reloaded.error().context);
+        }
+    }
+
+    void read_again() {
+        if (node == nullptr) return;
+        if (has_tls) read_tls_again();
+        if (!has_tls && root_key_file.empty()) {
+            LOG_INFO("cli", "SIGHUP: this node has no file to read again");
+        }
+        if (root_key_file.empty()) return;
+        auto pairs = read_root_keys(root_key_file);
+        const std::size_t count = pairs ? pairs->size() : 0;
+        const auto set = pairs ? node->set_root(std::move(*pairs)) : std::unexpected(pairs.error());
+        if (set) {
+            LOG_INFO("cli", "key pairs of root read again: {}", count);
+        } else {
+            LOG_ERROR("cli", "the old key pair of root stays: {}", set.error().context);
+        }
+    }
+
+    void on_signal(int signal) {
+        if (signal == SIGHUP) return read_again();
+        if (is_stop_asked) ::_exit(kExitFailed);  // asked twice: at once
+        LOG_INFO("cli", "stopping: requests under way may finish; once more to stop at once");
+        ask_to_stop();
+    }
+
+    void ask_to_stop() {
+        is_stop_asked = true;
+        changed.notify_all();
+    }
+};
+
+// A core would put keys and bodies onto a disk. Where cores go to a program, the limit does not
+// count, but the filter does: it leaves out all memory. See core(5).
+void forbid_cores() {
+    const rlimit none{0, 0};
+    const bool is_limited = ::setrlimit(RLIMIT_CORE, &none) == 0;
+    std::ofstream filter("/proc/self/coredump_filter");
+    filter << "0" << std::flush;
+    if (!is_limited || !filter) LOG_INFO("cli", "a core dump of this process could hold keys");
+}
+
+void fit_to_process(node::Options* options) {
+    const std::int64_t usual = options->max_connections;
+    const std::uint64_t most = runtime::real::raise_descriptor_limit();
+    node::fit_to_descriptors(options, most);
+    if (options->max_connections >= usual) return;
+    LOG_WARN("cli",
+             "this process may open only {} files: it takes {} connections at most. LimitNOFILE "
+             "(systemd) or `ulimit -Hn` sets more",
+             most, options->max_connections);
+}
+
+// With a token: makes the directory a member first, unless it is one already.
+Task<Result<void>> join_first(Loops* loops, node::Options options, std::string token) {
+    auto names = co_await loops->control().disk.list("");
+    if (names && std::ranges::find(*names, node::kFormatFile) != names->end()) {
+        CO_TRY_ASSIGN(const crypto::JoinToken decoded, crypto::decode(token));
+        auto claimed = co_await node::claim_data_dir(&loops->control().disk);
+        CO_TRY_ASSIGN(const node::Identity identity, claimed);
+        if (identity.cluster != decoded.terms.cluster) {
+            co_return fail(Code::kInvalid,
+                           "this data directory belongs to another cluster than the token: choose "
+                           "an empty one");
+        }
+        LOG_INFO("cli", "this node has joined before: -token is not needed any more");
+        co_return Result<void>{};
+    }
+    crypto::OsKeySource keys;
+    auto joined = co_await node::join_data_dir(&loops->control(), &keys, std::move(options),
+                                               std::move(token));
+    CO_TRY(joined);
+    LOG_INFO("cli", "joined cluster {} as node {}", joined->cluster.hex(), joined->node.hex());
+    co_return Result<void>{};
+}
+
+Task<int> serve_main(Loops* loops, node::Options options, std::string token, Serving* serving,
+                     Terminal* terminal) {
+    crypto::OsKeySource keys;
+    if (!token.empty()) {
+        auto joined = co_await join_first(loops, options, std::move(token));
+        if (!joined) co_return report_error(*terminal, joined.error());
+    }
+    const std::string scheme = options.tls_cert.empty() ? "http" : "https";
+    const std::string s3 = options.s3_address;
+    const std::string admin = options.admin_address;
+    const std::string commands = first_commands(options);
+    options.on_removed = [serving] {
+        serving->was_removed = true;
+        serving->ask_to_stop();
+    };
+    options.on_superseded = [serving] {
+        serving->is_superseded = true;
+        serving->changed.notify_all();
+    };
+    do {
+        const bool is_again = std::exchange(serving->is_superseded, false);
+        auto opened = co_await node::Node::open(&loops->control(), loops->io(), &keys, options);
+        if (!opened) co_return report_error(*terminal, opened.error());
+        const std::unique_ptr<node::Node> node = std::move(*opened);
+        serving->node = node.get();
+        if (is_again && !serving->root_key_file.empty()) serving->read_again();
+        terminal->err << fmt::format("hamster {} ready: {}, cluster {}{}\n", node::version(),
+                                     s3.empty() ? "no S3" : fmt::format("S3 {}://{}", scheme, s3),
+                                     node->cluster().address(),
+                                     admin.empty() ? "" : fmt::format(", admin http://{}", admin))
+                      << (::isatty(STDERR_FILENO) == 1 ? commands : "") << std::flush;
+        while (!serving->is_stop_asked && !serving->is_superseded) co_await serving->changed.wait();
+        serving->node = nullptr;
+        co_await node->stop();
+    } while (!serving->is_stop_asked);
+    LOG_INFO("cli", "stopped");
+    co_return serving->was_removed ? kExitFailed : kExitOk;
+}
+
+}  // namespace
+
+int run_serve(const Args& args, Terminal& terminal) {
+    auto logging = set_up_log(args, terminal);
+    if (!logging) return report_error(terminal, logging.error(), kExitUsage);
+    forbid_cores();
+    auto options = serve_options(args, terminal);
+    if (!options) return report_error(terminal, options.error(), kExitUsage);
+    crypto::OsKeySource random;
+    auto wrappers = key_wrappers(args, terminal, &random);
+    if (!wrappers) return report_error(terminal, wrappers.error(), kExitUsage);
+    options->key_wrappers = std::move(*wrappers);
+    auto fetch = provider_fetch(args, terminal);
+    if (!fetch) return report_error(terminal, fetch.error(), kExitUsage);
+    options->fetch = std::move(*fetch);
+    fit_to_process(&*options);
+    if (options->objects.allows_short_days) {
+        LOG_WARN(
+            "cli",
+            "-lifecycle-day: objects expire after days of {} ms, by rules that are set from now "
+            "on. This is for tests only",
+            options->s3.lifecycle_day_ms);
+    }
+    const std::string token = args.value("token").value_or("");
+    runtime::real::Options loop_options;
+    loop_options.data_dir = args.at("data-dir");
+    loop_options.create_data_dir = !token.empty();
+    const auto ours = check_ownership(loop_options.data_dir);
+    if (!ours) return report_error(terminal, ours.error());
+    std::error_code ignored;
+    if (token.empty() && !std::filesystem::is_directory(loop_options.data_dir, ignored)) {
+        return report_error(
+            terminal, {Code::kNotFound, fmt::format("there is no data directory {}. {}",
+                                                    loop_options.data_dir, node::kNoNodeAdvice)});
+    }
+    auto loops = Loops::create(loop_options);
+    if (!loops) return report_error(terminal, loops.error());
+    Loops* const raw = loops->get();
+    Serving serving;
+    serving.has_tls = !options->tls_cert.empty();
+    serving.root_key_file = args.value("root-key-file").value_or("");
+    return raw->run(serve_main(raw, std::move(*options), token, &serving, &terminal),
+                    [&serving](int signal) { serving.on_signal(signal); });
+}
+
+}  // namespace hamster::cli

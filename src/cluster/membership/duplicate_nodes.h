@@ -1,0 +1,37 @@
+// Which members run as two processes: somebody has started a copy of a data directory while the
+// node runs. Every process has an id of its own. One that was heard of before another one is not
+// heard of again when the node was only restarted; of two that run side by side, both are, again
+// and again.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "base/ids.h"
+#include "runtime/world.h"
+
+namespace hamster::cluster {
+
+using base::NodeId;
+
+class DuplicateNodes {
+  public:
+    static constexpr std::size_t kIdBytes = 16;  // of a process
+
+    // The node said something as this process. Ids of another length are ignored: older releases
+    // send none.
+    void hear(const NodeId& node, const std::string& process, runtime::Time now);
+    [[nodiscard]] std::vector<NodeId> found(runtime::Time now) const;
+
+  private:
+    struct Heard {
+        std::string latest;
+        std::vector<std::string> earlier;  // at most kMostEarlier
+        int returns = 0;                   // how often one of them was heard again
+        runtime::Time returned_at{};
+    };
+    std::map<NodeId, Heard> heard_;
+};
+
+}  // namespace hamster::cluster

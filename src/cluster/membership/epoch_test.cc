@@ -1,0 +1,84 @@
+#include "cluster/membership/epoch.h"
+
+#include <gtest/gtest.h>
+
+#include "cluster/membership/voter_policy.h"
+
+namespace hamster::cluster::epoch_test {
+namespace {
+
+const rpc::Epoch kFirst;
+const rpc::Epoch kOnce{{7, 1000}};
+const rpc::Epoch kTwice{{7, 1000}, {9, 2000}};
+const rpc::Epoch kOther{{8, 1500}};
+
+TEST(Epoch, TheEarlierOneFollows) {
+    EXPECT_EQ(judge_meeting(kFirst, kOnce, 1000), Meeting::kFollow);
+    EXPECT_EQ(judge_meeting(kFirst, kTwice, 0), Meeting::kFollow);
+    EXPECT_EQ(judge_meeting(kOnce, kTwice, 1999), Meeting::kFollow);
+    EXPECT_EQ(judge_meeting(kOnce, kFirst, 5000), Meeting::kOursIsLater);
+    EXPECT_EQ(judge_meeting(kTwice, kOnce, 0), Meeting::kOursIsLater);
+}
+
+TEST(Epoch, WhatWasWrittenAfterARecoveryIsNotGivenUp) {
+    EXPECT_EQ(judge_meeting(kFirst, kOnce, 1001), Meeting::kStandOff);
+    EXPECT_EQ(judge_meeting(kFirst, kTwice, 1500), Meeting::kStandOff);
+}
+
+TEST(Epoch, OfTwoRecoveriesNeitherWins) {
+    EXPECT_EQ(judge_meeting(kOnce, kOther, 0), Meeting::kStandOff);
+    EXPECT_EQ(judge_meeting(kOther, kTwice, 0), Meeting::kStandOff);
+}
+
+TEST(Epoch, TheLongestFitsIntoAHello) {
+    proto::Epoch epoch;
+    for (std::uint64_t id = 1; id <= 100; ++id) {
+        add_step(&epoch, {id, id * 10});
+        add_step(&epoch, {id, id * 10});
+    }
+    rpc::Hello hello;
+    hello.epoch = steps_of(epoch);
+    ASSERT_EQ(hello.epoch.size(), rpc::kMaxEpochSteps);
+    EXPECT_EQ(hello.epoch.front().id, 101 - rpc::kMaxEpochSteps);
+    EXPECT_EQ(rpc::decode_hello(rpc::encode_hello(hello)), hello);
+    hello.sought = {*NodeId::from_bytes(std::string(16, 'n')), std::string(16, 'm'),
+                    std::string(rpc::Sought::kMaxName, 'x')};
+    const std::string bytes = rpc::encode_hello(hello);
+    EXPECT_EQ(rpc::decode_hello(bytes), hello);
+    EXPECT_FALSE(rpc::decode_hello(bytes.substr(0, bytes.size() - 1)));
+}
+
+NodeId id_of(char letter) { return *NodeId::from_bytes(std::string(16, letter)); }
+
+// a leads; all three answer.
+Facts three(raft::Members members) {
+    Facts facts{std::move(members), {}, id_of('a')};
+    for (const char letter : {'a', 'b', 'c'}) {
+        facts.nodes.push_back({id_of(letter), std::string(1, letter), "", "", true, true});
+    }
+    return facts;
+}
+
+TEST(Returning, LeavesTheMembershipBeforeItTakesPartAgain) {
+    Facts facts = three({{id_of('a'), id_of('b'), id_of('c')}, {}});
+    facts.nodes[1].is_returning = true;
+    facts.members = std::get<Change>(next_step(facts)).next;
+    EXPECT_FALSE(facts.members.contains(id_of('b')));
+    EXPECT_EQ(std::get<LetReturn>(next_step(facts)).node, id_of('b'));
+    facts.nodes[1].is_returning = false;
+    EXPECT_TRUE(std::get<Change>(next_step(facts)).next.learners.contains(id_of('b')));
+}
+
+TEST(Returning, AnAwaitedNodeIsAddedOnlyWhenItAnswers) {
+    Facts facts = three({{id_of('a')}, {}});
+    for (const std::size_t i : {1U, 2U}) {
+        facts.nodes[i].is_awaited = true;
+        facts.nodes[i].reachable = false;
+    }
+    EXPECT_TRUE(std::holds_alternative<std::monostate>(next_step(facts)));
+    facts.nodes[2].reachable = true;
+    EXPECT_EQ(std::get<Change>(next_step(facts)).next.learners, std::set{id_of('c')});
+}
+
+}  // namespace
+}  // namespace hamster::cluster::epoch_test

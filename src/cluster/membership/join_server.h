@@ -1,0 +1,48 @@
+// The member's side of joining: minting tokens and admitting who shows one. Control loop.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "base/result.h"
+#include "cluster/membership/join.h"
+#include "crypto/key.h"
+#include "crypto/random.h"
+#include "crypto/secret_ring.h"
+#include "meta/group.h"
+#include "runtime/world.h"
+
+namespace hamster::cluster {
+
+inline constexpr std::uint64_t kDefaultTokenLifeMs = 24ULL * 3600 * 1000;
+inline constexpr std::uint64_t kMaxTokenLifeMs = 30 * kDefaultTokenLifeMs;
+
+struct MintedToken {
+    std::string text;
+    std::uint64_t expires_ms = 0;
+};
+
+class JoinServer {
+  public:
+    JoinServer(runtime::World* control, crypto::KeySource* keys, meta::Group* group,
+               const crypto::SecretRing* secrets, const proto::Epoch* epoch)
+        : control_(control), keys_(keys), group_(group), secrets_(secrets), epoch_(epoch) {}
+
+    // A token that works once, for `life_ms`. It names up to kMaxTokenAddresses members, `first`
+    // before all.
+    runtime::Task<Result<MintedToken>> mint(std::uint64_t life_ms, std::string first);
+    // Talks to one newcomer: reads its request, answers, closes.
+    runtime::Task<void> serve(rpc::StreamPtr stream);
+
+  private:
+    runtime::Task<Result<proto::JoinReply>> admit(proto::JoinRequest request);
+    [[nodiscard]] Result<void> add_secrets(const meta::View& view, proto::JoinReply* reply) const;
+
+    runtime::World* control_;
+    crypto::KeySource* keys_;
+    meta::Group* group_;
+    const crypto::SecretRing* secrets_;
+    const proto::Epoch* epoch_;
+};
+
+}  // namespace hamster::cluster

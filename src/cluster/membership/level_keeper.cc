@@ -1,0 +1,80 @@
+#include "cluster/membership/level_keeper.h"
+
+#include <utility>
+
+#include "base/log.h"
+#include "cluster/membership/level_policy.h"
+#include "meta/schema/level.h"
+
+namespace hamster::cluster {
+
+using proto::Answer;
+using proto::Command;
+using runtime::Task;
+
+namespace {
+
+constexpr runtime::Micros kPromiseWithin = std::chrono::seconds(5);
+
+}  // namespace
+
+void LevelKeeper::start() {
+    links_->answer(kPromise,
+                   [this](NodeId, std::string payload) { return answer(std::move(payload)); });
+}
+
+Task<Result<std::string>> LevelKeeper::answer(std::string payload) {
+    proto::PromiseRequest request;
+    if (!request.ParseFromString(payload)) co_return fail(Code::kInvalid, "unreadable request");
+    auto promised = co_await host_->promise(std::move(request));
+    CO_TRY(promised);
+    co_return std::string();
+}
+
+Task<Result<void>> LevelKeeper::ask(NodeId node, proto::PromiseRequest request) {
+    if (node == self_) {
+        auto promised = co_await host_->promise(std::move(request));
+        co_return promised;
+    }
+    auto answered =
+        co_await links_->call(node, kPromise, request.SerializeAsString(), kPromiseWithin);
+    CO_TRY(answered);
+    co_return Result<void>{};
+}
+
+Task<void> LevelKeeper::look(proto::ClusterStatus status) {
+    const NextLevel next = next_level(replica_->level(), status);
+    if (next.possible <= replica_->level()) co_return;
+    auto raised = co_await raise(next.possible);
+    const std::string why = raised ? std::string() : raised.error().context;
+    if (!why.empty() && why != told_) {
+        LOG_INFO("cluster", "the level stays at {}: {}", replica_->level(), why);
+    }
+    told_ = why;
+}
+
+// Whoever is asked last may refuse. The others have promised then, and cannot go back any more,
+// although the level has not risen: so nobody is asked before all seem to agree.
+Task<Result<void>> LevelKeeper::raise(std::uint32_t level) {
+    proto::PromiseRequest request;
+    request.set_level(level);
+    request.set_release(std::string(meta::release_of(level)));
+    Command command;
+    proto::RaiseLevel& raise = *command.mutable_raise_level();
+    raise.set_level(level);
+    raise.set_release(request.release());
+    for (const auto& [id, node] : roster_->nodes()) raise.add_members(std::string(id.view()));
+    for (const std::string& member : raise.members()) {
+        const NodeId id = NodeId::from_bytes(member).value_or(NodeId{});
+        auto promised = co_await ask(id, request);
+        if (!promised) co_return fail(std::move(promised).error(), roster_->name_of(id));
+    }
+    auto proposed = co_await replica_->propose(std::move(command));
+    CO_TRY_ASSIGN(const Answer answer, proposed);
+    if (answer.status() != Answer::OK) co_return fail(Code::kPrecondition, answer.detail());
+    LOG_INFO("cluster", "the cluster is at level {} now: releases before {} cannot run any more",
+             level, request.release());
+    co_return Result<void>{};
+}
+
+}  // namespace hamster::cluster

@@ -1,0 +1,42 @@
+// The leader's part in the level of the cluster: it rises when every member has promised never to
+// run a release again that does not know it (docs/adr/0019). Control loop.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "cluster/host.h"
+#include "cluster/transport/links.h"
+#include "cluster/transport/roster.h"
+#include "meta/replica/replica.h"
+#include "proto/cluster.pb.h"
+#include "runtime/world.h"
+
+namespace hamster::cluster {
+
+class LevelKeeper {
+  public:
+    // Pointers outlive this.
+    LevelKeeper(meta::Replica* replica, Links* links, const Roster* roster, NodeId self,
+                const Host* host)
+        : replica_(replica), links_(links), roster_(roster), self_(self), host_(host) {}
+
+    // Other nodes may ask this one from here on.
+    void start();
+    // Raises the level if all members agree, as the leader sees them in `status`.
+    runtime::Task<void> look(proto::ClusterStatus status);
+
+  private:
+    runtime::Task<Result<void>> raise(std::uint32_t level);
+    runtime::Task<Result<void>> ask(NodeId node, proto::PromiseRequest request);
+    runtime::Task<Result<std::string>> answer(std::string payload);
+
+    meta::Replica* replica_;
+    Links* links_;
+    const Roster* roster_;
+    const NodeId self_;
+    const Host* host_;
+    std::string told_;  // why it did not rise
+};
+
+}  // namespace hamster::cluster

@@ -1,0 +1,54 @@
+#include "cluster/membership/survey.h"
+
+#include <set>
+#include <utility>
+
+#include "cluster/transport/links.h"
+#include "cluster/transport/roster.h"
+#include "runtime/sync.h"
+
+namespace hamster::cluster {
+
+using runtime::Task;
+
+namespace {
+
+constexpr runtime::Micros kSurveyWithin = std::chrono::seconds(5);
+
+}  // namespace
+
+// No time is set: whatever the clock here says, no certificate has ended.
+Task<std::vector<Surveyed>> survey(runtime::World* control, NodeId self, Credentials credentials,
+                                   proto::Epoch epoch, std::map<NodeId, proto::Node> nodes) {
+    nodes.erase(self);
+    proto::Acquaintances known;
+    for (const auto& [id, node] : nodes) *known.add_nodes() = node;
+    Roster roster;
+    roster.know(known);
+    const Homecoming homecoming(control, std::move(epoch));
+    Links links(control, self, std::move(credentials), &roster, &homecoming);
+    std::set<NodeId> gone_on;
+    links.on_meeting([&](NodeId node, const rpc::Epoch& theirs) {
+        const rpc::Epoch ours = steps_of(homecoming.epoch());
+        const bool is_other = !rpc::is_same_epoch(ours, theirs);
+        if (is_other && judge_meeting(ours, theirs, 0) != Meeting::kOursIsLater) {
+            gone_on.insert(node);
+        }
+    });
+    std::vector<Task<Result<std::string>>> asking;
+    asking.reserve(nodes.size());
+    for (const auto& [id, node] : nodes)
+        asking.push_back(links.call(id, kHealth, "", kSurveyWithin));
+    auto answers = co_await runtime::when_all(std::move(asking));
+    co_await links.stop();
+    std::vector<Surveyed> all;
+    for (auto& [id, node] : nodes) {
+        const Result<std::string>& answer = answers[all.size()];
+        Surveyed& one = all.emplace_back(id, std::move(node), std::nullopt, gone_on.contains(id));
+        proto::Health health;
+        if (answer && health.ParseFromString(*answer)) one.health = std::move(health);
+    }
+    co_return all;
+}
+
+}  // namespace hamster::cluster

@@ -1,0 +1,91 @@
+// What this node does when the cluster secret or the CA is replaced (docs/adr/0026): its files, its
+// certificate and whom it trusts follow the metadata. Certificates are also renewed here, long
+// before they end. Control loop.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "cluster/transport/links.h"
+#include "cluster/trust/secrets.h"
+#include "meta/replica/replica.h"
+#include "runtime/sync.h"
+#include "runtime/world.h"
+
+namespace hamster::cluster {
+
+class RotationPart {
+  public:
+    // Pointers outlive this.
+    RotationPart(runtime::World* control, crypto::KeySource* keys, meta::Replica* replica,
+                 Links* links, Secrets* secrets, NodeId self)
+        : control_(control),
+          keys_(keys),
+          replica_(replica),
+          links_(links),
+          secrets_(secrets),
+          self_(self) {}
+
+    // Other nodes may ask this one from here on.
+    void start();
+    // Does what there is to do. To be called again and again; ends in bounded time.
+    runtime::Task<void> look();
+    // Whoever is being asked for a secret is the last one.
+    void end() { is_ending_ = true; }
+    // Rotation.other of the last step in which this node has done its part, durably.
+    [[nodiscard]] const std::string& ready_for() const { return ready_for_; }
+    // The files have what the metadata here wants.
+    [[nodiscard]] bool is_settled() const;
+
+    // Begins a rotation, if the same is not under way. kPrecondition, kConflict: not now.
+    runtime::Task<Result<void>> begin(proto::Rotation::What what);
+    // The next secret of a rotation that was lost with the only node that had it.
+    [[nodiscard]] bool is_lost(const proto::Rotation& rotation) const {
+        return !nobody_has_.empty() && nobody_has_ == rotation.other();
+    }
+    runtime::Task<Result<void>> replace_lost(proto::Rotation rotation);
+
+    // When the certificate of this node ends, ms since 1970; 0: it is not known yet.
+    [[nodiscard]] std::uint64_t certificate_ends_ms() const { return ends_ms_; }
+
+  private:
+    // What the rows say.
+    struct Wanted {
+        proto::ClusterSecret secret;
+        std::optional<proto::Rotation> rotation;
+        std::optional<proto::Trust> trust;
+        [[nodiscard]] std::string other_secret() const;
+        [[nodiscard]] std::string other_ca() const;  // DER
+    };
+    [[nodiscard]] Result<Wanted> wanted_by(const meta::View& view) const;
+    [[nodiscard]] bool has_secrets(const Wanted& wanted) const;
+    [[nodiscard]] bool has_cas(const Wanted& wanted) const;
+
+    runtime::Task<Result<void>> follow();
+    runtime::Task<Result<void>> follow_secrets(Wanted wanted);
+    runtime::Task<Result<void>> follow_cas(meta::View view, Wanted wanted);
+    runtime::Task<Result<void>> renew_in_time();
+    runtime::Task<Result<void>> fetch(std::string mark);
+    runtime::Task<Result<std::string>> answer(std::string payload);
+    runtime::Task<Result<void>> begin_now(proto::Rotation::What what);
+    runtime::Task<Result<void>> begin_secret(std::string instead_of);
+    runtime::Task<Result<void>> begin_ca();
+    void note_life();
+
+    runtime::World* control_;
+    crypto::KeySource* keys_;
+    meta::Replica* replica_;
+    Links* links_;
+    Secrets* secrets_;
+    const NodeId self_;
+    runtime::Semaphore turn_{1};  // whoever changes the files
+    bool is_ending_ = false;
+    std::string ready_for_;
+    std::string nobody_has_;  // the mark of a secret: all others were asked
+    std::uint64_t renew_at_ms_ = 0;
+    std::uint64_t ends_ms_ = 0;
+    std::string told_;  // what went wrong last
+};
+
+}  // namespace hamster::cluster

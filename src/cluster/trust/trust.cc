@@ -1,0 +1,258 @@
+#include "cluster/trust/trust.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+#include <vector>
+
+#include "base/assert.h"
+#include "base/encoding.h"
+#include "base/log.h"
+#include "base/summed.h"
+#include "crypto/seal.h"
+#include "crypto/sealed_for.h"
+
+namespace hamster::cluster {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kMaxAcquaintances = 2U << 20U;
+constexpr std::string_view kEndOfPem = "-----END ";
+
+Error with_advice(const Error& error, std::string_view file) {
+    return {error.code,
+            fmt::format("{}: {}; restore it from a backup of this data directory. Without one, "
+                        "replace the node, and keep its disk until the others have restored its "
+                        "shards",
+                        file, error.context)};
+}
+
+Task<Result<std::string>> read_pem(runtime::Disk* disk, std::string_view file) {
+    auto text = co_await runtime::read_file(disk, std::string(file), crypto::kMaxPem);
+    if (!text) {
+        co_return std::unexpected(with_advice(text.error(), file));
+    }
+    co_return text;
+}
+
+Task<Result<crypto::ClusterCa>> load_ca(runtime::Disk* disk, std::string_view file) {
+    auto text = co_await read_pem(disk, file);
+    CO_TRY(text);
+    auto certificate = crypto::Certificate::from_pem(*text);
+    if (!certificate) co_return std::unexpected(with_advice(certificate.error(), file));
+    auto ca = crypto::ClusterCa::from(std::move(*certificate));
+    if (!ca) co_return std::unexpected(with_advice(ca.error(), file));
+    co_return ca;
+}
+
+// The blocks of kRenewalFile, in the order of these.
+constexpr std::array kRenewed{kNodeKeyFile, kNodeCertificateFile, kCaFile, kOtherCaFile};
+
+std::vector<std::string> split_pem(std::string_view text) {
+    std::vector<std::string> blocks;
+    for (std::size_t end = text.find(kEndOfPem); end != std::string_view::npos;
+         end = text.find(kEndOfPem)) {
+        end = std::min(text.find('\n', end), text.size() - 1) + 1;
+        blocks.emplace_back(text.substr(0, end));
+        text.remove_prefix(end);
+    }
+    return blocks;
+}
+
+// Without the last one there is no other CA any more.
+Task<Result<void>> spread(runtime::Disk* disk, std::vector<std::string> blocks) {
+    for (std::size_t i = 0; i < blocks.size() && i < kRenewed.size(); ++i) {
+        auto written = co_await runtime::write_file(disk, std::string(kRenewed[i]), blocks[i]);
+        CO_TRY(written);
+    }
+    if (blocks.size() < kRenewed.size()) {
+        auto removed = co_await disk->remove(std::string(kOtherCaFile));
+        if (!removed && removed.error().code != Code::kNotFound) co_return removed;
+        // Before the next removal: else that one alone may be left after a crash.
+        auto synced = co_await disk->sync_dir("");
+        CO_TRY(synced);
+    }
+    auto done = co_await disk->remove(std::string(kRenewalFile));
+    CO_TRY(done);
+    auto synced = co_await disk->sync_dir("");
+    co_return synced;
+}
+
+Task<Result<void>> end_renewal(runtime::Disk* disk) {
+    auto text = co_await runtime::read_file(disk, std::string(kRenewalFile),
+                                            kRenewed.size() * crypto::kMaxPem);
+    if (!text && text.error().code == Code::kNotFound) co_return Result<void>{};
+    CO_TRY(text);
+    auto done = co_await spread(disk, split_pem(*text));
+    co_return done;
+}
+
+}  // namespace
+
+Result<crypto::Vouched> vouched_by(const Credentials& credentials,
+                                   const crypto::Certificate& certificate) {
+    auto vouched = crypto::vouched_by(credentials.ca, certificate);
+    if (vouched || !credentials.other_ca) return vouched;
+    auto other = crypto::vouched_by(*credentials.other_ca, certificate);
+    return other ? std::move(other) : std::move(vouched);
+}
+
+Task<Result<Credentials>> load_credentials(runtime::Disk* disk) {
+    auto ended = co_await end_renewal(disk);
+    CO_TRY(ended);
+    auto key_text = co_await read_pem(disk, kNodeKeyFile);
+    CO_TRY(key_text);
+    auto certificate_text = co_await read_pem(disk, kNodeCertificateFile);
+    CO_TRY(certificate_text);
+    auto ca = co_await load_ca(disk, kCaFile);
+    CO_TRY(ca);
+    auto key = crypto::SigningKey::from_pem(*key_text);
+    if (!key) co_return std::unexpected(with_advice(key.error(), kNodeKeyFile));
+    auto certificate = crypto::Certificate::from_pem(*certificate_text);
+    if (!certificate) {
+        co_return std::unexpected(with_advice(certificate.error(), kNodeCertificateFile));
+    }
+    if (!certificate->is_of(*key)) {
+        co_return std::unexpected(with_advice(
+            {Code::kInvalid, "it is not the key of " + std::string(kNodeCertificateFile)},
+            kNodeKeyFile));
+    }
+    Credentials loaded{std::move(*ca), std::move(*certificate), std::move(*key)};
+    auto other = co_await load_ca(disk, kOtherCaFile);
+    if (other) {
+        loaded.other_ca = std::move(*other);
+    } else if (other.error().code != Code::kNotFound) {
+        co_return std::unexpected(std::move(other).error());
+    }
+    co_return loaded;
+}
+
+Task<Result<void>> store_credentials(runtime::Disk* disk, Credentials credentials) {
+    std::vector<std::string> blocks{credentials.key.pem(), credentials.certificate.pem(),
+                                    credentials.ca.certificate().pem()};
+    if (credentials.other_ca) blocks.push_back(credentials.other_ca->certificate().pem());
+    std::string all;
+    for (const std::string& block : blocks) all += block;
+    HAMSTER_ASSERT(split_pem(all) == blocks);
+    auto noted = co_await runtime::write_file(disk, std::string(kRenewalFile), std::move(all));
+    CO_TRY(noted);
+    auto done = co_await spread(disk, std::move(blocks));
+    co_return done;
+}
+
+Task<Result<crypto::SigningKey>> load_or_create_key(runtime::Disk* disk, crypto::KeySource* keys) {
+    auto text = co_await read_pem(disk, kNodeKeyFile);
+    if (text) co_return crypto::SigningKey::from_pem(*text);
+    if (text.error().code != Code::kNotFound) co_return std::unexpected(std::move(text).error());
+    crypto::SigningKey key = crypto::SigningKey::generate(keys);
+    auto written = co_await runtime::write_file(disk, std::string(kNodeKeyFile), key.pem());
+    CO_TRY(written);
+    co_return key;
+}
+
+std::shared_ptr<const runtime::NodeTls> to_tls(const Credentials& credentials) {
+    return std::make_shared<const runtime::NodeTls>(runtime::NodeTls{
+        credentials.certificate.der(), credentials.key.der(), credentials.ca.certificate().der()});
+}
+
+// The file: XXH3-64 (le64) over what follows, the message.
+Task<Result<proto::Acquaintances>> load_acquaintances(runtime::Disk* disk) {
+    const std::string file(kAcquaintancesFile);
+    auto text = co_await runtime::read_file(disk, file, kMaxAcquaintances);
+    if (!text && text.error().code == Code::kNotFound) co_return proto::Acquaintances{};
+    CO_TRY(text);
+    proto::Acquaintances known;
+    const auto content = base::without_sum(*text);
+    if (!content || !known.ParseFromString(*content)) {
+        co_return std::unexpected(with_advice({Code::kCorrupt, "it is damaged"}, file));
+    }
+    co_return known;
+}
+
+Task<Result<void>> store_acquaintances(runtime::Disk* disk, proto::Acquaintances known) {
+    auto written = co_await runtime::write_file(disk, std::string(kAcquaintancesFile),
+                                                base::with_sum(known.SerializeAsString()));
+    co_return written;
+}
+
+Result<crypto::Issuer> open_issuer(const meta::View& view, const crypto::SecretRing& secrets) {
+    TRY_ASSIGN(const std::optional<proto::Trust> trust, view.trust());
+    if (!trust) return fail(Code::kNotFound, "the cluster has no CA yet");
+    TRY_ASSIGN(auto certificate,
+               crypto::Certificate::from_der(base::as_bytes(trust->ca_certificate())));
+    TRY_ASSIGN(auto ca, crypto::ClusterCa::from(std::move(certificate)));
+    const std::string context = crypto::for_ca_key(ca.cluster().view());
+    auto seed = secrets.open(base::as_bytes(trust->sealed_ca_key()), base::as_bytes(context));
+    if (!seed) {
+        return fail(Code::kCorrupt,
+                    "the cluster secret of this node does not open the CA's key: restore "
+                    "cluster.secret from a backup, or ask another member");
+    }
+    const auto key = crypto::Key256::from_bytes(base::as_bytes(*seed));
+    if (!key) return fail(Code::kCorrupt, "the sealed key of the CA has a wrong length");
+    return crypto::Issuer::from(std::move(ca), crypto::SigningKey(*key));
+}
+
+Result<std::string> mark_in_use(const meta::View& view, const crypto::SecretRing& secrets) {
+    TRY_ASSIGN(const proto::ClusterSecret noted, view.cluster_secret());
+    if (!noted.mark().empty()) return noted.mark();
+    TRY_ASSIGN(const std::optional<proto::Trust> trust, view.trust());
+    if (!trust) return crypto::mark_of(secrets.present());
+    TRY_ASSIGN(const proto::ClusterInfo info, view.cluster());
+    const std::string context = crypto::for_ca_key(info.cluster_id());
+    for (const crypto::Key256& secret : secrets.all()) {
+        const auto opened =
+            crypto::open(secret, base::as_bytes(trust->sealed_ca_key()), base::as_bytes(context));
+        if (opened) return crypto::mark_of(secret);
+    }
+    return std::string();
+}
+
+crypto::SecretRing::Sealed seal_ca_key(const crypto::Issuer& issuer, crypto::KeySource* keys,
+                                       const crypto::SecretRing& secrets) {
+    const std::string context = crypto::for_ca_key(issuer.ca().cluster().view());
+    return secrets.seal(keys, issuer.key().seed().bytes(), base::as_bytes(context));
+}
+
+Task<Result<void>> found_trust(runtime::World* control, crypto::KeySource* keys, meta::Group* group,
+                               const crypto::SecretRing* secrets, base::ClusterId cluster,
+                               proto::Node self) {
+    auto viewed = co_await group->view();
+    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const std::optional<proto::Trust> known, view.trust());
+    if (known) co_return Result<void>{};
+    const auto node = base::NodeId::from_bytes(self.node_id());
+    if (!node) co_return fail(Code::kInvalid, "a node without an id");
+    const std::uint64_t now_ms = group->stamp_now();
+    const crypto::Issuer issuer = crypto::Issuer::found(keys, cluster, now_ms);
+    const crypto::SigningKey key = crypto::SigningKey::generate(keys);
+    auto certificate = issuer.issue(keys, crypto::SigningRequest::make(key), *node, now_ms);
+    CO_TRY(certificate);
+    auto stored =
+        co_await store_credentials(&control->disk, {issuer.ca(), std::move(*certificate), key});
+    CO_TRY(stored);
+    proto::Command command;
+    proto::FoundTrust& found = *command.mutable_found_trust();
+    *found.mutable_founder() = std::move(self);
+    found.mutable_founder()->set_public_key(key.public_key());
+    proto::Trust& trust = *found.mutable_trust();
+    trust.set_ca_certificate(issuer.ca().certificate().der());
+    auto sealed = seal_ca_key(issuer, keys, *secrets);
+    trust.set_sealed_ca_key(std::move(sealed.bytes));
+    trust.set_secret(sealed.secret);
+    trust.set_founder(std::string(node->view()));
+    auto proposed = co_await group->propose(std::move(command));
+    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    if (answer.status() != proto::Answer::OK) {
+        co_return fail(Code::kInvalid, "the cluster's CA was not founded: " + answer.detail());
+    }
+    LOG_INFO("cluster", "founded the cluster's CA, {}",
+             issuer.ca().certificate().fingerprint().hex());
+    co_return Result<void>{};
+}
+
+}  // namespace hamster::cluster

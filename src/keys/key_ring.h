@@ -1,0 +1,173 @@
+// The keys that seal those of encrypted bodies (docs/formats/encryption.md). They lie in the
+// metadata, sealed under the cluster secret or wrapped outside of the cluster. Each has versions:
+// the newest one is for new bodies, older ones are there until nothing needs them. What was wrapped
+// outside is opened when it is needed for the first time, and then kept in memory.
+#pragma once
+
+#include <atomic>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/result.h"
+#include "crypto/hmac.h"
+#include "crypto/key.h"
+#include "crypto/key_wrapper.h"
+#include "crypto/random.h"
+#include "crypto/secret_ring.h"
+#include "meta/group.h"
+#include "proto/records.pb.h"
+#include "runtime/sync.h"
+
+namespace hamster::keys {
+
+// Whose key seals that of a body.
+struct Sealer {
+    std::string master;                       // a name in the ring; empty: the cluster's own
+    std::optional<crypto::Key256> clients{};  // instead: the client's, which is kept nowhere
+};
+
+// A version of a master key that this node cannot open.
+struct LockedVersion {
+    std::string name;
+    std::uint32_t number = 0;
+    std::string why;  // for people
+};
+
+// How the master keys stand on this node.
+struct KeySurvey {
+    std::vector<LockedVersion> locked;
+    std::string lack;                       // why it cannot encrypt new objects; empty: it can
+    std::vector<std::string> under_old;     // names of keys that need an older wrapper
+    std::vector<std::string> under_secret;  // that the cluster secret seals, in spite of wrapper()
+
+    [[nodiscard]] const LockedVersion* find(std::string_view name, std::uint32_t number) const;
+};
+
+class KeyRing {
+  public:
+    // The pointers outlive it. Without wrappers, `control` may be null.
+    KeyRing(meta::Router* router, crypto::KeySource* random, const crypto::SecretRing* secrets,
+            crypto::KeyWrappers wrappers = {}, runtime::World* control = nullptr)
+        : router_(router),
+          random_(random),
+          secrets_(secrets),
+          wrappers_(std::move(wrappers)),
+          control_(control) {}
+
+    // Any thread.
+    [[nodiscard]] crypto::KeySource& random() const { return *random_; }
+    // Master keys are wrapped outside of the cluster.
+    [[nodiscard]] const crypto::KeyWrapper* wrapper() const { return wrappers_.present.get(); }
+    [[nodiscard]] const crypto::KeyWrappers& wrappers() const { return wrappers_; }
+    // Who brings a master key of their own wants it used for everything, unless somebody has
+    // decided otherwise: once all nodes can open what it protects.
+    [[nodiscard]] Result<bool> encrypts_all(const meta::View& view) const;
+    void note_all_have_wrapper(bool do_all) { do_all_have_wrapper_ = do_all; }
+
+    // Whether wrapper() opens another node's KeyServiceState::sample. Control loop.
+    runtime::Task<Result<void>> try_sample(std::string sample) const;
+
+    static constexpr std::uint32_t kNewest = 0;  // no version has this number
+    // Makes sure that this node has opened a version of a master key, whatever becomes of the
+    // others. Any loop. kUnavailable: it cannot do so now, and the context says what to do.
+    runtime::Task<Result<void>> unlock(meta::View view, std::string master,
+                                       std::uint32_t number = kNewest) const;
+    // Tries the same for all of them. Control loop.
+    runtime::Task<void> unlock_all(meta::View view) const;
+    // These three: any thread.
+    [[nodiscard]] bool is_open(const proto::MasterKey::Version& version) const;
+    [[nodiscard]] Result<KeySurvey> survey(const meta::View& view) const;
+    // Why one of them is not open here; empty: all are.
+    [[nodiscard]] std::string locked(const meta::View& view) const;
+
+    // These three want the master key unlocked, else they fail with kUnavailable.
+    // Under the newest version that this node knows. kNotFound: there is no such master key.
+    [[nodiscard]] Result<proto::Seal> seal(const Sealer& sealer,
+                                           const crypto::Key256& secret) const;
+    // `clients`: null if the client has sent none. kCorrupt: it was sealed under another key.
+    [[nodiscard]] Result<crypto::Key256> open(const meta::View& view, const proto::Seal& seal,
+                                              const crypto::Key256* clients) const;
+    // The same key under the newest version that `view` has. kNotFound.
+    [[nodiscard]] Result<proto::Seal> reseal(const meta::View& view, const proto::Seal& seal) const;
+
+    // Any loop. The master key is about to seal something: unlocks it. Makes the cluster's own one
+    // if `view` has none.
+    runtime::Task<Result<void>> prepare(meta::View view, std::string master = {});
+    // kAlreadyExists, kNotFound.
+    runtime::Task<Result<void>> create(std::string name);
+    // kPrecondition: bodies need a version that does not open here. `is_lost` goes on in spite of
+    // that: such a version stays, and its bodies are sealed again if it ever opens.
+    runtime::Task<Result<void>> rotate(std::string name, bool is_lost = false);
+
+  private:
+    struct OpenVersion {
+        std::uint32_t number = 0;
+        crypto::HmacKey key;
+    };
+    // The newest one. Its row is read once after each change of master keys.
+    [[nodiscard]] Result<OpenVersion> present(const std::string& name) const;
+    [[nodiscard]] Result<crypto::HmacKey> master(const proto::MasterKey& key,
+                                                 std::uint32_t number) const;
+    [[nodiscard]] Result<crypto::Key256> open_version(
+        const std::string& name, const proto::MasterKey::Version& version) const;
+    // The version that `seal` names, if it is in newest_.
+    [[nodiscard]] std::optional<crypto::HmacKey> remembered(const proto::Seal& seal) const;
+    // It has been open here, and nothing has failed to open. Who seals unlocks a newer version.
+    [[nodiscard]] bool is_in_use(const std::string& master) const;
+    // Empty: it is open, or has not been tried yet.
+    [[nodiscard]] std::string why_locked(const std::string& name,
+                                         const proto::MasterKey::Version& version) const;
+    [[nodiscard]] std::string why_nothing_is_sealed(const proto::MasterKey& key) const;
+    [[nodiscard]] bool needs_older_wrapper(const proto::MasterKey::Version& version) const;
+    struct Opened {
+        crypto::Key256 key;
+        bool is_by_older = false;  // of the wrappers
+    };
+    // Control loop.
+    runtime::Task<Result<bool>> unlock_here(std::string name,
+                                            proto::MasterKey::Version version) const;
+    runtime::Task<Result<bool>> unlock_in_turn(std::string name,
+                                               proto::MasterKey::Version version) const;
+    runtime::Task<Result<Opened>> unwrap(proto::MasterKey::Version version) const;
+    // Control loop. `key` wrapped outside of the cluster.
+    runtime::Task<Result<proto::PutMasterKey>> wrap_outside(crypto::Key256 key);
+    // `key` sealed under the cluster secret.
+    [[nodiscard]] proto::PutMasterKey wrap_here(const crypto::Key256& key, std::string_view name,
+                                                std::uint32_t number) const;
+    runtime::Task<Result<proto::Answer>> add_version(std::string name, std::uint32_t number);
+
+    meta::Router* router_;
+    crypto::KeySource* random_;
+    const crypto::SecretRing* secrets_;
+    const crypto::KeyWrappers wrappers_;
+    runtime::World* control_;
+    std::atomic<bool> do_all_have_wrapper_ = false;
+    mutable runtime::Semaphore unlocking_{1};  // one question to a key service at a time
+    mutable std::mutex mutex_;
+    // What was wrapped outside, by its wrapped form. Guarded by mutex_.
+    mutable std::map<std::string, Opened> opened_;
+    // The newest version of each master key that was used, by name. Guarded by mutex_.
+    struct Newest {
+        std::uint32_t number = 0;
+        std::string sealed;
+        crypto::HmacKey key;
+        std::optional<std::uint64_t> seen_at{};  // Group::master_key_changes(), see present()
+    };
+    mutable std::map<std::string, Newest> newest_;
+    // Why unwrapping failed last, and when: a service that does not answer is not asked all the
+    // time.
+    struct Failure {
+        Error error;
+        runtime::Time at;
+    };
+    mutable std::map<std::string, Failure> failed_;
+};
+
+// What to do about a key that cannot be rotated because a version of it does not open.
+std::string advice_on_locked_key(std::string_view name);
+
+}  // namespace hamster::keys

@@ -1,0 +1,51 @@
+// What is known about the life of one token of Vault: when to renew it, and when its end is an
+// alarm. Times are whole seconds of a clock that never jumps. Pure.
+// https://developer.hashicorp.com/vault/docs/concepts/tokens
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+namespace hamster::keys {
+
+// Of auth/token/lookup-self.
+struct VaultTokenFacts {
+    std::optional<std::int64_t> ttl_s;  // nullopt: it never ends
+    bool is_renewable = false;
+    std::int64_t age_s = 0;
+    std::int64_t explicit_max_ttl_s = 0;  // 0: none
+};
+
+class VaultLease {
+  public:
+    // `is_in_file`: an agent may replace it shortly before its end.
+    VaultLease(bool is_in_file, std::int64_t now_s) : is_in_file_(is_in_file), born_s_(now_s) {}
+
+    void note_facts(const VaultTokenFacts& facts, std::int64_t now_s);
+    void note_renewal(std::int64_t lease_s, std::int64_t now_s);
+    void note_renewal_refused(std::int64_t now_s);
+
+    [[nodiscard]] bool is_renewal_due(std::int64_t now_s) const;
+    // The life to ask for.
+    [[nodiscard]] std::int64_t increment_s() const;
+    // When to ask Vault again.
+    [[nodiscard]] std::int64_t next_look_s(std::int64_t now_s, bool has_failed) const;
+
+    // Unless it is renewed. nullopt: never, or not known.
+    [[nodiscard]] std::optional<std::int64_t> end_s() const { return end_s_; }
+    // An end that no renewal puts off, if it is near enough for an alarm.
+    [[nodiscard]] std::optional<std::int64_t> alarming_end_s(std::int64_t now_s) const;
+
+  private:
+    bool is_in_file_;
+    std::int64_t born_s_;
+    bool is_renewable_ = true;
+    bool is_at_limit_ = false;  // the last renewal did not put off the end
+    std::optional<std::int64_t> end_s_;
+    std::optional<std::int64_t> explicit_end_s_;
+    std::optional<std::int64_t> first_ttl_s_;
+    std::optional<std::int64_t> last_lease_s_;
+    std::int64_t renew_at_s_ = 0;
+};
+
+}  // namespace hamster::keys

@@ -1,0 +1,403 @@
+#include "meta/apply/apply.h"
+
+#include <algorithm>
+#include <limits>
+
+#include "base/assert.h"
+#include "base/encoding.h"
+#include "base/planted.h"
+#include "meta/apply/apply_parts.h"
+#include "meta/apply/txn.h"
+#include "meta/schema/keyspace.h"
+#include "meta/schema/limits.h"
+#include "proto/raft.pb.h"
+#include "raft/core.h"
+
+namespace hamster::meta {
+
+namespace {
+
+using Answer = proto::Answer;
+using Command = proto::Command;
+
+constexpr std::uint64_t kMaxStampMs = (std::uint64_t{1} << 48) - 1;  // what a UUIDv7 can hold
+
+// One switch, so that the compiler names a case that is missing.
+// NOLINTNEXTLINE(readability-function-size)
+Answered dispatch(Txn& txn, const Command& command) {
+    switch (command.body_case()) {
+        case Command::kCreateBucket:
+            return apply_create_bucket(txn, command.create_bucket());
+        case Command::kDeleteBucket:
+            return apply_delete_bucket(txn, command.delete_bucket());
+        case Command::kPutObject:
+            return apply_put_object(txn, command.put_object());
+        case Command::kDeleteObject:
+            return apply_delete_object(txn, command.delete_object());
+        case Command::kPutTags:
+            return apply_put_tags(txn, command.put_tags());
+        case Command::kCreateUpload:
+            return apply_create_upload(txn, command.create_upload());
+        case Command::kPutPart:
+            return apply_put_part(txn, command.put_part());
+        case Command::kCompleteUpload:
+            return apply_complete_upload(txn, command.complete_upload());
+        case Command::kAbortUpload:
+            return apply_abort_upload(txn, command.abort_upload());
+        case Command::kDropGarbage:
+            return apply_drop_garbage(txn, command.drop_garbage());
+        case Command::kPutUser:
+            return apply_put_user(txn, command.put_user());
+        case Command::kDeleteUser:
+            return apply_delete_user(txn, command.delete_user());
+        case Command::kPutCredential:
+            return apply_put_credential(txn, command.put_credential());
+        case Command::kDeleteCredential:
+            return apply_delete_credential(txn, command.delete_credential());
+        case Command::kFoundCluster:
+            return apply_found_cluster(txn, command.found_cluster());
+        case Command::kFoundTrust:
+            return apply_found_trust(txn, command.found_trust());
+        case Command::kPutToken:
+            return apply_put_token(txn, command.put_token());
+        case Command::kAdmitNode:
+            return apply_admit_node(txn, command.admit_node());
+        case Command::kReadmitNode:
+            return apply_readmit_node(txn, command.readmit_node());
+        case Command::kUpdateNode:
+            return apply_update_node(txn, command.update_node());
+        case Command::kSetLeaving:
+            return apply_set_leaving(txn, command.set_leaving());
+        case Command::kRemoveNode:
+            return apply_remove_node(txn, command.remove_node());
+        case Command::kSetLayout:
+            return apply_set_layout(txn, command.set_layout());
+        case Command::kSettleSlots:
+            return apply_settle_slots(txn, command.settle_slots());
+        case Command::kFillSlots:
+            return apply_fill_slots(txn, command.fill_slots());
+        case Command::kReplaceBlob:
+            return apply_replace_blob(txn, command.replace_blob());
+        case Command::kAcceptLoss:
+            return apply_accept_loss(txn, command.accept_loss());
+        case Command::kPutBack:
+            return apply_put_back(txn, command.put_back());
+        case Command::kFoundBlob:
+            return apply_found_blob(txn, command.found_blob());
+        case Command::kSetProfile:
+            return apply_set_profile(txn, command.set_profile());
+        case Command::kSetReencode:
+            return apply_set_reencode(txn, command.set_reencode());
+        case Command::kRaiseLevel:
+            return apply_raise_level(txn, command.raise_level());
+        case Command::kPutBucketSetting:
+            return apply_put_bucket_setting(txn, command.put_bucket_setting());
+        case Command::kCountBlobs:
+            return apply_count_blobs(txn, command.count_blobs());
+        case Command::kSetVersioning:
+            return apply_set_versioning(txn, command.set_versioning());
+        case Command::kSetObjectLock:
+            return apply_set_object_lock(txn, command.set_object_lock());
+        case Command::kPutRetention:
+            return apply_put_retention(txn, command.put_retention());
+        case Command::kPutLegalHold:
+            return apply_put_legal_hold(txn, command.put_legal_hold());
+        case Command::kExpire:
+            return apply_expire(txn, command.expire());
+        case Command::kAcceptTime:
+            return apply_accept_time(txn, command.accept_time());
+        case Command::kReleaseBucket:
+            return apply_release_bucket(txn, command.release_bucket());
+        case Command::kNoteBackup:
+            return apply_note_backup(txn, command.note_backup());
+        case Command::kPutMasterKey:
+            return apply_put_master_key(txn, command.put_master_key());
+        case Command::kDisableMasterKey:
+            return apply_disable_master_key(txn, command.disable_master_key());
+        case Command::kReseal:
+            return apply_reseal(txn, command.reseal());
+        case Command::kDropMasterVersions:
+            return apply_drop_master_versions(txn, command.drop_master_versions());
+        case Command::kPutObjectAcl:
+            return apply_put_object_acl(txn, command.put_object_acl());
+        case Command::kSetClusterSettings:
+            return apply_set_cluster_settings(txn, command.set_cluster_settings());
+        case Command::kChangeAccess:
+            return apply_change_access(txn, command.change_access());
+        case Command::kPutSession:
+            return apply_put_session(txn, command.put_session());
+        case Command::kSetEncryption:
+            return apply_set_encryption(txn, command.set_encryption());
+        case Command::kBeginRotation:
+        case Command::kAdvanceRotation:
+        case Command::kResealSecrets:
+            return apply_rotation(txn, command);
+        case Command::BODY_NOT_SET:
+            break;
+    }
+    return refuse(Answer::UNKNOWN_COMMAND, "this version does not know the command");
+}
+
+// Whoever makes a command asks for its level first. One that is used too early is what a replica of
+// an older release stops at.
+Answered dispatch_at_level(Txn& txn, const Command& command) {
+    if (command.level() > kFirstLevel) {
+        TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+        if (command.level() > level) {
+            return fail(Code::kContradiction,
+                        "a command of level " + std::to_string(command.level()) +
+                            " while the cluster is at " + std::to_string(level));
+        }
+    }
+    return dispatch(txn, command);
+}
+
+// Answers are kept for kRequestMemoryMs in slices: one range deletion per slice, because a queue
+// drained row by row would make every later seek step over its tombstones.
+void forget_requests(Txn& txn, proto::Applied& state) {
+    if (txn.stamp_ms() < kRequestMemoryMs) return;
+    const std::uint64_t bound = txn.stamp_ms() - kRequestMemoryMs;
+    if (bound < state.requests_from_ms() + kRequestForgetStepMs) return;
+    txn.erase_range(requests_since(state.requests_from_ms()), requests_since(bound));
+    state.set_requests_from_ms(bound);
+}
+
+// A refusal that is not remembered: the request id itself is no good.
+std::optional<Answer> judge_request(const Txn& txn, const Command& command) {
+    if (!is_known(command)) {
+        return refuse(Answer::UNKNOWN_COMMAND, "this version does not know the command");
+    }
+    if (command.stamp_ms() > kMaxStampMs || command.request_id().size() != 16) {
+        return refuse(Answer::INVALID_REQUEST, "malformed request id or stamp");
+    }
+    const std::uint64_t minted_ms = uuid_ms(command.request_id());
+    if (minted_ms + kRequestMemoryMs < txn.stamp_ms()) {
+        return refuse(Answer::REQUEST_EXPIRED, "the request id is too old");
+    }
+    if (minted_ms > txn.stamp_ms() + kRequestAheadMs) {
+        return refuse(Answer::INVALID_REQUEST, "the request id is not of this cluster time");
+    }
+    return std::nullopt;
+}
+
+// Rows that do not fit each other are the same in every replica, and so is this refusal.
+Answered refuse_contradiction(Txn& txn, Answered answer) {
+    if (answer || answer.error().code != Code::kContradiction) return answer;
+    txn.note(answer.error());
+    return refuse(Answer::CONTRADICTION, answer.error().context);
+}
+
+// What the command does; its changes are in `txn`, or none are.
+Answered answer_of(Txn& txn, proto::Applied& state, const Command& command) {
+    if (auto refusal = judge_request(txn, command)) return *refusal;
+    const std::string row = request_row(*base::RequestId::from_bytes(command.request_id()));
+    auto answer = txn.load<Answer>(row);
+    if (answer && *answer) return **answer;
+    auto judged =
+        answer ? dispatch_at_level(txn, command) : Answered(std::unexpected(answer.error()));
+    TRY_ASSIGN(auto known, refuse_contradiction(txn, std::move(judged)));
+    if (known.status() != Answer::OK) txn.discard();
+    txn.put(row, known);
+    forget_requests(txn, state);
+    return known;
+}
+
+// What a client has been promised to keep.
+bool changes_object(const Command& command) {
+    return command.has_put_object() || command.has_complete_upload() ||
+           command.has_delete_object() || command.has_put_retention() ||
+           command.has_put_legal_hold();
+}
+
+// It never goes back, and begins where cluster time is.
+std::uint64_t lock_time_after(const proto::Applied& state, const Command& command,
+                              std::uint64_t stamp_ms) {
+    const std::uint64_t before = state.lock_ms() == 0 ? state.stamp_ms() : state.lock_ms();
+    if (command.steady_ms() == 0) return state.lock_ms();
+    return std::max(before, std::min(command.steady_ms(), stamp_ms));
+}
+
+template <class Source>  // a store, or what is staged over one
+Result<proto::Applied> read_applied(const Source& source) {
+    TRY_ASSIGN(const auto bytes, source.get(system_row("applied")));
+    proto::Applied state;
+    if (bytes && !state.ParseFromString(*bytes)) {
+        return fail(
+            Code::kCorrupt,
+            "the metadata store does not say how far it has come. A member of a cluster: `hamster "
+            "recover -rejoin`. A node alone: `hamster recover`");
+    }
+    return state;
+}
+
+void count_contradictions(Txn& txn, const EntryMark& mark, proto::Applied& state) {
+    const Txn::Noted& noted = txn.noted();
+    if (noted.count == 0) return;
+    state.set_contradictions(state.contradictions() + noted.count);
+    proto::Contradiction last;
+    last.set_index(mark.index.value);
+    last.set_stamp_ms(txn.stamp_ms());
+    last.set_detail(noted.last);
+    txn.put(system_row("contradiction"), last);
+}
+
+// Where an older release went on without the sum, it begins anew with what changes from here on.
+Result<void> sum_up(const Txn& txn, const EntryMark& mark, proto::Applied& state) {
+    if (!txn.keeps_sum()) return {};
+    TRY_ASSIGN(const std::uint64_t change, txn.change_of_sum());
+    const bool goes_on = state.own().summed_index() == state.index();
+    proto::Applied::Own& own = *state.mutable_own();
+    own.set_sum(goes_on ? own.sum() + change : change);
+    if (!goes_on) own.set_is_sum_partial(true);
+    own.set_summed_index(mark.index.value);
+    return {};
+}
+
+// Everything an entry changes goes with the note that it is applied.
+Result<void> commit(Txn& txn, const EntryMark& mark, proto::Applied state) {
+    HAMSTER_ASSERT(mark.index.value == state.index() + 1, mark.index.value, state.index());
+    TRY(sum_up(txn, mark, state));
+    state.set_index(mark.index.value);
+    state.set_term(mark.term.value);
+    state.set_chain(mark.chain);
+    count_contradictions(txn, mark, state);
+    txn.put(system_row("applied"), state);
+    return txn.commit();
+}
+
+Result<Answer> apply_nothing(Staging& staging, const EntryMark& mark) {
+    TRY_ASSIGN(auto state, read_applied(staging));
+    Txn txn(staging, mark.index, state.stamp_ms(), state.lock_ms());
+    TRY(commit(txn, mark, std::move(state)));
+    return Answer{};
+}
+
+// Every replica has the same bytes and cannot read them.
+Result<Answer> apply_unreadable(Staging& staging, const EntryMark& mark) {
+    TRY_ASSIGN(auto state, read_applied(staging));
+    Txn txn(staging, mark.index, state.stamp_ms(), state.lock_ms());
+    const std::string what = "log entry " + std::to_string(mark.index.value) + " cannot be read";
+    txn.note({Code::kContradiction, what});
+    TRY(commit(txn, mark, std::move(state)));
+    return refuse(Answer::CONTRADICTION, what);
+}
+
+// Notes who takes part from this entry on, and what a recovery means for the others. Releases
+// before 0.7.0 removed them: their entries name these as `lost`.
+Result<Answer> apply_membership(Staging& staging, const EntryMark& mark,
+                                const proto::Entry& entry) {
+    proto::Membership members;
+    if (!members.ParseFromString(entry.payload()) || !raft::members_from(members)) {
+        return apply_unreadable(staging, mark);
+    }
+    TRY_ASSIGN(auto state, read_applied(staging));
+    Txn txn(staging, mark.index, state.stamp_ms(), state.lock_ms());
+    for (const std::string& id : members.lost()) {
+        proto::RemoveNode lost;
+        lost.set_node_id(id);
+        lost.set_lost(true);
+        TRY(txn.attempt([&lost](Txn& part) -> Result<void> {
+            TRY(apply_remove_node(part, lost));  // refused: it is no member; nothing to give up
+            return {};
+        }));
+    }
+    if (members.has_recovery()) {
+        TRY(txn.attempt([&members](Txn& part) {
+            return apply_recovery(part, members.recovery(), members.voters(0));
+        }));
+    }
+    members.clear_lost();
+    members.clear_recovery();
+    txn.put(system_row("membership"), members);
+    TRY(commit(txn, mark, std::move(state)));
+    return Answer{};
+}
+
+// A command or field of a later release would be skipped, and this replica would differ from then
+// on. Before it comes RaiseLevel, which says who knows it.
+Result<void> check_known(const Staging& staging, const Command& command, const EntryMark& mark) {
+    const std::uint32_t needed = std::max(command.level(), command.raise_level().level());
+    const bool has_unknown_body =
+        !is_known(command) && !command.GetReflection()->GetUnknownFields(command).empty();
+    if (needed <= staging.level() && !has_unknown_body) return {};
+    std::string release = command.raise_level().release();
+    if (release.empty()) {
+        TRY_ASSIGN(const auto row, staging.get(system_row("level")));
+        proto::Level level;
+        if (row && level.ParseFromString(*row)) release = level.release();
+    }
+    return fail(
+        Code::kUnsupported,
+        fmt::format("log entry {} is of a later release: start this node with {}; its data "
+                    "is kept as it is",
+                    mark.index.value, release.empty() ? "that one" : release + " or later"));
+}
+
+}  // namespace
+
+bool is_known(const Command& command) { return command.body_case() != Command::BODY_NOT_SET; }
+
+proto::Answer refuse(Answer::Status status, std::string detail) {
+    HAMSTER_ASSERT(status != Answer::OK);
+    Answer answer;
+    answer.set_status(status);
+    answer.set_detail(std::move(detail));
+    return answer;
+}
+
+Result<Answer> apply(Staging& staging, const EntryMark& mark, const Command& command) {
+    TRY_ASSIGN(auto state, read_applied(staging));
+    // Cluster time never goes back, whatever a command says.
+    const std::uint64_t stamp = command.stamp_ms() > kMaxStampMs
+                                    ? state.stamp_ms()
+                                    : std::max(state.stamp_ms(), command.stamp_ms());
+    Txn txn(staging, mark.index, stamp, lock_time_after(state, command, stamp));
+    TRY_ASSIGN(auto answer, answer_of(txn, state, command));
+    state.set_stamp_ms(stamp);
+    if (changes_object(command) && answer.status() == Answer::OK) {
+        // A level that cannot be read is the same in every replica.
+        const auto level = load_level(txn);
+        if (!level && level.error().code != Code::kContradiction)
+            return std::unexpected(level.error());
+        if (level && *level >= kRecordsRecoveriesFrom) state.set_changed_ms(stamp);
+    }
+    if (txn.counts_lock_time()) state.set_lock_ms(txn.lock_ms());
+    TRY(commit(txn, mark, std::move(state)));
+    return answer;
+}
+
+Result<Command> decode_command(base::Bytes payload) {
+    constexpr std::size_t kMost = std::numeric_limits<int>::max();
+    Command command;
+    if (payload.size() > kMost ||
+        !command.ParseFromArray(payload.data(), static_cast<int>(payload.size()))) {
+        return fail(Code::kCorrupt, "a log entry holds no readable command");
+    }
+    if (base::planted(base::Bug::kUnreadString) &&
+        !base::is_valid_utf8(command.put_object().version().headers().content_disposition())) {
+        return fail(Code::kCorrupt, "a string that is not UTF-8");
+    }
+    return command;
+}
+
+Result<Answer> apply_entry(Staging& staging, const proto::Entry& entry,
+                           const std::function<void(Command&)>& look) {
+    const EntryMark mark{{entry.index()}, {entry.term()}, entry.chain()};
+    if (entry.kind() == proto::Entry::CONFIGURATION) return apply_membership(staging, mark, entry);
+    if (entry.kind() != proto::Entry::COMMAND) return apply_nothing(staging, mark);
+    auto command = decode_command(base::as_bytes(entry.payload()));
+    if (!command) return apply_unreadable(staging, mark);
+    TRY(check_known(staging, *command, mark));
+    if (look) look(*command);
+    return apply(staging, mark, *command);
+}
+
+Result<proto::Applied> applied(const kv::Store& store) { return read_applied(store); }
+Result<proto::Applied> applied(const Staging& staging) { return read_applied(staging); }
+
+Result<base::LogIndex> applied_index(const kv::Store& store) {
+    TRY_ASSIGN(const auto state, applied(store));
+    return base::LogIndex{state.index()};
+}
+
+}  // namespace hamster::meta

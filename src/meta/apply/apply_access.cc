@@ -1,0 +1,155 @@
+// What IAM and STS change. Their rules are judged where a change is planned; apply makes sure that
+// nothing has changed since, and keeps the indexes.
+#include <algorithm>
+
+#include "base/encoding.h"
+#include "meta/apply/apply_parts.h"
+#include "meta/apply/session_counts.h"
+#include "meta/schema/keyspace.h"
+#include "meta/schema/level.h"
+#include "meta/schema/limits.h"
+
+namespace hamster::meta {
+
+namespace {
+
+using Answer = proto::Answer;
+
+// More than one, so that the backlog shrinks.
+constexpr std::size_t kForgetSessionsPerCommand = 16;
+
+Answered put_user_entity(Txn& txn, const UserId& id, const proto::Entity& entity) {
+    TRY_ASSIGN(const auto old, txn.load<proto::User>(user_row(id)));
+    proto::PutUser put;
+    proto::User& user = *put.mutable_user();
+    if (old) user = *old;
+    user.set_user_id(entity.id());
+    user.set_name(entity.name());
+    TRY_ASSIGN(Answer answer, apply_put_user(txn, put));
+    if (answer.status() != Answer::OK) return answer;
+    if (!old) user.set_created_ms(entity.created_ms());
+    *user.mutable_entity() = entity;
+    txn.put(user_row(id), user);
+    return answer;
+}
+
+// nullopt: no entity has the id.
+Result<std::optional<std::string>> row_of_entity(const Txn& txn, std::string_view id) {
+    TRY_ASSIGN(auto row, txn.get(entity_id_row(id)));
+    if (row && !row->starts_with(table_prefix(Table::kEntity))) {
+        return Txn::contradiction(entity_id_row(id));
+    }
+    return row;
+}
+
+Answered put_entity(Txn& txn, const proto::Entity& entity) {
+    const auto id = UserId::from_bytes(entity.id());
+    if (!id || id->is_zero() || entity.name().empty() || entity.name().size() > kMaxEntityName ||
+        entity.kind() < proto::Entity::USER || entity.kind() > proto::Entity::PROVIDER) {
+        return refuse(Answer::INVALID_REQUEST, "malformed entity");
+    }
+    if (entity.kind() == proto::Entity::USER) return put_user_entity(txn, *id, entity);
+    const std::string row = entity_row(entity.kind(), entity.name());
+    TRY_ASSIGN(const auto old_row, row_of_entity(txn, entity.id()));
+    TRY_ASSIGN(const bool is_taken, txn.exists(row));
+    if (is_taken && old_row != row) return refuse(Answer::INVALID_REQUEST, "the name is taken");
+    if (old_row) txn.erase(*old_row);
+    txn.put(row, entity);
+    txn.put(entity_id_row(entity.id()), row);
+    return next_access_revision(txn);
+}
+
+Answered erase_entity(Txn& txn, const std::string& id) {
+    TRY_ASSIGN(const auto row, row_of_entity(txn, id));
+    if (!row) {
+        proto::DeleteUser user;
+        user.set_user_id(id);
+        return apply_delete_user(txn, user);
+    }
+    txn.erase(*row);
+    txn.erase(entity_id_row(id));
+    return next_access_revision(txn);
+}
+
+Answered set_key_status(Txn& txn, const proto::ChangeAccess::KeyStatus& status) {
+    const std::string row = credential_row(status.access_key_id());
+    TRY_ASSIGN(auto key, txn.load<proto::Credential>(row));
+    if (!key) return refuse(Answer::NO_SUCH_CREDENTIAL);
+    key->set_is_inactive(status.is_inactive());
+    txn.put(row, *key);
+    return next_access_revision(txn);
+}
+
+// Goes on where it stopped, so that it does not step over all that it has erased before.
+Result<void> forget_sessions(Txn& txn, std::uint64_t before_ms, const std::string& new_row) {
+    TRY_ASSIGN(const auto noted, txn.get(system_row("sessions")));
+    std::string from = std::max(noted.value_or(""), credential_row(kTemporaryKey));
+    const std::string to = credential_row(temporary_key_prefix(before_ms));
+    if (from < to) {
+        TRY_ASSIGN(const auto ended, txn.scan(from, to, kForgetSessionsPerCommand));
+        for (const Txn::Row& row : ended) {
+            TRY(erase_credential(txn, row.key, row.value));
+        }
+        if (!ended.empty()) from = ended.back().key;
+    }
+    txn.put(system_row("sessions"), std::min(from, new_row));
+    return {};
+}
+
+}  // namespace
+
+Answered next_access_revision(Txn& txn) {
+    // Replicas of older releases write no such row, and do not look at the level here.
+    const auto level = load_level(txn);
+    if (!level && level.error().code != Code::kContradiction) return std::unexpected(level.error());
+    if (level && *level >= kHasPoliciesFrom) {
+        std::string revision;
+        base::put_be64(revision, txn.index().value);
+        txn.put(system_row("access"), std::move(revision));
+    }
+    return Answer{};
+}
+
+Answered apply_change_access(Txn& txn, const proto::ChangeAccess& command) {
+    TRY_ASSIGN(const auto revision, txn.get(system_row("access")));
+    if (command.revision() != revision.value_or("")) return refuse(Answer::ACCESS_CHANGED);
+    switch (command.change_case()) {
+        case proto::ChangeAccess::kPut:
+            return put_entity(txn, command.put());
+        case proto::ChangeAccess::kErase:
+            return erase_entity(txn, command.erase());
+        case proto::ChangeAccess::kPutKey:
+            return apply_put_credential(txn, command.put_key());
+        case proto::ChangeAccess::kEraseKey:
+            return apply_delete_credential(txn, command.erase_key());
+        case proto::ChangeAccess::kKeyStatus:
+            return set_key_status(txn, command.key_status());
+        case proto::ChangeAccess::kPutUser:
+            return apply_put_user(txn, command.put_user());
+        case proto::ChangeAccess::kEraseUser:
+            return apply_erase_user(txn, command.erase_user());
+        case proto::ChangeAccess::CHANGE_NOT_SET:
+            break;
+    }
+    return refuse(Answer::INVALID_REQUEST, "no change");
+}
+
+Answered apply_put_session(Txn& txn, const proto::PutSession& command) {
+    const proto::Credential& key = command.credential();
+    if (!key.access_key_id().starts_with(temporary_key_prefix(key.expires_ms())) ||
+        key.expires_ms() == 0 || key.sealed_secret().empty() || !key.has_session()) {
+        return refuse(Answer::INVALID_REQUEST, "malformed session");
+    }
+    TRY_ASSIGN(const std::uint32_t secret, present_secret(txn));
+    if (key.secret() != secret) return refuse_secret();
+    const std::string row = credential_row(key.access_key_id());
+    TRY_ASSIGN(const bool is_taken, txn.exists(row));
+    if (is_taken) return refuse(Answer::ACCESS_CHANGED);
+    // Cluster time may be far ahead of the clocks, by which keys end.
+    TRY(forget_sessions(txn, std::min(txn.stamp_ms(), key.session().issued_ms()), row));
+    txn.put(row, key);
+    TRY(count_session(txn, key));
+    return Answer{};
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,219 @@
+#include <algorithm>
+
+#include "base/assert.h"
+#include "base/encoding.h"
+#include "meta/apply/apply_parts.h"
+#include "meta/apply/bypasses.h"
+#include "meta/apply/references.h"
+#include "meta/schema/held_buckets.h"
+#include "meta/schema/keyspace.h"
+#include "meta/schema/level.h"
+#include "meta/schema/limits.h"
+
+namespace hamster::meta {
+
+namespace {
+
+using Answer = proto::Answer;
+
+// 0: they are not counted yet.
+Result<std::uint64_t> noted_buckets(const Txn& txn, const UserId& owner) {
+    TRY_ASSIGN(const auto noted, txn.get(buckets_owned_row(owner)));
+    return noted && noted->size() == sizeof(std::uint64_t) ? base::get_be64(noted->data()) : 0;
+}
+
+void note_buckets(Txn& txn, const UserId& owner, std::uint64_t count) {
+    if (count == 0) return txn.erase(buckets_owned_row(owner));
+    std::string value;
+    base::put_be64(value, count);
+    txn.put(buckets_owned_row(owner), std::move(value));
+}
+
+// False: the owner has too many. The note saves a look at all of them, but never refuses one.
+Result<bool> count_new_bucket(Txn& txn, const UserId& owner) {
+    TRY_ASSIGN(std::uint64_t count, noted_buckets(txn, owner));
+    if (count == 0 || count >= kMaxBucketsPerUser) {
+        const std::string owned = buckets_of_owner(owner);
+        TRY_ASSIGN(const auto rows, txn.scan(owned, after_prefix(owned), kMaxBucketsPerUser));
+        count = rows.size();
+    }
+    if (count >= kMaxBucketsPerUser) return false;
+    // Replicas of older releases do not look at the level here, and meet no contradiction.
+    const auto level = load_level(txn);
+    if (!level && level.error().code != Code::kContradiction) return std::unexpected(level.error());
+    if (level && *level >= kCountsBucketsFrom) note_buckets(txn, owner, count + 1);
+    return true;
+}
+
+Answered name_is_taken(const Txn& txn, const std::string& name, const std::string& owner) {
+    TRY_ASSIGN(const auto present, txn.load<proto::Bucket>(bucket_row(name)));
+    if (!present) return Answer{};
+    return refuse(present->owner() == owner ? Answer::BUCKET_ALREADY_OWNED_BY_YOU
+                                            : Answer::BUCKET_ALREADY_EXISTS);
+}
+
+// Uploads in progress do not keep a bucket alive; they are aborted with it.
+Answered abort_uploads(Txn& txn, const BucketId& bucket, proto::BucketCounters& counters) {
+    const std::string prefix = uploads_of_bucket(bucket);
+    TRY_ASSIGN(const auto rows,
+               txn.scan(prefix, after_prefix(prefix), kMaxPartsPerBucketDelete + 1));
+    std::size_t budget = kMaxPartsPerBucketDelete;
+    for (const Txn::Row& row : rows) {
+        proto::Upload upload;
+        if (!upload.ParseFromString(row.value)) return Txn::contradiction(row.key);
+        const auto id = UploadId::from_bytes(upload.upload_id());
+        if (!id || row.key != upload_row(bucket, upload.key(), *id)) {
+            return Txn::contradiction(row.key);
+        }
+        TRY_ASSIGN(const auto parts, load_parts(txn, *id, budget + 1));
+        if (parts.size() + 1 > budget) {
+            return refuse(Answer::BUCKET_NOT_EMPTY, "abort the uploads in progress first");
+        }
+        budget -= parts.size() + 1;
+        TRY(end_upload(txn, upload, parts, {}, counters));
+    }
+    return Answer{};
+}
+
+}  // namespace
+
+Result<std::optional<proto::BucketCounters>> load_counters(const Txn& txn, const BucketId& bucket) {
+    return txn.load<proto::BucketCounters>(bucket_counters_row(bucket));
+}
+
+// After count_versions().
+Result<void> count_objects(const BucketId& bucket, proto::BucketCounters& counters,
+                           std::uint64_t more, std::uint64_t less) {
+    const std::string row = bucket_counters_row(bucket);
+    TRY_ASSIGN(const auto objects, Txn::recount(row, counters.objects(), more, less));
+    if (objects > counters.versions()) return Txn::contradiction(row);
+    counters.set_objects(objects);
+    return {};
+}
+
+Result<void> count_versions(const BucketId& bucket, proto::BucketCounters& counters,
+                            std::uint64_t more, std::uint64_t less) {
+    const std::string row = bucket_counters_row(bucket);
+    TRY_ASSIGN(const auto versions, Txn::recount(row, counters.versions(), more, less));
+    counters.set_versions(versions);
+    return {};
+}
+
+Result<void> count_uploads(const BucketId& bucket, proto::BucketCounters& counters,
+                           std::uint64_t more, std::uint64_t less) {
+    const std::string row = bucket_counters_row(bucket);
+    TRY_ASSIGN(const auto uploads, Txn::recount(row, counters.uploads(), more, less));
+    counters.set_uploads(uploads);
+    return {};
+}
+
+Result<void> count_bytes(const BucketId& bucket, proto::BucketCounters& counters,
+                         std::uint64_t more, std::uint64_t less) {
+    const std::string row = bucket_counters_row(bucket);
+    TRY_ASSIGN(const auto bytes, Txn::recount(row, counters.bytes(), more, less));
+    counters.set_bytes(bytes);
+    return {};
+}
+
+void put_counters(Txn& txn, const BucketId& bucket, const proto::BucketCounters& counters) {
+    txn.put(bucket_counters_row(bucket), counters);
+}
+
+Result<std::optional<BucketRows>> load_bucket(const Txn& txn, const BucketId& id) {
+    TRY_ASSIGN(auto counters, load_counters(txn, id));
+    if (!counters) return std::nullopt;
+    TRY_ASSIGN(const auto name, txn.get(bucket_id_row(id)));
+    if (!name) return Txn::contradiction(bucket_id_row(id));
+    TRY_ASSIGN(auto bucket, txn.load<proto::Bucket>(bucket_row(*name)));
+    if (!bucket || bucket->bucket_id() != id.view() || bucket->name() != *name) {
+        return Txn::contradiction(bucket_row(*name));
+    }
+    return BucketRows{std::move(*bucket), std::move(*counters)};
+}
+
+void put_bucket(Txn& txn, const BucketId& id, const BucketRows& rows) {
+    txn.put(bucket_row(rows.bucket.name()), rows.bucket);
+    put_counters(txn, id, rows.counters);
+}
+
+Answered apply_create_bucket(Txn& txn, const proto::CreateBucket& command) {
+    const auto id = BucketId::from_bytes(command.bucket_id());
+    const auto owner = UserId::from_bytes(command.owner());
+    if (!id || !owner || command.name().empty()) {
+        return refuse(Answer::INVALID_REQUEST, "malformed bucket");
+    }
+    TRY_ASSIGN(auto taken, name_is_taken(txn, command.name(), command.owner()));
+    if (taken.status() != Answer::OK) return taken;
+    if (!owner->is_zero()) {
+        TRY_ASSIGN(const bool known, txn.exists(user_row(*owner)));
+        if (!known) return refuse(Answer::NO_SUCH_USER);
+    }
+    TRY_ASSIGN(const bool id_taken, txn.exists(bucket_id_row(*id)));
+    if (id_taken) return refuse(Answer::INVALID_REQUEST, "the bucket id is taken");
+    TRY_ASSIGN(const bool has_room, count_new_bucket(txn, *owner));
+    if (!has_room) return refuse(Answer::TOO_MANY_BUCKETS);
+
+    proto::Bucket bucket;
+    bucket.set_bucket_id(command.bucket_id());
+    bucket.set_name(command.name());
+    bucket.set_created_ms(txn.stamp_ms());
+    bucket.set_owner(command.owner());
+    bucket.set_region(command.region());
+    bucket.set_has_acls(std::ranges::any_of(command.settings(), has_acls));
+    proto::BucketCounters counters;
+    if (command.object_lock()) {
+        bucket.set_versioning(proto::VERSIONING_ENABLED);
+        counters.set_versioning(proto::VERSIONING_ENABLED);
+        bucket.mutable_lock();
+        counters.mutable_lock();
+        TRY(begin_unheld(txn, counters));
+    }
+    txn.put(bucket_row(command.name()), bucket);
+    txn.put(bucket_id_row(*id), command.name());
+    txn.put(bucket_owner_row(*owner, command.name()), command.bucket_id());
+    put_counters(txn, *id, counters);
+    TRY_ASSIGN(Answer answer, put_first_settings(txn, *id, command.settings()));
+    answer.set_modified_ms(txn.stamp_ms());
+    return answer;
+}
+
+Answered apply_delete_bucket(Txn& txn, const proto::DeleteBucket& command) {
+    const auto id = BucketId::from_bytes(command.bucket_id());
+    if (!id) return refuse(Answer::INVALID_REQUEST, "malformed bucket id");
+    TRY_ASSIGN(auto counters, load_counters(txn, *id));
+    TRY_ASSIGN(const auto name, txn.get(bucket_id_row(*id)));
+    if (counters.has_value() != name.has_value()) return Txn::contradiction(bucket_id_row(*id));
+    if (!counters) return refuse(Answer::NO_SUCH_BUCKET);
+    if (counters->versions() != 0) return refuse(Answer::BUCKET_NOT_EMPTY);
+    TRY_ASSIGN(const auto bucket, txn.load<proto::Bucket>(bucket_row(*name)));
+    const bool is_its_name = bucket && bucket->bucket_id() == id->view();
+    const auto owner = is_its_name ? UserId::from_bytes(bucket->owner()) : std::nullopt;
+    if (!owner) return Txn::contradiction(bucket_row(*name));
+    // A wrong count must not cost a locked version. Older releases know no such buckets, and would
+    // answer otherwise.
+    if (counters->versioning() != proto::VERSIONING_NEVER ||
+        bucket->versioning() != proto::VERSIONING_NEVER) {
+        const std::string versions = versions_of_bucket(*id);
+        TRY_ASSIGN(const auto left, txn.scan(versions, after_prefix(versions), 1));
+        if (!left.empty()) return Txn::contradiction(left.front().key);
+    }
+
+    TRY_ASSIGN(auto aborted, abort_uploads(txn, *id, *counters));
+    if (aborted.status() != Answer::OK) return aborted;
+    if (counters->uploads() != 0 || counters->bytes() != 0) {
+        return Txn::contradiction(bucket_counters_row(*id));
+    }
+    TRY(erase_settings(txn, *id));
+    if (counters->has_lock()) {
+        TRY(forget_bypasses(txn, *id));
+    }
+    txn.erase(bucket_row(*name));
+    txn.erase(bucket_id_row(*id));
+    txn.erase(bucket_owner_row(*owner, *name));
+    txn.erase(bucket_counters_row(*id));
+    TRY_ASSIGN(const std::uint64_t owned, noted_buckets(txn, *owner));
+    if (owned > 0) note_buckets(txn, *owner, owned - 1);
+    return Answer{};
+}
+
+}  // namespace hamster::meta

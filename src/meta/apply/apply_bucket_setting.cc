@@ -1,0 +1,109 @@
+// Settings of buckets: one row each, while somebody has set it.
+#include "meta/apply/apply_parts.h"
+#include "meta/apply/due.h"
+#include "meta/schema/keyspace.h"
+#include "meta/schema/lifecycle.h"
+#include "meta/schema/limits.h"
+
+namespace hamster::meta {
+
+namespace {
+
+using Answer = proto::Answer;
+
+constexpr std::size_t kMaxKinds = 64;  // more than S3 has
+
+// Who writes to the bucket must know that there are rules.
+Answered follow_lifecycle(Txn& txn, const BucketId& id, const proto::PutBucketSetting& command) {
+    if (command.has_setting() && !is_valid(command.setting().lifecycle())) {
+        return refuse(Answer::INVALID_REQUEST, "malformed lifecycle rules");
+    }
+    TRY_ASSIGN(auto rows, load_bucket(txn, id));
+    if (!rows) return refuse(Answer::NO_SUCH_BUCKET);
+    rows->bucket.set_has_lifecycle(command.has_setting());
+    rows->counters.set_has_lifecycle(command.has_setting());
+    put_bucket(txn, id, *rows);
+    if (command.has_setting()) note_bucket(txn, id);
+    return Answer{};
+}
+
+// Requests to buckets without a policy or ACLs do not look for them.
+Answered follow_access(Txn& txn, const BucketId& id, const proto::PutBucketSetting& command) {
+    const proto::BucketSetting& setting = command.setting();
+    if (setting.policy().document().size() > kMaxPolicyBytes ||
+        static_cast<std::size_t>(setting.acl().grants_size()) > kMaxGrants) {
+        return refuse(Answer::INVALID_REQUEST, "the policy or ACL is too long");
+    }
+    const bool is_policy = command.kind() == proto::BucketSetting::kPolicy;
+    const bool is_ownership = command.kind() == proto::BucketSetting::kOwnership;
+    if (!is_policy && !is_ownership) return Answer{};
+    TRY_ASSIGN(auto rows, load_bucket(txn, id));
+    if (!rows) return refuse(Answer::NO_SUCH_BUCKET);
+    if (is_policy) rows->bucket.set_has_policy(command.has_setting());
+    if (is_ownership) rows->bucket.set_has_acls(has_acls(setting));
+    put_bucket(txn, id, *rows);
+    return Answer{};
+}
+
+}  // namespace
+
+bool has_acls(const proto::BucketSetting& setting) {
+    return setting.has_ownership() && setting.ownership().rule() != proto::Ownership::ENFORCED;
+}
+
+Answered apply_set_cluster_settings(Txn& txn, const proto::SetClusterSettings& command) {
+    const std::string row = system_row("settings");
+    if (command.has_instead_of()) {
+        TRY_ASSIGN(const auto now, txn.get(row));
+        if (now.value_or("") != command.instead_of().SerializeAsString()) {
+            return refuse(Answer::SETTING_CHANGED, "the settings have just been changed");
+        }
+    }
+    txn.put(row, command.settings());
+    return Answer{};
+}
+
+Answered apply_put_bucket_setting(Txn& txn, const proto::PutBucketSetting& command) {
+    const auto id = BucketId::from_bytes(command.bucket_id());
+    const auto kind = static_cast<std::uint32_t>(command.setting().setting_case());
+    if (!id || command.kind() == 0 || (command.has_setting() && kind != command.kind())) {
+        return refuse(Answer::INVALID_REQUEST, "malformed setting of a bucket");
+    }
+    TRY_ASSIGN(const auto counters, load_counters(txn, *id));
+    if (!counters) return refuse(Answer::NO_SUCH_BUCKET);
+    if (command.kind() == proto::BucketSetting::kLifecycle) {
+        TRY_ASSIGN(auto known, follow_lifecycle(txn, *id, command));
+        if (known.status() != Answer::OK) return known;
+    }
+    TRY_ASSIGN(auto followed, follow_access(txn, *id, command));
+    if (followed.status() != Answer::OK) return followed;
+    if (command.has_setting()) {
+        txn.put(bucket_setting_row(*id, kind), command.setting());
+    } else {
+        txn.erase(bucket_setting_row(*id, command.kind()));
+    }
+    return Answer{};
+}
+
+Answered put_first_settings(
+    Txn& txn, const BucketId& bucket,
+    const google::protobuf::RepeatedPtrField<proto::BucketSetting>& settings) {
+    for (const proto::BucketSetting& setting : settings) {
+        if (setting.setting_case() == proto::BucketSetting::SETTING_NOT_SET ||
+            setting.has_lifecycle() || setting.has_policy()) {
+            return refuse(Answer::INVALID_REQUEST, "malformed setting of a bucket");
+        }
+        const auto kind = static_cast<std::uint32_t>(setting.setting_case());
+        txn.put(bucket_setting_row(bucket, kind), setting);
+    }
+    return Answer{};
+}
+
+Result<void> erase_settings(Txn& txn, const BucketId& bucket) {
+    const std::string prefix = settings_of_bucket(bucket);
+    TRY_ASSIGN(const auto rows, txn.scan(prefix, after_prefix(prefix), kMaxKinds));
+    for (const Txn::Row& row : rows) txn.erase(row.key);
+    return {};
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,140 @@
+// The commands by which a cluster grows read as many rows of a large store as of a small one, once
+// its blobs are counted. While a command is applied, all requests wait.
+#include <utility>
+
+#include "meta/testing/layout_scene.h"
+
+namespace hamster::meta {
+namespace {
+
+using namespace testing;
+
+class CountingIterator final : public kv::Iterator {
+  public:
+    CountingIterator(std::unique_ptr<kv::Iterator> inner, std::uint64_t* reads)
+        : inner_(std::move(inner)), reads_(reads) {}
+    void seek(std::string_view key) override { counted()->seek(key); }
+    void seek_for_prev(std::string_view key) override { counted()->seek_for_prev(key); }
+    void next() override { counted()->next(); }
+    void prev() override { counted()->prev(); }
+    [[nodiscard]] bool valid() const override { return inner_->valid(); }
+    [[nodiscard]] std::string_view key() const override { return inner_->key(); }
+    [[nodiscard]] std::string_view value() const override { return inner_->value(); }
+    [[nodiscard]] Result<void> status() const override { return inner_->status(); }
+
+  private:
+    kv::Iterator* counted() {
+        ++*reads_;
+        return inner_.get();
+    }
+    std::unique_ptr<kv::Iterator> inner_;
+    std::uint64_t* reads_;
+};
+
+class CountingSnapshot final : public kv::Snapshot {
+  public:
+    CountingSnapshot(std::shared_ptr<const kv::Snapshot> inner, std::uint64_t* reads)
+        : inner_(std::move(inner)), reads_(reads) {}
+    [[nodiscard]] Result<std::optional<std::string>> get(std::string_view key) const override {
+        ++*reads_;
+        return inner_->get(key);
+    }
+    [[nodiscard]] std::unique_ptr<kv::Iterator> iterate_below(std::string_view end) const override {
+        return std::make_unique<CountingIterator>(inner_->iterate_below(end), reads_);
+    }
+
+  private:
+    std::shared_ptr<const kv::Snapshot> inner_;
+    std::uint64_t* reads_;
+};
+
+class CountingStore final : public kv::Store {
+  public:
+    CountingStore(kv::Store* inner, std::uint64_t* reads) : inner_(inner), reads_(reads) {}
+    std::unique_ptr<kv::Batch> batch() override { return inner_->batch(); }
+    Result<void> write(kv::Batch& batch) override { return inner_->write(batch); }
+    [[nodiscard]] Result<std::optional<std::string>> get(std::string_view key) const override {
+        ++*reads_;
+        return inner_->get(key);
+    }
+    std::shared_ptr<const kv::Snapshot> snapshot() const override {
+        return std::make_shared<CountingSnapshot>(inner_->snapshot(), reads_);
+    }
+    runtime::Task<Result<void>> flush() override { return inner_->flush(); }
+    runtime::Task<Result<void>> verify() override { return inner_->verify(); }
+    [[nodiscard]] std::uint64_t disk_bytes() const override { return inner_->disk_bytes(); }
+    [[nodiscard]] std::uint64_t unflushed_bytes() const override {
+        return inner_->unflushed_bytes();
+    }
+    [[nodiscard]] bool is_damaged() const override { return inner_->is_damaged(); }
+
+  private:
+    kv::Store* inner_;
+    std::uint64_t* reads_;
+};
+
+// Tries the command and counts what it reads; then applies it. Not for commands that erase a range:
+// they write at once.
+std::uint64_t reads_of(BareReplica* replica, Command command) {
+    const auto salt = as_id<base::RequestId>(id16('c', replica->index()));
+    command.set_stamp_ms(replica->now);
+    command.set_request_id(std::string(mint_request_id(replica->now, salt).view()));
+    std::uint64_t reads = 0;
+    CountingStore store(&replica->store(), &reads);
+    Staging dropped(store);
+    EXPECT_TRUE(apply(dropped, base::LogIndex{replica->index() + 1}, command));
+    EXPECT_EQ(replica->status(command), Answer::OK) << command.ShortDebugString();
+    EXPECT_GT(reads, 0U);
+    return reads;
+}
+
+// Of each command on the way from one node to three. The first is a step of the count that a leader
+// runs in the background.
+std::vector<std::uint64_t> reads_of_growth(std::uint64_t blobs) {
+    BareReplica replica;
+    EXPECT_EQ(replica.status(create_bucket("photos", kBucket)), Answer::OK);
+    EXPECT_EQ(replica.status(found_trust()), Answer::OK);
+    for (std::uint64_t i = 0; i < blobs; ++i) {
+        replica.apply(put_object(kBucket, "k" + std::to_string(i), id16('x', i), 3));
+    }
+    std::vector<std::uint64_t> reads{reads_of(&replica, count_blobs(50))};
+    for (std::uint64_t i = 0; i < blobs; i += 50) replica.apply(count_blobs(50));
+    EXPECT_TRUE(*replica.view().counts_blobs());
+    reads.push_back(reads_of(&replica, put_token(1)));
+    reads.push_back(reads_of(&replica, admit_node(1, node(2))));
+    reads.push_back(reads_of(&replica, set_layout(0, 1, 1, table_of({1, 2}))));
+    reads.push_back(reads_of(&replica, put_token(2)));
+    reads.push_back(reads_of(&replica, admit_node(2, node(3))));
+    reads.push_back(reads_of(&replica, set_layout(1, 2, 1, table_of({1, 2, 3}))));
+    return reads;
+}
+
+TEST(ApplyCost, GrowthReadsNoMoreRowsOfALargerStore) {
+    EXPECT_EQ(reads_of_growth(100), reads_of_growth(1000));
+}
+
+std::uint64_t reads_of_write_beside(std::uint64_t uploads) {
+    BareReplica replica;
+    EXPECT_EQ(replica.status(raise_level(kWatchesKeysFrom)), Answer::OK);
+    EXPECT_EQ(replica.status(create_bucket("photos", kBucket)), Answer::OK);
+    for (std::uint64_t i = 0; i < uploads; ++i) {
+        replica.apply(create_upload(kBucket, "k", id16('u', i)));
+    }
+    return reads_of(&replica, put_object(kBucket, "k", kBlob1, 3));
+}
+
+TEST(ApplyCost, AWriteReadsNoMoreRowsBesideMoreUploadsOfItsKey) {
+    EXPECT_EQ(reads_of_write_beside(1), reads_of_write_beside(100));
+}
+
+TEST(ApplyCost, TheFirstLayoutLooksUpNoRowThatItsScanDidNotFind) {
+    BareReplica replica;
+    EXPECT_EQ(replica.status(found_trust()), Answer::OK);
+    EXPECT_EQ(replica.status(count_blobs(50)), Answer::OK);
+    EXPECT_EQ(replica.status(put_token(1)), Answer::OK);
+    EXPECT_EQ(replica.status(admit_node(1, node(2))), Answer::OK);
+    EXPECT_LT(reads_of(&replica, set_layout(0, 1, 1, table_of({1, 2}))), 50U);
+}
+
+}  // namespace
+}  // namespace hamster::meta

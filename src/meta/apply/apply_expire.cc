@@ -1,0 +1,428 @@
+// Ends what has expired: looks at what due.h has noted for now. Every look judges anew, by the
+// rules and the versions as they are, so nothing depends on who asks for it, or how often. What is
+// locked stays.
+//
+// A look reads rows as they were before the command, and changes them; so each key gets one look in
+// a command. One that does not come to its end leaves a note where to go on.
+#include <algorithm>
+#include <limits>
+#include <map>
+#include <set>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "base/planted.h"
+#include "meta/apply/apply_parts.h"
+#include "meta/apply/due.h"
+#include "meta/apply/key_versions.h"
+#include "meta/schema/held_buckets.h"
+#include "meta/schema/lifecycle.h"
+#include "meta/schema/limits.h"
+#include "meta/schema/object_lock.h"
+#include "meta/view/version_walk.h"
+
+namespace hamster::meta {
+
+namespace {
+
+using Answer = proto::Answer;
+using Versions = std::vector<proto::Version>;
+
+// All these are part of what a command means: every release must do the same.
+constexpr std::uint32_t kMostWork = 10'000;   // rows looked at by one command
+constexpr std::size_t kVersionsAtOnce = 500;  // of one key, by one look
+constexpr int kPartsAtOnce = 10'000;          // of these, or of one version
+constexpr std::size_t kUploadsAtOnce = 16;
+constexpr std::uint64_t kNever = std::numeric_limits<std::uint64_t>::max();
+
+// Where a version stands among the others.
+const std::string& place_of(const proto::Version& version) {
+    const auto id = VersionId::from_bytes(version.version_id());
+    return id && !id->is_zero() ? version.version_id() : version.order();
+}
+
+// Behind every version that was made up to then.
+VersionId last_until(std::uint64_t ms) {
+    std::string bytes;
+    base::put_be64(bytes, ms << 16 | 0xFFFF);
+    bytes.append(8, '\xFF');
+    return *VersionId::from_bytes(bytes);
+}
+
+// Whoever walks through a bucket gets past a key that cannot be read. `key`: empty, where the walk
+// stands.
+Result<void> pass_by(Txn& txn, const Result<void>& step, VersionWalk& walk, std::string_view key) {
+    if (step || step.error().code != Code::kContradiction) return step;
+    txn.note(step.error());
+    walk.skip_key(key);
+    return {};
+}
+
+class Expirer {
+  public:
+    Expirer(Txn* txn, std::shared_ptr<const kv::Snapshot> before, const proto::Expire& command)
+        : txn_(txn),
+          before_(std::move(before)),
+          allows_short_days_(command.allows_short_days()),
+          work_left_(std::min(command.limit(), kMostWork)) {}
+
+    Result<void> run();
+    [[nodiscard]] std::uint32_t ended() const { return ended_; }
+
+  private:
+    // What a look is about.
+    struct Scene {
+        Txn& txn;
+        const DueRow& due;
+        proto::Look at;
+        const proto::Lifecycle& rules;
+        proto::BucketCounters counters;
+        [[nodiscard]] std::uint64_t now_ms() const {
+            return expiry_time(txn.stamp_ms(), txn.lock_ms());
+        }
+        void note(std::uint64_t at_ms) const {
+            note_due(txn, {at_ms, due.bucket, due.what, due.key});
+        }
+    };
+
+    Result<void> look(Txn& txn, const DueRow& due, proto::Look at);
+    Result<const proto::Lifecycle*> rules_of(const Txn& txn, const BucketId& bucket);
+    void end_test(Txn& txn, const BucketId& bucket);
+    Result<void> look_at_versions(Scene scene);
+    Result<void> end_noncurrent(Scene& scene, std::span<const proto::Version> top,
+                                KeyVersions& versions);
+    Result<void> end_newest(const Scene& scene, std::span<const proto::Version> top,
+                            KeyVersions& versions);
+    Result<void> look_at_uploads(Scene scene);
+    Result<void> end_due_uploads(Scene& scene);
+    Result<void> look_at_bucket(const Scene& scene);
+    // Notes when the next versions, or uploads, of the bucket may expire. False: there are no more.
+    Result<bool> note_versions(const Scene& scene, const std::string& prefix, proto::Look& at);
+    Result<bool> note_uploads(const Scene& scene, const std::string& prefix, proto::Look& at);
+    // The newest versions of the key, without their parts.
+    Result<Versions> read_top(const DueRow& due, std::size_t count);
+    struct Page {
+        Versions versions;  // newest first
+        bool is_last = false;
+    };
+    Result<Page> read_page(const DueRow& due, const VersionId& after);
+    void work(std::size_t rows) {
+        work_left_ -= static_cast<std::uint32_t>(std::min<std::size_t>(work_left_, rows));
+    }
+
+    Txn* txn_;
+    std::shared_ptr<const kv::Snapshot> before_;
+    const bool allows_short_days_;
+    std::uint32_t work_left_;
+    std::uint32_t ended_ = 0;
+    std::map<BucketId, proto::Lifecycle> rules_;
+};
+
+Result<void> Expirer::run() {
+    const std::string end = due_since(expiry_time(txn_->stamp_ms(), txn_->lock_ms()) + 1);
+    const std::size_t time_bytes = end.size();
+    std::set<std::string> seen;
+    const auto it = before_->iterate_below(end);
+    for (it->seek(table_prefix(Table::kDue)); it->valid(); it->next()) {
+        if (work_left_ == 0) break;
+        work(1);
+        const std::string row(it->key());
+        const auto due = parse_due_row(row);
+        if (due && !seen.insert(row.substr(time_bytes)).second) continue;  // the next command's
+        txn_->erase(row);
+        proto::Look at;
+        if (!due || !at.ParseFromArray(it->value().data(), static_cast<int>(it->value().size()))) {
+            txn_->note(Txn::contradiction(row).error());
+            continue;
+        }
+        TRY(txn_->attempt([&](Txn& part) { return look(part, *due, at); }));
+    }
+    return it->status();
+}
+
+Result<const proto::Lifecycle*> Expirer::rules_of(const Txn& txn, const BucketId& bucket) {
+    const auto known = rules_.find(bucket);
+    if (known != rules_.end()) return &known->second;
+    TRY_ASSIGN(auto rules, load_lifecycle(txn, bucket));
+    return &rules_.emplace(bucket, std::move(rules)).first->second;
+}
+
+Result<void> Expirer::look(Txn& txn, const DueRow& due, proto::Look at) {
+    TRY_ASSIGN(auto counters, load_counters(txn, due.bucket));
+    if (!counters || !counters->has_lifecycle()) return {};
+    TRY_ASSIGN(const proto::Lifecycle* const rules, rules_of(txn, due.bucket));
+    if (rules->day_ms() != 0 && !allows_short_days_) {
+        end_test(txn, due.bucket);
+        return {};
+    }
+    Scene scene{txn, due, std::move(at), *rules, std::move(*counters)};
+    switch (due.what) {
+        case Due::kBucket:
+            return look_at_bucket(scene);
+        case Due::kUploads:
+            return look_at_uploads(std::move(scene));
+        case Due::kVersions:
+            return look_at_versions(std::move(scene));
+    }
+    return {};
+}
+
+void Expirer::end_test(Txn& txn, const BucketId& bucket) {
+    proto::BucketSetting setting;
+    proto::Lifecycle& rules = *setting.mutable_lifecycle();
+    rules = std::move(rules_.extract(bucket).mapped());
+    rules.clear_day_ms();
+    txn.put(bucket_setting_row(bucket, proto::BucketSetting::kLifecycle), setting);
+    note_bucket(txn, bucket);
+}
+
+Result<Versions> Expirer::read_top(const DueRow& due, std::size_t count) {
+    VersionWalk walk(*before_, due.bucket);
+    const std::string prefix = version_prefix(due.bucket, due.key);
+    walk.rows().seek(prefix);
+    Versions out;
+    while (out.size() < count) {
+        TRY_ASSIGN(auto entry, walk.next(after_prefix(prefix)));
+        if (!entry) break;
+        work(1 + static_cast<std::size_t>(entry->version.parts_size()));
+        entry->version.clear_parts();
+        out.push_back(std::move(entry->version));
+    }
+    return out;
+}
+
+Result<Expirer::Page> Expirer::read_page(const DueRow& due, const VersionId& after) {
+    VersionWalk walk(*before_, due.bucket);
+    TRY(walk.resume(due.key, after));
+    const std::string end = after_prefix(version_prefix(due.bucket, due.key));
+    Page page;
+    int parts = 0;
+    while (page.versions.size() < kVersionsAtOnce && parts < kPartsAtOnce) {
+        TRY_ASSIGN(auto entry, walk.next(end));
+        page.is_last = !entry;
+        if (!entry) break;
+        parts += entry->version.parts_size();
+        page.versions.push_back(std::move(entry->version));
+    }
+    work(page.versions.size() + static_cast<std::size_t>(parts));
+    return page;
+}
+
+Result<void> Expirer::look_at_versions(Scene scene) {
+    KeyVersions versions(&scene.txn, scene.due.bucket, &scene.due.key, &scene.counters);
+    TRY(versions.load());
+    // The newest, those that a rule may keep, and one more if there is one.
+    TRY_ASSIGN(const Versions top, read_top(scene.due, most_kept(scene.rules) + 2));
+    if (top.empty()) return {};
+    TRY_ASSIGN(const bool is_kept, is_held(scene.txn, scene.counters));
+    if (!is_kept) {  // else its release has all of the bucket looked at
+        TRY(end_noncurrent(scene, top, versions));
+    }
+    TRY(end_newest(scene, top, versions));
+    put_counters(scene.txn, scene.due.bucket, scene.counters);
+    return {};
+}
+
+// Versions are in the order in which they were made, and each has not been the newest since the one
+// above it was made: all that may have expired is behind one place.
+Result<void> Expirer::end_noncurrent(Scene& scene, std::span<const proto::Version> top,
+                                     KeyVersions& versions) {
+    const auto until_ms = noncurrent_until(scene.rules, scene.due.key, scene.now_ms());
+    if (!until_ms) return {};
+    const bool goes_on = !scene.at.id().empty();
+    const auto after =
+        goes_on ? VersionId::from_bytes(scene.at.id()) : std::optional(last_until(*until_ms));
+    if (!after) return Txn::contradiction(due_row(scene.due));
+    std::optional<std::uint64_t> since_ms;
+    if (goes_on) since_ms = scene.at.since_ms();
+    const std::uint32_t before = ended_;
+    TRY_ASSIGN(const Page page, read_page(scene.due, *after));
+    for (proto::Version version : page.versions) {
+        if (place_of(version) == after->view()) continue;
+        const std::uint64_t made_ms = version.modified_ms();
+        const auto newer_since_ms = std::exchange(since_ms, made_ms);
+        if (!newer_since_ms) continue;  // it may be the newest
+        const auto kept = std::ranges::find(top, version.version_id(), &proto::Version::version_id);
+        const auto newer = static_cast<std::size_t>(kept - top.begin()) - 1;
+        const auto expiry =
+            expiry_of_noncurrent(scene.rules, scene.due.key, version, *newer_since_ms, newer);
+        if (!expiry || expiry->at_ms > scene.now_ms()) continue;
+        if (base::planted(base::Bug::kExpireLocked)) {
+            version.clear_retention();
+            version.clear_legal_hold();
+        }
+        const std::uint64_t lock_ms = scene.txn.lock_ms();
+        if (is_locked(version, lock_ms, false)) {
+            // The end of a legal hold is noted when it comes.
+            const std::uint64_t end_ms = version.retention().until_ms();
+            const std::uint64_t behind_ms = scene.now_ms() - lock_ms;
+            if (end_ms > lock_ms && end_ms < kNever - behind_ms) {
+                scene.note(next_midnight(scene.rules, end_ms + behind_ms));
+            }
+            continue;
+        }
+        TRY(versions.drop_noncurrent(version));
+        ++ended_;
+    }
+    if (!page.is_last) {
+        proto::Look at;
+        at.set_id(place_of(page.versions.back()));
+        at.set_since_ms(page.versions.back().modified_ms());
+        scene.txn.put(due_row(scene.due), at);
+    } else if (top.front().delete_marker() && ended_ > before) {
+        scene.note(scene.now_ms());  // maybe it is alone now
+    }
+    return {};
+}
+
+Result<void> Expirer::end_newest(const Scene& scene, std::span<const proto::Version> top,
+                                 KeyVersions& versions) {
+    const proto::Version& newest = top.front();
+    const bool is_marker = newest.delete_marker();
+    if (is_marker && top.size() > 1) return {};
+    const auto expiry = is_marker ? expiry_of_marker(scene.rules, scene.due.key, newest)
+                                  : expiry_of(scene.rules, scene.due.key, newest);
+    if (!expiry) return {};
+    if (expiry->at_ms > scene.now_ms()) {
+        scene.note(expiry->at_ms);
+        return {};
+    }
+    if (is_marker) {
+        const auto id = VersionId::from_bytes(newest.version_id());
+        if (!id) return Txn::contradiction(due_row(scene.due));
+        TRY(versions.remove(*id, newest, false));
+    } else {
+        TRY(versions.hide(newest.owner()));
+    }
+    ++ended_;
+    return {};
+}
+
+Result<void> Expirer::look_at_uploads(Scene scene) {
+    TRY(end_due_uploads(scene));
+    put_counters(scene.txn, scene.due.bucket, scene.counters);
+    return {};
+}
+
+// The oldest first.
+Result<void> Expirer::end_due_uploads(Scene& scene) {
+    const std::string prefix = upload_prefix(scene.due.bucket, scene.due.key);
+    TRY_ASSIGN(const auto rows, scene.txn.scan(prefix, after_prefix(prefix), kUploadsAtOnce));
+    for (const Txn::Row& row : rows) {
+        proto::Upload upload;
+        if (!upload.ParseFromString(row.value)) return Txn::contradiction(row.key);
+        const auto id = UploadId::from_bytes(upload.upload_id());
+        if (!id || row.key != upload_row(scene.due.bucket, upload.key(), *id)) {
+            return Txn::contradiction(row.key);
+        }
+        const auto expiry = expiry_of_upload(scene.rules, upload);
+        if (!expiry) return {};
+        if (expiry->at_ms > scene.now_ms()) {
+            scene.note(expiry->at_ms);
+            return {};
+        }
+        TRY_ASSIGN(const auto parts, load_parts(scene.txn, *id, kMaxParts));
+        TRY(end_upload(scene.txn, upload, parts, {}, scene.counters));
+        TRY(remember_aborted(scene.txn, upload));
+        ++ended_;
+        work(parts.size());
+        if (work_left_ == 0) break;
+    }
+    if (!rows.empty()) scene.note(scene.now_ms());  // there may be more
+    return {};
+}
+
+// At most half of what a command may do: other buckets have something due, too.
+Result<void> Expirer::look_at_bucket(const Scene& scene) {
+    const auto common = common_prefix(scene.rules);
+    if (!common) return {};
+    const std::string prefix = escape_prefix(*common);
+    proto::Look at = scene.at;
+    const bool is_at_uploads = at.is_at_uploads();
+    auto noted = is_at_uploads ? note_uploads(scene, prefix, at) : note_versions(scene, prefix, at);
+    TRY_ASSIGN(const bool has_more, std::move(noted));
+    if (!has_more && is_at_uploads) return {};
+    if (!has_more) {
+        at.Clear();
+        at.set_is_at_uploads(true);
+    }
+    scene.txn.put(due_row(scene.due), at);
+    return {};
+}
+
+Result<bool> Expirer::note_versions(const Scene& scene, const std::string& prefix,
+                                    proto::Look& at) {
+    const BucketId& bucket = scene.due.bucket;
+    const std::string first = versions_of_bucket(bucket) + prefix;
+    VersionWalk walk(*before_, bucket);
+    walk.rows().seek(first);
+    if (!at.key().empty()) {
+        const auto after = VersionId::from_bytes(at.id());
+        if (!after) return Txn::contradiction(due_row(scene.due));
+        TRY(pass_by(scene.txn, walk.resume(at.key(), *after), walk, at.key()));
+    }
+    for (std::uint32_t left = work_left_ / 2 + 1; left > 0;) {
+        auto found = walk.next(after_prefix(first));
+        if (!found) {
+            TRY(pass_by(scene.txn, std::unexpected(found.error()), walk, {}));
+            --left;
+            continue;
+        }
+        const auto entry = std::move(*found);
+        if (!entry) return false;
+        work(1);
+        const proto::Version& version = entry->version;
+        if (entry->key == at.key() && place_of(version) == at.id()) continue;  // the null version
+        --left;
+        if (entry->is_latest) {
+            TRY(note_newest(scene.txn, bucket, entry->key, version, false));
+        } else {
+            for (const auto at_ms : noncurrent_looks(scene.rules, entry->key, at.since_ms())) {
+                note_due(scene.txn, {at_ms, bucket, Due::kVersions, entry->key});
+            }
+        }
+        at.set_key(entry->key);
+        at.set_id(place_of(version));
+        at.set_since_ms(version.modified_ms());
+    }
+    return true;
+}
+
+Result<bool> Expirer::note_uploads(const Scene& scene, const std::string& prefix, proto::Look& at) {
+    const std::string first = uploads_of_bucket(scene.due.bucket) + prefix;
+    std::string from = first;
+    if (!at.key().empty()) {
+        const auto after = UploadId::from_bytes(at.id());
+        if (!after) return Txn::contradiction(due_row(scene.due));
+        from = upload_row(scene.due.bucket, at.key(), *after) + '\0';
+    }
+    const std::size_t limit = work_left_ / 2 + 1;
+    TRY_ASSIGN(const auto rows, scene.txn.scan(from, after_prefix(first), limit));
+    work(rows.size());
+    for (const Txn::Row& row : rows) {
+        const auto keyed = split_keyed_row(row.key);
+        proto::Upload upload;
+        if (!keyed || !upload.ParseFromString(row.value)) {
+            scene.txn.note(Txn::contradiction(row.key).error());
+            continue;
+        }
+        TRY(note_upload(scene.txn, scene.due.bucket, upload));
+        at.set_key(keyed->key);
+        at.set_id(std::string(keyed->id));
+    }
+    return rows.size() == limit;
+}
+
+}  // namespace
+
+Answered apply_expire(Txn& txn, const proto::Expire& command) {
+    TRY_ASSIGN(auto before, txn.rows_before());
+    Expirer expirer(&txn, std::move(before), command);
+    TRY(expirer.run());
+    Answer answer;
+    answer.set_ended(expirer.ended());
+    return answer;
+}
+
+}  // namespace hamster::meta

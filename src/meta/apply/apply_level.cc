@@ -1,0 +1,32 @@
+#include "meta/apply/apply_parts.h"
+#include "meta/schema/keyspace.h"
+#include "meta/schema/level.h"
+
+namespace hamster::meta {
+
+Result<std::uint32_t> load_level(const Txn& txn) {
+    const std::string row = system_row("level");
+    TRY_ASSIGN(const auto level, txn.load<proto::Level>(row));
+    if (!level) return kFirstLevel;
+    if (level->level() <= kFirstLevel || level->level() > kLevel) return Txn::contradiction(row);
+    return level->level();
+}
+
+// Whoever promised has made its directory useless to older releases. A member that joined since has
+// not: it is asked before the next try.
+Answered apply_raise_level(Txn& txn, const proto::RaiseLevel& command) {
+    TRY_ASSIGN(const std::uint32_t now, load_level(txn));
+    if (command.level() <= now) return proto::Answer{};
+    TRY_ASSIGN(const bool have_all, are_all_members(txn, command.members()));
+    if (!have_all) {
+        return refuse(proto::Answer::INVALID_REQUEST,
+                      "not every member has promised to stay at it");
+    }
+    proto::Level next;
+    next.set_level(command.level());
+    next.set_release(command.release());
+    txn.put(system_row("level"), next);
+    return proto::Answer{};
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,151 @@
+#include "base/assert.h"
+#include "meta/apply/apply_parts.h"
+#include "meta/apply/bypasses.h"
+#include "meta/apply/key_versions.h"
+#include "meta/apply/references.h"
+#include "meta/schema/held_buckets.h"
+#include "meta/schema/keyspace.h"
+#include "meta/schema/limits.h"
+#include "meta/schema/object_lock.h"
+
+namespace hamster::meta {
+
+namespace {
+
+using Answer = proto::Answer;
+
+constexpr std::uint64_t kMsPerSecond = 1000;
+
+bool is_valid_key(const std::string& key) { return !key.empty() && key.size() <= kMaxKeyBytes; }
+
+bool same_second(std::uint64_t a_ms, std::uint64_t b_ms) {
+    return a_ms / kMsPerSecond == b_ms / kMsPerSecond;
+}
+
+std::uint64_t size_of(const Parts& parts) {
+    std::uint64_t size = 0;
+    for (const auto& part : parts) {
+        size += part.size();
+    }
+    return size;
+}
+
+}  // namespace
+
+std::optional<Answer> judge(const proto::Precondition& condition, const proto::Version* present) {
+    if (condition.if_none_match_any() && present != nullptr) {
+        return refuse(Answer::PRECONDITION_FAILED, "If-None-Match");
+    }
+    const bool wants_present = !condition.if_match_etag().empty() ||
+                               condition.has_if_match_modified_ms() ||
+                               condition.has_if_match_size();
+    if (wants_present && present == nullptr) {
+        return refuse(Answer::KEY_NOT_FOUND_FOR_IF_MATCH);
+    }
+    if (!condition.if_match_etag().empty() && condition.if_match_etag() != "*" &&
+        condition.if_match_etag() != present->etag()) {
+        return refuse(Answer::PRECONDITION_FAILED, "If-Match");
+    }
+    // Clients see whole seconds.
+    if (condition.has_if_match_modified_ms() &&
+        !same_second(condition.if_match_modified_ms(), present->modified_ms())) {
+        return refuse(Answer::PRECONDITION_FAILED, "x-amz-if-match-last-modified-time");
+    }
+    if (condition.has_if_match_size() && condition.if_match_size() != present->size()) {
+        return refuse(Answer::PRECONDITION_FAILED, "x-amz-if-match-size");
+    }
+    return std::nullopt;
+}
+
+Answered apply_put_object(Txn& txn, const proto::PutObject& command) {
+    const auto bucket = BucketId::from_bytes(command.bucket_id());
+    if (!bucket || !is_valid_key(command.key()) || !command.has_version()) {
+        return refuse(Answer::INVALID_REQUEST, "malformed bucket id, key or version");
+    }
+    const proto::Version& version = command.version();
+    if (version.size() != size_of(version.parts()) ||
+        static_cast<std::uint32_t>(version.parts_size()) > kMaxParts ||
+        static_cast<std::size_t>(version.headers().tags_size()) > kMaxTags) {
+        return refuse(Answer::INVALID_REQUEST, "the version does not add up");
+    }
+    TRY_ASSIGN(auto counters, load_counters(txn, *bucket));
+    if (!counters) return refuse(Answer::NO_SUCH_BUCKET);
+    if (auto refusal = judge_lock(*counters, version)) return *refusal;
+    KeyVersions versions(&txn, *bucket, &command.key(), &*counters);
+    TRY(versions.load());
+    if (auto refusal = judge(command.precondition(), versions.present())) return *refusal;
+    // First the new references, then the old ones go: a copy onto itself keeps its blobs.
+    TRY_ASSIGN(auto refusal,
+               take_references(txn, version.parts(), command.new_blobs(), command.shared_blobs()));
+    if (refusal) return *refusal;
+    TRY_ASSIGN(auto answer, versions.add(version));
+    put_counters(txn, *bucket, *counters);
+    return answer;
+}
+
+Answered apply_delete_object(Txn& txn, const proto::DeleteObject& command) {
+    const auto bucket = BucketId::from_bytes(command.bucket_id());
+    if (!bucket || !is_valid_key(command.key())) {
+        return refuse(Answer::INVALID_REQUEST, "malformed bucket id or key");
+    }
+    TRY_ASSIGN(auto counters, load_counters(txn, *bucket));
+    if (!counters) return refuse(Answer::NO_SUCH_BUCKET);
+    KeyVersions versions(&txn, *bucket, &command.key(), &*counters);
+    TRY(versions.load());
+    if (!command.has_version_id()) {
+        if (auto refusal = judge(command.precondition(), versions.present())) return *refusal;
+        TRY_ASSIGN(auto answer, versions.hide(command.owner()));
+        put_counters(txn, *bucket, *counters);
+        return answer;
+    }
+    const auto id = VersionId::from_bytes(command.version_id());
+    if (!id) return refuse(Answer::INVALID_REQUEST, "malformed version id");
+    TRY_ASSIGN(const auto version,
+               txn.load<proto::Version>(version_row(*bucket, command.key(), *id)));
+    if (auto refusal = judge(command.precondition(), version ? &*version : nullptr)) {
+        return *refusal;
+    }
+    if (!version) {  // deleting what is not there succeeds
+        Answer answer;
+        answer.set_version_id(command.version_id());
+        return answer;
+    }
+    const bool bypasses = command.bypass_governance();
+    if (is_locked(*version, txn.lock_ms(), bypasses)) return refuse(Answer::OBJECT_LOCKED);
+    if (!version->delete_marker()) {
+        TRY_ASSIGN(const bool is_kept, is_held(txn, *counters));
+        if (is_kept) return refuse(Answer::OBJECT_LOCKED, std::string(kBucketIsHeld));
+    }
+    if (is_locked(*version, txn.lock_ms(), false)) {
+        TRY(note_bypass(txn, {*bucket, command.by(), command.key(), command.version_id(), true}));
+    }
+    TRY_ASSIGN(auto answer, versions.remove(*id, *version, bypasses));
+    put_counters(txn, *bucket, *counters);
+    return answer;
+}
+
+Answered apply_put_tags(Txn& txn, const proto::PutTags& command) {
+    if (static_cast<std::size_t>(command.tags_size()) > kMaxTags) {
+        return refuse(Answer::INVALID_REQUEST, "too many tags");
+    }
+    return change_version(
+        txn, version_named_by(command),
+        [&](const proto::BucketCounters&, proto::Version& version) -> std::optional<Answer> {
+            *version.mutable_headers()->mutable_tags() = command.tags();
+            return std::nullopt;
+        });
+}
+
+Answered apply_put_object_acl(Txn& txn, const proto::PutObjectAcl& command) {
+    if (static_cast<std::size_t>(command.acl().grants_size()) > kMaxGrants) {
+        return refuse(Answer::INVALID_REQUEST, "too many grants");
+    }
+    return change_version(
+        txn, version_named_by(command),
+        [&](const proto::BucketCounters&, proto::Version& version) -> std::optional<Answer> {
+            *version.mutable_acl() = command.acl();
+            return std::nullopt;
+        });
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,191 @@
+// The families of commands behind apply(). Private. Each judges its command against the
+// transaction, writes what it changes into it, and answers; when the answer is not OK the
+// dispatcher drops the changes, so a refusal may come after changes were made.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "base/ids.h"
+#include "base/result.h"
+#include "meta/apply/txn.h"
+#include "proto/commands.pb.h"
+
+namespace hamster::meta {
+
+using Answered = Result<proto::Answer>;
+
+proto::Answer refuse(proto::Answer::Status status, std::string detail = {});
+
+// references.cc
+Answered apply_drop_garbage(Txn& txn, const proto::DropGarbage& command);
+
+// apply_expire.cc
+Answered apply_expire(Txn& txn, const proto::Expire& command);
+
+// apply_versioning.cc
+Answered apply_set_versioning(Txn& txn, const proto::SetVersioning& command);
+Answered apply_set_object_lock(Txn& txn, const proto::SetObjectLock& command);
+Answered apply_put_retention(Txn& txn, const proto::PutRetention& command);
+Answered apply_put_legal_hold(Txn& txn, const proto::PutLegalHold& command);
+Answered apply_accept_time(Txn& txn, const proto::AcceptTime& command);
+
+// held_buckets.cc
+Answered apply_release_bucket(Txn& txn, const proto::ReleaseBucket& command);
+
+// backup_state.cc
+Answered apply_note_backup(Txn& txn, const proto::NoteBackup& command);
+// What an older copy of the metadata does not know of, and cannot do without.
+enum class Outdating : std::uint8_t { kRewritten, kMasterKey, kSecret };
+// `made_ms`: when the thing was made that changes; copies from before that are not affected.
+Result<void> outdate_backups(Txn& txn, Outdating what, std::uint64_t made_ms);
+
+// master_keys.cc
+Answered apply_put_master_key(Txn& txn, const proto::PutMasterKey& command);
+Answered apply_disable_master_key(Txn& txn, const proto::DisableMasterKey& command);
+Answered apply_reseal(Txn& txn, const proto::Reseal& command);
+Answered apply_drop_master_versions(Txn& txn, const proto::DropMasterVersions& command);
+Answered apply_set_encryption(Txn& txn, const proto::SetEncryption& command);
+
+// apply_bucket.cc
+Answered apply_create_bucket(Txn& txn, const proto::CreateBucket& command);
+Answered apply_delete_bucket(Txn& txn, const proto::DeleteBucket& command);
+// The row that every command on a bucket reads and writes; absent: no such bucket.
+Result<std::optional<proto::BucketCounters>> load_counters(const Txn& txn,
+                                                           const base::BucketId& bucket);
+void put_counters(Txn& txn, const base::BucketId& bucket, const proto::BucketCounters& counters);
+// What a bucket is like: its own row says it to who reads, the counters to who writes.
+struct BucketRows {
+    proto::Bucket bucket;
+    proto::BucketCounters counters;
+};
+Result<std::optional<BucketRows>> load_bucket(const Txn& txn, const base::BucketId& bucket);
+void put_bucket(Txn& txn, const base::BucketId& bucket, const BucketRows& rows);
+// So many more and so many less. Objects: keys whose newest version is no delete marker.
+Result<void> count_objects(const base::BucketId& bucket, proto::BucketCounters& counters,
+                           std::uint64_t more, std::uint64_t less);
+Result<void> count_versions(const base::BucketId& bucket, proto::BucketCounters& counters,
+                            std::uint64_t more, std::uint64_t less);
+Result<void> count_uploads(const base::BucketId& bucket, proto::BucketCounters& counters,
+                           std::uint64_t more, std::uint64_t less);
+Result<void> count_bytes(const base::BucketId& bucket, proto::BucketCounters& counters,
+                         std::uint64_t more, std::uint64_t less);
+
+// apply_bucket_setting.cc
+// Whether the setting is one with which ACLs count.
+bool has_acls(const proto::BucketSetting& setting);
+Answered apply_put_bucket_setting(Txn& txn, const proto::PutBucketSetting& command);
+// What a new bucket begins with.
+Answered put_first_settings(
+    Txn& txn, const base::BucketId& bucket,
+    const google::protobuf::RepeatedPtrField<proto::BucketSetting>& settings);
+// They go with the bucket.
+Result<void> erase_settings(Txn& txn, const base::BucketId& bucket);
+
+// apply_object.cc
+Answered apply_put_object(Txn& txn, const proto::PutObject& command);
+Answered apply_delete_object(Txn& txn, const proto::DeleteObject& command);
+Answered apply_put_tags(Txn& txn, const proto::PutTags& command);
+Answered apply_change_access(Txn& txn, const proto::ChangeAccess& command);
+Answered apply_put_session(Txn& txn, const proto::PutSession& command);
+// Ends every change of users, keys and entities: what was planned before it is refused.
+Answered next_access_revision(Txn& txn);
+Answered apply_put_object_acl(Txn& txn, const proto::PutObjectAcl& command);
+Answered apply_set_cluster_settings(Txn& txn, const proto::SetClusterSettings& command);
+// Judges a condition against the version it is about; nullopt: it holds.
+std::optional<proto::Answer> judge(const proto::Precondition& condition,
+                                   const proto::Version* present);
+
+// apply_upload.cc
+Answered apply_create_upload(Txn& txn, const proto::CreateUpload& command);
+Answered apply_put_part(Txn& txn, const proto::PutPart& command);
+Answered apply_abort_upload(Txn& txn, const proto::AbortUpload& command);
+// Ends an upload: its row, its parts' rows and its share of the counters go. The blobs of parts
+// that `keep` does not name are let go. `keep` is sorted.
+Result<void> end_upload(Txn& txn, const proto::Upload& upload, std::span<const proto::Part> parts,
+                        std::span<const std::uint32_t> keep, proto::BucketCounters& counters);
+// Remembers how an upload ended, and forgets some that ended long ago.
+Result<void> remember_finished(Txn& txn, const base::UploadId& upload,
+                               proto::FinishedUpload finished);
+Result<void> remember_aborted(Txn& txn, const proto::Upload& upload);
+// nullopt: there is none. kContradiction when its row is another upload's.
+Result<std::optional<proto::Upload>> load_upload(const Txn& txn, const base::BucketId& bucket,
+                                                 const std::string& key, const base::UploadId& id);
+Result<std::vector<proto::Part>> load_parts(const Txn& txn, const base::UploadId& upload,
+                                            std::size_t limit);
+
+// apply_complete.cc
+Answered apply_complete_upload(Txn& txn, const proto::CompleteUpload& command);
+
+// apply_identity.cc
+Answered apply_put_user(Txn& txn, const proto::PutUser& command);
+Answered apply_delete_user(Txn& txn, const proto::DeleteUser& command);
+Answered apply_erase_user(Txn& txn, const proto::ChangeAccess::EraseUser& command);
+// `value`: of the row, which may be unreadable.
+Result<void> erase_credential(Txn& txn, const std::string& row, const std::string& value);
+Answered apply_put_credential(Txn& txn, const proto::PutCredential& command);
+Answered apply_delete_credential(Txn& txn, const proto::DeleteCredential& command);
+Answered apply_found_cluster(Txn& txn, const proto::FoundCluster& command);
+
+// apply_cluster.cc
+Answered apply_found_trust(Txn& txn, const proto::FoundTrust& command);
+Answered apply_put_token(Txn& txn, const proto::PutToken& command);
+Answered apply_admit_node(Txn& txn, const proto::AdmitNode& command);
+
+// apply_loss.cc
+Answered apply_accept_loss(Txn& txn, const proto::AcceptLoss& command);
+Answered apply_put_back(Txn& txn, const proto::PutBack& command);
+Answered apply_found_blob(Txn& txn, const proto::FoundBlob& command);
+
+// apply_rotation.cc
+Answered apply_rotation(Txn& txn, const proto::Command& command);  // one of three
+// The number of the cluster secret under which everything new is sealed, and the answer to what is
+// sealed under another one.
+Result<std::uint32_t> present_secret(const Txn& txn);
+proto::Answer refuse_secret();
+
+// apply_level.cc
+Answered apply_raise_level(Txn& txn, const proto::RaiseLevel& command);
+// What the cluster is at.
+Result<std::uint32_t> load_level(const Txn& txn);
+
+// apply_layout.cc
+Answered apply_set_layout(Txn& txn, const proto::SetLayout& command);
+Answered apply_count_blobs(Txn& txn, const proto::CountBlobs& command);
+Answered apply_settle_slots(Txn& txn, const proto::SettleSlots& command);
+Answered apply_set_profile(Txn& txn, const proto::SetProfile& command);
+Answered apply_set_reencode(Txn& txn, const proto::SetReencode& command);
+
+// apply_reencode.cc
+Answered apply_fill_slots(Txn& txn, const proto::FillSlots& command);
+Answered apply_replace_blob(Txn& txn, const proto::ReplaceBlob& command);
+
+// apply_recovery.cc
+Result<proto::Recoveries> load_recoveries(const Txn& txn);
+// `voter`: the id of the node that goes on.
+Result<void> apply_recovery(Txn& txn, const proto::Recovery& recovery, std::string_view voter);
+Answered apply_readmit_node(Txn& txn, const proto::ReadmitNode& command);
+
+// apply_cluster_nodes.cc
+Answered apply_update_node(Txn& txn, const proto::UpdateNode& command);
+Answered apply_set_leaving(Txn& txn, const proto::SetLeaving& command);
+Answered apply_remove_node(Txn& txn, const proto::RemoveNode& command);
+// Makes `node` a member; it has been judged by judge_newcomer().
+void put_new_node(Txn& txn, proto::Node node);
+// Whether the release of a node that joins, or does so again, knows the level.
+Result<std::optional<proto::Answer>> judge_release(const Txn& txn, const proto::Node& node);
+// What keeps a node from becoming a member: malformed, spent, taken, too many.
+Result<std::optional<proto::Answer>> judge_newcomer(const Txn& txn, const proto::Node& node);
+// nullopt: there is none of this id. kContradiction when its row is another node's.
+Result<std::optional<proto::Node>> load_member(const Txn& txn, const base::NodeId& id);
+// Takes over what a member says about itself: name, host, zone, capacity, addresses, version.
+Answered update_member(Txn& txn, proto::Node member, const proto::Node& said);
+// Whether `ids` has every member.
+Result<bool> are_all_members(const Txn& txn,
+                             const google::protobuf::RepeatedPtrField<std::string>& ids);
+// Members that are not leaving.
+Result<std::size_t> count_staying(const Txn& txn);
+
+}  // namespace hamster::meta

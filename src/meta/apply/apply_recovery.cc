@@ -1,0 +1,68 @@
+// What a recovery does to the rows, and how a node that they do not know comes back
+// (docs/adr/0029).
+#include "meta/apply/apply_parts.h"
+#include "meta/schema/keyspace.h"
+#include "meta/schema/level.h"
+#include "meta/schema/limits.h"
+
+namespace hamster::meta {
+
+Result<proto::Recoveries> load_recoveries(const Txn& txn) {
+    TRY_ASSIGN(auto recoveries, txn.load<proto::Recoveries>(system_row("recoveries")));
+    return std::move(recoveries).value_or(proto::Recoveries());
+}
+
+Result<void> apply_recovery(Txn& txn, const proto::Recovery& recovery, std::string_view voter) {
+    TRY_ASSIGN(proto::Recoveries recoveries, load_recoveries(txn));
+    // A start that was interrupted appends the entry again.
+    if (!recoveries.all().empty() && recoveries.all().rbegin()->id() == recovery.id()) return {};
+    *recoveries.add_all() = recovery;
+    txn.put(system_row("recoveries"), recoveries);
+
+    // No older release gets a connection in the new epoch, so nobody has to promise.
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+    if (level < kRecordsRecoveriesFrom) {
+        proto::Level next;
+        next.set_level(kRecordsRecoveriesFrom);
+        next.set_release(std::string(release_of(kRecordsRecoveriesFrom)));
+        txn.put(system_row("level"), next);
+    }
+
+    const std::string all = table_prefix(Table::kNode);
+    TRY_ASSIGN(const auto rows, txn.scan(all, after_prefix(all), kMaxNodes));
+    for (const Txn::Row& row : rows) {
+        proto::Node member;
+        if (!member.ParseFromString(row.value)) continue;  // whoever reads it next says so
+        TRY_ASSIGN(const bool is_left, txn.exists(row.key));
+        if (!is_left) continue;  // this very entry has removed it
+        member.set_is_awaited(member.node_id() != voter);
+        txn.put(row.key, member);
+    }
+    return {};
+}
+
+// Its certificate shows that it was admitted once. That can be forgotten only in a recovery.
+Answered apply_readmit_node(Txn& txn, const proto::ReadmitNode& command) {
+    proto::Node node = command.node();
+    node.clear_replaces();
+    node.clear_is_awaited();
+    node.clear_leaves_for_removal();
+    const auto id = NodeId::from_bytes(node.node_id());
+    TRY_ASSIGN(const proto::Recoveries recoveries, load_recoveries(txn));
+    if (!id || recoveries.all().empty()) {
+        return refuse(proto::Answer::INVALID_REQUEST, "the cluster has forgotten no node");
+    }
+    TRY_ASSIGN(const bool is_removed, txn.exists(removed_node_row(*id)));
+    if (is_removed) return refuse(proto::Answer::NODE_REMOVED, "the node was removed");
+    TRY_ASSIGN(const auto member, load_member(txn, *id));
+    if (member) return proto::Answer{};
+    // The node that it replaced is a member again, and may have the same name.
+    TRY_ASSIGN(const bool is_taken, txn.exists(node_name_row(node.name())));
+    if (is_taken) node.set_name(id->hex().substr(0, 8));
+    TRY_ASSIGN(const auto refusal, judge_newcomer(txn, node));
+    if (refusal) return *refusal;
+    put_new_node(txn, std::move(node));
+    return proto::Answer{};
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,252 @@
+// Another cluster secret, or another CA, takes the place of the present one (docs/adr/0026).
+#include <algorithm>
+#include <array>
+#include <map>
+
+#include "base/planted.h"
+#include "crypto/certificate.h"
+#include "crypto/digest.h"
+#include "crypto/secret_ring.h"
+#include "meta/apply/apply_parts.h"
+#include "meta/schema/keyspace.h"
+#include "meta/schema/limits.h"
+
+namespace hamster::meta {
+
+namespace {
+
+using Answer = proto::Answer;
+using proto::Rotation;
+
+// In the order of their rows. The last one is `trust`.
+constexpr std::array kSecretTables{Table::kMasterKey, Table::kCredential};
+
+Result<std::optional<Rotation>> load_rotation(const Txn& txn) {
+    return txn.load<Rotation>(system_row("rotation"));
+}
+
+Result<proto::ClusterSecret> load_secret(const Txn& txn) {
+    TRY_ASSIGN(auto secret, txn.load<proto::ClusterSecret>(system_row("secret")));
+    return secret ? *std::move(secret) : proto::ClusterSecret{};
+}
+
+Answered begin_secret(Txn& txn, const proto::BeginRotation& command, Rotation rotation) {
+    if (command.present().size() != crypto::kSecretMarkBytes ||
+        command.next().size() != crypto::kSecretMarkBytes || command.next() == command.present()) {
+        return refuse(Answer::INVALID_REQUEST, "malformed marks");
+    }
+    TRY_ASSIGN(proto::ClusterSecret secret, load_secret(txn));
+    if (!secret.mark().empty() && secret.mark() != command.present()) {
+        return refuse(Answer::SECRET_CHANGED, "another cluster secret is in use");
+    }
+    secret.set_mark(command.present());  // nobody has noted that of the first one
+    rotation.set_other(command.next());
+    txn.put(system_row("secret"), secret);
+    txn.put(system_row("rotation"), rotation);
+    return Answer{};
+}
+
+Answered begin_ca(Txn& txn, const proto::BeginRotation& command, Rotation rotation) {
+    const std::string& next = command.ca_certificate();
+    TRY_ASSIGN(const auto trust, txn.load<proto::Trust>(system_row("trust")));
+    if (!trust || next.empty() || next.size() > crypto::kMaxCertificate ||
+        next == trust->ca_certificate() || command.sealed_ca_key().empty() ||
+        command.sealed_ca_key().size() > kMaxSealedKeyBytes) {
+        return refuse(Answer::INVALID_REQUEST, "malformed CA");
+    }
+    TRY_ASSIGN(const std::uint32_t secret, present_secret(txn));
+    if (command.secret() != secret) return refuse_secret();
+    rotation.set_other(crypto::sha256(base::as_bytes(next)));
+    rotation.set_ca_certificate(next);
+    rotation.set_sealed_ca_key(command.sealed_ca_key());
+    txn.put(system_row("rotation"), rotation);
+    return Answer{};
+}
+
+// From here on it seals what is new.
+Result<void> use_next_secret(Txn& txn, Rotation& rotation) {
+    TRY_ASSIGN(proto::ClusterSecret secret, load_secret(txn));
+    const std::string old = secret.mark();
+    secret.set_mark(rotation.other());
+    secret.set_number(secret.number() + 1);
+    rotation.set_other(old);
+    txn.put(system_row("secret"), secret);
+    return outdate_backups(txn, Outdating::kSecret, 0);
+}
+
+// From here on it signs certificates. The key of the one before signs no more.
+Result<void> use_next_ca(Txn& txn, Rotation& rotation) {
+    const std::string row = system_row("trust");
+    TRY_ASSIGN(auto trust, txn.load<proto::Trust>(row));
+    if (!trust) return Txn::contradiction(row);
+    TRY_ASSIGN(const std::uint32_t secret, present_secret(txn));
+    const std::string old = trust->ca_certificate();
+    trust->set_ca_certificate(rotation.ca_certificate());
+    trust->set_sealed_ca_key(rotation.sealed_ca_key());
+    trust->set_secret(secret);
+    rotation.set_ca_certificate(old);
+    rotation.set_other(crypto::sha256(base::as_bytes(old)));
+    rotation.clear_sealed_ca_key();
+    txn.put(row, *trust);
+    return {};
+}
+
+// Puts what is sealed anew in its place, row after row.
+class Resealing {
+  public:
+    // `command` outlives it.
+    Resealing(const proto::ResealSecrets& command, std::uint32_t secret) : secret_(secret) {
+        for (const auto& one : command.secrets()) renewed_[one.old()] = &one.sealed();
+    }
+    // Whether all of the row is under the present secret now. One that cannot be read is passed by.
+    Result<bool> pass(Txn& txn, const std::string& row) {
+        bool is_done = true;
+        const auto renew = [&](Txn& part) -> Result<void> {
+            TRY_ASSIGN(is_done, renew_row(part, row));
+            return {};
+        };
+        TRY(txn.attempt(renew));
+        return is_done;
+    }
+    [[nodiscard]] std::uint64_t count() const { return count_; }
+
+  private:
+    template <class Holder>
+    bool renew(Holder& holder, std::string* sealed) {
+        if (holder.secret() == secret_) return true;
+        const auto found = renewed_.find(*sealed);
+        if (found == renewed_.end()) return false;  // it was changed since the command was made
+        *sealed = *found->second;
+        holder.set_secret(secret_);
+        ++count_;
+        return true;
+    }
+    Result<bool> renew_row(Txn& txn, const std::string& row) {
+        switch (static_cast<Table>(row.front())) {
+            case Table::kMasterKey: {
+                TRY_ASSIGN(auto key, txn.load<proto::MasterKey>(row));
+                for (auto& version : *key->mutable_versions()) {
+                    if (!version.outside().empty()) continue;
+                    if (!renew(version, version.mutable_sealed())) return false;
+                }
+                txn.put(row, *key);
+                return true;
+            }
+            case Table::kCredential: {
+                TRY_ASSIGN(auto credential, txn.load<proto::Credential>(row));
+                if (!renew(*credential, credential->mutable_sealed_secret())) return false;
+                txn.put(row, *credential);
+                return true;
+            }
+            default: {
+                TRY_ASSIGN(auto trust, txn.load<proto::Trust>(row));
+                if (!trust || base::planted(base::Bug::kSecretForgotten)) return true;
+                if (!renew(*trust, trust->mutable_sealed_ca_key())) return false;
+                txn.put(row, *trust);
+                return true;
+            }
+        }
+    }
+
+    const std::uint32_t secret_;
+    std::map<std::string, const std::string*> renewed_;  // by what was there
+    std::uint64_t count_ = 0;
+};
+
+// Goes on behind `rotation.resealed_to`. False: not to the end yet.
+Result<bool> reseal(Txn& txn, Resealing& resealing, Rotation& rotation) {
+    std::size_t left = kMaxResealedRows;
+    for (const Table table : kSecretTables) {
+        const std::string all = table_prefix(table);
+        const std::string from = std::max(all, rotation.resealed_to() + '\0');
+        if (from >= after_prefix(all)) continue;
+        TRY_ASSIGN(const auto rows, txn.scan(from, after_prefix(all), left));
+        for (const Txn::Row& row : rows) {
+            TRY_ASSIGN(const bool is_done, resealing.pass(txn, row.key));
+            if (!is_done) return false;
+            rotation.set_resealed_to(row.key);
+        }
+        left -= rows.size();
+        if (left == 0) return false;
+    }
+    return resealing.pass(txn, system_row("trust"));
+}
+
+Answered begin_rotation(Txn& txn, const proto::BeginRotation& command) {
+    TRY_ASSIGN(const auto under_way, load_rotation(txn));
+    // Nothing is sealed under a next secret yet.
+    const bool may_replace = under_way && under_way->what() == Rotation::SECRET &&
+                             !under_way->is_in_use() && command.what() == Rotation::SECRET &&
+                             command.instead_of() == under_way->other();
+    if (under_way && !may_replace) {
+        return refuse(Answer::ROTATION_CHANGED, "the secret or the CA is being replaced already");
+    }
+    Rotation rotation;
+    rotation.set_what(command.what());
+    if (command.what() == Rotation::SECRET) {
+        return begin_secret(txn, command, std::move(rotation));
+    }
+    if (command.what() == Rotation::CA) return begin_ca(txn, command, std::move(rotation));
+    return refuse(Answer::INVALID_REQUEST, "nobody knows what is to be replaced");
+}
+
+Answered advance_rotation(Txn& txn, const proto::AdvanceRotation& command) {
+    TRY_ASSIGN(auto rotation, load_rotation(txn));
+    const bool may_go_on = rotation && rotation->other() == command.other() &&
+                           (rotation->what() == Rotation::CA || !rotation->is_in_use());
+    if (!may_go_on) return refuse(Answer::ROTATION_CHANGED, "it is not at this step");
+    TRY_ASSIGN(const bool are_all, are_all_members(txn, command.members()));
+    if (!are_all) return refuse(Answer::INVALID_REQUEST, "not every member has done its part");
+    if (rotation->is_in_use()) {  // nobody needs the old CA
+        txn.erase(system_row("rotation"));
+        return Answer{};
+    }
+    rotation->set_is_in_use(true);
+    TRY(rotation->what() == Rotation::CA ? use_next_ca(txn, *rotation)
+                                         : use_next_secret(txn, *rotation));
+    txn.put(system_row("rotation"), *rotation);
+    return Answer{};
+}
+
+// What is new is sealed under the present secret (refuse_secret()): so when all rows have been
+// passed, nothing needs the old one.
+Answered reseal_secrets(Txn& txn, const proto::ResealSecrets& command) {
+    TRY_ASSIGN(auto rotation, load_rotation(txn));
+    if (!rotation || rotation->what() != Rotation::SECRET || !rotation->is_in_use()) {
+        return refuse(Answer::ROTATION_CHANGED, "no other secret has come into use");
+    }
+    const auto is_longer = [](const auto& one) { return one.sealed().size() > one.old().size(); };
+    if (command.secrets_size() > kMaxResealed ||
+        std::ranges::any_of(command.secrets(), is_longer)) {
+        return refuse(Answer::INVALID_REQUEST, "too many secrets, or too long ones");
+    }
+    TRY_ASSIGN(const std::uint32_t secret, present_secret(txn));
+    Resealing resealing(command, secret);
+    TRY_ASSIGN(const bool is_over, reseal(txn, resealing, *rotation));
+    rotation->set_resealed(rotation->resealed() + resealing.count());
+    if (is_over) {
+        txn.erase(system_row("rotation"));
+    } else {
+        txn.put(system_row("rotation"), *rotation);
+    }
+    return Answer{};
+}
+
+}  // namespace
+
+Result<std::uint32_t> present_secret(const Txn& txn) {
+    TRY_ASSIGN(const proto::ClusterSecret secret, load_secret(txn));
+    return secret.number();
+}
+
+proto::Answer refuse_secret() {
+    return refuse(Answer::SECRET_CHANGED, "it is sealed under another cluster secret");
+}
+
+Answered apply_rotation(Txn& txn, const proto::Command& command) {
+    if (command.has_begin_rotation()) return begin_rotation(txn, command.begin_rotation());
+    if (command.has_advance_rotation()) return advance_rotation(txn, command.advance_rotation());
+    return reseal_secrets(txn, command.reseal_secrets());
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,110 @@
+// What a bucket does with old versions, and the locks of single ones.
+#include <algorithm>
+
+#include "meta/apply/apply_parts.h"
+#include "meta/apply/bypasses.h"
+#include "meta/apply/key_versions.h"
+#include "meta/schema/held_buckets.h"
+#include "meta/schema/keyspace.h"
+#include "meta/schema/object_lock.h"
+
+namespace hamster::meta {
+
+namespace {
+
+using Answer = proto::Answer;
+
+constexpr const char* kNeedsVersioning =
+    "Versioning must be 'Enabled' on the bucket to apply a Object Lock configuration";
+constexpr const char* kKeepsVersioning =
+    "An Object Lock configuration is present on this bucket, so the versioning state cannot be "
+    "changed.";
+
+}  // namespace
+
+Answered apply_set_versioning(Txn& txn, const proto::SetVersioning& command) {
+    const auto id = BucketId::from_bytes(command.bucket_id());
+    const bool is_valid = command.versioning() == proto::VERSIONING_ENABLED ||
+                          command.versioning() == proto::VERSIONING_SUSPENDED;
+    if (!id || !is_valid) return refuse(Answer::INVALID_REQUEST, "malformed versioning");
+    TRY_ASSIGN(auto rows, load_bucket(txn, *id));
+    if (!rows) return refuse(Answer::NO_SUCH_BUCKET);
+    if (rows->counters.has_lock() && command.versioning() != proto::VERSIONING_ENABLED) {
+        return refuse(Answer::INVALID_BUCKET_STATE, kKeepsVersioning);
+    }
+    rows->bucket.set_versioning(command.versioning());
+    rows->counters.set_versioning(command.versioning());
+    put_bucket(txn, *id, *rows);
+    return Answer{};
+}
+
+Answered apply_set_object_lock(Txn& txn, const proto::SetObjectLock& command) {
+    const auto id = BucketId::from_bytes(command.bucket_id());
+    if (!id || !is_valid(command.lock())) {
+        return refuse(Answer::INVALID_REQUEST, "malformed object lock");
+    }
+    TRY_ASSIGN(auto rows, load_bucket(txn, *id));
+    if (!rows) return refuse(Answer::NO_SUCH_BUCKET);
+    if (rows->counters.versioning() != proto::VERSIONING_ENABLED) {
+        return refuse(Answer::INVALID_BUCKET_STATE, kNeedsVersioning);
+    }
+    if (!rows->counters.has_lock()) {
+        TRY(begin_unheld(txn, rows->counters));
+    }
+    *rows->bucket.mutable_lock() = command.lock();
+    *rows->counters.mutable_lock() = command.lock();
+    put_bucket(txn, *id, *rows);
+    return Answer{};
+}
+
+Answered apply_put_retention(Txn& txn, const proto::PutRetention& command) {
+    const proto::Retention* const wanted = command.has_retention() ? &command.retention() : nullptr;
+    if (wanted != nullptr && !is_valid(*wanted)) {
+        return refuse(Answer::INVALID_REQUEST, "malformed retention");
+    }
+    bool is_bypass = false;
+    const auto change = [&](const proto::BucketCounters& counters,
+                            proto::Version& version) -> std::optional<Answer> {
+        if (!counters.has_lock()) return refuse(Answer::NO_OBJECT_LOCK);
+        if (!may_retain(version, wanted, txn.lock_ms(), command.bypass_governance())) {
+            return refuse(Answer::OBJECT_LOCKED);
+        }
+        is_bypass = !may_retain(version, wanted, txn.lock_ms(), false);
+        const bool goes_on = version.retention().until_ms() > txn.lock_ms();
+        const std::uint64_t since_ms = goes_on ? version.retention().since_ms() : 0;
+        version.clear_retention();
+        if (wanted != nullptr) {
+            *version.mutable_retention() = *wanted;
+            version.mutable_retention()->set_since_ms(since_ms);
+        }
+        note_lock(version, txn);
+        return std::nullopt;
+    };
+    TRY_ASSIGN(auto answer, change_version(txn, version_named_by(command), change));
+    if (is_bypass && answer.status() == Answer::OK) {
+        const auto bucket = BucketId::from_bytes(command.bucket_id());
+        TRY(note_bypass(txn, {*bucket, command.by(), command.key(), answer.version_id()}));
+    }
+    return answer;
+}
+
+Answered apply_put_legal_hold(Txn& txn, const proto::PutLegalHold& command) {
+    return change_version(
+        txn, version_named_by(command),
+        [&](const proto::BucketCounters& counters,
+            proto::Version& version) -> std::optional<Answer> {
+            if (!counters.has_lock()) return refuse(Answer::NO_OBJECT_LOCK);
+            if (version.legal_hold() != proto::LEGAL_HOLD_ON) version.clear_held_since_ms();
+            version.set_legal_hold(command.is_on() ? proto::LEGAL_HOLD_ON : proto::LEGAL_HOLD_OFF);
+            note_lock(version, txn);
+            return std::nullopt;
+        });
+}
+
+Answered apply_accept_time(Txn& txn, const proto::AcceptTime& command) {
+    const std::uint64_t until_ms = std::min(command.until_ms(), txn.stamp_ms());
+    if (txn.counts_lock_time()) txn.set_lock_ms(std::max(txn.lock_ms(), until_ms));
+    return Answer{};
+}
+
+}  // namespace hamster::meta

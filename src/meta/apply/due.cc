@@ -1,0 +1,71 @@
+#include "meta/apply/due.h"
+
+#include <optional>
+#include <utility>
+
+#include "meta/schema/lifecycle.h"
+
+namespace hamster::meta {
+
+namespace {
+
+std::optional<Expiry> expiry_of_newest(const proto::Lifecycle& rules, const std::string& key,
+                                       const proto::Version& version) {
+    return version.delete_marker() ? expiry_of_marker(rules, key, version)
+                                   : expiry_of(rules, key, version);
+}
+
+}  // namespace
+
+Result<proto::Lifecycle> load_lifecycle(const Txn& txn, const BucketId& bucket) {
+    const std::string row = bucket_setting_row(bucket, proto::BucketSetting::kLifecycle);
+    TRY_ASSIGN(auto setting, txn.load<proto::BucketSetting>(row));
+    if (!setting || !is_valid(setting->lifecycle())) return Txn::contradiction(row);
+    return std::move(*setting->mutable_lifecycle());
+}
+
+void note_due(Txn& txn, const DueRow& due) { txn.put(due_row(due), proto::Look{}); }
+
+void note_bucket(Txn& txn, const BucketId& bucket) { note_due(txn, {0, bucket, Due::kBucket, {}}); }
+
+Result<void> note_newest(Txn& txn, const BucketId& bucket, const std::string& key,
+                         const proto::Version& newest, bool has_older) {
+    TRY_ASSIGN(const proto::Lifecycle rules, load_lifecycle(txn, bucket));
+    if (const auto expiry = expiry_of_newest(rules, key, newest)) {
+        note_due(txn, {expiry->at_ms, bucket, Due::kVersions, key});
+    }
+    if (!has_older) return {};
+    for (const std::uint64_t at_ms : noncurrent_looks(rules, key, txn.stamp_ms())) {
+        note_due(txn, {at_ms, bucket, Due::kVersions, key});
+    }
+    return {};
+}
+
+Result<void> note_changed(Txn& txn, const BucketId& bucket, const std::string& key,
+                          const proto::Version& version) {
+    TRY_ASSIGN(const proto::Lifecycle rules, load_lifecycle(txn, bucket));
+    if (const auto expiry = expiry_of(rules, key, version)) {
+        note_due(txn, {expiry->at_ms, bucket, Due::kVersions, key});
+    }
+    note_due(txn, {next_midnight(rules, txn.stamp_ms()), bucket, Due::kVersions, key});
+    return {};
+}
+
+Result<void> note_upload(Txn& txn, const BucketId& bucket, const proto::Upload& upload) {
+    TRY_ASSIGN(const proto::Lifecycle rules, load_lifecycle(txn, bucket));
+    if (const auto expiry = expiry_of_upload(rules, upload)) {
+        note_due(txn, {expiry->at_ms, bucket, Due::kUploads, upload.key()});
+    }
+    return {};
+}
+
+Result<void> forget_only(Txn& txn, const BucketId& bucket, const std::string& key,
+                         const proto::Version& version) {
+    TRY_ASSIGN(const proto::Lifecycle rules, load_lifecycle(txn, bucket));
+    if (const auto expiry = expiry_of_newest(rules, key, version)) {
+        txn.erase(due_row({expiry->at_ms, bucket, Due::kVersions, key}));
+    }
+    return {};
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,276 @@
+#include "meta/apply/key_versions.h"
+
+#include <utility>
+
+#include "base/planted.h"
+#include "meta/apply/due.h"
+#include "meta/apply/references.h"
+#include "meta/apply/upload_watch.h"
+#include "meta/schema/held_buckets.h"
+#include "meta/schema/limits.h"
+#include "meta/schema/object_lock.h"
+
+namespace hamster::meta {
+
+namespace {
+
+using Answer = proto::Answer;
+
+// Besides the newest one there may be the one to be removed, and the null version, whose row is the
+// last.
+constexpr std::size_t kCandidates = 3;
+
+proto::Current current_of(const proto::Version& version) {
+    proto::Current current;
+    current.set_size(version.size());
+    current.set_modified_ms(version.modified_ms());
+    current.set_etag(version.etag());
+    current.set_storage_class(version.headers().storage_class());
+    current.set_checksum_algorithm(version.checksum().algorithm());
+    current.set_checksum_type(version.checksum().type());
+    current.set_owner(version.owner());
+    const auto id = VersionId::from_bytes(version.version_id());
+    if (id && !id->is_zero()) current.set_version_id(version.version_id());
+    return current;
+}
+
+proto::Version version_of(const proto::Current& current) {
+    proto::Version version;
+    version.set_size(current.size());
+    version.set_modified_ms(current.modified_ms());
+    version.set_etag(current.etag());
+    version.set_version_id(current.version_id());
+    return version;
+}
+
+}  // namespace
+
+Result<void> KeyVersions::load() {
+    TRY_ASSIGN(null_, txn_->load<proto::Version>(row_of(VersionId{})));
+    if (!is_null_newest() && counters_->versioning() != proto::VERSIONING_NEVER) {
+        TRY_ASSIGN(const auto current, txn_->load<proto::Current>(current_row(bucket_, *key_)));
+        if (current) shown_ = version_of(*current);
+    }
+    was_present_ = present() != nullptr;
+    return {};
+}
+
+const proto::Version* KeyVersions::present() const {
+    if (shown_) return &*shown_;
+    return is_null_newest() && !null_->delete_marker() ? &*null_ : nullptr;
+}
+
+std::optional<VersionId> KeyVersions::present_id() const {
+    if (present() == nullptr) return std::nullopt;
+    return VersionId::from_bytes(present()->version_id()).value_or(VersionId{});
+}
+
+Result<void> KeyVersions::drop(const VersionId& id, const proto::Version& version, bool bypasses) {
+    // Whoever comes here has asked already, or knows that nothing is locked.
+    if (is_locked(version, txn_->lock_ms(), bypasses)) return Txn::contradiction(row_of(id));
+    if (!version.delete_marker()) {
+        TRY_ASSIGN(const bool is_kept, is_held(*txn_, *counters_));
+        if (is_kept) return Txn::contradiction(row_of(id));
+    }
+    TRY(count_versions(bucket_, *counters_, 0, 1));
+    TRY(count_bytes(bucket_, *counters_, 0, version.size()));
+    for (const auto& part : version.parts()) {
+        TRY(drop_reference(*txn_, part));
+    }
+    txn_->erase(row_of(id));
+    if (!counters_->has_lifecycle() || counters_->versioning() != proto::VERSIONING_NEVER)
+        return {};
+    return txn_->attempt([&](Txn& part) { return forget_only(part, bucket_, *key_, version); });
+}
+
+Result<void> KeyVersions::drop_noncurrent(const proto::Version& version) {
+    const auto id = VersionId::from_bytes(version.version_id());
+    if (!id) return Txn::contradiction(row_of(VersionId{}));
+    return id->is_zero() ? drop_null() : drop(*id, version, false);
+}
+
+Result<void> KeyVersions::note(const proto::Version& newest, bool has_older) {
+    if (!counters_->has_lifecycle()) return {};
+    return txn_->attempt(
+        [&](Txn& part) { return note_newest(part, bucket_, *key_, newest, has_older); });
+}
+
+Result<void> KeyVersions::tell_uploads() {
+    if (counters_->uploads() == 0) return {};
+    return count_key_change(*txn_, bucket_, *key_);
+}
+
+Result<void> KeyVersions::drop_null() {
+    if (!null_) return {};
+    const proto::Version old = *std::exchange(null_, std::nullopt);
+    return drop(VersionId{}, old, false);
+}
+
+Result<void> KeyVersions::put_newest(proto::Version* version) {
+    const VersionId order = commit_order_id(txn_->stamp_ms(), txn_->index());
+    version->set_modified_ms(txn_->stamp_ms());
+    version->clear_noncurrent();
+    version->clear_order();
+    VersionId id{};
+    if (counters_->versioning() == proto::VERSIONING_ENABLED) {
+        id = order;
+        if (is_null_newest() && !base::planted(base::Bug::kNullMixUp)) {
+            null_->set_noncurrent(true);
+            txn_->put(row_of(VersionId{}), *null_);
+        }
+    } else {
+        TRY(drop_null());
+        version->set_order(std::string(order.view()));
+    }
+    version->set_version_id(std::string(id.view()));
+    TRY(count_versions(bucket_, *counters_, 1, 0));
+    TRY(count_bytes(bucket_, *counters_, version->size(), 0));
+    txn_->put(row_of(id), *version);
+    TRY(note(*version, counters_->versioning() != proto::VERSIONING_NEVER));
+    if (was_present_ || !version->delete_marker()) {
+        TRY(tell_uploads());
+    }
+    return show(*version);
+}
+
+// The listing has a row for an object, and none for a delete marker.
+Result<void> KeyVersions::show(const std::optional<proto::Version>& newest) {
+    const bool is_shown = newest && !newest->delete_marker();
+    if (is_shown) {
+        txn_->put(current_row(bucket_, *key_), current_of(*newest));
+    } else {
+        txn_->erase(current_row(bucket_, *key_));
+    }
+    return count_objects(bucket_, *counters_, is_shown ? 1 : 0, was_present_ ? 1 : 0);
+}
+
+Answered KeyVersions::add(proto::Version version) {
+    version.clear_delete_marker();
+    if (!version.has_retention()) {
+        const auto retention = default_retention(counters_->lock(), txn_->stamp_ms());
+        if (retention) *version.mutable_retention() = *retention;
+    }
+    note_lock(version, *txn_);
+    TRY(put_newest(&version));
+    Answer answer;
+    answer.set_etag(version.etag());
+    answer.set_version_id(version.version_id());
+    answer.set_modified_ms(version.modified_ms());
+    answer.set_size(version.size());
+    if (version.has_checksum()) *answer.mutable_checksum() = version.checksum();
+    return answer;
+}
+
+Answered KeyVersions::hide(const std::string& owner) {
+    Answer answer;
+    if (counters_->versioning() == proto::VERSIONING_NEVER) {
+        if (!null_) return answer;  // deleting what is not there succeeds
+        TRY(drop_null());
+        TRY(show(std::nullopt));
+        TRY(tell_uploads());
+        return answer;
+    }
+    proto::Version marker;
+    marker.set_delete_marker(true);
+    marker.set_owner(owner);
+    TRY(put_newest(&marker));
+    answer.set_delete_marker(true);
+    answer.set_version_id(marker.version_id());
+    answer.set_modified_ms(marker.modified_ms());
+    return answer;
+}
+
+Result<std::optional<proto::Version>> KeyVersions::newest_without(const VersionId& but) const {
+    const std::string prefix = version_prefix(bucket_, *key_);
+    const std::string null_row = row_of(VersionId{});
+    const std::string other_row = row_of(but);
+    std::optional<proto::Version> newest;
+    if (null_ && !but.is_zero()) newest = null_;
+    TRY_ASSIGN(const auto rows, txn_->scan(prefix, after_prefix(prefix), kCandidates));
+    for (const Txn::Row& row : rows) {
+        if (row.key == null_row || row.key == other_row) continue;
+        proto::Version version;
+        if (!version.ParseFromString(row.value)) return Txn::contradiction(row.key);
+        const bool is_null_newer = newest && newest->order() > version.version_id();
+        if (!is_null_newer) newest = std::move(version);
+        break;
+    }
+    return newest;
+}
+
+Answered KeyVersions::remove(const VersionId& id, const proto::Version& version, bool bypasses) {
+    std::optional<proto::Version> next;
+    if (counters_->versioning() != proto::VERSIONING_NEVER) {
+        TRY_ASSIGN(next, newest_without(id));
+    }
+    if (was_present_ ? present_id() == id : next && !next->delete_marker()) {
+        TRY(tell_uploads());
+    }
+    TRY(drop(id, version, bypasses));
+    const auto next_id = next ? VersionId::from_bytes(next->version_id()) : std::nullopt;
+    if (next && !next_id) return Txn::contradiction(row_of(id));
+    if (next && next_id->is_zero() && next->noncurrent()) {
+        next->clear_noncurrent();
+        txn_->put(row_of(VersionId{}), *next);
+    }
+    TRY(show(next));
+    if (next) {
+        TRY(note(*next, false));
+    }
+    Answer answer;
+    answer.set_version_id(std::string(id.view()));
+    answer.set_delete_marker(version.delete_marker());
+    return answer;
+}
+
+Answered change_version(Txn& txn, const NamedVersion& named, const ChangeVersion& change) {
+    const auto bucket = BucketId::from_bytes(named.bucket_id);
+    if (!bucket || named.key.empty() || named.key.size() > kMaxKeyBytes) {
+        return refuse(Answer::INVALID_REQUEST, "malformed bucket id or key");
+    }
+    TRY_ASSIGN(auto counters, load_counters(txn, *bucket));
+    if (!counters) return refuse(Answer::NO_SUCH_BUCKET);
+    std::optional<VersionId> id;
+    if (named.version_id != nullptr) {
+        id = VersionId::from_bytes(*named.version_id);
+        if (!id) return refuse(Answer::INVALID_REQUEST, "malformed version id");
+    } else {
+        KeyVersions versions(&txn, *bucket, &named.key, &*counters);
+        TRY(versions.load());
+        id = versions.present_id();
+        if (!id) return refuse(Answer::NO_SUCH_KEY);
+    }
+    const std::string row = version_row(*bucket, named.key, *id);
+    TRY_ASSIGN(auto version, txn.load<proto::Version>(row));
+    if (!version || version->delete_marker()) return refuse(Answer::NO_SUCH_VERSION);
+    if (auto refusal = change(*counters, *version)) return *refusal;
+    txn.put(row, *version);
+    if (counters->has_lifecycle()) {
+        TRY(txn.attempt(
+            [&](Txn& part) { return note_changed(part, *bucket, named.key, *version); }));
+    }
+    Answer answer;
+    answer.set_version_id(version->version_id());
+    return answer;
+}
+
+void note_lock(proto::Version& version, const Txn& txn) {
+    if (!txn.counts_lock_time()) return;  // older releases do not
+    if (version.has_retention() && version.retention().since_ms() == 0) {
+        version.mutable_retention()->set_since_ms(txn.stamp_ms());
+    }
+    if (version.legal_hold() == proto::LEGAL_HOLD_ON && version.held_since_ms() == 0) {
+        version.set_held_since_ms(txn.stamp_ms());
+    }
+}
+
+std::optional<Answer> judge_lock(const proto::BucketCounters& counters,
+                                 const proto::Version& version) {
+    const bool has_hold = version.legal_hold() != proto::LEGAL_HOLD_NEVER;
+    if (!version.has_retention() && !has_hold) return std::nullopt;
+    if (!counters.has_lock()) return refuse(Answer::NO_OBJECT_LOCK);
+    if (!version.has_retention() || is_valid(version.retention())) return std::nullopt;
+    return refuse(Answer::INVALID_REQUEST, "malformed retention");
+}
+
+}  // namespace hamster::meta

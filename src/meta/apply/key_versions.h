@@ -1,0 +1,96 @@
+// The versions of one key as a command changes them, with all that follows from them: the listing
+// row of the newest one, and the counters of the bucket. Rows: docs/formats/keyspace.md. Private to
+// apply.
+//
+// What a bucket does with an old version depends on its versioning. Never enabled: the null version
+// is the only one, and is replaced. Enabled: each write makes a version of its own. Suspended:
+// writes replace the null version, and the others stay.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "base/ids.h"
+#include "base/result.h"
+#include "meta/apply/apply_parts.h"
+#include "meta/apply/txn.h"
+#include "meta/schema/keyspace.h"
+#include "proto/commands.pb.h"
+
+namespace hamster::meta {
+
+class KeyVersions {
+  public:
+    // All of them outlive it. The caller puts the counters.
+    KeyVersions(Txn* txn, const BucketId& bucket, const std::string* key,
+                proto::BucketCounters* counters)
+        : txn_(txn), bucket_(bucket), key_(key), counters_(counters) {}
+    // Before all else.
+    Result<void> load();
+
+    // What conditions are held against: the newest version, at least what its listing row has of
+    // it. Null: there is none, or it is a delete marker. Until something is changed.
+    [[nodiscard]] const proto::Version* present() const;
+    // Its id; nullopt: as above.
+    [[nodiscard]] std::optional<VersionId> present_id() const;
+
+    // A new version, whose blobs have been taken. Answers as a PUT does.
+    Answered add(proto::Version version);
+    // A DELETE that names no version: the object goes, or gets a delete marker of this owner.
+    Answered hide(const std::string& owner);
+    // This version goes for good. The one below it may become the newest.
+    // `bypasses`: as is_locked() takes it; what is locked stays.
+    Answered remove(const VersionId& id, const proto::Version& version, bool bypasses);
+    // The same of one that is not the newest, and is not locked.
+    Result<void> drop_noncurrent(const proto::Version& version);
+
+  private:
+    [[nodiscard]] bool is_null_newest() const { return null_ && !null_->noncurrent(); }
+    // Makes it the newest: under an id of its own, or as the null version.
+    Result<void> put_newest(proto::Version* version);
+    Result<void> drop_null();
+    Result<void> drop(const VersionId& id, const proto::Version& version, bool bypasses);
+    // The newest one that is left without `but`.
+    Result<std::optional<proto::Version>> newest_without(const VersionId& but) const;
+    Result<void> show(const std::optional<proto::Version>& newest);
+    // For the uploads of the key: it gets another object, or loses the one it has.
+    Result<void> tell_uploads();
+    // When it may expire. Rules that cannot be read keep nobody from writing.
+    Result<void> note(const proto::Version& newest, bool has_older);
+    [[nodiscard]] std::string row_of(const VersionId& id) const {
+        return version_row(bucket_, *key_, id);
+    }
+
+    Txn* txn_;
+    const BucketId bucket_;
+    const std::string* key_;
+    proto::BucketCounters* counters_;
+    std::optional<proto::Version> null_;
+    std::optional<proto::Version> shown_;  // unless it is the null version
+    bool was_present_ = false;
+};
+
+// As a command names it.
+struct NamedVersion {
+    const std::string& bucket_id;
+    const std::string& key;
+    const std::string* version_id;  // null: the newest
+};
+template <class Command>
+NamedVersion version_named_by(const Command& command) {
+    return {command.bucket_id(), command.key(),
+            command.has_version_id() ? &command.version_id() : nullptr};
+}
+// Changes what a version says about itself, unless the change answers a refusal.
+using ChangeVersion =
+    std::function<std::optional<proto::Answer>(const proto::BucketCounters&, proto::Version&)>;
+Answered change_version(Txn& txn, const NamedVersion& named, const ChangeVersion& change);
+
+// Notes since when a version has the locks that it has, if that is not known.
+void note_lock(proto::Version& version, const Txn& txn);
+// Whether a new version may have the lock that it asks for.
+std::optional<proto::Answer> judge_lock(const proto::BucketCounters& counters,
+                                        const proto::Version& version);
+
+}  // namespace hamster::meta

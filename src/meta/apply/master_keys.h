@@ -1,0 +1,20 @@
+// The keys that seal those of bodies, and how many bodies need which version. Private to apply.
+#pragma once
+
+#include <optional>
+
+#include "base/result.h"
+#include "meta/apply/txn.h"
+#include "proto/commands.pb.h"
+#include "proto/records.pb.h"
+
+namespace hamster::meta {
+
+// What keeps a new body from being sealed like this; nullopt: nothing.
+Result<std::optional<proto::Answer>> judge_seal(const Txn& txn, const proto::Seal& seal);
+// What keeps the new body of a client from being stored as it is: all are to be encrypted.
+Result<std::optional<proto::Answer>> judge_unsealed(const Txn& txn, const proto::Blob& blob);
+// A live body came or went that has this seal. The client's keys are not counted.
+Result<void> count_seal(Txn& txn, const proto::Seal& seal, std::uint64_t more, std::uint64_t less);
+
+}  // namespace hamster::meta

@@ -1,0 +1,145 @@
+#include "meta/apply/txn.h"
+
+#include <algorithm>
+#include <iterator>
+#include <limits>
+#include <utility>
+
+#include "base/assert.h"
+#include "base/encoding.h"
+#include "meta/replica/state_sum.h"
+
+namespace hamster::meta {
+
+namespace {
+// Rows of scans that change_of_sum() need not look up one by one: all of a layout, and more.
+constexpr std::size_t kMostRemembered = 8192;
+constexpr std::size_t kMostScansRemembered = 16;  // each changed row is compared with all of them
+}  // namespace
+
+Result<std::optional<std::string>> Txn::get(const std::string& row) const {
+    HAMSTER_ASSERT(!row.empty());
+    if (const auto change = changes_.find(row); change != changes_.end()) {
+        return change->second;
+    }
+    if (whole_ != nullptr) return whole_->get(row);
+    const auto known = read_.find(row);
+    if (known != read_.end()) return known->second;
+    TRY_ASSIGN(auto value, staging_.get(row));
+    read_.emplace(row, value);
+    return value;
+}
+
+Result<bool> Txn::exists(const std::string& row) const {
+    TRY_ASSIGN(const auto value, get(row));
+    return value.has_value();
+}
+
+void Txn::put(std::string row, const google::protobuf::MessageLite& message) {
+    std::string value;
+    const bool serialised = message.SerializeToString(&value);
+    HAMSTER_ASSERT(serialised);
+    put(std::move(row), std::move(value));
+}
+
+void Txn::erase_range(std::string from, std::string to) {
+    HAMSTER_ASSERT(from < to && !is_counted(from));
+    ranges_.push_back({std::move(from), std::move(to)});
+}
+
+Result<std::shared_ptr<const kv::Snapshot>> Txn::rows_before() const {
+    TRY(staging_.write());
+    return staging_.store().snapshot();
+}
+
+Result<std::vector<Txn::Row>> Txn::scan(std::string_view from, std::string_view to,
+                                        std::size_t limit) const {
+    std::vector<Row> rows;
+    if (from >= to) return rows;  // `from` may be a cursor, and a row can say anything
+    TRY_ASSIGN(const auto snapshot, rows_before());
+    const auto it = snapshot->iterate_below(to);
+    auto behind = read_.lower_bound(from);  // rows come in order: no search for their place
+    for (it->seek(from); it->valid() && rows.size() < limit; it->next()) {
+        const Row& row = rows.emplace_back(std::string(it->key()), std::string(it->value()));
+        if (read_.size() >= kMostRemembered) continue;
+        behind = std::next(read_.try_emplace(behind, row.key, row.value));
+    }
+    TRY(it->status());
+    if (!it->valid() && read_.size() < kMostRemembered && scanned_.size() < kMostScansRemembered) {
+        scanned_.push_back({std::string(from), std::string(to)});
+    }
+    return rows;
+}
+
+bool Txn::was_scanned(std::string_view row) const {
+    return std::ranges::any_of(
+        scanned_, [row](const Range& range) { return range.from <= row && row < range.to; });
+}
+
+Result<std::uint64_t> Txn::change_of_sum() const {
+    std::uint64_t change = 0;
+    for (const auto& [row, value] : changes_) {
+        if (!is_counted(row)) continue;
+        const auto known = read_.find(row);
+        std::optional<std::string> looked_up;
+        if (known == read_.end() && !was_scanned(row)) {
+            TRY_ASSIGN(looked_up, staging_.get(row));
+        }
+        const auto& before = known == read_.end() ? looked_up : known->second;
+        if (before) change -= sum_of_row(row, *before);
+        if (value) change += sum_of_row(row, *value);
+    }
+    return change;
+}
+
+void Txn::discard() {
+    changes_.clear();
+    ranges_.clear();
+}
+
+void Txn::join() {
+    HAMSTER_ASSERT(whole_ != nullptr && ranges_.empty());
+    for (auto& [row, value] : changes_) {
+        whole_->changes_.insert_or_assign(row, std::move(value));
+    }
+    changes_.clear();
+    if (noted_.count == 0) return;
+    whole_->noted_.count += noted_.count;
+    whole_->noted_.last = std::move(noted_.last);
+}
+
+Result<void> Txn::commit() {
+    HAMSTER_ASSERT(whole_ == nullptr);
+    if (ranges_.empty()) {
+        staging_.take(std::move(changes_));
+        return {};
+    }
+    TRY(staging_.write());
+    const auto batch = staging_.store().batch();
+    for (const Range& range : ranges_) {
+        batch->erase_range(range.from, range.to);
+    }
+    add_to(*batch, changes_);
+    return staging_.store().write(*batch);
+}
+
+std::unexpected<Error> Txn::contradiction(std::string_view row) {
+    const std::string hex = base::hex_encode(base::as_bytes(row.substr(0, 64)));
+    return fail(Code::kContradiction, "metadata row " + hex + " does not fit the others");
+}
+
+Result<std::uint64_t> Txn::recount(std::string_view row, std::uint64_t count, std::uint64_t more,
+                                   std::uint64_t less) {
+    if (count < less || count - less > std::numeric_limits<std::uint64_t>::max() - more) {
+        return contradiction(row);
+    }
+    return count - less + more;
+}
+
+void Txn::note(Error contradiction) {
+    HAMSTER_ASSERT(contradiction.code == Code::kContradiction);
+    ++noted_.count;
+    noted_.last = std::move(contradiction.context);
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,135 @@
+// The changes of one command, collected over what earlier ones staged: reads see them, refusals
+// drop them, commit stages them as a whole. Private to apply; one thread.
+//
+// Rows are judged, never believed (docs/adr/0018). One that cannot be read, or does not fit another
+// one, is a kContradiction: every replica has the same rows and finds the same. The command, or the
+// part of it that met the row, is refused; all goes on. Other errors are those of this node's
+// store.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/ids.h"
+#include "base/result.h"
+#include "meta/apply/staging.h"
+#include "proto/commands.pb.h"
+
+namespace hamster::meta {
+
+class Txn {
+  public:
+    // `lock_ms`: as in proto::Applied.
+    Txn(Staging& staging, base::LogIndex index, std::uint64_t stamp_ms, std::uint64_t lock_ms = 0)
+        : staging_(staging), index_(index), stamp_ms_(stamp_ms), lock_ms_(lock_ms) {}
+    Txn(const Txn&) = delete;
+    Txn& operator=(const Txn&) = delete;
+
+    [[nodiscard]] base::LogIndex index() const { return index_; }
+    [[nodiscard]] std::uint64_t stamp_ms() const { return stamp_ms_; }
+    // The time by which locks end: not later than the stamp.
+    [[nodiscard]] std::uint64_t lock_ms() const { return lock_ms_ == 0 ? stamp_ms_ : lock_ms_; }
+    // Since level 5.
+    [[nodiscard]] bool counts_lock_time() const { return lock_ms_ != 0; }
+    void set_lock_ms(std::uint64_t lock_ms) { lock_ms_ = lock_ms; }
+
+    [[nodiscard]] Result<std::optional<std::string>> get(const std::string& row) const;
+    [[nodiscard]] Result<bool> exists(const std::string& row) const;
+    // kContradiction when the row does not parse.
+    template <class Message>
+    [[nodiscard]] Result<std::optional<Message>> load(const std::string& row) const {
+        TRY_ASSIGN(auto bytes, get(row));
+        if (!bytes) return std::nullopt;
+        Message message;
+        if (!message.ParseFromString(*bytes)) return contradiction(row);
+        return message;
+    }
+    // Cheapest in the order of the rows.
+    void put(std::string row, std::string value) {
+        changes_.insert_or_assign(changes_.end(), std::move(row), std::move(value));
+    }
+    void put(std::string row, const google::protobuf::MessageLite& message);
+    void erase(std::string row) { changes_[std::move(row)] = std::nullopt; }
+    // Applies to the rows that were there before this command. Only of rows that are not counted in
+    // the sum of the state.
+    void erase_range(std::string from, std::string to);
+
+    // All rows as earlier commands (not this transaction) left them.
+    [[nodiscard]] Result<std::shared_ptr<const kv::Snapshot>> rows_before() const;
+    struct Row {
+        std::string key;
+        std::string value;
+    };
+    // Of rows_before(), those in [from, to), at most `limit`.
+    [[nodiscard]] Result<std::vector<Row>> scan(std::string_view from, std::string_view to,
+                                                std::size_t limit) const;
+
+    // Since level 2.
+    [[nodiscard]] bool keeps_sum() const { return staging_.level() > kFirstLevel; }
+    // What the changes do to the sum of the state (state_sum.h).
+    [[nodiscard]] Result<std::uint64_t> change_of_sum() const;
+    // Forgets every change so far: the command was refused.
+    void discard();
+    // Range erasures write through to the store.
+    Result<void> commit();
+
+    // The row is not what it should be.
+    static std::unexpected<Error> contradiction(std::string_view row);
+    // `count`, which `row` keeps, after so many more and so many less. kContradiction when there
+    // were not so many, or the sum does not fit.
+    static Result<std::uint64_t> recount(std::string_view row, std::uint64_t count,
+                                         std::uint64_t more, std::uint64_t less);
+    // A contradiction that was met and passed by. It is counted whatever becomes of the command.
+    void note(Error contradiction);
+    struct Noted {
+        std::uint64_t count = 0;
+        std::string last;
+    };
+    [[nodiscard]] const Noted& noted() const { return noted_; }
+
+    // Makes a change that the rest of the command goes on without, when it meets a contradiction.
+    template <class Change>  // Result<void>(Txn&)
+    Result<void> attempt(Change change) {
+        Txn part(this);
+        const Result<void> done = change(part);
+        if (!done && done.error().code != Code::kContradiction) return done;
+        if (done) {
+            part.join();
+        } else {
+            note(done.error());
+        }
+        return {};
+    }
+
+  private:
+    // A part of `whole`, whose changes it sees, and which stays as it is until join().
+    explicit Txn(Txn* whole)
+        : staging_(whole->staging_),
+          index_(whole->index_),
+          stamp_ms_(whole->stamp_ms_),
+          lock_ms_(whole->lock_ms_),
+          whole_(whole) {}
+    void join();
+    [[nodiscard]] bool was_scanned(std::string_view row) const;
+
+    struct Range {
+        std::string from;
+        std::string to;
+    };
+    Staging& staging_;
+    base::LogIndex index_;
+    std::uint64_t stamp_ms_;
+    std::uint64_t lock_ms_;
+    Txn* whole_ = nullptr;
+    Changes changes_;
+    mutable Changes read_;                // of the rows as they were, for the sum
+    mutable std::vector<Range> scanned_;  // what read_ lacks of these was not there
+    std::vector<Range> ranges_;
+    Noted noted_;
+};
+
+}  // namespace hamster::meta

@@ -1,0 +1,259 @@
+#include "meta/recovery/checkpoint_file.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "base/encoding.h"
+#include "base/hash.h"
+
+namespace hamster::meta {
+
+using proto::SnapshotPart;
+using runtime::Task;
+
+namespace {
+
+constexpr std::string_view kCheckpointMagic = "hamster metadata";  // 16 bytes
+enum class FrameKind : std::uint32_t { kHead = 1, kRows = 2, kEnd = 3 };
+constexpr std::size_t kFrameHeadBytes = 8;  // length and kind
+constexpr std::size_t kFrameSumBytes = 8;
+// A part ends with the row that fills it; the longest row has some megabytes (kMaxParts).
+constexpr std::uint64_t kMaxFrameBytes = 64ULL << 20;
+// So that a sync of the log never waits for more than this.
+constexpr std::uint64_t kSyncEveryBytes = 8ULL << 20;
+constexpr runtime::Micros kLongestPause = std::chrono::seconds(1);  // whoever stops waits for it
+
+// The checksum counts from the frame's place: one that was moved does not verify.
+std::string make_frame(FrameKind kind, std::string_view payload, std::uint64_t offset) {
+    std::array<std::byte, kFrameHeadBytes> head;
+    base::store_le32(head.data(), static_cast<std::uint32_t>(payload.size()));
+    base::store_le32(head.data() + 4, static_cast<std::uint32_t>(kind));
+    std::string out(base::as_text(head));
+    out += payload;
+    std::array<std::byte, kFrameSumBytes> sum;
+    base::store_le64(sum.data(), base::xxh3_64(base::as_bytes(out), offset));
+    out += base::as_text(sum);
+    return out;
+}
+
+std::uint64_t add_frame(std::uint64_t total, std::string_view frame) {
+    return base::xxh3_64(base::as_bytes(frame.substr(frame.size() - kFrameSumBytes)), total);
+}
+
+class FrameWriter {
+  public:
+    explicit FrameWriter(runtime::File* file) : file_(file) {}
+
+    Task<Result<void>> begin() {
+        std::vector<base::Bytes> pieces{base::as_bytes(kCheckpointMagic)};
+        auto written = co_await file_->write(0, std::move(pieces));
+        offset_ = kCheckpointMagic.size();
+        co_return written;
+    }
+    Task<Result<void>> add(FrameKind kind, std::string payload) {
+        const std::string frame = make_frame(kind, payload, offset_);
+        std::vector<base::Bytes> pieces{base::as_bytes(frame)};
+        auto written = co_await file_->write(offset_, std::move(pieces));
+        CO_TRY(written);
+        total_ = add_frame(total_, frame);
+        offset_ += frame.size();
+        unsynced_ += frame.size();
+        if (unsynced_ < kSyncEveryBytes) co_return Result<void>{};
+        unsynced_ = 0;
+        auto synced = co_await file_->sync();
+        co_return synced;
+    }
+    [[nodiscard]] std::uint64_t total() const { return total_; }
+
+  private:
+    runtime::File* file_;
+    std::uint64_t offset_ = 0;
+    std::uint64_t total_ = 0;
+    std::uint64_t unsynced_ = 0;
+};
+
+// After a part that was begun at `since`.
+Task<Result<void>> pause_after(runtime::World* world, Pace pace, runtime::Time since) {
+    if (pace.rest > 0) {
+        const runtime::Micros wanted = (world->clock.now() - since) * pace.rest;
+        co_await world->clock.sleep(std::min(wanted, kLongestPause));
+    }
+    if (pace.is_over != nullptr && pace.is_over->load()) {
+        co_return fail(Code::kUnavailable, "the metadata is stopping");
+    }
+    if (pace.reserve_bytes == 0) co_return Result<void>{};
+    CO_TRY_ASSIGN(const runtime::DiskSpace space, world->disk.space());
+    if (space.free_bytes < pace.reserve_bytes) {
+        co_return fail(Code::kNoSpace, "the disk is nearly full");
+    }
+    co_return Result<void>{};
+}
+
+proto::CheckpointHead head_of(const OutgoingSnapshot& from) {
+    proto::CheckpointHead head;
+    head.set_format(kCheckpointFormat);
+    head.set_index(from.at.index.value);
+    head.set_term(from.at.term.value);
+    head.set_chain(from.at.chain);
+    *head.mutable_members() = from.members;
+    head.set_stamp_ms(from.stamp_ms);
+    return head;
+}
+
+Task<Result<void>> write_frames(runtime::World* world, runtime::File* file, OutgoingSnapshot from,
+                                Pace pace) {
+    FrameWriter out(file);
+    auto begun = co_await out.begin();
+    CO_TRY(begun);
+    auto headed = co_await out.add(FrameKind::kHead, head_of(from).SerializeAsString());
+    CO_TRY(headed);
+    std::uint64_t rows = 0;
+    std::string after;
+    for (bool is_last = false; !is_last;) {
+        const runtime::Time since = world->clock.now();
+        auto read = co_await read_part(world, from, rows, after);
+        CO_TRY_ASSIGN(const SnapshotPart part, read);
+        if (part.rows().empty()) co_return fail(Code::kCorrupt, "the metadata has lost its rows");
+        rows += static_cast<std::uint64_t>(part.rows_size());
+        after = part.rows(part.rows_size() - 1).key();
+        is_last = part.is_last();
+        auto added = co_await out.add(FrameKind::kRows, part.SerializeAsString());
+        CO_TRY(added);
+        auto paused = co_await pause_after(world, pace, since);
+        CO_TRY(paused);
+    }
+    proto::CheckpointEnd end;
+    end.set_rows(rows);
+    end.set_checksum(out.total());
+    auto ended = co_await out.add(FrameKind::kEnd, end.SerializeAsString());
+    CO_TRY(ended);
+    auto synced = co_await file->sync();
+    co_return synced;
+}
+
+}  // namespace
+
+Task<Result<void>> write_checkpoint(runtime::World* world, std::string path, OutgoingSnapshot from,
+                                    Pace pace) {
+    {
+        auto opened = co_await world->disk.open(path, runtime::Disk::Mode::kCreate);
+        CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file, opened);
+        auto cleared = co_await file->truncate(0);  // a leftover
+        CO_TRY(cleared);
+        auto written = co_await write_frames(world, file.get(), std::move(from), pace);
+        CO_TRY(written);
+    }
+    auto verified = co_await verify_checkpoint(world, &world->disk, path, pace);
+    CO_TRY(verified);
+    co_return Result<void>{};
+}
+
+std::unexpected<Error> CheckpointReader::damaged(std::string_view what) const {
+    return fail(Code::kCorrupt, fmt::format("{}: {} at offset {}", path_, what, offset_));
+}
+
+Task<Result<std::unique_ptr<CheckpointReader>>> CheckpointReader::open(runtime::Disk* disk,
+                                                                       std::string path) {
+    auto opened = co_await disk->open(path, runtime::Disk::Mode::kRead);
+    CO_TRY_ASSIGN(std::unique_ptr<runtime::File> file, opened);
+    CO_TRY_ASSIGN(const std::uint64_t size, file->size());
+    auto reader = std::unique_ptr<CheckpointReader>(
+        new CheckpointReader(std::move(path), std::move(file), size));
+    auto read = co_await reader->read_head();
+    CO_TRY(read);
+    co_return reader;
+}
+
+Task<Result<void>> CheckpointReader::read_head() {
+    std::string magic(kCheckpointMagic.size(), '\0');
+    auto read = co_await file_->read(
+        0, runtime::MutableBytes(reinterpret_cast<std::byte*>(magic.data()), magic.size()));
+    CO_TRY(read);
+    if (magic != kCheckpointMagic) co_return damaged("no checkpoint of metadata");
+    offset_ = magic.size();
+    auto framed = co_await read_frame();
+    CO_TRY_ASSIGN(const Frame frame, framed);
+    proto::CheckpointHead head;
+    if (frame.kind != static_cast<std::uint32_t>(FrameKind::kHead) ||
+        !head.ParseFromString(frame.payload)) {
+        co_return damaged("no head");
+    }
+    if (head.format() > kCheckpointFormat) {
+        co_return fail(Code::kUnsupported, path_ + " was written by a newer hamster");
+    }
+    if (head.index() == 0) co_return damaged("no log entry");
+    info_.at = {{head.index()}, {head.term()}, head.chain()};
+    info_.members = std::move(*head.mutable_members());
+    info_.stamp_ms = head.stamp_ms();
+    co_return Result<void>{};
+}
+
+Task<Result<CheckpointReader::Frame>> CheckpointReader::read_frame() {
+    std::array<std::byte, kFrameHeadBytes> head{};
+    if (offset_ + kFrameHeadBytes + kFrameSumBytes > size_) co_return damaged("it ends");
+    auto looked = co_await file_->read(offset_, runtime::MutableBytes(head));
+    CO_TRY(looked);
+    const std::uint64_t length = base::load_le32(head.data());
+    const std::uint64_t bytes = kFrameHeadBytes + length + kFrameSumBytes;
+    if (length > kMaxFrameBytes || bytes > size_ - offset_) co_return damaged("damage");
+    std::string frame(bytes, '\0');
+    auto read = co_await file_->read(
+        offset_, runtime::MutableBytes(reinterpret_cast<std::byte*>(frame.data()), frame.size()));
+    CO_TRY_ASSIGN(const std::size_t got, read);
+    const base::Bytes all = base::as_bytes(frame);
+    const std::uint64_t sum = base::load_le64(all.last(kFrameSumBytes).data());
+    if (got != bytes || sum != base::xxh3_64(all.first(kFrameHeadBytes + length), offset_)) {
+        co_return damaged("damage");
+    }
+    total_ = add_frame(total_, frame);
+    offset_ += bytes;
+    co_return Frame{base::load_le32(all.data() + 4), frame.substr(kFrameHeadBytes, length)};
+}
+
+Task<Result<SnapshotPart>> CheckpointReader::next() {
+    auto framed = co_await read_frame();
+    CO_TRY_ASSIGN(const Frame frame, framed);
+    SnapshotPart part;
+    const bool is_rows = frame.kind == static_cast<std::uint32_t>(FrameKind::kRows);
+    if (!is_rows || !part.ParseFromString(frame.payload) || part.rows().empty() ||
+        part.rows_before() != rows_ || part.index() != info_.at.index.value) {
+        co_return damaged("other rows than expected");
+    }
+    rows_ += static_cast<std::uint64_t>(part.rows_size());
+    if (part.is_last()) {
+        auto ended = co_await read_end();
+        CO_TRY(ended);
+    }
+    co_return part;
+}
+
+Task<Result<void>> CheckpointReader::read_end() {
+    const std::uint64_t total = total_;
+    auto framed = co_await read_frame();
+    CO_TRY_ASSIGN(const Frame frame, framed);
+    proto::CheckpointEnd end;
+    const bool is_end = frame.kind == static_cast<std::uint32_t>(FrameKind::kEnd);
+    if (!is_end || !end.ParseFromString(frame.payload) || end.rows() != rows_ ||
+        end.checksum() != total || offset_ != size_) {
+        co_return damaged("another end than expected");
+    }
+    co_return Result<void>{};
+}
+
+Task<Result<CheckpointInfo>> verify_checkpoint(runtime::World* world, runtime::Disk* disk,
+                                               std::string path, Pace pace) {
+    auto opened = co_await CheckpointReader::open(disk, std::move(path));
+    CO_TRY_ASSIGN(const std::unique_ptr<CheckpointReader> reader, opened);
+    for (bool is_last = false; !is_last;) {
+        const runtime::Time since = world->clock.now();
+        auto part = co_await reader->next();
+        CO_TRY(part);
+        is_last = part->is_last();
+        auto paused = co_await pause_after(world, pace, since);
+        CO_TRY(paused);
+    }
+    co_return reader->info();
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,81 @@
+// The checkpoints of a node that votes alone. Its log is kept from the older one of two on, so that
+// each of them and the log make everything that was acknowledged: one damaged file costs nothing.
+// Until there are two, a new node keeps its log from the first entry on, which is worth as much.
+//
+// Names in their directory: <log index, 20 digits>.checkpoint; any other name is of one that is
+// being written. Control loop.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "meta/group.h"
+#include "meta/recovery/checkpoint_file.h"
+#include "raft/log.h"
+
+namespace hamster::meta {
+
+struct Checkpoint {
+    std::string path;
+    raft::Tail at;
+    std::uint64_t stamp_ms = 0;
+};
+
+// The newest first. Those whose head cannot be read are left out.
+runtime::Task<Result<std::vector<Checkpoint>>> list_checkpoints(runtime::Disk* disk,
+                                                                std::string dir);
+
+class Checkpoints {
+  public:
+    Checkpoints(runtime::World* world, CheckpointOptions options)
+        : world_(world), options_(options), wanted_bytes_(options.after_bytes) {}
+
+    // What is there; removes what `log` does not go on from, but nothing that is ahead of it. Once,
+    // before all else.
+    runtime::Task<void> open(raft::Log* log);
+
+    // Whether it is time for another one. `metadata_bytes` is asked only when it matters.
+    [[nodiscard]] bool is_due(std::uint64_t stamp_ms, std::uint64_t log_bytes,
+                              const std::function<std::uint64_t()>& metadata_bytes);
+    // Of the newest one; 0: there is none.
+    [[nodiscard]] base::LogIndex newest() const {
+        return kept_.empty() ? base::LogIndex{} : kept_.front().at.index;
+    }
+    // One up to `at` is about to be made: from here on it is not due, and the log behind it stays.
+    void begin(const raft::Tail& at) { making_ = at; }
+    // After begin(): writes it beside all other work, and lets go of the third. Errors as
+    // write_checkpoint()'s; it is tried again after a while.
+    runtime::Task<Result<void>> make(OutgoingSnapshot from, const std::atomic<bool>* is_over);
+
+    // On a disk that is nearly full: make_room() has something to give up, or has just done so and
+    // the log can lose what it was kept for.
+    [[nodiscard]] bool has_to_give_way() const;
+    // Gives up checkpoints, and with them the log, as far as a nearly full disk needs the space.
+    runtime::Task<void> make_room();
+    // Others vote now: they have everything, and what is here becomes old.
+    runtime::Task<void> give_up();
+    // The log may lose what is up to this entry, once the store is durable up to `flushed`.
+    [[nodiscard]] raft::Tail needed_behind(raft::Tail flushed);
+
+  private:
+    [[nodiscard]] std::size_t affordable() const;  // how many the disk has room for
+    runtime::Task<void> keep(std::size_t count);   // the newest ones
+    runtime::Task<Result<void>> write(OutgoingSnapshot from, const std::atomic<bool>* is_over);
+    [[nodiscard]] std::string dir() const { return std::string(options_.dir); }
+
+    runtime::World* world_;
+    CheckpointOptions options_;
+    std::vector<Checkpoint> kept_;  // the newest first
+    bool has_whole_log_ = false;    // from entry 1 on, and it stays
+    bool is_log_too_long_ = false;  // since make_room()
+    std::optional<raft::Tail> making_;
+    std::uint64_t wanted_bytes_;  // of the log, for the next one, as far as is known
+    std::uint64_t since_ms_ = 0;  // cluster time of the newest, or when there was none; 0: not yet
+    runtime::Time not_before_{};  // after a failure
+};
+
+}  // namespace hamster::meta

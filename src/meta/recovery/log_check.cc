@@ -1,0 +1,205 @@
+#include "meta/recovery/log_check.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/log.h"
+#include "meta/replica/log_anchor.h"
+#include "meta/replica/store_dirs.h"
+
+namespace hamster::meta {
+
+using proto::Entry;
+using runtime::Task;
+
+namespace {
+
+// Files of the log that do not verify, until it is known whether they are needed.
+constexpr std::string_view kLogAside = "/log-aside";
+
+wal::Options wal_options_of(const GroupOptions& options) {
+    wal::Options out;
+    out.file_bytes = options.wal_file_bytes;
+    return out;
+}
+
+// Those that hold entries, the oldest first.
+Task<Result<std::vector<std::string>>> log_files_in(runtime::Disk* disk, std::string dir) {
+    auto names = co_await disk->list(dir);
+    if (!names && names.error().code == Code::kNotFound) co_return std::vector<std::string>{};
+    CO_TRY(names);
+    std::erase_if(*names, [](const std::string& name) { return !name.ends_with(".wal"); });
+    co_return names;
+}
+
+// The newest first, or the oldest: a crash must never leave a hole in the numbering.
+Task<Result<void>> move_log_files(runtime::Disk* disk, std::vector<std::string> names,
+                                  std::string from, std::string to) {
+    for (const std::string& name : names) {
+        auto renamed = co_await disk->rename(from + "/" + name, to + "/" + name);
+        CO_TRY(renamed);
+        auto arrived = co_await disk->sync_dir(to);
+        CO_TRY(arrived);
+        auto left = co_await disk->sync_dir(from);
+        CO_TRY(left);
+    }
+    co_return Result<void>{};
+}
+
+// False: only one is left, which holds the end.
+Task<Result<bool>> set_oldest_aside(runtime::Disk* disk, std::string dir) {
+    auto names = co_await log_files_in(disk, dir + "/log");
+    CO_TRY(names);
+    if (names->size() < 2) co_return false;
+    auto made = co_await disk->make_dir(dir + std::string(kLogAside));
+    CO_TRY(made);
+    names->resize(1);
+    auto moved = co_await move_log_files(disk, std::move(*names), dir + "/log",
+                                         dir + std::string(kLogAside));
+    CO_TRY(moved);
+    co_return true;
+}
+
+Task<Result<void>> judge_log(raft::Log* log, const Origin* origin, base::NodeId self) {
+    const raft::Tail& at = origin->at;
+    const raft::LogIndex first = log->first_index();
+    const raft::LogIndex last = log->last_index();
+    auto members = co_await members_behind(log, at.index, origin->members);
+    CO_TRY(members);
+    const bool is_empty = first > last;  // it says nothing about who votes
+    if (!is_empty && !members->is_lone_voter(self)) {
+        co_return fail(Code::kPrecondition,
+                       "other nodes vote too, and have the metadata: this node gets it from them "
+                       "when it starts");
+    }
+    // Its first entry founds the cluster: this one was lost, or was to follow something else.
+    if (last.value == 0) co_return fail(Code::kCorrupt, "the log is empty");
+    if (at.index.value + 1 < first.value || at.index > last) {
+        co_return fail(Code::kCorrupt, fmt::format("the log holds entries {} to {}, not all from "
+                                                   "{} on",
+                                                   first.value, last.value, at.index.value + 1));
+    }
+    if (at.index.value == 0 || at.chain == 0) co_return Result<void>{};
+    auto follows = co_await log->check_follows(at.index, at.chain);
+    co_return follows;
+}
+
+Task<Result<void>> keep_damaged_log(runtime::Disk* disk, std::string dir) {
+    const std::string kept = dir + "/" + std::string(kDamagedLog);
+    co_await remove_with_files(disk, kept);
+    auto renamed = co_await disk->rename(dir + "/log", kept);
+    CO_TRY(renamed);
+    auto synced = co_await disk->sync_dir(dir);
+    co_return synced;
+}
+
+// As Log::open_or_rejoin() does it where others may count on entries that are gone.
+raft::Vote vote_behind(const raft::Vote& before, const Origin& origin, base::NodeId self) {
+    const base::Term next{std::max(before.term, origin.at.term).value + 1};
+    if (origin.members.is_lone_voter(self)) return {next, self, {}, {}};
+    return {next, base::NodeId{}, next, before.only_peer};
+}
+
+// Answers where it ends. Sets *is_open when the error is not about the bytes of the log.
+Task<Result<raft::Tail>> look_at_log(runtime::World* control, std::string dir, GroupOptions options,
+                                     const Origin* origin, base::Metrics* metrics, bool* is_open) {
+    *is_open = false;
+    std::optional<raft::Tail> base;
+    if (origin->at.index.value > 0) base = origin->at;
+    auto opened = co_await raft::Log::open(control, dir, wal_options_of(options), metrics, base);
+    CO_TRY_ASSIGN(const std::unique_ptr<raft::Log> log, opened);
+    *is_open = true;
+    const raft::Tail end{log->last_index(), log->last_term(), 0};
+    auto judged = co_await judge_log(log.get(), origin, options.self);
+    co_await log->stop();
+    CO_TRY(judged);
+    co_return end;
+}
+
+}  // namespace
+
+Task<Result<void>> put_log_back(runtime::Disk* disk, std::string dir) {
+    const std::string aside = dir + std::string(kLogAside);
+    auto names = co_await log_files_in(disk, aside);
+    CO_TRY(names);
+    if (names->empty()) co_return Result<void>{};
+    std::ranges::reverse(*names);
+    auto moved = co_await move_log_files(disk, std::move(*names), aside, dir + "/log");
+    co_return moved;
+}
+
+Task<Result<raft::Members>> members_behind(raft::Log* log, raft::LogIndex at,
+                                           raft::Members members) {
+    auto visit = [&members](const Entry& entry) -> Result<void> {
+        if (entry.kind() != Entry::CONFIGURATION) return {};
+        if (auto changed = raft::members_of(entry)) members = std::move(*changed);
+        return {};
+    };
+    const raft::LogIndex from{std::max(log->first_index().value, at.value + 1)};
+    auto read = co_await log->read(from, {log->last_index().value + 1}, std::move(visit));
+    CO_TRY(read);
+    co_return members;
+}
+
+Task<Result<raft::Tail>> check_log_behind(runtime::World* control, std::string dir,
+                                          GroupOptions options, Origin origin,
+                                          base::Metrics* metrics) {
+    runtime::Disk* const disk = &control->disk;
+    auto names = co_await log_files_in(disk, dir + "/log");
+    CO_TRY(names);
+    if (names->empty()) co_return fail(Code::kCorrupt, "the log is missing");  // and not made here
+    std::optional<Error> damage;
+    Result<raft::Tail> end;
+    for (;;) {
+        bool is_open = false;
+        end = co_await look_at_log(control, dir, options, &origin, metrics, &is_open);
+        if (end) break;
+        const Code code = end.error().code;
+        if (!damage) damage = end.error();
+        Result<bool> moved = false;
+        if (!is_open && code == Code::kCorrupt) moved = co_await set_oldest_aside(disk, dir);
+        if (moved && *moved) continue;
+        auto back = co_await put_log_back(disk, dir);
+        CO_TRY(back);
+        if (code == Code::kPrecondition) co_return end;
+        co_return std::unexpected(std::move(*damage));
+    }
+    if (damage) {
+        LOG_ERROR("meta", "{}; the damaged part of the log was not needed any more, and is removed",
+                  damage->context);
+    }
+    co_await remove_with_files(disk, dir + std::string(kLogAside));
+    auto synced = co_await disk->sync_dir(dir);  // or a later crash would bring it back
+    CO_TRY(synced);
+    co_return end;
+}
+
+Task<Result<void>> vote_anew(runtime::Disk* disk, std::string dir, Origin origin,
+                             base::NodeId self) {
+    const std::string path = dir + "/vote";
+    auto loaded = co_await raft::load_vote(disk, path);
+    CO_TRY_ASSIGN(const std::optional<raft::Vote> vote, loaded);
+    const raft::Vote next = vote_behind(vote.value_or(raft::Vote{}), origin, self);
+    auto stored = co_await raft::store_vote(disk, path, next);
+    co_return stored;
+}
+
+Task<Result<void>> begin_log_behind(runtime::World* control, std::string dir, GroupOptions options,
+                                    raft::Tail at, base::Metrics* metrics) {
+    auto forgotten = co_await forget_log_anchor(&control->disk, dir);  // it is of the log before
+    CO_TRY(forgotten);
+    auto opened = co_await raft::Log::open(control, dir, wal_options_of(options), metrics, at);
+    const bool is_full = !opened && opened.error().code == Code::kNoSpace;
+    if (!is_full && (!opened || (*opened)->last_index() > at.index)) {
+        if (opened) co_await (*opened)->stop();
+        auto kept = co_await keep_damaged_log(&control->disk, dir);
+        CO_TRY(kept);
+        opened = co_await raft::Log::open(control, dir, wal_options_of(options), metrics, at);
+    }
+    CO_TRY_ASSIGN(const std::unique_ptr<raft::Log> log, opened);
+    auto done = co_await log->reset(at);
+    co_await log->stop();
+    co_return done;
+}
+
+}  // namespace hamster::meta

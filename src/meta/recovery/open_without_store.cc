@@ -1,0 +1,91 @@
+// Opening a group whose store is damaged. The others have its rows: the replica stays a voter with
+// its vote and its log, answers nobody from rows that it does not have, and gets a snapshot. The
+// damaged store stays as it is until that one takes its place (docs/adr/0022).
+#include <algorithm>
+#include <utility>
+
+#include "base/log.h"
+#include "kv/absent_store.h"
+#include "meta/replica/group_files.h"
+#include "meta/replica/log_anchor.h"
+
+namespace hamster::meta {
+
+using base::LogIndex;
+using proto::Entry;
+using runtime::Task;
+
+namespace {
+
+std::unexpected<Error> beyond_help(const Error& damage, std::string_view why) {
+    return fail(Code::kCorrupt,
+                fmt::format("{}. The metadata store of this node is damaged, and {}. Check the "
+                            "disk. A node alone: restore a file of `hamster backup-metadata` with "
+                            "`hamster recover -from`, or the data directory as a whole from one "
+                            "backup. A member of a cluster: `hamster recover -rejoin`. Nothing has "
+                            "been changed",
+                            damage.context, why));
+}
+
+constexpr std::string_view kNobodyElse = "no other node votes that could have its rows";
+
+// The place and the state, by the file beside the log.
+Task<Result<GroupFiles>> do_without_store(runtime::Disk* disk, std::string dir,
+                                          GroupOptions options, Error damage) {
+    const auto footing = co_await read_log_anchor(disk, dir);
+    if (!footing) {
+        co_return beyond_help(damage, options.is_newcomer
+                                          ? "nothing says from where on its log is of use alone"
+                                          : kNobodyElse);
+    }
+    GroupFiles opened;
+    auto place = co_await read_store_dir(disk, dir);
+    CO_TRY_ASSIGN(opened.place, place);
+    opened.state.set_index(footing->index());
+    opened.state.set_term(footing->term());
+    opened.state.set_chain(footing->chain());
+    opened.state.set_stamp_ms(footing->stamp_ms());
+    CO_TRY_ASSIGN(opened.members, raft::members_from(footing->members()));
+    const bool is_alone = options.self.is_zero() || opened.members.is_lone_voter(options.self);
+    if (is_alone) co_return beyond_help(damage, kNobodyElse);
+    opened.store = kv::absent_store(
+        {Code::kUnavailable, "this node's metadata store is damaged: it gets the metadata anew"});
+    opened.damage = std::move(damage);
+    co_return opened;
+}
+
+// The log may know that the others have left. Who came after that may have nothing yet.
+Task<Result<void>> check_others_vote(raft::Log* log, LogIndex at, base::NodeId self, Error damage) {
+    bool was_alone = false;
+    auto visit = [&was_alone, self](const Entry& entry) -> Result<void> {
+        if (entry.kind() != Entry::CONFIGURATION) return {};
+        const auto members = raft::members_of(entry);
+        was_alone = was_alone || (members && members->is_lone_voter(self));
+        return {};
+    };
+    const LogIndex from{std::max(log->first_index().value, at.value + 1)};
+    auto read = co_await log->read(from, {log->last_index().value + 1}, std::move(visit));
+    CO_TRY(read);
+    if (was_alone) co_return beyond_help(damage, kNobodyElse);
+    co_return Result<void>{};
+}
+
+}  // namespace
+
+Task<Result<GroupFiles>> open_without_store(runtime::World* control, std::string dir,
+                                            GroupOptions options, base::Metrics* metrics,
+                                            Error damage) {
+    auto files = co_await do_without_store(&control->disk, dir, options, damage);
+    CO_TRY(files);
+    const LogIndex at{files->state.index()};
+    auto opened = co_await open_log(control, dir, options, metrics, std::move(*files));
+    CO_TRY(opened);
+    auto others = co_await check_others_vote(opened->log.get(), at, options.self, damage);
+    if (!others) {
+        co_await opened->log->stop();
+        co_return std::unexpected(std::move(others).error());
+    }
+    co_return opened;
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,190 @@
+#include "meta/recovery/rebuild_store.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "base/encoding.h"
+#include "base/log.h"
+#include "meta/recovery/checkpoints.h"
+#include "meta/recovery/log_check.h"
+#include "meta/recovery/restore_older.h"
+
+namespace hamster::meta {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::string_view kSuspectFile = "/suspect";  // what is known of the damage, as text
+constexpr std::size_t kMaxSuspectBytes = 4096;
+// A store of this size is read at every start: a second or two. A larger one when there is a
+// reason.
+constexpr std::uint64_t kAlwaysReadBytes = 256ULL << 20;
+
+Task<Result<void>> read_store(runtime::Disk* disk, std::string dir, kv::Store* store) {
+    const std::string path = dir + std::string(kSuspectFile);
+    auto noted = co_await runtime::read_file(disk, path, 1);
+    const bool is_suspect = noted || noted.error().code != Code::kNotFound;
+    if (!is_suspect && store->disk_bytes() > kAlwaysReadBytes) co_return Result<void>{};
+    auto read = co_await store->verify();
+    CO_TRY(read);
+    if (!is_suspect) co_return Result<void>{};
+    auto removed = co_await disk->remove(path);
+    co_return removed;
+}
+
+// A log that has lost its last file looks whole, but what a checkpoint has was in it.
+Task<Result<void>> check_end(runtime::Disk* disk, raft::Tail end, GroupOptions options) {
+    auto found = co_await list_checkpoints(disk, std::string(options.checkpoints.dir));
+    if (!found) co_return Result<void>{};  // Checkpoints::open() says so
+    for (const Checkpoint& checkpoint : *found) {
+        if (!has_lost_end(end, checkpoint.at)) continue;
+        co_return fail(Code::kCorrupt,
+                       fmt::format("the log ends at entry {}, but {} has what came later",
+                                   end.index.value, checkpoint.path));
+    }
+    co_return Result<void>{};
+}
+
+// Of files that could be opened; they live in the frame that awaits this. Sets *is_usable when a
+// part of the store is damaged that perhaps nobody reads.
+Task<Result<void>> check_sound(runtime::World* control, std::string dir, GroupFiles* files,
+                               GroupOptions options, bool* is_usable) {
+    const bool is_alone = files->members.is_lone_voter(options.self);
+    if (!is_alone || files->place.is_installed) co_return Result<void>{};
+    const raft::LogIndex first = files->log->first_index();
+    const raft::LogIndex at{files->state.index()};
+    if (at.value == 0 && first.value > 1) {
+        co_return fail(Code::kCorrupt, fmt::format("the metadata store is empty, but the log "
+                                                   "begins with entry {}",
+                                                   first.value));
+    }
+    const raft::Tail end{files->log->last_index(), files->log->last_term(), 0};
+    auto ended = co_await check_end(&control->disk, end, options);
+    CO_TRY(ended);
+    auto read = co_await read_store(&control->disk, std::move(dir), files->store.get());
+    if (read) co_return read;
+    auto members = co_await members_behind(files->log.get(), at, files->members);
+    const bool have_others_come = members && !members->is_lone_voter(options.self);
+    if (have_others_come) co_return Result<void>{};  // the replica sees to it: replica_damage.cc
+    *is_usable = true;
+    co_return read;
+}
+
+struct Mended {
+    bool is_done = false;
+    std::string advice;  // to be added to what is known of the damage
+};
+
+void tell_of_mending(const Rescue& rescue, const std::string& dir) {
+    const Origin& origin = rescue.origin;
+    if (rescue.is_complete) {
+        LOG_ERROR("meta",
+                  "{}. The store was made anew from {} and the log: nothing is lost. The damaged "
+                  "one is kept as {}/{}. Check the disk",
+                  rescue.damage, origin.path.empty() ? "nothing" : origin.path, dir, kDamagedStore);
+        return;
+    }
+    LOG_ERROR("meta",
+              "{}. The end of the log is lost. This node goes on from {}, the metadata as it was "
+              "at {}: what was changed later may be missing. Check the disk",
+              rescue.damage, origin.path, base::iso8601(origin.stamp_ms));
+}
+
+// An error: it can be mended, but not now.
+Task<Result<Mended>> mend(runtime::World* control, std::string dir, GroupOptions options,
+                          base::Metrics* metrics, Error damage) {
+    auto vote = co_await raft::load_vote(&control->disk, dir + "/vote");
+    if (!vote || !*vote) co_return Mended{};  // nothing replaces that
+    auto examined = co_await examine_store(control, dir, options);
+    if (examined && !examined->members.is_lone_voter(options.self)) co_return Mended{};
+    std::optional<Origin> store;
+    if (examined && examined->kind == Origin::Kind::kStore) store = std::move(*examined);
+    auto chosen = co_await choose_origin(control, dir, options, std::move(store), metrics);
+    if (!chosen) co_return Mended{};  // other nodes vote
+    const Origin& origin = chosen->origin;
+    // A part of the log was damaged that nothing needs.
+    if (chosen->is_complete && origin.kind == Origin::Kind::kStore) co_return Mended{true, {}};
+    if (!chosen->is_complete) {
+        if (origin.at.index.value == 0) co_return Mended{};
+        auto alone = co_await check_alone(&control->disk, dir, origin, options.self);
+        if (!alone) co_return Mended{false, ". " + alone.error().context};
+    }
+    if (!chosen->is_complete && !chosen->is_end_lost) {
+        co_return Mended{false,
+                         fmt::format(". What is left is the metadata as it was at {}: `hamster "
+                                     "recover` says what is lost with it, and asks before it "
+                                     "changes anything",
+                                     base::iso8601(origin.stamp_ms))};
+    }
+    const Rescue rescue{damage.context, origin, chosen->is_complete, false};
+    auto done = co_await perform_rescue(control, dir, options, metrics, rescue);
+    CO_TRY(done);
+    tell_of_mending(rescue, dir);
+    co_return Mended{true, {}};
+}
+
+// What is known of the store when it is opened again.
+Task<void> note_outcome(runtime::Disk* disk, std::string dir, bool is_mended, Error damage) {
+    if (is_mended) {
+        auto removed = co_await disk->remove(dir + std::string(kSuspectFile));
+        (void)removed;  // else the next start reads the store again
+        co_return;
+    }
+    LOG_ERROR("meta",
+              "{}. Nothing can replace this part of the metadata store: the node goes on without "
+              "it. Check the disk, and copy the objects to another node",
+              damage.context);
+    auto noted = co_await note_suspect(disk, dir, damage.context);
+    if (!noted) LOG_WARN("meta", "`status` will not know of it: {}", noted.error().context);
+}
+
+}  // namespace
+
+Task<Result<GroupFiles>> open_sound_files(runtime::World* control, std::string dir,
+                                          GroupOptions options, base::Metrics* metrics) {
+    const bool can_mend = !options.checkpoints.dir.empty();
+    std::optional<Error> damage;
+    auto opened = co_await open_store(control, dir, options);
+    if (opened) {
+        opened = co_await open_log(control, dir, options, metrics, std::move(*opened));
+    } else if (opened.error().code == Code::kCorrupt) {
+        damage = opened.error();
+        opened = co_await open_without_store(control, dir, options, metrics, *damage);
+    }
+    if (!can_mend || (opened && opened->damage)) co_return opened;
+    bool is_usable = false;
+    if (opened) {
+        auto sound = co_await check_sound(control, dir, &*opened, options, &is_usable);
+        if (sound) co_return opened;
+        co_await opened->log->stop();
+        opened = std::unexpected(std::move(sound).error());  // closes them
+    }
+    if (!damage) damage = opened.error();
+    if (damage->code != Code::kCorrupt && damage->code != Code::kIo) co_return opened;
+    auto tried = co_await mend(control, dir, options, metrics, *damage);
+    CO_TRY_ASSIGN(const Mended mended, tried);
+    if (!mended.is_done && !is_usable) {
+        if (mended.advice.empty()) co_return opened;
+        co_return fail(damage->code, damage->context + mended.advice);
+    }
+    co_await note_outcome(&control->disk, dir, mended.is_done, *damage);
+    opened = co_await open_files(control, dir, options, metrics);
+    co_return opened;
+}
+
+Task<Result<void>> note_suspect(runtime::Disk* disk, std::string dir, std::string damage) {
+    damage.resize(std::min(damage.size(), kMaxSuspectBytes));
+    auto noted =
+        co_await runtime::write_file(disk, dir + std::string(kSuspectFile), std::move(damage));
+    co_return noted;
+}
+
+Task<std::string> known_damage(runtime::Disk* disk, std::string dir) {
+    const std::string path = dir + std::string(kSuspectFile);
+    auto noted = co_await runtime::read_file(disk, path, kMaxSuspectBytes);
+    co_return noted ? std::move(*noted) : std::string();
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,27 @@
+// Opening the metadata although the store is damaged. Where others vote they have the rows
+// (damaged_store.cc). Nobody else has those of a node that votes alone, but a checkpoint and the
+// log make all of them again. Control loop.
+#pragma once
+
+#include <string>
+
+#include "meta/replica/group_files.h"
+
+namespace hamster::meta {
+
+// open_files(), or open_without_store() where others have the rows of a damaged store. That of a
+// node which votes alone is read, and made anew if a checkpoint and the log, or the log alone, hold
+// everything that was acknowledged. Otherwise the error says what is damaged, and what `recover`
+// could restore. A store that opens is used all the same: known_damage() says what it lacks.
+// If the log has lost its end and a checkpoint is newer than all else, the node goes on from that.
+// Without options.checkpoints nothing is read or made anew.
+runtime::Task<Result<GroupFiles>> open_sound_files(runtime::World* control, std::string dir,
+                                                   GroupOptions options, base::Metrics* metrics);
+
+// The next start reads all of the store, however large it is. `damage`: what is known of it.
+runtime::Task<Result<void>> note_suspect(runtime::Disk* disk, std::string dir,
+                                         std::string damage = {});
+// What a start has found damaged in the store and could not mend; empty: nothing.
+runtime::Task<std::string> known_damage(runtime::Disk* disk, std::string dir);
+
+}  // namespace hamster::meta

@@ -1,0 +1,225 @@
+#include "meta/recovery/restore_older.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/dates.h"
+#include "base/encoding.h"
+#include "meta/recovery/log_check.h"
+#include "meta/replica/log_anchor.h"
+#include "meta/replica/store_dirs.h"
+
+namespace hamster::meta {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::string_view kRescuedFile = "/rescued";  // the time as text, and a line end
+constexpr std::size_t kMaxRescuedBytes = 64;
+
+std::unexpected<Error> nothing_left(std::string damage) {
+    return fail(
+        Code::kCorrupt,
+        damage +
+            ". There is no checkpoint. If other nodes have the metadata, start this one: it "
+            "gets theirs. If none has, restore a file of `hamster backup-metadata` with "
+            "-from; or, for a node alone, the whole data directory from one backup");
+}
+
+bool is_of_damage(const Error& error) {
+    return error.code == Code::kCorrupt || error.code == Code::kIo;
+}
+
+// From here on the store counts, and the log is to follow it.
+Task<Result<void>> empty_log_behind(runtime::World* control, std::string dir, GroupOptions options,
+                                    raft::Tail at, base::Metrics* metrics) {
+    auto begun = co_await begin_log_behind(control, dir, options, at, metrics);
+    CO_TRY(begun);
+    auto read = co_await read_store_dir(&control->disk, dir);
+    CO_TRY_ASSIGN(StoreDir place, read);
+    place.is_installed = false;
+    auto placed = co_await write_store_dir(&control->disk, dir, std::move(place));
+    co_return placed;
+}
+
+// Of a file that the operator names. It counts unless what is here is complete, or newer.
+Task<Result<void>> consider_backup(runtime::World* control, std::string dir, GroupOptions options,
+                                   Origin backup, Rescue* rescue) {
+    if (rescue->is_complete || is_newer(rescue->origin.at, backup.at)) co_return Result<void>{};
+    base::Metrics unused;
+    auto goes_on = co_await check_log_behind(control, dir, options, backup, &unused);
+    if (!goes_on && !is_of_damage(goes_on.error())) {
+        co_return std::unexpected(std::move(goes_on).error());
+    }
+    rescue->origin = std::move(backup);
+    rescue->origin.is_backup = true;
+    rescue->is_complete = goes_on.has_value();
+    co_return Result<void>{};
+}
+
+}  // namespace
+
+Task<Result<Choice>> choose_origin(runtime::World* control, std::string dir, GroupOptions options,
+                                   std::optional<Origin> store, base::Metrics* metrics) {
+    std::vector<Origin> origins = co_await spare_origins(control, options);
+    if (store) origins.insert(origins.begin(), std::move(*store));  // nothing has to be made of it
+    const auto is_older = [](const raft::Tail& a, const raft::Tail& b) { return is_newer(b, a); };
+    Choice choice;
+    choice.origin = *std::ranges::max_element(origins, is_older, &Origin::at);
+    for (const Origin& origin : origins) {
+        auto end = co_await check_log_behind(control, dir, options, origin, metrics);
+        if (!end && !is_of_damage(end.error())) co_return std::unexpected(std::move(end).error());
+        if (!end) {
+            if (choice.damage.empty()) choice.damage = end.error().context;
+            continue;
+        }
+        if (has_lost_end(*end, choice.origin.at)) {
+            choice.damage = fmt::format("the log ends at entry {}, but had entry {}",
+                                        end->index.value, choice.origin.at.index.value);
+            choice.is_end_lost = choice.origin.kind == Origin::Kind::kCheckpoint;
+            co_return choice;
+        }
+        choice.origin = origin;
+        choice.is_complete = true;
+        co_return choice;
+    }
+    co_return choice;
+}
+
+Task<Result<bool>> check_alone(runtime::Disk* disk, std::string dir, Origin origin,
+                               base::NodeId self) {
+    if (!origin.members.is_lone_voter(self)) co_return true;  // it asks them before it votes
+    auto loaded = co_await raft::load_vote(disk, dir + "/vote");
+    CO_TRY_ASSIGN(const std::optional<raft::Vote> vote, loaded);
+    const auto footing = co_await read_log_anchor(disk, dir);
+    const auto is_other = [self](const base::NodeId& id) { return !id.is_zero() && id != self; };
+    bool others_vote = vote && (is_other(vote->voted_for) || is_other(vote->only_peer));
+    if (footing) {
+        const raft::Tail at{{footing->index()}, {footing->term()}, footing->chain()};
+        const auto members = raft::members_from(footing->members());
+        const bool has_others = members && !members->is_lone_voter(self);
+        others_vote = others_vote || (has_others && is_newer(at, origin.at));
+    }
+    if (others_vote) {
+        co_return fail(Code::kPrecondition,
+                       "other nodes have come to vote since, and have the metadata: `hamster "
+                       "recover -rejoin` gets it. With this older state this node would be a "
+                       "second cluster");
+    }
+    co_return footing.has_value();
+}
+
+Task<Result<std::optional<Rescue>>> plan_rescue(runtime::World* control, std::string dir,
+                                                GroupOptions options, base::Metrics* metrics,
+                                                runtime::Disk* disk, std::string backup) {
+    auto ended = co_await end_interrupted(control, dir, options, metrics);
+    CO_TRY(ended);
+    auto vote = co_await raft::load_vote(&control->disk, dir + "/vote");
+    CO_TRY(vote);  // nothing replaces a damaged one
+    auto examined = co_await examine_store(control, dir, options);
+    if (!examined && !is_of_damage(examined.error())) {
+        co_return std::unexpected(std::move(examined).error());
+    }
+    if (examined && !examined->members.is_lone_voter(options.self)) co_return std::nullopt;
+    std::optional<Origin> store;
+    if (examined && examined->kind == Origin::Kind::kStore) store = *examined;
+    auto chosen = co_await choose_origin(control, dir, options, std::move(store), metrics);
+    const bool have_others_come = !chosen && chosen.error().code == Code::kPrecondition;
+    if (examined && have_others_come) co_return std::nullopt;
+    CO_TRY_ASSIGN(const Choice choice, chosen);
+    const bool is_in_use = examined && choice.origin.kind == examined->kind;
+    if (is_in_use && choice.is_complete) co_return std::nullopt;
+    Rescue rescue{examined ? choice.damage : examined.error().context, choice.origin,
+                  choice.is_complete, false};
+    if (!backup.empty()) {
+        auto read = co_await examine_checkpoint(control, disk, std::move(backup));
+        CO_TRY_ASSIGN(Origin origin, read);
+        auto done = co_await consider_backup(control, dir, options, std::move(origin), &rescue);
+        CO_TRY(done);
+    }
+    if (rescue.is_complete) co_return std::optional(std::move(rescue));
+    if (rescue.origin.at.index.value == 0) co_return nothing_left(std::move(rescue.damage));
+    auto alone = co_await check_alone(&control->disk, dir, rescue.origin, options.self);
+    CO_TRY_ASSIGN(rescue.knows_voters, alone);
+    co_return std::optional(std::move(rescue));
+}
+
+PastState state_of(const Rescue& rescue) {
+    const Origin& origin = rescue.origin;
+    const auto source = origin.is_backup                      ? proto::Recovery::BACKUP
+                        : origin.kind == Origin::Kind::kStore ? proto::Recovery::STORE
+                                                              : proto::Recovery::CHECKPOINT;
+    return {source, origin.at.index, origin.stamp_ms};
+}
+
+Task<Result<void>> perform_rescue(runtime::World* control, std::string dir, GroupOptions options,
+                                  base::Metrics* metrics, Rescue rescue) {
+    const Origin& origin = rescue.origin;
+    runtime::Disk* const disk = &control->disk;
+    if (!rescue.is_complete) {  // first, so that no start removes a shard
+        auto task = options.level < kRecordsRecoveriesFrom
+                        ? note_rescue(disk, dir, origin.stamp_ms)
+                        : write_verdict(control, dir, state_of(rescue), rescue.newest_ms);
+        auto noted = co_await std::move(task);
+        CO_TRY(noted);
+    }
+    StoreDir place;
+    if (origin.kind == Origin::Kind::kStore) {
+        auto read = co_await read_store_dir(disk, dir);
+        CO_TRY_ASSIGN(place, read);
+    } else {
+        auto made = co_await make_store(control, dir, options, origin);
+        CO_TRY_ASSIGN(place.store, made);
+    }
+    if (!rescue.is_complete) {
+        auto voted = co_await vote_anew(disk, dir, origin, options.self);
+        CO_TRY(voted);
+        place.is_installed = true;  // there is no way back: end_interrupted()
+    }
+    auto used = co_await use_store(disk, dir, std::move(place));
+    if (!used || rescue.is_complete) co_return used;
+    auto emptied = co_await empty_log_behind(control, dir, options, origin.at, metrics);
+    co_return emptied;
+}
+
+Task<Result<void>> end_interrupted(runtime::World* control, std::string dir, GroupOptions options,
+                                   base::Metrics* metrics) {
+    auto back = co_await put_log_back(&control->disk, dir);
+    CO_TRY(back);
+    auto place = co_await read_store_dir(&control->disk, dir);
+    if (!place || !place->is_installed) co_return Result<void>{};
+    auto store = co_await examine_store(control, dir, options);
+    // Otherwise others have the rows, or they came from others: opening sees to it.
+    auto verdict = co_await read_verdict(&control->disk, dir);
+    const bool is_rescue = store && store->kind == Origin::Kind::kStore &&
+                           (store->members.is_lone_voter(options.self) || (verdict && *verdict));
+    if (!is_rescue) co_return Result<void>{};
+    auto emptied = co_await empty_log_behind(control, dir, options, store->at, metrics);
+    co_return emptied;
+}
+
+Task<Result<std::optional<std::uint64_t>>> rescued_to(runtime::Disk* disk, std::string dir) {
+    auto text =
+        co_await runtime::read_file(disk, dir + std::string(kRescuedFile), kMaxRescuedBytes);
+    if (!text && text.error().code == Code::kNotFound) co_return std::nullopt;
+    CO_TRY(text);
+    // Damaged or not, it is there.
+    const std::string_view line = std::string_view(*text).substr(0, text->find('\n'));
+    co_return std::optional(base::parse_date(line).value_or(0));
+}
+
+Task<Result<void>> note_rescue(runtime::Disk* disk, std::string dir, std::uint64_t to_ms) {
+    auto noted = co_await runtime::write_file(disk, dir + std::string(kRescuedFile),
+                                              base::iso8601(to_ms) + "\n");
+    co_return noted;
+}
+
+Task<Result<void>> forget_rescue(runtime::Disk* disk, std::string dir) {
+    auto removed = co_await disk->remove(dir + std::string(kRescuedFile));
+    if (!removed && removed.error().code != Code::kNotFound) co_return removed;
+    auto synced = co_await disk->sync_dir(dir);
+    co_return synced;
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,190 @@
+#include "meta/recovery/sole_voter.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/summed.h"
+#include "meta/apply/apply.h"
+#include "meta/recovery/checkpoint_file.h"
+#include "meta/recovery/restore_older.h"
+#include "meta/schema/keyspace.h"
+#include "meta/view/view.h"
+
+namespace hamster::meta {
+
+using proto::Entry;
+using runtime::Task;
+
+namespace {
+
+constexpr std::string_view kVerdictFile = "/verdict";
+constexpr std::size_t kMaxVerdictBytes = 256;
+
+// What an entry that is not in the store yet says about who there is.
+void note(Standing& standing, const Entry& entry) {
+    if (entry.kind() == Entry::CONFIGURATION) {
+        proto::Membership stored;
+        if (!stored.ParseFromString(entry.payload())) return;
+        const auto members = raft::members_from(stored);
+        if (!members) return;  // nobody uses it
+        standing.members = *members;
+        for (const std::string& lost : stored.lost()) {
+            if (const auto id = base::NodeId::from_bytes(lost)) standing.nodes.erase(*id);
+        }
+        return;
+    }
+    if (entry.kind() != Entry::COMMAND) return;
+    const auto decoded = decode_command(base::as_bytes(entry.payload()));
+    if (!decoded) return;  // applies as nothing
+    const proto::Command& command = *decoded;
+    standing.stamp_ms = std::max(standing.stamp_ms, command.stamp_ms());
+    const proto::Node* node = command.has_admit_node()    ? &command.admit_node().node()
+                              : command.has_update_node() ? &command.update_node().node()
+                              : command.has_found_trust() ? &command.found_trust().founder()
+                                                          : nullptr;
+    if (node != nullptr) {
+        if (const auto id = base::NodeId::from_bytes(node->node_id())) standing.nodes[*id] = *node;
+    }
+    if (command.has_remove_node()) {
+        const auto id = base::NodeId::from_bytes(command.remove_node().node_id());
+        if (id) standing.nodes.erase(*id);
+    }
+}
+
+Task<Result<Standing>> read_standing(GroupFiles* files) {
+    Standing standing;
+    standing.members = files->members;
+    CO_TRY_ASSIGN(const auto nodes, View(files->store->snapshot()).nodes());
+    for (const proto::Node& node : nodes) {
+        if (const auto id = base::NodeId::from_bytes(node.node_id())) standing.nodes[*id] = node;
+    }
+    standing.stamp_ms = files->state.stamp_ms();
+    standing.last = {{files->state.index()}, {files->state.term()}, 0};
+    if (files->place.is_installed) co_return standing;  // the log is of no use any more
+    standing.last = {files->log->last_index(), files->log->last_term(), 0};
+    const base::LogIndex from{files->state.index() + 1};
+    auto visit = [&standing](const Entry& entry) -> Result<void> {
+        note(standing, entry);
+        return {};
+    };
+    auto read = co_await files->log->read(from, {standing.last.index.value + 1}, std::move(visit));
+    CO_TRY(read);
+    co_return standing;
+}
+
+// It is committed by this node alone.
+Task<Result<void>> append_verdict(GroupFiles* files, base::NodeId self, proto::Recovery recovery) {
+    const std::uint64_t has = std::max(files->state.index(), files->log->last_index().value);
+    if (files->damage || has < recovery.state_index()) {
+        co_return fail(Code::kCorrupt, "`hamster recover` was interrupted: run it again");
+    }
+    auto standing = co_await read_standing(files);
+    CO_TRY(standing);
+    recovery.set_node(standing->nodes[self].name());
+    auto term = co_await files->log->begin_term(self);
+    CO_TRY(term);
+    proto::Membership verdict = raft::to_proto(raft::Members{{self}, {}});
+    *verdict.mutable_recovery() = std::move(recovery);
+    auto appended = co_await files->log->append(Entry::CONFIGURATION, verdict.SerializeAsString());
+    CO_TRY(appended);
+    co_return Result<void>{};
+}
+
+Result<void> note_row(const proto::SnapshotPart::Row& row, base::ClusterId cluster,
+                      NodeRows* nodes) {
+    proto::ClusterInfo info;
+    const bool is_cluster = row.key() == system_row("cluster") && info.ParseFromString(row.value());
+    if (is_cluster && !cluster.is_zero() && info.cluster_id() != cluster.view()) {
+        return fail(Code::kInvalid,
+                    "the metadata belongs to another cluster than this data directory");
+    }
+    proto::Node node;
+    if (row.key().starts_with(table_prefix(Table::kNode)) && node.ParseFromString(row.value())) {
+        if (const auto id = base::NodeId::from_bytes(node.node_id())) (*nodes)[*id] = node;
+    }
+    return {};
+}
+
+}  // namespace
+
+Task<Result<Standing>> inspect_group(runtime::World* control, std::string dir, GroupOptions options,
+                                     base::Metrics* metrics) {
+    auto opened = co_await open_files(control, dir, options, metrics);
+    CO_TRY_ASSIGN(GroupFiles files, opened);
+    auto standing = co_await read_standing(&files);
+    co_await files.log->stop();
+    auto in_doubt = co_await is_noted_in_doubt(&control->disk, dir);
+    CO_TRY(in_doubt);
+    if (standing) standing->is_in_doubt = *in_doubt;
+    co_return standing;
+}
+
+Task<Result<NodeRows>> nodes_in_checkpoint(runtime::Disk* disk, std::string path,
+                                           base::ClusterId cluster) {
+    auto opened = co_await CheckpointReader::open(disk, std::move(path));
+    CO_TRY_ASSIGN(const std::unique_ptr<CheckpointReader> reader, opened);
+    NodeRows nodes;
+    for (bool is_last = false; !is_last;) {
+        auto part = co_await reader->next();
+        CO_TRY(part);
+        for (const proto::SnapshotPart::Row& row : part->rows()) {
+            CO_TRY(note_row(row, cluster, &nodes));
+        }
+        is_last = part->is_last();
+    }
+    co_return nodes;
+}
+
+Task<Result<void>> write_verdict(runtime::World* control, std::string dir, PastState state,
+                                 std::uint64_t newest_ms) {
+    auto noted = co_await note_rescue(&control->disk, dir, state.stamp_ms);
+    CO_TRY(noted);
+    proto::Recovery recovery;
+    recovery.set_id(control->random.next());
+    recovery.set_at_ms(std::max({control->clock.unix_ms(), state.stamp_ms, newest_ms}));
+    recovery.set_state_ms(state.stamp_ms);
+    recovery.set_state_index(state.index.value);
+    recovery.set_source(state.source);
+    auto written = co_await runtime::write_file(&control->disk, dir + std::string(kVerdictFile),
+                                                base::with_sum(recovery.SerializeAsString()));
+    co_return written;
+}
+
+Task<Result<std::optional<proto::Recovery>>> read_verdict(runtime::Disk* disk, std::string dir) {
+    const std::string path = dir + std::string(kVerdictFile);
+    auto text = co_await runtime::read_file(disk, path, kMaxVerdictBytes);
+    if (!text && text.error().code == Code::kNotFound) co_return std::nullopt;
+    CO_TRY(text);
+    const auto content = base::without_sum(*text);
+    proto::Recovery recovery;
+    if (content && recovery.ParseFromString(*content)) co_return std::optional(recovery);
+    co_return fail(Code::kCorrupt, path + " is damaged: run `hamster recover` again");
+}
+
+Task<Result<GroupFiles>> heed_verdict(runtime::World* control, std::string dir,
+                                      GroupOptions options, base::Metrics* metrics,
+                                      GroupFiles files) {
+    auto verdict = co_await read_verdict(&control->disk, dir);
+    if (verdict && !*verdict) co_return files;
+    const base::NodeId self = options.self.is_zero() ? files.log->vote().voted_for : options.self;
+    Result<void> appended;
+    if (verdict) {
+        appended = co_await append_verdict(&files, self, std::move(**verdict));
+    } else {
+        appended = std::unexpected(verdict.error());
+    }
+    co_await files.log->stop();
+    CO_TRY(appended);
+    files.log.reset();  // consensus goes by what a log had when it was opened
+    auto opened = co_await open_log(control, dir, options, metrics, std::move(files));
+    co_return opened;
+}
+
+Task<Result<void>> forget_verdict(runtime::Disk* disk, std::string dir) {
+    auto removed = co_await disk->remove(dir + std::string(kVerdictFile));
+    CO_TRY(removed);
+    auto synced = co_await disk->sync_dir(dir);
+    co_return synced;
+}
+
+}  // namespace hamster::meta

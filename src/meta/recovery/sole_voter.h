@@ -1,0 +1,57 @@
+// The last resort when most voters are lost, or their metadata: a replica that is not running
+// becomes the only voter of its group, and all other members are awaited (docs/adr/0029).
+//
+// The decision is a file, the verdict. A start that finds it appends it to the log.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "meta/group.h"
+#include "meta/replica/group_files.h"
+#include "raft/core.h"
+
+namespace hamster::meta {
+
+using NodeRows = std::map<base::NodeId, proto::Node>;
+
+// What a replica that is not running knows, store and log together.
+struct Standing {
+    raft::Members members;
+    NodeRows nodes;
+    raft::Tail last;
+    std::uint64_t stamp_ms = 0;  // cluster time of its last command
+    bool is_in_doubt = false;    // the others had other rows than this replica
+};
+
+// Changes nothing that opening the group would not. Errors as open_group()'s.
+runtime::Task<Result<Standing>> inspect_group(runtime::World* control, std::string dir,
+                                              GroupOptions options, base::Metrics* metrics);
+// The members as a checkpoint has them. kInvalid: it is of another cluster.
+runtime::Task<Result<NodeRows>> nodes_in_checkpoint(runtime::Disk* disk, std::string path,
+                                                    base::ClusterId cluster);
+
+// What a recovery goes on from.
+struct PastState {
+    proto::Recovery::Source source = proto::Recovery::STORE;
+    base::LogIndex index;
+    std::uint64_t stamp_ms = 0;
+};
+// From its next start on, this replica votes alone, and shards that `state` does not know are kept.
+// Durable when it returns. `newest_ms`: the latest cluster time that any node is known to have
+// seen.
+runtime::Task<Result<void>> write_verdict(runtime::World* control, std::string dir, PastState state,
+                                          std::uint64_t newest_ms);
+// nullopt: there is none.
+runtime::Task<Result<std::optional<proto::Recovery>>> read_verdict(runtime::Disk* disk,
+                                                                   std::string dir);
+// For open_group(), before the log is used. Nothing happens without a verdict.
+runtime::Task<Result<GroupFiles>> heed_verdict(runtime::World* control, std::string dir,
+                                               GroupOptions options, base::Metrics* metrics,
+                                               GroupFiles files);
+// Once it is applied, and before any other node is heard.
+runtime::Task<Result<void>> forget_verdict(runtime::Disk* disk, std::string dir);
+
+}  // namespace hamster::meta

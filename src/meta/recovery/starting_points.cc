@@ -1,0 +1,154 @@
+#include "meta/recovery/starting_points.h"
+
+#include <utility>
+
+#include "base/log.h"
+#include "meta/apply/apply.h"
+#include "meta/recovery/checkpoints.h"
+#include "meta/replica/group_files.h"
+
+namespace hamster::meta {
+
+using runtime::Task;
+
+namespace {
+
+Result<void> check_belongs(const kv::Store& store, const GroupOptions& options) {
+    TRY(check_level(store, options.level));
+    const auto info = View(store.snapshot()).cluster();
+    if (options.cluster.is_zero() || !info || info->cluster_id() == options.cluster.view()) {
+        return {};
+    }
+    return fail(Code::kInvalid, "the metadata belongs to another cluster than this data directory");
+}
+
+// Answers the name of the new store.
+Task<Result<std::string>> store_checkpoint(runtime::World* control, std::string dir,
+                                           GroupOptions options, Origin origin) {
+    auto opened = co_await CheckpointReader::open(origin.disk, origin.path);
+    CO_TRY_ASSIGN(const std::unique_ptr<CheckpointReader> reader, opened);
+    proto::SnapshotPart first;
+    first.set_index(origin.at.index.value);
+    first.set_term(origin.at.term.value);
+    first.set_chain(origin.at.chain);
+    *first.mutable_members() = reader->info().members;
+    auto begun = co_await IncomingSnapshot::begin(control, dir, options.store, std::move(first));
+    CO_TRY_ASSIGN(const std::unique_ptr<IncomingSnapshot> incoming, begun);
+    while (!incoming->is_complete()) {
+        auto part = co_await reader->next();
+        CO_TRY(part);
+        const std::uint64_t rows =
+            part->rows_before() + static_cast<std::uint64_t>(part->rows_size());
+        auto taken = co_await incoming->take(std::move(*part));
+        CO_TRY(taken);
+        if (taken->rows() != rows) co_return fail(Code::kCorrupt, "a checkpoint lacks rows");
+    }
+    auto finished = co_await incoming->finish();
+    CO_TRY(finished);
+    CO_TRY(check_belongs(incoming->store(), options));
+    co_return incoming->name();
+}
+
+Task<Result<std::string>> make_empty_store(runtime::World* control, std::string dir,
+                                           GroupOptions options) {
+    auto name = co_await free_store_name(&control->disk, dir);
+    CO_TRY(name);
+    auto store = co_await kv::open(control, dir + "/" + *name, options.store);
+    CO_TRY(store);
+    auto flushed = co_await (*store)->flush();
+    CO_TRY(flushed);
+    co_return *name;
+}
+
+// The new one is in use already: what goes wrong here costs only a look at what went wrong before.
+Task<void> keep_damaged(runtime::Disk* disk, std::string dir, std::string store) {
+    const std::string kept = dir + "/" + std::string(kDamagedStore);
+    co_await remove_with_files(disk, kept);
+    auto renamed = co_await disk->rename(dir + "/" + store, kept);
+    if (!renamed && renamed.error().code != Code::kNotFound) {
+        LOG_WARN("meta", "the damaged store is not kept: {}", renamed.error().context);
+    }
+    auto synced = co_await disk->sync_dir(dir);
+    (void)synced;
+}
+
+}  // namespace
+
+Task<Result<Origin>> examine_store(runtime::World* control, std::string dir, GroupOptions options) {
+    auto place = co_await read_store_dir(&control->disk, dir);
+    CO_TRY(place);
+    const std::string path = dir + "/" + place->store;
+    auto files = co_await control->disk.list(path);  // opening would make one that is lost
+    if (!files && files.error().code == Code::kNotFound) {
+        co_return fail(Code::kCorrupt, fmt::format("the metadata store {}/ is missing", path));
+    }
+    CO_TRY(files);
+    auto opened = co_await kv::open(control, path, options.store);
+    CO_TRY_ASSIGN(const std::unique_ptr<kv::Store> store, opened);
+    auto verified = co_await store->verify();
+    CO_TRY(verified);
+    CO_TRY(check_belongs(*store, options));
+    CO_TRY_ASSIGN(const proto::Applied state, applied(*store));
+    Origin origin;
+    CO_TRY_ASSIGN(origin.members, members_in(*store, options));
+    if (state.index() == 0) co_return origin;
+    origin.kind = Origin::Kind::kStore;
+    origin.at = {{state.index()}, {state.term()}, state.chain()};
+    origin.stamp_ms = state.stamp_ms();
+    co_return origin;
+}
+
+Task<Result<Origin>> examine_checkpoint(runtime::World* control, runtime::Disk* disk,
+                                        std::string path) {
+    auto verified = co_await verify_checkpoint(control, disk, path);
+    CO_TRY_ASSIGN(const CheckpointInfo info, verified);
+    Origin origin;
+    origin.kind = Origin::Kind::kCheckpoint;
+    origin.at = info.at;
+    CO_TRY_ASSIGN(origin.members, raft::members_from(info.members));
+    origin.stamp_ms = info.stamp_ms;
+    origin.disk = disk;
+    origin.path = std::move(path);
+    co_return origin;
+}
+
+Task<std::vector<Origin>> spare_origins(runtime::World* control, GroupOptions options) {
+    std::vector<Origin> origins;
+    auto found = co_await list_checkpoints(&control->disk, std::string(options.checkpoints.dir));
+    if (!found) LOG_WARN("meta", "the checkpoints: {}", found.error().context);
+    if (found) {
+        for (const Checkpoint& checkpoint : *found) {
+            auto examined = co_await examine_checkpoint(control, &control->disk, checkpoint.path);
+            if (!examined) LOG_WARN("meta", "{}", examined.error().context);
+            if (examined) origins.push_back(std::move(*examined));
+        }
+    }
+    Origin nothing;
+    if (!options.is_newcomer) nothing.members.voters.insert(options.self);
+    origins.push_back(std::move(nothing));
+    co_return origins;
+}
+
+Task<Result<std::string>> make_store(runtime::World* control, std::string dir, GroupOptions options,
+                                     Origin origin) {
+    runtime::Disk* const disk = &control->disk;
+    auto place = co_await read_store_dir(disk, dir);  // else nobody knows which one is in use
+    if (place) co_await remove_other_stores(disk, dir, place->store, "");
+    auto task = origin.kind == Origin::Kind::kCheckpoint
+                    ? store_checkpoint(control, dir, options, std::move(origin))
+                    : make_empty_store(control, dir, options);
+    auto made = co_await std::move(task);
+    if (!made && place) co_await remove_other_stores(disk, dir, place->store, "");
+    co_return made;
+}
+
+Task<Result<void>> use_store(runtime::Disk* disk, std::string dir, StoreDir place) {
+    auto before = co_await read_store_dir(disk, dir);
+    auto placed = co_await write_store_dir(disk, dir, place);
+    CO_TRY(placed);
+    const bool is_other = before && before->store != place.store;
+    if (is_other) co_await keep_damaged(disk, dir, before->store);
+    co_return Result<void>{};
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,21 @@
+#include "meta/replica/sealed_proposal.h"
+
+#include <utility>
+
+namespace hamster::meta {
+
+using runtime::Task;
+
+Task<Result<proto::Answer>> propose_sealed(Group* group, std::function<proto::Command()> make) {
+    constexpr int kTries = 5;  // one more than once is needed only if secrets change at once
+    for (int i = 0; i < kTries; ++i) {
+        auto answer = co_await group->propose(make());
+        const bool is_late = answer && answer->status() == proto::Answer::SECRET_CHANGED;
+        if (!is_late) co_return answer;
+        const auto seen = co_await group->view();  // from here on this node knows the new one, too
+        CO_TRY(seen);
+    }
+    co_return fail(Code::kUnavailable, "another cluster secret is coming into use: try again");
+}
+
+}  // namespace hamster::meta

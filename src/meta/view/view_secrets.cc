@@ -1,0 +1,72 @@
+// The cluster secret: which one seals what is new, and what is still sealed under the one before.
+#include <algorithm>
+
+#include "crypto/sealed_for.h"
+#include "meta/schema/limits.h"
+#include "meta/view/view.h"
+#include "meta/view/view_rows.h"
+
+namespace hamster::meta {
+
+namespace {
+
+using OldSecrets = std::vector<View::OldSecret>;
+
+// Fewer than a command may have: those of one more row fit in.
+constexpr std::size_t kEnoughSecrets = kMaxResealed - kMaxMasterVersions;
+
+// What cannot be read is left out, as it is when the command is applied.
+template <class Message>
+Message read_secret_row(std::string_view value) {
+    Message message;
+    if (!message.ParseFromArray(value.data(), static_cast<int>(value.size()))) message.Clear();
+    return message;
+}
+
+void add_old(Table table, std::string_view value, std::uint32_t secret, OldSecrets* out) {
+    if (table == Table::kCredential) {
+        const auto one = read_secret_row<proto::Credential>(value);
+        if (one.secret() == secret || one.sealed_secret().empty()) return;
+        out->push_back(
+            {one.sealed_secret(), crypto::for_credential(one.access_key_id(), one.user_id())});
+        return;
+    }
+    const auto key = read_secret_row<proto::MasterKey>(value);
+    for (const auto& version : key.versions()) {
+        if (version.secret() == secret || !version.outside().empty()) continue;
+        out->push_back({version.sealed(), crypto::for_master_key(key.name(), version.number())});
+    }
+}
+
+}  // namespace
+
+Result<proto::ClusterSecret> View::cluster_secret() const {
+    TRY_ASSIGN(auto secret, load<proto::ClusterSecret>(*snapshot_, system_row("secret")));
+    return secret ? *std::move(secret) : proto::ClusterSecret{};
+}
+
+Result<std::optional<proto::Rotation>> View::rotation() const {
+    return load<proto::Rotation>(*snapshot_, system_row("rotation"));
+}
+
+Result<OldSecrets> View::old_secrets(const proto::Rotation& rotation) const {
+    TRY_ASSIGN(const proto::ClusterSecret secret, cluster_secret());
+    OldSecrets out;
+    std::size_t rows = 0;
+    for (const Table table : {Table::kMasterKey, Table::kCredential}) {
+        const std::string all = table_prefix(table);
+        const auto it = snapshot_->iterate_below(after_prefix(all));
+        for (it->seek(std::max(all, rotation.resealed_to() + '\0')); it->valid(); it->next()) {
+            if (out.size() >= kEnoughSecrets || ++rows > kMaxResealedRows) return out;
+            add_old(table, it->value(), secret.number(), &out);
+        }
+        TRY(it->status());
+    }
+    TRY_ASSIGN(const auto trust, this->trust());
+    if (!trust || trust->secret() == secret.number()) return out;
+    TRY_ASSIGN(const proto::ClusterInfo info, cluster());
+    out.push_back({trust->sealed_ca_key(), crypto::for_ca_key(info.cluster_id())});
+    return out;
+}
+
+}  // namespace hamster::meta

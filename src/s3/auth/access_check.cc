@@ -1,0 +1,39 @@
+#include "s3/auth/access_check.h"
+
+#include "s3/auth/built_in_policies.h"
+#include "s3/auth/stored_acls.h"
+
+namespace hamster::s3 {
+
+void AccessCheck::ask(std::string_view permission, std::string_view resource) {
+    const bool is_kept = rules_.is_owner && is_about_policy(permission);
+    asked_ = {.who = who_->caller(),
+              .action = permission,
+              .resource = resource,
+              .facts = facts_,
+              .identity_policies = who_->of_identity.all(),
+              .session_policies = who_->of_session.all(),
+              .key_policies = who_->of_key.all(),
+              .resource_policy = is_kept ? nullptr : rules_.policy};
+    decision_ = access::judge(asked_);
+}
+
+bool AccessCheck::denies(std::string_view permission, std::string_view resource) {
+    ask(permission, resource);
+    return !decision_.allowed && decision_.statement >= 0;
+}
+
+bool AccessCheck::allows(std::string_view permission, std::string_view resource) {
+    ask(permission, resource);
+    if (decision_.by != access::Decision::By::kNobody) return decision_.allowed;
+    const bool is_granted = who_->has_all || rules_.is_owner ||
+                            (rules_.acls != nullptr && rules_.acls->allow(permission));
+    if (!is_granted) return false;
+    // That counts like a policy of the caller: a session may still be narrower.
+    static const access::Attached granted{&allow_all(), "ownbuckets"};
+    asked_.identity_policies = {&granted, 1};
+    decision_ = access::judge(asked_);
+    return decision_.allowed;
+}
+
+}  // namespace hamster::s3

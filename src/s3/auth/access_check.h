@@ -1,0 +1,49 @@
+// One caller before the rules of one resource. Requests and `hamster policy test` are both judged
+// here, so that they cannot differ.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "access/evaluate.h"
+#include "s3/auth/rights.h"
+
+namespace hamster::s3 {
+
+class StoredAcls;
+
+// Owners keep the policy of their bucket in reach, so that nobody is locked out for good.
+// https://docs.aws.amazon.com/AmazonS3/latest/API/API_PutBucketPolicy.html
+inline bool is_about_policy(std::string_view permission) {
+    return permission.ends_with("BucketPolicy");
+}
+
+class AccessCheck {
+  public:
+    // Everything outlives it. What is null allows nothing.
+    struct Rules {
+        const access::Policy* policy = nullptr;  // of the bucket, or the trust policy of the role
+        const StoredAcls* acls = nullptr;
+        bool is_owner = false;
+    };
+    AccessCheck(const Rights* who, const access::Facts* facts, Rules rules)
+        : who_(who), facts_(facts), rules_(rules) {}
+
+    // Both texts must be there as long as reason() may be asked.
+    [[nodiscard]] bool allows(std::string_view permission, std::string_view resource);
+    // Whether a statement with Deny applies. It does not matter whether anything allows it.
+    [[nodiscard]] bool denies(std::string_view permission, std::string_view resource);
+    // Of the last answer, in a sentence.
+    [[nodiscard]] std::string reason() const { return access::explain(asked_, decision_); }
+
+  private:
+    void ask(std::string_view permission, std::string_view resource);
+
+    const Rights* who_;
+    const access::Facts* facts_;
+    Rules rules_;
+    access::Question asked_;
+    access::Decision decision_;
+};
+
+}  // namespace hamster::s3

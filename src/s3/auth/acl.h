@@ -1,0 +1,23 @@
+// Access control lists as rules: whom they let do what. They count only in buckets whose ownership
+// controls say so.
+// https://docs.aws.amazon.com/AmazonS3/latest/userguide/acl-overview.html
+#pragma once
+
+#include <string_view>
+
+#include "proto/records.pb.h"
+#include "s3/front/request.h"
+
+namespace hamster::s3 {
+
+// The one that an ACL must grant for `permission`, as policies call it. NOTHING: no ACL gives it.
+proto::Acl::Permission needed_in_bucket_acl(std::string_view permission);
+proto::Acl::Permission needed_in_object_acl(std::string_view permission);
+
+// `ignores_public`: grants to everybody and to all who sign do not count.
+bool grants(const proto::Acl& acl, const Identity& who, proto::Acl::Permission needed,
+            bool ignores_public);
+
+bool is_public(const proto::Acl& acl);
+
+}  // namespace hamster::s3

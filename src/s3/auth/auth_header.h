@@ -1,0 +1,49 @@
+// Takes apart where a signature is written: the Authorization header, or the query of a presigned
+// URL. Pure; nothing is verified here.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "s3/auth/sigv4.h"
+#include "s3/front/request.h"
+#include "s3/wire/error.h"
+
+namespace hamster::s3 {
+
+// One SigV4 signature and what it claims.
+struct Claim {
+    std::string access_key_id;
+    Scope scope;
+    std::vector<std::string> signed_headers;  // sorted, unique, lower case
+    std::string signature;                    // 64 hex digits
+    std::string amz_date;                     // presigned and forms: X-Amz-Date; else filled later
+    std::uint64_t expires_seconds = 0;        // presigned only
+    bool presigned = false;
+};
+
+// yyyymmddThhmmssZ: URLs and forms sign their date as it stands, so it has this one form.
+bool is_amz_date(std::string_view text);
+
+// access-key/yyyymmdd/region/service/aws4_request. The code of the error is the caller's to choose.
+bool parse_credential(std::string_view text, Claim& claim);
+
+// InvalidRequest for other algorithms, AuthorizationHeaderMalformed for a broken V4.
+S3Result<Claim> parse_authorization(std::string_view value);
+// AuthorizationQueryParametersError.
+S3Result<Claim> parse_presigned(const RequestHead& head);
+
+// True when the query carries any SigV4 parameter.
+bool is_presigned(const RequestHead& head);
+// True for the parameters of the signature itself.
+bool is_signature_param(std::string_view name);
+// True for x-amz- and anything behind it, in any case.
+bool is_amz_param(std::string_view name);
+
+inline constexpr std::size_t kMaxAccessKeyBytes = 128;  // IAM
+inline constexpr std::size_t kMaxRegionBytes = 256;     // the cache of signing keys keeps regions
+inline constexpr std::uint64_t kMaxPresignSeconds = 604'800;  // 7 days: S3
+
+}  // namespace hamster::s3

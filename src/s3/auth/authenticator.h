@@ -1,0 +1,102 @@
+// The one authenticator: turns a parsed head into a VerifiedRequest, or refuses it. Every way to
+// sign (header, presigned URL, POST form; version 4 or 2) ends here, and nothing else can make a
+// VerifiedRequest.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "runtime/world.h"
+#include "s3/auth/auth_header.h"
+#include "s3/auth/payload.h"
+#include "s3/auth/signature_checks.h"
+#include "s3/auth/sigv4.h"
+#include "s3/front/address.h"
+#include "s3/front/context.h"
+#include "s3/front/query.h"
+#include "s3/front/request.h"
+#include "s3/wire/error.h"
+#include "s3/wire/form_fields.h"
+
+namespace hamster::s3 {
+
+struct Credential {
+    std::string secret;
+    Identity identity;
+    std::string token = {};  // that must come with a temporary key
+    bool has_ended = false;  // a temporary key; all else is empty
+};
+
+// Where access keys are looked up. Used on the loop of its authenticator.
+class CredentialSource {
+  public:
+    virtual ~CredentialSource() = default;
+    // nullopt: no such key, or its user is disabled.
+    virtual runtime::Task<Result<std::optional<Credential>>> find(std::string access_key_id) = 0;
+};
+
+struct Authenticated {
+    VerifiedRequest request;
+    PayloadPlan payload;
+};
+
+struct AuthenticatedForm {
+    VerifiedRequest request;  // fields appear as headers, so PutObject's code reads them
+    std::uint64_t min_bytes = 0;
+    std::uint64_t max_bytes = UINT64_MAX;
+};
+
+// One per I/O loop.
+class Authenticator {
+  public:
+    Authenticator(runtime::World* world, const Settings* settings, CredentialSource* credentials)
+        : world_(world), settings_(settings), credentials_(credentials) {}
+
+    // Signature, route and headers, in this order. `address` is what parse_address() made of the
+    // head.
+    runtime::Task<S3Result<Authenticated>> verify(RequestHead head, Address address,
+                                                  std::string request_id);
+    // A form upload: signature and policy over `fields`; the file has not been read. The head must
+    // have no other authentication.
+    runtime::Task<S3Result<AuthenticatedForm>> verify_form(RequestHead head, Address address,
+                                                           FormFields fields, std::string file_name,
+                                                           std::string request_id);
+    // A request to IAM or STS, whose whole body has been read.
+    runtime::Task<S3Result<VerifiedQuery>> verify_query(RequestHead head, std::string body,
+                                                        std::string request_id);
+
+  private:
+    using Token = std::optional<std::string_view>;  // x-amz-security-token; it outlives the task
+    // Who signed, and how the payload is to be verified.
+    struct Proof {
+        Identity identity;
+        std::string payload_line;
+        ChunkSeed seed;  // version 4 only
+        bool presigned = false;
+        std::optional<std::uint64_t> signed_ms = {};
+    };
+    static S3Result<Proof> prove_nothing(const RequestHead& head);
+    // `query_body`: of a request to IAM or STS.
+    runtime::Task<S3Result<Proof>> prove_v4(RequestHead* head,
+                                            const std::string* query_body = nullptr);
+    runtime::Task<S3Result<Proof>> prove_v2(RequestHead* head, const Address* address);
+    runtime::Task<S3Result<Identity>> prove_form(const FormClaim* claim, std::string policy,
+                                                 Token token);
+    // An unknown key has an empty secret and nobody's identity: it is judged like any other, so
+    // that timing tells no more than the answer does.
+    struct Signer {
+        std::optional<Identity> identity;
+        std::string secret;
+    };
+    runtime::Task<S3Result<Signer>> signer_of(std::string access_key_id, Token token);
+
+    runtime::World* world_;
+    const Settings* settings_;
+    CredentialSource* credentials_;
+    SigningKeyCache keys_;
+};
+
+}  // namespace hamster::s3

@@ -1,0 +1,235 @@
+#include "s3/auth/authorize.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "base/log.h"
+#include "base/planted.h"
+#include "s3/auth/permission.h"
+#include "s3/auth/principals.h"
+#include "s3/auth/stored_acls.h"
+
+namespace hamster::s3 {
+
+namespace {
+
+std::string resource_of(std::string_view bucket, std::string_view key) {
+    constexpr std::string_view kStart = "arn:aws:s3:::";
+    std::string out;
+    out.reserve(kStart.size() + bucket.size() + 1 + key.size());
+    out.append(kStart).append(bucket);
+    if (!key.empty()) out.append("/").append(key);
+    return out;
+}
+
+std::unexpected<S3Error> deny(const Context& context, std::string_view request_id,
+                              std::string_view reason) {
+    // Who asks does not learn why; who runs the node can.
+    if (context.settings->access_log) LOG_INFO("access", "{} denied: {}", request_id, reason);
+    return refuse(ErrorCode::kAccessDenied);
+}
+
+RequestFacts::About facts_about(const Context& context, const RequestHead& head,
+                                const Rights& who) {
+    return {.head = &head,
+            .who = &who,
+            .settings = context.settings,
+            .now_ms = context.world->clock.unix_ms()};
+}
+
+// `bucket`: null if the question is about none that exists.
+bool allows_all_of(AccessCheck& hearing, const VerifiedRequest& request, const Question& question,
+                   const proto::Bucket* bucket, std::string_view resource) {
+    const bool names_version = question.version.has_value();
+    if (!hearing.allows(permission_of(question.action, names_version), resource)) return false;
+    const std::string_view other = bucket == nullptr ? "" : other_name_of(question, *bucket);
+    if (!other.empty() && hearing.denies(other, resource)) return false;
+    if (base::planted(base::Bug::kBypassUnpermitted)) return true;
+    return std::ranges::all_of(
+        more_permissions(request, question, bucket),
+        [&](std::string_view more) { return hearing.allows(more, resource); });
+}
+
+// Whatever policies and ACLs say, as in AWS.
+S3Result<> check_anonymous(const Identity& who, Action action) {
+    if (!who.is_anonymous()) return {};
+    if (action == Action::kCreateMultipartUpload) {
+        return refuse(ErrorCode::kAccessDenied,
+                      "Anonymous users cannot initiate multipart uploads. Please authenticate.");
+    }
+    if (action == Action::kCopyObject || action == Action::kUploadPartCopy) {
+        return refuse(ErrorCode::kAccessDenied,
+                      "Anonymous users cannot copy objects. Please authenticate.");
+    }
+    return {};
+}
+
+// The answer to If-Match tells whether the object has that ETag: this is a way to read it.
+bool compares_etag(const RequestFacts& facts, Action action) {
+    if (action != Action::kDeleteObject && !commits_object(action)) return false;
+    const auto etag = facts.find("s3:if-match");
+    return !etag.empty() && etag.front() != "*";
+}
+
+}  // namespace
+
+base::UserId owner_of(const proto::Bucket& bucket) {
+    return base::UserId::from_bytes(bucket.owner()).value_or(base::UserId{});
+}
+
+S3Result<proto::PublicAccess> public_access_of(const meta::View& view,
+                                               const base::BucketId& bucket) {
+    const auto setting = view.setting(bucket, proto::BucketSetting::kPublicAccess);
+    if (!setting) return std::unexpected(from_error(setting.error()));
+    const auto cluster = view.settings();
+    if (!cluster) return std::unexpected(from_error(cluster.error()));
+    if (*setting && !cluster->blocks_public_access()) return (*setting)->public_access();
+    proto::PublicAccess all;
+    all.set_blocks_acls(true);
+    all.set_ignores_acls(true);
+    all.set_blocks_policy(true);
+    all.set_restricts_bucket(true);
+    return all;
+}
+
+S3Result<const Identity*> confirm_key(Context* context, const meta::View& view,
+                                      const Identity& signer, Identity* fresh) {
+    const bool is_current = signer.rights == nullptr || context->generation == nullptr ||
+                            context->generation->load() == signer.generation;
+    if (is_current || base::planted(base::Bug::kRevokedKeyKept)) return &signer;
+    const auto key = view.credential(signer.access_key_id);
+    if (!key) return std::unexpected(from_error(key.error()));
+    if (!*key) return refuse(ErrorCode::kInvalidAccessKeyId);
+    auto found = identity_of_key(&context->policies, view, **key);
+    if (!found) return std::unexpected(from_error(found.error()));
+    if (!*found) return refuse(ErrorCode::kInvalidAccessKeyId);
+    *fresh = std::move(**found);
+    return fresh;
+}
+
+S3Result<BucketRules> rules_of(PolicyCache* cache, const meta::View& view,
+                               const proto::Bucket& bucket, const Identity& who) {
+    BucketRules rules;
+    rules.is_owner = rights_of(who).has_own_buckets && bucket.owner() == who.user.view();
+    if (!bucket.has_policy() && !bucket.has_acls()) return rules;
+    const auto id = base::BucketId::from_bytes(bucket.bucket_id());
+    if (!id) return refuse(ErrorCode::kInternalError);
+    if (bucket.has_policy()) {
+        const auto setting = view.setting(*id, proto::BucketSetting::kPolicy);
+        if (!setting) return std::unexpected(from_error(setting.error()));
+        if (*setting)
+            rules.policy =
+                cache->find((*setting)->policy().document(), access::PolicyKind::kBucket);
+        // What cannot be evaluated is denied.
+        if (rules.policy == nullptr) rules.refusal = "the policy of the bucket cannot be read";
+    }
+    const bool is_public = rules.policy && rules.policy->is_public && who.is_anonymous();
+    if (!is_public && (!bucket.has_acls() || rules.is_owner)) return rules;
+    TRY_ASSIGN(const proto::PublicAccess blocked, public_access_of(view, *id));
+    rules.ignores_public_acls = blocked.ignores_acls();
+    if (is_public && blocked.restricts_bucket())
+        rules.refusal = "Block Public Access restricts the bucket";
+    return rules;
+}
+
+S3Result<> authorize_query(Context* context, const VerifiedQuery& query, const Rights& who,
+                           const QueryQuestion& question) {
+    RequestFacts::About about = facts_about(*context, query.head(), who);
+    about.given = &question.facts;
+    const RequestFacts facts(about);
+    AccessCheck hearing(&who, &facts, {.policy = question.trust});
+    if (hearing.allows(question.permission, question.resource)) return {};
+    return deny(*context, query.request_id(), hearing.reason());
+}
+
+S3Result<bool> authorize_service(Context* context, const meta::View& view,
+                                 const VerifiedRequest& request, const SentFacts* sent) {
+    Identity fresh;
+    TRY_ASSIGN(const Identity* who, confirm_key(context, view, request.identity(), &fresh));
+    const Rights& rights = rights_of(*who);
+    RequestFacts::About about = facts_about(*context, request.head(), rights);
+    const Question question{.action = request.action(), .bucket = request.bucket(), .sent = sent};
+    about.request = &request;
+    about.question = &question;
+    const RequestFacts facts(about);
+    const std::string resource = resource_of(question.bucket.empty() ? "*" : question.bucket, "");
+    AccessCheck by_policies(&rights, &facts, {});
+    if (allows_all_of(by_policies, request, question, nullptr, resource)) return true;
+    AccessCheck as_owner(&rights, &facts, {.is_owner = rights.has_own_buckets});
+    if (allows_all_of(as_owner, request, question, nullptr, resource)) return false;
+    return deny(*context, request.request_id(), as_owner.reason());
+}
+
+S3Result<> authorize_key(Context* context, const meta::View& view, const VerifiedRequest& request,
+                         const KeyQuestion& question) {
+    Identity fresh;
+    TRY_ASSIGN(const Identity* who, confirm_key(context, view, request.identity(), &fresh));
+    const Rights& rights = rights_of(*who);
+    if (!rights.has_policies()) return {};
+    RequestFacts::About about = facts_about(*context, request.head(), rights);
+    // In AWS it is S3 that asks KMS, in the name of the caller.
+    const SentFacts given{
+        {"aws:viaawsservice", "true"},
+        {"kms:viaservice", "s3." + about.settings->region + ".amazonaws.com"},
+        {"kms:calleraccount", std::string(kAccount)},
+        {"kms:encryptioncontextkeys", "aws:s3:arn"},
+        {"kms:encryptioncontext:aws:s3:arn", resource_of(question.bucket, question.key)}};
+    about.given = &given;
+    const RequestFacts facts(about);
+    AccessCheck hearing(&rights, &facts, {});
+    if (!hearing.denies(question.permission, question.key_arn)) return {};
+    return deny(*context, request.request_id(), hearing.reason());
+}
+
+S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
+                                  const VerifiedRequest& request, const Question& question) {
+    Identity fresh;
+    TRY_ASSIGN(const Identity* who, confirm_key(context, view, request.identity(), &fresh));
+    auto found = view.bucket(question.bucket);
+    if (!found) return std::unexpected(from_error(found.error()));
+    if (!*found) {
+        S3Error error{ErrorCode::kNoSuchBucket, {}, {}, {}};
+        error.details.emplace_back("BucketName", std::string(question.bucket));
+        return std::unexpected(std::move(error));
+    }
+    proto::Bucket bucket = std::move(**found);
+    TRY(check_anonymous(*who, question.action));
+    const Rights& rights = rights_of(*who);
+    TRY_ASSIGN(const BucketRules rules, rules_of(&context->policies, view, bucket, *who));
+    const bool owns = rights.has_all || rules.is_owner;
+    const bool has_policies = rights.has_policies() || bucket.has_policy();
+    if (owns && !has_policies) return bucket;
+    // Each key is a question of its own.
+    if (question.action == Action::kDeleteObjects) return bucket;
+    if (!has_policies && !bucket.has_acls()) {
+        return deny(*context, request.request_id(), "the bucket is somebody else's");
+    }
+    const bool mends = owns && is_about_policy(permission_of(question.action, false));
+    if (!rules.refusal.empty() && !mends)
+        return deny(*context, request.request_id(), rules.refusal);
+    if (question.is_early) return bucket;
+
+    RequestFacts::About about = facts_about(*context, request.head(), rights);
+    about.request = &request;
+    about.question = &question;
+    about.view = &view;
+    about.bucket = base::BucketId::from_bytes(bucket.bucket_id()).value_or(base::BucketId{});
+    const RequestFacts facts(about);
+    const StoredAcls acls({.view = &view,
+                           .request = &request,
+                           .question = &question,
+                           .bucket = about.bucket,
+                           .ignores_public = rules.ignores_public_acls});
+    AccessCheck hearing(&rights, &facts, rules.with(bucket.has_acls() ? &acls : nullptr));
+    const std::string resource = resource_of(question.bucket, question.key);
+    const bool allowed = allows_all_of(hearing, request, question, &bucket, resource);
+    if (facts.failure()) return std::unexpected(from_error(*facts.failure()));
+    if (!allowed && question.is_aside) return refuse(ErrorCode::kAccessDenied);
+    if (!allowed) return deny(*context, request.request_id(), hearing.reason());
+    if (!compares_etag(facts, question.action)) return bucket;
+    return authorize(context, view, request,
+                     {Action::kGetObject, question.bucket, question.key, question.version});
+}
+
+}  // namespace hamster::s3

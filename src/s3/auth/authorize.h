@@ -1,0 +1,76 @@
+// The one place that decides who may do what: what a policy allows, or an ACL, or what is the
+// caller's own; and nothing that a policy denies.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "meta/view/view.h"
+#include "s3/auth/access_check.h"
+#include "s3/auth/question.h"
+#include "s3/auth/request_facts.h"
+#include "s3/front/action.h"
+#include "s3/front/context.h"
+#include "s3/front/query.h"
+#include "s3/front/request.h"
+#include "s3/wire/error.h"
+
+namespace hamster::s3 {
+
+// Looks the bucket up: NoSuchBucket, AccessDenied.
+S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
+                                  const VerifiedRequest& request, const Question& question);
+
+// Of operations about no bucket that exists: ListBuckets and CreateBucket. Whether who asks sees
+// the buckets of others, too. `sent`: as in Question.
+S3Result<bool> authorize_service(Context* context, const meta::View& view,
+                                 const VerifiedRequest& request, const SentFacts* sent = nullptr);
+
+// A request uses a named key for an object.
+struct KeyQuestion {
+    std::string_view permission;  // kms:Decrypt, kms:GenerateDataKey
+    std::string key_arn;
+    std::string_view bucket;
+    std::string_view key;
+};
+// Only a Deny counts: a named key has no policy of its own, and everybody may use it.
+S3Result<> authorize_key(Context* context, const meta::View& view, const VerifiedRequest& request,
+                         const KeyQuestion& question);
+
+// Of IAM and STS.
+struct QueryQuestion {
+    std::string permission;
+    std::string resource;
+    SentFacts facts = {};
+    const access::Policy* trust = nullptr;  // of the role that is to be assumed
+};
+// `who`: from confirm_key(), or whom a token of a provider names. AccessDenied.
+S3Result<> authorize_query(Context* context, const VerifiedQuery& query, const Rights& who,
+                           const QueryQuestion& question);
+
+// A node knows keys from what it has applied, which may be behind. This is who signed according to
+// a linearizable view: `signer` itself, or `*fresh`. InvalidAccessKeyId.
+S3Result<const Identity*> confirm_key(Context* context, const meta::View& view,
+                                      const Identity& signer, Identity* fresh);
+
+// What a bucket says about a caller, ACLs aside.
+struct BucketRules {
+    std::shared_ptr<const ParsedPolicy> policy;
+    bool is_owner = false;
+    bool ignores_public_acls = false;
+    std::string_view refusal;  // not empty: nothing is allowed, for this reason
+    [[nodiscard]] AccessCheck::Rules with(const StoredAcls* acls) const {
+        return {policy ? &policy->policy : nullptr, acls, is_owner};
+    }
+};
+S3Result<BucketRules> rules_of(PolicyCache* cache, const meta::View& view,
+                               const proto::Bucket& bucket, const Identity& who);
+
+// What a bucket blocks of public access.
+S3Result<proto::PublicAccess> public_access_of(const meta::View& view,
+                                               const base::BucketId& bucket);
+
+// Zero (root) when the record names none.
+base::UserId owner_of(const proto::Bucket& bucket);
+
+}  // namespace hamster::s3

@@ -1,0 +1,26 @@
+// The managed policies that every cluster has, under the names that people know from MinIO and AWS.
+#pragma once
+
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "access/policy.h"
+#include "meta/view/view.h"
+
+namespace hamster::s3 {
+
+const std::vector<proto::Entity>& built_in_policies();
+bool is_built_in(const proto::Entity& entity);
+
+// A managed policy, built in or stored.
+Result<std::optional<proto::Entity>> policy_by_arn(const meta::View& view, std::string_view arn);
+// That of its default version; empty when it has none.
+std::string_view document_of(const proto::Entity& policy);
+
+// What the owner of a bucket may do with it.
+const access::Policy& allow_all();
+// In place of a policy that is missing or that nobody can read.
+const access::Policy& deny_all();
+
+}  // namespace hamster::s3

@@ -1,0 +1,124 @@
+#include "s3/auth/explain_access.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "access/actions.h"
+#include "s3/auth/authorize.h"
+#include "s3/auth/principals.h"
+
+namespace hamster::s3 {
+
+namespace {
+
+constexpr std::string_view kArn = "arn:aws:s3:::";
+
+// nullopt: the user is disabled.
+Result<std::optional<Identity>> identity_of_user(PolicyCache* cache, const meta::View& view,
+                                                 const std::string& name) {
+    if (name == "root") return Identity{{}, name, {}};
+    TRY_ASSIGN(const auto user, view.entity(proto::Entity::USER, name));
+    if (!user && name == "anonymous") return Identity::anonymous();
+    if (!user) return fail(Code::kNotFound, fmt::format("there is no user `{}`", name));
+    proto::Credential any_key;
+    any_key.set_user_id(user->id());
+    return identity_of_key(cache, view, any_key);
+}
+
+Result<BucketRules> rules_about(PolicyCache* cache, const meta::View& view, const Identity& who,
+                                std::string_view action, std::string_view resource) {
+    BucketRules none;
+    if (lower_case(action) == "sts:assumerole") {
+        TRY_ASSIGN(const auto role, entity_by_arn(view, proto::Entity::ROLE, resource));
+        if (role) none.policy = cache->find(role->trust_policy(), access::PolicyKind::kTrust);
+        if (!none.policy) none.refusal = "there is no role with this ARN";
+    }
+    if (!resource.starts_with(kArn)) return none;
+    none.is_owner = rights_of(who).has_own_buckets;
+    if (action == "s3:CreateBucket" || action == "s3:ListAllMyBuckets") return none;
+    const std::string_view name = resource.substr(0, resource.find('/')).substr(kArn.size());
+    TRY_ASSIGN(const auto bucket, view.bucket(name));
+    if (!bucket) return fail(Code::kNotFound, fmt::format("there is no bucket `{}`", name));
+    auto rules = rules_of(cache, view, *bucket, who);
+    if (!rules) return fail(Code::kUnavailable, std::string(row_of(rules.error().code).message));
+    return std::move(*rules);
+}
+
+// What the question says, and what a plain request of this kind would have besides.
+Result<SentFacts> facts_for(const meta::View& view, const AccessQuestion& question,
+                            std::string_view resource) {
+    SentFacts facts;
+    for (const auto& [key, text] : question.facts) {
+        for (std::string& value : access::spellings_of(key, text)) {
+            facts.emplace_back(key, std::move(value));
+        }
+    }
+    SentFacts usual;
+    const auto action = access::find_action(question.action);
+    const access::KeyGroups keys = action ? access::known_actions()[*action].keys : 0;
+    if ((keys & access::keys::kWriting) != 0) usual = {{"s3:objectcreationoperation", "true"}};
+    const std::size_t slash = resource.find('/');
+    if ((keys & access::keys::kStoredTags) != 0 && slash != std::string_view::npos) {
+        TRY_ASSIGN(const auto bucket, view.bucket(resource.substr(0, slash).substr(kArn.size())));
+        const auto id = base::BucketId::from_bytes(bucket ? bucket->bucket_id() : "");
+        TRY_ASSIGN(const auto version, view.newest(id.value_or(base::BucketId{}),
+                                                   std::string(resource.substr(slash + 1))));
+        const proto::Version stored = version.value_or(proto::Version());
+        for (const proto::Pair& tag : stored.headers().tags()) {
+            usual.emplace_back("s3:existingobjecttag/" + lower_case(tag.name()), tag.value());
+        }
+    }
+    for (auto& fact : usual) {
+        const auto given =
+            std::ranges::find(question.facts, fact.first, &SentFacts::value_type::first);
+        if (given == question.facts.end()) facts.push_back(std::move(fact));
+    }
+    return facts;
+}
+
+std::string with_absent(std::string why, const RequestFacts& facts) {
+    const std::vector<std::string> absent = facts.absent();
+    if (absent.empty()) return why;
+    if (!why.ends_with('.')) why += '.';
+    return fmt::format("{} Conditions found no value for {}: -context gives one.", why,
+                       fmt::join(absent, ", "));
+}
+
+}  // namespace
+
+Result<AccessAnswer> explain_access(const meta::View& view, const AccessQuestion& question,
+                                    std::uint64_t now_ms) {
+    const bool is_of_key =
+        question.action == "kms:Decrypt" || question.action == "kms:GenerateDataKey";
+    if (!is_of_key && !access::find_action(question.action)) {
+        return fail(Code::kInvalid,
+                    fmt::format("`{}` is no action: write it as s3:GetObject", question.action));
+    }
+    PolicyCache cache;
+    TRY_ASSIGN(const auto who, identity_of_user(&cache, view, question.user));
+    if (!who) return AccessAnswer{false, "the user is disabled"};
+    std::string resource = question.resource;
+    if (is_of_key) resource = access::respell_kms_key(resource);
+    if (resource.starts_with("s3://")) resource.erase(0, 5);
+    if (!resource.starts_with("arn:")) resource.insert(0, kArn);
+    TRY_ASSIGN(const BucketRules rules, rules_about(&cache, view, *who, question.action, resource));
+    if (!rules.refusal.empty()) return AccessAnswer{false, std::string(rules.refusal)};
+    const Rights& rights = rights_of(*who);
+    const RequestHead head;
+    const Settings settings;
+    TRY_ASSIGN(const SentFacts given, facts_for(view, question, resource));
+    const RequestFacts facts({&head, &rights, &settings, now_ms, &given});
+    AccessCheck hearing(&rights, &facts, rules.with(nullptr));
+    if (is_of_key && !hearing.denies(question.action, resource)) {
+        return AccessAnswer{true, with_absent("No statement denies the use of this key.", facts)};
+    }
+    const bool allowed = !is_of_key && hearing.allows(question.action, resource);
+    return AccessAnswer{allowed, with_absent(hearing.reason(), facts)};
+}
+
+}  // namespace hamster::s3

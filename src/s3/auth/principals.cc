@@ -1,0 +1,83 @@
+#include "s3/auth/principals.h"
+
+#include <fmt/format.h>
+
+#include "access/letters.h"
+#include "s3/auth/built_in_policies.h"
+
+namespace hamster::s3 {
+
+namespace {
+
+struct KindNames {
+    std::string_view in_arn;
+    std::string_view in_id;
+};
+
+KindNames names_of_kind(proto::Entity::Kind kind) {
+    switch (kind) {
+        case proto::Entity::USER:
+            return {"user", "AIDA"};
+        case proto::Entity::GROUP:
+            return {"group", "AGPA"};
+        case proto::Entity::ROLE:
+            return {"role", "AROA"};
+        case proto::Entity::POLICY:
+            return {"policy", "ANPA"};
+        default:
+            return {"oidc-provider", ""};
+    }
+}
+
+Result<bool> exists(const meta::View& view, const access::Principal& principal) {
+    if (principal.kind == access::Principal::Kind::kAccount) return principal.text == kAccount;
+    if (principal.kind != access::Principal::Kind::kArn) return true;
+    // Sessions come later.
+    if (principal.text.starts_with(fmt::format("arn:aws:sts::{}:", kAccount))) return true;
+    for (const auto kind : {proto::Entity::USER, proto::Entity::ROLE}) {
+        TRY_ASSIGN(const auto found, entity_by_arn(view, kind, principal.text));
+        if (found && arn_of(*found) == principal.text) return true;
+    }
+    return false;
+}
+
+}  // namespace
+
+std::string arn_of(const proto::Entity& entity) {
+    return fmt::format("arn:aws:iam::{}:{}{}{}", is_built_in(entity) ? "aws" : kAccount,
+                       names_of_kind(entity.kind()).in_arn, entity.path(), entity.name());
+}
+
+std::string unique_id_of(const proto::Entity& entity) {
+    std::string out(names_of_kind(entity.kind()).in_id);
+    for (const char byte : entity.id())
+        out += fmt::format("{:02X}", static_cast<unsigned char>(byte));
+    return out;
+}
+
+Result<std::optional<proto::Entity>> entity_by_arn(const meta::View& view, proto::Entity::Kind kind,
+                                                   std::string_view arn) {
+    // A user that is not there is looked for among all users: not for the ARN of something else.
+    const std::string marker = fmt::format(":{}/", names_of_kind(kind).in_arn);
+    if (!access::to_lower(arn).contains(marker)) return std::nullopt;
+    const std::size_t slash = kind == proto::Entity::PROVIDER ? arn.find('/') : arn.rfind('/');
+    TRY_ASSIGN(auto found, view.entity(kind, arn.substr(slash + 1)));
+    if (found && !access::same_ignoring_case(arn_of(*found), arn)) found.reset();
+    return found;
+}
+
+Result<std::string> unknown_principal(const meta::View& view, const access::Policy& policy) {
+    for (const access::Statement& statement : policy.statements) {
+        for (const access::Principal& principal : statement.principals) {
+            TRY_ASSIGN(const bool is_known, exists(view, principal));
+            if (is_known) continue;
+            return fmt::format(
+                "Invalid principal in policy ('{}' does not exist: users are "
+                "arn:aws:iam::{}:user/NAME)",
+                principal.text, kAccount);
+        }
+    }
+    return std::string();
+}
+
+}  // namespace hamster::s3

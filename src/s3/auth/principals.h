@@ -1,0 +1,27 @@
+// Users, roles and the like as policies name them. Everybody belongs to one account, whose number
+// is always the same.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "access/policy.h"
+#include "meta/view/view.h"
+
+namespace hamster::s3 {
+
+inline constexpr std::string_view kAccount = "000000000000";
+
+std::string arn_of(const proto::Entity& entity);
+// AIDA..., AROA...: another one when the name is used again.
+std::string unique_id_of(const proto::Entity& entity);
+// Of those that are stored.
+Result<std::optional<proto::Entity>> entity_by_arn(const meta::View& view, proto::Entity::Kind kind,
+                                                   std::string_view arn);
+
+// AWS takes only policies whose principals exist. Empty: they do; else a sentence about the first
+// one that does not.
+Result<std::string> unknown_principal(const meta::View& view, const access::Policy& policy);
+
+}  // namespace hamster::s3

@@ -1,0 +1,28 @@
+// What the authorizer is asked: all of a request, or a part of it, such as one of many keys or the
+// source of a copy.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "base/ids.h"
+#include "s3/auth/rights.h"
+#include "s3/front/action.h"
+
+namespace hamster::s3 {
+
+struct Question {
+    // If it is not the request's own, the request's headers and parameters say nothing about it.
+    Action action;
+    std::string_view bucket;
+    std::string_view key = {};
+    std::optional<base::VersionId> version = {};
+    // The condition keys that only the operation knows (FactFrom::kOperation). Null: none.
+    const SentFacts* sent = nullptr;
+    bool is_aside = false;  // the request goes on if this is denied: nothing is logged
+    // The operation does not know `sent` yet. Only callers who can have no right in the bucket are
+    // refused, and the operation must ask again before it acts.
+    bool is_early = false;
+};
+
+}  // namespace hamster::s3

@@ -1,0 +1,271 @@
+#include "s3/auth/request_facts.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "access/condition_keys.h"
+#include "base/dates.h"
+#include "base/encoding.h"
+#include "s3/auth/principals.h"
+#include "s3/auth/signature_checks.h"
+#include "s3/front/forwarded.h"
+#include "s3/ops/conditions.h"
+#include "s3/ops/copy_source.h"
+#include "s3/ops/encryption.h"
+#include "s3/ops/multipart/uploads.h"
+#include "s3/ops/tags.h"
+#include "s3/ops/version_ids.h"
+
+namespace hamster::s3 {
+
+namespace {
+
+using Texts = std::vector<std::string>;
+
+constexpr std::uint64_t kDayMs = 24ULL * 60 * 60 * 1000;
+// No number: a condition on it allows nothing, and a Deny applies.
+constexpr std::string_view kUnknownAge = "unknown";
+
+std::string truth(bool value) { return value ? "true" : "false"; }
+
+Texts one_or_none(std::optional<std::string_view> value) {
+    return value ? Texts{std::string(*value)} : Texts{};
+}
+
+Texts values_in(const SentFacts* facts, std::string_view key) {
+    Texts out;
+    if (facts == nullptr) return out;
+    for (const auto& [name, value] : *facts) {
+        if (name == key) out.push_back(value);
+    }
+    return out;
+}
+
+SentFacts facts_of_tags(const TagList& tags, std::string_view names_key,
+                        const std::string& value_key) {
+    SentFacts out;
+    for (const proto::Pair& tag : tags) {
+        out.emplace_back(names_key, tag.name());
+        out.emplace_back(value_key + lower_case(tag.name()), tag.value());
+    }
+    return out;
+}
+
+std::string days_until(std::uint64_t until_ms, std::uint64_t now_ms) {
+    const std::uint64_t left_ms = until_ms - std::min(now_ms, until_ms);
+    return std::to_string((left_ms + kDayMs - 1) / kDayMs);
+}
+
+// Each text is read by the parser that the operation uses. What that refuses gives no value: the
+// operation fails anyway.
+Texts values_in_head(const FactSource& source, const RequestHead& head, std::string_view key,
+                     std::uint64_t now_ms) {
+    const bool is_param = source.from == FactFrom::kParameter || source.from == FactFrom::kCount;
+    const auto text = is_param ? head.param(source.name) : head.header(source.name);
+    if (!text || (source.from == FactFrom::kCount && text->empty())) return {};
+    switch (source.from) {
+        case FactFrom::kEtag:
+            return {ops::wanted_etag(*text)};
+        case FactFrom::kKeyId:
+            return {ops::key_in_policies(*text)};
+        case FactFrom::kDate:
+        case FactFrom::kDaysLeft: {
+            const auto ms = base::parse_date(*text);
+            if (!ms) return {};
+            return {source.from == FactFrom::kDate ? base::iso8601(*ms) : days_until(*ms, now_ms)};
+        }
+        case FactFrom::kCopySource: {
+            const auto copied = ops::parse_copy_source(*text);
+            return copied ? Texts{copied->bucket + "/" + copied->key} : Texts{};
+        }
+        case FactFrom::kTagHeader: {
+            const auto tags = ops::parse_tag_header(*text);
+            const SentFacts facts = tags ? facts_of_object_tags(*tags) : SentFacts();
+            return values_in(&facts, key);
+        }
+        default:
+            return access::spellings_of(key, *text);
+    }
+}
+
+bool is_of_upload_start(const FactSource& source) {
+    return source.is_in_head() && source.has(Action::kCreateMultipartUpload);
+}
+
+// An upload that began below level 7 does not remember its first request. It shows how it is
+// encrypted, and policies that demand encryption need that.
+Texts encryption_fact(const proto::Encryption& how, std::string_view key) {
+    constexpr std::string_view kFront = "s3:x-amz-server-side-encryption";
+    if (!key.starts_with(kFront)) return {};
+    key.remove_prefix(kFront.size());
+    if (key.empty() && how.kind() == proto::Encryption::AES256) return {"AES256"};
+    if (key.empty() && how.kind() == proto::Encryption::KMS) return {"aws:kms"};
+    if (key == "-aws-kms-key-id" && !how.key_id().empty())
+        return {ops::key_in_policies(how.key_id())};
+    if (key == "-customer-algorithm" && how.kind() == proto::Encryption::CLIENT) return {"AES256"};
+    return {};
+}
+
+}  // namespace
+
+SentFacts facts_of_object_tags(const TagList& tags) {
+    return facts_of_tags(tags, "s3:requestobjecttagkeys", "s3:requestobjecttag/");
+}
+
+SentFacts facts_of_bucket_tags(const TagList& tags) {
+    return facts_of_tags(tags, "aws:tagkeys", "aws:requesttag/");
+}
+
+SentFacts facts_of_retention(std::string_view mode, std::uint64_t until_ms, std::uint64_t now_ms) {
+    return {{"s3:object-lock-mode", std::string(mode)},
+            {"s3:object-lock-retain-until-date", base::iso8601(until_ms)},
+            {"s3:object-lock-remaining-retention-days", days_until(until_ms, now_ms)}};
+}
+
+proto::UploadStart upload_start(const VerifiedRequest& request, const TagList& tags,
+                                std::uint64_t now_ms) {
+    proto::UploadStart start;
+    start.set_by(std::string(request.identity().user.view()));
+    const auto keep = [&start](std::string_view key, std::string_view value) {
+        proto::Pair& fact = *start.add_facts();
+        fact.set_name(std::string(key));
+        fact.set_value(std::string(value));
+    };
+    for (const FactSource& source : fact_sources()) {
+        if (!is_of_upload_start(source) || source.from == FactFrom::kTagHeader) continue;
+        for (const std::string& value :
+             values_in_head(source, request.head(), source.key, now_ms)) {
+            keep(source.key, value);
+        }
+    }
+    for (const auto& [key, value] : facts_of_object_tags(tags)) keep(key, value);
+    return start;
+}
+
+std::span<const std::string_view> RequestFacts::find(std::string_view key) const {
+    const auto known = known_.find(key);
+    if (known != known_.end()) return known->second.views;
+    Entry& entry = known_[std::string(key)];
+    entry.texts = values_of(key);
+    entry.views.assign(entry.texts.begin(), entry.texts.end());
+    return entry.views;
+}
+
+std::vector<std::string> RequestFacts::absent() const {
+    std::vector<std::string> keys;
+    for (const auto& [key, entry] : known_) {
+        if (entry.texts.empty()) keys.push_back(key);
+    }
+    return keys;
+}
+
+RequestFacts::Values RequestFacts::values_of(std::string_view key) const {
+    Values values = values_in(about_.given, key);
+    if (values.empty()) values = values_in(&about_.who->facts, key);
+    if (values.empty()) values = of_connection(key);
+    if (about_.request == nullptr) return values;
+    if (values.empty()) values = of_signature(key);
+    if (values.empty()) values = of_operation(key);
+    return values;
+}
+
+RequestFacts::Values RequestFacts::of_connection(std::string_view key) const {
+    const RequestHead& head = *about_.head;
+    const Settings& settings = *about_.settings;
+    if (key == "aws:sourceip") return {std::string(source_of(head, settings.proxies))};
+    if (key == "aws:securetransport") return {truth(is_encrypted(head, settings.proxies))};
+    if (key == "aws:currenttime") return {base::iso8601(about_.now_ms)};
+    if (key == "aws:epochtime") return {std::to_string(about_.now_ms / 1000)};
+    if (key == "aws:useragent") return one_or_none(head.header("user-agent"));
+    if (key == "aws:referer") return one_or_none(head.header("referer"));
+    // Where the request is served. The region in a signature is only the client's word.
+    if (key == "aws:requestedregion") return {settings.region};
+    if (key == "aws:resourceaccount") return {std::string(kAccount)};
+    if (key == "aws:viaawsservice" || key == "aws:principalisawsservice") return {truth(false)};
+    if (about_.request == nullptr) return {};
+    if (key == "s3:resourceaccount") return {std::string(kAccount)};
+    if (key == "s3:tlsversion" && head.secure) return {"1.2"};  // the least that is accepted
+    return {};
+}
+
+RequestFacts::Values RequestFacts::of_signature(std::string_view key) const {
+    const Signing& signing = about_.request->signing();
+    if (key == "s3:x-amz-content-sha256") return {signing.payload};
+    if (signing.place == Signing::Place::kNowhere) return {};
+    if (key == "s3:signatureversion") return {signing.is_version_2 ? "AWS" : "AWS4-HMAC-SHA256"};
+    if (key == "s3:authtype") {
+        if (signing.place == Signing::Place::kForm) return {"POST"};
+        return {signing.place == Signing::Place::kQuery ? "REST-QUERY-STRING" : "REST-HEADER"};
+    }
+    if (key != "s3:signatureage") return {};
+    // A form may name any date.
+    if (!signing.signed_ms || *signing.signed_ms > about_.now_ms + kMaxSkewMs) {
+        return {std::string(kUnknownAge)};
+    }
+    return {std::to_string(about_.now_ms - std::min(about_.now_ms, *signing.signed_ms))};
+}
+
+RequestFacts::Values RequestFacts::of_operation(std::string_view key) const {
+    const Action action = about_.question->action;
+    Values out;
+    for (const FactSource& source : fact_sources()) {
+        if (!source.gives(key)) continue;
+        if (continues_upload(action) && is_of_upload_start(source)) return of_upload(key);
+        if (source.has(action)) std::ranges::move(from(source, key), std::back_inserter(out));
+    }
+    return out;
+}
+
+RequestFacts::Values RequestFacts::from(const FactSource& source, std::string_view key) const {
+    const Question& question = *about_.question;
+    switch (source.from) {
+        case FactFrom::kOperation:
+            return values_in(question.sent, key);
+        case FactFrom::kVersion:
+            return question.version ? Values{ops::version_text(question.version->view())}
+                                    : Values{};
+        case FactFrom::kStoredTags:
+            return stored_tag(key.substr(source.key.size()));
+        case FactFrom::kCommits:
+            return {truth(commits_object(question.action))};
+        default:
+            if (question.action != about_.request->action()) return {};
+            return values_in_head(source, *about_.head, key, about_.now_ms);
+    }
+}
+
+RequestFacts::Values RequestFacts::of_upload(std::string_view key) const {
+    const auto id = ops::requested_upload(*about_.head);
+    if (!id) return {};
+    const auto start = about_.view->upload_start(about_.bucket, about_.question->key, *id);
+    if (!start) failure_ = start.error();
+    if (!start) return {};
+    if (!*start) {
+        const auto upload = about_.view->upload(about_.bucket, about_.question->key, *id);
+        if (!upload) failure_ = upload.error();
+        return upload && *upload ? encryption_fact((*upload)->encryption(), key) : Values{};
+    }
+    Values out;
+    for (const proto::Pair& fact : (*start)->facts()) {
+        if (fact.name() == key) out.push_back(fact.value());
+    }
+    return out;
+}
+
+RequestFacts::Values RequestFacts::stored_tag(std::string_view name) const {
+    const Question& question = *about_.question;
+    const std::string key(question.key);
+    const auto found = question.version
+                           ? about_.view->version(about_.bucket, key, *question.version)
+                           : about_.view->newest(about_.bucket, key);
+    Values out;
+    if (!found) failure_ = found.error();
+    if (!found || !*found) return out;
+    for (const proto::Pair& tag : (*found)->headers().tags()) {
+        if (lower_case(tag.name()) == name) out.push_back(tag.value());
+    }
+    return out;
+}
+
+}  // namespace hamster::s3

@@ -1,0 +1,77 @@
+// What conditions of policies can ask about a request, under AWS's names. Each value is found when
+// a policy asks for it. s3/auth/fact_sources.h says which operation has which key.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "access/facts.h"
+#include "base/ids.h"
+#include "meta/view/view.h"
+#include "s3/auth/fact_sources.h"
+#include "s3/auth/question.h"
+#include "s3/auth/rights.h"
+#include "s3/front/context.h"
+#include "s3/front/request.h"
+
+namespace hamster::s3 {
+
+class RequestFacts final : public access::Facts {
+  public:
+    // Everything outlives it.
+    struct About {
+        const RequestHead* head;
+        const Rights* who;
+        const Settings* settings;
+        std::uint64_t now_ms;
+        const SentFacts* given = nullptr;  // these count before all others
+        // These two are null unless the question is one of S3.
+        const VerifiedRequest* request = nullptr;
+        const Question* question = nullptr;
+        const meta::View* view = nullptr;  // null: it is about no bucket
+        base::BucketId bucket = {};
+    };
+    explicit RequestFacts(const About& about) : about_(about) {}
+
+    [[nodiscard]] std::span<const std::string_view> find(std::string_view key) const override;
+    // The keys that were asked for and have no value.
+    [[nodiscard]] std::vector<std::string> absent() const;
+    // A value could not be read: no decision may count that was made without it.
+    [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }
+
+  private:
+    using Values = std::vector<std::string>;
+    struct Entry {
+        Values texts;
+        std::vector<std::string_view> views;
+    };
+    [[nodiscard]] Values values_of(std::string_view key) const;
+    [[nodiscard]] Values of_connection(std::string_view key) const;
+    [[nodiscard]] Values of_signature(std::string_view key) const;
+    [[nodiscard]] Values of_operation(std::string_view key) const;
+    [[nodiscard]] Values from(const FactSource& source, std::string_view key) const;
+    [[nodiscard]] Values of_upload(std::string_view key) const;
+    [[nodiscard]] Values stored_tag(std::string_view name) const;
+
+    About about_;
+    mutable std::optional<Error> failure_;
+    mutable std::map<std::string, Entry, std::less<>> known_;  // nodes stay where they are
+};
+
+using TagList = google::protobuf::RepeatedPtrField<proto::Pair>;
+
+// What the parts of an upload and its completion will be judged by. `request` begins it.
+proto::UploadStart upload_start(const VerifiedRequest& request, const TagList& tags,
+                                std::uint64_t now_ms);
+
+// Condition keys for Question::sent.
+SentFacts facts_of_object_tags(const TagList& tags);
+SentFacts facts_of_bucket_tags(const TagList& tags);
+SentFacts facts_of_retention(std::string_view mode, std::uint64_t until_ms, std::uint64_t now_ms);
+
+}  // namespace hamster::s3

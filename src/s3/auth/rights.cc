@@ -1,0 +1,223 @@
+#include "s3/auth/rights.h"
+
+#include "base/encoding.h"
+#include "s3/auth/built_in_policies.h"
+#include "s3/auth/principals.h"
+
+namespace hamster::s3 {
+
+namespace {
+
+using CallerKind = access::Caller::Kind;
+
+Rights rights_of_root() {
+    Rights rights;
+    rights.kind = CallerKind::kRoot;
+    rights.arn = access::root_arn(kAccount);
+    rights.id = kAccount;
+    rights.canonical_id = base::UserId{}.hex();
+    rights.has_all = true;
+    return rights;
+}
+
+// Of the provider whose token began it; true if none did.
+Result<bool> has_its_provider(const meta::View& view, const proto::KeySession& session) {
+    if (!session.provider_id().empty()) {
+        TRY_ASSIGN(const auto provider, view.entity_by_id(session.provider_id()));
+        return provider.has_value();
+    }
+    // Before level 7 only its name was kept.
+    for (const proto::Pair& fact : session.facts()) {
+        if (fact.name() != "aws:federatedprovider") continue;
+        TRY_ASSIGN(const auto provider, entity_by_arn(view, proto::Entity::PROVIDER, fact.value()));
+        return provider.has_value();
+    }
+    return true;
+}
+
+// How many temporary keys lead to this one, itself included. 0: one of them is revoked, or its role
+// or provider is gone. None of them ends before this one does.
+Result<std::size_t> whole_chain(const meta::View& view, proto::KeySession session) {
+    for (std::size_t length = 1; length <= kMaxChain; ++length) {
+        if (session.asked_by().empty()) {
+            TRY_ASSIGN(const bool is_whole, has_its_provider(view, session));
+            return is_whole ? length : 0;
+        }
+        TRY_ASSIGN(const auto before, view.credential(session.asked_by()));
+        if (!before || before->is_inactive()) return 0;
+        session = before->session();
+        if (session.kind() != proto::KeySession::ROLE) continue;
+        TRY_ASSIGN(const auto role, view.entity_by_id(session.role_id()));
+        if (!role) return 0;
+    }
+    return 0;
+}
+
+class RightsReader {
+  public:
+    RightsReader(PolicyCache* cache, const meta::View* view) : cache_(cache), view_(view) {}
+
+    Result<std::optional<Identity>> read(const proto::Credential& key) {
+        const auto person = base::UserId::from_bytes(key.user_id());
+        if (!person || (person->is_zero() && !key.has_session())) {
+            return fail(Code::kCorrupt, "a credential row holds a malformed user id");
+        }
+        TRY_ASSIGN(const auto user, view_->user(*person));
+        if (key.is_inactive() || (!person->is_zero() && (!user || user->disabled()))) {
+            return std::nullopt;
+        }
+        TRY_ASSIGN(const bool is_usable, key.session().kind() == proto::KeySession::ROLE
+                                             ? read_role(key.session())
+                                             : read_user(user, key));
+        std::optional<proto::Credential> lasting = key;
+        if (user && key.has_session()) {
+            TRY_ASSIGN(lasting, view_->credential(key.session().parent_key()));
+        }
+        if (!is_usable || !lasting || lasting->is_inactive()) return std::nullopt;
+        if (!lasting->policy().empty()) rights_.of_key.add("", parse(lasting->policy()));
+        if (key.has_session()) {
+            TRY_ASSIGN(rights_.chain, whole_chain(*view_, key.session()));
+            if (rights_.chain == 0) return std::nullopt;
+            TRY(read_session(key));
+        }
+        rights_.person = *person;
+        rights_.expires_ms = key.expires_ms();
+        identity_.access_key_id = key.access_key_id();
+        identity_.rights = std::make_shared<const Rights>(std::move(rights_));
+        return std::move(identity_);
+    }
+
+  private:
+    // Without a user it is root.
+    Result<bool> read_user(const std::optional<proto::User>& user, const proto::Credential& key) {
+        if (!user) {
+            rights_ = rights_of_root();
+            identity_.name = "root";
+            return !key.session().parent_key().empty();
+        }
+        const proto::Entity entity = meta::entity_of(*user);
+        TRY(read_principal(entity));
+        identity_.name = rights_.name = entity.name();
+        identity_.is_of_account = entity.is_of_account();
+        rights_.kind = CallerKind::kUser;
+        rights_.arn = arn_of(entity);
+        rights_.id = unique_id_of(entity);
+        rights_.canonical_id = identity_.user.hex();
+        rights_.has_own_buckets = !entity.lacks_own_buckets();
+        for (const std::string& id : entity.groups()) {
+            TRY_ASSIGN(const auto group, view_->entity_by_id(id));
+            if (!group) return fail(Code::kCorrupt, "a user is in a group that is not there");
+            TRY(add_policies(*group));
+        }
+        return true;
+    }
+
+    Result<bool> read_role(const proto::KeySession& session) {
+        TRY_ASSIGN(const auto role, view_->entity_by_id(session.role_id()));
+        if (!role) return false;
+        TRY(read_principal(*role));
+        identity_.name = role->name() + "/" + session.name();
+        identity_.is_of_account = true;
+        rights_.kind = CallerKind::kRoleSession;
+        rights_.arn = access::role_session_arn(kAccount, role->name(), session.name());
+        rights_.parent_arn = arn_of(*role);
+        rights_.id = unique_id_of(*role) + ":" + session.name();
+        return true;
+    }
+
+    Result<void> read_principal(const proto::Entity& entity) {
+        identity_.user = base::UserId::from_bytes(entity.id()).value_or(base::UserId{});
+        if (identity_.user.is_zero()) return fail(Code::kCorrupt, "a user or role has no id");
+        for (const proto::Pair& tag : entity.tags()) {
+            rights_.facts.emplace_back("aws:principaltag/" + lower_case(tag.name()), tag.value());
+        }
+        return add_policies(entity);
+    }
+
+    Result<void> read_session(const proto::Credential& key) {
+        const proto::KeySession& session = key.session();
+        rights_.is_temporary = true;
+        rights_.parent_key = session.parent_key();
+        if (session.kind() == proto::KeySession::FEDERATED) {
+            rights_.kind = CallerKind::kFederatedUser;
+            rights_.parent_arn =
+                std::exchange(rights_.arn, access::federated_user_arn(kAccount, session.name()));
+            rights_.id = std::string(kAccount) + ":" + session.name();
+            rights_.name.clear();
+            rights_.canonical_id.clear();
+            identity_.name += "/" + session.name();
+        }
+        // A tag of the session takes the place of the role's.
+        for (const proto::Pair& fact : session.facts()) {
+            std::erase_if(rights_.facts, [&](const auto& own) { return own.first == fact.name(); });
+        }
+        for (const proto::Pair& fact : session.facts()) {
+            rights_.facts.emplace_back(fact.name(), fact.value());
+        }
+        rights_.facts.emplace_back("aws:tokenissuetime", base::iso8601(session.issued_ms()));
+        rights_.facts.emplace_back("aws:multifactorauthpresent", "false");
+        if (!session.policy().empty()) rights_.of_session.add("", parse(session.policy()));
+        for (const std::string& arn : session.attached()) {
+            TRY(add_managed(arn, &rights_.of_session));
+        }
+        return {};
+    }
+
+    Result<void> add_policies(const proto::Entity& holder) {
+        for (const proto::Pair& policy : holder.inline_policies()) {
+            rights_.of_identity.add(policy.name() + " of " + holder.name(), parse(policy.value()));
+        }
+        for (const std::string& arn : holder.attached()) {
+            TRY(add_managed(arn, &rights_.of_identity));
+        }
+        return {};
+    }
+
+    Result<void> add_managed(const std::string& arn, PolicyList* list) {
+        TRY_ASSIGN(const auto policy, policy_by_arn(*view_, arn));
+        list->add(arn.substr(arn.rfind('/') + 1),
+                  policy ? parse(std::string(document_of(*policy))) : nullptr);
+        return {};
+    }
+
+    std::shared_ptr<const ParsedPolicy> parse(const std::string& document) {
+        return cache_->find(document, access::PolicyKind::kIdentity);
+    }
+
+    PolicyCache* cache_;
+    const meta::View* view_;
+    Identity identity_;
+    Rights rights_;
+};
+
+}  // namespace
+
+void PolicyList::add(std::string name, std::shared_ptr<const ParsedPolicy> parsed) {
+    const Kept& kept =
+        *kept_.emplace_back(std::make_unique<Kept>(std::move(name), std::move(parsed)));
+    attached_.push_back({kept.second ? &kept.second->policy : &deny_all(), kept.first});
+}
+
+access::Caller Rights::caller() const {
+    const bool has_account = kind != CallerKind::kAnonymous && kind != CallerKind::kWebIdentity;
+    return {kind, has_account ? kAccount : "", arn, parent_arn, name, id, canonical_id};
+}
+
+bool Rights::has_policies() const {
+    return kind == CallerKind::kFederatedUser || !of_identity.all().empty() ||
+           !of_session.all().empty() || !of_key.all().empty();
+}
+
+const Rights& rights_of(const Identity& identity) {
+    static const Rights root = rights_of_root();
+    static const Rights none;
+    if (identity.rights != nullptr) return *identity.rights;
+    return identity.is_root() ? root : none;
+}
+
+Result<std::optional<Identity>> identity_of_key(PolicyCache* cache, const meta::View& view,
+                                                const proto::Credential& key) {
+    return RightsReader(cache, &view).read(key);
+}
+
+}  // namespace hamster::s3

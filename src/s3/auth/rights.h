@@ -1,0 +1,73 @@
+// Whom a key stands for, with all policies that say what it may do: read from the metadata once,
+// and good until any user, key or entity changes. Immutable once made.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "access/evaluate.h"
+#include "meta/view/view.h"
+#include "s3/auth/policy_cache.h"
+#include "s3/front/request.h"
+
+namespace hamster::s3 {
+
+// Condition keys in lower case with their values, such as {"s3:requestobjecttag/project", "x"}.
+using SentFacts = std::vector<std::pair<std::string, std::string>>;
+
+class PolicyList {
+  public:
+    // Null stands for one that denies everything.
+    void add(std::string name, std::shared_ptr<const ParsedPolicy> parsed);
+    [[nodiscard]] std::span<const access::Attached> all() const { return attached_; }
+
+  private:
+    using Kept = std::pair<std::string, std::shared_ptr<const ParsedPolicy>>;
+    std::vector<std::unique_ptr<Kept>> kept_;
+    std::vector<access::Attached> attached_;  // points into kept_
+};
+
+struct Rights {
+    // As in access::Caller.
+    access::Caller::Kind kind = access::Caller::Kind::kAnonymous;
+    std::string arn;
+    std::string parent_arn;
+    std::string name;
+    std::string id;
+    std::string canonical_id;
+
+    PolicyList of_identity;
+    PolicyList of_session;
+    PolicyList of_key;
+    bool has_all = false;          // root, and whom root has federated
+    bool has_own_buckets = false;  // it may make buckets, and do everything with those
+    SentFacts facts;
+
+    base::UserId person;           // the user behind it, also behind a role; zero: none is
+    std::uint64_t expires_ms = 0;  // 0: never
+    bool is_temporary = false;
+    std::string parent_key;  // as in proto::KeySession
+    std::size_t chain = 0;   // temporary keys that lead to it, its own included
+
+    [[nodiscard]] access::Caller caller() const;
+    [[nodiscard]] bool has_policies() const;
+};
+
+// Also of root and of who does not sign, which have none in their Identity.
+const Rights& rights_of(const Identity& identity);
+
+// Temporary keys in a row, each asked for by the one before. A look-up reads all of them.
+inline constexpr std::size_t kMaxChain = 16;
+
+// nullopt: it may not be used, because it is inactive, or something that it stands for or came from
+// is disabled or gone. Whether it has ended, and what became of root's keys, is for the caller to
+// judge.
+Result<std::optional<Identity>> identity_of_key(PolicyCache* cache, const meta::View& view,
+                                                const proto::Credential& key);
+
+}  // namespace hamster::s3

@@ -1,0 +1,157 @@
+#include "s3/auth/signature_checks.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/dates.h"
+#include "base/encoding.h"
+#include "s3/front/query_headers.h"
+
+namespace hamster::s3 {
+
+namespace {
+
+std::unexpected<S3Error> with_detail(ErrorCode code, std::string message, std::string name,
+                                     std::string value) {
+    return std::unexpected(
+        S3Error{code, std::move(message), {{std::move(name), std::move(value)}}, {}});
+}
+
+// The x-amz-date of a header signature, or the Date header when there is none, in the form in which
+// it is signed.
+S3Result<std::string> date_of(const RequestHead& head) {
+    const auto amz_date = head.header("x-amz-date");
+    const auto date = amz_date ? amz_date : head.header("date");
+    if (const auto ms = base::parse_date(date.value_or(""))) return base::amz_date(*ms);
+    return refuse(ErrorCode::kAccessDenied,
+                  "AWS authentication requires a valid Date or x-amz-date header");
+}
+
+S3Result<> check_skew(std::uint64_t signed_at, std::string shown, std::uint64_t now_ms) {
+    const std::uint64_t skew = signed_at > now_ms ? signed_at - now_ms : now_ms - signed_at;
+    if (skew <= kMaxSkewMs) return {};
+    S3Error error{ErrorCode::kRequestTimeTooSkewed, {}, {}, {}};
+    error.details.emplace_back("RequestTime", std::move(shown));
+    error.details.emplace_back("ServerTime", base::iso8601(now_ms));
+    error.details.emplace_back("MaxAllowedSkewMilliseconds", std::to_string(kMaxSkewMs));
+    return std::unexpected(std::move(error));
+}
+
+S3Error expired(std::uint64_t expires_ms, std::uint64_t now_ms) {
+    S3Error error{ErrorCode::kAccessDenied, "Request has expired", {}, {}};
+    error.details.emplace_back("Expires", base::iso8601(expires_ms));
+    error.details.emplace_back("ServerTime", base::iso8601(now_ms));
+    return error;
+}
+
+S3Result<> check_times(const Claim& claim, std::uint64_t now_ms) {
+    const auto signed_at = base::parse_date(claim.amz_date);
+    if (!signed_at) return refuse(ErrorCode::kAccessDenied);
+    if (!claim.presigned) return check_skew(*signed_at, claim.amz_date, now_ms);
+    if (*signed_at > now_ms + kMaxSkewMs) {
+        return refuse(ErrorCode::kAccessDenied, "Request is not valid yet");
+    }
+    const std::uint64_t expires_ms = *signed_at + claim.expires_seconds * 1000;
+    if (now_ms <= expires_ms) return {};
+    S3Error error = expired(expires_ms, now_ms);
+    error.details.emplace_back("X-Amz-Expires", std::to_string(claim.expires_seconds));
+    return std::unexpected(std::move(error));
+}
+
+std::unexpected<S3Error> not_signed(const std::string& header) {
+    return with_detail(ErrorCode::kAccessDenied,
+                       "There were headers present in the request which were not signed",
+                       "HeadersNotSigned", header);
+}
+
+bool is_signed(const Claim& claim, std::string_view name) {
+    return std::ranges::binary_search(claim.signed_headers, name);
+}
+
+// host, content-md5 and everything that begins with x-amz- must be signed: an unsigned header
+// could turn a signed request into another one. The signature covers x-amz-content-sha256 in any
+// case, as the payload line.
+S3Result<> check_coverage(const RequestHead& head, const Claim& claim) {
+    if (!is_signed(claim, "host")) return not_signed("host");
+    for (const Header& header : head.headers) {
+        if (header.name == "x-amz-content-sha256") continue;
+        const bool must = header.name.starts_with("x-amz-") || header.name == "content-md5";
+        if (must && !is_signed(claim, header.name)) return not_signed(header.name);
+    }
+    return {};
+}
+
+}  // namespace
+
+S3Result<bool> has_signature(const RequestHead& head) {
+    const int used = (head.header("authorization") ? 1 : 0) + (is_presigned(head) ? 1 : 0) +
+                     (is_presigned_v2(head) ? 1 : 0);
+    if (used <= 1) return used == 1;
+    return refuse(ErrorCode::kInvalidArgument,
+                  "Only one auth mechanism allowed; only the X-Amz-Algorithm query parameter, "
+                  "Signature query string parameter or the Authorization header should be "
+                  "specified");
+}
+
+bool is_version_2(const RequestHead& head) {
+    return is_presigned_v2(head) || is_authorization_v2(head.header("authorization").value_or(""));
+}
+
+S3Result<> check_scope(const Claim& claim, const WantedScope& wanted) {
+    const ErrorCode code = claim.presigned ? ErrorCode::kAuthorizationQueryParametersError
+                                           : ErrorCode::kAuthorizationHeaderMalformed;
+    const std::string where = claim.presigned ? "Error parsing the X-Amz-Credential parameter; "
+                                              : "The authorization header is malformed; ";
+    if (wanted.is_s3 && claim.scope.service != "s3") {
+        return refuse(code, where + "incorrect service \"" + claim.scope.service +
+                                "\". This endpoint belongs to \"s3\".");
+    }
+    if (wanted.region && claim.scope.region != *wanted.region) {
+        const std::string ours(*wanted.region);
+        return with_detail(
+            code,
+            where + "the region '" + claim.scope.region + "' is wrong; expecting '" + ours + "'",
+            "Region", ours);
+    }
+    if (!claim.amz_date.starts_with(claim.scope.date)) {
+        return refuse(code, where + "Invalid credential date \"" + claim.scope.date +
+                                "\". This date is not the same as X-Amz-Date: \"" +
+                                claim.amz_date.substr(0, 8) + "\".");
+    }
+    return {};
+}
+
+S3Result<Claim> examine_v4(RequestHead& head, const WantedScope& wanted, std::uint64_t now_ms) {
+    auto claim = is_presigned(head)
+                     ? parse_presigned(head)
+                     : parse_authorization(head.header("authorization").value_or(""));
+    if (!claim) return claim;
+    if (!claim->presigned) {
+        TRY_ASSIGN(claim->amz_date, date_of(head));
+    }
+    TRY(check_scope(*claim, wanted));
+    TRY(check_coverage(head, *claim));
+    TRY(hoist_params(head, &claim->signed_headers));
+    for (const std::string& name : claim->signed_headers) {
+        if (!head.header(name)) return refuse(ErrorCode::kSignatureDoesNotMatch);
+    }
+    TRY(check_times(*claim, now_ms));
+    return claim;
+}
+
+S3Result<ClaimV2> examine_v2(RequestHead& head, std::uint64_t now_ms) {
+    TRY_ASSIGN(ClaimV2 claim,
+               is_presigned_v2(head) ? parse_presigned_v2(head) : parse_authorization_v2(head));
+    TRY(hoist_params(head, nullptr));
+    if (!claim.presigned) {
+        TRY(check_skew(claim.signed_ms, base::iso8601(claim.signed_ms), now_ms));
+        return claim;
+    }
+    if (now_ms > claim.expires_ms) return std::unexpected(expired(claim.expires_ms, now_ms));
+    if (claim.expires_ms > now_ms + kMaxPresignSeconds * 1000 + kMaxSkewMs) {
+        return refuse(ErrorCode::kAccessDenied, "Expires must be less than a week ahead");
+    }
+    return claim;
+}
+
+}  // namespace hamster::s3

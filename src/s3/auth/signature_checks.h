@@ -1,0 +1,34 @@
+// What must be right about a signature before its key is worth looking up: that there is one, of
+// this region and this time, and that it covers what it must. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "s3/auth/auth_header.h"
+#include "s3/auth/sigv2.h"
+#include "s3/front/request.h"
+#include "s3/wire/error.h"
+
+namespace hamster::s3 {
+
+inline constexpr std::uint64_t kMaxSkewMs = 15 * 60 * 1000;  // S3
+
+// Whether somebody signed it, in whatever way. InvalidArgument for more than one way.
+S3Result<bool> has_signature(const RequestHead& head);
+// True when that is signature version 2.
+bool is_version_2(const RequestHead& head);
+
+// What the scope of a signature must name.
+struct WantedScope {
+    bool is_s3 = false;                      // else the service is checked with the action
+    std::optional<std::string_view> region;  // nullopt: any
+};
+
+// Both put the parameters that stand for headers among the headers of `head` (query_headers.h).
+S3Result<Claim> examine_v4(RequestHead& head, const WantedScope& wanted, std::uint64_t now_ms);
+S3Result<ClaimV2> examine_v2(RequestHead& head, std::uint64_t now_ms);
+
+S3Result<> check_scope(const Claim& claim, const WantedScope& wanted);
+
+}  // namespace hamster::s3

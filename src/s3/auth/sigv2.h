@@ -1,0 +1,47 @@
+// AWS Signature Version 2, with which boto3 presigns at its defaults, and older tools sign all they
+// send: HMAC-SHA1 over a few headers, the path and some query keys. Pure. What it does not cover is
+// refused (docs/adr/0005-signature-versions.md).
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "s3/front/request.h"
+#include "s3/wire/error.h"
+
+namespace hamster::s3 {
+
+struct ClaimV2 {
+    std::string access_key_id;
+    std::string signature;  // base64
+    bool presigned = false;
+    std::string date;              // the line that is signed; presigned: Expires as sent
+    std::uint64_t signed_ms = 0;   // not presigned
+    std::uint64_t expires_ms = 0;  // presigned
+};
+
+// Whether the query, or the Authorization header, carries such a signature.
+bool is_presigned_v2(const RequestHead& head);
+bool is_authorization_v2(std::string_view value);
+// AWSAccessKeyId, Signature, Expires.
+bool is_signature_v2_param(std::string_view name);
+
+// AccessDenied, InvalidArgument.
+S3Result<ClaimV2> parse_presigned_v2(const RequestHead& head);
+S3Result<ClaimV2> parse_authorization_v2(const RequestHead& head);
+
+// What the client may have signed: clients differ in the slash behind a bucket, in the equals sign
+// of an empty sub-resource, and in the line of the date. `host_bucket` is the bucket that the host
+// names, or empty.
+std::vector<std::string> strings_to_sign_v2(const RequestHead& head, const ClaimV2& claim,
+                                            std::string_view host_bucket);
+// What is answered where version 2 is switched off.
+std::unexpected<S3Error> refuse_v2();
+// False: anybody could add the sub-resource to a URL that was signed without it.
+bool covers_v2(std::string_view subresource);
+
+std::string sign_v2(std::string_view secret, std::string_view text);
+
+}  // namespace hamster::s3

@@ -1,0 +1,64 @@
+#include "s3/auth/stored_acls.h"
+
+#include <string>
+
+#include "s3/auth/acl.h"
+#include "s3/auth/fact_sources.h"
+#include "s3/ops/multipart/uploads.h"
+
+namespace hamster::s3 {
+
+bool StoredAcls::allow(std::string_view permission) const {
+    // Who may put an object there may say what it is like.
+    const bool makes_object =
+        describes_object(about_.question->action) &&
+        (permission == "s3:PutObjectAcl" || permission == "s3:PutObjectTagging");
+    const auto in_bucket = needed_in_bucket_acl(makes_object ? "s3:PutObject" : permission);
+    if (in_bucket == proto::Acl::NOTHING) return allows_of_object(needed_in_object_acl(permission));
+    if (!allows_in_bucket(in_bucket)) return false;
+    // WRITE makes new objects. Only their owners may replace or delete those that are there.
+    return in_bucket != proto::Acl::WRITE || (spares_other_objects() && spares_other_uploads());
+}
+
+bool StoredAcls::spares_other_objects() const {
+    const Action action = about_.question->action;
+    if (action != Action::kDeleteObject && !describes_object(action) && !commits_object(action)) {
+        return true;
+    }
+    const auto newest = about_.view->newest(about_.bucket, std::string(about_.question->key));
+    if (!newest) return false;
+    return !*newest || (*newest)->delete_marker() ||
+           (*newest)->owner() == about_.request->identity().user.view();
+}
+
+bool StoredAcls::spares_other_uploads() const {
+    const auto id = ops::requested_upload(about_.request->head());
+    if (!id) return true;
+    const auto upload = about_.view->upload(about_.bucket, about_.question->key, *id);
+    if (!upload) return false;
+    if (!*upload) return true;
+    const std::string& by = (*upload)->has_start() ? (*upload)->start().by() : (*upload)->owner();
+    return by == about_.request->identity().user.view();
+}
+
+bool StoredAcls::allows_in_bucket(proto::Acl::Permission needed) const {
+    const auto setting = about_.view->setting(about_.bucket, proto::BucketSetting::kAcl);
+    if (!setting || !*setting) return false;
+    return grants((*setting)->acl(), about_.request->identity(), needed, about_.ignores_public);
+}
+
+bool StoredAcls::allows_of_object(proto::Acl::Permission needed) const {
+    if (needed == proto::Acl::NOTHING) return false;
+    const std::string key(about_.question->key);
+    const auto& id = about_.question->version;
+    const auto version = id ? about_.view->version(about_.bucket, key, *id)
+                            : about_.view->newest(about_.bucket, key);
+    if (!version) return false;
+    // Who may list the bucket may know that the key is missing.
+    if (!*version || (*version)->delete_marker()) return allows_in_bucket(proto::Acl::READ);
+    const Identity& who = about_.request->identity();
+    const bool is_owner = !who.is_anonymous() && (*version)->owner() == who.user.view();
+    return is_owner || grants((*version)->acl(), who, needed, about_.ignores_public);
+}
+
+}  // namespace hamster::s3

@@ -1,0 +1,40 @@
+// Which bucket and key a request names. Parsed here and nowhere else: signature, authorization and
+// storage use the result. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "s3/front/request.h"
+#include "s3/wire/error.h"
+
+namespace hamster::s3 {
+
+enum class Level { kService, kBucket, kObject };
+
+struct Address {
+    Level level = Level::kService;
+    std::string bucket;
+    std::string key;
+    bool is_in_host = false;  // the bucket is
+};
+
+// Path style, or virtual-hosted style when Host ends with `domain` (if not empty) or with
+// localhost, where SDKs do so by themselves. Percent escapes are decoded once; nothing is
+// normalised. InvalidURI, InvalidBucketName, KeyTooLongError.
+S3Result<Address> parse_address(const RequestHead& head, std::string_view domain);
+
+// What load balancers ask, which have no keys: whether this node is ready. No bucket is called `-`,
+// so a signed request cannot mean it.
+inline constexpr std::string_view kReadyPath = "/-/ready";
+// GET or HEAD of it. Where Host names a bucket the path is that of an object.
+bool is_ready_check(const RequestHead& head, std::string_view domain);
+
+// What follows the bucket in host names, s3.example.com, out of what people write: an address with
+// scheme and port, *.S3.example.com, a dot at its end.
+std::string domain_of(std::string_view text);
+
+// A key as S3 takes it: 1..1024 bytes of UTF-8.
+S3Result<> check_key(std::string_view key);
+
+}  // namespace hamster::s3

@@ -1,0 +1,157 @@
+#include "s3/front/amz_headers.h"
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <string_view>
+
+namespace hamster::s3 {
+
+namespace {
+
+enum class Rule : std::uint8_t {
+    kUsed,        // by the operations that have it
+    kIgnored,     // there is nothing here that it could change
+    kAcl,         // by what has an ACL; elsewhere only the one that says nothing
+    kGrant,       // the same; elsewhere never
+    kEncryption,  // by what makes an object or a part; no answer could follow it elsewhere
+    kNotOffered,  // would have to be honoured
+};
+
+struct Row {
+    std::string_view name;  // with * at its end: all that begin so
+    Rule rule;
+    std::string_view value = {};  // the one value that asks for nothing
+};
+
+// The first row that fits counts.
+constexpr std::array kRows = {
+    Row{"x-amz-meta-*", Rule::kUsed},
+    Row{"x-amz-acl", Rule::kAcl},
+    Row{"x-amz-grant-*", Rule::kGrant},
+    Row{"x-amz-checksum-algorithm", Rule::kUsed},
+    Row{"x-amz-checksum-mode", Rule::kUsed},
+    Row{"x-amz-checksum-type", Rule::kUsed},
+    Row{"x-amz-checksum-*", Rule::kUsed},  // an algorithm nobody knows is refused with the body's
+    Row{"x-amz-sdk-checksum-algorithm", Rule::kUsed},
+    Row{"x-amz-content-sha256", Rule::kUsed},
+    Row{"x-amz-copy-source", Rule::kUsed},
+    Row{"x-amz-copy-source-if-match", Rule::kUsed},
+    Row{"x-amz-copy-source-if-modified-since", Rule::kUsed},
+    Row{"x-amz-copy-source-if-none-match", Rule::kUsed},
+    Row{"x-amz-copy-source-if-unmodified-since", Rule::kUsed},
+    Row{"x-amz-copy-source-range", Rule::kUsed},
+    Row{"x-amz-date", Rule::kUsed},
+    Row{"x-amz-decoded-content-length", Rule::kUsed},
+    Row{"x-amz-expected-bucket-owner", Rule::kUsed},
+    Row{"x-amz-source-expected-bucket-owner", Rule::kUsed},
+    Row{"x-amz-if-match-last-modified-time", Rule::kUsed},
+    Row{"x-amz-if-match-size", Rule::kUsed},
+    Row{"x-amz-max-parts", Rule::kUsed},
+    Row{"x-amz-metadata-directive", Rule::kUsed},
+    Row{"x-amz-mp-object-size", Rule::kUsed},
+    Row{"x-amz-object-attributes", Rule::kUsed},
+    Row{"x-amz-part-number-marker", Rule::kUsed},
+    Row{"x-amz-storage-class", Rule::kUsed},
+    Row{"x-amz-tagging", Rule::kUsed},
+    Row{"x-amz-tagging-directive", Rule::kUsed},
+    Row{"x-amz-trailer", Rule::kUsed},
+    Row{"x-amz-website-redirect-location", Rule::kUsed},
+    Row{"x-amz-bypass-governance-retention", Rule::kUsed},
+    Row{"x-amz-bucket-object-lock-enabled", Rule::kUsed},
+    Row{"x-amz-object-lock-legal-hold", Rule::kUsed},
+    Row{"x-amz-object-lock-mode", Rule::kUsed},
+    Row{"x-amz-object-lock-retain-until-date", Rule::kUsed},
+    Row{"x-amz-server-side-encryption", Rule::kEncryption},
+    Row{"x-amz-server-side-encryption-aws-kms-key-id", Rule::kEncryption},
+    Row{"x-amz-server-side-encryption-bucket-key-enabled", Rule::kEncryption},
+    Row{"x-amz-server-side-encryption-context", Rule::kEncryption},
+    Row{"x-amz-server-side-encryption-customer-*", Rule::kUsed},
+    Row{"x-amz-copy-source-server-side-encryption-customer-*", Rule::kUsed},
+    Row{"x-amz-mfa", Rule::kIgnored},  // no delete asks for it
+    Row{"x-amz-confirm-remove-self-bucket-access", Rule::kIgnored},
+    Row{"x-amz-object-annotation-directive", Rule::kIgnored},  // no object has annotations
+    Row{"x-amz-object-ownership", Rule::kUsed},
+    Row{"x-amz-security-token", Rule::kUsed},
+    Row{"x-amz-bucket-namespace", Rule::kNotOffered, "global"},
+    Row{"x-amz-write-offset-bytes", Rule::kNotOffered},
+};
+
+// What a header that we have not heard of must not be about.
+constexpr std::array<std::string_view, 10> kMeaningful = {
+    "encryption", "lock", "hold", "retention", "retain", "acl", "grant", "-if-", "owner", "offset"};
+
+bool fits(const Row& row, std::string_view name) {
+    if (!row.name.ends_with('*')) return row.name == name;
+    return name.starts_with(row.name.substr(0, row.name.size() - 1));
+}
+
+Rule rule_of(const Header& header) {
+    for (const Row& row : kRows) {
+        if (!fits(row, header.name)) continue;
+        return !row.value.empty() && row.value == header.value ? Rule::kIgnored : row.rule;
+    }
+    const bool is_meaningful = std::ranges::any_of(kMeaningful, [&](std::string_view word) {
+        return header.name.find(word) != std::string::npos;
+    });
+    return is_meaningful ? Rule::kNotOffered : Rule::kIgnored;
+}
+
+bool is_plain_acl(std::string_view value) {
+    return value == "private" || value == "bucket-owner-full-control";
+}
+
+bool makes_object(Action action) {
+    return action == Action::kPutObject || action == Action::kPostObject ||
+           action == Action::kCopyObject || action == Action::kCreateMultipartUpload;
+}
+
+// Their headers are held against the upload: ops/repeated_headers.h.
+bool adds_to_upload(Action action) {
+    return action == Action::kUploadPart || action == Action::kUploadPartCopy ||
+           action == Action::kCompleteMultipartUpload;
+}
+
+bool takes_acl(Action action) {
+    return makes_object(action) || adds_to_upload(action) || action == Action::kCreateBucket ||
+           action == Action::kPutBucketAcl || action == Action::kPutObjectAcl;
+}
+
+S3Result<> check_header(const Header& header, Action action) {
+    switch (rule_of(header)) {
+        case Rule::kUsed:
+        case Rule::kIgnored:
+            return {};
+        case Rule::kAcl:
+            if (takes_acl(action)) return {};
+            if (is_plain_acl(header.value)) return {};
+            return refuse(ErrorCode::kAccessControlListNotSupported);
+        case Rule::kGrant:
+            if (takes_acl(action)) return {};
+            return refuse(ErrorCode::kAccessControlListNotSupported);
+        case Rule::kEncryption:
+            if (makes_object(action) || adds_to_upload(action)) return {};
+            return std::unexpected(
+                S3Error{ErrorCode::kInvalidArgument,
+                        header.name + " header is not supported for this operation.",
+                        {{"ArgumentName", header.name}, {"ArgumentValue", header.value}},
+                        {}});
+        case Rule::kNotOffered:
+            break;
+    }
+    S3Error error{ErrorCode::kNotImplemented, {}, {}, {}};
+    error.details.emplace_back("Header", header.name);
+    return std::unexpected(std::move(error));
+}
+
+}  // namespace
+
+S3Result<> check_headers(const RequestHead& head, Action action) {
+    for (const Header& header : head.headers) {
+        if (!header.name.starts_with("x-amz-")) continue;
+        TRY(check_header(header, action));
+    }
+    return {};
+}
+
+}  // namespace hamster::s3

@@ -1,0 +1,59 @@
+// What every operation is given besides its request. One per I/O loop; nothing in it changes while
+// requests run, except for what is remembered of policies.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "access/values.h"
+#include "base/metrics.h"
+#include "objects/service.h"
+#include "runtime/world.h"
+#include "s3/auth/policy_cache.h"
+#include "s3/front/body.h"
+#include "s3/front/request.h"
+#include "s3/wire/reply.h"
+
+namespace hamster::s3 {
+
+struct Settings {
+    std::string region = "us-east-1";  // that answers name
+    bool takes_any_region = true;      // else clients must name `region`
+    std::string domain;  // virtual-hosted style under this name, besides localhost; empty: none
+    bool signature_v2 = true;
+    bool access_log = false;
+    bool allows_plain_keys = false;  // encryption keys of clients over HTTP without TLS
+    // In lifecycle rules that are set here; 0: 24 h. Shorter for tests only.
+    std::uint64_t lifecycle_day_ms = 0;
+    std::vector<access::AddressRange> proxies = {};  // whose X-Forwarded-For is believed
+};
+
+class QueryService;
+
+struct Context {
+    runtime::World* world;  // of this loop
+    objects::Service* objects;
+    const Settings* settings;
+    base::Metrics* metrics;
+    keys::KeyRing* keys = nullptr;  // of encrypted objects
+    // Whether clients get answers here; empty: they do. Answers at once, on any loop.
+    std::function<bool()> is_ready = {};
+    // Whether clients are turned away, because this node is not the one they mean; the same.
+    std::function<bool()> is_closed = {};
+    // Grows with every change of users, keys and entities, before a view can have it as
+    // acknowledged. Null: they never change.
+    const std::atomic<std::uint64_t>* generation = nullptr;
+    QueryService* queries = nullptr;  // IAM and STS; null: there are none
+    PolicyCache policies = {};
+};
+
+// Every handler: parse, authorize, plan (pure), perform, reply. `body` is never null (it may be
+// empty). Parameters outlive the task.
+using Handler = runtime::Task<S3Result<Reply>> (*)(Context* context, const VerifiedRequest* request,
+                                                   RequestBody* body);
+
+}  // namespace hamster::s3

@@ -1,0 +1,116 @@
+#include "s3/front/cors.h"
+
+#include <algorithm>
+#include <cctype>
+#include <utility>
+
+namespace hamster::s3 {
+
+namespace {
+
+// Browsers ask for a few. Anybody may ask, and each is held against all rules.
+constexpr std::size_t kMaxHeadersAsked = 100;
+
+bool is_same(std::string_view a, std::string_view b) {
+    const auto lower = [](unsigned char c) { return std::tolower(c); };
+    return std::ranges::equal(a, b, {}, lower, lower);
+}
+
+// `pattern` may hold one *; neither origins nor headers care for case.
+bool fits(std::string_view pattern, std::string_view text) {
+    const std::size_t star = pattern.find('*');
+    if (star == std::string_view::npos) return is_same(pattern, text);
+    const std::string_view after = pattern.substr(star + 1);
+    return text.size() >= star + after.size() &&
+           is_same(pattern.substr(0, star), text.substr(0, star)) &&
+           is_same(after, text.substr(text.size() - after.size()));
+}
+
+// People copy the address of a page, with a slash at its end. Browsers send none.
+std::string_view as_origin(std::string_view pattern) {
+    if (pattern.ends_with('/')) pattern.remove_suffix(1);
+    return pattern;
+}
+
+bool allows_origin(const proto::Cors::Rule& rule, std::string_view origin) {
+    return std::ranges::any_of(rule.origins(), [origin](const std::string& pattern) {
+        return fits(as_origin(pattern), origin);
+    });
+}
+
+bool allows_header(const proto::Cors::Rule& rule, const std::string& name) {
+    return std::ranges::any_of(rule.headers(),
+                               [&name](const std::string& pattern) { return fits(pattern, name); });
+}
+
+std::string comma_list(const auto& texts) {
+    std::string out;
+    for (const std::string& text : texts) {
+        if (!out.empty()) out += ", ";
+        out += text;
+    }
+    return out;
+}
+
+std::vector<std::string> header_names(std::string_view list) {
+    std::vector<std::string> out;
+    while (!list.empty()) {
+        const std::size_t comma = std::min(list.find(','), list.size());
+        std::string_view name = list.substr(0, comma);
+        list.remove_prefix(std::min(comma + 1, list.size()));
+        while (name.starts_with(' ')) name.remove_prefix(1);
+        while (name.ends_with(' ')) name.remove_suffix(1);
+        if (!name.empty()) out.push_back(lower_case(name));
+    }
+    return out;
+}
+
+}  // namespace
+
+CorsQuestion cors_question(const RequestHead& head) {
+    CorsQuestion out;
+    const auto origin = head.header("origin");
+    if (!origin) return out;
+    out.origin = *origin;
+    out.method = head.method;
+    if (head.method == "OPTIONS")
+        out.method = head.header("access-control-request-method").value_or("");
+    out.headers = header_names(head.header("access-control-request-headers").value_or(""));
+    return out;
+}
+
+const proto::Cors::Rule* find_rule(const proto::Cors& cors, const CorsQuestion& question) {
+    if (question.headers.size() > kMaxHeadersAsked) return nullptr;
+    for (const proto::Cors::Rule& rule : cors.rules()) {
+        const bool fits_all =
+            allows_origin(rule, question.origin) &&
+            std::ranges::find(rule.methods(), question.method) != rule.methods().end() &&
+            std::ranges::all_of(question.headers, [&rule](const std::string& name) {
+                return allows_header(rule, name);
+            });
+        if (fits_all) return &rule;
+    }
+    return nullptr;
+}
+
+void add_cors_headers(std::vector<std::pair<std::string, std::string>>& headers,
+                      const proto::Cors::Rule* rule, const CorsQuestion& question) {
+    headers.emplace_back("Vary",
+                         "Origin, Access-Control-Request-Headers, Access-Control-Request-Method");
+    if (rule == nullptr) return;
+    const bool is_anybody = std::ranges::find(rule->origins(), "*") != rule->origins().end();
+    headers.emplace_back("Access-Control-Allow-Origin", is_anybody ? "*" : question.origin);
+    headers.emplace_back("Access-Control-Allow-Methods", comma_list(rule->methods()));
+    if (!question.headers.empty()) {
+        headers.emplace_back("Access-Control-Allow-Headers", comma_list(question.headers));
+    }
+    if (!rule->exposed().empty()) {
+        headers.emplace_back("Access-Control-Expose-Headers", comma_list(rule->exposed()));
+    }
+    if (rule->has_max_age_seconds()) {
+        headers.emplace_back("Access-Control-Max-Age", std::to_string(rule->max_age_seconds()));
+    }
+    if (!is_anybody) headers.emplace_back("Access-Control-Allow-Credentials", "true");
+}
+
+}  // namespace hamster::s3

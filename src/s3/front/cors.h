@@ -1,0 +1,31 @@
+// Cross-origin requests of browsers: which rule of a bucket lets a page of another origin do what,
+// and what the reply says about it. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "proto/records.pb.h"
+#include "s3/front/request.h"
+#include "s3/wire/reply.h"
+
+namespace hamster::s3 {
+
+// What a browser asks; `origin` is empty when it is no cross-origin request.
+struct CorsQuestion {
+    std::string origin;
+    std::string method;                // of the request, or that a preflight asks for
+    std::vector<std::string> headers;  // lower case
+};
+CorsQuestion cors_question(const RequestHead& head);
+
+// The first rule that lets it pass; null: none does.
+const proto::Cors::Rule* find_rule(const proto::Cors& cors, const CorsQuestion& question);
+
+// Access-Control-* and Vary. `rule` may be null: then only that other origins may get another
+// answer.
+void add_cors_headers(std::vector<std::pair<std::string, std::string>>& headers,
+                      const proto::Cors::Rule* rule, const CorsQuestion& question);
+
+}  // namespace hamster::s3

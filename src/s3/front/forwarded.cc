@@ -1,0 +1,51 @@
+#include "s3/front/forwarded.h"
+
+#include <algorithm>
+#include <ranges>
+
+#include "s3/front/request.h"
+
+namespace hamster::s3 {
+
+namespace {
+
+bool is_proxy(std::string_view address, std::span<const access::AddressRange> proxies) {
+    const auto parsed = access::parse_range(address);
+    return parsed && std::ranges::any_of(proxies, [&](const access::AddressRange& range) {
+               return access::contains(range, *parsed);
+           });
+}
+
+}  // namespace
+
+std::string_view without_port(std::string_view peer) {
+    if (peer.starts_with('[')) return peer.substr(1, peer.find(']') - 1);
+    const std::size_t colon = peer.find(':');
+    const bool is_ipv6 = colon != peer.rfind(':');
+    return is_ipv6 ? peer : peer.substr(0, colon);
+}
+
+std::string_view source_of(const RequestHead& head, std::span<const access::AddressRange> proxies) {
+    std::string_view source = head.client;
+    // Each proxy appends where it got the request from: read from the end.
+    for (const Header& header : head.headers | std::views::reverse) {
+        if (header.name != "x-forwarded-for") continue;
+        std::string_view rest = header.value;
+        while (!rest.empty()) {
+            if (!is_proxy(source, proxies)) return source;
+            const std::size_t comma = rest.rfind(',');
+            const bool is_first = comma == std::string_view::npos;
+            source = without_port(trimmed(is_first ? rest : rest.substr(comma + 1)));
+            rest = is_first ? std::string_view() : rest.substr(0, comma);
+        }
+    }
+    return source;
+}
+
+bool is_encrypted(const RequestHead& head, std::span<const access::AddressRange> proxies) {
+    if (head.secure) return true;
+    return is_proxy(head.client, proxies) &&
+           lower_case(head.header("x-forwarded-proto").value_or("")) == "https";
+}
+
+}  // namespace hamster::s3

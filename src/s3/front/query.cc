@@ -1,0 +1,25 @@
+#include "s3/front/query.h"
+
+#include <array>
+
+namespace hamster::s3 {
+
+bool is_query(const RequestHead& head) {
+    if (head.has_param("Action")) return head.method == "POST" || head.method == "GET";
+    return head.method == "POST" && lower_case(head.header("content-type").value_or(""))
+                                        .starts_with("application/x-www-form-urlencoded");
+}
+
+runtime::Task<S3Result<std::string>> read_query_body(ByteSource* body) {
+    std::string text;
+    std::array<std::byte, 4096> piece{};
+    while (text.size() <= kMaxQueryBytes) {
+        auto got = co_await body->read_some(piece);
+        CO_TRY(got);
+        if (*got == 0) co_return text;
+        text += base::as_text(base::Bytes(piece).first(*got));
+    }
+    co_return refuse(ErrorCode::kEntityTooLarge, "A request to IAM or STS has at most 256 KiB.");
+}
+
+}  // namespace hamster::s3

@@ -1,0 +1,50 @@
+// Requests in AWS's Query protocol, which IAM and STS speak at the address of S3: parameters in a
+// form or in the query of `/`. They are authenticated here, and answered by the room `iam`.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "runtime/task.h"
+#include "s3/front/request.h"
+#include "s3/wire/byte_source.h"
+#include "s3/wire/reply.h"
+
+namespace hamster::s3 {
+
+// The longest policy, with every byte escaped, fits.
+inline constexpr std::size_t kMaxQueryBytes = 256 * 1024;
+
+// Of a request that names no bucket.
+bool is_query(const RequestHead& head);
+// EntityTooLarge.
+runtime::Task<S3Result<std::string>> read_query_body(ByteSource* body);
+
+// Immutable. Made by the authenticator only.
+class VerifiedQuery {
+  public:
+    // Its query has the parameters of the form, too.
+    [[nodiscard]] const RequestHead& head() const { return head_; }
+    [[nodiscard]] const Identity& identity() const { return identity_; }
+    [[nodiscard]] const std::string& service() const { return service_; }  // that it is signed for
+    [[nodiscard]] const std::string& request_id() const { return request_id_; }
+
+  private:
+    friend class Authenticator;
+    VerifiedQuery() = default;
+    RequestHead head_;
+    Identity identity_;
+    std::string service_;
+    std::string request_id_;
+};
+
+// One per I/O loop. Errors have another form there than in S3.
+class QueryService {
+  public:
+    virtual ~QueryService() = default;
+    virtual runtime::Task<Reply> answer(const VerifiedQuery* query) = 0;
+    [[nodiscard]] virtual Reply refusal(const S3Error& error,
+                                        std::string_view request_id) const = 0;
+};
+
+}  // namespace hamster::s3

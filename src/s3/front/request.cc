@@ -1,0 +1,49 @@
+#include "s3/front/request.h"
+
+namespace hamster::s3 {
+
+std::string lower_case(std::string_view text) {
+    std::string out(text);
+    for (char& c : out) {
+        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+    }
+    return out;
+}
+
+std::optional<std::string_view> RequestHead::header(std::string_view name) const {
+    for (const Header& h : headers) {
+        if (h.name == name) return h.value;
+    }
+    return std::nullopt;
+}
+
+std::optional<std::string_view> RequestHead::param(std::string_view name) const {
+    for (const QueryParam& p : query) {
+        if (p.name == name) return p.value;
+    }
+    return std::nullopt;
+}
+
+bool RequestHead::has_param(std::string_view name) const { return param(name).has_value(); }
+
+base::UserId Identity::anonymous_id() {
+    base::UserId id;
+    id.raw.fill(std::byte{0xFF});
+    return id;
+}
+
+Identity Identity::anonymous() { return {anonymous_id(), "anonymous", "-"}; }
+
+std::string RequestHead::url() const {
+    std::string out = secure ? "https://" : "http://";
+    out += header("host").value_or("localhost");
+    return out + raw_path;
+}
+
+std::string_view trimmed(std::string_view text) {
+    while (text.starts_with(' ') || text.starts_with('\t')) text.remove_prefix(1);
+    while (text.ends_with(' ') || text.ends_with('\t')) text.remove_suffix(1);
+    return text;
+}
+
+}  // namespace hamster::s3

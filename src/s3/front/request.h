@@ -1,0 +1,126 @@
+// A request that has been authenticated: the only thing a handler can be called with. Bucket and
+// key are parsed once, here; authorization and storage use the same values.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/ids.h"
+#include "s3/front/action.h"
+
+namespace hamster::s3 {
+
+// A to Z become a to z.
+std::string lower_case(std::string_view text);
+
+struct Header {
+    std::string name;   // lower case
+    std::string value;  // without surrounding white space
+};
+
+struct QueryParam {
+    std::string name;   // decoded
+    std::string value;  // decoded; empty when valueless
+    bool has_value = false;
+};
+
+// The parsed head of one HTTP request.
+struct RequestHead {
+    std::string method;
+    std::string target;    // as sent
+    std::string raw_path;  // path of the target, still encoded
+    std::string raw_query;
+    std::vector<QueryParam> query;
+    std::vector<Header> headers;
+    unsigned http_minor = 1;
+    bool keep_alive = true;
+    bool secure = false;  // came over TLS
+    std::string client;   // its address, without the port
+    bool expect_continue = false;
+    bool chunked = false;                         // Transfer-Encoding: chunked
+    std::optional<std::uint64_t> content_length;  // absent when chunked or none
+
+    // The first header of that (lower-case) name; nullopt when absent.
+    [[nodiscard]] std::optional<std::string_view> header(std::string_view name) const;
+    [[nodiscard]] std::optional<std::string_view> param(std::string_view name) const;
+    [[nodiscard]] bool has_param(std::string_view name) const;
+    // Scheme, host and path as the client addressed us: the URL of the bucket or object.
+    [[nodiscard]] std::string url() const;
+};
+
+struct Rights;
+
+// Without the spaces and tabs that HTTP allows around a value.
+std::string_view trimmed(std::string_view text);
+
+struct Identity {
+    base::UserId user;  // or role; zero: root, also where a session may do less than root
+    std::string name;   // display name
+    std::string access_key_id;
+    std::shared_ptr<const Rights> rights = nullptr;  // of a key that is in the metadata
+    std::uint64_t generation = 0;                    // that of Context, before they were read
+    bool is_of_account = false;
+    // Tells the secrets of root apart: of the pair that signed, or that began its key. Never
+    // stored.
+    std::uint64_t root_print = 0;
+    // Of the buckets and objects that it makes.
+    [[nodiscard]] base::UserId owner() const { return is_of_account ? base::UserId{} : user; }
+    [[nodiscard]] bool is_root() const { return user.is_zero(); }
+    // Who does not sign. Its id is one that no user can have.
+    static Identity anonymous();
+    [[nodiscard]] bool is_anonymous() const { return user == anonymous_id(); }
+
+  private:
+    static base::UserId anonymous_id();
+};
+
+// How a request was signed, as the authenticator found it.
+struct Signing {
+    enum class Place : std::uint8_t { kNowhere, kHeader, kQuery, kForm };
+    Place place = Place::kNowhere;
+    bool is_version_2 = false;
+    std::optional<std::uint64_t> signed_ms = {};  // URLs and forms of version 2 do not say it
+    std::string payload = "UNSIGNED-PAYLOAD";     // what the signature says about the body
+};
+
+class Authenticator;
+
+// Immutable. Made by the authenticator only.
+class VerifiedRequest {
+  public:
+    [[nodiscard]] const RequestHead& head() const { return head_; }
+    [[nodiscard]] Action action() const { return action_; }
+    [[nodiscard]] const Identity& identity() const { return identity_; }
+    [[nodiscard]] const Signing& signing() const { return signing_; }
+    [[nodiscard]] const std::string& bucket() const { return bucket_; }  // "" for the service
+    [[nodiscard]] const std::string& key() const { return key_; }  // "" for bucket and service
+    [[nodiscard]] const std::string& request_id() const { return request_id_; }  // x-amz-request-id
+    // That the signature names; "" also with version 2, and without a signature.
+    [[nodiscard]] const std::string& signed_region() const { return signed_region_; }
+    [[nodiscard]] std::optional<std::string_view> header(std::string_view name) const {
+        return head_.header(name);
+    }
+    [[nodiscard]] std::optional<std::string_view> param(std::string_view name) const {
+        return head_.param(name);
+    }
+
+  private:
+    friend class Authenticator;
+    friend struct TrustedRequest;  // tests of operations; the product does not define it
+    VerifiedRequest() = default;
+    RequestHead head_;
+    Action action_ = Action::kListBuckets;
+    Identity identity_;
+    Signing signing_;
+    std::string bucket_;
+    std::string key_;
+    std::string request_id_;
+    std::string signed_region_;
+};
+
+}  // namespace hamster::s3

@@ -1,0 +1,103 @@
+#include "s3/ops/bucket/bucket_encryption.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "s3/ops/access.h"
+#include "s3/ops/bucket/bucket_setting.h"
+#include "s3/ops/encryption.h"
+#include "s3/wire/xml.h"
+#include "s3/wire/xml_documents.h"
+
+namespace hamster::s3::ops {
+
+namespace {
+constexpr auto kEncryptionSetting = proto::BucketSetting::kEncryption;
+}  // namespace
+
+S3Result<proto::Encryption> parse_bucket_encryption(std::string_view xml) {
+    TRY_ASSIGN(const XmlElement root, parse_xml(xml, documents::kEncryption));
+    const XmlElement* const rule = root.child("Rule");
+    if (rule == nullptr) return refuse(ErrorCode::kMalformedXml);
+    const XmlElement* const blocked = rule->child("BlockedEncryptionTypes");
+    const bool blocks =
+        blocked != nullptr && std::ranges::any_of(blocked->children, [](const XmlElement& type) {
+            return type.text != "NONE";
+        });
+    if (blocks)
+        return refuse(ErrorCode::kNotImplemented, "BlockedEncryptionTypes can only be NONE");
+    const XmlElement* const by_default = rule->child("ApplyServerSideEncryptionByDefault");
+    TRY_ASSIGN(const auto bucket_key, rule->text_of("BucketKeyEnabled"));
+    proto::Encryption out;
+    out.set_kind(proto::Encryption::AES256);  // also of a rule that names nothing, as in AWS
+    const std::string wants_bucket_key = lower_case(bucket_key.value_or("false"));
+    if (wants_bucket_key != "true" && wants_bucket_key != "false") {
+        return refuse(ErrorCode::kMalformedXml, "BucketKeyEnabled must be true or false.");
+    }
+    out.set_has_bucket_key(wants_bucket_key == "true");
+    if (by_default == nullptr) return out;
+    TRY_ASSIGN(const auto algorithm, by_default->text_of("SSEAlgorithm"));
+    TRY_ASSIGN(const auto key, by_default->text_of("KMSMasterKeyID"));
+    if (algorithm == "aws:kms") {
+        if (key && !is_key_id(*key)) return refuse(ErrorCode::kKmsNotFound, "Invalid keyId");
+        out.set_kind(proto::Encryption::KMS);
+        out.set_key_id(key.value_or(""));
+        return out;
+    }
+    if (algorithm == "aws:kms:dsse") {
+        return refuse(ErrorCode::kNotImplemented, "aws:kms:dsse is not implemented: aws:kms is.");
+    }
+    if (algorithm != "AES256") return refuse(ErrorCode::kMalformedXml);
+    if (key) {
+        return refuse(ErrorCode::kInvalidArgument,
+                      "a KMSMasterKeyID is not applicable if the default sse algorithm is not "
+                      "aws:kms or aws:kms:dsse");
+    }
+    return out;
+}
+
+// As in AWS, a bucket that nobody has set up answers AES256, too. Its objects are encrypted only if
+// they ask for it, or the whole cluster is (`hamster encrypt`).
+runtime::Task<S3Result<Reply>> get_bucket_encryption(Context* context,
+                                                     const VerifiedRequest* request, RequestBody*) {
+    auto opened = co_await open_bucket(context, request);
+    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    const auto setting = access.view.setting(access.id, kEncryptionSetting);
+    if (!setting) co_return std::unexpected(from_error(setting.error()));
+    XmlWriter xml;
+    xml.open_root("ServerSideEncryptionConfiguration");
+    xml.open("Rule");
+    xml.open("ApplyServerSideEncryptionByDefault");
+    const proto::Encryption encryption = *setting ? (*setting)->encryption() : proto::Encryption{};
+    const bool is_kms = encryption.kind() == proto::Encryption::KMS;
+    xml.element("SSEAlgorithm", is_kms ? "aws:kms" : "AES256");
+    if (!encryption.key_id().empty()) xml.element("KMSMasterKeyID", encryption.key_id());
+    xml.close();
+    xml.element("BucketKeyEnabled", encryption.has_bucket_key());
+    xml.close();
+    xml.close();
+    co_return xml_reply(std::move(xml).take());
+}
+
+runtime::Task<S3Result<Reply>> put_bucket_encryption(Context* context,
+                                                     const VerifiedRequest* request,
+                                                     RequestBody* body) {
+    auto text = co_await read_setting_body(context, request, body);
+    CO_TRY(text);
+    std::optional<proto::BucketSetting> setting(std::in_place);
+    CO_TRY_ASSIGN(*setting->mutable_encryption(), parse_bucket_encryption(*text));
+    auto written =
+        co_await write_setting(context, request, kEncryptionSetting, std::move(setting), 200);
+    co_return written;
+}
+
+runtime::Task<S3Result<Reply>> delete_bucket_encryption(Context* context,
+                                                        const VerifiedRequest* request,
+                                                        RequestBody*) {
+    auto written = co_await write_setting(context, request, kEncryptionSetting, std::nullopt, 204);
+    co_return written;
+}
+
+}  // namespace hamster::s3::ops

@@ -1,0 +1,25 @@
+// GET, PUT and DELETE /bucket?encryption: how new objects are encrypted that ask for nothing.
+#pragma once
+
+#include <string_view>
+
+#include "proto/records.pb.h"
+#include "s3/front/context.h"
+
+namespace hamster::s3::ops {
+
+runtime::Task<S3Result<Reply>> get_bucket_encryption(Context* context,
+                                                     const VerifiedRequest* request,
+                                                     RequestBody* body);
+runtime::Task<S3Result<Reply>> put_bucket_encryption(Context* context,
+                                                     const VerifiedRequest* request,
+                                                     RequestBody* body);
+runtime::Task<S3Result<Reply>> delete_bucket_encryption(Context* context,
+                                                        const VerifiedRequest* request,
+                                                        RequestBody* body);
+
+// <ServerSideEncryptionConfiguration>. MalformedXML, KMS.NotFoundException for a malformed id.
+// Pure.
+S3Result<proto::Encryption> parse_bucket_encryption(std::string_view xml);
+
+}  // namespace hamster::s3::ops

@@ -1,0 +1,18 @@
+// GET, PUT and DELETE /bucket?lifecycle: what of a bucket expires, and when.
+#pragma once
+
+#include "s3/front/context.h"
+
+namespace hamster::s3::ops {
+
+runtime::Task<S3Result<Reply>> get_bucket_lifecycle(Context* context,
+                                                    const VerifiedRequest* request,
+                                                    RequestBody* body);
+runtime::Task<S3Result<Reply>> put_bucket_lifecycle(Context* context,
+                                                    const VerifiedRequest* request,
+                                                    RequestBody* body);
+runtime::Task<S3Result<Reply>> delete_bucket_lifecycle(Context* context,
+                                                       const VerifiedRequest* request,
+                                                       RequestBody* body);
+
+}  // namespace hamster::s3::ops

@@ -1,0 +1,22 @@
+// GET and PUT /bucket?object-lock: whether the versions of a bucket can be locked, and how new ones
+// are. Once it is there, it stays.
+#pragma once
+
+#include <string_view>
+
+#include "proto/records.pb.h"
+#include "s3/front/context.h"
+
+namespace hamster::s3::ops {
+
+runtime::Task<S3Result<Reply>> get_bucket_object_lock(Context* context,
+                                                      const VerifiedRequest* request,
+                                                      RequestBody* body);
+runtime::Task<S3Result<Reply>> put_bucket_object_lock(Context* context,
+                                                      const VerifiedRequest* request,
+                                                      RequestBody* body);
+
+// Of an ObjectLockConfiguration. Pure.
+S3Result<proto::ObjectLock> parse_object_lock(std::string_view xml);
+
+}  // namespace hamster::s3::ops

@@ -1,0 +1,33 @@
+// What the operations on a setting of a bucket share. Each setting is one sub-resource, one file
+// pair and one row of the metadata, which exists while somebody has set it.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+
+#include "proto/records.pb.h"
+#include "s3/auth/rights.h"
+#include "s3/front/context.h"
+
+namespace hamster::s3::ops {
+
+inline constexpr std::size_t kMaxSettingBytes = 64ULL << 10;  // of a body; S3, for CORS
+
+// What was set; `missing` when nothing was.
+runtime::Task<S3Result<proto::BucketSetting>> read_setting(Context* context,
+                                                           const VerifiedRequest* request,
+                                                           proto::BucketSetting::SettingCase kind,
+                                                           ErrorCode missing);
+// The body of a PUT, read only when the request is allowed. MissingRequestBodyError when empty.
+runtime::Task<S3Result<std::string>> read_setting_body(Context* context,
+                                                       const VerifiedRequest* request,
+                                                       RequestBody* body,
+                                                       std::size_t limit = kMaxSettingBytes);
+// Commits it; nullopt removes it. Answers with `status`. `sent`: as in Question.
+runtime::Task<S3Result<Reply>> write_setting(Context* context, const VerifiedRequest* request,
+                                             proto::BucketSetting::SettingCase kind,
+                                             std::optional<proto::BucketSetting> setting,
+                                             int status, const SentFacts* sent = nullptr);
+
+}  // namespace hamster::s3::ops

@@ -1,0 +1,21 @@
+// GET, PUT and DELETE /bucket?tagging: the tags of a bucket.
+#pragma once
+
+#include <cstddef>
+
+#include "s3/front/context.h"
+
+namespace hamster::s3::ops {
+
+inline constexpr std::size_t kMaxBucketTags = 50;  // S3
+
+runtime::Task<S3Result<Reply>> get_bucket_tagging(Context* context, const VerifiedRequest* request,
+                                                  RequestBody* body);
+// No tags at all are the same as DELETE.
+runtime::Task<S3Result<Reply>> put_bucket_tagging(Context* context, const VerifiedRequest* request,
+                                                  RequestBody* body);
+runtime::Task<S3Result<Reply>> delete_bucket_tagging(Context* context,
+                                                     const VerifiedRequest* request,
+                                                     RequestBody* body);
+
+}  // namespace hamster::s3::ops

@@ -1,0 +1,64 @@
+#include "s3/ops/bucket/bucket_versioning.h"
+
+#include <utility>
+
+#include "s3/ops/access.h"
+#include "s3/ops/answer.h"
+#include "s3/ops/bucket/bucket_setting.h"
+#include "s3/wire/xml.h"
+#include "s3/wire/xml_documents.h"
+
+namespace hamster::s3::ops {
+
+runtime::Task<S3Result<Reply>> get_bucket_versioning(Context* context,
+                                                     const VerifiedRequest* request, RequestBody*) {
+    auto opened = co_await open_bucket(context, request);
+    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    const proto::Versioning versioning = access.bucket.versioning();
+    XmlWriter xml;
+    xml.open_root("VersioningConfiguration");
+    if (versioning == proto::VERSIONING_ENABLED) xml.element("Status", "Enabled");
+    if (versioning == proto::VERSIONING_SUSPENDED) xml.element("Status", "Suspended");
+    xml.close();
+    co_return xml_reply(std::move(xml).take());
+}
+
+S3Result<proto::Versioning> parse_versioning(std::string_view xml) {
+    TRY_ASSIGN(const XmlElement root, parse_xml(xml, documents::kVersioning));
+    TRY_ASSIGN(const auto status, root.text_of("Status"));
+    for (const std::string_view name : {"MfaDelete", "MFADelete"}) {
+        TRY_ASSIGN(const auto mfa_delete, root.text_of(name));
+        if (mfa_delete.value_or("Disabled") == "Disabled") continue;
+        return refuse(ErrorCode::kIllegalVersioningConfiguration, "MfaDelete is not supported.");
+    }
+    TRY_ASSIGN(const auto excludes_folders, root.text_of("ExcludeFolders"));
+    if (excludes_folders.value_or("false") != "false") {
+        return refuse(ErrorCode::kNotImplemented, "ExcludeFolders is not implemented.");
+    }
+    if (!status) {
+        return refuse(ErrorCode::kIllegalVersioningConfiguration,
+                      "The Versioning element must be specified");
+    }
+    if (*status == "Enabled") return proto::VERSIONING_ENABLED;
+    if (*status == "Suspended") return proto::VERSIONING_SUSPENDED;
+    return refuse(ErrorCode::kMalformedXml);
+}
+
+runtime::Task<S3Result<Reply>> put_bucket_versioning(Context* context,
+                                                     const VerifiedRequest* request,
+                                                     RequestBody* body) {
+    auto text = co_await read_setting_body(context, request, body);
+    CO_TRY(text);
+    CO_TRY_ASSIGN(const proto::Versioning versioning, parse_versioning(*text));
+    auto opened = co_await open_bucket(context, request);
+    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    proto::Command command;
+    command.mutable_set_versioning()->set_bucket_id(std::string(access.id.view()));
+    command.mutable_set_versioning()->set_versioning(versioning);
+    auto committed = co_await commit(context->world, access.group, std::move(command));
+    CO_TRY_ASSIGN(const Committed outcome, committed);
+    if (!outcome.ok()) co_return std::unexpected(error_of(outcome.answer));
+    co_return Reply{};
+}
+
+}  // namespace hamster::s3::ops

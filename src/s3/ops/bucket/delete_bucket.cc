@@ -1,0 +1,32 @@
+#include "s3/ops/bucket/delete_bucket.h"
+
+#include "s3/ops/access.h"
+#include "s3/ops/answer.h"
+
+namespace hamster::s3::ops {
+
+runtime::Task<S3Result<Reply>> delete_bucket(Context* context, const VerifiedRequest* request,
+                                             RequestBody*) {
+    auto opened = co_await open_bucket(context, request);
+    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    proto::Command command;
+    command.mutable_delete_bucket()->set_bucket_id(access.bucket.bucket_id());
+    auto committed = co_await commit(context->world, access.group, std::move(command));
+    CO_TRY_ASSIGN(const Committed outcome, committed);
+    if (!outcome.ok()) {
+        S3Error error = error_of(outcome.answer);
+        const bool has_versions = access.bucket.versioning() != proto::VERSIONING_NEVER;
+        if (error.code == ErrorCode::kBucketNotEmpty && has_versions) {
+            error.message =
+                "The bucket you tried to delete is not empty. You must delete all versions in the "
+                "bucket.";
+        }
+        error.details.emplace_back("BucketName", request->bucket());
+        co_return std::unexpected(std::move(error));
+    }
+    Reply reply;
+    reply.status = 204;
+    co_return reply;
+}
+
+}  // namespace hamster::s3::ops

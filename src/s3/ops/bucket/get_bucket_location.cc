@@ -1,0 +1,23 @@
+#include "s3/ops/bucket/get_bucket_location.h"
+
+#include <string_view>
+
+#include "s3/ops/access.h"
+#include "s3/wire/xml.h"
+
+namespace hamster::s3::ops {
+
+runtime::Task<S3Result<Reply>> get_bucket_location(Context* context, const VerifiedRequest* request,
+                                                   RequestBody*) {
+    auto opened = co_await open_bucket(context, request);
+    CO_TRY(opened);
+    // Not the region that the bucket was made in: clients sign with this answer.
+    const std::string& region = context->settings->region;
+    XmlWriter xml;
+    xml.open_root("LocationConstraint");
+    if (region != "us-east-1") xml.text(region);
+    xml.close();
+    co_return xml_reply(std::move(xml).take());
+}
+
+}  // namespace hamster::s3::ops

@@ -1,0 +1,23 @@
+// GET, PUT and DELETE /bucket?publicAccessBlock. A new bucket blocks all public access.
+#pragma once
+
+#include <string_view>
+
+#include "s3/front/context.h"
+
+namespace hamster::s3::ops {
+
+runtime::Task<S3Result<Reply>> get_public_access_block(Context* context,
+                                                       const VerifiedRequest* request,
+                                                       RequestBody* body);
+runtime::Task<S3Result<Reply>> put_public_access_block(Context* context,
+                                                       const VerifiedRequest* request,
+                                                       RequestBody* body);
+runtime::Task<S3Result<Reply>> delete_public_access_block(Context* context,
+                                                          const VerifiedRequest* request,
+                                                          RequestBody* body);
+
+// <PublicAccessBlockConfiguration>; what it does not name is false. Pure.
+S3Result<proto::PublicAccess> parse_public_access(std::string_view body);
+
+}  // namespace hamster::s3::ops

@@ -1,0 +1,20 @@
+// Some clients send the headers of CreateMultipartUpload again with each part and with Complete.
+// There they cannot change anything. So one that says what the upload has is accepted, and one that
+// says something else is refused: the client would believe that it was obeyed.
+#pragma once
+
+#include "proto/records.pb.h"
+#include "s3/front/request.h"
+#include "s3/ops/access.h"
+#include "s3/wire/error.h"
+
+namespace hamster::s3::ops {
+
+// InvalidArgument names the first x-amz- header that contradicts the upload. Content-Type and its
+// kin are not looked at: they describe the body of this request.
+S3Result<> check_repeated_headers(const BucketAccess& access, const VerifiedRequest& request,
+                                  const proto::Upload& upload);
+// The same of the headers about encryption alone. Pure.
+S3Result<> check_repeated_encryption(const RequestHead& head, const proto::Encryption& encryption);
+
+}  // namespace hamster::s3::ops

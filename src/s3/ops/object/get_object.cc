@@ -1,0 +1,49 @@
+#include "s3/ops/object/get_object.h"
+
+#include <iterator>
+#include <utility>
+#include <vector>
+
+#include "s3/ops/access.h"
+#include "s3/ops/encryption.h"
+#include "s3/ops/expiry_headers.h"
+#include "s3/ops/object/read_object.h"
+#include "s3/ops/version_ids.h"
+
+namespace hamster::s3::ops {
+
+namespace {
+
+std::vector<proto::Part> take_parts(proto::Version& version) {
+    auto* parts = version.mutable_parts();
+    return {std::make_move_iterator(parts->begin()), std::make_move_iterator(parts->end())};
+}
+
+}  // namespace
+
+runtime::Task<S3Result<Reply>> get_object(Context* context, const VerifiedRequest* request,
+                                          RequestBody*) {
+    CO_TRY_ASSIGN(const auto wanted, requested_version(request->head()));
+    auto opened = co_await open_bucket(context, request);
+    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(proto::Version version, find_version(access, request->key(), wanted));
+    CO_TRY(check_unsigned_read(*request, version));
+    CO_TRY_ASSIGN(const ReadPlan plan,
+                  plan_read(request->head(), version, context->world->clock.unix_ms()));
+    CO_TRY(check_key_use(access, request->key(), version.encryption(), KeyUse::kDecrypt));
+    CO_TRY_ASSIGN(const auto key, reading_key(*context, request->head(), version.encryption()));
+    Reply reply = read_reply(plan, version, access.bucket);
+    hide_unpermitted(context, access, *request, reply);
+    CO_TRY_ASSIGN(const auto encryption, encryption_of(access.view, version));
+    add_encryption_headers(reply, request->head(), encryption, access.bucket.region());
+    if (!wanted) add_expiration_header(reply, expiration_of(access, request->key(), version));
+    if (plan.range.length == 0) co_return reply;
+    auto reader = co_await context->objects->open(access.view, take_parts(version), plan.range,
+                                                  key ? &*key : nullptr);
+    if (!reader) co_return std::unexpected(key_error(*context, access.view, reader.error()));
+    reply.stream = std::move(*reader);
+    reply.stream_length = plan.range.length;
+    co_return reply;
+}
+
+}  // namespace hamster::s3::ops

@@ -1,0 +1,22 @@
+#include "s3/ops/object/get_object_tagging.h"
+
+#include "s3/ops/access.h"
+#include "s3/ops/object/read_object.h"
+#include "s3/ops/tags.h"
+#include "s3/ops/version_ids.h"
+
+namespace hamster::s3::ops {
+
+runtime::Task<S3Result<Reply>> get_object_tagging(Context* context, const VerifiedRequest* request,
+                                                  RequestBody*) {
+    CO_TRY_ASSIGN(const auto wanted, requested_version(request->head()));
+    auto opened = co_await open_bucket(context, request);
+    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const proto::Version version,
+                  find_version(access, request->key(), wanted, "GET", Subject::kTags));
+    Reply reply = xml_reply(render_tags(version.headers().tags()));
+    add_version_header(reply, version.version_id(), access.bucket);
+    co_return reply;
+}
+
+}  // namespace hamster::s3::ops

@@ -1,0 +1,21 @@
+// GET and PUT /bucket/key?retention and ?legal-hold: the locks of one version.
+#pragma once
+
+#include "s3/front/context.h"
+
+namespace hamster::s3::ops {
+
+runtime::Task<S3Result<Reply>> get_object_retention(Context* context,
+                                                    const VerifiedRequest* request,
+                                                    RequestBody* body);
+runtime::Task<S3Result<Reply>> put_object_retention(Context* context,
+                                                    const VerifiedRequest* request,
+                                                    RequestBody* body);
+runtime::Task<S3Result<Reply>> get_object_legal_hold(Context* context,
+                                                     const VerifiedRequest* request,
+                                                     RequestBody* body);
+runtime::Task<S3Result<Reply>> put_object_legal_hold(Context* context,
+                                                     const VerifiedRequest* request,
+                                                     RequestBody* body);
+
+}  // namespace hamster::s3::ops

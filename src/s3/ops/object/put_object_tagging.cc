@@ -1,0 +1,53 @@
+#include "s3/ops/object/put_object_tagging.h"
+
+#include <utility>
+
+#include "meta/schema/limits.h"
+#include "s3/ops/access.h"
+#include "s3/ops/answer.h"
+#include "s3/ops/object/read_object.h"
+#include "s3/ops/version_ids.h"
+
+namespace hamster::s3::ops {
+
+runtime::Task<S3Result<Reply>> replace_tags(Context* context, const VerifiedRequest* request,
+                                            Tags tags, int status) {
+    CO_TRY_ASSIGN(const auto wanted, requested_version(request->head()));
+    const SentFacts sent = facts_of_object_tags(tags);
+    auto opened = co_await open_bucket(context, request, &sent);
+    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const proto::Version version,
+                  find_version(access, request->key(), wanted, request->head().method));
+    proto::Command command;
+    proto::PutTags& put = *command.mutable_put_tags();
+    put.set_bucket_id(access.bucket.bucket_id());
+    put.set_key(request->key());
+    // The tags of the version that was found, and not of one that is newer by then.
+    const auto found = base::VersionId::from_bytes(version.version_id());
+    if (wanted) {
+        put.set_version_id(std::string(wanted->view()));
+    } else if (found && !found->is_zero()) {
+        put.set_version_id(version.version_id());
+    }
+    *put.mutable_tags() = std::move(tags);
+    auto committed = co_await commit(context->world, access.group, std::move(command));
+    CO_TRY_ASSIGN(const Committed outcome, committed);
+    if (!outcome.ok()) co_return std::unexpected(error_of(outcome.answer));
+    Reply reply;
+    reply.status = status;
+    add_version_header(reply, version.version_id(), access.bucket);
+    co_return reply;
+}
+
+runtime::Task<S3Result<Reply>> put_object_tagging(Context* context, const VerifiedRequest* request,
+                                                  RequestBody* body) {
+    auto opened = co_await open_bucket_early(context, request);  // replace_tags() authorizes
+    CO_TRY(opened);
+    auto text = co_await read_all(body, kMaxTaggingBodyBytes);
+    CO_TRY(text);
+    CO_TRY_ASSIGN(Tags tags, parse_tag_xml(*text, meta::kMaxTags));
+    auto replaced = co_await replace_tags(context, request, std::move(tags), 200);
+    co_return replaced;
+}
+
+}  // namespace hamster::s3::ops

@@ -1,0 +1,45 @@
+// The fields of a POST form (browser upload) as a request. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "s3/auth/auth_header.h"
+#include "s3/auth/sigv2.h"
+#include "s3/front/request.h"
+#include "s3/wire/error.h"
+
+namespace hamster::s3 {
+
+// In the order sent, the file left out; names lower case, each once.
+using FormFields = std::vector<std::pair<std::string, std::string>>;
+
+inline constexpr std::size_t kMaxFormBytes = 64 * 1024;  // before the file, and after it; S3: 20 KB
+
+std::optional<std::string_view> field_of(const FormFields& fields, std::string_view name);
+
+// The signature that the fields carry, of version 4 or 2; nullopt when there is none and no policy.
+// AccessDenied when the head carries another authentication or x-amz-* headers, which no policy
+// covers; InvalidArgument when a part of it is missing.
+using FormClaim = std::variant<Claim, ClaimV2>;
+S3Result<std::optional<FormClaim>> claim_of_form(const RequestHead& head, const FormFields& fields);
+// InvalidArgument that names it.
+std::unexpected<S3Error> missing_field(std::string name);
+
+// True for the fields that sign the policy, and for it: no policy can speak of them.
+bool is_signing_field(std::string_view name);
+
+// ${filename} in any field becomes the name of the uploaded file, when that has one.
+// MaxPostPreDataLengthExceededError when that makes them longer than kMaxFormBytes.
+S3Result<> substitute_file_name(FormFields& fields, std::string_view file_name);
+
+// A head whose headers are the form's fields (acl -> x-amz-acl, tagging XML -> x-amz-tagging), so
+// that PutObject's code reads them. success_action_status, success_action_redirect and redirect
+// keep their names.
+S3Result<RequestHead> head_of_form(const RequestHead& head, const FormFields& fields);
+
+}  // namespace hamster::s3

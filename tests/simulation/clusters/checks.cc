@@ -1,0 +1,224 @@
+// What must hold once everything has healed.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "base/hash.h"
+#include "cluster/membership/voter_policy.h"
+#include "clusters/world.h"
+#include "meta/recovery/checkpoints.h"
+#include "meta/replica/state_sum.h"
+#include "placement/profile.h"
+
+namespace hamster::simulation {
+
+namespace {
+
+struct Rows {
+    std::uint64_t hash = 0;
+    std::uint64_t sum = 0;                      // as replicas keep it
+    std::map<std::string, std::uint64_t> each;  // hash of the value, by key
+    bool has_altered = false;                   // what only a wrong replica makes
+};
+
+Rows rows_of(const meta::View& view) {
+    Rows rows;
+    const auto at = view.rows().iterate();
+    for (at->seek(""); at->valid(); at->next()) {
+        std::string row(at->value());
+        if (at->key() == meta::system_row("applied")) {  // some of it is the replica's own
+            proto::Applied applied;
+            (void)applied.ParseFromString(row);
+            applied.clear_own();
+            row = applied.SerializeAsString();
+        }
+        rows.has_altered = rows.has_altered || row.find(meta::kOtherOwner) != std::string::npos;
+        const std::uint64_t value = base::xxh3_64(base::as_bytes(row));
+        rows.hash = base::xxh3_64(base::as_bytes(at->key()), rows.hash ^ value);
+        rows.each[std::string(at->key())] = value;
+        if (meta::is_counted(at->key())) rows.sum += meta::sum_of_row(at->key(), at->value());
+    }
+    return rows;
+}
+
+std::string printable(std::string_view key) {
+    std::string out;
+    for (const char c : key) {
+        if (c >= ' ' && c <= '~') {
+            out += c;
+        } else {
+            out += fmt::format("\\x{:02x}", static_cast<unsigned char>(c));
+        }
+    }
+    return out;
+}
+
+// The first row in which they differ.
+std::string difference(const Rows& a, const Rows& b) {
+    for (const auto& [key, value] : a.each) {
+        const auto other = b.each.find(key);
+        if (other == b.each.end()) return printable(key) + " is in the first only";
+        if (other->second != value) return printable(key) + " differs";
+    }
+    for (const auto& [key, value] : b.each) {
+        if (!a.each.contains(key)) return printable(key) + " is in the second only";
+    }
+    return "nothing";
+}
+
+}  // namespace
+
+void SimCluster::note_removed(const meta::View& view) {
+    for (const auto& member : members_) {
+        if (!member->id.is_zero() && view.is_removed(member->id).value_or(false)) {
+            member->is_removed = true;
+        }
+    }
+}
+
+// Who has been replaced goes by itself, also while it is asked something.
+bool SimCluster::has_left(const Member& member) {
+    Member* const best = most_advanced();
+    if (best != nullptr) note_removed(best->node()->metadata().here());
+    return member.is_removed;
+}
+
+std::string SimCluster::unsettled() {
+    Member* const head = leader();
+    if (head == nullptr) return "nobody leads";
+    const meta::View view = head->node()->metadata().here();
+    const raft::Driver& driver = head->node()->metadata().driver();
+    const auto nodes = view.nodes();
+    if (!nodes) return "the members cannot be read: " + nodes.error().context;
+    note_removed(view);
+    bool is_leaving = false;
+    std::set<base::NodeId> ids;
+    for (const proto::Node& node : *nodes) {
+        ids.insert(*base::NodeId::from_bytes(node.node_id()));
+        is_leaving = is_leaving || node.leaving();
+    }
+    // One that lost its disk is a member until another one has taken its place, and promises
+    // nothing.
+    const bool is_complete = std::ranges::all_of(ids, [this](const base::NodeId& id) {
+        return std::ranges::any_of(members_,
+                                   [&id](const auto& member) { return member->id == id; });
+    });
+    for (const auto& member : members_) {
+        if (!member->has_begun || member->is_removed || member->has_bad_token) continue;
+        if (member->node() == nullptr || member->is_stopping) {
+            return member->name() + " does not serve";
+        }
+        if (!ids.contains(member->id)) return member->name() + " is no member";
+        const raft::Driver& its = member->node()->metadata().driver();
+        if (its.applied() != driver.applied()) {
+            return fmt::format("{} has applied {}, the leader {}", member->name(),
+                               its.applied().value, driver.applied().value);
+        }
+        if (its.core().leader() != head->id) return member->name() + " does not know the leader";
+        const meta::Replica& replica = member->node()->metadata();
+        if (is_complete && replica.level() != meta::kLevel) {
+            return member->name() + " waits for a higher level";
+        }
+        const auto sum = replica.sum();
+        if (!sum) return member->name() + " does not know the sum of its rows";
+        const auto right = head->node()->metadata().sum();
+        if (has_altered_ && right && sum->sum != right->sum) {
+            return member->name() + " has other rows than the leader";
+        }
+    }
+    const raft::Members& in_force = driver.core().members();
+    std::set<base::NodeId> taking_part = in_force.voters;
+    taking_part.insert(in_force.learners.begin(), in_force.learners.end());
+    if (driver.core().has_pending_membership()) return "the membership is changing";
+    if (driver.applied() != driver.core().log().last().index) return "the log is not applied";
+    if (taking_part != ids) return "those who take part are not the members";
+    const std::size_t wanted = cluster::voters_wanted(ids.size());
+    if (in_force.voters.size() != wanted && !is_leaving) {
+        return fmt::format("{} vote, not {}", in_force.voters.size(), wanted);
+    }
+    return {};
+}
+
+bool SimCluster::is_laid_out() {
+    Member* const head = leader();
+    if (head == nullptr) return false;
+    // It is asked after every step, and few of them apply anything.
+    const std::uint64_t applied = head->node()->metadata().driver().applied().value;
+    if (applied == moving_at_) return false;
+    const auto layout = head->node()->metadata().here().layout();
+    if (!layout || layout->version() == 0 || layout->unsettled() > 0) {
+        moving_at_ = applied;
+        return false;
+    }
+    const auto wanted = placement::profile_for(serving().size());
+    return layout->k() == wanted.k && layout->m() == wanted.m;
+}
+
+std::vector<Member*> SimCluster::leaving() {
+    std::vector<Member*> out;
+    Member* const head = leader();
+    if (head == nullptr) return out;
+    const meta::View view = head->node()->metadata().here();
+    for (const auto& member : members_) {
+        const auto row = view.node(member->id);
+        if (row && *row && (*row)->leaving()) out.push_back(member.get());
+    }
+    return out;
+}
+
+// One that is not there any more was given up for a newer one.
+static Task<void> verify_checkpoints_on(Process* process, std::shared_ptr<Errand> errand) {
+    runtime::World* const world = process->world;
+    auto listed = co_await meta::list_checkpoints(&world->disk, std::string(node::kCheckpointsDir));
+    std::size_t count = 0;
+    for (std::size_t i = 0; listed && i < listed->size(); ++i) {
+        auto verified = co_await meta::verify_checkpoint(world, &world->disk, (*listed)[i].path);
+        if (verified) ++count;
+        if (!verified && verified.error().code == Code::kCorrupt) errand->error = verified.error();
+    }
+    if (count > 0) errand->text = "whole";
+    errand->is_done = true;
+}
+
+void SimCluster::verify_checkpoints() {
+    if (disks_failed || plan_->has(ClusterFault::kDiskRots)) return;  // bits may have flipped there
+    for (Member* member : serving()) {
+        auto errand = std::make_shared<Errand>();
+        auto task = verify_checkpoints_on(member->process(), errand);
+        run_errand(*member, errand, std::move(task), [this, member](const Errand& done) {
+            if (!done.text.empty()) report_->reached("checkpoint.verified");
+            if (!done.error || done.error->code != Code::kCorrupt) return;
+            report_->violation("I1", member->name() + " has a checkpoint that is not whole: " +
+                                         done.error->context);
+        });
+    }
+}
+
+void SimCluster::compare_replicas() {
+    std::optional<Rows> first;
+    std::string first_name;
+    for (const auto& member : members_) {
+        if (member->node() == nullptr || member->is_removed) continue;
+        Rows rows = rows_of(member->node()->metadata().here());
+        if (rows.sum != member->node()->metadata().sum()->sum) {
+            report_->violation("I9", member->name() + " keeps a wrong sum of its rows");
+        }
+        if (rows.has_altered) {
+            report_->violation("I9",
+                               "the rows of the wrong replicas have won on " + member->name());
+        }
+        if (!first) {
+            first = std::move(rows);
+            first_name = member->name();
+        } else if (first->hash != rows.hash) {
+            report_->violation(
+                "I9", fmt::format("{} and {} have applied the same entries and hold different "
+                                  "rows: {}",
+                                  first_name, member->name(), difference(*first, rows)));
+        }
+    }
+    report_->reached("replicas.compared");
+}
+
+}  // namespace hamster::simulation
