@@ -90,6 +90,7 @@ class Backend {
     virtual Result<BackupReport> look_at_backup() = 0;
     virtual Identities& identities() = 0;
     virtual cluster::Cluster& cluster() = 0;  // not while starting
+    virtual meta::Group& metadata() = 0;      // the same
     virtual objects::Service& objects() = 0;  // the same
     virtual keys::KeyRing& key_ring() = 0;    // the same
     virtual base::Metrics& metrics() = 0;

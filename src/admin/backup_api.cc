@@ -38,7 +38,7 @@ Task<Result<std::string>> note_backup(Backend* backend, json::object body) {
     backup.set_index(written->index);
     backup.set_state_ms(written->stamp_ms);
     if (const proto::Node* self = backend->cluster().self()) backup.set_node(self->name());
-    auto answer = co_await backend->objects().router().system().propose(std::move(command));
+    auto answer = co_await backend->metadata().propose(std::move(command));
     if (!answer && answer.error().code != Code::kUnsupported) {
         co_return std::unexpected(answer.error());
     }

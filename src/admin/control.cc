@@ -242,7 +242,7 @@ Task<Result<std::string>> Control::perform(HttpRequest request) {
         co_return found;
     }
     if (is_about_access(request.path)) {
-        meta::Group* const group = &backend_->objects().router().system();
+        meta::Group* const group = &backend_->metadata();
         json::object body;
         if (request.method == "POST") {
             CO_TRY_ASSIGN(body, object_in(request.body));
@@ -253,7 +253,7 @@ Task<Result<std::string>> Control::perform(HttpRequest request) {
         co_return answered;
     }
     if (request.path.starts_with("/v1/settings")) {
-        meta::Group* const group = &backend_->objects().router().system();
+        meta::Group* const group = &backend_->metadata();
         const bool changes = request.path == "/v1/settings/set";
         json::object body;
         if (changes) {
@@ -276,10 +276,9 @@ Task<Result<std::string>> Control::perform(HttpRequest request) {
         co_return answered;
     }
     if (request.path == "/v1/rotation" || is_rotation(request.path)) {
-        auto task =
-            is_rotation(request.path)
-                ? begin_rotation(&backend_->cluster(), request.path)
-                : look_at_rotation(&backend_->cluster(), &backend_->objects().router().system());
+        auto task = is_rotation(request.path)
+                        ? begin_rotation(&backend_->cluster(), request.path)
+                        : look_at_rotation(&backend_->cluster(), &backend_->metadata());
         auto answered = co_await std::move(task);
         co_return answered;
     }
@@ -296,7 +295,7 @@ std::size_t Control::max_body_bytes(std::string_view path) const {
 
 Task<Result<std::string>> Control::perform_on_locks(HttpRequest request) {
     CO_TRY_ASSIGN(json::object body, object_in(request.body));
-    meta::Group* const group = &backend_->objects().router().system();
+    meta::Group* const group = &backend_->metadata();
     if (request.path == "/v1/retention" || request.path == "/v1/retention/hold") {
         const auto read = request.path == "/v1/retention" ? retention_report : bucket_hold;
         Reader reader = [read, &body](const meta::View& view) { return read(view, body); };
@@ -324,7 +323,7 @@ Task<Result<std::string>> Control::perform_on_keys(HttpRequest request) {
 }
 
 Task<Result<std::string>> Control::read_apart(Reader reader) {
-    auto viewed = co_await backend_->objects().router().system().view();
+    auto viewed = co_await backend_->metadata().view();
     CO_TRY(viewed);
     auto work = [&reader, &viewed] { return reader(*viewed); };
     auto answer =

@@ -30,15 +30,14 @@ Task<Result<std::optional<s3::Credential>>> Credentials::find(std::string access
     const auto known = known_.find(access_key_id);
     if (known != known_.end()) co_return as_of_now(known->second);
 
-    auto viewed = co_await router_->system().view();
+    auto viewed = co_await metadata_->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     follow_root();
     CO_TRY_ASSIGN(auto found, read(view, access_key_id));
     if (!found) {
         // The row of a temporary key goes some time after its end, which its id still tells.
-        const bool has_ended =
-            access_key_id.starts_with(meta::kTemporaryKey) &&
-            access_key_id < meta::temporary_key_prefix(router_->system().clocks_now());
+        const bool has_ended = access_key_id.starts_with(meta::kTemporaryKey) &&
+                               access_key_id < meta::temporary_key_prefix(metadata_->clocks_now());
         co_return has_ended ? std::optional(ended_key()) : std::nullopt;
     }
     found->identity.generation = generation;
@@ -93,7 +92,7 @@ Result<std::optional<s3::Credential>> Credentials::read(const meta::View& view,
 
 std::optional<s3::Credential> Credentials::as_of_now(const s3::Credential& found) const {
     const s3::Rights& rights = *found.identity.rights;
-    if (rights.expires_ms == 0 || router_->system().clocks_now() < rights.expires_ms) return found;
+    if (rights.expires_ms == 0 || metadata_->clocks_now() < rights.expires_ms) return found;
     return rights.is_temporary ? std::optional(ended_key()) : std::nullopt;
 }
 

@@ -21,8 +21,8 @@ namespace hamster::admin {
 class Credentials final : public s3::CredentialSource {
   public:
     // Pointers outlive it.
-    Credentials(const RootPairs* root, meta::Router* router, const Identities* identities)
-        : root_(root), router_(router), identities_(identities) {}
+    Credentials(const RootPairs* root, meta::Group* metadata, const Identities* identities)
+        : root_(root), metadata_(metadata), identities_(identities) {}
     runtime::Task<Result<std::optional<s3::Credential>>> find(std::string access_key_id) override;
 
   private:
@@ -37,7 +37,7 @@ class Credentials final : public s3::CredentialSource {
 
     s3::PolicyCache policies_;
     const RootPairs* root_;
-    meta::Router* router_;
+    meta::Group* metadata_;
     const Identities* identities_;
     std::shared_ptr<const RootCredentials> root_pairs_;  // of roots_ and known_
     std::vector<s3::Credential> roots_;

@@ -11,7 +11,7 @@ namespace json = boost::json;
 namespace {
 
 Task<Result<void>> set_rule(Backend* backend, bool is_on, bool covers_existing) {
-    meta::Group& group = backend->objects().router().system();
+    meta::Group& group = backend->metadata();
     if (is_on) {  // they need a key
         auto viewed = co_await group.view();
         CO_TRY_ASSIGN(meta::View view, viewed);
@@ -29,7 +29,7 @@ Task<Result<void>> set_rule(Backend* backend, bool is_on, bool covers_existing) 
 }
 
 Task<Result<bool>> is_on(Backend* backend) {
-    auto viewed = co_await backend->objects().router().system().view();
+    auto viewed = co_await backend->metadata().view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY_ASSIGN(const auto rule, view.encryption());
     co_return rule && rule->is_on();

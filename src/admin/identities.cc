@@ -50,14 +50,14 @@ Result<void> check_user_name(std::string_view name) {
 }
 
 Task<Result<void>> Identities::propose(proto::Command command) {
-    auto proposed = co_await router_->system().propose(std::move(command));
+    auto proposed = co_await metadata_->propose(std::move(command));
     generation_.fetch_add(1);  // also after an unknown outcome: it may have happened
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     co_return to_result(answer);
 }
 
 Task<Result<void>> Identities::propose_sealed(std::function<proto::Command()> make) {
-    auto proposed = co_await meta::propose_sealed(&router_->system(), std::move(make));
+    auto proposed = co_await meta::propose_sealed(metadata_, std::move(make));
     generation_.fetch_add(1);
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     co_return to_result(answer);
@@ -77,7 +77,7 @@ Task<Result<KeyPair>> Identities::create_user(std::string name) {
 }
 
 Task<Result<KeyPair>> Identities::create_key(std::string name, KeyLimits limits) {
-    if (limits.expires_ms != 0 && limits.expires_ms <= router_->system().clocks_now()) {
+    if (limits.expires_ms != 0 && limits.expires_ms <= metadata_->clocks_now()) {
         co_return fail(Code::kInvalid, "the end of the key must be in the future");
     }
     if (!limits.policy.empty()) {
@@ -85,7 +85,7 @@ Task<Result<KeyPair>> Identities::create_key(std::string name, KeyLimits limits)
                                               access::kMostOfManagedPolicy);
         if (!good) co_return std::unexpected(good.error().as_error());
     }
-    auto viewed = co_await router_->system().view();
+    auto viewed = co_await metadata_->view();
     CO_TRY(viewed);
     auto user = user_named(*viewed, name);
     if (!user) co_return std::unexpected(user.error().as_error());

@@ -36,8 +36,8 @@ Result<void> check_user_name(std::string_view name);
 class Identities {
   public:
     // The pointers outlive it.
-    Identities(meta::Router* router, crypto::KeySource* keys, const crypto::SecretRing* secrets)
-        : router_(router), maker_{keys, secrets} {}
+    Identities(meta::Group* metadata, crypto::KeySource* keys, const crypto::SecretRing* secrets)
+        : metadata_(metadata), maker_{keys, secrets} {}
 
     runtime::Task<Result<KeyPair>> create_user(std::string name);
     runtime::Task<Result<KeyPair>> create_key(std::string name, KeyLimits limits = {});
@@ -58,7 +58,7 @@ class Identities {
     runtime::Task<Result<void>> propose_sealed(std::function<proto::Command()> make);
     runtime::Task<Result<KeyPair>> create_key_for(proto::User user, KeyLimits limits = {});
 
-    meta::Router* router_;
+    meta::Group* metadata_;
     iam::KeyMaker maker_;
     std::atomic<std::uint64_t> generation_{1};
 };

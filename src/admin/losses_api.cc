@@ -135,7 +135,7 @@ Task<Result<std::string>> perform_on_losses(Backend* backend, std::string path, 
     }
     CO_TRY_ASSIGN(const auto request, LossRequest::parse(body));
     // The record follows a report, which has brought this replica up to date if there is a leader.
-    const meta::View view = backend->objects().router().system().here();
+    const meta::View view = backend->metadata().here();
     if (path == "/v1/losses") co_return list_losses(view, request);
     CO_TRY_ASSIGN(objects::VersionPlace place, request.version());
     if (path == "/v1/losses/accept") {

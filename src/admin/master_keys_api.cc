@@ -119,7 +119,7 @@ Task<Result<void>> judge_nodes(cluster::Cluster* cluster, const keys::KeyRing* r
 // Any node may be the one that seals the bodies again. What this node lacks, its ring says.
 Task<Result<void>> judge_old_versions(Backend* backend, std::string name) {
     const LockedElsewhere elsewhere = co_await locked_elsewhere(&backend->cluster());
-    const meta::View view = backend->objects().router().system().here();
+    const meta::View view = backend->metadata().here();
     CO_TRY_ASSIGN(const auto key, view.master_key(name));
     if (!key) co_return Result<void>{};
     for (const auto& version : key->versions()) {
@@ -138,7 +138,7 @@ Task<Result<void>> judge_old_versions(Backend* backend, std::string name) {
 
 Task<Result<std::string>> master_keys(Backend* backend) {
     const LockedElsewhere elsewhere = co_await locked_elsewhere(&backend->cluster());
-    auto viewed = co_await backend->objects().router().system().view();
+    auto viewed = co_await backend->metadata().view();
     CO_TRY(viewed);
     const keys::KeyRing* const ring = &backend->key_ring();
     auto work = [&viewed, ring, &elsewhere] { return list_keys(*viewed, *ring, elsewhere); };
@@ -170,7 +170,7 @@ Task<Result<std::string>> change_master_key(Backend* backend, std::string path, 
     proto::Command command;
     command.mutable_disable_master_key()->set_name(name);
     command.mutable_disable_master_key()->set_disabled(change == "disable");
-    auto proposed = co_await backend->objects().router().system().propose(std::move(command));
+    auto proposed = co_await backend->metadata().propose(std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     if (answer.status() == proto::Answer::OK) co_return std::string("{}");
     co_return fail(Code::kNotFound, answer.detail());

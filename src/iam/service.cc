@@ -90,11 +90,12 @@ Task<Outcome<std::string>> Service::run(const s3::VerifiedQuery* query,
     } else {
         CO_TRY(check_signed(*query, *operation));
     }
-    meta::Group* const group = &context_->objects->router().system();
+    meta::Group* const group = context_->metadata;
     std::string body;
     // Those of IAM may read all users: they run on the pool, without the policies that this loop
     // remembers.
     s3::Context apart{.world = context_->world,
+                      .metadata = context_->metadata,
                       .objects = context_->objects,
                       .settings = context_->settings,
                       .metrics = context_->metrics,
@@ -123,7 +124,7 @@ Task<Outcome<std::string>> Service::run(const s3::VerifiedQuery* query,
 Task<Outcome<WebToken>> Service::verified_token(const s3::VerifiedQuery* query) {
     CO_TRY_ASSIGN(WebToken token,
                   parse_web_token(query->head().param("WebIdentityToken").value_or("")));
-    auto view = co_await context_->objects->router().system().view();
+    auto view = co_await context_->metadata->view();
     CO_TRY(view);
     CO_TRY_ASSIGN(Entity provider, provider_of(*view, token));
     auto verified = co_await providers_.verify(&token, std::move(provider));

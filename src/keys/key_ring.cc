@@ -129,7 +129,7 @@ Result<crypto::HmacKey> KeyRing::master(const proto::MasterKey& key, std::uint32
 
 Result<KeyRing::OpenVersion> KeyRing::present(const std::string& name) const {
     // Before the row is read: a change in between makes the next caller read it again.
-    const std::uint64_t changes = router_->system().master_key_changes();
+    const std::uint64_t changes = metadata_->master_key_changes();
     {
         const std::lock_guard lock(mutex_);
         const auto known = newest_.find(name);
@@ -137,7 +137,7 @@ Result<KeyRing::OpenVersion> KeyRing::present(const std::string& name) const {
             return OpenVersion{known->second.number, known->second.key};
         }
     }
-    TRY_ASSIGN(const proto::MasterKey key, find(router_->system().here(), name));
+    TRY_ASSIGN(const proto::MasterKey key, find(metadata_->here(), name));
     const proto::MasterKey::Version& version = *key.versions().rbegin();
     TRY_ASSIGN(const crypto::HmacKey opened, master(key, version.number()));
     const std::lock_guard lock(mutex_);
@@ -391,7 +391,7 @@ Task<Result<proto::Answer>> KeyRing::add_version(std::string name, std::uint32_t
         put.set_number(number);
         return command;
     };
-    auto answer = co_await meta::propose_sealed(&router_->system(), std::move(make));
+    auto answer = co_await meta::propose_sealed(metadata_, std::move(make));
     co_return answer;
 }
 
@@ -410,14 +410,14 @@ Task<Result<void>> KeyRing::prepare(meta::View view, std::string master) {
     const bool is_there = answer.status() == proto::Answer::OK ||
                           answer.status() == proto::Answer::MASTER_KEY_CHANGED;  // by another node
     if (!is_there) co_return fail(Code::kConflict, answer.detail());
-    auto seen = co_await router_->system().view();  // from here on this node knows it, too
+    auto seen = co_await metadata_->view();  // from here on this node knows it, too
     CO_TRY(seen);
     auto unlocked = co_await unlock(std::move(*seen), {});
     co_return unlocked;
 }
 
 Task<Result<void>> KeyRing::create(std::string name) {
-    auto viewed = co_await router_->system().view();
+    auto viewed = co_await metadata_->view();
     CO_TRY(viewed);
     CO_TRY(check_stays_outside(*viewed, "", wrappers_));
     auto made = co_await add_version(name, 1);
@@ -430,7 +430,7 @@ Task<Result<void>> KeyRing::create(std::string name) {
 }
 
 Task<Result<void>> KeyRing::rotate(std::string name, bool is_lost) {
-    auto viewed = co_await router_->system().view();
+    auto viewed = co_await metadata_->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY_ASSIGN(const proto::MasterKey key, find(view, name));
     CO_TRY(check_stays_outside(view, name, wrappers_));

@@ -50,9 +50,9 @@ struct KeySurvey {
 class KeyRing {
   public:
     // The pointers outlive it. Without wrappers, `control` may be null.
-    KeyRing(meta::Router* router, crypto::KeySource* random, const crypto::SecretRing* secrets,
+    KeyRing(meta::Group* metadata, crypto::KeySource* random, const crypto::SecretRing* secrets,
             crypto::KeyWrappers wrappers = {}, runtime::World* control = nullptr)
-        : router_(router),
+        : metadata_(metadata),
           random_(random),
           secrets_(secrets),
           wrappers_(std::move(wrappers)),
@@ -140,7 +140,7 @@ class KeyRing {
                                                 std::uint32_t number) const;
     runtime::Task<Result<proto::Answer>> add_version(std::string name, std::uint32_t number);
 
-    meta::Router* router_;
+    meta::Group* metadata_;
     crypto::KeySource* random_;
     const crypto::SecretRing* secrets_;
     const crypto::KeyWrappers wrappers_;

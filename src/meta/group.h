@@ -1,5 +1,5 @@
-// The replicated metadata: commands in, answers and snapshots out. Callers reach it through the
-// router, which returns the only group today.
+// The replicated metadata: commands in, answers and snapshots out. A cluster has one
+// group, which holds all of it.
 //
 // Under `dir`: log/ and vote (raft/log.h), store/ or another store (places.h, kv/store.h). The
 // store has no log of its own: it is flushed now and then, and what it lacks is applied again from
@@ -53,16 +53,6 @@ class Group {
     // nothing to replay. Later proposals answer kUnavailable. On the control loop, once. Views must
     // be gone before the group is destroyed.
     virtual runtime::Task<void> stop() = 0;
-};
-
-class Router {
-  public:
-    explicit Router(Group* group) : group_(group) {}
-    [[nodiscard]] Group& group_of(const base::BucketId&) const { return *group_; }
-    [[nodiscard]] Group& system() const { return *group_; }  // users, credentials, bucket names
-
-  private:
-    Group* group_;
 };
 
 // Of the metadata of a node that votes alone: nobody else has it. meta/recovery/checkpoints.h

@@ -11,11 +11,12 @@ using runtime::Task;
 
 Front::Front(runtime::World* world, objects::Service* objects, const s3::Settings* settings,
              base::Metrics* metrics, keys::KeyRing* keys, const HealthChecks* checks,
-             const admin::RootPairs* root, meta::Router* router,
+             const admin::RootPairs* root, meta::Group* metadata,
              const admin::Identities* identities, iam::Fetch fetch,
              const s3::ServerOptions& options)
     : world_(world),
       context_{world,
+               metadata,
                objects,
                settings,
                metrics,
@@ -23,7 +24,7 @@ Front::Front(runtime::World* world, objects::Service* objects, const s3::Setting
                [checks] { return checks->is_ready(); },
                [checks] { return checks->is_closed(); },
                &identities->generation()},
-      credentials_(root, router, identities),
+      credentials_(root, metadata, identities),
       iam_(&context_, identities->key_maker(), std::move(fetch)),
       server_(&context_, &credentials_, s3::ops::handler_of, options) {
     context_.queries = &iam_;

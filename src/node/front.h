@@ -22,7 +22,7 @@ class Front {
     // All pointers must outlive the front; `world` is that of its loop.
     Front(runtime::World* world, objects::Service* objects, const s3::Settings* settings,
           base::Metrics* metrics, keys::KeyRing* keys, const HealthChecks* checks,
-          const admin::RootPairs* root, meta::Router* router, const admin::Identities* identities,
+          const admin::RootPairs* root, meta::Group* metadata, const admin::Identities* identities,
           iam::Fetch fetch, const s3::ServerOptions& options);
 
     // Binds the address. Connections wait until serve().

@@ -79,8 +79,7 @@ Task<Result<void>> found_meta(runtime::World* control, crypto::KeySource* keys, 
     auto founded =
         co_await found_cluster(control, keys, group.get(), identity, secrets, std::move(self));
     if (founded && options.key_wrappers.present != nullptr) {
-        meta::Router router(group.get());
-        keys::KeyRing ring(&router, keys, secrets, options.key_wrappers, control);
+        keys::KeyRing ring(group.get(), keys, secrets, options.key_wrappers, control);
         founded = co_await encrypt_from_the_start(group.get(), &ring);
     }
     co_await group->stop();

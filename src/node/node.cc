@@ -171,7 +171,6 @@ class NodeImpl final : public Node, public admin::Backend {
     std::unique_ptr<MetadataBackup> backup_;
     std::optional<std::uint64_t> rescued_to_;  // ms since 1970: meta/recovery/restore_older.h
     std::string damage_;  // of the metadata store: meta/recovery/rebuild_store.h
-    std::unique_ptr<meta::Router> router_;
     std::unique_ptr<shards::Store> shards_;
     std::unique_ptr<admin::Identities> identities_;
     std::unique_ptr<keys::KeyRing> ring_;
@@ -331,9 +330,8 @@ Task<Result<void>> NodeImpl::open_stores() {
     auto shards =
         co_await shards::Store::open(control_, std::string(kShardsDir), options_.shards, &metrics_);
     CO_TRY_ASSIGN(shards_, shards);
-    router_ = std::make_unique<meta::Router>(group_.get());
-    identities_ = std::make_unique<admin::Identities>(router_.get(), keys_, secrets_->ring());
-    ring_ = std::make_unique<keys::KeyRing>(router_.get(), keys_, secrets_->ring(),
+    identities_ = std::make_unique<admin::Identities>(group_.get(), keys_, secrets_->ring());
+    ring_ = std::make_unique<keys::KeyRing>(group_.get(), keys_, secrets_->ring(),
                                             options_.key_wrappers, control_);
     key_alarms_ = std::make_unique<KeyAlarms>(control_, group_.get(), ring_.get(), &metrics_);
     key_watch_ = std::make_unique<KeyWatch>(control_, group_.get(), ring_.get(), key_alarms_.get(),
@@ -349,7 +347,7 @@ Task<Result<void>> NodeImpl::open_stores() {
     options_.objects.founder = cluster_->founder();
     options_.objects.remote = cluster_->remote();
     objects_ =
-        objects::make_service(control_, router_.get(), shards_.get(), options_.objects, &metrics_);
+        objects::make_service(control_, group_.get(), shards_.get(), options_.objects, &metrics_);
     cluster_->attach(objects_.get());
     co_return Result<void>{};
 }
@@ -525,7 +523,7 @@ Task<Result<void>> NodeImpl::open_fronts() {
     server.max_connections = options_.max_connections;
     for (runtime::World* world : io_) {
         auto front = std::make_unique<Front>(world, objects_.get(), &options_.s3, &metrics_,
-                                             ring_.get(), checks_.get(), &root_, router_.get(),
+                                             ring_.get(), checks_.get(), &root_, group_.get(),
                                              identities_.get(), options_.fetch, server);
         auto opened = co_await front->open(options_.s3_address, tls_.get());
         fronts_.push_back(std::move(front));

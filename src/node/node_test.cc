@@ -213,7 +213,7 @@ Task<void> follow_a_user(Process* process) {
     Node* node = process->node.get();
     admin::Identities& identities = node->identities();
     const admin::RootPairs root({small().root, {"second", "as-good-as-the-first"}});
-    admin::Credentials credentials(&root, &node->objects().router(), &identities);
+    admin::Credentials credentials(&root, &node->metadata(), &identities);
     auto found = co_await credentials.find("hamster");
     EXPECT_TRUE(found && *found && (*found)->identity.is_root());
     found = co_await credentials.find("second");

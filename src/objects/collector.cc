@@ -137,7 +137,7 @@ Collector::Collector(const Site* site, base::Metrics* m)
 Task<void> Collector::round() {
     co_await one_round_.acquire(1);
     co_await keep_time_going();
-    const auto level = site_->router->system().here().level();
+    const auto level = site_->metadata->here().level();
     const bool is_listed = level && level->level() >= meta::kListsGarbageFrom;
     const bool is_between = site_->now() < walk_at_ && !site_->shards->is_full();
     auto collecting = is_listed && is_between ? collect_old() : walk();
@@ -153,13 +153,13 @@ Task<void> Collector::round() {
 // nothing else. Now and then it goes out anyway: what comes before a restart counts for locks only
 // as far as the log tells of it.
 Task<void> Collector::keep_time_going() {
-    const std::uint64_t now_ms = site_->router->system().stamp_now();
+    const std::uint64_t now_ms = site_->metadata->stamp_now();
     const bool stands_still = std::exchange(round_ms_, now_ms) == now_ms;
     if (!stands_still && site_->now() - told_time_at_ < kTellTimeEvery) co_return;
     told_time_at_ = site_->now();
     proto::Command command;
     command.mutable_drop_garbage();
-    auto proposed = co_await site_->router->system().propose(std::move(command));
+    auto proposed = co_await site_->metadata->propose(std::move(command));
     if (!proposed) LOG_INFO("objects", "keeping time: {}", proposed.error().context);
 }
 
@@ -172,7 +172,7 @@ Task<Result<void>> Collector::walk() {
     std::vector<Due> due;
     for (bool is_last = false; !is_last;) {
         const runtime::Time asked = site_->now();
-        auto viewed = co_await site_->router->system().view();
+        auto viewed = co_await site_->metadata->view();
         waited += site_->now() - asked;
         CO_TRY_ASSIGN(const meta::View view, viewed);
         const Stint stint(site_);
@@ -219,7 +219,7 @@ Task<Result<void>> Collector::collect_old() {
     while (place.partition < base::partitions()) {
         const Stint stint(site_);
         const std::size_t had = due.size();
-        CO_TRY(add_old(site_->router->system().here(), stint, &place, &due));
+        CO_TRY(add_old(site_->metadata->here(), stint, &place, &due));
         const std::uint64_t rest_ms = rest_after(stint, due.size() > had);
         auto dropped = co_await drop_some(&due, place.partition == base::partitions());
         CO_TRY(dropped);
@@ -231,7 +231,7 @@ Task<Result<void>> Collector::collect_old() {
 
 Result<void> Collector::add_old(const meta::View& view, const Stint& stint, Place* place,
                                 std::vector<Due>* due) {
-    const std::uint64_t now_ms = site_->router->system().stamp_now();
+    const std::uint64_t now_ms = site_->metadata->stamp_now();
     const std::uint64_t before_ms = now_ms - std::min(now_ms, garbage_grace_ms());
     // A step with less room could not tell whether the collector is behind.
     for (std::size_t room = kGarbagePage;
@@ -294,7 +294,7 @@ bool Collector::is_free(const BlobId& blob) const {
 Result<void> Collector::add_due(const meta::View& view,
                                 const std::vector<meta::View::GarbageEntry>& entries,
                                 std::vector<Due>* due) {
-    const std::uint64_t now_ms = site_->router->system().stamp_now();
+    const std::uint64_t now_ms = site_->metadata->stamp_now();
     const std::uint64_t grace_ms = garbage_grace_ms();
     std::size_t overdue = 0;  // of what can go: haste does nothing for the rest
     bool is_of_others = !entries.empty();
@@ -433,7 +433,7 @@ Task<Result<void>> Collector::drop_rows(const std::vector<Due>* due, const Left*
         bytes += garbage.bytes;
     }
     if (count == 0) co_return Result<void>{};
-    auto proposed = co_await site_->router->system().propose(std::move(command));
+    auto proposed = co_await site_->metadata->propose(std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     if (answer.status() != proto::Answer::OK) {
         co_return fail(Code::kConflict, "dropping garbage was refused: " + answer.detail());
@@ -447,7 +447,7 @@ Task<Result<void>> Collector::drop_rows(const std::vector<Due>* due, const Left*
 // one, however old the request is. A blob without a row may be one that is about to be committed.
 Task<Result<std::string>> Collector::serve_remove(std::string payload) {
     CO_TRY_ASSIGN(const std::vector<BlobId> blobs, decode_remove(payload));
-    auto viewed = co_await site_->router->system().view();
+    auto viewed = co_await site_->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     auto found = co_await shards_of(&blobs);
     CO_TRY_ASSIGN(const std::vector<shards::ShardId> here, found);

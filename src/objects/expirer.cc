@@ -21,11 +21,10 @@ Expirer::Expirer(const Site* site, base::Metrics* m)
                         "as this node saw to it")) {}
 
 Result<bool> Expirer::has_work() const {
-    const meta::View view = site_->router->system().here();
+    const meta::View view = site_->metadata->here();
     TRY_ASSIGN(const auto next_ms, view.next_due());
     TRY_ASSIGN(const meta::View::Times times, view.times());
-    const std::uint64_t now_ms =
-        meta::expiry_time(site_->router->system().stamp_now(), times.lock_ms);
+    const std::uint64_t now_ms = meta::expiry_time(site_->metadata->stamp_now(), times.lock_ms);
     if (!next_ms || *next_ms > now_ms) return false;
     return site_->is_on_duty(view);
 }
@@ -36,7 +35,7 @@ Task<Result<bool>> Expirer::expire_some() {
     proto::Command command;
     command.mutable_expire()->set_limit(kWorkAtOnce);
     command.mutable_expire()->set_allows_short_days(site_->options->allows_short_days);
-    auto proposed = co_await site_->router->system().propose(std::move(command));
+    auto proposed = co_await site_->metadata->propose(std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     if (answer.status() != proto::Answer::OK) {
         co_return fail(Code::kConflict, "it was refused: " + answer.detail());

@@ -245,7 +245,7 @@ void note_blob(const JudgedBlob& blob, JudgedVersion* version) {
 }  // namespace
 
 Task<meta::View> ServiceImpl::newest_view() {
-    meta::Group& group = router_->system();
+    meta::Group& group = *metadata_;
     if (now() >= unconfirmed_until_) {
         auto confirmed = co_await group.view();
         if (confirmed) co_return std::move(*confirmed);

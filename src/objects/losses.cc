@@ -64,7 +64,7 @@ Task<Result<std::uint64_t>> Losses::accept(VersionPlace place) {
         if (!part.is_lost) continue;
         command.mutable_accept_loss()->add_blob_ids(std::string(part.remains.entry.id.view()));
     }
-    auto proposed = co_await site_->router->system().propose(std::move(command));
+    auto proposed = co_await site_->metadata->propose(std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     CO_TRY(outcome_of(answer));
     co_return answer.modified_ms();
@@ -137,7 +137,7 @@ Task<void> Losses::look_for_found() {
 }
 
 Task<Result<void>> Losses::look_at_next() {
-    const meta::View view = site_->router->system().here();
+    const meta::View view = site_->metadata->here();
     CO_TRY_ASSIGN(auto blobs, view.lost_blobs(looked_at_, kLostAtOnce));
     looked_at_ = blobs.size() < kLostAtOnce ? std::nullopt : std::optional(blobs.back().id);
     if (blobs.empty()) co_return Result<void>{};
@@ -176,7 +176,7 @@ Task<Result<bool>> Losses::note_if_found(meta::View view, const Remains* remains
     }
     proto::Command command;
     command.mutable_found_blob()->set_blob_id(std::string(id.view()));
-    auto proposed = co_await site_->router->system().propose(std::move(command));
+    auto proposed = co_await site_->metadata->propose(std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     CO_TRY(outcome_of(answer));
     LOG_WARN("objects", "blob {} was lost, and can be read again", id.hex());

@@ -144,7 +144,7 @@ Task<Result<std::vector<Remains>>> remains_of(const Site* site, ServiceImpl* ser
 }
 
 Task<Result<LostVersion>> find_lost(const Site* site, ServiceImpl* service, VersionPlace place) {
-    auto viewed = co_await site->router->system().view();
+    auto viewed = co_await site->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     std::vector<meta::BlobEntry> blobs;
     auto work = [&view, &place, &blobs] { return read_version(view, place, &blobs); };

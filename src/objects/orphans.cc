@@ -124,7 +124,7 @@ Task<Result<std::optional<ShardId>>> OrphanScan::page(std::optional<ShardId> aft
     CO_TRY_ASSIGN(const auto listed, site_->shards->list(after, limit));
     const std::optional<ShardId> next =
         listed.size() < limit ? std::nullopt : std::optional(listed.back().id);
-    auto viewed = co_await site_->router->system().view();
+    auto viewed = co_await site_->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     auto looked = co_await suspects_of(&view, &listed, hurries);
     CO_TRY_ASSIGN(auto suspects, looked);
@@ -132,7 +132,7 @@ Task<Result<std::optional<ShardId>>> OrphanScan::page(std::optional<ShardId> aft
     // The barrier of the proof above; it changes nothing.
     proto::Command barrier;
     barrier.mutable_drop_garbage();
-    auto passed = co_await site_->router->system().propose(std::move(barrier));
+    auto passed = co_await site_->metadata->propose(std::move(barrier));
     CO_TRY(passed);
     co_await turns_->acquire(1);
     auto removed = co_await remove_unneeded(std::move(suspects));
@@ -144,7 +144,7 @@ Task<Result<std::optional<ShardId>>> OrphanScan::page(std::optional<ShardId> aft
 // Those that have not been needed for long enough.
 Task<Result<std::vector<shards::ShardInfo>>> OrphanScan::suspects_of(
     const meta::View* view, const std::vector<shards::ShardInfo>* listed, bool hurries) {
-    const std::uint64_t now_ms = site_->router->system().stamp_now();
+    const std::uint64_t now_ms = site_->metadata->stamp_now();
     std::vector<shards::ShardInfo> suspects;
     Stint stint(site_);
     for (const shards::ShardInfo& shard : *listed) {
@@ -162,7 +162,7 @@ Task<Result<std::vector<shards::ShardInfo>>> OrphanScan::suspects_of(
 
 // After the barrier, in turn.
 Task<Result<void>> OrphanScan::remove_unneeded(std::vector<shards::ShardInfo> suspects) {
-    auto viewed = co_await site_->router->system().view();
+    auto viewed = co_await site_->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY_ASSIGN(std::vector<ShardId> ids, still_unneeded(view, suspects));
     auto removed = co_await site_->shards->remove(std::move(ids));

@@ -76,7 +76,7 @@ Task<Result<base::Buffer>> ParityCheck::read(const BlobPlace* blob, base::Slot s
 }
 
 std::optional<ParityCheck::Known> ParityCheck::look_up(const base::BlobId& blob) const {
-    const meta::View view = site_->router->system().here();
+    const meta::View view = site_->metadata->here();
     auto row = view.blob(blob);
     const auto places = view.places(base::partition_of(blob));
     if (!row || !*row || !places) return std::nullopt;

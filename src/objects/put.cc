@@ -111,7 +111,7 @@ Task<Result<Target>> ServiceImpl::choose_target(bool is_small) {
     CO_TRY_ASSIGN(auto table, read);
     auto target = choose_from(*table, is_small);
     const auto is_outdated = [this](const LayoutTable& used) {
-        const auto layout = router_->system().here().layout();
+        const auto layout = metadata_->here().layout();
         return layout && layout->version() > used.version();
     };
     if (!target && is_outdated(*table)) {  // the new one may be for the nodes that are left
@@ -180,7 +180,7 @@ Task<Result<StoredBody>> ServiceImpl::store_sealed(BodySource* source,
         // Only now: a master key may have been rotated while the body came in.
         auto sealed = options_.keys->seal(*sealer, secret);
         for (int i = 0; i < kUnlocks && !sealed && sealed.error().code == Code::kUnavailable; ++i) {
-            const meta::View view = router_->system().here();
+            const meta::View view = metadata_->here();
             const auto unlocked = co_await options_.keys->unlock(view, sealer->master);
             if (!unlocked) {
                 sealed = std::unexpected(unlocked.error());
@@ -273,7 +273,7 @@ Task<Result<StoredBody>> ServiceImpl::send_small(base::Buffer body, Target targe
     const auto write = std::make_shared<BodyWrite>(this, loop_of(executor), std::move(target),
                                                    sealed.size, std::move(lease));
     write->start();
-    sealed.at_ms = router_->system().stamp_now();
+    sealed.at_ms = metadata_->stamp_now();
     std::vector<base::Buffer> data;
     data.push_back(std::move(body));
     write->add(std::move(data), true);
@@ -336,7 +336,7 @@ Task<Result<StoredBody>> ServiceImpl::stream(BodySource* source, erasure::Stripe
             auto peeked = co_await fill_stripe(source, stripe, 1);
             CO_TRY_ASSIGN(ended, peeked);
         }
-        if (ended) sealed.at_ms = router_->system().stamp_now();
+        if (ended) sealed.at_ms = metadata_->stamp_now();
         if (has_bytes) {
             write->add(std::move(data), ended);
         } else {

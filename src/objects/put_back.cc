@@ -44,7 +44,7 @@ Task<Result<std::optional<crypto::Key256>>> PutBack::key_of(const Part* part) {
     if (!part->remains.entry.blob.has_seal()) co_return std::nullopt;
     const keys::KeyRing* const keys = site_->options->keys;
     if (keys == nullptr) co_return fail(Code::kCorrupt, "a body is encrypted");
-    auto viewed = co_await site_->router->system().view();
+    auto viewed = co_await site_->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     const auto named = base::BlobId::from_bytes(part->row.blob_id());
     CO_TRY_ASSIGN(const auto found, view.find_blob(named.value_or(base::BlobId{})));
@@ -74,7 +74,7 @@ Task<Result<StoredBody>> PutBack::store(const Part* part, PieceMarks* marks) {
     const keys::KeyRing* const keys = site_->options->keys;
     bool gets_key = false;
     if (!*key && keys != nullptr) {
-        CO_TRY_ASSIGN(gets_key, keys->encrypts_all(site_->router->system().here()));
+        CO_TRY_ASSIGN(gets_key, keys->encrypts_all(site_->metadata->here()));
     }
     std::vector<crypto::Digest> none;
     PartSource plain(site_, &feed_, {part->offset, part->row.size()}, marks, &none);
@@ -101,7 +101,7 @@ Task<Result<void>> PutBack::commit(const Part* part, StoredBody* body) {
         put.mutable_replace()->set_blob_id(std::string(part->remains.entry.id.view()));
         *put.mutable_replace()->mutable_by() = *body->blob;
         put.set_goes_on(done_.blobs > 0);
-        auto proposed = co_await site_->router->system().propose(std::move(command));
+        auto proposed = co_await site_->metadata->propose(std::move(command));
         CO_TRY_ASSIGN(const proto::Answer answer, proposed);
         if (answer.status() != proto::Answer::LAYOUT_CHANGED) co_return outcome_of(answer);
         auto settled = co_await service_->settle(*body);

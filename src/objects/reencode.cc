@@ -56,7 +56,7 @@ Task<void> Reencoder::round() {
     BatchSize at_once;
     while (cursor.partition < base::partitions() && !site_->is_stopping()) {
         co_await resolve_contradictions();
-        auto viewed = co_await site_->router->system().view();
+        auto viewed = co_await site_->metadata->view();
         Result<proto::Layout> layout = viewed ? viewed->layout() : std::unexpected(viewed.error());
         if (!layout || !layout->has_reencode()) co_return;
         const proto::Reencode wanted = layout->reencode();
@@ -154,7 +154,7 @@ Result<std::optional<proto::Blob>> Reencoder::to_do(const meta::View& view, base
 
 Task<Result<std::optional<proto::Blob>>> Reencoder::look(base::BlobId blob,
                                                          proto::Reencode wanted) const {
-    auto viewed = co_await site_->router->system().view();
+    auto viewed = co_await site_->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     co_return to_do(view, blob, wanted);
 }
@@ -217,7 +217,7 @@ Task<Reencoder::Copy> Reencoder::copy_without(const meta::BlobEntry* entry, std:
     co_await pacer_.take(entry->blob.size(), site_->options->repair_bytes_per_s);
     meta::BlobEntry old = *entry;
     old.blob.set_missing(old.blob.missing() | slots);
-    auto viewed = co_await site_->router->system().view();
+    auto viewed = co_await site_->metadata->view();
     if (!viewed) co_return Copy{std::unexpected(std::move(viewed).error()), false, false};
     auto opened = co_await site_->service->open_blob(std::move(*viewed), std::move(old));
     if (!opened) co_return Copy{std::unexpected(std::move(opened).error()), true, false};
@@ -246,7 +246,7 @@ Task<Reencoder::Copy> Reencoder::copy_without(const meta::BlobEntry* entry, std:
 }
 
 Task<Result<std::optional<proto::Blob>>> Reencoder::row_of(base::BlobId blob) const {
-    auto viewed = co_await site_->router->system().view();
+    auto viewed = co_await site_->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     co_return view.blob(blob);
 }
@@ -301,7 +301,7 @@ Task<Result<bool>> Reencoder::replace(const meta::BlobEntry* entry, StoredBody* 
         proto::Command command;
         command.mutable_replace_blob()->set_blob_id(std::string(entry->id.view()));
         *command.mutable_replace_blob()->mutable_by() = *body->blob;
-        auto proposed = co_await site_->router->system().propose(std::move(command));
+        auto proposed = co_await site_->metadata->propose(std::move(command));
         CO_TRY_ASSIGN(const proto::Answer answer, proposed);
         switch (answer.status()) {
             case proto::Answer::OK:

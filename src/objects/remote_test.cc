@@ -381,8 +381,8 @@ TEST(KeptTable, ForgetsSoonAfterAMinute) {
 
 Task<void> restart(SimNode* node) {
     co_await node->objects->stop();
-    node->objects = make_service(node->world, node->router.get(), node->shards.get(), node->options,
-                                 &node->metrics);
+    node->objects =
+        make_service(node->world, node->group, node->shards.get(), node->options, &node->metrics);
 }
 
 // Who has asked nobody yet believes that all are up. A body that is too long to be sent twice must

@@ -22,7 +22,7 @@ Resealer::Resealer(const Site* site, base::Metrics* m)
                            "key")) {}
 
 Task<Result<void>> Resealer::propose(proto::Command command) {
-    auto proposed = co_await site_->router->system().propose(std::move(command));
+    auto proposed = co_await site_->metadata->propose(std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     if (answer.status() == proto::Answer::OK) co_return Result<void>{};
     co_return fail(Code::kConflict, answer.detail());
@@ -60,7 +60,7 @@ proto::Reseal Resealer::order_for(const meta::View& view, const proto::MasterKey
 Task<Result<void>> Resealer::reseal_partition(std::string name, std::uint16_t partition) {
     std::optional<base::BlobId> after;
     while (!site_->is_stopping()) {
-        const meta::View view = site_->router->system().here();
+        const meta::View view = site_->metadata->here();
         CO_TRY_ASSIGN(const auto blobs, view.blobs_of(partition, after, kBodiesAtOnce));
         CO_TRY_ASSIGN(const auto key, view.master_key(name));
         seen_ += 1 + blobs.size();
@@ -89,7 +89,7 @@ Task<Result<void>> Resealer::drop_old(std::string name) {
 }
 
 Task<bool> Resealer::can_advance(proto::MasterKey key) {
-    const meta::View view = site_->router->system().here();
+    const meta::View view = site_->metadata->here();
     bool can = false;
     for (int i = 0; i + 1 < key.versions_size(); ++i) {
         const auto& version = key.versions(i);
@@ -103,7 +103,7 @@ Task<bool> Resealer::can_advance(proto::MasterKey key) {
 Task<Result<void>> Resealer::finish(std::string name) {
     auto early = co_await drop_old(name);  // maybe there is nothing to do
     CO_TRY(early);
-    const meta::View view = site_->router->system().here();
+    const meta::View view = site_->metadata->here();
     CO_TRY_ASSIGN(const auto key, view.master_key(name));
     if (!key || key->versions_size() < 2) co_return Result<void>{};
     auto unlocked = co_await site_->options->keys->unlock(view, name);
@@ -118,7 +118,7 @@ Task<Result<void>> Resealer::finish(std::string name) {
 
 Task<void> Resealer::round() {
     if (site_->options->keys == nullptr) co_return;
-    const meta::View view = site_->router->system().here();
+    const meta::View view = site_->metadata->here();
     const auto is_ours = site_->is_on_duty(view);
     const auto keys = view.master_keys();
     if (!is_ours || !*is_ours || !keys) co_return;

@@ -108,7 +108,7 @@ Task<bool> Scrubber::page() {
 // What was written a moment ago, and is not committed or not known here yet, is read in the next
 // pass.
 Task<void> Scrubber::scrub(shards::ShardInfo shard) {
-    const Result<bool> needed = site_->needs(site_->router->system().here(), shard.id);
+    const Result<bool> needed = site_->needs(site_->metadata->here(), shard.id);
     if (needed && !*needed) co_return;
     const auto verified = co_await verify(shard);
     if (site_->is_stopping()) co_return;
@@ -150,7 +150,7 @@ bool Scrubber::is_damage(const ShardId& shard, const Error& error) {
 Task<bool> Scrubber::is_harmful(ShardId shard) {
     const auto found = site_->shards->find(shard);
     if (found && !*found) co_return false;
-    auto viewed = co_await site_->router->system().view();
+    auto viewed = co_await site_->metadata->view();
     if (!viewed) co_return true;
     const Result<bool> needed = site_->needs(*viewed, shard);
     co_return !needed || *needed;

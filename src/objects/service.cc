@@ -39,10 +39,10 @@ Counters register_counters(base::Metrics* m) {
 
 }  // namespace
 
-ServiceImpl::ServiceImpl(runtime::World* control, meta::Router* router, shards::Store* shards,
+ServiceImpl::ServiceImpl(runtime::World* control, meta::Group* metadata, shards::Store* shards,
                          Options options, base::Metrics* metrics)
     : control_(control),
-      router_(router),
+      metadata_(metadata),
       shards_(shards),
       options_(options),
       counters_(register_counters(metrics)),
@@ -55,7 +55,7 @@ ServiceImpl::ServiceImpl(runtime::World* control, meta::Router* router, shards::
       kept_(std::make_shared<KeptTable>(control->clock.now(), options.remote != nullptr)),
       incoming_(control, shards) {
     control_->random.fill(seed_);
-    const Site site{control,     router,      shards,        this,      &options_,
+    const Site site{control,     metadata,    shards,        this,      &options_,
                     pins_.get(), kept_.get(), budget_.get(), &stopping_};
     reconciler_ = std::make_unique<Reconciler>(site, metrics);
     losses_ = std::make_unique<Losses>(&reconciler_->site(), this, &gate_);
@@ -93,10 +93,10 @@ Task<void> ServiceImpl::stop() {
     }
 }
 
-std::unique_ptr<Service> make_service(runtime::World* control, meta::Router* router,
+std::unique_ptr<Service> make_service(runtime::World* control, meta::Group* metadata,
                                       shards::Store* shards, Options options,
                                       base::Metrics* metrics) {
-    auto service = std::make_unique<ServiceImpl>(control, router, shards, options, metrics);
+    auto service = std::make_unique<ServiceImpl>(control, metadata, shards, options, metrics);
     service->start();
     return service;
 }

@@ -97,7 +97,6 @@ class Service {
     // kUnsupported: of the request; kUnavailable.
     virtual runtime::Task<Result<std::string>> serve(base::NodeId from, RemoteMethod what,
                                                      std::string payload) = 0;
-    virtual meta::Router& router() = 0;
     // True while this node's disk is full.
     [[nodiscard]] virtual bool is_full() const = 0;
     // True while the bodies in flight take most of what they may (body_memory_bytes). Any loop.
@@ -158,7 +157,7 @@ struct Options {
     Remote* remote = nullptr;
 };
 
-std::unique_ptr<Service> make_service(runtime::World* control, meta::Router* router,
+std::unique_ptr<Service> make_service(runtime::World* control, meta::Group* metadata,
                                       shards::Store* shards, Options options,
                                       base::Metrics* metrics);
 

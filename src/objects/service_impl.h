@@ -73,7 +73,7 @@ using Cancelled = std::shared_ptr<const std::atomic<bool>>;
 
 class ServiceImpl final : public Service {
   public:
-    ServiceImpl(runtime::World* control, meta::Router* router, shards::Store* shards,
+    ServiceImpl(runtime::World* control, meta::Group* metadata, shards::Store* shards,
                 Options options, base::Metrics* metrics);
     ServiceImpl(const ServiceImpl&) = delete;
     ServiceImpl& operator=(const ServiceImpl&) = delete;
@@ -95,7 +95,7 @@ class ServiceImpl final : public Service {
     [[nodiscard]] bool is_shared() const {
         return options_.remote != nullptr && options_.remote->has_others();
     }
-    meta::Router& router() override { return *router_; }
+    meta::Group& metadata() { return *metadata_; }
     [[nodiscard]] bool is_full() const override { return shards_->is_full(); }
     [[nodiscard]] bool is_short_of_memory() const override {
         return budget_->used() > budget_->limit() / 4 * 3;
@@ -243,7 +243,7 @@ class ServiceImpl final : public Service {
     runtime::Task<bool> pause(std::uint64_t ms);  // control loop; false when stopping
 
     runtime::World* control_;
-    meta::Router* router_;
+    meta::Group* metadata_;
     shards::Store* shards_;
     const Options options_;
     Counters counters_;

@@ -103,7 +103,7 @@ Task<Result<std::shared_ptr<const LayoutTable>>> ServiceImpl::layout_table() {
 }
 
 Task<Result<std::shared_ptr<const LayoutTable>>> ServiceImpl::read_layout() {
-    auto viewed = co_await router_->system().view();
+    auto viewed = co_await metadata_->view();
     CO_TRY_ASSIGN(meta::View view, viewed);
     CO_TRY_ASSIGN(const proto::Layout layout, view.layout());
     auto table = layout_.table();
@@ -123,7 +123,7 @@ Task<Result<StoredBody>> ServiceImpl::settle(StoredBody body) {
     CO_TRY_ASSIGN(const Shape shape, shape_of(body.blob->geometry()));
     HAMSTER_ASSERT(body.nodes.size() == shape.width(), body.nodes.size());
     layout_.age();
-    auto viewed = co_await router_->system().view();
+    auto viewed = co_await metadata_->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY_ASSIGN(const proto::Layout layout, view.layout());
     CO_TRY_ASSIGN(const meta::PartitionPlaces places, view.places(base::partition_of(*blob)));
@@ -254,7 +254,7 @@ Task<void> ServiceImpl::keep_writing_at(base::NodeId node, shards::ShardId shard
 Task<Result<void>> ServiceImpl::remove_unnamed(shards::ShardId shard) {
     CO_TRY_ASSIGN(const auto found, shards_->find(shard));
     if (!found) co_return Result<void>{};
-    auto viewed = co_await router_->system().view();
+    auto viewed = co_await metadata_->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY_ASSIGN(const bool is_known, view.knows_blob(shard.blob));
     if (is_known) co_return fail(Code::kConflict, "the blob was committed");

@@ -21,7 +21,7 @@ constexpr std::uint64_t kPageGapMs = 5;  // between pages of rows: foreground tr
 
 struct Site {
     runtime::World* control;
-    meta::Router* router;
+    meta::Group* metadata;
     shards::Store* shards;
     Service* service;
     const Options* options;

@@ -133,7 +133,7 @@ void StripeFetch::ask_others() {
 // When nothing is under way. False: there is nobody else to ask.
 bool StripeFetch::seek_strays() {
     if (!strays_.empty()) return false;
-    strays_ = nodes_with_strays(service_->router().system().here(),
+    strays_ = nodes_with_strays(service_->metadata().here(),
                                 [this](const base::NodeId& node) { return service_->is_up(node); });
     if (strays_.empty()) return false;
     for (Part& part : parts_) {

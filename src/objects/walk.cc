@@ -55,7 +55,7 @@ void Walker::Tally::add(const Job& job) {
 }
 
 Task<Result<meta::View>> Walker::view() {
-    auto viewed = co_await site_->router->system().view();
+    auto viewed = co_await site_->metadata->view();
     co_return viewed;
 }
 
@@ -241,7 +241,7 @@ Task<void> Walker::settle() {
         for (std::size_t i = 0; i < count; ++i) {
             *command.mutable_settle_slots()->add_settled() = to_settle_[i];
         }
-        auto proposed = co_await site_->router->system().propose(std::move(command));
+        auto proposed = co_await site_->metadata->propose(std::move(command));
         if (!proposed || proposed->status() != proto::Answer::OK) {  // tried again next round
             LOG_WARN("objects", "settling slots: {}",
                      proposed ? proposed->detail() : proposed.error().context);
@@ -300,7 +300,7 @@ std::ptrdiff_t Walker::slots_in_reach(const meta::PartitionPlaces& places) const
 }
 
 Task<void> Walker::restore_partitions(Troubles* troubles) {
-    const std::vector<std::uint16_t> due = partitions_to_restore(site_->router->system().here());
+    const std::vector<std::uint16_t> due = partitions_to_restore(site_->metadata->here());
     for (const std::uint16_t partition : due) {
         auto restored = co_await restore_partition(partition, troubles);
         if (!restored) {

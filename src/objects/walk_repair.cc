@@ -24,7 +24,7 @@ constexpr std::size_t kRecheckedAtOnce = 256;
 
 // Nullopt: there is nobody else to ask.
 std::optional<BlobPlace> with_strays(const Site* site, BlobPlace blob) {
-    const auto nodes = nodes_with_strays(site->router->system().here(),
+    const auto nodes = nodes_with_strays(site->metadata->here(),
                                          [site](const auto& node) { return site->is_up(node); });
     if (nodes.empty()) return std::nullopt;
     for (std::uint32_t slot = 0; slot < blob.shape.width(); ++slot) {
@@ -40,7 +40,7 @@ std::optional<BlobPlace> with_strays(const Site* site, BlobPlace blob) {
 
 // Not of a blob that was given up: nodes that ask each other for its shards would never stop.
 void Walker::note_suspect(const ShardId& shard) {
-    const auto blob = site_->router->system().here().blob(shard.blob);
+    const auto blob = site_->metadata->here().blob(shard.blob);
     if (blob && *blob && meta::is_accepted_as_lost(**blob)) return;
     const auto found = site_->shards->find(shard);
     suspects_.note(shard, found && *found ? (*found)->bytes : 0);
@@ -338,7 +338,7 @@ Task<void> Walker::fill(std::vector<const Job*> jobs) {
         filled->set_node(std::string(site_->options->self.view()));
         filled->set_version(job->version);
     }
-    auto proposed = co_await site_->router->system().propose(std::move(command));
+    auto proposed = co_await site_->metadata->propose(std::move(command));
     if (!proposed || proposed->status() != proto::Answer::OK) {  // the next round says it again
         LOG_WARN("objects", "filling slots: {}",
                  proposed ? proposed->detail() : proposed.error().context);

@@ -557,7 +557,7 @@ void Scenario::check_space() {
 }
 
 Task<void> view_here(node::Node* node, std::optional<meta::View>* out) {
-    auto view = co_await node->objects().router().system().view();
+    auto view = co_await node->metadata().view();
     if (view) *out = *view;
 }
 

@@ -19,7 +19,7 @@ std::uint64_t midnight_after(std::uint64_t ms, std::uint64_t days, std::uint64_t
     HAMSTER_ASSERT(day_ms > 0 && days <= std::numeric_limits<std::uint32_t>::max(), day_ms, days);
     constexpr std::uint64_t kLatest = std::numeric_limits<std::uint64_t>::max();
     const std::uint64_t more = (days + 1) * day_ms;
-    if (ms > kLatest - more) return kNever;
+    if (ms > kLatest - more) return kLatest;
     return (ms + more - 1) / day_ms * day_ms;
 }
 

@@ -71,7 +71,6 @@ struct SimNode {
     base::Metrics metrics;
     std::unique_ptr<meta::Group> own_group;
     meta::Group* group = nullptr;  // set before open(): that of another node, shared
-    std::unique_ptr<meta::Router> router;
     std::unique_ptr<shards::Store> shards;
     std::unique_ptr<Service> objects;
     base::BucketId bucket;
@@ -107,10 +106,9 @@ struct SimNode {
             own_group = std::move(*opened);
             group = own_group.get();
         }
-        router = std::make_unique<meta::Router>(group);
-        ring.emplace(router.get(), &*keys, &secrets);
+        ring.emplace(group, &*keys, &secrets);
         options.keys = &*ring;
-        objects = make_service(world, router.get(), shards.get(), options, &metrics);
+        objects = make_service(world, group, shards.get(), options, &metrics);
         bucket.raw[0] = std::byte{7};
         proto::Command command;
         command.mutable_create_bucket()->set_name("bucket");

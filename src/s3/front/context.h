@@ -11,6 +11,7 @@
 
 #include "access/values.h"
 #include "base/metrics.h"
+#include "meta/group.h"
 #include "objects/service.h"
 #include "runtime/world.h"
 #include "s3/auth/policy_cache.h"
@@ -36,6 +37,7 @@ class QueryService;
 
 struct Context {
     runtime::World* world;  // of this loop
+    meta::Group* metadata;
     objects::Service* objects;
     const Settings* settings;
     base::Metrics* metrics;

@@ -15,12 +15,12 @@ std::unexpected<S3Error> forbidden(std::string message, const CorsQuestion& ques
 
 // As they are here, which costs a look and no question to other nodes. nullopt: no rules, or no
 // such bucket.
-std::optional<proto::Cors> rules_here(meta::Router& router, const std::string& bucket) {
-    const auto found = router.system().here().bucket(bucket);
+std::optional<proto::Cors> rules_here(meta::Group& metadata, const std::string& bucket) {
+    const auto found = metadata.here().bucket(bucket);
     if (!found || !*found) return std::nullopt;
     const auto id = base::BucketId::from_bytes((*found)->bucket_id());
     if (!id) return std::nullopt;
-    const auto setting = router.group_of(*id).here().setting(*id, proto::BucketSetting::kCors);
+    const auto setting = metadata.here().setting(*id, proto::BucketSetting::kCors);
     if (!setting || !*setting) return std::nullopt;
     return (*setting)->cors();
 }
@@ -33,10 +33,10 @@ runtime::Task<S3Result<Reply>> answer_preflight(Context* context, Address addres
         co_return refuse(ErrorCode::kBadRequest,
                          "Insufficient information. Origin request header needed.");
     }
-    meta::Router& router = context->objects->router();
-    const auto latest = co_await router.system().view();
+    meta::Group& metadata = *context->metadata;
+    const auto latest = co_await metadata.view();
     if (!latest) co_return std::unexpected(from_error(latest.error()));
-    const auto cors = rules_here(router, address.bucket);
+    const auto cors = rules_here(metadata, address.bucket);
     if (!cors) {
         co_return forbidden("CORS is not enabled for this bucket.", question, address.level);
     }
@@ -57,7 +57,7 @@ runtime::Task<S3Result<Reply>> answer_preflight(Context* context, Address addres
 
 void add_cross_origin(Context* context, const std::string& bucket, const CorsQuestion& question,
                       Reply& reply) {
-    const auto cors = rules_here(context->objects->router(), bucket);
+    const auto cors = rules_here(*context->metadata, bucket);
     if (cors) add_cors_headers(reply.headers, find_rule(*cors, question), question);
 }
 

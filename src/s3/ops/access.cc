@@ -74,20 +74,13 @@ runtime::Task<S3Result<BucketAccess>> open_named_bucket(Context* context,
                                                         const VerifiedRequest* request,
                                                         Question question,
                                                         const char* owner_header) {
-    meta::Router& router = context->objects->router();
-    meta::Group* names = &router.system();
-    auto view = co_await names->view();
+    meta::Group* group = context->metadata;
+    auto view = co_await group->view();
     if (!view) co_return std::unexpected(from_error(view.error()));
     CO_TRY_ASSIGN(proto::Bucket bucket, authorize(context, *view, *request, question));
     CO_TRY(check_expected_owner(request->head(), owner_header, bucket));
     const auto id = base::BucketId::from_bytes(bucket.bucket_id());
     if (!id) co_return refuse(ErrorCode::kInternalError);
-    meta::Group* group = &router.group_of(*id);
-    // One group holds everything today: its one view serves both questions.
-    if (group != names) {
-        view = co_await group->view();
-        if (!view) co_return std::unexpected(from_error(view.error()));
-    }
     co_return BucketAccess{group,
                            std::move(*view),
                            std::move(bucket),

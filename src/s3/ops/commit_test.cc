@@ -140,8 +140,8 @@ Task<void> run_body(BodyRun* run) {
     EXPECT_TRUE(stored.has_value());
     proto::Command command;
     *command.mutable_put_part()->add_new_blobs() = *stored->blob;
-    Context context{run->stack.world, run->stack.objects.get(), &run->stack.settings,
-                    &run->stack.metrics};
+    Context context{run->stack.world, run->stack.group.get(), run->stack.objects.get(),
+                    &run->stack.settings, &run->stack.metrics};
     auto outcome = co_await commit_body(&context, &run->group, std::move(command), &*stored);
     run->outcome.emplace(std::move(outcome));
     run->blob = stored->blob;
@@ -156,7 +156,6 @@ S3Result<Committed> run_body_commit(BodyRun& run) {
     machine.crash([&] {
         run.stack.objects.reset();
         run.stack.shards.reset();
-        run.stack.router.reset();
         run.stack.group.reset();
     });
     return std::move(*run.outcome);
@@ -281,7 +280,6 @@ TEST(Copy, OfASourceThatIsBeingOverwritten) {
         machine.crash([&] {
             race.stack.objects.reset();
             race.stack.shards.reset();
-            race.stack.router.reset();
             race.stack.group.reset();
         });
     }

@@ -209,7 +209,7 @@ class SessionTest : public ::testing::Test {
     runtime::World& world = simulator.harness();
     base::Metrics metrics;
     Settings settings;
-    Context context{&world, nullptr, &settings, &metrics};
+    Context context{&world, nullptr, nullptr, &settings, &metrics};
     FakeCredentials credentials;
     std::unique_ptr<Server> server;
 };

@@ -69,7 +69,6 @@ struct Stack {
     const crypto::SecretRing secrets{crypto::Key256()};
     std::optional<keys::KeyRing> keys;
     std::unique_ptr<meta::Replica> group;
-    std::unique_ptr<meta::Router> router;
     std::unique_ptr<shards::Store> shards;
     std::unique_ptr<objects::Service> objects;
 
@@ -87,23 +86,23 @@ struct Stack {
         auto opened = co_await meta::open_group(world, "meta", options, &info, &metrics);
         if (!opened) co_return false;
         group = std::move(*opened);
-        router = std::make_unique<meta::Router>(group.get());
         objects::Options service;
         service.allows_short_days = true;
         settings.lifecycle_day_ms = kDayMs;
         settings.allows_plain_keys = true;
         random.emplace(&world->random);
-        keys.emplace(router.get(), &*random, &secrets);
+        keys.emplace(group.get(), &*random, &secrets);
         service.keys = &*keys;
-        objects = objects::make_service(world, router.get(), shards.get(), service, &metrics);
+        objects = objects::make_service(world, group.get(), shards.get(), service, &metrics);
         co_return true;
     }
-    [[nodiscard]] Context context() { return {world, objects.get(), &settings, &metrics, &*keys}; }
+    [[nodiscard]] Context context() {
+        return {world, group.get(), objects.get(), &settings, &metrics, &*keys};
+    }
     // In a crash.
     void forget() {
         objects.reset();
         shards.reset();
-        router.reset();
         group.reset();
     }
     Task<void> close() {

@@ -30,11 +30,11 @@ using script::Exchange;
 struct Scene {
     CredentialSource* extend(Context* context) {
         testing::Stack& stack = door.stack;
-        identities.emplace(stack.router.get(), &*stack.random, &stack.secrets);
+        identities.emplace(stack.group.get(), &*stack.random, &stack.secrets);
         stack.group->watch_identities([this] { identities->note_change(); });
         context->generation = &identities->generation();
         context->queries = &service.emplace(context, identities->key_maker(), iam::Fetch());
-        return &credentials.emplace(&root, stack.router.get(), &*identities);
+        return &credentials.emplace(&root, stack.group.get(), &*identities);
     }
 
     testing::Door door;

@@ -84,7 +84,7 @@ Result<proto::Command> swapped(const meta::View& view, std::uint64_t dice) {
 }
 
 Task<void> propose_swap(Process* process, std::uint64_t dice, Done errand) {
-    meta::Group& group = process->node->objects().router().system();
+    meta::Group& group = process->node->metadata();
     auto viewed = co_await group.view();
     auto command = viewed ? swapped(*viewed, dice) : std::unexpected(viewed.error());
     if (!command) co_return end(errand, command.error());

@@ -112,8 +112,7 @@ void SimCluster::catch_up_clocks() {
     for (Member* member : taking_part()) {
         const std::int64_t shown_ms =
             static_cast<std::int64_t>(member->process()->world->clock.unix_ms());
-        const auto stamp_ms =
-            static_cast<std::int64_t>(member->node()->objects().router().system().stamp_now());
+        const auto stamp_ms = static_cast<std::int64_t>(member->node()->metadata().stamp_now());
         ahead_ms = std::max(ahead_ms, stamp_ms - (shown_ms - *member->clock_offset_ms()));
     }
     for (const auto& member : members_) {

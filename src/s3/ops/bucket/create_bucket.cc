@@ -177,7 +177,7 @@ S3Result<> check_location(const std::string& constraint, std::string_view region
 
 runtime::Task<S3Result<Reply>> create_bucket(Context* context, const VerifiedRequest* request,
                                              RequestBody* body) {
-    meta::Group* group = &context->objects->router().system();
+    meta::Group* group = context->metadata;
     const auto view = co_await group->view();
     if (!view) co_return std::unexpected(from_error(view.error()));
     const std::string& region = context->settings->region;

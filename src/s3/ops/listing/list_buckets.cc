@@ -85,7 +85,7 @@ std::string render_buckets(const BucketListing& listing, const Owner& owner,
 runtime::Task<S3Result<Reply>> list_buckets(Context* context, const VerifiedRequest* request,
                                             RequestBody*) {
     CO_TRY_ASSIGN(const BucketListing listing, parse_bucket_listing(request->head()));
-    auto view = co_await context->objects->router().system().view();
+    auto view = co_await context->metadata->view();
     if (!view) co_return std::unexpected(from_error(view.error()));
     CO_TRY_ASSIGN(const bool sees_all, authorize_service(context, *view, *request));
     CO_TRY_ASSIGN(auto buckets, one_page(*view, request->identity(), sees_all, listing));
