@@ -1,4 +1,5 @@
-// Which requests go through a proxy, as the environment says; see docs/commands.md. Pure.
+// Which requests go through a proxy, as the environment says. Pure.
+// See docs/reference/command-line.md#requests-to-other-services.
 #pragma once
 
 #include <functional>

@@ -1,4 +1,5 @@
-// Makes temporary keys: what they end with, and how many there may be. docs/iam-api.md#sts
+// Makes temporary keys: what they end with, and how many there may be.
+// See docs/reference/iam-api.md#sts.
 #pragma once
 
 #include <cstdint>
