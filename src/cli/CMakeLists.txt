@@ -2,6 +2,7 @@ hamster_room(cli
     SOURCES
         args.cc bench_options.cc control_client.cc document_file.cc help.cc json_fields.cc key_wrappers.cc
         offline.cc ownership.cc provider_fetch.cc question.cc root_key_file.cc run.cc serve_options.cc
+        test_settings.cc
         terminal.cc verbs.cc
         text/backup_text.cc text/csv_text.cc text/first_commands.cc text/layout_text.cc text/level_text.cc
         text/loss_records.cc text/shown_text.cc

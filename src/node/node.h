@@ -52,6 +52,7 @@ struct Options {
     shards::Options shards;
     meta::GroupOptions meta;
     bool fit_to_disk = true;  // derive segment, log and reserve sizes from the size of the disk
+    std::uint64_t largest_zeroed_bytes = 64ULL << 20;  // of files that are written in advance
     std::uint64_t reserve_file_bytes = 0;              // reserve.h
     std::int64_t max_connections = 10'000;             // of S3 clients
     runtime::Micros drain = std::chrono::seconds(30);  // for requests under way at stop()

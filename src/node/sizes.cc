@@ -13,14 +13,14 @@ constexpr std::uint64_t kMiB = 1ULL << 20;
 void fit_to_disk(Options* options, std::uint64_t total_bytes) {
     options->shards.segment_bytes =
         base::round_up(std::clamp(total_bytes / 32, 16 * kMiB, 256 * kMiB), kMiB);
-    options->shards.small_segment_bytes =
-        base::round_up(std::clamp(total_bytes / 64, 8 * kMiB, 64 * kMiB), kMiB);
+    options->shards.small_segment_bytes = std::min(
+        base::round_up(std::max(total_bytes / 64, 8 * kMiB), kMiB), options->largest_zeroed_bytes);
     options->shards.reserve_bytes =
         base::round_up(std::clamp(total_bytes / 20, 64 * kMiB, 1024 * kMiB), kMiB);
     // Below what a segment of 8 MiB or more holds when it has just been written.
     options->shards.compact_when_short_below = 0.85;
-    options->meta.wal_file_bytes =
-        base::round_up(std::clamp(total_bytes / 64, 16 * kMiB, 64 * kMiB), kMiB);
+    options->meta.wal_file_bytes = std::min(
+        base::round_up(std::max(total_bytes / 64, 16 * kMiB), kMiB), options->largest_zeroed_bytes);
     options->reserve_file_bytes =
         std::min(options->meta.wal_file_bytes + 32 * kMiB, total_bytes / 8);
     options->meta.flush_after_bytes = options->meta.wal_file_bytes;

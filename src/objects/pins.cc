@@ -27,8 +27,8 @@ std::vector<base::BlobId> AwayTable::blobs_of(base::NodeId holder,
     return blobs;
 }
 
-KeptTable::KeptTable(runtime::Time now, bool after_start) {
-    if (after_start) generations_.push_back({.ends_at = now + kKept, .all = true});
+KeptTable::KeptTable(runtime::Time now, runtime::Micros lease, bool after_start) : lease_(lease) {
+    if (after_start) generations_.push_back({.ends_at = now + lease_, .all = true});
 }
 
 std::vector<KeptTable::Generation> KeptTable::expire(runtime::Time now) {
@@ -45,8 +45,8 @@ void KeptTable::keep(const std::vector<base::BlobId>& blobs, runtime::Time now) 
     std::vector<Generation> expired;
     const std::lock_guard lock(mutex_);
     expired = expire(now);
-    if (generations_.empty() || generations_.back().ends_at <= now + kKept) {
-        generations_.push_back({.ends_at = now + kKept + kStep});
+    if (generations_.empty() || generations_.back().ends_at <= now + lease_) {
+        generations_.push_back({.ends_at = now + lease_ + lease_ / kStepsOfLease});
     }
     Generation& young = generations_.back();
     for (const base::BlobId& blob : blobs) {

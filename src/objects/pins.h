@@ -90,20 +90,20 @@ class AwayTable {
     std::map<AwayBlob, std::uint32_t> readers_;
 };
 
-// Remembers what is kept for kKept after the last mention, and up to kStep longer. In generations,
-// so that nothing has to be searched for what has expired. They are short: what a generation lets
-// go reaches the collector all at once, and after re-encoding that is every old copy.
+// Remembers what is kept for a lease after the last mention, and up to a step longer. In
+// generations, so that nothing has to be searched for what has expired. They are short: what a
+// generation lets go reaches the collector all at once, and after re-encoding that is every old
+// copy.
 class KeptTable {
   public:
-    static constexpr runtime::Micros kKept = std::chrono::seconds(60);
-    static constexpr runtime::Micros kStep = std::chrono::seconds(5);
+    static constexpr int kStepsOfLease = 12;
     // 24 MB or so. When there is no room for a blob, everything counts as kept for as long as that
     // one would have: garbage waits, nobody loses what he reads.
     static constexpr std::size_t kMaxBlobs = 512 * 1024;
 
     // `after_start`: everything is kept at first, because what other nodes said to the process
     // before this one is forgotten.
-    KeptTable(runtime::Time now, bool after_start);
+    KeptTable(runtime::Time now, runtime::Micros lease, bool after_start);
 
     void keep(const std::vector<base::BlobId>& blobs, runtime::Time now);
     [[nodiscard]] bool is_kept(const base::BlobId& blob, runtime::Time now);
@@ -117,6 +117,7 @@ class KeptTable {
     // Answers what has expired, to be destroyed without the mutex.
     std::vector<Generation> expire(runtime::Time now);
 
+    const runtime::Micros lease_;
     std::mutex mutex_;
     std::deque<Generation> generations_;  // oldest first; a blob is in one at most
     std::size_t blobs_ = 0;               // in all of them

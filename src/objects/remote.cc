@@ -17,9 +17,8 @@ using runtime::Task;
 
 namespace {
 
-// Three of them fit into the time for which a holder remembers.
-constexpr std::uint64_t kKeepIntervalMs = 20'000;
-static_assert(KeptTable::kKept >= std::chrono::milliseconds(3 * kKeepIntervalMs));
+// A holder hears of what is read this many times within one lease.
+constexpr std::uint64_t kKeepsOfLease = 3;
 // How often the other members are asked whether they are there. Whoever chooses where a body goes
 // shall know of a node that is down before it fails him. One that has lost its slots may still have
 // the only copy of something, or be waited for: it is asked as long as it is a member.
@@ -189,7 +188,7 @@ Task<Result<void>> ServiceImpl::abandon_here(base::NodeId from, shards::ShardId 
 // All holders at once: one that is out of reach does not hold the others up.
 Task<void> ServiceImpl::keep_loop() {
     while (true) {
-        const bool go_on = co_await pause(kKeepIntervalMs);
+        const bool go_on = co_await pause(options_.reader_lease_ms / kKeepsOfLease);
         if (!go_on) co_return;
         std::vector<Task<bool>> calls;
         for (auto holder = away_->next_holder(std::nullopt); holder;

@@ -362,7 +362,7 @@ TEST(KeptTable, ForgetsSoonAfterAMinute) {
     const runtime::Time start{5};
     const Micros second = std::chrono::seconds(1);
     for (int at = 0; at < 200; at += 7) {
-        KeptTable table(start, false);
+        KeptTable table(start, std::chrono::minutes(1), false);
         EXPECT_FALSE(table.is_kept(blob_id(1), start));
         table.keep({blob_id(1)}, start + at * second);
         for (int later = at; later < at + 60; later += 3) {
@@ -371,7 +371,7 @@ TEST(KeptTable, ForgetsSoonAfterAMinute) {
         }
         EXPECT_FALSE(table.is_kept(blob_id(1), start + (at + 65) * second)) << at;
     }
-    KeptTable renewed(start, false);
+    KeptTable renewed(start, std::chrono::minutes(1), false);
     for (int at = 0; at < 1000; at += 20) {
         renewed.keep({blob_id(1)}, start + at * second);
         EXPECT_TRUE(renewed.is_kept(blob_id(1), start + (at + 19) * second));
@@ -428,7 +428,7 @@ TEST(Probe, ANodeWithoutPlacesIsMissedAndFoundAgain) {
 TEST(KeptTable, KeepsEverythingAtFirstAndWhenItIsFull) {
     const runtime::Time start{0};
     const Micros second = std::chrono::seconds(1);
-    KeptTable table(start, true);
+    KeptTable table(start, std::chrono::minutes(1), true);
     EXPECT_TRUE(table.is_kept(blob_id(1), start + 59 * second));
     EXPECT_FALSE(table.is_kept(blob_id(1), start + 60 * second));
     std::vector<base::BlobId> blobs;
@@ -447,7 +447,7 @@ TEST(KeptTable, KeepsEverythingAtFirstAndWhenItIsFull) {
 TEST(KeptTable, CountsABlobOnceHoweverOftenItIsKept) {
     const runtime::Time start{0};
     const Micros second = std::chrono::seconds(1);
-    KeptTable table(start, false);
+    KeptTable table(start, std::chrono::minutes(1), false);
     std::vector<base::BlobId> blobs;
     blobs.reserve(KeptTable::kMaxBlobs / 2 + 1);
     for (std::uint64_t i = 0; i <= KeptTable::kMaxBlobs / 2; ++i) blobs.push_back(blob_id(i));

@@ -52,7 +52,9 @@ ServiceImpl::ServiceImpl(runtime::World* control, meta::Group* metadata, shards:
       rebuild_budget_(std::make_shared<MemoryBudget>(kRebuildBytes)),
       pins_(std::make_shared<PinTable>()),
       away_(std::make_shared<AwayTable>()),
-      kept_(std::make_shared<KeptTable>(control->clock.now(), options.remote != nullptr)),
+      kept_(std::make_shared<KeptTable>(control->clock.now(),
+                                        std::chrono::milliseconds(options.reader_lease_ms),
+                                        options.remote != nullptr)),
       incoming_(control, shards) {
     control_->random.fill(seed_);
     const Site site{control,     metadata,    shards,        this,      &options_,

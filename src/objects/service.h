@@ -126,7 +126,9 @@ class Service {
 
 struct Options {
     std::uint64_t gc_grace_ms = 60'000;  // garbage is kept this long for slow readers
-    std::uint64_t orphan_grace_ms = 0;   // 0: meta::kOrphanGraceMs
+    // What a reader on another node has open is kept this long after it said so last (pins.h).
+    std::uint64_t reader_lease_ms = 60'000;
+    std::uint64_t orphan_grace_ms = 0;  // 0: meta::kOrphanGraceMs
     // The metadata was put back to an older state: shards that it does not know, or expects
     // elsewhere, may be needed.
     bool keeps_unknown_shards = false;

@@ -7,6 +7,7 @@
 #include "cli/key_wrappers.h"
 #include "cli/offline.h"
 #include "cli/serve_options.h"
+#include "cli/test_settings.h"
 #include "cli/verbs.h"
 #include "node/node.h"
 
@@ -50,6 +51,8 @@ int run_init(const Args& args, Terminal& terminal) {
     const std::string data_dir = args.at("data-dir");
     auto described = node_options(args);
     if (!described) return report_error(terminal, described.error(), kExitUsage);
+    const auto shortened = read_test_settings(terminal, &*described);
+    if (!shortened) return report_error(terminal, shortened.error(), kExitUsage);
     crypto::OsKeySource random;
     auto wrappers = first_key_wrappers(args, terminal, &random);
     if (!wrappers) return report_error(terminal, wrappers.error(), kExitUsage);
@@ -63,6 +66,8 @@ int run_join(const Args& args, Terminal& terminal) {
     const std::string data_dir = args.at("data-dir");
     auto described = node_options(args);
     if (!described) return report_error(terminal, described.error(), kExitUsage);
+    const auto shortened = read_test_settings(terminal, &*described);
+    if (!shortened) return report_error(terminal, shortened.error(), kExitUsage);
     described->replaces = args.value("replaces").value_or("");
     return work_on(data_dir, Absent::kCreate, terminal, [&](runtime::World* world) {
         return join(world, std::move(*described), args.at("token"), data_dir, &terminal);

@@ -17,6 +17,7 @@
 #include "cli/provider_fetch.h"
 #include "cli/root_key_file.h"
 #include "cli/serve_options.h"
+#include "cli/test_settings.h"
 #include "cli/text/first_commands.h"
 #include "cli/verbs.h"
 #include "node/node.h"
@@ -171,6 +172,8 @@ int run_serve(const Args& args, Terminal& terminal) {
     forbid_cores();
     auto options = serve_options(args, terminal);
     if (!options) return report_error(terminal, options.error(), kExitUsage);
+    const auto shortened = read_test_settings(terminal, &*options);
+    if (!shortened) return report_error(terminal, shortened.error(), kExitUsage);
     crypto::OsKeySource random;
     auto wrappers = key_wrappers(args, terminal, &random);
     if (!wrappers) return report_error(terminal, wrappers.error(), kExitUsage);

@@ -1,0 +1,69 @@
+#include "cli/test_settings.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string_view>
+
+#include "base/log.h"
+#include "bench/options.h"
+
+namespace hamster::cli {
+
+namespace {
+
+constexpr const char* kTestSettings = "HAMSTER_TEST_SETTINGS";
+constexpr std::uint64_t kShortestTimerMs = 100;
+constexpr std::uint64_t kSmallestFile = 4ULL << 20;  // a command must fit into one file of the log
+
+Result<void> shorten_timer(std::string_view text, std::uint64_t* ms) {
+    TRY_ASSIGN(const auto time, bench::parse_duration(text));
+    const auto wanted_ms = static_cast<std::uint64_t>(time.count()) / 1000;
+    if (wanted_ms < kShortestTimerMs || wanted_ms > *ms) {
+        return fail(Code::kInvalid,
+                    fmt::format("it is at least {}ms, and at most {}ms", kShortestTimerMs, *ms));
+    }
+    *ms = wanted_ms;
+    return {};
+}
+
+Result<void> shrink_files(std::string_view text, std::uint64_t* bytes) {
+    TRY_ASSIGN(const std::uint64_t wanted, bench::parse_size(text));
+    if (wanted < kSmallestFile || wanted > *bytes || wanted % (1ULL << 20) != 0) {
+        return fail(Code::kInvalid, fmt::format("it is whole MiB, at least {} and at most {}",
+                                                kSmallestFile >> 20, *bytes >> 20));
+    }
+    *bytes = wanted;
+    return {};
+}
+
+Result<void> apply_test_setting(std::string_view setting, node::Options* options) {
+    const std::size_t sign = std::min(setting.find('='), setting.size());
+    const std::string_view name = setting.substr(0, sign);
+    const std::string_view value = setting.substr(std::min(sign + 1, setting.size()));
+    if (name == "round") return shorten_timer(value, &options->objects.reconcile_interval_ms);
+    if (name == "files") return shrink_files(value, &options->largest_zeroed_bytes);
+    if (name != "garbage") {
+        return fail(Code::kInvalid, "the settings are garbage, round and files");
+    }
+    TRY(shorten_timer(value, &options->objects.gc_grace_ms));
+    options->objects.reader_lease_ms = options->objects.gc_grace_ms;
+    return {};
+}
+
+}  // namespace
+
+Result<void> read_test_settings(const Terminal& terminal, node::Options* options) {
+    const char* const all = terminal.env(kTestSettings);
+    if (all == nullptr || *all == '\0') return {};
+    for (std::string_view rest = all; !rest.empty();) {
+        const std::string_view setting = rest.substr(0, rest.find(','));
+        rest.remove_prefix(std::min(setting.size() + 1, rest.size()));
+        const auto applied = apply_test_setting(setting, options);
+        if (!applied) return fail(applied.error(), fmt::format("{}: '{}'", kTestSettings, setting));
+    }
+    LOG_WARN("cli", "{}={}: this is for tests only", kTestSettings, all);
+    return {};
+}
+
+}  // namespace hamster::cli

@@ -1,0 +1,16 @@
+// HAMSTER_TEST_SETTINGS lets tests with real processes shorten what they would wait for:
+// `garbage=6s,round=2s,files=4MiB`. A value can only be lowered. Nothing that guards data
+// against wrong clocks, and nothing about locks, can be set here.
+#pragma once
+
+#include "base/result.h"
+#include "cli/terminal.h"
+#include "node/node.h"
+
+namespace hamster::cli {
+
+// Changes nothing if the variable is not set; else it logs a warning. Errors are wrong environments
+// (kExitUsage) and name the variable and the setting.
+Result<void> read_test_settings(const Terminal& terminal, node::Options* options);
+
+}  // namespace hamster::cli
