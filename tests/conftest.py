@@ -1,16 +1,57 @@
 import os
 import sys
+import zlib
 
 import pytest
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 
-from hamster_process import BINARY, Hamster  # noqa: E402
+from hamster_process import BINARY, MORE_ENVIRONMENT, Hamster  # noqa: E402
+
+# Else garbage stays for a minute, the reconciler rests for 5 s, and each new node writes 128 MiB.
+TIMERS = "garbage=6s,round=2s"
+MORE_ENVIRONMENT["HAMSTER_TEST_SETTINGS"] = f"{TIMERS},files=4MiB"
 
 
 def pytest_configure():
     if not os.access(BINARY, os.X_OK):
         pytest.exit(f"{BINARY} is missing: run `make build` first", returncode=3)
+
+
+def shares_a_fixture(item):
+    used = item._fixtureinfo.name2fixturedefs.values()
+    return any(overrides[-1].scope == "module" for overrides in used)
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(config, items):
+    """For workers side by side. Tests that share a fixture of their module go to one worker, in
+    their order. Long tests come first. The rest is mixed, so that some wait while others compute."""
+    if not hasattr(config, "workerinput"):
+        return
+    units = {}
+    for item in items:
+        if shares_a_fixture(item):
+            item.add_marker(pytest.mark.xdist_group(item.path.stem))
+        group = item.get_closest_marker("xdist_group")
+        units.setdefault(group.args[0] if group else item.nodeid, []).append(item)
+
+    def place(name):
+        is_long = any(item.get_closest_marker("long") for item in units[name])
+        return not is_long, len(units[name]) == 1, zlib.crc32(name.encode())
+    items[:] = [item for name in sorted(units, key=place) for item in units[name]]
+
+
+@pytest.fixture
+def defaults(monkeypatch):
+    """Nodes that are started from here on have the timers and sizes of production."""
+    monkeypatch.delitem(MORE_ENVIRONMENT, "HAMSTER_TEST_SETTINGS")
+
+
+@pytest.fixture
+def real_sizes(monkeypatch):
+    """Only the timers are short: for tests of how a node shares out a small disk."""
+    monkeypatch.setitem(MORE_ENVIRONMENT, "HAMSTER_TEST_SETTINGS", TIMERS)
 
 
 @pytest.fixture(scope="module")

@@ -2,30 +2,26 @@
 import os
 import shutil
 import signal
-import socket
 import subprocess
 import tempfile
 import time
 import urllib.request
+
+from ports import free_port
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 BINARY = os.environ.get("HAMSTER", os.path.join(ROOT, "build", "release", "hamster"))
 ACCESS_KEY = "hamster"
 SECRET_KEY = "keep-this-one-secret"
 START_LIMIT_S = 120  # a hang, not a promise: only then the test gives up
-
-
-def free_port():
-    with socket.socket() as s:
-        s.bind(("127.0.0.1", 0))
-        return s.getsockname()[1]
+MORE_ENVIRONMENT = {}  # of every hamster that is started: see conftest.py
 
 
 def environment():
     env = {k: v for k, v in os.environ.items() if not k.startswith(("AWS_", "HAMSTER_"))}
     env["HAMSTER_ACCESS_KEY_ID"] = ACCESS_KEY
     env["HAMSTER_SECRET_ACCESS_KEY"] = SECRET_KEY
-    return env
+    return env | MORE_ENVIRONMENT
 
 
 class Hamster:

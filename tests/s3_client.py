@@ -24,8 +24,9 @@ def _canonical(query):
 class Client:
     """One connection; not thread-safe. Requests raise OSError or HTTPException when it breaks."""
 
-    def __init__(self, port, access_key=ACCESS_KEY, secret_key=SECRET_KEY, timeout=60):
+    def __init__(self, port, access_key=ACCESS_KEY, secret_key=SECRET_KEY, timeout=60, tls=None):
         self.port = port
+        self.tls = tls  # an ssl.SSLContext; None: plain HTTP
         self.access_key = access_key
         self.secret_key = secret_key
         self.timeout = timeout
@@ -73,8 +74,7 @@ class Client:
         payload_hash = payload_hash or hashlib.sha256(body).hexdigest()
         target, signed = self.sign(method, path, query or {}, headers or {}, payload_hash)
         if self.connection is None:
-            self.connection = http.client.HTTPConnection("127.0.0.1", self.port,
-                                                         timeout=self.timeout)
+            self.connection = self._connect()
         try:
             self.connection.request(method, target, body=body, headers=signed)
             answer = self.connection.getresponse()
@@ -82,6 +82,12 @@ class Client:
         except Exception:
             self.close()
             raise
+
+    def _connect(self):
+        if self.tls is None:
+            return http.client.HTTPConnection("127.0.0.1", self.port, timeout=self.timeout)
+        return http.client.HTTPSConnection("127.0.0.1", self.port, timeout=self.timeout,
+                                           context=self.tls)
 
     def close(self):
         if self.connection is not None:

@@ -1,4 +1,5 @@
 import os
+import socket
 import subprocess
 import types
 import uuid
@@ -8,7 +9,6 @@ import names
 import pytest
 from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, Hamster, aws_environment
 
-names.resolve_here()  # for clients in this process
 DOMAIN = "objects.test"
 shared = []  # the server of all workers, kept by the process that hands out the tests
 
@@ -39,6 +39,12 @@ def hamster(request):
     else:
         with server() as node:
             yield node
+
+
+@pytest.fixture(autouse=True)
+def resolver(monkeypatch):
+    """For clients in this process."""
+    monkeypatch.setattr(socket, "getaddrinfo", names.resolve_here)
 
 
 @pytest.fixture(params=["localhost", DOMAIN])
@@ -120,11 +126,3 @@ def tree(tmp_path):
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_bytes(rng.randbytes(size))
     return root
-
-
-def same(left, right):
-    a = {p.relative_to(left): p.read_bytes() for p in left.rglob("*") if p.is_file()}
-    b = {p.relative_to(right): p.read_bytes() for p in right.rglob("*") if p.is_file()}
-    assert sorted(a) == sorted(b)
-    for name, content in a.items():
-        assert content == b[name], name

@@ -3,19 +3,18 @@
 usage: python names.py PROGRAM ARGUMENT...
 """
 
-import functools
 import runpy
 import socket
 import sys
 
+resolve = socket.getaddrinfo
 
-@functools.cache
-def resolve_here():
-    resolve = socket.getaddrinfo
-    socket.getaddrinfo = lambda _host, *args, **kwargs: resolve("127.0.0.1", *args, **kwargs)
+
+def resolve_here(_host, *args, **kwargs):
+    return resolve("127.0.0.1", *args, **kwargs)
 
 
 if __name__ == "__main__":
-    resolve_here()
+    socket.getaddrinfo = resolve_here
     del sys.argv[0]
     runpy.run_path(sys.argv[0], run_name="__main__")

@@ -6,7 +6,7 @@ import sys
 import urllib.request
 
 import names
-from conftest import same
+from trees import same
 
 AWS = os.path.join(os.path.dirname(sys.executable), "aws")
 

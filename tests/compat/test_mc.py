@@ -6,8 +6,8 @@ import os
 import pathlib
 
 import pytest
-from conftest import same
 from hamster_process import ACCESS_KEY, ROOT, SECRET_KEY
+from trees import same
 
 MC = pathlib.Path(ROOT, "build", "mc", "bin", "mc")
 pytestmark = pytest.mark.skipif(

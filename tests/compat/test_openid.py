@@ -14,7 +14,8 @@ import urllib.request
 import pytest
 from accounts import ACCOUNT, allowing, client, key_from, refused, verb
 from botocore.exceptions import ClientError
-from hamster_process import BINARY, ROOT, Hamster, free_port
+from hamster_process import BINARY, ROOT, Hamster
+from ports import free_port
 from test_js_sdk import BUILT
 
 SCRIPT = pathlib.Path(__file__).parent / "js" / "provider.mjs"

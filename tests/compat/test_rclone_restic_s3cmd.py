@@ -1,7 +1,7 @@
 import hashlib
 
-from conftest import same
 from hamster_process import ACCESS_KEY, SECRET_KEY
+from trees import same
 
 
 def test_rclone(rclone, tree, tmp_path):

@@ -6,7 +6,8 @@ import shutil
 
 import pytest
 from accounts import ACCOUNT, client, refused
-from hamster_process import ROOT, free_port
+from hamster_process import ROOT
+from ports import free_port
 
 TOFU = pathlib.Path(ROOT, "build", "tofu")
 

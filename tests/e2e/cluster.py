@@ -3,65 +3,18 @@
 Every node has its own directory, log and ports below one home directory, and only processes that
 were started here are signalled. Not thread-safe, except for `Node.client()`.
 """
-import fcntl
 import json
 import os
-import random
 import signal
-import socket
 import subprocess
-import tempfile
 import time
 
 from hamster_process import BINARY, environment
+from ports import free_port
 from s3_client import Client
 
 LIMIT_S = 60  # a hang, not a promise: only then a test gives up waiting
 CLI_LIMIT_S = 60
-
-
-def port_is_free(port):
-    with socket.socket() as s:
-        s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        try:
-            s.bind(("127.0.0.1", port))
-        except OSError:
-            return False
-        return True
-
-
-_given = set()
-
-
-PORTS = 1250
-_range = []
-
-
-def claim_range():
-    """Files of tests run side by side, each in a process with ports of its own: which, and the lock
-    that is held as long as the process lives."""
-    for number in range(16):
-        lock = open(os.path.join(tempfile.gettempdir(), f"hamster-ports-{number}"), "w",
-                    encoding="utf-8")
-        try:
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            return number, lock
-        except BlockingIOError:
-            lock.close()
-    raise RuntimeError("too many test processes at once")
-
-
-def steady_port():
-    """A free port below the range from which the kernel takes ports of outgoing connections: a
-    node that is down for a while finds it free again."""
-    if not _range:
-        _range.append(claim_range())
-    first = 12000 + _range[0][0] * PORTS
-    while True:
-        port = random.randrange(first, first + PORTS)
-        if port not in _given and port_is_free(port):
-            _given.add(port)
-            return port
 
 
 def wait_for(what, condition, limit_s=LIMIT_S, every_s=None):
@@ -96,13 +49,15 @@ class Node:
         self.name = name
         self.data_dir = data_dir or os.path.join(str(home), name)
         self.log_path = os.path.join(str(home), name + ".log")
-        self.listen_port = listen_port or steady_port()
-        self.port = s3_port or steady_port()
-        self.admin_port = steady_port()
+        self.listen_port = listen_port or free_port()
+        self.port = s3_port or free_port()
+        self.admin_port = free_port()
         self.process = None
         self.stopped = False     # by SIGSTOP
         self.prefix = []         # a command the node is started under
         self.binary = BINARY     # of its next start, and of verbs
+        self.flags = []          # of every start
+        self.tls = None          # the ssl.SSLContext of its clients, if it serves HTTPS
         self.log_start = 0       # where the log of this start begins
 
     @property
@@ -120,7 +75,7 @@ class Node:
         """Serves. With a token as a joiner: with a name and an address."""
         assert not self.is_running(), f"{self.name} runs already"
         args = ["serve", "-data-dir", self.data_dir, "-s3", f"127.0.0.1:{self.port}", "-admin",
-                f"127.0.0.1:{self.admin_port}"]
+                f"127.0.0.1:{self.admin_port}", *self.flags]
         if token is not None:
             args += ["-node", self.name, "-listen", self.listen, "-token", token]
         with open(self.log_path, "ab") as log:
@@ -178,7 +133,7 @@ class Node:
     # ---- asking it --------------------------------------------------------------------------
 
     def client(self, timeout=10):
-        return Client(self.port, timeout=timeout)
+        return Client(self.port, timeout=timeout, tls=self.tls)
 
     def verb(self, *args, limit_s=CLI_LIMIT_S):
         return hamster(*args, "-data-dir", self.data_dir, limit_s=limit_s, binary=self.binary)

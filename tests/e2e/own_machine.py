@@ -1,7 +1,8 @@
 """A machine of its own for a test, as far as ports and system files go: network and mounts are its
 own, the kernel and the processors are shared. Needs root.
 
-What is written to /etc, /usr/local and /var/lib there lands in a directory of the test.
+What is written there to /etc, /usr/local, /var/lib and the build directory lands in a directory of
+the test. So `make` there does not disturb a build that runs beside the tests.
 """
 
 import os
@@ -11,9 +12,11 @@ import signal
 import subprocess
 import threading
 
+from hamster_process import ROOT
+
 from cluster import wait_for
 
-SYSTEM = ["/etc", "/usr/local", "/var/lib"]
+COVERED = ["/etc", "/usr/local", "/var/lib", os.path.join(ROOT, "build", "release")]
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 
@@ -21,7 +24,7 @@ class OwnMachine:
     def __init__(self, home):
         self.home = str(home)
         mounts = []
-        for number, directory in enumerate(SYSTEM):
+        for number, directory in enumerate(COVERED):
             layers = os.path.join(self.home, f"layer-{number}")
             os.makedirs(f"{layers}/upper")
             os.makedirs(f"{layers}/work")

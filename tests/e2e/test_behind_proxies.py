@@ -14,9 +14,10 @@ import pytest
 from botocore.config import Config
 from botocore.exceptions import ClientError
 from hamster_process import ACCESS_KEY, ROOT, SECRET_KEY
+from ports import free_port, port_is_free
 from s3_client import Client
 
-from cluster import Cluster, port_is_free, steady_port, wait_for
+from cluster import Cluster, wait_for
 
 HANG_S = 10
 SIZES = [10, 300_000, 8 << 20]
@@ -78,7 +79,7 @@ def ports(request, node, tmp_path_factory):
     if request.param is None:
         yield Ports(node.port, node.admin_port)
         return
-    front = steady_port(), steady_port()
+    front = free_port(), free_port()
     with subprocess.Popen(request.param(tmp_path_factory.mktemp("proxy"), front, node)) as proxy:
         try:
             wait_for("the proxy listens", lambda: not any(map(port_is_free, front)))

@@ -304,7 +304,7 @@ def test_a_bit_flips_in_the_log_of_each_node_in_turn(three):
 # ---- a full disk ----------------------------------------------------------------------------
 
 @pytest.fixture
-def small_disk(tmp_path):
+def small_disk(tmp_path, real_sizes):
     if os.geteuid() != 0:
         pytest.skip("mounting a tmpfs needs root")
     mount = tmp_path / "small"

@@ -7,7 +7,8 @@ import stat
 import time
 
 import pytest
-from cluster import Cluster, hamster, steady_port, wait_for
+from cluster import Cluster, hamster, wait_for
+from ports import free_port
 
 
 @pytest.fixture
@@ -228,7 +229,7 @@ def test_a_cluster_port_in_use(one):
         log = refused(node, token)
         assert node.listen in log and "-listen" in log, log
         assert "crowded" not in one.any().members()
-    node.listen_port = steady_port()
+    node.listen_port = free_port()
     admitted(one, node, token)
 
 

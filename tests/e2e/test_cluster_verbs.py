@@ -6,8 +6,9 @@ import subprocess
 import time
 
 import pytest
-from cluster import Cluster, steady_port, wait_for
+from cluster import Cluster, wait_for
 from hamster_process import BINARY, environment
+from ports import free_port
 
 
 @pytest.fixture
@@ -323,7 +324,7 @@ def test_the_last_node_is_not_removed(tmp_path):
 def test_a_changed_address_propagates(three):
     for node in three.nodes:
         assert node.stop() == 0
-        node.listen_port = steady_port()
+        node.listen_port = free_port()
         node.start("-listen", node.listen, "-zone", f"zone-{node.name}")
         others = [n for n in three.nodes if n is not node]
         for other in others:
@@ -347,7 +348,7 @@ def test_what_a_node_was_told_last_holds_after_a_crash(three):
     node, *others = three.followers() + [three.leader()]
 
     def crash_with(name, *flags):
-        node.listen_port = steady_port()
+        node.listen_port = free_port()
         node.start("-listen", node.listen, "-node", name, *flags, wait=False)
         wait_for(f"{name} is ready", lambda: " ready: " in node.log())
         node.kill()
@@ -379,7 +380,7 @@ def test_all_addresses_change_at_once(three):
     for node in three.nodes:
         assert node.stop() == 0
     for node in three.nodes[1:]:  # one stays where the others look for it
-        node.listen_port = steady_port()
+        node.listen_port = free_port()
     for node in three.nodes:
         node.start("-listen", node.listen, wait=False)
     three.wait_voters(3)
@@ -396,7 +397,7 @@ def test_who_stayed_is_behind_when_all_others_move(tmp_path):
                  lambda: moved[0].client().request("PUT", "/bucket")[0] == 200)
         for node in moved:
             node.kill()
-            node.listen_port = steady_port()
+            node.listen_port = free_port()
         for node in five.nodes:
             node.start("-listen", node.listen, wait=False)
         five.wait_voters(5)

@@ -14,6 +14,8 @@ from cluster import Cluster, Node, all_there, wait_for
 
 MIB = 1 << 20
 
+pytestmark = pytest.mark.usefixtures("real_sizes")
+
 
 @pytest.fixture
 def on_small_disk(tmp_path):

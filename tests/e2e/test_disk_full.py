@@ -14,6 +14,8 @@ from s3_client import Client
 
 MIB = 1 << 20
 
+pytestmark = pytest.mark.usefixtures("real_sizes")
+
 
 @pytest.fixture
 def small_disk(tmp_path, request):

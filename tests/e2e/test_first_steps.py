@@ -5,8 +5,9 @@ import subprocess
 
 import pytest
 from hamster_process import BINARY, environment
+from ports import free_port
 
-from cluster import Node, hamster, steady_port, wait_for
+from cluster import Node, hamster, wait_for
 
 as_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can become another user")
 SERVICE = 23456  # a user that nobody is
@@ -101,7 +102,7 @@ def test_root_does_not_break_the_directory_of_another_user(node, tmp_path):
         assert everything_in(node.data_dir) == before
 
     # Its own user starts it; another one is told why nothing answers.
-    flags = ["-s3", f"127.0.0.1:{steady_port()}", "-listen", node.listen, "-admin", "none"]
+    flags = ["-s3", f"127.0.0.1:{free_port()}", "-listen", node.listen, "-admin", "none"]
     with open(node.log_path, "ab") as log:
         process = subprocess.Popen(
             [BINARY, "serve", "-data-dir", node.data_dir, *flags],

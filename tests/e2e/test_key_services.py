@@ -11,7 +11,7 @@ import urllib.request
 from pathlib import Path
 
 import pytest
-from hamster_process import free_port
+from ports import free_port
 from test_encryption import OWN_KEY
 
 from cluster import Cluster, Node, wait_for

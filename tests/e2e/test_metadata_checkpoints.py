@@ -116,7 +116,7 @@ def test_a_damaged_store_is_made_anew(filled, damage):
 
 
 @pytest.fixture
-def small_disk(tmp_path):
+def small_disk(tmp_path, real_sizes):
     """On a disk of 1 GiB checkpoints are written after 32 MiB of log."""
     if os.geteuid() != 0:
         pytest.skip("mounting a tmpfs needs root")

@@ -5,7 +5,8 @@ import sys
 import tarfile
 
 import pytest
-from cluster import Cluster, Node, port_is_free
+from cluster import Cluster, Node
+from ports import fixed_ports
 
 RELEASED = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "released")
 sys.path.insert(0, RELEASED)
@@ -14,12 +15,34 @@ import contents  # noqa: E402
 
 ARCHIVES = sorted(name for name in os.listdir(RELEASED) if name.endswith(".tar.xz"))
 PORTS = [11946, 11956, 11966]  # of the three: their metadata names them
+PIECE = 1 << 16
 
 
+class Sparse(tarfile.TarFile):
+    """Most of an archive is zeros, up to 900 MiB. They become holes: the disk has other work."""
+
+    def makefile(self, tarinfo, targetpath):
+        zeros = bytes(PIECE)
+        with self.extractfile(tarinfo) as source, open(targetpath, "wb") as target:
+            while piece := source.read(PIECE):
+                if piece == zeros:
+                    target.seek(PIECE, os.SEEK_CUR)
+                else:
+                    target.write(piece)
+            target.truncate()
+
+
+@pytest.fixture
+def own_ports():
+    with fixed_ports(PORTS):
+        yield
+
+
+@pytest.mark.long
+@pytest.mark.xdist_group("released")
 @pytest.mark.parametrize("archive", ARCHIVES)
-def test_it_opens_whole(archive, tmp_path):
-    assert all(port_is_free(port) for port in PORTS), f"one of {PORTS} is taken on this machine"
-    with tarfile.open(os.path.join(RELEASED, archive)) as packed:
+def test_it_opens_whole(archive, tmp_path, own_ports):
+    with Sparse.open(os.path.join(RELEASED, archive)) as packed:
         packed.extractall(tmp_path)
     names = sorted(name for name in os.listdir(tmp_path) if (tmp_path / name).is_dir())
     cluster = Cluster(tmp_path, len(names))

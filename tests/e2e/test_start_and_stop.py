@@ -9,7 +9,8 @@ import subprocess
 import threading
 
 import pytest
-from hamster_process import BINARY, Hamster, environment, free_port
+from hamster_process import BINARY, Hamster, environment
+from ports import free_port
 from s3_client import Client
 
 

@@ -14,6 +14,8 @@ RELEASE = "4c1e2eb"
 LEVEL = 7  # that the cluster rises to
 CLIENTS = 4
 
+pytestmark = [pytest.mark.full, pytest.mark.long]
+
 
 @pytest.fixture(scope="module")
 def released():
