@@ -1,0 +1,202 @@
+"""Three nodes that were built with ThreadSanitizer do many things at once, and it reports nothing.
+
+$HAMSTER must name such a binary. A node has one I/O loop for each core of the machine.
+"""
+
+import collections
+import os
+import re
+import signal
+import ssl
+import subprocess
+import threading
+import urllib.request
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+import pytest
+from bodies import MIB, content
+from every_kind import ask
+from hamster_process import BINARY
+from stand_ins import certificate
+from steady_load import PatientClient, SteadyClient
+from test_encryption import own_key
+
+from cluster import Cluster, Node, wait_for
+
+pytestmark = pytest.mark.tsan
+
+SUPPRESSIONS = Path(__file__).with_name("tsan.supp")
+LIMIT_S = 300  # a hang, not a promise
+CLIENTS = 4
+REQUESTS = 40  # of each client, between two events
+LARGE = 6 * MIB + 12345
+VERBS = [
+    ["status"],
+    ["user", "list"],
+    ["kms", "key", "list"],
+    ["objects", "-at-risk"],
+    ["can-stop", "-node", "n1"],
+    ["settings", "show"],
+]
+REPORT = re.compile(r"ThreadSanitizer.*?(?:^SUMMARY: .*?$|\Z)", re.MULTILINE | re.DOTALL)
+
+
+class SecureCluster(Cluster):
+    """Its nodes serve HTTPS."""
+
+    def __init__(self, home: Path) -> None:
+        super().__init__(home)
+        self.certificate, self.key = certificate(home, "localhost")
+
+    def new_node(self, name: str | None = None) -> Node:
+        node = super().new_node(name)
+        node.flags = ["-tls-cert", str(self.certificate), "-tls-key", str(self.key), "-access-log"]
+        node.tls = ssl.create_default_context(cafile=self.certificate)
+        node.tls.check_hostname = False
+        return node
+
+
+class Repeat(threading.Thread):
+    """Does one thing again and again, until finish()."""
+
+    def __init__(self, step: Callable[[int], None], pause_s: float) -> None:
+        super().__init__(daemon=True)
+        self.step = step
+        self.pause_s = pause_s
+        self.done = 0
+        self.problem: BaseException | None = None
+        self.stopping = threading.Event()
+
+    def run(self) -> None:
+        try:
+            while not self.stopping.wait(self.pause_s):
+                self.step(self.done)
+                self.done += 1
+        except BaseException as problem:  # noqa: BLE001 (finish() raises it)
+            self.problem = problem
+
+    def finish(self) -> None:
+        self.stopping.set()
+        self.join(LIMIT_S)
+        assert not self.is_alive(), "it hangs"
+        if self.problem is not None:
+            raise self.problem
+
+
+class Load:
+    """Clients with small objects, one with large ones, an operator, and a monitor."""
+
+    def __init__(self, nodes: list[Node]) -> None:
+        self.nodes = nodes
+        self.answered: collections.Counter[str] = collections.Counter()
+        self.large_client = PatientClient(nodes, 0)
+        self.clients = [SteadyClient(nodes, "load", number) for number in range(CLIENTS)]
+        self.others = [Repeat(self.large, 0.1), Repeat(self.verb, 0.3), Repeat(self.monitor, 0.1)]
+        self.threads: list[SteadyClient | Repeat] = [*self.clients, *self.others]
+
+    def large(self, turn: int) -> None:
+        path = f"/load/large-{turn % 2}"
+        body = content(f"large {turn}", LARGE)
+        ask(self.large_client, "PUT", path, body=body)
+        ask(self.large_client, "PUT", "/load/copy", headers={"x-amz-copy-source": path})
+        assert ask(self.large_client, "GET", "/load/copy")[1] == body
+        for first, last in (0, 0), (MIB - 1, 3 * MIB), (LARGE - 100, LARGE - 1):
+            wanted = {"range": f"bytes={first}-{last}"}
+            status, _, got = self.large_client.request("GET", path, headers=wanted)
+            assert status == 206 and got == body[first : last + 1], (status, wanted)
+
+    def verb(self, turn: int) -> None:
+        """It may fail: the node may be down, or have no leader."""
+        words = VERBS[turn % len(VERBS)]
+        run = self.nodes[turn // len(VERBS) % len(self.nodes)].verb(*words)
+        assert not REPORT.search(run.stderr), run.stderr
+        self.answered["verb"] += run.returncode == 0
+
+    def monitor(self, turn: int) -> None:
+        node = self.nodes[turn % len(self.nodes)]
+        for path in "/metrics", "/readyz", "/healthz":
+            try:
+                with urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}{path}", None, 60):
+                    self.answered[path] += 1
+            except OSError:  # it is down, or not ready
+                pass
+
+    def progress(self) -> list[int]:
+        return [c.client.requests // REQUESTS for c in self.clients] + [o.done for o in self.others]
+
+    def go_on(self) -> None:
+        """Returns when everybody has done some more."""
+        before = self.progress()
+
+        def has_gone_on() -> bool:
+            for thread in self.threads:
+                if thread.problem is not None:
+                    raise thread.problem
+            return all(now > then + 1 for now, then in zip(self.progress(), before, strict=True))
+
+        wait_for(lambda: f"more than {before}: {self.progress()}", has_gone_on, LIMIT_S)
+
+
+@pytest.fixture
+def cluster(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Cluster]:
+    """Whatever the test says: every report in a log of a node fails it."""
+    helps = {"TSAN_OPTIONS": "help=1"}
+    run = subprocess.run([BINARY, "version"], env=helps, capture_output=True, text=True, check=True)
+    assert "ThreadSanitizer" in run.stderr, f"{BINARY} was not built with ThreadSanitizer"
+    assert (os.cpu_count() or 1) > 1, "with one core a node has one I/O loop"
+    options = f"suppressions={SUPPRESSIONS} second_deadlock_stack=1 atexit_sleep_ms=0"
+    monkeypatch.setenv("TSAN_OPTIONS", options)
+    try:
+        with SecureCluster(tmp_path) as made:
+            yield made
+    finally:
+        logs = {log.name: log.read_text(errors="replace") for log in tmp_path.glob("*.log")}
+        reports = [f"{name}: {one}" for name, text in logs.items() for one in REPORT.findall(text)]
+        if reports:
+            pytest.fail("\n\n".join(reports), pytrace=False)
+
+
+def succeed(node: Node, *words: str) -> None:
+    run = node.verb(*words, limit_s=LIMIT_S)
+    assert run.returncode == 0, run
+
+
+def test_no_thread_races_with_another(cluster: Cluster) -> None:
+    cluster.wait_profile("2+1", LIMIT_S)
+    first = cluster.nodes[0]
+    succeed(first, "encrypt")
+    ask(PatientClient(cluster.nodes, 0), "PUT", "/load")
+    load = Load(cluster.nodes)
+    for thread in load.threads:
+        thread.start()
+    try:
+        load.go_on()
+        succeed(first, "user", "create", "ann")
+        succeed(first, "scrub")
+        for node in cluster.nodes:
+            node.process.send_signal(signal.SIGHUP)  # reads its certificate again
+
+        leader = cluster.leader()
+        leader.kill()
+        load.go_on()
+        leader.start(wait=False)
+        leader.wait_ready(LIMIT_S)
+
+        succeed(leader, "rotate-key")
+        assert own_key(leader)["version"] == 2
+        load.go_on()
+    finally:
+        for thread in load.threads:
+            thread.stopping.set()
+    for thread in load.threads:
+        thread.finish()
+    assert all(load.answered[kind] for kind in ("verb", "/metrics", "/readyz", "/healthz"))
+
+    cluster.wait_redundant(LIMIT_S)
+    for client in load.clients:
+        client.check_all(leader)
+    head = ask(leader.client(LIMIT_S), "HEAD", "/load/copy")[0]
+    assert head["x-amz-server-side-encryption"] == "AES256"
+    for node in cluster.nodes:
+        assert node.stop() == 0
