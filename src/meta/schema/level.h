@@ -11,8 +11,8 @@
 namespace hamster::meta {
 
 inline constexpr std::uint32_t kFirstLevel = 1;
-// The highest one that this build knows. A new one is a row in level.cc, and level_needed_by() says
-// what needs it.
+// The highest one that this build knows. A new one needs its release in level.cc, and rows in
+// level_table.cc for what it brings.
 inline constexpr std::uint32_t kLevel = 7;
 
 // From this level on, blobs without parity are re-encoded by themselves.
@@ -67,6 +67,7 @@ std::string_view release_of(std::uint32_t level);
 // What a release knows, as far as this one can tell: at most kLevel.
 std::uint32_t level_of(std::string_view release);
 
+// The highest level of all that is set in it (command_level.cc).
 std::uint32_t level_needed_by(const proto::Command& command);
 
 }  // namespace hamster::meta

@@ -1,0 +1,291 @@
+#include "meta/schema/level_table.h"
+
+#include <google/protobuf/descriptor.h>
+
+#include <ranges>
+
+#include "proto/commands.pb.h"
+
+namespace hamster::meta {
+
+namespace {
+
+struct LevelRow {
+    std::uint32_t level;
+    // A message or an enum. Or "Command.x": then the row is about the command x and its message.
+    std::string_view type;
+    std::string_view names;  // of its fields or values, with spaces between
+};
+
+// New rows go to the end. The rows of a released level never change.
+constexpr LevelRow kLevelRows[] = {
+    // Level 1, release 0.1.0
+    {1, "Command", "request_id stamp_ms"},
+    {1, "Command.abort_upload", "bucket_id key upload_id"},
+    {1, "Command.admit_node", "token_id secret_hash node"},
+    {1, "Command.complete_upload",
+     "bucket_id key upload_id parts precondition checksum expected_size"},
+    {1, "Command.create_bucket", "name bucket_id owner region"},
+    {1, "Command.create_upload", "upload"},
+    {1, "Command.delete_bucket", "bucket_id"},
+    {1, "Command.delete_credential", "access_key_id"},
+    {1, "Command.delete_object", "bucket_id key version_id precondition"},
+    {1, "Command.delete_user", "user_id"},
+    {1, "Command.drop_garbage", "blob_ids"},
+    {1, "Command.fill_slots", "filled"},
+    {1, "Command.found_cluster", "info"},
+    {1, "Command.found_trust", "trust founder"},
+    {1, "Command.put_credential", "credential"},
+    {1, "Command.put_object", "bucket_id key precondition version new_blobs shared_blobs"},
+    {1, "Command.put_part", "bucket_id key upload_id part new_blobs shared_blobs"},
+    {1, "Command.put_tags", "bucket_id key version_id tags"},
+    {1, "Command.put_token", "token"},
+    {1, "Command.put_user", "user"},
+    {1, "Command.remove_node", "node_id lost"},
+    {1, "Command.replace_blob", "blob_id by"},
+    {1, "Command.set_layout", "expected_version k m table"},
+    {1, "Command.set_leaving", "node_id leaving"},
+    {1, "Command.set_profile", "pinned"},
+    {1, "Command.set_reencode", "reencode"},
+    {1, "Command.settle_slots", "settled"},
+    {1, "Command.update_node", "node"},
+    {1, "Answer", "status detail etag version_id modified_ms delete_marker checksum size"},
+    {1, "Answer.Status",
+     "OK NO_SUCH_BUCKET BUCKET_ALREADY_EXISTS BUCKET_ALREADY_OWNED_BY_YOU BUCKET_NOT_EMPTY "
+     "NO_SUCH_KEY NO_SUCH_VERSION PRECONDITION_FAILED NO_SUCH_UPLOAD INVALID_PART "
+     "INVALID_PART_ORDER ENTITY_TOO_SMALL BLOB_GONE BAD_CHECKSUM NO_SUCH_USER USER_EXISTS "
+     "NO_SUCH_CREDENTIAL SIZE_MISMATCH TOO_MANY_BUCKETS UNKNOWN_COMMAND INVALID_REQUEST "
+     "KEY_NOT_FOUND_FOR_IF_MATCH REQUEST_EXPIRED USER_OWNS_BUCKETS NODE_EXISTS NODE_REMOVED "
+     "NO_SUCH_TOKEN TOKEN_EXPIRED TOKEN_USED NO_SUCH_NODE NODE_NOT_EMPTY NODE_LEAVING "
+     "TRUST_EXISTS LAYOUT_CHANGED TOO_FEW_SHARDS PROFILE_IMPOSSIBLE"},
+    {1, "Applied", "index stamp_ms requests_from_ms chain term"},
+    {1, "Blob", "size k m slice_bytes references created_ms holder missing logical placed"},
+    {1, "BlobsHeld", "blobs"},
+    {1, "Bucket", "bucket_id name created_ms owner region"},
+    {1, "BucketCounters", "objects bytes versions uploads"},
+    {1, "Checksum", "algorithm value type"},
+    {1, "ChecksumAlgorithm",
+     "CHECKSUM_NONE CHECKSUM_CRC32 CHECKSUM_CRC32C CHECKSUM_CRC64NVME CHECKSUM_SHA1 "
+     "CHECKSUM_SHA256"},
+    {1, "ChecksumType",
+     "CHECKSUM_TYPE_UNSPECIFIED CHECKSUM_TYPE_COMPOSITE CHECKSUM_TYPE_FULL_OBJECT"},
+    {1, "ClusterInfo", "cluster_id format created_ms"},
+    {1, "CompletedPart", "number etag checksum"},
+    {1, "Credential", "access_key_id user_id sealed_secret created_ms"},
+    {1, "Current",
+     "size modified_ms etag storage_class checksum_algorithm checksum_type owner version_id"},
+    {1, "Entry", "term index kind payload chain"},
+    {1, "Entry.Kind", "COMMAND NOOP CONFIGURATION"},
+    {1, "FillSlots.Filled", "blob_id slot node version"},
+    {1, "FinishedUpload", "bucket_id key finished_ms aborted parts_hash answer"},
+    {1, "Garbage", "since_ms blob"},
+    {1, "GeometryCount", "blobs bytes"},
+    {1, "JoinToken", "token_id secret_hash expires_ms used_by"},
+    {1, "Layout", "version k m width unsettled pinned reencode"},
+    {1, "NewBlob", "blob_id geometry sealed_ms layout_version"},
+    {1, "Node",
+     "node_id name host zone capacity_bytes address version s3_address joined_ms token_id "
+     "public_key leaving replaces"},
+    {1, "ObjectHeaders",
+     "content_type cache_control content_disposition content_encoding content_language expires "
+     "user_metadata tags storage_class website_redirect"},
+    {1, "Pair", "name value"},
+    {1, "Part", "number blob_id size md5 checksum modified_ms"},
+    {1, "PartitionLayout", "version nodes sources"},
+    {1, "Precondition", "if_none_match_any if_match_etag if_match_modified_ms if_match_size"},
+    {1, "Reencode", "k m since_ms bytes_at_start"},
+    {1, "RemovedNode", "name removed_ms"},
+    {1, "SettleSlots.Settled", "partition slot node version"},
+    {1, "Source", "slot node"},
+    {1, "Trust", "ca_certificate sealed_ca_key founder"},
+    {1, "Upload",
+     "upload_id bucket_id key initiated_ms owner headers checksum_algorithm checksum_type"},
+    {1, "User", "user_id name disabled created_ms"},
+    {1, "Version",
+     "version_id delete_marker size modified_ms etag checksum headers parts multipart owner "
+     "order noncurrent"},
+
+    // Level 2, release 0.2.0
+    {2, "Command", "level"},
+    {2, "Command.raise_level", "level release members"},
+    {2, "Answer.Status", "CONTRADICTION"},
+    {2, "Applied", "contradictions own"},
+    {2, "Applied.Own", "sum summed_index is_sum_partial copied_index agreed_index"},
+    {2, "Contradiction", "index stamp_ms detail"},
+    {2, "Level", "level release"},
+
+    // Level 3, release 0.3.0
+    {3, "Command.count_blobs", "limit"},
+    {3, "Command.put_bucket_setting", "bucket_id kind setting"},
+    {3, "BucketSetting", "tags cors"},
+    {3, "BucketTags", "tags"},
+    {3, "ChecksumAlgorithm",
+     "CHECKSUM_SHA512 CHECKSUM_MD5 CHECKSUM_XXHASH64 CHECKSUM_XXHASH3 CHECKSUM_XXHASH128"},
+    {3, "Cors", "rules"},
+    {3, "Cors.Rule", "id origins methods headers exposed max_age_seconds"},
+    {3, "CountedBlobs", "last"},
+    {3, "CreateBucket", "settings"},
+    {3, "Reencode", "only_without_parity"},
+
+    // Level 4, release 0.4.0
+    {4, "Command.put_legal_hold", "bucket_id key version_id is_on"},
+    {4, "Command.put_retention", "bucket_id key version_id retention bypass_governance"},
+    {4, "Command.set_object_lock", "bucket_id lock"},
+    {4, "Command.set_versioning", "bucket_id versioning"},
+    {4, "Answer.Status", "OBJECT_LOCKED NO_OBJECT_LOCK INVALID_BUCKET_STATE"},
+    {4, "Blob", "hash"},
+    {4, "Bucket", "versioning lock"},
+    {4, "BucketCounters", "versioning lock"},
+    {4, "CreateBucket", "object_lock"},
+    {4, "DeleteObject", "owner bypass_governance"},
+    {4, "LegalHold", "LEGAL_HOLD_NEVER LEGAL_HOLD_ON LEGAL_HOLD_OFF"},
+    {4, "ObjectLock", "mode days years"},
+    {4, "Retention", "mode until_ms"},
+    {4, "RetentionMode", "RETENTION_NONE RETENTION_GOVERNANCE RETENTION_COMPLIANCE"},
+    {4, "Upload", "retention legal_hold"},
+    {4, "Version", "retention legal_hold"},
+    {4, "Versioning", "VERSIONING_NEVER VERSIONING_ENABLED VERSIONING_SUSPENDED"},
+
+    // Level 5, release 0.5.0
+    {5, "Command", "steady_ms"},
+    {5, "Command.accept_time", "until_ms"},
+    {5, "Command.disable_master_key", "name disabled"},
+    {5, "Command.drop_master_versions", "name"},
+    {5, "Command.expire", "limit allows_short_days"},
+    {5, "Command.put_master_key", "name number sealed"},
+    {5, "Command.reseal", "master version bodies"},
+    {5, "Answer", "ended"},
+    {5, "Answer.Status", "MASTER_KEY_CHANGED"},
+    {5, "Applied", "lock_ms"},
+    {5, "Blob", "seal"},
+    {5, "Bucket", "has_lifecycle"},
+    {5, "BucketCounters", "has_lifecycle"},
+    {5, "BucketSetting", "lifecycle encryption"},
+    {5, "Bypass", "times first_ms last_ms last_key last_version is_deleted"},
+    {5, "DeleteObject", "by"},
+    {5, "Encryption", "kind key_check key_id has_bucket_key"},
+    {5, "Encryption.Kind", "NONE AES256 CLIENT KMS"},
+    {5, "Lifecycle", "rules day_ms smallest_transition"},
+    {5, "Lifecycle.Rule",
+     "id is_enabled form prefix tags larger_than smaller_than days date_ms lone_markers "
+     "noncurrent_days newer_versions upload_days"},
+    {5, "Lifecycle.Rule.Form", "ONE AND PREFIX"},
+    {5, "Look", "key id since_ms is_at_uploads"},
+    {5, "MasterKey", "name disabled versions"},
+    {5, "MasterKey.Version", "number sealed created_ms bodies"},
+    {5, "PutRetention", "by"},
+    {5, "Reseal.Resealed", "blob_id old_key key"},
+    {5, "Retention", "since_ms"},
+    {5, "Seal", "key master version is_clients length_tag"},
+    {5, "Upload", "encryption"},
+    {5, "Version", "held_since_ms encryption"},
+
+    // Level 6, release 0.6.0
+    {6, "Command.advance_rotation", "other members"},
+    {6, "Command.begin_rotation",
+     "what present next instead_of ca_certificate sealed_ca_key secret"},
+    {6, "Command.change_access", "revision put erase put_key erase_key key_status"},
+    {6, "Command.put_object_acl", "bucket_id key version_id acl"},
+    {6, "Command.put_session", "credential"},
+    {6, "Command.reseal_secrets", "secrets"},
+    {6, "Command.set_cluster_settings", "settings"},
+    {6, "Command.set_encryption", "encryption"},
+    {6, "Acl", "grants"},
+    {6, "Acl.Grant", "permission grantee user"},
+    {6, "Acl.Grantee", "USER EVERYBODY SIGNERS"},
+    {6, "Acl.Permission", "NOTHING READ WRITE READ_ACP WRITE_ACP FULL_CONTROL"},
+    {6, "Answer.Status", "ENCRYPTION_WANTED ACCESS_CHANGED ROTATION_CHANGED SECRET_CHANGED"},
+    {6, "Bucket", "has_policy has_acls"},
+    {6, "BucketPolicy", "document"},
+    {6, "BucketSetting", "policy public_access ownership acl"},
+    {6, "ChangeAccess.KeyStatus", "access_key_id is_inactive"},
+    {6, "ClusterEncryption", "is_on covers_existing"},
+    {6, "ClusterSecret", "number mark"},
+    {6, "ClusterSettings", "new_buckets blocks_public_access"},
+    {6, "Credential", "is_inactive expires_ms policy session secret"},
+    {6, "Entity",
+     "kind id name path created_ms description tags inline_policies attached groups "
+     "lacks_own_buckets is_of_account trust_policy max_session_s versions default_version "
+     "last_version issuer audiences thumbprints is_approved keys"},
+    {6, "Entity.Kind", "NO_KIND USER GROUP ROLE POLICY PROVIDER"},
+    {6, "Entity.PolicyVersion", "number document created_ms"},
+    {6, "KeySession", "kind name role_id parent_key policy attached facts issued_ms"},
+    {6, "KeySession.Kind", "NO_KIND USER ROLE FEDERATED"},
+    {6, "MasterKey.Version", "outside secret"},
+    {6, "Ownership", "rule is_deleted"},
+    {6, "Ownership.Rule", "ENFORCED PREFERRED WRITER"},
+    {6, "PublicAccess", "blocks_acls ignores_acls blocks_policy restricts_bucket is_deleted"},
+    {6, "PutMasterKey", "outside secret"},
+    {6, "Reencode", "encrypts"},
+    {6, "ResealSecrets.Resealed", "old sealed"},
+    {6, "Rotation", "what other is_in_use resealed_to resealed ca_certificate sealed_ca_key"},
+    {6, "Rotation.What", "NOTHING SECRET CA"},
+    {6, "SetReencode", "stops_encrypting"},
+    {6, "Trust", "secret"},
+    {6, "Upload", "acl"},
+    {6, "User", "entity"},
+    {6, "Version", "acl"},
+
+    // Level 7, release 0.7.0
+    {7, "Command.accept_loss", "bucket_id key version_id blob_ids"},
+    {7, "Command.found_blob", "blob_id"},
+    {7, "Command.note_backup", "backup"},
+    {7, "Command.put_back", "bucket_id key version_id replace goes_on"},
+    {7, "Command.readmit_node", "node"},
+    {7, "Command.release_bucket", "bucket_id recoveries"},
+    {7, "Answer.Status", "SETTING_CHANGED KEY_CHANGED"},
+    {7, "Applied", "changed_ms"},
+    {7, "Backup", "index state_ms node"},
+    {7, "BackupState", "newest rewritten master_key secret"},
+    {7, "BackupState.Change", "last_index since_ms"},
+    {7, "Blob", "lost_ms"},
+    {7, "BucketCounters", "settled_recoveries"},
+    {7, "BucketRelease", "first end at_ms bucket"},
+    {7, "ChangeAccess", "put_user erase_user"},
+    {7, "ChangeAccess.EraseUser", "user_id keys"},
+    {7, "FinishedUpload", "start"},
+    {7, "KeySession", "asked_by provider_id root_mark caller"},
+    {7, "Loss", "bucket key version_id events"},
+    {7, "Loss.Event", "kind at_ms blobs bytes"},
+    {7, "Loss.Event.Kind", "ACCEPTED PUT_BACK"},
+    {7, "Node", "leaves_for_removal is_awaited"},
+    {7, "Recoveries", "all"},
+    {7, "Recovery", "id at_ms state_ms state_index node source"},
+    {7, "Recovery.Source", "STORE CHECKPOINT BACKUP"},
+    {7, "SessionCounts", "spans"},
+    {7, "SessionCounts.Span", "until_ms keys"},
+    {7, "SetClusterSettings", "instead_of"},
+    {7, "SetLeaving", "is_for_removal"},
+    {7, "SetReencode", "instead_of"},
+    {7, "Upload", "start is_checksum_unasked key_changes"},
+    {7, "UploadStart", "by facts"},
+    {7, "UploadWatch", "uploads changes"},
+};
+
+}  // namespace
+
+std::string short_name(std::string_view full_name) {
+    return std::string(
+        full_name.substr(proto::Command::descriptor()->file()->package().size() + 1));
+}
+
+std::vector<NamedLevel> named_levels() {
+    constexpr std::string_view kCommand = "Command.";
+    std::vector<NamedLevel> out;
+    for (const LevelRow& row : kLevelRows) {
+        std::string type(row.type);
+        if (type.starts_with(kCommand)) {
+            out.push_back({type, row.level});
+            const auto* body =
+                proto::Command::descriptor()->FindFieldByName(type.substr(kCommand.size()));
+            if (body == nullptr || body->message_type() == nullptr) continue;  // the test says so
+            type = short_name(body->message_type()->full_name());
+        }
+        for (const auto name : std::views::split(row.names, ' ')) {
+            out.push_back({type + "." + std::string(name.begin(), name.end()), row.level});
+        }
+    }
+    return out;
+}
+
+}  // namespace hamster::meta
