@@ -11,10 +11,12 @@ hamster_room(meta
         recovery/backup_state.cc recovery/checkpoint_file.cc recovery/checkpoints.cc recovery/log_check.cc
         recovery/open_without_store.cc recovery/rebuild_store.cc recovery/restore_older.cc
         recovery/sole_voter.cc recovery/starting_points.cc
-        replica/log_anchor.cc replica/replica.cc replica/replica_apply.cc replica/replica_checkpoint.cc
-        replica/replica_damage.cc replica/replica_open.cc replica/replica_snapshot.cc replica/replica_sum.cc
-        replica/replica_time.cc replica/sealed_proposal.cc replica/snapshot.cc replica/stamp_clock.cc
-        replica/state_sum.cc replica/store_dirs.cc replica/time_note.cc
+        replica/active_store.cc replica/applier.cc replica/checkpointer.cc replica/confirmed_reader.cc
+        replica/damage_handler.cc replica/flusher.cc replica/log_anchor.cc replica/open_group.cc
+        replica/proposer.cc replica/replica_clock.cc replica/replica_impl.cc replica/sealed_proposal.cc
+        replica/snapshot.cc replica/snapshot_receiver.cc replica/snapshot_sender.cc replica/stamp_clock.cc
+        replica/state_sum.cc replica/store_dirs.cc replica/store_state.cc replica/sum_audit.cc
+        replica/time_note.cc
         schema/command_level.cc schema/composite.cc schema/held_buckets.cc schema/keyspace.cc
         schema/layout.cc schema/level.cc schema/level_table.cc schema/lifecycle.cc schema/node_rules.cc
         schema/object_lock.cc schema/steady_time.cc
@@ -30,7 +32,8 @@ hamster_test(meta
         apply/rotation_test.cc apply/total_test.cc apply/upload_test.cc apply/versions_test.cc
         recovery/backup_state_test.cc recovery/checkpoint_test.cc recovery/damage_test.cc
         recovery/rebuild_store_test.cc recovery/sole_voter_test.cc
-        replica/replica_test.cc replica/stamp_clock_test.cc replica/time_note_test.cc
+        replica/replica_test.cc replica/stamp_clock_test.cc replica/store_state_test.cc
+        replica/time_note_test.cc
         schema/held_buckets_test.cc schema/keyspace_test.cc schema/layout_test.cc schema/level_test.cc
         schema/level_table_test.cc schema/lifecycle_test.cc schema/object_lock_test.cc schema/steady_time_test.cc
         view/view_test.cc)

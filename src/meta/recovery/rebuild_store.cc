@@ -67,7 +67,7 @@ Task<Result<void>> check_sound(runtime::World* control, std::string dir, GroupFi
     if (read) co_return read;
     auto members = co_await members_behind(files->log.get(), at, files->members);
     const bool have_others_come = members && !members->is_lone_voter(options.self);
-    if (have_others_come) co_return Result<void>{};  // the replica sees to it: replica_damage.cc
+    if (have_others_come) co_return Result<void>{};  // DamageHandler sees to it
     *is_usable = true;
     co_return read;
 }

@@ -22,8 +22,6 @@ using runtime::Task;
 
 namespace {
 
-constexpr runtime::Micros kPoll = std::chrono::milliseconds(1);
-
 // Nothing is made where metadata is expected: a new log beside an old store would hide the loss.
 Task<Result<void>> check_present(runtime::Disk* disk, std::string dir) {
     constexpr std::string_view kWhatToDo =
@@ -194,7 +192,7 @@ Task<Result<GroupFiles>> open_log(runtime::World* control, std::string dir, Grou
     const proto::Applied& state = opened.state;
     if (state.term() != 0) base = {{state.index()}, {state.term()}, state.chain()};
     // What is damaged here others have: it comes from them again.
-    // Who alone votes has had its store flushed since (replica_apply.cc), and is not among these.
+    // A node that votes alone has flushed its store since (applier.cc), and is not among these.
     const bool can_rejoin = !opened.members.is_lone_voter(options.self);
     auto task = can_rejoin ? raft::Log::open_or_rejoin(control, dir, wal_options, metrics,
                                                        base.value_or(raft::Tail{}))
@@ -204,113 +202,42 @@ Task<Result<GroupFiles>> open_log(runtime::World* control, std::string dir, Grou
     co_return opened;
 }
 
-Task<Result<void>> ReplicaImpl::start(std::unique_ptr<raft::Log> log, raft::Applied applied,
-                                      base::Metrics* metrics) {
-    const raft::Tail flushed = applied.at;
-    applied_ = flushed;
-    replayed_to_ = log->last_index().value;
-    if (checkpoints_) co_await checkpoints_->open(log.get());
-    co_await recall_time();
-    raft::DriverOptions options;
-    options.core.self = options_.self;
-    options.core.floor = options_.floor;
-    options.core.seed = control_->random.next();
-    options.tick = options_.raft_tick;
-    options.catch_up.keep_bytes = options_.keep_log_bytes;
-    options.on_change = [this] { on_standing(); };
-    driver_ =
-        std::make_unique<raft::Driver>(control_, options, std::move(log), this, this, metrics);
-    if (!lacks_rows_) {
-        CO_TRY(recall_state());
-    }
-    const bool was_in_doubt = applied.is_distrusted;
-    is_in_doubt_ = was_in_doubt;
-    if (was_in_doubt && !lacks_rows_) reason_for_doubt_ = co_await noted_reason();
-    if (applied.is_installed) {  // the log may be emptied next
-        auto footed = co_await note_footing();
-        CO_TRY(footed);
-    }
-    auto started = co_await driver_->start(std::move(applied));
-    CO_TRY(started);
-    if (checkpoints_ && flushed.index.value > 0) {  // nothing is dropped; newcomers get a snapshot
-        auto noted = co_await driver_->flushed(flushed, raft::Tail{});
-        CO_TRY(noted);
-    }
-    if (was_in_doubt && !driver_->is_state_distrusted()) {  // nobody else votes any more
-        HAMSTER_ASSERT(!lacks_rows_);                       // open_without_store()
-        LOG_ERROR("meta", "this node goes on with metadata that was not what the others had");
-        is_in_doubt_ = false;
-        auto forgotten = co_await forget_doubt();
-        CO_TRY(forgotten);
-    }
-    note_clock();
-    if (place_.is_installed) {
-        place_.is_installed = false;
-        auto noted = co_await write_store_dir(&control_->disk, dir_, place_);
-        CO_TRY(noted);
-    }
-    co_await tidy_stores();
-    auto footed = co_await note_footing();
-    // A disk without space must not keep a node from starting: the next flush tries again.
-    if (!footed && footed.error().code != Code::kNoSpace) co_return footed;
-    co_return Result<void>{};
-}
+namespace {
 
-Result<void> ReplicaImpl::recall_state() {
-    TRY_ASSIGN(const proto::Applied state, meta::applied(*store()));
-    note_time(state);
-    contradictions_ = state.contradictions();
-    note_members();
-    return begin_sum(false);
-}
-
-// Its log holds nothing but what it committed.
-Task<Result<void>> ReplicaImpl::lead_alone() {
-    for (;;) {
-        if (const auto& failure = driver_->failure()) co_return std::unexpected(*failure);
-        auto caught_up = co_await driver_->read_barrier();
-        if (caught_up) break;
-        co_await control_->clock.sleep(kPoll);
-    }
-    is_alone_ = driver_->is_alone();
-    co_return Result<void>{};
-}
-
-Task<Result<void>> ReplicaImpl::found(proto::ClusterInfo info) {
+Task<Result<void>> found_cluster(Group* group, proto::ClusterInfo info, std::uint32_t level) {
     Command command;
     *command.mutable_found_cluster()->mutable_info() = std::move(info);
-    auto answer = co_await propose(std::move(command));
+    auto answer = co_await group->propose(std::move(command));
     CO_TRY(answer);
     if (answer->status() != Answer::OK) {
         co_return fail(Code::kInvalid, "the cluster was not founded: " + answer->detail());
     }
-    if (options_.level == kFirstLevel) co_return Result<void>{};
+    if (level == kFirstLevel) co_return Result<void>{};
     Command raise;
-    raise.mutable_raise_level()->set_level(options_.level);
-    raise.mutable_raise_level()->set_release(std::string(release_of(options_.level)));
-    auto raised = co_await propose(std::move(raise));
+    raise.mutable_raise_level()->set_level(level);
+    raise.mutable_raise_level()->set_release(std::string(release_of(level)));
+    auto raised = co_await group->propose(std::move(raise));
     CO_TRY(raised);
     co_return Result<void>{};
 }
 
-namespace {
-
 Task<Result<void>> start(ReplicaImpl* group, std::unique_ptr<raft::Log> log, raft::Applied applied,
-                         const proto::ClusterInfo* found, LogIndex floor, base::Metrics* metrics) {
+                         const proto::ClusterInfo* found, GroupOptions options,
+                         base::Metrics* metrics) {
     const bool is_empty = log->last_index().value == 0;
-    const bool is_catching_up = log->last_index() < floor;
+    const bool is_catching_up = log->last_index() < options.floor;
     auto started = co_await group->start(std::move(log), std::move(applied), metrics);
     CO_TRY(started);
     // By the log: the store may be from before others joined, and nobody hears us yet.
     const raft::Members& members = group->driver().core().members();
     const bool is_alone =
-        members.voters.size() == 1 && members.learners.empty() && members.is_voter(group->self());
+        members.voters.size() == 1 && members.learners.empty() && members.is_voter(options.self);
     if (!is_alone || is_catching_up) co_return Result<void>{};
     auto leading = co_await group->lead_alone();
     CO_TRY(leading);
     if (!is_empty) co_return Result<void>{};
     HAMSTER_ASSERT(found != nullptr);
-    auto founded = co_await group->found(*found);
+    auto founded = co_await found_cluster(group, *found, options.level);
     co_return founded;
 }
 
@@ -373,9 +300,9 @@ Task<Result<std::unique_ptr<Replica>>> open_group(runtime::World* control, std::
     applied.is_distrusted = *in_doubt || opened.damage.has_value();
     if (opened.damage) group->do_without_rows(*opened.damage, opened.state.stamp_ms());
     auto started = co_await start(group.get(), std::move(opened.log), std::move(applied), found,
-                                  options.floor, metrics);
+                                  options, metrics);
     if (!started) {
-        co_await group->give_up();
+        co_await group->close();
         co_return std::unexpected(std::move(started).error());
     }
     co_return std::unique_ptr<Replica>(std::move(group));

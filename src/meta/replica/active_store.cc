@@ -1,0 +1,79 @@
+#include "meta/replica/active_store.h"
+
+#include <optional>
+#include <utility>
+
+#include "meta/replica/log_anchor.h"
+
+namespace hamster::meta {
+
+using runtime::Task;
+
+ActiveStore::ActiveStore(ReplicaContext* context, const StoreState* state, StoreDir store_dir,
+                         std::unique_ptr<kv::Store> store)
+    : context_(context),
+      state_(state),
+      store_dir_(std::move(store_dir)),
+      store_(std::move(store)) {}
+
+std::shared_ptr<kv::Store> ActiveStore::get() const {
+    const std::lock_guard lock(mutex_);
+    return store_;
+}
+
+// Keeps its store: a snapshot from another node may take that one's place meanwhile.
+SharedRows ActiveStore::snapshot() const {
+    struct Held {
+        std::shared_ptr<kv::Store> store;
+        SharedRows rows;
+    };
+    auto held = std::make_shared<Held>();
+    held->store = get();
+    held->rows = held->store->snapshot();
+    const kv::Snapshot* rows = held->rows.get();
+    return {std::move(held), rows};
+}
+
+Task<Result<void>> ActiveStore::begin_install(std::string name) {
+    const StoreDir next{std::move(name), true};
+    auto placed = co_await write_store_dir(&context_->control->disk, context_->dir, next);
+    CO_TRY(placed);
+    store_dir_ = next;
+    co_return Result<void>{};
+}
+
+std::shared_ptr<kv::Store> ActiveStore::replace(std::shared_ptr<kv::Store> received) {
+    const std::lock_guard lock(mutex_);
+    std::swap(store_, received);
+    replaced_ = received;
+    return received;
+}
+
+Task<Result<void>> ActiveStore::end_install() {
+    store_dir_.is_installed = false;
+    auto noted = co_await write_store_dir(&context_->control->disk, context_->dir, store_dir_);
+    co_return noted;
+}
+
+Task<Result<void>> ActiveStore::anchor_log() {
+    if (state_->lacks_rows()) co_return Result<void>{};  // the one that is there stands
+    co_await anchoring_.acquire(1);
+    const Result<std::optional<proto::Footing>> anchor = log_anchor_of(*snapshot());
+    Result<void> noted;
+    // A node that is alone goes on: there is nobody to get rows from.
+    if (!anchor && !context_->is_alone) noted = std::unexpected(anchor.error());
+    if (anchor && *anchor) {
+        noted = co_await write_log_anchor(&context_->control->disk, context_->dir, **anchor);
+    }
+    anchoring_.release(1);
+    co_return noted;
+}
+
+// The store that was replaced may still serve readers; then it stays until a later time.
+Task<void> ActiveStore::remove_others(std::string incoming) {
+    if (!replaced_.expired()) co_return;
+    co_await remove_other_stores(&context_->control->disk, context_->dir, store_dir_.store,
+                                 std::move(incoming));
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,154 @@
+#include "meta/replica/applier.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/assert.h"
+#include "base/log.h"
+#include "base/planted.h"
+#include "meta/apply/apply.h"
+#include "meta/view/view.h"
+
+namespace hamster::meta {
+
+using proto::Answer;
+using proto::Command;
+using proto::Entry;
+
+namespace {
+
+bool changes_members(const Command& command) {
+    return command.has_found_trust() || command.has_put_token() || command.has_admit_node() ||
+           command.has_update_node() || command.has_readmit_node() || command.has_set_leaving() ||
+           command.has_remove_node() || command.has_raise_level() || command.has_begin_rotation() ||
+           command.has_advance_rotation() || command.has_reseal_secrets();
+}
+
+bool changes_identities(const Command& command) {
+    return command.has_put_user() || command.has_delete_user() || command.has_put_credential() ||
+           command.has_delete_credential() || command.has_change_access();
+}
+
+}  // namespace
+
+Applier::Applier(ReplicaContext* context, Parts parts, base::Metrics* metrics)
+    : context_(context),
+      parts_(parts),
+      commits_(metrics->counter("hamster_meta_commits_total", "Commands committed.")) {}
+
+Result<void> Applier::recall_state() {
+    TRY_ASSIGN(const proto::Applied state, applied(*parts_.store->get()));
+    parts_.clock->note_applied(state);
+    contradictions_ = state.contradictions();
+    note_members();
+    return parts_.sums->begin(false);
+}
+
+Result<Answer> Applier::apply_entry(Staging& staging, const Entry& entry) {
+    if (entry.kind() == Entry::CONFIGURATION) {
+        is_changed_ = true;
+        // Soon in the store: whether a damaged log may be given up depends on who else votes.
+        parts_.flusher->make_due();
+    }
+    const bool is_replayed = entry.index() <= context_->replayed_to;
+    const auto look = [this, is_replayed](Command& command) {
+        is_changed_ |= changes_members(command);
+        are_identities_changed_ |= changes_identities(command);
+        is_master_key_changed_ |= command.has_put_master_key();
+        const bool forgets = is_replayed && base::planted(base::Bug::kDeleteForgotten);
+        if (forgets && command.has_delete_object()) command.mutable_drop_garbage();
+        const bool differs =
+            base::planted(base::Bug::kReplicaDiffers) && makes_other_rows(context_->options.self);
+        if (differs && command.has_put_object()) {
+            command.mutable_put_object()->mutable_version()->set_owner(std::string(kOtherOwner));
+        }
+    };
+    TRY_ASSIGN(auto answer, meta::apply_entry(staging, entry, look));
+    TRY_ASSIGN(const proto::Applied state, applied(staging));
+    parts_.sums->note_applied({entry.index()}, state);
+    return answer;
+}
+
+// All of them become one batch of the store, or a few when they are large.
+Result<void> Applier::apply(const std::vector<Entry>& entries, const std::vector<bool>& wanted) {
+    HAMSTER_ASSERT(entries.size() == wanted.size());
+    const std::shared_ptr<kv::Store> store = parts_.store->get();
+    Staging staging(*store, context_->options.level);
+    for (std::size_t i = 0; i < entries.size(); ++i) {
+        auto answer = apply_entry(staging, entries[i]);
+        if (!answer && answer.error().code == Code::kUnsupported) {
+            stop_before(answer.error(), staging);
+            return std::unexpected(std::move(answer).error());
+        }
+        auto room = answer ? staging.write_if_large() : Result<void>{};
+        if (!answer || !room) {
+            parts_.damage->fail_store(answer ? room.error() : answer.error());
+            return std::unexpected(answer ? room.error() : answer.error());
+        }
+        if (wanted[i]) answers_[entries[i].index()] = std::move(*answer);
+    }
+    if (auto written = staging.write(); !written) {
+        parts_.damage->fail_store(written.error());
+        return written;
+    }
+    if (std::exchange(is_master_key_changed_, false)) ++master_key_changes_;
+    for (const Entry& entry : entries) note_applied(entry);
+    commits_.add(entries.size());
+    auto state = applied(*store);
+    if (state) parts_.clock->note_applied(*state);
+    if (state && state->contradictions() != contradictions_) tell_contradictions();
+    parts_.flusher->maybe_flush();
+    if (state) checkpoint_or_flush(state->stamp_ms());
+    if (std::exchange(is_changed_, false)) note_members();
+    if (std::exchange(are_identities_changed_, false) && identities_changed_) identities_changed_();
+    return {};
+}
+
+void Applier::note_applied(const Entry& entry) {
+    const raft::Tail at{{entry.index()}, {entry.term()}, entry.chain()};
+    parts_.store->set_last_applied(at);
+    if (entry.kind() == Entry::COMMAND) parts_.damage->note_command(at.term);
+    parts_.flusher->add(entry.payload().size());
+}
+
+void Applier::checkpoint_or_flush(std::uint64_t stamp_ms) {
+    if (!parts_.checkpointer->needs_flush()) return parts_.checkpointer->maybe_checkpoint(stamp_ms);
+    parts_.flusher->make_due();  // now, not after as many bytes of the log as usual
+    parts_.flusher->maybe_flush();
+}
+
+Answer Applier::take_answer(raft::LogIndex index) {
+    auto answer = answers_.extract(index.value);
+    HAMSTER_ASSERT(!answer.empty(), index.value);
+    return std::move(answer.mapped());
+}
+
+void Applier::note_new_rows() {
+    if (identities_changed_) identities_changed_();
+    ++master_key_changes_;
+}
+
+void Applier::note_members() {
+    if (const auto level = View(parts_.store->snapshot()).level()) {
+        level_ = std::max(level_, level->level());
+    }
+    if (changed_) changed_();
+}
+
+// An alarm in `status` as well. The same one, met again and again, is logged once.
+void Applier::tell_contradictions() {
+    const auto met = View(parts_.store->snapshot()).contradictions();
+    if (!met) return;
+    contradictions_ = met->count;
+    if (std::exchange(contradiction_, met->last.detail()) == met->last.detail()) return;
+    LOG_ERROR("meta", "entry {} was refused, everything else goes on: {}", met->last.index(),
+              met->last.detail());
+}
+
+// The store is good up to the entry before it, and stays so for a release that can go on.
+void Applier::stop_before(const Error& error, Staging& staging) {
+    LOG_ERROR("meta", "{}", error.context);
+    if (auto written = staging.write(); !written) parts_.damage->fail_store(written.error());
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,75 @@
+// Applies committed entries to the store (apply/apply.h), in the order of the log and each once. It
+// keeps the answers that proposers on this node wait for, and tells the watchers what has changed.
+// Nobody hears of a change before the store has it. Control loop, unless a method says otherwise.
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "base/metrics.h"
+#include "meta/apply/staging.h"
+#include "meta/replica/flusher.h"
+#include "meta/replica/replica_clock.h"
+#include "meta/replica/sum_audit.h"
+
+namespace hamster::meta {
+
+class Applier {
+  public:
+    struct Parts {
+        ActiveStore* store;
+        ReplicaClock* clock;
+        DamageHandler* damage;
+        SumAudit* sums;
+        Checkpointer* checkpointer;
+        Flusher* flusher;
+    };
+    Applier(ReplicaContext* context, Parts parts, base::Metrics* metrics);
+
+    // At the start: reads what the store says about itself.
+    Result<void> recall_state();
+    // As raft::StateMachine's.
+    Result<void> apply(const std::vector<proto::Entry>& entries, const std::vector<bool>& wanted);
+    // Of an applied entry that was `wanted`. Once.
+    proto::Answer take_answer(raft::LogIndex index);
+
+    // These four as in Group and Replica.
+    [[nodiscard]] std::uint32_t level() const { return level_; }
+    [[nodiscard]] std::uint64_t master_key_changes() const { return master_key_changes_; }
+    void watch(std::function<void()> changed) { changed_ = std::move(changed); }
+    void watch_identities(std::function<void()> changed) {
+        identities_changed_ = std::move(changed);
+    }
+    // Members or the level may have changed.
+    void note_members();
+    // A snapshot has replaced the rows: any user, key or master key may have changed.
+    void note_new_rows();
+
+  private:
+    Result<proto::Answer> apply_entry(Staging& staging, const proto::Entry& entry);
+    void note_applied(const proto::Entry& entry);
+    void checkpoint_or_flush(std::uint64_t stamp_ms);
+    void tell_contradictions();
+    void stop_before(const Error& error, Staging& staging);
+
+    ReplicaContext* context_;
+    Parts parts_;
+    base::Counter& commits_;
+    std::map<std::uint64_t, proto::Answer> answers_;  // by index: of proposals that wait
+    std::uint32_t level_ = kFirstLevel;
+    std::uint64_t contradictions_ = 0;  // that were told of
+    std::string contradiction_;         // the last of them
+
+    std::function<void()> changed_;
+    std::function<void()> identities_changed_;
+    std::atomic<std::uint64_t> master_key_changes_ = 0;  // read on any loop
+    // By the entries that are being applied.
+    bool is_changed_ = false;
+    bool are_identities_changed_ = false;
+    bool is_master_key_changed_ = false;
+};
+
+}  // namespace hamster::meta

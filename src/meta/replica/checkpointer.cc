@@ -1,0 +1,93 @@
+#include "meta/replica/checkpointer.h"
+
+#include <utility>
+
+#include "base/log.h"
+
+namespace hamster::meta {
+
+using runtime::Task;
+
+Checkpointer::Checkpointer(ReplicaContext* context, Parts parts)
+    : context_(context), parts_(parts) {
+    if (context_->has_checkpoints()) {
+        checkpoints_.emplace(context_->control, context_->options.checkpoints);
+    }
+}
+
+Task<void> Checkpointer::open(raft::Log* log) {
+    if (checkpoints_) co_await checkpoints_->open(log);
+}
+
+bool Checkpointer::may_checkpoint() const {
+    return checkpoints_ && parts_.state->is_sound() && context_->gate.is_open() &&
+           !context_->others_vote();
+}
+
+bool Checkpointer::needs_flush() const {
+    return may_checkpoint() && checkpoints_->has_to_give_way();
+}
+
+void Checkpointer::maybe_checkpoint(std::uint64_t stamp_ms) {
+    if (!may_checkpoint()) return;
+    const raft::Driver& driver = *context_->driver;
+    const auto metadata_bytes = [this] { return parts_.store->get()->disk_bytes(); };
+    const std::uint64_t log_bytes = driver.log_bytes_behind(checkpoints_->newest());
+    if (!checkpoints_->is_due(stamp_ms, log_bytes, metadata_bytes)) return;
+    auto taken = take_snapshot(parts_.store->snapshot(), raft::to_proto(driver.core().members()));
+    // An older release did not say where in the log it was: soon an entry does.
+    if (!taken || taken->at.term.value == 0 || taken->at.chain == 0) return;
+    checkpoints_->begin(taken->at);
+    context_->spawn("meta checkpoint", checkpoint(std::move(*taken)));
+}
+
+Task<void> Checkpointer::checkpoint(OutgoingSnapshot from) {
+    const raft::LogIndex index = from.at.index;
+    auto made = co_await checkpoints_->make(std::move(from), &context_->is_closing);
+    if (context_->others_vote()) co_await checkpoints_->give_up();
+    if (made) {
+        LOG_INFO("meta", "wrote a checkpoint of the metadata up to entry {}", index.value);
+    } else if (made.error().code == Code::kNoSpace) {
+        LOG_INFO("meta", "no checkpoint of the metadata: {}", made.error().context);
+    } else if (!context_->is_closing) {
+        LOG_WARN("meta", "no checkpoint of the metadata was written: {}", made.error().context);
+        parts_.damage->suspect_store(made.error());
+    }
+}
+
+Task<std::optional<raft::Tail>> Checkpointer::log_to_keep(raft::Tail flushed) {
+    if (!checkpoints_) co_return std::nullopt;
+    if (context_->others_vote()) {
+        co_await checkpoints_->give_up();
+        co_return std::nullopt;
+    }
+    co_await checkpoints_->make_room();
+    co_return checkpoints_->needed_behind(flushed);
+}
+
+Task<void> Checkpointer::make_room() {
+    if (checkpoints_) co_await checkpoints_->make_room();
+}
+
+Task<Result<CheckpointInfo>> Checkpointer::back_up(std::string path) {
+    if (!context_->gate.is_open()) co_return std::unexpected(kStopping);
+    context_->gate.enter();
+    auto written = co_await write_backup(std::move(path));
+    context_->gate.leave();
+    co_return written;
+}
+
+Task<Result<CheckpointInfo>> Checkpointer::write_backup(std::string path) {
+    auto rows = co_await parts_.reader->confirmed_rows();
+    CO_TRY(rows);
+    const proto::Membership members = raft::to_proto(context_->driver->core().members());
+    CO_TRY_ASSIGN(OutgoingSnapshot taken, take_snapshot(std::move(*rows), members));
+    const CheckpointInfo info{taken.at, taken.members, taken.stamp_ms};
+    const Pace pace{&context_->is_closing, context_->options.checkpoints.reserve_bytes, 0};
+    auto written =
+        co_await write_checkpoint(context_->control, std::move(path), std::move(taken), pace);
+    CO_TRY(written);
+    co_return info;
+}
+
+}  // namespace hamster::meta

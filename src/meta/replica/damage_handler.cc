@@ -1,0 +1,158 @@
+#include "meta/replica/damage_handler.h"
+
+#include <utility>
+
+#include "base/log.h"
+#include "meta/recovery/rebuild_store.h"
+#include "meta/replica/group_files.h"
+
+namespace hamster::meta {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::string_view kDoubtFile = "/in-doubt";  // beside the log, while another state is due
+// What it says, else nothing. One byte: earlier releases do not start with more.
+constexpr std::string_view kDamageMark = "d";
+
+constexpr runtime::Micros kReviewEvery = std::chrono::seconds(1);
+
+void tell_of_damage(const Error& damage) {
+    LOG_ERROR("meta",
+              "{}. The metadata store of this node is damaged: it answers nobody until it has got "
+              "the metadata of the others. Its log, its vote and its shards are kept. Check the "
+              "disk",
+              damage.context);
+}
+
+}  // namespace
+
+// ---- doubt ----------------------------------------------------------------------------------
+
+void DamageHandler::begin_without_rows(const Error& damage) {
+    state_->lose_rows();
+    tell_of_damage(damage);
+}
+
+void DamageHandler::doubt(raft::LogIndex index) {
+    if (state_->is_in_doubt() || !context_->gate.is_open() || !context_->others_vote()) return;
+    LOG_ERROR("meta",
+              "after entry {} this node's metadata is not what most others have: it answers nobody "
+              "until it has got theirs",
+              index.value);
+    begin_doubt(Doubt::kRowsDiffer);
+}
+
+std::string_view DamageHandler::reason_for_doubt() const {
+    if (!state_->is_in_doubt()) return {};
+    return state_->doubt() == Doubt::kStoreDamaged
+               ? "its metadata store is damaged: it gets the metadata anew from the others"
+               : "its metadata is not what most others have: it gets theirs";
+}
+
+void DamageHandler::begin_doubt(Doubt cause) {
+    state_->begin_doubt(cause);
+    context_->is_alone = false;
+    context_->driver->distrust_state();
+    sender_->drop_all();
+    context_->spawn("meta doubt", write_doubt_file(cause));
+}
+
+// So that the store is not believed after a restart either.
+Task<void> DamageHandler::write_doubt_file(Doubt cause) {
+    std::string mark(cause == Doubt::kStoreDamaged ? kDamageMark : "");
+    auto noted = co_await runtime::write_file(
+        &context_->control->disk, context_->dir + std::string(kDoubtFile), std::move(mark));
+    if (!noted) LOG_WARN("meta", "a restart will not know of it: {}", noted.error().context);
+    if (!state_->is_in_doubt()) {  // the new rows were quicker
+        auto forgotten = co_await remove_doubt_file();
+        if (!forgotten) LOG_WARN("meta", "{}", forgotten.error().context);
+    }
+}
+
+Task<Result<bool>> is_noted_in_doubt(runtime::Disk* disk, std::string dir) {
+    auto noted = co_await runtime::read_file(disk, dir + std::string(kDoubtFile), 1);
+    if (!noted && noted.error().code == Code::kNotFound) co_return false;
+    CO_TRY(noted);
+    co_return true;
+}
+
+Task<void> DamageHandler::recall_doubt() {
+    auto noted = co_await runtime::read_file(
+        &context_->control->disk, context_->dir + std::string(kDoubtFile), kDamageMark.size());
+    state_->begin_doubt(noted && *noted == kDamageMark ? Doubt::kStoreDamaged : Doubt::kRowsDiffer);
+}
+
+// There are rows: open_without_store() refuses a node that votes alone.
+Task<Result<void>> DamageHandler::give_up_doubt() {
+    state_->end_doubt();
+    LOG_ERROR("meta", "this node goes on with metadata that was not what the others had");
+    auto forgotten = co_await remove_doubt_file();
+    co_return forgotten;
+}
+
+Task<Result<void>> DamageHandler::remove_doubt_file() {
+    auto removed = co_await context_->control->disk.remove(context_->dir + std::string(kDoubtFile));
+    if (!removed && removed.error().code != Code::kNotFound) co_return removed;
+    co_return Result<void>{};
+}
+
+// ---- failure and damage ---------------------------------------------------------------------
+
+void DamageHandler::fail_store(const Error& error) {
+    state_->fail();
+    if (gives_up_store(error)) return;
+    LOG_ERROR("meta", "no more writes until the next start: {}", error.context);
+    suspect_store(error);
+}
+
+void DamageHandler::fail_flush(const Error& error) {
+    state_->fail();
+    suspect_store(error);
+}
+
+bool DamageHandler::gives_up_store(const Error& error) {
+    if (!store_->get()->is_damaged() || !context_->gate.is_open() || !context_->others_vote()) {
+        return false;
+    }
+    if (state_->is_in_doubt()) return true;
+    tell_of_damage(error);
+    begin_doubt(Doubt::kStoreDamaged);
+    return true;
+}
+
+// What can still be read is of use as long as nobody else is known to have it all.
+void DamageHandler::review_store() {
+    const runtime::Time now = context_->now();
+    if (state_->is_in_doubt() || now < next_review_ || !store_->get()->is_damaged() ||
+        !context_->others_vote()) {
+        return;
+    }
+    next_review_ = now + kReviewEvery;
+    const raft::Core& core = context_->driver->core();
+    if (core.role() == raft::Role::kLeader) return hand_over();
+    // A leader that is in doubt itself takes no commands.
+    if (core.leader().is_zero() || proven_term_ != core.term()) return;
+    (void)gives_up_store({Code::kCorrupt, "metadata store: a part of it cannot be read"});
+}
+
+void DamageHandler::hand_over() {
+    const base::NodeId heir = context_->driver->hand_over(sender_->nodes_in_doubt());
+    if (heir.is_zero()) return;
+    LOG_WARN("meta", "the metadata store of this node is damaged: node {} is to lead", heir.hex());
+}
+
+// What the disk did to the store may be seen only when all of it is read: the next start does that.
+void DamageHandler::suspect_store(const Error& error) {
+    const bool is_of_disk = error.code == Code::kCorrupt || error.code == Code::kIo;
+    if (!is_of_disk || !context_->has_checkpoints() || !context_->gate.is_open()) return;
+    context_->spawn("meta suspicion", note_suspicion());
+}
+
+Task<void> DamageHandler::note_suspicion() {
+    auto noted = co_await note_suspect(&context_->control->disk, context_->dir);
+    if (!noted) LOG_WARN("meta", "the next start will not know of it: {}", noted.error().context);
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,44 @@
+// What raft::Driver calls in a replica. Each call is passed on to the part whose job it is. Control
+// loop.
+#pragma once
+
+#include <utility>
+#include <vector>
+
+#include "meta/replica/replica.h"
+#include "meta/replica/snapshot_receiver.h"
+
+namespace hamster::meta {
+
+class DriverPort final : public raft::Transport, public raft::StateMachine {
+  public:
+    struct Parts {
+        const ReplicaClock* clock;
+        SnapshotSender* sender;
+        Applier* applier;
+        SnapshotReceiver* receiver;
+    };
+    // `wire`: null if there are no other nodes.
+    DriverPort(Wire* wire, Parts parts) : wire_(wire), parts_(parts) {}
+
+    void send(proto::RaftMessage message) override {
+        if (message.has_append()) message.set_steady_ms(parts_.clock->steady_now());
+        if (wire_ != nullptr) wire_->send(std::move(message));
+    }
+    void send_snapshot(const base::NodeId& to) override { parts_.sender->send_to_follower(to); }
+    [[nodiscard]] bool reaches(const base::NodeId& node) const override {
+        return wire_ != nullptr && wire_->is_up(node);
+    }
+
+    Result<void> apply(const std::vector<proto::Entry>& entries,
+                       const std::vector<bool>& wanted) override {
+        return parts_.applier->apply(entries, wanted);
+    }
+    runtime::Task<Result<void>> install() override { return parts_.receiver->install(); }
+
+  private:
+    Wire* wire_;
+    Parts parts_;
+};
+
+}  // namespace hamster::meta

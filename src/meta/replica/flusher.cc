@@ -1,0 +1,87 @@
+#include "meta/replica/flusher.h"
+
+#include <algorithm>
+
+#include "base/assert.h"
+#include "base/log.h"
+#include "base/planted.h"
+
+namespace hamster::meta {
+
+using runtime::Task;
+
+namespace {
+
+// A store that could not be flushed takes no more writes. On a disk that has just been filled, the
+// node's reserve gives room within a moment.
+Task<void> wait_for_room(runtime::World* control) {
+    constexpr std::uint64_t kRoomBytes = 1U << 20U;
+    constexpr int kLooks = 20;
+    for (int i = 0; i < kLooks; ++i) {
+        const auto space = control->disk.space();
+        if (!space || space->free_bytes >= kRoomBytes) co_return;
+        co_await control->clock.sleep(std::chrono::milliseconds(50));
+    }
+}
+
+}  // namespace
+
+Flusher::Flusher(ReplicaContext* context, Parts parts, base::Metrics* metrics)
+    : context_(context),
+      parts_(parts),
+      log_bytes_(metrics->gauge("hamster_meta_log_unflushed_bytes",
+                                "Log bytes the store has not flushed.")) {}
+
+void Flusher::add(std::uint64_t bytes) {
+    unflushed_bytes_ += bytes;
+    log_bytes_.set(static_cast<std::int64_t>(unflushed_bytes_));
+}
+
+void Flusher::make_due() {
+    unflushed_bytes_ = std::max(unflushed_bytes_, context_->options.flush_after_bytes);
+}
+
+void Flusher::maybe_flush() {
+    const bool is_due = unflushed_bytes_ >= context_->options.flush_after_bytes;
+    if (flushing_ || !is_due || !context_->gate.is_open()) return;
+    flushing_ = true;
+    context_->spawn("meta flush", flush());
+}
+
+Task<void> Flusher::flush() {
+    HAMSTER_ASSERT(flushing_);
+    raft::Driver& driver = *context_->driver;
+    co_await runtime::yield();  // the driver takes note of what was applied first
+    if (context_->options.make_room) co_await wait_for_room(context_->control);
+    const raft::Tail flushed = parts_.store->last_applied();
+    const std::shared_ptr<kv::Store> store = parts_.store->get();
+    unflushed_bytes_ = 0;
+    if (base::planted(base::Bug::kDropBeforeFlush)) (void)co_await driver.flushed(flushed);
+    auto done = co_await store->flush();
+    if (done) done = co_await parts_.store->anchor_log();
+    const bool is_failed = !done && done.error().code != Code::kNoSpace;
+    if (is_failed &&
+        (store != parts_.store->get() || parts_.damage->gives_up_store(done.error()))) {
+        flushing_ = false;  // another store has taken its place, or will
+        co_return;
+    }
+    const std::optional<raft::Tail> keep = co_await parts_.checkpointer->log_to_keep(flushed);
+    const bool is_current = store == parts_.store->get();
+    if (done && is_current && !driver.failure()) {
+        done = co_await driver.flushed(flushed, keep);
+        // No follower can go on from these any more, and each keeps old rows on the disk.
+        parts_.sender->drop_before(driver.core().log().base().index);
+    } else if (!done && done.error().code != Code::kNoSpace) {
+        parts_.damage->fail_flush(done.error());
+    }
+    flushing_ = false;
+    if (done) co_return;
+    // A full disk: the log keeps what it has, and the next flush comes after as many bytes again.
+    if (done.error().code == Code::kNoSpace) {
+        LOG_WARN("meta", "the store was not flushed: {}", done.error().context);
+    } else {
+        driver.give_up(done.error());
+    }
+}
+
+}  // namespace hamster::meta

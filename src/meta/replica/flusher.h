@@ -1,0 +1,42 @@
+// Flushes the store after so many bytes of the log, and then lets the log drop its beginning. The
+// log loses only entries whose changes the store has on its disk. Control loop.
+#pragma once
+
+#include <cstdint>
+
+#include "base/metrics.h"
+#include "meta/replica/checkpointer.h"
+#include "meta/replica/damage_handler.h"
+
+namespace hamster::meta {
+
+class Flusher {
+  public:
+    struct Parts {
+        ActiveStore* store;
+        SnapshotSender* sender;
+        DamageHandler* damage;
+        Checkpointer* checkpointer;
+    };
+    Flusher(ReplicaContext* context, Parts parts, base::Metrics* metrics);
+
+    // An entry of so many bytes was applied.
+    void add(std::uint64_t bytes);
+    // The next maybe_flush() flushes, however little was applied.
+    void make_due();
+    // A snapshot has replaced the store, and is on the disk already.
+    void reset() { unflushed_bytes_ = 0; }
+    // Begins a flush if one is due and none is under way.
+    void maybe_flush();
+
+  private:
+    runtime::Task<void> flush();
+
+    ReplicaContext* context_;
+    Parts parts_;
+    base::Gauge& log_bytes_;
+    std::uint64_t unflushed_bytes_ = 0;  // of the log, since the last flush began
+    bool flushing_ = false;
+};
+
+}  // namespace hamster::meta

@@ -1,0 +1,227 @@
+#include "meta/replica/proposer.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/assert.h"
+#include "base/log.h"
+#include "base/planted.h"
+#include "meta/apply/apply.h"
+#include "meta/schema/keyspace.h"
+#include "meta/schema/limits.h"
+
+namespace hamster::meta {
+
+using proto::Answer;
+using proto::Command;
+using runtime::Micros;
+using runtime::Task;
+
+namespace {
+
+// A change of leaders takes a second or two: so long a proposal is tried again before the caller
+// hears of it.
+constexpr Micros kProposeFor = std::chrono::seconds(10);
+constexpr Micros kAskWithin = std::chrono::seconds(4);  // one attempt at another node
+constexpr Micros kRetryAfter = std::chrono::milliseconds(20);
+constexpr Micros kRetryAtLeastEvery = std::chrono::milliseconds(500);
+
+// It changed nothing, and will be the same next time.
+bool is_final(Code code) {
+    return code == Code::kNoSpace || code == Code::kTooLarge || code == Code::kIo ||
+           code == Code::kInvalid || code == Code::kDenied || code == Code::kUnsupported;
+}
+
+}  // namespace
+
+Proposer::Proposer(ReplicaContext* context, Parts parts, base::Metrics* metrics)
+    : context_(context),
+      parts_(parts),
+      commit_seconds_(metrics->histogram("hamster_meta_commit_seconds",
+                                         "From proposal to answer, by command.")),
+      queue_(metrics->gauge("hamster_meta_apply_queue", "Proposals not answered yet.")),
+      slots_(kMaxProposalsInFlight) {}
+
+Task<Result<Answer>> Proposer::propose(Command command) {
+    co_return co_await runtime::run_on(context_->control->executor,
+                                       propose_counted(std::move(command)));
+}
+
+Task<Result<Answer>> Proposer::propose_counted(Command command) {
+    if (!context_->gate.is_open()) co_return std::unexpected(kStopping);
+    context_->gate.enter();
+    queue_.add(1);
+    const runtime::Time start = context_->now();
+    co_await slots_.acquire(1);
+    auto answer = co_await propose_until_known(std::move(command));
+    const bool is_full = !answer && answer.error().code == Code::kNoSpace;
+    if (is_full) co_await parts_.checkpointer->make_room();
+    slots_.release(1);
+    const auto elapsed = context_->now() - start;
+    commit_seconds_.observe_us(static_cast<std::uint64_t>(elapsed.count()));
+    queue_.add(-1);
+    context_->gate.leave();
+    co_return answer;
+}
+
+std::optional<Error> Proposer::obstacle() const {
+    const auto& failure = context_->driver->failure();
+    if (!failure) return std::nullopt;
+    return Error{Code::kIo, "the metadata takes no writes: " + failure->context};
+}
+
+std::optional<Error> Proposer::obstacle_in(const Command& command) const {
+    const std::uint32_t needed = level_needed_by(command);
+    if (needed <= parts_.applier->level() || base::planted(base::Bug::kLevelTooEarly)) {
+        return std::nullopt;
+    }
+    if (parts_.state->lacks_rows()) return kInDoubt;  // nor does it know the level
+    return Error{Code::kUnsupported,
+                 fmt::format("this needs release {} on all nodes: `hamster status` says what the "
+                             "cluster waits for",
+                             release_of(needed))};
+}
+
+// Retried under one request id, so that it happens once however often it is asked for.
+Task<Result<Answer>> Proposer::propose_until_known(Command command) {
+    if (command.request_id().empty()) {
+        const auto id = mint_request_id(parts_.clock->stamp_now(),
+                                        context_->control->random.id<base::RequestId>());
+        command.set_request_id(std::string(id.view()));
+    }
+    const runtime::Time deadline = context_->now() + kProposeFor;
+    bool may_have_happened = false;
+    bool may_make_room = context_->options.make_room != nullptr;
+    Micros pause{0};
+    for (;;) {
+        auto answer = co_await attempt(&command);
+        if (answer) co_return answer;
+        const Error error = answer.error();
+        if (error.code == Code::kNoSpace && std::exchange(may_make_room, false)) {
+            const bool has_room = co_await context_->options.make_room();
+            if (has_room) continue;
+        }
+        may_have_happened |= error.code != Code::kUnavailable && !is_final(error.code);
+        const bool is_over = is_final(error.code) || context_->driver->failure() ||
+                             context_->is_ending || context_->now() >= deadline;
+        if (is_over && may_have_happened) co_return fail(Code::kUnknownOutcome, error.context);
+        if (is_over) co_return answer;
+        // A leader that makes writers wait has enough of them: it is asked less and less often.
+        const bool has_to_wait = error.context.contains(raft::kWritersWait);
+        pause = has_to_wait ? std::clamp(2 * pause, kRetryAfter, kRetryAtLeastEvery) : kRetryAfter;
+        co_await context_->control->clock.sleep(pause);
+    }
+}
+
+// `command` lives in the frame that awaits this.
+Task<Result<Answer>> Proposer::attempt(Command* command) {
+    if (auto error = obstacle()) co_return std::unexpected(*error);
+    if (auto error = obstacle_in(*command)) co_return std::unexpected(*error);
+    const raft::Core& core = context_->driver->core();
+    if (core.role() == raft::Role::kLeader) {
+        auto answer = co_await propose_as_leader(command);
+        co_return answer;
+    }
+    const base::NodeId leader = core.leader();
+    if (leader.is_zero()) co_return fail(Code::kUnavailable, context_->driver->why_no_leader());
+    auto answer = co_await propose_elsewhere(leader, command->SerializeAsString());
+    co_return answer;
+}
+
+Task<Result<Answer>> Proposer::propose_as_leader(Command* command) {
+    // Before it is stamped: stamps are in the order of the log.
+    auto admitted = co_await context_->driver->wait_for_followers(command->ByteSizeLong());
+    CO_TRY(admitted);
+    // A new leader has only its own clock until it has heard a majority.
+    if (!context_->driver->knows_cluster_time()) {
+        co_return fail(Code::kUnavailable, "the leader does not know the time yet");
+    }
+    command->set_stamp_ms(parts_.clock->next_stamp());
+    if (parts_.applier->level() >= kCountsLockTimeFrom) {
+        command->set_steady_ms(parts_.clock->steady_now());
+    }
+    const std::uint32_t needed = level_needed_by(*command);
+    command->set_level(needed == kFirstLevel ? 0 : needed);
+    std::string payload = command->SerializeAsString();
+    // The next attempt may go to another leader, who sets these.
+    command->clear_stamp_ms();
+    command->clear_steady_ms();
+    command->clear_level();
+    if (payload.size() > kMaxCommandBytes) {
+        co_return fail(Code::kTooLarge,
+                       "a change of the metadata of " + std::to_string(payload.size()) + " bytes");
+    }
+    // What is committed must be applied by everybody: nothing enters the log that cannot be read.
+    const bool is_checked = !base::planted(base::Bug::kUnreadString);
+    if (is_checked && !decode_command(base::as_bytes(payload))) {
+        co_return fail(Code::kInvalid, "the command cannot be read back");
+    }
+    auto placed = co_await context_->driver->propose(std::move(payload));
+    CO_TRY_ASSIGN(const raft::Tail at, placed);
+    co_return parts_.applier->take_answer(at.index);
+}
+
+Task<Result<Answer>> Proposer::propose_elsewhere(base::NodeId leader, std::string bytes) {
+    HAMSTER_ASSERT(context_->options.wire != nullptr);
+    if (!context_->gate.is_open()) co_return std::unexpected(kStopping);
+    auto forwarded = std::make_shared<Forwarded>();
+    forwarded->leader = leader;
+    const std::uint64_t serial = next_forwarded_++;
+    forwarded_.emplace(serial, forwarded);
+    context_->spawn("meta forward", forward(forwarded, std::move(bytes)));
+    co_await forwarded->done.wait();
+    forwarded_.erase(serial);
+    if (!forwarded->reply) co_return fail(Code::kUnknownOutcome, "the leader changed");
+    const Result<std::string>& reply = *forwarded->reply;
+    if (!reply) {
+        if (is_final(reply.error().code)) co_return std::unexpected(reply.error());
+        // Even "unavailable" may come from a connection that ended after the request went out.
+        co_return fail(Code::kUnknownOutcome, "the leader: " + reply.error().context);
+    }
+    Answer answer;
+    if (!answer.ParseFromString(*reply)) {
+        co_return fail(Code::kUnknownOutcome, "the leader's answer cannot be read");
+    }
+    co_return answer;
+}
+
+Task<void> Proposer::forward(std::shared_ptr<Forwarded> forwarded, std::string bytes) {
+    const runtime::Time deadline = context_->now() + kAskWithin;
+    auto reply = co_await context_->options.wire->ask(forwarded->leader, Ask::kPropose,
+                                                      std::move(bytes), deadline);
+    forwarded->reply = std::move(reply);
+    forwarded->done.set();
+}
+
+// A leader that hangs keeps its connections open: whoever waits for it goes on with the next one.
+void Proposer::note_leader() {
+    const base::NodeId leader = context_->driver->core().leader();
+    if (leader == led_by_) return;
+    led_by_ = leader;
+    if (leader.is_zero()) return;
+    LOG_INFO("meta", "{} leads in term {}",
+             leader == context_->options.self ? "this node" : "node " + leader.hex(),
+             context_->driver->core().term().value);
+    for (const auto& [serial, forwarded] : forwarded_) {
+        if (forwarded->leader != leader) forwarded->done.set();
+    }
+}
+
+Task<Result<std::string>> Proposer::serve(std::string payload) {
+    auto command = decode_command(base::as_bytes(payload));
+    if (command && !is_known(*command)) {
+        command = fail(Code::kInvalid, "a command of a later release");
+    }
+    Result<Answer> answer = fail(Code::kInvalid, "a command that cannot be read");
+    if (auto error = obstacle()) {
+        answer = fail(Code::kUnavailable, error->context);  // another node may lead soon
+    } else if (auto odd = command ? obstacle_in(*command) : std::nullopt) {
+        answer = std::unexpected(*odd);
+    } else if (command) {
+        answer = co_await propose_as_leader(&*command);
+    }
+    CO_TRY(answer);
+    co_return answer->SerializeAsString();
+}
+
+}  // namespace hamster::meta

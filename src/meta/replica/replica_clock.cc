@@ -1,0 +1,112 @@
+#include "meta/replica/replica_clock.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/log.h"
+#include "meta/replica/time_note.h"
+
+namespace hamster::meta {
+
+using runtime::Task;
+
+namespace {
+
+// So much lock time may gain before the note is written again. A kill loses at most this.
+constexpr std::uint64_t kUnnotedGainMs = 250;
+
+}  // namespace
+
+// Against the time since the start, not this machine's idea of the date: that one may be set right,
+// or wrong, between two messages of the leader.
+void ReplicaClock::note_cluster_time() {
+    const std::int64_t mine = context_->now().us / 1000;
+    const std::uint64_t cluster = std::min(context_->driver->cluster_time_ms(), StampClock::kMaxMs);
+    clock_ahead_ms_ = static_cast<std::int64_t>(cluster) - mine;
+}
+
+std::uint64_t ReplicaClock::next_stamp() {
+    note_cluster_time();
+    const std::uint64_t now = std::min(context_->driver->cluster_time_ms(), StampClock::kMaxMs);
+    const std::uint64_t stamp = std::max(stamps_.at(context_->now()), now);
+    stamps_.note(stamp, context_->now());
+    return stamp;
+}
+
+std::uint64_t ReplicaClock::clocks_now() const {
+    std::uint64_t now = context_->control->clock.unix_ms();
+    if (!context_->is_alone) {
+        const std::int64_t mine = context_->now().us / 1000;
+        now = static_cast<std::uint64_t>(std::max<std::int64_t>(0, mine + clock_ahead_ms_));
+    }
+    return std::min(now, StampClock::kMaxMs);
+}
+
+std::uint64_t ReplicaClock::stamp_now() const { return std::max(stamps_.last(), clocks_now()); }
+
+Task<void> ReplicaClock::recall() {
+    earlier_ = co_await read_time_note(&context_->control->disk, context_->dir);
+    const bool is_foreign = earlier_ && earlier_->cluster_id() != context_->options.cluster.view();
+    if (is_foreign) earlier_.reset();
+}
+
+void ReplicaClock::note_applied(const proto::Applied& state) {
+    const runtime::Time now = context_->now();
+    stamps_.note(state.stamp_ms(), now);
+    applied_lock_ms_ = state.lock_ms() == 0 ? state.stamp_ms() : state.lock_ms();
+    steady_.note(applied_lock_ms_, now);
+    // The note counts once the entries are applied again that it came from. Metadata that never
+    // gets there went back, perhaps to undo an `accept-time`.
+    if (earlier_ && applied_lock_ms_ >= earlier_->applied_ms()) {
+        const runtime::Uptime uptime = context_->control->clock.uptime();
+        const std::uint64_t proven_ms =
+            time_proven_by(*earlier_, uptime, context_->control->clock.unix_ms());
+        steady_.note(proven_ms, context_->now());
+        earlier_.reset();
+    }
+    if (state.index() >= context_->replayed_to) earlier_.reset();
+    maybe_save();
+}
+
+// So a node that was off learns lock time even while no command comes.
+void ReplicaClock::hear(const proto::RaftMessage& message) {
+    const bool is_of_leader =
+        message.has_append() && message.term() == context_->driver->core().term().value;
+    if (!is_of_leader) return;
+    steady_.note(std::min(message.steady_ms(), message.clock_ms()), context_->now());
+    maybe_save();
+}
+
+Task<void> ReplicaClock::save_at_stop() {
+    if (!earlier_ && steady_now() != 0) co_await save();
+}
+
+void ReplicaClock::maybe_save() {
+    const runtime::Time now = context_->now();
+    const bool has_gained = steady_.at(now) > saved_.at(now) + kUnnotedGainMs;
+    if (!has_gained || is_saving_ || earlier_ || !context_->gate.is_open()) return;
+    is_saving_ = true;
+    context_->spawn("meta lock time", save());
+}
+
+Task<void> ReplicaClock::save() {
+    const runtime::Time now = context_->now();
+    runtime::Uptime uptime = context_->control->clock.uptime();  // not earlier than `now`
+    proto::TimeNote note;
+    note.set_cluster_id(std::string(context_->options.cluster.view()));
+    note.set_applied_ms(applied_lock_ms_);
+    note.set_steady_ms(steady_.at(now));
+    note.set_boot_id(std::move(uptime.boot_id));
+    note.set_uptime_ms(uptime.ms);
+    saved_.note(note.steady_ms(), now);  // also if it fails: the stop tries again
+    auto written =
+        co_await write_time_note(&context_->control->disk, context_->dir, std::move(note));
+    if (!written) {
+        LOG_INFO("meta", "locks may not count the time until the next start: {}",
+                 written.error().context);
+    }
+    is_saving_ = false;
+    maybe_save();
+}
+
+}  // namespace hamster::meta

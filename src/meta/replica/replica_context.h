@@ -1,0 +1,43 @@
+// What all parts of one replica share: the world, the options, the Raft driver, and the gate that
+// their tasks run in. It knows none of the parts. Control loop; the atomics are read anywhere.
+#pragma once
+
+#include <atomic>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "meta/group.h"
+#include "raft/driver/driver.h"
+#include "runtime/sync.h"
+
+namespace hamster::meta {
+
+inline const Error kStopping{Code::kUnavailable, "the metadata is stopping"};
+inline const Error kInDoubt{Code::kUnavailable, "this node gets its metadata anew from the others"};
+
+struct ReplicaContext {
+    ReplicaContext(runtime::World* world, std::string group_dir, GroupOptions group_options)
+        : control(world), dir(std::move(group_dir)), options(std::move(group_options)) {}
+
+    [[nodiscard]] runtime::Time now() const { return control->clock.now(); }
+    [[nodiscard]] bool others_vote() const {
+        return driver->has_begun() && !driver->core().members().is_lone_voter(options.self);
+    }
+    [[nodiscard]] bool has_checkpoints() const { return !options.checkpoints.dir.empty(); }
+    void spawn(const char* name, runtime::Task<void> task) {
+        runtime::spawn(control->executor, gate, name, std::move(task));
+    }
+
+    runtime::World* const control;
+    const std::string dir;
+    const GroupOptions options;
+    std::unique_ptr<raft::Driver> driver;  // from the start on
+    std::uint64_t replayed_to = 0;         // the last entry in the log when it was opened
+    std::atomic<bool> is_alone{false};     // a read needs no confirmation by other nodes
+    bool is_ending = false;                // nothing waits for a leader any more
+    std::atomic<bool> is_closing{false};   // long work is to break off
+    runtime::Gate gate;
+};
+
+}  // namespace hamster::meta

@@ -1,0 +1,143 @@
+#include "meta/replica/replica_impl.h"
+
+#include <utility>
+
+#include "base/log.h"
+
+namespace hamster::meta {
+
+using runtime::Task;
+
+ReplicaImpl::ReplicaImpl(runtime::World* control, std::string dir, GroupOptions options,
+                         base::Metrics* metrics, StoreDir store_dir,
+                         std::unique_ptr<kv::Store> store)
+    : context_(control, std::move(dir), std::move(options)),
+      store_(&context_, &state_, std::move(store_dir), std::move(store)),
+      clock_(&context_),
+      sender_(&context_, &state_, &store_),
+      damage_(&context_, &state_, &store_, &sender_),
+      reader_(&context_, &state_, &store_, &damage_),
+      sums_(&context_, &state_, &store_, &damage_),
+      checkpointer_(&context_, {&state_, &store_, &damage_, &reader_}),
+      flusher_(&context_, {&store_, &sender_, &damage_, &checkpointer_}, metrics),
+      applier_(&context_, {&store_, &clock_, &damage_, &sums_, &checkpointer_, &flusher_}, metrics),
+      receiver_(&context_,
+                {&state_, &store_, &clock_, &sender_, &damage_, &sums_, &flusher_, &applier_}),
+      proposer_(&context_, {&state_, &clock_, &checkpointer_, &applier_}, metrics),
+      port_(context_.options.wire, {&clock_, &sender_, &applier_, &receiver_}) {}
+
+// ---- starting and stopping ------------------------------------------------------------------
+
+void ReplicaImpl::do_without_rows(const Error& damage, std::uint64_t stamp_ms) {
+    clock_.note_stamp(stamp_ms);
+    damage_.begin_without_rows(damage);
+}
+
+Task<Result<void>> ReplicaImpl::start(std::unique_ptr<raft::Log> log, raft::Applied applied,
+                                      base::Metrics* metrics) {
+    const raft::Tail flushed = applied.at;
+    store_.set_last_applied(flushed);
+    context_.replayed_to = log->last_index().value;
+    co_await checkpointer_.open(log.get());
+    co_await clock_.recall();
+    raft::DriverOptions options;
+    options.core.self = context_.options.self;
+    options.core.floor = context_.options.floor;
+    options.core.seed = context_.control->random.next();
+    options.tick = context_.options.raft_tick;
+    options.catch_up.keep_bytes = context_.options.keep_log_bytes;
+    options.on_change = [this] { proposer_.note_leader(); };
+    context_.driver = std::make_unique<raft::Driver>(context_.control, options, std::move(log),
+                                                     &port_, &port_, metrics);
+    raft::Driver& driver = *context_.driver;
+    const bool was_in_doubt = applied.is_distrusted;
+    if (!state_.lacks_rows()) {
+        CO_TRY(applier_.recall_state());
+        if (was_in_doubt) co_await damage_.recall_doubt();
+    }
+    if (applied.is_installed) {  // the log may be emptied next
+        auto anchored = co_await store_.anchor_log();
+        CO_TRY(anchored);
+    }
+    auto started = co_await driver.start(std::move(applied));
+    CO_TRY(started);
+    // Nothing is dropped; newcomers get a snapshot.
+    if (context_.has_checkpoints() && flushed.index.value > 0) {
+        auto noted = co_await driver.flushed(flushed, raft::Tail{});
+        CO_TRY(noted);
+    }
+    if (was_in_doubt && !driver.is_state_distrusted()) {  // nobody else votes any more
+        auto forgotten = co_await damage_.give_up_doubt();
+        CO_TRY(forgotten);
+    }
+    clock_.note_cluster_time();
+    if (store_.is_installing()) {
+        auto noted = co_await store_.end_install();
+        CO_TRY(noted);
+    }
+    co_await receiver_.tidy_stores();
+    auto anchored = co_await store_.anchor_log();
+    // A disk without space must not keep a node from starting: the next flush tries again.
+    if (!anchored && anchored.error().code != Code::kNoSpace) co_return anchored;
+    co_return Result<void>{};
+}
+
+Task<void> ReplicaImpl::close() {
+    context_.is_closing = true;
+    co_await context_.gate.close();
+    if (context_.driver) co_await context_.driver->stop();
+}
+
+void ReplicaImpl::end_waiting() {
+    context_.is_ending = true;
+    if (context_.driver) context_.driver->end_waiting();
+}
+
+Task<void> ReplicaImpl::stop() {
+    end_waiting();
+    co_await close();
+    // If a read has met damage, the next start is to find all of it.
+    const bool is_alone = context_.driver && !context_.others_vote();
+    if (context_.has_checkpoints() && is_alone && store_.get()->is_damaged()) {
+        co_await damage_.note_suspicion();
+    }
+    co_await clock_.save_at_stop();
+    if (!state_.can_be_flushed()) co_return;
+    auto flushed = co_await store_.get()->flush();
+    if (!flushed) LOG_WARN("meta", "the store was not flushed: {}", flushed.error().context);
+}
+
+// ---- other nodes ----------------------------------------------------------------------------
+
+void ReplicaImpl::receive(const proto::RaftMessage& message) {
+    if (!context_.gate.is_open()) return;
+    context_.driver->receive(message);
+    clock_.note_cluster_time();
+    clock_.hear(message);
+}
+
+Task<Result<std::string>> ReplicaImpl::serve(base::NodeId /*from*/, Ask what, std::string payload) {
+    if (!context_.gate.is_open()) co_return std::unexpected(kStopping);
+    context_.gate.enter();
+    Result<std::string> reply = fail(Code::kUnsupported, "this version does not know the request");
+    if (what == Ask::kPropose) {
+        reply = co_await proposer_.serve(std::move(payload));
+    } else if (what == Ask::kSnapshot) {
+        proto::SnapshotPart part;
+        if (part.ParseFromString(payload)) {
+            reply = co_await receiver_.receive_part(std::move(part));
+        } else {
+            reply = fail(Code::kInvalid, "a part of a snapshot that cannot be read");
+        }
+    }
+    context_.gate.leave();
+    co_return reply;
+}
+
+Task<Result<void>> ReplicaImpl::change_members(raft::Members next) {
+    context_.is_alone = false;  // the new member may take part before this is answered
+    auto changed = co_await context_.driver->change_members(std::move(next));
+    co_return changed;
+}
+
+}  // namespace hamster::meta

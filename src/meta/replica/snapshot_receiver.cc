@@ -1,0 +1,148 @@
+#include "meta/replica/snapshot_receiver.h"
+
+#include <utility>
+
+#include "base/assert.h"
+#include "base/log.h"
+#include "meta/apply/apply.h"
+#include "meta/replica/group_files.h"
+
+namespace hamster::meta {
+
+using proto::SnapshotPart;
+using proto::SnapshotReply;
+using runtime::Micros;
+using runtime::Task;
+
+namespace {
+
+constexpr Micros kFullDiskRetry = std::chrono::seconds(1);
+
+// Of a state that is replaced already: kNoSpace would tell the driver that it is as it was.
+Result<void> past_return(Result<void> done) {
+    if (done || done.error().code != Code::kNoSpace) return done;
+    return fail(Code::kUnavailable, done.error().context);
+}
+
+raft::Tail tail_of(const SnapshotPart& part) {
+    return {{part.index()}, {part.term()}, part.chain()};
+}
+
+}  // namespace
+
+Task<Result<std::string>> SnapshotReceiver::receive_part(SnapshotPart part) {
+    if (receiving_) co_return fail(Code::kUnavailable, "another part is being received");
+    receiving_ = true;
+    auto is_needed = co_await prepare_incoming(&part);
+    Result<SnapshotReply> reply = SnapshotReply{};
+    if (!is_needed) {
+        reply = std::unexpected(is_needed.error());
+    } else if (!*is_needed) {
+        reply->set_is_installed(true);
+    } else {
+        reply = co_await incoming_->take(std::move(part));
+        if (reply && incoming_->is_complete()) {
+            auto finished = co_await finish_incoming();
+            if (finished) reply->set_is_installed(true);
+            if (!finished) reply = std::unexpected(finished.error());
+        }
+        if (!reply) co_await drop_incoming();
+    }
+    receiving_ = false;
+    CO_TRY(reply);
+    co_return reply->SerializeAsString();
+}
+
+// False: this replica has all of it. Else incoming_ is what the part belongs to. `part` lives in
+// the frame that awaits this.
+Task<Result<bool>> SnapshotReceiver::prepare_incoming(const SnapshotPart* part) {
+    const raft::Tail at = tail_of(*part);
+    if (parts_.state->is_in_doubt() && at.index < parts_.store->last_applied().index) {
+        co_return fail(Code::kUnavailable, "the snapshot is older than what is here");
+    }
+    if (!parts_.state->is_in_doubt() &&
+        !context_->driver->core().needs_install({at.index, at.term})) {
+        auto members = raft::members_from(part->members());
+        CO_TRY(members);
+        auto known = co_await context_->driver->install(at, std::move(*members));
+        CO_TRY(known);
+        HAMSTER_ASSERT(!*known, at.index.value);
+        co_return false;
+    }
+    if (incoming_ && incoming_->at() == at) co_return true;
+    co_await drop_incoming();
+    SnapshotPart first;
+    first.set_index(part->index());
+    first.set_term(part->term());
+    first.set_chain(part->chain());
+    *first.mutable_members() = part->members();
+    auto begun = co_await IncomingSnapshot::begin(context_->control, context_->dir,
+                                                  context_->options.store, std::move(first));
+    CO_TRY_ASSIGN(incoming_, begun);
+    LOG_INFO("meta", "receiving a snapshot up to entry {}", at.index.value);
+    co_return true;
+}
+
+Task<Result<void>> SnapshotReceiver::finish_incoming() {
+    auto finished = co_await incoming_->finish();
+    CO_TRY(finished);
+    CO_TRY(check_level(incoming_->store(), context_->options.level));
+    auto installed = co_await context_->driver->install(incoming_->at(), incoming_->members());
+    CO_TRY(installed);
+    if (!*installed) {  // entries came meanwhile
+        HAMSTER_ASSERT(!parts_.state->is_in_doubt(), parts_.store->last_applied().index.value);
+        co_await drop_incoming();
+        co_return Result<void>{};
+    }
+    auto noted = co_await parts_.store->end_install();
+    CO_TRY(noted);
+    if (!parts_.state->is_in_doubt()) {  // else the new rows are in doubt already
+        auto trusted = co_await parts_.damage->remove_doubt_file();
+        CO_TRY(trusted);
+    }
+    LOG_INFO("meta", "installed a snapshot up to entry {}",
+             parts_.store->last_applied().index.value);
+    parts_.applier->note_members();
+    co_await tidy_stores();
+    co_return Result<void>{};
+}
+
+Task<Result<void>> SnapshotReceiver::install() {
+    HAMSTER_ASSERT(incoming_ && incoming_->is_complete());
+    auto placed = co_await parts_.store->begin_install(incoming_->name());
+    CO_TRY(placed);
+    parts_.store->set_last_applied(incoming_->at());
+    parts_.flusher->reset();
+    std::shared_ptr<kv::Store> received = incoming_->release();
+    if (const auto state = applied(*received)) parts_.clock->note_applied(*state);
+    incoming_.reset();
+    parts_.state->take_new_rows();
+    parts_.sums->clear();
+    const std::shared_ptr<kv::Store> replaced = parts_.store->replace(std::move(received));
+    parts_.applier->note_new_rows();  // before anybody can read the new rows
+    parts_.sender->drop_all();
+    for (;;) {  // the log is emptied next, and there is no way back
+        auto anchored = co_await parts_.store->anchor_log();
+        if (anchored) break;
+        if (anchored.error().code != Code::kNoSpace || context_->is_closing) {
+            co_return past_return(anchored);
+        }
+        co_await context_->control->clock.sleep(kFullDiskRetry);
+    }
+    // Last of all: the driver trusts the state as this returns, and the two never disagree.
+    parts_.state->end_doubt();
+    co_return past_return(parts_.sums->begin(true));
+}
+
+Task<void> SnapshotReceiver::drop_incoming() {
+    if (!incoming_) co_return;
+    incoming_.reset();
+    co_await tidy_stores();
+}
+
+Task<void> SnapshotReceiver::tidy_stores() {
+    const std::string incoming = incoming_ ? incoming_->name() : std::string();
+    co_await parts_.store->remove_others(incoming);
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,145 @@
+#include "meta/replica/snapshot_sender.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/log.h"
+#include "meta/replica/replica.h"
+
+namespace hamster::meta {
+
+using proto::SnapshotPart;
+using proto::SnapshotReply;
+using raft::LogIndex;
+using runtime::Micros;
+using runtime::Task;
+
+namespace {
+
+constexpr Micros kPartWithin = std::chrono::seconds(20);
+constexpr Micros kInstallWithin = std::chrono::seconds(120);
+// A replica in doubt asks for the state each second.
+constexpr Micros kAsksWithin = std::chrono::seconds(5);
+
+// From one state for a replica to the next, twice as long each time: a disk that damages them all
+// is not to keep the leader busy.
+constexpr Micros kFirstGap = std::chrono::seconds(5);
+constexpr Micros kLongestGap = std::chrono::hours(1);
+
+}  // namespace
+
+void SnapshotSender::send_to_follower(const base::NodeId& to) {
+    if (!context_->gate.is_open()) return;
+    context_->spawn("meta snapshot", stream_to_follower(to));
+}
+
+Task<void> SnapshotSender::stream_to_follower(base::NodeId to) {
+    co_await runtime::yield();
+    auto sent = co_await stream_parts(to);
+    if (!sent) {
+        LOG_WARN("meta", "a snapshot for node {} has to wait: {}", to.hex(), sent.error().context);
+        // Not at once again, and no longer than it takes the core to ask anew.
+        co_await context_->control->clock.sleep(std::chrono::milliseconds(500));
+    }
+    context_->driver->snapshot_sent(to, sent.value_or(LogIndex{}), sent.has_value());
+}
+
+void SnapshotSender::send_to_doubter(base::NodeId to, LogIndex from) {
+    const runtime::Time now = context_->now();
+    Doubter& doubter = doubters_[to];
+    doubter.asked = now;
+    if (!context_->gate.is_open() || store_->last_applied().index < from || doubter.is_served ||
+        now < doubter.next) {
+        return;
+    }
+    doubter.is_served = true;
+    const auto kept = outgoing_.find(to);
+    if (kept != outgoing_.end() && kept->second.at.index < from) outgoing_.erase(kept);
+    context_->spawn("meta snapshot", stream_to_doubter(to));
+}
+
+Task<void> SnapshotSender::stream_to_doubter(base::NodeId to) {
+    co_await runtime::yield();
+    auto sent = co_await stream_parts(to);
+    if (!sent) {
+        LOG_INFO("meta", "the state for node {} has to wait: {}", to.hex(), sent.error().context);
+    }
+    Doubter& doubter = doubters_[to];
+    doubter.is_served = false;
+    if (!sent) co_return;
+    if (doubter.gap.count() > 0) {
+        LOG_WARN("meta", "node {} needed the metadata anew once more: check its disk", to.hex());
+    }
+    doubter.gap = std::clamp(2 * doubter.gap, kFirstGap, kLongestGap);
+    doubter.next = context_->now() + doubter.gap;
+}
+
+std::set<base::NodeId> SnapshotSender::nodes_in_doubt() const {
+    const runtime::Time now = context_->now();
+    std::set<base::NodeId> in_doubt;
+    for (const auto& [id, doubter] : doubters_) {
+        if (now < doubter.asked + kAsksWithin) in_doubt.insert(id);
+    }
+    return in_doubt;
+}
+
+void SnapshotSender::drop_before(LogIndex index) {
+    std::erase_if(outgoing_, [&](const auto& kept) { return kept.second.at.index < index; });
+}
+
+// Goes on with the snapshot of an attempt that broke off, unless the log has left it behind.
+Task<Result<LogIndex>> SnapshotSender::stream_parts(base::NodeId to) {
+    if (context_->options.wire == nullptr) {
+        co_return fail(Code::kUnavailable, "there is no way to others");
+    }
+    if (state_->is_in_doubt()) co_return fail(Code::kUnavailable, "these rows are in doubt");
+    const auto kept = outgoing_.find(to);
+    const LogIndex needed = context_->driver->core().log().base().index;
+    if (kept != outgoing_.end() && kept->second.at.index < needed) outgoing_.erase(kept);
+    if (!outgoing_.contains(to)) {
+        CO_TRY_ASSIGN(OutgoingSnapshot taken, take_snapshot(store_->snapshot()));
+        outgoing_.emplace(to, std::move(taken));
+    }
+    const OutgoingSnapshot from = outgoing_.at(to);
+    SnapshotPart question;
+    question.set_index(from.at.index.value);
+    question.set_term(from.at.term.value);
+    question.set_chain(from.at.chain);
+    *question.mutable_members() = from.members;
+    LOG_INFO("meta", "a snapshot up to entry {} for node {}", from.at.index.value, to.hex());
+    const bool needs_log = context_->driver->snapshot_began(to, from.at.index);
+    auto reply = co_await send_part(to, std::move(question));
+    while (reply && !reply->is_installed()) {
+        if (!context_->gate.is_open()) co_return std::unexpected(kStopping);
+        if (state_->is_in_doubt()) co_return fail(Code::kUnavailable, "these rows are in doubt");
+        if (needs_log && from.at.index < context_->driver->core().log().base().index) {
+            co_return fail(Code::kUnavailable, "the log has gone on without it; a new one begins");
+        }
+        const std::uint64_t rows = reply->rows();
+        auto part = co_await read_part(context_->control, from, rows, reply->after());
+        CO_TRY(part);
+        const auto sent = static_cast<std::uint64_t>(part->rows_size());
+        const bool is_last = part->is_last();
+        reply = co_await send_part(to, std::move(*part));
+        const bool is_stuck = reply && !reply->is_installed() && sent > 0 && reply->rows() <= rows;
+        if (is_stuck || (reply && is_last && !reply->is_installed())) {
+            co_return fail(Code::kUnavailable, "the follower began anew");
+        }
+    }
+    CO_TRY(reply);
+    outgoing_.erase(to);
+    co_return from.at.index;
+}
+
+Task<Result<SnapshotReply>> SnapshotSender::send_part(base::NodeId to, SnapshotPart part) {
+    const Micros limit = part.is_last() ? kInstallWithin : kPartWithin;
+    const runtime::Time deadline = context_->now() + limit;
+    auto answered = co_await context_->options.wire->ask(to, Ask::kSnapshot,
+                                                         part.SerializeAsString(), deadline);
+    CO_TRY(answered);
+    SnapshotReply reply;
+    if (!reply.ParseFromString(*answered)) co_return fail(Code::kInvalid, "an unreadable reply");
+    co_return reply;
+}
+
+}  // namespace hamster::meta

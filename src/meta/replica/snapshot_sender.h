@@ -1,0 +1,50 @@
+// Sends the rows of this replica to another one: to a follower whose entries are gone from the log,
+// or to a replica that is in doubt. Rows that are in doubt themselves are never sent. Control loop.
+#pragma once
+
+#include <map>
+#include <set>
+
+#include "meta/replica/active_store.h"
+#include "meta/replica/snapshot.h"
+
+namespace hamster::meta {
+
+class SnapshotSender {
+  public:
+    SnapshotSender(ReplicaContext* context, const StoreState* state, const ActiveStore* store)
+        : context_(context), state_(state), store_(store) {}
+
+    // As raft::Transport::send_snapshot().
+    void send_to_follower(const base::NodeId& to);
+    // As Replica::send_state().
+    void send_to_doubter(base::NodeId to, raft::LogIndex from);
+    // The nodes that have asked for rows in the last seconds.
+    [[nodiscard]] std::set<base::NodeId> nodes_in_doubt() const;
+
+    // A snapshot is kept so that a transfer that broke off can go on. These let go of them.
+    void drop_all() { outgoing_.clear(); }
+    void drop_before(raft::LogIndex index);
+
+  private:
+    struct Doubter {
+        runtime::Time asked;  // the last time
+        bool is_served = false;
+        runtime::Time next;  // it gets another snapshot then, at the earliest
+        runtime::Micros gap{0};
+    };
+
+    runtime::Task<void> stream_to_follower(base::NodeId to);
+    runtime::Task<void> stream_to_doubter(base::NodeId to);
+    runtime::Task<Result<raft::LogIndex>> stream_parts(base::NodeId to);
+    runtime::Task<Result<proto::SnapshotReply>> send_part(base::NodeId to,
+                                                          proto::SnapshotPart part);
+
+    ReplicaContext* context_;
+    const StoreState* state_;
+    const ActiveStore* store_;
+    std::map<base::NodeId, OutgoingSnapshot> outgoing_;
+    std::map<base::NodeId, Doubter> doubters_;
+};
+
+}  // namespace hamster::meta

@@ -1,0 +1,54 @@
+// How far a replica can trust its store. Only a sound store gets checkpoints, and a store in doubt
+// answers no reads until the rows of another replica have replaced it. Pure.
+//
+//   Sound    --fail()-------------> Failed
+//   Sound, Failed --begin_doubt()-> InDoubt  --end_doubt()-----> Sound, or Failed if a write failed
+//   Sound    --lose_rows()--------> NoRows   --take_new_rows()-> InDoubt
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <variant>
+
+namespace hamster::meta {
+
+enum class Doubt : std::uint8_t {
+    kRowsDiffer,    // from those of most voters
+    kStoreDamaged,  // its files are
+};
+
+class StoreState {
+  public:
+    [[nodiscard]] bool is_sound() const { return std::holds_alternative<Sound>(state_); }
+    [[nodiscard]] bool is_in_doubt() const { return doubt().has_value(); }
+    [[nodiscard]] std::optional<Doubt> doubt() const;
+    // Implies doubt.
+    [[nodiscard]] bool lacks_rows() const { return std::holds_alternative<NoRows>(state_); }
+    [[nodiscard]] bool can_be_flushed() const;
+
+    // A write or a flush has failed.
+    void fail();
+    // Only while there is no doubt.
+    void begin_doubt(Doubt cause);
+    // Only at the start: the store could not be opened.
+    void lose_rows();
+    // A snapshot has replaced the store. That ends a failure, but not yet a doubt.
+    void take_new_rows();
+    // Not while it lacks rows.
+    void end_doubt();
+
+  private:
+    struct Sound {};
+    // Nobody knows what the store holds. It is never flushed, so the next start applies the log.
+    struct Failed {};
+    struct InDoubt {
+        Doubt cause;
+        bool has_failed;  // as Failed, too
+    };
+    // A stand-in without rows has the place of a damaged store.
+    struct NoRows {};
+
+    std::variant<Sound, Failed, InDoubt, NoRows> state_;
+};
+
+}  // namespace hamster::meta

@@ -1,0 +1,50 @@
+// The sums of this replica's rows (state_sum.h) after its latest entries, which the leader compares
+// with those of the other replicas. A sum is given out only if it covers every row. Control loop.
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "meta/replica/active_store.h"
+#include "meta/replica/damage_handler.h"
+#include "meta/replica/replica.h"
+#include "meta/replica/state_sum.h"
+
+namespace hamster::meta {
+
+class SumAudit {
+  public:
+    SumAudit(ReplicaContext* context, const StoreState* state, const ActiveStore* store,
+             DamageHandler* damage)
+        : context_(context), state_(state), store_(store), damage_(damage) {}
+
+    // For a store that is new to this run. If it does not know its sum, its rows are counted while
+    // commands go on. `is_copy`: the rows have just come from another replica.
+    Result<void> begin(bool is_copy);
+    // `state`: after the entry `index`.
+    void note_applied(raft::LogIndex index, const proto::Applied& state);
+    // The rows are about to be replaced.
+    void clear() { sums_.clear(); }
+
+    // These five as Replica's.
+    [[nodiscard]] std::optional<Replica::Summed> sum() const;
+    [[nodiscard]] std::optional<std::uint64_t> sum_after(raft::LogIndex index) const {
+        return sums_.after(index);
+    }
+    [[nodiscard]] raft::LogIndex copied() const { return copied_; }
+    [[nodiscard]] raft::LogIndex agreed() const { return agreed_; }
+    void note_agreed(raft::LogIndex index);
+
+  private:
+    runtime::Task<void> count_rows(std::shared_ptr<kv::Store> store, SharedRows rows);
+
+    ReplicaContext* context_;
+    const StoreState* state_;
+    const ActiveStore* store_;
+    DamageHandler* damage_;
+    SumHistory sums_;
+    raft::LogIndex copied_;
+    raft::LogIndex agreed_;
+};
+
+}  // namespace hamster::meta
