@@ -51,7 +51,7 @@ struct Draft {
     meta::NodeRows nodes;
 };
 
-Draft draft_of(meta::Standing standing) {
+Draft draft_of(meta::InspectedGroup standing) {
     Draft draft{{}, standing.last, std::move(standing.members), std::move(standing.nodes)};
     draft.plan.state = {proto::Recovery::STORE, standing.last.index, standing.stamp_ms};
     draft.plan.is_in_doubt = standing.is_in_doubt;
@@ -59,9 +59,9 @@ Draft draft_of(meta::Standing standing) {
 }
 
 Task<Result<Draft>> draft_of(meta::Rescue rescue, meta::GroupOptions group) {
-    const meta::Origin& origin = rescue.origin;
+    const meta::StartingPoint& origin = rescue.origin;
     Draft draft{{}, origin.at, origin.members, {}};
-    if (origin.kind == meta::Origin::Kind::kCheckpoint) {
+    if (origin.kind == meta::StartingPoint::Kind::kCheckpoint) {
         auto nodes = co_await meta::nodes_in_checkpoint(origin.disk, origin.path, group.cluster);
         CO_TRY_ASSIGN(draft.nodes, nodes);
     }
@@ -87,7 +87,7 @@ Task<Result<Draft>> draft_own(runtime::World* control, meta::GroupOptions group,
         co_return draft;
     }
     auto inspected = co_await meta::inspect_group(control, dir, group, &metrics);
-    CO_TRY_ASSIGN(meta::Standing standing, inspected);
+    CO_TRY_ASSIGN(meta::InspectedGroup standing, inspected);
     if (standing.last.index.value == 0) {
         co_return fail(Code::kPrecondition, std::string(kHasNoMetadata));
     }
@@ -111,7 +111,7 @@ Task<Result<Draft>> draft_backup(runtime::World* control, meta::GroupOptions gro
     if (!own && !is_unusable) co_return own;
     auto examined = co_await meta::examine_checkpoint(control, disk, std::move(backup));
     if (!examined) co_return fail(std::move(examined).error(), "this backup cannot be used");
-    meta::Origin origin = std::move(*examined);
+    meta::StartingPoint origin = std::move(*examined);
     const bool is_missed = co_await is_of_lost_time(&control->disk, origin.stamp_ms);
     if (own && own->plan.rescue && !is_missed) co_return own;
     if (own && !is_missed && !meta::is_newer(origin.at, own->at)) {

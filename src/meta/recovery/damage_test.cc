@@ -471,13 +471,13 @@ TEST(Damage, WhoseFellowsHaveLeftIsAlone) {
 
 // ---- the file beside the log ------------------------------------------------------------------
 
-Task<void> write_and_read(runtime::World* world, proto::Footing footing,
+Task<void> write_and_read(runtime::World* world, proto::Footing anchor,
                           std::optional<proto::Footing>* out) {
     auto made = co_await world->disk.make_dir("meta");
     EXPECT_TRUE(made);
     auto synced = co_await world->disk.sync_dir("");
     EXPECT_TRUE(synced);
-    auto written = co_await write_log_anchor(&world->disk, "meta", std::move(footing));
+    auto written = co_await write_log_anchor(&world->disk, "meta", std::move(anchor));
     EXPECT_TRUE(written);
     *out = co_await read_log_anchor(&world->disk, "meta");
 }
@@ -486,19 +486,19 @@ Task<void> read(runtime::World* world, std::optional<proto::Footing>* out) {
     *out = co_await read_log_anchor(&world->disk, "meta");
 }
 
-TEST(Footing, GoldenFileAndDamage) {
+TEST(LogAnchor, GoldenFileAndDamage) {
     Simulator sim(1);
     Machine& machine = sim.machine("m");
     runtime::World& world = machine.boot();
-    proto::Footing footing;
-    footing.set_index(7);
-    footing.set_term(2);
-    footing.set_chain(0x0102030405060708);
-    footing.mutable_members()->add_voters("0123456789abcdef");
+    proto::Footing anchor;
+    anchor.set_index(7);
+    anchor.set_term(2);
+    anchor.set_chain(0x0102030405060708);
+    anchor.mutable_members()->add_voters("0123456789abcdef");
     std::optional<proto::Footing> found;
-    ASSERT_TRUE(sim.run_on(machine, write_and_read(&world, footing, &found)));
+    ASSERT_TRUE(sim.run_on(machine, write_and_read(&world, anchor, &found)));
     ASSERT_TRUE(found);
-    EXPECT_EQ(found->SerializeAsString(), footing.SerializeAsString());
+    EXPECT_EQ(found->SerializeAsString(), anchor.SerializeAsString());
     const std::string content = *machine.durable_content("meta/footing");
     EXPECT_EQ(base::hex_encode(base::as_bytes(content.substr(8))),
               "0807100219080706050403020122120a1030313233343536373839616263646566");
@@ -511,7 +511,7 @@ TEST(Footing, GoldenFileAndDamage) {
     machine.crash([] {});
 }
 
-TEST(Footing, IsThatOfRowsThatSayWhoVotes) {
+TEST(LogAnchor, IsThatOfRowsThatSayWhoVotes) {
     BareReplica replica;
     EXPECT_FALSE(*log_anchor_of(*replica.store().snapshot()));
     EXPECT_EQ(replica.status(create_bucket("photos", kBucket)), Answer::OK);

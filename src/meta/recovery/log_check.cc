@@ -60,11 +60,11 @@ Task<Result<bool>> set_oldest_aside(runtime::Disk* disk, std::string dir) {
     co_return true;
 }
 
-Task<Result<void>> judge_log(raft::Log* log, const Origin* origin, base::NodeId self) {
+Task<Result<void>> judge_log(raft::Log* log, const StartingPoint* origin, base::NodeId self) {
     const raft::Tail& at = origin->at;
     const raft::LogIndex first = log->first_index();
     const raft::LogIndex last = log->last_index();
-    auto members = co_await members_behind(log, at.index, origin->members);
+    auto members = co_await members_at_log_end(log, at.index, origin->members);
     CO_TRY(members);
     const bool is_empty = first > last;  // it says nothing about who votes
     if (!is_empty && !members->is_lone_voter(self)) {
@@ -94,7 +94,7 @@ Task<Result<void>> keep_damaged_log(runtime::Disk* disk, std::string dir) {
 }
 
 // As Log::open_or_rejoin() does it where others may count on entries that are gone.
-raft::Vote vote_behind(const raft::Vote& before, const Origin& origin, base::NodeId self) {
+raft::Vote vote_behind(const raft::Vote& before, const StartingPoint& origin, base::NodeId self) {
     const base::Term next{std::max(before.term, origin.at.term).value + 1};
     if (origin.members.is_lone_voter(self)) return {next, self, {}, {}};
     return {next, base::NodeId{}, next, before.only_peer};
@@ -102,7 +102,8 @@ raft::Vote vote_behind(const raft::Vote& before, const Origin& origin, base::Nod
 
 // Answers where it ends. Sets *is_open when the error is not about the bytes of the log.
 Task<Result<raft::Tail>> look_at_log(runtime::World* control, std::string dir, GroupOptions options,
-                                     const Origin* origin, base::Metrics* metrics, bool* is_open) {
+                                     const StartingPoint* origin, base::Metrics* metrics,
+                                     bool* is_open) {
     *is_open = false;
     std::optional<raft::Tail> base;
     if (origin->at.index.value > 0) base = origin->at;
@@ -128,8 +129,8 @@ Task<Result<void>> put_log_back(runtime::Disk* disk, std::string dir) {
     co_return moved;
 }
 
-Task<Result<raft::Members>> members_behind(raft::Log* log, raft::LogIndex at,
-                                           raft::Members members) {
+Task<Result<raft::Members>> members_at_log_end(raft::Log* log, raft::LogIndex at,
+                                               raft::Members members) {
     auto visit = [&members](const Entry& entry) -> Result<void> {
         if (entry.kind() != Entry::CONFIGURATION) return {};
         if (auto changed = raft::members_of(entry)) members = std::move(*changed);
@@ -141,9 +142,9 @@ Task<Result<raft::Members>> members_behind(raft::Log* log, raft::LogIndex at,
     co_return members;
 }
 
-Task<Result<raft::Tail>> check_log_behind(runtime::World* control, std::string dir,
-                                          GroupOptions options, Origin origin,
-                                          base::Metrics* metrics) {
+Task<Result<raft::Tail>> check_log_after(runtime::World* control, std::string dir,
+                                         GroupOptions options, StartingPoint origin,
+                                         base::Metrics* metrics) {
     runtime::Disk* const disk = &control->disk;
     auto names = co_await log_files_in(disk, dir + "/log");
     CO_TRY(names);
@@ -174,7 +175,7 @@ Task<Result<raft::Tail>> check_log_behind(runtime::World* control, std::string d
     co_return end;
 }
 
-Task<Result<void>> vote_anew(runtime::Disk* disk, std::string dir, Origin origin,
+Task<Result<void>> vote_anew(runtime::Disk* disk, std::string dir, StartingPoint origin,
                              base::NodeId self) {
     const std::string path = dir + "/vote";
     auto loaded = co_await raft::load_vote(disk, path);
@@ -184,8 +185,8 @@ Task<Result<void>> vote_anew(runtime::Disk* disk, std::string dir, Origin origin
     co_return stored;
 }
 
-Task<Result<void>> begin_log_behind(runtime::World* control, std::string dir, GroupOptions options,
-                                    raft::Tail at, base::Metrics* metrics) {
+Task<Result<void>> begin_log_after(runtime::World* control, std::string dir, GroupOptions options,
+                                   raft::Tail at, base::Metrics* metrics) {
     auto forgotten = co_await forget_log_anchor(&control->disk, dir);  // it is of the log before
     CO_TRY(forgotten);
     auto opened = co_await raft::Log::open(control, dir, wal_options_of(options), metrics, at);

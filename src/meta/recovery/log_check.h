@@ -10,18 +10,18 @@
 namespace hamster::meta {
 
 // Who takes part after the last entry of `log`; `members`: after entry `at`.
-runtime::Task<Result<raft::Members>> members_behind(raft::Log* log, raft::LogIndex at,
-                                                    raft::Members members);
+runtime::Task<Result<raft::Members>> members_at_log_end(raft::Log* log, raft::LogIndex at,
+                                                        raft::Members members);
 
-// Files of the log that check_log_behind() had set aside when it was interrupted.
+// Files of the log that check_log_after() had set aside when it was interrupted.
 runtime::Task<Result<void>> put_log_back(runtime::Disk* disk, std::string dir);
 
 // Whether the log has everything that followed `origin`. Damage in files that hold nothing of it is
 // no matter: those files are removed. Otherwise nothing changes. Answers where the log ends.
 // kPrecondition: other nodes vote too. kCorrupt, kIo: it says what is damaged or missing.
-runtime::Task<Result<raft::Tail>> check_log_behind(runtime::World* control, std::string dir,
-                                                   GroupOptions options, Origin origin,
-                                                   base::Metrics* metrics);
+runtime::Task<Result<raft::Tail>> check_log_after(runtime::World* control, std::string dir,
+                                                  GroupOptions options, StartingPoint origin,
+                                                  base::Metrics* metrics);
 
 // A log loses its end without a trace when its last file is gone. `known`: an entry that was
 // applied. Of an earlier term than the log's end it is from before this node went on without it.
@@ -31,14 +31,14 @@ inline bool has_lost_end(const raft::Tail& end, const raft::Tail& known) {
 
 // For a log that is to begin behind `origin`; before all else. Where others voted at that time the
 // node does not vote before it has what they have, or is made the only voter (recover.h).
-runtime::Task<Result<void>> vote_anew(runtime::Disk* disk, std::string dir, Origin origin,
+runtime::Task<Result<void>> vote_anew(runtime::Disk* disk, std::string dir, StartingPoint origin,
                                       base::NodeId self);
 // The next entry follows `at`, whatever was there: what went on behind it, or cannot be read, is
 // kept as kDamagedLog, until there is another one to keep. To be called again after an
 // interruption.
 inline constexpr std::string_view kDamagedLog = "damaged-log";
-runtime::Task<Result<void>> begin_log_behind(runtime::World* control, std::string dir,
-                                             GroupOptions options, raft::Tail at,
-                                             base::Metrics* metrics);
+runtime::Task<Result<void>> begin_log_after(runtime::World* control, std::string dir,
+                                            GroupOptions options, raft::Tail at,
+                                            base::Metrics* metrics);
 
 }  // namespace hamster::meta

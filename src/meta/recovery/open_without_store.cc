@@ -32,8 +32,8 @@ constexpr std::string_view kNobodyElse = "no other node votes that could have it
 // The place and the state, by the file beside the log.
 Task<Result<GroupFiles>> do_without_store(runtime::Disk* disk, std::string dir,
                                           GroupOptions options, Error damage) {
-    const auto footing = co_await read_log_anchor(disk, dir);
-    if (!footing) {
+    const auto anchor = co_await read_log_anchor(disk, dir);
+    if (!anchor) {
         co_return beyond_help(damage, options.is_newcomer
                                           ? "nothing says from where on its log is of use alone"
                                           : kNobodyElse);
@@ -41,11 +41,11 @@ Task<Result<GroupFiles>> do_without_store(runtime::Disk* disk, std::string dir,
     GroupFiles opened;
     auto place = co_await read_store_dir(disk, dir);
     CO_TRY_ASSIGN(opened.place, place);
-    opened.state.set_index(footing->index());
-    opened.state.set_term(footing->term());
-    opened.state.set_chain(footing->chain());
-    opened.state.set_stamp_ms(footing->stamp_ms());
-    CO_TRY_ASSIGN(opened.members, raft::members_from(footing->members()));
+    opened.state.set_index(anchor->index());
+    opened.state.set_term(anchor->term());
+    opened.state.set_chain(anchor->chain());
+    opened.state.set_stamp_ms(anchor->stamp_ms());
+    CO_TRY_ASSIGN(opened.members, raft::members_from(anchor->members()));
     const bool is_alone = options.self.is_zero() || opened.members.is_lone_voter(options.self);
     if (is_alone) co_return beyond_help(damage, kNobodyElse);
     opened.store = kv::absent_store(

@@ -65,7 +65,7 @@ Task<Result<void>> check_sound(runtime::World* control, std::string dir, GroupFi
     CO_TRY(ended);
     auto read = co_await read_store(&control->disk, std::move(dir), files->store.get());
     if (read) co_return read;
-    auto members = co_await members_behind(files->log.get(), at, files->members);
+    auto members = co_await members_at_log_end(files->log.get(), at, files->members);
     const bool have_others_come = members && !members->is_lone_voter(options.self);
     if (have_others_come) co_return Result<void>{};  // DamageHandler sees to it
     *is_usable = true;
@@ -78,7 +78,7 @@ struct Mended {
 };
 
 void tell_of_mending(const Rescue& rescue, const std::string& dir) {
-    const Origin& origin = rescue.origin;
+    const StartingPoint& origin = rescue.origin;
     if (rescue.is_complete) {
         LOG_ERROR("meta",
                   "{}. The store was made anew from {} and the log: nothing is lost. The damaged "
@@ -99,13 +99,14 @@ Task<Result<Mended>> mend(runtime::World* control, std::string dir, GroupOptions
     if (!vote || !*vote) co_return Mended{};  // nothing replaces that
     auto examined = co_await examine_store(control, dir, options);
     if (examined && !examined->members.is_lone_voter(options.self)) co_return Mended{};
-    std::optional<Origin> store;
-    if (examined && examined->kind == Origin::Kind::kStore) store = std::move(*examined);
-    auto chosen = co_await choose_origin(control, dir, options, std::move(store), metrics);
+    std::optional<StartingPoint> store;
+    if (examined && examined->kind == StartingPoint::Kind::kStore) store = std::move(*examined);
+    auto chosen = co_await choose_starting_point(control, dir, options, std::move(store), metrics);
     if (!chosen) co_return Mended{};  // other nodes vote
-    const Origin& origin = chosen->origin;
+    const StartingPoint& origin = chosen->origin;
     // A part of the log was damaged that nothing needs.
-    if (chosen->is_complete && origin.kind == Origin::Kind::kStore) co_return Mended{true, {}};
+    if (chosen->is_complete && origin.kind == StartingPoint::Kind::kStore)
+        co_return Mended{true, {}};
     if (!chosen->is_complete) {
         if (origin.at.index.value == 0) co_return Mended{};
         auto alone = co_await check_alone(&control->disk, dir, origin, options.self);
@@ -142,8 +143,8 @@ Task<void> note_outcome(runtime::Disk* disk, std::string dir, bool is_mended, Er
 
 }  // namespace
 
-Task<Result<GroupFiles>> open_sound_files(runtime::World* control, std::string dir,
-                                          GroupOptions options, base::Metrics* metrics) {
+Task<Result<GroupFiles>> open_or_rebuild_files(runtime::World* control, std::string dir,
+                                               GroupOptions options, base::Metrics* metrics) {
     const bool can_mend = !options.checkpoints.dir.empty();
     std::optional<Error> damage;
     auto opened = co_await open_store(control, dir, options);

@@ -15,8 +15,9 @@ namespace hamster::meta {
 // could restore. A store that opens is used all the same: known_damage() says what it lacks.
 // If the log has lost its end and a checkpoint is newer than all else, the node goes on from that.
 // Without options.checkpoints nothing is read or made anew.
-runtime::Task<Result<GroupFiles>> open_sound_files(runtime::World* control, std::string dir,
-                                                   GroupOptions options, base::Metrics* metrics);
+runtime::Task<Result<GroupFiles>> open_or_rebuild_files(runtime::World* control, std::string dir,
+                                                        GroupOptions options,
+                                                        base::Metrics* metrics);
 
 // The next start reads all of the store, however large it is. `damage`: what is known of it.
 runtime::Task<Result<void>> note_suspect(runtime::Disk* disk, std::string dir,

@@ -385,7 +385,7 @@ TEST(Mend, CheckpointsMakeRoomOnAFullDisk) {
     EXPECT_GT(scene.group->driver().core().log().base().index.value, index_of(before.back()));
 }
 
-Task<void> make_and_list(Scene* scene, Origin origin, std::vector<std::string>* stores) {
+Task<void> make_and_list(Scene* scene, StartingPoint origin, std::vector<std::string>* stores) {
     auto made = co_await make_store(scene->world, "meta", scene->options, std::move(origin));
     EXPECT_FALSE(made);
     auto names = co_await scene->world->disk.list("meta");
@@ -397,8 +397,8 @@ Task<void> make_and_list(Scene* scene, Origin origin, std::vector<std::string>* 
 TEST(Mend, NothingIsLeftOfAStoreThatCouldNotBeMade) {
     Scene scene(1);
     ASSERT_NO_FATAL_FAILURE(prepare(scene));
-    Origin origin;
-    origin.kind = Origin::Kind::kCheckpoint;
+    StartingPoint origin;
+    origin.kind = StartingPoint::Kind::kCheckpoint;
     origin.path = checkpoints(scene).back();
     origin.at = {{index_of(origin.path)}, {1}, 1};
     origin.disk = &scene.world->disk;
@@ -562,12 +562,12 @@ TEST(Rescue, ABackupIsRestoredWhereNothingElseIsLeft) {
 }
 
 Task<void> note_voters(Scene* scene) {
-    proto::Footing footing;
-    footing.set_index(1'000'000);
-    footing.set_term(99);
-    footing.mutable_members()->add_voters(node_id(1));
-    footing.mutable_members()->add_voters(node_id(2));
-    auto written = co_await write_log_anchor(&scene->world->disk, "meta", std::move(footing));
+    proto::Footing anchor;
+    anchor.set_index(1'000'000);
+    anchor.set_term(99);
+    anchor.mutable_members()->add_voters(node_id(1));
+    anchor.mutable_members()->add_voters(node_id(2));
+    auto written = co_await write_log_anchor(&scene->world->disk, "meta", std::move(anchor));
     EXPECT_TRUE(written);
 }
 

@@ -34,7 +34,7 @@ bool is_of_damage(const Error& error) {
 // From here on the store counts, and the log is to follow it.
 Task<Result<void>> empty_log_behind(runtime::World* control, std::string dir, GroupOptions options,
                                     raft::Tail at, base::Metrics* metrics) {
-    auto begun = co_await begin_log_behind(control, dir, options, at, metrics);
+    auto begun = co_await begin_log_after(control, dir, options, at, metrics);
     CO_TRY(begun);
     auto read = co_await read_store_dir(&control->disk, dir);
     CO_TRY_ASSIGN(StoreDir place, read);
@@ -45,10 +45,10 @@ Task<Result<void>> empty_log_behind(runtime::World* control, std::string dir, Gr
 
 // Of a file that the operator names. It counts unless what is here is complete, or newer.
 Task<Result<void>> consider_backup(runtime::World* control, std::string dir, GroupOptions options,
-                                   Origin backup, Rescue* rescue) {
+                                   StartingPoint backup, Rescue* rescue) {
     if (rescue->is_complete || is_newer(rescue->origin.at, backup.at)) co_return Result<void>{};
     base::Metrics unused;
-    auto goes_on = co_await check_log_behind(control, dir, options, backup, &unused);
+    auto goes_on = co_await check_log_after(control, dir, options, backup, &unused);
     if (!goes_on && !is_of_damage(goes_on.error())) {
         co_return std::unexpected(std::move(goes_on).error());
     }
@@ -60,15 +60,17 @@ Task<Result<void>> consider_backup(runtime::World* control, std::string dir, Gro
 
 }  // namespace
 
-Task<Result<Choice>> choose_origin(runtime::World* control, std::string dir, GroupOptions options,
-                                   std::optional<Origin> store, base::Metrics* metrics) {
-    std::vector<Origin> origins = co_await spare_origins(control, options);
+Task<Result<ChosenStart>> choose_starting_point(runtime::World* control, std::string dir,
+                                                GroupOptions options,
+                                                std::optional<StartingPoint> store,
+                                                base::Metrics* metrics) {
+    std::vector<StartingPoint> origins = co_await spare_starting_points(control, options);
     if (store) origins.insert(origins.begin(), std::move(*store));  // nothing has to be made of it
     const auto is_older = [](const raft::Tail& a, const raft::Tail& b) { return is_newer(b, a); };
-    Choice choice;
-    choice.origin = *std::ranges::max_element(origins, is_older, &Origin::at);
-    for (const Origin& origin : origins) {
-        auto end = co_await check_log_behind(control, dir, options, origin, metrics);
+    ChosenStart choice;
+    choice.origin = *std::ranges::max_element(origins, is_older, &StartingPoint::at);
+    for (const StartingPoint& origin : origins) {
+        auto end = co_await check_log_after(control, dir, options, origin, metrics);
         if (!end && !is_of_damage(end.error())) co_return std::unexpected(std::move(end).error());
         if (!end) {
             if (choice.damage.empty()) choice.damage = end.error().context;
@@ -77,7 +79,7 @@ Task<Result<Choice>> choose_origin(runtime::World* control, std::string dir, Gro
         if (has_lost_end(*end, choice.origin.at)) {
             choice.damage = fmt::format("the log ends at entry {}, but had entry {}",
                                         end->index.value, choice.origin.at.index.value);
-            choice.is_end_lost = choice.origin.kind == Origin::Kind::kCheckpoint;
+            choice.is_end_lost = choice.origin.kind == StartingPoint::Kind::kCheckpoint;
             co_return choice;
         }
         choice.origin = origin;
@@ -87,17 +89,17 @@ Task<Result<Choice>> choose_origin(runtime::World* control, std::string dir, Gro
     co_return choice;
 }
 
-Task<Result<bool>> check_alone(runtime::Disk* disk, std::string dir, Origin origin,
+Task<Result<bool>> check_alone(runtime::Disk* disk, std::string dir, StartingPoint origin,
                                base::NodeId self) {
     if (!origin.members.is_lone_voter(self)) co_return true;  // it asks them before it votes
     auto loaded = co_await raft::load_vote(disk, dir + "/vote");
     CO_TRY_ASSIGN(const std::optional<raft::Vote> vote, loaded);
-    const auto footing = co_await read_log_anchor(disk, dir);
+    const auto anchor = co_await read_log_anchor(disk, dir);
     const auto is_other = [self](const base::NodeId& id) { return !id.is_zero() && id != self; };
     bool others_vote = vote && (is_other(vote->voted_for) || is_other(vote->only_peer));
-    if (footing) {
-        const raft::Tail at{{footing->index()}, {footing->term()}, footing->chain()};
-        const auto members = raft::members_from(footing->members());
+    if (anchor) {
+        const raft::Tail at{{anchor->index()}, {anchor->term()}, anchor->chain()};
+        const auto members = raft::members_from(anchor->members());
         const bool has_others = members && !members->is_lone_voter(self);
         others_vote = others_vote || (has_others && is_newer(at, origin.at));
     }
@@ -107,13 +109,13 @@ Task<Result<bool>> check_alone(runtime::Disk* disk, std::string dir, Origin orig
                        "recover -rejoin` gets it. With this older state this node would be a "
                        "second cluster");
     }
-    co_return footing.has_value();
+    co_return anchor.has_value();
 }
 
 Task<Result<std::optional<Rescue>>> plan_rescue(runtime::World* control, std::string dir,
                                                 GroupOptions options, base::Metrics* metrics,
                                                 runtime::Disk* disk, std::string backup) {
-    auto ended = co_await end_interrupted(control, dir, options, metrics);
+    auto ended = co_await finish_interrupted_rescue(control, dir, options, metrics);
     CO_TRY(ended);
     auto vote = co_await raft::load_vote(&control->disk, dir + "/vote");
     CO_TRY(vote);  // nothing replaces a damaged one
@@ -122,19 +124,19 @@ Task<Result<std::optional<Rescue>>> plan_rescue(runtime::World* control, std::st
         co_return std::unexpected(std::move(examined).error());
     }
     if (examined && !examined->members.is_lone_voter(options.self)) co_return std::nullopt;
-    std::optional<Origin> store;
-    if (examined && examined->kind == Origin::Kind::kStore) store = *examined;
-    auto chosen = co_await choose_origin(control, dir, options, std::move(store), metrics);
+    std::optional<StartingPoint> store;
+    if (examined && examined->kind == StartingPoint::Kind::kStore) store = *examined;
+    auto chosen = co_await choose_starting_point(control, dir, options, std::move(store), metrics);
     const bool have_others_come = !chosen && chosen.error().code == Code::kPrecondition;
     if (examined && have_others_come) co_return std::nullopt;
-    CO_TRY_ASSIGN(const Choice choice, chosen);
+    CO_TRY_ASSIGN(const ChosenStart choice, chosen);
     const bool is_in_use = examined && choice.origin.kind == examined->kind;
     if (is_in_use && choice.is_complete) co_return std::nullopt;
     Rescue rescue{examined ? choice.damage : examined.error().context, choice.origin,
                   choice.is_complete, false};
     if (!backup.empty()) {
         auto read = co_await examine_checkpoint(control, disk, std::move(backup));
-        CO_TRY_ASSIGN(Origin origin, read);
+        CO_TRY_ASSIGN(StartingPoint origin, read);
         auto done = co_await consider_backup(control, dir, options, std::move(origin), &rescue);
         CO_TRY(done);
     }
@@ -146,16 +148,16 @@ Task<Result<std::optional<Rescue>>> plan_rescue(runtime::World* control, std::st
 }
 
 PastState state_of(const Rescue& rescue) {
-    const Origin& origin = rescue.origin;
-    const auto source = origin.is_backup                      ? proto::Recovery::BACKUP
-                        : origin.kind == Origin::Kind::kStore ? proto::Recovery::STORE
-                                                              : proto::Recovery::CHECKPOINT;
+    const StartingPoint& origin = rescue.origin;
+    const auto source = origin.is_backup                             ? proto::Recovery::BACKUP
+                        : origin.kind == StartingPoint::Kind::kStore ? proto::Recovery::STORE
+                                                                     : proto::Recovery::CHECKPOINT;
     return {source, origin.at.index, origin.stamp_ms};
 }
 
 Task<Result<void>> perform_rescue(runtime::World* control, std::string dir, GroupOptions options,
                                   base::Metrics* metrics, Rescue rescue) {
-    const Origin& origin = rescue.origin;
+    const StartingPoint& origin = rescue.origin;
     runtime::Disk* const disk = &control->disk;
     if (!rescue.is_complete) {  // first, so that no start removes a shard
         auto task = options.level < kRecordsRecoveriesFrom
@@ -165,7 +167,7 @@ Task<Result<void>> perform_rescue(runtime::World* control, std::string dir, Grou
         CO_TRY(noted);
     }
     StoreDir place;
-    if (origin.kind == Origin::Kind::kStore) {
+    if (origin.kind == StartingPoint::Kind::kStore) {
         auto read = co_await read_store_dir(disk, dir);
         CO_TRY_ASSIGN(place, read);
     } else {
@@ -175,7 +177,7 @@ Task<Result<void>> perform_rescue(runtime::World* control, std::string dir, Grou
     if (!rescue.is_complete) {
         auto voted = co_await vote_anew(disk, dir, origin, options.self);
         CO_TRY(voted);
-        place.is_installed = true;  // there is no way back: end_interrupted()
+        place.is_installed = true;  // there is no way back: finish_interrupted_rescue()
     }
     auto used = co_await use_store(disk, dir, std::move(place));
     if (!used || rescue.is_complete) co_return used;
@@ -183,8 +185,8 @@ Task<Result<void>> perform_rescue(runtime::World* control, std::string dir, Grou
     co_return emptied;
 }
 
-Task<Result<void>> end_interrupted(runtime::World* control, std::string dir, GroupOptions options,
-                                   base::Metrics* metrics) {
+Task<Result<void>> finish_interrupted_rescue(runtime::World* control, std::string dir,
+                                             GroupOptions options, base::Metrics* metrics) {
     auto back = co_await put_log_back(&control->disk, dir);
     CO_TRY(back);
     auto place = co_await read_store_dir(&control->disk, dir);
@@ -192,7 +194,7 @@ Task<Result<void>> end_interrupted(runtime::World* control, std::string dir, Gro
     auto store = co_await examine_store(control, dir, options);
     // Otherwise others have the rows, or they came from others: opening sees to it.
     auto verdict = co_await read_verdict(&control->disk, dir);
-    const bool is_rescue = store && store->kind == Origin::Kind::kStore &&
+    const bool is_rescue = store && store->kind == StartingPoint::Kind::kStore &&
                            (store->members.is_lone_voter(options.self) || (verdict && *verdict));
     if (!is_rescue) co_return Result<void>{};
     auto emptied = co_await empty_log_behind(control, dir, options, store->at, metrics);

@@ -15,8 +15,8 @@
 namespace hamster::meta {
 
 // What a node that votes alone can go on from.
-struct Choice {
-    Origin origin;             // from which the log goes on to its end, or else the newest
+struct ChosenStart {
+    StartingPoint origin;      // from which the log goes on to its end, or else the newest
     bool is_complete = false;  // the first
     // The log is good as far as it goes, but `origin`, a checkpoint, is newer: its end was lost.
     bool is_end_lost = false;
@@ -24,17 +24,18 @@ struct Choice {
 };
 // `store`: the one in use, if all of it is good. kPrecondition: other nodes vote too. No error is
 // about damage.
-runtime::Task<Result<Choice>> choose_origin(runtime::World* control, std::string dir,
-                                            GroupOptions options, std::optional<Origin> store,
-                                            base::Metrics* metrics);
+runtime::Task<Result<ChosenStart>> choose_starting_point(runtime::World* control, std::string dir,
+                                                         GroupOptions options,
+                                                         std::optional<StartingPoint> store,
+                                                         base::Metrics* metrics);
 // Before the node goes on from `origin` without what followed. False: nothing says who votes now.
 // kPrecondition: others do, and `origin` does not know them.
-runtime::Task<Result<bool>> check_alone(runtime::Disk* disk, std::string dir, Origin origin,
+runtime::Task<Result<bool>> check_alone(runtime::Disk* disk, std::string dir, StartingPoint origin,
                                         base::NodeId self);
 
 struct Rescue {
     std::string damage;           // what keeps the node from starting
-    Origin origin;                // what is left
+    StartingPoint origin;         // what is left
     bool is_complete = false;     // the log has all that followed: nothing is lost
     bool knows_voters = false;    // who votes now
     std::uint64_t newest_ms = 0;  // as of write_verdict()
@@ -48,16 +49,16 @@ runtime::Task<Result<std::optional<Rescue>>> plan_rescue(runtime::World* control
                                                          GroupOptions options,
                                                          base::Metrics* metrics,
                                                          runtime::Disk* disk, std::string backup);
-// Done completely when it returns. After an interruption it is finished by end_interrupted(), or
-// nothing has been replaced yet and it is to be planned again.
+// Done completely when it returns. After an interruption it is finished by
+// finish_interrupted_rescue(), or nothing has been replaced yet and it is to be planned again.
 runtime::Task<Result<void>> perform_rescue(runtime::World* control, std::string dir,
                                            GroupOptions options, base::Metrics* metrics,
                                            Rescue rescue);
 
 // Before the files are opened, at each start: a rescue that has replaced the store goes on, and
 // files of the log that were set aside come back.
-runtime::Task<Result<void>> end_interrupted(runtime::World* control, std::string dir,
-                                            GroupOptions options, base::Metrics* metrics);
+runtime::Task<Result<void>> finish_interrupted_rescue(runtime::World* control, std::string dir,
+                                                      GroupOptions options, base::Metrics* metrics);
 
 // Cluster time of the older state that this node went on with, ms since 1970; nullopt: it did not,
 // or the operator has said that nothing newer will come.

@@ -21,7 +21,7 @@ constexpr std::string_view kVerdictFile = "/verdict";
 constexpr std::size_t kMaxVerdictBytes = 256;
 
 // What an entry that is not in the store yet says about who there is.
-void note(Standing& standing, const Entry& entry) {
+void note(InspectedGroup& standing, const Entry& entry) {
     if (entry.kind() == Entry::CONFIGURATION) {
         proto::Membership stored;
         if (!stored.ParseFromString(entry.payload())) return;
@@ -51,8 +51,8 @@ void note(Standing& standing, const Entry& entry) {
     }
 }
 
-Task<Result<Standing>> read_standing(GroupFiles* files) {
-    Standing standing;
+Task<Result<InspectedGroup>> read_standing(GroupFiles* files) {
+    InspectedGroup standing;
     standing.members = files->members;
     CO_TRY_ASSIGN(const auto nodes, View(files->store->snapshot()).nodes());
     for (const proto::Node& node : nodes) {
@@ -107,8 +107,8 @@ Result<void> note_row(const proto::SnapshotPart::Row& row, base::ClusterId clust
 
 }  // namespace
 
-Task<Result<Standing>> inspect_group(runtime::World* control, std::string dir, GroupOptions options,
-                                     base::Metrics* metrics) {
+Task<Result<InspectedGroup>> inspect_group(runtime::World* control, std::string dir,
+                                           GroupOptions options, base::Metrics* metrics) {
     auto opened = co_await open_files(control, dir, options, metrics);
     CO_TRY_ASSIGN(GroupFiles files, opened);
     auto standing = co_await read_standing(&files);
@@ -161,9 +161,9 @@ Task<Result<std::optional<proto::Recovery>>> read_verdict(runtime::Disk* disk, s
     co_return fail(Code::kCorrupt, path + " is damaged: run `hamster recover` again");
 }
 
-Task<Result<GroupFiles>> heed_verdict(runtime::World* control, std::string dir,
-                                      GroupOptions options, base::Metrics* metrics,
-                                      GroupFiles files) {
+Task<Result<GroupFiles>> append_verdict(runtime::World* control, std::string dir,
+                                        GroupOptions options, base::Metrics* metrics,
+                                        GroupFiles files) {
     auto verdict = co_await read_verdict(&control->disk, dir);
     if (verdict && !*verdict) co_return files;
     const base::NodeId self = options.self.is_zero() ? files.log->vote().voted_for : options.self;

@@ -18,7 +18,7 @@ namespace hamster::meta {
 using NodeRows = std::map<base::NodeId, proto::Node>;
 
 // What a replica that is not running knows, store and log together.
-struct Standing {
+struct InspectedGroup {
     raft::Members members;
     NodeRows nodes;
     raft::Tail last;
@@ -27,8 +27,8 @@ struct Standing {
 };
 
 // Changes nothing that opening the group would not. Errors as open_group()'s.
-runtime::Task<Result<Standing>> inspect_group(runtime::World* control, std::string dir,
-                                              GroupOptions options, base::Metrics* metrics);
+runtime::Task<Result<InspectedGroup>> inspect_group(runtime::World* control, std::string dir,
+                                                    GroupOptions options, base::Metrics* metrics);
 // The members as a checkpoint has them. kInvalid: it is of another cluster.
 runtime::Task<Result<NodeRows>> nodes_in_checkpoint(runtime::Disk* disk, std::string path,
                                                     base::ClusterId cluster);
@@ -48,9 +48,9 @@ runtime::Task<Result<void>> write_verdict(runtime::World* control, std::string d
 runtime::Task<Result<std::optional<proto::Recovery>>> read_verdict(runtime::Disk* disk,
                                                                    std::string dir);
 // For open_group(), before the log is used. Nothing happens without a verdict.
-runtime::Task<Result<GroupFiles>> heed_verdict(runtime::World* control, std::string dir,
-                                               GroupOptions options, base::Metrics* metrics,
-                                               GroupFiles files);
+runtime::Task<Result<GroupFiles>> append_verdict(runtime::World* control, std::string dir,
+                                                 GroupOptions options, base::Metrics* metrics,
+                                                 GroupFiles files);
 // Once it is applied, and before any other node is heard.
 runtime::Task<Result<void>> forget_verdict(runtime::Disk* disk, std::string dir);
 

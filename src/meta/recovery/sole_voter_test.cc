@@ -40,7 +40,7 @@ struct Scene {
     base::Metrics metrics;
     GroupOptions options;
     std::unique_ptr<meta::Replica> group;
-    Standing standing;
+    InspectedGroup standing;
     std::optional<Error> error;  // of the last task
 };
 

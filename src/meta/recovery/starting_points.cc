@@ -24,7 +24,7 @@ Result<void> check_belongs(const kv::Store& store, const GroupOptions& options) 
 
 // Answers the name of the new store.
 Task<Result<std::string>> store_checkpoint(runtime::World* control, std::string dir,
-                                           GroupOptions options, Origin origin) {
+                                           GroupOptions options, StartingPoint origin) {
     auto opened = co_await CheckpointReader::open(origin.disk, origin.path);
     CO_TRY_ASSIGN(const std::unique_ptr<CheckpointReader> reader, opened);
     proto::SnapshotPart first;
@@ -74,7 +74,8 @@ Task<void> keep_damaged(runtime::Disk* disk, std::string dir, std::string store)
 
 }  // namespace
 
-Task<Result<Origin>> examine_store(runtime::World* control, std::string dir, GroupOptions options) {
+Task<Result<StartingPoint>> examine_store(runtime::World* control, std::string dir,
+                                          GroupOptions options) {
     auto place = co_await read_store_dir(&control->disk, dir);
     CO_TRY(place);
     const std::string path = dir + "/" + place->store;
@@ -89,21 +90,21 @@ Task<Result<Origin>> examine_store(runtime::World* control, std::string dir, Gro
     CO_TRY(verified);
     CO_TRY(check_belongs(*store, options));
     CO_TRY_ASSIGN(const proto::Applied state, applied(*store));
-    Origin origin;
+    StartingPoint origin;
     CO_TRY_ASSIGN(origin.members, members_in(*store, options));
     if (state.index() == 0) co_return origin;
-    origin.kind = Origin::Kind::kStore;
+    origin.kind = StartingPoint::Kind::kStore;
     origin.at = {{state.index()}, {state.term()}, state.chain()};
     origin.stamp_ms = state.stamp_ms();
     co_return origin;
 }
 
-Task<Result<Origin>> examine_checkpoint(runtime::World* control, runtime::Disk* disk,
-                                        std::string path) {
+Task<Result<StartingPoint>> examine_checkpoint(runtime::World* control, runtime::Disk* disk,
+                                               std::string path) {
     auto verified = co_await verify_checkpoint(control, disk, path);
     CO_TRY_ASSIGN(const CheckpointInfo info, verified);
-    Origin origin;
-    origin.kind = Origin::Kind::kCheckpoint;
+    StartingPoint origin;
+    origin.kind = StartingPoint::Kind::kCheckpoint;
     origin.at = info.at;
     CO_TRY_ASSIGN(origin.members, raft::members_from(info.members));
     origin.stamp_ms = info.stamp_ms;
@@ -112,8 +113,9 @@ Task<Result<Origin>> examine_checkpoint(runtime::World* control, runtime::Disk* 
     co_return origin;
 }
 
-Task<std::vector<Origin>> spare_origins(runtime::World* control, GroupOptions options) {
-    std::vector<Origin> origins;
+Task<std::vector<StartingPoint>> spare_starting_points(runtime::World* control,
+                                                       GroupOptions options) {
+    std::vector<StartingPoint> origins;
     auto found = co_await list_checkpoints(&control->disk, std::string(options.checkpoints.dir));
     if (!found) LOG_WARN("meta", "the checkpoints: {}", found.error().context);
     if (found) {
@@ -123,18 +125,18 @@ Task<std::vector<Origin>> spare_origins(runtime::World* control, GroupOptions op
             if (examined) origins.push_back(std::move(*examined));
         }
     }
-    Origin nothing;
+    StartingPoint nothing;
     if (!options.is_newcomer) nothing.members.voters.insert(options.self);
     origins.push_back(std::move(nothing));
     co_return origins;
 }
 
 Task<Result<std::string>> make_store(runtime::World* control, std::string dir, GroupOptions options,
-                                     Origin origin) {
+                                     StartingPoint origin) {
     runtime::Disk* const disk = &control->disk;
     auto place = co_await read_store_dir(disk, dir);  // else nobody knows which one is in use
     if (place) co_await remove_other_stores(disk, dir, place->store, "");
-    auto task = origin.kind == Origin::Kind::kCheckpoint
+    auto task = origin.kind == StartingPoint::Kind::kCheckpoint
                     ? store_checkpoint(control, dir, options, std::move(origin))
                     : make_empty_store(control, dir, options);
     auto made = co_await std::move(task);

@@ -14,7 +14,7 @@
 
 namespace hamster::meta {
 
-struct Origin {
+struct StartingPoint {
     enum class Kind : std::uint8_t {
         kNothing,     // before the first entry
         kStore,       // the one in use
@@ -36,18 +36,19 @@ inline bool is_newer(const raft::Tail& a, const raft::Tail& b) {
 }
 
 // Reads all of it: an error says what is damaged. One that has no rows yet is kNothing.
-runtime::Task<Result<Origin>> examine_store(runtime::World* control, std::string dir,
-                                            GroupOptions options);
+runtime::Task<Result<StartingPoint>> examine_store(runtime::World* control, std::string dir,
+                                                   GroupOptions options);
 // The same.
-runtime::Task<Result<Origin>> examine_checkpoint(runtime::World* control, runtime::Disk* disk,
-                                                 std::string path);
+runtime::Task<Result<StartingPoint>> examine_checkpoint(runtime::World* control,
+                                                        runtime::Disk* disk, std::string path);
 // The good checkpoints of this node, the newest first, and kNothing last.
-runtime::Task<std::vector<Origin>> spare_origins(runtime::World* control, GroupOptions options);
+runtime::Task<std::vector<StartingPoint>> spare_starting_points(runtime::World* control,
+                                                                GroupOptions options);
 
 // Makes a store of a checkpoint, or an empty one, beside the one in use. Answers its name. Nothing
 // is left of it after an error, nor of earlier attempts.
 runtime::Task<Result<std::string>> make_store(runtime::World* control, std::string dir,
-                                              GroupOptions options, Origin origin);
+                                              GroupOptions options, StartingPoint origin);
 // Uses it from now on. Another one that was in use is kept as kDamagedStore, until there is another
 // one to keep. A crash leaves the one or the other in use.
 inline constexpr std::string_view kDamagedStore = "damaged-store";

@@ -15,18 +15,18 @@ using runtime::Task;
 
 namespace {
 
-constexpr std::string_view kFootingFile = "/footing";
-constexpr std::size_t kMaxFootingBytes = 1U << 20U;  // of a thousand members: 18 KB
-constexpr std::size_t kFootingSumBytes = 8;
+constexpr std::string_view kAnchorFile = "/footing";
+constexpr std::size_t kMaxAnchorBytes = 1U << 20U;  // of a thousand members: 18 KB
+constexpr std::size_t kAnchorSumBytes = 8;
 
-std::optional<Footing> parse_footing(const std::string& content) {
+std::optional<Footing> parse_anchor(const std::string& content) {
     const base::Bytes bytes = base::as_bytes(content);
-    Footing footing;
+    Footing anchor;
     const bool is_whole =
-        bytes.size() > kFootingSumBytes &&
-        base::load_le64(bytes.data()) == base::xxh3_64(bytes.subspan(kFootingSumBytes)) &&
-        footing.ParseFromString(content.substr(kFootingSumBytes)) && footing.index() > 0;
-    return is_whole ? std::optional(std::move(footing)) : std::nullopt;
+        bytes.size() > kAnchorSumBytes &&
+        base::load_le64(bytes.data()) == base::xxh3_64(bytes.subspan(kAnchorSumBytes)) &&
+        anchor.ParseFromString(content.substr(kAnchorSumBytes)) && anchor.index() > 0;
+    return is_whole ? std::optional(std::move(anchor)) : std::nullopt;
 }
 
 }  // namespace
@@ -36,40 +36,40 @@ Result<std::optional<Footing>> log_anchor_of(const kv::Snapshot& rows) {
     TRY_ASSIGN(const auto members, rows.get(system_row("membership")));
     if (!applied || !members) return std::nullopt;
     proto::Applied state;
-    Footing footing;
+    Footing anchor;
     const bool is_read =
-        state.ParseFromString(*applied) && footing.mutable_members()->ParseFromString(*members);
+        state.ParseFromString(*applied) && anchor.mutable_members()->ParseFromString(*members);
     if (!is_read || state.index() == 0 || state.term() == 0) return std::nullopt;
-    footing.set_index(state.index());
-    footing.set_term(state.term());
-    footing.set_chain(state.chain());
-    footing.set_stamp_ms(state.stamp_ms());
-    return footing;
+    anchor.set_index(state.index());
+    anchor.set_term(state.term());
+    anchor.set_chain(state.chain());
+    anchor.set_stamp_ms(state.stamp_ms());
+    return anchor;
 }
 
 Task<std::optional<Footing>> read_log_anchor(runtime::Disk* disk, std::string dir) {
-    const std::string path = dir + std::string(kFootingFile);
-    auto content = co_await runtime::read_file(disk, path, kMaxFootingBytes);
+    const std::string path = dir + std::string(kAnchorFile);
+    auto content = co_await runtime::read_file(disk, path, kMaxAnchorBytes);
     if (!content && content.error().code == Code::kNotFound) co_return std::nullopt;
-    std::optional<Footing> footing;
-    if (content) footing = parse_footing(*content);
-    if (!footing) LOG_WARN("meta", "{} cannot be read", path);
-    co_return footing;
+    std::optional<Footing> anchor;
+    if (content) anchor = parse_anchor(*content);
+    if (!anchor) LOG_WARN("meta", "{} cannot be read", path);
+    co_return anchor;
 }
 
-Task<Result<void>> write_log_anchor(runtime::Disk* disk, std::string dir, Footing footing) {
-    const std::string message = footing.SerializeAsString();
-    std::array<std::byte, kFootingSumBytes> sum{};
+Task<Result<void>> write_log_anchor(runtime::Disk* disk, std::string dir, Footing anchor) {
+    const std::string message = anchor.SerializeAsString();
+    std::array<std::byte, kAnchorSumBytes> sum{};
     base::store_le64(sum.data(), base::xxh3_64(base::as_bytes(message)));
     std::string content(base::as_text(sum));
     content += message;
     auto written =
-        co_await runtime::write_file(disk, dir + std::string(kFootingFile), std::move(content));
+        co_await runtime::write_file(disk, dir + std::string(kAnchorFile), std::move(content));
     co_return written;
 }
 
 Task<Result<void>> forget_log_anchor(runtime::Disk* disk, std::string dir) {
-    auto removed = co_await disk->remove(dir + std::string(kFootingFile));
+    auto removed = co_await disk->remove(dir + std::string(kAnchorFile));
     if (!removed && removed.error().code != Code::kNotFound) co_return removed;
     auto synced = co_await disk->sync_dir(dir);
     co_return synced;

@@ -19,7 +19,7 @@ Result<std::optional<proto::Footing>> log_anchor_of(const kv::Snapshot& rows);
 // nullopt: there is none that can be used.
 runtime::Task<std::optional<proto::Footing>> read_log_anchor(runtime::Disk* disk, std::string dir);
 runtime::Task<Result<void>> write_log_anchor(runtime::Disk* disk, std::string dir,
-                                             proto::Footing footing);
+                                             proto::Footing anchor);
 // For a log that begins anew.
 runtime::Task<Result<void>> forget_log_anchor(runtime::Disk* disk, std::string dir);
 

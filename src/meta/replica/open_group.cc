@@ -249,7 +249,7 @@ Task<Result<std::unique_ptr<Replica>>> open_group(runtime::World* control, std::
                                                   base::Metrics* metrics) {
     HAMSTER_ASSERT(control != nullptr && metrics != nullptr);
     if (!options.checkpoints.dir.empty()) {
-        auto ended = co_await end_interrupted(control, dir, options, metrics);
+        auto ended = co_await finish_interrupted_rescue(control, dir, options, metrics);
         CO_TRY(ended);
     }
     if (found == nullptr && !options.is_newcomer) {
@@ -258,8 +258,8 @@ Task<Result<std::unique_ptr<Replica>>> open_group(runtime::World* control, std::
     }
     auto made = co_await control->disk.make_dir(dir);
     CO_TRY(made);
-    auto files = co_await open_sound_files(control, dir, options, metrics);
-    if (files) files = co_await heed_verdict(control, dir, options, metrics, std::move(*files));
+    auto files = co_await open_or_rebuild_files(control, dir, options, metrics);
+    if (files) files = co_await append_verdict(control, dir, options, metrics, std::move(*files));
     CO_TRY_ASSIGN(GroupFiles opened, files);
     raft::Log* const log = opened.log.get();
     const bool is_empty = log->last_index().value == 0;
