@@ -1,9 +1,10 @@
-// The replicated metadata: commands in, answers and snapshots out. A cluster has one
-// group, which holds all of it.
+// The replicated metadata as its users see it: they propose commands and read views. An answer
+// comes only after the command is durable on a majority of the voters, and a view holds every
+// command that was answered before it. A cluster has one group, which holds all metadata.
 //
-// Under `dir`: log/ and vote (raft/log.h), store/ or another store (places.h, kv/store.h). The
-// store has no log of its own: it is flushed now and then, and what it lacks is applied again from
-// the Raft log at the next start.
+// Files under `dir`: log/ and vote (raft/log.h), and store/ or another store
+// (replica/store_dirs.h). The store has no log of its own. It is flushed now and then, and the next
+// start applies again from the Raft log what the store lacks.
 #pragma once
 
 #include <functional>

@@ -1,6 +1,6 @@
-// Deterministic and total apply: the same commands give the same bytes in every replica's store,
-// and no command, whatever is in it or in the rows that it meets, stops a replica (docs/adr/0018).
-// Reads no clock, disk or random number; everything comes from the command or the store.
+// Applies one log entry to the rows. Apply is deterministic: the same entries give the same bytes
+// in every replica, so it reads no clock, disk or random number. It is also total: no command and
+// no row, whatever it holds, stops a replica (docs/adr/0018).
 #pragma once
 
 #include <functional>

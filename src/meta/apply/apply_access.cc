@@ -1,5 +1,5 @@
-// What IAM and STS change. Their rules are judged where a change is planned; apply makes sure that
-// nothing has changed since, and keeps the indexes.
+// Applies the commands of IAM and STS. The node that plans a change checks it against the rules of
+// IAM. Apply refuses it if users, keys or entities have changed since, and keeps the indexes.
 #include <algorithm>
 
 #include "base/encoding.h"

@@ -1,3 +1,4 @@
+// Applies the commands that create and delete buckets, and keeps the counters of each bucket.
 #include <algorithm>
 
 #include "base/assert.h"

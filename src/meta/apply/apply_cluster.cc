@@ -1,3 +1,5 @@
+// Applies the commands that found the cluster's trust, store join tokens and admit nodes. A token
+// admits only one node.
 #include "crypto/certificate.h"
 #include "meta/apply/apply_parts.h"
 #include "meta/apply/blob_counts.h"

@@ -1,3 +1,5 @@
+// Applies the commands that update, drain and remove members. The id of a removed node is never
+// used again.
 #include <algorithm>
 
 #include "meta/apply/apply_parts.h"

@@ -1,3 +1,5 @@
+// Applies CompleteUpload: checks the list of parts and turns the upload into a version, in one
+// step.
 #include <vector>
 
 #include "base/assert.h"

@@ -1,9 +1,9 @@
-// Ends what has expired: looks at what due.h has noted for now. Every look judges anew, by the
-// rules and the versions as they are, so nothing depends on who asks for it, or how often. What is
-// locked stays.
+// Applies Expire: checks the keys that are due (due.h), and removes what the lifecycle rules end.
+// Each check uses the rules and versions as they are now, so it does not matter how often a key is
+// checked. A locked version stays.
 //
-// A look reads rows as they were before the command, and changes them; so each key gets one look in
-// a command. One that does not come to its end leaves a note where to go on.
+// A check ("look") reads the rows as they were before the command, so each key is checked at most
+// once in a command. A check that does not finish leaves a row that says where to go on.
 #include <algorithm>
 #include <limits>
 #include <map>

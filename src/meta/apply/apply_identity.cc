@@ -1,3 +1,5 @@
+// Applies the commands that put and delete users and their access keys, and the one that founds the
+// cluster.
 #include "meta/apply/apply_parts.h"
 #include "meta/apply/session_counts.h"
 #include "meta/schema/keyspace.h"

@@ -1,5 +1,5 @@
-// The layout changes: a new table, slots that have settled, the profile and what is to be
-// re-encoded.
+// Applies the commands that change the layout: a new table, settled slots, the profile, and what is
+// to be re-encoded.
 #include <algorithm>
 #include <set>
 #include <utility>

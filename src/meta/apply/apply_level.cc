@@ -1,3 +1,5 @@
+// Reads and raises the level of the cluster. It never goes down, and rises only when every member
+// has promised to stay at the new level.
 #include "meta/apply/apply_parts.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"

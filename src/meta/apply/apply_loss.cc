@@ -1,6 +1,6 @@
-// What the operator does about a lost version, and the record of it. Whether a blob is lost, only
-// who has asked the nodes can know: apply takes their word. The row of the version never changes
-// here, so neither do its id, its dates, its ETag and its locks.
+// Applies the operator's decisions about a lost version, and records them. Apply cannot ask the
+// nodes whether a blob is lost: it trusts the command. The row of the version never changes here,
+// so it keeps its id, dates, ETag and locks.
 #include <set>
 #include <utility>
 

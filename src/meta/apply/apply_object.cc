@@ -1,3 +1,5 @@
+// Applies the commands that put, delete and tag objects. Conditions such as If-Match are decided
+// here, in the order of the log, so of two racing requests only one wins.
 #include "base/assert.h"
 #include "meta/apply/apply_parts.h"
 #include "meta/apply/bypasses.h"

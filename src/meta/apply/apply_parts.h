@@ -1,6 +1,6 @@
-// The families of commands behind apply(). Private. Each judges its command against the
-// transaction, writes what it changes into it, and answers; when the answer is not OK the
-// dispatcher drops the changes, so a refusal may come after changes were made.
+// The functions that apply each kind of command. Each checks its command against the transaction,
+// writes its changes into it, and answers. If the answer is not OK, the dispatcher drops the
+// changes, so a function may refuse after it has written. Private to apply.
 #pragma once
 
 #include <optional>

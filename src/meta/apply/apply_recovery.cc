@@ -1,4 +1,4 @@
-// What a recovery does to the rows, and how a node that they do not know comes back
+// Records a recovery in the rows, and admits again a node that the recovered rows do not know
 // (docs/adr/0029).
 #include "meta/apply/apply_parts.h"
 #include "meta/schema/keyspace.h"

@@ -1,4 +1,4 @@
-// What repair commits: slots that have their shard at last, and blobs that were stored anew.
+// Applies the results of repair: a slot has got its missing shard, or a blob was stored again.
 #include <utility>
 
 #include "base/planted.h"

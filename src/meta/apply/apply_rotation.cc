@@ -1,4 +1,5 @@
-// Another cluster secret, or another CA, takes the place of the present one (docs/adr/0026).
+// Applies the steps that replace the cluster secret or the CA. The next one is used only after
+// every member knows it (docs/adr/0026).
 #include <algorithm>
 #include <array>
 #include <map>

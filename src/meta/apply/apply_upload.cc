@@ -1,3 +1,4 @@
+// Applies the commands that create a multipart upload, add a part to it, and abort it.
 #include <algorithm>
 
 #include "base/assert.h"

@@ -1,4 +1,5 @@
-// What a bucket does with old versions, and the locks of single ones.
+// Applies the commands that set versioning and object lock on a bucket, and retention and legal
+// hold on a version.
 #include <algorithm>
 
 #include "meta/apply/apply_parts.h"

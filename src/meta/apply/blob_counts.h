@@ -1,9 +1,9 @@
-// How many blobs a node holds, and how many there are of each geometry, live and garbage. A blob
-// whose loss is accepted is not counted. Private to apply.
+// Counts blobs, live and garbage, by node and by geometry. A blob whose loss is accepted is not
+// counted. Private to apply.
 //
-// Geometries are counted from the first row of the layout on. Stores that lack it are counted bit
-// by bit before, in the order of the rows: a row says how far, and a blob up to there is counted
-// when it comes and goes. So nothing that a client waits for has to look at all blobs.
+// Counts by geometry are complete once the layout has a row. A store without that row is counted in
+// small steps, in the order of the rows. One row says how far the count has come, and blobs up to
+// there are counted when they come and go. So no client waits for a scan of all blobs.
 #pragma once
 
 #include <cstddef>

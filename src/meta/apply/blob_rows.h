@@ -1,5 +1,6 @@
-// The life of a blob in the rows: live, then garbage, then gone; and everything that is kept beside
-// its row: the table of degraded blobs, the alias, the counts (blob_counts.h). Private to apply.
+// The rows of a blob, which is first live, then garbage, then gone. Each change also updates what
+// is derived from the blob's row: the table of degraded blobs, its alias, and the counts
+// (blob_counts.h). Private to apply.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,5 @@
-// Who got past governance mode, for auditors: a row for each user and bucket. Private to apply.
+// Records for auditors each time that a user bypasses a lock in governance mode. There is one row
+// for each user and bucket. Private to apply.
 #pragma once
 
 #include <string>

@@ -1,7 +1,7 @@
-// Notes when something in a bucket may expire, so that what is due is found without reading the
-// rest (docs/adr/0023). A note is a row that makes apply_expire.cc look at a key at that time. A
-// look too many does no harm; one too few keeps something for ever. So whatever changes a key, or
-// what the rules go by, notes it here. Only in buckets with lifecycle rules. Private to apply.
+// The index of what may expire, ordered by time, so that expiry never scans a bucket
+// (docs/adr/0023). A row of it tells apply_expire.cc to check one key at one time. An extra row
+// does no harm, but a missing row keeps an object for ever: so every change of a key or of the
+// rules must add its row here. Only buckets with lifecycle rules have such rows. Private to apply.
 #pragma once
 
 #include <cstdint>

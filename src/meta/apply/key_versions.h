@@ -1,10 +1,9 @@
-// The versions of one key as a command changes them, with all that follows from them: the listing
-// row of the newest one, and the counters of the bucket. Rows: docs/formats/keyspace.md. Private to
-// apply.
+// Changes the versions of one key, and keeps the listing row of the newest version and the counters
+// of the bucket in step with them. Rows: docs/formats/keyspace.md. Private to apply.
 //
-// What a bucket does with an old version depends on its versioning. Never enabled: the null version
-// is the only one, and is replaced. Enabled: each write makes a version of its own. Suspended:
-// writes replace the null version, and the others stay.
+// What happens to an old version depends on the bucket's versioning. Never enabled: the null
+// version is the only one, and is replaced. Enabled: each write makes a new version. Suspended: a
+// write replaces the null version, and the others stay.
 #pragma once
 
 #include <functional>

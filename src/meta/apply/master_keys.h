@@ -1,4 +1,5 @@
-// The keys that seal those of bodies, and how many bodies need which version. Private to apply.
+// Master keys, which seal the keys of bodies. Each version of a master key counts the live bodies
+// that need it, and is dropped only when there are none. Private to apply.
 #pragma once
 
 #include <optional>

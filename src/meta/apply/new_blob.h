@@ -1,4 +1,5 @@
-// Whether a blob that a command brings may enter the metadata. Private to apply.
+// Checks a new blob that a command brings. A blob gets its row only after it has passed this check.
+// Private to apply.
 #pragma once
 
 #include <optional>

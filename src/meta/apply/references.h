@@ -1,6 +1,6 @@
-// Who refers to which blob. A part of a version or of an upload that names a blob is one reference;
-// at none the blob becomes garbage. Parts go on naming a blob that was re-encoded by the id that it
-// had when they were written. Private to apply.
+// Counts the references to blobs. Each part of a version or of an upload that names a blob is one
+// reference, and a blob without references becomes garbage. When a blob is re-encoded, its parts
+// keep naming the old id. Private to apply.
 #pragma once
 
 #include <optional>
@@ -18,7 +18,7 @@ using NewBlobs = google::protobuf::RepeatedPtrField<proto::NewBlob>;
 using BlobIds = google::protobuf::RepeatedPtrField<std::string>;
 
 // Adds one reference for each part that names a blob. Every blob named must be new (see
-// admission.h) or shared (live now); every blob given must be named. nullopt when done, else the
+// new_blob.h) or shared (live now); every blob given must be named. nullopt when done, else the
 // refusal.
 Result<std::optional<proto::Answer>> take_references(Txn& txn, const Parts& parts,
                                                      const NewBlobs& new_blobs,

@@ -1,6 +1,6 @@
-// How many temporary keys are stored, of each caller and of all. They are counted by when they
-// end, so a reader knows how many are in use also while the rows of ended ones are still there.
-// Private to apply.
+// Counts temporary keys, for each caller and in total. The counts are grouped by the time at which
+// the keys end, so a reader can leave out keys that have ended but still have rows. Private to
+// apply.
 #pragma once
 
 #include "base/result.h"

@@ -1,6 +1,6 @@
-// What applied commands changed and the store does not have yet. Reads see it. A group of commands
-// becomes one batch of the store: rows that every command writes (the applied index, counters) are
-// written once. Private to apply and the group; one thread.
+// Holds the changes of applied commands until they are written to the store as one batch. Reads see
+// these changes. A row that every command changes (the applied index, a counter) is written only
+// once for each batch. Private to apply and the replica; one thread.
 #pragma once
 
 #include <cstddef>

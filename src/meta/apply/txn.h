@@ -1,10 +1,11 @@
-// The changes of one command, collected over what earlier ones staged: reads see them, refusals
-// drop them, commit stages them as a whole. Private to apply; one thread.
+// The transaction of one command. Its reads see its own changes and those of earlier commands
+// (staging.h). A refusal drops all its changes, and a commit stages all of them. Private to apply;
+// one thread.
 //
-// Rows are judged, never believed (docs/adr/0018). One that cannot be read, or does not fit another
-// one, is a kContradiction: every replica has the same rows and finds the same. The command, or the
-// part of it that met the row, is refused; all goes on. Other errors are those of this node's
-// store.
+// Every row is checked when it is read (docs/adr/0018). A row that cannot be parsed, or that does
+// not fit another row, gives kContradiction. All replicas have the same rows and so get the same
+// error: the command, or the part of it that read the row, is refused, and the replica goes on. Any
+// other error comes from this node's store.
 #pragma once
 
 #include <cstdint>

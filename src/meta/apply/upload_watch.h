@@ -1,6 +1,6 @@
-// Whether a key has changed since an upload of it began. While a key has unfinished uploads, one
-// row counts its changes, and each upload knows the count at its start. So a write reads one more
-// row, however many uploads there are, and scans nothing. Private to apply.
+// Tells whether a key has changed since an upload to it began. While a key has unfinished uploads,
+// one row counts its changes, and each upload remembers the count at its start. So a write reads
+// one more row, however many uploads there are. Private to apply.
 #pragma once
 
 #include <string_view>

@@ -1,4 +1,5 @@
-// The newest backup of the metadata, and whether it still fits what is stored (docs/adr/0030).
+// Records the newest backup of the metadata, and the changes after which that backup is no longer
+// enough (docs/adr/0030).
 #include "meta/apply/apply_parts.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"

@@ -1,5 +1,6 @@
-// A checkpoint: the rows of the metadata after one log entry, in one file that says itself whether
-// it is whole. Format: docs/formats/checkpoints.md. Control loop; rows are read on the pool.
+// Writes and reads a checkpoint: one file with all rows of the metadata after one log entry. A
+// reader can tell from the file alone whether it is complete and undamaged. Format:
+// docs/formats/checkpoints.md. Control loop; rows are read on the pool.
 #pragma once
 
 #include <atomic>

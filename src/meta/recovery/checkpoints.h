@@ -1,9 +1,9 @@
-// The checkpoints of a node that votes alone. Its log is kept from the older one of two on, so that
-// each of them and the log make everything that was acknowledged: one damaged file costs nothing.
-// Until there are two, a new node keeps its log from the first entry on, which is worth as much.
+// The checkpoints that a node keeps while it is the only voter. It keeps two, and the log from the
+// older one on. So either checkpoint and the log hold everything that was acknowledged, and one
+// damaged file loses nothing. Until it has two, a new node keeps its whole log.
 //
-// Names in their directory: <log index, 20 digits>.checkpoint; any other name is of one that is
-// being written. Control loop.
+// A checkpoint is named <log index, 20 digits>.checkpoint. Any other file in their directory is one
+// that is still being written. Control loop.
 #pragma once
 
 #include <atomic>

@@ -1,5 +1,5 @@
-// The log of a node that votes alone, held against a state that it is to go on from. Control loop,
-// before the group is open.
+// Checks that the log of a lone voter has every entry after a starting point (starting_points.h),
+// and begins a new log after that point if it does not. Control loop, before the group is open.
 #pragma once
 
 #include <string>
@@ -30,7 +30,7 @@ inline bool has_lost_end(const raft::Tail& end, const raft::Tail& known) {
 }
 
 // For a log that is to begin behind `origin`; before all else. Where others voted at that time the
-// node does not vote before it has what they have, or is made the only voter (recover.h).
+// node does not vote before it has what they have, or is made the only voter (sole_voter.h).
 runtime::Task<Result<void>> vote_anew(runtime::Disk* disk, std::string dir, StartingPoint origin,
                                       base::NodeId self);
 // The next entry follows `at`, whatever was there: what went on behind it, or cannot be read, is

@@ -1,6 +1,6 @@
-// Opening a group whose store is damaged. The others have its rows: the replica stays a voter with
-// its vote and its log, answers nobody from rows that it does not have, and gets a snapshot. The
-// damaged store stays as it is until that one takes its place (docs/adr/0022).
+// Opens a group whose store is damaged, when other voters have the rows. The replica keeps its vote
+// and its log, answers no reads, and gets a snapshot. The damaged store is not touched until the
+// snapshot replaces it (docs/adr/0022).
 #include <algorithm>
 #include <utility>
 

@@ -1,6 +1,6 @@
-// Opening the metadata although the store is damaged. Where others vote they have the rows
-// (damaged_store.cc). Nobody else has those of a node that votes alone, but a checkpoint and the
-// log make all of them again. Control loop.
+// Opens the metadata when the store may be damaged. If other nodes vote, the rows come from them
+// (open_without_store.cc). A node that votes alone rebuilds its store from a checkpoint and the
+// log, if these hold everything that was acknowledged. Control loop.
 #pragma once
 
 #include <string>

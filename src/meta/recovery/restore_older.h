@@ -1,8 +1,9 @@
-// Damaged metadata that nobody else has: what is left of it takes its place, although some of it
-// is lost. Then the node votes alone, as recover.h says. Control loop, while the group is not open.
+// A rescue: the metadata is damaged and no other node has it, so the node goes back to the newest
+// state that is left. Later changes may be lost. Afterwards the node is the only voter
+// (sole_voter.h). Control loop, while the group is not open.
 //
-// The shards of what was written later have no rows then, like those of writes that never ended.
-// They are kept until the operator says that nothing newer will be restored.
+// Shards that were written after that state have no rows, so they look like garbage. They are kept
+// until the operator says that nothing newer will be restored.
 #pragma once
 
 #include <optional>

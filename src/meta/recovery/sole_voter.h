@@ -1,7 +1,7 @@
-// The last resort when most voters are lost, or their metadata: a replica that is not running
-// becomes the only voter of its group, and all other members are awaited (docs/adr/0029).
+// Makes a stopped replica the only voter of its group. This is the last resort when most voters, or
+// their metadata, are lost. The other members stay members and may come back (docs/adr/0029).
 //
-// The decision is a file, the verdict. A start that finds it appends it to the log.
+// The decision is first written to the file `verdict`. The next start appends it to the log.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
-// The states that the metadata of a node which votes alone can begin from when a part of it is
-// damaged, and how one of them takes the place of the store. Control loop, before the group is
-// open.
+// The states from which a lone voter can rebuild damaged metadata: its store, a checkpoint, or the
+// empty state. Also makes a new store from one of them and puts it in use. Control loop, before the
+// group is open.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-// The files of a group, opened but not in use. Private to opening and recovering.
+// Opens the store and the log of a group, without starting a replica on them. Private to opening
+// and recovery.
 #pragma once
 
 #include <memory>

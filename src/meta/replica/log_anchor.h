@@ -1,6 +1,7 @@
-// From where on the log can go on without the store, and who took part then. Kept beside the log,
-// in case the store is damaged: with it a member stays a voter while it gets its rows from the
-// others. Never behind what the log has lost. Format: docs/formats/data-directory.md.
+// The log's anchor, in the file `footing`: one applied entry, and the members after it. With the
+// anchor the log can be used although the store is damaged, so the node stays a voter while it gets
+// the rows from the others. The log never drops an entry that follows the anchor. Format:
+// docs/formats/data-directory.md.
 #pragma once
 
 #include <optional>

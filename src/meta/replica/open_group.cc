@@ -1,5 +1,5 @@
-// Opening a group: what must be there, whether log and store belong together and to this cluster,
-// and how it begins to take part.
+// Opens a group. Before anything is applied, it checks that the files are there, that the log and
+// the store belong together, and that both belong to this cluster. Then it starts the replica.
 #include <algorithm>
 #include <utility>
 

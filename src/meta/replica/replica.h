@@ -1,6 +1,6 @@
-// The group as its own node has it: one replica of the metadata, kept equal to the others by
-// raft/driver. What the cluster room needs of it beyond proposing and reading. Control loop, unless
-// a method says otherwise.
+// One node's copy of the metadata, which raft/driver keeps equal to the other copies. This
+// interface adds to Group what the cluster module needs: messages, members, sums and doubt. Control
+// loop, unless a method says otherwise.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// Commands that hold something sealed under the cluster secret. While that is replaced, one may
-// come too late: it is made again then, under the new secret.
+// Proposes a command that holds a value sealed under the cluster secret. If the secret was replaced
+// meanwhile, apply refuses the command; it is then made again under the new secret.
 #pragma once
 
 #include <functional>

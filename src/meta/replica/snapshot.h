@@ -1,8 +1,8 @@
-// Snapshots of the metadata on their way: rows in order, in parts of bounded size, read and written
-// on the pool so that the control loop never waits for them.
+// Reads a snapshot of the rows in parts of bounded size, and writes such parts into a new store.
+// Both run on the pool, so the control loop never waits for them.
 //
-// Apply is deterministic: two replicas at the same entry hold the same rows. A transfer that broke
-// off therefore goes on where it stood, as long as the sender still has the snapshot.
+// Two replicas at the same entry hold the same rows. So a transfer that broke off can go on where
+// it stopped, as long as the sender still has the snapshot.
 #pragma once
 
 #include <memory>

@@ -1,10 +1,10 @@
-// The stamps that commands got, and the least that the next one gets. They never go back. While the
-// clocks of the cluster are behind the highest stamp, as after one that ran ahead was set right,
-// the next one goes on from there, a little slower than time, until they catch up: ages are
-// measured in cluster time, and would stand still for as long as the clock was wrong.
+// The lower bound for the stamp of the next command: stamps never go back. If the cluster's clocks
+// are behind the highest stamp, for example after a fast clock was corrected, the bound moves on
+// from that stamp, a little slower than real time, until the clocks catch up. Otherwise all ages,
+// which are measured in cluster time, would stand still until then.
 //
-// Who leads stamps by it. For everybody else cluster time is then the highest stamp and moves with
-// commands only (objects/collector.h sees to some), so that all nodes agree on it. Any thread.
+// Only the leader stamps by this bound. On the other nodes cluster time is then the highest stamp
+// and moves only with commands (the collector proposes some), so all nodes agree on it. Any thread.
 #pragma once
 
 #include <atomic>

@@ -1,6 +1,7 @@
-// The sum of a state: over all rows, of a hash of each. A change costs what it changes, and
-// replicas with the same sum at the same entry hold the same rows (docs/adr/0019). Not counted is
-// what a release may word as it likes: remembered answers, and how far a replica has come.
+// The sum of the hashes of all rows. Replicas with the same sum after the same entry hold the same
+// rows (docs/adr/0019). A command updates the sum from the rows that it changes, without a scan.
+// Rows that may differ between releases are left out: remembered answers, and the replica's own
+// progress.
 #pragma once
 
 #include <atomic>

@@ -1,5 +1,5 @@
-// Where the store of a group lies: a snapshot from another node is received beside the store in use
-// and takes its place by the rewriting of one small file, `current`. Format:
+// Which directory holds the store of a group. A snapshot is received into a new directory, and
+// comes into use at once when the small file `current` is rewritten. Format:
 // docs/formats/data-directory.md.
 #pragma once
 

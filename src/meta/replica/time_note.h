@@ -1,8 +1,8 @@
-// Takes lock time over a restart (docs/adr/0024). A node writes down where lock time stands, and
-// how long the machine has run by then. In the same boot that tells lock time at any later moment,
-// so the file is written only when lock time gains on the machine's clock, and at a stop. In
-// another boot it tells how far lock time had come. Losing the file only makes locks last longer.
-// Format: docs/formats/data-directory.md.
+// Keeps lock time over a restart (docs/adr/0024). The note holds lock time and the machine's uptime
+// at one moment. Within the same boot, this gives lock time at any later moment; so the note is
+// written only when lock time gains on the machine's clock, and at a stop. After a reboot it gives
+// only a lower bound. If the note is lost, locks last longer, never shorter. Format:
+// docs/formats/data-directory.md.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// ETag and checksum of a multipart object, from those of its parts. Pure.
+// Computes the ETag and the checksum of a multipart object from those of its parts. Pure.
 #pragma once
 
 #include <optional>

@@ -1,6 +1,7 @@
-// Older metadata lacks the holds and longer dates that were set since. So after a Recovery a bucket
-// with object lock is held: none of its versions is removed, until the operator releases it
-// (docs/adr/0030). Delete markers have no locks and no data; they may go.
+// Protects locked buckets after a recovery. The recovered metadata may lack legal holds and longer
+// retention that were set later. So every bucket with object lock is held: none of its versions is
+// removed until the operator releases it (docs/adr/0030). Delete markers have no locks and no data,
+// so they may be removed.
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,5 @@
-// Where each record lives in the ordered store. Bucket id first, so that ranges can be split among
-// several Raft groups later. Pure. Format: docs/formats/keyspace.md.
+// The key of each row in the ordered store. The rows of a bucket are keyed by its id first, so that
+// ranges could be split among several Raft groups. Pure. Format: docs/formats/keyspace.md.
 #pragma once
 
 #include <compare>

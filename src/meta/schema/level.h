@@ -1,6 +1,6 @@
-// Levels: what all members of a cluster can apply (docs/adr/0019). Each release knows the levels up
-// to its own. A cluster is at the level that its metadata says, and nobody makes a command, a row
-// or a file of a higher one. Pure.
+// Levels say which features all members of a cluster can apply (docs/adr/0019). Each release knows
+// the levels up to its own. The metadata holds the cluster's level, and no node makes a command, a
+// row or a file of a higher level. Pure.
 #pragma once
 
 #include <cstdint>

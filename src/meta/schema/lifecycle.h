@@ -1,6 +1,6 @@
-// Lifecycle rules of a bucket: what of it expires, and when. Pure.
+// Evaluates the lifecycle rules of a bucket: which versions and uploads expire, and when. Pure.
 //
-// Days are counted as S3 does: so many days after something was made, and then the next midnight
+// Days are counted as in S3: so many days after the thing was made, rounded up to the next midnight
 // UTC.
 #pragma once
 

@@ -1,5 +1,5 @@
-// What nodes may be called and where they may be reached. Apply refuses anything else; who builds
-// commands asks first, for a better message. Pure; any thread.
+// The rules for the names, zones and addresses of nodes. Apply refuses a node that breaks them.
+// Code that builds a command checks them first, to give a better message. Pure; any thread.
 #pragma once
 
 #include <optional>

@@ -1,6 +1,6 @@
-// Object lock: which versions nobody can delete, and what may become of their locks. All ways to
-// remove a version lead through KeyVersions::drop(), which asks here. A lock that cannot be
-// understood counts as the strictest one. Pure.
+// The rules of object lock: which versions cannot be deleted, and how a lock may be changed. Every
+// removal of a version goes through KeyVersions::drop(), which checks these rules. A lock that this
+// release does not understand counts as the strictest one. Pure.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
-// The time by which locks end (docs/adr/0024). It follows cluster time, but goes on with the clocks
-// that nobody can set: wherever cluster time leaps, it falls behind, and locks last longer. The
-// leader adds it to every command and heartbeat; every node notes it, and goes on from there if it
-// becomes the leader. meta/replica/time_note.h takes it over a restart. Any thread.
+// Lock time: the time by which object locks end (docs/adr/0024). It advances with monotonic clocks,
+// which nobody can set. If cluster time jumps ahead, lock time does not follow, so a wrong clock
+// cannot end a lock early. The leader adds it to every command and heartbeat, and every node keeps
+// it in case it becomes the leader. replica/time_note.h keeps it over a restart. Any thread.
 #pragma once
 
 #include <atomic>

@@ -1,5 +1,5 @@
-// Commands and rows that no release would write: real ones, changed anywhere, by what their schema
-// says. So a field or a command that is added later is covered the day it is added. For tests.
+// Makes commands and rows that no release would write, by changing random fields of real ones. It
+// finds the fields in the schema, so new fields and commands are covered at once. For tests.
 #pragma once
 
 #include <google/protobuf/descriptor.h>

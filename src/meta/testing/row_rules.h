@@ -1,5 +1,5 @@
-// What holds between the rows of a store after any command, counted again from the rows that are
-// the truth. For tests and fuzzers.
+// Checks the rules that hold between rows after every command, by computing counters and indexes
+// again from the primary rows. For tests and fuzzers.
 #pragma once
 
 #include <bit>

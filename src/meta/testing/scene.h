@@ -1,4 +1,5 @@
-// What the tests of this room share: a store in a simulated world, and commands in one line each.
+// Helpers for the tests of this module: a store in a simulated world, and one-line builders of
+// commands.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
-// Two replicas of one log, for tests and fuzzers that hold apply to its promise: whatever an entry
-// says and whatever the rows hold, both go on, answer alike and keep the same bytes. The entries go
-// the way of real ones: encoded with their chain, decoded, applied.
+// Two replicas that apply the same log, for tests and fuzzers. Whatever an entry or a row holds,
+// both must go on, give the same answer and keep the same bytes. Entries are encoded, decoded and
+// applied like real ones.
 #pragma once
 
 #include <memory>

@@ -1,4 +1,5 @@
-// Typed queries over one snapshot of the metadata. Reads only; any thread; cheap to copy.
+// Typed queries over one snapshot of the metadata. All queries of one view see the same rows. Reads
+// only; any thread; cheap to copy.
 #pragma once
 
 #include <cstdint>

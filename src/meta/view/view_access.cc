@@ -1,4 +1,4 @@
-// Users, their keys, and what else IAM manages.
+// Queries about users, their keys, and the other entities of IAM.
 #include "access/letters.h"
 #include "meta/view/view.h"
 #include "meta/view/view_rows.h"

@@ -1,4 +1,4 @@
-// The cluster's own rows: members, tokens, trust.
+// Queries about the cluster itself: members, tokens and trust.
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"
 #include "meta/view/view.h"

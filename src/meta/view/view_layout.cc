@@ -1,5 +1,5 @@
-// Where blobs lie: the layout's rows, and the tables that lead to blobs by partition, by what they
-// lack and by geometry.
+// Queries about where blobs lie: the layout, and blobs by partition, by missing shards and by
+// geometry.
 #include "meta/schema/layout.h"
 #include "meta/view/view.h"
 #include "meta/view/view_rows.h"

@@ -1,4 +1,4 @@
-// Listings: one iterator over one snapshot, seeks instead of skips.
+// Listings. Each uses one iterator over one snapshot, and seeks past what it leaves out.
 #include <algorithm>
 
 #include "base/assert.h"

@@ -1,4 +1,5 @@
-// The cluster secret: which one seals what is new, and what is still sealed under the one before.
+// Queries about the cluster secret: which one is in use, and what is still sealed under the old
+// one.
 #include <algorithm>
 
 #include "crypto/sealed_for.h"
