@@ -299,9 +299,13 @@ void Change::set(ShardId id, const std::optional<Row>& old, const Row& row) {
 }
 
 void Change::erase(ShardId id, const Row& old) {
+    free_extents(old, nullptr);
+    erase_keeping_extents(id, old);
+}
+
+void Change::erase_keeping_extents(ShardId id, const Row& old) {
     count(old, -1);
     link(id, old, false);
-    free_extents(old, nullptr);
     batch_->erase(row_key(id));
     overlay_[id] = std::nullopt;
     --shards_;

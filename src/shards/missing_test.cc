@@ -13,6 +13,13 @@ namespace {
 
 using Files = std::map<std::string, std::string>;
 
+runtime::Task<Result<void>> sync_segment(runtime::Disk* disk, std::string path) {
+    auto opened = co_await disk->open(std::move(path), runtime::Disk::Mode::kReadWrite);
+    CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file, opened);
+    auto synced = co_await file->sync();
+    co_return synced;
+}
+
 class MissingTest : public testing::Test {
   protected:
     void SetUp() override {
@@ -188,6 +195,33 @@ TEST_F(MissingTest, SpaceReclaimedOnAFullDiskIsNoLoss) {
     ASSERT_TRUE(is_ok(scene.stop_and_restart()));
     EXPECT_EQ(scene.read(shard(2000)), "new");
     EXPECT_LT(segments().size(), 10U);
+}
+
+// The index on the disk has the seal in a segment that was emptied. The start drops that row and
+// finds the seal at its new place. Both name the same slices.
+TEST_F(MissingTest, ASealThatMovedOnAFullDiskKeepsItsSlices) {
+    ASSERT_TRUE(is_ok(scene.restart()));
+    std::vector<ShardId> ids;
+    ids.reserve(60);
+    for (std::uint64_t i = 0; i < 60; ++i) ids.push_back(shard(i));
+    ASSERT_TRUE(is_ok(scene.remove(ids)));
+    ASSERT_TRUE(is_ok(scene.stop_and_restart()));
+    scene.sleep(5000);
+    ASSERT_EQ(scene.compact(), true);                 // the segment that holds only the seal
+    scene.machine.set_faults({.capacity_bytes = 1});  // the index cannot be flushed any more
+    scene.sleep(5000);
+    scene.machine.set_faults({});
+    // The crash does not bring back what was cut off.
+    for (const auto& [path, content] : segments()) {
+        ASSERT_TRUE(is_ok(scene.call<void>(sync_segment(&scene.machine.world().disk, path))));
+    }
+    for (int start = 0; start < 2; ++start) {
+        ASSERT_TRUE(is_ok(scene.restart()));
+        scene.sleep(5000);
+        for (std::uint32_t stripe = 0; stripe < 8; ++stripe) {
+            EXPECT_TRUE(scene.read(shard(1000), stripe) == pattern(5 + stripe, 50'000)) << stripe;
+        }
+    }
 }
 
 }  // namespace

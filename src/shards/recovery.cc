@@ -280,7 +280,10 @@ Result<void> Recovery::purge(const std::map<std::uint32_t, SegmentRow>& gone) {
                 }
             }
             if (!stale) continue;
-            change.erase(id, row);
+            // The shard may only have moved, and the replay then finds a seal that names the same
+            // extents. So they are not freed here: settle_large() punches those that stay unused.
+            change.erase_keeping_extents(id, row);
+            if (row.large) unseal(*row.large);
             // The count of shards is kept with the home segment, and a gone one was never added.
             if (gone.contains(row.home.segment)) core_->meters.add_shards(1);
             ++purged;
@@ -293,6 +296,12 @@ Result<void> Recovery::purge(const std::map<std::uint32_t, SegmentRow>& gone) {
         change.drop_segment(id);
     }
     return commit(&change);
+}
+
+void Recovery::unseal(const Geometry& geometry) {
+    for (const Extent& extent : geometry.extents) {
+        if (const SegmentRef segment = core_->table.find(extent.segment)) segment->sealed = false;
+    }
 }
 
 Result<void> Recovery::commit(Change* change) {

@@ -45,6 +45,7 @@ class Recovery {
     runtime::Task<Result<void>> settle_all();
     runtime::Task<Result<void>> settle_small(SegmentRef segment);
     runtime::Task<Result<void>> settle_large(SegmentRef segment);
+    void unseal(const Geometry& geometry);  // its segments: settle_all() looks at them again
     Result<void> commit(Change* change);
 
     Core* core_;
