@@ -73,6 +73,15 @@ std::string row_for(const std::string& name) {
 TEST(LevelTable, NamesEveryCommandFieldAndValue) {
     Names unnamed = names_in_schemas();
     for (const NamedLevel& named : named_levels()) unnamed.erase(named.name);
+    // The row of a new command names the fields of its message too.
+    const pb::OneofDescriptor& bodies = *proto::Command::descriptor()->FindOneofByName("body");
+    for (int i = 0; i < bodies.field_count(); ++i) {
+        if (!unnamed.contains(short_name(bodies.field(i)->full_name()))) continue;
+        const pb::Descriptor& body = *bodies.field(i)->message_type();
+        for (int k = 0; k < body.field_count(); ++k) {
+            unnamed.erase(short_name(body.field(k)->full_name()));
+        }
+    }
     for (const std::string& name : unnamed) {
         ADD_FAILURE() << name << " has no level. Add this row at the end of " << kTable << ":\n    "
                       << row_for(name) << "\nApply may write a new field into a row only if "
