@@ -21,6 +21,6 @@ const char* environment(const char* name) {
 
 int main(int argc, char** argv) {
     const std::vector<std::string> words(argv + 1, argv + argc);
-    hamster::cli::Console console{std::cout, std::cerr, environment};
-    return hamster::cli::run(words, console);
+    hamster::cli::Terminal terminal{std::cout, std::cerr, environment};
+    return hamster::cli::run(words, terminal);
 }
