@@ -3,9 +3,12 @@ import datetime
 import hashlib
 import hmac
 import http.client
+import time
 import urllib.parse
 
 from hamster_process import ACCESS_KEY, SECRET_KEY
+
+IDLE_S = 25  # a node ends a connection that has been idle for 30 s
 
 
 def _hmac(key, text):
@@ -31,6 +34,7 @@ class Client:
         self.secret_key = secret_key
         self.timeout = timeout
         self.connection = None
+        self.used_at = 0.0
 
     def sign(self, method, path, query, headers, payload_hash, now=None):
         """The target and all headers. A str in a header is Latin-1, as http.client sends it."""
@@ -73,6 +77,8 @@ class Client:
         """(status, headers, body)"""
         payload_hash = payload_hash or hashlib.sha256(body).hexdigest()
         target, signed = self.sign(method, path, query or {}, headers or {}, payload_hash)
+        if time.monotonic() - self.used_at > IDLE_S:
+            self.close()
         if self.connection is None:
             self.connection = self._connect()
         try:
@@ -82,6 +88,8 @@ class Client:
         except Exception:
             self.close()
             raise
+        finally:
+            self.used_at = time.monotonic()
 
     def _connect(self):
         if self.tls is None:

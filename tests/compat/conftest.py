@@ -7,6 +7,7 @@ import uuid
 import accounts
 import names
 import pytest
+from aws_cli import AWS, run_aws
 from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, Hamster, aws_environment
 
 DOMAIN = "objects.test"
@@ -86,8 +87,13 @@ def env(hamster, tmp_path):
 def run(env, tmp_path):
     """Runs a client; its output. Fails with everything it printed when it does not exit with 0."""
     def call(*args, ok=True, cwd=None, extra_env=None, input=None):
-        done = subprocess.run([str(a) for a in args], env={**env, **(extra_env or {})},
-                              cwd=cwd or tmp_path, capture_output=True, timeout=600, input=input)
+        words, where = [str(a) for a in args], cwd or tmp_path
+        whole_env = {**env, **(extra_env or {})}
+        if words[0] == AWS and input is None:
+            done = run_aws(words, whole_env, where)
+        else:
+            done = subprocess.run(words, env=whole_env, cwd=where, capture_output=True,
+                                  timeout=600, input=input)
         text = done.stdout.decode(errors="replace")
         if ok:
             assert done.returncode == 0, f"{args}\n{text}\n{done.stderr.decode(errors='replace')}"

@@ -8,9 +8,10 @@ import uuid
 
 import boto3
 import pytest
+from aws_cli import AWS
 from botocore.exceptions import ClientError
 from hamster_process import BINARY
-from test_aws_cli import AWS, api
+from test_aws_cli import api
 
 
 @pytest.fixture

@@ -2,13 +2,10 @@ import base64
 import hashlib
 import json
 import os
-import sys
 import urllib.request
 
-import names
+from aws_cli import AWS
 from trees import same
-
-AWS = os.path.join(os.path.dirname(sys.executable), "aws")
 
 
 def api(run, *args, **kw):
@@ -18,8 +15,7 @@ def api(run, *args, **kw):
 
 def test_whole_job(run, endpoint, new_bucket, tmp_path):
     def aws(*args):
-        # Through names.py, since no resolver here knows the server's domain.
-        return run(sys.executable, names.__file__, AWS, "--endpoint-url", endpoint, *args)
+        return run(AWS, "--endpoint-url", endpoint, *args)
 
     small, large, back = os.urandom(1000), os.urandom(50 << 20), tmp_path / "back"
     (tmp_path / "large").write_bytes(large)

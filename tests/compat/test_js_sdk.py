@@ -7,8 +7,12 @@ BUILT = os.path.join(ROOT, "build", "js")
 
 
 def installed(name):
-    """Modules resolve from where the script lies: beside what was installed."""
-    return shutil.copy(os.path.join(ROOT, "tests", "compat", "js", name), BUILT)
+    """Modules resolve from where the script lies: beside what was installed. Another test may be
+    reading the script, so it is replaced at once."""
+    target = os.path.join(BUILT, name)
+    copy = shutil.copy(os.path.join(ROOT, "tests", "compat", "js", name), f"{target}.{os.getpid()}")
+    os.replace(copy, target)
+    return target
 
 
 def test_js_sdk(run):

@@ -4,15 +4,12 @@ same with the SDK for Java."""
 import copy
 import datetime
 import json
-import os
-import sys
 
 import boto3
 import pytest
+from aws_cli import AWS
 from botocore.exceptions import ClientError
 from hamster_process import ACCESS_KEY, SECRET_KEY
-
-AWS = os.path.join(os.path.dirname(sys.executable), "aws")
 
 RULES = [
     {

@@ -12,6 +12,7 @@ from ports import free_port
 TOFU = pathlib.Path(ROOT, "build", "tofu")
 
 
+@pytest.mark.long
 @pytest.mark.skipif(not TOFU.exists(), reason="`make setup` installs OpenTofu only with micromamba")
 def test_whole_job(run, fresh, tmp_path):
     nowhere = f"http://127.0.0.1:{free_port()}"  # for whatever is not meant for loopback

@@ -4,21 +4,18 @@ delete, undelete, and remove everything for good."""
 import datetime
 import io
 import json
-import os
-import sys
 import time
 from urllib.parse import urlsplit
 
 import boto3
 import pytest
+from aws_cli import AWS
 from botocore.exceptions import ClientError
 from hamster_process import ACCESS_KEY, SECRET_KEY
 from minio import Minio
 from minio.commonconfig import COMPLIANCE, ENABLED, CopySource
 from minio.error import S3Error
 from minio.versioningconfig import VersioningConfig
-
-AWS = os.path.join(os.path.dirname(sys.executable), "aws")
 
 
 def account(hamster):

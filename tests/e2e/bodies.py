@@ -36,13 +36,19 @@ class Stored:
         self.bucket = bucket
         self.sizes = {}
         self.names = {}
+        self.large = {}  # {(name, size): body}; making them takes longer than reading them
 
     def expect(self, path, name, size):
         self.names[path] = name
         self.sizes[path] = size
 
     def body(self, path):
-        return content(self.names[path], self.sizes[path])
+        which = self.names[path], self.sizes[path]
+        if which[1] < 4 * MIB:
+            return content(*which)
+        if which not in self.large:
+            self.large[which] = content(*which)
+        return self.large[which]
 
 
 def put_until_known(clients, path, body, headers=None):

@@ -13,7 +13,8 @@ import time
 
 import pytest
 from cluster import Cluster, all_there, wait_for
-from s3_client import Client, OffClient
+from marks import only_full
+from s3_client import OffClient
 
 MIB = 1 << 20
 
@@ -209,7 +210,7 @@ def flip(path, offset):
         f.write(bytes([byte[0] ^ 0x10]))
 
 
-@pytest.mark.parametrize("part", [0.1, 0.3, 0.5, 0.7, 0.9])
+@pytest.mark.parametrize("part", [0.5, *only_full(0.1, 0.3, 0.7, 0.9)])
 def test_a_flipped_bit_in_the_log_of_a_follower(three, part):
     victim = three.followers()[-1]
     others = [n for n in three.nodes if n is not victim]
@@ -233,7 +234,7 @@ def test_a_flipped_bit_in_the_log_of_a_follower(three, part):
         all_there(node, stored | stored_later)
 
 
-@pytest.mark.parametrize("part", [0.2, 0.5, 0.8])
+@pytest.mark.parametrize("part", [0.5, *only_full(0.2, 0.8)])
 def test_a_flipped_bit_in_the_log_of_one_of_two(tmp_path, part):
     """No majority without it; but what it acknowledged and is committed, the other one has."""
     with Cluster(tmp_path, size=2) as cluster:
@@ -327,6 +328,7 @@ def fill(folder):
     return path
 
 
+@pytest.mark.full
 def test_a_full_disk_on_the_leader(tmp_path, small_disk):
     """It hands over rather than stall the cluster; with space it takes part again."""
     cluster = Cluster(tmp_path)

@@ -19,6 +19,7 @@ import time
 
 import pytest
 from cluster import Cluster, wait_for
+from marks import only_full
 
 ROUNDS = int(os.environ.get("ROUNDS", "5"))
 IS_RECORD = "ROUNDS" in os.environ  # the promise in seconds is for a quiet machine
@@ -279,10 +280,11 @@ def recovered(cluster, survivors):
     return time.monotonic() - start
 
 
-def test_kill_of_the_leader_under_load(loaded):
+@pytest.mark.parametrize("rounds", [1, *only_full(ROUNDS)])
+def test_kill_of_the_leader_under_load(loaded, rounds):
     cluster, load, writers = loaded
     report = Report("kill -9 of the leader")
-    for _ in range(ROUNDS):
+    for _ in range(rounds):
         victim = cluster.leader()
         survivors = [n for n in cluster.nodes if n is not victim]
         blow(load, writers, report, victim, survivors, lambda node: node.kill())
@@ -302,11 +304,12 @@ def stale_reader(node, answers):
         answers.append((None, {}, repr(e).encode()))
 
 
-def test_freeze_of_the_leader_under_load(loaded):
+@pytest.mark.parametrize("rounds", [1, *only_full(ROUNDS)])
+def test_freeze_of_the_leader_under_load(loaded, rounds):
     cluster, load, writers = loaded
     report = Report("SIGSTOP of the leader for 3 to 8 s")
     rng = random.Random(1)
-    for number in range(ROUNDS):
+    for number in range(rounds):
         victim = cluster.leader()
         survivors = [n for n in cluster.nodes if n is not victim]
         assert survivors[0].client().request("PUT", "/load/witness", body=b"old")[0] == 200

@@ -10,6 +10,7 @@ import time
 import pytest
 from cluster import Cluster, all_there, hamster, wait_for
 from hamster_process import BINARY, environment
+from marks import only_full
 
 
 @pytest.fixture
@@ -178,7 +179,8 @@ def test_the_last_voter_goes_on_alone(three):
     assert status == 200, body
 
 
-def test_it_is_killed_at_any_moment_and_run_again(three, tmp_path):
+@pytest.mark.parametrize("rounds", [3, *only_full(int(os.environ.get("ROUNDS", 12)))])
+def test_it_is_killed_at_any_moment_and_run_again(three, tmp_path, rounds):
     last, *others = three.nodes
     stored = put_many(last, "own", 10)
     lost = put_many(others[0], "lost", 5)
@@ -191,7 +193,6 @@ def test_it_is_killed_at_any_moment_and_run_again(three, tmp_path):
     assert recover(last, "-force").returncode == 0
     takes = time.monotonic() - begun
 
-    rounds = int(os.environ.get("ROUNDS", 12))
     outcomes = {"undone": 0, "done": 0}
     first = os.path.join(last.data_dir, "meta", "rescued")  # written right before the verdict
     for n in range(rounds):

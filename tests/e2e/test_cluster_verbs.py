@@ -130,22 +130,23 @@ def test_status_without_a_quorum_says_so(three):
         assert "leader" in run.stderr, (verb, run.stderr)
 
 
-def test_status_watch_goes_on_through_an_outage(three):
+def test_status_watch_goes_on_through_an_outage(three, tmp_path):
     node = three.nodes[0]
-    watch = subprocess.Popen([BINARY, "status", "-watch", "-data-dir", node.data_dir],
-                             env=environment(), stdout=subprocess.PIPE, text=True,
-                             start_new_session=True)
+    shown = tmp_path / "shown"
+    with open(shown, "wb") as out:
+        watch = subprocess.Popen([BINARY, "status", "-watch", "-data-dir", node.data_dir],
+                                 env=environment(), stdout=out, start_new_session=True)
     try:
-        time.sleep(3)
+        wait_for("the table", lambda: "NODE " in shown.read_text())
         node.stop()
-        time.sleep(3)
+        wait_for("the outage", lambda: "no node is running" in shown.read_text())
         assert watch.poll() is None
         node.start()
-        time.sleep(3)
+        wait_for("the table again",
+                 lambda: "NODE " in shown.read_text().partition("no node is running")[2])
     finally:
         watch.kill()
-    shown = watch.communicate()[0]
-    assert shown.count("NODE ") >= 2 and "no node is running" in shown, shown
+        watch.wait()
 
 
 # ---- can-stop -------------------------------------------------------------------------------

@@ -101,6 +101,7 @@ def write_for(cluster, seconds):
     return stored, answers
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("small_disk", ["400m"], indirect=True)
 def test_one_full_node_of_three(small_disk, tmp_path):
     with Cluster(tmp_path / "nodes", 2) as cluster:

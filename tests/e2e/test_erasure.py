@@ -8,7 +8,7 @@ import os
 import random
 
 import pytest
-from bodies import MIB, Writer, content, fill, put_until_known, read_all, read_or_refuse
+from bodies import MIB, Writer, fill, put_until_known, read_all, read_or_refuse
 from cluster import Cluster
 
 ROUNDS = os.environ.get("ROUNDS", "3")
@@ -26,15 +26,26 @@ def sets_of(nodes, m, seed):
     return chosen[:int(ROUNDS)]
 
 
+@pytest.mark.long
+def test_two_of_six_nodes_die(tmp_path):
+    let_die(tmp_path, 6, "4+2", sets_of(6, 2, seed=6)[:1], big_bytes=20 * MIB)
+
+
+@pytest.mark.full
+@pytest.mark.long
 @pytest.mark.parametrize("size,profile,m", [(3, "2+1", 1), (5, "3+2", 2), (6, "4+2", 2)])
 def test_any_m_nodes_may_die(tmp_path, size, profile, m):
+    let_die(tmp_path, size, profile, sets_of(size, m, seed=size), big_bytes=256 * MIB)
+
+
+def let_die(tmp_path, size, profile, sets, big_bytes):
     with Cluster(tmp_path, size) as cluster:
         cluster.wait_profile(profile)
         stored = fill(cluster, "first")
         big = "/bodies/big"
-        put_until_known([cluster.any().client(120)], big, content(big, 256 * MIB))
-        stored.expect(big, big, 256 * MIB)
-        for number, dead in enumerate(sets_of(size, m, seed=size)):
+        stored.expect(big, big, big_bytes)
+        put_until_known([cluster.any().client(120)], big, stored.body(big))
+        for number, dead in enumerate(sets):
             print("down:", [cluster.nodes[n].name for n in dead], flush=True)
             writer = Writer(cluster, stored, number)
             writer.start()
@@ -51,7 +62,8 @@ def test_any_m_nodes_may_die(tmp_path, size, profile, m):
         read_all(cluster.any(), stored)
 
 
-@pytest.mark.parametrize("size,profile,m", [(3, "2+1", 1), (6, "4+2", 2)])
+@pytest.mark.parametrize("size,profile,m", [(3, "2+1", 1),
+                                            pytest.param(6, "4+2", 2, marks=pytest.mark.full)])
 def test_one_more_than_m_gives_clear_errors(tmp_path, size, profile, m):
     with Cluster(tmp_path, size) as cluster:
         cluster.wait_profile(profile)

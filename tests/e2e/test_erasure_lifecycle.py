@@ -2,6 +2,7 @@
 retries, no object is lost, and not many more bytes are moved than must be."""
 import time
 
+import pytest
 from bodies import Writer, fill, read_all, sample
 from cluster import Cluster, wait_for
 
@@ -34,6 +35,8 @@ def has_left(cluster, node):
     cluster.forget(node)
 
 
+@pytest.mark.full
+@pytest.mark.long
 def test_grow_optimize_drain_replace_and_remove_under_load(tmp_path):
     with Cluster(tmp_path, 1) as cluster:
         stored = fill(cluster, "one", sizes=SIZES)

@@ -1,6 +1,7 @@
 """Growth moves what it must, and not much more."""
 import hashlib
 
+import pytest
 from bodies import Stored, content, put_until_known, read_all
 from cluster import Cluster, wait_for
 
@@ -13,6 +14,8 @@ def restored(cluster):
     return sum(m["repair"]["restored_bytes"] for m in cluster.members().values())
 
 
+@pytest.mark.full
+@pytest.mark.long
 def test_growth_moves_little(tmp_path):
     with Cluster(tmp_path, 3) as cluster:
         cluster.wait_profile("2+1")

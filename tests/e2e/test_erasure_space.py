@@ -1,8 +1,8 @@
 """What is deleted, overwritten, aborted, broken off or lost with a crash gives its space back."""
 import re
 import socket
-import time
 
+import pytest
 from bodies import MIB, Stored, Writer, content, fill, put_until_known, read_all
 from cluster import Cluster, wait_for
 
@@ -56,8 +56,7 @@ def churn(cluster, kept):
         victim = cluster.nodes[turn]
         victim.kill()
         for writer in writers:
-            while writer.written < 20:
-                time.sleep(0.1)
+            wait_for("20 bodies", lambda w=writer: w.written >= 20 or w.problem, LIMIT_S)
             writer.stop()
         victim.start(wait=False)
         cluster.wait_redundant()
@@ -85,6 +84,7 @@ def delete_all_but(cluster, kept):
             return
 
 
+@pytest.mark.long
 def test_space_comes_back(tmp_path):
     with Cluster(tmp_path, 3) as cluster:
         cluster.wait_profile("2+1")

@@ -79,6 +79,7 @@ def give_each_shard_a_segment(shards):
     assert segment == SEGMENTS
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("limited", ["-n 1024"], indirect=True)
 def test_far_more_segments_than_open_files(limited):
     bench(limited, "put", "-keep")

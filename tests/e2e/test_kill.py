@@ -7,7 +7,9 @@ import signal
 import threading
 import time
 
+import pytest
 from hamster_process import Hamster
+from marks import only_full
 from s3_client import Client
 
 ROUNDS = int(os.environ.get("KILL_ROUNDS", "20"))
@@ -76,14 +78,15 @@ def verify(port, truths):
     return checked
 
 
-def test_kill_under_load():
+@pytest.mark.parametrize("rounds", [2, *only_full(ROUNDS)])
+def test_kill_under_load(rounds):
     with Hamster() as node:
         status, _, body = Client(node.port).request("PUT", "/load")
         assert status == 200, body
         truths = [{} for _ in range(CLIENTS)]
         acknowledged = 0
         slowest = 0.0
-        for _ in range(ROUNDS):
+        for _ in range(rounds):
             writers = [Writer(node.port, n, truths[n]) for n in range(CLIENTS)]
             for writer in writers:
                 writer.start()
@@ -96,5 +99,5 @@ def test_kill_under_load():
             node.start(wait=False)
             slowest = max(slowest, node.wait_ready())
             verify(node.port, truths)
-        print(f"{ROUNDS} kills, {acknowledged} acknowledged, slowest start {slowest:.2f} s")
+        print(f"{rounds} kills, {acknowledged} acknowledged, slowest start {slowest:.2f} s")
         assert acknowledged > 0

@@ -146,6 +146,7 @@ def write_until_two(node):
     return last
 
 
+@pytest.mark.full
 def test_the_older_checkpoint_and_the_log_are_enough(small_disk):
     node = Hamster(data_dir=os.path.join(small_disk, "data"))
     try:

@@ -14,7 +14,10 @@ from cluster import wait_for
 UNIT = "/usr/local/lib/systemd/system/hamster.service"
 OWN_UNIT = "/etc/systemd/system/hamster.service"
 
-pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="only root can make a machine of its own")
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.skipif(os.geteuid() != 0, reason="only root can make a machine of its own"),
+]
 
 
 def blocks_of(page):
