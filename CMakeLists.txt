@@ -39,6 +39,3 @@ add_subdirectory(src/bench)
 add_subdirectory(src/cli)
 add_subdirectory(src)
 add_subdirectory(tests)
-
-# The functions that docs/architecture.md walks through must exist.
-add_test(NAME architecture COMMAND python3 ${CMAKE_SOURCE_DIR}/scripts/check-architecture)

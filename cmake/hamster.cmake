@@ -63,7 +63,6 @@ hamster_archive(ext_protobuf LIBS protobuf z DEPS Threads::Threads)
 hamster_archive(ext_pugixml LIBS pugixml)
 hamster_archive(ext_cares LIBS cares)
 hamster_archive(ext_boost_json LIBS boost_json)
-hamster_archive(ext_boost_url LIBS boost_url)
 hamster_archive(ext_xxhash LIBS xxhash)
 hamster_archive(ext_zstd LIBS zstd)
 hamster_archive(ext_rapidcheck LIBS rapidcheck)
@@ -141,6 +140,10 @@ function(hamster_room name)
     endif()
 endfunction()
 
+# Targets for all of a kind.
+add_custom_target(unit_tests)
+add_custom_target(fuzzers)
+
 # hamster_test(room SOURCES x_test.cc ... DEPS ...): one test binary per room, one ctest entry.
 function(hamster_test name)
     cmake_parse_arguments(T "" "" "SOURCES;DEPS" ${ARGN})
@@ -148,6 +151,7 @@ function(hamster_test name)
         return()
     endif()
     add_executable(${name}_test ${T_SOURCES})
+    add_dependencies(unit_tests ${name}_test)
     target_compile_options(${name}_test PRIVATE ${HAMSTER_WARNINGS})
     target_link_libraries(${name}_test PRIVATE hamster_${name} ${T_DEPS} GTest::gmock GTest::gtest_main ext_malloc)
     if(HAMSTER_FUZZ)  # no fuzzer runs the code of a test
@@ -163,7 +167,7 @@ function(hamster_test name)
     endif()
 endfunction()
 
-# hamster_fuzz(name SOURCE x_fuzz.cc DEPS ...): built only by the fuzz preset.
+# hamster_fuzz(name SOURCE x_fuzz.cc DEPS ...): built only by the asan preset.
 function(hamster_fuzz name)
     cmake_parse_arguments(F "" "SOURCE" "DEPS" ${ARGN})
     if(NOT HAMSTER_FUZZ)
@@ -175,6 +179,7 @@ function(hamster_fuzz name)
         endif()
     endforeach()
     add_executable(${name}_fuzz ${F_SOURCE})
+    add_dependencies(fuzzers ${name}_fuzz)
     target_compile_options(${name}_fuzz PRIVATE ${HAMSTER_WARNINGS})
     target_link_options(${name}_fuzz PRIVATE -fsanitize=fuzzer)
     target_link_libraries(${name}_fuzz PRIVATE ${F_DEPS})

@@ -75,7 +75,8 @@ def check_ruff(paths: list[str]) -> list[str]:
 
 def check_mypy(paths: list[str]) -> list[str]:
     """One by one: scripts may have the same name, and each imports what lies beside it."""
-    mypy = [f"{PYTHON_TOOLS}/mypy", "--strict", "--follow-imports=silent", "--no-error-summary"]
+    mypy = ["env", "MYPYPATH=scripts", f"{PYTHON_TOOLS}/mypy", "--strict", "--no-error-summary"]
+    mypy += ["--follow-imports=silent", "--explicit-package-bases"]
     mypy += ["--cache-dir=/dev/null"]  # a cached finding names the path that a script had before
     return [line for path in paths for line in output_of_failure([*mypy, path])]
 

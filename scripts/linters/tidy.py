@@ -1,0 +1,97 @@
+"""clang-tidy on the units that a change affects.
+
+A unit is what the compiler is given at once: mostly all sources of a module. For each unit that has
+passed, a mark is kept outside the clone. Its name is a hash of all that the verdict depends on: the
+sources, every header of ours that they include, the schemas, the flags and the checks. So a unit is
+checked again exactly when one of these has changed, whatever git says.
+"""
+
+import concurrent.futures
+import functools
+import hashlib
+import json
+import os
+import re
+import subprocess
+from pathlib import Path
+
+TIDY = "clang-tidy-19"
+BUILD = "build/release"
+# What clang-tidy reads besides the sources. A stale one fails every unit.
+GENERATED = [
+    "hamster_proto",
+    "src/runtime/CMakeFiles/hamster_runtime.dir/cmake_pch.hxx.pch",
+    "src/runtime/CMakeFiles/runtime_test.dir/cmake_pch.hxx.pch",
+]
+EVERY_UNIT_READS = [".clang-tidy", "cmake/precompiled.h", "cmake/precompiled_test.h"]
+
+
+def output_of(*command: str) -> str:
+    return subprocess.run(command, capture_output=True, text=True, check=True).stdout
+
+
+@functools.cache
+def included_by(path: str) -> tuple[str, ...]:
+    """Our own files, by their paths from the root of the clone."""
+    found: list[str] = []
+    for name in re.findall(r'^\s*#\s*include "([^"]+)"', Path(path).read_text(), re.MULTILINE):
+        if name.endswith(".pb.h"):
+            found += map(str, Path("src/proto").glob("*.proto"))
+        for folder in [os.path.dirname(path), "src", "tests/simulation"]:
+            if os.path.isfile(os.path.join(folder, name)):
+                found.append(os.path.relpath(os.path.join(folder, name)))
+                break
+    return tuple(found)
+
+
+def files_of(unit: str) -> set[str]:
+    files = {unit}
+    unread = [unit]
+    while unread:
+        new = set(included_by(unread.pop())) - files
+        files |= new
+        unread += new
+    return files
+
+
+def fingerprint(unit: str, command: str, tool: str) -> str:
+    """The same in every clone."""
+    digest = hashlib.sha256((tool + command.replace(os.getcwd(), "")).encode())
+    for path in sorted(files_of(unit)) + EVERY_UNIT_READS:
+        digest.update(path.encode() + b"\0")
+        digest.update(Path(path).read_bytes().replace(os.getcwd().encode(), b"") + b"\0")
+    return digest.hexdigest()
+
+
+def findings(unit: str, mark: Path) -> list[str]:
+    command = [TIDY, "-p", BUILD, "--quiet", unit]
+    run = subprocess.run(command, capture_output=True, text=True, check=False)
+    if run.returncode != 0:
+        return [run.stdout.strip() or f"{unit}: {run.stderr.strip()[-500:]}"]
+    mark.touch()
+    return []
+
+
+def check(files: list[str], again: bool) -> list[str]:
+    """Findings in the units that hold these files. `again`: also in those that have passed."""
+    build = ["scripts/build", "release", *GENERATED]
+    built = subprocess.run(build, capture_output=True, text=True, check=False)
+    if built.returncode != 0:
+        return [f"{' '.join(build)}: {(built.stdout + built.stderr).strip()[-1000:]}"]
+    entries = json.loads(Path(BUILD, "compile_commands.json").read_text())
+    commands = {os.path.relpath(entry["file"]): entry["command"] for entry in entries}
+    sources = {path for path in files if path.endswith(".cc") and "_fuzz" not in path}
+    units = [unit for unit in commands if os.path.exists(unit) and files_of(unit) & sources]
+    unchecked = sources.difference(*map(files_of, units))
+
+    marks = Path(output_of("scripts/cache", "tidy").strip())
+    tool = output_of(TIDY, "--version").split("Host CPU")[0]
+    mark_of = {unit: marks / fingerprint(unit, commands[unit], tool) for unit in units}
+    due = [unit for unit in units if again or not mark_of[unit].exists()]
+    due.sort(key=lambda unit: -len(files_of(unit)))  # so that no long one is left for the end
+    print(f"lint: clang-tidy: {len(due)} of {len(units)} units to check", flush=True)
+    jobs = int(os.environ.get("JOBS", os.cpu_count() or 2))
+    with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
+        found = list(pool.map(findings, due, [mark_of[unit] for unit in due]))
+    problems = [line for lines in found for line in lines]
+    return problems + [f"{path}: compiled by nothing, so not checked" for path in sorted(unchecked)]

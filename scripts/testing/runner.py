@@ -1,0 +1,186 @@
+"""Runs steps in lanes, and prints where the minutes went.
+
+The steps of one lane run one after the other, the lanes side by side. The first step that fails
+ends all others. What a step prints goes to a file, which is shown if the step fails.
+"""
+
+import os
+import re
+import signal
+import subprocess
+import time
+from dataclasses import dataclass, field
+from pathlib import Path
+
+LOGS = Path("build/logs")
+PROGRESS_SECONDS = 30
+ENDING_SECONDS = 15  # for a step that is told to end, so that it can stop its servers
+SHOWN_LINES = 400  # of a step that has failed
+
+
+@dataclass(frozen=True)
+class Lane:
+    name: str
+    nice: int  # a lane with a higher number gets the CPU that the others leave
+
+
+@dataclass(frozen=True)
+class Step:
+    name: str
+    lane: Lane
+    command: str  # for bash
+    needs: tuple[str, ...] = ()  # names of steps that must have passed
+    counts: str = ""  # what "N passed" in its output counts: "tests" or "simulated runs"
+
+
+@dataclass
+class Run:
+    """A step that has begun."""
+
+    step: Step
+    pid: int
+    log: Path
+    began: float = field(default_factory=time.monotonic)
+    seconds: float = 0
+    cpu_seconds: float = 0
+    exit_code: int | None = None
+
+    def lines(self) -> list[str]:
+        return self.log.read_text(errors="replace").replace("\r", "\n").splitlines()
+
+    def passed(self) -> int:
+        """The last "N passed" of its output."""
+        found = re.findall(r"(\d+) passed", "\n".join(self.lines()))
+        return int(found[-1]) if found else 0
+
+    def has_ended(self) -> bool:
+        if self.exit_code is None:
+            pid, status, usage = os.wait4(self.pid, os.WNOHANG)
+            if pid != 0:
+                self.exit_code = os.waitstatus_to_exitcode(status)
+                self.seconds = time.monotonic() - self.began
+                self.cpu_seconds = usage.ru_utime + usage.ru_stime
+        return self.exit_code is not None
+
+
+def with_needs(steps: list[Step], wanted: set[str]) -> list[Step]:
+    """The wanted steps and all that they need. A step needs only steps before it."""
+    names = set(wanted)
+    for step in reversed(steps):
+        if step.name in names:
+            names.update(step.needs)
+    unknown = names - {step.name for step in steps}
+    assert not unknown, unknown
+    return [step for step in steps if step.name in names]
+
+
+def clock(seconds: float) -> str:
+    return f"{int(seconds) // 60}:{int(seconds) % 60:02}"
+
+
+class Runner:
+    def __init__(self, steps: list[Step]) -> None:
+        self.waiting = list(steps)
+        self.running: list[Run] = []
+        self.ended: list[Run] = []
+        self.began = time.monotonic()
+        self.processes: list[subprocess.Popen[bytes]] = []  # or Python would wait for them itself
+
+    def run(self) -> int:
+        """The exit code."""
+        LOGS.mkdir(parents=True, exist_ok=True)
+        signal.signal(signal.SIGTERM, signal.default_int_handler)
+        signal.signal(signal.SIGHUP, signal.default_int_handler)
+        try:
+            failed = self.run_to_first_failure()
+        except KeyboardInterrupt:
+            self.say("interrupted")
+            return 130
+        finally:
+            self.end_all()
+        self.print_minutes()
+        if failed:
+            print(*failed.lines()[-SHOWN_LINES:], sep="\n")
+            print(f"\nFAILED: {failed.step.name}. All of its output is in {failed.log}. Repeat it:")
+            print(f"  {failed.step.command}")
+            return 1
+        self.print_counts()
+        return 0
+
+    def run_to_first_failure(self) -> Run | None:
+        shown = time.monotonic()
+        while self.waiting or self.running:
+            self.begin_what_is_ready()
+            time.sleep(0.1)
+            for run in [run for run in self.running if run.has_ended()]:
+                self.running.remove(run)
+                self.ended.append(run)
+                if not self.report(run):
+                    return run
+            if time.monotonic() - shown >= PROGRESS_SECONDS:
+                shown = time.monotonic()
+                for run in self.running:
+                    self.say(f"  {run.step.name}: {''.join(run.lines()[-1:])[-90:]}")
+        return None
+
+    def report(self, run: Run) -> bool:
+        """Whether it has passed. A step of tests that has run none has not."""
+        if run.exit_code != 0 or (run.step.counts and run.passed() == 0):
+            self.say(f"{run.step.name}: FAILED")
+            return False
+        for line in run.lines():
+            if line.startswith("SKIPPED"):
+                self.say(f"  {line}")
+        count = f"{run.passed()} passed" if run.step.counts else "done"
+        self.say(f"{run.step.name}: {count} in {clock(run.seconds)}")
+        return True
+
+    def begin_what_is_ready(self) -> None:
+        passed = {run.step.name for run in self.ended}
+        taken = {run.step.lane for run in self.running}
+        for step in list(self.waiting):
+            if step.lane not in taken and passed.issuperset(step.needs):
+                self.waiting.remove(step)
+                self.begin(step)
+            taken.add(step.lane)
+
+    def begin(self, step: Step) -> None:
+        self.say(f"{step.name} ...")
+        log = LOGS / (re.sub(r"\W+", "-", step.name.lower()) + ".log")
+        command = ["nice", "-n", str(step.lane.nice), "bash", "-eo", "pipefail", "-c", step.command]
+        # A process group of its own. With a session of its own, nice would count for nothing.
+        with log.open("wb") as out:
+            process = subprocess.Popen(
+                command, stdin=subprocess.DEVNULL, stdout=out, stderr=out, process_group=0
+            )
+        self.processes.append(process)
+        self.running.append(Run(step, process.pid, log))
+
+    def end_all(self) -> None:
+        for run in self.running:
+            os.killpg(run.pid, signal.SIGINT)
+        deadline = time.monotonic() + ENDING_SECONDS
+        for run in self.running:
+            while not run.has_ended() and time.monotonic() < deadline:
+                time.sleep(0.1)
+            try:
+                os.killpg(run.pid, signal.SIGKILL)
+            except ProcessLookupError:
+                pass  # all of it has ended
+
+    def say(self, text: str) -> None:
+        print(f"[{clock(time.monotonic() - self.began):>5}] {text}", flush=True)
+
+    def print_minutes(self) -> None:
+        row = "{:<44}{:>7}{:>7}{:>7}{:>8}".format
+        print("\n" + row("step (minutes:seconds)", "began", "took", "CPU", "passed"))
+        for run in sorted(self.ended, key=lambda run: run.began):
+            times = map(clock, [run.began - self.began, run.seconds, run.cpu_seconds])
+            print(row(run.step.name, *times, run.passed() if run.step.counts else ""))
+        cpu_seconds = sum(run.cpu_seconds for run in self.ended)
+        print(row("all", "", clock(time.monotonic() - self.began), clock(cpu_seconds), "") + "\n")
+
+    def print_counts(self) -> None:
+        for what in ["simulated runs", "tests"]:
+            if count := sum(run.passed() for run in self.ended if run.step.counts == what):
+                print(f"{count} {what} passed, 0 failed")

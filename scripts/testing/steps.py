@@ -1,0 +1,149 @@
+"""Every step of the tests, and the layers that they make; see docs/internals/testing.md."""
+
+import os
+
+from testing.runner import Lane, Step
+
+JOBS = int(os.environ.get("JOBS", os.cpu_count() or 2))
+
+# Tests with real processes mostly wait, but must not wait for the CPU. What calculates takes the
+# rest, and the sanitizers come last because they fail least often.
+PROCESSES = Lane("processes", nice=0)
+RELEASE = Lane("release build", nice=10)
+SANITIZERS = Lane("sanitizers", nice=19)
+
+BINARY = "build hamster"
+CLIENTS = "install clients"
+SIMULATOR = "build the simulator"
+ASAN_BINARIES = "build the simulator and fuzzers with ASan"
+TSAN_BINARIES = "build with TSan"
+
+# Fewer random cases than in the release build, where they cost a twentieth. The search for planted
+# bugs runs the same code as the other random cases, so it is left to that build.
+UNDER_ASAN = (
+    "GTEST_FILTER='-*/CorePlantedDeathTest.*' RC_PARAMS=max_success=25 LAYOUT_SEEDS=4 "
+    "APPLY_THOUSANDS=10 CRASH_STEP=5 STORM_SEEDS=25 RAFT_HUNDREDS=5 DRIVER_TENS=5 "
+    "ASAN_OPTIONS=malloc_context_size=6"
+)
+
+
+def setting(name: str, default: int) -> int:
+    return int(os.environ.get(name, default))
+
+
+def build(preset: str, targets: str = "all") -> str:
+    return f"scripts/build {preset} {targets}"
+
+
+def pytest(arguments: str) -> str:
+    return (
+        "build/venv/bin/pytest -q -rs -p no:cacheprovider -o tmp_path_retention_policy=failed "
+        f"--durations=15 -n {setting('E2E_JOBS', 4 * JOBS)} {arguments}"
+    )
+
+
+def processes(name: str, arguments: str) -> Step:
+    return Step(name, PROCESSES, pytest(arguments), (BINARY, CLIENTS), "tests")
+
+
+def simulation(name: str, arguments: str) -> Step:
+    command = f"build/release/hamster-sim {arguments} --jobs {JOBS}"
+    return Step(name, RELEASE, command, (SIMULATOR,), "simulated runs")
+
+
+def under_asan(name: str, arguments: str) -> Step:
+    command = f"build/asan/hamster-sim {arguments} --jobs {JOBS}"
+    return Step(name, SANITIZERS, command, (ASAN_BINARIES,), "simulated runs")
+
+
+SEEDS = setting("SEEDS", 300)
+CLUSTER_SEEDS = setting("CLUSTER_SEEDS", 100)
+ASAN_SEEDS = setting("ASAN_SEEDS", 25)
+ASAN_CLUSTER_SEEDS = setting("ASAN_CLUSTER_SEEDS", 5)
+
+BUILDS = [
+    Step(BINARY, RELEASE, build("release", "hamster")),
+    Step(CLIENTS, PROCESSES, "scripts/setup test"),
+]
+UNIT = [
+    Step("build the unit tests", RELEASE, build("release", "unit_tests")),
+    Step("unit tests", RELEASE, "scripts/unit-tests release", counts="tests"),
+]
+SIM = [
+    Step(SIMULATOR, RELEASE, build("release", "hamster-sim")),
+    simulation("seeds that once failed", "--corpus tests/simulation/corpus"),
+    simulation("cluster seeds that once failed", "--cluster --corpus tests/simulation/corpus"),
+    simulation("planted bugs", "--planted all"),
+    simulation("planted bugs of clusters", "--cluster --planted all --limit 10000"),
+    simulation("seeds", f"--seeds {SEEDS}"),
+    simulation("cluster seeds", f"--cluster --seeds {CLUSTER_SEEDS}"),
+]
+REAL = [
+    processes("real processes and clients", "-m 'not full and not tsan' tests/e2e tests/compat")
+]
+E2E = [processes("end to end", "-m 'not tsan' tests/e2e")]
+COMPAT = [processes("clients", "tests/compat")]
+ASAN = [
+    Step(ASAN_BINARIES, SANITIZERS, build("asan", "hamster-sim fuzzers")),
+    Step("corpus of the fuzzers", SANITIZERS, "scripts/fuzz 0", (ASAN_BINARIES,), "tests"),
+    under_asan("seeds under ASan", f"--seeds {ASAN_SEEDS}"),
+    under_asan("cluster seeds under ASan", f"--cluster --seeds {ASAN_CLUSTER_SEEDS}"),
+]
+
+SLOW_REAL = [processes("long tests and older releases", "-m full tests/e2e tests/compat")]
+SLOW_SIM = [
+    simulation("more seeds", f"--first {SEEDS + 1} --seeds {setting('MORE_SEEDS', 1700)}"),
+    simulation(
+        "more cluster seeds",
+        f"--cluster --first {CLUSTER_SEEDS + 1} --seeds {setting('MORE_CLUSTER_SEEDS', 5000)} "
+        f"--within {setting('CLUSTER_SECONDS', 240)}",
+    ),
+]
+TSAN = [
+    Step(TSAN_BINARIES, RELEASE, build("tsan", "hamster runtime_test")),
+    Step(
+        "threads under TSan",
+        RELEASE,
+        # Tests that fork do not go with TSan; they run in the other builds.
+        "GTEST_FILTER='-*Death*:*Dies*:*Aborts*:*Asserts*' scripts/unit-tests tsan runtime",
+        counts="tests",
+    ),
+    Step(
+        "a cluster under TSan",
+        PROCESSES,
+        "HAMSTER=$PWD/build/tsan/hamster " + pytest("-n 0 -m tsan tests/e2e"),
+        (TSAN_BINARIES,),
+        "tests",
+    ),
+]
+SLOW_ASAN = [
+    Step("build the unit tests with ASan", SANITIZERS, build("asan", "unit_tests")),
+    Step("unit tests under ASan", SANITIZERS, f"{UNDER_ASAN} scripts/unit-tests asan", (), "tests"),
+    under_asan("more seeds under ASan", f"--first {ASAN_SEEDS + 1} --seeds 75"),
+    under_asan(
+        "more cluster seeds under ASan", f"--cluster --first {ASAN_CLUSTER_SEEDS + 1} --seeds 20"
+    ),
+    Step(
+        "fuzzing",
+        SANITIZERS,
+        f"scripts/fuzz {setting('FUZZ_SECONDS', 4)}",
+        (ASAN_BINARIES,),
+        "tests",
+    ),
+]
+TIDY = [Step("clang-tidy on every unit", RELEASE, "scripts/lint --all")]
+
+# In the order in which they run, lane by lane.
+STEPS = BUILDS + UNIT + SIM + REAL + E2E + COMPAT + ASAN
+STEPS += SLOW_REAL + TSAN + SLOW_SIM + SLOW_ASAN + TIDY
+
+LAYERS = {
+    "gate": UNIT + SIM + REAL + ASAN,
+    "slow": SLOW_REAL + TSAN + SLOW_SIM + SLOW_ASAN + TIDY,
+    "unit": UNIT,
+    "sim": SIM + SLOW_SIM,
+    "e2e": E2E,
+    "compat": COMPAT,
+    "asan": ASAN + SLOW_ASAN,
+    "tsan": TSAN,
+}
