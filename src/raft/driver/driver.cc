@@ -21,7 +21,12 @@ constexpr runtime::Micros kLookAgain{10'000};
 constexpr runtime::Micros kBacklogGap{1'000};
 // Reading so much takes a newcomer longer than a snapshot of most states.
 constexpr std::uint64_t kLongLogBytes = 64ULL << 20;
-constexpr int kUnledElections = 4;  // so long others may find a leader among themselves
+
+// On a disk that is about to be full the log is no longer than this node needs it.
+bool has_room_for_others(runtime::Disk& disk, const CatchUpOptions& options) {
+    const auto space = disk.space();
+    return space && space->free_bytes >= options.keep_bytes / 2;
+}
 
 }  // namespace
 
@@ -35,8 +40,14 @@ Driver::Driver(runtime::World* world, DriverOptions options, std::unique_ptr<Log
       elections_(metrics->counter("hamster_raft_terms_led_total",
                                   "Terms in which this node led the metadata.")),
       is_leader_(metrics->gauge("hamster_raft_is_leader", "1 while this node leads the metadata.")),
+      cache_(options.cache_bytes),
+      messenger_(&world->clock, transport, log_.get(), &cache_, options.core.self,
+                 options.message_bytes),
       catch_up_(options.catch_up),
-      next_read_(runtime::Prng::split(options.core.seed, "reads").next()) {}
+      writers_(&catch_up_),
+      reads_(runtime::Prng::split(options.core.seed, "reads").next()),
+      fitness_(options.core.election_ticks),
+      changes_(options.on_change) {}
 
 Task<Result<void>> Driver::start(Applied applied) {
     HAMSTER_ASSERT(core_ == nullptr);
@@ -68,8 +79,8 @@ Task<Result<void>> Driver::start(Applied applied) {
                 restored.memberships.emplace_back(LogIndex{entry.index()}, std::move(*members));
             }
         }
-        cache({entry});
-        trim_cache();
+        cache_.append({entry});
+        cache_.trim(applied_);
         return {};
     };
     applied_ = applied.at.index;
@@ -77,11 +88,13 @@ Task<Result<void>> Driver::start(Applied applied) {
     auto read = co_await log_->read(behind, {log_->last_index().value + 1}, std::move(visit));
     CO_TRY(read);
     core_ = std::make_unique<Core>(options_.core, std::move(restored));
+    messenger_.begin(core_.get());
     runtime::spawn(world_->executor, gate_, "raft ticks", tick_loop());
     runtime::spawn(world_->executor, gate_, "raft writes", write_loop());
     // By the log: `recover` may have made this node the only voter.
-    is_distrusted_ = applied.is_distrusted && !core_->members().is_lone_voter(options_.core.self);
-    review_campaign();
+    const bool is_lone = core_->members().is_lone_voter(options_.core.self);
+    if (applied.is_distrusted && !is_lone) fitness_.distrust();
+    fitness_.tell(core_.get());
     core_->campaign_if_alone();
     pump();
     co_return Result<void>{};
@@ -91,12 +104,9 @@ Task<void> Driver::stop() {
     stopping_ = true;
     writes_done_.notify_all();
     write_queued_.notify_all();
-    let_in();
-    give_up_proposals({Code::kUnknownOutcome, "the node stops"});
-    for (auto& [id, read] : std::exchange(reads_, {})) {
-        read->outcome = fail(Code::kUnavailable, "the node stops");
-        read->done.set();
-    }
+    writers_.let_in(false);
+    proposals_.give_up({Code::kUnknownOutcome, "the node stops"});
+    reads_.give_up({Code::kUnavailable, "the node stops"});
     co_await gate_.close();
     co_await log_->stop();
 }
@@ -113,8 +123,12 @@ Task<void> Driver::tick_loop() {
             LOG_WARN("raft",
                      "another node is to lead: this one's disk is far slower than the others'");
         }
-        if (is_distrusted_) tick_distrusted();
-        expire_reads();
+        if (fitness_.is_distrusted() && core_->role() == Role::kLeader) {
+            hand_over({});
+        } else if (fitness_.is_distrusted()) {
+            fitness_.tick(core_.get());
+        }
+        reads_.tick(read_patience(options_.core));
         pump();
     }
 }
@@ -126,19 +140,7 @@ void Driver::review_followers() {
     } else {
         catch_up_.clear();
     }
-    let_in();
-}
-
-// Who does not lead any more lets all of them in: they are told when they propose.
-void Driver::let_in() {
-    const bool leads = !failed_ && !stopping_ && core_ != nullptr && core_->role() == Role::kLeader;
-    while (!entrants_.empty() && (!leads || catch_up_.may_add())) {
-        Entrant* const first = entrants_.front();
-        entrants_.pop_front();
-        entrants_bytes_ -= first->bytes;
-        catch_up_.add(first->bytes);
-        first->done.set();
-    }
+    writers_.let_in(core_->role() == Role::kLeader);
 }
 
 // ---- to the disk ----------------------------------------------------------------------------
@@ -149,24 +151,16 @@ Task<void> Driver::write_loop() {
             co_await write_queued_.wait();
             continue;
         }
-        Write write = std::move(writes_.front());
-        writes_.pop_front();
-        // What queued behind it goes along, as far as nothing is cut in between: one sync for all.
-        while (!writes_.empty() && !writes_.front().vote && !writes_.front().truncate_from) {
-            Write& next = writes_.front();
-            std::ranges::move(next.append, std::back_inserter(write.append));
-            write.id = next.id;
-            writes_.pop_front();
-        }
+        Write write = writes_.pop();
         writing_ = true;
         auto done = co_await perform(&write);
         writing_ = false;
         writes_done_.notify_all();
         if (!done) {
-            fail_with(done.error());
+            give_up(done.error());
             break;
         }
-        note_chains(write.append);
+        cache_.note_chains(write.append);
         if (write.vote) core_->vote_persisted(*write.vote);
         if (write.id != 0) core_->persisted(write.id);
         pump();
@@ -189,7 +183,7 @@ Task<Result<void>> Driver::perform(Write* write) {
         if (!done && done.error().code == Code::kNoSpace && !stopping_) {
             if (give_way(write)) done = Result<void>{};
         }
-        if (done && std::exchange(disk_is_full_, false)) review_campaign();
+        if (done) fitness_.note_written(core_.get());
         if (done || done.error().code != Code::kNoSpace || stopping_) co_return done;
         LOG_WARN("raft", "the log waits for space: {}", done.error().context);
         co_await world_->clock.sleep(kFullDiskRetry);
@@ -199,66 +193,41 @@ Task<Result<void>> Driver::perform(Write* write) {
 // The disk does not take this write. A lone voter takes back what it cannot keep; true when nothing
 // of the write is left then. Any other leader makes room for one that has space.
 bool Driver::give_way(Write* write) {
-    disk_is_full_ = true;
+    fitness_.note_full_disk();
     writes_done_.notify_all();  // an installation does not wait for it
     const bool leads = core_->role() == Role::kLeader;
     if (const auto from = leads ? core_->take_back(log_->last_index()) : std::nullopt) {
-        take_back(*from, write);
+        drop_entries_from(*from, write);
+        writes_.drop_from(*from);
+        cache_.drop_from(*from);
+        proposals_.give_up({Code::kNoSpace, "the disk of the metadata's log is full"}, *from);
         return !write->vote && !write->truncate_from &&
                (write->append.empty() || write->append.back().index() <= log_->last_index().value);
     }
     core_->step_down();
-    review_campaign();
+    fitness_.tell(core_.get());
     pump();
     return false;
 }
 
-void Driver::review_campaign() {
-    const bool is_needed = ticks_unled_ > kUnledElections * options_.core.election_ticks;
-    core_->set_may_campaign(!disk_is_full_ && (!is_distrusted_ || is_needed));
-}
-
-void Driver::tick_distrusted() {
-    if (core_->role() == Role::kLeader) {
-        hand_over({});
-        return;
-    }
-    ticks_unled_ = core_->leader().is_zero() ? ticks_unled_ + 1 : 0;
-    review_campaign();
-}
-
 void Driver::distrust_state() {
-    if (failed_ || stopping_ || core_ == nullptr || is_distrusted_) return;
-    is_distrusted_ = true;
+    if (failed_ || stopping_ || core_ == nullptr || fitness_.is_distrusted()) return;
+    fitness_.distrust();
     core_->step_down();
-    review_campaign();
+    fitness_.tell(core_.get());
     pump();
 }
 
-void Driver::take_back(LogIndex from, Write* write) {
-    const auto goes = [from](const Entry& entry) { return entry.index() >= from.value; };
-    std::erase_if(write->append, goes);
-    for (Write& queued : writes_) std::erase_if(queued.append, goes);
-    std::erase_if(writes_, [](const Write& queued) {
-        return queued.append.empty() && !queued.vote && !queued.truncate_from;
-    });
-    uncache_from(from);
-    give_up_proposals({Code::kNoSpace, "the disk of the metadata's log is full"}, from);
-}
-
-void Driver::fail_with(const Error& error) {
+void Driver::give_up(const Error& error) {
     if (failed_ || stopping_) return;
     failed_ = error;
     is_leader_.set(0);
     if (core_ != nullptr) core_->step_down();
     LOG_ERROR("raft", "this node takes no part until the next start: {}", error.context);
-    give_up_proposals({Code::kUnknownOutcome, "the node failed: " + error.context});
-    for (auto& [id, read] : std::exchange(reads_, {})) {
-        read->outcome = fail(Code::kUnavailable, "the node failed: " + error.context);
-        read->done.set();
-    }
-    let_in();
-    announce();
+    proposals_.give_up({Code::kUnknownOutcome, "the node failed: " + error.context});
+    reads_.give_up({Code::kUnavailable, "the node failed: " + error.context});
+    writers_.let_in(false);
+    if (core_ != nullptr) changes_.look_at(*core_);
 }
 
 // ---- what the core wants --------------------------------------------------------------------
@@ -270,71 +239,26 @@ void Driver::pump() {
         // A load from the cache is answered at once, and may make room for the next one.
         again = !output.sends.empty();
         enqueue(output);
-        for (proto::RaftMessage& message : output.messages) post(std::move(message));
+        for (proto::RaftMessage& message : output.messages) messenger_.post(std::move(message));
         for (Send& send : output.sends) {
-            if (send.first > send.last || last_in_message(send) == send.last) {
-                send_from_cache(std::move(send));
+            if (messenger_.fits_at_once(send)) {
+                messenger_.send_from_cache(std::move(send));
             } else {
                 runtime::spawn(world_->executor, gate_, "raft load", send_backlog(std::move(send)));
             }
         }
         for (const NodeId& to : output.snapshots) transport_->send_snapshot(to);
-        for (const Read& read : output.reads) note_read(read);
+        for (const Read& read : output.reads) reads_.note(read);
     }
     apply_committed();
     const bool leads = core_->role() == Role::kLeader;
     if (leads && led_term_ != core_->term()) elections_.add();
     if (!leads || led_term_ != core_->term()) {
-        give_up_proposals({Code::kUnknownOutcome, "the leader changed"});
+        proposals_.give_up({Code::kUnknownOutcome, "the leader changed"});
     }
     led_term_ = leads ? core_->term() : Term{};
     is_leader_.set(leads && !failed_ ? 1 : 0);
-    announce();
-}
-
-// Tells of a change of who leads or takes part.
-void Driver::announce() {
-    if (core_ == nullptr || !options_.on_change) return;
-    // After every message: the members are copied only when something has changed.
-    const auto& [role, term, leader, members] = announced_;
-    if (role == core_->role() && term == core_->term() && leader == core_->leader() &&
-        members == core_->members()) {
-        return;
-    }
-    announced_ = {core_->role(), core_->term(), core_->leader(), core_->members()};
-    options_.on_change();
-}
-
-void Driver::post(proto::RaftMessage message) {
-    if (message.has_append()) message.set_clock_ms(cluster_time_ms());
-    if (message.has_append_reply()) message.set_clock_ms(world_->clock.unix_ms());
-    transport_->send(std::move(message));
-}
-
-void Driver::note_clock(const proto::RaftMessage& message) {
-    const auto from = NodeId::from_bytes(message.from());
-    if (!from || message.term() != core_->term().value) return;
-    const runtime::Time now = world_->clock.now();
-    if (message.has_append() && *from == core_->leader()) {
-        clock_.heard_leader(message.clock_ms(), now);
-    } else if (message.has_append_reply() && core_->progress().contains(*from)) {
-        clock_.heard_follower(core_->term(), *from, message.clock_ms(), now);
-    }
-}
-
-ClusterClock::Asked Driver::clock_now() {
-    return {world_->clock.now(), world_->clock.unix_ms(), options_.core.self,
-            core_ == nullptr ? Term{} : core_->term()};
-}
-
-std::uint64_t Driver::cluster_time_ms() {
-    const bool leads = core_ != nullptr && core_->role() == Role::kLeader;
-    return leads ? clock_.leading(clock_now(), core_->members()) : clock_.following(clock_now());
-}
-
-bool Driver::knows_cluster_time() {
-    if (core_ == nullptr) return false;
-    return clock_.is_known(clock_now(), core_->members(), core_->role() == Role::kLeader);
+    changes_.look_at(*core_);
 }
 
 bool Driver::is_alone() const {
@@ -344,118 +268,34 @@ bool Driver::is_alone() const {
 
 void Driver::enqueue(Output& output) {
     if (!output.vote && output.write == 0) return;
-    if (output.truncate_from) uncache_from(*output.truncate_from);
-    cache(output.append);
-    writes_.push_back({output.vote, output.truncate_from, std::move(output.append), output.write});
+    if (output.truncate_from) cache_.drop_from(*output.truncate_from);
+    cache_.append(output.append);
+    writes_.push({output.vote, output.truncate_from, std::move(output.append), output.write});
     write_queued_.notify_all();
-}
-
-void Driver::cache(const std::vector<Entry>& entries) {
-    for (const Entry& entry : entries) {
-        HAMSTER_ASSERT(cache_.empty() || cache_.back().index() + 1 == entry.index(), entry.index());
-        cache_.push_back(entry);
-        cache_bytes_ += cost_of(entry);
-    }
-}
-
-// The log has given these entries their chains; what is applied has them.
-void Driver::note_chains(const std::vector<Entry>& written) {
-    for (const Entry& entry : written) {
-        if (!is_cached(LogIndex{entry.index()})) continue;
-        Entry& cached = cache_[entry.index() - cache_.front().index()];
-        if (cached.term() == entry.term()) cached.set_chain(entry.chain());
-    }
-}
-
-void Driver::uncache_from(LogIndex index) {
-    while (!cache_.empty() && cache_.back().index() >= index.value) {
-        cache_bytes_ -= cost_of(cache_.back());
-        cache_.pop_back();
-    }
-}
-
-// What is not applied yet stays; it will be asked for at once.
-void Driver::trim_cache() {
-    while (cache_bytes_ > options_.cache_bytes && cache_.front().index() <= applied_.value) {
-        cache_bytes_ -= cost_of(cache_.front());
-        cache_.pop_front();
-    }
-}
-
-bool Driver::is_cached(LogIndex index) const {
-    return !cache_.empty() && cache_.front().index() <= index.value &&
-           index.value <= cache_.back().index();
-}
-
-// As far as one message takes the entries from the cache. Before `send.first`: it has none.
-LogIndex Driver::last_in_message(const Send& send) const {
-    std::uint64_t bytes = 0;
-    LogIndex at = send.first;
-    for (; at <= send.last && is_cached(at); ++at.value) {
-        bytes += cost_of(cache_[at.value - cache_.front().index()]);
-        if (at > send.first && bytes > options_.message_bytes) break;
-    }
-    return LogIndex{at.value - 1};
-}
-
-void Driver::send_from_cache(Send send) {
-    const LogIndex last = last_in_message(send);
-    for (LogIndex at = send.first; at <= last; ++at.value) {
-        *send.message.mutable_append()->add_entries() = cache_[at.value - cache_.front().index()];
-    }
-    finish_send(std::move(send), last);
 }
 
 // One message at a time, with the loop's other work in between: a whole window would keep all
 // requests waiting.
 Task<void> Driver::send_backlog(Send send) {
-    if (is_cached(send.first)) co_await world_->clock.sleep(kBacklogGap);
+    if (cache_.has(send.first)) co_await world_->clock.sleep(kBacklogGap);
     if (stopping_ || failed_ || core_->term().value != send.message.term()) co_return;
-    if (is_cached(send.first)) {
-        send_from_cache(std::move(send));
+    if (cache_.has(send.first)) {
+        messenger_.send_from_cache(std::move(send));
     } else {
-        co_await send_from_disk(std::move(send));
+        const Result<LogIndex> loaded = co_await messenger_.load(&send);
+        if (stopping_ || failed_) co_return;
+        if (!loaded) LOG_WARN("raft", "entries for a follower: {}", loaded.error().context);
+        const LogIndex last = loaded.value_or(LogIndex{send.first.value - 1});
+        messenger_.finish(std::move(send), last);
     }
     pump();
-}
-
-// The entries may be cut off or replaced while they are read: then the term has changed as well.
-Task<void> Driver::send_from_disk(Send send) {
-    std::uint64_t bytes = 0;
-    LogIndex last{send.first.value - 1};
-    bool is_full = false;
-    auto visit = [&](const Entry& entry) -> Result<void> {
-        bytes += cost_of(entry);
-        is_full = entry.index() > send.first.value && bytes > options_.message_bytes;
-        if (is_full) return fail(Code::kTooLarge, "enough");
-        *send.message.mutable_append()->add_entries() = entry;
-        last = LogIndex{entry.index()};
-        return {};
-    };
-    const LogIndex to{std::min(send.last, log_->last_index()).value + 1};
-    auto read = co_await log_->read(send.first, to, visit);
-    if (stopping_ || failed_) co_return;
-    if (!read && !is_full) {
-        LOG_WARN("raft", "entries for a follower: {}", read.error().context);
-        send.message.mutable_append()->clear_entries();
-        last = LogIndex{send.first.value - 1};
-    }
-    finish_send(std::move(send), last);
-}
-
-void Driver::finish_send(Send send, LogIndex last) {
-    const auto to = NodeId::from_bytes(send.message.to());
-    const Term term{send.message.term()};
-    HAMSTER_ASSERT(to.has_value());
-    if (core_->term() != term) return;
-    post(std::move(send.message));
-    core_->sent(*to, term, last);
 }
 
 void Driver::receive(const proto::RaftMessage& message) {
     if (failed_ || stopping_ || installing_ || core_ == nullptr) return;
     // What is not applied stays in memory. The leader keeps the rest until the new state is here.
-    const bool is_full = is_distrusted_ && cache_bytes_ > kMostWaiting * options_.cache_bytes;
+    const bool is_full =
+        fitness_.is_distrusted() && cache_.bytes() > kMostWaiting * options_.cache_bytes;
     if (is_full && message.append().entries_size() > 0) {
         proto::RaftMessage heartbeat = message;
         heartbeat.mutable_append()->clear_entries();
@@ -464,14 +304,14 @@ void Driver::receive(const proto::RaftMessage& message) {
         core_->receive(message);
     }
     if (const auto& index = core_->parted_at()) {
-        fail_with({Code::kCorrupt,
-                   fmt::format("the leader has another entry {} than was committed here: `recover` "
-                               "went on without what this node knows. Stop it, and run `hamster "
-                               "recover -rejoin`: its shards stay",
-                               index->value)});
+        give_up({Code::kCorrupt,
+                 fmt::format("the leader has another entry {} than was committed here: `recover` "
+                             "went on without what this node knows. Stop it, and run `hamster "
+                             "recover -rejoin`: its shards stay",
+                             index->value)});
         return;
     }
-    note_clock(message);
+    messenger_.note_clock(message);
     pump();
 }
 
@@ -497,7 +337,8 @@ Task<Result<void>> Driver::flushed(Tail at, std::optional<Tail> keep) {
     const Tail floor = is_kept ? *keep : at;
     // What a follower has last stays too: the next entries are sent as those behind it.
     const auto needed = catch_up_.needed();
-    const bool is_needed = needed && *needed < floor.index && has_room_for_others();
+    const bool is_needed =
+        needed && *needed < floor.index && has_room_for_others(world_->disk, options_.catch_up);
     if (floor.index.value > 0) {
         auto dropping = is_needed ? log_->drop_before(*needed) : log_->drop_up_to(floor);
         auto dropped = co_await std::move(dropping);
@@ -514,22 +355,16 @@ Task<Result<void>> Driver::flushed(Tail at, std::optional<Tail> keep) {
     co_return Result<void>{};
 }
 
-// On a disk that is about to be full the log is no longer than this node needs it.
-bool Driver::has_room_for_others() const {
-    const auto space = world_->disk.space();
-    return space && space->free_bytes >= options_.catch_up.keep_bytes / 2;
-}
-
 Task<Result<bool>> Driver::install(Tail at, Members members) {
     if (failed_ || stopping_ || installing_) {
         co_return fail(Code::kUnavailable, "the metadata is not ready for a snapshot");
     }
     const Position position{at.index, at.term};
     if (!core_->needs_install(position)) {
-        const bool was_distrusted = is_distrusted_;  // else the caller may have no rows
+        const bool was_distrusted = fitness_.is_distrusted();  // else the caller may have no rows
         core_->install(position, members);
         pump();
-        if (!is_distrusted_) co_return false;
+        if (!fitness_.is_distrusted()) co_return false;
         if (!was_distrusted) co_return fail(Code::kUnavailable, "the state was given up just now");
         auto replaced = co_await replace_state(at);
         co_return replaced;
@@ -541,7 +376,7 @@ Task<Result<bool>> Driver::install(Tail at, Members members) {
     installing_ = false;
     gate_.leave();
     if (!done) {
-        if (done.error().code != Code::kNoSpace) fail_with(done.error());
+        if (done.error().code != Code::kNoSpace) give_up(done.error());
         pump();
         co_return std::unexpected(std::move(done).error());
     }
@@ -564,39 +399,33 @@ Task<Result<bool>> Driver::replace_state(Tail at) {
     installing_ = false;
     gate_.leave();
     if (!placed) {
-        if (placed.error().code != Code::kNoSpace) fail_with(placed.error());
+        if (placed.error().code != Code::kNoSpace) give_up(placed.error());
         pump();
         co_return std::unexpected(std::move(placed).error());
     }
     applied_ = at.index;
-    trust_state();
-    trim_cache();
+    fitness_.trust(core_.get());
+    cache_.trim(applied_);
     pump();
     co_return true;
 }
 
-void Driver::trust_state() {
-    ticks_unled_ = 0;
-    if (std::exchange(is_distrusted_, false)) review_campaign();
-}
-
 // kNoSpace: nothing was replaced.
 Task<Result<void>> Driver::replace(Tail at, Members members) {
-    while ((writing_ || !writes_.empty()) && !failed_ && !stopping_ && !disk_is_full_) {
+    while ((writing_ || !writes_.empty()) && !failed_ && !stopping_ && !fitness_.is_disk_full()) {
         co_await writes_done_.wait();
     }
-    if (disk_is_full_) co_return fail(Code::kNoSpace, "the log waits for space");
+    if (fitness_.is_disk_full()) co_return fail(Code::kNoSpace, "the log waits for space");
     if (failed_ || stopping_) co_return fail(Code::kUnavailable, "the node stops");
     // First the state, then the log: a state ahead of its log is known for what it is.
     auto placed = co_await machine_->install();
     CO_TRY(placed);
-    trust_state();  // at once: a doubt from here on is of the new state, and stands
+    fitness_.trust(core_.get());  // at once: a doubt from here on is of the new state, and stands
     auto emptied = co_await empty_log(at);
     CO_TRY(emptied);
     const bool replaced = core_->install({at.index, at.term}, members);
     HAMSTER_ASSERT(replaced, at.index.value);
     cache_.clear();
-    cache_bytes_ = 0;
     applied_ = at.index;
     co_return Result<void>{};
 }

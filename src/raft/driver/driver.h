@@ -3,38 +3,27 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <set>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/metrics.h"
 #include "raft/core.h"
 #include "raft/driver/catch_up.h"
-#include "raft/driver/cluster_clock.h"
+#include "raft/driver/change_watch.h"
+#include "raft/driver/entry_cache.h"
+#include "raft/driver/fitness.h"
+#include "raft/driver/messenger.h"
+#include "raft/driver/waiters.h"
+#include "raft/driver/write_queue.h"
 #include "raft/log.h"
 #include "runtime/sync.h"
 #include "runtime/world.h"
 
 namespace hamster::raft {
-
-// Where messages go. They may get lost; none of these calls waits.
-class Transport {
-  public:
-    virtual ~Transport() = default;
-    virtual void send(proto::RaftMessage message) = 0;
-    // Begins to stream the state to a follower whose entries are gone from the log, says up to
-    // where with Driver::snapshot_began(), and reports with Driver::snapshot_sent(). At most one at
-    // a time for each follower.
-    virtual void send_snapshot(const NodeId& to) = 0;
-    // Whether another node is likely to get what is sent. Only for what people are told.
-    [[nodiscard]] virtual bool reaches(const NodeId& node) const = 0;
-};
 
 class StateMachine {
   public:
@@ -63,6 +52,11 @@ struct DriverOptions {
     std::function<void()> on_change;
 };
 
+// Ticks that a read waits for its confirmation.
+inline std::uint64_t read_patience(const Options& core) {
+    return static_cast<std::uint64_t>(2 * core.election_ticks);
+}
+
 // What the state machine has durably, and the membership then. A newcomer has neither: it waits for
 // somebody who knows it.
 struct Applied {
@@ -73,9 +67,6 @@ struct Applied {
     // As Driver::distrust_state() says; not of a lone voter.
     bool is_distrusted = false;
 };
-
-// What wait_for_followers() says when it refuses a writer. He should ask again, but not at once.
-inline constexpr std::string_view kWritersWait = "writers wait until a node has caught up";
 
 class Driver {
   public:
@@ -133,19 +124,19 @@ class Driver {
 
     // ms since 1970: the median of the voters' clocks while this node leads, otherwise what the
     // leader says. Not monotonic; cluster_clock.h.
-    [[nodiscard]] std::uint64_t cluster_time_ms();
+    [[nodiscard]] std::uint64_t cluster_time_ms() { return messenger_.cluster_time_ms(); }
     // False: cluster_time_ms() may be no better than this node's own clock. True whenever a leader
     // has committed in its term.
-    [[nodiscard]] bool knows_cluster_time();
+    [[nodiscard]] bool knows_cluster_time() { return messenger_.knows_cluster_time(); }
     // Leads as the only voter, and all that was ever acknowledged is applied: a read needs no
     // barrier.
     [[nodiscard]] bool is_alone() const;
 
     // For people, while core() knows no leader: what is in the way, as far as this node can tell.
-    [[nodiscard]] std::string why_no_leader() const;
+    [[nodiscard]] std::string why_no_leader() const { return messenger_.why_no_leader(); }
 
     // A write waits for space: a snapshot would be refused, and need not be sent.
-    [[nodiscard]] bool waits_for_space() const { return disk_is_full_; }
+    [[nodiscard]] bool waits_for_space() const { return fitness_.is_disk_full(); }
 
     // From here on there is a core().
     [[nodiscard]] bool has_begun() const { return core_ != nullptr; }
@@ -155,92 +146,30 @@ class Driver {
     // put another one in its place. It votes, and its log goes on. It leads only when nobody else
     // does for long, since it may have the longest log: then it takes no proposals and hands over.
     void distrust_state();
-    [[nodiscard]] bool is_state_distrusted() const { return is_distrusted_; }
-    // The state machine cannot go on: this node takes no part until the next start.
-    void give_up(const Error& error) { fail_with(error); }
+    [[nodiscard]] bool is_state_distrusted() const { return fitness_.is_distrusted(); }
+    // Something has failed for good: this node takes no part until the next start.
+    void give_up(const Error& error);
     // Why this node takes no part any more.
     [[nodiscard]] const std::optional<Error>& failure() const { return failed_; }
 
   private:
-    // What on_change tells of.
-    struct Standing {
-        Role role = Role::kFollower;
-        Term term;
-        NodeId leader;
-        Members members;
-        bool operator==(const Standing&) const = default;
-    };
-    struct Write {
-        std::optional<Vote> vote;
-        std::optional<LogIndex> truncate_from;
-        std::vector<proto::Entry> append;
-        std::uint64_t id = 0;
-    };
-    // Somebody who waits; lives in his frame.
-    struct Waiter {
-        Term term;  // proposals: of the entry
-        std::optional<Result<void>> outcome;
-        runtime::Event done;
-    };
-    struct ReadWaiter {
-        std::optional<LogIndex> index;  // once confirmed
-        std::uint64_t ticks = 0;        // since it was asked
-        std::optional<Result<void>> outcome;
-        runtime::Event done;
-    };
-
-    struct Entrant {
-        std::uint64_t bytes = 0;
-        runtime::Event done;
-    };
-
     void review_followers();
-    void let_in();
-    [[nodiscard]] bool has_room_for_others() const;
     runtime::Task<Result<void>> replace(Tail at, Members members);
     runtime::Task<Result<bool>> replace_state(Tail at);
-    void review_campaign();
-    void tick_distrusted();
-    void trust_state();
     runtime::Task<Result<void>> empty_log(Tail at);
     runtime::Task<void> tick_loop();
     runtime::Task<void> write_loop();
     runtime::Task<Result<void>> perform(Write* write);
     bool give_way(Write* write);
-    void take_back(LogIndex from, Write* write);
     runtime::Task<Result<Tail>> wait_for(Position at);
-    // What an entry takes in memory and in a message, about.
-    static std::uint64_t cost_of(const proto::Entry& entry) {
-        return entry.payload().size() + sizeof(proto::Entry);
-    }
 
     // Takes what the core wants done and does what needs no waiting.
     void pump();
     void enqueue(Output& output);
-    void post(proto::RaftMessage message);
-    void announce();
-    void note_clock(const proto::RaftMessage& message);
-    [[nodiscard]] ClusterClock::Asked clock_now();
-    void cache(const std::vector<proto::Entry>& entries);
-    void note_chains(const std::vector<proto::Entry>& written);
-    void uncache_from(LogIndex index);
-    void trim_cache();
-    [[nodiscard]] LogIndex last_in_message(const Send& send) const;
-    void send_from_cache(Send send);
     runtime::Task<void> send_backlog(Send send);
-    runtime::Task<void> send_from_disk(Send send);
-    [[nodiscard]] bool is_cached(LogIndex index) const;
-    void finish_send(Send send, LogIndex last);
     void apply_committed();
     [[nodiscard]] bool is_to_be_told(LogIndex index) const;
     runtime::Task<void> tell_commit(LogIndex index);
-    void answer_applied(const std::vector<proto::Entry>& entries);
-    void answer_reads();
-    void note_read(const Read& read);
-    void expire_reads();
-    // Those that stand at `from` or behind it.
-    void give_up_proposals(const Error& error, LogIndex from = {});
-    void fail_with(const Error& error);
 
     runtime::World* world_;
     DriverOptions options_;
@@ -252,31 +181,24 @@ class Driver {
 
     std::unique_ptr<Core> core_;
     LogIndex applied_;
-    LogIndex told_;                   // tell_commit() is done up to here
-    Term led_term_;                   // proposals under way are of this term
-    std::deque<proto::Entry> cache_;  // contiguous, ending with the core's last entry
-    std::uint64_t cache_bytes_ = 0;
-    std::deque<Write> writes_;
+    LogIndex told_;  // tell_commit() is done up to here
+    Term led_term_;  // proposals under way are of this term
+    EntryCache cache_;
+    Messenger messenger_;
+    WriteQueue writes_;
     runtime::Signal write_queued_;
     CatchUp catch_up_;
-    std::deque<Entrant*> entrants_;  // who waits to propose; lives in his frame
-    std::uint64_t entrants_bytes_ = 0;
-    std::map<LogIndex, Waiter*> proposals_;
-    std::map<std::uint64_t, ReadWaiter*> reads_;
-    // Begins anywhere: an answer to an earlier life of this node, which may come late, must not
-    // confirm a read of this one.
-    std::uint64_t next_read_;
+    WriterQueue writers_;
+    Proposals proposals_;
+    ReadBarriers reads_;
+    Fitness fitness_;
+    ChangeWatch changes_;
     std::optional<Error> failed_;
     bool is_ending_ = false;  // install() does not wait for space any more
     bool stopping_ = false;
     bool writing_ = false;
-    bool is_telling_ = false;    // tell_commit() runs
-    bool disk_is_full_ = false;  // a write waits for space
-    bool is_distrusted_ = false;
-    int ticks_unled_ = 0;  // while distrusted
-    NodeId heir_;          // the last one that hand_over() tried
-    Standing announced_;
-    ClusterClock clock_;
+    bool is_telling_ = false;  // tell_commit() runs
+    NodeId heir_;              // the last one that hand_over() tried
     bool installing_ = false;  // deaf and dumb meanwhile
     runtime::Signal writes_done_;
     runtime::Gate gate_;

@@ -1,0 +1,125 @@
+#include "raft/driver/waiters.h"
+
+#include <string>
+#include <utility>
+
+#include "base/assert.h"
+
+namespace hamster::raft {
+
+using proto::Entry;
+using runtime::Task;
+
+void Proposals::add(LogIndex index, Waiter* waiter) {
+    const bool is_first = waiters_.emplace(index, waiter).second;
+    HAMSTER_ASSERT(is_first, index.value);
+}
+
+bool Proposals::is_awaited(const Entry& entry) const {
+    const auto found = waiters_.find(LogIndex{entry.index()});
+    return found != waiters_.end() && found->second->term.value == entry.term();
+}
+
+void Proposals::answer(const std::vector<Entry>& applied) {
+    for (const Entry& entry : applied) {
+        const auto found = waiters_.find(LogIndex{entry.index()});
+        if (found == waiters_.end()) continue;
+        Waiter* const waiter = found->second;
+        waiters_.erase(found);
+        const bool is_own = waiter->term.value == entry.term();
+        waiter->outcome =
+            is_own ? Result<void>{} : fail(Code::kUnknownOutcome, "another entry took its place");
+        waiter->done.set();
+    }
+}
+
+void Proposals::give_up(const Error& error, LogIndex from) {
+    while (!waiters_.empty() && waiters_.rbegin()->first >= from) {
+        Waiter* const waiter = waiters_.rbegin()->second;
+        waiters_.erase(std::prev(waiters_.end()));
+        waiter->outcome = std::unexpected(error);
+        waiter->done.set();
+    }
+}
+
+Error ReadBarriers::not_confirmed() {
+    return {Code::kUnavailable, "no leader could confirm the read"};
+}
+
+std::uint64_t ReadBarriers::add(Waiter* waiter) {
+    waiters_.emplace(next_id_, waiter);
+    return next_id_++;
+}
+
+void ReadBarriers::note(const Read& read) {
+    const auto found = waiters_.find(read.id);
+    if (found == waiters_.end()) return;  // given up, or a message came twice
+    if (read.confirmed) {
+        found->second->index = read.index;
+        return;
+    }
+    Waiter* const waiter = found->second;
+    waiters_.erase(found);
+    waiter->outcome = std::unexpected(not_confirmed());
+    waiter->done.set();
+}
+
+void ReadBarriers::answer(LogIndex applied) {
+    for (auto it = waiters_.begin(); it != waiters_.end();) {
+        Waiter* const waiter = it->second;
+        if (!waiter->index || *waiter->index > applied) {
+            ++it;
+            continue;
+        }
+        it = waiters_.erase(it);
+        waiter->outcome = Result<void>{};
+        waiter->done.set();
+    }
+}
+
+void ReadBarriers::tick(std::uint64_t most_ticks) {
+    for (auto it = waiters_.begin(); it != waiters_.end();) {
+        Waiter* const waiter = it->second;
+        if (++waiter->ticks <= most_ticks) {
+            ++it;
+            continue;
+        }
+        it = waiters_.erase(it);
+        waiter->outcome = std::unexpected(not_confirmed());
+        waiter->done.set();
+    }
+}
+
+void ReadBarriers::give_up(const Error& error) {
+    for (auto& [id, waiter] : std::exchange(waiters_, {})) {
+        waiter->outcome = std::unexpected(error);
+        waiter->done.set();
+    }
+}
+
+Task<Result<void>> WriterQueue::wait_for_turn(std::uint64_t bytes) {
+    if (!catch_up_->may_wait(bytes_)) {
+        co_return fail(Code::kUnavailable, std::string(kWritersWait));
+    }
+    if (waiters_.empty() && catch_up_->may_add()) {
+        catch_up_->add(bytes);
+        co_return Result<void>{};
+    }
+    Waiter mine{bytes, {}};
+    waiters_.push_back(&mine);
+    bytes_ += bytes;
+    co_await mine.done.wait();
+    co_return Result<void>{};
+}
+
+void WriterQueue::let_in(bool leads) {
+    while (!waiters_.empty() && (!leads || catch_up_->may_add())) {
+        Waiter* const first = waiters_.front();
+        waiters_.pop_front();
+        bytes_ -= first->bytes;
+        catch_up_->add(first->bytes);
+        first->done.set();
+    }
+}
+
+}  // namespace hamster::raft
