@@ -6,6 +6,7 @@ hamster_room(cluster
         membership/duplicate_nodes.cc membership/epoch.cc membership/homecoming.cc membership/join.cc
         membership/join_server.cc membership/keeper.cc membership/keeper_return.cc membership/keeper_verbs.cc
         membership/labels.cc membership/level_keeper.cc membership/level_policy.cc membership/mixup_keeper.cc
+        membership/removal.cc
         membership/spread.cc membership/state_keeper.cc membership/state_policy.cc membership/survey.cc
         membership/topology.cc membership/voter_policy.cc membership/wrong_cluster.cc
         transport/links.cc transport/port.cc transport/roster.cc transport/sightings.cc

@@ -52,6 +52,8 @@ Keeper::Keeper(runtime::World* control, meta::Replica* replica, Links* links, co
       self_id_(NodeId::from_bytes(self_.node_id()).value_or(NodeId{})),
       host_(std::move(host)),
       layout_(control, replica, [this] { return facts(); }),
+      removal_(control, replica, roster, &layout_, self_id_,
+               [this](NodeId node) { return answers_somebody(node); }),
       level_(replica, links, roster, self_id_, &host_),
       states_(replica, roster),
       mixups_(roster, self_id_, new_process_id(control), host_.root_marks) {
@@ -80,6 +82,7 @@ void Keeper::start() {
 
 Task<void> Keeper::stop() {
     stopping_ = true;
+    removal_.stop();
     co_await layout_.stop();
     co_await gate_.close();
 }
@@ -227,8 +230,8 @@ void Keeper::note_refusal(NodeId node) {
 }
 
 void Keeper::note_removed(const std::string& why) {
-    if (is_told_) return;
-    is_told_ = true;
+    if (removal_.is_removed_itself()) return;
+    removal_.note_own_removal();
     LOG_ERROR("cluster",
               "this node was removed from the cluster ({}): it cannot start again. To use this "
               "machine, join with a new data directory and a new token. Keep the old one until "

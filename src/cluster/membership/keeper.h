@@ -1,6 +1,6 @@
 // The loops that keep a cluster in shape. Every node tells the metadata what has changed about
 // itself; the leader asks every node how it is, each second, and brings the voters to what
-// policy.h wants, one change at a time. Control loop.
+// voter_policy.h wants, one change at a time. Control loop.
 #pragma once
 
 #include <functional>
@@ -14,6 +14,7 @@
 #include "cluster/layout/layout_keeper.h"
 #include "cluster/membership/level_keeper.h"
 #include "cluster/membership/mixup_keeper.h"
+#include "cluster/membership/removal.h"
 #include "cluster/membership/state_keeper.h"
 #include "cluster/membership/voter_policy.h"
 #include "cluster/transport/links.h"
@@ -24,13 +25,6 @@
 #include "runtime/world.h"
 
 namespace hamster::cluster {
-
-// What goes with a node that is lost for good.
-struct NodeLoss {
-    bool is_removed = false;
-    std::uint32_t slots = 0;  // that are not complete elsewhere
-    std::uint64_t blobs = 0;  // that lie nowhere else
-};
 
 class Keeper {
   public:
@@ -48,13 +42,11 @@ class Keeper {
     runtime::Task<Result<proto::CanStopReply>> can_stop(NodeId node);
     // Hands leadership to a voter, zero: to one that is fit; answers once another one leads.
     runtime::Task<Result<NodeId>> transfer(NodeId to);
-    // Takes a node out of the cluster for good. kPrecondition: something lies on it, or its absence
-    // would take the quorum away. Waits until it votes no more.
-    runtime::Task<Result<void>> remove(NodeId node);
-    // The same with a node that never comes back and is drained as far as can be: what others have
-    // too little of is lost with it. Only looks, unless `agreed` or nothing lies on the node.
-    // kPrecondition: it answers this node or the leader, or was not told to leave.
-    runtime::Task<Result<NodeLoss>> remove_lost(NodeId node, bool agreed);
+    // See Removal.
+    runtime::Task<Result<void>> remove(NodeId node) { return removal_.remove(node); }
+    runtime::Task<Result<NodeLoss>> remove_lost(NodeId node, bool agreed) {
+        return removal_.remove_lost(node, agreed);
+    }
     // Mistakes in how members are run, as far as this node has heard of them.
     [[nodiscard]] std::vector<std::string> mixups() const;
     // The members as this node sees them; of use where the leader is.
@@ -83,8 +75,6 @@ class Keeper {
     runtime::Task<void> lead_once();
     runtime::Task<void> level_loop();
     [[nodiscard]] proto::Health health() const;
-    runtime::Task<Result<void>> set_leaving(NodeId node, bool leaving);
-    runtime::Task<Result<void>> wait_until_it_votes_no_more(NodeId node);
 
     // keeper_return.cc
     [[nodiscard]] bool is_returning(NodeId node) const;
@@ -97,12 +87,7 @@ class Keeper {
     [[nodiscard]] bool leads() const;
     [[nodiscard]] Facts facts() const;
     [[nodiscard]] bool is_reachable(NodeId node) const;
-    runtime::Task<Result<proto::ClusterStatus>> status_here();
     runtime::Task<Result<void>> judge_stop(NodeId node);
-    [[nodiscard]] std::string who_lacks_keys(NodeId but) const;
-    [[nodiscard]] std::string who_restores(NodeId but) const;
-    runtime::Task<Result<void>> judge_removal(NodeId node, bool* was_leaving);
-    runtime::Task<Result<void>> let_go(NodeId node, bool lost);
     runtime::Task<Result<bool>> answers_somebody(NodeId node);
     runtime::Task<Result<std::string>> answer_status();
     runtime::Task<Result<std::string>> answer_can_stop(std::string payload);
@@ -122,11 +107,11 @@ class Keeper {
     std::function<void()> on_removed_;
     std::map<NodeId, Seen> seen_;
     LayoutKeeper layout_;
+    Removal removal_;
     LevelKeeper level_;
     StateKeeper states_;
     MixupKeeper mixups_;
     std::string key_difference_;  // as the leader has found it
-    bool is_told_ = false;        // that it was removed
     bool changing_ = false;
     bool stopping_ = false;
     runtime::Gate gate_;

@@ -1,11 +1,9 @@
-// What people ask of a cluster: how it is, whether a node may be stopped, who should lead, and to
-// take a node out.
+// What people ask of a cluster: how it is, whether a node may be stopped, and who should lead.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
 
-#include "base/log.h"
 #include "cluster/membership/keeper.h"
 #include "cluster/membership/topology.h"
 #include "cluster/trust/rotation_policy.h"
@@ -13,16 +11,13 @@
 
 namespace hamster::cluster {
 
-using proto::Answer;
 using proto::ClusterStatus;
-using proto::Command;
 using runtime::Micros;
 using runtime::Task;
 
 namespace {
 
 constexpr Micros kLeaderWithin = std::chrono::seconds(8);
-constexpr Micros kRemoveWithin = std::chrono::seconds(12);
 constexpr Micros kTransferWithin = std::chrono::seconds(5);
 constexpr Micros kLookAgain = std::chrono::milliseconds(100);
 const Error kRunsTwice{Code::kUnavailable,
@@ -60,6 +55,39 @@ Error no_leader(const raft::Driver& driver, const Roster& roster, const Links& l
     }
     if (silent.empty()) return kNoLeader;
     return {kNoLeader.code, kNoLeader.context + ". No answer from: " + silent};
+}
+
+// Who has shards to restore that still can be: "n2 is restoring 5 shards". Empty: nobody but `but`.
+std::string who_restores(const ClusterStatus& status, NodeId but) {
+    for (const ClusterStatus::Member& member : status.members()) {
+        const proto::Repair& repair = member.health().repair();
+        const std::uint64_t lost = repair.missing().blobs() + repair.damaged().blobs();
+        if (member.node().node_id() == but.view() || lost <= repair.beyond_repair()) continue;
+        return fmt::format("{} is restoring {} shards", member.node().name(), lost);
+    }
+    return {};
+}
+
+// A node without the key for new objects counts as down. One that lacks another key counts only
+// where `but` has them all: a key that is lost for good must not forbid every restart.
+std::string who_lacks_keys(const ClusterStatus& status, NodeId but) {
+    const auto is_it = [&but](const auto& member) { return member.node().node_id() == but.view(); };
+    const bool has_all = std::ranges::any_of(status.members(), [&is_it](const auto& member) {
+        return is_it(member) && member.is_reachable() && member.health().locked_keys().empty();
+    });
+    for (const ClusterStatus::Member& member : status.members()) {
+        if (is_it(member)) continue;
+        const proto::Health& health = member.health();
+        if (!health.key_lack().empty()) {
+            return fmt::format("{} counts as down, because it cannot encrypt new objects: {}",
+                               member.node().name(), health.key_lack());
+        }
+        if (has_all && !health.locked_keys().empty()) {
+            return fmt::format("{} cannot read all encrypted objects: {}", member.node().name(),
+                               health.locked_keys());
+        }
+    }
+    return {};
 }
 
 }  // namespace
@@ -133,21 +161,16 @@ ClusterStatus Keeper::members_here() const {
     return status;
 }
 
-Task<Result<ClusterStatus>> Keeper::status_here() {
-    auto completed = co_await layout_.complete(members_here());
-    co_return completed;
-}
-
 Task<Result<std::string>> Keeper::answer_status() {
     if (!leads()) co_return std::unexpected(kNoLeader);
-    auto status = co_await status_here();
+    auto status = co_await layout_.complete(members_here());
     CO_TRY(status);
     co_return status->SerializeAsString();
 }
 
 Task<Result<ClusterStatus>> Keeper::status() {
     if (leads()) {
-        auto status = co_await status_here();
+        auto status = co_await layout_.complete(members_here());
         co_return status;
     }
     auto answered = co_await ask_leader(kStatus, "");
@@ -156,49 +179,16 @@ Task<Result<ClusterStatus>> Keeper::status() {
 
 // ---- can-stop -------------------------------------------------------------------------------
 
-// Who has shards to restore that still can be: "n2 is restoring 5 shards". Empty: nobody but `but`.
-std::string Keeper::who_restores(NodeId but) const {
-    for (const ClusterStatus::Member& member : members_here().members()) {
-        const proto::Repair& repair = member.health().repair();
-        const std::uint64_t lost = repair.missing().blobs() + repair.damaged().blobs();
-        if (member.node().node_id() == but.view() || lost <= repair.beyond_repair()) continue;
-        return fmt::format("{} is restoring {} shards", member.node().name(), lost);
-    }
-    return {};
-}
-
-// A node without the key for new objects counts as down. One that lacks another key counts only
-// where `but` has them all: a key that is lost for good must not forbid every restart.
-std::string Keeper::who_lacks_keys(NodeId but) const {
-    const ClusterStatus status = members_here();
-    const auto is_it = [&but](const auto& member) { return member.node().node_id() == but.view(); };
-    const bool has_all = std::ranges::any_of(status.members(), [&is_it](const auto& member) {
-        return is_it(member) && member.is_reachable() && member.health().locked_keys().empty();
-    });
-    for (const ClusterStatus::Member& member : status.members()) {
-        if (is_it(member)) continue;
-        const proto::Health& health = member.health();
-        if (!health.key_lack().empty()) {
-            return fmt::format("{} counts as down, because it cannot encrypt new objects: {}",
-                               member.node().name(), health.key_lack());
-        }
-        if (has_all && !health.locked_keys().empty()) {
-            return fmt::format("{} cannot read all encrypted objects: {}", member.node().name(),
-                               health.locked_keys());
-        }
-    }
-    return {};
-}
-
 // kPrecondition: better not, and why.
 Task<Result<void>> Keeper::judge_stop(NodeId node) {
     const Result<void> judged = cluster::can_stop(facts(), node);
     CO_TRY(judged);
     auto read = co_await layout_.read();
     CO_TRY_ASSIGN(const LayoutRows rows, read);
-    std::string why = who_lacks_keys(node);
+    const ClusterStatus members = members_here();
+    std::string why = who_lacks_keys(members, node);
     if (why.empty()) why = why_missed(rows, node);
-    if (why.empty()) why = who_restores(node);
+    if (why.empty()) why = who_restores(members, node);
     if (!why.empty()) co_return fail(Code::kPrecondition, std::move(why));
     co_return Result<void>{};
 }
@@ -275,93 +265,6 @@ Task<Result<NodeId>> Keeper::transfer(NodeId to) {
     co_return next;
 }
 
-// ---- remove ---------------------------------------------------------------------------------
-
-Task<Result<void>> Keeper::set_leaving(NodeId node, bool leaving) {
-    Command command;
-    command.mutable_set_leaving()->set_node_id(std::string(node.view()));
-    command.mutable_set_leaving()->set_leaving(leaving);
-    // So a removal that fails does not take back a `hamster drain` that came meanwhile.
-    command.mutable_set_leaving()->set_is_for_removal(replica_->level() >=
-                                                      meta::kGuardsChangesFrom);
-    auto proposed = co_await replica_->propose(std::move(command));
-    CO_TRY_ASSIGN(const Answer answer, proposed);
-    if (answer.status() != Answer::OK) co_return fail(Code::kInvalid, answer.detail());
-    co_return Result<void>{};
-}
-
-Task<Result<void>> Keeper::wait_until_it_votes_no_more(NodeId node) {
-    const runtime::Time deadline = control_->clock.now() + kRemoveWithin;
-    for (;;) {
-        auto viewed = co_await replica_->view();
-        CO_TRY_ASSIGN(const meta::View view, viewed);
-        CO_TRY_ASSIGN(const auto stored, view.membership());
-        if (stored) {
-            CO_TRY_ASSIGN(const auto members, raft::members_from(*stored));
-            if (!members.is_voter(node)) co_return Result<void>{};
-        }
-        if (stopping_ || control_->clock.now() >= deadline) {
-            co_return fail(Code::kPrecondition,
-                           "the node still votes: without it the voters that are up would be too "
-                           "few, see `hamster status`");
-        }
-        co_await control_->clock.sleep(kLookAgain);
-    }
-}
-
-// Whether nothing lies on it. Afterwards nothing can, if it is told to leave.
-Task<Result<void>> Keeper::judge_removal(NodeId node, bool* was_leaving) {
-    auto read = co_await layout_.read();
-    CO_TRY_ASSIGN(const LayoutRows rows, read);
-    const proto::Node* row = rows.find(node);
-    if (row == nullptr) co_return fail(Code::kNotFound, "no member has this id");
-    *was_leaving = row->leaving();
-    if (rows.nodes.size() == 1) co_return fail(Code::kPrecondition, "it is the only node");
-    auto why = why_not_removed(rows, node);
-    if (!why.empty()) co_return fail(Code::kPrecondition, std::move(why));
-    co_return Result<void>{};
-}
-
-Task<Result<void>> Keeper::let_go(NodeId node, bool lost) {
-    if (!lost) {  // a lost one keeps its vote until it is no member: see Policy
-        auto waited = co_await wait_until_it_votes_no_more(node);
-        CO_TRY(waited);
-    }
-    Command command;
-    command.mutable_remove_node()->set_node_id(std::string(node.view()));
-    command.mutable_remove_node()->set_lost(lost);
-    auto proposed = co_await replica_->propose(std::move(command));
-    // Cut off the moment it was removed, before the answer came.
-    if (!proposed && node == self_id_ && is_told_) co_return Result<void>{};
-    CO_TRY_ASSIGN(const Answer answer, proposed);
-    if (answer.status() == Answer::OK) co_return Result<void>{};
-    const std::string name = roster_->name_of(node);
-    if (answer.status() == Answer::NODE_NOT_EMPTY) {  // since it was judged
-        co_return fail(
-            Code::kPrecondition,
-            fmt::format("{0} has just got a place for objects: `hamster drain {0}` first", name));
-    }
-    co_return fail(Code::kPrecondition, name + " cannot be removed: " + answer.detail());
-}
-
-Task<Result<void>> Keeper::remove(NodeId node) {
-    const std::string name = roster_->name_of(node);
-    auto viewed = co_await replica_->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
-    CO_TRY_ASSIGN(const bool is_gone, view.is_removed(node));
-    if (is_gone) co_return Result<void>{};
-    bool was_leaving = false;
-    auto judged = co_await judge_removal(node, &was_leaving);
-    CO_TRY(judged);
-    auto leaving = co_await set_leaving(node, true);
-    CO_TRY(leaving);
-    auto removed = co_await let_go(node, false);
-    if (removed || was_leaving) co_return removed;
-    auto undone = co_await set_leaving(node, false);
-    if (!undone) LOG_WARN("cluster", "{} stays marked as leaving", name);
-    co_return removed;
-}
-
 // ---- remove -lost ---------------------------------------------------------------------------
 
 Task<Result<bool>> Keeper::answers_somebody(NodeId node) {
@@ -373,40 +276,6 @@ Task<Result<bool>> Keeper::answers_somebody(NodeId node) {
     co_return std::ranges::any_of(status.members(), [&](const ClusterStatus::Member& member) {
         return member.node().node_id() == node.view() && member.is_reachable();
     });
-}
-
-Task<Result<NodeLoss>> Keeper::remove_lost(NodeId node, bool agreed) {
-    const std::string name = roster_->name_of(node);
-    auto viewed = co_await replica_->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
-    NodeLoss loss;
-    CO_TRY_ASSIGN(loss.is_removed, view.is_removed(node));
-    if (loss.is_removed) co_return loss;
-    auto answers = co_await answers_somebody(node);
-    CO_TRY(answers);
-    if (*answers) {
-        co_return fail(Code::kPrecondition,
-                       fmt::format("{0} answers, so nothing of it is lost: `hamster drain {0}`, "
-                                   "then remove it without -lost",
-                                   name));
-    }
-    auto read = co_await layout_.read();
-    CO_TRY_ASSIGN(const LayoutRows rows, read);
-    auto why = why_not_given_up(rows, node);
-    if (!why.empty()) co_return fail(Code::kPrecondition, std::move(why));
-    loss.slots = rows.slots_on(node);
-    loss.blobs = rows.blobs.contains(node) ? rows.blobs.at(node) : 0;
-    if (rows.is_empty(node)) {
-        auto removed = co_await remove(node);
-        CO_TRY(removed);
-    } else if (agreed) {
-        auto gone = co_await let_go(node, true);
-        CO_TRY(gone);
-    } else {
-        co_return loss;
-    }
-    loss.is_removed = true;
-    co_return loss;
 }
 
 }  // namespace hamster::cluster

@@ -1,0 +1,142 @@
+#include "cluster/membership/removal.h"
+
+#include <fmt/format.h>
+
+#include <string>
+#include <utility>
+
+#include "base/log.h"
+
+namespace hamster::cluster {
+
+using proto::Answer;
+using proto::Command;
+using runtime::Task;
+
+namespace {
+
+constexpr runtime::Micros kRemoveWithin = std::chrono::seconds(12);
+constexpr runtime::Micros kLookAtVoters = std::chrono::milliseconds(100);
+
+}  // namespace
+
+Task<Result<void>> Removal::set_leaving(NodeId node, bool leaving) {
+    Command command;
+    command.mutable_set_leaving()->set_node_id(std::string(node.view()));
+    command.mutable_set_leaving()->set_leaving(leaving);
+    // So a removal that fails does not take back a `hamster drain` that came meanwhile.
+    command.mutable_set_leaving()->set_is_for_removal(replica_->level() >=
+                                                      meta::kGuardsChangesFrom);
+    auto proposed = co_await replica_->propose(std::move(command));
+    CO_TRY_ASSIGN(const Answer answer, proposed);
+    if (answer.status() != Answer::OK) co_return fail(Code::kInvalid, answer.detail());
+    co_return Result<void>{};
+}
+
+Task<Result<void>> Removal::wait_until_it_votes_no_more(NodeId node) {
+    const runtime::Time deadline = control_->clock.now() + kRemoveWithin;
+    for (;;) {
+        auto viewed = co_await replica_->view();
+        CO_TRY_ASSIGN(const meta::View view, viewed);
+        CO_TRY_ASSIGN(const auto stored, view.membership());
+        if (stored) {
+            CO_TRY_ASSIGN(const auto members, raft::members_from(*stored));
+            if (!members.is_voter(node)) co_return Result<void>{};
+        }
+        if (stopping_ || control_->clock.now() >= deadline) {
+            co_return fail(Code::kPrecondition,
+                           "the node still votes: without it the voters that are up would be too "
+                           "few, see `hamster status`");
+        }
+        co_await control_->clock.sleep(kLookAtVoters);
+    }
+}
+
+// Whether nothing lies on it. Afterwards nothing can, if it is told to leave.
+Task<Result<void>> Removal::judge_removal(NodeId node, bool* was_leaving) {
+    auto read = co_await layout_->read();
+    CO_TRY_ASSIGN(const LayoutRows rows, read);
+    const proto::Node* row = rows.find(node);
+    if (row == nullptr) co_return fail(Code::kNotFound, "no member has this id");
+    *was_leaving = row->leaving();
+    if (rows.nodes.size() == 1) co_return fail(Code::kPrecondition, "it is the only node");
+    auto why = why_not_removed(rows, node);
+    if (!why.empty()) co_return fail(Code::kPrecondition, std::move(why));
+    co_return Result<void>{};
+}
+
+Task<Result<void>> Removal::let_go(NodeId node, bool lost) {
+    if (!lost) {  // a lost one keeps its vote until it is no member: see voter_policy.h
+        auto waited = co_await wait_until_it_votes_no_more(node);
+        CO_TRY(waited);
+    }
+    Command command;
+    command.mutable_remove_node()->set_node_id(std::string(node.view()));
+    command.mutable_remove_node()->set_lost(lost);
+    auto proposed = co_await replica_->propose(std::move(command));
+    // Cut off the moment it was removed, before the answer came.
+    if (!proposed && node == self_id_ && is_removed_itself_) co_return Result<void>{};
+    CO_TRY_ASSIGN(const Answer answer, proposed);
+    if (answer.status() == Answer::OK) co_return Result<void>{};
+    const std::string name = roster_->name_of(node);
+    if (answer.status() == Answer::NODE_NOT_EMPTY) {  // since it was judged
+        co_return fail(
+            Code::kPrecondition,
+            fmt::format("{0} has just got a place for objects: `hamster drain {0}` first", name));
+    }
+    co_return fail(Code::kPrecondition, name + " cannot be removed: " + answer.detail());
+}
+
+Task<Result<void>> Removal::remove(NodeId node) {
+    const std::string name = roster_->name_of(node);
+    auto viewed = co_await replica_->view();
+    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const bool is_gone, view.is_removed(node));
+    if (is_gone) co_return Result<void>{};
+    bool was_leaving = false;
+    auto judged = co_await judge_removal(node, &was_leaving);
+    CO_TRY(judged);
+    auto leaving = co_await set_leaving(node, true);
+    CO_TRY(leaving);
+    auto removed = co_await let_go(node, false);
+    if (removed || was_leaving) co_return removed;
+    auto undone = co_await set_leaving(node, false);
+    if (!undone) LOG_WARN("cluster", "{} stays marked as leaving", name);
+    co_return removed;
+}
+
+Task<Result<NodeLoss>> Removal::remove_lost(NodeId node, bool agreed) {
+    const std::string name = roster_->name_of(node);
+    auto viewed = co_await replica_->view();
+    CO_TRY_ASSIGN(const meta::View view, viewed);
+    NodeLoss loss;
+    CO_TRY_ASSIGN(loss.is_removed, view.is_removed(node));
+    if (loss.is_removed) co_return loss;
+    auto answers = co_await answers_somebody_(node);
+    CO_TRY(answers);
+    if (*answers) {
+        co_return fail(Code::kPrecondition,
+                       fmt::format("{0} answers, so nothing of it is lost: `hamster drain {0}`, "
+                                   "then remove it without -lost",
+                                   name));
+    }
+    auto read = co_await layout_->read();
+    CO_TRY_ASSIGN(const LayoutRows rows, read);
+    auto why = why_not_given_up(rows, node);
+    if (!why.empty()) co_return fail(Code::kPrecondition, std::move(why));
+    loss.slots = rows.slots_on(node);
+    loss.blobs = rows.blobs.contains(node) ? rows.blobs.at(node) : 0;
+    if (rows.is_empty(node)) {
+        auto removed = co_await remove(node);
+        CO_TRY(removed);
+    } else if (agreed) {
+        auto gone = co_await let_go(node, true);
+        CO_TRY(gone);
+    } else {
+        co_return loss;
+    }
+    loss.is_removed = true;
+    co_return loss;
+}
+
+}  // namespace hamster::cluster

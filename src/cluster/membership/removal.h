@@ -1,0 +1,69 @@
+// Takes a node out of the cluster, for `hamster remove`. A node that still holds shards goes only
+// if it answers nobody and the operator has agreed to the loss. Control loop.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <utility>
+
+#include "base/result.h"
+#include "cluster/layout/layout_keeper.h"
+#include "cluster/transport/roster.h"
+#include "meta/replica/replica.h"
+#include "runtime/world.h"
+
+namespace hamster::cluster {
+
+// What goes with a node that is lost for good.
+struct NodeLoss {
+    bool is_removed = false;
+    std::uint32_t slots = 0;  // that are not complete elsewhere
+    std::uint64_t blobs = 0;  // that lie nowhere else
+};
+
+class Removal {
+  public:
+    // Whether a node answers this node or the leader right now.
+    using AnswersSomebody = std::function<runtime::Task<Result<bool>>(NodeId)>;
+
+    // The pointers outlive it.
+    Removal(runtime::World* control, meta::Replica* replica, const Roster* roster,
+            LayoutKeeper* layout, NodeId self, AnswersSomebody answers_somebody)
+        : control_(control),
+          replica_(replica),
+          roster_(roster),
+          layout_(layout),
+          self_id_(self),
+          answers_somebody_(std::move(answers_somebody)) {}
+
+    // Takes a node out of the cluster for good. kPrecondition: something lies on it, or its absence
+    // would take the quorum away. Waits until it votes no more.
+    runtime::Task<Result<void>> remove(NodeId node);
+    // The same with a node that never comes back and is drained as far as can be: what others have
+    // too little of is lost with it. Only looks, unless `agreed` or nothing lies on the node.
+    // kPrecondition: it answers this node or the leader, or was not told to leave.
+    runtime::Task<Result<NodeLoss>> remove_lost(NodeId node, bool agreed);
+
+    // This node has learned that it is no member any more.
+    void note_own_removal() { is_removed_itself_ = true; }
+    [[nodiscard]] bool is_removed_itself() const { return is_removed_itself_; }
+    // Removals under way stop waiting.
+    void stop() { stopping_ = true; }
+
+  private:
+    runtime::Task<Result<void>> set_leaving(NodeId node, bool leaving);
+    runtime::Task<Result<void>> wait_until_it_votes_no_more(NodeId node);
+    runtime::Task<Result<void>> judge_removal(NodeId node, bool* was_leaving);
+    runtime::Task<Result<void>> let_go(NodeId node, bool lost);
+
+    runtime::World* control_;
+    meta::Replica* replica_;
+    const Roster* roster_;
+    LayoutKeeper* layout_;
+    const NodeId self_id_;
+    const AnswersSomebody answers_somebody_;
+    bool is_removed_itself_ = false;
+    bool stopping_ = false;
+};
+
+}  // namespace hamster::cluster
