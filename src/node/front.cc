@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "runtime/task.h"
-#include "s3/ops/handlers.h"
+#include "s3/front/operations.h"
 
 namespace hamster::node {
 
@@ -26,7 +26,7 @@ Front::Front(runtime::World* world, objects::Service* objects, const s3::Setting
                &identities->generation()},
       credentials_(root, metadata, identities),
       iam_(&context_, identities->key_maker(), std::move(fetch)),
-      server_(&context_, &credentials_, s3::ops::handler_of, options) {
+      server_(&context_, &credentials_, s3::run_operation, options) {
     context_.queries = &iam_;
 }
 

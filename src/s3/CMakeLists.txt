@@ -4,14 +4,13 @@ hamster_room(s3
         auth/built_in_policies.cc auth/explain_access.cc auth/fact_sources.cc auth/payload.cc
         auth/permission.cc auth/policy_cache.cc auth/post_policy.cc auth/principals.cc auth/request_facts.cc
         auth/rights.cc auth/signature_checks.cc auth/sigv2.cc auth/sigv4.cc auth/stored_acls.cc
-        front/action.cc front/address.cc front/amz_headers.cc front/body_verifier.cc front/bucket_name.cc
-        front/cors.cc front/cross_origin.cc front/forwarded.cc front/md5_lane.cc front/query.cc
+        front/address.cc front/amz_headers.cc front/body_verifier.cc front/bucket_name.cc front/cors.cc
+        front/cross_origin.cc front/forwarded.cc front/md5_lane.cc front/operations.cc front/query.cc
         front/query_headers.cc front/request.cc front/request_metrics.cc front/route.cc front/server.cc
         front/session.cc
         ops/access.cc ops/acl.cc ops/answer.cc ops/arguments.cc ops/checksums.cc ops/conditions.cc
-        ops/copy_source.cc ops/encryption.cc ops/expiry_headers.cc ops/handlers.cc ops/lock_headers.cc
-        ops/object_headers.cc ops/owner.cc ops/put_acl.cc ops/range.cc ops/stored.cc ops/tags.cc
-        ops/version_ids.cc
+        ops/copy_source.cc ops/encryption.cc ops/expiry_headers.cc ops/lock_headers.cc ops/object_headers.cc
+        ops/owner.cc ops/put_acl.cc ops/range.cc ops/stored.cc ops/tags.cc ops/version_ids.cc
         ops/bucket/bucket_cors.cc ops/bucket/bucket_encryption.cc ops/bucket/bucket_lifecycle.cc
         ops/bucket/bucket_object_lock.cc ops/bucket/bucket_ownership.cc ops/bucket/bucket_policy.cc
         ops/bucket/bucket_setting.cc ops/bucket/bucket_tagging.cc ops/bucket/bucket_versioning.cc
@@ -36,8 +35,8 @@ hamster_room(s3
 hamster_test(s3
     SOURCES
         auth/fact_sources_test.cc auth/sigv2_test.cc auth/sigv4_test.cc
-        front/forwarded_test.cc front/md5_lane_test.cc front/route_test.cc front/session_flow_test.cc
-        front/session_test.cc
+        front/forwarded_test.cc front/md5_lane_test.cc front/operations_test.cc front/route_test.cc
+        front/session_flow_test.cc front/session_test.cc
         ops/commit_test.cc ops/end_to_end_test.cc ops/reading_test.cc ops/writing_test.cc
         ops/listing/listing_test.cc
         wire/form_reader_test.cc wire/http_parser_test.cc wire/xml_test.cc)

@@ -9,6 +9,7 @@
 #include "meta/schema/limits.h"
 #include "s3/auth/post_policy.h"
 #include "s3/front/amz_headers.h"
+#include "s3/front/operations.h"
 #include "s3/front/query_headers.h"
 #include "s3/front/route.h"
 #include "s3/wire/form_fields.h"
@@ -48,9 +49,9 @@ S3Result<std::string> payload_line(const RequestHead& head, bool presigned) {
     return std::string(head.param("X-Amz-Content-Sha256").value_or(kUnsignedPayload));
 }
 
-S3Result<> check_payload(const RequestHead& head, const PayloadPlan& plan, Action action,
-                         bool may_stream) {
-    const bool uploads = action == Action::kPutObject || action == Action::kUploadPart;
+S3Result<> check_payload(const RequestHead& head, const PayloadPlan& plan,
+                         const Operation& operation, bool may_stream) {
+    const bool uploads = operation.has(Traits::kUploadsData);
     if (is_streaming(plan.mode) && (!uploads || !may_stream)) {
         return refuse(ErrorCode::kInvalidRequest,
                       "Streaming payloads are accepted only by PutObject and UploadPart, signed in "
@@ -65,7 +66,7 @@ S3Result<> check_payload(const RequestHead& head, const PayloadPlan& plan, Actio
         error.details.emplace_back("MaxSizeAllowed", std::to_string(meta::kMaxObjectPutBytes));
         return std::unexpected(std::move(error));
     }
-    if (takes_body(action)) return {};
+    if (operation.has(Traits::kTakesBody)) return {};
     if (head.chunked || plan.length.value_or(0) != 0) {
         if (ignores_body(head)) return {};
         return refuse(ErrorCode::kUnexpectedContent);
@@ -78,13 +79,12 @@ S3Result<> check_payload(const RequestHead& head, const PayloadPlan& plan, Actio
 }
 
 S3Result<PayloadPlan> plan_request(const RequestHead& head, std::string_view line, bool presigned,
-                                   Level level, Action& action) {
-    TRY_ASSIGN(action, route(head, level));
+                                   const Operation& operation) {
     // A form's signature is inside its body: verify_form() is the way in.
-    if (action == Action::kPostObject) return refuse(ErrorCode::kAccessDenied);
-    TRY(check_headers(head, action));
+    if (operation == kPostObject) return refuse(ErrorCode::kAccessDenied);
+    TRY(check_headers(head, operation));
     TRY_ASSIGN(PayloadPlan plan, plan_payload(head, line));
-    TRY(check_payload(head, plan, action, !presigned));
+    TRY(check_payload(head, plan, operation, !presigned));
     return plan;
 }
 
@@ -199,8 +199,8 @@ runtime::Task<S3Result<Authenticated>> Authenticator::verify(RequestHead head, A
 
     VerifiedRequest request;
     request.signed_region_ = proof.seed.scope.region;
-    auto plan =
-        plan_request(head, proof.payload_line, proof.presigned, address.level, request.action_);
+    CO_TRY_ASSIGN(request.operation_, route(head, address.level));
+    auto plan = plan_request(head, proof.payload_line, proof.presigned, request.operation());
     CO_TRY(plan);
     if (has_signed_chunks(plan->mode)) {
         if (is_v2 || !is_signed) {
@@ -276,11 +276,11 @@ runtime::Task<S3Result<AuthenticatedForm>> Authenticator::verify_form(RequestHea
     CO_TRY(limits);
     auto synthetic = head_of_form(head, fields);
     CO_TRY(synthetic);
-    CO_TRY(check_headers(*synthetic, Action::kPostObject));
+    CO_TRY(check_headers(*synthetic, kPostObject));
 
     VerifiedRequest request;
     CO_TRY_ASSIGN(request.key_, key_of_form(fields));
-    request.action_ = Action::kPostObject;
+    request.operation_ = &kPostObject;
     if (claim) request.signing_ = signing_of(*claim);
     if (const Claim* const v4 = claim ? std::get_if<Claim>(&*claim) : nullptr) {
         request.signed_region_ = v4->scope.region;

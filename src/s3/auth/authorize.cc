@@ -9,6 +9,7 @@
 #include "s3/auth/permission.h"
 #include "s3/auth/principals.h"
 #include "s3/auth/stored_acls.h"
+#include "s3/front/operations.h"
 
 namespace hamster::s3 {
 
@@ -41,24 +42,25 @@ RequestFacts::About facts_about(const Context& context, const RequestHead& head,
 // `bucket`: null if the question is about none that exists.
 bool allows_all_of(AccessCheck& hearing, const VerifiedRequest& request, const Question& question,
                    const proto::Bucket* bucket, std::string_view resource) {
-    const bool names_version = question.version.has_value();
-    if (!hearing.allows(permission_of(question.action, names_version), resource)) return false;
+    const Permissions& permissions = question.operation->permissions;
+    if (!hearing.allows(permissions.needed(question.version.has_value()), resource)) return false;
     const std::string_view other = bucket == nullptr ? "" : other_name_of(question, *bucket);
     if (!other.empty() && hearing.denies(other, resource)) return false;
     if (base::planted(base::Bug::kBypassUnpermitted)) return true;
+    if (permissions.more == nullptr) return true;
     return std::ranges::all_of(
-        more_permissions(request, question, bucket),
+        permissions.more(request.head(), question, bucket),
         [&](std::string_view more) { return hearing.allows(more, resource); });
 }
 
 // Whatever policies and ACLs say, as in AWS.
-S3Result<> check_anonymous(const Identity& who, Action action) {
+S3Result<> check_anonymous(const Identity& who, const Operation& operation) {
     if (!who.is_anonymous()) return {};
-    if (action == Action::kCreateMultipartUpload) {
+    if (operation == kCreateMultipartUpload) {
         return refuse(ErrorCode::kAccessDenied,
                       "Anonymous users cannot initiate multipart uploads. Please authenticate.");
     }
-    if (action == Action::kCopyObject || action == Action::kUploadPartCopy) {
+    if (operation.route.variant == Variant::kCopySource) {
         return refuse(ErrorCode::kAccessDenied,
                       "Anonymous users cannot copy objects. Please authenticate.");
     }
@@ -66,8 +68,8 @@ S3Result<> check_anonymous(const Identity& who, Action action) {
 }
 
 // The answer to If-Match tells whether the object has that ETag: this is a way to read it.
-bool compares_etag(const RequestFacts& facts, Action action) {
-    if (action != Action::kDeleteObject && !commits_object(action)) return false;
+bool compares_etag(const RequestFacts& facts, const Operation& operation) {
+    if (!operation.has(ConditionKeys::kIfMatch)) return false;
     const auto etag = facts.find("s3:if-match");
     return !etag.empty() && etag.front() != "*";
 }
@@ -149,7 +151,8 @@ S3Result<bool> authorize_service(Context* context, const meta::View& view,
     TRY_ASSIGN(const Identity* who, confirm_key(context, view, request.identity(), &fresh));
     const Rights& rights = rights_of(*who);
     RequestFacts::About about = facts_about(*context, request.head(), rights);
-    const Question question{.action = request.action(), .bucket = request.bucket(), .sent = sent};
+    const Question question{
+        .operation = &request.operation(), .bucket = request.bucket(), .sent = sent};
     about.request = &request;
     about.question = &question;
     const RequestFacts facts(about);
@@ -194,18 +197,18 @@ S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
         return std::unexpected(std::move(error));
     }
     proto::Bucket bucket = std::move(**found);
-    TRY(check_anonymous(*who, question.action));
+    TRY(check_anonymous(*who, *question.operation));
     const Rights& rights = rights_of(*who);
     TRY_ASSIGN(const BucketRules rules, rules_of(&context->policies, view, bucket, *who));
     const bool owns = rights.has_all || rules.is_owner;
     const bool has_policies = rights.has_policies() || bucket.has_policy();
     if (owns && !has_policies) return bucket;
     // Each key is a question of its own.
-    if (question.action == Action::kDeleteObjects) return bucket;
+    if (*question.operation == kDeleteObjects) return bucket;
     if (!has_policies && !bucket.has_acls()) {
         return deny(*context, request.request_id(), "the bucket is somebody else's");
     }
-    const bool mends = owns && is_about_policy(permission_of(question.action, false));
+    const bool mends = owns && is_about_policy(question.operation->permissions.name);
     if (!rules.refusal.empty() && !mends)
         return deny(*context, request.request_id(), rules.refusal);
     if (question.is_early) return bucket;
@@ -227,9 +230,9 @@ S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
     if (facts.failure()) return std::unexpected(from_error(*facts.failure()));
     if (!allowed && question.is_aside) return refuse(ErrorCode::kAccessDenied);
     if (!allowed) return deny(*context, request.request_id(), hearing.reason());
-    if (!compares_etag(facts, question.action)) return bucket;
+    if (!compares_etag(facts, *question.operation)) return bucket;
     return authorize(context, view, request,
-                     {Action::kGetObject, question.bucket, question.key, question.version});
+                     {&kGetObject, question.bucket, question.key, question.version});
 }
 
 }  // namespace hamster::s3

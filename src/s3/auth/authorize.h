@@ -9,7 +9,6 @@
 #include "s3/auth/access_check.h"
 #include "s3/auth/question.h"
 #include "s3/auth/request_facts.h"
-#include "s3/front/action.h"
 #include "s3/front/context.h"
 #include "s3/front/query.h"
 #include "s3/front/request.h"

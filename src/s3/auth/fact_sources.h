@@ -1,16 +1,44 @@
-// The one table of S3's condition keys: which operations have each key, and where its value comes
-// from. That is always what the operation acts on. An operation without a row does not have the
-// key, whatever its request contains. Pure.
+// The table of S3's condition keys: the group of each key, and where its value comes from. The
+// value is always the one that the operation acts on. An operation has only the groups that its row
+// in the table of operations lists, whatever its request contains. Pure.
 // https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazons3.html
 #pragma once
 
 #include <cstdint>
 #include <span>
 #include <string_view>
-
-#include "s3/front/action.h"
+#include <utility>
 
 namespace hamster::s3 {
+
+// Groups of keys that come together and from one place. Combine them with |.
+enum class ConditionKeys : std::uint32_t {
+    kNoKeys = 0,
+    kPrefix = 1U << 0,  // and the delimiter
+    kMaxKeys = 1U << 1,
+    kMissingKeyPrefix = 1U << 2,  // a read of a missing key is also judged as a listing of that key
+    kVersionId = 1U << 3,         // only with this group is ?versionId= part of the question
+    kExistingTags = 1U << 4,
+    kObjectHeaders = 1U << 5,  // storage class, redirect, encryption and locks of a new object
+    kTagsInHeader = 1U << 6,
+    kTagsElsewhere = 1U << 7,  // in the body, or those that a copy will get
+    kAclHeaders = 1U << 8,     // only with this group, or in an upload, are these headers accepted
+    kAclInBody = 1U << 9,
+    kCustomerKey = 1U << 10,  // the algorithm of an encryption key that the client sends
+    kCopySourceHeader = 1U << 11,
+    kMetadataDirective = 1U << 12,
+    kObjectCreation = 1U << 13,
+    kIfMatch = 1U << 14,
+    kIfMatchInBody = 1U << 15,  // each key of DeleteObjects is judged as a DeleteObject
+    kIfNoneMatch = 1U << 16,
+    kRetentionInBody = 1U << 17,
+    kLegalHoldInBody = 1U << 18,
+    kNewBucket = 1U << 19,  // location, ownership, namespace and tags
+};
+
+constexpr ConditionKeys operator|(ConditionKeys a, ConditionKeys b) {
+    return static_cast<ConditionKeys>(std::to_underlying(a) | std::to_underlying(b));
+}
 
 enum class FactFrom : std::uint8_t {
     // The head of the request. In a form, the fields are the headers.
@@ -32,25 +60,15 @@ enum class FactFrom : std::uint8_t {
 
 struct FactSource {
     std::string_view key;  // in lower case; one that ends with a slash is followed by a tag's name
-    std::span<const Action> operations;
+    ConditionKeys group;
     FactFrom from;
     std::string_view name = {};  // of the header or parameter
 
-    [[nodiscard]] bool has(Action action) const;
     [[nodiscard]] bool gives(std::string_view asked_key) const;
     [[nodiscard]] bool is_in_head() const { return from < FactFrom::kOperation; }
 };
 
 // A key may have several rows.
 std::span<const FactSource> fact_sources();
-
-// PutObject, PostObject, CopyObject, CreateMultipartUpload: their heads describe a new object.
-bool describes_object(Action action);
-// Whether the object exists when the operation has succeeded, and not only a part of it.
-bool commits_object(Action action);
-// Parts and CompleteMultipartUpload. They have what the head of CreateMultipartUpload had.
-bool continues_upload(Action action);
-// Whether the parameter versionId means something to it.
-bool takes_version(Action action);
 
 }  // namespace hamster::s3

@@ -6,25 +6,26 @@
 #include <string>
 
 #include "access/actions.h"
-#include "s3/auth/permission.h"
+#include "s3/front/operations.h"
 
 namespace hamster::s3 {
 namespace {
 
 // access/actions.cc follows AWS's service authorization reference.
-bool aws_has(Action action, std::string_view key) {
+bool aws_has(const Operation& operation, std::string_view key) {
     const auto groups =
         access::groups_of_s3_key(std::string(key) + (key.ends_with('/') ? "a" : ""));
-    const auto place = access::find_action(permission_of(action, key == "s3:versionid"));
+    const auto place = access::find_action(operation.permissions.needed(key == "s3:versionid"));
     return groups && place && (access::known_actions()[*place].keys & *groups) == *groups;
 }
 
 TEST(FactSources, GoBeyondAwsOnlyWhereAnOperationActsOnTheValue) {
     std::set<std::string> beyond;
     for (const FactSource& source : fact_sources()) {
-        for (const Action action : source.operations) {
-            if (source.key.starts_with("aws:") || aws_has(action, source.key)) continue;
-            beyond.insert(std::string(to_string(action)) + " " + std::string(source.key));
+        for (const Operation& operation : all_operations()) {
+            if (!operation.has(source.group)) continue;
+            if (source.key.starts_with("aws:") || aws_has(operation, source.key)) continue;
+            beyond.insert(std::string(operation.name) + " " + std::string(source.key));
         }
     }
     const std::set<std::string> expected = {

@@ -1,4 +1,5 @@
-// What policies call the right to do each operation.
+// The permissions that an operation needs, under the names that policies use. Each row of the table
+// of operations has one Permissions. All of them must be allowed, or the request is denied. Pure.
 // https://docs.aws.amazon.com/AmazonS3/latest/userguide/using-with-s3-policy-actions.html
 #pragma once
 
@@ -7,19 +8,33 @@
 
 #include "proto/records.pb.h"
 #include "s3/auth/question.h"
-#include "s3/front/action.h"
 #include "s3/front/request.h"
 
 namespace hamster::s3 {
 
-// "s3:GetObject"; where a version is named, "s3:GetObjectVersion".
-std::string_view permission_of(Action action, bool names_version);
+using PermissionList = std::vector<std::string_view>;
+// Further permissions that depend on what the request asks for. `bucket`: null for CreateBucket.
+using MorePermissions = PermissionList(const RequestHead& head, const Question& question,
+                                       const proto::Bucket* bucket);
 
-// What else a question needs because of what the request asks for: tags, an ACL, locks, getting
-// past governance mode. `bucket`: null if it does not exist yet.
-std::vector<std::string_view> more_permissions(const VerifiedRequest& request,
-                                               const Question& question,
-                                               const proto::Bucket* bucket);
+struct Permissions {
+    std::string_view name;            // "s3:GetObject"
+    std::string_view of_version;      // replaces `name` if a version is named; "": it does not
+    MorePermissions* more = nullptr;  // null: there are never any
+
+    [[nodiscard]] constexpr Permissions and_also(MorePermissions* others) const {
+        return {name, of_version, others};
+    }
+    [[nodiscard]] std::string_view needed(bool names_version) const {
+        return names_version && !of_version.empty() ? of_version : name;
+    }
+};
+
+MorePermissions more_for_new_object;  // to set its ACL, tags and locks
+MorePermissions more_for_new_bucket;  // to set its ACL, tags, ownership and Object Lock
+MorePermissions more_for_attributes;  // to read the object itself
+MorePermissions more_for_bypass;      // to bypass governance mode, if the request asks to
+MorePermissions more_for_delete;      // the same, but only if a version is named
 
 // A permission that the question does not need, but whose Deny refuses it. Empty: there is none.
 // An object without a version id is also the version `null`, so both names count for it.

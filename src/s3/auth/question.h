@@ -7,13 +7,12 @@
 
 #include "base/ids.h"
 #include "s3/auth/rights.h"
-#include "s3/front/action.h"
 
 namespace hamster::s3 {
 
 struct Question {
     // If it is not the request's own, the request's headers and parameters say nothing about it.
-    Action action;
+    const Operation* operation;
     std::string_view bucket;
     std::string_view key = {};
     std::optional<base::VersionId> version = {};

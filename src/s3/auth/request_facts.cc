@@ -10,6 +10,7 @@
 #include "s3/auth/principals.h"
 #include "s3/auth/signature_checks.h"
 #include "s3/front/forwarded.h"
+#include "s3/front/operations.h"
 #include "s3/ops/conditions.h"
 #include "s3/ops/copy_source.h"
 #include "s3/ops/encryption.h"
@@ -90,7 +91,7 @@ Texts values_in_head(const FactSource& source, const RequestHead& head, std::str
 }
 
 bool is_of_upload_start(const FactSource& source) {
-    return source.is_in_head() && source.has(Action::kCreateMultipartUpload);
+    return source.is_in_head() && kCreateMultipartUpload.has(source.group);
 }
 
 // An upload that began below level 7 does not remember its first request. It shows how it is
@@ -207,12 +208,15 @@ RequestFacts::Values RequestFacts::of_signature(std::string_view key) const {
 }
 
 RequestFacts::Values RequestFacts::of_operation(std::string_view key) const {
-    const Action action = about_.question->action;
+    const Operation& operation = *about_.question->operation;
     Values out;
     for (const FactSource& source : fact_sources()) {
         if (!source.gives(key)) continue;
-        if (continues_upload(action) && is_of_upload_start(source)) return of_upload(key);
-        if (source.has(action)) std::ranges::move(from(source, key), std::back_inserter(out));
+        if (operation.has(Traits::kContinuesUpload) && is_of_upload_start(source)) {
+            return of_upload(key);
+        }
+        if (!operation.has(source.group)) continue;
+        std::ranges::move(from(source, key), std::back_inserter(out));
     }
     return out;
 }
@@ -228,9 +232,9 @@ RequestFacts::Values RequestFacts::from(const FactSource& source, std::string_vi
         case FactFrom::kStoredTags:
             return stored_tag(key.substr(source.key.size()));
         case FactFrom::kCommits:
-            return {truth(commits_object(question.action))};
+            return {truth(question.operation->has(Traits::kCommitsObject))};
         default:
-            if (question.action != about_.request->action()) return {};
+            if (*question.operation != about_.request->operation()) return {};
             return values_in_head(source, *about_.head, key, about_.now_ms);
     }
 }

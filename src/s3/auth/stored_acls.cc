@@ -3,7 +3,7 @@
 #include <string>
 
 #include "s3/auth/acl.h"
-#include "s3/auth/fact_sources.h"
+#include "s3/front/operations.h"
 #include "s3/ops/multipart/uploads.h"
 
 namespace hamster::s3 {
@@ -11,7 +11,7 @@ namespace hamster::s3 {
 bool StoredAcls::allow(std::string_view permission) const {
     // Who may put an object there may say what it is like.
     const bool makes_object =
-        describes_object(about_.question->action) &&
+        about_.question->operation->has(Traits::kDescribesObject) &&
         (permission == "s3:PutObjectAcl" || permission == "s3:PutObjectTagging");
     const auto in_bucket = needed_in_bucket_acl(makes_object ? "s3:PutObject" : permission);
     if (in_bucket == proto::Acl::NOTHING) return allows_of_object(needed_in_object_acl(permission));
@@ -21,8 +21,9 @@ bool StoredAcls::allow(std::string_view permission) const {
 }
 
 bool StoredAcls::spares_other_objects() const {
-    const Action action = about_.question->action;
-    if (action != Action::kDeleteObject && !describes_object(action) && !commits_object(action)) {
+    const Operation& operation = *about_.question->operation;
+    if (operation != kDeleteObject &&
+        !operation.has(Traits::kDescribesObject | Traits::kCommitsObject)) {
         return true;
     }
     const auto newest = about_.view->newest(about_.bucket, std::string(about_.question->key));

@@ -5,6 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "s3/front/operations.h"
+
 namespace hamster::s3 {
 
 namespace {
@@ -101,36 +103,26 @@ bool is_plain_acl(std::string_view value) {
     return value == "private" || value == "bucket-owner-full-control";
 }
 
-bool makes_object(Action action) {
-    return action == Action::kPutObject || action == Action::kPostObject ||
-           action == Action::kCopyObject || action == Action::kCreateMultipartUpload;
+// The headers of a request that continues an upload are compared with the upload:
+// s3/ops/multipart/repeated_headers.h.
+bool takes_acl(const Operation& operation) {
+    return operation.has(ConditionKeys::kAclHeaders) || operation.has(Traits::kContinuesUpload);
 }
 
-// Their headers are held against the upload: ops/repeated_headers.h.
-bool adds_to_upload(Action action) {
-    return action == Action::kUploadPart || action == Action::kUploadPartCopy ||
-           action == Action::kCompleteMultipartUpload;
-}
-
-bool takes_acl(Action action) {
-    return makes_object(action) || adds_to_upload(action) || action == Action::kCreateBucket ||
-           action == Action::kPutBucketAcl || action == Action::kPutObjectAcl;
-}
-
-S3Result<> check_header(const Header& header, Action action) {
+S3Result<> check_header(const Header& header, const Operation& operation) {
     switch (rule_of(header)) {
         case Rule::kUsed:
         case Rule::kIgnored:
             return {};
         case Rule::kAcl:
-            if (takes_acl(action)) return {};
+            if (takes_acl(operation)) return {};
             if (is_plain_acl(header.value)) return {};
             return refuse(ErrorCode::kAccessControlListNotSupported);
         case Rule::kGrant:
-            if (takes_acl(action)) return {};
+            if (takes_acl(operation)) return {};
             return refuse(ErrorCode::kAccessControlListNotSupported);
         case Rule::kEncryption:
-            if (makes_object(action) || adds_to_upload(action)) return {};
+            if (operation.has(Traits::kDescribesObject | Traits::kContinuesUpload)) return {};
             return std::unexpected(
                 S3Error{ErrorCode::kInvalidArgument,
                         header.name + " header is not supported for this operation.",
@@ -146,10 +138,10 @@ S3Result<> check_header(const Header& header, Action action) {
 
 }  // namespace
 
-S3Result<> check_headers(const RequestHead& head, Action action) {
+S3Result<> check_headers(const RequestHead& head, const Operation& operation) {
     for (const Header& header : head.headers) {
         if (!header.name.starts_with("x-amz-")) continue;
-        TRY(check_header(header, action));
+        TRY(check_header(header, operation));
     }
     return {};
 }

@@ -6,6 +6,7 @@
 #include "base/encoding.h"
 #include "base/planted.h"
 #include "meta/schema/limits.h"
+#include "s3/front/operations.h"
 #include "s3/wire/checksum_names.h"
 
 namespace hamster::s3 {
@@ -82,7 +83,7 @@ S3Result<> find_sdk_algorithm(const RequestHead& head, BodyExpectations& out) {
 
 }  // namespace
 
-S3Result<BodyExpectations> expectations_of(const RequestHead& head, Action action,
+S3Result<BodyExpectations> expectations_of(const RequestHead& head, const Operation& operation,
                                            const PayloadPlan& plan) {
     BodyExpectations out;
     out.length = plan.length;
@@ -92,7 +93,7 @@ S3Result<BodyExpectations> expectations_of(const RequestHead& head, Action actio
         if (!raw || raw->size() != 16) return refuse(ErrorCode::kInvalidDigest);
         out.content_md5 = std::move(*raw);
     }
-    if (action == Action::kCompleteMultipartUpload) return out;
+    if (operation == kCompleteMultipartUpload) return out;
     TRY(check_checksum_names(head));
     if (auto r = find_checksum(head, plan, out); !r) return std::unexpected(r.error());
     if (auto r = find_sdk_algorithm(head, out); !r) return std::unexpected(r.error());

@@ -11,7 +11,6 @@
 #include "crypto/digest.h"
 #include "runtime/world.h"
 #include "s3/auth/payload.h"
-#include "s3/front/action.h"
 #include "s3/front/body.h"
 #include "s3/front/md5_lane.h"
 #include "s3/front/request.h"
@@ -34,7 +33,7 @@ struct BodyExpectations {
 
 // InvalidDigest, InvalidRequest. Checksums of the whole object in CompleteMultipartUpload are not
 // about the body and left to the operation.
-S3Result<BodyExpectations> expectations_of(const RequestHead& head, Action action,
+S3Result<BodyExpectations> expectations_of(const RequestHead& head, const Operation& operation,
                                            const PayloadPlan& plan);
 
 class BodyVerifier final : public RequestBody {

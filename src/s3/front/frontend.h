@@ -7,7 +7,6 @@
 #include "runtime/world.h"
 #include "s3/auth/authenticator.h"
 #include "s3/front/context.h"
-#include "s3/front/dispatch.h"
 #include "s3/front/request_metrics.h"
 #include "s3/front/slow_readers.h"
 #include "s3/wire/http_body.h"
@@ -40,7 +39,7 @@ inline constexpr std::uint64_t kMaxLingerBytes = 64ULL << 20;
 struct Frontend {
     Context* context;
     Authenticator* authenticator;
-    Dispatch dispatch;
+    Handler handler;  // of every request: run_operation(), except in tests
     RequestMetrics* metrics;
     ReplyHead* reply_head;
     SlowReaders* slow_readers;

@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "s3/front/action.h"
 
 namespace hamster::s3 {
 
@@ -53,6 +52,7 @@ struct RequestHead {
     [[nodiscard]] std::string url() const;
 };
 
+struct Operation;
 struct Rights;
 
 // Without the spaces and tabs that HTTP allows around a value.
@@ -94,7 +94,7 @@ class Authenticator;
 class VerifiedRequest {
   public:
     [[nodiscard]] const RequestHead& head() const { return head_; }
-    [[nodiscard]] Action action() const { return action_; }
+    [[nodiscard]] const Operation& operation() const { return *operation_; }
     [[nodiscard]] const Identity& identity() const { return identity_; }
     [[nodiscard]] const Signing& signing() const { return signing_; }
     [[nodiscard]] const std::string& bucket() const { return bucket_; }  // "" for the service
@@ -114,7 +114,7 @@ class VerifiedRequest {
     friend struct TrustedRequest;  // tests of operations; the product does not define it
     VerifiedRequest() = default;
     RequestHead head_;
-    Action action_ = Action::kListBuckets;
+    const Operation* operation_ = nullptr;
     Identity identity_;
     Signing signing_;
     std::string bucket_;

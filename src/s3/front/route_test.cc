@@ -4,6 +4,7 @@
 
 #include "s3/front/amz_headers.h"
 #include "s3/front/bucket_name.h"
+#include "s3/front/operations.h"
 #include "s3/wire/http_parser.h"
 
 namespace hamster::s3 {
@@ -16,49 +17,50 @@ RequestHead head_of(const std::string& method, const std::string& target,
     return std::move((*parsed)->head);
 }
 
-S3Result<Action> routed(const std::string& method, const std::string& target,
-                        const std::string& headers = {}) {
+// The name of the operation.
+S3Result<std::string_view> routed(const std::string& method, const std::string& target,
+                                  const std::string& headers = {}) {
     const RequestHead head = head_of(method, target, headers);
     const auto address = parse_address(head, "");
     if (!address) return std::unexpected(address.error());
-    return route(head, address->level);
+    TRY_ASSIGN(const Operation* const operation, route(head, address->level));
+    return operation->name;
 }
 
 ErrorCode refused(const std::string& method, const std::string& target,
                   const std::string& headers = {}) {
-    const auto action = routed(method, target, headers);
-    EXPECT_FALSE(action.has_value()) << method << " " << target;
-    return action ? ErrorCode::kInternalError : action.error().code;
+    const auto operation = routed(method, target, headers);
+    EXPECT_FALSE(operation.has_value()) << method << " " << target;
+    return operation ? ErrorCode::kInternalError : operation.error().code;
 }
 
-TEST(Route, NamesExactlyOneAction) {
-    using enum Action;
+TEST(Route, NamesExactlyOneOperation) {
     const std::string copy = "x-amz-copy-source: /a/b\r\n";
-    EXPECT_EQ(routed("GET", "/").value(), kListBuckets);
-    EXPECT_EQ(routed("GET", "/bkt").value(), kListObjects);
-    EXPECT_EQ(routed("GET", "/bkt/?list-type=2&prefix=a").value(), kListObjectsV2);
-    EXPECT_EQ(routed("GET", "/bkt?versions").value(), kListObjectVersions);
-    EXPECT_EQ(routed("GET", "/bkt?uploads").value(), kListMultipartUploads);
-    EXPECT_EQ(routed("GET", "/bkt?location=").value(), kGetBucketLocation);
-    EXPECT_EQ(routed("PUT", "/bkt?versioning").value(), kPutBucketVersioning);
-    EXPECT_EQ(routed("PUT", "/bkt?object-lock").value(), kPutObjectLockConfiguration);
-    EXPECT_EQ(routed("PUT", "/bkt/k?retention&versionId=null").value(), kPutObjectRetention);
-    EXPECT_EQ(routed("PUT", "/bkt?policy").value(), kPutBucketPolicy);
-    EXPECT_EQ(routed("GET", "/bkt?policyStatus").value(), kGetBucketPolicyStatus);
-    EXPECT_EQ(routed("PUT", "/bkt?publicAccessBlock").value(), kPutPublicAccessBlock);
-    EXPECT_EQ(routed("POST", "/bkt?delete").value(), kDeleteObjects);
+    EXPECT_EQ(routed("GET", "/").value(), "ListBuckets");
+    EXPECT_EQ(routed("GET", "/bkt").value(), "ListObjects");
+    EXPECT_EQ(routed("GET", "/bkt/?list-type=2&prefix=a").value(), "ListObjectsV2");
+    EXPECT_EQ(routed("GET", "/bkt?versions").value(), "ListObjectVersions");
+    EXPECT_EQ(routed("GET", "/bkt?uploads").value(), "ListMultipartUploads");
+    EXPECT_EQ(routed("GET", "/bkt?location=").value(), "GetBucketLocation");
+    EXPECT_EQ(routed("PUT", "/bkt?versioning").value(), "PutBucketVersioning");
+    EXPECT_EQ(routed("PUT", "/bkt?object-lock").value(), "PutObjectLockConfiguration");
+    EXPECT_EQ(routed("PUT", "/bkt/k?retention&versionId=null").value(), "PutObjectRetention");
+    EXPECT_EQ(routed("PUT", "/bkt?policy").value(), "PutBucketPolicy");
+    EXPECT_EQ(routed("GET", "/bkt?policyStatus").value(), "GetBucketPolicyStatus");
+    EXPECT_EQ(routed("PUT", "/bkt?publicAccessBlock").value(), "PutPublicAccessBlock");
+    EXPECT_EQ(routed("POST", "/bkt?delete").value(), "DeleteObjects");
     EXPECT_EQ(routed("POST", "/bkt", "Content-Type: multipart/form-data; boundary=x\r\n").value(),
-              kPostObject);
-    EXPECT_EQ(routed("PUT", "/bkt").value(), kCreateBucket);
-    EXPECT_EQ(routed("PUT", "/bkt/k?x-id=PutObject").value(), kPutObject);
-    EXPECT_EQ(routed("PUT", "/bkt/k", copy).value(), kCopyObject);
-    EXPECT_EQ(routed("PUT", "/bkt/k?partNumber=1&uploadId=u").value(), kUploadPart);
-    EXPECT_EQ(routed("PUT", "/bkt/k?partNumber=1&uploadId=u", copy).value(), kUploadPartCopy);
-    EXPECT_EQ(routed("POST", "/bkt/k?uploads").value(), kCreateMultipartUpload);
-    EXPECT_EQ(routed("POST", "/bkt/k?uploadId=u").value(), kCompleteMultipartUpload);
-    EXPECT_EQ(routed("GET", "/bkt/k?partNumber=1").value(), kGetObject);
-    EXPECT_EQ(routed("GET", "/bkt/k?attributes").value(), kGetObjectAttributes);
-    EXPECT_EQ(routed("DELETE", "/bkt/k?tagging&versionId=null").value(), kDeleteObjectTagging);
+              "PostObject");
+    EXPECT_EQ(routed("PUT", "/bkt").value(), "CreateBucket");
+    EXPECT_EQ(routed("PUT", "/bkt/k?x-id=PutObject").value(), "PutObject");
+    EXPECT_EQ(routed("PUT", "/bkt/k", copy).value(), "CopyObject");
+    EXPECT_EQ(routed("PUT", "/bkt/k?partNumber=1&uploadId=u").value(), "UploadPart");
+    EXPECT_EQ(routed("PUT", "/bkt/k?partNumber=1&uploadId=u", copy).value(), "UploadPartCopy");
+    EXPECT_EQ(routed("POST", "/bkt/k?uploads").value(), "CreateMultipartUpload");
+    EXPECT_EQ(routed("POST", "/bkt/k?uploadId=u").value(), "CompleteMultipartUpload");
+    EXPECT_EQ(routed("GET", "/bkt/k?partNumber=1").value(), "GetObject");
+    EXPECT_EQ(routed("GET", "/bkt/k?attributes").value(), "GetObjectAttributes");
+    EXPECT_EQ(routed("DELETE", "/bkt/k?tagging&versionId=null").value(), "DeleteObjectTagging");
 }
 
 TEST(Route, RefusesTheRest) {
@@ -96,12 +98,11 @@ TEST(Route, TakesNoOperationForAnother) {
         refused("POST", "/bkt?somethingNew", "Content-Type: multipart/form-data; boundary=x\r\n"),
         ErrorCode::kNotImplemented);
     // A read ignores what only looks like an argument; empty arguments of its own are fine.
-    EXPECT_EQ(routed("GET", "/bkt/k?colour=blue").value(), Action::kGetObject);
-    EXPECT_EQ(routed("GET", "/bkt?prefix=&delimiter=&marker=").value(), Action::kListObjects);
+    EXPECT_EQ(routed("GET", "/bkt/k?colour=blue").value(), "GetObject");
+    EXPECT_EQ(routed("GET", "/bkt?prefix=&delimiter=&marker=").value(), "ListObjects");
     for (const char* query : {"x-id=PutObject&X-Amz-Date=1&x-amz-acl=private", "Content-Type=a/b",
                               "x-user=alice", "Cache-Control=no-store&content-md5="}) {
-        EXPECT_EQ(routed("PUT", std::string("/bkt/k?") + query).value(), Action::kPutObject)
-            << query;
+        EXPECT_EQ(routed("PUT", std::string("/bkt/k?") + query).value(), "PutObject") << query;
     }
 }
 
@@ -110,9 +111,9 @@ TEST(Route, NoticesABucketInAHostThatItDoesNotKnow) {
     const auto told = [](const std::string& method, const std::string& target) {
         RequestHead head = head_of(method, target);
         head.headers[0].value = "my-bucket.s3.corp.test:9000";
-        const auto action = route(head, parse_address(head, "").value().level);
-        EXPECT_FALSE(action.has_value()) << target;
-        return action ? std::string() : action.error().message;
+        const auto operation = route(head, parse_address(head, "").value().level);
+        EXPECT_FALSE(operation.has_value()) << target;
+        return operation ? std::string() : operation.error().message;
     };
     EXPECT_NE(told("DELETE", "/reports?x-id=DeleteObject").find("-domain s3.corp.test"),
               std::string::npos);
@@ -122,8 +123,9 @@ TEST(Route, NoticesABucketInAHostThatItDoesNotKnow) {
 }
 
 TEST(AmzHeaders, HonoursOrRefusesWhatHasAMeaning) {
-    const auto code = [](const std::string& header, Action action = Action::kPutObject) {
-        const auto checked = check_headers(head_of("PUT", "/bkt/k", header + "\r\n"), action);
+    const auto code = [](const std::string& header, const std::string& target = "/bkt/k") {
+        const Operation* const operation = route(head_of("PUT", target), Level::kObject).value();
+        const auto checked = check_headers(head_of("PUT", target, header + "\r\n"), *operation);
         return checked ? std::optional<ErrorCode>() : checked.error().code;
     };
     for (const char* fine :
@@ -136,7 +138,7 @@ TEST(AmzHeaders, HonoursOrRefusesWhatHasAMeaning) {
     // What makes an object asks its bucket; nothing else has an ACL.
     for (const char* acl : {"x-amz-acl: public-read", "x-amz-grant-read: id=1"}) {
         EXPECT_EQ(code(acl), std::nullopt) << acl;
-        EXPECT_EQ(code(acl, Action::kPutObjectTagging), ErrorCode::kAccessControlListNotSupported);
+        EXPECT_EQ(code(acl, "/bkt/k?tagging"), ErrorCode::kAccessControlListNotSupported);
     }
     EXPECT_EQ(code("x-amz-server-side-encryption-strength: k"), ErrorCode::kNotImplemented);
     EXPECT_EQ(code("x-amz-object-lock-event: 1"), ErrorCode::kNotImplemented);

@@ -14,12 +14,12 @@ constexpr runtime::Micros kAcceptPause = std::chrono::milliseconds(100);
 constexpr runtime::Micros kDrainLook = std::chrono::milliseconds(10);
 }  // namespace
 
-Server::Server(Context* context, CredentialSource* credentials, Dispatch dispatch,
+Server::Server(Context* context, CredentialSource* credentials, Handler handler,
                ServerOptions options)
     : context_(context),
       authenticator_(context->world, context->settings, credentials),
       metrics_(context->metrics),
-      frontend_{context,      &authenticator_, dispatch, &metrics_,
+      frontend_{context,      &authenticator_, handler, &metrics_,
                 &reply_head_, &slow_readers_,  options} {}
 
 Server::~Server() = default;

@@ -15,9 +15,8 @@ class Session;
 
 class Server {
   public:
-    // Everything pointed to must outlive the server. `dispatch` is ops::handler_of, but in tests.
-    Server(Context* context, CredentialSource* credentials, Dispatch dispatch,
-           ServerOptions options);
+    // Everything pointed to must outlive the server. `handler`: run_operation(), except in tests.
+    Server(Context* context, CredentialSource* credentials, Handler handler, ServerOptions options);
     Server(const Server&) = delete;
     Server& operator=(const Server&) = delete;
     ~Server();

@@ -10,6 +10,7 @@
 #include "s3/front/address.h"
 #include "s3/front/cross_origin.h"
 #include "s3/front/forwarded.h"
+#include "s3/front/operations.h"
 #include "s3/front/route.h"
 
 namespace hamster::s3 {
@@ -217,7 +218,7 @@ runtime::Task<S3Result<Reply>> Session::perform_signed(Exchange* exchange, Reque
                                                               exchange->request_id);
     CO_TRY(verified);
     const VerifiedRequest& request = verified->request;
-    auto expected = expectations_of(request.head(), request.action(), verified->payload);
+    auto expected = expectations_of(request.head(), request.operation(), verified->payload);
     CO_TRY(expected);
 
     std::optional<AwsChunkedSource> chunked;
@@ -233,7 +234,7 @@ runtime::Task<S3Result<Reply>> Session::perform_signed(Exchange* exchange, Reque
 
 runtime::Task<S3Result<Reply>> Session::perform_form(Exchange* exchange, RequestHead head,
                                                      Address address, HttpBody* http) {
-    exchange->action = Action::kPostObject;
+    exchange->operation = &kPostObject;
     const std::string boundary = boundary_of(head.header("content-type").value_or(""));
     if (boundary.empty()) co_return refuse(ErrorCode::kMalformedPostRequest);
     if (!head.chunked && !head.content_length) co_return refuse(ErrorCode::kMissingContentLength);
@@ -243,7 +244,7 @@ runtime::Task<S3Result<Reply>> Session::perform_form(Exchange* exchange, Request
     auto verified = co_await frontend_->authenticator->verify_form(
         std::move(head), std::move(address), form.fields(), form.file_name(), exchange->request_id);
     CO_TRY(verified);
-    auto expected = expectations_of(verified->request.head(), Action::kPostObject, PayloadPlan());
+    auto expected = expectations_of(verified->request.head(), kPostObject, PayloadPlan());
     CO_TRY(expected);
     expected->min_bytes = verified->min_bytes;
     expected->max_bytes = verified->max_bytes;
@@ -270,13 +271,12 @@ runtime::Task<Reply> Session::perform_query(Exchange* exchange, RequestHead head
 runtime::Task<S3Result<Reply>> Session::run_handler(Exchange* exchange,
                                                     const VerifiedRequest* request,
                                                     BodyVerifier* body) {
-    exchange->action = request->action();
+    exchange->operation = &request->operation();
     if (frontend_->context->settings->access_log) {
         exchange->who = request->identity().access_key_id + "/" + request->identity().name;
         exchange->what = base::uri_encode(request->bucket() + "/" + request->key(), true);
     }
-    const Handler handler = frontend_->dispatch(request->action());
-    auto reply = co_await handler(frontend_->context, request, body);
+    auto reply = co_await frontend_->handler(frontend_->context, request, body);
     // Whatever the handler made of it: what went wrong with the body is the answer.
     if (!reply && body->failure()) co_return std::unexpected(*body->failure());
     if (reply && exchange->is_head()) reply->is_head = true;
@@ -386,11 +386,11 @@ runtime::Task<void> Session::linger() {
 void Session::account(const Exchange& exchange, int status, std::uint64_t bytes_in) {
     const auto duration = world().clock.now() - exchange.began;
     const auto us = static_cast<std::uint64_t>(std::max<std::int64_t>(0, duration.count()));
-    frontend_->metrics->finished(exchange.action, status, us, bytes_in, exchange.bytes_out);
+    frontend_->metrics->finished(exchange.operation, status, us, bytes_in, exchange.bytes_out);
     if (!frontend_->context->settings->access_log) return;
     LOG_INFO("access", "{} {} {} {} {} {} {} {} {} us", stream_->peer(), exchange.request_id,
              exchange.who.empty() ? "-" : exchange.who,
-             exchange.action ? to_string(*exchange.action) : exchange.method,
+             exchange.operation != nullptr ? exchange.operation->name : exchange.method,
              exchange.what.empty() ? exchange.resource : exchange.what, status, bytes_in,
              exchange.bytes_out, us);
 }

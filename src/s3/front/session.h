@@ -39,10 +39,10 @@ class Session {
         std::string resource;  // path as sent
         unsigned http_minor = 1;
         bool keep_alive = false;
-        bool ends_by_close = false;  // the reply says no length
-        std::optional<Action> action;
-        std::string bucket;       // that the URL names; empty: none
-        std::string bucket_host;  // that it was taken from; empty: from the path
+        bool ends_by_close = false;            // the reply says no length
+        const Operation* operation = nullptr;  // null until it is known
+        std::string bucket;                    // that the URL names; empty: none
+        std::string bucket_host;               // that it was taken from; empty: from the path
         CorsQuestion cors;
         std::string who;   // access key id and user
         std::string what;  // bucket/key, escaped

@@ -2,24 +2,18 @@
 
 #include <utility>
 
-#include "s3/auth/fact_sources.h"
 #include "s3/auth/principals.h"
+#include "s3/front/operations.h"
 #include "s3/ops/version_ids.h"
 
 namespace hamster::s3::ops {
 
 namespace {
 
-bool reads_object(Action action) {
-    return action == Action::kGetObject || action == Action::kHeadObject ||
-           action == Action::kGetObjectAttributes || action == Action::kGetObjectTagging ||
-           action == Action::kGetObjectAcl;
-}
-
 // An operation that takes a version has refused a malformed one before it asks.
 Question question_of(const VerifiedRequest& request, const SentFacts* sent) {
-    Question question{request.action(), request.bucket(), request.key(), std::nullopt, sent};
-    if (takes_version(request.action())) {
+    Question question{&request.operation(), request.bucket(), request.key(), std::nullopt, sent};
+    if (request.operation().has(ConditionKeys::kVersionId)) {
         question.version = requested_version(request.head()).value_or(std::nullopt);
     }
     return question;
@@ -33,7 +27,7 @@ bool BucketAccess::hides_missing(const std::string& key) const {
     if (!is_read) return false;
     const SentFacts sent{{"s3:prefix", key}};
     const Question listing{
-        .action = Action::kListObjects, .bucket = bucket.name(), .sent = &sent, .is_aside = true};
+        .operation = &kListObjects, .bucket = bucket.name(), .sent = &sent, .is_aside = true};
     return !authorize(context, view, *request, listing);
 }
 
@@ -56,17 +50,16 @@ S3Result<> check_expected_owner(const RequestHead& head, std::string_view owner_
 
 void hide_unpermitted(Context* context, const BucketAccess& access, const VerifiedRequest& request,
                       Reply& reply) {
-    const auto lacks = [&](Action action) {
+    const auto lacks = [&](const Operation& operation) {
         Question question = question_of(request, nullptr);
-        question.action = action;
+        question.operation = &operation;
         question.is_aside = true;
         return !authorize(context, access.view, request, question);
     };
     std::erase_if(reply.headers, [&](const auto& header) {
-        if (header.first == "x-amz-tagging-count") return lacks(Action::kGetObjectTagging);
-        if (header.first == "x-amz-object-lock-legal-hold")
-            return lacks(Action::kGetObjectLegalHold);
-        return header.first.starts_with("x-amz-object-lock-") && lacks(Action::kGetObjectRetention);
+        if (header.first == "x-amz-tagging-count") return lacks(kGetObjectTagging);
+        if (header.first == "x-amz-object-lock-legal-hold") return lacks(kGetObjectLegalHold);
+        return header.first.starts_with("x-amz-object-lock-") && lacks(kGetObjectRetention);
     });
 }
 
@@ -87,7 +80,7 @@ runtime::Task<S3Result<BucketAccess>> open_named_bucket(Context* context,
                            *id,
                            context,
                            request,
-                           reads_object(question.action)};
+                           question.operation->work == Work::kRead};
 }
 
 runtime::Task<S3Result<BucketAccess>> open_bucket(Context* context, const VerifiedRequest* request,

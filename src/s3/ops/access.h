@@ -24,11 +24,11 @@ struct BucketAccess {
 
     // Who may not list a key does not learn that it is missing: AccessDenied.
     [[nodiscard]] bool hides_missing(const std::string& key) const;
-    // Authorizes the request's own action, after open_bucket_early().
+    // Authorizes the request's own operation, after open_bucket_early().
     [[nodiscard]] S3Result<> authorize_with(const SentFacts& sent) const;
 };
 
-// Authorizes the request's own action on its own bucket and key, x-amz-expected-bucket-owner
+// Authorizes the request's own operation on its own bucket and key, x-amz-expected-bucket-owner
 // included. `sent`: as in Question.
 runtime::Task<S3Result<BucketAccess>> open_bucket(Context* context, const VerifiedRequest* request,
                                                   const SentFacts* sent = nullptr);

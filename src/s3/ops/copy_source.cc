@@ -6,6 +6,7 @@
 #include "base/encoding.h"
 #include "s3/front/address.h"
 #include "s3/front/bucket_name.h"
+#include "s3/front/operations.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/conditions.h"
 #include "s3/ops/encryption.h"
@@ -73,7 +74,7 @@ S3Result<CopySource> parse_copy_source(std::string_view header) {
 runtime::Task<S3Result<CopyOrigin>> open_copy_source(Context* context,
                                                      const VerifiedRequest* request,
                                                      const CopySource* source) {
-    const Question question{Action::kGetObject, source->bucket, source->key, source->version};
+    const Question question{&kGetObject, source->bucket, source->key, source->version};
     auto opened = co_await open_named_bucket(context, request, question,
                                              "x-amz-source-expected-bucket-owner");
     CO_TRY_ASSIGN(BucketAccess access, opened);

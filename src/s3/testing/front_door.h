@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "s3/front/operations.h"
 #include "s3/front/server.h"
 #include "s3/testing/session_scene.h"
 #include "s3/testing/sim_stack.h"
@@ -39,8 +40,9 @@ class Door {
         const bool opened = co_await stack.open();
         if (!opened) co_return false;
         context_ = std::make_unique<Context>(stack.context());
-        server_ = std::make_unique<Server>(
-            context_.get(), extend ? extend(context_.get()) : &users_, handler_of, ServerOptions());
+        server_ =
+            std::make_unique<Server>(context_.get(), extend ? extend(context_.get()) : &users_,
+                                     run_operation, ServerOptions());
         auto listener = stack.world->network.listen("127.0.0.1:9000", nullptr);
         if (!listener) co_return false;
         server_->start(std::move(*listener));

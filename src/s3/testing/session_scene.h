@@ -13,6 +13,7 @@
 #include "base/encoding.h"
 #include "crypto/digest.h"
 #include "runtime/sim/simulator.h"
+#include "s3/front/operations.h"
 #include "s3/front/server.h"
 #include "s3/front/session.h"
 
@@ -76,7 +77,7 @@ inline runtime::Task<S3Result<Reply>> fake_handler(Context* context, const Verif
     seen.body.clear();
     if (request->key().starts_with("slow")) co_await context->world->clock.sleep(kSlow);
     if (request->key() == "refused") co_return refuse(ErrorCode::kInsufficientStorage);
-    if (request->action() == Action::kPutObject || request->action() == Action::kPostObject) {
+    if (request->operation().name == "PutObject" || request->operation().name == "PostObject") {
         body->want_md5();
         std::vector<std::byte> piece(100'000);
         while (true) {
@@ -90,18 +91,16 @@ inline runtime::Task<S3Result<Reply>> fake_handler(Context* context, const Verif
     }
     Reply reply;
     reply.header("x-test", "a\r\nb");
-    if (request->action() == Action::kGetObject) {
+    if (request->operation().name == "GetObject") {
         reply.body = "content of " + request->key();
         if (request->key().starts_with("stream")) {
             reply.stream = std::make_unique<FakeReader>(3, request->key().back() - '0');
             reply.stream_length = 3 * FakeReader::kPiece;
         }
     }
-    if (request->action() == Action::kHeadObject) reply.head_length = 77;
+    if (request->operation().name == "HeadObject") reply.head_length = 77;
     co_return reply;
 }
-
-inline Handler fake_dispatch(Action) { return fake_handler; }
 
 // What a client writes, and how long it waits before it does.
 struct Step {
@@ -121,7 +120,7 @@ class SessionTest : public ::testing::Test {
     }
 
     void start(ServerOptions options) {
-        server = std::make_unique<Server>(&context, &credentials, fake_dispatch, options);
+        server = std::make_unique<Server>(&context, &credentials, fake_handler, options);
         server->start(world.network.listen("127.0.0.1:9000", nullptr).value());
     }
     void stop() {

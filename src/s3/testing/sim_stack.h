@@ -19,19 +19,19 @@
 #include "s3/front/address.h"
 #include "s3/front/amz_headers.h"
 #include "s3/front/body_verifier.h"
+#include "s3/front/operations.h"
 #include "s3/front/route.h"
-#include "s3/ops/handlers.h"
 #include "shards/store.h"
 
 namespace hamster::s3 {
 
 // The only way round the authenticator.
 struct TrustedRequest {
-    static VerifiedRequest make(RequestHead head, Action action, Identity identity,
+    static VerifiedRequest make(RequestHead head, const Operation* operation, Identity identity,
                                 Address address) {
         VerifiedRequest request;
         request.head_ = std::move(head);
-        request.action_ = action;
+        request.operation_ = operation;
         request.identity_ = std::move(identity);
         request.bucket_ = std::move(address.bucket);
         request.key_ = std::move(address.key);
@@ -129,17 +129,17 @@ inline Identity identity_of(const std::string& name) {
 inline Task<S3Result<Reply>> perform(Stack* stack, std::string user, RequestHead head,
                                      std::string body) {
     CO_TRY_ASSIGN(Address address, parse_address(head, {}));
-    CO_TRY_ASSIGN(const Action action, route(head, address.level));
-    CO_TRY(check_headers(head, action));
+    CO_TRY_ASSIGN(const Operation* const operation, route(head, address.level));
+    CO_TRY(check_headers(head, *operation));
     PayloadPlan plan;
     plan.length = body.size();
-    CO_TRY_ASSIGN(auto expected, expectations_of(head, action, plan));
+    CO_TRY_ASSIGN(auto expected, expectations_of(head, *operation, plan));
     StringSource source(std::move(body));
     BodyVerifier verifier(stack->world, &source, nullptr, std::move(expected));
     const VerifiedRequest request =
-        TrustedRequest::make(std::move(head), action, identity_of(user), std::move(address));
+        TrustedRequest::make(std::move(head), operation, identity_of(user), std::move(address));
     Context context = stack->context();
-    auto reply = co_await handler_of(action)(&context, &request, &verifier);
+    auto reply = co_await run_operation(&context, &request, &verifier);
     co_await verifier.stop();
     co_return reply;
 }

@@ -1,12 +1,50 @@
-// Reading a setting that nobody can make yet: AWS's default, or the error that says there is none.
-// Provisioning tools and SDKs read them all.
+// GET of a bucket setting that Hamster cannot store. Provisioning tools and SDKs read all settings,
+// so each one answers as it does in a new bucket of AWS. The row of the operation says what that
+// answer is, in the template arguments of its handler.
 #pragma once
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <string_view>
 
 #include "s3/front/context.h"
 
 namespace hamster::s3::ops {
 
-runtime::Task<S3Result<Reply>> get_unset_setting(Context* context, const VerifiedRequest* request,
-                                                 RequestBody* body);
+// Both authorize the request first. `root` and `content` outlive the task.
+runtime::Task<S3Result<Reply>> answer_default(Context* context, const VerifiedRequest* request,
+                                              std::string_view root, std::string_view content);
+runtime::Task<S3Result<Reply>> answer_missing(Context* context, const VerifiedRequest* request,
+                                              ErrorCode missing);
+
+// A string literal as a template argument.
+template <std::size_t N>
+struct Literal {
+    consteval Literal(const char (&text)[N]) { std::ranges::copy(text, chars.begin()); }
+    [[nodiscard]] constexpr std::string_view view() const { return {chars.data(), N - 1}; }
+    std::array<char, N> chars{};
+};
+
+// The document <kRoot>kContent</kRoot>.
+template <Literal kRoot, Literal kContent = "">
+runtime::Task<S3Result<Reply>> default_setting(Context* context, const VerifiedRequest* request,
+                                               RequestBody*) {
+    return answer_default(context, request, kRoot.view(), kContent.view());
+}
+
+// A list of configurations without an entry.
+template <Literal kRoot>
+runtime::Task<S3Result<Reply>> empty_setting_list(Context* context, const VerifiedRequest* request,
+                                                  RequestBody*) {
+    return answer_default(context, request, kRoot.view(), "<IsTruncated>false</IsTruncated>");
+}
+
+// The error that says that the bucket has no such setting.
+template <ErrorCode kMissing>
+runtime::Task<S3Result<Reply>> no_setting(Context* context, const VerifiedRequest* request,
+                                          RequestBody*) {
+    return answer_missing(context, request, kMissing);
+}
 
 }  // namespace hamster::s3::ops

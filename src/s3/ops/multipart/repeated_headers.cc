@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "s3/front/operations.h"
 #include "s3/ops/acl.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/checksums.h"
@@ -102,7 +103,7 @@ S3Result<bool> repeats_upload(const BucketAccess& access, const VerifiedRequest&
     }
     if (name.starts_with("x-amz-object-lock-")) return repeats_lock(header, upload);
     // With Complete the type is a claim about the whole object, and is judged as one.
-    const bool is_part = request.action() != Action::kCompleteMultipartUpload;
+    const bool is_part = request.operation() != kCompleteMultipartUpload;
     if (name == "x-amz-checksum-algorithm" || (name == "x-amz-checksum-type" && is_part)) {
         return repeats_checksum(header, upload);
     }

@@ -5,6 +5,7 @@
 
 #include "base/encoding.h"
 #include "meta/schema/limits.h"
+#include "s3/front/operations.h"
 #include "s3/ops/access.h"
 #include "s3/ops/acl.h"
 #include "s3/ops/answer.h"
@@ -103,8 +104,7 @@ S3Result<> authorize_copy(const BucketAccess& target, const CopySource& source,
                           const CopyOrigin& origin, const CopyRequest& copy) {
     const TagList& tags = copy.replace_tags ? copy.headers.tags() : origin.version.headers().tags();
     if (!copy.replace_tags && !tags.empty()) {
-        const Question reading{Action::kGetObjectTagging, source.bucket, source.key,
-                               source.version};
+        const Question reading{&kGetObjectTagging, source.bucket, source.key, source.version};
         TRY(authorize(target.context, origin.view, *target.request, reading));
     }
     return target.authorize_with(facts_of_object_tags(tags));

@@ -7,6 +7,7 @@
 #include "base/encoding.h"
 #include "meta/schema/limits.h"
 #include "runtime/sync.h"
+#include "s3/front/operations.h"
 #include "s3/ops/access.h"
 #include "s3/ops/conditions.h"
 #include "s3/ops/lock_headers.h"
@@ -63,7 +64,7 @@ runtime::Task<DeleteOutcome> delete_one(Context* context, const VerifiedRequest*
     const std::string& etag = object->precondition.if_match_etag();
     SentFacts sent;
     if (!etag.empty()) sent.emplace_back("s3:if-match", etag);
-    const Question question{Action::kDeleteObject, request->bucket(), object->key, *version, &sent};
+    const Question question{&kDeleteObject, request->bucket(), object->key, *version, &sent};
     const auto allowed = authorize(context, access->view, *request, question);
     if (!allowed) co_return DeleteOutcome{allowed.error(), {}};
     if (object->key.size() > meta::kMaxKeyBytes) {
