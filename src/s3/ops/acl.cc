@@ -9,11 +9,19 @@
 #include "s3/ops/arguments.h"
 #include "s3/ops/owner.h"
 #include "s3/wire/xml.h"
-#include "s3/wire/xml_documents.h"
 
 namespace hamster::s3::ops {
 
 namespace {
+
+// DisplayName asks for nothing: clients send back what they have read.
+constexpr std::array kAclXml = {
+    XmlRule{"AccessControlPolicy", "Owner AccessControlList"},
+    XmlRule{"Owner", "ID DisplayName"},
+    XmlRule{"AccessControlList", "Grant*"},
+    XmlRule{"Grant", "Grantee Permission"},
+    XmlRule{"Grantee", "ID URI EmailAddress DisplayName"},
+};
 
 using proto::Acl;
 
@@ -206,7 +214,7 @@ S3Result<std::optional<Acl>> requested_acl(const RequestHead& head, const meta::
 
 S3Result<Acl> parse_acl(std::string_view body, const meta::View& view,
                         std::optional<std::string_view> owner) {
-    TRY_ASSIGN(const XmlElement root, parse_xml(body, documents::kAcl));
+    TRY_ASSIGN(const XmlElement root, parse_xml(body, kAclXml));
     const XmlElement* const list = root.child("AccessControlList");
     const XmlElement* const named = root.child("Owner");
     if (list == nullptr || list->children.size() > meta::kMaxGrants) {

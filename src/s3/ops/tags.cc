@@ -6,7 +6,7 @@
 #include "base/encoding.h"
 #include "meta/schema/limits.h"
 #include "s3/ops/arguments.h"
-#include "s3/wire/xml_documents.h"
+#include "s3/wire/xml.h"
 
 namespace hamster::s3::ops {
 
@@ -98,7 +98,7 @@ S3Result<Tags> parse_tag_header(std::string_view header) {
 }
 
 S3Result<Tags> parse_tag_xml(std::string_view body, std::size_t limit) {
-    TRY_ASSIGN(const XmlElement root, parse_xml(body, documents::kTagging));
+    TRY_ASSIGN(const XmlElement root, parse_xml(body, kTaggingXml));
     const XmlElement* set = root.child("TagSet");
     if (set == nullptr) return refuse(ErrorCode::kMalformedXml);
     return parse_tag_set(*set, limit);

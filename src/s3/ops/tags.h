@@ -2,6 +2,7 @@
 // Pure.
 #pragma once
 
+#include <array>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,6 +17,12 @@ using Tags = google::protobuf::RepeatedPtrField<proto::Pair>;
 
 inline constexpr std::size_t kMaxTagKeyChars = 128;
 inline constexpr std::size_t kMaxTagValueChars = 256;
+
+inline constexpr std::array kTaggingXml = {
+    XmlRule{"Tagging", "TagSet"},
+    XmlRule{"TagSet", "Tag*"},
+    XmlRule{"Tag", "Key Value"},
+};
 
 // x-amz-tagging: a URL query. InvalidArgument when malformed, InvalidTag by the rules.
 S3Result<Tags> parse_tag_header(std::string_view header);

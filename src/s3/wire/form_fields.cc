@@ -4,8 +4,8 @@
 #include <array>
 
 #include "base/encoding.h"
+#include "s3/ops/tags.h"
 #include "s3/wire/xml.h"
-#include "s3/wire/xml_documents.h"
 
 namespace hamster::s3 {
 
@@ -13,7 +13,7 @@ namespace {
 
 // <Tagging><TagSet><Tag><Key/><Value/></Tag>...</TagSet></Tagging> -> key=value&...
 S3Result<std::string> tagging_header(std::string_view xml) {
-    auto root = parse_xml(xml, documents::kTagging);
+    auto root = parse_xml(xml, ops::kTaggingXml);
     if (!root) return std::unexpected(root.error());
     const XmlElement* set = root->child("TagSet");
     if (set == nullptr) return refuse(ErrorCode::kMalformedXml);

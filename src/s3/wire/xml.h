@@ -1,7 +1,7 @@
 // XML as S3 speaks it. Writing: append only, into one string. Reading: strict. A document with a
 // DOCTYPE, an entity beyond the predefined five, a foreign namespace, too much depth or broken
 // UTF-8 is refused (MalformedXML), so nothing outside the document can ever be pulled in. So is
-// one with an element that its rules (xml_documents.h) do not name. The message says why.
+// one with an element that its rules (XmlRule) do not name. The message says why.
 #pragma once
 
 #include <cstdint>
@@ -77,7 +77,9 @@ struct XmlElement {
     [[nodiscard]] S3Result<std::optional<std::string>> text_of(std::string_view child_name) const;
 };
 
-// What an element may hold. An element without a rule holds only text.
+// What an element may hold. An element without a rule holds only text. List a child only if the
+// operation obeys it, or if it asks for nothing. The rules of a document stand beside its parser;
+// tests/compat/test_documents.py compares them with AWS's model of S3.
 struct XmlRule {
     std::string_view element;
     // Names, with a space between them. "Name" may come once, "Name*" often. "Name!" asks for

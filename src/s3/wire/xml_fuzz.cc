@@ -3,15 +3,16 @@
 #include <cstdint>
 #include <string_view>
 
+#include "s3/ops/bucket/lifecycle_xml.h"
+#include "s3/ops/object/delete_objects.h"
 #include "s3/wire/xml.h"
-#include "s3/wire/xml_documents.h"
 
 using namespace hamster::s3;
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     const std::string_view text(reinterpret_cast<const char*>(data), size);
-    (void)parse_xml(text, documents::kLifecycle);  // the deepest
-    const auto root = parse_xml(text, documents::kDelete);
+    (void)parse_xml(text, ops::kLifecycleXml);  // the deepest
+    const auto root = parse_xml(text, ops::kDeleteXml);
     const XmlElement* const object = root ? root->child("Object") : nullptr;
     const XmlElement* const key = object != nullptr ? object->child("Key") : nullptr;
     if (key == nullptr) return 0;
@@ -19,7 +20,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     xml.open("Delete");
     xml.element("Quiet", key->text);
     xml.close();
-    const auto again = parse_xml(std::move(xml).take(), documents::kDelete);
+    const auto again = parse_xml(std::move(xml).take(), ops::kDeleteXml);
     if (!again || again->children.front().text != key->text) __builtin_trap();
     return 0;
 }

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "s3/wire/xml_documents.h"
+#include "s3/ops/object/delete_objects.h"
 
 namespace hamster::s3 {
 namespace {
@@ -35,7 +35,7 @@ TEST(ParseXml, ReadsWhatClientsSend) {
         "<?xml version=\"1.0\"?>\n<Delete xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\">\n"
         "  <Quiet>true</Quiet><Object><Key>a&amp;&#x1;&#13;b</Key></Object>"
         "<Object><Key> </Key></Object><Object><Key><![CDATA[<&>]]></Key></Object></Delete>",
-        documents::kDelete);
+        ops::kDeleteXml);
     ASSERT_TRUE(root.has_value());
     EXPECT_EQ(root->text_of("Quiet").value(), "true");
     EXPECT_EQ(root->count("Object"), 3u);

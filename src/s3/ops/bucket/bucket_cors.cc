@@ -8,11 +8,16 @@
 #include "base/encoding.h"
 #include "s3/ops/bucket/bucket_setting.h"
 #include "s3/wire/xml.h"
-#include "s3/wire/xml_documents.h"
 
 namespace hamster::s3::ops {
 
 namespace {
+
+constexpr std::array kCorsXml = {
+    XmlRule{"CORSConfiguration", "CORSRule*"},
+    XmlRule{"CORSRule",
+            "ID AllowedOrigin* AllowedMethod* AllowedHeader* ExposeHeader* MaxAgeSeconds"},
+};
 
 constexpr auto kCorsKind = proto::BucketSetting::kCors;
 constexpr std::array<std::string_view, 5> kMethods = {"GET", "PUT", "POST", "DELETE", "HEAD"};
@@ -84,7 +89,7 @@ void write_all(XmlWriter& xml, std::string_view name, const auto& texts) {
 }  // namespace
 
 S3Result<proto::Cors> parse_cors(std::string_view body) {
-    TRY_ASSIGN(const XmlElement root, parse_xml(body, documents::kCors));
+    TRY_ASSIGN(const XmlElement root, parse_xml(body, kCorsXml));
     if (root.children.empty()) return refuse(ErrorCode::kMalformedXml);
     if (root.children.size() > kMaxCorsRules) {
         return invalid_cors("The number of CORS rules should not exceed allowed limit of " +

@@ -1,6 +1,7 @@
 #include "s3/ops/bucket/bucket_encryption.h"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <string>
 #include <utility>
@@ -9,16 +10,23 @@
 #include "s3/ops/bucket/bucket_setting.h"
 #include "s3/ops/encryption.h"
 #include "s3/wire/xml.h"
-#include "s3/wire/xml_documents.h"
 
 namespace hamster::s3::ops {
 
 namespace {
+
+constexpr std::array kEncryptionXml = {
+    XmlRule{"ServerSideEncryptionConfiguration", "Rule"},
+    XmlRule{"Rule", "ApplyServerSideEncryptionByDefault BucketKeyEnabled BlockedEncryptionTypes"},
+    XmlRule{"ApplyServerSideEncryptionByDefault", "SSEAlgorithm KMSMasterKeyID"},
+    XmlRule{"BlockedEncryptionTypes", "EncryptionType*"},
+};
+
 constexpr auto kEncryptionSetting = proto::BucketSetting::kEncryption;
 }  // namespace
 
 S3Result<proto::Encryption> parse_bucket_encryption(std::string_view xml) {
-    TRY_ASSIGN(const XmlElement root, parse_xml(xml, documents::kEncryption));
+    TRY_ASSIGN(const XmlElement root, parse_xml(xml, kEncryptionXml));
     const XmlElement* const rule = root.child("Rule");
     if (rule == nullptr) return refuse(ErrorCode::kMalformedXml);
     const XmlElement* const blocked = rule->child("BlockedEncryptionTypes");

@@ -1,5 +1,6 @@
 #include "s3/ops/bucket/bucket_object_lock.h"
 
+#include <array>
 #include <optional>
 #include <string>
 #include <utility>
@@ -12,11 +13,16 @@
 #include "s3/ops/bucket/bucket_setting.h"
 #include "s3/ops/lock_headers.h"
 #include "s3/wire/xml.h"
-#include "s3/wire/xml_documents.h"
 
 namespace hamster::s3::ops {
 
 namespace {
+
+constexpr std::array kObjectLockXml = {
+    XmlRule{"ObjectLockConfiguration", "ObjectLockEnabled Rule"},
+    XmlRule{"Rule", "DefaultRetention"},
+    XmlRule{"DefaultRetention", "Mode Days Years DefaultEventHold!"},
+};
 
 // Absent: 0.
 S3Result<std::uint32_t> parse_period(const XmlElement& rule, std::string_view name,
@@ -59,7 +65,7 @@ S3Result<proto::ObjectLock> parse_default_lock(const XmlElement& rule) {
 }  // namespace
 
 S3Result<proto::ObjectLock> parse_object_lock(std::string_view xml) {
-    TRY_ASSIGN(const XmlElement root, parse_xml(xml, documents::kObjectLock));
+    TRY_ASSIGN(const XmlElement root, parse_xml(xml, kObjectLockXml));
     TRY_ASSIGN(const auto enabled, root.text_of("ObjectLockEnabled"));
     if (!enabled || *enabled != "Enabled") {
         return refuse(ErrorCode::kMalformedXml);

@@ -9,11 +9,15 @@
 #include "s3/ops/acl.h"
 #include "s3/ops/bucket/bucket_setting.h"
 #include "s3/wire/xml.h"
-#include "s3/wire/xml_documents.h"
 
 namespace hamster::s3::ops {
 
 namespace {
+
+constexpr std::array kOwnershipXml = {
+    XmlRule{"OwnershipControls", "Rule"},
+    XmlRule{"Rule", "ObjectOwnership"},
+};
 
 constexpr auto kOwnershipSetting = proto::BucketSetting::kOwnership;
 
@@ -28,7 +32,7 @@ constexpr std::array kRules = {
 };
 
 S3Result<proto::Ownership::Rule> parse_controls(std::string_view body) {
-    TRY_ASSIGN(const XmlElement root, parse_xml(body, documents::kOwnership));
+    TRY_ASSIGN(const XmlElement root, parse_xml(body, kOwnershipXml));
     const XmlElement* const rule = root.child("Rule");
     if (rule == nullptr) return refuse(ErrorCode::kMalformedXml);
     TRY_ASSIGN(const auto name, rule->text_of("ObjectOwnership"));

@@ -1,14 +1,24 @@
 #include "s3/ops/bucket/bucket_versioning.h"
 
+#include <array>
 #include <utility>
 
 #include "s3/ops/access.h"
 #include "s3/ops/answer.h"
 #include "s3/ops/bucket/bucket_setting.h"
 #include "s3/wire/xml.h"
-#include "s3/wire/xml_documents.h"
 
 namespace hamster::s3::ops {
+
+namespace {
+
+// MFADelete is another spelling of MfaDelete. The exclusions are MinIO's.
+constexpr std::array kVersioningXml = {
+    XmlRule{"VersioningConfiguration",
+            "Status MfaDelete MFADelete ExcludeFolders ExcludedPrefixes!"},
+};
+
+}  // namespace
 
 runtime::Task<S3Result<Reply>> get_bucket_versioning(Context* context,
                                                      const VerifiedRequest* request, RequestBody*) {
@@ -24,7 +34,7 @@ runtime::Task<S3Result<Reply>> get_bucket_versioning(Context* context,
 }
 
 S3Result<proto::Versioning> parse_versioning(std::string_view xml) {
-    TRY_ASSIGN(const XmlElement root, parse_xml(xml, documents::kVersioning));
+    TRY_ASSIGN(const XmlElement root, parse_xml(xml, kVersioningXml));
     TRY_ASSIGN(const auto status, root.text_of("Status"));
     for (const std::string_view name : {"MfaDelete", "MFADelete"}) {
         TRY_ASSIGN(const auto mfa_delete, root.text_of(name));

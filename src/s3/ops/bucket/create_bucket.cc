@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "base/ids.h"
@@ -16,11 +17,17 @@
 #include "s3/ops/bucket/bucket_tagging.h"
 #include "s3/ops/tags.h"
 #include "s3/wire/xml.h"
-#include "s3/wire/xml_documents.h"
 
 namespace hamster::s3::ops {
 
 namespace {
+
+// Location and Bucket are for directory buckets.
+constexpr std::array kCreateBucketXml = {
+    XmlRule{"CreateBucketConfiguration", "LocationConstraint Tags Location! Bucket!"},
+    XmlRule{"Tags", "Tag*"},
+    XmlRule{"Tag", "Key Value"},
+};
 
 // What `aws s3 mb` of AWS CLI 2 sends when no region is configured.
 constexpr std::string_view kNoRegion = "aws-global";
@@ -43,7 +50,7 @@ struct Wanted {
 S3Result<Wanted> parse_configuration(std::string_view body) {
     Wanted out;
     if (body.empty()) return out;
-    TRY_ASSIGN(const XmlElement root, parse_xml(body, documents::kCreateBucket));
+    TRY_ASSIGN(const XmlElement root, parse_xml(body, kCreateBucketXml));
     if (const XmlElement* const tags = root.child("Tags")) {
         TRY_ASSIGN(out.tags, parse_tag_set(*tags, kMaxBucketTags));
     }

@@ -14,7 +14,6 @@
 #include "meta/schema/limits.h"
 #include "s3/ops/arguments.h"
 #include "s3/wire/xml.h"
-#include "s3/wire/xml_documents.h"
 
 namespace hamster::s3::ops {
 
@@ -270,7 +269,7 @@ void write_actions(XmlWriter& xml, const Rule& rule) {
 }  // namespace
 
 S3Result<proto::Lifecycle> parse_lifecycle(std::string_view xml) {
-    TRY_ASSIGN(const XmlElement root, parse_xml(xml, documents::kLifecycle));
+    TRY_ASSIGN(const XmlElement root, parse_xml(xml, kLifecycleXml));
     if (root.children.empty()) return malformed();
     if (root.children.size() > static_cast<std::size_t>(meta::kMaxLifecycleRules)) {
         return invalid(

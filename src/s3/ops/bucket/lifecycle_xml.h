@@ -1,13 +1,28 @@
 // <LifecycleConfiguration>: lifecycle rules as clients write them, and back. Pure.
 #pragma once
 
+#include <array>
 #include <string>
 #include <string_view>
 
 #include "proto/records.pb.h"
 #include "s3/wire/error.h"
+#include "s3/wire/xml.h"
 
 namespace hamster::s3::ops {
+
+inline constexpr std::array kLifecycleXml = {
+    XmlRule{"LifecycleConfiguration", "Rule*"},
+    XmlRule{"Rule",
+            "ID Status Prefix Filter Expiration NoncurrentVersionExpiration "
+            "AbortIncompleteMultipartUpload Transition! NoncurrentVersionTransition!"},
+    XmlRule{"Filter", "And Prefix Tag ObjectSizeGreaterThan ObjectSizeLessThan"},
+    XmlRule{"And", "Prefix Tag* ObjectSizeGreaterThan ObjectSizeLessThan"},
+    XmlRule{"Tag", "Key Value"},
+    XmlRule{"Expiration", "Days Date ExpiredObjectDeleteMarker"},
+    XmlRule{"NoncurrentVersionExpiration", "NoncurrentDays NewerNoncurrentVersions"},
+    XmlRule{"AbortIncompleteMultipartUpload", "DaysAfterInitiation"},
+};
 
 // Rules that name no id have none. MalformedXML, InvalidArgument, InvalidRequest; NotImplemented
 // for transitions, as all storage classes are stored alike.

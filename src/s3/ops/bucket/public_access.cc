@@ -9,11 +9,15 @@
 #include "s3/ops/access.h"
 #include "s3/ops/bucket/bucket_setting.h"
 #include "s3/wire/xml.h"
-#include "s3/wire/xml_documents.h"
 
 namespace hamster::s3::ops {
 
 namespace {
+
+constexpr std::array kPublicAccessXml = {
+    XmlRule{"PublicAccessBlockConfiguration",
+            "BlockPublicAcls IgnorePublicAcls BlockPublicPolicy RestrictPublicBuckets"},
+};
 
 constexpr auto kPublicAccessSetting = proto::BucketSetting::kPublicAccess;
 
@@ -44,7 +48,7 @@ S3Result<proto::PublicAccess> own_blocks(const BucketAccess& access) {
 }  // namespace
 
 S3Result<proto::PublicAccess> parse_public_access(std::string_view body) {
-    TRY_ASSIGN(const XmlElement root, parse_xml(body, documents::kPublicAccess));
+    TRY_ASSIGN(const XmlElement root, parse_xml(body, kPublicAccessXml));
     // Else a misspelt document would lift all blocks.
     if (std::ranges::none_of(kBlocks,
                              [&root](const Block& block) { return root.count(block.name) > 0; })) {

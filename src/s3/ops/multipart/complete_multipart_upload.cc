@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <utility>
 
@@ -18,11 +19,19 @@
 #include "s3/ops/multipart/uploads.h"
 #include "s3/ops/version_ids.h"
 #include "s3/wire/xml.h"
-#include "s3/wire/xml_documents.h"
 
 namespace hamster::s3::ops {
 
 namespace {
+
+// Size and LastModified ask for nothing: some clients send back the parts of ListParts.
+constexpr std::array kCompleteUploadXml = {
+    XmlRule{"CompleteMultipartUpload", "Part*"},
+    XmlRule{"Part",
+            "PartNumber ETag ChecksumCRC32 ChecksumCRC32C ChecksumCRC64NVME ChecksumSHA1 "
+            "ChecksumSHA256 ChecksumSHA512 ChecksumMD5 ChecksumXXHASH64 ChecksumXXHASH3 "
+            "ChecksumXXHASH128 Size LastModified"},
+};
 
 S3Result<> parse_part_checksum(const XmlElement& element, proto::CompletedPart& part) {
     for (const ChecksumAlgorithm algorithm : kChecksumAlgorithms) {
@@ -157,7 +166,7 @@ proto::Answer judge_repetition(const proto::CompleteUpload& complete, proto::Ans
 }  // namespace
 
 S3Result<std::vector<proto::CompletedPart>> parse_part_list(std::string_view body) {
-    TRY_ASSIGN(const XmlElement root, parse_xml(body, documents::kCompleteUpload));
+    TRY_ASSIGN(const XmlElement root, parse_xml(body, kCompleteUploadXml));
     if (root.children.empty() || root.children.size() > meta::kMaxParts) {
         return refuse(ErrorCode::kMalformedXml);
     }

@@ -14,7 +14,6 @@
 #include "s3/ops/object/delete_object.h"
 #include "s3/ops/version_ids.h"
 #include "s3/wire/xml.h"
-#include "s3/wire/xml_documents.h"
 
 namespace hamster::s3::ops {
 
@@ -101,7 +100,7 @@ void render_error(XmlWriter& xml, const ObjectToDelete& object, const S3Error& e
 }  // namespace
 
 S3Result<DeleteList> parse_delete_list(std::string_view body) {
-    TRY_ASSIGN(const XmlElement root, parse_xml(body, documents::kDelete));
+    TRY_ASSIGN(const XmlElement root, parse_xml(body, kDeleteXml));
     DeleteList out;
     TRY_ASSIGN(const auto quiet, root.text_of("Quiet"));
     if (quiet && *quiet != "true" && *quiet != "false") return refuse(ErrorCode::kMalformedXml);

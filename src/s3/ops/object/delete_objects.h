@@ -1,6 +1,7 @@
 // POST /bucket?delete: up to 1000 keys, each with its own outcome.
 #pragma once
 
+#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -9,6 +10,7 @@
 #include "proto/commands.pb.h"
 #include "s3/front/context.h"
 #include "s3/wire/error.h"
+#include "s3/wire/xml.h"
 
 namespace hamster::s3::ops {
 
@@ -18,6 +20,11 @@ runtime::Task<S3Result<Reply>> delete_objects(Context* context, const VerifiedRe
 inline constexpr std::size_t kMaxDeletedKeys = 1000;
 inline constexpr std::size_t kMaxDeleteBodyBytes = 4ULL << 20;  // 1000 keys of 1 KiB, escaped
 inline constexpr std::size_t kDeletesAtOnce = 64;               // commands in flight per request
+
+inline constexpr std::array kDeleteXml = {
+    XmlRule{"Delete", "Object* Quiet"},
+    XmlRule{"Object", "Key VersionId ETag LastModifiedTime Size"},
+};
 
 struct ObjectToDelete {
     std::string key;

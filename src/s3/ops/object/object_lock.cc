@@ -1,5 +1,6 @@
 #include "s3/ops/object/object_lock.h"
 
+#include <array>
 #include <optional>
 #include <string>
 #include <utility>
@@ -11,11 +12,15 @@
 #include "s3/ops/object/read_object.h"
 #include "s3/ops/version_ids.h"
 #include "s3/wire/xml.h"
-#include "s3/wire/xml_documents.h"
 
 namespace hamster::s3::ops {
 
 namespace {
+
+constexpr std::array kRetentionXml = {
+    XmlRule{"Retention", "Mode RetainUntilDate EventHold! EventHoldDuration!"},
+};
+constexpr std::array kLegalHoldXml = {XmlRule{"LegalHold", "Status"}};
 
 struct Locked {
     BucketAccess access;
@@ -56,7 +61,7 @@ runtime::Task<S3Result<Reply>> change(Context* context, const Locked* locked,
 // <Retention/> takes it away.
 S3Result<std::optional<proto::Retention>> parse_retention(std::string_view text,
                                                           std::uint64_t now_ms) {
-    TRY_ASSIGN(const XmlElement root, parse_xml(text, documents::kRetention));
+    TRY_ASSIGN(const XmlElement root, parse_xml(text, kRetentionXml));
     TRY_ASSIGN(const auto mode, root.text_of("Mode"));
     TRY_ASSIGN(const auto until, root.text_of("RetainUntilDate"));
     if (root.children.empty()) return std::optional<proto::Retention>();
@@ -84,7 +89,7 @@ void keep_rounded_date(const proto::Retention& present, proto::Retention& wanted
 }
 
 S3Result<bool> parse_legal_hold(std::string_view text) {
-    TRY_ASSIGN(const XmlElement root, parse_xml(text, documents::kLegalHold));
+    TRY_ASSIGN(const XmlElement root, parse_xml(text, kLegalHoldXml));
     TRY_ASSIGN(const auto status, root.text_of("Status"));
     if (!status || (*status != "ON" && *status != "OFF")) return refuse(ErrorCode::kMalformedXml);
     return *status == "ON";
