@@ -6,7 +6,7 @@
 namespace hamster::s3 {
 
 void AccessCheck::ask(std::string_view permission, std::string_view resource) {
-    const bool is_kept = rules_.is_owner && is_about_policy(permission);
+    const bool skips_bucket_policy = rules_.is_owner && is_about_policy(permission);
     asked_ = {.who = who_->caller(),
               .action = permission,
               .resource = resource,
@@ -14,7 +14,7 @@ void AccessCheck::ask(std::string_view permission, std::string_view resource) {
               .identity_policies = who_->of_identity.all(),
               .session_policies = who_->of_session.all(),
               .key_policies = who_->of_key.all(),
-              .resource_policy = is_kept ? nullptr : rules_.policy};
+              .resource_policy = skips_bucket_policy ? nullptr : rules_.policy};
     decision_ = access::judge(asked_);
 }
 

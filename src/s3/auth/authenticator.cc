@@ -31,8 +31,8 @@ WantedScope scope_of_s3(const Settings& settings) {
 }
 
 // The one place that says whether a signature is somebody's.
-S3Result<Identity> judge(std::optional<Identity> signer, bool matches,
-                         const std::string& access_key_id) {
+S3Result<Identity> identity_if_signed(std::optional<Identity> signer, bool matches,
+                                      const std::string& access_key_id) {
     if (signer && matches) return std::move(*signer);
     const ErrorCode code =
         signer ? ErrorCode::kSignatureDoesNotMatch : ErrorCode::kInvalidAccessKeyId;
@@ -107,7 +107,7 @@ S3Result<std::string> key_of_form(const FormFields& fields) {
 }  // namespace
 
 // Nobody signed: what such a request may do is up to the bucket.
-S3Result<Authenticator::Proof> Authenticator::prove_nothing(const RequestHead& head) {
+S3Result<Authenticator::Proof> Authenticator::accept_anonymous(const RequestHead& head) {
     const bool overrides = std::ranges::any_of(
         head.query, [](const QueryParam& param) { return param.name.starts_with("response-"); });
     if (overrides) {
@@ -135,8 +135,8 @@ runtime::Task<S3Result<Authenticator::Signer>> Authenticator::signer_of(std::str
 runtime::Task<S3Result<Authenticator::Proof>> Authenticator::prove_v4(
     RequestHead* head, const std::string* query_body) {
     const WantedScope wanted = query_body == nullptr ? scope_of_s3(*settings_) : WantedScope{};
-    auto examined = examine_v4(*head, wanted, world_->clock.unix_ms());
-    CO_TRY_ASSIGN(const Claim claim, examined);
+    auto checked = checked_claim_v4(*head, wanted, world_->clock.unix_ms());
+    CO_TRY_ASSIGN(const Claim claim, checked);
     CO_TRY_ASSIGN(std::string line, query_body == nullptr ? payload_line(*head, claim.presigned)
                                                           : sha256_hex(*query_body));
     auto signer = co_await signer_of(claim.access_key_id, head->header(kTokenHeader));
@@ -149,7 +149,7 @@ runtime::Task<S3Result<Authenticator::Proof>> Authenticator::prove_v4(
         key, string_to_sign(claim.amz_date, claim.scope, canonical_request(*head, names, line)));
     const bool matches = same_signature(expected, claim.signature);
     CO_TRY_ASSIGN(Identity identity,
-                  judge(std::move(signer->identity), matches, claim.access_key_id));
+                  identity_if_signed(std::move(signer->identity), matches, claim.access_key_id));
     ChunkSeed seed{claim.signature, key, claim.amz_date, claim.scope};
     co_return Proof{std::move(identity), std::move(line), std::move(seed), claim.presigned,
                     base::parse_date(claim.amz_date)};
@@ -158,8 +158,8 @@ runtime::Task<S3Result<Authenticator::Proof>> Authenticator::prove_v4(
 runtime::Task<S3Result<Authenticator::Proof>> Authenticator::prove_v2(RequestHead* head,
                                                                       const Address* address) {
     if (!settings_->signature_v2) co_return refuse_v2();
-    auto examined = examine_v2(*head, world_->clock.unix_ms());
-    CO_TRY_ASSIGN(const ClaimV2 claim, examined);
+    auto checked = checked_claim_v2(*head, world_->clock.unix_ms());
+    CO_TRY_ASSIGN(const ClaimV2 claim, checked);
     CO_TRY_ASSIGN(const std::string_view subresource, subresource_of(*head));
     if (!covers_v2(subresource)) {
         co_return refuse(ErrorCode::kInvalidRequest,
@@ -175,7 +175,7 @@ runtime::Task<S3Result<Authenticator::Proof>> Authenticator::prove_v2(RequestHea
         matches |= same_signature(sign_v2(signer->secret, text), claim.signature);
     }
     CO_TRY_ASSIGN(Identity identity,
-                  judge(std::move(signer->identity), matches, claim.access_key_id));
+                  identity_if_signed(std::move(signer->identity), matches, claim.access_key_id));
     // The body is not signed; x-amz-content-sha256 is held against it when it is there.
     std::string line(head->header("x-amz-content-sha256").value_or(kUnsignedPayload));
     const auto signed_ms = claim.presigned ? std::nullopt : std::optional(claim.signed_ms);
@@ -189,7 +189,7 @@ runtime::Task<S3Result<Authenticated>> Authenticator::verify(RequestHead head, A
     const bool is_v2 = is_version_2(head);
     if (!is_signed) {
         CO_TRY(hoist_params(head, nullptr));
-        proved = prove_nothing(head);
+        proved = accept_anonymous(head);
     } else if (is_v2) {
         proved = co_await prove_v2(&head, &address);
     } else {
@@ -245,7 +245,7 @@ runtime::Task<S3Result<Identity>> Authenticator::prove_form(const FormClaim* cla
         auto signer = co_await signer_of(old->access_key_id, token);
         CO_TRY(signer);
         const bool matches = same_signature(sign_v2(signer->secret, policy), old->signature);
-        co_return judge(std::move(signer->identity), matches, old->access_key_id);
+        co_return identity_if_signed(std::move(signer->identity), matches, old->access_key_id);
     }
     const Claim& signed_by = std::get<Claim>(*claim);
     CO_TRY(check_scope(signed_by, scope_of_s3(*settings_)));
@@ -254,7 +254,7 @@ runtime::Task<S3Result<Identity>> Authenticator::prove_form(const FormClaim* cla
     const std::string& key =
         keys_.get(signer->identity ? signed_by.access_key_id : "", signer->secret, signed_by.scope);
     const bool matches = same_signature(sign(key, policy), signed_by.signature);
-    co_return judge(std::move(signer->identity), matches, signed_by.access_key_id);
+    co_return identity_if_signed(std::move(signer->identity), matches, signed_by.access_key_id);
 }
 
 runtime::Task<S3Result<AuthenticatedForm>> Authenticator::verify_form(RequestHead head,

@@ -78,7 +78,7 @@ class Authenticator {
         bool presigned = false;
         std::optional<std::uint64_t> signed_ms = {};
     };
-    static S3Result<Proof> prove_nothing(const RequestHead& head);
+    static S3Result<Proof> accept_anonymous(const RequestHead& head);
     // `query_body`: of a request to IAM or STS.
     runtime::Task<S3Result<Proof>> prove_v4(RequestHead* head,
                                             const std::string* query_body = nullptr);

@@ -40,17 +40,16 @@ RequestFacts::About facts_about(const Context& context, const RequestHead& head,
 }
 
 // `bucket`: null if the question is about none that exists.
-bool allows_all_of(AccessCheck& hearing, const VerifiedRequest& request, const Question& question,
+bool allows_all_of(AccessCheck& check, const VerifiedRequest& request, const Question& question,
                    const proto::Bucket* bucket, std::string_view resource) {
     const Permissions& permissions = question.operation->permissions;
-    if (!hearing.allows(permissions.needed(question.version.has_value()), resource)) return false;
-    const std::string_view other = bucket == nullptr ? "" : other_name_of(question, *bucket);
-    if (!other.empty() && hearing.denies(other, resource)) return false;
+    if (!check.allows(permissions.needed(question.version.has_value()), resource)) return false;
+    const std::string_view other = bucket == nullptr ? "" : alias_permission_of(question, *bucket);
+    if (!other.empty() && check.denies(other, resource)) return false;
     if (base::planted(base::Bug::kBypassUnpermitted)) return true;
     if (permissions.more == nullptr) return true;
-    return std::ranges::all_of(
-        permissions.more(request.head(), question, bucket),
-        [&](std::string_view more) { return hearing.allows(more, resource); });
+    return std::ranges::all_of(permissions.more(request.head(), question, bucket),
+                               [&](std::string_view more) { return check.allows(more, resource); });
 }
 
 // Whatever policies and ACLs say, as in AWS.
@@ -140,9 +139,9 @@ S3Result<> authorize_query(Context* context, const VerifiedQuery& query, const R
     RequestFacts::About about = facts_about(*context, query.head(), who);
     about.given = &question.facts;
     const RequestFacts facts(about);
-    AccessCheck hearing(&who, &facts, {.policy = question.trust});
-    if (hearing.allows(question.permission, question.resource)) return {};
-    return deny(*context, query.request_id(), hearing.reason());
+    AccessCheck check(&who, &facts, {.policy = question.trust});
+    if (check.allows(question.permission, question.resource)) return {};
+    return deny(*context, query.request_id(), check.reason());
 }
 
 S3Result<bool> authorize_service(Context* context, const meta::View& view,
@@ -180,9 +179,9 @@ S3Result<> authorize_key(Context* context, const meta::View& view, const Verifie
         {"kms:encryptioncontext:aws:s3:arn", resource_of(question.bucket, question.key)}};
     about.given = &given;
     const RequestFacts facts(about);
-    AccessCheck hearing(&rights, &facts, {});
-    if (!hearing.denies(question.permission, question.key_arn)) return {};
-    return deny(*context, request.request_id(), hearing.reason());
+    AccessCheck check(&rights, &facts, {});
+    if (!check.denies(question.permission, question.key_arn)) return {};
+    return deny(*context, request.request_id(), check.reason());
 }
 
 S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
@@ -208,10 +207,10 @@ S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
     if (!has_policies && !bucket.has_acls()) {
         return deny(*context, request.request_id(), "the bucket is somebody else's");
     }
-    const bool mends = owns && is_about_policy(question.operation->permissions.name);
-    if (!rules.refusal.empty() && !mends)
+    const bool owner_manages_policy = owns && is_about_policy(question.operation->permissions.name);
+    if (!rules.refusal.empty() && !owner_manages_policy)
         return deny(*context, request.request_id(), rules.refusal);
-    if (question.is_early) return bucket;
+    if (question.is_precheck) return bucket;
 
     RequestFacts::About about = facts_about(*context, request.head(), rights);
     about.request = &request;
@@ -224,12 +223,12 @@ S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
                            .question = &question,
                            .bucket = about.bucket,
                            .ignores_public = rules.ignores_public_acls});
-    AccessCheck hearing(&rights, &facts, rules.with(bucket.has_acls() ? &acls : nullptr));
+    AccessCheck check(&rights, &facts, rules.with(bucket.has_acls() ? &acls : nullptr));
     const std::string resource = resource_of(question.bucket, question.key);
-    const bool allowed = allows_all_of(hearing, request, question, &bucket, resource);
+    const bool allowed = allows_all_of(check, request, question, &bucket, resource);
     if (facts.failure()) return std::unexpected(from_error(*facts.failure()));
-    if (!allowed && question.is_aside) return refuse(ErrorCode::kAccessDenied);
-    if (!allowed) return deny(*context, request.request_id(), hearing.reason());
+    if (!allowed && question.is_optional) return refuse(ErrorCode::kAccessDenied);
+    if (!allowed) return deny(*context, request.request_id(), check.reason());
     if (!compares_etag(facts, *question.operation)) return bucket;
     return authorize(context, view, request,
                      {&kGetObject, question.bucket, question.key, question.version});

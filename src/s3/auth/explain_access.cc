@@ -113,12 +113,12 @@ Result<AccessAnswer> explain_access(const meta::View& view, const AccessQuestion
     const Settings settings;
     TRY_ASSIGN(const SentFacts given, facts_for(view, question, resource));
     const RequestFacts facts({&head, &rights, &settings, now_ms, &given});
-    AccessCheck hearing(&rights, &facts, rules.with(nullptr));
-    if (is_of_key && !hearing.denies(question.action, resource)) {
+    AccessCheck check(&rights, &facts, rules.with(nullptr));
+    if (is_of_key && !check.denies(question.action, resource)) {
         return AccessAnswer{true, with_absent("No statement denies the use of this key.", facts)};
     }
-    const bool allowed = !is_of_key && hearing.allows(question.action, resource);
-    return AccessAnswer{allowed, with_absent(hearing.reason(), facts)};
+    const bool allowed = !is_of_key && check.allows(question.action, resource);
+    return AccessAnswer{allowed, with_absent(check.reason(), facts)};
 }
 
 }  // namespace hamster::s3

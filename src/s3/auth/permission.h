@@ -38,6 +38,6 @@ MorePermissions more_for_delete;      // the same, but only if a version is name
 
 // A permission that the question does not need, but whose Deny refuses it. Empty: there is none.
 // An object without a version id is also the version `null`, so both names count for it.
-std::string_view other_name_of(const Question& question, const proto::Bucket& bucket);
+std::string_view alias_permission_of(const Question& question, const proto::Bucket& bucket);
 
 }  // namespace hamster::s3

@@ -18,10 +18,10 @@ struct Question {
     std::optional<base::VersionId> version = {};
     // The condition keys that only the operation knows (FactFrom::kOperation). Null: none.
     const SentFacts* sent = nullptr;
-    bool is_aside = false;  // the request goes on if this is denied: nothing is logged
+    bool is_optional = false;  // the request goes on if this is denied: nothing is logged
     // The operation does not know `sent` yet. Only callers who can have no right in the bucket are
     // refused, and the operation must ask again before it acts.
-    bool is_early = false;
+    bool is_precheck = false;
 };
 
 }  // namespace hamster::s3

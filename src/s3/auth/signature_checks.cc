@@ -121,7 +121,8 @@ S3Result<> check_scope(const Claim& claim, const WantedScope& wanted) {
     return {};
 }
 
-S3Result<Claim> examine_v4(RequestHead& head, const WantedScope& wanted, std::uint64_t now_ms) {
+S3Result<Claim> checked_claim_v4(RequestHead& head, const WantedScope& wanted,
+                                 std::uint64_t now_ms) {
     auto claim = is_presigned(head)
                      ? parse_presigned(head)
                      : parse_authorization(head.header("authorization").value_or(""));
@@ -139,7 +140,7 @@ S3Result<Claim> examine_v4(RequestHead& head, const WantedScope& wanted, std::ui
     return claim;
 }
 
-S3Result<ClaimV2> examine_v2(RequestHead& head, std::uint64_t now_ms) {
+S3Result<ClaimV2> checked_claim_v2(RequestHead& head, std::uint64_t now_ms) {
     TRY_ASSIGN(ClaimV2 claim,
                is_presigned_v2(head) ? parse_presigned_v2(head) : parse_authorization_v2(head));
     TRY(hoist_params(head, nullptr));

@@ -17,10 +17,10 @@ bool StoredAcls::allow(std::string_view permission) const {
     if (in_bucket == proto::Acl::NOTHING) return allows_of_object(needed_in_object_acl(permission));
     if (!allows_in_bucket(in_bucket)) return false;
     // WRITE makes new objects. Only their owners may replace or delete those that are there.
-    return in_bucket != proto::Acl::WRITE || (spares_other_objects() && spares_other_uploads());
+    return in_bucket != proto::Acl::WRITE || (owns_replaced_object() && owns_named_upload());
 }
 
-bool StoredAcls::spares_other_objects() const {
+bool StoredAcls::owns_replaced_object() const {
     const Operation& operation = *about_.question->operation;
     if (operation != kDeleteObject &&
         !operation.has(Traits::kDescribesObject | Traits::kCommitsObject)) {
@@ -32,7 +32,7 @@ bool StoredAcls::spares_other_objects() const {
            (*newest)->owner() == about_.request->identity().user.view();
 }
 
-bool StoredAcls::spares_other_uploads() const {
+bool StoredAcls::owns_named_upload() const {
     const auto id = ops::requested_upload(about_.request->head());
     if (!id) return true;
     const auto upload = about_.view->upload(about_.bucket, about_.question->key, *id);

@@ -27,8 +27,8 @@ class StoredAcls {
   private:
     [[nodiscard]] bool allows_in_bucket(proto::Acl::Permission needed) const;
     [[nodiscard]] bool allows_of_object(proto::Acl::Permission needed) const;
-    [[nodiscard]] bool spares_other_objects() const;
-    [[nodiscard]] bool spares_other_uploads() const;
+    [[nodiscard]] bool owns_replaced_object() const;
+    [[nodiscard]] bool owns_named_upload() const;
 
     About about_;
 };

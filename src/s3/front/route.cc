@@ -130,7 +130,7 @@ S3Result<const Operation*> choose_variant(const RequestHead& head, const Operati
 }
 
 // SDKs say in x-id which operation they mean.
-S3Result<> check_stated(const RequestHead& head, const Operation& found) {
+S3Result<> check_x_id(const RequestHead& head, const Operation& found) {
     const auto stated = head.param("x-id");
     if (!stated || stated->empty() || *stated == found.name) return {};
     return std::unexpected(
@@ -197,7 +197,7 @@ S3Result<const Operation*> route(const RequestHead& head, Level level) {
     if (level == Level::kService && head.has_param("list-type")) return refuse_unknown(head, level);
     TRY(check_part_params(head, plain->route));
     TRY_ASSIGN(const Operation* const found, choose_variant(head, plain));
-    TRY(check_stated(head, *found));
+    TRY(check_x_id(head, *found));
     TRY(check_params(head, subresource, found->route.params));
     return found;
 }

@@ -108,18 +108,18 @@ TEST(Route, TakesNoOperationForAnother) {
 
 // SDKs put the bucket into the host name, and say in x-id what they mean.
 TEST(Route, NoticesABucketInAHostThatItDoesNotKnow) {
-    const auto told = [](const std::string& method, const std::string& target) {
+    const auto message_of = [](const std::string& method, const std::string& target) {
         RequestHead head = head_of(method, target);
         head.headers[0].value = "my-bucket.s3.corp.test:9000";
         const auto operation = route(head, parse_address(head, "").value().level);
         EXPECT_FALSE(operation.has_value()) << target;
         return operation ? std::string() : operation.error().message;
     };
-    EXPECT_NE(told("DELETE", "/reports?x-id=DeleteObject").find("-domain s3.corp.test"),
+    EXPECT_NE(message_of("DELETE", "/reports?x-id=DeleteObject").find("-domain s3.corp.test"),
               std::string::npos);
-    EXPECT_NE(told("PUT", "/reports?x-id=PutObject").find("-domain"), std::string::npos);
-    EXPECT_NE(told("GET", "/?list-type=2&prefix=a").find("-domain"), std::string::npos);
-    EXPECT_NE(told("GET", "/?location").find("-domain"), std::string::npos);
+    EXPECT_NE(message_of("PUT", "/reports?x-id=PutObject").find("-domain"), std::string::npos);
+    EXPECT_NE(message_of("GET", "/?list-type=2&prefix=a").find("-domain"), std::string::npos);
+    EXPECT_NE(message_of("GET", "/?location").find("-domain"), std::string::npos);
 }
 
 TEST(AmzHeaders, HonoursOrRefusesWhatHasAMeaning) {

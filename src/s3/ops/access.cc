@@ -27,7 +27,7 @@ bool BucketAccess::hides_missing(const std::string& key) const {
     if (!is_read) return false;
     const SentFacts sent{{"s3:prefix", key}};
     const Question listing{
-        .operation = &kListObjects, .bucket = bucket.name(), .sent = &sent, .is_aside = true};
+        .operation = &kListObjects, .bucket = bucket.name(), .sent = &sent, .is_optional = true};
     return !authorize(context, view, *request, listing);
 }
 
@@ -53,7 +53,7 @@ void hide_unpermitted(Context* context, const BucketAccess& access, const Verifi
     const auto lacks = [&](const Operation& operation) {
         Question question = question_of(request, nullptr);
         question.operation = &operation;
-        question.is_aside = true;
+        question.is_optional = true;
         return !authorize(context, access.view, request, question);
     };
     std::erase_if(reply.headers, [&](const auto& header) {
@@ -88,10 +88,10 @@ runtime::Task<S3Result<BucketAccess>> open_bucket(Context* context, const Verifi
     return open_named_bucket(context, request, question_of(*request, sent), kExpectedOwner);
 }
 
-runtime::Task<S3Result<BucketAccess>> open_bucket_early(Context* context,
-                                                        const VerifiedRequest* request) {
+runtime::Task<S3Result<BucketAccess>> precheck_bucket(Context* context,
+                                                      const VerifiedRequest* request) {
     Question question = question_of(*request, nullptr);
-    question.is_early = true;
+    question.is_precheck = true;
     return open_named_bucket(context, request, question, kExpectedOwner);
 }
 

@@ -24,7 +24,7 @@ struct BucketAccess {
 
     // Who may not list a key does not learn that it is missing: AccessDenied.
     [[nodiscard]] bool hides_missing(const std::string& key) const;
-    // Authorizes the request's own operation, after open_bucket_early().
+    // Authorizes the request's own operation, after precheck_bucket().
     [[nodiscard]] S3Result<> authorize_with(const SentFacts& sent) const;
 };
 
@@ -33,9 +33,9 @@ struct BucketAccess {
 runtime::Task<S3Result<BucketAccess>> open_bucket(Context* context, const VerifiedRequest* request,
                                                   const SentFacts* sent = nullptr);
 // For operations that policies judge by what they have yet to read. This does NOT authorize them:
-// see Question::is_early.
-runtime::Task<S3Result<BucketAccess>> open_bucket_early(Context* context,
-                                                        const VerifiedRequest* request);
+// see Question::is_precheck.
+runtime::Task<S3Result<BucketAccess>> precheck_bucket(Context* context,
+                                                      const VerifiedRequest* request);
 // The same for another bucket or key that the request names (the source of a copy).
 // `owner_header`: the header that may name the expected owner.
 // What `question` points to outlives the task.

@@ -55,7 +55,7 @@ void add_group(Acl& acl, Acl::Permission permission, Acl::Grantee group) {
     grant.set_grantee(group);
 }
 
-S3Result<Acl> canned_acl(std::string_view name, const Belonging& whose) {
+S3Result<Acl> canned_acl(std::string_view name, const AclOwners& whose) {
     Acl acl;
     add_user(acl, Acl::FULL_CONTROL, whose.owner);
     const bool is_elsewhere = whose.owner != whose.bucket_owner;
@@ -189,7 +189,7 @@ S3Result<std::string> render_acl(const meta::View& view, const std::string& owne
 }
 
 S3Result<std::optional<Acl>> requested_acl(const RequestHead& head, const meta::View& view,
-                                           const Belonging& whose) {
+                                           const AclOwners& whose) {
     Acl granted;
     bool has_grants = false;
     for (const PermissionRow& row : kPermissions) {

@@ -14,7 +14,7 @@
 namespace hamster::s3::ops {
 
 // Whose it is: 16 bytes of an id each.
-struct Belonging {
+struct AclOwners {
     std::string owner;
     std::string bucket_owner;
 };
@@ -25,7 +25,7 @@ S3Result<std::string> render_acl(const meta::View& view, const std::string& owne
 
 // What x-amz-acl or x-amz-grant-* ask for; nullopt: nothing. InvalidArgument, InvalidRequest.
 S3Result<std::optional<proto::Acl>> requested_acl(const RequestHead& head, const meta::View& view,
-                                                  const Belonging& whose);
+                                                  const AclOwners& whose);
 
 // <AccessControlPolicy>. MalformedXML; InvalidArgument for users who do not exist; AccessDenied if
 // it names another owner than `owner`.

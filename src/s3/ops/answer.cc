@@ -107,12 +107,12 @@ S3Error error_of(const Answer& answer) {
 
 runtime::Task<S3Result<Committed>> commit(runtime::World* world, meta::Group* group,
                                           proto::Command command) {
-    auto committed = co_await commit_kept(world, group, &command);
+    auto committed = co_await commit_and_keep(world, group, &command);
     co_return committed;
 }
 
-runtime::Task<S3Result<Committed>> commit_kept(runtime::World* world, meta::Group* group,
-                                               proto::Command* command) {
+runtime::Task<S3Result<Committed>> commit_and_keep(runtime::World* world, meta::Group* group,
+                                                   proto::Command* command) {
     // Minted here, so that a second proposal is recognised as the same one.
     const base::RequestId id =
         meta::mint_request_id(group->stamp_now(), world->random.id<base::RequestId>());

@@ -23,7 +23,7 @@ struct Committed {
 runtime::Task<S3Result<Committed>> commit(runtime::World* world, meta::Group* group,
                                           proto::Command command);
 // The same for a command that the caller needs again.
-runtime::Task<S3Result<Committed>> commit_kept(runtime::World* world, meta::Group* group,
-                                               proto::Command* command);
+runtime::Task<S3Result<Committed>> commit_and_keep(runtime::World* world, meta::Group* group,
+                                                   proto::Command* command);
 
 }  // namespace hamster::s3::ops

@@ -17,7 +17,7 @@ namespace {
 
 // From the headers or the body.
 S3Result<proto::Acl> wanted_acl(const RequestHead& head, const std::string& text,
-                                const meta::View& view, const Belonging& whose) {
+                                const meta::View& view, const AclOwners& whose) {
     TRY_ASSIGN(auto asked, requested_acl(head, view, whose));
     if (asked && text.empty()) return std::move(*asked);
     if (asked) return refuse(ErrorCode::kUnexpectedContent);
@@ -53,7 +53,7 @@ runtime::Task<S3Result<Reply>> put_object_acl(Context* context, const BucketAcce
 runtime::Task<S3Result<Reply>> put_acl(Context* context, const VerifiedRequest* request,
                                        RequestBody* body) {
     CO_TRY_ASSIGN(const auto id, requested_version(request->head()));
-    auto opened = co_await open_bucket_early(context, request);
+    auto opened = co_await precheck_bucket(context, request);
     CO_TRY_ASSIGN(const BucketAccess access, opened);
     auto text = co_await read_all(body, kMaxAclBytes);
     CO_TRY(text);
@@ -63,7 +63,7 @@ runtime::Task<S3Result<Reply>> put_acl(Context* context, const VerifiedRequest* 
     if (!request->key().empty()) {
         CO_TRY_ASSIGN(version, find_version(access, request->key(), id, request->head().method));
     }
-    const Belonging whose{
+    const AclOwners whose{
         version ? owner_in(access.bucket, version->owner()) : access.bucket.owner(),
         access.bucket.owner()};
     CO_TRY_ASSIGN(proto::Acl acl, wanted_acl(request->head(), *text, access.view, whose));

@@ -180,7 +180,7 @@ runtime::Task<S3Result<Stored>> store_copy(Context* context, const CopyOrigin* f
 runtime::Task<S3Result<Committed>> commit_body(Context* context, meta::Group* group,
                                                proto::Command command, objects::StoredBody* body) {
     for (int settles = 0;; ++settles) {
-        auto committed = co_await commit_kept(context->world, group, &command);
+        auto committed = co_await commit_and_keep(context->world, group, &command);
         const bool has_moved = committed && body != nullptr && body->blob &&
                                committed->answer.status() == proto::Answer::LAYOUT_CHANGED;
         if (!has_moved || settles == kMaxSettles) co_return committed;

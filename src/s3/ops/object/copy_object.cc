@@ -124,7 +124,7 @@ runtime::Task<S3Result<std::optional<Copied>>> copy_once(Context* context,
                                                          const VerifiedRequest* request,
                                                          const CopySource* source,
                                                          const CopyRequest* copy, bool by_value) {
-    auto target_opened = co_await open_bucket_early(context, request);
+    auto target_opened = co_await precheck_bucket(context, request);
     CO_TRY_ASSIGN(const BucketAccess target, target_opened);
     auto origin_opened = co_await open_copy_source(context, request, source);
     CO_TRY_ASSIGN(const CopyOrigin origin, origin_opened);

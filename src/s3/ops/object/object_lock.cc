@@ -115,7 +115,7 @@ runtime::Task<S3Result<Reply>> get_object_retention(Context* context,
 runtime::Task<S3Result<Reply>> put_object_retention(Context* context,
                                                     const VerifiedRequest* request,
                                                     RequestBody* body) {
-    auto opened = co_await open_bucket_early(context, request);
+    auto opened = co_await precheck_bucket(context, request);
     CO_TRY(opened);
     auto text = co_await read_all(body, kMaxSettingBytes);
     CO_TRY(text);
@@ -158,7 +158,7 @@ runtime::Task<S3Result<Reply>> get_object_legal_hold(Context* context,
 runtime::Task<S3Result<Reply>> put_object_legal_hold(Context* context,
                                                      const VerifiedRequest* request,
                                                      RequestBody* body) {
-    auto opened = co_await open_bucket_early(context, request);
+    auto opened = co_await precheck_bucket(context, request);
     CO_TRY(opened);
     auto text = co_await read_all(body, kMaxSettingBytes);
     CO_TRY(text);

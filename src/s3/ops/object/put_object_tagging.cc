@@ -41,7 +41,7 @@ runtime::Task<S3Result<Reply>> replace_tags(Context* context, const VerifiedRequ
 
 runtime::Task<S3Result<Reply>> put_object_tagging(Context* context, const VerifiedRequest* request,
                                                   RequestBody* body) {
-    auto opened = co_await open_bucket_early(context, request);  // replace_tags() authorizes
+    auto opened = co_await precheck_bucket(context, request);  // replace_tags() authorizes
     CO_TRY(opened);
     auto text = co_await read_all(body, kMaxTaggingBodyBytes);
     CO_TRY(text);

@@ -108,7 +108,7 @@ S3Error no_such_key(const std::string& key) {
 
 S3Result<proto::Version> find_version(const BucketAccess& access, const std::string& key,
                                       const std::optional<base::VersionId>& id,
-                                      std::string_view method, Subject subject) {
+                                      std::string_view method, ReadOf read_of) {
     auto found = id ? access.view.version(access.id, key, *id) : access.view.newest(access.id, key);
     if (!found) return std::unexpected(from_error(found.error()));
     const bool is_missing = !*found || (!id && (*found)->delete_marker());
@@ -123,7 +123,7 @@ S3Result<proto::Version> find_version(const BucketAccess& access, const std::str
     }
     proto::Version& version = **found;
     if (!version.delete_marker()) return std::move(version);
-    if (!id && method == "GET" && subject != Subject::kTags) {
+    if (!id && method == "GET" && read_of != ReadOf::kTags) {
         S3Error error = delete_marker(ErrorCode::kNoSuchKey, version);
         error.details.emplace_back("Key", key);
         return std::unexpected(std::move(error));

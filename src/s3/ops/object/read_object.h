@@ -17,7 +17,7 @@ namespace hamster::s3::ops {
 // NoSuchKey naming the key.
 S3Error no_such_key(const std::string& key);
 
-enum class Subject : std::uint8_t { kAny, kTags };
+enum class ReadOf : std::uint8_t { kAny, kTags };
 
 // The version asked for, or the newest. NoSuchKey, NoSuchVersion. A delete marker is
 // MethodNotAllowed, which tells the method. But to a read that names no version it is NoSuchKey,
@@ -25,7 +25,7 @@ enum class Subject : std::uint8_t { kAny, kTags };
 S3Result<proto::Version> find_version(const BucketAccess& access, const std::string& key,
                                       const std::optional<base::VersionId>& id,
                                       std::string_view method = "GET",
-                                      Subject subject = Subject::kAny);
+                                      ReadOf read_of = ReadOf::kAny);
 
 struct ReadPlan {
     int status = 200;  // or 206
