@@ -1,5 +1,6 @@
-// One caller before the rules of one resource. Requests and `hamster policy test` are both judged
-// here, so that they cannot differ.
+// Decides whether one caller has one permission on one resource. A Deny in a policy wins; without
+// one, a policy, ownership or an ACL must allow it. Requests and `hamster policy test` both use
+// this class, so they cannot disagree.
 #pragma once
 
 #include <string>

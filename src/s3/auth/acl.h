@@ -1,5 +1,5 @@
-// Access control lists as rules: whom they let do what. They count only in buckets whose ownership
-// controls say so.
+// Evaluates access control lists (ACLs): which grant gives which permission. ACLs count only in
+// buckets whose ownership controls enable them. Pure.
 // https://docs.aws.amazon.com/AmazonS3/latest/userguide/acl-overview.html
 #pragma once
 

@@ -1,5 +1,5 @@
-// Takes apart where a signature is written: the Authorization header, or the query of a presigned
-// URL. Pure; nothing is verified here.
+// Parses the fields of a version 4 signature, from the Authorization header or from the query of a
+// presigned URL. It verifies nothing. Pure.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
-// The one authenticator: turns a parsed head into a VerifiedRequest, or refuses it. Every way to
-// sign (header, presigned URL, POST form; version 4 or 2) ends here, and nothing else can make a
-// VerifiedRequest.
+// The authenticator: it checks the signature of a request and makes a VerifiedRequest, or refuses.
+// Every way to sign (header, presigned URL, POST form; version 4 or 2) is checked here. No other
+// code can make a VerifiedRequest.
 #pragma once
 
 #include <cstdint>

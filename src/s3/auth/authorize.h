@@ -1,5 +1,6 @@
-// The one place that decides who may do what: what a policy allows, or an ACL, or what is the
-// caller's own; and nothing that a policy denies.
+// The authorizer: every request to S3, IAM and STS is allowed or denied here. A caller may do what
+// a policy or an ACL allows, and may use its own buckets, unless a policy denies it. What cannot be
+// decided is denied.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,5 @@
-// The managed policies that every cluster has, under the names that people know from MinIO and AWS.
+// The managed policies that every cluster has, under the names that MinIO and AWS use. They are
+// part of the program, and are not stored in the metadata.
 #pragma once
 
 #include <optional>

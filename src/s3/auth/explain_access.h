@@ -1,4 +1,5 @@
-// Whether somebody may do something, and by which statement: for people who write policies.
+// The answer of `hamster policy test`: whether a user may do an action, and which statement decides
+// it. It judges policies with the same code as the authorizer, and changes nothing.
 #pragma once
 
 #include <string>

@@ -1,4 +1,5 @@
-// How the authenticator says a body must be verified; the body (body_verifier.h) does it.
+// The plan for verifying the body of a request: its signed hash or signed chunks, its trailers and
+// its length. The authenticator makes the plan from the head; BodyVerifier carries it out. Pure.
 #pragma once
 
 #include <cstdint>

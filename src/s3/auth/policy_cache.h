@@ -1,5 +1,5 @@
-// Policies as values. Only parsing is saved: they are found by their text, so nothing here can be
-// out of date. One per loop.
+// A cache of parsed policies, one per I/O loop. The key is the whole text of the policy, so an
+// entry is never out of date.
 #pragma once
 
 #include <memory>

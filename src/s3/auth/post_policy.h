@@ -1,5 +1,5 @@
-// The policy of a POST form ("Creating a POST policy" of the S3 API reference): a signed list of
-// conditions that every field of the form must meet. Pure.
+// Checks a browser's POST form against its policy, a signed list of conditions ("Creating a POST
+// policy" of the S3 API reference). A form that breaks one condition is refused. Pure.
 #pragma once
 
 #include <cstdint>

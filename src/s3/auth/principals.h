@@ -1,5 +1,5 @@
-// Users, roles and the like as policies name them. Everybody belongs to one account, whose number
-// is always the same.
+// The names (ARNs and unique ids) by which policies refer to users, groups and roles. All of them
+// belong to one account, whose number is the same in every cluster.
 #pragma once
 
 #include <optional>

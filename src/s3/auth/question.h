@@ -1,5 +1,6 @@
-// What the authorizer is asked: all of a request, or a part of it, such as one of many keys or the
-// source of a copy.
+// One question to the authorizer: may the caller do this operation on this bucket, key and version?
+// A request may need several, such as one for each key of DeleteObjects or for the source of a
+// copy.
 #pragma once
 
 #include <optional>

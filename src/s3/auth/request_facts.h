@@ -1,5 +1,6 @@
-// What conditions of policies can ask about a request, under AWS's names. Each value is found when
-// a policy asks for it. s3/auth/fact_sources.h says which operation has which key.
+// The values of condition keys for one request, under AWS's names. A value is computed when a
+// policy first asks for it. If it cannot be read, the request fails. s3/auth/fact_sources.h says
+// where each value comes from.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,6 @@
-// Whom a key stands for, with all policies that say what it may do: read from the metadata once,
-// and good until any user, key or entity changes. Immutable once made.
+// The rights of an access key: the user or role behind it, and all policies that apply to it. They
+// are read from the metadata once, never change, and are valid until any user, key or entity
+// changes.
 #pragma once
 
 #include <cstdint>

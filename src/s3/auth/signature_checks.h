@@ -1,5 +1,6 @@
-// What must be right about a signature before its key is worth looking up: that there is one, of
-// this region and this time, and that it covers what it must. Pure.
+// The checks of a signature that need no secret key: the request has at most one, its region and
+// time are right, and it covers all headers that it must. They run before the key is looked up.
+// Pure.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +22,7 @@ bool is_version_2(const RequestHead& head);
 
 // What the scope of a signature must name.
 struct WantedScope {
-    bool is_s3 = false;                      // else the service is checked with the action
+    bool is_s3 = false;                      // else the service is checked by IAM or STS
     std::optional<std::string_view> region;  // nullopt: any
 };
 

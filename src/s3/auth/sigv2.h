@@ -1,6 +1,6 @@
-// AWS Signature Version 2, with which boto3 presigns at its defaults, and older tools sign all they
-// send: HMAC-SHA1 over a few headers, the path and some query keys. Pure. What it does not cover is
-// refused (docs/adr/0005-signature-versions.md).
+// AWS Signature Version 2: HMAC-SHA1 over a few headers, the path and some query keys. boto3
+// presigns with it by default, and older tools sign every request with it. An operation that it
+// does not cover is refused (docs/adr/0005-signature-versions.md). Pure.
 #pragma once
 
 #include <cstdint>

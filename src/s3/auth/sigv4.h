@@ -1,5 +1,6 @@
-// AWS Signature Version 4 ("Authenticating Requests" of the S3 API reference): the pure part, for
-// verifying and for signing. Any thread, but a SigningKeyCache belongs to one loop.
+// AWS Signature Version 4 ("Authenticating Requests" of the S3 API reference), for verifying and
+// for signing. The functions are pure and run on any thread. A SigningKeyCache belongs to one I/O
+// loop.
 #pragma once
 
 #include <array>

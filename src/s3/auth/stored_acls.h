@@ -1,4 +1,5 @@
-// The ACLs that speak about one request, read when they are needed.
+// Reads the ACLs of the bucket and object that a request names, and says whether they grant a
+// permission. An ACL that cannot be read grants nothing.
 #pragma once
 
 #include <string_view>

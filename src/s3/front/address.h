@@ -1,5 +1,5 @@
-// Which bucket and key a request names. Parsed here and nowhere else: signature, authorization and
-// storage use the result. Pure.
+// Finds the bucket and key that a request names, in its host and path. They are parsed only here,
+// so the signature, the authorizer and the storage all see the same values. Pure.
 #pragma once
 
 #include <string>

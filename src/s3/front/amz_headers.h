@@ -1,6 +1,6 @@
-// What is done with each x-amz- header. The rule: one that could change what a request means or how
-// its object is protected (encryption, locks, ACLs, conditions) is honoured or refused; one that
-// only hints is ignored, whether or not we have heard of it. Pure.
+// Checks the x-amz- headers of a request. A header that could change the meaning of the request or
+// the protection of its object (encryption, locks, ACLs, conditions) is obeyed or refused. Any
+// other header is ignored, also an unknown one. Pure.
 #pragma once
 
 #include "s3/front/request.h"
@@ -8,7 +8,7 @@
 
 namespace hamster::s3 {
 
-// Refuses a request with a header that `action` would have to ignore and must not.
+// Refuses a request with a header that `operation` would have to ignore and must not.
 S3Result<> check_headers(const RequestHead& head, const Operation& operation);
 
 }  // namespace hamster::s3

@@ -1,6 +1,6 @@
-// The body of one request as an operation sees it: decoded from aws-chunked, and verified. The
-// end (0 bytes) is answered only after length, chunk signatures, x-amz-content-sha256,
-// Content-MD5 and x-amz-checksum-* (header or trailer) have all been found right.
+// The body of a request as a handler reads it: already decoded from aws-chunked. A read reports the
+// end (0 bytes) only after the length, chunk signatures, x-amz-content-sha256, Content-MD5 and
+// x-amz-checksum-* (header or trailer) have all been verified.
 #pragma once
 
 #include <cstdint>

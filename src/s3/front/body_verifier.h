@@ -1,5 +1,5 @@
-// The body that an operation reads: computes the digests on the way and answers the end only when
-// everything the client announced about the body has been found right.
+// The implementation of RequestBody. It computes digests while the handler reads, and reports the
+// end only if they match all that the client announced.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// What every operation is given besides its request. One per I/O loop; nothing in it changes while
-// requests run, except for what is remembered of policies.
+// The parts of the node that a handler may use, and the type of a handler. There is one Context per
+// I/O loop. While requests run, only its cache of policies changes.
 #pragma once
 
 #include <atomic>

@@ -1,5 +1,5 @@
-// Cross-origin requests of browsers: which rule of a bucket lets a page of another origin do what,
-// and what the reply says about it. Pure.
+// Matches a browser's cross-origin request against the CORS rules of a bucket, and makes the
+// Access-Control-* headers. The first rule that matches decides. Pure.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// What a bucket lets pages of other origins do, as the front door asks it: for a preflight, which
-// comes without a signature, and for every reply to a page of another origin, errors included.
+// Applies the stored CORS rules of a bucket. It answers preflight requests, which have no
+// signature, and adds CORS headers to the other replies, errors included.
 #pragma once
 
 #include <string>

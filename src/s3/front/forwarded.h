@@ -1,4 +1,5 @@
-// Where a request comes from when proxies stand in front of this node. Pure.
+// Finds the real address and protocol of a client behind a proxy. X-Forwarded-* headers count only
+// if a trusted proxy sent the request. Pure.
 #pragma once
 
 #include <span>

@@ -1,4 +1,5 @@
-// What all sessions of one I/O loop share.
+// The limits and timeouts of the S3 server, and the objects that all sessions of one I/O loop
+// share. The Server keeps them alive until its last session has ended.
 #pragma once
 
 #include <cstddef>

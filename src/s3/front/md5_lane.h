@@ -1,5 +1,6 @@
-// MD5 of a large body on the pool, piece by piece in order, while the loop reads on. MD5 is the
-// slowest thing that happens to a long body, so its thread shall not wait: pieces queue up for it.
+// Computes the MD5 of a large body on the thread pool, while the I/O loop reads on. MD5 is the
+// slowest step of a long upload, so a few pieces wait in a queue to keep its thread busy. They are
+// hashed in order.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,6 @@
-// Requests in AWS's Query protocol, which IAM and STS speak at the address of S3: parameters in a
-// form or in the query of `/`. They are authenticated here, and answered by the room `iam`.
+// Requests to IAM and STS. They arrive at the address of S3 in AWS's Query protocol, with
+// parameters in a form or in the query of `/`. This module authenticates them, and the module `iam`
+// answers.
 #pragma once
 
 #include <string>

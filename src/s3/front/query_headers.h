@@ -1,6 +1,6 @@
-// Headers that come as parameters of the query. A presigned URL must say everything itself, so SDKs
-// move headers there. They become headers before anything looks at them: the operation and the
-// authorizer then read the same string. Pure.
+// Turns query parameters that stand for headers into headers. SDKs move headers into the query of a
+// presigned URL. The change is made before any other code reads them, so the handler and the
+// authorizer see the same value. Pure.
 #pragma once
 
 #include <string>

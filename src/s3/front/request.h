@@ -1,5 +1,6 @@
-// A request that has been authenticated: the only thing a handler can be called with. Bucket and
-// key are parsed once, here; authorization and storage use the same values.
+// The parsed head of a request, the identity of its caller, and VerifiedRequest. A handler takes
+// only a VerifiedRequest, and only the authenticator can make one: so no handler runs before the
+// signature has been checked.
 #pragma once
 
 #include <cstdint>

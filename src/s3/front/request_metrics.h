@@ -1,4 +1,5 @@
-// Counters of the front door. Registered once per loop, then bumped without locks.
+// The metrics of S3 requests, by operation and status. Each I/O loop has its own RequestMetrics,
+// which registers a series once and then counts without locks.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-// The S3 front door of one I/O loop: accepts connections and runs a session for each.
+// The S3 server of one I/O loop. It accepts connections up to the node's limit, and runs one
+// Session for each.
 #pragma once
 
 #include <cstdint>

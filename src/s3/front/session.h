@@ -1,6 +1,6 @@
-// One client connection: requests in, replies out, one after the other. Lives on one loop.
-// Whatever the client does - stall, stop, lie, hang up at any byte - ends in an error reply or a
-// closed connection, and in nothing else.
+// One client connection, on one I/O loop. It reads a request, sends the reply, and then reads the
+// next. If the client stalls, hangs up or sends wrong bytes at any point, the only result is an
+// error reply or a closed connection.
 #pragma once
 
 #include <cstdint>

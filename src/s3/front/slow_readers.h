@@ -1,6 +1,6 @@
-// Connections that wait for their clients to take more of a reply. Such a client may take its time,
-// a restore piped into a database stalls for minutes, as long as nobody needs the memory that its
-// reply holds. One I/O loop.
+// The connections of one I/O loop that wait for their client to read more of a reply. A client may
+// stall for minutes, as a restore into a database does. When the node is short of memory or has
+// many requests, the one that has waited longest is closed.
 #pragma once
 
 #include <list>

@@ -1,5 +1,5 @@
-// The second step of every operation: a fresh view of the metadata, and the bucket the request may
-// touch in it.
+// Opens the bucket of a request: takes a current view of the metadata, finds the bucket and asks
+// the authorizer. A handler must do this before it reads or changes anything in a bucket.
 #pragma once
 
 #include <string_view>

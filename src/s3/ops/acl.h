@@ -1,4 +1,5 @@
-// Access control lists as clients write and read them: headers, canned names and XML.
+// Parses and writes access control lists (ACLs) in the forms that clients use: grant headers,
+// canned names and XML. s3/auth/acl.h evaluates them.
 // https://docs.aws.amazon.com/AmazonS3/latest/userguide/acl-overview.html
 #pragma once
 

@@ -1,4 +1,5 @@
-// What apply answered, as S3 puts it.
+// Commits a metadata command, and turns a refusal into an S3 error. A command whose outcome is
+// unknown is proposed again under the same request id, so it takes effect at most once.
 #pragma once
 
 #include "meta/group.h"

@@ -1,4 +1,5 @@
-// Numbers in queries and headers, and the InvalidArgument that names the one that is wrong.
+// Parses numbers in query parameters and headers. A wrong one gives an InvalidArgument that names
+// it. Pure.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-// The additional checksums of S3: their text forms, where they appear, what can be asked for. Pure.
+// The checksums that clients may add to an object (x-amz-checksum-*): parses the algorithm, type
+// and value that a request gives, and writes them into replies. Pure.
 #pragma once
 
 #include <cstdint>

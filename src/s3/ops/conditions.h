@@ -1,6 +1,6 @@
-// Conditional requests. Reads: RFC 9110 section 13.2.2 as AWS applies it, for the object itself
-// and for a copy's source. Writes: what apply is to judge, and the same judgement early, so that a
-// hopeless body is not read. Pure.
+// Conditional requests (If-Match and the like). Reads and the sources of copies are judged here, by
+// RFC 9110 section 13.2.2 as AWS applies it. The condition of a write is decided when its command
+// is applied; it is also checked here first, to avoid reading a body in vain. Pure.
 #pragma once
 
 #include <cstdint>

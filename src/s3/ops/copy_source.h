@@ -1,4 +1,5 @@
-// The source of a copy: found, allowed, and as the conditions want it.
+// Finds the version that x-amz-copy-source names. It is returned only if the caller may read it and
+// the x-amz-copy-source-if-* conditions hold.
 #pragma once
 
 #include <optional>

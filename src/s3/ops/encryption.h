@@ -1,6 +1,6 @@
-// Server-side encryption, as requests ask for it and as answers show it: with a key of the cluster
-// (AES256), with a named one (aws:kms), or with a key that the client sends each time and that is
-// stored nowhere.
+// Server-side encryption in requests and replies. An object is encrypted with a key of the cluster
+// (AES256), with a named key (aws:kms), or with a key that the client sends with each request. The
+// client's key is never stored.
 #pragma once
 
 #include <optional>

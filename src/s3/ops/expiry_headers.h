@@ -1,4 +1,5 @@
-// x-amz-expiration and x-amz-abort-date: when lifecycle rules will end what an answer is about.
+// The reply headers x-amz-expiration and x-amz-abort-date. They say when the lifecycle rules of the
+// bucket will delete an object or abort an upload.
 #pragma once
 
 #include <string>

@@ -1,4 +1,5 @@
-// x-amz-object-lock-*: the lock that a new object asks for, and how it is shown.
+// The headers x-amz-object-lock-*: parses the retention and legal hold that a new object asks for,
+// and writes those of a stored version into a reply.
 #pragma once
 
 #include <cstdint>

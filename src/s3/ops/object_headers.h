@@ -1,5 +1,5 @@
-// What a client says about an object when it creates it, and how that comes back: system headers,
-// user metadata, tags, storage class. Pure.
+// The headers that are stored with an object: system headers such as Content-Type, user metadata,
+// tags and storage class. Parses them from a write, and adds them to the reply to a read. Pure.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,5 @@
-// Owners as S3 shows them: an id and a display name.
+// Finds and writes the owner of a bucket, version or upload as S3 shows it: an id and a display
+// name. A deleted user keeps the id, but has no name.
 #pragma once
 
 #include <map>

@@ -1,6 +1,6 @@
-// PUT /bucket?acl and /bucket/key?acl. Where the bucket enforces that objects are its owner's, the
-// list is always the same: one that says just that is taken, since clients write back what they
-// have read.
+// PutBucketAcl and PutObjectAcl (PUT ?acl). In a bucket with ACLs disabled, only the owner's full
+// control is accepted, and nothing changes. Clients send that ACL when they write back what they
+// read.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,5 @@
-// The Range header as AWS reads it: one byte range; what it cannot read it ignores. Pure.
+// Parses the Range header as AWS does: only one byte range counts, and a malformed header is
+// ignored. Pure.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// A body on its way into an object or a part: read, hashed and durable, but referenced by nothing
-// yet.
+// Stores the body of an object or part, and commits the command that refers to it. The body is
+// verified and durable before the command is proposed, and invisible until the command is applied.
 #pragma once
 
 #include <cstdint>

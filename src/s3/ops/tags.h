@@ -1,5 +1,5 @@
-// Tags of objects and buckets: the header form (k=v&k2=v2), the XML form, and S3's rules for them.
-// Pure.
+// Parses, checks and writes the tags of objects and buckets, as a header (k=v&k2=v2) and as XML.
+// Parsed tags obey S3's limits. Pure.
 #pragma once
 
 #include <array>

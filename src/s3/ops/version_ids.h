@@ -1,4 +1,5 @@
-// Version ids as S3 writes them: "null" for the zero id, else 32 hex digits.
+// Version ids in requests and replies. The zero id is written "null", and any other as 32 hex
+// digits.
 #pragma once
 
 #include <optional>

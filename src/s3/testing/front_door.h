@@ -1,5 +1,5 @@
-// For tests: the whole front door over a whole node in the simulator. Bytes on a connection in,
-// bytes out.
+// For tests: the real S3 server and handlers on a simulated node. A test writes bytes to a
+// connection and reads the bytes of the reply.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// For tests: the front door with a fake dispatcher, over the simulated network.
+// For tests: the real S3 server with a fake handler and fake keys, on the simulated network.
 #pragma once
 
 #include <gtest/gtest.h>

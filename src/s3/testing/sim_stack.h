@@ -1,4 +1,4 @@
-// For tests: the operations over a whole node in the simulator, without HTTP and signatures.
+// For tests: the real handlers on a simulated node, called without HTTP and without signatures.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -1,4 +1,5 @@
-// Takes aws-chunked off a body.
+// The layer of a request body that removes the aws-chunked framing. It hands on only the payload,
+// and fails on a malformed chunk or a wrong chunk signature.
 #pragma once
 
 #include <string>

@@ -1,6 +1,6 @@
-// aws-chunked ("Transferring Payload in Multiple Chunks" of the S3 API reference) as a pure state
-// machine over the framing, the chunk signatures and the trailers. Payload passes by: it is shown
-// to the machine only to be hashed.
+// Parser of aws-chunked ("Transferring Payload in Multiple Chunks" of the S3 API reference): a pure
+// state machine for the framing, the chunk signatures and the trailers. It hashes the payload, but
+// does not store it.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,6 @@
-// One layer of a request body: bytes as they come off the layer below. The layers are, bottom up:
-// HttpBody (Content-Length or chunked), then AwsChunkedSource or FormReader where the request has
-// them, then BodyVerifier, which is what an operation sees.
+// The interface of one layer of a request body. Each layer reads from the one below. From the
+// bottom up they are: HttpBody (Content-Length or chunked); AwsChunkedSource or FormReader, if the
+// request needs one; and BodyVerifier, from which the handler reads.
 #pragma once
 
 #include <cstddef>

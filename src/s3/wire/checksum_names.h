@@ -1,4 +1,4 @@
-// What S3 calls the additional checksums: one table. Pure.
+// The names of S3's checksum algorithms in headers and in XML. All come from one table. Pure.
 #pragma once
 
 #include <cstddef>

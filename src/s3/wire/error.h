@@ -1,4 +1,5 @@
-// S3's error vocabulary: code, status, message; see "List of error codes" in the S3 API reference.
+// The errors of S3. Each ErrorCode has one name, HTTP status and default message ("List of error
+// codes" in the S3 API reference).
 #pragma once
 
 #include <cstdint>

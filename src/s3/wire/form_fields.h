@@ -1,4 +1,5 @@
-// The fields of a POST form (browser upload) as a request. Pure.
+// Turns the fields of a POST form (browser upload) into a signature and a request head, so that the
+// code of PutObject can serve the form. Pure.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,5 @@
-// multipart/form-data (RFC 7578) of a browser upload, streaming: the fields first, in memory and
-// bounded; then the file as a ByteSource. What comes after it is ignored, as far as it is short.
+// Reads the multipart/form-data (RFC 7578) of a browser upload: first the fields, into bounded
+// memory, and then the file as a stream. A short rest after the file is ignored.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,6 @@
-// The body of one request as HTTP frames it, read from the connection: straight into the caller's
-// memory unless bytes arrived together with the head. Answers 100-continue when first read.
+// Reads the body of one request from the connection, framed by Content-Length or by chunks. It
+// sends "100 Continue" at the first read. Bytes go straight into the caller's memory, unless they
+// arrived together with the head.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,6 @@
-// Parses the head of one HTTP/1.x request, strictly: whatever two parsers could read differently
-// (bare LF, folded lines, a space before a colon, repeated or odd lengths, CL beside TE, NUL) is
-// refused rather than interpreted. Pure.
+// Strict parser for the head of an HTTP/1.x request. It refuses all that two parsers could read
+// differently: a bare LF, folded lines, a space before a colon, NUL, repeated or malformed lengths,
+// and Content-Length together with Transfer-Encoding. Pure.
 #pragma once
 
 #include <cstddef>

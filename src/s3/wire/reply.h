@@ -1,5 +1,5 @@
-// What a handler answers. The session adds Date, Server, x-amz-request-id, x-amz-id-2,
-// Content-Length and Connection.
+// The reply that a handler returns. A handler does not set Date, Server, x-amz-request-id,
+// x-amz-id-2, Content-Length or Connection: the session adds them.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-// The head of a reply as it goes onto the wire. One per I/O loop: the date is made once a second.
+// Writes the status line and the headers of a reply. There is one per I/O loop, because it keeps
+// the text of the date for a second.
 #pragma once
 
 #include <cstdint>

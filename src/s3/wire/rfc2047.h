@@ -1,4 +1,5 @@
-// Encoded words of RFC 2047: how S3 carries user metadata beyond ASCII in headers. Pure.
+// Encodes and decodes the "encoded words" of RFC 2047. S3 uses them in headers for user metadata
+// that is not ASCII. Pure.
 #pragma once
 
 #include <string>

@@ -1,6 +1,6 @@
-// Transfer-Encoding: chunked (RFC 9112 section 7.1) as a pure state machine over the framing only:
-// the bytes of the chunks pass it by. Extensions and trailers are refused: nothing we serve needs
-// them, and proxies disagree about them.
+// Parser of Transfer-Encoding: chunked (RFC 9112 section 7.1): a pure state machine that reads only
+// the framing, not the data. It refuses extensions and trailers, because S3 does not need them and
+// proxies disagree about them.
 #pragma once
 
 #include <cstddef>

@@ -1,7 +1,7 @@
-// XML as S3 speaks it. Writing: append only, into one string. Reading: strict. A document with a
-// DOCTYPE, an entity beyond the predefined five, a foreign namespace, too much depth or broken
-// UTF-8 is refused (MalformedXML), so nothing outside the document can ever be pulled in. So is
-// one with an element that its rules (XmlRule) do not name. The message says why.
+// Writes and reads the XML of S3. The writer appends to one string. The reader is strict, so a
+// document can never refer to anything outside itself. It refuses (MalformedXML, with the reason) a
+// DOCTYPE, entities other than the predefined five, a foreign namespace, broken UTF-8, and any
+// element that the rules of the document (XmlRule) do not name.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-// GET, PUT and DELETE /bucket?cors: which pages of other origins may use a bucket.
+// GET, PUT and DELETE /bucket?cors: the rules that say which web pages of other origins may use the
+// bucket.
 #pragma once
 
 #include <cstddef>

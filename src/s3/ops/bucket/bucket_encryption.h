@@ -1,4 +1,5 @@
-// GET, PUT and DELETE /bucket?encryption: how new objects are encrypted that ask for nothing.
+// GET, PUT and DELETE /bucket?encryption: the default encryption of a bucket. It applies to new
+// objects whose request names no encryption.
 #pragma once
 
 #include <string_view>

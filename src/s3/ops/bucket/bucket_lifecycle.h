@@ -1,4 +1,5 @@
-// GET, PUT and DELETE /bucket?lifecycle: what of a bucket expires, and when.
+// GET, PUT and DELETE /bucket?lifecycle: the rules that say when versions and unfinished uploads
+// expire. These handlers only store the rules; they delete nothing.
 #pragma once
 
 #include "s3/front/context.h"

@@ -1,5 +1,5 @@
-// GET and PUT /bucket?object-lock: whether the versions of a bucket can be locked, and how new ones
-// are. Once it is there, it stays.
+// GET and PUT /bucket?object-lock: enables Object Lock for a bucket, and sets the default retention
+// of new versions. Object Lock cannot be disabled again.
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,5 @@
-// GET, PUT and DELETE /bucket?ownershipControls: to whom new objects belong, and whether ACLs
-// count.
+// GET, PUT and DELETE /bucket?ownershipControls: the setting that says who owns new objects, and
+// whether ACLs count.
 #pragma once
 
 #include <optional>

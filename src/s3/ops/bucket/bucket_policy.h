@@ -1,4 +1,5 @@
-// GET, PUT and DELETE /bucket?policy, and GET /bucket?policyStatus.
+// GET, PUT and DELETE /bucket?policy, and GET /bucket?policyStatus, which says whether the policy
+// is public. A policy is checked before it is stored.
 #pragma once
 
 #include <string_view>

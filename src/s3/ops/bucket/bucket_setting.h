@@ -1,5 +1,6 @@
-// What the operations on a setting of a bucket share. Each setting is one sub-resource, one file
-// pair and one row of the metadata, which exists while somebody has set it.
+// Reads and writes one setting of a bucket, for the handlers of all settings. Each function
+// authorizes the request first. A setting is one row of the metadata, which exists only while it is
+// set.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-// GET, PUT and DELETE /bucket?tagging: the tags of a bucket.
+// GET, PUT and DELETE /bucket?tagging: the tags of a bucket. PUT replaces all of them.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
-// GET and PUT /bucket?versioning: whether the bucket keeps old versions. Once enabled, it can only
-// be suspended.
+// GET and PUT /bucket?versioning: whether the bucket keeps old versions. Once enabled, versioning
+// can be suspended, but not removed.
 #pragma once
 
 #include <string_view>

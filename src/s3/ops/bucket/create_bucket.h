@@ -1,4 +1,5 @@
-// PUT /bucket: a new bucket of the caller's, in the one region there is.
+// CreateBucket (PUT /bucket): makes a bucket for the caller. One command makes the bucket and its
+// first settings, so it never exists without them.
 #pragma once
 
 #include <string>

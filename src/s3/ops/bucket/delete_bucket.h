@@ -1,4 +1,4 @@
-// DELETE /bucket: only when it is empty.
+// DeleteBucket (DELETE /bucket). Only an empty bucket is deleted.
 #pragma once
 
 #include "s3/front/context.h"

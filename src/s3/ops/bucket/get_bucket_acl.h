@@ -1,4 +1,5 @@
-// GET /bucket?acl: the default list.
+// GetBucketAcl (GET /bucket?acl). If the bucket has no ACL, or ACLs are disabled, the reply shows
+// full control for the owner.
 #pragma once
 
 #include "s3/front/context.h"

@@ -1,4 +1,5 @@
-// GET /bucket?location: the region; empty for us-east-1, as ever.
+// GetBucketLocation (GET /bucket?location): the region of the server, which clients then sign for.
+// As in AWS, it is empty for us-east-1.
 #pragma once
 
 #include "s3/front/context.h"

@@ -1,4 +1,4 @@
-// HEAD /bucket: whether it is there and the caller's, and in which region.
+// HeadBucket (HEAD /bucket): succeeds if the bucket exists and the caller may list it.
 #pragma once
 
 #include "s3/front/context.h"

@@ -1,4 +1,5 @@
-// <LifecycleConfiguration>: lifecycle rules as clients write them, and back. Pure.
+// Parses and writes <LifecycleConfiguration>. A rule that Hamster cannot obey is refused, never
+// ignored. Pure.
 #pragma once
 
 #include <array>

@@ -1,4 +1,5 @@
-// GET, PUT and DELETE /bucket?publicAccessBlock. A new bucket blocks all public access.
+// GET, PUT and DELETE /bucket?publicAccessBlock: whether policies and ACLs may make a bucket
+// public. A new bucket blocks all public access.
 #pragma once
 
 #include <string_view>

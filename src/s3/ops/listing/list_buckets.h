@@ -1,4 +1,5 @@
-// GET /: the caller's own buckets; all of them for root.
+// ListBuckets (GET /): the caller's own buckets. Root, and callers whose policies allow
+// s3:ListAllMyBuckets, see all buckets.
 #pragma once
 
 #include <string>

@@ -1,4 +1,5 @@
-// GET /bucket?uploads: uploads in progress, by key and then by age.
+// ListMultipartUploads (GET /bucket?uploads): one page of the unfinished uploads, ordered by key
+// and then by age.
 #pragma once
 
 #include <optional>

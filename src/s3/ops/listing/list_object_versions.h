@@ -1,4 +1,5 @@
-// GET /bucket?versions: every version of every key, newest first.
+// ListObjectVersions (GET /bucket?versions): one page of versions and delete markers, ordered by
+// key, the newest of each key first.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,5 @@
-// GET /bucket: the first form of the listing, with markers instead of tokens.
+// ListObjects (GET /bucket): one page of keys, in order. The next page begins after a marker, which
+// is a key.
 #pragma once
 
 #include "s3/front/context.h"

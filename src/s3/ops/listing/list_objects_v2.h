@@ -1,4 +1,5 @@
-// GET /bucket?list-type=2.
+// ListObjectsV2 (GET /bucket?list-type=2): one page of keys, in order. The next page begins at a
+// continuation token.
 #pragma once
 
 #include "s3/front/context.h"

@@ -1,4 +1,5 @@
-// GET /bucket/key?uploadId: the parts uploaded so far, by number.
+// ListParts (GET /bucket/key?uploadId): one page of the parts of an unfinished upload, ordered by
+// number.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// What the listings share: encoding-type=url, opaque continuation tokens, where a marker continues.
-// Pure.
+// Helpers for all listings: encoding-type=url, continuation tokens, and the position at which the
+// next page begins. A common prefix that one page has listed is skipped by the next. Pure.
 #pragma once
 
 #include <optional>

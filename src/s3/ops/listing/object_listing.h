@@ -1,5 +1,5 @@
-// What ListObjects and ListObjectsV2 share: the query they put to the view, and the rows they
-// render while the view hands them out.
+// The code that ListObjects and ListObjectsV2 share. It parses their common parameters, and writes
+// each entry as XML while the metadata is scanned.
 #pragma once
 
 #include <string>

@@ -1,4 +1,5 @@
-// DELETE /bucket/key?uploadId: the parts go; repeating it succeeds.
+// AbortMultipartUpload (DELETE /bucket/key?uploadId): removes an unfinished upload and its parts. A
+// repeated request succeeds too.
 #pragma once
 
 #include "s3/front/context.h"

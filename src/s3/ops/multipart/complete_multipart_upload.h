@@ -1,4 +1,5 @@
-// POST /bucket/key?uploadId: the listed parts become the object. Repeating it answers the same.
+// CompleteMultipartUpload (POST /bucket/key?uploadId): makes one object of the listed parts. A
+// repeated request gets the same answer.
 #pragma once
 
 #include <string>

@@ -1,4 +1,5 @@
-// POST /bucket/key?uploads.
+// CreateMultipartUpload (POST /bucket/key?uploads): begins an upload. Its headers set the metadata,
+// ACL, locks and encryption of the object; later requests cannot change them.
 #pragma once
 
 #include "s3/front/context.h"

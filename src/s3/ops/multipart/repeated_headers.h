@@ -1,6 +1,6 @@
-// Some clients send the headers of CreateMultipartUpload again with each part and with Complete.
-// There they cannot change anything. So one that says what the upload has is accepted, and one that
-// says something else is refused: the client would believe that it was obeyed.
+// Checks the headers of CreateMultipartUpload that some clients send again with each part and with
+// CompleteMultipartUpload. They cannot change the upload. A header that agrees with the upload is
+// accepted. One that differs is refused, or the client would believe that it was obeyed.
 #pragma once
 
 #include "proto/records.pb.h"

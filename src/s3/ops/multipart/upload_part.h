@@ -1,4 +1,5 @@
-// PUT /bucket/key?partNumber&uploadId.
+// UploadPart (PUT /bucket/key?partNumber&uploadId): stores the body as one part. It replaces an
+// earlier part of the same number.
 #pragma once
 
 #include "s3/front/context.h"

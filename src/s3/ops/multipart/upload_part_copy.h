@@ -1,4 +1,5 @@
-// PUT /bucket/key?partNumber&uploadId with x-amz-copy-source: a part from (a range of) an object.
+// UploadPartCopy (PUT /bucket/key?partNumber&uploadId with x-amz-copy-source): makes one part from
+// an object, or from a range of it. The caller must be allowed to read that object.
 #pragma once
 
 #include "s3/front/context.h"

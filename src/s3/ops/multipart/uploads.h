@@ -1,4 +1,4 @@
-// What the multipart operations share: the upload a request names.
+// Finds the upload that ?uploadId= names. A malformed id and an unknown id both give NoSuchUpload.
 #pragma once
 
 #include <optional>

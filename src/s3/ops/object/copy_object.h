@@ -1,5 +1,5 @@
-// PUT /bucket/key with x-amz-copy-source: a new object from an old one. By reference, unless
-// another checksum or encryption is asked for: then the bytes are read, hashed and stored anew.
+// CopyObject (PUT /bucket/key with x-amz-copy-source). The copy shares the blobs of its source.
+// Only if it cannot, as with another checksum or encryption, are the bytes read and stored again.
 #pragma once
 
 #include "s3/front/context.h"

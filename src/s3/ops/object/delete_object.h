@@ -1,5 +1,5 @@
-// DELETE /bucket/key: 204, whether or not there was anything. With If-Match there must be: who
-// compares and deletes would else take a lost race for a won one.
+// DeleteObject (DELETE /bucket/key). It answers 204 also if the object does not exist, except with
+// If-Match: a client that compares and deletes must learn that another client was faster.
 #pragma once
 
 #include "s3/front/context.h"

@@ -1,4 +1,4 @@
-// DELETE /bucket/key?tagging: a version without tags.
+// DeleteObjectTagging (DELETE /bucket/key?tagging): removes all tags of one version.
 #pragma once
 
 #include "s3/front/context.h"

@@ -1,4 +1,5 @@
-// POST /bucket?delete: up to 1000 keys, each with its own outcome.
+// DeleteObjects (POST /bucket?delete): deletes up to 1000 keys. Each key is authorized and deleted
+// by itself, and has its own result.
 #pragma once
 
 #include <array>

@@ -1,4 +1,4 @@
-// GET /bucket/key: the bytes of an object, or a range or part of it.
+// GetObject (GET /bucket/key): streams an object, or one range or part of it.
 #pragma once
 
 #include "s3/front/context.h"

@@ -1,4 +1,5 @@
-// GET /bucket/key?acl: the default list, if the object is there.
+// GetObjectAcl (GET /bucket/key?acl). If the version has no ACL, or ACLs are disabled, the reply
+// shows full control for the owner.
 #pragma once
 
 #include "s3/front/context.h"

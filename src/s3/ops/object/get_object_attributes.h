@@ -1,4 +1,5 @@
-// GET /bucket/key?attributes: what is known of an object, without its bytes or its metadata.
+// GetObjectAttributes (GET /bucket/key?attributes): the size, ETag, checksum, storage class and
+// parts of one version. It does not read the body.
 #pragma once
 
 #include <string>

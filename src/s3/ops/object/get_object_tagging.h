@@ -1,4 +1,4 @@
-// GET /bucket/key?tagging: the tags of a version.
+// GetObjectTagging (GET /bucket/key?tagging): the tags of one version.
 #pragma once
 
 #include "s3/front/context.h"

@@ -1,4 +1,4 @@
-// HEAD /bucket/key: what GET would say, without the bytes.
+// HeadObject (HEAD /bucket/key): the headers that GetObject would send. It does not read the body.
 #pragma once
 
 #include "s3/front/context.h"

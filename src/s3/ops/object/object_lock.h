@@ -1,4 +1,5 @@
-// GET and PUT /bucket/key?retention and ?legal-hold: the locks of one version.
+// GET and PUT /bucket/key?retention and ?legal-hold: the locks of one version. Whether a lock may
+// be changed is decided when the command is applied.
 #pragma once
 
 #include "s3/front/context.h"

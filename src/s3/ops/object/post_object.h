@@ -1,5 +1,6 @@
-// POST /bucket with a form (browser upload). The authenticator has turned the form's fields into
-// headers, so the object is written by PutObject's code; only the reply differs.
+// PostObject (POST /bucket with a form), the upload of a browser. The authenticator has turned the
+// fields of the form into headers, so the code of PutObject writes the object. Only the reply
+// differs.
 #pragma once
 
 #include <string>

@@ -1,4 +1,5 @@
-// PUT /bucket/key: a new object from the request's body.
+// PutObject (PUT /bucket/key): stores the body as a new object. Success is answered only after the
+// body is durable and the metadata command is committed.
 #pragma once
 
 #include "s3/front/context.h"

@@ -1,4 +1,4 @@
-// PUT /bucket/key?tagging: replaces the tags of a version.
+// PutObjectTagging (PUT /bucket/key?tagging): replaces all tags of one version.
 #pragma once
 
 #include "s3/front/context.h"

@@ -1,5 +1,5 @@
-// What GetObject and HeadObject share: which version is meant, whether the conditions let it
-// through, which bytes of it are asked for, and the headers that describe it.
+// The code that GetObject and HeadObject share, so that both answer alike. It finds the version,
+// checks the conditions, chooses the range or part, and makes the headers of the reply.
 #pragma once
 
 #include <cstddef>
