@@ -11,25 +11,25 @@
 
 namespace hamster::admin {
 
-using objects::JudgedVersion;
-using objects::Standing;
+using objects::Risk;
 using objects::VersionPlace;
+using objects::VersionRisk;
 using runtime::Task;
 namespace json = boost::json;
 
 namespace {
 
-std::string_view text_of(Standing standing) {
-    switch (standing) {
-        case Standing::kSafe:
+std::string_view text_of(Risk risk) {
+    switch (risk) {
+        case Risk::kSafe:
             return "safe";
-        case Standing::kAtRisk:
+        case Risk::kAtRisk:
             return "at-risk";
-        case Standing::kUnavailable:
+        case Risk::kUnavailable:
             return "unavailable";
-        case Standing::kNoKey:
+        case Risk::kNoKey:
             return "no-key";
-        case Standing::kLost:
+        case Risk::kLost:
             return "lost";
     }
     return "unknown";
@@ -74,14 +74,14 @@ Task<Result<std::string>> unsafe_objects(objects::Service* service, json::object
     auto judged = co_await service->judge_versions(std::move(after));
     CO_TRY(judged);
     json::array found;
-    for (const JudgedVersion& version : judged->unsafe) {
-        if (!(version.standing == Standing::kAtRisk ? wants_risky : wants_lost)) continue;
+    for (const VersionRisk& version : judged->unsafe) {
+        if (!(version.risk == Risk::kAtRisk ? wants_risky : wants_lost)) continue;
         found.push_back(json::object{{"bucket", version.place.bucket},
                                      {"key", version.place.key},
                                      {"version_id", version_id_of(version.place)},
                                      {"latest", version.is_latest},
                                      {"size", version.size},
-                                     {"state", text_of(version.standing)}});
+                                     {"state", text_of(version.risk)}});
         if (version.accepted_ms != 0) {
             found.back().get_object()["accepted"] = base::iso8601(version.accepted_ms);
         }

@@ -9,7 +9,7 @@
 #include "cluster/membership/survey.h"
 #include "cluster/trust/trust.h"
 #include "node/aside.h"
-#include "objects/duty.h"
+#include "objects/expected_shards.h"
 
 namespace hamster::node {
 

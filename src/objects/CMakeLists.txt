@@ -1,12 +1,18 @@
 hamster_room(objects
-    SOURCES ahead_reader.cc body_write.cc collector.cc duty.cc exchange.cc expirer.cc extent.cc get.cc hashed_source.cc incoming.cc judge.cc  layout_table.cc
-        orphans.cc pacer.cc parity_check.cc pins.cc placing.cc put.cc reconciler.cc reencode.cc remote.cc repairer.cc resealer.cc
-        scrub.cc sealed_body.cc service.cc settle.cc shape.cc shard_write.cc site.cc standing.cc stored_source.cc strays.cc stripe_fetch.cc upkeep.cc
-        file_feed.cc losses.cc lost_version.cc part_check.cc put_back.cc walk.cc walk_repair.cc
+    SOURCES ahead_reader.cc body_write.cc collector.cc data_path.cc expected_shards.cc expirer.cc
+        extent.cc file_feed.cc hashed_source.cc layout_follower.cc layout_table.cc losses.cc
+        lost_version.cc misplaced_shards.cc orphans.cc pacer.cc parity_check.cc part_check.cc
+        pins.cc placing.cc put_back.cc read_path.cc reconcile_context.cc reconciler.cc reencode.cc
+        repairer.cc resealer.cc risk.cc risk_survey.cc scrub.cc sealed_body.cc shape.cc
+        shard_write.cc stored_source.cc stripe_fetch.cc upkeep.cc walker.cc walker_repair.cc
+        write_path.cc peers/exchange.cc peers/incoming_writes.cc peers/shard_server.cc
     DEPS hamster_erasure hamster_keys)
-hamster_test(objects SOURCES ../../tests/simulation/partitions.cc ahead_reader_test.cc body_write_test.cc collector_test.cc crash_test.cc duty_test.cc
-    exchange_test.cc extent_test.cc incoming_test.cc judge_test.cc placing_test.cc real_test.cc
-    reconcile_crash_test.cc reconcile_random_test.cc reconcile_test.cc
-    remote_test.cc parity_check_test.cc scrub_test.cc service_test.cc settle_test.cc stripe_fetch_test.cc urgent_test.cc sealed_body_test.cc
-    batch_size_test.cc DEPS ext_rapidcheck)
-hamster_fuzz(objects_exchange SOURCE exchange_fuzz.cc DEPS hamster_objects)
+hamster_test(objects
+    SOURCES ../../tests/simulation/partitions.cc ahead_reader_test.cc batch_size_test.cc
+        body_write_test.cc collector_test.cc expected_shards_test.cc extent_test.cc
+        layout_follower_test.cc parity_check_test.cc placing_test.cc put_crash_test.cc real_test.cc
+        reconcile_crash_test.cc reconcile_random_test.cc reconcile_test.cc risk_survey_test.cc
+        scrub_test.cc sealed_body_test.cc service_test.cc stripe_fetch_test.cc urgent_test.cc
+        peers/exchange_test.cc peers/incoming_writes_test.cc peers/remote_test.cc
+    DEPS ext_rapidcheck)
+hamster_fuzz(objects_exchange SOURCE peers/exchange_fuzz.cc DEPS hamster_objects)

@@ -6,8 +6,8 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "base/planted.h"
-#include "objects/exchange.h"
-#include "objects/service_impl.h"
+#include "objects/data_path.h"
+#include "objects/peers/exchange.h"
 
 namespace hamster::objects {
 
@@ -206,8 +206,8 @@ Task<Result<std::uint64_t>> BodyWrite::finish() {
         ++lanes_[0].workers;
         co_await work(shared_from_this(), 0);
     }
-    const auto is_settled = [](const Lane& lane) { return lane.failed || lane.is_done; };
-    while (!has_failed_ && !std::ranges::all_of(lanes_, is_settled)) {
+    const auto has_ended = [](const Lane& lane) { return lane.failed || lane.is_done; };
+    while (!has_failed_ && !std::ranges::all_of(lanes_, has_ended)) {
         is_waiting_ = true;
         co_await changed_.wait();
         is_waiting_ = false;

@@ -6,7 +6,7 @@
 #include <bit>
 
 #include "base/partitions.h"
-#include "objects/exchange.h"
+#include "objects/peers/exchange.h"
 #include "objects/testing/sim_cluster.h"
 
 namespace hamster::objects {

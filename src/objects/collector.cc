@@ -24,8 +24,8 @@
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"
 #include "objects/age.h"
-#include "objects/duty.h"
-#include "objects/exchange.h"
+#include "objects/expected_shards.h"
+#include "objects/peers/exchange.h"
 
 namespace hamster::objects {
 
@@ -58,7 +58,8 @@ constexpr runtime::Micros kTellTimeEvery = std::chrono::hours(1);
 // The nodes of blobs, as one view has them: its rows are read once for a page of garbage.
 class Homes {
   public:
-    Homes(const meta::View* view, const Site* site) : view_(view), site_(site) {}
+    Homes(const meta::View* view, const ReconcileContext* context)
+        : view_(view), context_(context) {}
 
     // The nodes that may have a shard of it. One that is no member any more has nothing of ours.
     // One that is leaving and is down may never come back, as when it is replaced because it is
@@ -68,7 +69,7 @@ class Homes {
     // Those that are leaving come last. One may be gone for good, and whoever has not noticed that
     // would leave the garbage to it.
     Result<std::vector<NodeId>> of(const BlobId& id, const proto::Blob& blob) {
-        const Options& options = *site_->options;
+        const Options& options = *context_->options;
         TRY(look_up(base::partition_of(id)));
         const bool is_at_holder = !is_laid_out_ && !blob.placed();
         const std::vector<NodeId> all = is_at_holder ? std::vector{holder_of(blob, options.founder)}
@@ -78,7 +79,7 @@ class Homes {
         for (const NodeId& node : all) {
             TRY_ASSIGN(const Member member, member_of(node));
             const bool is_here = options.self.is_zero() || node == options.self;
-            const bool is_there = member.is_one && (!member.is_leaving || site_->is_up(node));
+            const bool is_there = member.is_one && (!member.is_leaving || context_->is_up(node));
             if (is_here || is_there) (member.is_leaving ? leaving : homes).push_back(node);
         }
         homes.insert(homes.end(), leaving.begin(), leaving.end());
@@ -113,7 +114,7 @@ class Homes {
     }
 
     const meta::View* view_;
-    const Site* site_;
+    const ReconcileContext* context_;
     std::optional<std::uint16_t> partition_;  // whose places these are
     meta::PartitionPlaces places_;
     bool is_laid_out_ = false;
@@ -122,8 +123,8 @@ class Homes {
 
 }  // namespace
 
-Collector::Collector(const Site* site, base::Metrics* m)
-    : site_(site),
+Collector::Collector(const ReconcileContext* context, base::Metrics* m)
+    : context_(context),
       counters_{
           m->counter("hamster_garbage_collected_bytes_total",
                      "Bytes of unreferenced blobs removed"),
@@ -137,9 +138,9 @@ Collector::Collector(const Site* site, base::Metrics* m)
 Task<void> Collector::round() {
     co_await one_round_.acquire(1);
     co_await keep_time_going();
-    const auto level = site_->metadata->here().level();
+    const auto level = context_->metadata->here().level();
     const bool is_listed = level && level->level() >= meta::kListsGarbageFrom;
-    const bool is_between = site_->now() < walk_at_ && !site_->shards->is_full();
+    const bool is_between = context_->now() < walk_at_ && !context_->shards->is_full();
     auto collecting = is_listed && is_between ? collect_old() : walk();
     auto collected = co_await std::move(collecting);
     if (!collected) {  // tried again next round
@@ -153,52 +154,52 @@ Task<void> Collector::round() {
 // nothing else. Now and then it goes out anyway: what comes before a restart counts for locks only
 // as far as the log tells of it.
 Task<void> Collector::keep_time_going() {
-    const std::uint64_t now_ms = site_->metadata->stamp_now();
+    const std::uint64_t now_ms = context_->metadata->stamp_now();
     const bool stands_still = std::exchange(round_ms_, now_ms) == now_ms;
-    if (!stands_still && site_->now() - told_time_at_ < kTellTimeEvery) co_return;
-    told_time_at_ = site_->now();
+    if (!stands_still && context_->now() - told_time_at_ < kTellTimeEvery) co_return;
+    told_time_at_ = context_->now();
     proto::Command command;
     command.mutable_drop_garbage();
-    auto proposed = co_await site_->metadata->propose(std::move(command));
+    auto proposed = co_await context_->metadata->propose(std::move(command));
     if (!proposed) LOG_INFO("objects", "keeping time: {}", proposed.error().context);
 }
 
 Task<Result<void>> Collector::walk() {
-    const runtime::Time begun = site_->now();
+    const runtime::Time begun = context_->now();
     runtime::Micros waited{0};  // for a leader: that is no work
     seen_blobs_ = 0;
     seen_bytes_ = 0;
     std::optional<BlobId> after;
     std::vector<Due> due;
     for (bool is_last = false; !is_last;) {
-        const runtime::Time asked = site_->now();
-        auto viewed = co_await site_->metadata->view();
-        waited += site_->now() - asked;
+        const runtime::Time asked = context_->now();
+        auto viewed = co_await context_->metadata->view();
+        waited += context_->now() - asked;
         CO_TRY_ASSIGN(const meta::View view, viewed);
-        const Stint stint(site_);
+        const TimeSlice time_slice(context_);
         const std::size_t had = due.size();
-        CO_TRY_ASSIGN(is_last, add_next(view, stint, &after, &due));
-        const std::uint64_t rest_ms = rest_after(stint, due.size() > had);
+        CO_TRY_ASSIGN(is_last, add_next(view, time_slice, &after, &due));
+        const std::uint64_t rest_ms = rest_after(time_slice, due.size() > had);
         auto dropped = co_await drop_some(&due, is_last);
         CO_TRY(dropped);
-        const bool go_on = is_last || co_await site_->pause(rest_ms);
+        const bool go_on = is_last || co_await context_->pause(rest_ms);
         if (!go_on) co_return Result<void>{};
     }
     counters_.pending_blobs.set(static_cast<std::int64_t>(seen_blobs_));
     counters_.pending_bytes.set(static_cast<std::int64_t>(seen_bytes_));
-    const runtime::Micros took = site_->now() - begun - waited;
-    walk_at_ = site_->now() + std::min(took * kWalkShare, kWalkAtLeastEvery);
+    const runtime::Micros took = context_->now() - begun - waited;
+    walk_at_ = context_->now() + std::min(took * kWalkShare, kWalkAtLeastEvery);
     co_return Result<void>{};
 }
 
-bool Collector::hurries() const { return is_behind_ || site_->shards->is_full(); }
+bool Collector::hurries() const { return is_behind_ || context_->shards->is_full(); }
 
 // Most nodes find most pages empty, or full of what others look after. That can wait.
-std::uint64_t Collector::rest_after(const Stint& page, bool has_found) const {
+std::uint64_t Collector::rest_after(const TimeSlice& page, bool has_found) const {
     return has_found || hurries() ? kPageGapMs : std::max(kPageGapMs, page.rest_ms());
 }
 
-Result<bool> Collector::add_next(const meta::View& view, const Stint& stint,
+Result<bool> Collector::add_next(const meta::View& view, const TimeSlice& time_slice,
                                  std::optional<BlobId>* after, std::vector<Due>* due) {
     for (std::size_t room = kGarbagePage; room > 0;) {
         const std::size_t step = is_behind_ ? room : std::min(room, kGentlyAtOnce);
@@ -207,7 +208,7 @@ Result<bool> Collector::add_next(const meta::View& view, const Stint& stint,
         if (entries.size() < step) return true;
         *after = entries.back().blob;
         room -= step;
-        if (!is_behind_ && stint.is_over()) break;
+        if (!is_behind_ && time_slice.is_over()) break;
     }
     return false;
 }
@@ -217,21 +218,21 @@ Task<Result<void>> Collector::collect_old() {
     Place place;
     std::vector<Due> due;
     while (place.partition < base::partitions()) {
-        const Stint stint(site_);
+        const TimeSlice time_slice(context_);
         const std::size_t had = due.size();
-        CO_TRY(add_old(site_->metadata->here(), stint, &place, &due));
-        const std::uint64_t rest_ms = rest_after(stint, due.size() > had);
+        CO_TRY(add_old(context_->metadata->here(), time_slice, &place, &due));
+        const std::uint64_t rest_ms = rest_after(time_slice, due.size() > had);
         auto dropped = co_await drop_some(&due, place.partition == base::partitions());
         CO_TRY(dropped);
-        const bool go_on = co_await site_->pause(rest_ms);
+        const bool go_on = co_await context_->pause(rest_ms);
         if (!go_on) co_return Result<void>{};
     }
     co_return Result<void>{};
 }
 
-Result<void> Collector::add_old(const meta::View& view, const Stint& stint, Place* place,
+Result<void> Collector::add_old(const meta::View& view, const TimeSlice& time_slice, Place* place,
                                 std::vector<Due>* due) {
-    const std::uint64_t now_ms = site_->metadata->stamp_now();
+    const std::uint64_t now_ms = context_->metadata->stamp_now();
     const std::uint64_t before_ms = now_ms - std::min(now_ms, garbage_grace_ms());
     // A step with less room could not tell whether the collector is behind.
     for (std::size_t room = kGarbagePage;
@@ -251,7 +252,7 @@ Result<void> Collector::add_old(const meta::View& view, const Stint& stint, Plac
             place->after = std::move(entries.back());
         }
         // When it is behind it must keep up with the clients, not make way for them.
-        if ((!is_behind_ || entries.empty()) && stint.is_over()) break;
+        if ((!is_behind_ || entries.empty()) && time_slice.is_over()) break;
     }
     return {};
 }
@@ -259,7 +260,7 @@ Result<void> Collector::add_old(const meta::View& view, const Stint& stint, Plac
 // Whether shards of its garbage may lie here. Before there is a layout they may in any partition.
 Result<bool> Collector::is_in(const meta::View& view, std::uint16_t partition) const {
     TRY_ASSIGN(const meta::PartitionPlaces places, view.places(partition));
-    const auto is_here = [this](const NodeId& node) { return site_->is_self(node); };
+    const auto is_here = [this](const NodeId& node) { return context_->is_self(node); };
     return places.version == 0 || std::ranges::any_of(places.nodes, is_here) ||
            std::ranges::any_of(places.sources, is_here, &meta::PartitionPlaces::Source::node);
 }
@@ -271,34 +272,35 @@ Task<Result<void>> Collector::drop_some(std::vector<Due>* due, bool is_last) {
         const auto rest = due->end() - static_cast<std::ptrdiff_t>(std::min(due->size(), at_once));
         std::vector<Due> now(std::make_move_iterator(rest), std::make_move_iterator(due->end()));
         due->erase(rest, due->end());
-        const runtime::Time begun = site_->now();
+        const runtime::Time begun = context_->now();
         auto dropped = co_await drop(std::move(now));
         CO_TRY(dropped);
-        if ((is_last && due->empty()) || site_->shards->is_full()) continue;
-        const bool go_on = co_await site_->pause(std::min(site_->ms_since(begun), kMostRestMs));
+        if ((is_last && due->empty()) || context_->shards->is_full()) continue;
+        const bool go_on =
+            co_await context_->pause(std::min(context_->ms_since(begun), kMostRestMs));
         if (!go_on) break;
     }
     co_return Result<void>{};
 }
 
 std::uint64_t Collector::garbage_grace_ms() const {
-    const std::uint64_t full_ms = site_->is_shared() ? kSharedFullGraceMs : kFullGraceMs;
-    const std::uint64_t grace_ms = site_->options->gc_grace_ms;
-    return site_->shards->is_full() ? std::min(grace_ms, full_ms) : grace_ms;
+    const std::uint64_t full_ms = context_->is_shared() ? kSharedFullGraceMs : kFullGraceMs;
+    const std::uint64_t grace_ms = context_->options->gc_grace_ms;
+    return context_->shards->is_full() ? std::min(grace_ms, full_ms) : grace_ms;
 }
 
 bool Collector::is_free(const BlobId& blob) const {
-    return !site_->is_read(blob) || base::planted(base::Bug::kCollectPinned);
+    return !context_->is_read(blob) || base::planted(base::Bug::kCollectPinned);
 }
 
 Result<void> Collector::add_due(const meta::View& view,
                                 const std::vector<meta::View::GarbageEntry>& entries,
                                 std::vector<Due>* due) {
-    const std::uint64_t now_ms = site_->metadata->stamp_now();
+    const std::uint64_t now_ms = context_->metadata->stamp_now();
     const std::uint64_t grace_ms = garbage_grace_ms();
     std::size_t overdue = 0;  // of what can go: haste does nothing for the rest
     bool is_of_others = !entries.empty();
-    Homes all_homes(&view, site_);
+    Homes all_homes(&view, context_);
     for (const auto& entry : entries) {
         TRY_ASSIGN(std::vector<NodeId> homes, all_homes.of(entry.blob, entry.garbage.blob()));
         if (!is_collector(homes)) continue;
@@ -307,7 +309,7 @@ Result<void> Collector::add_due(const meta::View& view,
         const bool is_old = is_older(now_ms, entry.garbage.since_ms(), grace_ms);
         const bool is_waiting =
             waiting_.contains(entry.blob) &&
-            !std::ranges::all_of(homes, [this](const NodeId& n) { return site_->is_up(n); });
+            !std::ranges::all_of(homes, [this](const NodeId& n) { return context_->is_up(n); });
         if (is_old && is_free(entry.blob) && !is_waiting) {
             due->push_back({entry.blob, bytes, std::move(homes)});
             if (is_older(now_ms, entry.garbage.since_ms(), grace_ms + kBehindMs)) ++overdue;
@@ -322,8 +324,8 @@ Result<void> Collector::add_due(const meta::View& view,
 
 bool Collector::is_collector(const std::vector<NodeId>& homes) const {
     for (const NodeId& node : homes) {
-        if (site_->is_self(node)) return true;
-        if (site_->is_up(node)) return false;
+        if (context_->is_self(node)) return true;
+        if (context_->is_up(node)) return false;
     }
     return false;
 }
@@ -334,7 +336,7 @@ Task<Result<void>> Collector::drop(std::vector<Due> due) {
     std::map<NodeId, std::vector<BlobId>> away;
     for (const Due& garbage : due) {
         for (const NodeId& node : garbage.homes) {
-            if (!site_->is_self(node)) away[node].push_back(garbage.blob);
+            if (!context_->is_self(node)) away[node].push_back(garbage.blob);
         }
     }
     Left left;
@@ -360,9 +362,9 @@ Task<Result<void>> Collector::drop(std::vector<Due> due) {
 // Answers those that stay there.
 Task<Result<std::vector<BlobId>>> Collector::remove_at(NodeId node,
                                                        const std::vector<BlobId>* blobs) {
-    if (!site_->is_up(node)) co_return fail(Code::kUnavailable, "it is down");
-    auto answer =
-        co_await site_->options->remote->call(node, RemoteMethod::kRemove, encode_remove(*blobs));
+    if (!context_->is_up(node)) co_return fail(Code::kUnavailable, "it is down");
+    auto answer = co_await context_->options->remote->call(node, RemoteMethod::kRemove,
+                                                           encode_remove(*blobs));
     auto in_use = answer ? decode_in_use(*answer) : std::unexpected(answer.error());
     if (!in_use) {
         LOG_DEBUG("objects", "garbage on node {}: {}", node.hex(), in_use.error().context);
@@ -383,16 +385,16 @@ Task<Result<void>> Collector::remove_here(const std::vector<Due>* due, Left* lef
     std::erase_if(ids,
                   [left](const shards::ShardId& id) { return left->in_use.contains(id.blob); });
     if (ids.empty()) co_return Result<void>{};
-    auto removed = co_await site_->shards->remove(std::move(ids));
+    auto removed = co_await context_->shards->remove(std::move(ids));
     co_return removed;
 }
 
 Task<Result<std::vector<shards::ShardId>>> Collector::shards_of(
     const std::vector<BlobId>* blobs) const {
     std::vector<shards::ShardId> ids;
-    Stint stint(site_);
+    TimeSlice time_slice(context_);
     for (const BlobId& blob : *blobs) {
-        if (stint.is_over()) co_await stint.renew_after(1);
+        if (time_slice.is_over()) co_await time_slice.renew_after(1);
         CO_TRY(append_shards(blob, &ids));
     }
     co_return ids;
@@ -401,10 +403,10 @@ Task<Result<std::vector<shards::ShardId>>> Collector::shards_of(
 // Whatever this node has of the blob, of any slot: seldom more than one.
 Result<void> Collector::append_shards(const BlobId& blob, std::vector<shards::ShardId>* ids) const {
     shards::ShardId last{blob, base::Slot{0}};
-    TRY_ASSIGN(const auto found, site_->shards->find(last));
+    TRY_ASSIGN(const auto found, context_->shards->find(last));
     if (found) ids->push_back(last);
     while (true) {
-        TRY_ASSIGN(const auto next, site_->shards->list(last, 1));
+        TRY_ASSIGN(const auto next, context_->shards->list(last, 1));
         if (next.empty() || next.front().id.blob != blob) return {};
         last = next.front().id;
         ids->push_back(last);
@@ -433,7 +435,7 @@ Task<Result<void>> Collector::drop_rows(const std::vector<Due>* due, const Left*
         bytes += garbage.bytes;
     }
     if (count == 0) co_return Result<void>{};
-    auto proposed = co_await site_->metadata->propose(std::move(command));
+    auto proposed = co_await context_->metadata->propose(std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     if (answer.status() != proto::Answer::OK) {
         co_return fail(Code::kConflict, "dropping garbage was refused: " + answer.detail());
@@ -447,7 +449,7 @@ Task<Result<void>> Collector::drop_rows(const std::vector<Due>* due, const Left*
 // one, however old the request is. A blob without a row may be one that is about to be committed.
 Task<Result<std::string>> Collector::serve_remove(std::string payload) {
     CO_TRY_ASSIGN(const std::vector<BlobId> blobs, decode_remove(payload));
-    auto viewed = co_await site_->metadata->view();
+    auto viewed = co_await context_->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     auto found = co_await shards_of(&blobs);
     CO_TRY_ASSIGN(const std::vector<shards::ShardId> here, found);
@@ -458,7 +460,7 @@ Task<Result<std::string>> Collector::serve_remove(std::string payload) {
         CO_TRY_ASSIGN(const bool is_known, view.knows_blob(id.blob));
         CO_TRY_ASSIGN(const auto live, view.blob(id.blob));
         const bool is_garbage = is_known && !live;
-        if (is_garbage && !site_->is_read(id.blob)) {
+        if (is_garbage && !context_->is_read(id.blob)) {
             go.push_back(id);
             continue;
         }
@@ -468,7 +470,7 @@ Task<Result<std::string>> Collector::serve_remove(std::string payload) {
         }
     }
     counters_.refused.add(stay.size());
-    auto removed = co_await site_->shards->remove(std::move(go));
+    auto removed = co_await context_->shards->remove(std::move(go));
     CO_TRY(removed);
     co_return encode_in_use(stay);
 }

@@ -10,15 +10,15 @@
 
 #include "base/metrics.h"
 #include "meta/view/view.h"
-#include "objects/site.h"
-#include "objects/stint.h"
+#include "objects/reconcile_context.h"
+#include "objects/time_slice.h"
 #include "runtime/sync.h"
 
 namespace hamster::objects {
 
 class Collector {
   public:
-    Collector(const Site* site, base::Metrics* metrics);
+    Collector(const ReconcileContext* context, base::Metrics* metrics);
 
     // Removes what is due.
     runtime::Task<void> round();
@@ -36,11 +36,11 @@ class Collector {
     using Blobs = std::set<base::BlobId>;
     runtime::Task<void> keep_time_going();
     [[nodiscard]] bool hurries() const;
-    [[nodiscard]] std::uint64_t rest_after(const Stint& page, bool has_found) const;
+    [[nodiscard]] std::uint64_t rest_after(const TimeSlice& page, bool has_found) const;
     // All garbage of the cluster.
     runtime::Task<Result<void>> walk();
     // Up to a page of it after `after`, which moves. True at the end.
-    Result<bool> add_next(const meta::View& view, const Stint& stint,
+    Result<bool> add_next(const meta::View& view, const TimeSlice& time_slice,
                           std::optional<base::BlobId>* after, std::vector<Due>* due);
     // What is old enough of the garbage in partitions that this node is in, oldest first.
     runtime::Task<Result<void>> collect_old();
@@ -49,7 +49,7 @@ class Collector {
         std::optional<meta::View::GarbageEntry> after;
     };
     // Up to a page of it from `place` on, which moves.
-    Result<void> add_old(const meta::View& view, const Stint& stint, Place* place,
+    Result<void> add_old(const meta::View& view, const TimeSlice& time_slice, Place* place,
                          std::vector<Due>* due);
     [[nodiscard]] Result<bool> is_in(const meta::View& view, std::uint16_t partition) const;
     runtime::Task<Result<void>> drop_some(std::vector<Due>* due, bool is_last);
@@ -78,7 +78,7 @@ class Collector {
     runtime::Task<Result<void>> drop_rows(const std::vector<Due>* due, const Left* left);
     Result<void> append_shards(const base::BlobId& blob, std::vector<shards::ShardId>* ids) const;
 
-    const Site* site_;
+    const ReconcileContext* context_;
     runtime::Semaphore one_round_{1};
     std::uint64_t round_ms_ = 0;  // cluster time in the last round
     runtime::Time told_time_at_{0};

@@ -178,7 +178,7 @@ Task<void> kept_and_let_go(SimCluster* cluster, std::uint64_t keeper) {
     EXPECT_GE(cluster->network.calls[RemoteMethod::kRemove] - before, 8) << "in small steps";
 }
 TEST(Collect, IsNotBehindWithWhatWasKeptForReaders) {
-    run_scene({.nodes = 2, .seed = 11, .grace_ms = kGraceMs, .stint = {}},
+    run_scene({.nodes = 2, .seed = 11, .grace_ms = kGraceMs, .time_slice = {}},
               [](SimCluster* cluster) { return kept_and_let_go(cluster, 1); });
     run_scene({.nodes = 2, .seed = 12, .grace_ms = kGraceMs, .level = meta::kLevel},
               [](SimCluster* cluster) { return kept_and_let_go(cluster, 2); });
@@ -204,7 +204,7 @@ Task<bool> collect_on_first(SimCluster* cluster) {
     co_return true;
 }
 
-// Node 1 collects. `keeper` hears of a reader while it looks for its shards, in short stints.
+// Node 1 collects. `keeper` hears of a reader while it looks for its shards, in short time slices.
 Task<void> kept_in_a_pause(SimCluster* cluster, std::uint64_t keeper) {
     const auto blobs = co_await garbage_on_two_nodes(cluster, 60);
     co_await cluster->sleep_ms(kGraceMs);
@@ -217,9 +217,9 @@ Task<void> kept_in_a_pause(SimCluster* cluster, std::uint64_t keeper) {
     EXPECT_EQ(garbage(cluster), blobs.size());
 }
 TEST(Collect, SparesWhatGetsAReaderWhileItLooksForShards) {
-    run_scene({.nodes = 2, .seed = 14, .grace_ms = kGraceMs, .stint = {}},
+    run_scene({.nodes = 2, .seed = 14, .grace_ms = kGraceMs, .time_slice = {}},
               [](SimCluster* cluster) { return kept_in_a_pause(cluster, 1); });
-    run_scene({.nodes = 2, .seed = 15, .grace_ms = kGraceMs, .stint = {}},
+    run_scene({.nodes = 2, .seed = 15, .grace_ms = kGraceMs, .time_slice = {}},
               [](SimCluster* cluster) { return kept_in_a_pause(cluster, 2); });
 }
 
@@ -444,7 +444,7 @@ Task<void> orphans(SimCluster* cluster) {
 }
 TEST(Collect, OrphansGoFromAllNodes) {
     run_scene({.nodes = 3, .seed = 7, .grace_ms = kGraceMs}, orphans);
-    run_scene({.nodes = 3, .seed = 7, .grace_ms = kGraceMs, .stint = {}}, orphans);
+    run_scene({.nodes = 3, .seed = 7, .grace_ms = kGraceMs, .time_slice = {}}, orphans);
 }
 
 // Metadata that takes seconds to confirm a read, as while nobody leads.

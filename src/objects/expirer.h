@@ -3,14 +3,14 @@
 #pragma once
 
 #include "base/metrics.h"
-#include "objects/site.h"
+#include "objects/reconcile_context.h"
 #include "runtime/sync.h"
 
 namespace hamster::objects {
 
 class Expirer {
   public:
-    Expirer(const Site* site, base::Metrics* metrics);
+    Expirer(const ReconcileContext* context, base::Metrics* metrics);
 
     // Until nothing is due any more. Half of the time belongs to clients.
     runtime::Task<void> round();
@@ -21,7 +21,7 @@ class Expirer {
     // False: nothing is due.
     runtime::Task<Result<bool>> expire_some();
 
-    const Site* site_;
+    const ReconcileContext* context_;
     runtime::Semaphore one_round_{1};
     base::Counter& ended_;
 };

@@ -9,10 +9,10 @@ namespace hamster::objects {
 runtime::Task<Result<std::string>> FileFeed::fetch(ByteRange piece) {
     HAMSTER_ASSERT(!wanted_ && piece.length > 0 && piece.length <= kPieceBytes, piece.length);
     wanted_ = piece;
-    const runtime::Time begun = site_->now();
+    const runtime::Time begun = context_->now();
     while (wanted_) {
-        const bool go_on = co_await site_->pause(kLookEveryMs);
-        if (go_on && site_->ms_since(begun) < kPatienceMs) continue;
+        const bool go_on = co_await context_->pause(kLookEveryMs);
+        if (go_on && context_->ms_since(begun) < kPatienceMs) continue;
         wanted_.reset();
         co_return fail(Code::kUnavailable, go_on ? "no more of the file has come for a minute"
                                                  : "the node is stopping");

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "objects/site.h"
+#include "objects/reconcile_context.h"
 
 namespace hamster::objects {
 
@@ -17,7 +17,7 @@ class FileFeed {
     static constexpr std::uint64_t kPatienceMs = 60'000;      // with the sender, for each piece
     static constexpr std::uint64_t kLookEveryMs = 2;          // of each side at the other one
 
-    explicit FileFeed(const Site* site) : site_(site) {}
+    explicit FileFeed(const ReconcileContext* context) : context_(context) {}
 
     // Waits for the sender. kUnavailable: it has gone, or the node stops.
     runtime::Task<Result<std::string>> fetch(ByteRange piece);
@@ -28,7 +28,7 @@ class FileFeed {
     Result<void> give(std::uint64_t offset, std::string bytes);
 
   private:
-    const Site* site_;
+    const ReconcileContext* context_;
     std::optional<ByteRange> wanted_;
     std::string given_;
 };

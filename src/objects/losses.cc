@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "base/log.h"
+#include "objects/data_path.h"
 #include "objects/lost_version.h"
 #include "objects/put_back.h"
-#include "objects/service_impl.h"
 
 namespace hamster::objects {
 
@@ -46,16 +46,16 @@ Task<Result<void>> read_to_end(Service* service, meta::View view, meta::BlobEntr
 }  // namespace
 
 struct Losses::Session {
-    Session(const Site* site, ServiceImpl* service, LostVersion lost,
+    Session(const ReconcileContext* context, ServiceImpl* service, LostVersion lost,
             std::optional<crypto::Key256> clients)
-        : job(site, service, std::move(lost), std::move(clients)) {}
+        : job(context, service, std::move(lost), std::move(clients)) {}
     PutBack job;
     std::optional<Result<void>> outcome;
     runtime::Time ended_at{};
 };
 
 Task<Result<std::uint64_t>> Losses::accept(VersionPlace place) {
-    auto found = co_await find_lost(site_, service_, std::move(place));
+    auto found = co_await find_lost(context_, service_, std::move(place));
     CO_TRY_ASSIGN(const LostVersion lost, found);
     if (lost.accepted_ms != 0) co_return lost.accepted_ms;
     proto::Command command;
@@ -64,7 +64,7 @@ Task<Result<std::uint64_t>> Losses::accept(VersionPlace place) {
         if (!part.is_lost) continue;
         command.mutable_accept_loss()->add_blob_ids(std::string(part.remains.entry.id.view()));
     }
-    auto proposed = co_await site_->metadata->propose(std::move(command));
+    auto proposed = co_await context_->metadata->propose(std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     CO_TRY(outcome_of(answer));
     co_return answer.modified_ms();
@@ -72,7 +72,7 @@ Task<Result<std::uint64_t>> Losses::accept(VersionPlace place) {
 
 Task<Result<PutBackStep>> Losses::begin_put_back(VersionPlace place, std::uint64_t file_bytes,
                                                  std::optional<crypto::Key256> clients) {
-    auto found = co_await find_lost(site_, service_, std::move(place));
+    auto found = co_await find_lost(context_, service_, std::move(place));
     CO_TRY_ASSIGN(LostVersion lost, found);
     if (file_bytes != lost.version.size()) {
         co_return fail(Code::kPrecondition,
@@ -80,7 +80,8 @@ Task<Result<PutBackStep>> Losses::begin_put_back(VersionPlace place, std::uint64
                                    file_bytes, lost.version.size()));
     }
     std::erase_if(sessions_, [this](const auto& entry) {  // nobody has come for their outcome
-        return entry.second->outcome && site_->ms_since(entry.second->ended_at) > kAnswerWithinMs;
+        return entry.second->outcome &&
+               context_->ms_since(entry.second->ended_at) > kAnswerWithinMs;
     });
     if (!gate_->is_open()) co_return fail(Code::kUnavailable, "the node is stopping");
     if (sessions_.size() >= kMaxPutBacks) {
@@ -90,9 +91,10 @@ Task<Result<PutBackStep>> Losses::begin_put_back(VersionPlace place, std::uint64
                                    kMaxPutBacks));
     }
     const std::uint64_t number = ++begun_;
-    auto session = std::make_shared<Session>(site_, service_, std::move(lost), std::move(clients));
+    auto session =
+        std::make_shared<Session>(context_, service_, std::move(lost), std::move(clients));
     sessions_.emplace(number, session);
-    runtime::spawn(site_->control->executor, *gate_, "put back", work(std::move(session)));
+    runtime::spawn(context_->control->executor, *gate_, "put back", work(std::move(session)));
     auto step = co_await go_on(number, 0, std::string());
     co_return step;
 }
@@ -100,7 +102,7 @@ Task<Result<PutBackStep>> Losses::begin_put_back(VersionPlace place, std::uint64
 Task<void> Losses::work(std::shared_ptr<Session> session) {
     auto outcome = co_await session->job.run();
     session->outcome.emplace(std::move(outcome));
-    session->ended_at = site_->now();
+    session->ended_at = context_->now();
 }
 
 Task<Result<PutBackStep>> Losses::go_on(std::uint64_t number, std::uint64_t offset,
@@ -114,9 +116,10 @@ Task<Result<PutBackStep>> Losses::go_on(std::uint64_t number, std::uint64_t offs
     if (!bytes.empty() && !session->outcome) {
         CO_TRY(job.feed().give(offset, std::move(bytes)));
     }
-    const runtime::Time begun = site_->now();
-    while (!session->outcome && !job.feed().wanted() && site_->ms_since(begun) < kAnswerWithinMs) {
-        co_await site_->control->clock.sleep(std::chrono::milliseconds(FileFeed::kLookEveryMs));
+    const runtime::Time begun = context_->now();
+    while (!session->outcome && !job.feed().wanted() &&
+           context_->ms_since(begun) < kAnswerWithinMs) {
+        co_await context_->control->clock.sleep(std::chrono::milliseconds(FileFeed::kLookEveryMs));
     }
     if (session->outcome) sessions_.erase(number);
     if (session->outcome && !*session->outcome) {
@@ -137,26 +140,26 @@ Task<void> Losses::look_for_found() {
 }
 
 Task<Result<void>> Losses::look_at_next() {
-    const meta::View view = site_->metadata->here();
+    const meta::View view = context_->metadata->here();
     CO_TRY_ASSIGN(auto blobs, view.lost_blobs(looked_at_, kLostAtOnce));
     looked_at_ = blobs.size() < kLostAtOnce ? std::nullopt : std::optional(blobs.back().id);
     if (blobs.empty()) co_return Result<void>{};
-    CO_TRY_ASSIGN(const bool is_on_duty, site_->is_on_duty(view));
-    if (!is_on_duty) co_return Result<void>{};
-    if (site_->ms_since(damaged_since_) >= site_->options->full_walk_interval_ms) {
+    CO_TRY_ASSIGN(const bool is_first_up, context_->is_first_up(view));
+    if (!is_first_up) co_return Result<void>{};
+    if (context_->ms_since(damaged_since_) >= context_->options->full_walk_interval_ms) {
         damaged_.clear();
-        damaged_since_ = site_->now();
+        damaged_since_ = context_->now();
     }
-    auto asked = co_await remains_of(site_, service_, view, std::move(blobs));
+    auto asked = co_await remains_of(context_, service_, view, std::move(blobs));
     CO_TRY(asked);
     std::vector<const Remains*> found;
     for (const Remains& remains : *asked) {
-        if (site_->is_stopping()) break;
+        if (context_->is_stopping()) break;
         auto noted = co_await note_if_found(view, &remains);
         CO_TRY(noted);
         if (*noted) found.push_back(&remains);
     }
-    if (!found.empty()) (void)co_await site_->pause(kHeardWithinMs);
+    if (!found.empty()) (void)co_await context_->pause(kHeardWithinMs);
     for (const Remains* remains : found) co_await hasten_repair(remains);
     co_return Result<void>{};
 }
@@ -176,7 +179,7 @@ Task<Result<bool>> Losses::note_if_found(meta::View view, const Remains* remains
     }
     proto::Command command;
     command.mutable_found_blob()->set_blob_id(std::string(id.view()));
-    auto proposed = co_await site_->metadata->propose(std::move(command));
+    auto proposed = co_await context_->metadata->propose(std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     CO_TRY(outcome_of(answer));
     LOG_WARN("objects", "blob {} was lost, and can be read again", id.hex());
@@ -190,10 +193,10 @@ Task<void> Losses::hasten_repair(const Remains* remains) {
     for (const BlobPlace::Shard& place : remains->places) {
         if (there.has(place.slot.value)) continue;
         const SliceAddress first{{remains->entry.id, place.slot}, 0};
-        if (site_->is_self(place.node)) {
+        if (context_->is_self(place.node)) {
             service_->note_suspect(first.shard);
-        } else if (site_->is_up(place.node)) {
-            (void)co_await service_->read_away(place.node, first, remains->shape.slice_length(0));
+        } else if (context_->is_up(place.node)) {
+            (void)co_await service_->read_remote(place.node, first, remains->shape.slice_length(0));
         }
     }
 }

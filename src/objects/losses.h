@@ -19,7 +19,7 @@ namespace hamster::objects {
 
 class ServiceImpl;
 struct Remains;
-struct Site;
+struct ReconcileContext;
 
 // How far a file is that is being put back.
 struct PutBackStep {
@@ -33,8 +33,8 @@ struct PutBackStep {
 class Losses {
   public:
     // All of them outlive it; `gate` is closed before it goes.
-    Losses(const Site* site, ServiceImpl* service, runtime::Gate* gate)
-        : site_(site), service_(service), gate_(gate) {}
+    Losses(const ReconcileContext* context, ServiceImpl* service, runtime::Gate* gate)
+        : context_(context), service_(service), gate_(gate) {}
 
     // When that was done; it may have been before. Errors as of find_lost().
     runtime::Task<Result<std::uint64_t>> accept(VersionPlace place);
@@ -46,7 +46,7 @@ class Losses {
     runtime::Task<Result<PutBackStep>> go_on(std::uint64_t session, std::uint64_t offset,
                                              std::string bytes);
 
-    // Looks at the next few blobs whose loss is accepted, if this node is on duty.
+    // Looks at the next few blobs whose loss is accepted, if this node is the first that is up.
     runtime::Task<void> look_for_found();
 
   private:
@@ -56,7 +56,7 @@ class Losses {
     runtime::Task<Result<bool>> note_if_found(meta::View view, const Remains* remains);
     runtime::Task<void> hasten_repair(const Remains* remains);
 
-    const Site* site_;
+    const ReconcileContext* context_;
     ServiceImpl* service_;
     runtime::Gate* gate_;
     std::map<std::uint64_t, std::shared_ptr<Session>> sessions_;

@@ -6,8 +6,8 @@
 
 #include "base/partitions.h"
 #include "meta/schema/level.h"
-#include "objects/duty.h"
-#include "objects/service_impl.h"
+#include "objects/data_path.h"
+#include "objects/expected_shards.h"
 
 namespace hamster::objects {
 
@@ -125,10 +125,10 @@ bool Remains::is_short() const {
     return slots.count() < shape.k() || is_beyond_repair || meta::is_accepted_as_lost(entry.blob);
 }
 
-Task<Result<std::vector<Remains>>> remains_of(const Site* site, ServiceImpl* service,
+Task<Result<std::vector<Remains>>> remains_of(const ReconcileContext* context, ServiceImpl* service,
                                               meta::View view, std::vector<meta::BlobEntry> blobs) {
-    auto work = [&view, site, &blobs] { return survey_remains(view, *site->options, blobs); };
-    auto surveyed = co_await runtime::run_blocking(&site->control->pool, std::move(work),
+    auto work = [&view, context, &blobs] { return survey_remains(view, *context->options, blobs); };
+    auto surveyed = co_await runtime::run_blocking(&context->control->pool, std::move(work),
                                                    runtime::WorkKind::kBackground);
     CO_TRY_ASSIGN(RemainsSurvey survey, surveyed);
     std::vector<Task<std::vector<Holding>>> asking;
@@ -143,15 +143,16 @@ Task<Result<std::vector<Remains>>> remains_of(const Site* site, ServiceImpl* ser
     co_return std::move(survey.blobs);
 }
 
-Task<Result<LostVersion>> find_lost(const Site* site, ServiceImpl* service, VersionPlace place) {
-    auto viewed = co_await site->metadata->view();
+Task<Result<LostVersion>> find_lost(const ReconcileContext* context, ServiceImpl* service,
+                                    VersionPlace place) {
+    auto viewed = co_await context->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     std::vector<meta::BlobEntry> blobs;
     auto work = [&view, &place, &blobs] { return read_version(view, place, &blobs); };
-    auto read = co_await runtime::run_blocking(&site->control->pool, std::move(work),
+    auto read = co_await runtime::run_blocking(&context->control->pool, std::move(work),
                                                runtime::WorkKind::kBackground);
     CO_TRY_ASSIGN(LostVersion lost, read);
-    auto asked = co_await remains_of(site, service, view, std::move(blobs));
+    auto asked = co_await remains_of(context, service, view, std::move(blobs));
     CO_TRY(asked);
     for (std::size_t i = 0; i < lost.parts.size(); ++i) {
         lost.parts[i].remains = std::move((*asked)[i]);

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "meta/view/view.h"
-#include "objects/exchange.h"
-#include "objects/site.h"
-#include "objects/standing.h"
+#include "objects/peers/exchange.h"
+#include "objects/reconcile_context.h"
+#include "objects/risk.h"
 
 namespace hamster::objects {
 
@@ -29,8 +29,8 @@ struct Remains {
 };
 
 // In the order of `blobs`. kCorrupt: a row cannot be right.
-runtime::Task<Result<std::vector<Remains>>> remains_of(const Site* site, ServiceImpl* service,
-                                                       meta::View view,
+runtime::Task<Result<std::vector<Remains>>> remains_of(const ReconcileContext* context,
+                                                       ServiceImpl* service, meta::View view,
                                                        std::vector<meta::BlobEntry> blobs);
 
 struct LostVersion {
@@ -44,7 +44,7 @@ struct LostVersion {
     VersionPlace place;
     proto::Version version;
     std::vector<Part> parts;        // those that are not empty
-    std::uint64_t accepted_ms = 0;  // as in JudgedVersion
+    std::uint64_t accepted_ms = 0;  // as in VersionRisk
 
     // Fills in the fields by which a command names it.
     template <class Command>
@@ -57,7 +57,7 @@ struct LostVersion {
 
 // kNotFound. kPrecondition: it is not lost, or nobody can know that now, or the level of the
 // cluster is too low to do anything about it.
-runtime::Task<Result<LostVersion>> find_lost(const Site* site, ServiceImpl* service,
+runtime::Task<Result<LostVersion>> find_lost(const ReconcileContext* context, ServiceImpl* service,
                                              VersionPlace place);
 
 // Of a command that names such a version. Refusals are kConflict.

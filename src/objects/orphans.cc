@@ -23,7 +23,7 @@
 #include "base/planted.h"
 #include "meta/schema/limits.h"
 #include "objects/age.h"
-#include "objects/stint.h"
+#include "objects/time_slice.h"
 
 namespace hamster::objects {
 
@@ -41,8 +41,8 @@ constexpr std::uint64_t kFullScanShare = 10;
 
 }  // namespace
 
-OrphanScan::OrphanScan(const Site* site, runtime::Semaphore* turns, base::Metrics* m)
-    : site_(site),
+OrphanScan::OrphanScan(const ReconcileContext* context, runtime::Semaphore* turns, base::Metrics* m)
+    : context_(context),
       turns_(turns),
       counters_{
           m->counter("hamster_orphans_removed_total", "Shards of uncommitted writes removed"),
@@ -54,8 +54,8 @@ OrphanScan::OrphanScan(const Site* site, runtime::Semaphore* turns, base::Metric
 
 Task<void> OrphanScan::round() {
     co_await one_round_.acquire(1);
-    const runtime::Time begun = site_->now();
-    is_making_space_ |= site_->shards->is_full();
+    const runtime::Time begun = context_->now();
+    is_making_space_ |= context_->shards->is_full();
     extra_so_far_ = {};
     auto scanned = co_await scan();
     if (scanned) {
@@ -64,17 +64,18 @@ Task<void> OrphanScan::round() {
     } else {
         LOG_WARN("objects", "orphan scan: {}", scanned.error().context);
     }
-    took_ms_ = site_->ms_since(begun);
-    ended_ = site_->now();
+    took_ms_ = context_->ms_since(begun);
+    ended_ = context_->now();
     one_round_.release(1);
 }
 
 // The first shards that go end `is_full()`; the others must follow, or it is full again at once.
 bool OrphanScan::is_due() const {
     if (!ended_ || is_making_space_) return true;
-    const std::uint64_t rested_ms = site_->ms_since(*ended_);
-    if (rested_ms >= site_->options->orphan_scan_interval_ms) return true;
-    return site_->shards->is_full() && site_->is_shared() && rested_ms >= kFullScanShare * took_ms_;
+    const std::uint64_t rested_ms = context_->ms_since(*ended_);
+    if (rested_ms >= context_->options->orphan_scan_interval_ms) return true;
+    return context_->shards->is_full() && context_->is_shared() &&
+           rested_ms >= kFullScanShare * took_ms_;
 }
 
 Task<Result<void>> OrphanScan::scan() {
@@ -83,7 +84,7 @@ Task<Result<void>> OrphanScan::scan() {
     do {
         auto next = co_await page(after);
         CO_TRY_ASSIGN(after, next);
-        const bool go_on = !after || co_await site_->pause(std::max(kPageGapMs, rest_ms_));
+        const bool go_on = !after || co_await context_->pause(std::max(kPageGapMs, rest_ms_));
         if (!go_on) co_return Result<void>{};
     } while (after);
     std::erase_if(unneeded_, [this](const auto& entry) { return entry.second.scan != scan_; });
@@ -91,8 +92,8 @@ Task<Result<void>> OrphanScan::scan() {
 }
 
 Result<OrphanScan::Fate> OrphanScan::fate_of(const meta::View& view, const ShardId& shard) const {
-    if (site_->options->keeps_unknown_shards) return Fate::kStays;
-    TRY_ASSIGN(const bool is_needed, site_->needs(view, shard));
+    if (context_->options->keeps_unknown_shards) return Fate::kStays;
+    TRY_ASSIGN(const bool is_needed, context_->needs(view, shard));
     if (is_needed) return Fate::kStays;
     TRY_ASSIGN(const auto blob, view.blob(shard.blob));
     if (blob) return Fate::kExtra;
@@ -102,7 +103,7 @@ Result<OrphanScan::Fate> OrphanScan::fate_of(const meta::View& view, const Shard
 
 // Notes a shard that is not needed; true when it has not been for the grace.
 bool OrphanScan::note_unneeded(const ShardId& shard, Fate fate, std::uint64_t now_ms) {
-    const Options& options = *site_->options;
+    const Options& options = *context_->options;
     const std::uint64_t orphan_grace_ms = base::planted(base::Bug::kOrphanInFlight) ? 0
                                           : options.orphan_grace_ms == 0 ? meta::kOrphanGraceMs
                                                                          : options.orphan_grace_ms;
@@ -119,12 +120,12 @@ bool OrphanScan::note_unneeded(const ShardId& shard, Fate fate, std::uint64_t no
 
 Task<Result<std::optional<ShardId>>> OrphanScan::page(std::optional<ShardId> after) {
     // Somebody may be waiting for the space.
-    const bool hurries = std::exchange(has_met_extra_, false) || site_->shards->is_full();
+    const bool hurries = std::exchange(has_met_extra_, false) || context_->shards->is_full();
     const std::size_t limit = hurries ? kHurriedPage : kOrphanPage;
-    CO_TRY_ASSIGN(const auto listed, site_->shards->list(after, limit));
+    CO_TRY_ASSIGN(const auto listed, context_->shards->list(after, limit));
     const std::optional<ShardId> next =
         listed.size() < limit ? std::nullopt : std::optional(listed.back().id);
-    auto viewed = co_await site_->metadata->view();
+    auto viewed = co_await context_->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     auto looked = co_await suspects_of(&view, &listed, hurries);
     CO_TRY_ASSIGN(auto suspects, looked);
@@ -132,7 +133,7 @@ Task<Result<std::optional<ShardId>>> OrphanScan::page(std::optional<ShardId> aft
     // The barrier of the proof above; it changes nothing.
     proto::Command barrier;
     barrier.mutable_drop_garbage();
-    auto passed = co_await site_->metadata->propose(std::move(barrier));
+    auto passed = co_await context_->metadata->propose(std::move(barrier));
     CO_TRY(passed);
     co_await turns_->acquire(1);
     auto removed = co_await remove_unneeded(std::move(suspects));
@@ -144,11 +145,12 @@ Task<Result<std::optional<ShardId>>> OrphanScan::page(std::optional<ShardId> aft
 // Those that have not been needed for long enough.
 Task<Result<std::vector<shards::ShardInfo>>> OrphanScan::suspects_of(
     const meta::View* view, const std::vector<shards::ShardInfo>* listed, bool hurries) {
-    const std::uint64_t now_ms = site_->metadata->stamp_now();
+    const std::uint64_t now_ms = context_->metadata->stamp_now();
     std::vector<shards::ShardInfo> suspects;
-    Stint stint(site_);
+    TimeSlice time_slice(context_);
     for (const shards::ShardInfo& shard : *listed) {
-        if (stint.is_over()) co_await stint.renew_after(hurries ? kPageGapMs : stint.rest_ms());
+        if (time_slice.is_over())
+            co_await time_slice.renew_after(hurries ? kPageGapMs : time_slice.rest_ms());
         CO_TRY_ASSIGN(const Fate fate, fate_of(*view, shard.id));
         has_met_extra_ |= fate == Fate::kExtra;
         if (fate == Fate::kExtra) extra_so_far_ += {1, shard.bytes};
@@ -156,16 +158,16 @@ Task<Result<std::vector<shards::ShardInfo>>> OrphanScan::suspects_of(
             suspects.push_back(shard);
         }
     }
-    rest_ms_ = hurries ? 0 : stint.rest_ms();
+    rest_ms_ = hurries ? 0 : time_slice.rest_ms();
     co_return suspects;
 }
 
 // After the barrier, in turn.
 Task<Result<void>> OrphanScan::remove_unneeded(std::vector<shards::ShardInfo> suspects) {
-    auto viewed = co_await site_->metadata->view();
+    auto viewed = co_await context_->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY_ASSIGN(std::vector<ShardId> ids, still_unneeded(view, suspects));
-    auto removed = co_await site_->shards->remove(std::move(ids));
+    auto removed = co_await context_->shards->remove(std::move(ids));
     co_return removed;
 }
 
@@ -179,7 +181,7 @@ Result<std::vector<ShardId>> OrphanScan::still_unneeded(
         TRY_ASSIGN(const Fate fate, fate_of(view, shard.id));
         const bool is_planted = base::planted(base::Bug::kOrphanInFlight);
         if (fate != noted && !is_planted) continue;
-        if (fate == Fate::kExtra && site_->is_read(shard.id.blob)) continue;
+        if (fate == Fate::kExtra && context_->is_read(shard.id.blob)) continue;
         ids.push_back(shard.id);
         const bool is_orphan = noted == Fate::kOrphan;
         (is_orphan ? counters_.orphans : counters_.extra).add();

@@ -9,8 +9,8 @@
 
 #include "base/metrics.h"
 #include "meta/view/view.h"
+#include "objects/reconcile_context.h"
 #include "objects/report.h"
-#include "objects/site.h"
 #include "runtime/sync.h"
 
 namespace hamster::objects {
@@ -18,7 +18,7 @@ namespace hamster::objects {
 class OrphanScan {
   public:
     // `turns`: as of the Walker.
-    OrphanScan(const Site* site, runtime::Semaphore* turns, base::Metrics* metrics);
+    OrphanScan(const ReconcileContext* context, runtime::Semaphore* turns, base::Metrics* metrics);
 
     // Looks at every shard of this node, and removes those that have not been needed for long
     // enough.
@@ -41,7 +41,7 @@ class OrphanScan {
     Result<std::vector<shards::ShardId>> still_unneeded(
         const meta::View& view, const std::vector<shards::ShardInfo>& suspects);
 
-    const Site* site_;
+    const ReconcileContext* context_;
     runtime::Semaphore* turns_;
     runtime::Semaphore one_round_{1};
     // Shards that were not needed when they were last listed.

@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "objects/site.h"
+#include "objects/reconcile_context.h"
 
 namespace hamster::objects {
 
@@ -16,13 +16,13 @@ class Pacer {
     static constexpr runtime::Micros kBurst = std::chrono::milliseconds(50);
 
     // `yields`: slows down while clients are served.
-    Pacer(const Site* site, bool yields) : site_(site), yields_(yields) {}
+    Pacer(const ReconcileContext* context, bool yields) : context_(context), yields_(yields) {}
 
     // Waits until so many bytes may be moved at `bytes_per_s`, at least 1; or until the node stops.
     runtime::Task<void> take(std::uint64_t bytes, std::uint64_t bytes_per_s);
 
   private:
-    const Site* site_;
+    const ReconcileContext* context_;
     const bool yields_;
     runtime::Time free_at_{INT64_MIN / 2};
 };

@@ -10,7 +10,7 @@
 #include "base/partitions.h"
 #include "erasure/stripe.h"
 #include "objects/body_hash.h"
-#include "objects/duty.h"
+#include "objects/expected_shards.h"
 
 namespace hamster::objects {
 
@@ -45,8 +45,9 @@ bool has_hash(const proto::Blob& blob, const Shape& shape,
 
 }  // namespace
 
-ParityCheck::ParityCheck(const Site* site, Repairer* repairer, base::Metrics* metrics)
-    : site_(site),
+ParityCheck::ParityCheck(const ReconcileContext* context, Repairer* repairer,
+                         base::Metrics* metrics)
+    : context_(context),
       repairer_(repairer),
       compared_(metrics->counter("hamster_parity_checks_total",
                                  "Stripes whose parity was compared with their data")),
@@ -54,7 +55,7 @@ ParityCheck::ParityCheck(const Site* site, Repairer* repairer, base::Metrics* me
                                        "Stripes whose parity did not fit their data")) {}
 
 bool ParityCheck::is_due(const ShardId& shard, const Turns& turns) const {
-    if (shard.slot.value != 0 || turns.count == 0 || !site_->is_shared()) return false;
+    if (shard.slot.value != 0 || turns.count == 0 || !context_->is_shared()) return false;
     const std::uint64_t turn = base::load_le64(shard.blob.raw.data() + sizeof(std::uint64_t));
     const std::uint64_t ago = (turns.now + turns.count - turn % turns.count) % turns.count;
     return ago < turns.now - turns.before;
@@ -66,22 +67,22 @@ Task<Result<base::Buffer>> ParityCheck::read(const BlobPlace* blob, base::Slot s
     if (place == blob->shards.end()) co_return fail(Code::kNotFound, "the slot has no shard");
     const std::uint32_t length = blob->shape.slice_length(stripe);
     const shards::ShardId shard{blob->blob, slot};
-    if (!site_->is_self(place->node)) {
-        auto away = co_await repairer_->read_away(place->node, {shard, stripe}, length);
+    if (!context_->is_self(place->node)) {
+        auto away = co_await repairer_->read_remote(place->node, {shard, stripe}, length);
         co_return away;
     }
-    auto here = co_await site_->shards->read(shard, stripe);
+    auto here = co_await context_->shards->read(shard, stripe);
     if (here && here->size() != length) here = fail(Code::kCorrupt, "a slice of a wrong length");
     co_return here;
 }
 
 std::optional<ParityCheck::Known> ParityCheck::look_up(const base::BlobId& blob) const {
-    const meta::View view = site_->metadata->here();
+    const meta::View view = context_->metadata->here();
     auto row = view.blob(blob);
     const auto places = view.places(base::partition_of(blob));
     if (!row || !*row || !places) return std::nullopt;
     const bool is_whole = (*row)->placed() && (*row)->missing() == 0;
-    auto place = place_of(blob, **row, *places, site_->options->founder);
+    auto place = place_of(blob, **row, *places, context_->options->founder);
     if (!is_whole || !place || place->shape.m() == 0) return std::nullopt;
     return Known{std::move(**row), std::move(*place)};
 }
@@ -90,7 +91,8 @@ Task<bool> ParityCheck::fits(base::BlobId id, Pacer* pacer, std::uint64_t bytes_
     const std::optional<Known> known = look_up(id);
     if (!known) co_return true;
     const Shape& shape = known->place.shape;
-    const auto stripe = static_cast<std::uint32_t>(site_->control->random.below(shape.stripes()));
+    const auto stripe =
+        static_cast<std::uint32_t>(context_->control->random.below(shape.stripes()));
     co_await pacer->take(std::uint64_t{shape.width()} * shape.slice_length(stripe), bytes_per_s);
     std::vector<Task<Result<base::Buffer>>> reads;
     reads.reserve(shape.width());

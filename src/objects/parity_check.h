@@ -9,14 +9,14 @@
 
 #include "base/metrics.h"
 #include "objects/pacer.h"
+#include "objects/reconcile_context.h"
 #include "objects/repairer.h"
-#include "objects/site.h"
 
 namespace hamster::objects {
 
 class ParityCheck {
   public:
-    ParityCheck(const Site* site, Repairer* repairer, base::Metrics* metrics);
+    ParityCheck(const ReconcileContext* context, Repairer* repairer, base::Metrics* metrics);
 
     // Each blob has its turn once in `count` turns. `before`: when this node was here last.
     struct Turns {
@@ -39,7 +39,7 @@ class ParityCheck {
     runtime::Task<Result<base::Buffer>> read(const BlobPlace* blob, base::Slot slot,
                                              std::uint32_t stripe);
 
-    const Site* site_;
+    const ReconcileContext* context_;
     Repairer* repairer_;
     base::Counter& compared_;
     base::Counter& contradictions_;

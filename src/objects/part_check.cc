@@ -9,9 +9,9 @@
 #include "base/encoding.h"
 #include "erasure/stripe.h"
 #include "meta/schema/composite.h"
+#include "objects/data_path.h"
 #include "objects/hashed_source.h"
 #include "objects/sealed_body.h"
-#include "objects/service_impl.h"
 
 namespace hamster::objects {
 
@@ -27,8 +27,8 @@ Task<Result<void>> PartSource::next_piece() {
         for (crypto::Digest& digest : *digests_) digest.update(base::as_bytes(piece_));
         return crypto::sha256(base::as_bytes(piece_));
     };
-    const std::string mark = co_await runtime::run_blocking(&site_->control->pool, std::move(work),
-                                                            runtime::WorkKind::kComputes);
+    const std::string mark = co_await runtime::run_blocking(
+        &context_->control->pool, std::move(work), runtime::WorkKind::kComputes);
     if (pieces_ == marks_->size()) marks_->push_back(mark);
     if ((*marks_)[pieces_++] == mark) co_return Result<void>{};
     piece_.clear();
@@ -52,9 +52,9 @@ Task<Result<std::size_t>> PartSource::read(base::MutableBytes out) {
 }
 
 // The checksum of a multipart object is made from those of its parts, and so is its ETag.
-PartCheck::PartCheck(const Site* site, ServiceImpl* service, const LostVersion* lost,
+PartCheck::PartCheck(const ReconcileContext* context, ServiceImpl* service, const LostVersion* lost,
                      const LostVersion::Part* part)
-    : site_(site), service_(service), lost_(lost), part_(part) {
+    : context_(context), service_(service), lost_(lost), part_(part) {
     if (!part->row.md5().empty()) {
         known_.push_back({"MD5", part->row.md5()});
         digests_.emplace_back(crypto::DigestKind::kMd5);
@@ -77,10 +77,11 @@ void PartCheck::expect(const proto::Checksum& checksum) {
 Task<Result<PieceMarks>> PartCheck::run(FileFeed* feed, std::optional<crypto::Key256> key) {
     PieceMarks marks;
     const std::uint64_t size = part_->row.size();
-    PartSource plain(site_, feed, {part_->offset, size}, &marks, &digests_);
+    PartSource plain(context_, feed, {part_->offset, size}, &marks, &digests_);
     std::optional<SealingSource> sealed;
     if (key) {
-        sealed.emplace(&plain, *key, size, &site_->control->pool, Lease(service_->body_budget()));
+        sealed.emplace(&plain, *key, size, &context_->control->pool,
+                       Lease(service_->body_budget()));
     }
     HashedSource hashed(sealed ? static_cast<BodySource*>(&*sealed) : &plain);
     auto read = co_await read_through(&hashed);
@@ -108,8 +109,8 @@ Task<Result<void>> PartCheck::read_through(BodySource* stored) {
 Task<Result<base::Buffer>> PartCheck::read_slice(BlobPlace::Shard shard, std::uint32_t stripe) {
     const Remains& remains = part_->remains;
     const shards::ShardId id{remains.entry.id, shard.slot};
-    if (site_->is_self(shard.node)) return site_->shards->read(id, stripe);
-    return service_->read_away(shard.node, {id, stripe}, remains.shape.slice_length(stripe));
+    if (context_->is_self(shard.node)) return context_->shards->read(id, stripe);
+    return service_->read_remote(shard.node, {id, stripe}, remains.shape.slice_length(stripe));
 }
 
 // A slice that does not verify says nothing. One that cannot be had just now might.

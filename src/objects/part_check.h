@@ -23,15 +23,15 @@ class PartSource final : public BodySource {
     // The pointers outlive it. Marks that `marks` lacks are added. A piece that differs from its
     // mark is kConflict, before any byte of it is given out: the key of the body must never encrypt
     // other bytes that reach a disk. `digests` get all bytes.
-    PartSource(const Site* site, FileFeed* feed, ByteRange range, PieceMarks* marks,
+    PartSource(const ReconcileContext* context, FileFeed* feed, ByteRange range, PieceMarks* marks,
                std::vector<crypto::Digest>* digests)
-        : site_(site), feed_(feed), left_(range), marks_(marks), digests_(digests) {}
+        : context_(context), feed_(feed), left_(range), marks_(marks), digests_(digests) {}
     runtime::Task<Result<std::size_t>> read(base::MutableBytes out) override;
 
   private:
     runtime::Task<Result<void>> next_piece();
 
-    const Site* site_;
+    const ReconcileContext* context_;
     FileFeed* feed_;
     ByteRange left_;  // to be fetched
     PieceMarks* marks_;
@@ -44,7 +44,7 @@ class PartSource final : public BodySource {
 class PartCheck {
   public:
     // The pointers outlive it.
-    PartCheck(const Site* site, ServiceImpl* service, const LostVersion* lost,
+    PartCheck(const ReconcileContext* context, ServiceImpl* service, const LostVersion* lost,
               const LostVersion::Part* part);
 
     // Once. `key`: of the body, if it is encrypted. kPrecondition: it differs, and the context says
@@ -63,7 +63,7 @@ class PartCheck {
     runtime::Task<Result<base::Buffer>> read_slice(BlobPlace::Shard shard, std::uint32_t stripe);
     [[nodiscard]] Result<void> verdict(std::uint64_t hash);
 
-    const Site* site_;
+    const ReconcileContext* context_;
     ServiceImpl* service_;
     const LostVersion* lost_;
     const LostVersion::Part* part_;

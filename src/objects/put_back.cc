@@ -5,8 +5,8 @@
 
 #include "base/log.h"
 #include "objects/body_hash.h"
+#include "objects/data_path.h"
 #include "objects/sealed_body.h"
-#include "objects/service_impl.h"
 
 namespace hamster::objects {
 
@@ -17,7 +17,7 @@ Task<Result<void>> PutBack::run() {
     for (const Part& part : lost_.parts) {
         auto key = co_await key_of(&part);
         CO_TRY(key);
-        PartCheck check(site_, service_, &lost_, &part);
+        PartCheck check(context_, service_, &lost_, &part);
         auto checked = co_await check.run(&feed_, *key);
         CO_TRY(checked);
         if (part.is_lost) to_store.emplace_back(&part, std::move(*checked));
@@ -42,9 +42,9 @@ Task<Result<void>> PutBack::run() {
 // By the row as it is now: its master key may have been rotated since this began.
 Task<Result<std::optional<crypto::Key256>>> PutBack::key_of(const Part* part) {
     if (!part->remains.entry.blob.has_seal()) co_return std::nullopt;
-    const keys::KeyRing* const keys = site_->options->keys;
+    const keys::KeyRing* const keys = context_->options->keys;
     if (keys == nullptr) co_return fail(Code::kCorrupt, "a body is encrypted");
-    auto viewed = co_await site_->metadata->view();
+    auto viewed = co_await context_->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     const auto named = base::BlobId::from_bytes(part->row.blob_id());
     CO_TRY_ASSIGN(const auto found, view.find_blob(named.value_or(base::BlobId{})));
@@ -71,16 +71,16 @@ Task<Result<StoredBody>> PutBack::store(const Part* part, PieceMarks* marks) {
     auto key = co_await key_of(part);
     CO_TRY(key);
     const proto::Blob& old = part->remains.entry.blob;
-    const keys::KeyRing* const keys = site_->options->keys;
+    const keys::KeyRing* const keys = context_->options->keys;
     bool gets_key = false;
     if (!*key && keys != nullptr) {
-        CO_TRY_ASSIGN(gets_key, keys->encrypts_all(site_->metadata->here()));
+        CO_TRY_ASSIGN(gets_key, keys->encrypts_all(context_->metadata->here()));
     }
     std::vector<crypto::Digest> none;
-    PartSource plain(site_, &feed_, {part->offset, part->row.size()}, marks, &none);
+    PartSource plain(context_, &feed_, {part->offset, part->row.size()}, marks, &none);
     std::optional<SealingSource> sealed;
     if (*key) {
-        sealed.emplace(&plain, **key, part->row.size(), &site_->control->pool,
+        sealed.emplace(&plain, **key, part->row.size(), &context_->control->pool,
                        Lease(service_->body_budget()));
     }
     BodySource* const source = sealed ? static_cast<BodySource*>(&*sealed) : &plain;
@@ -101,11 +101,11 @@ Task<Result<void>> PutBack::commit(const Part* part, StoredBody* body) {
         put.mutable_replace()->set_blob_id(std::string(part->remains.entry.id.view()));
         *put.mutable_replace()->mutable_by() = *body->blob;
         put.set_goes_on(done_.blobs > 0);
-        auto proposed = co_await site_->metadata->propose(std::move(command));
+        auto proposed = co_await context_->metadata->propose(std::move(command));
         CO_TRY_ASSIGN(const proto::Answer answer, proposed);
         if (answer.status() != proto::Answer::LAYOUT_CHANGED) co_return outcome_of(answer);
-        auto settled = co_await service_->settle(*body);
-        CO_TRY_ASSIGN(*body, settled);
+        auto followed = co_await service_->follow_layout(*body);
+        CO_TRY_ASSIGN(*body, followed);
     }
     co_return fail(Code::kUnavailable, "the layout changes all the time");
 }

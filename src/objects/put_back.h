@@ -16,14 +16,14 @@ namespace hamster::objects {
 
 class PutBack {
   public:
-    // `site` and `service` outlive it. `clients`: the key of a version with SSE-C.
-    PutBack(const Site* site, ServiceImpl* service, LostVersion lost,
+    // `context` and `service` outlive it. `clients`: the key of a version with SSE-C.
+    PutBack(const ReconcileContext* context, ServiceImpl* service, LostVersion lost,
             std::optional<crypto::Key256> clients)
-        : site_(site),
+        : context_(context),
           service_(service),
           lost_(std::move(lost)),
           clients_(std::move(clients)),
-          feed_(site) {}
+          feed_(context) {}
 
     // Once.
     runtime::Task<Result<void>> run();
@@ -40,7 +40,7 @@ class PutBack {
     runtime::Task<Result<StoredBody>> store(const Part* part, PieceMarks* marks);
     runtime::Task<Result<void>> commit(const Part* part, StoredBody* body);
 
-    const Site* site_;
+    const ReconcileContext* context_;
     ServiceImpl* service_;
     const LostVersion lost_;
     const std::optional<crypto::Key256> clients_;

@@ -271,7 +271,7 @@ Task<void> a_move_of_many(SimCluster* cluster) {
     co_await expect_sound(cluster);
 }
 TEST(Reconcile, PagesThatEndEarlyLeaveNothingOut) {
-    run_scene({.nodes = 2, .seed = 8, .grace_ms = kGraceMs, .stint = {}}, a_move_of_many);
+    run_scene({.nodes = 2, .seed = 8, .grace_ms = kGraceMs, .time_slice = {}}, a_move_of_many);
 }
 
 // While the nodes that had the shards do not answer, nothing settles: the others suffice to

@@ -24,17 +24,17 @@ constexpr std::uint64_t kExpireEveryMs = 1'000;
 
 }  // namespace
 
-Reconciler::Reconciler(Site site, base::Metrics* m)
-    : site_(site),
-      repairer_(&site_, m),
-      reencoder_(&site_, m),
-      walker_(&site_, &repairer_, &reencoder_, &turns_, m),
-      collector_(&site_, m),
-      expirer_(&site_, m),
-      resealer_(&site_, m),
-      orphans_(&site_, &turns_, m),
-      parity_(&site_, &repairer_, m),
-      scrubber_(&site_, &parity_,
+Reconciler::Reconciler(ReconcileContext context, base::Metrics* m)
+    : context_(context),
+      repairer_(&context_, m),
+      reencoder_(&context_, m),
+      walker_(&context_, &repairer_, &reencoder_, &turns_, m),
+      collector_(&context_, m),
+      expirer_(&context_, m),
+      resealer_(&context_, m),
+      orphans_(&context_, &turns_, m),
+      parity_(&context_, &repairer_, m),
+      scrubber_(&context_, &parity_,
                 {[this](const shards::ShardId& shard) { walker_.note_suspect(shard); },
                  [this](const base::BlobId& blob) { reencoder_.note_contradiction(blob); }},
                 m),
@@ -54,7 +54,7 @@ Reconciler::Reconciler(Site site, base::Metrics* m)
       compactions_(m->counter("hamster_compactions_total", "Sparse segments rewritten")) {}
 
 void Reconciler::start(runtime::Gate* gate) {
-    const runtime::Executor& executor = site_.control->executor;
+    const runtime::Executor& executor = context_.control->executor;
     runtime::spawn(executor, *gate, "urgent repair", urgent_loop());
     runtime::spawn(executor, *gate, "repair", repair_loop());
     runtime::spawn(executor, *gate, "collect", collect_loop());
@@ -68,28 +68,28 @@ void Reconciler::start(runtime::Gate* gate) {
 
 // How long to wait after a round.
 std::uint64_t Reconciler::pause_after(runtime::Time begun, bool is_done) const {
-    const std::uint64_t interval_ms = site_.options->reconcile_interval_ms;
+    const std::uint64_t interval_ms = context_.options->reconcile_interval_ms;
     if (is_done) return interval_ms;
-    return std::max(interval_ms, std::min(kRetryFactor * site_.ms_since(begun), kMostRetryMs));
+    return std::max(interval_ms, std::min(kRetryFactor * context_.ms_since(begun), kMostRetryMs));
 }
 
 Task<void> Reconciler::urgent_loop() {
-    std::uint64_t wait_ms = site_.options->reconcile_interval_ms;
+    std::uint64_t wait_ms = context_.options->reconcile_interval_ms;
     while (true) {
-        const bool go_on = co_await site_.pause(wait_ms);
+        const bool go_on = co_await context_.pause(wait_ms);
         if (!go_on) co_return;
-        const runtime::Time begun = site_.now();
+        const runtime::Time begun = context_.now();
         const bool is_done = co_await walker_.urgent();
         wait_ms = pause_after(begun, is_done);
     }
 }
 
 Task<void> Reconciler::repair_loop() {
-    std::uint64_t wait_ms = site_.options->reconcile_interval_ms;
+    std::uint64_t wait_ms = context_.options->reconcile_interval_ms;
     while (true) {
-        const bool go_on = co_await site_.pause(wait_ms);
+        const bool go_on = co_await context_.pause(wait_ms);
         if (!go_on) co_return;
-        const runtime::Time begun = site_.now();
+        const runtime::Time begun = context_.now();
         const bool is_done = co_await walker_.round(false);
         wait_ms = pause_after(begun, is_done);
         (void)report();  // publishes the gauges
@@ -98,7 +98,7 @@ Task<void> Reconciler::repair_loop() {
 
 Task<void> Reconciler::collect_loop() {
     while (true) {
-        const bool go_on = co_await site_.pause(site_.options->reconcile_interval_ms);
+        const bool go_on = co_await context_.pause(context_.options->reconcile_interval_ms);
         if (!go_on) co_return;
         co_await collector_.round();
     }
@@ -106,8 +106,8 @@ Task<void> Reconciler::collect_loop() {
 
 Task<void> Reconciler::expire_loop() {
     while (true) {
-        const bool go_on =
-            co_await site_.pause(std::min(kExpireEveryMs, site_.options->reconcile_interval_ms));
+        const bool go_on = co_await context_.pause(
+            std::min(kExpireEveryMs, context_.options->reconcile_interval_ms));
         if (!go_on) co_return;
         co_await expirer_.round();
     }
@@ -115,7 +115,7 @@ Task<void> Reconciler::expire_loop() {
 
 Task<void> Reconciler::reseal_loop() {
     while (true) {
-        const bool go_on = co_await site_.pause(site_.options->reconcile_interval_ms);
+        const bool go_on = co_await context_.pause(context_.options->reconcile_interval_ms);
         if (!go_on) co_return;
         co_await resealer_.round();
     }
@@ -123,7 +123,7 @@ Task<void> Reconciler::reseal_loop() {
 
 Task<void> Reconciler::orphans_loop() {
     while (true) {
-        const bool go_on = co_await site_.pause(site_.options->reconcile_interval_ms);
+        const bool go_on = co_await context_.pause(context_.options->reconcile_interval_ms);
         if (!go_on) co_return;
         if (orphans_.is_due()) co_await orphans_.round();
     }
@@ -131,7 +131,7 @@ Task<void> Reconciler::orphans_loop() {
 
 Task<void> Reconciler::compact_loop() {
     while (true) {
-        const bool go_on = co_await site_.pause(site_.options->reconcile_interval_ms);
+        const bool go_on = co_await context_.pause(context_.options->reconcile_interval_ms);
         if (!go_on) co_return;
         co_await compact();
     }
@@ -141,22 +141,22 @@ Task<void> Reconciler::compact_loop() {
 Task<void> Reconciler::compact() {
     co_await one_compaction_.acquire(1);
     for (bool go_on = true; go_on;) {
-        const runtime::Time begun = site_.now();
-        auto compacted = co_await site_.shards->compact_one();
+        const runtime::Time begun = context_.now();
+        auto compacted = co_await context_.shards->compact_one();
         if (!compacted) LOG_WARN("objects", "compaction: {}", compacted.error().context);
         if (!compacted || !*compacted) break;
         compactions_.add();
-        const std::uint64_t rest_ms = site_.shards->is_full() ? 0 : site_.ms_since(begun);
-        go_on = co_await site_.pause(std::max(kPageGapMs, rest_ms));
+        const std::uint64_t rest_ms = context_.shards->is_full() ? 0 : context_.ms_since(begun);
+        go_on = co_await context_.pause(std::max(kPageGapMs, rest_ms));
     }
     one_compaction_.release(1);
 }
 
 Task<void> Reconciler::reencode_loop() {
     while (true) {
-        const bool go_on = co_await site_.pause(site_.options->reconcile_interval_ms);
+        const bool go_on = co_await context_.pause(context_.options->reconcile_interval_ms);
         if (!go_on) co_return;
-        co_await site_.service->losses().look_for_found();
+        co_await context_.service->losses().look_for_found();
         co_await reencoder_.round();
     }
 }
@@ -169,7 +169,7 @@ Task<void> Reconciler::round() {
     co_await resealer_.round();
     co_await orphans_.round();
     co_await compact();
-    co_await site_.service->losses().look_for_found();
+    co_await context_.service->losses().look_for_found();
     co_await reencoder_.round();
     (void)report();
 }
@@ -192,7 +192,7 @@ Task<Result<std::string>> Reconciler::serve_pull(std::string payload) {
 
 // Shards restored in the last seconds, bytes.
 std::uint64_t Reconciler::bytes_per_s() {
-    const Mark now{site_.now(), repairer_.restored().bytes};
+    const Mark now{context_.now(), repairer_.restored().bytes};
     if (now.at - newer_.at >= kRateSpan) older_ = std::exchange(newer_, now);
     const auto span_ms = static_cast<std::uint64_t>((now.at - older_.at).count()) / 1000;
     return (now.bytes - older_.bytes) * 1000 / std::max<std::uint64_t>(1, span_ms);

@@ -1,5 +1,5 @@
 // The reconciler of one node: makes its disk match the metadata, for ever. Its loops do not wait
-// for each other: what is missing here is restored (walk.h); garbage goes (collector.h), and so
+// for each other: what is missing here is restored (walker.h); garbage goes (collector.h), and so
 // does what else nothing needs (orphans.h); objects expire (expirer.h); segments that this leaves
 // sparse are compacted; everything is read now and then (scrub.h); and blobs get another geometry
 // (reencode.h). Whatever it does follows from the metadata, so a crash costs nothing but the walk
@@ -13,19 +13,19 @@
 #include "objects/collector.h"
 #include "objects/expirer.h"
 #include "objects/orphans.h"
+#include "objects/reconcile_context.h"
 #include "objects/reencode.h"
 #include "objects/repairer.h"
 #include "objects/resealer.h"
 #include "objects/scrub.h"
-#include "objects/site.h"
-#include "objects/walk.h"
+#include "objects/walker.h"
 #include "runtime/sync.h"
 
 namespace hamster::objects {
 
 class Reconciler {
   public:
-    Reconciler(Site site, base::Metrics* metrics);
+    Reconciler(ReconcileContext context, base::Metrics* metrics);
     Reconciler(const Reconciler&) = delete;
     Reconciler& operator=(const Reconciler&) = delete;
 
@@ -45,14 +45,14 @@ class Reconciler {
     void note_suspect(const shards::ShardId& shard) { walker_.note_suspect(shard); }
 
     // What is known of a shard of this node beside the index, which says `found`.
-    [[nodiscard]] Holding judge(const shards::ShardId& shard, Holding found) const {
-        return walker_.judge(shard, found);
+    [[nodiscard]] Holding holding_of(const shards::ShardId& shard, Holding found) const {
+        return walker_.holding_of(shard, found);
     }
 
     std::uint64_t scrub_now() { return scrubber_.begin_now(); }
 
     [[nodiscard]] ReconcileReport report();
-    [[nodiscard]] const Site& site() const { return site_; }
+    [[nodiscard]] const ReconcileContext& context() const { return context_; }
 
   private:
     runtime::Task<void> urgent_loop();
@@ -67,7 +67,7 @@ class Reconciler {
     [[nodiscard]] std::uint64_t pause_after(runtime::Time begun, bool is_done) const;
     [[nodiscard]] std::uint64_t bytes_per_s();
 
-    const Site site_;
+    const ReconcileContext context_;
     runtime::Semaphore turns_{1};
     Repairer repairer_;
     Reencoder reencoder_;
@@ -84,8 +84,8 @@ class Reconciler {
         runtime::Time at;
         std::uint64_t bytes = 0;
     };
-    Mark older_{site_.now()};
-    Mark newer_{site_.now()};
+    Mark older_{context_.now()};
+    Mark newer_{context_.now()};
     base::Gauge& missing_gauge_;
     base::Gauge& moving_gauge_;
     base::Gauge& damaged_gauge_;

@@ -12,8 +12,8 @@
 #include "objects/body_hash.h"
 #include "objects/hashed_source.h"
 #include "objects/shape.h"
-#include "objects/stint.h"
 #include "objects/stored_source.h"
+#include "objects/time_slice.h"
 #include "runtime/sync.h"
 
 namespace hamster::objects {
@@ -44,9 +44,9 @@ bool is_better(const StoredBody& body, const proto::Blob& old,
 
 }  // namespace
 
-Reencoder::Reencoder(const Site* site, base::Metrics* metrics)
-    : site_(site),
-      pacer_(site, true),
+Reencoder::Reencoder(const ReconcileContext* context, base::Metrics* metrics)
+    : context_(context),
+      pacer_(context, true),
       blobs_(metrics->counter("hamster_reencoded_blobs_total",
                               "Blobs stored anew in another geometry")),
       bytes_(metrics->counter("hamster_reencoded_bytes_total", "Bytes of such blobs")) {}
@@ -54,9 +54,9 @@ Reencoder::Reencoder(const Site* site, base::Metrics* metrics)
 Task<void> Reencoder::round() {
     Cursor cursor;
     BatchSize at_once;
-    while (cursor.partition < base::partitions() && !site_->is_stopping()) {
+    while (cursor.partition < base::partitions() && !context_->is_stopping()) {
         co_await resolve_contradictions();
-        auto viewed = co_await site_->metadata->view();
+        auto viewed = co_await context_->metadata->view();
         Result<proto::Layout> layout = viewed ? viewed->layout() : std::unexpected(viewed.error());
         if (!layout || !layout->has_reencode()) co_return;
         const proto::Reencode wanted = layout->reencode();
@@ -66,7 +66,7 @@ Task<void> Reencoder::round() {
             co_return;
         }
         for (auto next = found->begin(); next != found->end();) {
-            if (site_->is_stopping()) co_return;
+            if (context_->is_stopping()) co_return;
             std::vector<Task<bool>> tries;
             std::uint64_t bytes = 0;
             do {
@@ -74,13 +74,13 @@ Task<void> Reencoder::round() {
                 tries.push_back(try_one(std::move(*next++), wanted));
             } while (next != found->end() && tries.size() < at_once.value() &&
                      bytes + next->blob.size() <= kBytesAtOnce);
-            const runtime::Time begun = site_->now();
+            const runtime::Time begun = context_->now();
             const std::vector<bool> go_on = co_await runtime::when_all(std::move(tries));
-            at_once.note(go_on.size(), site_->now() - begun);
+            at_once.note(go_on.size(), context_->now() - begun);
             // Most likely the next one would fail as well.
             if (std::ranges::find(go_on, false) != go_on.end()) co_return;
         }
-        (void)co_await site_->pause(kPageGapMs);
+        (void)co_await context_->pause(kPageGapMs);
     }
 }
 
@@ -100,18 +100,18 @@ bool Reencoder::is_mine(const Members& members, const meta::PartitionPlaces& pla
     for (const auto* group : {&members.staying, &members.leaving}) {
         for (const base::NodeId& node : places.nodes) {
             if (!std::ranges::binary_search(*group, node)) continue;
-            if (site_->is_self(node)) return true;
-            if (site_->is_up(node)) return false;
+            if (context_->is_self(node)) return true;
+            if (context_->is_up(node)) return false;
         }
     }
     return false;
 }
 
 std::size_t Reencoder::nodes_up() const {
-    if (site_->options->remote == nullptr) return 1;
-    const std::vector<base::NodeId> others = site_->options->remote->others();
+    if (context_->options->remote == nullptr) return 1;
+    const std::vector<base::NodeId> others = context_->options->remote->others();
     return 1 + static_cast<std::size_t>(std::ranges::count_if(
-                   others, [this](const base::NodeId& node) { return site_->is_up(node); }));
+                   others, [this](const base::NodeId& node) { return context_->is_up(node); }));
 }
 
 Result<std::vector<meta::BlobEntry>> Reencoder::next(const meta::View& view,
@@ -119,7 +119,7 @@ Result<std::vector<meta::BlobEntry>> Reencoder::next(const meta::View& view,
                                                      Cursor* cursor) const {
     TRY_ASSIGN(const Members members, members_of(view));
     std::vector<meta::BlobEntry> found;
-    const Stint stint(site_);
+    const TimeSlice time_slice(context_);
     for (std::size_t room = kPage; room > 0 && cursor->partition < base::partitions();) {
         TRY_ASSIGN(const auto places, view.places(cursor->partition));
         std::vector<meta::BlobEntry> blobs;
@@ -134,7 +134,7 @@ Result<std::vector<meta::BlobEntry>> Reencoder::next(const meta::View& view,
             if (is_to_be_reencoded(entry.blob, wanted)) found.push_back(std::move(entry));
         }
         if (is_last) *cursor = {static_cast<std::uint16_t>(cursor->partition + 1), std::nullopt};
-        if (found.empty() && stint.is_over()) break;
+        if (found.empty() && time_slice.is_over()) break;
     }
     return found;
 }
@@ -154,7 +154,7 @@ Result<std::optional<proto::Blob>> Reencoder::to_do(const meta::View& view, base
 
 Task<Result<std::optional<proto::Blob>>> Reencoder::look(base::BlobId blob,
                                                          proto::Reencode wanted) const {
-    auto viewed = co_await site_->metadata->view();
+    auto viewed = co_await context_->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     co_return to_do(view, blob, wanted);
 }
@@ -185,13 +185,13 @@ Task<bool> Reencoder::try_one(meta::BlobEntry entry, proto::Reencode wanted) {
 Task<Result<void>> Reencoder::replace_by(StoredBody body, const meta::BlobEntry* entry,
                                          Wanted wanted) {
     if (!is_better(body, entry->blob, wanted)) {
-        co_await site_->service->discard(std::move(body));
+        co_await context_->service->discard(std::move(body));
         co_return fail(Code::kUnavailable, "too few nodes are up");
     }
     auto replaced = co_await replace(entry, &body, std::move(wanted));
     // After an unknown outcome the new blob may be the one that counts; else it is an orphan.
     const bool is_refused = replaced ? !*replaced : replaced.error().code != Code::kUnknownOutcome;
-    if (is_refused) co_await site_->service->discard(std::move(body));
+    if (is_refused) co_await context_->service->discard(std::move(body));
     CO_TRY(replaced);
     if (*replaced) {
         blobs_.add();
@@ -214,18 +214,18 @@ Task<Reencoder::Copy> Reencoder::copy(const meta::BlobEntry* entry, const keys::
 
 Task<Reencoder::Copy> Reencoder::copy_without(const meta::BlobEntry* entry, std::uint64_t slots,
                                               const keys::Sealer* sealer) {
-    co_await pacer_.take(entry->blob.size(), site_->options->repair_bytes_per_s);
+    co_await pacer_.take(entry->blob.size(), context_->options->repair_bytes_per_s);
     meta::BlobEntry old = *entry;
     old.blob.set_missing(old.blob.missing() | slots);
-    auto viewed = co_await site_->metadata->view();
+    auto viewed = co_await context_->metadata->view();
     if (!viewed) co_return Copy{std::unexpected(std::move(viewed).error()), false, false};
-    auto opened = co_await site_->service->open_blob(std::move(*viewed), std::move(old));
+    auto opened = co_await context_->service->open_blob(std::move(*viewed), std::move(old));
     if (!opened) co_return Copy{std::unexpected(std::move(opened).error()), true, false};
     const std::uint64_t size = entry->blob.size();
     StoredSource source(opened->get(), size);
     HashedSource hashed(&source);  // what is encrypted is stored under another hash
     BodySource* const from = sealer == nullptr ? static_cast<BodySource*>(&source) : &hashed;
-    auto stored = co_await site_->service->store(from, size, sealer);
+    auto stored = co_await context_->service->store(from, size, sealer);
     Likeness likeness = Likeness::kSame;
     if (stored) {
         const std::uint64_t hash =
@@ -233,7 +233,7 @@ Task<Reencoder::Copy> Reencoder::copy_without(const meta::BlobEntry* entry, std:
         likeness = compare(hash, entry->blob);
     }
     if (likeness != Likeness::kSame) {
-        co_await site_->service->discard(std::move(*stored));
+        co_await context_->service->discard(std::move(*stored));
         const bool is_other = likeness == Likeness::kOther;
         Error error = is_other ? Error{Code::kCorrupt, "it reads as another body than was stored"}
                                : Error{Code::kUnavailable, "the level has just risen"};
@@ -246,7 +246,7 @@ Task<Reencoder::Copy> Reencoder::copy_without(const meta::BlobEntry* entry, std:
 }
 
 Task<Result<std::optional<proto::Blob>>> Reencoder::row_of(base::BlobId blob) const {
-    auto viewed = co_await site_->metadata->view();
+    auto viewed = co_await context_->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     co_return view.blob(blob);
 }
@@ -255,7 +255,7 @@ Task<Result<std::optional<proto::Blob>>> Reencoder::row_of(base::BlobId blob) co
 Task<void> Reencoder::resolve_contradictions() {
     const std::set<base::BlobId> found = contradicting_;
     for (const base::BlobId& blob : found) {
-        if (site_->is_stopping()) co_return;
+        if (context_->is_stopping()) co_return;
         auto resolved = co_await resolve(blob);
         const bool is_over =
             resolved || hopeless_.contains(blob) || resolved.error().code == Code::kUnsupported;
@@ -301,7 +301,7 @@ Task<Result<bool>> Reencoder::replace(const meta::BlobEntry* entry, StoredBody* 
         proto::Command command;
         command.mutable_replace_blob()->set_blob_id(std::string(entry->id.view()));
         *command.mutable_replace_blob()->mutable_by() = *body->blob;
-        auto proposed = co_await site_->metadata->propose(std::move(command));
+        auto proposed = co_await context_->metadata->propose(std::move(command));
         CO_TRY_ASSIGN(const proto::Answer answer, proposed);
         switch (answer.status()) {
             case proto::Answer::OK:
@@ -313,8 +313,8 @@ Task<Result<bool>> Reencoder::replace(const meta::BlobEntry* entry, StoredBody* 
             default:
                 co_return fail(Code::kConflict, answer.detail());
         }
-        auto settled = co_await site_->service->settle(*body);
-        CO_TRY_ASSIGN(*body, settled);
+        auto followed = co_await context_->service->follow_layout(*body);
+        CO_TRY_ASSIGN(*body, followed);
         if (!is_better(*body, entry->blob, wanted))
             co_return fail(Code::kUnavailable, "too few nodes are up");
     }

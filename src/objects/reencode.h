@@ -20,13 +20,13 @@
 #include "base/metrics.h"
 #include "meta/view/view.h"
 #include "objects/pacer.h"
-#include "objects/site.h"
+#include "objects/reconcile_context.h"
 
 namespace hamster::objects {
 
 class Reencoder {
   public:
-    Reencoder(const Site* site, base::Metrics* metrics);
+    Reencoder(const ReconcileContext* context, base::Metrics* metrics);
 
     // All that is to be done and can be now.
     runtime::Task<void> round();
@@ -87,7 +87,7 @@ class Reencoder {
     runtime::Task<Result<bool>> replace(const meta::BlobEntry* entry, StoredBody* body,
                                         Wanted wanted);
 
-    const Site* site_;
+    const ReconcileContext* context_;
     Pacer pacer_;
     base::Counter& blobs_;
     base::Counter& bytes_;

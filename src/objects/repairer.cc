@@ -27,8 +27,9 @@ std::unexpected<Error> wrong_length() {
 class Rebuild {
   public:
     // `asks_all`: also nodes that are likely not to answer, which takes its time.
-    Rebuild(const Site* site, Repairer* repairer, BlobPlace blob, Slot slot, bool asks_all)
-        : site_(site),
+    Rebuild(const ReconcileContext* context, Repairer* repairer, BlobPlace blob, Slot slot,
+            bool asks_all)
+        : context_(context),
           repairer_(repairer),
           blob_(std::move(blob)),
           slot_(slot),
@@ -36,7 +37,7 @@ class Rebuild {
         // This node first: no network. Those that are likely not to answer last.
         for (const int rank : {0, 1, 2}) {
             for (const BlobPlace::Shard& shard : blob_.shards) {
-                const bool is_own = shard.slot == slot && site->is_self(shard.node);
+                const bool is_own = shard.slot == slot && context->is_self(shard.node);
                 const bool is_slot = shard.slot.value < blob_.shape.width();
                 if (is_own || !is_slot || rank_of(shard.node) != rank) continue;
                 places_.push_back({shard.slot, shard.node, rank == 2 && !asks_all});
@@ -71,12 +72,12 @@ class Rebuild {
     };
 
     [[nodiscard]] int rank_of(const NodeId& node) const {
-        if (site_->is_self(node)) return 0;
-        return site_->is_up(node) ? 1 : 2;
+        if (context_->is_self(node)) return 0;
+        return context_->is_up(node) ? 1 : 2;
     }
 
     Task<Result<base::Buffer>> read_here(Slot slot, std::uint32_t stripe) {
-        auto read = co_await site_->shards->read({blob_.blob, slot}, stripe);
+        auto read = co_await context_->shards->read({blob_.blob, slot}, stripe);
         CO_TRY_ASSIGN(base::Buffer slice, read);
         if (slice.size() != blob_.shape.slice_length(stripe)) co_return wrong_length();
         co_return slice;
@@ -91,10 +92,10 @@ class Rebuild {
             is_any_away |= places_[i].is_away;
             if (places_[i].is_away) continue;
             const NodeId node = places_[i].node;
-            auto reading = site_->is_self(node)
+            auto reading = context_->is_self(node)
                                ? read_here(slot, stripe)
-                               : repairer_->read_away(node, {{blob_.blob, slot}, stripe},
-                                                      blob_.shape.slice_length(stripe));
+                               : repairer_->read_remote(node, {{blob_.blob, slot}, stripe},
+                                                        blob_.shape.slice_length(stripe));
             auto read = co_await std::move(reading);
             if (read) co_return read;
             is_any_away |= note_failure(&places_[i], read.error(), stripe);
@@ -166,7 +167,7 @@ class Rebuild {
         co_return std::move(slices[slot_.value]);
     }
 
-    const Site* site_;
+    const ReconcileContext* context_;
     Repairer* repairer_;
     const BlobPlace blob_;
     const Slot slot_;
@@ -222,17 +223,17 @@ Task<Result<void>> stream(Rebuild* rebuild, shards::Writer* writer, Allowance al
     co_return finished;
 }
 
-Task<Result<void>> write_anew(const Site* site, Rebuild* rebuild, shards::ShardId id,
+Task<Result<void>> write_anew(const ReconcileContext* context, Rebuild* rebuild, shards::ShardId id,
                               Allowance allowance) {
     if (rebuild->shape().stripes() == 1) {
         co_await allowance.take(rebuild->shape().shard_bytes());
         auto fetched = co_await rebuild->stripe(0);
         CO_TRY_ASSIGN(base::Buffer slice, fetched);
-        auto put = co_await site->shards->put(id, std::move(slice), shards::Mode::kReplace);
+        auto put = co_await context->shards->put(id, std::move(slice), shards::Mode::kReplace);
         co_return put;
     }
-    auto created =
-        co_await site->shards->create(id, rebuild->shape().shard_bytes(), shards::Mode::kReplace);
+    auto created = co_await context->shards->create(id, rebuild->shape().shard_bytes(),
+                                                    shards::Mode::kReplace);
     CO_TRY_ASSIGN(const std::unique_ptr<shards::Writer> writer, created);
     auto streamed = co_await stream(rebuild, writer.get(), allowance);
     co_return streamed;
@@ -240,9 +241,9 @@ Task<Result<void>> write_anew(const Site* site, Rebuild* rebuild, shards::ShardI
 
 }  // namespace
 
-Repairer::Repairer(const Site* site, base::Metrics* metrics)
-    : site_(site),
-      pacer_(site, true),
+Repairer::Repairer(const ReconcileContext* context, base::Metrics* metrics)
+    : context_(context),
+      pacer_(context, true),
       blobs_(metrics->counter("hamster_repaired_shards_total",
                               "Shards copied from other nodes, or rebuilt")),
       bytes_(metrics->counter("hamster_repaired_bytes_total", "Bytes of such shards")),
@@ -250,36 +251,36 @@ Repairer::Repairer(const Site* site, base::Metrics* metrics)
                                  "Attempts to restore a shard that failed")) {}
 
 Result<bool> Repairer::is_present(const shards::ShardId& shard, const Shape& shape) const {
-    TRY_ASSIGN(const auto found, site_->shards->find(shard));
+    TRY_ASSIGN(const auto found, context_->shards->find(shard));
     return found && found->bytes == shape.shard_bytes() && found->slices == shape.stripes();
 }
 
 Task<bool> Repairer::is_whole(shards::ShardId shard, Shape shape, Pace pace) {
     const Result<bool> present = is_present(shard, shape);
     if (!present || !*present) co_return false;
-    auto home = co_await site_->shards->verify_home(shard);
+    auto home = co_await context_->shards->verify_home(shard);
     if (!home) co_return false;
     const std::uint32_t stripes = shape.stripes();
-    for (std::uint32_t i = 0; i < stripes && !site_->is_stopping(); ++i) {
+    for (std::uint32_t i = 0; i < stripes && !context_->is_stopping(); ++i) {
         const std::uint32_t length = shape.slice_length(i);
         if (pace == Pace::kBackground) {
-            co_await pacer_.take(length, site_->options->repair_bytes_per_s);
+            co_await pacer_.take(length, context_->options->repair_bytes_per_s);
         }
-        auto read = co_await site_->shards->read(shard, i);
+        auto read = co_await context_->shards->read(shard, i);
         if (!read || read->size() != length) co_return false;
     }
-    co_return !site_->is_stopping();
+    co_return !context_->is_stopping();
 }
 
-Task<Result<base::Buffer>> Repairer::read_away(NodeId node, SliceAddress address,
-                                               std::uint32_t length) {
-    if (site_->options->remote == nullptr) {
+Task<Result<base::Buffer>> Repairer::read_remote(NodeId node, SliceAddress address,
+                                                 std::uint32_t length) {
+    if (context_->options->remote == nullptr) {
         co_return fail(Code::kUnavailable, "this node reaches no others");
     }
     runtime::Semaphore& window = windows_.try_emplace(node, kWindow).first->second;
     co_await window.acquire(length);
-    auto answer =
-        co_await site_->options->remote->call(node, RemoteMethod::kReadSlice, encode_read(address));
+    auto answer = co_await context_->options->remote->call(node, RemoteMethod::kReadSlice,
+                                                           encode_read(address));
     window.release(length);
     CO_TRY(answer);
     CO_TRY_ASSIGN(const base::Bytes slice, verify_slice(address, *answer));
@@ -307,18 +308,18 @@ Task<Result<void>> Repairer::restore(BlobPlace blob, Slot slot, Pace pace) {
 }
 
 Task<Result<void>> Repairer::restore_alone(BlobPlace blob, Slot slot, Pace pace) {
-    if (site_->is_stopping()) co_return fail(Code::kUnavailable, "the node is stopping");
+    if (context_->is_stopping()) co_return fail(Code::kUnavailable, "the node is stopping");
     // Nothing is fetched that finds no place: the next round comes when there may be space.
-    if (site_->shards->is_full()) co_return fail(Code::kNoSpace, "the disk is full");
+    if (context_->shards->is_full()) co_return fail(Code::kNoSpace, "the disk is full");
     const shards::ShardId shard{blob.blob, slot};
     const std::uint64_t bytes = blob.shape.shard_bytes();
     const std::size_t memory = memory_to_repair(blob.shape);
-    Rebuild rebuild(site_, this, std::move(blob), slot, pace == Pace::kUrgent);
+    Rebuild rebuild(context_, this, std::move(blob), slot, pace == Pace::kUrgent);
     const Allowance allowance{pace == Pace::kUrgent ? nullptr : &pacer_,
-                              site_->options->repair_bytes_per_s};
+                              context_->options->repair_bytes_per_s};
     runtime::Semaphore& room = pace == Pace::kUrgent ? urgent_memory_ : memory_;
     co_await room.acquire(memory);
-    auto written = co_await write_anew(site_, &rebuild, shard, allowance);
+    auto written = co_await write_anew(context_, &rebuild, shard, allowance);
     room.release(memory);
     if (!written) {
         failures_.add();

@@ -10,9 +10,9 @@
 #include <set>
 
 #include "base/metrics.h"
-#include "objects/exchange.h"
 #include "objects/pacer.h"
-#include "objects/site.h"
+#include "objects/peers/exchange.h"
+#include "objects/reconcile_context.h"
 #include "runtime/sync.h"
 
 namespace hamster::objects {
@@ -34,7 +34,7 @@ class Repairer {
         kUrgent,      // a client waits for it
     };
 
-    Repairer(const Site* site, base::Metrics* metrics);
+    Repairer(const ReconcileContext* context, base::Metrics* metrics);
 
     // kUnavailable: too few slices are within reach now; kCorrupt: fewer than k are left, the shard
     // cannot be restored; kNoSpace, kIo: of this node's disk.
@@ -53,13 +53,13 @@ class Repairer {
 
     // The slice as another node has it. kNotFound, kCorrupt, kIo: it says so; else it gives none
     // now.
-    runtime::Task<Result<base::Buffer>> read_away(base::NodeId node, SliceAddress address,
-                                                  std::uint32_t length);
+    runtime::Task<Result<base::Buffer>> read_remote(base::NodeId node, SliceAddress address,
+                                                    std::uint32_t length);
 
   private:
     runtime::Task<Result<void>> restore_alone(BlobPlace blob, base::Slot slot, Pace pace);
 
-    const Site* site_;
+    const ReconcileContext* context_;
     Pacer pacer_;
     runtime::Semaphore memory_{kMemory};         // of what goes on in the background
     runtime::Semaphore urgent_memory_{kMemory};  // of what a client waits for: it passes that

@@ -15,14 +15,14 @@ namespace {
 constexpr std::size_t kBodiesAtOnce = 500;  // some milliseconds in which nothing else happens
 }
 
-Resealer::Resealer(const Site* site, base::Metrics* m)
-    : site_(site),
+Resealer::Resealer(const ReconcileContext* context, base::Metrics* m)
+    : context_(context),
       resealed_(m->counter("hamster_resealed_bodies_total",
                            "Encrypted bodies whose keys this node has sealed under a new master "
                            "key")) {}
 
 Task<Result<void>> Resealer::propose(proto::Command command) {
-    auto proposed = co_await site_->metadata->propose(std::move(command));
+    auto proposed = co_await context_->metadata->propose(std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     if (answer.status() == proto::Answer::OK) co_return Result<void>{};
     co_return fail(Code::kConflict, answer.detail());
@@ -35,7 +35,7 @@ proto::Reseal Resealer::order_for(const meta::View& view, const proto::MasterKey
     order.set_version(key.versions().rbegin()->number());
     std::set<std::uint32_t> locked;
     for (const auto& version : key.versions()) {
-        if (!site_->options->keys->is_open(version)) locked.insert(version.number());
+        if (!context_->options->keys->is_open(version)) locked.insert(version.number());
     }
     for (const meta::BlobEntry& entry : blobs) {
         const proto::Seal& seal = entry.blob.seal();
@@ -43,7 +43,7 @@ proto::Reseal Resealer::order_for(const meta::View& view, const proto::MasterKey
             seal.version() == order.version() || locked.contains(seal.version())) {
             continue;
         }
-        const auto renewed = site_->options->keys->reseal(view, seal);
+        const auto renewed = context_->options->keys->reseal(view, seal);
         if (!renewed) {
             LOG_WARN("objects", "blob {} keeps its old master key: {}", entry.id.hex(),
                      renewed.error().context);
@@ -59,14 +59,14 @@ proto::Reseal Resealer::order_for(const meta::View& view, const proto::MasterKey
 
 Task<Result<void>> Resealer::reseal_partition(std::string name, std::uint16_t partition) {
     std::optional<base::BlobId> after;
-    while (!site_->is_stopping()) {
-        const meta::View view = site_->metadata->here();
+    while (!context_->is_stopping()) {
+        const meta::View view = context_->metadata->here();
         CO_TRY_ASSIGN(const auto blobs, view.blobs_of(partition, after, kBodiesAtOnce));
         CO_TRY_ASSIGN(const auto key, view.master_key(name));
         seen_ += 1 + blobs.size();
         if (seen_ >= kBodiesAtOnce) {  // the loop belongs to others, too
             seen_ = 0;
-            (void)co_await site_->pause(kPageGapMs);
+            (void)co_await context_->pause(kPageGapMs);
         }
         if (blobs.empty() || !key || key->versions().empty()) break;
         after = blobs.back().id;
@@ -89,12 +89,12 @@ Task<Result<void>> Resealer::drop_old(std::string name) {
 }
 
 Task<bool> Resealer::can_advance(proto::MasterKey key) {
-    const meta::View view = site_->metadata->here();
+    const meta::View view = context_->metadata->here();
     bool can = false;
     for (int i = 0; i + 1 < key.versions_size(); ++i) {
         const auto& version = key.versions(i);
         const auto unlocked =
-            co_await site_->options->keys->unlock(view, key.name(), version.number());
+            co_await context_->options->keys->unlock(view, key.name(), version.number());
         can = can || unlocked || version.bodies() == 0;
     }
     co_return can;
@@ -103,12 +103,12 @@ Task<bool> Resealer::can_advance(proto::MasterKey key) {
 Task<Result<void>> Resealer::finish(std::string name) {
     auto early = co_await drop_old(name);  // maybe there is nothing to do
     CO_TRY(early);
-    const meta::View view = site_->metadata->here();
+    const meta::View view = context_->metadata->here();
     CO_TRY_ASSIGN(const auto key, view.master_key(name));
     if (!key || key->versions_size() < 2) co_return Result<void>{};
-    auto unlocked = co_await site_->options->keys->unlock(view, name);
+    auto unlocked = co_await context_->options->keys->unlock(view, name);
     CO_TRY(unlocked);
-    for (std::uint32_t i = 0; i < base::partitions() && !site_->is_stopping(); ++i) {
+    for (std::uint32_t i = 0; i < base::partitions() && !context_->is_stopping(); ++i) {
         const auto done = co_await reseal_partition(name, static_cast<std::uint16_t>(i));
         if (!done) LOG_WARN("objects", "master keys: {}", done.error().context);
     }
@@ -117,9 +117,9 @@ Task<Result<void>> Resealer::finish(std::string name) {
 }
 
 Task<void> Resealer::round() {
-    if (site_->options->keys == nullptr) co_return;
-    const meta::View view = site_->metadata->here();
-    const auto is_ours = site_->is_on_duty(view);
+    if (context_->options->keys == nullptr) co_return;
+    const meta::View view = context_->metadata->here();
+    const auto is_ours = context_->is_first_up(view);
     const auto keys = view.master_keys();
     if (!is_ours || !*is_ours || !keys) co_return;
     for (const proto::MasterKey& key : *keys) {

@@ -9,13 +9,13 @@
 
 #include "base/metrics.h"
 #include "keys/key_ring.h"
-#include "objects/site.h"
+#include "objects/reconcile_context.h"
 
 namespace hamster::objects {
 
 class Resealer {
   public:
-    Resealer(const Site* site, base::Metrics* metrics);
+    Resealer(const ReconcileContext* context, base::Metrics* metrics);
 
     // Through all bodies once, if a key has an older version.
     runtime::Task<void> round();
@@ -32,7 +32,7 @@ class Resealer {
     runtime::Task<Result<void>> reseal_partition(std::string name, std::uint16_t partition);
     runtime::Task<Result<void>> propose(proto::Command command);
 
-    const Site* site_;
+    const ReconcileContext* context_;
     std::size_t seen_ = 0;  // rows since the last pause
     base::Counter& resealed_;
 };

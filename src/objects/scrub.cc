@@ -24,22 +24,23 @@ constexpr std::size_t kMaxPassedBy = 64 * 1024;
 
 }  // namespace
 
-Scrubber::Scrubber(const Site* site, ParityCheck* parity, Findings findings, base::Metrics* metrics)
-    : site_(site),
+Scrubber::Scrubber(const ReconcileContext* context, ParityCheck* parity, Findings findings,
+                   base::Metrics* metrics)
+    : context_(context),
       parity_(parity),
       findings_(std::move(findings)),
-      pacer_(site, false),
+      pacer_(context, false),
       bytes_(metrics->counter("hamster_scrubbed_bytes_total", "Bytes of shards read by the scrub")),
       damaged_(metrics->counter("hamster_scrub_damaged_shards_total",
                                 "Shards that the scrub found damaged")),
       percent_(metrics->gauge("hamster_scrub_percent", "How far the scrub is in this pass")) {}
 
 Task<void> Scrubber::run() {
-    const bool begins = co_await site_->pause(site_->options->reconcile_interval_ms);
+    const bool begins = co_await context_->pause(context_->options->reconcile_interval_ms);
     if (!begins) co_return;
     co_await load();
     while (true) {
-        const runtime::Time begun = site_->now();
+        const runtime::Time begun = context_->now();
         const bool is_done = co_await pass();
         if (!is_done) break;
         const bool go_on = co_await wait_for_next(begun);
@@ -55,14 +56,14 @@ std::uint64_t Scrubber::begin_now() {
 
 // So that a small store is not read all the time. False: the node stops.
 Task<bool> Scrubber::wait_for_next(runtime::Time begun) {
-    const std::uint64_t least_ms = site_->options->scrub_period_ms / kPassesPerPeriod;
+    const std::uint64_t least_ms = context_->options->scrub_period_ms / kPassesPerPeriod;
     const runtime::Time next =
         begun +
         runtime::Micros(static_cast<std::int64_t>(std::max<std::uint64_t>(1, least_ms)) * 1000);
     bool go_on = true;
     do {
-        go_on = co_await site_->pause(kLookEveryMs);
-    } while (go_on && !is_asked_ && site_->now() < next);
+        go_on = co_await context_->pause(kLookEveryMs);
+    } while (go_on && !is_asked_ && context_->now() < next);
     co_return go_on;
 }
 
@@ -77,8 +78,8 @@ Task<bool> Scrubber::pass() {
             is_hurried_ = true;
         }
         is_at_end = co_await page();
-        if (site_->is_stopping()) co_return false;
-        if (site_->now() - saved_at_ >= kSaveEvery) co_await save();
+        if (context_->is_stopping()) co_return false;
+        if (context_->now() - saved_at_ >= kSaveEvery) co_await save();
     }
     ++passes_;
     is_hurried_ = false;
@@ -90,14 +91,14 @@ Task<bool> Scrubber::pass() {
 
 // True at the end of the shards.
 Task<bool> Scrubber::page() {
-    const auto listed = site_->shards->list(after_, kListedAtOnce);
+    const auto listed = context_->shards->list(after_, kListedAtOnce);
     if (!listed) {
         LOG_WARN("objects", "scrub: {}", listed.error().context);
         co_return true;  // the next pass tries again
     }
     for (const shards::ShardInfo& shard : *listed) {
         co_await scrub(shard);
-        if (site_->is_stopping()) co_return false;
+        if (context_->is_stopping()) co_return false;
         after_ = shard.id;
     }
     // Ids are random: how far it is in their range tells how far it is in the bytes.
@@ -108,10 +109,10 @@ Task<bool> Scrubber::page() {
 // What was written a moment ago, and is not committed or not known here yet, is read in the next
 // pass.
 Task<void> Scrubber::scrub(shards::ShardInfo shard) {
-    const Result<bool> needed = site_->needs(site_->metadata->here(), shard.id);
+    const Result<bool> needed = context_->needs(context_->metadata->here(), shard.id);
     if (needed && !*needed) co_return;
     const auto verified = co_await verify(shard);
-    if (site_->is_stopping()) co_return;
+    if (context_->is_stopping()) co_return;
     if (verified) {
         passed_by_.erase(shard.id);
         if (!parity_->is_due(shard.id, turns_)) co_return;
@@ -128,12 +129,12 @@ Task<void> Scrubber::scrub(shards::ShardInfo shard) {
 
 // By the time, so that all blobs have their turn however often nodes restart.
 void Scrubber::begin_turns() {
-    const std::uint64_t period_ms = std::max<std::uint64_t>(1, site_->options->scrub_period_ms);
-    const std::uint64_t now = site_->control->clock.unix_ms() * kPassesPerPeriod / period_ms;
+    const std::uint64_t period_ms = std::max<std::uint64_t>(1, context_->options->scrub_period_ms);
+    const std::uint64_t now = context_->control->clock.unix_ms() * kPassesPerPeriod / period_ms;
     const bool is_first = turns_.now == 0 || now < turns_.now;  // or a clock was set back
     turns_.before = is_first ? now - std::min(now, kPassesPerPeriod) : turns_.now;
     turns_.now = now;
-    turns_.count = site_->options->parity_check_periods * kPassesPerPeriod;
+    turns_.count = context_->options->parity_check_periods * kPassesPerPeriod;
 }
 
 // False: its file cannot be opened now, so nobody looked at it, and the next pass does. The second
@@ -148,19 +149,19 @@ bool Scrubber::is_damage(const ShardId& shard, const Error& error) {
 
 // It may have been removed meanwhile, or its object deleted. Unknown: it does harm.
 Task<bool> Scrubber::is_harmful(ShardId shard) {
-    const auto found = site_->shards->find(shard);
+    const auto found = context_->shards->find(shard);
     if (found && !*found) co_return false;
-    auto viewed = co_await site_->metadata->view();
+    auto viewed = co_await context_->metadata->view();
     if (!viewed) co_return true;
-    const Result<bool> needed = site_->needs(*viewed, shard);
+    const Result<bool> needed = context_->needs(*viewed, shard);
     co_return !needed || *needed;
 }
 
 Task<Result<void>> Scrubber::verify(shards::ShardInfo shard) {
-    auto home = co_await site_->shards->verify_home(shard.id);
+    auto home = co_await context_->shards->verify_home(shard.id);
     CO_TRY(home);
-    for (std::uint32_t i = 0; i < shard.slices && !site_->is_stopping(); ++i) {
-        auto read = co_await site_->shards->read(shard.id, i);
+    for (std::uint32_t i = 0; i < shard.slices && !context_->is_stopping(); ++i) {
+        auto read = co_await context_->shards->read(shard.id, i);
         CO_TRY(read);
         bytes_.add(read->size());
         co_await pacer_.take(std::max<std::uint64_t>(kLeastRead, read->size()), bytes_per_s());
@@ -170,18 +171,18 @@ Task<Result<void>> Scrubber::verify(shards::ShardInfo shard) {
 
 // So that all of it is read in the period.
 std::uint64_t Scrubber::bytes_per_s() const {
-    const shards::Stats stats = site_->shards->stats();
+    const shards::Stats stats = context_->shards->stats();
     const std::uint64_t all = stats.live_bytes + stats.shards * kLeastRead;
     const std::uint64_t period_s =
-        std::max<std::uint64_t>(1, site_->options->scrub_period_ms / 1000);
-    const std::uint64_t hurried = is_hurried_ ? site_->options->repair_bytes_per_s : 1;
-    return std::max({all / period_s, site_->options->scrub_least_bytes_per_s, hurried});
+        std::max<std::uint64_t>(1, context_->options->scrub_period_ms / 1000);
+    const std::uint64_t hurried = is_hurried_ ? context_->options->repair_bytes_per_s : 1;
+    return std::max({all / period_s, context_->options->scrub_least_bytes_per_s, hurried});
 }
 
 Task<void> Scrubber::load() {
-    saved_at_ = site_->now();
-    auto read =
-        co_await runtime::read_file(&site_->control->disk, std::string(kScrubFile), kMaxFileBytes);
+    saved_at_ = context_->now();
+    auto read = co_await runtime::read_file(&context_->control->disk, std::string(kScrubFile),
+                                            kMaxFileBytes);
     proto::ScrubPosition position;
     if (!read || !position.ParseFromString(*read)) co_return;  // from the beginning
     const auto blob = base::BlobId::from_bytes(position.blob_id());
@@ -190,13 +191,13 @@ Task<void> Scrubber::load() {
 }
 
 Task<void> Scrubber::save() {
-    saved_at_ = site_->now();
+    saved_at_ = context_->now();
     proto::ScrubPosition position;
     if (after_) {
         position.set_blob_id(std::string(after_->blob.view()));
         position.set_slot(after_->slot.value);
     }
-    auto written = co_await runtime::write_file(&site_->control->disk, std::string(kScrubFile),
+    auto written = co_await runtime::write_file(&context_->control->disk, std::string(kScrubFile),
                                                 position.SerializeAsString());
     if (!written) LOG_DEBUG("objects", "scrub position: {}", written.error().context);
 }

@@ -19,7 +19,7 @@
 #include "base/metrics.h"
 #include "objects/pacer.h"
 #include "objects/parity_check.h"
-#include "objects/site.h"
+#include "objects/reconcile_context.h"
 
 namespace hamster::objects {
 
@@ -36,7 +36,8 @@ class Scrubber {
         std::function<void(const shards::ShardId&)> on_damage;
         std::function<void(const base::BlobId&)> on_contradiction;
     };
-    Scrubber(const Site* site, ParityCheck* parity, Findings findings, base::Metrics* metrics);
+    Scrubber(const ReconcileContext* context, ParityCheck* parity, Findings findings,
+             base::Metrics* metrics);
 
     // Until the node stops.
     runtime::Task<void> run();
@@ -65,7 +66,7 @@ class Scrubber {
     runtime::Task<Result<void>> verify(shards::ShardInfo shard);
     [[nodiscard]] std::uint64_t bytes_per_s() const;
 
-    const Site* site_;
+    const ReconcileContext* context_;
     ParityCheck* parity_;
     Findings findings_;
     Pacer pacer_;

@@ -18,9 +18,9 @@
 #include "base/result.h"
 #include "keys/key_ring.h"
 #include "meta/group.h"
-#include "objects/remote.h"
+#include "objects/peers/remote.h"
 #include "objects/report.h"
-#include "objects/standing.h"
+#include "objects/risk.h"
 #include "proto/commands.pb.h"
 #include "runtime/world.h"
 #include "shards/store.h"
@@ -75,7 +75,7 @@ class Service {
     // to fetch their shards, or stores the body anew when it is too wide for the layout. Answers
     // what is to be committed instead, maybe another blob; kUnavailable when too few nodes could,
     // and then the body is to be discarded.
-    virtual runtime::Task<Result<StoredBody>> settle(StoredBody body) = 0;
+    virtual runtime::Task<Result<StoredBody>> follow_layout(StoredBody body) = 0;
     // Gives up a stored body at once instead of waiting for the orphan scan. Only for a body whose
     // command was definitely refused; never after kUnknownOutcome.
     virtual runtime::Task<void> discard(StoredBody body) = 0;
@@ -121,7 +121,7 @@ class Service {
     // Looks at the next versions behind `after` (an empty one: from the first bucket on), as many
     // as fit into bounded time and memory, and asks the other nodes for their shards. kCorrupt: a
     // row cannot be read.
-    virtual runtime::Task<Result<JudgedPage>> judge_versions(VersionPlace after) = 0;
+    virtual runtime::Task<Result<RiskPage>> judge_versions(VersionPlace after) = 0;
 };
 
 struct Options {
@@ -133,7 +133,7 @@ struct Options {
     // elsewhere, may be needed.
     bool keeps_unknown_shards = false;
     std::uint64_t reconcile_interval_ms = 5'000;
-    runtime::Micros stint{2000};  // see stint.h; 0: pages are as short as they can be
+    runtime::Micros time_slice{2000};  // see time_slice.h; 0: pages are as short as they can be
     std::uint64_t orphan_scan_interval_ms = 600'000;
     // Every blob is held against the index of shards this often, besides when there is a reason.
     std::uint64_t full_walk_interval_ms = 600'000;

@@ -8,8 +8,8 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "base/planted.h"
-#include "objects/service_impl.h"
-#include "objects/strays.h"
+#include "objects/data_path.h"
+#include "objects/misplaced_shards.h"
 
 namespace hamster::objects {
 
@@ -46,7 +46,7 @@ StripeFetch::StripeFetch(ServiceImpl* service, LoopState* loop, StripeRead read)
 std::vector<base::NodeId> StripeFetch::places_of(std::uint32_t slot) const {
     const base::Slot number{static_cast<std::uint8_t>(slot)};
     std::vector<base::NodeId> all = service_->places_of(*read_.blob, number);
-    for (const base::NodeId& node : strays_) {
+    for (const base::NodeId& node : searched_nodes_) {
         if (std::ranges::count(all, node) == 0) all.push_back(node);
     }
     if (all.size() < 2) return all;
@@ -131,11 +131,12 @@ void StripeFetch::ask_others() {
 }
 
 // When nothing is under way. False: there is nobody else to ask.
-bool StripeFetch::seek_strays() {
-    if (!strays_.empty()) return false;
-    strays_ = nodes_with_strays(service_->metadata().here(),
-                                [this](const base::NodeId& node) { return service_->is_up(node); });
-    if (strays_.empty()) return false;
+bool StripeFetch::search_all_nodes() {
+    if (!searched_nodes_.empty()) return false;
+    searched_nodes_ =
+        nodes_to_search(service_->metadata().here(),
+                        [this](const base::NodeId& node) { return service_->is_up(node); });
+    if (searched_nodes_.empty()) return false;
     for (Part& part : parts_) {
         if (part.state == State::kFailed) part = {};
     }
@@ -158,7 +159,7 @@ void StripeFetch::ask(std::uint32_t slot) {
 Task<Result<base::Buffer>> StripeFetch::fetch_from(base::NodeId node, std::uint32_t slot) {
     const shards::ShardId shard{read_.blob->id, base::Slot{static_cast<std::uint8_t>(slot)}};
     if (!service_->is_self(node)) {
-        auto away = co_await service_->read_away(node, {shard, read_.stripe}, length_);
+        auto away = co_await service_->read_remote(node, {shard, read_.stripe}, length_);
         co_return away;
     }
     auto here = co_await service_->shards()->read(shard, read_.stripe);
@@ -211,7 +212,7 @@ Task<Result<void>> StripeFetch::gather() {
         }
         if (count(State::kAsked) + count(State::kSlow) == 0) {
             CO_TRY(room);
-            if (seek_strays()) continue;
+            if (search_all_nodes()) continue;
             co_return std::unexpected(failure());
         }
         co_await changed_.wait();
@@ -224,7 +225,8 @@ Task<Result<void>> StripeFetch::gather() {
 Task<Result<void>> StripeFetch::fetch_only() {
     wanted_.push_back(0);
     co_await fetch(shared_from_this(), 0);
-    if (parts_[0].state != State::kHere && seek_strays()) co_await fetch(shared_from_this(), 0);
+    if (parts_[0].state != State::kHere && search_all_nodes())
+        co_await fetch(shared_from_this(), 0);
     if (parts_[0].state != State::kHere) co_return std::unexpected(failure());
     co_return Result<void>{};
 }

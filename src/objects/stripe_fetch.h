@@ -58,7 +58,7 @@ class StripeFetch final : public Watched, public std::enable_shared_from_this<St
     [[nodiscard]] bool needs_others() const;
     [[nodiscard]] std::optional<std::uint32_t> next_untried() const;
     void ask_others();
-    bool seek_strays();
+    bool search_all_nodes();
     void ask(std::uint32_t slot);
     static runtime::Task<void> fetch(std::shared_ptr<StripeFetch> self, std::uint32_t slot);
     runtime::Task<Result<base::Buffer>> fetch_from(base::NodeId node, std::uint32_t slot);
@@ -75,7 +75,7 @@ class StripeFetch final : public Watched, public std::enable_shared_from_this<St
     std::vector<Part> parts_;            // by slot
     Lease scratch_;                      // for slices that are not wanted themselves
     std::unique_ptr<Watch> watch_;
-    std::vector<base::NodeId> strays_;  // asked for every slot, once its places have failed
+    std::vector<base::NodeId> searched_nodes_;  // asked for every slot, once its places have failed
     bool is_over_ = false;
     runtime::Signal changed_;
 };

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "objects/exchange.h"
+#include "objects/peers/exchange.h"
 #include "objects/testing/sim_cluster.h"
 
 namespace hamster::objects {

@@ -1,14 +1,14 @@
 // Between the service and its reconciler.
 #include <utility>
 
+#include "objects/data_path.h"
 #include "objects/reconciler.h"
-#include "objects/service_impl.h"
 
 namespace hamster::objects {
 
 using runtime::Task;
 
-Task<bool> ServiceImpl::pause(std::uint64_t ms) { return reconciler_->site().pause(ms); }
+Task<bool> ServiceImpl::pause(std::uint64_t ms) { return reconciler_->context().pause(ms); }
 
 Task<void> ServiceImpl::reconcile_once() {
     co_await runtime::run_on(control_->executor, reconciler_->round());

@@ -21,7 +21,7 @@
 #include "cluster/transport/sightings.h"
 #include "cluster/trust/trust.h"
 #include "meta/replica/replica.h"
-#include "objects/remote.h"
+#include "objects/peers/remote.h"
 #include "objects/service.h"
 #include "rpc/peers.h"
 #include "runtime/world.h"

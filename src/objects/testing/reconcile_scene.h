@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "base/partitions.h"
-#include "objects/duty.h"
-#include "objects/exchange.h"
+#include "objects/expected_shards.h"
+#include "objects/peers/exchange.h"
 #include "objects/testing/sim_cluster.h"
 
 namespace hamster::objects::testing {

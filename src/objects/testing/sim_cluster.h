@@ -226,7 +226,7 @@ struct SceneOptions {
     std::uint64_t parity_check_periods = 16;
     std::uint32_t level = meta::kFirstLevel;
     bool encrypts = false;
-    runtime::Micros stint = Options().stint;
+    runtime::Micros time_slice = Options().time_slice;
     std::uint64_t reserve_bytes = 0;
 };
 
@@ -235,7 +235,7 @@ inline SimNode* add_node(SimCluster* cluster, const SceneOptions& scene, runtime
     const base::NodeId id = node_id(cluster->nodes.size() + 1);
     cluster->remotes.push_back(std::make_unique<FakeRemote>(&cluster->network, id));
     Options options;
-    options.stint = scene.stint;
+    options.time_slice = scene.time_slice;
     options.gc_grace_ms = scene.grace_ms;
     options.orphan_grace_ms = scene.grace_ms;
     options.reconcile_interval_ms = scene.reconcile_interval_ms;

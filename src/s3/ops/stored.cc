@@ -184,7 +184,7 @@ runtime::Task<S3Result<Committed>> commit_body(Context* context, meta::Group* gr
         const bool has_moved = committed && body != nullptr && body->blob &&
                                committed->answer.status() == proto::Answer::LAYOUT_CHANGED;
         if (!has_moved || settles == kMaxSettles) co_return committed;
-        auto settled = co_await context->objects->settle(*body);
+        auto settled = co_await context->objects->follow_layout(*body);
         if (!settled) {
             LOG_WARN("s3", "a body cannot follow the layout: {}", settled.error().context);
             co_return committed;

@@ -8,8 +8,8 @@
 #include "base/log.h"
 #include "base/planted.h"
 #include "meta/schema/limits.h"
-#include "objects/exchange.h"
-#include "objects/service_impl.h"
+#include "objects/data_path.h"
+#include "objects/peers/exchange.h"
 
 namespace hamster::objects {
 
@@ -80,8 +80,8 @@ Task<Result<std::string>> ServiceImpl::ask_here(base::NodeId node, RemoteMethod 
     co_return answer;
 }
 
-Task<Result<base::Buffer>> ServiceImpl::read_away(base::NodeId node, SliceAddress address,
-                                                  std::uint32_t length) {
+Task<Result<base::Buffer>> ServiceImpl::read_remote(base::NodeId node, SliceAddress address,
+                                                    std::uint32_t length) {
     auto answer =
         co_await ask(node, RemoteMethod::kReadSlice, encode_read(address), length, nullptr);
     if (!answer) {
@@ -242,9 +242,9 @@ Task<void> ServiceImpl::probe(base::NodeId node) {
     auto answer = co_await options_.remote->call(node, RemoteMethod::kKeep, encode_keep({}));
     const Result<Intake> intake =
         answer ? decode_intake(*answer) : std::unexpected(std::move(answer).error());
-    if (intake && intake->is_full) shunned_.add_full(node, now());
-    if (intake && intake->is_failing) shunned_.add_failing(node, now());
-    if (intake) shunned_.set_hangs(node, intake->hangs);
+    if (intake && intake->is_full) avoided_.add_full(node, now());
+    if (intake && intake->is_failing) avoided_.add_failing(node, now());
+    if (intake) avoided_.set_hangs(node, intake->hangs);
     probed_.erase(node);
 }
 

@@ -1,4 +1,4 @@
-#include "objects/standing.h"
+#include "objects/risk.h"
 
 #include <algorithm>
 
@@ -8,17 +8,17 @@ namespace hamster::objects {
 
 // Damaged shards may do, each for the stripes in which it is good: such a blob counts as readable,
 // but never as safe.
-Standing standing_of(std::uint32_t k, std::span<const Holding> slots) {
+Risk risk_of(std::uint32_t k, std::span<const Holding> slots) {
     HAMSTER_ASSERT(k > 0);
     const auto count = [slots](Holding what) {
         return static_cast<std::uint32_t>(std::ranges::count(slots, what));
     };
-    if (count(Holding::kBeyondRepair) > 0) return Standing::kLost;
+    if (count(Holding::kBeyondRepair) > 0) return Risk::kLost;
     const std::uint32_t whole = count(Holding::kWhole);
-    if (whole > k) return Standing::kSafe;
+    if (whole > k) return Risk::kSafe;
     const std::uint32_t readable = whole + count(Holding::kDamaged);
-    if (readable >= k) return Standing::kAtRisk;
-    return readable + count(Holding::kUnknown) >= k ? Standing::kUnavailable : Standing::kLost;
+    if (readable >= k) return Risk::kAtRisk;
+    return readable + count(Holding::kUnknown) >= k ? Risk::kUnavailable : Risk::kLost;
 }
 
 }  // namespace hamster::objects

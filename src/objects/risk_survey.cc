@@ -9,12 +9,12 @@
 #include "base/assert.h"
 #include "base/partitions.h"
 #include "keys/key_ring.h"
-#include "objects/exchange.h"
+#include "objects/data_path.h"
 #include "objects/lost_version.h"
+#include "objects/misplaced_shards.h"
+#include "objects/peers/exchange.h"
 #include "objects/reconciler.h"
-#include "objects/service_impl.h"
 #include "objects/shape.h"
-#include "objects/strays.h"
 
 namespace hamster::objects {
 
@@ -40,7 +40,7 @@ Holding better(Holding a, Holding b) {
     return Holding::kNone;
 }
 
-struct JudgedBlob {
+struct SurveyedBlob {
     std::size_t version = 0;  // of the page
     base::BlobId id;
     std::uint32_t k = 1;
@@ -56,8 +56,8 @@ struct Inquiry {
 
 // One page before anybody was asked: `page.unsafe` has all of its versions.
 struct Survey {
-    JudgedPage page;
-    std::vector<JudgedBlob> blobs;
+    RiskPage page;
+    std::vector<SurveyedBlob> blobs;
     std::map<base::NodeId, std::vector<Inquiry>> inquiries;
 };
 
@@ -136,7 +136,7 @@ Result<Survey> Surveyor::run(VersionPlace at) {
 }
 
 Result<void> Surveyor::add(const meta::VersionEntry& entry, const VersionPlace& place) {
-    out_.page.unsafe.push_back({place, entry.is_latest, entry.version.size(), Standing::kSafe});
+    out_.page.unsafe.push_back({place, entry.is_latest, entry.version.size(), Risk::kSafe});
     for (const proto::Part& part : entry.version.parts()) {
         if (part.size() == 0) continue;
         TRY(add_blob(part));
@@ -161,7 +161,7 @@ Result<void> Surveyor::note_accepted(const base::BucketId& bucket, const Version
 
 // What no row describes cannot be read either.
 Result<void> Surveyor::add_blob(const proto::Part& part) {
-    JudgedBlob& judged = out_.blobs.emplace_back();
+    SurveyedBlob& judged = out_.blobs.emplace_back();
     judged.version = out_.page.unsafe.size() - 1;
     const auto named = base::BlobId::from_bytes(part.blob_id());
     if (!named) return {};
@@ -171,7 +171,7 @@ Result<void> Surveyor::add_blob(const proto::Part& part) {
     const meta::BlobEntry& entry = **found;
     const proto::Seal& seal = entry.blob.seal();
     if (!seal.is_clients() && keys_.find(seal.master(), seal.version()) != nullptr) {
-        out_.page.unsafe.back().standing = Standing::kNoKey;
+        out_.page.unsafe.back().risk = Risk::kNoKey;
     }
     const auto shape = shape_of(entry.blob);
     if (!shape) return {};
@@ -207,7 +207,7 @@ std::vector<shards::ShardId> shards_of(const std::vector<Inquiry>& inquiries) {
 }
 
 void note_answer(const std::vector<Inquiry>& inquiries, const std::vector<Holding>& answer,
-                 std::vector<JudgedBlob>* blobs) {
+                 std::vector<SurveyedBlob>* blobs) {
     HAMSTER_ASSERT(answer.size() == inquiries.size(), answer.size(), inquiries.size());
     for (std::size_t i = 0; i < answer.size(); ++i) {
         Holding& slot = (*blobs)[inquiries[i].blob].slots[inquiries[i].shard.slot.value];
@@ -216,12 +216,12 @@ void note_answer(const std::vector<Inquiry>& inquiries, const std::vector<Holdin
 }
 
 // For the blobs that seem lost: every slot that they lack, of each of `nodes`.
-std::map<base::NodeId, std::vector<Inquiry>> inquiries_for_strays(
-    const std::vector<JudgedBlob>& blobs, const std::vector<base::NodeId>& nodes) {
+std::map<base::NodeId, std::vector<Inquiry>> inquiries_of_all_nodes(
+    const std::vector<SurveyedBlob>& blobs, const std::vector<base::NodeId>& nodes) {
     std::map<base::NodeId, std::vector<Inquiry>> inquiries;
     for (std::size_t i = 0; i < blobs.size() && !nodes.empty(); ++i) {
-        const JudgedBlob& blob = blobs[i];
-        if (standing_of(blob.k, blob.slots) != Standing::kLost) continue;
+        const SurveyedBlob& blob = blobs[i];
+        if (risk_of(blob.k, blob.slots) != Risk::kLost) continue;
         for (std::size_t slot = 0; slot < blob.slots.size(); ++slot) {
             if (blob.slots[slot] == Holding::kWhole) continue;
             const shards::ShardId shard{blob.id, base::Slot{static_cast<std::uint8_t>(slot)}};
@@ -232,14 +232,14 @@ std::map<base::NodeId, std::vector<Inquiry>> inquiries_for_strays(
 }
 
 // What was given up is lost until it is found: no node remembers what is wrong with its shards.
-void note_blob(const JudgedBlob& blob, JudgedVersion* version) {
-    const Standing standing = blob.lost_ms != 0 ? Standing::kLost : standing_of(blob.k, blob.slots);
-    if (standing == Standing::kLost) {
-        const bool is_first = version->standing != Standing::kLost;
+void note_blob(const SurveyedBlob& blob, VersionRisk* version) {
+    const Risk risk = blob.lost_ms != 0 ? Risk::kLost : risk_of(blob.k, blob.slots);
+    if (risk == Risk::kLost) {
+        const bool is_first = version->risk != Risk::kLost;
         version->accepted_ms =
             is_first ? blob.accepted_ms : std::min(version->accepted_ms, blob.accepted_ms);
     }
-    version->standing = std::max(version->standing, standing);
+    version->risk = std::max(version->risk, risk);
 }
 
 }  // namespace
@@ -254,7 +254,7 @@ Task<meta::View> ServiceImpl::newest_view() {
     co_return group.here();
 }
 
-Task<Result<JudgedPage>> ServiceImpl::judge_versions(VersionPlace after) {
+Task<Result<RiskPage>> ServiceImpl::judge_versions(VersionPlace after) {
     const meta::View view = co_await newest_view();
     auto work = [&view, &after, this] {
         return Surveyor(&view, options_.founder, options_.keys).run(after);
@@ -264,9 +264,8 @@ Task<Result<JudgedPage>> ServiceImpl::judge_versions(VersionPlace after) {
     CO_TRY_ASSIGN(Survey survey, surveyed);
     for (const bool is_first : {true, false}) {
         if (!is_first) {
-            const auto nodes =
-                nodes_with_strays(view, [this](const auto& id) { return is_up(id); });
-            survey.inquiries = inquiries_for_strays(survey.blobs, nodes);
+            const auto nodes = nodes_to_search(view, [this](const auto& id) { return is_up(id); });
+            survey.inquiries = inquiries_of_all_nodes(survey.blobs, nodes);
         }
         std::vector<Task<std::vector<Holding>>> asking;
         asking.reserve(survey.inquiries.size());
@@ -280,9 +279,10 @@ Task<Result<JudgedPage>> ServiceImpl::judge_versions(VersionPlace after) {
             note_answer(inquiries, *answer++, &survey.blobs);
         }
     }
-    for (const JudgedBlob& blob : survey.blobs) note_blob(blob, &survey.page.unsafe[blob.version]);
+    for (const SurveyedBlob& blob : survey.blobs)
+        note_blob(blob, &survey.page.unsafe[blob.version]);
     std::erase_if(survey.page.unsafe,
-                  [](const JudgedVersion& version) { return version.standing == Standing::kSafe; });
+                  [](const VersionRisk& version) { return version.risk == Risk::kSafe; });
     co_return std::move(survey.page);
 }
 
@@ -327,7 +327,7 @@ Task<std::vector<Holding>> ServiceImpl::look_up_here(std::vector<shards::ShardId
     std::vector<Holding> holdings =
         co_await runtime::run_blocking(&control_->pool, std::move(work));
     for (std::size_t i = 0; i < shards.size(); ++i) {
-        holdings[i] = reconciler_->judge(shards[i], holdings[i]);
+        holdings[i] = reconciler_->holding_of(shards[i], holdings[i]);
     }
     co_return holdings;
 }

@@ -13,8 +13,8 @@
 #include "base/ids.h"
 #include "base/result.h"
 #include "meta/schema/limits.h"
+#include "objects/risk.h"
 #include "objects/shape.h"
-#include "objects/standing.h"
 #include "shards/store.h"
 
 namespace hamster::objects {

@@ -18,15 +18,15 @@
 #include "base/metrics.h"
 #include "erasure/stripe.h"
 #include "objects/budget.h"
-#include "objects/exchange.h"
 #include "objects/extent.h"
-#include "objects/incoming.h"
 #include "objects/layout_table.h"
+#include "objects/peers/avoided_nodes.h"
+#include "objects/peers/exchange.h"
+#include "objects/peers/incoming_writes.h"
 #include "objects/pins.h"
 #include "objects/placing.h"
 #include "objects/sealed_body.h"
 #include "objects/service.h"
-#include "objects/shunned.h"
 #include "objects/watch.h"
 #include "runtime/sync.h"
 
@@ -83,7 +83,7 @@ class ServiceImpl final : public Service {
     runtime::Task<Result<StoredBody>> store(BodySource* source,
                                             std::optional<std::uint64_t> size_hint,
                                             const keys::Sealer* sealer) override;
-    runtime::Task<Result<StoredBody>> settle(StoredBody body) override;
+    runtime::Task<Result<StoredBody>> follow_layout(StoredBody body) override;
     runtime::Task<void> discard(StoredBody body) override;
     runtime::Task<Result<std::unique_ptr<BodyReader>>> open(meta::View view,
                                                             std::vector<proto::Part> parts,
@@ -110,7 +110,7 @@ class ServiceImpl final : public Service {
     Losses& losses() override { return *losses_; }
     [[nodiscard]] ReconcileReport reconcile_report() override;
     runtime::Task<void> stop() override;
-    runtime::Task<Result<JudgedPage>> judge_versions(VersionPlace after) override;
+    runtime::Task<Result<RiskPage>> judge_versions(VersionPlace after) override;
 
     // Waits up to a few seconds for room; kUnavailable then. Any loop.
     runtime::Task<Result<void>> grow(Lease* lease, std::uint64_t bytes);
@@ -135,8 +135,8 @@ class ServiceImpl final : public Service {
     [[nodiscard]] std::vector<base::NodeId> places_of(const BlobMap& blob, base::Slot slot) const;
     // A whole slice of `length` bytes from another node. Any loop. kNotFound: it says that it has
     // none; kUnavailable; kCorrupt, kIo.
-    runtime::Task<Result<base::Buffer>> read_away(base::NodeId node, SliceAddress address,
-                                                  std::uint32_t length);
+    runtime::Task<Result<base::Buffer>> read_remote(base::NodeId node, SliceAddress address,
+                                                    std::uint32_t length);
     // Remote::call(), within the window of that node and kind. `weight`: bytes sent or asked for.
     // `cancelled` is looked at when its turn comes; may be null. Any loop.
     runtime::Task<Result<std::string>> ask(base::NodeId node, RemoteMethod what,
@@ -254,7 +254,7 @@ class ServiceImpl final : public Service {
     std::shared_ptr<AwayTable> away_;
     std::shared_ptr<KeptTable> kept_;
     LayoutCache layout_;
-    ShunnedNodes shunned_;
+    AvoidedNodes avoided_;
     IncomingWrites incoming_;                         // control loop
     std::set<base::NodeId> probed_;                   // now; control loop
     runtime::Time unconfirmed_until_{INT64_MIN / 2};  // of newest_view()

@@ -7,8 +7,8 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "objects/body_hash.h"
-#include "objects/exchange.h"
-#include "objects/service_impl.h"
+#include "objects/data_path.h"
+#include "objects/peers/exchange.h"
 #include "objects/shape.h"
 #include "objects/stored_source.h"
 
@@ -38,23 +38,23 @@ bool ServiceImpl::refuses_bodies() const {
 }
 
 Intake ServiceImpl::intake() const {
-    return {is_full(), shunned_.is_failing(options_.self, now()), shards_->hangs()};
+    return {is_full(), avoided_.is_failing(options_.self, now()), shards_->hangs()};
 }
 
 // A disk that is nearly full takes something now and then: people hear a little longer that it is.
 std::string ServiceImpl::refusal() const {
     if (shards_->hangs()) return "its disk hangs";
-    if (!is_full() && shunned_.is_failing(options_.self, now())) return "its disk fails";
-    return is_full() || shunned_.has(options_.self, now()) ? "its disk is full" : "";
+    if (!is_full() && avoided_.is_failing(options_.self, now())) return "its disk fails";
+    return is_full() || avoided_.has(options_.self, now()) ? "its disk is full" : "";
 }
 
 bool ServiceImpl::has_space(const base::NodeId& node) const {
-    if (is_self(node)) return !is_full() && !shunned_.is_full(options_.self, now());
-    return !shunned_.is_full(node, now());
+    if (is_self(node)) return !is_full() && !avoided_.is_full(options_.self, now());
+    return !avoided_.is_full(node, now());
 }
 
 bool ServiceImpl::has_good_disk(const base::NodeId& node) const {
-    return has_space(node) && !shunned_.is_failing(is_self(node) ? options_.self : node, now());
+    return has_space(node) && !avoided_.is_failing(is_self(node) ? options_.self : node, now());
 }
 
 // Nodes that are down count as up: when they are back there may be a place.
@@ -65,12 +65,12 @@ bool ServiceImpl::lacks_space(const LayoutTable& table) const {
 
 bool ServiceImpl::takes_shards(const base::NodeId& node) const {
     if (is_self(node))
-        return !is_full() && !shards_->hangs() && !shunned_.has(options_.self, now());
-    return is_up(node) && !shunned_.has(node, now());
+        return !is_full() && !shards_->hangs() && !avoided_.has(options_.self, now());
+    return is_up(node) && !avoided_.has(node, now());
 }
 
 bool ServiceImpl::hangs(const base::NodeId& node) const {
-    return is_self(node) ? shards_->hangs() : shunned_.hangs(node);
+    return is_self(node) ? shards_->hangs() : avoided_.hangs(node);
 }
 
 bool ServiceImpl::has_good_place() const {
@@ -86,11 +86,11 @@ Error ServiceImpl::why_left_out(const base::NodeId& node) const {
 
 void ServiceImpl::note_failure(const base::NodeId& node, Code code) {
     const base::NodeId& whom = is_self(node) ? options_.self : node;
-    if (code == Code::kNoSpace) shunned_.add_full(whom, now());
-    if (code == Code::kIo) shunned_.add_failing(whom, now());
+    if (code == Code::kNoSpace) avoided_.add_full(whom, now());
+    if (code == Code::kIo) avoided_.add_failing(whom, now());
     if (is_self(node)) return;
-    if (code == Code::kTimeout) shunned_.add_stuck(node, now());
-    if (code == Code::kUnavailable) shunned_.add_gone(node, now());
+    if (code == Code::kTimeout) avoided_.add_stuck(node, now());
+    if (code == Code::kUnavailable) avoided_.add_gone(node, now());
 }
 
 // While one request looks whether the table is still the one, others use what there is.
@@ -116,7 +116,7 @@ Task<Result<std::shared_ptr<const LayoutTable>>> ServiceImpl::read_layout() {
     co_return read;
 }
 
-Task<Result<StoredBody>> ServiceImpl::settle(StoredBody body) {
+Task<Result<StoredBody>> ServiceImpl::follow_layout(StoredBody body) {
     HAMSTER_ASSERT(body.blob.has_value());
     const auto blob = base::BlobId::from_bytes(body.blob->blob_id());
     HAMSTER_ASSERT(blob.has_value());

@@ -11,7 +11,7 @@
 
 #include "base/ids.h"
 #include "base/result.h"
-#include "objects/exchange.h"
+#include "objects/peers/exchange.h"
 #include "objects/shard_write.h"
 #include "runtime/sync.h"
 #include "runtime/world.h"

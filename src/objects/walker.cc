@@ -1,4 +1,4 @@
-#include "objects/walk.h"
+#include "objects/walker.h"
 
 #include <algorithm>
 #include <utility>
@@ -7,7 +7,7 @@
 #include "base/log.h"
 #include "base/partitions.h"
 #include "base/planted.h"
-#include "objects/stint.h"
+#include "objects/time_slice.h"
 
 namespace hamster::objects {
 
@@ -32,9 +32,9 @@ runtime::Micros millis(std::uint64_t ms) {
 
 }  // namespace
 
-Walker::Walker(const Site* site, Repairer* repairer, const Reencoder* reencoder,
+Walker::Walker(const ReconcileContext* context, Repairer* repairer, const Reencoder* reencoder,
                runtime::Semaphore* turns, base::Metrics* metrics)
-    : site_(site),
+    : context_(context),
       repairer_(repairer),
       reencoder_(reencoder),
       turns_(turns),
@@ -55,7 +55,7 @@ void Walker::Tally::add(const Job& job) {
 }
 
 Task<Result<meta::View>> Walker::view() {
-    auto viewed = co_await site_->metadata->view();
+    auto viewed = co_await context_->metadata->view();
     co_return viewed;
 }
 
@@ -67,9 +67,9 @@ Task<bool> Walker::round(bool all) {
         LOG_WARN("objects", "walk of the partitions: {}", surveyed.error().context);
         wants_survey_ = true;
     }
-    co_await settle();
+    co_await propose_settled_slots();
     co_await restore_partitions(&troubles);
-    co_await settle();
+    co_await propose_settled_slots();
     tell(troubles);
     const bool is_done = troubles.is_none() && surveyed && to_settle_.empty();
     one_round_.release(1);
@@ -82,12 +82,14 @@ Task<Result<void>> Walker::survey(bool all) {
     CO_TRY_ASSIGN(const meta::View now_view, viewed);
     CO_TRY_ASSIGN(const proto::Layout layout, now_view.layout());
     const bool is_laid_out = layout.version() > 0;
-    const std::uint64_t interval_ms = site_->options->full_walk_interval_ms;
-    const auto is_due = [&](std::uint64_t ms) { return site_->now() - surveyed_at_ >= millis(ms); };
+    const std::uint64_t interval_ms = context_->options->full_walk_interval_ms;
+    const auto is_due = [&](std::uint64_t ms) {
+        return context_->now() - surveyed_at_ >= millis(ms);
+    };
     all |= is_due(interval_ms) || (wants_survey_ && is_due(interval_ms / kWantedShare));
     if (!all && (!is_laid_out || surveyed_layout_ == layout.version())) co_return Result<void>{};
     if (all) {
-        surveyed_at_ = site_->now();
+        surveyed_at_ = context_->now();
         wants_survey_ = false;
     }
     recheck_beyond_repair(now_view, all);
@@ -104,7 +106,7 @@ Task<Result<void>> Walker::survey(bool all) {
         }
         turns_->release(1);
         CO_TRY(done);
-        const bool go_on = co_await site_->pause(kPageGapMs);
+        const bool go_on = co_await context_->pause(kPageGapMs);
         if (!go_on) co_return Result<void>{};
     }
     surveyed_layout_ = layout.version();
@@ -124,9 +126,9 @@ bool Walker::passes_by(const Error& error, Cursor* cursor) {
 
 // One page, over as many partitions as it takes.
 Result<void> Walker::survey_some(const meta::View& view, bool all, Cursor* cursor) {
-    const Stint stint(site_);
+    const TimeSlice time_slice(context_);
     for (std::size_t room = kWalkPage; room > 0 && cursor->partition < base::partitions();) {
-        if (room < kWalkPage && stint.is_over()) break;
+        if (room < kWalkPage && time_slice.is_over()) break;
         const std::uint16_t partition = cursor->partition;
         const auto read = view.places(partition);
         --room;
@@ -161,7 +163,7 @@ Result<Walker::Page> Walker::read_page(const meta::View& view, std::uint16_t par
     Page page;
     TRY_ASSIGN(const meta::PartitionPlaces places, view.places(partition));
     page.version = places.version;
-    const auto mine = std::ranges::find(places.nodes, site_->options->self);
+    const auto mine = std::ranges::find(places.nodes, context_->options->self);
     if (mine == places.nodes.end()) {
         page.is_last = true;
         return page;
@@ -183,20 +185,20 @@ Result<Walker::Page> Walker::read_page(const meta::View& view, std::uint16_t par
 
 Result<std::optional<Walker::Job>> Walker::job_of(Common* common, const meta::BlobEntry& entry,
                                                   const meta::PartitionPlaces& places) const {
-    const Options& options = *site_->options;
-    const auto duty = duty_of(entry.blob, places, options.self, options.founder);
-    if (!duty) return std::nullopt;
+    const Options& options = *context_->options;
+    const auto expected = expected_shard(entry.blob, places, options.self, options.founder);
+    if (!expected) return std::nullopt;
     Job job;
     TRY_ASSIGN(job.blob, place_of(entry.id, entry.blob, places, options.founder));
-    job.slot = duty->slot;
+    job.slot = expected->slot;
     TRY_ASSIGN(const bool is_present, repairer_->is_present(job.shard(), job.blob.shape));
     // Of a shard that came back to where it had been before the only other copy is about to go: so
     // this one must verify.
-    const bool is_last_copy = duty->is_moving && job.blob.shape.m() == 0;
-    if (is_present && !duty->is_to_fill && !is_last_copy) return std::nullopt;
+    const bool is_last_copy = expected->is_moving && job.blob.shape.m() == 0;
+    if (is_present && !expected->is_to_fill && !is_last_copy) return std::nullopt;
     job.version = places.version;
-    job.is_to_fill = duty->is_to_fill;
-    job.is_moving = duty->is_moving;
+    job.is_to_fill = expected->is_to_fill;
+    job.is_moving = expected->is_moving;
     TRY(forget_strangers(common, &job.blob));
     if (meta::is_accepted_as_lost(entry.blob)) {
         TRY(look_everywhere(*common->view, &job));
@@ -212,7 +214,7 @@ Result<std::optional<Walker::Job>> Walker::job_of(Common* common, const meta::Bl
 Result<bool> Walker::waits_for_parity(Common* common, const Job& job) const {
     if (!job.is_moving || job.blob.shape.m() > 0 || job.blob.shards.empty()) return false;
     const bool is_safe_there = std::ranges::all_of(job.blob.shards, [this](const auto& shard) {
-        return site_->service->has_good_disk(shard.node);
+        return context_->service->has_good_disk(shard.node);
     });
     if (!is_safe_there) return false;
     if (!common->adds_parity) {
@@ -230,18 +232,18 @@ void Walker::end_partition(std::uint16_t partition, const Page& page, const Tall
     proto::SettleSlots::Settled& settled = to_settle_.emplace_back();
     settled.set_partition(partition);
     settled.set_slot(page.slot->value);
-    settled.set_node(std::string(site_->options->self.view()));
+    settled.set_node(std::string(context_->options->self.view()));
     settled.set_version(page.version);
 }
 
-Task<void> Walker::settle() {
-    while (!to_settle_.empty() && !site_->is_stopping()) {
+Task<void> Walker::propose_settled_slots() {
+    while (!to_settle_.empty() && !context_->is_stopping()) {
         const std::size_t count = std::min(to_settle_.size(), kSettled);
         proto::Command command;
         for (std::size_t i = 0; i < count; ++i) {
             *command.mutable_settle_slots()->add_settled() = to_settle_[i];
         }
-        auto proposed = co_await site_->metadata->propose(std::move(command));
+        auto proposed = co_await context_->metadata->propose(std::move(command));
         if (!proposed || proposed->status() != proto::Answer::OK) {  // tried again next round
             LOG_WARN("objects", "settling slots: {}",
                      proposed ? proposed->detail() : proposed.error().context);
@@ -292,23 +294,23 @@ std::ptrdiff_t Walker::slots_in_reach(const meta::PartitionPlaces& places) const
     std::ptrdiff_t slots = 0;
     for (std::size_t i = 0; i < places.nodes.size(); ++i) {
         const bool is_complete = std::ranges::all_of(places.sources, [&](const auto& source) {
-            return source.slot.value != i || site_->is_up(source.node);
+            return source.slot.value != i || context_->is_up(source.node);
         });
-        slots += is_complete && site_->is_up(places.nodes[i]) ? 1 : 0;
+        slots += is_complete && context_->is_up(places.nodes[i]) ? 1 : 0;
     }
     return slots;
 }
 
 Task<void> Walker::restore_partitions(Troubles* troubles) {
-    const std::vector<std::uint16_t> due = partitions_to_restore(site_->metadata->here());
+    const std::vector<std::uint16_t> due = partitions_to_restore(context_->metadata->here());
     for (const std::uint16_t partition : due) {
         auto restored = co_await restore_partition(partition, troubles);
         if (!restored) {
             LOG_WARN("objects", "partition {}: {}", partition, restored.error().context);
             co_return;
         }
-        if (site_->is_stopping()) co_return;
-        co_await settle();
+        if (context_->is_stopping()) co_return;
+        co_await propose_settled_slots();
     }
 }
 
@@ -319,7 +321,7 @@ Task<Result<void>> Walker::restore_partition(std::uint16_t partition, Troubles* 
     while (true) {
         co_await turns_->acquire(1);
         auto viewed = co_await view();
-        const Stint stint(site_);
+        const TimeSlice time_slice(context_);
         Result<Page> read = viewed ? read_page(*viewed, partition, after, kBlobsInOneGo)
                                    : std::unexpected(viewed.error());
         turns_->release(1);
@@ -329,13 +331,13 @@ Task<Result<void>> Walker::restore_partition(std::uint16_t partition, Troubles* 
         version = page.version;
         const bool all_wait =
             !page.jobs.empty() && std::ranges::all_of(page.jobs, &Job::is_waiting);
-        if (all_wait) (void)co_await site_->pause(stint.rest_ms());
+        if (all_wait) (void)co_await context_->pause(time_slice.rest_ms());
         const Tally failed = co_await run(std::move(page.jobs), troubles);
         lacks.missing += failed.missing;
         lacks.moving += failed.moving;
         lacks.given_up += failed.given_up;
         after = page.last;
-        if (site_->is_stopping()) co_return Result<void>{};
+        if (context_->is_stopping()) co_return Result<void>{};
         if (!page.is_last) continue;
         end_partition(partition, page, lacks);
         co_return Result<void>{};

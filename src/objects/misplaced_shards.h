@@ -12,7 +12,7 @@
 namespace hamster::objects {
 
 // The members that are up. None if the metadata never went back, or cannot be read.
-std::vector<base::NodeId> nodes_with_strays(const meta::View& view,
-                                            const std::function<bool(const base::NodeId&)>& is_up);
+std::vector<base::NodeId> nodes_to_search(const meta::View& view,
+                                          const std::function<bool(const base::NodeId&)>& is_up);
 
 }  // namespace hamster::objects

@@ -4,7 +4,7 @@
 
 #include <functional>
 
-#include "objects/exchange.h"
+#include "objects/peers/exchange.h"
 #include "objects/pins.h"
 #include "objects/testing/sim_cluster.h"
 

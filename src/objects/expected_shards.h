@@ -6,29 +6,32 @@
 
 #include "base/ids.h"
 #include "meta/schema/layout.h"
-#include "objects/exchange.h"
+#include "objects/peers/exchange.h"
 #include "proto/records.pb.h"
 
 namespace hamster::objects {
 
 // The shard that a node must have of a blob.
-struct Duty {
+struct ExpectedShard {
     base::Slot slot;
     // The metadata does not say yet that it is there: FillSlots is to follow.
     bool is_to_fill = false;
     // Other nodes have it for this one: it moves. Else it is lost, or was never written.
     bool is_moving = false;
-    bool operator==(const Duty&) const = default;
+    bool operator==(const ExpectedShard&) const = default;
 };
 
 // Nullopt: no slot of the blob is this node's. `places` is of the blob's partition.
-std::optional<Duty> duty_of(const proto::Blob& blob, const meta::PartitionPlaces& places,
-                            const base::NodeId& self, const base::NodeId& founder);
+std::optional<ExpectedShard> expected_shard(const proto::Blob& blob,
+                                            const meta::PartitionPlaces& places,
+                                            const base::NodeId& self, const base::NodeId& founder);
 
 // The same until there is a first layout (version 0): a body is on the node that took it in, and
 // nobody fetches it from there.
-std::optional<Duty> first_duty_of(const proto::Blob& blob, const meta::PartitionPlaces& places,
-                                  const base::NodeId& self, const base::NodeId& founder);
+std::optional<ExpectedShard> expected_shard_before_layout(const proto::Blob& blob,
+                                                          const meta::PartitionPlaces& places,
+                                                          const base::NodeId& self,
+                                                          const base::NodeId& founder);
 
 // Who has a blob that is not placed. Zeros: this node, where there are no others; or the row does
 // not say it.

@@ -1,11 +1,11 @@
-#include "objects/strays.h"
+#include "objects/misplaced_shards.h"
 
 #include "base/planted.h"
 
 namespace hamster::objects {
 
-std::vector<base::NodeId> nodes_with_strays(const meta::View& view,
-                                            const std::function<bool(const base::NodeId&)>& is_up) {
+std::vector<base::NodeId> nodes_to_search(const meta::View& view,
+                                          const std::function<bool(const base::NodeId&)>& is_up) {
     const auto recoveries = view.recoveries();
     if (!recoveries || recoveries->all().empty() || base::planted(base::Bug::kShardsUnsought)) {
         return {};

@@ -9,8 +9,8 @@
 #include "meta/group.h"
 #include "meta/view/view.h"
 #include "objects/budget.h"
+#include "objects/peers/remote.h"
 #include "objects/pins.h"
-#include "objects/remote.h"
 #include "objects/service.h"
 #include "runtime/world.h"
 #include "shards/store.h"
@@ -19,7 +19,7 @@ namespace hamster::objects {
 
 constexpr std::uint64_t kPageGapMs = 5;  // between pages of rows: foreground traffic wins
 
-struct Site {
+struct ReconcileContext {
     runtime::World* control;
     meta::Group* metadata;
     shards::Store* shards;
@@ -43,7 +43,7 @@ struct Site {
     [[nodiscard]] bool is_up(const base::NodeId& node) const;
     // Whether this node does what one node is enough for: the first member that is up. Two may for
     // a moment. Any loop.
-    [[nodiscard]] Result<bool> is_on_duty(const meta::View& view) const;
+    [[nodiscard]] Result<bool> is_first_up(const meta::View& view) const;
     // Whether other nodes may read what lies here. Any loop.
     [[nodiscard]] bool is_shared() const;
     // Whether somebody has the blob open, here or elsewhere. Any loop.

@@ -1,4 +1,4 @@
-#include "objects/service.h"
+#include "objects/data_path.h"
 
 #include <algorithm>
 #include <utility>
@@ -6,7 +6,7 @@
 #include "base/assert.h"
 #include "objects/losses.h"
 #include "objects/reconciler.h"
-#include "objects/service_impl.h"
+#include "objects/service.h"
 
 namespace hamster::objects {
 
@@ -57,10 +57,10 @@ ServiceImpl::ServiceImpl(runtime::World* control, meta::Group* metadata, shards:
                                         options.remote != nullptr)),
       incoming_(control, shards) {
     control_->random.fill(seed_);
-    const Site site{control,     metadata,    shards,        this,      &options_,
-                    pins_.get(), kept_.get(), budget_.get(), &stopping_};
-    reconciler_ = std::make_unique<Reconciler>(site, metrics);
-    losses_ = std::make_unique<Losses>(&reconciler_->site(), this, &gate_);
+    const ReconcileContext context{control,     metadata,    shards,        this,      &options_,
+                                   pins_.get(), kept_.get(), budget_.get(), &stopping_};
+    reconciler_ = std::make_unique<Reconciler>(context, metrics);
+    losses_ = std::make_unique<Losses>(&reconciler_->context(), this, &gate_);
     metrics->gauge_fn("hamster_body_memory_bytes", "Memory held by bodies in flight",
                       [budget = budget_] { return static_cast<double>(budget->used()); });
     metrics->gauge_fn("hamster_pinned_blobs", "Blobs being read",

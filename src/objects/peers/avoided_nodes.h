@@ -12,7 +12,7 @@
 
 namespace hamster::objects {
 
-class ShunnedNodes {
+class AvoidedNodes {
   public:
     static constexpr runtime::Micros kStuck = std::chrono::seconds(5);
     static constexpr runtime::Micros kFull = std::chrono::seconds(10);
@@ -36,7 +36,7 @@ class ShunnedNodes {
         nodes_[node].hangs = hangs;
     }
     [[nodiscard]] bool has(const base::NodeId& node, runtime::Time now) const {
-        const Shunned it = find(node);
+        const Avoided it = find(node);
         return it.hangs || now < it.until;
     }
     [[nodiscard]] bool hangs(const base::NodeId& node) const { return find(node).hangs; }
@@ -49,7 +49,7 @@ class ShunnedNodes {
     }
 
   private:
-    struct Shunned {
+    struct Avoided {
         runtime::Time until{};
         runtime::Time full_until{};
         runtime::Time failing_until{};
@@ -59,19 +59,19 @@ class ShunnedNodes {
     void add(const base::NodeId& node, runtime::Time until, runtime::Time full_until,
              runtime::Time failing_until = {}) {
         const std::lock_guard lock(mutex_);
-        Shunned& it = nodes_[node];
+        Avoided& it = nodes_[node];
         it.until = std::max(it.until, until);
         it.full_until = std::max(it.full_until, full_until);
         it.failing_until = std::max(it.failing_until, failing_until);
     }
-    [[nodiscard]] Shunned find(const base::NodeId& node) const {
+    [[nodiscard]] Avoided find(const base::NodeId& node) const {
         const std::lock_guard lock(mutex_);
         const auto found = nodes_.find(node);
-        return found == nodes_.end() ? Shunned{} : found->second;
+        return found == nodes_.end() ? Avoided{} : found->second;
     }
 
     mutable std::mutex mutex_;
-    std::map<base::NodeId, Shunned> nodes_;  // of members, so not many
+    std::map<base::NodeId, Avoided> nodes_;  // of members, so not many
 };
 
 }  // namespace hamster::objects

@@ -1,4 +1,4 @@
-#include "objects/duty.h"
+#include "objects/expected_shards.h"
 
 #include <gtest/gtest.h>
 
@@ -36,40 +36,40 @@ proto::Blob unplaced(const NodeId& holder) {
 // Slot 1 moved from node 5 to node 2.
 const PartitionPlaces kPlaces{7, {node(1), node(2), node(3)}, {{Slot{1}, node(5)}}};
 
-TEST(Duty, IsOfTheSlotsNodeOnly) {
+TEST(ExpectedShard, IsOfTheSlotsNodeOnly) {
     const auto of = [](const proto::Blob& blob, int n) {
-        return duty_of(blob, kPlaces, node(n), kFounder);
+        return expected_shard(blob, kPlaces, node(n), kFounder);
     };
-    EXPECT_EQ(of(placed(2, 1), 1), (Duty{Slot{0}, false, false}));
-    EXPECT_EQ(of(placed(2, 1), 2), (Duty{Slot{1}, false, true}));
-    EXPECT_EQ(of(placed(2, 1), 3), (Duty{Slot{2}, false, false}));
+    EXPECT_EQ(of(placed(2, 1), 1), (ExpectedShard{Slot{0}, false, false}));
+    EXPECT_EQ(of(placed(2, 1), 2), (ExpectedShard{Slot{1}, false, true}));
+    EXPECT_EQ(of(placed(2, 1), 3), (ExpectedShard{Slot{2}, false, false}));
     EXPECT_EQ(of(placed(2, 1), 5), std::nullopt);  // a source keeps, and owes nothing
     EXPECT_EQ(of(placed(1, 1), 3), std::nullopt);  // narrower than the layout
-    EXPECT_EQ(of(placed(2, 1, 0b010), 2), (Duty{Slot{1}, true, false}));
-    EXPECT_EQ(of(placed(2, 1, 0b010), 1), (Duty{Slot{0}, false, false}));
+    EXPECT_EQ(of(placed(2, 1, 0b010), 2), (ExpectedShard{Slot{1}, true, false}));
+    EXPECT_EQ(of(placed(2, 1, 0b010), 1), (ExpectedShard{Slot{0}, false, false}));
 }
 
-TEST(Duty, OfABlobFromBeforeIsTheFirstSlots) {
+TEST(ExpectedShard, OfABlobFromBeforeIsTheFirstSlots) {
     const auto of = [](const proto::Blob& blob, int n) {
-        return duty_of(blob, kPlaces, node(n), kFounder);
+        return expected_shard(blob, kPlaces, node(n), kFounder);
     };
-    EXPECT_EQ(of(unplaced(node(1)), 1), (Duty{Slot{0}, true, false}));
-    EXPECT_EQ(of(unplaced(node(3)), 1), (Duty{Slot{0}, true, true}));
+    EXPECT_EQ(of(unplaced(node(1)), 1), (ExpectedShard{Slot{0}, true, false}));
+    EXPECT_EQ(of(unplaced(node(3)), 1), (ExpectedShard{Slot{0}, true, true}));
     EXPECT_EQ(of(unplaced(node(3)), 3), std::nullopt);
 }
 
-TEST(Duty, WithoutALayoutItIsTheHolders) {
+TEST(ExpectedShard, WithoutALayoutItIsTheHolders) {
     const PartitionPlaces first{0, {kFounder}, {}};
     const auto of = [&first](const proto::Blob& blob, int n) {
-        return first_duty_of(blob, first, node(n), kFounder);
+        return expected_shard_before_layout(blob, first, node(n), kFounder);
     };
-    EXPECT_EQ(of(unplaced(node(3)), 3), (Duty{Slot{0}, false, false}));
+    EXPECT_EQ(of(unplaced(node(3)), 3), (ExpectedShard{Slot{0}, false, false}));
     EXPECT_EQ(of(unplaced(node(3)), 1), std::nullopt);
-    EXPECT_EQ(of(unplaced(kFounder), 1), (Duty{Slot{0}, false, false}));
-    EXPECT_EQ(of(placed(1, 0), 1), (Duty{Slot{0}, false, false}));
+    EXPECT_EQ(of(unplaced(kFounder), 1), (ExpectedShard{Slot{0}, false, false}));
+    EXPECT_EQ(of(placed(1, 0), 1), (ExpectedShard{Slot{0}, false, false}));
 }
 
-TEST(Duty, WhatMustBeKept) {
+TEST(ExpectedShard, WhatMustBeKept) {
     const auto needs = [](const proto::Blob& blob, int n, std::uint8_t slot) {
         return is_needed_at(node(n), Slot{slot}, blob, kPlaces, kFounder);
     };
@@ -90,7 +90,7 @@ TEST(Duty, WhatMustBeKept) {
     EXPECT_TRUE(needs(placed(4, 2), 6, 4));
 }
 
-TEST(Duty, EveryHomeOnce) {
+TEST(ExpectedShard, EveryHomeOnce) {
     EXPECT_EQ(homes_of(placed(2, 1), kPlaces, kFounder),
               (std::vector{node(1), node(2), node(3), node(5)}));
     EXPECT_EQ(homes_of(placed(2, 1, 0b100), kPlaces, kFounder),
@@ -102,7 +102,7 @@ TEST(Duty, EveryHomeOnce) {
     EXPECT_EQ(homes_of(placed(1, 1), swapped, kFounder), (std::vector{node(1), node(2)}));
 }
 
-TEST(Duty, PlacesOfWhatIsThere) {
+TEST(ExpectedShard, PlacesOfWhatIsThere) {
     base::BlobId id;
     const auto place = place_of(id, placed(2, 1, 0b001), kPlaces, kFounder);
     ASSERT_TRUE(place.has_value());

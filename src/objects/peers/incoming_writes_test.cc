@@ -1,4 +1,4 @@
-#include "objects/incoming.h"
+#include "objects/peers/incoming_writes.h"
 
 #include <gtest/gtest.h>
 

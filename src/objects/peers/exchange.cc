@@ -1,4 +1,4 @@
-#include "objects/exchange.h"
+#include "objects/peers/exchange.h"
 
 #include <array>
 #include <limits>

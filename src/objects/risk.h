@@ -13,7 +13,7 @@
 namespace hamster::objects {
 
 // The worst last.
-enum class Standing : std::uint8_t {
+enum class Risk : std::uint8_t {
     kSafe,         // it can lose another shard
     kAtRisk,       // it can be read, but no longer when another shard is lost
     kUnavailable,  // it cannot be read before nodes that are down are back
@@ -31,7 +31,7 @@ enum class Holding : std::uint8_t {
 };
 
 // Of a blob of which any `k` shards are enough; `slots`: the best that any node has of each.
-Standing standing_of(std::uint32_t k, std::span<const Holding> slots);
+Risk risk_of(std::uint32_t k, std::span<const Holding> slots);
 
 // A version of an object; zeros: its null version. Without a key: the end of the bucket.
 struct VersionPlace {
@@ -41,17 +41,17 @@ struct VersionPlace {
     bool operator==(const VersionPlace&) const = default;
 };
 
-struct JudgedVersion {
+struct VersionRisk {
     VersionPlace place;
     bool is_latest = false;
     std::uint64_t size = 0;
-    Standing standing = Standing::kSafe;
+    Risk risk = Risk::kSafe;
     std::uint64_t accepted_ms = 0;  // when the operator accepted all that it has lost; 0: not so
 };
 
 // Some of the versions that are stored: those that are not safe.
-struct JudgedPage {
-    std::vector<JudgedVersion> unsafe;
+struct RiskPage {
+    std::vector<VersionRisk> unsafe;
     std::optional<VersionPlace> next;  // to go on behind; nullopt: these were the last ones
 };
 

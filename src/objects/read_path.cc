@@ -6,8 +6,8 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "objects/ahead_reader.h"
+#include "objects/data_path.h"
 #include "objects/sealed_body.h"
-#include "objects/service_impl.h"
 #include "objects/stripe_fetch.h"
 
 namespace hamster::objects {

@@ -25,7 +25,7 @@
 #include <vector>
 
 #include "base/metrics.h"
-#include "objects/duty.h"
+#include "objects/expected_shards.h"
 #include "objects/reencode.h"
 #include "objects/repairer.h"
 #include "objects/report.h"
@@ -39,7 +39,7 @@ class Walker {
     // `turns`: held by who decides from a view and the index that a shard is here, and by who
     // removes shards that nobody needs here any more. Else a slot that comes back might count as
     // settled with a shard that is just being removed.
-    Walker(const Site* site, Repairer* repairer, const Reencoder* reencoder,
+    Walker(const ReconcileContext* context, Repairer* repairer, const Reencoder* reencoder,
            runtime::Semaphore* turns, base::Metrics* metrics);
 
     // Everything that is due now; `all`: walks every partition. False: something could not be done
@@ -50,8 +50,8 @@ class Walker {
     // A shard of this node was found damaged or missing. Any loop.
     void note_suspect(const shards::ShardId& shard);
 
-    // As of Reconciler::judge().
-    [[nodiscard]] Holding judge(const shards::ShardId& shard, Holding found) const;
+    // As of Reconciler::holding_of().
+    [[nodiscard]] Holding holding_of(const shards::ShardId& shard, Holding found) const;
 
     struct Report {
         Backlog missing;  // never written, or lost
@@ -117,7 +117,7 @@ class Walker {
         Tally tally;
     };
 
-    // walk.cc
+    // walker.cc
     runtime::Task<Result<void>> survey(bool all);
     Result<void> survey_some(const meta::View& view, bool all, Cursor* cursor);
     static bool passes_by(const Error& error, Cursor* cursor);
@@ -133,8 +133,8 @@ class Walker {
                                                     const meta::PartitionPlaces& places) const;
     [[nodiscard]] Result<bool> waits_for_parity(Common* common, const Job& job) const;
     void end_partition(std::uint16_t partition, const Page& page, const Tally& lacks);
-    runtime::Task<void> settle();
-    // walk_repair.cc
+    runtime::Task<void> propose_settled_slots();
+    // walker_repair.cc
     runtime::Task<void> forget_deleted();
     enum class Which : std::uint8_t { kAtRisk, kOthers };
     runtime::Task<Result<void>> fill_degraded(Which which, Troubles* troubles);
@@ -154,7 +154,7 @@ class Walker {
                                   const meta::PartitionPlaces& places) const;
     runtime::Task<Result<void>> look_into_suspects(Troubles* troubles);
     // Nullopt: nobody expects this shard here.
-    Result<std::optional<Job>> expected(const meta::View& view, const shards::ShardId& shard) const;
+    Result<std::optional<Job>> job_for(const meta::View& view, const shards::ShardId& shard) const;
     // Answers what could not be done.
     runtime::Task<Tally> run(Jobs jobs, Troubles* troubles);
     enum class Restored : std::uint8_t {
@@ -172,7 +172,7 @@ class Walker {
     void recheck_beyond_repair(const meta::View& view, bool again);
     runtime::Task<Result<meta::View>> view();
 
-    const Site* site_;
+    const ReconcileContext* context_;
     Repairer* repairer_;
     const Reencoder* reencoder_;
     runtime::Semaphore* turns_;

@@ -1,4 +1,4 @@
-#include "objects/duty.h"
+#include "objects/expected_shards.h"
 
 #include <algorithm>
 
@@ -29,22 +29,24 @@ NodeId holder_of(const proto::Blob& blob, const NodeId& founder) {
     return NodeId::from_bytes(blob.holder()).value_or(NodeId{});
 }
 
-std::optional<Duty> first_duty_of(const proto::Blob& blob, const PartitionPlaces& places,
-                                  const NodeId& self, const NodeId& founder) {
-    if (blob.placed()) return duty_of(blob, places, self, founder);
+std::optional<ExpectedShard> expected_shard_before_layout(const proto::Blob& blob,
+                                                          const PartitionPlaces& places,
+                                                          const NodeId& self,
+                                                          const NodeId& founder) {
+    if (blob.placed()) return expected_shard(blob, places, self, founder);
     if (holder_of(blob, founder) != self) return std::nullopt;
-    return Duty{kFirstSlot, false, false};
+    return ExpectedShard{kFirstSlot, false, false};
 }
 
-std::optional<Duty> duty_of(const proto::Blob& blob, const PartitionPlaces& places,
-                            const NodeId& self, const NodeId& founder) {
+std::optional<ExpectedShard> expected_shard(const proto::Blob& blob, const PartitionPlaces& places,
+                                            const NodeId& self, const NodeId& founder) {
     const std::uint32_t slots = blob.placed() ? slots_of(blob, places) : 1;
     for (std::uint32_t i = 0; i < slots; ++i) {
         if (places.nodes[i] != self) continue;
         const Slot slot{static_cast<std::uint8_t>(i)};
-        if (!blob.placed()) return Duty{slot, true, holder_of(blob, founder) != self};
+        if (!blob.placed()) return ExpectedShard{slot, true, holder_of(blob, founder) != self};
         const bool is_missing = meta::is_missing(blob, slot);
-        return Duty{slot, is_missing, !is_missing && has_source(places, slot)};
+        return ExpectedShard{slot, is_missing, !is_missing && has_source(places, slot)};
     }
     return std::nullopt;
 }

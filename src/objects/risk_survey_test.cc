@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "objects/standing.h"
+#include "objects/risk.h"
 #include "objects/testing/sim_cluster.h"
 
 namespace hamster::objects {
@@ -17,36 +17,36 @@ using testing::reconcile_on;
 using testing::run_scene;
 using testing::SimCluster;
 
-TEST(Standing, FollowsFromWhatIsLeft) {
+TEST(Risk, FollowsFromWhatIsLeft) {
     constexpr auto kWhole = Holding::kWhole;
     constexpr auto kNone = Holding::kNone;
     const auto of = [](std::uint32_t k, const std::vector<Holding>& slots) {
-        return standing_of(k, slots);
+        return risk_of(k, slots);
     };
-    EXPECT_EQ(of(2, {kWhole, kWhole, kWhole}), Standing::kSafe);
-    EXPECT_EQ(of(2, {kWhole, kNone, kWhole}), Standing::kAtRisk);
-    EXPECT_EQ(of(2, {kWhole, kNone, Holding::kDamaged}), Standing::kAtRisk);
-    EXPECT_EQ(of(2, {kWhole, kNone, Holding::kUnknown}), Standing::kUnavailable);
-    EXPECT_EQ(of(2, {kWhole, kNone, kNone}), Standing::kLost);
-    EXPECT_EQ(of(2, {kWhole, kWhole, Holding::kBeyondRepair}), Standing::kLost);
-    EXPECT_EQ(of(4, {kWhole, kWhole, kWhole, kWhole, kNone, kWhole}), Standing::kSafe);
-    EXPECT_EQ(of(1, {kWhole}), Standing::kAtRisk) << "there is no other copy";
-    EXPECT_EQ(of(1, {}), Standing::kLost) << "no row says where it is";
+    EXPECT_EQ(of(2, {kWhole, kWhole, kWhole}), Risk::kSafe);
+    EXPECT_EQ(of(2, {kWhole, kNone, kWhole}), Risk::kAtRisk);
+    EXPECT_EQ(of(2, {kWhole, kNone, Holding::kDamaged}), Risk::kAtRisk);
+    EXPECT_EQ(of(2, {kWhole, kNone, Holding::kUnknown}), Risk::kUnavailable);
+    EXPECT_EQ(of(2, {kWhole, kNone, kNone}), Risk::kLost);
+    EXPECT_EQ(of(2, {kWhole, kWhole, Holding::kBeyondRepair}), Risk::kLost);
+    EXPECT_EQ(of(4, {kWhole, kWhole, kWhole, kWhole, kNone, kWhole}), Risk::kSafe);
+    EXPECT_EQ(of(1, {kWhole}), Risk::kAtRisk) << "there is no other copy";
+    EXPECT_EQ(of(1, {}), Risk::kLost) << "no row says where it is";
 }
 
 // All pages, from node `number`.
-Task<std::map<std::string, Standing>> judge(SimCluster* cluster, std::uint64_t number) {
+Task<std::map<std::string, Risk>> judge(SimCluster* cluster, std::uint64_t number) {
     testing::SimNode* const node = cluster->node(number);
-    std::map<std::string, Standing> unsafe;
+    std::map<std::string, Risk> unsafe;
     std::optional<VersionPlace> next = VersionPlace{};
     while (next) {
         auto judged =
             co_await runtime::run_on(node->world->executor, node->objects->judge_versions(*next));
         EXPECT_TRUE(judged.has_value());
         if (!judged) break;
-        for (const JudgedVersion& version : judged->unsafe) {
+        for (const VersionRisk& version : judged->unsafe) {
             EXPECT_EQ(version.place.bucket, "bucket");
-            EXPECT_TRUE(unsafe.emplace(version.place.key, version.standing).second);
+            EXPECT_TRUE(unsafe.emplace(version.place.key, version.risk).second);
         }
         next = std::move(judged->next);
     }
@@ -80,14 +80,14 @@ Task<void> says_what_readers_meet(SimCluster* cluster) {
     unsafe = co_await judge(cluster, 1);
     EXPECT_GT(unsafe.size(), 0U);
     EXPECT_LT(unsafe.size(), keys.size());
-    for (const auto& [key, standing] : unsafe) EXPECT_EQ(standing, Standing::kAtRisk) << key;
+    for (const auto& [key, risk] : unsafe) EXPECT_EQ(risk, Risk::kAtRisk) << key;
 
     cluster->network.take_down(3);
     unsafe = co_await judge(cluster, 1);
     int unavailable = 0;
     for (const std::string& key : keys) {
         const auto found = unsafe.find(key);
-        const bool is_gone = found != unsafe.end() && found->second == Standing::kUnavailable;
+        const bool is_gone = found != unsafe.end() && found->second == Risk::kUnavailable;
         auto text = co_await get_on(cluster->node(1), key);
         EXPECT_EQ(text.has_value(), !is_gone) << key;
         unavailable += is_gone ? 1 : 0;
@@ -100,7 +100,7 @@ Task<void> says_what_readers_meet(SimCluster* cluster) {
     co_await remove_shards(cluster, 4);
     unsafe = co_await judge(cluster, 2);
     int lost = 0;
-    for (const auto& [key, standing] : unsafe) lost += standing == Standing::kLost ? 1 : 0;
+    for (const auto& [key, risk] : unsafe) lost += risk == Risk::kLost ? 1 : 0;
     EXPECT_EQ(lost, unavailable);
     // Repair restores what can be, and finds that the rest cannot.
     for (int round = 0; round < 2; ++round) {
@@ -110,7 +110,7 @@ Task<void> says_what_readers_meet(SimCluster* cluster) {
     }
     unsafe = co_await judge(cluster, 1);
     EXPECT_EQ(unsafe.size(), static_cast<std::size_t>(lost));
-    for (const auto& [key, standing] : unsafe) EXPECT_EQ(standing, Standing::kLost) << key;
+    for (const auto& [key, risk] : unsafe) EXPECT_EQ(risk, Risk::kLost) << key;
 }
 TEST(Judge, SaysWhatReadersMeet) { run_scene({.nodes = 4, .seed = 21}, says_what_readers_meet); }
 
@@ -133,14 +133,14 @@ Task<void> many_versions(SimCluster* cluster) {
     for (std::uint64_t number = 1; number <= 3; ++number) co_await remove_shards(cluster, number);
     auto unsafe = co_await judge(cluster, 3);
     EXPECT_EQ(unsafe.size(), 2U);
-    EXPECT_EQ(unsafe["key"], Standing::kLost);
-    EXPECT_EQ(unsafe["last"], Standing::kLost);
+    EXPECT_EQ(unsafe["key"], Risk::kLost);
+    EXPECT_EQ(unsafe["last"], Risk::kLost);
     cluster->network.trouble = [](const testing::Traffic& traffic) -> std::optional<Error> {
         if (traffic.what != RemoteMethod::kLookUp) return {};
         return Error{Code::kUnsupported, "this version does not know the request"};
     };
     unsafe = co_await judge(cluster, 3);
-    for (const auto& [key, standing] : unsafe) EXPECT_EQ(standing, Standing::kAtRisk) << key;
+    for (const auto& [key, risk] : unsafe) EXPECT_EQ(risk, Risk::kAtRisk) << key;
 }
 TEST(Judge, GoesOnPageByPage) { run_scene({.nodes = 3, .seed = 22}, many_versions); }
 

@@ -14,8 +14,8 @@
 #include "meta/schema/level.h"
 #include "objects/body_hash.h"
 #include "objects/body_write.h"
+#include "objects/data_path.h"
 #include "objects/sealed_body.h"
-#include "objects/service_impl.h"
 
 namespace hamster::objects {
 

@@ -4,8 +4,8 @@
 
 #include "base/assert.h"
 #include "base/log.h"
-#include "objects/strays.h"
-#include "objects/walk.h"
+#include "objects/misplaced_shards.h"
+#include "objects/walker.h"
 
 namespace hamster::objects {
 
@@ -23,9 +23,9 @@ constexpr std::size_t kMaxBeyondRepair = 64 * 1024;
 constexpr std::size_t kRecheckedAtOnce = 256;
 
 // Nullopt: there is nobody else to ask.
-std::optional<BlobPlace> with_strays(const Site* site, BlobPlace blob) {
-    const auto nodes = nodes_with_strays(site->metadata->here(),
-                                         [site](const auto& node) { return site->is_up(node); });
+std::optional<BlobPlace> on_all_nodes(const ReconcileContext* context, BlobPlace blob) {
+    const auto nodes = nodes_to_search(
+        context->metadata->here(), [context](const auto& node) { return context->is_up(node); });
     if (nodes.empty()) return std::nullopt;
     for (std::uint32_t slot = 0; slot < blob.shape.width(); ++slot) {
         for (const base::NodeId& node : nodes) {
@@ -40,13 +40,13 @@ std::optional<BlobPlace> with_strays(const Site* site, BlobPlace blob) {
 
 // Not of a blob that was given up: nodes that ask each other for its shards would never stop.
 void Walker::note_suspect(const ShardId& shard) {
-    const auto blob = site_->metadata->here().blob(shard.blob);
+    const auto blob = context_->metadata->here().blob(shard.blob);
     if (blob && *blob && meta::is_accepted_as_lost(**blob)) return;
-    const auto found = site_->shards->find(shard);
+    const auto found = context_->shards->find(shard);
     suspects_.note(shard, found && *found ? (*found)->bytes : 0);
 }
 
-Holding Walker::judge(const ShardId& shard, Holding found) const {
+Holding Walker::holding_of(const ShardId& shard, Holding found) const {
     if (beyond_repair_.contains(shard)) return Holding::kBeyondRepair;
     return found == Holding::kWhole && suspects_.has(shard) ? Holding::kDamaged : found;
 }
@@ -77,7 +77,7 @@ Task<void> Walker::forget_deleted() {
             break;
         }
         rechecked_ = *next;
-        const auto job = expected(*viewed, *next);
+        const auto job = job_for(*viewed, *next);
         if (job && (!*job || (*job)->is_given_up)) beyond_repair_.erase(next);
     }
     turns_->release(1);
@@ -100,7 +100,7 @@ Task<Result<void>> Walker::fill_degraded(Which which, Troubles* troubles) {
             search.seen = 0;
             break;
         }
-        const bool go_on = co_await site_->pause(kPageGapMs);
+        const bool go_on = co_await context_->pause(kPageGapMs);
         if (!go_on) break;
     }
     co_return Result<void>{};
@@ -148,14 +148,14 @@ bool Walker::is_at_risk(const proto::Blob& blob, const meta::PartitionPlaces& pl
     for (std::size_t i = 0; i < std::min<std::size_t>(meta::width_of(blob), places.nodes.size());
          ++i) {
         const base::Slot slot{static_cast<std::uint8_t>(i)};
-        away += meta::is_missing(blob, slot) || !site_->is_up(places.nodes[i]) ? 1 : 0;
+        away += meta::is_missing(blob, slot) || !context_->is_up(places.nodes[i]) ? 1 : 0;
     }
     return away >= blob.m();
 }
 
 Task<Result<void>> Walker::look_into_suspects(Troubles* troubles) {
     std::optional<ShardId> after;
-    while (!site_->is_stopping()) {
+    while (!context_->is_stopping()) {
         auto viewed = co_await view();
         CO_TRY_ASSIGN(const meta::View now_view, viewed);
         Jobs jobs;
@@ -163,7 +163,7 @@ Task<Result<void>> Walker::look_into_suspects(Troubles* troubles) {
             const auto shard = suspects_.next(after);
             if (!shard) break;
             after = shard;
-            CO_TRY_ASSIGN(std::optional<Job> job, expected(now_view, *shard));
+            CO_TRY_ASSIGN(std::optional<Job> job, job_for(now_view, *shard));
             if (job && !job->is_to_fill) {
                 jobs.push_back(std::move(*job));
             } else {
@@ -179,25 +179,26 @@ Task<Result<void>> Walker::look_into_suspects(Troubles* troubles) {
     co_return Result<void>{};
 }
 
-Result<std::optional<Walker::Job>> Walker::expected(const meta::View& view,
-                                                    const ShardId& shard) const {
+Result<std::optional<Walker::Job>> Walker::job_for(const meta::View& view,
+                                                   const ShardId& shard) const {
     TRY_ASSIGN(auto blob, view.blob(shard.blob));
     if (!blob) return std::nullopt;
     TRY_ASSIGN(const auto places, view.places(base::partition_of(shard.blob)));
-    const Options& options = *site_->options;
+    const Options& options = *context_->options;
     TRY_ASSIGN(const proto::Layout layout, view.layout());
-    const auto duty = layout.version() > 0
-                          ? duty_of(*blob, places, options.self, options.founder)
-                          : first_duty_of(*blob, places, options.self, options.founder);
-    if (!duty || duty->slot != shard.slot) return std::nullopt;
+    const auto expected =
+        layout.version() > 0
+            ? expected_shard(*blob, places, options.self, options.founder)
+            : expected_shard_before_layout(*blob, places, options.self, options.founder);
+    if (!expected || expected->slot != shard.slot) return std::nullopt;
     Job job;
     TRY_ASSIGN(job.blob, place_of(shard.blob, *blob, places, options.founder));
     Common common{&view};
     TRY(forget_strangers(&common, &job.blob));
     job.slot = shard.slot;
     job.version = places.version;
-    job.is_to_fill = duty->is_to_fill;
-    job.is_moving = duty->is_moving;
+    job.is_to_fill = expected->is_to_fill;
+    job.is_moving = expected->is_moving;
     if (meta::is_accepted_as_lost(*blob)) {
         TRY(look_everywhere(view, &job));
     }
@@ -212,11 +213,11 @@ Result<void> Walker::look_everywhere(const meta::View& view, Job* job) const {
     TRY_ASSIGN(const auto members, view.nodes());
     for (const proto::Node& member : members) {
         const auto replaced = base::NodeId::from_bytes(member.replaces());
-        if (replaced && !site_->is_up(*replaced)) {
+        if (replaced && !context_->is_up(*replaced)) {
             std::erase_if(places, [&](const auto& place) { return place.node == *replaced; });
         }
         const auto node = base::NodeId::from_bytes(member.node_id());
-        if (!node || !site_->is_up(*node)) continue;
+        if (!node || !context_->is_up(*node)) continue;
         for (std::uint32_t i = 0; i < job->blob.shape.width(); ++i) {
             const base::Slot slot{static_cast<std::uint8_t>(i)};
             const auto is_it = [&](const auto& place) {
@@ -232,7 +233,7 @@ Result<void> Walker::look_everywhere(const meta::View& view, Job* job) const {
 Result<void> Walker::forget_strangers(Common* common, BlobPlace* blob) const {
     std::vector<BlobPlace::Shard> there;
     for (const BlobPlace::Shard& shard : blob->shards) {
-        bool is_there = site_->is_self(shard.node) || common->members.contains(shard.node);
+        bool is_there = context_->is_self(shard.node) || common->members.contains(shard.node);
         if (!is_there) {
             TRY_ASSIGN(const auto row, common->view->node(shard.node));
             is_there = row.has_value();
@@ -281,14 +282,14 @@ Task<Walker::Tally> Walker::run(Jobs jobs, Troubles* troubles) {
 // all of it verifies.
 Task<Walker::Restored> Walker::restore(const Job* job, Troubles* troubles) {
     if (job->is_waiting) ++troubles->waiting;
-    if (job->is_waiting || site_->is_stopping()) co_return Restored::kNotYet;
+    if (job->is_waiting || context_->is_stopping()) co_return Restored::kNotYet;
     constexpr auto kPace = Repairer::Pace::kBackground;
     const bool is_whole = co_await repairer_->is_whole(job->shard(), job->blob.shape, kPace);
     Result<void> restored;
     if (!is_whole) restored = co_await repairer_->restore(job->blob, job->slot, kPace);
     const bool lacks_shards = !restored && (restored.error().code == Code::kCorrupt ||
                                             restored.error().code == Code::kUnavailable);
-    if (auto anywhere = lacks_shards ? with_strays(site_, job->blob) : std::nullopt) {
+    if (auto anywhere = lacks_shards ? on_all_nodes(context_, job->blob) : std::nullopt) {
         restored = co_await repairer_->restore(std::move(*anywhere), job->slot, kPace);
     }
     if (!restored) {
@@ -311,7 +312,7 @@ Task<Walker::Restored> Walker::restore(const Job* job, Troubles* troubles) {
 Task<bool> Walker::is_still_expected(ShardId shard) {
     auto viewed = co_await view();
     if (!viewed) co_return true;
-    const auto job = expected(*viewed, shard);
+    const auto job = job_for(*viewed, shard);
     co_return !job || (*job && !(*job)->is_given_up);
 }
 
@@ -335,10 +336,10 @@ Task<void> Walker::fill(std::vector<const Job*> jobs) {
         auto* filled = command.mutable_fill_slots()->add_filled();
         filled->set_blob_id(std::string(job->blob.blob.view()));
         filled->set_slot(job->slot.value);
-        filled->set_node(std::string(site_->options->self.view()));
+        filled->set_node(std::string(context_->options->self.view()));
         filled->set_version(job->version);
     }
-    auto proposed = co_await site_->metadata->propose(std::move(command));
+    auto proposed = co_await context_->metadata->propose(std::move(command));
     if (!proposed || proposed->status() != proto::Answer::OK) {  // the next round says it again
         LOG_WARN("objects", "filling slots: {}",
                  proposed ? proposed->detail() : proposed.error().context);
@@ -349,7 +350,7 @@ Task<void> Walker::fill(std::vector<const Job*> jobs) {
 // another try.
 void Walker::recheck_beyond_repair(const meta::View& view, bool again) {
     std::erase_if(beyond_repair_, [&](const ShardId& shard) {
-        const auto job = expected(view, shard);
+        const auto job = job_for(view, shard);
         if (again && job && *job && !(*job)->is_to_fill) note_suspect(shard);
         return job && (!*job || (*job)->is_given_up);
     });

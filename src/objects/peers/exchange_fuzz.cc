@@ -5,7 +5,7 @@
 #include <string>
 
 #include "base/assert.h"
-#include "objects/exchange.h"
+#include "objects/peers/exchange.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace hamster::objects;

@@ -6,30 +6,34 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "objects/site.h"
+#include "objects/reconcile_context.h"
 
 namespace hamster::objects {
 
-class Stint {
+class TimeSlice {
   public:
-    explicit Stint(const Site* site) : site_(site), begun_(site->now()) {}
+    explicit TimeSlice(const ReconcileContext* context)
+        : context_(context), begun_(context->now()) {}
 
-    // To be asked after a step, so that each stint gets somewhere.
-    [[nodiscard]] bool is_over() const { return site_->now() - begun_ >= site_->options->stint; }
+    // To be asked after a step, so that each time slice gets somewhere.
+    [[nodiscard]] bool is_over() const {
+        return context_->now() - begun_ >= context_->options->time_slice;
+    }
     // The pause that leaves nine tenths of the loop to others: for work that can wait.
     [[nodiscard]] std::uint64_t rest_ms() const {
         constexpr std::uint64_t kMostMs = 50;  // or a slow disk would make it last for days
-        const auto took_us = static_cast<std::uint64_t>((site_->now() - begun_).count());
+        const auto took_us = static_cast<std::uint64_t>((context_->now() - begun_).count());
         return std::min(kMostMs, took_us * 9 / 1000);
     }
-    // In work that cannot end with the stint: others get the loop, and the next stint begins.
+    // In work that cannot end with the time slice: others get the loop, and the next time slice
+    // begins.
     runtime::Task<void> renew_after(std::uint64_t ms) {
-        (void)co_await site_->pause(ms);
-        begun_ = site_->now();
+        (void)co_await context_->pause(ms);
+        begun_ = context_->now();
     }
 
   private:
-    const Site* site_;
+    const ReconcileContext* context_;
     runtime::Time begun_;
 };
 

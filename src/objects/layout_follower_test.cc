@@ -4,7 +4,7 @@
 #include <bit>
 
 #include "base/partitions.h"
-#include "objects/exchange.h"
+#include "objects/peers/exchange.h"
 #include "objects/testing/sim_cluster.h"
 
 namespace hamster::objects {
@@ -22,10 +22,10 @@ using testing::Traffic;
 
 constexpr std::uint64_t kSize = 3'000'000;
 
-Task<Result<StoredBody>> settle_on(SimNode* node, StoredBody body) {
-    auto settled =
-        co_await runtime::run_on(node->world->executor, node->objects->settle(std::move(body)));
-    co_return settled;
+Task<Result<StoredBody>> follow_layout_on(SimNode* node, StoredBody body) {
+    auto followed = co_await runtime::run_on(node->world->executor,
+                                             node->objects->follow_layout(std::move(body)));
+    co_return followed;
 }
 
 Task<proto::Answer::Status> propose(SimCluster* cluster, std::string key, StoredBody body) {
@@ -76,20 +76,20 @@ Task<void> one_slot_moves(SimCluster* cluster) {
     co_await cluster->lay(2, 1, {1, 2, 4});
     const auto refused = co_await propose(cluster, "key", before);
     EXPECT_EQ(refused, proto::Answer::LAYOUT_CHANGED);
-    auto settled = co_await settle_on(cluster->node(1), before);
-    EXPECT_TRUE(settled.has_value());
-    EXPECT_EQ(settled->blob->layout_version(), 2U);
-    EXPECT_EQ(settled->blob->geometry().missing(), 0U);
+    auto followed = co_await follow_layout_on(cluster->node(1), before);
+    EXPECT_TRUE(followed.has_value());
+    EXPECT_EQ(followed->blob->layout_version(), 2U);
+    EXPECT_EQ(followed->blob->geometry().missing(), 0U);
     EXPECT_EQ(pulls.orders.size(), 1U) << "the other slots are where they were";
     const PullOrder& order = pulls.orders.at(node_id(4));
     EXPECT_EQ(before.nodes[order.slot.value], node_id(3));
-    EXPECT_EQ(settled->nodes[order.slot.value], node_id(4));
+    EXPECT_EQ(followed->nodes[order.slot.value], node_id(4));
     EXPECT_EQ(order.blob.blob.view(), before.blob->blob_id());
     EXPECT_EQ(order.blob.shape, *shape_of(before.blob->geometry()));
     for (std::uint8_t slot = 0; slot < 3; ++slot) {
         EXPECT_EQ(order.blob.shards[slot], (BlobPlace::Shard{{slot}, before.nodes[slot]}));
     }
-    const auto accepted = co_await propose(cluster, "key", *settled);
+    const auto accepted = co_await propose(cluster, "key", *followed);
     EXPECT_EQ(accepted, proto::Answer::OK);
     // The new node has not got it in truth: it is asked first, then the source, or it is rebuilt.
     for (std::uint64_t reader = 1; reader <= 4; ++reader) {
@@ -97,7 +97,7 @@ Task<void> one_slot_moves(SimCluster* cluster) {
         EXPECT_TRUE(text == pattern_text(1, {0, kSize}));
     }
 }
-TEST(Settle, ANodeFetchesTheShardOfTheSlotItGot) { run_scene({.nodes = 4}, one_slot_moves); }
+TEST(FollowLayout, ANodeFetchesTheShardOfTheSlotItGot) { run_scene({.nodes = 4}, one_slot_moves); }
 
 Task<void> some_cannot(SimCluster* cluster) {
     Pulls pulls;
@@ -106,16 +106,16 @@ Task<void> some_cannot(SimCluster* cluster) {
     co_await cluster->lay(4, 2, {1, 2, 3, 4, 5, 6});
     auto body = co_await store_on(cluster->node(1), 1, kSize);
     co_await cluster->lay(4, 2, {1, 2, 3, 4, 7, 8});
-    auto settled = co_await settle_on(cluster->node(1), *body);
-    EXPECT_TRUE(settled.has_value());
+    auto followed = co_await follow_layout_on(cluster->node(1), *body);
+    EXPECT_TRUE(followed.has_value());
     EXPECT_EQ(pulls.orders.size(), 2U);
-    const std::uint64_t missing = settled->blob->geometry().missing();
+    const std::uint64_t missing = followed->blob->geometry().missing();
     EXPECT_EQ(std::popcount(missing), 1);
-    EXPECT_EQ(settled->nodes[static_cast<std::size_t>(std::countr_zero(missing))], node_id(7));
+    EXPECT_EQ(followed->nodes[static_cast<std::size_t>(std::countr_zero(missing))], node_id(7));
     // It changes once more, back: who has the shard already is asked for it all the same.
     co_await cluster->lay(4, 2, {1, 2, 3, 4, 5, 8});
     pulls.orders.clear();
-    auto again = co_await settle_on(cluster->node(1), *settled);
+    auto again = co_await follow_layout_on(cluster->node(1), *followed);
     EXPECT_TRUE(again.has_value());
     EXPECT_EQ(again->blob->geometry().missing(), 0U) << "it was fetched after all";
     EXPECT_EQ(pulls.orders.size(), 1U);
@@ -123,7 +123,9 @@ Task<void> some_cannot(SimCluster* cluster) {
     const auto accepted = co_await propose(cluster, "key", *again);
     EXPECT_EQ(accepted, proto::Answer::OK);
 }
-TEST(Settle, WhatCannotBeFetchedIsMissing) { run_scene({.nodes = 8, .seed = 2}, some_cannot); }
+TEST(FollowLayout, WhatCannotBeFetchedIsMissing) {
+    run_scene({.nodes = 8, .seed = 2}, some_cannot);
+}
 
 Task<void> too_few_can(SimCluster* cluster) {
     Pulls pulls;
@@ -133,17 +135,19 @@ Task<void> too_few_can(SimCluster* cluster) {
     auto body = co_await store_on(cluster->node(1), 1, kSize);
     const StoredBody& before = *body;
     co_await cluster->lay(4, 2, {1, 2, 3, 4, 7, 8});
-    auto settled = co_await settle_on(cluster->node(1), before);
-    EXPECT_TRUE(settled.has_value());
-    EXPECT_NE(settled->blob->blob_id(), before.blob->blob_id());
-    const auto accepted = co_await propose(cluster, "key", *settled);
+    auto followed = co_await follow_layout_on(cluster->node(1), before);
+    EXPECT_TRUE(followed.has_value());
+    EXPECT_NE(followed->blob->blob_id(), before.blob->blob_id());
+    const auto accepted = co_await propose(cluster, "key", *followed);
     EXPECT_EQ(accepted, proto::Answer::OK);
     auto text = co_await get_on(cluster->node(2), "key");
     EXPECT_TRUE(text == pattern_text(1, {0, kSize}));
     co_await cluster->sleep_ms(5000);
     EXPECT_EQ(cluster->shards(), 6U) << "the first one is gone";
 }
-TEST(Settle, BelowTheFloorTheBodyIsStoredAnew) { run_scene({.nodes = 8, .seed = 3}, too_few_can); }
+TEST(FollowLayout, BelowTheFloorTheBodyIsStoredAnew) {
+    run_scene({.nodes = 8, .seed = 3}, too_few_can);
+}
 
 Task<void> too_few_can_and_nobody_takes_it(SimCluster* cluster) {
     co_await cluster->lay(4, 2, {1, 2, 3, 4, 5, 6});
@@ -157,11 +161,11 @@ Task<void> too_few_can_and_nobody_takes_it(SimCluster* cluster) {
         if (!fails) return std::nullopt;
         return Error{Code::kUnavailable, "not now"};
     };
-    auto settled = co_await settle_on(cluster->node(1), before);
-    EXPECT_EQ(settled.error().code, Code::kUnavailable);
+    auto followed = co_await follow_layout_on(cluster->node(1), before);
+    EXPECT_EQ(followed.error().code, Code::kUnavailable);
     co_await expect_discarded(cluster, before);  // and so is what node 8 has fetched
 }
-TEST(Settle, BelowTheFloorABodyThatNobodyTakesIsGivenUp) {
+TEST(FollowLayout, BelowTheFloorABodyThatNobodyTakesIsGivenUp) {
     run_scene({.nodes = 9, .seed = 8}, too_few_can_and_nobody_takes_it);
 }
 
@@ -173,11 +177,11 @@ Task<void> too_narrow(SimCluster* cluster) {
     co_await cluster->lay(1, 1, {2, 3});
     const auto refused = co_await propose(cluster, "key", before);
     EXPECT_EQ(refused, proto::Answer::LAYOUT_CHANGED);
-    auto settled = co_await settle_on(cluster->node(1), before);
-    EXPECT_TRUE(settled.has_value());
-    EXPECT_NE(settled->blob->blob_id(), before.blob->blob_id());
-    EXPECT_EQ(settled->blob->geometry().k(), 1U);
-    const auto accepted = co_await propose(cluster, "key", *settled);
+    auto followed = co_await follow_layout_on(cluster->node(1), before);
+    EXPECT_TRUE(followed.has_value());
+    EXPECT_NE(followed->blob->blob_id(), before.blob->blob_id());
+    EXPECT_EQ(followed->blob->geometry().k(), 1U);
+    const auto accepted = co_await propose(cluster, "key", *followed);
     EXPECT_EQ(accepted, proto::Answer::OK);
     for (std::uint64_t reader = 1; reader <= 3; ++reader) {
         auto text = co_await get_on(cluster->node(reader), "key");
@@ -186,8 +190,10 @@ Task<void> too_narrow(SimCluster* cluster) {
     co_await cluster->sleep_ms(5000);
     EXPECT_EQ(cluster->shards(), 2U) << "the wide one is gone";
 }
-TEST(Settle, ABodyThatIsTooWideIsStoredAnew) { run_scene({.nodes = 3, .seed = 6}, too_narrow); }
-TEST(Settle, AnEncryptedOneStaysSo) {
+TEST(FollowLayout, ABodyThatIsTooWideIsStoredAnew) {
+    run_scene({.nodes = 3, .seed = 6}, too_narrow);
+}
+TEST(FollowLayout, AnEncryptedOneStaysSo) {
     run_scene({.nodes = 3, .seed = 7, .level = meta::kEncryptsFrom, .encrypts = true}, too_narrow);
 }
 
@@ -201,11 +207,11 @@ Task<void> nobody_takes_it_anew(SimCluster* cluster) {
         if (traffic.what != RemoteMethod::kPutSlice) return std::nullopt;
         return Error{Code::kUnavailable, "not now"};
     };
-    auto settled = co_await settle_on(cluster->node(1), before);
-    EXPECT_EQ(settled.error().code, Code::kUnavailable);
+    auto followed = co_await follow_layout_on(cluster->node(1), before);
+    EXPECT_EQ(followed.error().code, Code::kUnavailable);
     co_await expect_discarded(cluster, before);
 }
-TEST(Settle, ATooWideBodyThatNobodyTakesIsGivenUp) {
+TEST(FollowLayout, ATooWideBodyThatNobodyTakesIsGivenUp) {
     run_scene({.nodes = 3, .seed = 7}, nobody_takes_it_anew);
 }
 
@@ -220,7 +226,7 @@ Task<void> committed_after_all(SimCluster* cluster) {
     co_await cluster->sleep_ms(5000);
     EXPECT_EQ(cluster->shards(), 3U);
 }
-TEST(Settle, WhatWasCommittedIsNotDiscarded) {
+TEST(FollowLayout, WhatWasCommittedIsNotDiscarded) {
     run_scene({.nodes = 3, .seed = 8}, committed_after_all);
 }
 
@@ -244,22 +250,22 @@ Task<void> elsewhere(SimCluster* cluster) {
     auto next = co_await store_on(cluster->node(1), 2, kSize);
     EXPECT_EQ(next->blob->layout_version(), 2U);
 }
-TEST(Settle, AChangeElsewhereDoesNotMatter) { run_scene({.nodes = 4, .seed = 4}, elsewhere); }
+TEST(FollowLayout, AChangeElsewhereDoesNotMatter) { run_scene({.nodes = 4, .seed = 4}, elsewhere); }
 
 // Bodies that are on their way while the layout changes every other moment.
 Task<void> races(SimCluster* cluster) {
     Pulls pulls;
     pulls.listen(cluster);
     co_await cluster->lay(2, 1, {1, 2, 3});
-    int settles = 0;
+    int follows = 0;
     for (std::uint64_t seed = 0; seed < 12; ++seed) {
         auto body = co_await store_on(cluster->node(1 + seed % 4), seed, 400'000);
         EXPECT_TRUE(body.has_value());
         if (seed % 3 == 1) co_await cluster->lay(2, 1, {1, 2, 3 + seed / 3 % 2});
         auto status = co_await propose(cluster, "key", *body);
         if (status == proto::Answer::LAYOUT_CHANGED) {
-            ++settles;
-            body = co_await settle_on(cluster->node(2), std::move(*body));
+            ++follows;
+            body = co_await follow_layout_on(cluster->node(2), std::move(*body));
             EXPECT_TRUE(body.has_value());
             status = co_await propose(cluster, "key", *body);
         }
@@ -267,9 +273,11 @@ Task<void> races(SimCluster* cluster) {
         auto text = co_await get_on(cluster->node(1 + (seed + 1) % 4), "key");
         EXPECT_TRUE(text == pattern_text(seed, {0, 400'000}));
     }
-    EXPECT_GT(settles, 1);
+    EXPECT_GT(follows, 1);
 }
-TEST(Settle, BodiesFollowALayoutThatKeepsChanging) { run_scene({.nodes = 4, .seed = 5}, races); }
+TEST(FollowLayout, BodiesFollowALayoutThatKeepsChanging) {
+    run_scene({.nodes = 4, .seed = 5}, races);
+}
 
 }  // namespace
 }  // namespace hamster::objects
