@@ -20,6 +20,7 @@
 #include "base/dates.h"
 #include "base/encoding.h"
 #include "base/node_names.h"
+#include "objects/reconciler.h"
 
 namespace hamster::admin {
 
@@ -238,7 +239,8 @@ Task<Result<std::string>> Control::perform(HttpRequest request) {
     }
     if (request.path == "/v1/objects/unsafe") {
         CO_TRY_ASSIGN(json::object body, object_in(request.body));
-        auto found = co_await unsafe_objects(&backend_->objects(), std::move(body));
+        auto found =
+            co_await unsafe_objects(&backend_->reconciler().risk_survey(), std::move(body));
         co_return found;
     }
     if (is_about_access(request.path)) {

@@ -9,6 +9,7 @@
 
 #include "base/encoding.h"
 #include "objects/losses.h"
+#include "objects/reconciler.h"
 
 namespace hamster::admin {
 
@@ -128,7 +129,7 @@ Task<Result<std::string>> perform_on_losses(Backend* backend, std::string path, 
     if (backend->state() == State::kStarting) {
         co_return fail(Code::kUnavailable, "the node is starting");
     }
-    objects::Losses* const losses = &backend->objects().losses();
+    objects::Losses* const losses = &backend->reconciler().losses();
     if (path == kPiecePath) {
         auto taken = co_await take_piece(losses, std::move(body));
         co_return taken;

@@ -67,11 +67,11 @@ Result<VersionPlace> version_place_in(const json::object& body) {
 
 }  // namespace
 
-Task<Result<std::string>> unsafe_objects(objects::Service* service, json::object body) {
+Task<Result<std::string>> unsafe_objects(objects::RiskSurvey* survey, json::object body) {
     CO_TRY_ASSIGN(VersionPlace after, version_place_in(body));
     const bool wants_risky = is_true(body, "at_risk");
     const bool wants_lost = is_true(body, "lost");
-    auto judged = co_await service->judge_versions(std::move(after));
+    auto judged = co_await survey->next_page(std::move(after));
     CO_TRY(judged);
     json::array found;
     for (const VersionRisk& version : judged->unsafe) {

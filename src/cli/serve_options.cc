@@ -153,7 +153,7 @@ Result<node::Options> serve_options(const Args& args, const Terminal& terminal) 
     TRY_ASSIGN(options.s3.proxies, trusted_proxies(args.value("trusted-proxy").value_or("")));
     if (const auto day = args.value("lifecycle-day")) {
         TRY_ASSIGN(options.s3.lifecycle_day_ms, lifecycle_day(*day));
-        options.objects.allows_short_days = true;
+        options.reconcile.allows_short_days = true;
     }
     options.shards.accept_lost_segments = args.is_on("accept-lost-segments");
     return options;

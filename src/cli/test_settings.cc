@@ -41,13 +41,13 @@ Result<void> apply_test_setting(std::string_view setting, node::Options* options
     const std::size_t sign = std::min(setting.find('='), setting.size());
     const std::string_view name = setting.substr(0, sign);
     const std::string_view value = setting.substr(std::min(sign + 1, setting.size()));
-    if (name == "round") return shorten_timer(value, &options->objects.reconcile_interval_ms);
+    if (name == "round") return shorten_timer(value, &options->reconcile.reconcile_interval_ms);
     if (name == "files") return shrink_files(value, &options->largest_zeroed_bytes);
     if (name != "garbage") {
         return fail(Code::kInvalid, "the settings are garbage, round and files");
     }
-    TRY(shorten_timer(value, &options->objects.gc_grace_ms));
-    options->objects.reader_lease_ms = options->objects.gc_grace_ms;
+    TRY(shorten_timer(value, &options->reconcile.gc_grace_ms));
+    options->objects.reader_lease_ms = options->reconcile.gc_grace_ms;
     return {};
 }
 

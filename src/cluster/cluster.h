@@ -24,12 +24,12 @@ class Cluster {
     Cluster(runtime::World* control, crypto::KeySource* keys, Secrets* secrets, NodeId self,
             Credentials credentials, proto::Acquaintances acquaintances, proto::Epoch epoch);
 
-    // For the group and the objects service, which must be attached before open().
+    // For the group and the shard server, which must be attached before open().
     [[nodiscard]] meta::Wire* wire() { return &links_; }
     [[nodiscard]] objects::Remote* remote() { return &links_; }
     // From here on the roster follows the metadata.
     void attach(meta::Replica* replica);
-    void attach(objects::Service* objects) { links_.attach(objects); }
+    void attach(objects::ShardServer* server) { links_.attach(server); }
     // Whether this node has the secret under which the metadata here is sealed.
     [[nodiscard]] bool has_secret() const { return has_secret_; }
 

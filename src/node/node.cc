@@ -22,6 +22,8 @@
 #include "node/reserve.h"
 #include "node/saved_flags.h"
 #include "node/self.h"
+#include "objects/data_path.h"
+#include "objects/reconciler.h"
 
 namespace hamster::node {
 
@@ -108,7 +110,7 @@ class NodeImpl final : public Node, public admin::Backend {
     Result<void> reload_tls() override;
     Result<void> set_root(admin::RootCredentials pairs) override;
     [[nodiscard]] const Identity& identity() const override { return identity_; }
-    objects::Service& objects() override { return *objects_; }
+    objects::Reconciler& reconciler() override { return *reconciler_; }
     keys::KeyRing& key_ring() override { return *ring_; }
     shards::Store& shards() override { return *shards_; }
     cluster::Cluster& cluster() override { return *cluster_; }
@@ -121,8 +123,8 @@ class NodeImpl final : public Node, public admin::Backend {
     [[nodiscard]] Result<void> check_health() override {
         return checks_ ? checks_->health() : Result<void>{};  // a start that failed is being undone
     }
-    [[nodiscard]] bool is_full() const override { return objects_->is_full(); }
-    std::uint64_t scrub_now() override { return objects_->scrub_now(); }
+    [[nodiscard]] bool is_full() const override { return shards_->is_full(); }
+    std::uint64_t scrub_now() override { return reconciler_->scrub_now(); }
     Result<void> begin_backup() override { return backup_->begin(); }
     Result<admin::BackupReport> look_at_backup() override { return backup_->look(); }
     admin::Identities& identities() override { return *identities_; }
@@ -176,7 +178,8 @@ class NodeImpl final : public Node, public admin::Backend {
     std::unique_ptr<keys::KeyRing> ring_;
     std::unique_ptr<KeyAlarms> key_alarms_;
     std::unique_ptr<KeyWatch> key_watch_;
-    std::unique_ptr<objects::Service> objects_;
+    std::unique_ptr<objects::DataPath> data_path_;
+    std::unique_ptr<objects::Reconciler> reconciler_;
     std::unique_ptr<runtime::TlsServer> tls_;
     std::unique_ptr<admin::Endpoints> endpoints_;
     std::unique_ptr<admin::Control> control_api_;
@@ -318,7 +321,7 @@ Task<Result<void>> NodeImpl::begin_epoch() {
 
 // As long as shards are kept because of it.
 std::optional<std::uint64_t> NodeImpl::recovered_to() const {
-    if (!options_.objects.keeps_unknown_shards) return std::nullopt;
+    if (!options_.reconcile.keeps_unknown_shards) return std::nullopt;
     const auto recoveries = group_->here().recoveries();
     if (recoveries && !recoveries->all().empty()) return recoveries->all().rbegin()->state_ms();
     if (rescued_to_ || group_->last_stamp() == 0) return rescued_to_;  // it may have no rows yet
@@ -341,14 +344,18 @@ Task<Result<void>> NodeImpl::open_stores() {
     group_->watch_identities([this] { identities_->note_change(); });
     auto rescued = co_await meta::rescued_to(&control_->disk, std::string(kMetaDir));
     CO_TRY_ASSIGN(rescued_to_, rescued);
-    options_.objects.keeps_unknown_shards =
+    options_.reconcile.keeps_unknown_shards =
         rescued_to_ || cluster_->homecoming().epoch().keeps_shards();
     options_.objects.self = identity_.node;
     options_.objects.founder = cluster_->founder();
     options_.objects.remote = cluster_->remote();
-    objects_ =
-        objects::make_service(control_, group_.get(), shards_.get(), options_.objects, &metrics_);
-    cluster_->attach(objects_.get());
+    data_path_ = std::make_unique<objects::DataPath>(control_, group_.get(), shards_.get(),
+                                                     options_.objects, &metrics_);
+    reconciler_ =
+        std::make_unique<objects::Reconciler>(data_path_.get(), options_.reconcile, &metrics_);
+    reconciler_->start();
+    data_path_->start(reconciler_.get());
+    cluster_->attach(&data_path_->server());
     co_return Result<void>{};
 }
 
@@ -458,8 +465,8 @@ proto::Health NodeImpl::health() {
     health.set_ready_for(cluster_->rotation().ready_for());
     health.set_version(options_.release);
     health.set_applied(group_->driver().applied().value);
-    health.set_full(objects_->is_full());
-    health.set_refusal(objects_->refusal());
+    health.set_full(shards_->is_full());
+    health.set_refusal(data_path_->health().refusal());
     if (group_->driver().waits_for_space()) health.set_trouble("no space for the metadata's log");
     if (group_->is_in_doubt()) {
         health.set_trouble(std::string(group_->reason_for_doubt()));
@@ -475,7 +482,7 @@ proto::Health NodeImpl::health() {
     const auto up = control_->clock.now() - started_;
     health.set_uptime_s(static_cast<std::uint64_t>(up.count()) / 1'000'000);
     health.set_corrupt_slices(shards_->stats().corrupt_slices);
-    fill_in(objects_->reconcile_report(), health.mutable_repair());
+    fill_in(reconciler_->report(), health.mutable_repair());
     return health;
 }
 
@@ -522,7 +529,7 @@ Task<Result<void>> NodeImpl::open_fronts() {
     s3::ServerOptions server;
     server.max_connections = options_.max_connections;
     for (runtime::World* world : io_) {
-        auto front = std::make_unique<Front>(world, objects_.get(), &options_.s3, &metrics_,
+        auto front = std::make_unique<Front>(world, data_path_.get(), &options_.s3, &metrics_,
                                              ring_.get(), checks_.get(), &root_, group_.get(),
                                              identities_.get(), options_.fetch, server);
         auto opened = co_await front->open(options_.s3_address, tls_.get());
@@ -546,7 +553,7 @@ Task<void> NodeImpl::stop() {
     if (group_) group_->end_waiting();
     if (checks_) co_await checks_->stop();
     if (cluster_) co_await cluster_->stop();
-    if (objects_) co_await objects_->stop();
+    if (data_path_) co_await data_path_->stop();  // and the reconciler
     if (key_watch_) co_await key_watch_->stop();
     if (shards_) co_await shards_->stop();
     if (group_) co_await group_->stop();
@@ -589,7 +596,7 @@ Task<Result<admin::Report>> NodeImpl::report() {
     report.stored_bytes = stats.live_bytes;
     report.disk_bytes = stats.disk_bytes;
     report.corrupt_slices = stats.corrupt_slices;
-    const objects::ReconcileReport reconciled = objects_->reconcile_report();
+    const objects::ReconcileReport reconciled = reconciler_->report();
     report.scrub_passes = reconciled.scrub_passes;
     report.scrub_percent = reconciled.scrub_percent;
     report.scrub_damaged = reconciled.scrub_damaged;
@@ -598,7 +605,7 @@ Task<Result<admin::Report>> NodeImpl::report() {
     CO_TRY_ASSIGN(const runtime::DiskSpace space, control_->disk.space());
     report.disk_free_bytes = space.free_bytes;
     report.disk_total_bytes = space.total_bytes;
-    report.full = objects_->is_full();
+    report.full = shards_->is_full();
     report.garbage_blobs =
         static_cast<std::uint64_t>(metrics_.gauge("hamster_garbage_blobs", "").value());
     report.garbage_bytes =

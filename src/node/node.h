@@ -19,10 +19,15 @@
 #include "iam/provider_keys.h"
 #include "meta/replica/replica.h"
 #include "node/data_dir.h"
-#include "objects/service.h"
+#include "objects/local_node.h"
+#include "objects/reconcile_options.h"
 #include "runtime/world.h"
 #include "s3/front/context.h"
 #include "shards/store.h"
+
+namespace hamster::objects {
+class Reconciler;
+}  // namespace hamster::objects
 
 namespace hamster::node {
 
@@ -49,6 +54,7 @@ struct Options {
     iam::Fetch fetch;                                      // asks OpenID providers for their keys
     s3::Settings s3;
     objects::Options objects;
+    objects::ReconcileOptions reconcile;
     shards::Options shards;
     meta::GroupOptions meta;
     bool fit_to_disk = true;  // derive segment, log and reserve sizes from the size of the disk
@@ -105,7 +111,7 @@ class Node {
     virtual Result<void> set_root(admin::RootCredentials pairs) = 0;
     [[nodiscard]] virtual const Identity& identity() const = 0;
     virtual admin::Identities& identities() = 0;
-    virtual objects::Service& objects() = 0;
+    virtual objects::Reconciler& reconciler() = 0;
     virtual keys::KeyRing& key_ring() = 0;
     virtual shards::Store& shards() = 0;
     virtual cluster::Cluster& cluster() = 0;

@@ -6,8 +6,8 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "base/planted.h"
-#include "objects/data_path.h"
 #include "objects/peers/exchange.h"
+#include "objects/shape.h"
 
 namespace hamster::objects {
 
@@ -23,9 +23,9 @@ std::uint64_t expected_shard_bytes(const Target& target, std::uint64_t body_byte
 
 }  // namespace
 
-BodyWrite::BodyWrite(ServiceImpl* service, LoopState* loop, Target target,
+BodyWrite::BodyWrite(const Context* context, LoopState* loop, Target target,
                      std::uint64_t expected_bytes, Lease lease)
-    : service_(service),
+    : context_(context),
       loop_(loop),
       target_(std::move(target)),
       shard_bytes_(expected_shard_bytes(target_, expected_bytes)),
@@ -35,11 +35,11 @@ BodyWrite::BodyWrite(ServiceImpl* service, LoopState* loop, Target target,
     for (std::size_t slot = 0; slot < lanes_.size(); ++slot) {
         Lane& lane = lanes_[slot];
         if (!target_.has(slot)) {
-            lane.failed = service_->why_left_out(target_.nodes[slot]);
-        } else if (service_->is_self(target_.nodes[slot])) {
+            lane.failed = context_->health->why_left_out(target_.nodes[slot]);
+        } else if (context_->node->is_self(target_.nodes[slot])) {
             const base::Slot number{static_cast<std::uint8_t>(slot)};
             lane.shard = std::make_unique<ShardWrite>(
-                service_->shards(), shards::ShardId{target_.blob, number}, shard_bytes_);
+                context_->node->shards, shards::ShardId{target_.blob, number}, shard_bytes_);
         } else {
             lane.is_dropped = std::make_shared<std::atomic<bool>>(false);
         }
@@ -50,7 +50,7 @@ BodyWrite::BodyWrite(ServiceImpl* service, LoopState* loop, Target target,
 // Nobody looks after a single lane that is here: there is no choice but to wait for it.
 void BodyWrite::start() {
     const bool is_here = lanes_.size() == 1 && lanes_[0].shard != nullptr;
-    if (!is_here) watch_ = service_->watch(loop_, this);
+    if (!is_here) watch_ = loop_->watch(this);
 }
 
 std::uint32_t BodyWrite::live_lanes() const {
@@ -110,7 +110,7 @@ void BodyWrite::add_end() {
 
 void BodyWrite::push(std::size_t slot, Item item) {
     Lane& lane = lanes_[slot];
-    if (lane.is_idle()) lane.moved_at = service_->now();
+    if (lane.is_idle()) lane.moved_at = context_->node->now();
     lane.queue.push_back(std::move(item));
     lane.is_begun = true;
     ++held_;
@@ -143,7 +143,7 @@ Task<void> BodyWrite::work(std::shared_ptr<BodyWrite> self, std::size_t slot) {
         auto sent = co_await self->send(slot, std::move(item));
         --lane.in_flight;
         --self->held_;
-        lane.moved_at = self->service_->now();
+        lane.moved_at = self->context_->node->now();
         if (!sent) {
             self->drop(slot, std::move(sent).error());
         } else if (is_last && lane.is_live()) {
@@ -163,8 +163,8 @@ Task<Result<void>> BodyWrite::send(std::size_t slot, Item item) {
         co_return added;
     }
     const std::size_t weight = item.payload.size();
-    auto answer = co_await service_->ask(target_.nodes[slot], RemoteMethod::kPutSlice,
-                                         std::move(item.payload), weight, lane.is_dropped);
+    auto answer = co_await context_->client->ask(target_.nodes[slot], RemoteMethod::kPutSlice,
+                                                 std::move(item.payload), weight, lane.is_dropped);
     CO_TRY(answer);
     co_return Result<void>{};
 }
@@ -172,10 +172,10 @@ Task<Result<void>> BodyWrite::send(std::size_t slot, Item item) {
 void BodyWrite::drop(std::size_t slot, Error error) {
     Lane& lane = lanes_[slot];
     if (!lane.is_live()) return;
-    service_->counters().dropped_holders.add();
+    context_->dropped_holders->add();
     LOG_WARN("objects", "blob {} goes on without slot {} on node {}: {}", target_.blob.hex(), slot,
              target_.nodes[slot].hex(), error.context);
-    service_->note_failure(target_.nodes[slot], error.code);
+    context_->health->note_failure(target_.nodes[slot], error.code);
     lane.failed = std::move(error);
     if (lane.is_dropped) *lane.is_dropped = true;
     held_ -= lane.queue.size();
@@ -243,8 +243,8 @@ void BodyWrite::on_tick(runtime::Time now) {
 
 // To find that there is no other place takes a look at all partitions: once a second at most.
 bool BodyWrite::leaves_hanging_disk(std::size_t slot, runtime::Time now) {
-    if (now < look_again_at_ || !service_->hangs(target_.nodes[slot])) return false;
-    if (service_->has_good_place()) return true;
+    if (now < look_again_at_ || !context_->health->hangs(target_.nodes[slot])) return false;
+    if (context_->health->has_good_place()) return true;
     look_again_at_ = now + std::chrono::seconds(1);
     return false;
 }
@@ -265,8 +265,8 @@ void BodyWrite::keep_writes(runtime::Time now) {
 
 Task<void> BodyWrite::keep_write(std::shared_ptr<BodyWrite> self, std::size_t slot) {
     const base::Slot number{static_cast<std::uint8_t>(slot)};
-    co_await self->service_->keep_writing_at(self->target_.nodes[slot],
-                                             {self->target_.blob, number});
+    co_await self->context_->client->keep_writing_at(self->target_.nodes[slot],
+                                                     {self->target_.blob, number});
 }
 
 void BodyWrite::give_up() {
@@ -297,9 +297,9 @@ Task<void> BodyWrite::abandon(std::shared_ptr<BodyWrite> self, std::size_t slot)
     const base::Slot number{static_cast<std::uint8_t>(slot)};
     const shards::ShardId shard{self->target_.blob, number};
     if (!lane.shard) {
-        co_await self->service_->abandon_at(self->target_.nodes[slot], shard);
+        co_await self->context_->client->abandon_at(self->target_.nodes[slot], shard);
     } else if (lane.shard->is_finished()) {
-        co_await self->service_->remove_here(shard);
+        co_await self->context_->local->discard(shard);
     } else {
         lane.shard->abandon();
     }

@@ -16,17 +16,19 @@
 #include <vector>
 
 #include "base/bytes.h"
+#include "base/metrics.h"
 #include "erasure/codec.h"
 #include "objects/budget.h"
+#include "objects/local_node.h"
+#include "objects/local_shards.h"
+#include "objects/loop_state.h"
+#include "objects/peers/peer_health.h"
+#include "objects/peers/shard_client.h"
 #include "objects/placing.h"
 #include "objects/shard_write.h"
-#include "objects/watch.h"
 #include "runtime/sync.h"
 
 namespace hamster::objects {
-
-class ServiceImpl;
-struct LoopState;
 
 // Stripes of one body in memory while it streams in: one that is being read, two on their way.
 // More than one only while the node has room for them.
@@ -46,8 +48,17 @@ inline constexpr runtime::Micros kKeepWriteInterval = std::chrono::seconds(15);
 
 class BodyWrite final : public Watched, public std::enable_shared_from_this<BodyWrite> {
   public:
+    // What all writes of a node work with.
+    struct Context {
+        const LocalNode* node;
+        LocalShards* local;
+        ShardClient* client;
+        PeerHealth* health;
+        base::Counter* dropped_holders;
+    };
+
     // `expected_bytes` of the body, 0: unknown. `lease` holds one stripe with its parity at least.
-    BodyWrite(ServiceImpl* service, LoopState* loop, Target target, std::uint64_t expected_bytes,
+    BodyWrite(const Context* context, LoopState* loop, Target target, std::uint64_t expected_bytes,
               Lease lease);
     // Before the first add(): starts to look after stuck lanes.
     void start();
@@ -106,7 +117,7 @@ class BodyWrite final : public Watched, public std::enable_shared_from_this<Body
     [[nodiscard]] bool has_room();
     [[nodiscard]] Error too_few() const;
 
-    ServiceImpl* service_;
+    const Context* context_;
     LoopState* loop_;
     const Target target_;
     const std::uint64_t shard_bytes_;  // expected, 0: unknown

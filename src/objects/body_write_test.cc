@@ -14,12 +14,12 @@ namespace {
 
 using runtime::Micros;
 using runtime::Task;
+using testing::fill_disk;
 using testing::get_on;
 using testing::node_id;
 using testing::pattern_text;
 using testing::PatternSource;
 using testing::put_on;
-using testing::reconcile_on;
 using testing::run_scene;
 using testing::SimCluster;
 using testing::SimNode;
@@ -319,10 +319,10 @@ Task<void> one_of_three_hangs(SimCluster* cluster) {
     }
     EXPECT_EQ(waits.size(), 1U) << "one body finds out, and no later one";
     for (const Micros took : waits) EXPECT_LT(took, std::chrono::milliseconds(2400));
-    EXPECT_EQ(cluster->node(3)->objects->refusal(), "its disk hangs");
+    EXPECT_EQ(cluster->node(3)->objects->health().refusal(), "its disk hangs");
     cluster->machine(3)->set_faults({});
     co_await cluster->sleep_ms(120'000);
-    EXPECT_EQ(cluster->node(3)->objects->refusal(), "");
+    EXPECT_EQ(cluster->node(3)->objects->health().refusal(), "");
     EXPECT_EQ(cluster->metric("hamster_body_memory_bytes"), 0U);
     auto wide = co_await store_on(cluster->node(Through), 1, 1'000'000);
     EXPECT_EQ(wide->blob->geometry().k(), 2U) << "it takes part again";
@@ -439,12 +439,6 @@ TEST(BodyWrite, ANodeWhoseDiskIsFullIsAvoidedForAWhile) {
     run_scene({.nodes = 4, .seed = 14}, full_holder);
 }
 
-// Nothing more fits on its disk.
-void fill_disk(SimCluster* cluster, std::uint64_t number) {
-    runtime::sim::Machine& machine = *cluster->machine(number);
-    machine.set_faults({.capacity_bytes = machine.allocated_bytes()});
-}
-
 // As with one that is down: the others take what it does not, and nobody is told that the cluster
 // is full.
 Task<void> one_of_three_is_full(SimCluster* cluster) {
@@ -466,7 +460,7 @@ Task<void> one_of_three_is_full(SimCluster* cluster) {
     }
     EXPECT_EQ(refused[Code::kNoSpace], 0) << "others have space";
     EXPECT_LE(refused[Code::kUnavailable], 3) << "each node finds out once at most";
-    EXPECT_EQ(cluster->node(3)->objects->refusal(), "its disk is full");
+    EXPECT_EQ(cluster->node(3)->objects->health().refusal(), "its disk is full");
     EXPECT_FALSE(cluster->node(3)->objects->refuses_bodies());
     cluster->network.take_down(3);
     for (std::uint64_t i = 7; i <= stored; ++i) {
@@ -476,36 +470,12 @@ Task<void> one_of_three_is_full(SimCluster* cluster) {
     cluster->network.forget();
     cluster->machine(3)->set_faults({});
     co_await cluster->sleep_ms(20'000);
-    EXPECT_EQ(cluster->node(3)->objects->refusal(), "");
+    EXPECT_EQ(cluster->node(3)->objects->health().refusal(), "");
     auto wide = co_await store_on(cluster->node(1), 1, 1'000'000);
     EXPECT_EQ(wide->blob->geometry().k(), 2U) << "it takes part again";
 }
 TEST(BodyWrite, AFullNodeCountsLikeOneThatIsDown) {
     run_scene({.nodes = 3, .seed = 16}, one_of_three_is_full);
-}
-
-// What it has missed is made by the ordinary repair once there is space.
-Task<void> one_of_six_is_full(SimCluster* cluster) {
-    co_await cluster->lay(4, 2, {1, 2, 3, 4, 5, 6});
-    fill_disk(cluster, 4);
-    for (std::uint64_t i = 1; i <= 10; ++i) {
-        auto put =
-            co_await put_on(cluster->node(1 + i % 6), "key" + std::to_string(i), i, 2'000'000);
-        EXPECT_TRUE(put.has_value()) << put.error().context;
-        co_await cluster->sleep_ms(1500);
-    }
-    auto before = co_await cluster->node(1)->group->view();
-    EXPECT_EQ(before->degraded(std::nullopt, 100)->size(), 10U);
-    co_await reconcile_on(cluster->node(4));
-    EXPECT_EQ(cluster->node(4)->objects->reconcile_report().beyond_repair, 0U);
-    cluster->machine(4)->set_faults({});
-    co_await cluster->sleep_ms(1000);
-    co_await reconcile_on(cluster->node(4));
-    auto after = co_await cluster->node(1)->group->view();
-    EXPECT_EQ(after->degraded(std::nullopt, 100)->size(), 0U);
-}
-TEST(BodyWrite, WhatAFullNodeHasMissedIsRestored) {
-    run_scene({.nodes = 6, .seed = 17}, one_of_six_is_full);
 }
 
 // Only when no other node could take the body either is it refused for lack of space; if possible
@@ -630,8 +600,8 @@ Task<void> stray_abandon(SimCluster* cluster) {
         const shards::ShardId shard{*base::BlobId::from_bytes(copy.blob->blob_id()),
                                     base::Slot{slot}};
         auto answer = co_await runtime::run_on(
-            node->world->executor,
-            node->objects->serve(node_id(1), RemoteMethod::kAbandon, encode_abandon(shard)));
+            node->world->executor, node->objects->server().serve(node_id(1), RemoteMethod::kAbandon,
+                                                                 encode_abandon(shard)));
         EXPECT_EQ(answer.error().code, Code::kConflict);
     }
     co_await expect_shards(cluster, 3);

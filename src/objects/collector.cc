@@ -69,7 +69,7 @@ class Homes {
     // Those that are leaving come last. One may be gone for good, and whoever has not noticed that
     // would leave the garbage to it.
     Result<std::vector<NodeId>> of(const BlobId& id, const proto::Blob& blob) {
-        const Options& options = *context_->options;
+        const Options& options = context_->node->options;
         TRY(look_up(base::partition_of(id)));
         const bool is_at_holder = !is_laid_out_ && !blob.placed();
         const std::vector<NodeId> all = is_at_holder ? std::vector{holder_of(blob, options.founder)}
@@ -363,8 +363,8 @@ Task<Result<void>> Collector::drop(std::vector<Due> due) {
 Task<Result<std::vector<BlobId>>> Collector::remove_at(NodeId node,
                                                        const std::vector<BlobId>* blobs) {
     if (!context_->is_up(node)) co_return fail(Code::kUnavailable, "it is down");
-    auto answer = co_await context_->options->remote->call(node, RemoteMethod::kRemove,
-                                                           encode_remove(*blobs));
+    auto answer = co_await context_->node->options.remote->call(node, RemoteMethod::kRemove,
+                                                                encode_remove(*blobs));
     auto in_use = answer ? decode_in_use(*answer) : std::unexpected(answer.error());
     if (!in_use) {
         LOG_DEBUG("objects", "garbage on node {}: {}", node.hex(), in_use.error().context);

@@ -31,7 +31,7 @@ Task<void> garbage_goes(SimCluster* cluster) {
     EXPECT_EQ(cluster->metric("hamster_garbage_collected_blobs_total"), std::size(kSizes));
 }
 TEST(Collect, GarbageGoesFromAllNodes) {
-    run_scene({.nodes = 4, .seed = 1, .grace_ms = kGraceMs}, garbage_goes);
+    run_reconciling({.nodes = 4, .seed = 1, .grace_ms = kGraceMs}, garbage_goes);
 }
 
 // Walks over all garbage are seldom when there is much; what is old enough goes in between.
@@ -54,7 +54,8 @@ Task<void> between_two_walks(SimCluster* cluster) {
     EXPECT_EQ(cluster->shards(), 1U);
 }
 TEST(Collect, OldGarbageGoesBetweenTwoWalks) {
-    run_scene({.nodes = 1, .seed = 9, .grace_ms = 150, .level = meta::kLevel}, between_two_walks);
+    run_reconciling({.nodes = 1, .seed = 9, .grace_ms = 150, .level = meta::kLevel},
+                    between_two_walks);
 }
 
 // Rows without shards: an object of many parts is put and deleted.
@@ -93,12 +94,12 @@ Task<void> as_fast_as_it_comes(SimCluster* cluster) {
     EXPECT_EQ(garbage(cluster), 0U);
 }
 TEST(Collect, TakesTenThousandBlobsASecond) {
-    run_scene({.nodes = 1,
-               .seed = 14,
-               .grace_ms = 10'000,
-               .reconcile_interval_ms = Options().reconcile_interval_ms,
-               .level = meta::kLevel},
-              as_fast_as_it_comes);
+    run_reconciling({.nodes = 1,
+                     .seed = 14,
+                     .grace_ms = 10'000,
+                     .reconcile_interval_ms = ReconcileOptions().reconcile_interval_ms,
+                     .level = meta::kLevel},
+                    as_fast_as_it_comes);
 }
 
 // How many requests the nodes send each other for 500 blobs that have been due for so long.
@@ -123,7 +124,7 @@ Task<void> small_and_large_steps(SimCluster* cluster) {
     EXPECT_LE(behind, 3);
 }
 TEST(Collect, TakesSmallStepsUnlessItIsBehind) {
-    run_scene({.nodes = 2, .seed = 10, .grace_ms = kGraceMs}, small_and_large_steps);
+    run_reconciling({.nodes = 2, .seed = 10, .grace_ms = kGraceMs}, small_and_large_steps);
 }
 
 Task<void> steps_and_rests(SimCluster* cluster) {
@@ -142,7 +143,7 @@ Task<void> steps_and_rests(SimCluster* cluster) {
     for (std::size_t i = 1; i < asked.size(); ++i) EXPECT_GE(asked[i] - asked[i - 1], 2 * kStep);
 }
 TEST(Collect, RestsAfterEachStep) {
-    run_scene({.nodes = 2, .seed = 13, .grace_ms = kGraceMs}, steps_and_rests);
+    run_reconciling({.nodes = 2, .seed = 13, .grace_ms = kGraceMs}, steps_and_rests);
 }
 
 Task<std::vector<base::BlobId>> garbage_on_two_nodes(SimCluster* cluster, std::uint64_t writes) {
@@ -164,8 +165,8 @@ Task<void> kept_and_let_go(SimCluster* cluster, std::uint64_t keeper) {
     co_await cluster->sleep_ms(5'000);  // the first round takes seconds, and must end in the keep
     SimNode* const node = cluster->node(keeper);
     auto kept = co_await runtime::run_on(
-        node->world->executor,
-        node->objects->serve(node_id(3 - keeper), RemoteMethod::kKeep, encode_keep(blobs)));
+        node->world->executor, node->objects->server().serve(
+                                   node_id(3 - keeper), RemoteMethod::kKeep, encode_keep(blobs)));
     EXPECT_TRUE(kept.has_value());
 
     co_await cluster->sleep_ms(kGraceMs - 5'000);
@@ -178,10 +179,10 @@ Task<void> kept_and_let_go(SimCluster* cluster, std::uint64_t keeper) {
     EXPECT_GE(cluster->network.calls[RemoteMethod::kRemove] - before, 8) << "in small steps";
 }
 TEST(Collect, IsNotBehindWithWhatWasKeptForReaders) {
-    run_scene({.nodes = 2, .seed = 11, .grace_ms = kGraceMs, .time_slice = {}},
-              [](SimCluster* cluster) { return kept_and_let_go(cluster, 1); });
-    run_scene({.nodes = 2, .seed = 12, .grace_ms = kGraceMs, .level = meta::kLevel},
-              [](SimCluster* cluster) { return kept_and_let_go(cluster, 2); });
+    run_reconciling({.nodes = 2, .seed = 11, .grace_ms = kGraceMs, .time_slice = {}},
+                    [](SimCluster* cluster) { return kept_and_let_go(cluster, 1); });
+    run_reconciling({.nodes = 2, .seed = 12, .grace_ms = kGraceMs, .level = meta::kLevel},
+                    [](SimCluster* cluster) { return kept_and_let_go(cluster, 2); });
 }
 
 Task<bool> keep_soon(SimCluster* cluster, std::uint64_t keeper,
@@ -194,8 +195,8 @@ Task<bool> keep_soon(SimCluster* cluster, std::uint64_t keeper,
     co_await cluster->sleep_ms(15);
     SimNode* const node = cluster->node(keeper);
     auto kept = co_await runtime::run_on(
-        node->world->executor,
-        node->objects->serve(node_id(3 - keeper), RemoteMethod::kKeep, encode_keep(*blobs)));
+        node->world->executor, node->objects->server().serve(
+                                   node_id(3 - keeper), RemoteMethod::kKeep, encode_keep(*blobs)));
     co_return kept.has_value();
 }
 
@@ -217,10 +218,10 @@ Task<void> kept_in_a_pause(SimCluster* cluster, std::uint64_t keeper) {
     EXPECT_EQ(garbage(cluster), blobs.size());
 }
 TEST(Collect, SparesWhatGetsAReaderWhileItLooksForShards) {
-    run_scene({.nodes = 2, .seed = 14, .grace_ms = kGraceMs, .time_slice = {}},
-              [](SimCluster* cluster) { return kept_in_a_pause(cluster, 1); });
-    run_scene({.nodes = 2, .seed = 15, .grace_ms = kGraceMs, .time_slice = {}},
-              [](SimCluster* cluster) { return kept_in_a_pause(cluster, 2); });
+    run_reconciling({.nodes = 2, .seed = 14, .grace_ms = kGraceMs, .time_slice = {}},
+                    [](SimCluster* cluster) { return kept_in_a_pause(cluster, 1); });
+    run_reconciling({.nodes = 2, .seed = 15, .grace_ms = kGraceMs, .time_slice = {}},
+                    [](SimCluster* cluster) { return kept_in_a_pause(cluster, 2); });
 }
 
 Task<void> with_a_node_down(SimCluster* cluster) {
@@ -245,7 +246,7 @@ Task<void> with_a_node_down(SimCluster* cluster) {
     EXPECT_GT(cluster->network.calls[RemoteMethod::kRemove], removals);
 }
 TEST(Collect, ANodeThatIsDownKeepsTheRow) {
-    run_scene({.nodes = 3, .seed = 2, .grace_ms = kGraceMs}, with_a_node_down);
+    run_reconciling({.nodes = 3, .seed = 2, .grace_ms = kGraceMs}, with_a_node_down);
 }
 
 // What the layout waits for must not wait for the node that it is to let go.
@@ -268,7 +269,7 @@ Task<void> with_a_leaving_node_down(SimCluster* cluster) {
     EXPECT_EQ(cluster->shards(), 0U);
 }
 TEST(Collect, ALeavingNodeThatIsDownKeepsNoRow) {
-    run_scene({.nodes = 3, .seed = 8, .grace_ms = kGraceMs}, with_a_leaving_node_down);
+    run_reconciling({.nodes = 3, .seed = 8, .grace_ms = kGraceMs}, with_a_leaving_node_down);
 }
 
 // Those that have never called the node believe that it is up, and the others believe that these
@@ -292,7 +293,8 @@ Task<void> with_a_leaving_node_down_unnoticed(SimCluster* cluster) {
     EXPECT_EQ(view_of(cluster).blobs_held(node_id(3)).value_or(1), 0U);  // may be dismissed
 }
 TEST(Collect, ALeavingNodeThatOnlySomeKnowToBeDownKeepsNoRow) {
-    run_scene({.nodes = 3, .seed = 9, .grace_ms = kGraceMs}, with_a_leaving_node_down_unnoticed);
+    run_reconciling({.nodes = 3, .seed = 9, .grace_ms = kGraceMs},
+                    with_a_leaving_node_down_unnoticed);
 }
 
 // While somebody reads, on whatever node, everything stays.
@@ -329,7 +331,7 @@ Task<void> while_it_is_read(SimCluster* cluster) {
     }
 }
 TEST(Collect, WhatIsReadAnywhereStays) {
-    run_scene({.nodes = 4, .seed = 3, .grace_ms = kGraceMs}, while_it_is_read);
+    run_reconciling({.nodes = 4, .seed = 3, .grace_ms = kGraceMs}, while_it_is_read);
 }
 
 Task<Result<std::string>> ask_removal(SimCluster* cluster, std::uint64_t number,
@@ -337,7 +339,7 @@ Task<Result<std::string>> ask_removal(SimCluster* cluster, std::uint64_t number,
     SimNode* const node = cluster->node(number);
     auto answer = co_await runtime::run_on(
         node->world->executor,
-        node->objects->serve(node_id(2), RemoteMethod::kRemove, encode_remove(blobs)));
+        node->objects->server().serve(node_id(2), RemoteMethod::kRemove, encode_remove(blobs)));
     co_return answer;
 }
 
@@ -372,11 +374,11 @@ Task<void> of_what_is_no_garbage(SimCluster* cluster) {
     EXPECT_EQ(cluster->shards(), shards - 1);
     auto garbled = co_await runtime::run_on(
         cluster->node(1)->world->executor,
-        cluster->node(1)->objects->serve(node_id(2), RemoteMethod::kRemove, "\x0a\x7f"));
+        cluster->node(1)->objects->server().serve(node_id(2), RemoteMethod::kRemove, "\x0a\x7f"));
     EXPECT_EQ(garbled.error().code, Code::kInvalid);
 }
 TEST(Collect, OnlyGarbageIsRemovedForOthers) {
-    run_scene({.nodes = 2, .seed = 4, .grace_ms = kGraceMs}, of_what_is_no_garbage);
+    run_reconciling({.nodes = 2, .seed = 4, .grace_ms = kGraceMs}, of_what_is_no_garbage);
 }
 
 // Shards where they do not belong, of blobs that are there.
@@ -404,7 +406,7 @@ Task<void> extra_shards(SimCluster* cluster) {
     EXPECT_EQ(cluster->metric("hamster_extra_shards_removed_total"), 13U);
 }
 TEST(Collect, ExtraShardsGoAndNeededOnesDoNot) {
-    run_scene({.nodes = 3, .seed = 5, .grace_ms = kGraceMs}, extra_shards);
+    run_reconciling({.nodes = 3, .seed = 5, .grace_ms = kGraceMs}, extra_shards);
 }
 
 // Sources keep what they have until the slot has settled, however long that takes.
@@ -425,7 +427,7 @@ Task<void> sources_keep(SimCluster* cluster) {
     EXPECT_EQ(cluster->node(1)->shards->stats().shards, 0U);
 }
 TEST(Collect, SourcesKeepWhatTheyHave) {
-    run_scene({.nodes = 4, .seed = 6, .grace_ms = kGraceMs}, sources_keep);
+    run_reconciling({.nodes = 4, .seed = 6, .grace_ms = kGraceMs}, sources_keep);
 }
 
 // Of writes that were never committed, on all nodes that took part.
@@ -443,8 +445,8 @@ Task<void> orphans(SimCluster* cluster) {
     EXPECT_EQ(cluster->metric("hamster_orphans_removed_total"), 5U);
 }
 TEST(Collect, OrphansGoFromAllNodes) {
-    run_scene({.nodes = 3, .seed = 7, .grace_ms = kGraceMs}, orphans);
-    run_scene({.nodes = 3, .seed = 7, .grace_ms = kGraceMs, .time_slice = {}}, orphans);
+    run_reconciling({.nodes = 3, .seed = 7, .grace_ms = kGraceMs}, orphans);
+    run_reconciling({.nodes = 3, .seed = 7, .grace_ms = kGraceMs, .time_slice = {}}, orphans);
 }
 
 // Metadata that takes seconds to confirm a read, as while nobody leads.
@@ -483,14 +485,14 @@ Task<void> walks_after_a_wait(SimNode* first, SimNode* node, SlowGroup* slow) {
     const bool opened_too = co_await node->open();
     EXPECT_TRUE(opened_too);
     slow->is_slow = true;
-    co_await node->objects->reconcile_once();
+    co_await reconciler_of(node).run_once();
     slow->is_slow = false;
     auto put = co_await node->put("key", 1, 500'000);
     EXPECT_TRUE(put.has_value());
     auto erased = co_await node->erase("key");
     EXPECT_TRUE(erased.has_value());
     co_await node->world->clock.sleep(std::chrono::seconds(10));
-    co_await node->objects->reconcile_once();
+    co_await reconciler_of(node).run_once();
     EXPECT_NE(node->metrics.render().find("\nhamster_garbage_blobs 1"), std::string::npos)
         << "only a walk counts them";
     co_await node->close();
@@ -500,10 +502,10 @@ TEST(Collect, AWaitForALeaderPutsOffNoWalk) {
     runtime::sim::Simulator sim(1);
     auto& machine = sim.machine("a");
     runtime::World* const world = &machine.boot();
-    Options options;
+    ReconcileOptions options;
     options.reconcile_interval_ms = 1'000'000'000;
-    SimNode first(world, options);
-    SimNode node(world, options);
+    SimNode first(world, {}, with_reconciler(options));
+    SimNode node(world, {}, with_reconciler(options));
     SlowGroup slow(world, nullptr);
     first.level = meta::kListsGarbageFrom;
     node.group = &slow;
@@ -539,13 +541,13 @@ TEST(Collect, WaitsForNoOrphanScan) {
     runtime::sim::Simulator sim(1);
     auto& machine = sim.machine("a");
     runtime::World* const world = &machine.boot();
-    Options options;
+    ReconcileOptions options;
     options.reconcile_interval_ms = 1'000'000'000;
-    SimNode first(world, options);
+    SimNode first(world, {}, with_reconciler(options));
     options.reconcile_interval_ms = 1000;
     options.orphan_scan_interval_ms = 1000;
     options.gc_grace_ms = 1000;
-    SimNode node(world, options);
+    SimNode node(world, {}, with_reconciler(options));
     SlowGroup slow(world, nullptr);
     first.level = meta::kListsGarbageFrom;
     node.group = &slow;

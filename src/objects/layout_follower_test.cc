@@ -11,6 +11,8 @@ namespace hamster::objects {
 namespace {
 
 using runtime::Task;
+using testing::expect_discarded;
+using testing::follow_layout_on;
 using testing::get_on;
 using testing::node_id;
 using testing::pattern_text;
@@ -21,12 +23,6 @@ using testing::store_on;
 using testing::Traffic;
 
 constexpr std::uint64_t kSize = 3'000'000;
-
-Task<Result<StoredBody>> follow_layout_on(SimNode* node, StoredBody body) {
-    auto followed = co_await runtime::run_on(node->world->executor,
-                                             node->objects->follow_layout(std::move(body)));
-    co_return followed;
-}
 
 Task<proto::Answer::Status> propose(SimCluster* cluster, std::string key, StoredBody body) {
     proto::Command command;
@@ -41,13 +37,6 @@ Task<proto::Answer::Status> propose(SimCluster* cluster, std::string key, Stored
     *put.add_new_blobs() = *body.blob;
     const auto status = co_await cluster->propose(std::move(command));
     co_return status;
-}
-
-Task<void> expect_discarded(SimCluster* cluster, StoredBody body) {
-    SimNode* const node = cluster->node(1);
-    co_await runtime::run_on(node->world->executor, node->objects->discard(std::move(body)));
-    co_await cluster->sleep_ms(5000);
-    EXPECT_EQ(cluster->shards(), 0U);
 }
 
 // Orders to pull that nodes got. They are answered as told; the shards stay where they are.
@@ -147,26 +136,6 @@ Task<void> too_few_can(SimCluster* cluster) {
 }
 TEST(FollowLayout, BelowTheFloorTheBodyIsStoredAnew) {
     run_scene({.nodes = 8, .seed = 3}, too_few_can);
-}
-
-Task<void> too_few_can_and_nobody_takes_it(SimCluster* cluster) {
-    co_await cluster->lay(4, 2, {1, 2, 3, 4, 5, 6});
-    auto body = co_await store_on(cluster->node(1), 1, kSize);
-    const StoredBody& before = *body;
-    co_await cluster->lay(4, 2, {1, 2, 3, 8, 7, 9});
-    cluster->network.instead = [](const Traffic& traffic,
-                                  const std::string&) -> std::optional<Error> {
-        const bool fails = traffic.what == RemoteMethod::kPutSlice ||
-                           (traffic.what == RemoteMethod::kPull && traffic.to != node_id(8));
-        if (!fails) return std::nullopt;
-        return Error{Code::kUnavailable, "not now"};
-    };
-    auto followed = co_await follow_layout_on(cluster->node(1), before);
-    EXPECT_EQ(followed.error().code, Code::kUnavailable);
-    co_await expect_discarded(cluster, before);  // and so is what node 8 has fetched
-}
-TEST(FollowLayout, BelowTheFloorABodyThatNobodyTakesIsGivenUp) {
-    run_scene({.nodes = 9, .seed = 8}, too_few_can_and_nobody_takes_it);
 }
 
 // Nothing that is wide is committed yet, so the layout may become narrow.

@@ -92,4 +92,27 @@ void LayoutCache::put(std::shared_ptr<const LayoutTable> table, runtime::Time no
     read_at_ = now;
 }
 
+// While one request looks whether the table is still the one, others use what there is.
+Task<Result<std::shared_ptr<const LayoutTable>>> LayoutSource::current() {
+    auto table = cache_.table();
+    if (!cache_.wants_refresh(node_->now())) co_return table;
+    auto fresh = co_await read();
+    cache_.put(fresh ? *fresh : nullptr, node_->now());
+    co_return fresh;
+}
+
+Task<Result<std::shared_ptr<const LayoutTable>>> LayoutSource::read() {
+    auto viewed = co_await node_->metadata->view();
+    CO_TRY_ASSIGN(meta::View view, viewed);
+    CO_TRY_ASSIGN(const proto::Layout layout, view.layout());
+    auto table = cache_.table();
+    CO_TRY_ASSIGN(const auto leaving, LayoutTable::leaving_of(view));
+    CO_TRY_ASSIGN(const proto::Level level, view.level());
+    const bool is_same = table && table->version() == layout.version() &&
+                         table->leaving() == leaving && table->level() == level.level();
+    if (is_same) co_return table;
+    auto read = co_await LayoutTable::read(node_->control, std::move(view));
+    co_return read;
+}
+
 }  // namespace hamster::objects

@@ -15,6 +15,7 @@
 #include "erasure/codec.h"
 #include "meta/schema/level.h"
 #include "meta/view/view.h"
+#include "objects/local_node.h"
 #include "runtime/world.h"
 
 namespace hamster::objects {
@@ -89,6 +90,25 @@ class LayoutCache {
     std::shared_ptr<const LayoutTable> table_;
     runtime::Time read_at_{};
     bool refreshing_ = false;
+};
+
+// Keeps a LayoutCache filled from the metadata. Any loop.
+class LayoutSource {
+  public:
+    explicit LayoutSource(const LocalNode* node) : node_(node) {}
+
+    // A table that is about LayoutCache::kFresh old at most.
+    runtime::Task<Result<std::shared_ptr<const LayoutTable>>> current();
+    // The table as the metadata has it now. It is not put into the cache.
+    runtime::Task<Result<std::shared_ptr<const LayoutTable>>> read();
+    // Without waiting; null before the first current().
+    [[nodiscard]] std::shared_ptr<const LayoutTable> cached() const { return cache_.table(); }
+    // The cached table is known to be old.
+    void age() { cache_.age(); }
+
+  private:
+    const LocalNode* node_;
+    LayoutCache cache_;
 };
 
 }  // namespace hamster::objects

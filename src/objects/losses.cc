@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "base/log.h"
-#include "objects/data_path.h"
 #include "objects/lost_version.h"
 #include "objects/put_back.h"
 
@@ -33,8 +32,8 @@ erasure::Slots slots_in_place(const Remains& remains) {
     return slots;
 }
 
-Task<Result<void>> read_to_end(Service* service, meta::View view, meta::BlobEntry blob) {
-    auto opened = co_await service->open_blob(std::move(view), std::move(blob));
+Task<Result<void>> read_to_end(ReadPath* reader, meta::View view, meta::BlobEntry blob) {
+    auto opened = co_await reader->open_blob(std::move(view), std::move(blob));
     CO_TRY(opened);
     while (true) {
         auto piece = co_await (*opened)->next();
@@ -46,16 +45,16 @@ Task<Result<void>> read_to_end(Service* service, meta::View view, meta::BlobEntr
 }  // namespace
 
 struct Losses::Session {
-    Session(const ReconcileContext* context, ServiceImpl* service, LostVersion lost,
+    Session(const ReconcileContext* context, LostVersion lost,
             std::optional<crypto::Key256> clients)
-        : job(context, service, std::move(lost), std::move(clients)) {}
+        : job(context, std::move(lost), std::move(clients)) {}
     PutBack job;
     std::optional<Result<void>> outcome;
     runtime::Time ended_at{};
 };
 
 Task<Result<std::uint64_t>> Losses::accept(VersionPlace place) {
-    auto found = co_await find_lost(context_, service_, std::move(place));
+    auto found = co_await find_lost(context_, std::move(place));
     CO_TRY_ASSIGN(const LostVersion lost, found);
     if (lost.accepted_ms != 0) co_return lost.accepted_ms;
     proto::Command command;
@@ -72,7 +71,7 @@ Task<Result<std::uint64_t>> Losses::accept(VersionPlace place) {
 
 Task<Result<PutBackStep>> Losses::begin_put_back(VersionPlace place, std::uint64_t file_bytes,
                                                  std::optional<crypto::Key256> clients) {
-    auto found = co_await find_lost(context_, service_, std::move(place));
+    auto found = co_await find_lost(context_, std::move(place));
     CO_TRY_ASSIGN(LostVersion lost, found);
     if (file_bytes != lost.version.size()) {
         co_return fail(Code::kPrecondition,
@@ -83,7 +82,8 @@ Task<Result<PutBackStep>> Losses::begin_put_back(VersionPlace place, std::uint64
         return entry.second->outcome &&
                context_->ms_since(entry.second->ended_at) > kAnswerWithinMs;
     });
-    if (!gate_->is_open()) co_return fail(Code::kUnavailable, "the node is stopping");
+    if (!context_->node->background().is_open())
+        co_return fail(Code::kUnavailable, "the node is stopping");
     if (sessions_.size() >= kMaxPutBacks) {
         co_return fail(Code::kUnavailable,
                        fmt::format("{} files are being put back through this node: try again when "
@@ -91,10 +91,10 @@ Task<Result<PutBackStep>> Losses::begin_put_back(VersionPlace place, std::uint64
                                    kMaxPutBacks));
     }
     const std::uint64_t number = ++begun_;
-    auto session =
-        std::make_shared<Session>(context_, service_, std::move(lost), std::move(clients));
+    auto session = std::make_shared<Session>(context_, std::move(lost), std::move(clients));
     sessions_.emplace(number, session);
-    runtime::spawn(context_->control->executor, *gate_, "put back", work(std::move(session)));
+    runtime::spawn(context_->control->executor, context_->node->background(), "put back",
+                   work(std::move(session)));
     auto step = co_await go_on(number, 0, std::string());
     co_return step;
 }
@@ -150,7 +150,7 @@ Task<Result<void>> Losses::look_at_next() {
         damaged_.clear();
         damaged_since_ = context_->now();
     }
-    auto asked = co_await remains_of(context_, service_, view, std::move(blobs));
+    auto asked = co_await remains_of(context_, view, std::move(blobs));
     CO_TRY(asked);
     std::vector<const Remains*> found;
     for (const Remains& remains : *asked) {
@@ -171,7 +171,7 @@ Task<Result<bool>> Losses::note_if_found(meta::View view, const Remains* remains
     if (there.count() < remains->shape.k() || damaged_.contains(id)) co_return false;
     CO_TRY_ASSIGN(const proto::Layout layout, view.layout());
     if (remains->shape.width() > layout.width()) co_return false;
-    auto read = co_await read_to_end(service_, view, remains->entry);
+    auto read = co_await read_to_end(&context_->data_path->reader(), view, remains->entry);
     if (!read) {
         const bool is_damaged = read.error().code != Code::kUnavailable;
         if (is_damaged && damaged_.size() < kMaxDamagedLost) damaged_.insert(id);
@@ -194,9 +194,10 @@ Task<void> Losses::hasten_repair(const Remains* remains) {
         if (there.has(place.slot.value)) continue;
         const SliceAddress first{{remains->entry.id, place.slot}, 0};
         if (context_->is_self(place.node)) {
-            service_->note_suspect(first.shard);
+            context_->data_path->local().repair().note_suspect(first.shard);
         } else if (context_->is_up(place.node)) {
-            (void)co_await service_->read_remote(place.node, first, remains->shape.slice_length(0));
+            (void)co_await context_->data_path->client().read_remote(
+                place.node, first, remains->shape.slice_length(0));
         }
     }
 }

@@ -12,14 +12,14 @@
 #include <string>
 
 #include "crypto/key.h"
-#include "objects/service.h"
+#include "objects/reconcile_context.h"
+#include "objects/report.h"
+#include "objects/risk.h"
 #include "runtime/sync.h"
 
 namespace hamster::objects {
 
-class ServiceImpl;
 struct Remains;
-struct ReconcileContext;
 
 // How far a file is that is being put back.
 struct PutBackStep {
@@ -32,9 +32,7 @@ struct PutBackStep {
 
 class Losses {
   public:
-    // All of them outlive it; `gate` is closed before it goes.
-    Losses(const ReconcileContext* context, ServiceImpl* service, runtime::Gate* gate)
-        : context_(context), service_(service), gate_(gate) {}
+    explicit Losses(const ReconcileContext* context) : context_(context) {}
 
     // When that was done; it may have been before. Errors as of find_lost().
     runtime::Task<Result<std::uint64_t>> accept(VersionPlace place);
@@ -57,8 +55,6 @@ class Losses {
     runtime::Task<void> hasten_repair(const Remains* remains);
 
     const ReconcileContext* context_;
-    ServiceImpl* service_;
-    runtime::Gate* gate_;
     std::map<std::uint64_t, std::shared_ptr<Session>> sessions_;
     std::uint64_t begun_ = 0;
     std::optional<base::BlobId> looked_at_;  // last

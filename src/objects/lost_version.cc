@@ -6,7 +6,6 @@
 
 #include "base/partitions.h"
 #include "meta/schema/level.h"
-#include "objects/data_path.h"
 #include "objects/expected_shards.h"
 
 namespace hamster::objects {
@@ -125,16 +124,18 @@ bool Remains::is_short() const {
     return slots.count() < shape.k() || is_beyond_repair || meta::is_accepted_as_lost(entry.blob);
 }
 
-Task<Result<std::vector<Remains>>> remains_of(const ReconcileContext* context, ServiceImpl* service,
-                                              meta::View view, std::vector<meta::BlobEntry> blobs) {
-    auto work = [&view, context, &blobs] { return survey_remains(view, *context->options, blobs); };
+Task<Result<std::vector<Remains>>> remains_of(const ReconcileContext* context, meta::View view,
+                                              std::vector<meta::BlobEntry> blobs) {
+    auto work = [&view, context, &blobs] {
+        return survey_remains(view, context->node->options, blobs);
+    };
     auto surveyed = co_await runtime::run_blocking(&context->control->pool, std::move(work),
                                                    runtime::WorkKind::kBackground);
     CO_TRY_ASSIGN(RemainsSurvey survey, surveyed);
     std::vector<Task<std::vector<Holding>>> asking;
     asking.reserve(survey.members.size());
     for (const base::NodeId& node : survey.members) {
-        asking.push_back(service->look_up_at(node, survey.shards));
+        asking.push_back(context->data_path->client().look_up_at(node, survey.shards));
     }
     const std::vector<std::vector<Holding>> answers = co_await runtime::when_all(std::move(asking));
     for (std::size_t i = 0; i < answers.size(); ++i) {
@@ -143,8 +144,7 @@ Task<Result<std::vector<Remains>>> remains_of(const ReconcileContext* context, S
     co_return std::move(survey.blobs);
 }
 
-Task<Result<LostVersion>> find_lost(const ReconcileContext* context, ServiceImpl* service,
-                                    VersionPlace place) {
+Task<Result<LostVersion>> find_lost(const ReconcileContext* context, VersionPlace place) {
     auto viewed = co_await context->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     std::vector<meta::BlobEntry> blobs;
@@ -152,7 +152,7 @@ Task<Result<LostVersion>> find_lost(const ReconcileContext* context, ServiceImpl
     auto read = co_await runtime::run_blocking(&context->control->pool, std::move(work),
                                                runtime::WorkKind::kBackground);
     CO_TRY_ASSIGN(LostVersion lost, read);
-    auto asked = co_await remains_of(context, service, view, std::move(blobs));
+    auto asked = co_await remains_of(context, view, std::move(blobs));
     CO_TRY(asked);
     for (std::size_t i = 0; i < lost.parts.size(); ++i) {
         lost.parts[i].remains = std::move((*asked)[i]);

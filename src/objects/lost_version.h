@@ -14,8 +14,6 @@
 
 namespace hamster::objects {
 
-class ServiceImpl;
-
 struct Remains {
     meta::BlobEntry entry;
     Shape shape;
@@ -30,7 +28,7 @@ struct Remains {
 
 // In the order of `blobs`. kCorrupt: a row cannot be right.
 runtime::Task<Result<std::vector<Remains>>> remains_of(const ReconcileContext* context,
-                                                       ServiceImpl* service, meta::View view,
+                                                       meta::View view,
                                                        std::vector<meta::BlobEntry> blobs);
 
 struct LostVersion {
@@ -57,8 +55,7 @@ struct LostVersion {
 
 // kNotFound. kPrecondition: it is not lost, or nobody can know that now, or the level of the
 // cluster is too low to do anything about it.
-runtime::Task<Result<LostVersion>> find_lost(const ReconcileContext* context, ServiceImpl* service,
-                                             VersionPlace place);
+runtime::Task<Result<LostVersion>> find_lost(const ReconcileContext* context, VersionPlace place);
 
 // Of a command that names such a version. Refusals are kConflict.
 Result<void> outcome_of(const proto::Answer& answer);

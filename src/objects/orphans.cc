@@ -103,7 +103,7 @@ Result<OrphanScan::Fate> OrphanScan::fate_of(const meta::View& view, const Shard
 
 // Notes a shard that is not needed; true when it has not been for the grace.
 bool OrphanScan::note_unneeded(const ShardId& shard, Fate fate, std::uint64_t now_ms) {
-    const Options& options = *context_->options;
+    const ReconcileOptions& options = *context_->options;
     const std::uint64_t orphan_grace_ms = base::planted(base::Bug::kOrphanInFlight) ? 0
                                           : options.orphan_grace_ms == 0 ? meta::kOrphanGraceMs
                                                                          : options.orphan_grace_ms;

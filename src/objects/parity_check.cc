@@ -82,7 +82,7 @@ std::optional<ParityCheck::Known> ParityCheck::look_up(const base::BlobId& blob)
     const auto places = view.places(base::partition_of(blob));
     if (!row || !*row || !places) return std::nullopt;
     const bool is_whole = (*row)->placed() && (*row)->missing() == 0;
-    auto place = place_of(blob, **row, *places, context_->options->founder);
+    auto place = place_of(blob, **row, *places, context_->node->options.founder);
     if (!is_whole || !place || place->shape.m() == 0) return std::nullopt;
     return Known{std::move(**row), std::move(*place)};
 }

@@ -11,11 +11,11 @@ namespace {
 
 using namespace testing;  // NOLINT(google-build-using-namespace): its own scene
 
-constexpr SceneOptions kParityScene{.nodes = 3,
-                                    .reconcile_interval_ms = 1000,
-                                    .scrub_period_ms = 60'000,
-                                    .parity_check_periods = 1,
-                                    .level = meta::kLevel};
+constexpr ReconcileScene kParityScene{.nodes = 3,
+                                      .reconcile_interval_ms = 1000,
+                                      .scrub_period_ms = 60'000,
+                                      .parity_check_periods = 1,
+                                      .level = meta::kLevel};
 
 // The shard again, one bit of this stripe changed, sealed like any other.
 Task<void> err(SimNode* node, ShardId shard, Shape shape, std::uint32_t wrong) {
@@ -60,7 +60,7 @@ Task<void> found_and_resolved(SimCluster* cluster) {
     co_await expect_sound(cluster);
 }
 TEST(ParityCheck, WrongBytesThatVerifyAreFoundAndReplaced) {
-    run_scene(kParityScene, found_and_resolved);
+    run_reconciling(kParityScene, found_and_resolved);
 }
 
 // A body is not stored anew as what it is not.
@@ -90,9 +90,9 @@ Task<void> reencoded(SimCluster* cluster) {
     }
 }
 TEST(ParityCheck, ReencodingKeepsTheRightBytes) {
-    SceneOptions scene = kParityScene;
+    ReconcileScene scene = kParityScene;
     scene.reconcile_interval_ms = 1'000'000'000;
-    run_scene(scene, reencoded);
+    run_reconciling(scene, reencoded);
 }
 
 }  // namespace

@@ -9,7 +9,6 @@
 #include "base/encoding.h"
 #include "erasure/stripe.h"
 #include "meta/schema/composite.h"
-#include "objects/data_path.h"
 #include "objects/hashed_source.h"
 #include "objects/sealed_body.h"
 
@@ -52,9 +51,9 @@ Task<Result<std::size_t>> PartSource::read(base::MutableBytes out) {
 }
 
 // The checksum of a multipart object is made from those of its parts, and so is its ETag.
-PartCheck::PartCheck(const ReconcileContext* context, ServiceImpl* service, const LostVersion* lost,
+PartCheck::PartCheck(const ReconcileContext* context, const LostVersion* lost,
                      const LostVersion::Part* part)
-    : context_(context), service_(service), lost_(lost), part_(part) {
+    : context_(context), lost_(lost), part_(part) {
     if (!part->row.md5().empty()) {
         known_.push_back({"MD5", part->row.md5()});
         digests_.emplace_back(crypto::DigestKind::kMd5);
@@ -81,7 +80,7 @@ Task<Result<PieceMarks>> PartCheck::run(FileFeed* feed, std::optional<crypto::Ke
     std::optional<SealingSource> sealed;
     if (key) {
         sealed.emplace(&plain, *key, size, &context_->control->pool,
-                       Lease(service_->body_budget()));
+                       Lease(context_->data_path->memory().bodies()));
     }
     HashedSource hashed(sealed ? static_cast<BodySource*>(&*sealed) : &plain);
     auto read = co_await read_through(&hashed);
@@ -110,7 +109,8 @@ Task<Result<base::Buffer>> PartCheck::read_slice(BlobPlace::Shard shard, std::ui
     const Remains& remains = part_->remains;
     const shards::ShardId id{remains.entry.id, shard.slot};
     if (context_->is_self(shard.node)) return context_->shards->read(id, stripe);
-    return service_->read_remote(shard.node, {id, stripe}, remains.shape.slice_length(stripe));
+    return context_->data_path->client().read_remote(shard.node, {id, stripe},
+                                                     remains.shape.slice_length(stripe));
 }
 
 // A slice that does not verify says nothing. One that cannot be had just now might.

@@ -44,7 +44,7 @@ class PartSource final : public BodySource {
 class PartCheck {
   public:
     // The pointers outlive it.
-    PartCheck(const ReconcileContext* context, ServiceImpl* service, const LostVersion* lost,
+    PartCheck(const ReconcileContext* context, const LostVersion* lost,
               const LostVersion::Part* part);
 
     // Once. `key`: of the body, if it is encrypted. kPrecondition: it differs, and the context says
@@ -64,7 +64,6 @@ class PartCheck {
     [[nodiscard]] Result<void> verdict(std::uint64_t hash);
 
     const ReconcileContext* context_;
-    ServiceImpl* service_;
     const LostVersion* lost_;
     const LostVersion::Part* part_;
     std::vector<Known> known_;  // one for each of digests_

@@ -5,7 +5,6 @@
 
 #include "base/log.h"
 #include "objects/body_hash.h"
-#include "objects/data_path.h"
 #include "objects/sealed_body.h"
 
 namespace hamster::objects {
@@ -17,7 +16,7 @@ Task<Result<void>> PutBack::run() {
     for (const Part& part : lost_.parts) {
         auto key = co_await key_of(&part);
         CO_TRY(key);
-        PartCheck check(context_, service_, &lost_, &part);
+        PartCheck check(context_, &lost_, &part);
         auto checked = co_await check.run(&feed_, *key);
         CO_TRY(checked);
         if (part.is_lost) to_store.emplace_back(&part, std::move(*checked));
@@ -29,7 +28,7 @@ Task<Result<void>> PutBack::run() {
         auto committed = co_await commit(part, &*stored);
         // After an unknown outcome the new blob may be the one that counts; else it is an orphan.
         if (!committed && committed.error().code != Code::kUnknownOutcome) {
-            co_await service_->discard(std::move(*stored));
+            co_await context_->data_path->discard(std::move(*stored));
         }
         CO_TRY(committed);
         done_ += {1, part->row.size()};
@@ -42,7 +41,7 @@ Task<Result<void>> PutBack::run() {
 // By the row as it is now: its master key may have been rotated since this began.
 Task<Result<std::optional<crypto::Key256>>> PutBack::key_of(const Part* part) {
     if (!part->remains.entry.blob.has_seal()) co_return std::nullopt;
-    const keys::KeyRing* const keys = context_->options->keys;
+    const keys::KeyRing* const keys = context_->node->options.keys;
     if (keys == nullptr) co_return fail(Code::kCorrupt, "a body is encrypted");
     auto viewed = co_await context_->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
@@ -71,7 +70,7 @@ Task<Result<StoredBody>> PutBack::store(const Part* part, PieceMarks* marks) {
     auto key = co_await key_of(part);
     CO_TRY(key);
     const proto::Blob& old = part->remains.entry.blob;
-    const keys::KeyRing* const keys = context_->options->keys;
+    const keys::KeyRing* const keys = context_->node->options.keys;
     bool gets_key = false;
     if (!*key && keys != nullptr) {
         CO_TRY_ASSIGN(gets_key, keys->encrypts_all(context_->metadata->here()));
@@ -81,14 +80,15 @@ Task<Result<StoredBody>> PutBack::store(const Part* part, PieceMarks* marks) {
     std::optional<SealingSource> sealed;
     if (*key) {
         sealed.emplace(&plain, **key, part->row.size(), &context_->control->pool,
-                       Lease(service_->body_budget()));
+                       Lease(context_->data_path->memory().bodies()));
     }
     BodySource* const source = sealed ? static_cast<BodySource*>(&*sealed) : &plain;
     const keys::Sealer own;
-    auto stored = co_await service_->store(source, old.size(), gets_key ? &own : nullptr);
+    auto stored =
+        co_await context_->data_path->store(source, old.size(), gets_key ? &own : nullptr);
     CO_TRY(stored);
     if (gets_key || compare(stored->blob->geometry(), old) == Likeness::kSame) co_return stored;
-    co_await service_->discard(std::move(*stored));
+    co_await context_->data_path->discard(std::move(*stored));
     co_return fail(Code::kUnavailable, "what was stored has another hash than what was checked");
 }
 
@@ -104,7 +104,7 @@ Task<Result<void>> PutBack::commit(const Part* part, StoredBody* body) {
         auto proposed = co_await context_->metadata->propose(std::move(command));
         CO_TRY_ASSIGN(const proto::Answer answer, proposed);
         if (answer.status() != proto::Answer::LAYOUT_CHANGED) co_return outcome_of(answer);
-        auto followed = co_await service_->follow_layout(*body);
+        auto followed = co_await context_->data_path->follow_layout(*body);
         CO_TRY_ASSIGN(*body, followed);
     }
     co_return fail(Code::kUnavailable, "the layout changes all the time");

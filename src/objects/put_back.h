@@ -11,19 +11,16 @@
 #include "objects/file_feed.h"
 #include "objects/lost_version.h"
 #include "objects/part_check.h"
+#include "objects/report.h"
 
 namespace hamster::objects {
 
 class PutBack {
   public:
-    // `context` and `service` outlive it. `clients`: the key of a version with SSE-C.
-    PutBack(const ReconcileContext* context, ServiceImpl* service, LostVersion lost,
+    // `context` outlives it. `clients`: the key of a version with SSE-C.
+    PutBack(const ReconcileContext* context, LostVersion lost,
             std::optional<crypto::Key256> clients)
-        : context_(context),
-          service_(service),
-          lost_(std::move(lost)),
-          clients_(std::move(clients)),
-          feed_(context) {}
+        : context_(context), lost_(std::move(lost)), clients_(std::move(clients)), feed_(context) {}
 
     // Once.
     runtime::Task<Result<void>> run();
@@ -41,7 +38,6 @@ class PutBack {
     runtime::Task<Result<void>> commit(const Part* part, StoredBody* body);
 
     const ReconcileContext* context_;
-    ServiceImpl* service_;
     const LostVersion lost_;
     const std::optional<crypto::Key256> clients_;
     FileFeed feed_;

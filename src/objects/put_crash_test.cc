@@ -2,7 +2,7 @@
 // as a whole or not at all, and nothing is left on the disk in the end.
 #include <gtest/gtest.h>
 
-#include "objects/testing/sim_node.h"
+#include "objects/testing/reconcile_scene.h"
 
 namespace hamster::objects {
 namespace {
@@ -14,13 +14,13 @@ using testing::kGraceMs;
 using testing::pattern_text;
 using testing::SimNode;
 
-Options crash_options() {
-    Options options;
+testing::StartRepair eager_reconciler() {
+    ReconcileOptions options;
     options.gc_grace_ms = kGraceMs;
     options.orphan_grace_ms = kGraceMs;
     options.reconcile_interval_ms = 500;
     options.orphan_scan_interval_ms = 1000;
-    return options;
+    return testing::with_reconciler(options);
 }
 
 struct Story {
@@ -63,7 +63,7 @@ bool crash_at(std::uint64_t seed, std::uint64_t boundary, std::uint64_t size) {
     Simulator sim(seed);
     auto& machine = sim.machine("a");
     Story story{size};
-    auto node = std::make_unique<SimNode>(&machine.boot(), crash_options());
+    auto node = std::make_unique<SimNode>(&machine.boot(), Options(), eager_reconciler());
     bool opened = false;
     EXPECT_TRUE(sim.run_on(machine, open_node(node.get(), &opened)) && opened);
     machine.crash_at_io(boundary, [&] { machine.crash([&] { node.reset(); }); });
@@ -74,7 +74,7 @@ bool crash_at(std::uint64_t seed, std::uint64_t boundary, std::uint64_t size) {
     }
 
     opened = false;
-    node = std::make_unique<SimNode>(&machine.boot(), crash_options());
+    node = std::make_unique<SimNode>(&machine.boot(), Options(), eager_reconciler());
     EXPECT_TRUE(sim.run_on(machine, open_node(node.get(), &opened)) && opened) << boundary;
     int objects = 0;
     EXPECT_TRUE(sim.run_on(machine, check(node.get(), &story, &objects)));

@@ -1,14 +1,15 @@
-// Bodies out: range -> extents -> stripes, each fetched by a StripeFetch, a few of them read ahead.
+#include "objects/read_path.h"
+
 #include <algorithm>
+#include <deque>
+#include <map>
 #include <numeric>
+#include <optional>
 #include <utility>
 
 #include "base/assert.h"
 #include "base/log.h"
 #include "objects/ahead_reader.h"
-#include "objects/data_path.h"
-#include "objects/sealed_body.h"
-#include "objects/stripe_fetch.h"
 
 namespace hamster::objects {
 
@@ -27,14 +28,14 @@ constexpr std::size_t kStripesAhead = 2;
 // What a reader shares with its read-ahead tasks. Lives until the last of them has finished, so a
 // reader can be destroyed at any time without waiting; the pins go with it.
 struct ReadState {
-    ReadState(ServiceImpl* s, LoopState* l, std::vector<Extent> extents, Lease m)
-        : service(s), loop(l), cursor(std::move(extents)), lease(std::move(m)) {}
+    ReadState(const StripeFetch::Context* c, LoopState* l, std::vector<Extent> extents, Lease m)
+        : context(c), loop(l), cursor(std::move(extents)), lease(std::move(m)) {}
 
     struct Pending {
         std::uint64_t number = 0;
         std::optional<Result<Pieces>> outcome;
     };
-    ServiceImpl* service;
+    const StripeFetch::Context* context;
     LoopState* loop;
     StripeCursor cursor;
     Lease lease;
@@ -50,30 +51,31 @@ struct ReadState {
 
 // Of the one slot of a blob that is all on this node, as everything is on a lone one: no need to
 // gather anything.
-bool is_all_here(const ServiceImpl& service, const BlobMap& blob) {
+bool is_all_here(const LocalNode& here, const BlobMap& blob) {
     if (blob.shape.width() > 1) return false;
     if (blob.places == nullptr) return true;
-    const std::vector<base::NodeId> places = service.places_of(blob, base::Slot{0});
-    return !places.empty() && service.is_self(places.front());
+    const std::vector<base::NodeId> places = holders_of(here, blob, base::Slot{0});
+    return !places.empty() && here.is_self(places.front());
 }
 
-Task<Result<Pieces>> read_stripe(ServiceImpl* service, LoopState* loop, StripeRead read) {
-    if (is_all_here(*service, *read.blob)) {
+Task<Result<Pieces>> read_stripe(const StripeFetch::Context* context, LoopState* loop,
+                                 StripeRead read) {
+    if (is_all_here(*context->node, *read.blob)) {
         const shards::ShardId shard{read.blob->id, base::Slot{0}};
-        auto slice = co_await service->shards()->read(shard, read.stripe);
+        auto slice = co_await context->node->shards->read(shard, read.stripe);
         if (slice && slice->size() == read.blob->shape.slice_length(read.stripe)) {
             Pieces pieces;
             pieces.push_back(cut(std::move(*slice), parts_of(read).front()));
             co_return pieces;
         }
     }  // else it is looked for again, and looked at more closely
-    const auto fetch = std::make_shared<StripeFetch>(service, loop, std::move(read));
+    const auto fetch = std::make_shared<StripeFetch>(context, loop, std::move(read));
     auto pieces = co_await fetch->run();
     co_return pieces;
 }
 
 Task<void> read_ahead(std::shared_ptr<ReadState> state, std::uint64_t number, StripeRead read) {
-    auto outcome = co_await read_stripe(state->service, state->loop, std::move(read));
+    auto outcome = co_await read_stripe(state->context, state->loop, std::move(read));
     if (state->abandoned) co_return;
     for (ReadState::Pending& pending : state->ahead) {
         if (pending.number != number) continue;
@@ -134,7 +136,7 @@ class Reader final : public BodyReader {
     Task<Result<Pieces>> read_without_ahead() {
         std::optional<StripeRead> read = state_->cursor.next();
         if (!read) co_return Pieces();
-        auto outcome = co_await read_stripe(state_->service, state_->loop, std::move(*read));
+        auto outcome = co_await read_stripe(state_->context, state_->loop, std::move(*read));
         co_return outcome;
     }
 
@@ -157,15 +159,14 @@ std::vector<base::BlobId> blobs_of(const std::vector<Extent>& extents) {
 }
 
 // Every other node that may be asked for a shard.
-std::vector<AwayBlob> away_blobs_of(const ServiceImpl& service,
-                                    const std::vector<Extent>& extents) {
+std::vector<AwayBlob> away_blobs_of(const LocalNode& here, const std::vector<Extent>& extents) {
     std::vector<AwayBlob> blobs;
-    if (!service.is_shared()) return blobs;
+    if (!here.is_shared()) return blobs;
     for (const Extent& extent : extents) {
         for (std::uint32_t i = 0; i < extent.blob->shape.width(); ++i) {
             const base::Slot slot{static_cast<std::uint8_t>(i)};
-            for (const base::NodeId& node : service.places_of(*extent.blob, slot)) {
-                if (!service.is_self(node)) blobs.push_back({node, extent.blob->id});
+            for (const base::NodeId& node : holders_of(here, *extent.blob, slot)) {
+                if (!here.is_self(node)) blobs.push_back({node, extent.blob->id});
             }
         }
     }
@@ -230,20 +231,25 @@ std::uint64_t largest_stripe(const std::vector<Extent>& extents) {
 
 }  // namespace
 
-std::vector<base::NodeId> ServiceImpl::places_of(const BlobMap& blob, base::Slot slot) const {
-    if (blob.places) return meta::places_of(blob.row, *blob.places, slot, options_.founder);
-    if (meta::is_missing(blob.row, slot)) return {};
-    return {options_.self};
+ReadPath::ReadPath(StripeFetch::Context context, KeepSender* keep_sender, LoopStates* loops,
+                   base::Metrics* metrics)
+    : context_(context),
+      node_(context.node),
+      memory_(context.memory),
+      keep_sender_(keep_sender),
+      loops_(loops) {
+    metrics->gauge_fn("hamster_pinned_blobs", "Blobs being read",
+                      [pins = pins_] { return static_cast<double>(pins->size()); });
 }
 
-Task<Result<std::unique_ptr<BodyReader>>> ServiceImpl::open(meta::View view,
-                                                            std::vector<proto::Part> parts,
-                                                            ByteRange range,
-                                                            const crypto::Key256* clients) {
-    if (stopping_.load()) co_return fail(Code::kUnavailable, "the node is stopping");
+Task<Result<std::unique_ptr<BodyReader>>> ReadPath::open(meta::View view,
+                                                         std::vector<proto::Part> parts,
+                                                         ByteRange range,
+                                                         const crypto::Key256* clients) {
+    if (node_->is_stopping()) co_return fail(Code::kUnavailable, "the node is stopping");
     if (range.length == 0) co_return std::make_unique<EmptyReader>();
     CO_TRY_ASSIGN(std::vector<Extent> extents, map_range(parts, range));
-    LookUp look_up(&view, is_shared());
+    LookUp look_up(&view, node_->is_shared());
     std::vector<Opening> openings;
     bool has_sealed = false;
     for (std::size_t i = 0; i < extents.size(); ++i) {
@@ -251,13 +257,14 @@ Task<Result<std::unique_ptr<BodyReader>>> ServiceImpl::open(meta::View view,
         const proto::Blob& blob = extents[i].blob->row;
         if (blob.has_seal()) {
             has_sealed = true;
-            if (options_.keys == nullptr) co_return fail(Code::kCorrupt, "a body is encrypted");
-            auto opened_key = options_.keys->open(view, blob.seal(), clients);
+            if (node_->options.keys == nullptr)
+                co_return fail(Code::kCorrupt, "a body is encrypted");
+            auto opened_key = node_->options.keys->open(view, blob.seal(), clients);
             if (!opened_key && opened_key.error().code == Code::kUnavailable) {
-                const auto unlocked = co_await options_.keys->unlock(view, blob.seal().master(),
-                                                                     blob.seal().version());
+                const auto unlocked = co_await node_->options.keys->unlock(
+                    view, blob.seal().master(), blob.seal().version());
                 CO_TRY(unlocked);
-                opened_key = options_.keys->open(view, blob.seal(), clients);
+                opened_key = node_->options.keys->open(view, blob.seal(), clients);
             }
             CO_TRY_ASSIGN(const crypto::Key256 key, opened_key);
             CO_TRY_ASSIGN(Opening opening, open_extent(&extents[i], blob, key));
@@ -266,7 +273,8 @@ Task<Result<std::unique_ptr<BodyReader>>> ServiceImpl::open(meta::View view,
         } else {
             openings.push_back({std::nullopt, 0, 0, 0, extents[i].length});
         }
-        if ((i + 1) % kLookUpsPerTurn == 0) co_await control_->clock.sleep(runtime::Micros(0));
+        if ((i + 1) % kLookUpsPerTurn == 0)
+            co_await node_->control->clock.sleep(runtime::Micros(0));
     }
     Opening* const only = has_sealed && openings.size() == 1 ? &openings.front() : nullptr;
     auto opened = co_await open_extents(std::move(extents), only);
@@ -274,21 +282,22 @@ Task<Result<std::unique_ptr<BodyReader>>> ServiceImpl::open(meta::View view,
     // A long body is decrypted on the pool while the loop sends, if the node has room for that:
     // for the buffers ahead, the reader's, and the ciphertext of one.
     const std::uint64_t job_bytes = kPiecesOnPool * crypto::kPieceBytes;
-    Lease lease(budget_);
+    Lease lease(memory_->bodies());
     if (range.length <= kBuffersAhead * job_bytes ||
         !lease.widen_to((kBuffersAhead + 2) * job_bytes)) {
         co_return opening_reader(std::move(*opened), std::move(openings), nullptr);
     }
-    LoopState* const loop = loop_of(co_await runtime::asio::this_coro::executor);
-    co_return ahead_reader(opening_reader(std::move(*opened), std::move(openings), &control_->pool),
-                           &loop->gate, std::move(lease));
+    LoopState* const loop = loops_->of(co_await runtime::asio::this_coro::executor);
+    co_return ahead_reader(
+        opening_reader(std::move(*opened), std::move(openings), &node_->control->pool), &loop->gate,
+        std::move(lease));
 }
 
-Task<Result<std::unique_ptr<BodyReader>>> ServiceImpl::open_blob(meta::View view,
-                                                                 meta::BlobEntry blob) {
-    if (stopping_.load()) co_return fail(Code::kUnavailable, "the node is stopping");
+Task<Result<std::unique_ptr<BodyReader>>> ReadPath::open_blob(meta::View view,
+                                                              meta::BlobEntry blob) {
+    if (node_->is_stopping()) co_return fail(Code::kUnavailable, "the node is stopping");
     const std::uint64_t size = blob.blob.size();
-    LookUp look_up(&view, is_shared());
+    LookUp look_up(&view, node_->is_shared());
     CO_TRY_ASSIGN(auto map, look_up.map_of(std::move(blob)));
     std::vector<Extent> extents;
     extents.push_back({map->id, 0, size, size, std::move(map)});
@@ -296,57 +305,32 @@ Task<Result<std::unique_ptr<BodyReader>>> ServiceImpl::open_blob(meta::View view
     co_return opened;
 }
 
-// Of blobs that have been looked up, at least one.
-Task<Result<std::unique_ptr<BodyReader>>> ServiceImpl::open_extents(std::vector<Extent> extents,
-                                                                    Opening* only) {
+Task<Result<std::unique_ptr<BodyReader>>> ReadPath::open_extents(std::vector<Extent> extents,
+                                                                 Opening* only) {
     const auto wanted = [](std::uint64_t sum, const Extent& extent) { return sum + extent.length; };
     const std::uint64_t length =
         std::accumulate(extents.begin(), extents.end(), std::uint64_t{0}, wanted);
     auto executor = co_await runtime::asio::this_coro::executor;
-    auto state = std::make_shared<ReadState>(this, loop_of(executor), extents, Lease(budget_));
+    auto state = std::make_shared<ReadState>(&context_, loops_->of(executor), extents,
+                                             Lease(memory_->bodies()));
     // Pinned before anything is read; the collector's grace covers the time since the view.
     state->pins = std::make_unique<const Pins>(pins_, blobs_of(extents));
-    std::vector<AwayBlob> away = away_blobs_of(*this, extents);
-    if (!away.empty()) state->away = std::make_unique<const AwayPins>(away_, std::move(away));
+    std::vector<AwayBlob> away = away_blobs_of(*node_, extents);
+    if (!away.empty()) state->away = keep_sender_->pin(std::move(away));
     state->stripe_bytes = largest_stripe(extents);
     state->most_ahead = state->stripe_bytes <= shards::kSliceBytes ? kSlicesAhead : kStripesAhead;
     std::optional<StripeRead> read = state->cursor.next();
     HAMSTER_ASSERT(read.has_value());
     const bool is_all = read->take == length;
-    auto room = co_await grow(&state->lease, is_all ? memory_of(*read) : state->stripe_bytes);
+    auto room =
+        co_await memory_->grow(&state->lease, is_all ? memory_of(*read) : state->stripe_bytes);
     CO_TRY(room);
-    auto first = co_await read_stripe(this, state->loop, std::move(*read));
+    auto first = co_await read_stripe(&context_, state->loop, std::move(*read));
     CO_TRY_ASSIGN(Pieces pieces, first);
     if (only != nullptr && is_last_piece(*only, pieces.front())) {
         CO_TRY_ASSIGN(pieces.front(), open_last_piece(only, std::move(pieces.front())));
     }
     co_return std::make_unique<Reader>(std::move(state), std::move(pieces));
-}
-
-std::unique_ptr<Watch> ServiceImpl::watch(LoopState* loop, Watched* watched) {
-    auto watch = std::make_unique<Watch>(loop->watched, watched);
-    if (!loop->watched->has_ticker && loop->gate.is_open()) {
-        loop->watched->has_ticker = true;
-        runtime::spawn(loop->executor, loop->gate, "ticker", tick(loop));
-    }
-    return watch;
-}
-
-Task<void> ServiceImpl::tick(LoopState* loop) {
-    const std::shared_ptr<WatchList> list = loop->watched;
-    while (!list->empty()) {
-        co_await control_->clock.sleep(kTick);
-        list->tick(now());
-    }
-    list->has_ticker = false;
-}
-
-LoopState* ServiceImpl::loop_of(const runtime::Executor& executor) {
-    const std::lock_guard lock(loops_mutex_);
-    for (LoopState& loop : loops_) {
-        if (loop.executor == executor) return &loop;
-    }
-    return &loops_.emplace_back(executor);  // a deque: addresses stay
 }
 
 }  // namespace hamster::objects

@@ -33,7 +33,7 @@ Task<void> read_everything(SimCluster* cluster) {
 Task<void> scene(runtime::World* world) {
     SimCluster cluster;
     for (std::uint64_t number = 1; number <= kRealNodes; ++number) {
-        SimNode* const node = testing::add_node(&cluster, {}, world);
+        SimNode* const node = testing::add_reconciling_node(&cluster, {}, world);
         node->dir = "n" + std::to_string(number) + "/";
         const bool opened = co_await node->open();
         EXPECT_TRUE(opened);

@@ -2,16 +2,13 @@
 // Everything outlives them. Control loop, except where said.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 
 #include "base/ids.h"
 #include "meta/group.h"
 #include "meta/view/view.h"
-#include "objects/budget.h"
-#include "objects/peers/remote.h"
-#include "objects/pins.h"
-#include "objects/service.h"
+#include "objects/data_path.h"
+#include "objects/reconcile_options.h"
 #include "runtime/world.h"
 #include "shards/store.h"
 
@@ -23,29 +20,22 @@ struct ReconcileContext {
     runtime::World* control;
     meta::Group* metadata;
     shards::Store* shards;
-    Service* service;
-    const Options* options;
-    PinTable* pins;
-    KeptTable* kept;
-    const MemoryBudget* bodies;  // of what clients send and fetch
-    const std::atomic<bool>* stopping;
+    LocalNode* node;
+    DataPath* data_path;
+    const ReconcileOptions* options;
 
     // Waits, or until the node stops: false then.
-    runtime::Task<bool> pause(std::uint64_t ms) const;
-    [[nodiscard]] bool is_stopping() const { return stopping->load(); }
+    runtime::Task<bool> pause(std::uint64_t ms) const { return node->pause(ms); }
+    [[nodiscard]] bool is_stopping() const { return node->is_stopping(); }
     // Clients are being served. Any loop.
-    [[nodiscard]] bool is_busy() const { return bodies->used() > 0; }
-    // This node, which has no id where there are no others. Any loop.
-    [[nodiscard]] bool is_self(const base::NodeId& node) const {
-        return options->self.is_zero() || node.is_zero() || node == options->self;
-    }
-    // Whether another node is likely to answer. Any loop.
-    [[nodiscard]] bool is_up(const base::NodeId& node) const;
+    [[nodiscard]] bool is_busy() const { return data_path->memory().bodies()->used() > 0; }
+    [[nodiscard]] bool is_self(const base::NodeId& id) const { return node->is_self(id); }
+    [[nodiscard]] bool is_up(const base::NodeId& id) const { return node->is_up(id); }
     // Whether this node does what one node is enough for: the first member that is up. Two may for
     // a moment. Any loop.
     [[nodiscard]] Result<bool> is_first_up(const meta::View& view) const;
     // Whether other nodes may read what lies here. Any loop.
-    [[nodiscard]] bool is_shared() const;
+    [[nodiscard]] bool is_shared() const { return node->is_shared(); }
     // Whether somebody has the blob open, here or elsewhere. Any loop.
     [[nodiscard]] bool is_read(const base::BlobId& blob) const;
     // Whether the metadata counts on a shard that lies here. Else it is left over: from a write

@@ -21,9 +21,9 @@ struct Story {
 
 // All nodes share one machine, and so its fate.
 Task<void> open_all(SimCluster* cluster, runtime::World* world, bool* opened) {
-    const SceneOptions scene{.grace_ms = kGraceMs};
+    const ReconcileScene scene{.grace_ms = kGraceMs};
     for (std::uint64_t number = 1; number <= kNodes; ++number) {
-        SimNode* const node = add_node(cluster, scene, world);
+        SimNode* const node = add_reconciling_node(cluster, scene, world);
         const std::string dir = "n" + std::to_string(number);
         node->dir = dir + "/";
         auto made = co_await world->disk.make_dir(dir);

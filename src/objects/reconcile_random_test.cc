@@ -180,8 +180,8 @@ class Life {
                 for (std::uint32_t stripe = 0; stripe < shard.slices; ++stripe) {
                     const std::string question = encode_read({shard.id, stripe});
                     (void)co_await runtime::run_on(
-                        node->world->executor,
-                        node->objects->serve(node_id(1), RemoteMethod::kReadSlice, question));
+                        node->world->executor, node->objects->server().serve(
+                                                   node_id(1), RemoteMethod::kReadSlice, question));
                 }
             }
         }
@@ -204,7 +204,7 @@ Task<void> three_of_five(SimCluster* cluster) {
 TEST(ReconcileRandom, NothingIsLostWithOneParity) {
     for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
         SCOPED_TRACE(seed);
-        run_scene({.nodes = 5, .seed = seed, .grace_ms = kShortGraceMs}, three_of_five);
+        run_reconciling({.nodes = 5, .seed = seed, .grace_ms = kShortGraceMs}, three_of_five);
     }
 }
 
@@ -215,7 +215,7 @@ Task<void> five_of_seven(SimCluster* cluster) {
 TEST(ReconcileRandom, NothingIsLostWithTwoParities) {
     for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
         SCOPED_TRACE(seed);
-        run_scene({.nodes = 7, .seed = seed, .grace_ms = kShortGraceMs}, five_of_seven);
+        run_reconciling({.nodes = 7, .seed = seed, .grace_ms = kShortGraceMs}, five_of_seven);
     }
 }
 

@@ -22,7 +22,7 @@ Task<void> an_emptied_node(SimCluster* cluster) {
         co_await reconcile_on(cluster->node(number));
         co_await expect_sound(cluster);
         EXPECT_GE(cluster->metric("hamster_missing_slices_total"), number);
-        const ReconcileReport report = cluster->node(number)->objects->reconcile_report();
+        const ReconcileReport report = reconciler_of(cluster->node(number)).report();
         EXPECT_GT(report.bytes_per_s, 0U);
         EXPECT_GE(cluster->metric("hamster_repair_bytes_per_second"), report.bytes_per_s);
         EXPECT_EQ(cluster->metric("hamster_repair_seconds_left"), 0U) << "nothing is left";
@@ -30,7 +30,7 @@ Task<void> an_emptied_node(SimCluster* cluster) {
     EXPECT_GT(cluster->metric("hamster_repaired_shards_total"), 7U);
 }
 TEST(Reconcile, AnEmptiedNodeGetsItsShardsBack) {
-    run_scene({.nodes = 4, .seed = 1, .grace_ms = kGraceMs}, an_emptied_node);
+    run_reconciling({.nodes = 4, .seed = 1, .grace_ms = kGraceMs}, an_emptied_node);
 }
 
 Task<void> wide_profile(SimCluster* cluster) {
@@ -44,7 +44,7 @@ Task<void> wide_profile(SimCluster* cluster) {
     co_await expect_sound(cluster);
 }
 TEST(Reconcile, TwoEmptiedNodesOfSix) {
-    run_scene({.nodes = 6, .seed = 2, .grace_ms = kGraceMs}, wide_profile);
+    run_reconciling({.nodes = 6, .seed = 2, .grace_ms = kGraceMs}, wide_profile);
 }
 
 // A shard of another length than the metadata says is no shard.
@@ -62,7 +62,7 @@ Task<void> wrong_length(SimCluster* cluster) {
     co_await expect_sound(cluster);
 }
 TEST(Reconcile, AShardOfTheWrongLengthIsReplaced) {
-    run_scene({.nodes = 2, .seed = 3, .grace_ms = kGraceMs}, wrong_length);
+    run_reconciling({.nodes = 2, .seed = 3, .grace_ms = kGraceMs}, wrong_length);
 }
 
 // --- damage ---
@@ -87,7 +87,7 @@ Task<void> different_stripes(SimCluster* cluster) {
     }
     std::uint64_t damaged = 0;
     for (const auto& node : cluster->nodes)
-        damaged += node->objects->reconcile_report().damaged.blobs;
+        damaged += reconciler_of(node.get()).report().damaged.blobs;
     EXPECT_GE(damaged, 2U);  // parity is not read
     co_await reconcile_all(cluster);
     co_await reconcile_all(cluster);  // what was asked of a source that has nothing is no damage
@@ -97,12 +97,12 @@ Task<void> different_stripes(SimCluster* cluster) {
             auto read = co_await read_on(node, {entry.id, base::Slot{slot}}, stripe);
             EXPECT_TRUE(read.has_value()) << int{slot} << " " << stripe;
         }
-        EXPECT_EQ(node->objects->reconcile_report().damaged.blobs, 0U) << int{slot};
+        EXPECT_EQ(reconciler_of(node).report().damaged.blobs, 0U) << int{slot};
     }
     EXPECT_EQ(cluster->metric("hamster_shards_beyond_repair"), 0U);
 }
 TEST(Reconcile, DamageInDifferentStripesIsRepaired) {
-    run_scene({.nodes = 3, .seed = 4, .grace_ms = kGraceMs}, different_stripes);
+    run_reconciling({.nodes = 3, .seed = 4, .grace_ms = kGraceMs}, different_stripes);
 }
 
 // A reader that meets an I/O error gets the bytes from others, and repair looks at the shard.
@@ -119,15 +119,15 @@ Task<void> a_bad_sector(SimCluster* cluster) {
         }
         const ShardId shard = shards_on(node).at(0);
         const bool has_data = shard.slot.value < 2;  // parity is not read
-        EXPECT_EQ(node->objects->reconcile_report().damaged.blobs, has_data ? 1U : 0U);
+        EXPECT_EQ(reconciler_of(node).report().damaged.blobs, has_data ? 1U : 0U);
         cluster->machine(bad)->set_faults({});
         co_await reconcile_on(node);
-        EXPECT_EQ(node->objects->reconcile_report().damaged.blobs, 0U);
+        EXPECT_EQ(reconciler_of(node).report().damaged.blobs, 0U);
     }
     co_await expect_sound(cluster);
 }
 TEST(Reconcile, AShardThatFailsToReadIsLookedAt) {
-    run_scene({.nodes = 3, .seed = 17, .grace_ms = kGraceMs}, a_bad_sector);
+    run_reconciling({.nodes = 3, .seed = 17, .grace_ms = kGraceMs}, a_bad_sector);
 }
 
 // The same stripe of two shards, with one parity: nothing can be done, and nothing is done.
@@ -164,7 +164,7 @@ Task<void> beyond_repair(SimCluster* cluster) {
     EXPECT_EQ(cluster->metric("hamster_shards_beyond_repair"), 0U);
 }
 TEST(Reconcile, BeyondRepairIsAnAlarmAndNothingIsDeleted) {
-    run_scene({.nodes = 3, .seed = 5, .grace_ms = kGraceMs}, beyond_repair);
+    run_reconciling({.nodes = 3, .seed = 5, .grace_ms = kGraceMs}, beyond_repair);
 }
 
 // Nodes that do not answer may have what it takes: no alarm.
@@ -177,15 +177,15 @@ Task<void> holders_out_of_reach(SimCluster* cluster) {
     co_await reconcile_on(cluster->node(1));
     EXPECT_EQ(cluster->node(1)->shards->stats().shards, 0U);
     EXPECT_EQ(cluster->metric("hamster_shards_beyond_repair"), 0U);
-    EXPECT_EQ(cluster->node(1)->objects->reconcile_report().missing.blobs, 1U);
-    EXPECT_EQ(cluster->node(1)->objects->reconcile_report().missing.bytes, 300'000U);
+    EXPECT_EQ(reconciler_of(cluster->node(1)).report().missing.blobs, 1U);
+    EXPECT_EQ(reconciler_of(cluster->node(1)).report().missing.bytes, 300'000U);
     cluster->network.forget();
     co_await reconcile_on(cluster->node(1));
-    EXPECT_EQ(cluster->node(1)->objects->reconcile_report().backlog_blobs(), 0U);
+    EXPECT_EQ(reconciler_of(cluster->node(1)).report().backlog_blobs(), 0U);
     co_await expect_sound(cluster);
 }
 TEST(Reconcile, ANodeThatIsDownIsWaitedFor) {
-    run_scene({.nodes = 3, .seed = 6, .grace_ms = kGraceMs}, holders_out_of_reach);
+    run_reconciling({.nodes = 3, .seed = 6, .grace_ms = kGraceMs}, holders_out_of_reach);
 }
 
 // --- degraded writes ---
@@ -198,15 +198,15 @@ Task<void> degraded_writes(SimCluster* cluster) {
     EXPECT_EQ(view_of(cluster).degraded(std::nullopt, 100)->size(), std::size(kSizes));
     co_await reconcile_on(cluster->node(2));  // not its business
     EXPECT_EQ(view_of(cluster).degraded(std::nullopt, 100)->size(), std::size(kSizes));
-    EXPECT_EQ(cluster->node(2)->objects->reconcile_report().degraded_blobs, std::size(kSizes));
+    EXPECT_EQ(reconciler_of(cluster->node(2)).report().degraded_blobs, std::size(kSizes));
     co_await reconcile_on(cluster->node(3));
     EXPECT_EQ(view_of(cluster).degraded(std::nullopt, 100)->size(), 0U);
     co_await expect_sound(cluster);
     co_await reconcile_on(cluster->node(2));
-    EXPECT_EQ(cluster->node(2)->objects->reconcile_report().degraded_blobs, 0U);
+    EXPECT_EQ(reconciler_of(cluster->node(2)).report().degraded_blobs, 0U);
 }
 TEST(Reconcile, TheShardsThatDegradedWritesLackAreMade) {
-    run_scene({.nodes = 3, .seed = 7, .grace_ms = kGraceMs}, degraded_writes);
+    run_reconciling({.nodes = 3, .seed = 7, .grace_ms = kGraceMs}, degraded_writes);
 }
 
 // --- moves ---
@@ -229,7 +229,7 @@ Task<void> a_move(SimCluster* cluster) {
     for (const std::uint64_t first : {1U, 20U, 40U}) co_await expect_all(cluster, first, 3);
 }
 TEST(Reconcile, SlotsSettleAfterAMoveWithWritesInBetween) {
-    run_scene({.nodes = 4, .seed = 8, .grace_ms = kGraceMs}, a_move);
+    run_reconciling({.nodes = 4, .seed = 8, .grace_ms = kGraceMs}, a_move);
 }
 
 constexpr std::uint64_t kNodeReserve = 1ULL << 30U;
@@ -241,20 +241,20 @@ Task<void> a_move_from_a_full_node(SimCluster* cluster) {
     cluster->machine(1)->set_faults({.capacity_bytes = kNodeReserve});
     co_await cluster->lay(1, 1, {3, 4});
     co_await cluster->sleep_ms(30'000);
-    EXPECT_EQ(cluster->node(1)->objects->reconcile_report().extra.blobs, std::size(kSizes));
+    EXPECT_EQ(reconciler_of(cluster->node(1)).report().extra.blobs, std::size(kSizes));
     cluster->machine(1)->set_faults({});
     co_await cluster->sleep_ms(90'000);
     EXPECT_EQ(cluster->node(1)->shards->stats().shards, 0U);
-    EXPECT_EQ(cluster->node(1)->objects->reconcile_report().extra, Backlog{});
+    EXPECT_EQ(reconciler_of(cluster->node(1)).report().extra, Backlog{});
     EXPECT_EQ(cluster->node(2)->shards->stats().shards, std::size(kSizes)) << "it need not hurry";
     co_await expect_all(cluster, 1, 1);
 }
 TEST(Reconcile, WhatHasMovedAwayGoesSoonFromAFullNode) {
-    run_scene({.nodes = 4,
-               .grace_ms = 60'000,
-               .reconcile_interval_ms = 5000,
-               .reserve_bytes = kNodeReserve},
-              a_move_from_a_full_node);
+    run_reconciling({.nodes = 4,
+                     .grace_ms = 60'000,
+                     .reconcile_interval_ms = 5000,
+                     .reserve_bytes = kNodeReserve},
+                    a_move_from_a_full_node);
 }
 
 // So many that some share a partition, and each is the only copy.
@@ -271,7 +271,8 @@ Task<void> a_move_of_many(SimCluster* cluster) {
     co_await expect_sound(cluster);
 }
 TEST(Reconcile, PagesThatEndEarlyLeaveNothingOut) {
-    run_scene({.nodes = 2, .seed = 8, .grace_ms = kGraceMs, .time_slice = {}}, a_move_of_many);
+    run_reconciling({.nodes = 2, .seed = 8, .grace_ms = kGraceMs, .time_slice = {}},
+                    a_move_of_many);
 }
 
 // While the nodes that had the shards do not answer, nothing settles: the others suffice to
@@ -283,7 +284,7 @@ Task<void> a_move_without_sources(SimCluster* cluster) {
     cluster->network.take_down(1);
     co_await reconcile_on(cluster->node(2));
     EXPECT_GT(unsettled(cluster), 0U);
-    EXPECT_EQ(cluster->node(2)->objects->reconcile_report().moving.blobs, std::size(kSizes));
+    EXPECT_EQ(reconciler_of(cluster->node(2)).report().moving.blobs, std::size(kSizes));
     EXPECT_EQ(cluster->metric("hamster_shards_beyond_repair"), 0U);
     cluster->network.forget();
     co_await collect_all(cluster, kGraceMs);
@@ -291,7 +292,7 @@ Task<void> a_move_without_sources(SimCluster* cluster) {
     co_await expect_sound(cluster);
 }
 TEST(Reconcile, NothingSettlesBeforeAllOfItIsThere) {
-    run_scene({.nodes = 2, .seed = 9, .grace_ms = kGraceMs}, a_move_without_sources);
+    run_reconciling({.nodes = 2, .seed = 9, .grace_ms = kGraceMs}, a_move_without_sources);
 }
 
 // A slot that comes back to the node that had it before, whose copy is damaged by then: the good
@@ -313,7 +314,7 @@ Task<void> there_and_back(SimCluster* cluster) {
     EXPECT_TRUE(text && *text == pattern_text(1, {0, 100'000}));
 }
 TEST(Reconcile, TheOnlyGoodCopyIsNotLetGo) {
-    run_scene({.nodes = 2, .seed = 10, .grace_ms = kGraceMs}, there_and_back);
+    run_reconciling({.nodes = 2, .seed = 10, .grace_ms = kGraceMs}, there_and_back);
 }
 
 // What cannot be restored keeps its slot from settling, and so stays where it is; others settle.
@@ -336,7 +337,7 @@ Task<void> a_move_beyond_repair(SimCluster* cluster) {
         co_await collect_all(cluster, kGraceMs);
         EXPECT_EQ(unsettled(cluster), 1U);
         EXPECT_EQ(shards_on(cluster->node(1)), std::vector{moving});
-        EXPECT_EQ(cluster->node(4)->objects->reconcile_report().beyond_repair, 1U);
+        EXPECT_EQ(reconciler_of(cluster->node(4)).report().beyond_repair, 1U);
         EXPECT_EQ(shards_on(cluster->node(4)).size(), 0U);
         auto part = co_await get_on(cluster->node(4), "key", ByteRange{0, 500'000});
         EXPECT_TRUE(part && *part == pattern_text(1, {0, 500'000}));
@@ -348,7 +349,7 @@ Task<void> a_move_beyond_repair(SimCluster* cluster) {
     EXPECT_EQ(cluster->shards(), 0U);
 }
 TEST(Reconcile, WhatIsBeyondRepairKeepsItsSlotFromSettling) {
-    run_scene({.nodes = 4, .seed = 16, .grace_ms = kGraceMs}, a_move_beyond_repair);
+    run_reconciling({.nodes = 4, .seed = 16, .grace_ms = kGraceMs}, a_move_beyond_repair);
 }
 
 // Blobs from before there was a layout lie with their holder.
@@ -377,7 +378,7 @@ Task<void> blobs_from_before(SimCluster* cluster) {
     }
 }
 TEST(Reconcile, BlobsFromBeforeArePlaced) {
-    run_scene({.nodes = 3, .seed = 11, .grace_ms = kGraceMs}, blobs_from_before);
+    run_reconciling({.nodes = 3, .seed = 11, .grace_ms = kGraceMs}, blobs_from_before);
 }
 
 // --- without a layout ---
@@ -409,7 +410,7 @@ Task<void> without_layout(SimCluster* cluster) {
     EXPECT_TRUE(text && *text == pattern_text(2, {0, 700'000}));
 }
 TEST(Reconcile, WithoutALayoutEverythingStays) {
-    run_scene({.nodes = 3, .seed = 14, .grace_ms = kGraceMs}, without_layout);
+    run_reconciling({.nodes = 3, .seed = 14, .grace_ms = kGraceMs}, without_layout);
 }
 
 // There is nothing to repair it from.
@@ -421,7 +422,7 @@ Task<void> damage_without_layout(SimCluster* cluster) {
     EXPECT_FALSE(text.has_value());
     co_await reconcile_all(cluster);
     EXPECT_EQ(cluster->metric("hamster_shards_beyond_repair"), 1U);
-    EXPECT_EQ(cluster->node(2)->objects->reconcile_report().beyond_repair, 1U);
+    EXPECT_EQ(reconciler_of(cluster->node(2)).report().beyond_repair, 1U);
     EXPECT_EQ(shards_on(cluster->node(2)).size(), 1U);
     auto part = co_await get_on(cluster->node(3), "2", ByteRange{0, 200'000});
     EXPECT_TRUE(part && *part == pattern_text(2, {0, 200'000}));
@@ -431,7 +432,7 @@ Task<void> damage_without_layout(SimCluster* cluster) {
     EXPECT_EQ(shards_on(cluster->node(2)).size(), 0U);
 }
 TEST(Reconcile, DamageWithoutALayoutIsAnAlarm) {
-    run_scene({.nodes = 3, .seed = 15, .grace_ms = kGraceMs}, damage_without_layout);
+    run_reconciling({.nodes = 3, .seed = 15, .grace_ms = kGraceMs}, damage_without_layout);
 }
 
 // --- re-encoding ---
@@ -463,15 +464,15 @@ Task<void> reencoding(SimCluster* cluster) {
     EXPECT_EQ(cluster->metric("hamster_reencoded_blobs_total"), wide);
 }
 TEST(Reconcile, BlobsAreReencoded) {
-    run_scene({.nodes = 3, .seed = 12, .grace_ms = kGraceMs}, reencoding);
+    run_reconciling({.nodes = 3, .seed = 12, .grace_ms = kGraceMs}, reencoding);
 }
 TEST(Reconcile, EncryptedBlobsAreReencodedWithoutAKey) {
-    run_scene({.nodes = 3,
-               .seed = 13,
-               .grace_ms = kGraceMs,
-               .level = meta::kEncryptsFrom,
-               .encrypts = true},
-              reencoding);
+    run_reconciling({.nodes = 3,
+                     .seed = 13,
+                     .grace_ms = kGraceMs,
+                     .level = meta::kEncryptsFrom,
+                     .encrypts = true},
+                    reencoding);
 }
 
 // From one node to three: what has no parity stays where it is until it has some.
@@ -497,8 +498,8 @@ Task<void> adding_parity(SimCluster* cluster) {
     co_await expect_all(cluster, 1, 2);
 }
 TEST(Reconcile, BlobsWithoutParityGetSomeBeforeTheyMove) {
-    run_scene({.nodes = 3, .seed = 12, .grace_ms = kGraceMs, .level = meta::kAddsParityFrom},
-              adding_parity);
+    run_reconciling({.nodes = 3, .seed = 12, .grace_ms = kGraceMs, .level = meta::kAddsParityFrom},
+                    adding_parity);
 }
 
 std::set<base::BlobId> large_blobs(SimCluster* cluster) {
@@ -532,7 +533,7 @@ Task<void> reencoding_waits(SimCluster* cluster) {
     co_await expect_all(cluster, 1, 1);
 }
 TEST(Reconcile, ReencodingWaitsForAllNodes) {
-    run_scene({.nodes = 3, .seed = 13, .grace_ms = kGraceMs}, reencoding_waits);
+    run_reconciling({.nodes = 3, .seed = 13, .grace_ms = kGraceMs}, reencoding_waits);
 }
 
 Task<void> want_geometry(SimCluster* cluster, std::uint32_t k, std::uint32_t m) {
@@ -581,7 +582,7 @@ Task<void> reencoding_without_one(SimCluster* cluster) {
     for (std::uint64_t i = 1; i <= 6; ++i) co_await expect_all(cluster, i, 1);
 }
 TEST(Reconcile, ReencodingGoesOnWithoutTheFirstNode) {
-    run_scene({.nodes = 3, .seed = 14, .grace_ms = kGraceMs}, reencoding_without_one);
+    run_reconciling({.nodes = 3, .seed = 14, .grace_ms = kGraceMs}, reencoding_without_one);
 }
 
 Task<void> reencoding_past_a_lost_one(SimCluster* cluster) {
@@ -598,7 +599,7 @@ Task<void> reencoding_past_a_lost_one(SimCluster* cluster) {
     EXPECT_EQ(wide_blobs(cluster), std::set<base::BlobId>{lost});
 }
 TEST(Reconcile, ReencodingGoesOnAfterABlobThatCannotBeRead) {
-    run_scene({.nodes = 3, .seed = 15, .grace_ms = kGraceMs}, reencoding_past_a_lost_one);
+    run_reconciling({.nodes = 3, .seed = 15, .grace_ms = kGraceMs}, reencoding_past_a_lost_one);
 }
 
 Task<bool> reconcile_first(SimCluster* cluster) {
@@ -636,7 +637,7 @@ Task<void> deleted_meanwhile(SimCluster* cluster) {
     EXPECT_EQ(cluster->metric("hamster_shards_beyond_repair"), 0U);
 }
 TEST(Reconcile, WhatIsDeletedMeanwhileIsNoAlarm) {
-    run_scene({.nodes = 3, .seed = 16, .grace_ms = kGraceMs}, deleted_meanwhile);
+    run_reconciling({.nodes = 3, .seed = 16, .grace_ms = kGraceMs}, deleted_meanwhile);
 }
 
 }  // namespace

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "base/log.h"
-#include "objects/losses.h"
 
 namespace hamster::objects {
 
@@ -24,8 +23,14 @@ constexpr std::uint64_t kExpireEveryMs = 1'000;
 
 }  // namespace
 
-Reconciler::Reconciler(ReconcileContext context, base::Metrics* m)
-    : context_(context),
+Reconciler::Reconciler(DataPath* data_path, ReconcileOptions options, base::Metrics* m)
+    : options_(options),
+      context_{.control = data_path->node().control,
+               .metadata = data_path->node().metadata,
+               .shards = data_path->node().shards,
+               .node = &data_path->node(),
+               .data_path = data_path,
+               .options = &options_},
       repairer_(&context_, m),
       reencoder_(&context_, m),
       walker_(&context_, &repairer_, &reencoder_, &turns_, m),
@@ -53,28 +58,29 @@ Reconciler::Reconciler(ReconcileContext context, base::Metrics* m)
                                "Blobs of the cluster that lack a shard, by the last full look")),
       compactions_(m->counter("hamster_compactions_total", "Sparse segments rewritten")) {}
 
-void Reconciler::start(runtime::Gate* gate) {
+void Reconciler::start() {
+    runtime::Gate& gate = context_.node->background();
     const runtime::Executor& executor = context_.control->executor;
-    runtime::spawn(executor, *gate, "urgent repair", urgent_loop());
-    runtime::spawn(executor, *gate, "repair", repair_loop());
-    runtime::spawn(executor, *gate, "collect", collect_loop());
-    runtime::spawn(executor, *gate, "expire", expire_loop());
-    runtime::spawn(executor, *gate, "reseal", reseal_loop());
-    runtime::spawn(executor, *gate, "orphans", orphans_loop());
-    runtime::spawn(executor, *gate, "compact", compact_loop());
-    runtime::spawn(executor, *gate, "scrub", scrubber_.run());
-    runtime::spawn(executor, *gate, "reencode", reencode_loop());
+    runtime::spawn(executor, gate, "urgent repair", urgent_loop());
+    runtime::spawn(executor, gate, "repair", repair_loop());
+    runtime::spawn(executor, gate, "collect", collect_loop());
+    runtime::spawn(executor, gate, "expire", expire_loop());
+    runtime::spawn(executor, gate, "reseal", reseal_loop());
+    runtime::spawn(executor, gate, "orphans", orphans_loop());
+    runtime::spawn(executor, gate, "compact", compact_loop());
+    runtime::spawn(executor, gate, "scrub", scrubber_.run());
+    runtime::spawn(executor, gate, "reencode", reencode_loop());
 }
 
 // How long to wait after a round.
 std::uint64_t Reconciler::pause_after(runtime::Time begun, bool is_done) const {
-    const std::uint64_t interval_ms = context_.options->reconcile_interval_ms;
+    const std::uint64_t interval_ms = options_.reconcile_interval_ms;
     if (is_done) return interval_ms;
     return std::max(interval_ms, std::min(kRetryFactor * context_.ms_since(begun), kMostRetryMs));
 }
 
 Task<void> Reconciler::urgent_loop() {
-    std::uint64_t wait_ms = context_.options->reconcile_interval_ms;
+    std::uint64_t wait_ms = options_.reconcile_interval_ms;
     while (true) {
         const bool go_on = co_await context_.pause(wait_ms);
         if (!go_on) co_return;
@@ -85,7 +91,7 @@ Task<void> Reconciler::urgent_loop() {
 }
 
 Task<void> Reconciler::repair_loop() {
-    std::uint64_t wait_ms = context_.options->reconcile_interval_ms;
+    std::uint64_t wait_ms = options_.reconcile_interval_ms;
     while (true) {
         const bool go_on = co_await context_.pause(wait_ms);
         if (!go_on) co_return;
@@ -98,7 +104,7 @@ Task<void> Reconciler::repair_loop() {
 
 Task<void> Reconciler::collect_loop() {
     while (true) {
-        const bool go_on = co_await context_.pause(context_.options->reconcile_interval_ms);
+        const bool go_on = co_await context_.pause(options_.reconcile_interval_ms);
         if (!go_on) co_return;
         co_await collector_.round();
     }
@@ -106,8 +112,8 @@ Task<void> Reconciler::collect_loop() {
 
 Task<void> Reconciler::expire_loop() {
     while (true) {
-        const bool go_on = co_await context_.pause(
-            std::min(kExpireEveryMs, context_.options->reconcile_interval_ms));
+        const bool go_on =
+            co_await context_.pause(std::min(kExpireEveryMs, options_.reconcile_interval_ms));
         if (!go_on) co_return;
         co_await expirer_.round();
     }
@@ -115,7 +121,7 @@ Task<void> Reconciler::expire_loop() {
 
 Task<void> Reconciler::reseal_loop() {
     while (true) {
-        const bool go_on = co_await context_.pause(context_.options->reconcile_interval_ms);
+        const bool go_on = co_await context_.pause(options_.reconcile_interval_ms);
         if (!go_on) co_return;
         co_await resealer_.round();
     }
@@ -123,7 +129,7 @@ Task<void> Reconciler::reseal_loop() {
 
 Task<void> Reconciler::orphans_loop() {
     while (true) {
-        const bool go_on = co_await context_.pause(context_.options->reconcile_interval_ms);
+        const bool go_on = co_await context_.pause(options_.reconcile_interval_ms);
         if (!go_on) co_return;
         if (orphans_.is_due()) co_await orphans_.round();
     }
@@ -131,7 +137,7 @@ Task<void> Reconciler::orphans_loop() {
 
 Task<void> Reconciler::compact_loop() {
     while (true) {
-        const bool go_on = co_await context_.pause(context_.options->reconcile_interval_ms);
+        const bool go_on = co_await context_.pause(options_.reconcile_interval_ms);
         if (!go_on) co_return;
         co_await compact();
     }
@@ -154,12 +160,14 @@ Task<void> Reconciler::compact() {
 
 Task<void> Reconciler::reencode_loop() {
     while (true) {
-        const bool go_on = co_await context_.pause(context_.options->reconcile_interval_ms);
+        const bool go_on = co_await context_.pause(options_.reconcile_interval_ms);
         if (!go_on) co_return;
-        co_await context_.service->losses().look_for_found();
+        co_await losses_.look_for_found();
         co_await reencoder_.round();
     }
 }
+
+Task<void> Reconciler::run_once() { co_await runtime::run_on(context_.control->executor, round()); }
 
 Task<void> Reconciler::round() {
     (void)co_await walker_.urgent();
@@ -169,7 +177,7 @@ Task<void> Reconciler::round() {
     co_await resealer_.round();
     co_await orphans_.round();
     co_await compact();
-    co_await context_.service->losses().look_for_found();
+    co_await losses_.look_for_found();
     co_await reencoder_.round();
     (void)report();
 }

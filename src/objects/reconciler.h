@@ -12,49 +12,52 @@
 #include "base/metrics.h"
 #include "objects/collector.h"
 #include "objects/expirer.h"
+#include "objects/losses.h"
 #include "objects/orphans.h"
 #include "objects/reconcile_context.h"
 #include "objects/reencode.h"
+#include "objects/repair.h"
 #include "objects/repairer.h"
 #include "objects/resealer.h"
+#include "objects/risk_survey.h"
 #include "objects/scrub.h"
 #include "objects/walker.h"
 #include "runtime/sync.h"
 
 namespace hamster::objects {
 
-class Reconciler {
+class Reconciler final : public Repair {
   public:
-    Reconciler(ReconcileContext context, base::Metrics* metrics);
+    // The pointers outlive it.
+    Reconciler(DataPath* data_path, ReconcileOptions options, base::Metrics* metrics);
     Reconciler(const Reconciler&) = delete;
     Reconciler& operator=(const Reconciler&) = delete;
 
-    // Starts the loops in `gate`, which is the control loop's.
-    void start(runtime::Gate* gate);
-    // One round of all but the scrub.
-    runtime::Task<void> round();
+    // Starts the loops. They end with DataPath::stop().
+    void start();
+    // One round of all but the scrub, now: for tests and the simulator. Any loop.
+    runtime::Task<void> run_once();
+    // Begins to read every shard of this node anew, at the rate of repair. Answers what
+    // ReconcileReport::scrub_passes will be when that is done.
+    std::uint64_t scrub_now() { return scrubber_.begin_now(); }
+    // What it has to do and has done.
+    [[nodiscard]] ReconcileReport report();
+    // For the operator: which versions are at risk or lost, and what can be done about lost ones.
+    RiskSurvey& risk_survey() { return risk_survey_; }
+    Losses& losses() { return losses_; }
 
-    // Makes this node have the shard, because a client waits for it. As of Repairer::restore().
-    runtime::Task<Result<void>> pull(BlobPlace blob, base::Slot slot);
-    // RemoteMethod::kPull and kRemove.
-    runtime::Task<Result<std::string>> serve_pull(std::string payload);
-    runtime::Task<Result<std::string>> serve_remove(std::string payload) {
+    runtime::Task<Result<void>> pull(BlobPlace blob, base::Slot slot) override;
+    runtime::Task<Result<std::string>> serve_pull(std::string payload) override;
+    runtime::Task<Result<std::string>> serve_remove(std::string payload) override {
         return collector_.serve_remove(std::move(payload));
     }
-    // A shard was found damaged, or missing where it was looked for. Any loop.
-    void note_suspect(const shards::ShardId& shard) { walker_.note_suspect(shard); }
-
-    // What is known of a shard of this node beside the index, which says `found`.
-    [[nodiscard]] Holding holding_of(const shards::ShardId& shard, Holding found) const {
+    void note_suspect(const shards::ShardId& shard) override { walker_.note_suspect(shard); }
+    [[nodiscard]] Holding holding_of(const shards::ShardId& shard, Holding found) const override {
         return walker_.holding_of(shard, found);
     }
 
-    std::uint64_t scrub_now() { return scrubber_.begin_now(); }
-
-    [[nodiscard]] ReconcileReport report();
-    [[nodiscard]] const ReconcileContext& context() const { return context_; }
-
   private:
+    runtime::Task<void> round();
     runtime::Task<void> urgent_loop();
     runtime::Task<void> repair_loop();
     runtime::Task<void> collect_loop();
@@ -67,6 +70,7 @@ class Reconciler {
     [[nodiscard]] std::uint64_t pause_after(runtime::Time begun, bool is_done) const;
     [[nodiscard]] std::uint64_t bytes_per_s();
 
+    const ReconcileOptions options_;
     const ReconcileContext context_;
     runtime::Semaphore turns_{1};
     Repairer repairer_;
@@ -79,6 +83,8 @@ class Reconciler {
     runtime::Semaphore one_compaction_{1};
     ParityCheck parity_;
     Scrubber scrubber_;
+    RiskSurvey risk_survey_{&context_};
+    Losses losses_{&context_};
     // What had been restored at times some seconds apart, for the rate.
     struct Mark {
         runtime::Time at;

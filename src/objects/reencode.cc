@@ -108,8 +108,8 @@ bool Reencoder::is_mine(const Members& members, const meta::PartitionPlaces& pla
 }
 
 std::size_t Reencoder::nodes_up() const {
-    if (context_->options->remote == nullptr) return 1;
-    const std::vector<base::NodeId> others = context_->options->remote->others();
+    if (context_->node->options.remote == nullptr) return 1;
+    const std::vector<base::NodeId> others = context_->node->options.remote->others();
     return 1 + static_cast<std::size_t>(std::ranges::count_if(
                    others, [this](const base::NodeId& node) { return context_->is_up(node); }));
 }
@@ -185,13 +185,13 @@ Task<bool> Reencoder::try_one(meta::BlobEntry entry, proto::Reencode wanted) {
 Task<Result<void>> Reencoder::replace_by(StoredBody body, const meta::BlobEntry* entry,
                                          Wanted wanted) {
     if (!is_better(body, entry->blob, wanted)) {
-        co_await context_->service->discard(std::move(body));
+        co_await context_->data_path->discard(std::move(body));
         co_return fail(Code::kUnavailable, "too few nodes are up");
     }
     auto replaced = co_await replace(entry, &body, std::move(wanted));
     // After an unknown outcome the new blob may be the one that counts; else it is an orphan.
     const bool is_refused = replaced ? !*replaced : replaced.error().code != Code::kUnknownOutcome;
-    if (is_refused) co_await context_->service->discard(std::move(body));
+    if (is_refused) co_await context_->data_path->discard(std::move(body));
     CO_TRY(replaced);
     if (*replaced) {
         blobs_.add();
@@ -219,13 +219,14 @@ Task<Reencoder::Copy> Reencoder::copy_without(const meta::BlobEntry* entry, std:
     old.blob.set_missing(old.blob.missing() | slots);
     auto viewed = co_await context_->metadata->view();
     if (!viewed) co_return Copy{std::unexpected(std::move(viewed).error()), false, false};
-    auto opened = co_await context_->service->open_blob(std::move(*viewed), std::move(old));
+    auto opened =
+        co_await context_->data_path->reader().open_blob(std::move(*viewed), std::move(old));
     if (!opened) co_return Copy{std::unexpected(std::move(opened).error()), true, false};
     const std::uint64_t size = entry->blob.size();
     StoredSource source(opened->get(), size);
     HashedSource hashed(&source);  // what is encrypted is stored under another hash
     BodySource* const from = sealer == nullptr ? static_cast<BodySource*>(&source) : &hashed;
-    auto stored = co_await context_->service->store(from, size, sealer);
+    auto stored = co_await context_->data_path->store(from, size, sealer);
     Likeness likeness = Likeness::kSame;
     if (stored) {
         const std::uint64_t hash =
@@ -233,7 +234,7 @@ Task<Reencoder::Copy> Reencoder::copy_without(const meta::BlobEntry* entry, std:
         likeness = compare(hash, entry->blob);
     }
     if (likeness != Likeness::kSame) {
-        co_await context_->service->discard(std::move(*stored));
+        co_await context_->data_path->discard(std::move(*stored));
         const bool is_other = likeness == Likeness::kOther;
         Error error = is_other ? Error{Code::kCorrupt, "it reads as another body than was stored"}
                                : Error{Code::kUnavailable, "the level has just risen"};
@@ -313,7 +314,7 @@ Task<Result<bool>> Reencoder::replace(const meta::BlobEntry* entry, StoredBody* 
             default:
                 co_return fail(Code::kConflict, answer.detail());
         }
-        auto followed = co_await context_->service->follow_layout(*body);
+        auto followed = co_await context_->data_path->follow_layout(*body);
         CO_TRY_ASSIGN(*body, followed);
         if (!is_better(*body, entry->blob, wanted))
             co_return fail(Code::kUnavailable, "too few nodes are up");

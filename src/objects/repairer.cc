@@ -274,13 +274,13 @@ Task<bool> Repairer::is_whole(shards::ShardId shard, Shape shape, Pace pace) {
 
 Task<Result<base::Buffer>> Repairer::read_remote(NodeId node, SliceAddress address,
                                                  std::uint32_t length) {
-    if (context_->options->remote == nullptr) {
+    if (context_->node->options.remote == nullptr) {
         co_return fail(Code::kUnavailable, "this node reaches no others");
     }
     runtime::Semaphore& window = windows_.try_emplace(node, kWindow).first->second;
     co_await window.acquire(length);
-    auto answer = co_await context_->options->remote->call(node, RemoteMethod::kReadSlice,
-                                                           encode_read(address));
+    auto answer = co_await context_->node->options.remote->call(node, RemoteMethod::kReadSlice,
+                                                                encode_read(address));
     window.release(length);
     CO_TRY(answer);
     CO_TRY_ASSIGN(const base::Bytes slice, verify_slice(address, *answer));

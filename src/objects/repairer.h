@@ -30,7 +30,7 @@ class Repairer {
     static constexpr std::uint32_t kStripesAtOnce = 4;
 
     enum class Pace : std::uint8_t {
-        kBackground,  // within the rate of Options
+        kBackground,  // within the rate that the options give
         kUrgent,      // a client waits for it
     };
 

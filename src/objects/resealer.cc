@@ -35,7 +35,7 @@ proto::Reseal Resealer::order_for(const meta::View& view, const proto::MasterKey
     order.set_version(key.versions().rbegin()->number());
     std::set<std::uint32_t> locked;
     for (const auto& version : key.versions()) {
-        if (!context_->options->keys->is_open(version)) locked.insert(version.number());
+        if (!context_->node->options.keys->is_open(version)) locked.insert(version.number());
     }
     for (const meta::BlobEntry& entry : blobs) {
         const proto::Seal& seal = entry.blob.seal();
@@ -43,7 +43,7 @@ proto::Reseal Resealer::order_for(const meta::View& view, const proto::MasterKey
             seal.version() == order.version() || locked.contains(seal.version())) {
             continue;
         }
-        const auto renewed = context_->options->keys->reseal(view, seal);
+        const auto renewed = context_->node->options.keys->reseal(view, seal);
         if (!renewed) {
             LOG_WARN("objects", "blob {} keeps its old master key: {}", entry.id.hex(),
                      renewed.error().context);
@@ -94,7 +94,7 @@ Task<bool> Resealer::can_advance(proto::MasterKey key) {
     for (int i = 0; i + 1 < key.versions_size(); ++i) {
         const auto& version = key.versions(i);
         const auto unlocked =
-            co_await context_->options->keys->unlock(view, key.name(), version.number());
+            co_await context_->node->options.keys->unlock(view, key.name(), version.number());
         can = can || unlocked || version.bodies() == 0;
     }
     co_return can;
@@ -106,7 +106,7 @@ Task<Result<void>> Resealer::finish(std::string name) {
     const meta::View view = context_->metadata->here();
     CO_TRY_ASSIGN(const auto key, view.master_key(name));
     if (!key || key->versions_size() < 2) co_return Result<void>{};
-    auto unlocked = co_await context_->options->keys->unlock(view, name);
+    auto unlocked = co_await context_->node->options.keys->unlock(view, name);
     CO_TRY(unlocked);
     for (std::uint32_t i = 0; i < base::partitions() && !context_->is_stopping(); ++i) {
         const auto done = co_await reseal_partition(name, static_cast<std::uint16_t>(i));
@@ -117,7 +117,7 @@ Task<Result<void>> Resealer::finish(std::string name) {
 }
 
 Task<void> Resealer::round() {
-    if (context_->options->keys == nullptr) co_return;
+    if (context_->node->options.keys == nullptr) co_return;
     const meta::View view = context_->metadata->here();
     const auto is_ours = context_->is_first_up(view);
     const auto keys = view.master_keys();

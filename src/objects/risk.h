@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "objects/peers/holding.h"
 
 namespace hamster::objects {
 
@@ -19,15 +20,6 @@ enum class Risk : std::uint8_t {
     kUnavailable,  // it cannot be read before nodes that are down are back
     kNoKey,        // this node cannot open the master key that it is encrypted with
     kLost,         // too few shards are left, whoever comes back
-};
-
-// What a node has of a shard. The numbers are sent, except the last one.
-enum class Holding : std::uint8_t {
-    kWhole = 0,
-    kDamaged = 1,       // some slices do not verify; repair looks after it
-    kNone = 2,          // it is not there
-    kBeyondRepair = 3,  // damaged or not there, and too little is left elsewhere to restore it
-    kUnknown = 4,       // the node does not answer
 };
 
 // Of a blob of which any `k` shards are enough; `slots`: the best that any node has of each.

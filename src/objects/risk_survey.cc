@@ -1,7 +1,6 @@
-// How safe stored objects are: versions are read from the metadata, and their shards are looked up
-// on the nodes that should have them. Rows and indexes are read on the pool: there may be millions.
+#include "objects/risk_survey.h"
+
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <set>
 #include <utility>
@@ -9,11 +8,8 @@
 #include "base/assert.h"
 #include "base/partitions.h"
 #include "keys/key_ring.h"
-#include "objects/data_path.h"
 #include "objects/lost_version.h"
 #include "objects/misplaced_shards.h"
-#include "objects/peers/exchange.h"
-#include "objects/reconciler.h"
 #include "objects/shape.h"
 
 namespace hamster::objects {
@@ -244,33 +240,35 @@ void note_blob(const SurveyedBlob& blob, VersionRisk* version) {
 
 }  // namespace
 
-Task<meta::View> ServiceImpl::newest_view() {
-    meta::Group& group = *metadata_;
-    if (now() >= unconfirmed_until_) {
+Task<meta::View> RiskSurvey::newest_view() {
+    meta::Group& group = *context_->metadata;
+    if (context_->now() >= unconfirmed_until_) {
         auto confirmed = co_await group.view();
         if (confirmed) co_return std::move(*confirmed);
-        unconfirmed_until_ = now() + kUnconfirmed;
+        unconfirmed_until_ = context_->now() + kUnconfirmed;
     }
     co_return group.here();
 }
 
-Task<Result<RiskPage>> ServiceImpl::judge_versions(VersionPlace after) {
+Task<Result<RiskPage>> RiskSurvey::next_page(VersionPlace after) {
     const meta::View view = co_await newest_view();
     auto work = [&view, &after, this] {
-        return Surveyor(&view, options_.founder, options_.keys).run(after);
+        return Surveyor(&view, context_->node->options.founder, context_->node->options.keys)
+            .run(after);
     };
-    auto surveyed = co_await runtime::run_blocking(&control_->pool, std::move(work),
+    auto surveyed = co_await runtime::run_blocking(&context_->control->pool, std::move(work),
                                                    runtime::WorkKind::kBackground);
     CO_TRY_ASSIGN(Survey survey, surveyed);
     for (const bool is_first : {true, false}) {
         if (!is_first) {
-            const auto nodes = nodes_to_search(view, [this](const auto& id) { return is_up(id); });
+            const auto nodes =
+                nodes_to_search(view, [this](const auto& id) { return context_->is_up(id); });
             survey.inquiries = inquiries_of_all_nodes(survey.blobs, nodes);
         }
         std::vector<Task<std::vector<Holding>>> asking;
         asking.reserve(survey.inquiries.size());
         for (const auto& [node, inquiries] : survey.inquiries) {
-            asking.push_back(look_up_at(node, shards_of(inquiries)));
+            asking.push_back(context_->data_path->client().look_up_at(node, shards_of(inquiries)));
         }
         if (asking.empty()) continue;
         const auto answers = co_await runtime::when_all(std::move(asking));
@@ -284,59 +282,6 @@ Task<Result<RiskPage>> ServiceImpl::judge_versions(VersionPlace after) {
     std::erase_if(survey.page.unsafe,
                   [](const VersionRisk& version) { return version.risk == Risk::kSafe; });
     co_return std::move(survey.page);
-}
-
-// Older releases do not say what they have: it is what the metadata says, as far as anybody knows.
-Task<std::vector<Holding>> ServiceImpl::look_up_at(base::NodeId node,
-                                                   std::vector<shards::ShardId> shards) {
-    if (is_self(node)) {
-        auto here = co_await look_up_here(std::move(shards));
-        co_return here;
-    }
-    std::vector<Holding> all;
-    while (all.size() < shards.size()) {
-        const std::size_t some = std::min(shards.size() - all.size(), kMaxLookedUp);
-        Result<std::vector<Holding>> told = fail(Code::kUnavailable, "the node is down");
-        if (is_up(node)) {
-            std::string request = encode_look_up(std::span(shards).subspan(all.size(), some));
-            auto answer =
-                co_await options_.remote->call(node, RemoteMethod::kLookUp, std::move(request));
-            told = answer ? decode_holdings(*answer, some)
-                          : std::unexpected(std::move(answer).error());
-        }
-        if (told) {
-            std::ranges::copy(*told, std::back_inserter(all));
-            continue;
-        }
-        const bool is_old = told.error().code == Code::kUnsupported;
-        all.insert(all.end(), some, is_old ? Holding::kWhole : Holding::kUnknown);
-    }
-    co_return all;
-}
-
-Task<std::vector<Holding>> ServiceImpl::look_up_here(std::vector<shards::ShardId> shards) {
-    auto work = [&shards, store = shards_] {
-        std::vector<Holding> holdings;
-        holdings.reserve(shards.size());
-        for (const shards::ShardId& shard : shards) {
-            const auto found = store->find(shard);
-            holdings.push_back(found && *found ? Holding::kWhole : Holding::kNone);
-        }
-        return holdings;
-    };
-    std::vector<Holding> holdings =
-        co_await runtime::run_blocking(&control_->pool, std::move(work));
-    for (std::size_t i = 0; i < shards.size(); ++i) {
-        holdings[i] = reconciler_->holding_of(shards[i], holdings[i]);
-    }
-    co_return holdings;
-}
-
-Task<Result<std::string>> ServiceImpl::serve_look_up(std::string payload) {
-    CO_TRY_ASSIGN(std::vector<shards::ShardId> shards, decode_look_up(payload));
-    const std::vector<Holding> holdings =
-        co_await runtime::run_on(control_->executor, look_up_here(std::move(shards)));
-    co_return encode_holdings(holdings);
 }
 
 }  // namespace hamster::objects

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "objects/risk.h"
-#include "objects/testing/sim_cluster.h"
+#include "objects/testing/reconcile_scene.h"
 
 namespace hamster::objects {
 namespace {
@@ -14,7 +14,8 @@ using testing::get_on;
 using testing::node_id;
 using testing::put_on;
 using testing::reconcile_on;
-using testing::run_scene;
+using testing::reconciler_of;
+using testing::run_reconciling;
 using testing::SimCluster;
 
 TEST(Risk, FollowsFromWhatIsLeft) {
@@ -40,8 +41,8 @@ Task<std::map<std::string, Risk>> judge(SimCluster* cluster, std::uint64_t numbe
     std::map<std::string, Risk> unsafe;
     std::optional<VersionPlace> next = VersionPlace{};
     while (next) {
-        auto judged =
-            co_await runtime::run_on(node->world->executor, node->objects->judge_versions(*next));
+        auto judged = co_await runtime::run_on(node->world->executor,
+                                               reconciler_of(node).risk_survey().next_page(*next));
         EXPECT_TRUE(judged.has_value());
         if (!judged) break;
         for (const VersionRisk& version : judged->unsafe) {
@@ -112,7 +113,9 @@ Task<void> says_what_readers_meet(SimCluster* cluster) {
     EXPECT_EQ(unsafe.size(), static_cast<std::size_t>(lost));
     for (const auto& [key, risk] : unsafe) EXPECT_EQ(risk, Risk::kLost) << key;
 }
-TEST(Judge, SaysWhatReadersMeet) { run_scene({.nodes = 4, .seed = 21}, says_what_readers_meet); }
+TEST(Judge, SaysWhatReadersMeet) {
+    run_reconciling({.nodes = 4, .seed = 21}, says_what_readers_meet);
+}
 
 // More than a page; and a node of an older release, which does not know the question.
 Task<void> many_versions(SimCluster* cluster) {
@@ -142,7 +145,7 @@ Task<void> many_versions(SimCluster* cluster) {
     unsafe = co_await judge(cluster, 3);
     for (const auto& [key, risk] : unsafe) EXPECT_EQ(risk, Risk::kAtRisk) << key;
 }
-TEST(Judge, GoesOnPageByPage) { run_scene({.nodes = 3, .seed = 22}, many_versions); }
+TEST(Judge, GoesOnPageByPage) { run_reconciling({.nodes = 3, .seed = 22}, many_versions); }
 
 }  // namespace
 }  // namespace hamster::objects

@@ -10,7 +10,7 @@ namespace {
 
 using namespace testing;  // NOLINT(google-build-using-namespace): its own scene
 
-constexpr SceneOptions kScene{
+constexpr ReconcileScene kScene{
     .nodes = 5, .grace_ms = 60'000, .reconcile_interval_ms = 1000, .scrub_period_ms = 600'000};
 
 // Long enough for a pass, which begins a seventh of the period after the one before at the latest.
@@ -64,14 +64,14 @@ Task<void> rots(SimCluster* cluster) {
     }
     EXPECT_EQ(cluster->metric("hamster_shards_beyond_repair"), 0U);
     EXPECT_GT(cluster->metric("hamster_scrub_damaged_shards_total"), 0U);
-    const ReconcileReport report = cluster->node(1)->objects->reconcile_report();
+    const ReconcileReport report = reconciler_of(cluster->node(1)).report();
     EXPECT_GE(report.scrub_passes, 3U);
     EXPECT_EQ(report.backlog_blobs(), 0U);
     co_await expect_all(cluster, 1, 4);
 }
 TEST(Scrub, WhatRotsIsRepaired) {
-    SceneOptions scene = kScene;
-    for (scene.seed = 1; scene.seed <= 3; ++scene.seed) run_scene(scene, rots);
+    ReconcileScene scene = kScene;
+    for (scene.seed = 1; scene.seed <= 3; ++scene.seed) run_reconciling(scene, rots);
 }
 
 // Nobody has to wait for the next pass.
@@ -79,18 +79,18 @@ Task<void> asked_for(SimCluster* cluster) {
     co_await cluster->lay(3, 2, {1, 2, 3, 4, 5});
     co_await put_all(cluster, 1);
     co_await wait_for_a_pass(cluster);
-    const std::uint64_t before = cluster->node(2)->objects->reconcile_report().scrub_passes;
+    const std::uint64_t before = reconciler_of(cluster->node(2)).report().scrub_passes;
     co_await rot(cluster, 2);
     for (const auto& node : cluster->nodes) {
-        const std::uint64_t at_end = node->objects->scrub_now();
-        EXPECT_EQ(at_end, node->objects->reconcile_report().scrub_passes + 1);
+        const std::uint64_t at_end = reconciler_of(node.get()).scrub_now();
+        EXPECT_EQ(at_end, reconciler_of(node.get()).report().scrub_passes + 1);
     }
     co_await cluster->sleep_ms(10'000);
-    EXPECT_EQ(cluster->node(2)->objects->reconcile_report().scrub_passes, before + 1);
+    EXPECT_EQ(reconciler_of(cluster->node(2)).report().scrub_passes, before + 1);
     EXPECT_GT(cluster->metric("hamster_scrub_damaged_shards_total"), 0U);
     co_await expect_sound(cluster);
 }
-TEST(Scrub, BeginsWhenAskedFor) { run_scene(kScene, asked_for); }
+TEST(Scrub, BeginsWhenAskedFor) { run_reconciling(kScene, asked_for); }
 
 // Readers never look at it, but a lost index is rebuilt from it.
 Task<void> seals(SimCluster* cluster) {
@@ -110,7 +110,7 @@ Task<void> seals(SimCluster* cluster) {
     EXPECT_EQ(cluster->metric("hamster_scrub_damaged_shards_total"), 5U);
     co_await expect_sound(cluster);
 }
-TEST(Scrub, SealsAreReadAsWell) { run_scene(kScene, seals); }
+TEST(Scrub, SealsAreReadAsWell) { run_reconciling(kScene, seals); }
 
 // Shards of a write that was never committed, and of a deleted object: nobody restores them, so
 // their damage is none. What a pass reads besides is found as ever.
@@ -139,9 +139,9 @@ Task<void> leftovers(SimCluster* cluster) {
     EXPECT_EQ(cluster->metric("hamster_scrub_damaged_shards_total"), 0U);
 }
 TEST(Scrub, WhatIsLeftOverIsNoAlarm) {
-    SceneOptions scene = kScene;
+    ReconcileScene scene = kScene;
     scene.grace_ms = 3600 * 1000;
-    run_scene(scene, leftovers);
+    run_reconciling(scene, leftovers);
 }
 
 // More than parity can make up for.
@@ -163,7 +163,7 @@ Task<void> too_much(SimCluster* cluster) {
     EXPECT_EQ(cluster->metric("hamster_shards_beyond_repair"), 0U);
     EXPECT_EQ(cluster->shards(), 0U);
 }
-TEST(Scrub, TooMuchDamageIsAnAlarm) { run_scene(kScene, too_much); }
+TEST(Scrub, TooMuchDamageIsAnAlarm) { run_reconciling(kScene, too_much); }
 
 }  // namespace
 }  // namespace hamster::objects

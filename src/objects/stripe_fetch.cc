@@ -8,7 +8,6 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "base/planted.h"
-#include "objects/data_path.h"
 #include "objects/misplaced_shards.h"
 
 namespace hamster::objects {
@@ -24,6 +23,12 @@ bool is_about_the_slice(const Error& error) {
 
 }  // namespace
 
+std::vector<base::NodeId> holders_of(const LocalNode& node, const BlobMap& blob, base::Slot slot) {
+    if (blob.places) return meta::places_of(blob.row, *blob.places, slot, node.options.founder);
+    if (meta::is_missing(blob.row, slot)) return {};
+    return {node.options.self};
+}
+
 base::Buffer cut(base::Buffer slice, SlicePart part) {
     HAMSTER_ASSERT(std::size_t{part.skip} + part.take <= slice.size(), part.skip, part.take);
     const bool is_last = slice.size() < shards::kSliceBytes;
@@ -33,19 +38,19 @@ base::Buffer cut(base::Buffer slice, SlicePart part) {
     return slice;
 }
 
-StripeFetch::StripeFetch(ServiceImpl* service, LoopState* loop, StripeRead read)
-    : service_(service),
+StripeFetch::StripeFetch(const Context* context, LoopState* loop, StripeRead read)
+    : context_(context),
       loop_(loop),
       read_(std::move(read)),
       length_(read_.blob->shape.slice_length(read_.stripe)),
       pieces_(objects::parts_of(read_)),
       parts_(read_.blob->shape.width()),
-      scratch_(service->rebuild_budget()) {}
+      scratch_(context->memory->rebuild()) {}
 
 // Those that are up first.
 std::vector<base::NodeId> StripeFetch::places_of(std::uint32_t slot) const {
     const base::Slot number{static_cast<std::uint8_t>(slot)};
-    std::vector<base::NodeId> all = service_->places_of(*read_.blob, number);
+    std::vector<base::NodeId> all = holders_of(*context_->node, *read_.blob, number);
     for (const base::NodeId& node : searched_nodes_) {
         if (std::ranges::count(all, node) == 0) all.push_back(node);
     }
@@ -53,7 +58,7 @@ std::vector<base::NodeId> StripeFetch::places_of(std::uint32_t slot) const {
     std::vector<base::NodeId> places;
     for (const bool wanted : {true, false}) {
         std::ranges::copy_if(all, std::back_inserter(places), [this, wanted](const auto& node) {
-            return service_->is_up(node) == wanted;
+            return context_->node->is_up(node) == wanted;
         });
     }
     return places;
@@ -61,7 +66,7 @@ std::vector<base::NodeId> StripeFetch::places_of(std::uint32_t slot) const {
 
 bool StripeFetch::is_likely(std::uint32_t slot) const {
     const std::vector<base::NodeId> places = places_of(slot);
-    return !places.empty() && service_->is_up(places.front());
+    return !places.empty() && context_->node->is_up(places.front());
 }
 
 // Of copies.
@@ -70,8 +75,8 @@ std::optional<std::uint32_t> StripeFetch::nearest() const {
     for (std::uint32_t slot = 0; slot < parts_.size(); ++slot) {
         const std::vector<base::NodeId> places = places_of(slot);
         if (places.empty()) continue;
-        if (service_->is_self(places.front())) return slot;
-        if (!likely && service_->is_up(places.front())) likely = slot;
+        if (context_->node->is_self(places.front())) return slot;
+        if (!likely && context_->node->is_up(places.front())) likely = slot;
     }
     return likely;
 }
@@ -90,7 +95,7 @@ void StripeFetch::start() {
     for (const std::uint32_t slot : wanted_) {
         if (parts_[slot].state == State::kUntried && is_likely(slot)) ask(slot);
     }
-    watch_ = service_->watch(loop_, this);
+    watch_ = loop_->watch(this);
 }
 
 std::uint32_t StripeFetch::count(State state) const {
@@ -125,7 +130,7 @@ void StripeFetch::ask_others() {
     while (count(State::kHere) + count(State::kAsked) < read_.blob->shape.k()) {
         const auto slot = next_untried();
         if (!slot) return;
-        if (count(State::kSlow) > 0) service_->counters().hedged_reads.add();
+        if (count(State::kSlow) > 0) context_->hedged_reads->add();
         ask(*slot);
     }
 }
@@ -134,8 +139,8 @@ void StripeFetch::ask_others() {
 bool StripeFetch::search_all_nodes() {
     if (!searched_nodes_.empty()) return false;
     searched_nodes_ =
-        nodes_to_search(service_->metadata().here(),
-                        [this](const base::NodeId& node) { return service_->is_up(node); });
+        nodes_to_search(context_->node->metadata->here(),
+                        [this](const base::NodeId& node) { return context_->node->is_up(node); });
     if (searched_nodes_.empty()) return false;
     for (Part& part : parts_) {
         if (part.state == State::kFailed) part = {};
@@ -152,21 +157,21 @@ void StripeFetch::ask(std::uint32_t slot) {
         return;
     }
     part.state = State::kAsked;
-    part.asked_at = service_->now();
+    part.asked_at = context_->node->now();
     runtime::spawn(loop_->executor, loop_->gate, "slice", fetch(shared_from_this(), slot));
 }
 
 Task<Result<base::Buffer>> StripeFetch::fetch_from(base::NodeId node, std::uint32_t slot) {
     const shards::ShardId shard{read_.blob->id, base::Slot{static_cast<std::uint8_t>(slot)}};
-    if (!service_->is_self(node)) {
-        auto away = co_await service_->read_remote(node, {shard, read_.stripe}, length_);
+    if (!context_->node->is_self(node)) {
+        auto away = co_await context_->client->read_remote(node, {shard, read_.stripe}, length_);
         co_return away;
     }
-    auto here = co_await service_->shards()->read(shard, read_.stripe);
+    auto here = co_await context_->node->shards->read(shard, read_.stripe);
     if (here && here->size() != length_) {
         here = fail(Code::kCorrupt, "a slice does not have the length its blob says");
     }
-    if (!here) service_->note_suspect(shard);
+    if (!here) context_->local->repair().note_suspect(shard);
     co_return here;
 }
 
@@ -206,7 +211,7 @@ Task<Result<void>> StripeFetch::gather() {
         Result<void> room;
         if (needs_others()) {
             const std::uint64_t bytes = read_.blob->shape.k() * std::uint64_t{length_};
-            room = co_await service_->grow(&scratch_, bytes);
+            room = co_await context_->memory->grow(&scratch_, bytes);
             if (room && !is_complete()) ask_others();
             if (is_complete()) break;  // a slice of this node may have come at once
         }
@@ -241,7 +246,7 @@ Error StripeFetch::failure() const {
     }
     if (parts_.size() == 1 && parts_[0].error->code == Code::kIo) code = Code::kIo;
     if (code == Code::kCorrupt) {
-        service_->counters().missing_slices.add();
+        context_->missing_slices->add();
         LOG_ERROR("objects", "stripe {} of blob {} cannot be read: {}", read_.stripe,
                   read_.blob->id.hex(), why);
     }
@@ -255,7 +260,7 @@ Result<void> StripeFetch::rebuild() {
     erasure::Slots wanted;
     for (const std::uint32_t slot : wanted_) {
         wanted.add(slot);
-        if (parts_[slot].state != State::kHere) service_->counters().rebuilt_slices.add();
+        if (parts_[slot].state != State::kHere) context_->rebuilt_slices->add();
     }
     for (std::uint32_t slot = 0; slot < parts_.size(); ++slot) {
         if (parts_[slot].state == State::kHere) slices[slot] = std::move(parts_[slot].slice);

@@ -11,25 +11,40 @@
 #include <vector>
 
 #include "base/bytes.h"
-#include "objects/budget.h"
+#include "base/metrics.h"
+#include "objects/body_memory.h"
 #include "objects/extent.h"
-#include "objects/watch.h"
+#include "objects/local_node.h"
+#include "objects/local_shards.h"
+#include "objects/loop_state.h"
+#include "objects/peers/shard_client.h"
 #include "runtime/sync.h"
 
 namespace hamster::objects {
 
-class ServiceImpl;
-struct LoopState;
-
 // A slice that takes longer is asked for elsewhere as well, one way or another.
 inline constexpr runtime::Micros kHedgeAfter = std::chrono::milliseconds(150);
+
+// Whom to ask for a shard, in order; nobody if it is known to be missing.
+std::vector<base::NodeId> holders_of(const LocalNode& node, const BlobMap& blob, base::Slot slot);
 
 // The part of a slice, in place.
 base::Buffer cut(base::Buffer slice, SlicePart part);
 
 class StripeFetch final : public Watched, public std::enable_shared_from_this<StripeFetch> {
   public:
-    StripeFetch(ServiceImpl* service, LoopState* loop, StripeRead read);
+    // What all reads of a node work with.
+    struct Context {
+        const LocalNode* node;
+        LocalShards* local;
+        ShardClient* client;
+        BodyMemory* memory;
+        base::Counter* missing_slices;
+        base::Counter* rebuilt_slices;
+        base::Counter* hedged_reads;
+    };
+
+    StripeFetch(const Context* context, LoopState* loop, StripeRead read);
 
     // What was asked for, in pieces of at most one slice; the reader's lease covers the data slices
     // that it touches. Once. kUnavailable: too few slices can be had now, but more may be there;
@@ -66,7 +81,7 @@ class StripeFetch final : public Watched, public std::enable_shared_from_this<St
     Result<void> rebuild();
     std::vector<base::Buffer> take_pieces();
 
-    ServiceImpl* service_;
+    const Context* context_;
     LoopState* loop_;
     const StripeRead read_;
     const std::uint32_t length_;  // of each slice

@@ -40,11 +40,10 @@ Task<void> waits_for_no_walk(SimCluster* cluster) {
     cluster->network.trouble = nullptr;
     co_await cluster->sleep_ms(15'000);
     EXPECT_EQ(degraded(cluster), 0U);
-    EXPECT_GT(cluster->node(3)->objects->reconcile_report().moving.blobs, 0U)
-        << "or it shows nothing";
+    EXPECT_GT(reconciler_of(cluster->node(3)).report().moving.blobs, 0U) << "or it shows nothing";
 }
 TEST(Urgent, DegradedWritesWaitForNoWalk) {
-    run_scene({.nodes = 4, .reconcile_interval_ms = 1000}, waits_for_no_walk);
+    run_reconciling({.nodes = 4, .reconcile_interval_ms = 1000}, waits_for_no_walk);
 }
 
 // With a node down, one object can afford to lose no other copy.
@@ -74,7 +73,7 @@ Task<void> the_weakest_first(SimCluster* cluster) {
         blobs, [](const meta::BlobEntry& entry) { return entry.blob.missing() != 0; });
     EXPECT_TRUE(left != blobs.end() && !order.empty() && order.front() == left->id);
 }
-TEST(Urgent, TheWeakestComeFirst) { run_scene({.nodes = 4}, the_weakest_first); }
+TEST(Urgent, TheWeakestComeFirst) { run_reconciling({.nodes = 4}, the_weakest_first); }
 
 }  // namespace
 }  // namespace hamster::objects

@@ -163,7 +163,7 @@ Result<Walker::Page> Walker::read_page(const meta::View& view, std::uint16_t par
     Page page;
     TRY_ASSIGN(const meta::PartitionPlaces places, view.places(partition));
     page.version = places.version;
-    const auto mine = std::ranges::find(places.nodes, context_->options->self);
+    const auto mine = std::ranges::find(places.nodes, context_->node->options.self);
     if (mine == places.nodes.end()) {
         page.is_last = true;
         return page;
@@ -185,7 +185,7 @@ Result<Walker::Page> Walker::read_page(const meta::View& view, std::uint16_t par
 
 Result<std::optional<Walker::Job>> Walker::job_of(Common* common, const meta::BlobEntry& entry,
                                                   const meta::PartitionPlaces& places) const {
-    const Options& options = *context_->options;
+    const Options& options = context_->node->options;
     const auto expected = expected_shard(entry.blob, places, options.self, options.founder);
     if (!expected) return std::nullopt;
     Job job;
@@ -214,7 +214,7 @@ Result<std::optional<Walker::Job>> Walker::job_of(Common* common, const meta::Bl
 Result<bool> Walker::waits_for_parity(Common* common, const Job& job) const {
     if (!job.is_moving || job.blob.shape.m() > 0 || job.blob.shards.empty()) return false;
     const bool is_safe_there = std::ranges::all_of(job.blob.shards, [this](const auto& shard) {
-        return context_->service->has_good_disk(shard.node);
+        return context_->data_path->health().has_good_disk(shard.node);
     });
     if (!is_safe_there) return false;
     if (!common->adds_parity) {
@@ -232,7 +232,7 @@ void Walker::end_partition(std::uint16_t partition, const Page& page, const Tall
     proto::SettleSlots::Settled& settled = to_settle_.emplace_back();
     settled.set_partition(partition);
     settled.set_slot(page.slot->value);
-    settled.set_node(std::string(context_->options->self.view()));
+    settled.set_node(std::string(context_->node->options.self.view()));
     settled.set_version(page.version);
 }
 

@@ -50,7 +50,7 @@ class Walker {
     // A shard of this node was found damaged or missing. Any loop.
     void note_suspect(const shards::ShardId& shard);
 
-    // As of Reconciler::holding_of().
+    // As in Repair.
     [[nodiscard]] Holding holding_of(const shards::ShardId& shard, Holding found) const;
 
     struct Report {

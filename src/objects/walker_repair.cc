@@ -184,7 +184,7 @@ Result<std::optional<Walker::Job>> Walker::job_for(const meta::View& view,
     TRY_ASSIGN(auto blob, view.blob(shard.blob));
     if (!blob) return std::nullopt;
     TRY_ASSIGN(const auto places, view.places(base::partition_of(shard.blob)));
-    const Options& options = *context_->options;
+    const Options& options = context_->node->options;
     TRY_ASSIGN(const proto::Layout layout, view.layout());
     const auto expected =
         layout.version() > 0
@@ -336,7 +336,7 @@ Task<void> Walker::fill(std::vector<const Job*> jobs) {
         auto* filled = command.mutable_fill_slots()->add_filled();
         filled->set_blob_id(std::string(job->blob.blob.view()));
         filled->set_slot(job->slot.value);
-        filled->set_node(std::string(context_->options->self.view()));
+        filled->set_node(std::string(context_->node->options.self.view()));
         filled->set_version(job->version);
     }
     auto proposed = co_await context_->metadata->propose(std::move(command));

@@ -1,20 +1,13 @@
-// Bodies in. Small ones are one slice, copied to the nodes of their slots; longer ones stream
-// stripe by stripe: while the nodes make slices durable, the next stripe is read from the client.
+#include "objects/write_path.h"
+
 #include <algorithm>
-#include <array>
 #include <memory>
-#include <optional>
 #include <utility>
 
 #include "base/assert.h"
-#include "base/encoding.h"
-#include "base/hash.h"
 #include "base/log.h"
 #include "base/planted.h"
-#include "meta/schema/level.h"
 #include "objects/body_hash.h"
-#include "objects/body_write.h"
-#include "objects/data_path.h"
 #include "objects/sealed_body.h"
 
 namespace hamster::objects {
@@ -72,121 +65,59 @@ void copy_into(erasure::StripeBuilder* stripe, base::Bytes bytes) {
 
 }  // namespace
 
-base::BlobId ServiceImpl::mint_blob_id() {
-    const std::uint64_t number = minted_.fetch_add(1, std::memory_order_relaxed);
-    std::array<std::byte, 8> counter{};
-    base::store_le64(counter.data(), number);
-    const base::Hash128 hash = base::xxh3_128(seed_, counter);
-    base::BlobId id;
-    base::store_le64(id.raw.data(), hash.low);
-    base::store_le64(id.raw.data() + 8, hash.high);
-    return id;
-}
+WritePath::WritePath(BodyWrite::Context context, LayoutSource* layout, BodyMemory* memory,
+                     LoopStates* loops, base::Metrics* metrics)
+    : context_(context),
+      node_(context.node),
+      layout_(layout),
+      memory_(memory),
+      loops_(loops),
+      chooser_(context.node, layout, context.health),
+      degraded_writes_(metrics->counter("hamster_degraded_writes_total",
+                                        "Bodies stored with fewer shards than planned")) {}
 
-StoredBody ServiceImpl::describe(const Target& target, const Sealed& sealed) {
-    HAMSTER_ASSERT(sealed.size > 0);
-    if (sealed.missing != 0) counters_.degraded_writes.add();
-    proto::NewBlob named;
-    named.set_blob_id(std::string(target.blob.view()));
-    named.set_sealed_ms(sealed.at_ms);
-    named.set_layout_version(target.layout_version);
-    proto::Blob& blob = *named.mutable_geometry();
-    blob.set_size(sealed.size);
-    blob.set_k(target.profile.k);
-    blob.set_m(target.profile.m);
-    blob.set_slice_bytes(shards::kSliceBytes);
-    blob.set_missing(sealed.missing);
-    if (target.keeps_hash) blob.set_hash(sealed.hash);
-    // Before there is a layout a body lies on the node that took it in (see choose_target).
-    blob.set_placed(target.layout_version > 0 || options_.self.is_zero());
-    if (!blob.placed()) {
-        HAMSTER_ASSERT(target.profile == erasure::Profile{} && is_self(target.nodes.front()));
-        blob.set_holder(std::string(options_.self.view()));
-    }
-    return {sealed.size, std::move(named), target.nodes};
-}
-
-Task<Result<Target>> ServiceImpl::choose_target(bool is_small) {
-    auto read = co_await layout_table();
-    CO_TRY_ASSIGN(auto table, read);
-    auto target = choose_from(*table, is_small);
-    const auto is_outdated = [this](const LayoutTable& used) {
-        const auto layout = metadata_->here().layout();
-        return layout && layout->version() > used.version();
-    };
-    if (!target && is_outdated(*table)) {  // the new one may be for the nodes that are left
-        auto again = co_await read_layout();
-        CO_TRY_ASSIGN(table, again);
-        target = choose_from(*table, is_small);
-    }
-    if (target) target->keeps_hash = table->level() >= meta::kHashesBodiesFrom;
-    co_return target;
-}
-
-// Nodes that took nothing a moment ago are tried again when there is no choice, but not those whose
-// disks are known to be full: they count as if they were down.
-Result<Target> ServiceImpl::choose_from(const LayoutTable& table, bool is_small) {
-    if (table.version() == 0 && !options_.self.is_zero()) {
-        // Nobody has laid out the cluster yet: what this node takes in must not depend on another.
-        if (is_full()) {
-            return fail(lacks_space(table) ? Code::kNoSpace : Code::kUnavailable,
-                        "the disk is full, and no layout says yet who else takes bodies");
-        }
-        return Target{mint_blob_id(), erasure::Profile{}, 0, {options_.self}, 0};
-    }
-    const auto draw = [this] { return mint_blob_id(); };
-    const Chooser first{draw, [this](base::NodeId node) { return takes_shards(node); }};
-    auto target = choose(table, is_small, first);
-    if (target) return std::move(*target);
-    const Chooser second{draw, [this](base::NodeId node) {
-                             return is_self(node) ? !is_full() : is_up(node) && has_space(node);
-                         }};
-    target = choose(table, is_small, second);
-    if (target) return std::move(*target);
-    if (lacks_space(table)) return fail(Code::kNoSpace, "the disks of too many nodes are full");
-    return fail(Code::kUnavailable, "too few nodes are up, and have space, to store a body");
-}
-
-Task<Result<StoredBody>> ServiceImpl::store(BodySource* source,
-                                            std::optional<std::uint64_t> size_hint,
-                                            const keys::Sealer* sealer) {
+Task<Result<StoredBody>> WritePath::store(BodySource* source,
+                                          std::optional<std::uint64_t> size_hint,
+                                          const keys::Sealer* sealer) {
     if (sealer != nullptr) return store_sealed(source, size_hint, sealer);
     return store_as_it_is(source, size_hint);
 }
 
 // A disk that became full under a body is no reason to refuse it for good while others have space:
 // the next attempt goes to them.
-Task<Result<StoredBody>> ServiceImpl::store_as_it_is(BodySource* source,
-                                                     std::optional<std::uint64_t> size_hint) {
+Task<Result<StoredBody>> WritePath::store_as_it_is(BodySource* source,
+                                                   std::optional<std::uint64_t> size_hint) {
     auto stored = co_await store_somewhere(source, size_hint);
     if (stored || stored.error().code != Code::kNoSpace) co_return stored;
-    const auto table = layout_.table();
-    if (table == nullptr || lacks_space(*table)) co_return stored;
+    const auto table = layout_->cached();
+    if (table == nullptr || context_.health->lacks_space(*table)) co_return stored;
     co_return fail(Code::kUnavailable, stored.error().context + ", and others have space");
 }
 
-Task<Result<StoredBody>> ServiceImpl::store_sealed(BodySource* source,
-                                                   std::optional<std::uint64_t> size_hint,
-                                                   const keys::Sealer* sealer) {
-    HAMSTER_ASSERT(options_.keys != nullptr);
-    const crypto::Key256 secret =
-        base::planted(base::Bug::kBodyKeyReused) ? crypto::Key256() : options_.keys->random().key();
-    SealingSource sealing(source, secret, size_hint, &control_->pool, Lease(budget_));
+Task<Result<StoredBody>> WritePath::store_sealed(BodySource* source,
+                                                 std::optional<std::uint64_t> size_hint,
+                                                 const keys::Sealer* sealer) {
+    HAMSTER_ASSERT(node_->options.keys != nullptr);
+    const crypto::Key256 secret = base::planted(base::Bug::kBodyKeyReused)
+                                      ? crypto::Key256()
+                                      : node_->options.keys->random().key();
+    SealingSource sealing(source, secret, size_hint, &node_->control->pool,
+                          Lease(memory_->bodies()));
     if (size_hint) size_hint = crypto::sealed_length(*size_hint);
     auto stored = co_await store_as_it_is(&sealing, size_hint);
     CO_TRY(stored);
     stored->size = sealing.size();
     if (stored->blob) {
         // Only now: a master key may have been rotated while the body came in.
-        auto sealed = options_.keys->seal(*sealer, secret);
+        auto sealed = node_->options.keys->seal(*sealer, secret);
         for (int i = 0; i < kUnlocks && !sealed && sealed.error().code == Code::kUnavailable; ++i) {
-            const meta::View view = metadata_->here();
-            const auto unlocked = co_await options_.keys->unlock(view, sealer->master);
+            const meta::View view = node_->metadata->here();
+            const auto unlocked = co_await node_->options.keys->unlock(view, sealer->master);
             if (!unlocked) {
                 sealed = std::unexpected(unlocked.error());
                 break;
             }
-            sealed = options_.keys->seal(*sealer, secret);
+            sealed = node_->options.keys->seal(*sealer, secret);
         }
         if (!sealed) {
             co_await discard(std::move(*stored));
@@ -200,21 +131,21 @@ Task<Result<StoredBody>> ServiceImpl::store_sealed(BodySource* source,
 
 // Refused as far as possible before the body is read: the client keeps its bandwidth, the disks
 // their reserve.
-Task<Result<StoredBody>> ServiceImpl::store_somewhere(BodySource* source,
-                                                      std::optional<std::uint64_t> size_hint) {
-    if (stopping_.load()) co_return fail(Code::kUnavailable, "the node is stopping");
+Task<Result<StoredBody>> WritePath::store_somewhere(BodySource* source,
+                                                    std::optional<std::uint64_t> size_hint) {
+    if (node_->is_stopping()) co_return fail(Code::kUnavailable, "the node is stopping");
     if (size_hint && *size_hint > kSmallBlobBytes) {
         auto stored = co_await store_stream(source, base::Buffer(), *size_hint);
         co_return stored;
     }
     std::optional<Target> target;
     if (size_hint != 0U) {
-        auto chosen = co_await choose_target(true);
+        auto chosen = co_await chooser_.choose_target(true);
         CO_TRY_ASSIGN(target, chosen);
     }
-    Lease lease(budget_);
+    Lease lease(memory_->bodies());
     const std::size_t capacity = first_capacity(size_hint);
-    auto room = co_await grow(&lease, capacity);
+    auto room = co_await memory_->grow(&lease, capacity);
     CO_TRY(room);
     base::Buffer body(capacity);
     auto filled = co_await fill(source, &body);
@@ -231,31 +162,31 @@ Task<Result<StoredBody>> ServiceImpl::store_somewhere(BodySource* source,
 
 // The body stays in memory meanwhile: a node that has just died is found out by the first body that
 // is meant for it, and that one then goes to others.
-Task<Result<StoredBody>> ServiceImpl::store_small(base::Buffer body, std::optional<Target> target,
-                                                  Lease lease) {
+Task<Result<StoredBody>> WritePath::store_small(base::Buffer body, std::optional<Target> target,
+                                                Lease lease) {
     if (!target) {
-        auto chosen = co_await choose_target(true);
+        auto chosen = co_await chooser_.choose_target(true);
         CO_TRY_ASSIGN(target, chosen);
     }
-    if (target->nodes.size() == 1 && is_self(target->nodes.front())) {
+    if (target->nodes.size() == 1 && node_->is_self(target->nodes.front())) {
         auto stored = co_await send_small(std::move(body), std::move(*target), std::move(lease));
         co_return stored;
     }
     base::Buffer kept = base::Buffer::copy_of(body.bytes());
     auto stored = co_await send_copies(std::move(body), std::move(*target));
-    if (stored || stopping_.load()) co_return stored;
+    if (stored || node_->is_stopping()) co_return stored;
     const Code code = stored.error().code;
     if (code != Code::kUnavailable && code != Code::kNoSpace) co_return stored;
-    auto other = co_await choose_target(true);
+    auto other = co_await chooser_.choose_target(true);
     CO_TRY(other);
     LOG_INFO("objects", "a small body goes to other nodes: {}", stored.error().context);
     auto again = co_await send_copies(std::move(kept), std::move(*other));
     co_return again;
 }
 
-Task<Result<StoredBody>> ServiceImpl::send_copies(base::Buffer body, Target target) {
-    Lease lease(budget_);
-    auto room = co_await grow(&lease, body.size() * (1 + target.nodes.size()));
+Task<Result<StoredBody>> WritePath::send_copies(base::Buffer body, Target target) {
+    Lease lease(memory_->bodies());
+    auto room = co_await memory_->grow(&lease, body.size() * (1 + target.nodes.size()));
     CO_TRY(room);
     auto stored = co_await send_small(std::move(body), std::move(target), std::move(lease));
     co_return stored;
@@ -263,17 +194,17 @@ Task<Result<StoredBody>> ServiceImpl::send_copies(base::Buffer body, Target targ
 
 // `sealed_ms` is cluster time, read before the blob is durable: apply measures its age against
 // cluster time, which may be ahead of this machine's clock.
-Task<Result<StoredBody>> ServiceImpl::send_small(base::Buffer body, Target target, Lease lease) {
+Task<Result<StoredBody>> WritePath::send_small(base::Buffer body, Target target, Lease lease) {
     Sealed sealed;
     sealed.size = body.size();
     BodyHash hash;
     hash.add(body.bytes());
     sealed.hash = hash.value();
     auto executor = co_await runtime::asio::this_coro::executor;
-    const auto write = std::make_shared<BodyWrite>(this, loop_of(executor), std::move(target),
-                                                   sealed.size, std::move(lease));
+    const auto write = std::make_shared<BodyWrite>(
+        &context_, loops_->of(executor), std::move(target), sealed.size, std::move(lease));
     write->start();
-    sealed.at_ms = metadata_->stamp_now();
+    sealed.at_ms = node_->metadata->stamp_now();
     std::vector<base::Buffer> data;
     data.push_back(std::move(body));
     write->add(std::move(data), true);
@@ -283,14 +214,14 @@ Task<Result<StoredBody>> ServiceImpl::send_small(base::Buffer body, Target targe
     co_return describe(write->target(), sealed);
 }
 
-Task<Result<StoredBody>> ServiceImpl::store_stream(BodySource* source, base::Buffer head,
-                                                   std::uint64_t expected) {
-    auto chosen = co_await choose_target(false);
+Task<Result<StoredBody>> WritePath::store_stream(BodySource* source, base::Buffer head,
+                                                 std::uint64_t expected) {
+    auto chosen = co_await chooser_.choose_target(false);
     CO_TRY_ASSIGN(Target target, chosen);
     // Its whole share at once: nobody holds a part of it and waits for the rest.
-    Lease lease(budget_);
+    Lease lease(memory_->bodies());
     const std::uint64_t stripe_share = target.profile.width() * std::uint64_t{shards::kSliceBytes};
-    auto room = co_await grow(&lease, std::max(kStreamBytes, stripe_share));
+    auto room = co_await memory_->grow(&lease, std::max(kStreamBytes, stripe_share));
     CO_TRY(room);
     erasure::StripeBuilder stripe({target.profile, shards::kSliceBytes});
     copy_into(&stripe, head.bytes());
@@ -306,8 +237,8 @@ Task<Result<StoredBody>> ServiceImpl::store_stream(BodySource* source, base::Buf
         co_return small;
     }
     auto executor = co_await runtime::asio::this_coro::executor;
-    const auto write = std::make_shared<BodyWrite>(this, loop_of(executor), std::move(target),
-                                                   expected, std::move(lease));
+    const auto write = std::make_shared<BodyWrite>(&context_, loops_->of(executor),
+                                                   std::move(target), expected, std::move(lease));
     write->start();
     auto streamed = co_await stream(source, &stripe, write.get(), expected);
     if (!streamed) write->give_up();
@@ -315,8 +246,8 @@ Task<Result<StoredBody>> ServiceImpl::store_stream(BodySource* source, base::Buf
 }
 
 // `stripe` has the beginning of the body.
-Task<Result<StoredBody>> ServiceImpl::stream(BodySource* source, erasure::StripeBuilder* stripe,
-                                             BodyWrite* write, std::uint64_t expected) {
+Task<Result<StoredBody>> WritePath::stream(BodySource* source, erasure::StripeBuilder* stripe,
+                                           BodyWrite* write, std::uint64_t expected) {
     const std::uint64_t stripe_bytes =
         write->target().profile.k * std::uint64_t{shards::kSliceBytes};
     Sealed sealed;
@@ -336,7 +267,7 @@ Task<Result<StoredBody>> ServiceImpl::stream(BodySource* source, erasure::Stripe
             auto peeked = co_await fill_stripe(source, stripe, 1);
             CO_TRY_ASSIGN(ended, peeked);
         }
-        if (ended) sealed.at_ms = metadata_->stamp_now();
+        if (ended) sealed.at_ms = node_->metadata->stamp_now();
         if (has_bytes) {
             write->add(std::move(data), ended);
         } else {
@@ -347,6 +278,52 @@ Task<Result<StoredBody>> ServiceImpl::stream(BodySource* source, erasure::Stripe
     CO_TRY_ASSIGN(sealed.missing, finished);
     sealed.hash = hash.value();
     co_return describe(write->target(), sealed);
+}
+
+StoredBody WritePath::describe(const Target& target, const Sealed& sealed) {
+    HAMSTER_ASSERT(sealed.size > 0);
+    if (sealed.missing != 0) degraded_writes_.add();
+    proto::NewBlob named;
+    named.set_blob_id(std::string(target.blob.view()));
+    named.set_sealed_ms(sealed.at_ms);
+    named.set_layout_version(target.layout_version);
+    proto::Blob& blob = *named.mutable_geometry();
+    blob.set_size(sealed.size);
+    blob.set_k(target.profile.k);
+    blob.set_m(target.profile.m);
+    blob.set_slice_bytes(shards::kSliceBytes);
+    blob.set_missing(sealed.missing);
+    if (target.keeps_hash) blob.set_hash(sealed.hash);
+    // Before there is a layout a body lies on the node that took it in (see choose_target).
+    blob.set_placed(target.layout_version > 0 || node_->options.self.is_zero());
+    if (!blob.placed()) {
+        HAMSTER_ASSERT(target.profile == erasure::Profile{} &&
+                       node_->is_self(target.nodes.front()));
+        blob.set_holder(std::string(node_->options.self.view()));
+    }
+    return {sealed.size, std::move(named), target.nodes};
+}
+
+// The client is not kept waiting for other nodes.
+Task<void> WritePath::discard(StoredBody body) {
+    if (!body.blob) co_return;
+    const auto blob = base::BlobId::from_bytes(body.blob->blob_id());
+    HAMSTER_ASSERT(blob.has_value());
+    auto executor = co_await runtime::asio::this_coro::executor;
+    LoopState* const loop = loops_->of(executor);
+    for (std::size_t i = 0; i < body.nodes.size(); ++i) {
+        const base::Slot slot{static_cast<std::uint8_t>(i)};
+        const shards::ShardId shard{*blob, slot};
+        if (meta::is_missing(body.blob->geometry(), slot)) continue;
+        const bool is_here = node_->is_self(body.nodes[i]);
+        if (is_here && !node_->is_shared()) {
+            co_await context_.local->discard(shard);
+        } else if (loop->gate.is_open()) {
+            runtime::spawn(loop->executor, loop->gate, "discard",
+                           is_here ? context_.local->discard(shard)
+                                   : context_.client->abandon_at(body.nodes[i], shard));
+        }
+    }
 }
 
 }  // namespace hamster::objects

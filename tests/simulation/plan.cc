@@ -30,10 +30,10 @@ node::Options draw_options(runtime::Prng& random) {
     options.shards.open_segments = 1;  // as few as it takes: files are closed all the time
     options.meta.wal_file_bytes = pick(random, 5, 24) * 4 * kKiB;
     options.meta.flush_after_bytes = pick(random, 1, 8) * 3 * kKiB;
-    options.objects.gc_grace_ms = pick(random, 100, 600);
-    options.objects.reconcile_interval_ms = pick(random, 1, 10) * 40;
-    options.objects.orphan_scan_interval_ms =
-        options.objects.reconcile_interval_ms * pick(random, 1, 3);
+    options.reconcile.gc_grace_ms = pick(random, 100, 600);
+    options.reconcile.reconcile_interval_ms = pick(random, 1, 10) * 40;
+    options.reconcile.orphan_scan_interval_ms =
+        options.reconcile.reconcile_interval_ms * pick(random, 1, 3);
     options.objects.body_memory_bytes = pick(random, 3, 16) << 20;
     return options;
 }

@@ -11,6 +11,7 @@
 #include "crypto/random.h"
 #include "meta/schema/limits.h"
 #include "node/node.h"
+#include "objects/reconciler.h"
 #include "plan.h"
 #include "runtime/sim/simulator.h"
 #include "runtime/sync.h"
@@ -59,7 +60,7 @@ class Scenario {
     Task<void> init_here(runtime::World* world, bool* done);
     Task<void> open_here(runtime::World* world);
     Task<void> stop_here(node::Node* node) { co_await node->stop(); }
-    Task<void> reconcile_here(node::Node* node) { co_await node->objects().reconcile_once(); }
+    Task<void> reconcile_here(node::Node* node) { co_await node->reconciler().run_once(); }
     Task<void> list_here(runtime::World* world, std::string dir, std::vector<std::string>* names);
     void init();
     // Boots and opens until the node serves. False when it never will, and that is as it should be.

@@ -182,7 +182,7 @@ int run_serve(const Args& args, Terminal& terminal) {
     if (!fetch) return report_error(terminal, fetch.error(), kExitUsage);
     options->fetch = std::move(*fetch);
     fit_to_process(&*options);
-    if (options->objects.allows_short_days) {
+    if (options->reconcile.allows_short_days) {
         LOG_WARN(
             "cli",
             "-lifecycle-day: objects expire after days of {} ms, by rules that are set from now "

@@ -7,6 +7,7 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "base/planted.h"
+#include "objects/peers/shard_server.h"
 #include "rpc/frame.h"
 #include "wal/wal.h"
 
@@ -236,9 +237,9 @@ Task<Result<std::string>> Links::on_call(NodeId from, rpc::Method method, std::s
         co_return co_await replica_->serve(from, what, std::move(payload));
     }
     if (const auto what = remote_method_of(method)) {
-        if (objects_ == nullptr) co_return std::unexpected(kNotReady);
+        if (shard_server_ == nullptr) co_return std::unexpected(kNotReady);
         note_up(from, true);  // who has just started asks before it is asked again
-        co_return co_await objects_->serve(from, *what, std::move(payload));
+        co_return co_await shard_server_->serve(from, *what, std::move(payload));
     }
     const auto answerer = answerers_.find(method);
     if (answerer == answerers_.end()) {

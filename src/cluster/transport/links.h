@@ -22,9 +22,12 @@
 #include "cluster/trust/trust.h"
 #include "meta/replica/replica.h"
 #include "objects/peers/remote.h"
-#include "objects/service.h"
 #include "rpc/peers.h"
 #include "runtime/world.h"
+
+namespace hamster::objects {
+class ShardServer;
+}  // namespace hamster::objects
 
 namespace hamster::cluster {
 
@@ -32,7 +35,7 @@ namespace hamster::cluster {
 inline constexpr rpc::Method kRaft{1};       // post: RaftMessage
 inline constexpr rpc::Method kPropose{2};    // Command -> Answer
 inline constexpr rpc::Method kSnapshot{3};   // SnapshotPart -> SnapshotReply
-inline constexpr rpc::Method kReadSlice{4};  // objects/exchange.h
+inline constexpr rpc::Method kReadSlice{4};  // objects/peers/exchange.h
 inline constexpr rpc::Method kKeepBlobs{5};  // the same
 inline constexpr rpc::Method kHealth{6};     // nothing -> Health
 inline constexpr rpc::Method kStatus{7};     // nothing -> ClusterStatus, of the leader
@@ -54,7 +57,7 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
 
     // Who answers; until then requests are refused. They must live until stop() has returned.
     void attach(meta::Replica* replica) { replica_ = replica; }
-    void attach(objects::Service* objects) { objects_ = objects; }
+    void attach(objects::ShardServer* server) { shard_server_ = server; }
     void answer(rpc::Method method, Answerer answerer);
 
     // meta::Wire
@@ -139,7 +142,7 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     mutable std::mutex down_mutex_;  // any loop asks; held for a moment
     std::set<NodeId> down_;
     meta::Replica* replica_ = nullptr;
-    objects::Service* objects_ = nullptr;
+    objects::ShardServer* shard_server_ = nullptr;
     std::map<rpc::Method, Answerer> answerers_;
     std::unique_ptr<rpc::Peers> peers_;
 };

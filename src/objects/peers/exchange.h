@@ -13,7 +13,7 @@
 #include "base/ids.h"
 #include "base/result.h"
 #include "meta/schema/limits.h"
-#include "objects/risk.h"
+#include "objects/peers/holding.h"
 #include "objects/shape.h"
 #include "shards/store.h"
 

@@ -33,7 +33,7 @@ class Remote {
     // Whether the node was in order when it was last heard of. A guess: for who has a choice. Any
     // loop.
     [[nodiscard]] virtual bool is_up(base::NodeId node) const = 0;
-    // What Service::serve() of `holder` answers, its errors included. Any loop; resumes on the
+    // What ShardServer::serve() of `holder` answers, its errors included. Any loop; resumes on the
     // caller's. Must end in bounded time: kUnavailable or kTimeout when the holder is out of reach.
     virtual runtime::Task<Result<std::string>> call(base::NodeId holder, RemoteMethod what,
                                                     std::string payload) = 0;

@@ -13,62 +13,16 @@ namespace {
 
 using runtime::Micros;
 using runtime::Task;
-using testing::erase_on;
 using testing::get_on;
-using testing::kGraceMs;
 using testing::node_id;
 using testing::pattern_text;
 using testing::put_on;
-using testing::reconcile_on;
 using testing::run_scene;
 using testing::SimCluster;
 using testing::SimNode;
+using testing::store_as_before_on;
 using testing::store_on;
 using testing::Traffic;
-
-constexpr std::uint64_t kKeptMs = 60'000;
-
-// A body as nodes stored it before there were layouts: on the node itself, which it names.
-Task<StoredBody> store_as_before(SimNode* node, std::uint64_t seed, std::uint64_t size) {
-    StoredBody body;
-    body.size = size;
-    if (size == 0) co_return body;
-    const auto blob = node->world->random.id<base::BlobId>();
-    const std::string text = pattern_text(seed, {0, size});
-    auto created = co_await node->shards->create({blob, base::Slot{0}}, size);
-    EXPECT_TRUE(created.has_value());
-    for (std::uint64_t at = 0; at < size; at += shards::kSliceBytes) {
-        const std::string slice = text.substr(at, shards::kSliceBytes);
-        auto appended = co_await (*created)->append(base::Buffer::copy_of(base::as_bytes(slice)));
-        EXPECT_TRUE(appended.has_value());
-    }
-    auto finished = co_await (*created)->finish();
-    EXPECT_TRUE(finished.has_value());
-    body.blob.emplace();
-    body.blob->set_blob_id(std::string(blob.view()));
-    body.blob->set_sealed_ms(node->group->stamp_now());
-    body.blob->mutable_geometry()->set_size(size);
-    body.blob->mutable_geometry()->set_k(1);
-    body.blob->mutable_geometry()->set_slice_bytes(shards::kSliceBytes);
-    body.blob->mutable_geometry()->set_holder(std::string(node->options.self.view()));
-    co_return body;
-}
-Task<StoredBody> store_as_before_on(SimNode* node, std::uint64_t seed, std::uint64_t size) {
-    auto stored =
-        co_await runtime::run_on(node->world->executor, store_as_before(node, seed, size));
-    co_return stored;
-}
-Task<void> commit_body(SimCluster* cluster, std::string key, StoredBody body) {
-    std::vector<StoredBody> bodies;
-    bodies.push_back(std::move(body));
-    auto committed = co_await cluster->node(1)->commit(std::move(key), std::move(bodies));
-    EXPECT_TRUE(committed.has_value());
-}
-std::size_t garbage_rows(const meta::View& view) { return view.garbage(std::nullopt, 100)->size(); }
-Task<std::size_t> garbage_of(SimCluster* cluster) {
-    auto viewed = co_await cluster->node(1)->group->view();
-    co_return garbage_rows(*viewed);
-}
 
 constexpr std::uint64_t kRemoteSizes[] = {0,      1,      4095,   131072,   131073,
                                           262144, 262145, 524288, 1'000'003};
@@ -116,24 +70,6 @@ Task<void> ranges_of_mixed_parts(SimCluster* cluster) {
     }
 }
 TEST(Remote, RangesOfPartsOnDifferentNodes) { run_scene({.seed = 2}, ranges_of_mixed_parts); }
-
-// Blobs from before there were other nodes name nobody.
-Task<void> of_the_founder(SimCluster* cluster) {
-    StoredBody body = co_await store_as_before(cluster->node(1), 1, 500'000);
-    body.blob->mutable_geometry()->clear_holder();
-    co_await commit_body(cluster, "key", std::move(body));
-    for (SimNode* reader : {cluster->node(1), cluster->node(2)}) {
-        auto text = co_await get_on(reader, "key", std::nullopt);
-        EXPECT_TRUE(text == pattern_text(1, {0, 500'000}));
-    }
-    co_await erase_on(cluster->node(1), "key");
-    co_await cluster->sleep_ms(3 * kGraceMs);
-    co_await reconcile_on(cluster->node(2));
-    EXPECT_EQ(cluster->node(1)->shards->stats().shards, 1U);
-    co_await reconcile_on(cluster->node(1));
-    EXPECT_EQ(cluster->node(1)->shards->stats().shards, 0U);
-}
-TEST(Remote, ABlobWithoutHolderIsTheFounders) { run_scene({.seed = 3}, of_the_founder); }
 
 Task<void> wrong_answers(SimCluster* cluster) {
     auto put = co_await put_on(cluster->node(1), "key", 1, 600'000);
@@ -227,126 +163,25 @@ Task<void> out_of_reach(SimCluster* cluster) {
 }
 TEST(Remote, AHolderOutOfReachIsUnavailable) { run_scene({.seed = 6}, out_of_reach); }
 
-Task<void> collected_by_the_holder(SimCluster* cluster) {
-    auto put = co_await put_on(cluster->node(1), "key", 1, 500'000);
-    EXPECT_TRUE(put.has_value());
-    co_await erase_on(cluster->node(1), "key");
-    co_await cluster->sleep_ms(3 * kGraceMs);
-    co_await reconcile_on(cluster->node(2));
-    EXPECT_EQ(cluster->node(1)->shards->stats().shards, 1U);
-    std::size_t rows = co_await garbage_of(cluster);
-    EXPECT_EQ(rows, 1U) << "only the holder drops the row";
-    co_await reconcile_on(cluster->node(1));
-    EXPECT_EQ(cluster->node(1)->shards->stats().shards, 0U);
-    rows = co_await garbage_of(cluster);
-    EXPECT_EQ(rows, 0U);
-}
-TEST(Remote, OnlyTheHolderCollects) { run_scene({.seed = 7}, collected_by_the_holder); }
-
-Task<void> orphans_stay_local(SimCluster* cluster) {
-    auto on_a = co_await store_as_before(cluster->node(1), 1, 1000);
-    auto on_b = co_await store_as_before_on(cluster->node(2), 2, 1000);
-    EXPECT_TRUE(on_a.blob && on_b.blob);
-    co_await reconcile_on(cluster->node(2));
-    co_await cluster->sleep_ms(kGraceMs + 1000);
-    co_await reconcile_on(cluster->node(2));
-    EXPECT_EQ(cluster->node(2)->shards->stats().shards, 0U);
-    EXPECT_EQ(cluster->node(1)->shards->stats().shards, 1U);
-}
-TEST(Remote, OrphansAreALocalMatter) { run_scene({.seed = 8}, orphans_stay_local); }
-
-// The garbage grace is one second here: what keeps the blobs is that the holder knows of readers.
-Task<void> a_slow_reader(SimCluster* cluster) {
-    const std::uint64_t size = 4U << 20U;
-    co_await cluster->sleep_ms(kKeptMs + 1000);  // the holder's first minute
-    auto put = co_await put_on(cluster->node(1), "key", 1, size);
-    EXPECT_TRUE(put.has_value());
-    auto opened = co_await cluster->node(2)->open_object("key", std::nullopt);
-    EXPECT_TRUE(opened.has_value());
-    std::unique_ptr<BodyReader> reader = std::move(*opened);
-    co_await erase_on(cluster->node(1), "key");
-    for (int i = 0; i < 30; ++i) {
-        co_await cluster->sleep_ms(20'000);
-        co_await reconcile_on(cluster->node(1));
-    }
-    EXPECT_GT(cluster->network.keeps, 20);
-    std::string text;
-    while (true) {
-        auto next = co_await reader->next();
-        EXPECT_TRUE(next.has_value());
-        if (!next || next->empty()) break;
-        text += base::as_text(next->bytes());
-    }
-    EXPECT_TRUE(text == pattern_text(1, {0, size}));
-    reader.reset();
-    co_await cluster->sleep_ms(1000);
-    cluster->network.keeps = 0;
-    co_await cluster->sleep_ms(3 * kKeptMs);
-    EXPECT_EQ(cluster->network.keeps, 0) << "nothing is read any more";
-    co_await reconcile_on(cluster->node(1));
-    EXPECT_EQ(cluster->node(1)->shards->stats().shards, 0U);
-}
-TEST(Remote, WhatAnotherNodeReadsIsKept) {
-    run_scene({.seed = 9, .grace_ms = 1000}, a_slow_reader);
-}
-
-Task<void> without_keeps(SimCluster* cluster) {
-    co_await cluster->sleep_ms(kKeptMs + 1000);
-    cluster->network.trouble = [](const Traffic& traffic) -> std::optional<Error> {
-        if (traffic.what != RemoteMethod::kKeep) return std::nullopt;
-        return Error{Code::kTimeout, "no"};
-    };
-    auto put = co_await put_on(cluster->node(1), "key", 1, 500'000);
-    EXPECT_TRUE(put.has_value());
-    auto opened = co_await cluster->node(2)->open_object("key", std::nullopt);
-    EXPECT_TRUE(opened.has_value());
-    co_await erase_on(cluster->node(1), "key");
-    co_await cluster->sleep_ms(kKeptMs - 2000);
-    co_await reconcile_on(cluster->node(1));
-    EXPECT_EQ(cluster->node(1)->shards->stats().shards, 1U) << "it was read within the minute";
-    co_await cluster->sleep_ms(kKeptMs + 3000);
-    co_await reconcile_on(cluster->node(1));
-    EXPECT_EQ(cluster->node(1)->shards->stats().shards, 0U)
-        << "a reader that is cut off is forgotten";
-}
-TEST(Remote, AReadAloneKeepsForAMinute) {
-    run_scene({.seed = 10, .grace_ms = 1000}, without_keeps);
-}
-
-Task<void> first_minute(SimCluster* cluster) {
-    auto put = co_await put_on(cluster->node(1), "key", 1, 1000);
-    EXPECT_TRUE(put.has_value());
-    co_await erase_on(cluster->node(1), "key");
-    co_await cluster->sleep_ms(kKeptMs - 5000);
-    co_await reconcile_on(cluster->node(1));
-    EXPECT_EQ(cluster->node(1)->shards->stats().shards, 1U);
-    co_await cluster->sleep_ms(6000);
-    co_await reconcile_on(cluster->node(1));
-    EXPECT_EQ(cluster->node(1)->shards->stats().shards, 0U);
-}
-TEST(Remote, AHolderCollectsNothingBeforeReadersHadTimeToSpeakUp) {
-    run_scene({.seed = 11, .grace_ms = 1000}, first_minute);
-}
-
 Task<void> bad_requests(SimCluster* cluster) {
-    Service* const service = cluster->node(2)->objects.get();
+    ShardServer* const server = &cluster->node(2)->objects->server();
     for (const RemoteMethod method :
          {RemoteMethod::kPutSlice, RemoteMethod::kAbandon, RemoteMethod::kKeepWriting}) {
-        auto nothing = co_await service->serve(node_id(1), method, "");
+        auto nothing = co_await server->serve(node_id(1), method, "");
         EXPECT_EQ(nothing.error().code, Code::kInvalid);
-        auto unparsed = co_await service->serve(node_id(1), method, "\x0a\x7f");
+        auto unparsed = co_await server->serve(node_id(1), method, "\x0a\x7f");
         EXPECT_EQ(unparsed.error().code, Code::kInvalid);
     }
-    auto unknown = co_await service->serve(node_id(1), RemoteMethod{99}, "");
+    auto unknown = co_await server->serve(node_id(1), RemoteMethod{99}, "");
     EXPECT_EQ(unknown.error().code, Code::kUnsupported);
-    auto empty = co_await service->serve(node_id(1), RemoteMethod::kReadSlice, "");
+    auto empty = co_await server->serve(node_id(1), RemoteMethod::kReadSlice, "");
     EXPECT_EQ(empty.error().code, Code::kInvalid);
-    auto garbage = co_await service->serve(node_id(1), RemoteMethod::kKeep, "\x0a\x7f");
+    auto garbage = co_await server->serve(node_id(1), RemoteMethod::kKeep, "\x0a\x7f");
     EXPECT_EQ(garbage.error().code, Code::kInvalid);
-    auto absent = co_await service->serve(node_id(1), RemoteMethod::kReadSlice, encode_read({}));
+    auto absent = co_await server->serve(node_id(1), RemoteMethod::kReadSlice, encode_read({}));
     EXPECT_EQ(absent.error().code, Code::kNotFound);
-    auto endless = co_await service->serve(node_id(1), RemoteMethod::kKeep,
-                                           std::string(kMaxRequestBytes + 1, '\0'));
+    auto endless = co_await server->serve(node_id(1), RemoteMethod::kKeep,
+                                          std::string(kMaxRequestBytes + 1, '\0'));
     EXPECT_EQ(endless.error().code, Code::kTooLarge);
 }
 TEST(Remote, BadRequestsAreRefused) { run_scene({.seed = 12}, bad_requests); }
@@ -381,8 +216,7 @@ TEST(KeptTable, ForgetsSoonAfterAMinute) {
 
 Task<void> restart(SimNode* node) {
     co_await node->objects->stop();
-    node->objects =
-        make_service(node->world, node->group, node->shards.get(), node->options, &node->metrics);
+    node->start_data_path();
 }
 
 // Who has asked nobody yet believes that all are up. A body that is too long to be sent twice must
@@ -401,29 +235,6 @@ Task<void> starts_beside_a_dead_node(SimCluster* cluster) {
     EXPECT_EQ(body->blob->geometry().missing(), 0U);
 }
 TEST(Probe, ANodeThatStartsLooksWhoIsUp) { run_scene({.nodes = 3}, starts_beside_a_dead_node); }
-
-// A node that is drained goes on when it was down for a while: others ask it again, though it has
-// no places any more.
-Task<void> comes_back_without_places(SimCluster* cluster) {
-    auto put = co_await put_on(cluster->node(3), "key", 1, 100'000);
-    EXPECT_TRUE(put.has_value());
-    const auto left = co_await cluster->propose(meta::testing::set_leaving(3));
-    EXPECT_EQ(left, proto::Answer::OK);
-    cluster->network.take_down(3);
-    co_await cluster->lay(1, 1, {1, 2});
-    for (const bool is_back : {false, true}) {
-        if (is_back) cluster->network.down.clear();
-        co_await cluster->sleep_ms(2000);
-        for (std::uint64_t number = 1; number <= 2; ++number) {
-            co_await reconcile_on(cluster->node(number));
-        }
-        auto viewed = co_await cluster->node(1)->group->view();
-        EXPECT_EQ(viewed->blobs_held(node_id(3)).value_or(2), is_back ? 0U : 1U);
-    }
-}
-TEST(Probe, ANodeWithoutPlacesIsMissedAndFoundAgain) {
-    run_scene({.nodes = 3}, comes_back_without_places);
-}
 
 TEST(KeptTable, KeepsEverythingAtFirstAndWhenItIsFull) {
     const runtime::Time start{0};

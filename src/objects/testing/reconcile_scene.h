@@ -9,11 +9,66 @@
 #include "base/partitions.h"
 #include "objects/expected_shards.h"
 #include "objects/peers/exchange.h"
+#include "objects/reconciler.h"
 #include "objects/testing/sim_cluster.h"
 
 namespace hamster::objects::testing {
 
 using shards::ShardId;
+
+// For SimNode::start_repair.
+inline StartRepair with_reconciler(ReconcileOptions options) {
+    return [options](SimNode* node) -> std::unique_ptr<Repair> {
+        auto reconciler =
+            std::make_unique<Reconciler>(node->objects.get(), options, &node->metrics);
+        reconciler->start();
+        return reconciler;
+    };
+}
+inline Reconciler& reconciler_of(const SimNode* node) {
+    return dynamic_cast<Reconciler&>(*node->repair);
+}
+inline Task<void> reconcile_on(SimNode* node) {
+    co_await runtime::run_on(node->world->executor, reconciler_of(node).run_once());
+}
+
+// SceneOptions, and what the reconcilers of the scene are told.
+struct ReconcileScene {
+    std::size_t nodes = 2;
+    std::uint64_t seed = 1;
+    std::uint64_t grace_ms = kGraceMs;
+    std::uint64_t body_memory_bytes = 256ULL << 20;
+    std::uint64_t reconcile_interval_ms = 1'000'000'000;  // rounds happen when a test asks
+    std::uint64_t scrub_period_ms = 7ULL * 24 * 3600 * 1000;
+    std::uint64_t parity_check_periods = 16;
+    std::uint32_t level = meta::kFirstLevel;
+    bool encrypts = false;
+    runtime::Micros time_slice = ReconcileOptions().time_slice;
+    std::uint64_t reserve_bytes = 0;
+
+    [[nodiscard]] SceneOptions of_data_path() const {
+        return {nodes, seed, body_memory_bytes, level, encrypts, reserve_bytes};
+    }
+    [[nodiscard]] StartRepair start_repair() const {
+        ReconcileOptions options;
+        options.time_slice = time_slice;
+        options.gc_grace_ms = grace_ms;
+        options.orphan_grace_ms = grace_ms;
+        options.reconcile_interval_ms = reconcile_interval_ms;
+        options.scrub_period_ms = scrub_period_ms;
+        options.parity_check_periods = parity_check_periods;
+        return with_reconciler(options);
+    }
+};
+
+// add_node() and run_scene(), with a reconciler on each node.
+inline SimNode* add_reconciling_node(SimCluster* cluster, const ReconcileScene& scene,
+                                     runtime::World* world) {
+    return add_node(cluster, scene.of_data_path(), world, scene.start_repair());
+}
+inline void run_reconciling(const ReconcileScene& scene, Body body) {
+    run_scene(scene.of_data_path(), body, scene.start_repair());
+}
 
 // All nodes of a scene share one replica.
 inline meta::View view_of(SimCluster* cluster) {

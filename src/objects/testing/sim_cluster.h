@@ -103,7 +103,7 @@ class FakeRemote final : public Remote {
         network_->doubted.erase(to);
         SimNode* const node = found->second;
         auto answer = co_await runtime::run_on(
-            node->world->executor, node->objects->serve(self_, what, std::move(payload)));
+            node->world->executor, node->objects->server().serve(self_, what, std::move(payload)));
         if (answer && network_->tamper) network_->tamper(traffic, *answer);
         co_return answer;
     }
@@ -206,9 +206,6 @@ inline Task<Result<std::string>> get_on(SimNode* node, std::string key,
     auto text = co_await runtime::run_on(node->world->executor, node->get(std::move(key), range));
     co_return text;
 }
-inline Task<void> reconcile_on(SimNode* node) {
-    co_await runtime::run_on(node->world->executor, node->objects->reconcile_once());
-}
 inline Task<void> erase_on(SimNode* node, std::string key) {
     auto erased = co_await runtime::run_on(node->world->executor, node->erase(std::move(key)));
     EXPECT_TRUE(erased.has_value());
@@ -216,36 +213,77 @@ inline Task<void> erase_on(SimNode* node, std::string key) {
 
 using Body = Task<void> (*)(SimCluster* cluster);
 
+inline Task<Result<StoredBody>> follow_layout_on(SimNode* node, StoredBody body) {
+    auto followed = co_await runtime::run_on(node->world->executor,
+                                             node->objects->follow_layout(std::move(body)));
+    co_return followed;
+}
+
+inline Task<void> expect_discarded(SimCluster* cluster, StoredBody body) {
+    SimNode* const node = cluster->node(1);
+    co_await runtime::run_on(node->world->executor, node->objects->discard(std::move(body)));
+    co_await cluster->sleep_ms(5000);
+    EXPECT_EQ(cluster->shards(), 0U);
+}
+
+// Nothing more fits on its disk.
+inline void fill_disk(SimCluster* cluster, std::uint64_t number) {
+    runtime::sim::Machine& machine = *cluster->machine(number);
+    machine.set_faults({.capacity_bytes = machine.allocated_bytes()});
+}
+
+// A body as nodes stored it before there were layouts: on the node itself, which it names.
+inline Task<StoredBody> store_as_before(SimNode* node, std::uint64_t seed, std::uint64_t size) {
+    StoredBody body;
+    body.size = size;
+    if (size == 0) co_return body;
+    const auto blob = node->world->random.id<base::BlobId>();
+    const std::string text = pattern_text(seed, {0, size});
+    auto created = co_await node->shards->create({blob, base::Slot{0}}, size);
+    EXPECT_TRUE(created.has_value());
+    for (std::uint64_t at = 0; at < size; at += shards::kSliceBytes) {
+        const std::string slice = text.substr(at, shards::kSliceBytes);
+        auto appended = co_await (*created)->append(base::Buffer::copy_of(base::as_bytes(slice)));
+        EXPECT_TRUE(appended.has_value());
+    }
+    auto finished = co_await (*created)->finish();
+    EXPECT_TRUE(finished.has_value());
+    body.blob.emplace();
+    body.blob->set_blob_id(std::string(blob.view()));
+    body.blob->set_sealed_ms(node->group->stamp_now());
+    body.blob->mutable_geometry()->set_size(size);
+    body.blob->mutable_geometry()->set_k(1);
+    body.blob->mutable_geometry()->set_slice_bytes(shards::kSliceBytes);
+    body.blob->mutable_geometry()->set_holder(std::string(node->options.self.view()));
+    co_return body;
+}
+
+inline Task<StoredBody> store_as_before_on(SimNode* node, std::uint64_t seed, std::uint64_t size) {
+    auto stored =
+        co_await runtime::run_on(node->world->executor, store_as_before(node, seed, size));
+    co_return stored;
+}
+
 struct SceneOptions {
     std::size_t nodes = 2;
     std::uint64_t seed = 1;
-    std::uint64_t grace_ms = kGraceMs;
     std::uint64_t body_memory_bytes = 256ULL << 20;
-    std::uint64_t reconcile_interval_ms = 1'000'000'000;  // rounds happen when a test asks
-    std::uint64_t scrub_period_ms = 7ULL * 24 * 3600 * 1000;
-    std::uint64_t parity_check_periods = 16;
     std::uint32_t level = meta::kFirstLevel;
     bool encrypts = false;
-    runtime::Micros time_slice = Options().time_slice;
     std::uint64_t reserve_bytes = 0;
 };
 
 // A node of the scene.
-inline SimNode* add_node(SimCluster* cluster, const SceneOptions& scene, runtime::World* world) {
+inline SimNode* add_node(SimCluster* cluster, const SceneOptions& scene, runtime::World* world,
+                         StartRepair start_repair = nullptr) {
     const base::NodeId id = node_id(cluster->nodes.size() + 1);
     cluster->remotes.push_back(std::make_unique<FakeRemote>(&cluster->network, id));
     Options options;
-    options.time_slice = scene.time_slice;
-    options.gc_grace_ms = scene.grace_ms;
-    options.orphan_grace_ms = scene.grace_ms;
-    options.reconcile_interval_ms = scene.reconcile_interval_ms;
-    options.scrub_period_ms = scene.scrub_period_ms;
-    options.parity_check_periods = scene.parity_check_periods;
     options.body_memory_bytes = scene.body_memory_bytes;
     options.self = id;
     options.founder = node_id(1);
     options.remote = cluster->remotes.back().get();
-    cluster->nodes.push_back(std::make_unique<SimNode>(world, options));
+    cluster->nodes.push_back(std::make_unique<SimNode>(world, options, std::move(start_repair)));
     SimNode* const node = cluster->nodes.back().get();
     node->level = scene.level;
     node->reserve_bytes = scene.reserve_bytes;
@@ -256,7 +294,7 @@ inline SimNode* add_node(SimCluster* cluster, const SceneOptions& scene, runtime
 }
 
 // The body runs on the loop of node 1.
-inline void run_scene(SceneOptions scene, Body body) {
+inline void run_scene(SceneOptions scene, Body body, const StartRepair& start_repair = nullptr) {
     struct Steps {
         static Task<void> open(SimNode* node) {
             const bool opened = co_await node->open();
@@ -269,7 +307,7 @@ inline void run_scene(SceneOptions scene, Body body) {
     std::vector<runtime::sim::Machine*>& machines = cluster.machines;
     for (std::size_t i = 0; i < scene.nodes; ++i) {
         machines.push_back(&sim.machine("n" + std::to_string(i + 1)));
-        SimNode* const node = add_node(&cluster, scene, &machines[i]->boot());
+        SimNode* const node = add_node(&cluster, scene, &machines[i]->boot(), start_repair);
         EXPECT_TRUE(sim.run_on(*machines[i], Steps::open(node)));
     }
     EXPECT_TRUE(sim.run_on(*machines[0], cluster.found()));

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -14,7 +15,7 @@
 #include "base/metrics.h"
 #include "crypto/random.h"
 #include "meta/replica/replica.h"
-#include "objects/service.h"
+#include "objects/data_path.h"
 #include "runtime/sim/simulator.h"
 #include "shards/store.h"
 
@@ -64,15 +65,42 @@ class PatternSource final : public BodySource {
     std::uint64_t at_ = 0;
 };
 
+// In place of the reconciler. A test in which a shard is pulled or collected needs the real one.
+class NoRepair final : public Repair {
+  public:
+    Task<Result<void>> pull(BlobPlace /*blob*/, base::Slot /*slot*/) override {
+        co_return refuse();
+    }
+    Task<Result<std::string>> serve_pull(std::string /*payload*/) override { co_return refuse(); }
+    Task<Result<std::string>> serve_remove(std::string /*payload*/) override { co_return refuse(); }
+    void note_suspect(const shards::ShardId& /*shard*/) override {}
+    [[nodiscard]] Holding holding_of(const shards::ShardId& /*shard*/,
+                                     Holding found) const override {
+        return found;
+    }
+
+  private:
+    static std::unexpected<Error> refuse() {
+        ADD_FAILURE() << "this test needs a reconciler";
+        return fail(Code::kUnsupported, "there is no reconciler");
+    }
+};
+
+struct SimNode;
+using StartRepair = std::function<std::unique_ptr<Repair>(SimNode*)>;
+
 struct SimNode {
-    explicit SimNode(runtime::World* w, Options o) : world(w), options(o) {}
+    explicit SimNode(runtime::World* w, Options o = {}, StartRepair s = nullptr)
+        : world(w), options(o), start_repair(std::move(s)) {}
     runtime::World* world;
     Options options;
+    StartRepair start_repair;  // null: NoRepair
     base::Metrics metrics;
     std::unique_ptr<meta::Group> own_group;
     meta::Group* group = nullptr;  // set before open(): that of another node, shared
     std::unique_ptr<shards::Store> shards;
-    std::unique_ptr<Service> objects;
+    std::unique_ptr<DataPath> objects;
+    std::unique_ptr<Repair> repair;
     base::BucketId bucket;
     std::uint64_t reserve_bytes = 0;          // of the shard store
     std::uint32_t level = meta::kFirstLevel;  // of the cluster that it founds
@@ -108,7 +136,7 @@ struct SimNode {
         }
         ring.emplace(group, &*keys, &secrets);
         options.keys = &*ring;
-        objects = make_service(world, group, shards.get(), options, &metrics);
+        start_data_path();
         bucket.raw[0] = std::byte{7};
         proto::Command command;
         command.mutable_create_bucket()->set_name("bucket");
@@ -116,6 +144,14 @@ struct SimNode {
         command.mutable_create_bucket()->set_owner(std::string(16, '\0'));
         auto created = co_await group->propose(std::move(command));  // or exists already
         co_return created.has_value();
+    }
+
+    // One that was there before must have been stopped.
+    void start_data_path() {
+        repair.reset();
+        objects = std::make_unique<DataPath>(world, group, shards.get(), options, &metrics);
+        repair = start_repair ? start_repair(this) : std::make_unique<NoRepair>();
+        objects->start(repair.get());
     }
 
     Task<void> close() {
@@ -204,5 +240,29 @@ struct SimNode {
         }
     }
 };
+
+// Opens a node that has no others, runs `episode` on it and closes it.
+inline void on_node(std::uint64_t seed, Task<void> (*episode)(SimNode*), Options options = {},
+                    bool encrypts = false, StartRepair start_repair = nullptr) {
+    runtime::sim::Simulator sim(seed);
+    auto& machine = sim.machine("a");
+    auto node = std::make_unique<SimNode>(&machine.boot(), options, std::move(start_repair));
+    node->encrypts = encrypts;
+    if (encrypts) node->level = meta::kEncryptsFrom;
+    struct Whole {
+        static Task<void> run(SimNode* node, Task<void> (*episode)(SimNode*)) {
+            const bool opened = co_await node->open();
+            EXPECT_TRUE(opened);
+            co_await episode(node);
+            co_await node->close();
+        }
+    };
+    EXPECT_TRUE(sim.run_on(machine, Whole::run(node.get(), episode)));
+    machine.crash([&] { node.reset(); });
+}
+
+inline Task<void> sleep_ms(SimNode* node, std::uint64_t ms) {
+    co_await node->world->clock.sleep(runtime::Micros(static_cast<std::int64_t>(ms * 1000)));
+}
 
 }  // namespace hamster::objects::testing

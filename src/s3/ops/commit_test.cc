@@ -153,11 +153,7 @@ S3Result<Committed> run_body_commit(BodyRun& run) {
     runtime::sim::Machine& machine = simulator.machine("node");
     run.stack.world = &machine.boot();
     EXPECT_TRUE(simulator.run_on(machine, run_body(&run)));
-    machine.crash([&] {
-        run.stack.objects.reset();
-        run.stack.shards.reset();
-        run.stack.group.reset();
-    });
+    machine.crash([&] { run.stack.forget(); });
     return std::move(*run.outcome);
 }
 
@@ -277,11 +273,7 @@ TEST(Copy, OfASourceThatIsBeingOverwritten) {
         EXPECT_EQ(race.overwrites, kRounds);
         EXPECT_GT(race.copies, 0);
         EXPECT_EQ(race.refused, 0);  // about thirty without the second attempts
-        machine.crash([&] {
-            race.stack.objects.reset();
-            race.stack.shards.reset();
-            race.stack.group.reset();
-        });
+        machine.crash([&] { race.stack.forget(); });
     }
 }
 

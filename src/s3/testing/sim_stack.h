@@ -13,7 +13,8 @@
 #include "crypto/random.h"
 #include "keys/key_ring.h"
 #include "meta/replica/replica.h"
-#include "objects/service.h"
+#include "objects/data_path.h"
+#include "objects/reconciler.h"
 #include "runtime/sim/simulator.h"
 #include "s3/auth/rights.h"
 #include "s3/front/address.h"
@@ -70,7 +71,8 @@ struct Stack {
     std::optional<keys::KeyRing> keys;
     std::unique_ptr<meta::Replica> group;
     std::unique_ptr<shards::Store> shards;
-    std::unique_ptr<objects::Service> objects;
+    std::unique_ptr<objects::DataPath> objects;
+    std::unique_ptr<objects::Reconciler> reconciler;
 
     Task<bool> open() {
         shards::Options store;
@@ -87,13 +89,17 @@ struct Stack {
         if (!opened) co_return false;
         group = std::move(*opened);
         objects::Options service;
-        service.allows_short_days = true;
         settings.lifecycle_day_ms = kDayMs;
         settings.allows_plain_keys = true;
         random.emplace(&world->random);
         keys.emplace(group.get(), &*random, &secrets);
         service.keys = &*keys;
-        objects = objects::make_service(world, group.get(), shards.get(), service, &metrics);
+        objects = std::make_unique<objects::DataPath>(world, group.get(), shards.get(), service,
+                                                      &metrics);
+        reconciler = std::make_unique<objects::Reconciler>(
+            objects.get(), objects::ReconcileOptions{.allows_short_days = true}, &metrics);
+        reconciler->start();
+        objects->start(reconciler.get());
         co_return true;
     }
     [[nodiscard]] Context context() {
@@ -101,6 +107,7 @@ struct Stack {
     }
     // In a crash.
     void forget() {
+        reconciler.reset();
         objects.reset();
         shards.reset();
         group.reset();

@@ -31,14 +31,14 @@ node::Options draw_member_options(runtime::Prng& random) {
     options.meta.keep_log_bytes = options.meta.flush_after_bytes % (64 * kKiB) * 64;
     options.meta.checkpoints.after_bytes = 64 * kKiB;
     options.meta.checkpoints.reserve_bytes = 1024 * kKiB;
-    options.objects.gc_grace_ms = pick(random, 500, 3000);
-    options.objects.reconcile_interval_ms = pick(random, 1, 5) * 1000;
-    options.objects.orphan_scan_interval_ms = pick(random, 1, 20) * 1000;
-    options.objects.full_walk_interval_ms = 20'000;
-    options.objects.scrub_period_ms = 70'000;  // a pass every ten seconds
-    options.objects.parity_check_periods = 4;
+    options.reconcile.gc_grace_ms = pick(random, 500, 3000);
+    options.reconcile.reconcile_interval_ms = pick(random, 1, 5) * 1000;
+    options.reconcile.orphan_scan_interval_ms = pick(random, 1, 20) * 1000;
+    options.reconcile.full_walk_interval_ms = 20'000;
+    options.reconcile.scrub_period_ms = 70'000;  // a pass every ten seconds
+    options.reconcile.parity_check_periods = 4;
     options.objects.body_memory_bytes = 16U << 20U;
-    options.objects.allows_short_days = true;
+    options.reconcile.allows_short_days = true;
     options.s3.lifecycle_day_ms = 2000;
     options.drain = std::chrono::seconds(2);
     return options;
@@ -146,7 +146,8 @@ ClusterPlan draw_cluster_plan(std::uint64_t seed) {
     plan.encrypts = runtime::Prng::split(seed, "encryption").below(100) < 25;
     plan.rotates = runtime::Prng::split(seed, "rotations?").below(100) < 25;
     plan.revokes = runtime::Prng::split(seed, "revocations").below(100) < 15;
-    if (runtime::Prng::split(seed, "short pages").below(100) < 2) plan.options.objects.stint = {};
+    if (runtime::Prng::split(seed, "short pages").below(100) < 2)
+        plan.options.reconcile.time_slice = {};
     plan.has_outage = chance(40);
     plan.has_calamity = chance(35);
     plan.has_leap = chance(10);  // it takes as long as everything else

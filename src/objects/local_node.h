@@ -1,0 +1,72 @@
+// This node as all parts of the data path see it: its metadata, its shard store, its id, its way to
+// other nodes, and whether it is stopping. It knows none of those parts. Any loop, except where
+// said.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+
+#include "base/ids.h"
+#include "keys/key_ring.h"
+#include "meta/group.h"
+#include "objects/peers/remote.h"
+#include "runtime/sync.h"
+#include "runtime/world.h"
+#include "shards/store.h"
+
+namespace hamster::objects {
+
+struct Options {
+    // All bodies in flight on this node together, bytes. Requests wait a moment for room, then
+    // fail with kUnavailable; read-ahead shrinks first.
+    std::uint64_t body_memory_bytes = 256ULL << 20;
+    // What a reader on another node has open is kept this long after it said so last (pins.h).
+    std::uint64_t reader_lease_ms = 60'000;
+    // Of encrypted bodies; outlives the data path. Null: there are none.
+    const keys::KeyRing* keys = nullptr;
+    // Whose shards these are. Zero: there are no other nodes, and everything lies here.
+    base::NodeId self{};
+    // Who holds the blobs that name no holder. Zero: this node.
+    base::NodeId founder{};
+    // The way to other holders; outlives the data path. Null: what they hold is kUnavailable.
+    Remote* remote = nullptr;
+};
+
+class LocalNode {
+  public:
+    // The pointers outlive it.
+    LocalNode(runtime::World* control_loop, meta::Group* group, shards::Store* store, Options given)
+        : control(control_loop), metadata(group), shards(store), options(given) {}
+
+    runtime::World* const control;
+    meta::Group* const metadata;
+    shards::Store* const shards;
+    const Options options;
+
+    [[nodiscard]] runtime::Time now() const { return control->clock.now(); }
+    // A node has no id where there are no others.
+    [[nodiscard]] bool is_self(const base::NodeId& node) const {
+        return options.self.is_zero() || node.is_zero() || node == options.self;
+    }
+    // Whether a node is likely to answer now.
+    [[nodiscard]] bool is_up(const base::NodeId& node) const {
+        return is_self(node) || (options.remote != nullptr && options.remote->is_up(node));
+    }
+    // Whether other nodes may read what lies here.
+    [[nodiscard]] bool is_shared() const {
+        return options.remote != nullptr && options.remote->has_others();
+    }
+
+    void begin_stop() { stopping_.store(true); }
+    [[nodiscard]] bool is_stopping() const { return stopping_.load(); }
+    // Waits, or until the node stops: false then. Control loop.
+    runtime::Task<bool> pause(std::uint64_t ms) const;
+    // For background tasks on the control loop. They must end once is_stopping() is true.
+    runtime::Gate& background() { return background_; }
+
+  private:
+    std::atomic<bool> stopping_{false};
+    runtime::Gate background_;
+};
+
+}  // namespace hamster::objects

@@ -1,0 +1,39 @@
+#include "objects/loop_state.h"
+
+namespace hamster::objects {
+
+using runtime::Task;
+
+std::unique_ptr<Watch> LoopState::watch(Watched* watched) {
+    auto watch = std::make_unique<Watch>(watched_, watched);
+    if (!watched_->has_ticker && gate.is_open()) {
+        watched_->has_ticker = true;
+        runtime::spawn(executor, gate, "ticker", tick());
+    }
+    return watch;
+}
+
+Task<void> LoopState::tick() {
+    const std::shared_ptr<WatchList> list = watched_;
+    while (!list->empty()) {
+        co_await clock_->sleep(kTick);
+        list->tick(clock_->now());
+    }
+    list->has_ticker = false;
+}
+
+LoopState* LoopStates::of(const runtime::Executor& executor) {
+    const std::lock_guard lock(mutex_);
+    for (LoopState& loop : loops_) {
+        if (loop.executor == executor) return &loop;
+    }
+    return &loops_.emplace_back(executor, clock_);  // a deque: addresses stay
+}
+
+Task<void> LoopStates::stop() {
+    for (LoopState& loop : loops_) {
+        co_await runtime::run_on(loop.executor, loop.gate.close());
+    }
+}
+
+}  // namespace hamster::objects

@@ -1,0 +1,17 @@
+// What a node has of one shard: its answer to RemoteMethod::kLookUp.
+#pragma once
+
+#include <cstdint>
+
+namespace hamster::objects {
+
+// The numbers are sent, except the last one.
+enum class Holding : std::uint8_t {
+    kWhole = 0,
+    kDamaged = 1,       // some slices do not verify; repair looks after it
+    kNone = 2,          // it is not there
+    kBeyondRepair = 3,  // damaged or not there, and too little is left elsewhere to restore it
+    kUnknown = 4,       // the node does not answer
+};
+
+}  // namespace hamster::objects

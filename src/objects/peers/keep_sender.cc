@@ -1,0 +1,57 @@
+#include "objects/peers/keep_sender.h"
+
+#include <optional>
+#include <utility>
+
+#include "base/log.h"
+#include "objects/peers/exchange.h"
+
+namespace hamster::objects {
+
+using runtime::Task;
+
+namespace {
+
+// A holder hears of what is read this many times within one lease.
+constexpr std::uint64_t kKeepsOfLease = 3;
+
+}  // namespace
+
+std::unique_ptr<const AwayPins> KeepSender::pin(std::vector<AwayBlob> blobs) {
+    return std::make_unique<const AwayPins>(away_, std::move(blobs));
+}
+
+// All holders at once: one that is out of reach does not hold the others up.
+Task<void> KeepSender::run() {
+    while (true) {
+        const bool go_on = co_await node_->pause(node_->options.reader_lease_ms / kKeepsOfLease);
+        if (!go_on) co_return;
+        std::vector<Task<bool>> calls;
+        for (auto holder = away_->next_holder(std::nullopt); holder;
+             holder = away_->next_holder(holder)) {
+            calls.push_back(keep_at(*holder));
+        }
+        co_await runtime::when_all(std::move(calls));
+    }
+}
+
+// Tells a holder what is being read here of what it has. False when it did not hear all of it; the
+// next round repeats it.
+Task<bool> KeepSender::keep_at(base::NodeId holder) {
+    std::optional<base::BlobId> after;
+    while (!node_->is_stopping()) {
+        const auto blobs = away_->blobs_of(holder, after, kMaxKeptBlobs);
+        if (blobs.empty()) co_return true;
+        auto kept =
+            co_await node_->options.remote->call(holder, RemoteMethod::kKeep, encode_keep(blobs));
+        if (!kept) {
+            LOG_WARN("objects", "node {} does not hear what is read here: {}", holder.hex(),
+                     kept.error().context);
+            co_return false;
+        }
+        after = blobs.back();
+    }
+    co_return false;
+}
+
+}  // namespace hamster::objects

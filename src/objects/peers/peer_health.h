@@ -1,0 +1,57 @@
+// Which nodes can take a new shard now, this one included. It follows from failed writes and from a
+// probe of every member each second. All of it is a guess that only steers where bodies go: a wrong
+// guess costs a retry or a refusal, never data. Any loop, except where said.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "objects/layout_table.h"
+#include "objects/local_node.h"
+#include "objects/peers/avoided_nodes.h"
+#include "objects/peers/exchange.h"
+
+namespace hamster::objects {
+
+class PeerHealth {
+  public:
+    PeerHealth(LocalNode* node, LayoutSource* layout) : node_(node), layout_(layout) {}
+
+    // Whether a node is likely to take a shard.
+    [[nodiscard]] bool takes_shards(const base::NodeId& node) const;
+    // Why it is not.
+    [[nodiscard]] Error why_left_out(const base::NodeId& node) const;
+    [[nodiscard]] bool has_space(const base::NodeId& node) const;
+    // Whether its disk has space and works.
+    [[nodiscard]] bool has_good_disk(const base::NodeId& node) const;
+    // Whether its disk finishes no write.
+    [[nodiscard]] bool hangs(const base::NodeId& node) const;
+
+    // Whether a new body would find a place on nodes that take shards.
+    [[nodiscard]] bool has_good_place() const;
+    // Whether a body finds no place, whoever is up, because disks are full.
+    [[nodiscard]] bool lacks_space(const LayoutTable& table) const;
+    // As Service::refuses_bodies().
+    [[nodiscard]] bool refuses_bodies() const;
+
+    // What this node answers to a probe.
+    [[nodiscard]] Intake intake() const;
+    // Why this node takes no new shards, now or a moment ago; empty: it does.
+    [[nodiscard]] std::string refusal() const;
+
+    // A node, this one too, failed to take a shard.
+    void note_failure(const base::NodeId& node, Code code);
+    // Sends a probe to each member that has none under way, and does not wait for the answers.
+    // False: there are no others, or no layout yet. Control loop.
+    runtime::Task<bool> probe_all();
+
+  private:
+    runtime::Task<void> probe(base::NodeId node);
+
+    LocalNode* node_;
+    LayoutSource* layout_;
+    AvoidedNodes avoided_;
+    std::set<base::NodeId> probed_;  // now; control loop
+};
+
+}  // namespace hamster::objects

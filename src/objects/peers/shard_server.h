@@ -1,0 +1,59 @@
+// Answers what other nodes ask about shards of this node; ShardClient asks. The last slice of a
+// shard is acknowledged only when the whole shard is durable here.
+#pragma once
+
+#include <string>
+
+#include "base/metrics.h"
+#include "objects/body_memory.h"
+#include "objects/local_node.h"
+#include "objects/local_shards.h"
+#include "objects/peers/incoming_writes.h"
+#include "objects/peers/peer_health.h"
+#include "objects/pins.h"
+
+namespace hamster::objects {
+
+class ShardServer {
+  public:
+    ShardServer(const LocalNode* node, LocalShards* local, PeerHealth* health, BodyMemory* memory,
+                base::Metrics* metrics);
+
+    // What another node asks of this one, after it has shown who it is: the far end of
+    // Remote::call(). Any loop; ends in bounded time. None may be under way any more when the data
+    // path stops. kNotFound, kCorrupt, kIo, kNoSpace: of the slice; kInvalid, kTooLarge, kConflict,
+    // kUnsupported: of the request; kUnavailable.
+    runtime::Task<Result<std::string>> serve(base::NodeId from, RemoteMethod what,
+                                             std::string payload);
+    // Whether another node has said lately that it reads the blob. Any loop.
+    [[nodiscard]] bool is_kept(const base::BlobId& blob) {
+        return kept_.is_kept(blob, node_->now());
+    }
+    // Give up the unfinished shards of writers that have gone silent, and those of all writers.
+    // Control loop.
+    void give_up_silent_writes() { incoming_.sweep(); }
+    void give_up_all_writes() { incoming_.stop(); }
+
+  private:
+    runtime::Task<Result<std::string>> serve_slice(std::string payload);
+    runtime::Task<Result<std::string>> serve_keep(std::string payload);
+    runtime::Task<Result<std::string>> serve_put(base::NodeId from, std::string payload);
+    runtime::Task<Result<std::string>> serve_abandon(base::NodeId from, std::string payload);
+    runtime::Task<Result<std::string>> serve_keep_writing(base::NodeId from, std::string payload);
+    runtime::Task<Result<std::string>> serve_look_up(std::string payload);
+    runtime::Task<Result<std::string>> serve_pull(std::string payload);
+    runtime::Task<Result<std::string>> serve_remove(std::string payload);
+    // Control loop.
+    runtime::Task<bool> keep_here(base::NodeId from, shards::ShardId shard);
+    runtime::Task<Result<void>> abandon_here(base::NodeId from, shards::ShardId shard);
+
+    const LocalNode* node_;
+    LocalShards* local_;
+    PeerHealth* health_;
+    BodyMemory* memory_;
+    KeptTable kept_;
+    IncomingWrites incoming_;  // control loop
+    base::Counter& served_slices_;
+};
+
+}  // namespace hamster::objects

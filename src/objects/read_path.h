@@ -1,0 +1,52 @@
+// Opens bodies for reading. A range is mapped to blobs (extent.h) and these to stripes; a
+// StripeFetch gets each stripe, and a few are read ahead. The first stripe is in hand before open()
+// returns. The blobs are pinned while a reader lives, so that no node collects them. Any loop.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "base/metrics.h"
+#include "objects/extent.h"
+#include "objects/loop_state.h"
+#include "objects/peers/keep_sender.h"
+#include "objects/pins.h"
+#include "objects/sealed_body.h"
+#include "objects/service.h"
+#include "objects/stripe_fetch.h"
+
+namespace hamster::objects {
+
+class ReadPath {
+  public:
+    ReadPath(StripeFetch::Context context, KeepSender* keep_sender, LoopStates* loops,
+             base::Metrics* metrics);
+
+    // As in Service.
+    runtime::Task<Result<std::unique_ptr<BodyReader>>> open(meta::View view,
+                                                            std::vector<proto::Part> parts,
+                                                            ByteRange range,
+                                                            const crypto::Key256* clients);
+    // The same for all of one blob, as it is stored: an encrypted one stays so. Slots that its row
+    // says are missing are not asked for, so a caller can leave a shard out by setting its bit.
+    runtime::Task<Result<std::unique_ptr<BodyReader>>> open_blob(meta::View view,
+                                                                 meta::BlobEntry blob);
+    // The same for extents that have been looked up, at least one. `only`: of the one extent of an
+    // encrypted read. If that is a single piece, it is decrypted at once, and nothing of `only` is
+    // left to come.
+    runtime::Task<Result<std::unique_ptr<BodyReader>>> open_extents(std::vector<Extent> extents,
+                                                                    Opening* only = nullptr);
+
+    // Whether a reader of this node has the blob open.
+    [[nodiscard]] bool is_pinned(const base::BlobId& blob) const { return pins_->is_pinned(blob); }
+
+  private:
+    const StripeFetch::Context context_;
+    const LocalNode* node_;
+    BodyMemory* memory_;
+    KeepSender* keep_sender_;
+    LoopStates* loops_;
+    const std::shared_ptr<PinTable> pins_ = std::make_shared<PinTable>();
+};
+
+}  // namespace hamster::objects

@@ -1,0 +1,73 @@
+#include "objects/target_chooser.h"
+
+#include <utility>
+
+#include "base/encoding.h"
+#include "base/hash.h"
+#include "meta/schema/level.h"
+
+namespace hamster::objects {
+
+using runtime::Task;
+
+TargetChooser::TargetChooser(const LocalNode* node, LayoutSource* layout, const PeerHealth* health)
+    : node_(node), layout_(layout), health_(health) {
+    node->control->random.fill(seed_);
+}
+
+Task<Result<Target>> TargetChooser::choose_target(bool is_small) {
+    auto read = co_await layout_->current();
+    CO_TRY_ASSIGN(auto table, read);
+    auto target = choose_from(*table, is_small);
+    const auto is_outdated = [this](const LayoutTable& used) {
+        const auto layout = node_->metadata->here().layout();
+        return layout && layout->version() > used.version();
+    };
+    if (!target && is_outdated(*table)) {  // the new one may be for the nodes that are left
+        auto again = co_await layout_->read();
+        CO_TRY_ASSIGN(table, again);
+        target = choose_from(*table, is_small);
+    }
+    if (target) target->keeps_hash = table->level() >= meta::kHashesBodiesFrom;
+    co_return target;
+}
+
+// Nodes that took nothing a moment ago are tried again when there is no choice, but not those whose
+// disks are known to be full: they count as if they were down.
+Result<Target> TargetChooser::choose_from(const LayoutTable& table, bool is_small) {
+    if (table.version() == 0 && !node_->options.self.is_zero()) {
+        // Nobody has laid out the cluster yet: what this node takes in must not depend on another.
+        if (node_->shards->is_full()) {
+            return fail(health_->lacks_space(table) ? Code::kNoSpace : Code::kUnavailable,
+                        "the disk is full, and no layout says yet who else takes bodies");
+        }
+        return Target{mint_blob_id(), erasure::Profile{}, 0, {node_->options.self}, 0};
+    }
+    const auto draw = [this] { return mint_blob_id(); };
+    const Chooser first{draw, [this](base::NodeId node) { return health_->takes_shards(node); }};
+    auto target = choose(table, is_small, first);
+    if (target) return std::move(*target);
+    const Chooser second{draw, [this](base::NodeId node) {
+                             return node_->is_self(node)
+                                        ? !node_->shards->is_full()
+                                        : node_->is_up(node) && health_->has_space(node);
+                         }};
+    target = choose(table, is_small, second);
+    if (target) return std::move(*target);
+    if (health_->lacks_space(table))
+        return fail(Code::kNoSpace, "the disks of too many nodes are full");
+    return fail(Code::kUnavailable, "too few nodes are up, and have space, to store a body");
+}
+
+base::BlobId TargetChooser::mint_blob_id() {
+    const std::uint64_t number = minted_.fetch_add(1, std::memory_order_relaxed);
+    std::array<std::byte, 8> counter{};
+    base::store_le64(counter.data(), number);
+    const base::Hash128 hash = base::xxh3_128(seed_, counter);
+    base::BlobId id;
+    base::store_le64(id.raw.data(), hash.low);
+    base::store_le64(id.raw.data() + 8, hash.high);
+    return id;
+}
+
+}  // namespace hamster::objects

@@ -1,0 +1,38 @@
+// Gives a new blob its id and its nodes. It applies the rules of placing.h to the current layout
+// and to what is known about the health of the nodes. Any loop.
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+
+#include "objects/layout_table.h"
+#include "objects/local_node.h"
+#include "objects/peers/peer_health.h"
+#include "objects/placing.h"
+
+namespace hamster::objects {
+
+class TargetChooser {
+  public:
+    TargetChooser(const LocalNode* node, LayoutSource* layout, const PeerHealth* health);
+
+    // `is_small`: copies instead of stripes. kNoSpace: too many disks are full; kUnavailable: too
+    // few nodes are up.
+    runtime::Task<Result<Target>> choose_target(bool is_small);
+
+  private:
+    Result<Target> choose_from(const LayoutTable& table, bool is_small);
+    base::BlobId mint_blob_id();
+
+    const LocalNode* node_;
+    LayoutSource* layout_;
+    const PeerHealth* health_;
+    // Blob ids are a hash of a random seed and a counter: unique without a generator that several
+    // loops would have to share.
+    std::array<std::byte, 32> seed_{};
+    std::atomic<std::uint64_t> minted_{0};
+};
+
+}  // namespace hamster::objects

@@ -1,0 +1,66 @@
+// Stores bodies. A small body is one slice, copied to the nodes of its slots. A longer one goes
+// stripe by stripe: while the nodes make one stripe durable, the next is read from the client.
+// store() returns a body only when enough of its shards are durable (floor_of() in shape.h). Any
+// loop.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "base/metrics.h"
+#include "erasure/stripe.h"
+#include "objects/body_memory.h"
+#include "objects/body_write.h"
+#include "objects/layout_table.h"
+#include "objects/loop_state.h"
+#include "objects/service.h"
+#include "objects/target_chooser.h"
+
+namespace hamster::objects {
+
+class WritePath {
+  public:
+    WritePath(BodyWrite::Context context, LayoutSource* layout, BodyMemory* memory,
+              LoopStates* loops, base::Metrics* metrics);
+
+    // As in Service.
+    runtime::Task<Result<StoredBody>> store(BodySource* source,
+                                            std::optional<std::uint64_t> size_hint,
+                                            const keys::Sealer* sealer);
+    runtime::Task<void> discard(StoredBody body);
+
+  private:
+    runtime::Task<Result<StoredBody>> store_sealed(BodySource* source,
+                                                   std::optional<std::uint64_t> size_hint,
+                                                   const keys::Sealer* sealer);
+    runtime::Task<Result<StoredBody>> store_as_it_is(BodySource* source,
+                                                     std::optional<std::uint64_t> size_hint);
+    runtime::Task<Result<StoredBody>> store_somewhere(BodySource* source,
+                                                      std::optional<std::uint64_t> size_hint);
+    runtime::Task<Result<StoredBody>> store_small(base::Buffer body, std::optional<Target> target,
+                                                  Lease lease);
+    runtime::Task<Result<StoredBody>> send_copies(base::Buffer body, Target target);
+    runtime::Task<Result<StoredBody>> send_small(base::Buffer body, Target target, Lease lease);
+    runtime::Task<Result<StoredBody>> store_stream(BodySource* source, base::Buffer head,
+                                                   std::uint64_t expected);
+    runtime::Task<Result<StoredBody>> stream(BodySource* source, erasure::StripeBuilder* stripe,
+                                             BodyWrite* write, std::uint64_t expected);
+    // What was sealed of a body.
+    struct Sealed {
+        std::uint64_t size = 0;
+        std::uint64_t missing = 0;  // slots, bit by bit
+        std::uint64_t hash = 0;
+        std::uint64_t at_ms = 0;  // cluster time
+    };
+    StoredBody describe(const Target& target, const Sealed& sealed);
+
+    const BodyWrite::Context context_;
+    const LocalNode* node_;
+    const LayoutSource* layout_;
+    BodyMemory* memory_;
+    LoopStates* loops_;
+    TargetChooser chooser_;
+    base::Counter& degraded_writes_;
+};
+
+}  // namespace hamster::objects
