@@ -14,9 +14,9 @@
 #include "meta/group.h"
 #include "runtime/world.h"
 
-namespace hamster::objects {
+namespace hamster::reconcile {
 class Reconciler;
-}  // namespace hamster::objects
+}  // namespace hamster::reconcile
 
 namespace hamster::admin {
 
@@ -95,10 +95,10 @@ class Backend {
     virtual Result<void> begin_backup() = 0;
     virtual Result<BackupReport> look_at_backup() = 0;
     virtual Identities& identities() = 0;
-    virtual cluster::Cluster& cluster() = 0;        // not while starting
-    virtual meta::Group& metadata() = 0;            // the same
-    virtual objects::Reconciler& reconciler() = 0;  // the same
-    virtual keys::KeyRing& key_ring() = 0;          // the same
+    virtual cluster::Cluster& cluster() = 0;          // not while starting
+    virtual meta::Group& metadata() = 0;              // the same
+    virtual reconcile::Reconciler& reconciler() = 0;  // the same
+    virtual keys::KeyRing& key_ring() = 0;            // the same
     virtual base::Metrics& metrics() = 0;
     // For what reads many rows: the control loop also commits every write.
     virtual runtime::BlockingPool& pool() = 0;

@@ -20,7 +20,7 @@
 #include "base/dates.h"
 #include "base/encoding.h"
 #include "base/node_names.h"
-#include "objects/reconciler.h"
+#include "reconcile/reconciler.h"
 
 namespace hamster::admin {
 

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "base/encoding.h"
-#include "objects/losses.h"
-#include "objects/reconciler.h"
+#include "reconcile/losses/losses.h"
+#include "reconcile/reconciler.h"
 
 namespace hamster::admin {
 
@@ -41,7 +41,7 @@ class LossRequest {
         }
         return static_cast<std::uint64_t>(value->get_int64());
     }
-    [[nodiscard]] Result<objects::VersionPlace> version() const {
+    [[nodiscard]] Result<reconcile::VersionPlace> version() const {
         auto bucket = text("bucket");
         auto key = text("key");
         const auto id = text("version_id");
@@ -53,7 +53,7 @@ class LossRequest {
             return fail(Code::kInvalid,
                         "a version id is 32 hex digits, or `null`: see `hamster objects -lost`");
         }
-        return objects::VersionPlace{std::move(*bucket), std::move(*key), *version};
+        return reconcile::VersionPlace{std::move(*bucket), std::move(*key), *version};
     }
     [[nodiscard]] Result<std::optional<crypto::Key256>> clients_key() const {
         const auto given = text("sse_c_key");
@@ -69,7 +69,7 @@ class LossRequest {
     json::object fields_;
 };
 
-Result<std::string> step_text(const Result<objects::PutBackStep>& step) {
+Result<std::string> step_text(const Result<reconcile::PutBackStep>& step) {
     if (!step) return std::unexpected(step.error());
     return json::serialize(json::object{{"session", step->session},
                                         {"done", step->is_done},
@@ -113,7 +113,7 @@ Result<std::string> list_losses(const meta::View& view, const LossRequest& reque
     return json::serialize(json::object{{"losses", std::move(losses)}, {"next", std::move(next)}});
 }
 
-Task<Result<std::string>> take_piece(objects::Losses* losses, std::string body) {
+Task<Result<std::string>> take_piece(reconcile::Losses* losses, std::string body) {
     const std::size_t end = std::min(body.find('\n'), body.size());
     CO_TRY_ASSIGN(const auto request, LossRequest::parse(std::string_view(body).substr(0, end)));
     CO_TRY_ASSIGN(const std::uint64_t session, request.number("session"));
@@ -129,7 +129,7 @@ Task<Result<std::string>> perform_on_losses(Backend* backend, std::string path, 
     if (backend->state() == State::kStarting) {
         co_return fail(Code::kUnavailable, "the node is starting");
     }
-    objects::Losses* const losses = &backend->reconciler().losses();
+    reconcile::Losses* const losses = &backend->reconciler().losses();
     if (path == kPiecePath) {
         auto taken = co_await take_piece(losses, std::move(body));
         co_return taken;
@@ -138,7 +138,7 @@ Task<Result<std::string>> perform_on_losses(Backend* backend, std::string path, 
     // The record follows a report, which has brought this replica up to date if there is a leader.
     const meta::View view = backend->metadata().here();
     if (path == "/v1/losses") co_return list_losses(view, request);
-    CO_TRY_ASSIGN(objects::VersionPlace place, request.version());
+    CO_TRY_ASSIGN(reconcile::VersionPlace place, request.version());
     if (path == "/v1/losses/accept") {
         auto accepted = co_await losses->accept(std::move(place));
         CO_TRY(accepted);

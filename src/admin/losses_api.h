@@ -18,13 +18,13 @@
 
 #include "admin/backend.h"
 #include "base/result.h"
-#include "objects/file_feed.h"
+#include "reconcile/losses/file_feed.h"
 #include "runtime/task.h"
 
 namespace hamster::admin {
 
 inline constexpr std::string_view kPiecePath = "/v1/losses/piece";
-inline constexpr std::size_t kMaxPieceBodyBytes = objects::FileFeed::kPieceBytes + 1024;
+inline constexpr std::size_t kMaxPieceBodyBytes = reconcile::FileFeed::kPieceBytes + 1024;
 
 // `backend` outlives the task. kInvalid: the body makes no sense.
 runtime::Task<Result<std::string>> perform_on_losses(Backend* backend, std::string path,

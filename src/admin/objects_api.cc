@@ -11,9 +11,9 @@
 
 namespace hamster::admin {
 
-using objects::Risk;
-using objects::VersionPlace;
-using objects::VersionRisk;
+using reconcile::Risk;
+using reconcile::VersionPlace;
+using reconcile::VersionRisk;
 using runtime::Task;
 namespace json = boost::json;
 
@@ -67,7 +67,7 @@ Result<VersionPlace> version_place_in(const json::object& body) {
 
 }  // namespace
 
-Task<Result<std::string>> unsafe_objects(objects::RiskSurvey* survey, json::object body) {
+Task<Result<std::string>> unsafe_objects(reconcile::RiskSurvey* survey, json::object body) {
     CO_TRY_ASSIGN(VersionPlace after, version_place_in(body));
     const bool wants_risky = is_true(body, "at_risk");
     const bool wants_lost = is_true(body, "lost");

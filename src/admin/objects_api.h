@@ -13,13 +13,13 @@
 #include <string>
 
 #include "base/result.h"
-#include "objects/risk_survey.h"
+#include "reconcile/losses/risk_survey.h"
 #include "runtime/task.h"
 
 namespace hamster::admin {
 
 // `survey` outlives the task. kInvalid: the body makes no sense.
-runtime::Task<Result<std::string>> unsafe_objects(objects::RiskSurvey* survey,
+runtime::Task<Result<std::string>> unsafe_objects(reconcile::RiskSurvey* survey,
                                                   boost::json::object body);
 
 }  // namespace hamster::admin

@@ -23,7 +23,7 @@
 #include "node/saved_flags.h"
 #include "node/self.h"
 #include "objects/data_path.h"
-#include "objects/reconciler.h"
+#include "reconcile/reconciler.h"
 
 namespace hamster::node {
 
@@ -37,12 +37,12 @@ constexpr std::size_t kHeldBucketsNamed = 100;
 // So long the last contradiction in the metadata is an alarm.
 constexpr std::uint64_t kContradictionAlarmMs = 24ULL * 60 * 60 * 1000;
 
-void fill_in(const objects::Backlog& backlog, proto::Repair::Backlog* out) {
+void fill_in(const reconcile::Backlog& backlog, proto::Repair::Backlog* out) {
     out->set_blobs(backlog.blobs);
     out->set_bytes(backlog.bytes);
 }
 
-void fill_in(const objects::ReconcileReport& report, proto::Repair* out) {
+void fill_in(const reconcile::ReconcileReport& report, proto::Repair* out) {
     fill_in(report.missing, out->mutable_missing());
     fill_in(report.moving, out->mutable_moving());
     fill_in(report.damaged, out->mutable_damaged());
@@ -110,7 +110,7 @@ class NodeImpl final : public Node, public admin::Backend {
     Result<void> reload_tls() override;
     Result<void> set_root(admin::RootCredentials pairs) override;
     [[nodiscard]] const Identity& identity() const override { return identity_; }
-    objects::Reconciler& reconciler() override { return *reconciler_; }
+    reconcile::Reconciler& reconciler() override { return *reconciler_; }
     keys::KeyRing& key_ring() override { return *ring_; }
     shards::Store& shards() override { return *shards_; }
     cluster::Cluster& cluster() override { return *cluster_; }
@@ -179,7 +179,7 @@ class NodeImpl final : public Node, public admin::Backend {
     std::unique_ptr<KeyAlarms> key_alarms_;
     std::unique_ptr<KeyWatch> key_watch_;
     std::unique_ptr<objects::DataPath> data_path_;
-    std::unique_ptr<objects::Reconciler> reconciler_;
+    std::unique_ptr<reconcile::Reconciler> reconciler_;
     std::unique_ptr<runtime::TlsServer> tls_;
     std::unique_ptr<admin::Endpoints> endpoints_;
     std::unique_ptr<admin::Control> control_api_;
@@ -352,7 +352,7 @@ Task<Result<void>> NodeImpl::open_stores() {
     data_path_ = std::make_unique<objects::DataPath>(control_, group_.get(), shards_.get(),
                                                      options_.objects, &metrics_);
     reconciler_ =
-        std::make_unique<objects::Reconciler>(data_path_.get(), options_.reconcile, &metrics_);
+        std::make_unique<reconcile::Reconciler>(data_path_.get(), options_.reconcile, &metrics_);
     reconciler_->start();
     data_path_->start(reconciler_.get());
     cluster_->attach(&data_path_->server());
@@ -596,7 +596,7 @@ Task<Result<admin::Report>> NodeImpl::report() {
     report.stored_bytes = stats.live_bytes;
     report.disk_bytes = stats.disk_bytes;
     report.corrupt_slices = stats.corrupt_slices;
-    const objects::ReconcileReport reconciled = reconciler_->report();
+    const reconcile::ReconcileReport reconciled = reconciler_->report();
     report.scrub_passes = reconciled.scrub_passes;
     report.scrub_percent = reconciled.scrub_percent;
     report.scrub_damaged = reconciled.scrub_damaged;

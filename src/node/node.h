@@ -20,14 +20,14 @@
 #include "meta/replica/replica.h"
 #include "node/data_dir.h"
 #include "objects/local_node.h"
-#include "objects/reconcile_options.h"
+#include "reconcile/options.h"
 #include "runtime/world.h"
 #include "s3/front/context.h"
 #include "shards/store.h"
 
-namespace hamster::objects {
+namespace hamster::reconcile {
 class Reconciler;
-}  // namespace hamster::objects
+}  // namespace hamster::reconcile
 
 namespace hamster::node {
 
@@ -54,7 +54,7 @@ struct Options {
     iam::Fetch fetch;                                      // asks OpenID providers for their keys
     s3::Settings s3;
     objects::Options objects;
-    objects::ReconcileOptions reconcile;
+    reconcile::Options reconcile;
     shards::Options shards;
     meta::GroupOptions meta;
     bool fit_to_disk = true;  // derive segment, log and reserve sizes from the size of the disk
@@ -111,7 +111,7 @@ class Node {
     virtual Result<void> set_root(admin::RootCredentials pairs) = 0;
     [[nodiscard]] virtual const Identity& identity() const = 0;
     virtual admin::Identities& identities() = 0;
-    virtual objects::Reconciler& reconciler() = 0;
+    virtual reconcile::Reconciler& reconciler() = 0;
     virtual keys::KeyRing& key_ring() = 0;
     virtual shards::Store& shards() = 0;
     virtual cluster::Cluster& cluster() = 0;

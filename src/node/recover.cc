@@ -9,7 +9,7 @@
 #include "cluster/membership/survey.h"
 #include "cluster/trust/trust.h"
 #include "node/aside.h"
-#include "objects/expected_shards.h"
+#include "reconcile/expected_shards.h"
 
 namespace hamster::node {
 
@@ -208,7 +208,7 @@ Result<void> count_page(const meta::View& view, const std::vector<shards::ShardI
         if (is_known && (!blob || layout.version() == 0)) continue;
         if (blob) {
             TRY_ASSIGN(const auto places, view.places(base::partition_of(shard.id.blob)));
-            if (objects::is_needed_at(self, shard.id.slot, *blob, places, founder)) continue;
+            if (reconcile::is_needed_at(self, shard.id.slot, *blob, places, founder)) continue;
         }
         KeptShards::Count& count = blob ? kept->misplaced : kept->unknown;
         ++count.shards;

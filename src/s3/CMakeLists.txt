@@ -39,7 +39,8 @@ hamster_test(s3
         front/session_flow_test.cc front/session_test.cc
         ops/commit_test.cc ops/end_to_end_test.cc ops/reading_test.cc ops/writing_test.cc
         ops/listing/listing_test.cc
-        wire/form_reader_test.cc wire/http_parser_test.cc wire/xml_test.cc)
+        wire/form_reader_test.cc wire/http_parser_test.cc wire/xml_test.cc
+    DEPS hamster_reconcile)
 hamster_fuzz(http_parser SOURCE wire/http_parser_fuzz.cc DEPS hamster_s3)
 hamster_fuzz(aws_chunks SOURCE wire/aws_chunks_fuzz.cc DEPS hamster_s3)
 hamster_fuzz(post_policy SOURCE auth/post_policy_fuzz.cc DEPS hamster_s3)

@@ -14,7 +14,7 @@
 #include "keys/key_ring.h"
 #include "meta/replica/replica.h"
 #include "objects/data_path.h"
-#include "objects/reconciler.h"
+#include "reconcile/reconciler.h"
 #include "runtime/sim/simulator.h"
 #include "s3/auth/rights.h"
 #include "s3/front/address.h"
@@ -72,7 +72,7 @@ struct Stack {
     std::unique_ptr<meta::Replica> group;
     std::unique_ptr<shards::Store> shards;
     std::unique_ptr<objects::DataPath> objects;
-    std::unique_ptr<objects::Reconciler> reconciler;
+    std::unique_ptr<reconcile::Reconciler> reconciler;
 
     Task<bool> open() {
         shards::Options store;
@@ -96,8 +96,8 @@ struct Stack {
         service.keys = &*keys;
         objects = std::make_unique<objects::DataPath>(world, group.get(), shards.get(), service,
                                                       &metrics);
-        reconciler = std::make_unique<objects::Reconciler>(
-            objects.get(), objects::ReconcileOptions{.allows_short_days = true}, &metrics);
+        reconciler = std::make_unique<reconcile::Reconciler>(
+            objects.get(), reconcile::Options{.allows_short_days = true}, &metrics);
         reconciler->start();
         objects->start(reconciler.get());
         co_return true;

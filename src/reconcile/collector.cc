@@ -1,0 +1,478 @@
+// Garbage: a blob whose last reference went. One node looks after it, the first of its slots' that
+// is up, and stays if there is such a one: others may think that it is they, which does no harm. It
+// asks every node that may have a shard to remove what it has, once the blob is older than the
+// grace; the row goes when all have. A node removes only what its own metadata says is garbage, and
+// nothing that is read: by a reader of its own, or of another node that said so in the last minute.
+// Who reads a blob tells it to all of the blob's nodes. Garbage never comes back to life, so
+// removing it twice is harmless, and a node that has no shard of it any more says so.
+//
+// On a full disk the grace is shorter: deleting is how a full store is helped, and pins protect the
+// readers there are. What is left of it is for the moment between a reader's view and its pins,
+// which on other nodes come with its first read or its next keep.
+#include "reconcile/collector.h"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "base/assert.h"
+#include "base/log.h"
+#include "base/partitions.h"
+#include "base/planted.h"
+#include "meta/schema/level.h"
+#include "meta/schema/limits.h"
+#include "objects/peers/exchange.h"
+#include "reconcile/age.h"
+#include "reconcile/expected_shards.h"
+
+namespace hamster::reconcile {
+
+using base::BlobId;
+using base::NodeId;
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kGarbagePage = 512;    // rows looked at between two pauses
+constexpr std::size_t kDroppedAtOnce = 256;  // blobs, by one command and one request to each node
+// The same, and the rows of one step, while the collector keeps up: requests wait for each step.
+constexpr std::size_t kGentlyAtOnce = 64;
+constexpr std::uint64_t kBehindMs = 20'000;  // it does not, when garbage has been due for so long
+constexpr std::size_t kMuchGarbage = 8;      // and one step meets so many such blobs
+constexpr std::uint64_t kMostRestMs = 100;   // a longer step has waited, not worked
+static_assert(kDroppedAtOnce <= objects::kMaxKeptBlobs);
+constexpr std::uint64_t kFullGraceMs = 5'000;
+// With other nodes: twice the time between two keeps. Covers the seconds by which this node's idea
+// of cluster time may be ahead, too.
+constexpr std::uint64_t kSharedFullGraceMs = 40'000;
+// Garbage that is remembered as waiting for a node, 12 MB or so. The rest is asked for again.
+constexpr std::size_t kMaxWaiting = 128 * 1024;
+// Walks take one part of the time in so many. They find what is not listed by age, because it is
+// from before level 4, and count the rest.
+constexpr int kWalkShare = 50;
+constexpr runtime::Micros kWalkAtLeastEvery = std::chrono::minutes(10);
+constexpr runtime::Micros kTellTimeEvery = std::chrono::hours(1);
+
+// The nodes of blobs, as one view has them: its rows are read once for a page of garbage.
+class Homes {
+  public:
+    Homes(const meta::View* view, const ReconcileContext* context)
+        : view_(view), context_(context) {}
+
+    // The nodes that may have a shard of it. One that is no member any more has nothing of ours.
+    // One that is leaving and is down may never come back, as when it is replaced because it is
+    // lost, and the row would keep it among the members: what it has is an orphan if it does come
+    // back.
+    //
+    // Those that are leaving come last. One may be gone for good, and whoever has not noticed that
+    // would leave the garbage to it.
+    Result<std::vector<NodeId>> of(const BlobId& id, const proto::Blob& blob) {
+        const objects::Options& options = context_->node->options;
+        TRY(look_up(base::partition_of(id)));
+        const bool is_at_holder = !is_laid_out_ && !blob.placed();
+        const std::vector<NodeId> all = is_at_holder ? std::vector{holder_of(blob, options.founder)}
+                                                     : homes_of(blob, places_, options.founder);
+        std::vector<NodeId> homes;
+        std::vector<NodeId> leaving;
+        for (const NodeId& node : all) {
+            TRY_ASSIGN(const Member member, member_of(node));
+            const bool is_here = options.self.is_zero() || node == options.self;
+            const bool is_there = member.is_one && (!member.is_leaving || context_->is_up(node));
+            if (is_here || is_there) (member.is_leaving ? leaving : homes).push_back(node);
+        }
+        homes.insert(homes.end(), leaving.begin(), leaving.end());
+        return homes;
+    }
+
+  private:
+    struct Member {
+        bool is_one = false;
+        bool is_leaving = false;
+    };
+
+    // Garbage comes in the order of partitions.
+    Result<void> look_up(std::uint16_t partition) {
+        if (partition_ == partition) return {};
+        if (!partition_) {
+            TRY_ASSIGN(const proto::Layout layout, view_->layout());
+            is_laid_out_ = layout.version() > 0;
+        }
+        TRY_ASSIGN(places_, view_->places(partition));
+        partition_ = partition;
+        return {};
+    }
+
+    Result<Member> member_of(const NodeId& node) {
+        const auto known = members_.find(node);
+        if (known != members_.end()) return known->second;
+        TRY_ASSIGN(const auto row, view_->node(node));
+        const Member member{row.has_value(), row && row->leaving()};
+        members_.emplace(node, member);
+        return member;
+    }
+
+    const meta::View* view_;
+    const ReconcileContext* context_;
+    std::optional<std::uint16_t> partition_;  // whose places these are
+    meta::PartitionPlaces places_;
+    bool is_laid_out_ = false;
+    std::map<NodeId, Member> members_;
+};
+
+}  // namespace
+
+Collector::Collector(const ReconcileContext* context, base::Metrics* m)
+    : context_(context),
+      counters_{
+          m->counter("hamster_garbage_collected_bytes_total",
+                     "Bytes of unreferenced blobs removed"),
+          m->counter("hamster_garbage_collected_blobs_total", "Unreferenced blobs removed"),
+          m->counter("hamster_removals_refused_total",
+                     "Blobs that another node wanted removed here, and that stay"),
+          m->gauge("hamster_garbage_blobs", "Blobs waiting to be collected, by the last full walk"),
+          m->gauge("hamster_garbage_bytes", "Bytes waiting to be collected, by the last full walk"),
+      } {}
+
+Task<void> Collector::round() {
+    co_await one_round_.acquire(1);
+    co_await keep_time_going();
+    const auto level = context_->metadata->here().level();
+    const bool is_listed = level && level->level() >= meta::kListsGarbageFrom;
+    const bool is_between = context_->now() < walk_at_ && !context_->shards->is_full();
+    auto collecting = is_listed && is_between ? collect_old() : walk();
+    auto collected = co_await std::move(collecting);
+    if (!collected) {  // tried again next round
+        LOG_WARN("objects", "garbage collection: {}", collected.error().context);
+    }
+    one_round_.release(1);
+}
+
+// While all clocks are behind cluster time nothing moves it but commands
+// (meta/replica/stamp_clock.h), and nothing would become old in a cluster at rest. This one changes
+// nothing else. Now and then it goes out anyway: what comes before a restart counts for locks only
+// as far as the log tells of it.
+Task<void> Collector::keep_time_going() {
+    const std::uint64_t now_ms = context_->metadata->stamp_now();
+    const bool stands_still = std::exchange(round_ms_, now_ms) == now_ms;
+    if (!stands_still && context_->now() - told_time_at_ < kTellTimeEvery) co_return;
+    told_time_at_ = context_->now();
+    proto::Command command;
+    command.mutable_drop_garbage();
+    auto proposed = co_await context_->metadata->propose(std::move(command));
+    if (!proposed) LOG_INFO("objects", "keeping time: {}", proposed.error().context);
+}
+
+Task<Result<void>> Collector::walk() {
+    const runtime::Time begun = context_->now();
+    runtime::Micros waited{0};  // for a leader: that is no work
+    seen_blobs_ = 0;
+    seen_bytes_ = 0;
+    std::optional<BlobId> after;
+    std::vector<Due> due;
+    for (bool is_last = false; !is_last;) {
+        const runtime::Time asked = context_->now();
+        auto viewed = co_await context_->metadata->view();
+        waited += context_->now() - asked;
+        CO_TRY_ASSIGN(const meta::View view, viewed);
+        const TimeSlice time_slice(context_);
+        const std::size_t had = due.size();
+        CO_TRY_ASSIGN(is_last, add_next(view, time_slice, &after, &due));
+        const std::uint64_t rest_ms = rest_after(time_slice, due.size() > had);
+        auto dropped = co_await drop_some(&due, is_last);
+        CO_TRY(dropped);
+        const bool go_on = is_last || co_await context_->pause(rest_ms);
+        if (!go_on) co_return Result<void>{};
+    }
+    counters_.pending_blobs.set(static_cast<std::int64_t>(seen_blobs_));
+    counters_.pending_bytes.set(static_cast<std::int64_t>(seen_bytes_));
+    const runtime::Micros took = context_->now() - begun - waited;
+    walk_at_ = context_->now() + std::min(took * kWalkShare, kWalkAtLeastEvery);
+    co_return Result<void>{};
+}
+
+bool Collector::hurries() const { return is_behind_ || context_->shards->is_full(); }
+
+// Most nodes find most pages empty, or full of what others look after. That can wait.
+std::uint64_t Collector::rest_after(const TimeSlice& page, bool has_found) const {
+    return has_found || hurries() ? kPageGapMs : std::max(kPageGapMs, page.rest_ms());
+}
+
+Result<bool> Collector::add_next(const meta::View& view, const TimeSlice& time_slice,
+                                 std::optional<BlobId>* after, std::vector<Due>* due) {
+    for (std::size_t room = kGarbagePage; room > 0;) {
+        const std::size_t step = is_behind_ ? room : std::min(room, kGentlyAtOnce);
+        TRY_ASSIGN(const auto entries, view.garbage(*after, step));
+        TRY(add_due(view, entries, due));
+        if (entries.size() < step) return true;
+        *after = entries.back().blob;
+        room -= step;
+        if (!is_behind_ && time_slice.is_over()) break;
+    }
+    return false;
+}
+
+// What is garbage in any view stays garbage, so nobody need be asked for a newer one.
+Task<Result<void>> Collector::collect_old() {
+    Place place;
+    std::vector<Due> due;
+    while (place.partition < base::partitions()) {
+        const TimeSlice time_slice(context_);
+        const std::size_t had = due.size();
+        CO_TRY(add_old(context_->metadata->here(), time_slice, &place, &due));
+        const std::uint64_t rest_ms = rest_after(time_slice, due.size() > had);
+        auto dropped = co_await drop_some(&due, place.partition == base::partitions());
+        CO_TRY(dropped);
+        const bool go_on = co_await context_->pause(rest_ms);
+        if (!go_on) co_return Result<void>{};
+    }
+    co_return Result<void>{};
+}
+
+Result<void> Collector::add_old(const meta::View& view, const TimeSlice& time_slice, Place* place,
+                                std::vector<Due>* due) {
+    const std::uint64_t now_ms = context_->metadata->stamp_now();
+    const std::uint64_t before_ms = now_ms - std::min(now_ms, garbage_grace_ms());
+    // A step with less room could not tell whether the collector is behind.
+    for (std::size_t room = kGarbagePage;
+         room >= kMuchGarbage && place->partition < base::partitions();) {
+        TRY_ASSIGN(const bool is_mine, is_in(view, place->partition));
+        const std::size_t step = is_behind_ ? room : std::min(room, kGentlyAtOnce);
+        std::vector<meta::View::GarbageEntry> entries;
+        if (is_mine) {
+            TRY_ASSIGN(entries, view.old_garbage(place->partition, before_ms, place->after, step));
+            TRY(add_due(view, entries, due));
+        }
+        const bool is_last = entries.size() < step;
+        room -= std::min(room, entries.size() + 1);
+        if (is_last) {
+            *place = {static_cast<std::uint16_t>(place->partition + 1), std::nullopt};
+        } else {
+            place->after = std::move(entries.back());
+        }
+        // When it is behind it must keep up with the clients, not make way for them.
+        if ((!is_behind_ || entries.empty()) && time_slice.is_over()) break;
+    }
+    return {};
+}
+
+// Whether shards of its garbage may lie here. Before there is a layout they may in any partition.
+Result<bool> Collector::is_in(const meta::View& view, std::uint16_t partition) const {
+    TRY_ASSIGN(const meta::PartitionPlaces places, view.places(partition));
+    const auto is_here = [this](const NodeId& node) { return context_->is_self(node); };
+    return places.version == 0 || std::ranges::any_of(places.nodes, is_here) ||
+           std::ranges::any_of(places.sources, is_here, &meta::PartitionPlaces::Source::node);
+}
+
+// Clients get half of the time, unless they wait for the space.
+Task<Result<void>> Collector::drop_some(std::vector<Due>* due, bool is_last) {
+    const std::size_t at_once = hurries() ? kDroppedAtOnce : kGentlyAtOnce;
+    while (due->size() >= at_once || (is_last && !due->empty())) {
+        const auto rest = due->end() - static_cast<std::ptrdiff_t>(std::min(due->size(), at_once));
+        std::vector<Due> now(std::make_move_iterator(rest), std::make_move_iterator(due->end()));
+        due->erase(rest, due->end());
+        const runtime::Time begun = context_->now();
+        auto dropped = co_await drop(std::move(now));
+        CO_TRY(dropped);
+        if ((is_last && due->empty()) || context_->shards->is_full()) continue;
+        const bool go_on =
+            co_await context_->pause(std::min(context_->ms_since(begun), kMostRestMs));
+        if (!go_on) break;
+    }
+    co_return Result<void>{};
+}
+
+std::uint64_t Collector::garbage_grace_ms() const {
+    const std::uint64_t full_ms = context_->is_shared() ? kSharedFullGraceMs : kFullGraceMs;
+    const std::uint64_t grace_ms = context_->options->gc_grace_ms;
+    return context_->shards->is_full() ? std::min(grace_ms, full_ms) : grace_ms;
+}
+
+bool Collector::is_free(const BlobId& blob) const {
+    return !context_->is_read(blob) || base::planted(base::Bug::kCollectPinned);
+}
+
+Result<void> Collector::add_due(const meta::View& view,
+                                const std::vector<meta::View::GarbageEntry>& entries,
+                                std::vector<Due>* due) {
+    const std::uint64_t now_ms = context_->metadata->stamp_now();
+    const std::uint64_t grace_ms = garbage_grace_ms();
+    std::size_t overdue = 0;  // of what can go: haste does nothing for the rest
+    bool is_of_others = !entries.empty();
+    Homes all_homes(&view, context_);
+    for (const auto& entry : entries) {
+        TRY_ASSIGN(std::vector<NodeId> homes, all_homes.of(entry.blob, entry.garbage.blob()));
+        if (!is_collector(homes)) continue;
+        is_of_others = false;
+        const std::uint64_t bytes = entry.garbage.blob().size();
+        const bool is_old = is_older(now_ms, entry.garbage.since_ms(), grace_ms);
+        const bool is_waiting =
+            waiting_.contains(entry.blob) &&
+            !std::ranges::all_of(homes, [this](const NodeId& n) { return context_->is_up(n); });
+        if (is_old && is_free(entry.blob) && !is_waiting) {
+            due->push_back({entry.blob, bytes, std::move(homes)});
+            if (is_older(now_ms, entry.garbage.since_ms(), grace_ms + kBehindMs)) ++overdue;
+        } else {
+            ++seen_blobs_;
+            seen_bytes_ += bytes;
+        }
+    }
+    if (!is_of_others) is_behind_ = overdue >= kMuchGarbage;
+    return {};
+}
+
+bool Collector::is_collector(const std::vector<NodeId>& homes) const {
+    for (const NodeId& node : homes) {
+        if (context_->is_self(node)) return true;
+        if (context_->is_up(node)) return false;
+    }
+    return false;
+}
+
+// First the shards, then the rows: a crash in between leaves rows whose shards are gone, and the
+// next round removes nothing and drops them. The other order would leave orphans.
+Task<Result<void>> Collector::drop(std::vector<Due> due) {
+    std::map<NodeId, std::vector<BlobId>> away;
+    for (const Due& garbage : due) {
+        for (const NodeId& node : garbage.homes) {
+            if (!context_->is_self(node)) away[node].push_back(garbage.blob);
+        }
+    }
+    Left left;
+    std::vector<Task<Result<std::vector<BlobId>>>> removals;
+    removals.reserve(away.size());
+    for (const auto& [node, blobs] : away) removals.push_back(remove_at(node, &blobs));
+    const auto answers = co_await runtime::when_all(std::move(removals));
+    auto in_use = answers.begin();
+    for (const auto& [node, blobs] : away) {
+        if (*in_use) {
+            left.in_use.insert((*in_use)->begin(), (*in_use)->end());
+        } else {
+            left.away.insert(blobs.begin(), blobs.end());
+        }
+        ++in_use;
+    }
+    auto removed = co_await remove_here(&due, &left);
+    CO_TRY(removed);
+    auto dropped = co_await drop_rows(&due, &left);
+    co_return dropped;
+}
+
+// Answers those that stay there.
+Task<Result<std::vector<BlobId>>> Collector::remove_at(NodeId node,
+                                                       const std::vector<BlobId>* blobs) {
+    if (!context_->is_up(node)) co_return fail(Code::kUnavailable, "it is down");
+    auto answer = co_await context_->node->options.remote->call(
+        node, objects::RemoteMethod::kRemove, objects::encode_remove(*blobs));
+    auto in_use = answer ? objects::decode_in_use(*answer) : std::unexpected(answer.error());
+    if (!in_use) {
+        LOG_DEBUG("objects", "garbage on node {}: {}", node.hex(), in_use.error().context);
+    }
+    co_return in_use;
+}
+
+// No pause between the look for readers and the removal.
+Task<Result<void>> Collector::remove_here(const std::vector<Due>* due, Left* left) {
+    std::vector<BlobId> blobs;
+    blobs.reserve(due->size());
+    for (const Due& garbage : *due) blobs.push_back(garbage.blob);
+    auto found = co_await shards_of(&blobs);
+    CO_TRY_ASSIGN(std::vector<shards::ShardId> ids, found);
+    for (const BlobId& blob : blobs) {
+        if (!is_free(blob)) left->in_use.insert(blob);  // by now
+    }
+    std::erase_if(ids,
+                  [left](const shards::ShardId& id) { return left->in_use.contains(id.blob); });
+    if (ids.empty()) co_return Result<void>{};
+    auto removed = co_await context_->shards->remove(std::move(ids));
+    co_return removed;
+}
+
+Task<Result<std::vector<shards::ShardId>>> Collector::shards_of(
+    const std::vector<BlobId>* blobs) const {
+    std::vector<shards::ShardId> ids;
+    TimeSlice time_slice(context_);
+    for (const BlobId& blob : *blobs) {
+        if (time_slice.is_over()) co_await time_slice.renew_after(1);
+        CO_TRY(append_shards(blob, &ids));
+    }
+    co_return ids;
+}
+
+// Whatever this node has of the blob, of any slot: seldom more than one.
+Result<void> Collector::append_shards(const BlobId& blob, std::vector<shards::ShardId>* ids) const {
+    shards::ShardId last{blob, base::Slot{0}};
+    TRY_ASSIGN(const auto found, context_->shards->find(last));
+    if (found) ids->push_back(last);
+    while (true) {
+        TRY_ASSIGN(const auto next, context_->shards->list(last, 1));
+        if (next.empty() || next.front().id.blob != blob) return {};
+        last = next.front().id;
+        ids->push_back(last);
+    }
+}
+
+Task<Result<void>> Collector::drop_rows(const std::vector<Due>* due, const Left* left) {
+    proto::Command command;
+    std::uint64_t count = 0;
+    std::uint64_t bytes = 0;
+    for (const Due& garbage : *due) {
+        const bool is_waiting = !left->in_use.contains(garbage.blob) &&
+                                left->away.contains(garbage.blob) && waiting_.size() < kMaxWaiting;
+        if (is_waiting) {
+            waiting_.insert(garbage.blob);
+        } else {
+            waiting_.erase(garbage.blob);
+        }
+        if (left->has(garbage.blob)) {
+            ++seen_blobs_;
+            seen_bytes_ += garbage.bytes;
+            continue;
+        }
+        command.mutable_drop_garbage()->add_blob_ids(std::string(garbage.blob.view()));
+        ++count;
+        bytes += garbage.bytes;
+    }
+    if (count == 0) co_return Result<void>{};
+    auto proposed = co_await context_->metadata->propose(std::move(command));
+    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    if (answer.status() != proto::Answer::OK) {
+        co_return fail(Code::kConflict, "dropping garbage was refused: " + answer.detail());
+    }
+    counters_.garbage_blobs.add(count);
+    counters_.garbage_bytes.add(bytes);
+    co_return Result<void>{};
+}
+
+// The view is a linearizable one: what it calls garbage has no reference any more and never gets
+// one, however old the request is. A blob without a row may be one that is about to be committed.
+Task<Result<std::string>> Collector::serve_remove(std::string payload) {
+    CO_TRY_ASSIGN(const std::vector<BlobId> blobs, objects::decode_remove(payload));
+    auto viewed = co_await context_->metadata->view();
+    CO_TRY_ASSIGN(const meta::View view, viewed);
+    auto found = co_await shards_of(&blobs);
+    CO_TRY_ASSIGN(const std::vector<shards::ShardId> here, found);
+    std::vector<BlobId> stay;
+    std::vector<shards::ShardId> go;
+    for (const shards::ShardId& id : here) {
+        if (!stay.empty() && stay.back() == id.blob) continue;
+        CO_TRY_ASSIGN(const bool is_known, view.knows_blob(id.blob));
+        CO_TRY_ASSIGN(const auto live, view.blob(id.blob));
+        const bool is_garbage = is_known && !live;
+        if (is_garbage && !context_->is_read(id.blob)) {
+            go.push_back(id);
+            continue;
+        }
+        stay.push_back(id.blob);
+        if (!is_garbage) {
+            LOG_WARN("objects", "asked to remove blob {}, which is no garbage", id.blob.hex());
+        }
+    }
+    counters_.refused.add(stay.size());
+    auto removed = co_await context_->shards->remove(std::move(go));
+    CO_TRY(removed);
+    co_return objects::encode_in_use(stay);
+}
+
+}  // namespace hamster::reconcile

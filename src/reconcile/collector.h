@@ -1,0 +1,102 @@
+// Garbage goes: how it is proved not to be needed any more stands at the top of collector.cc.
+// Control loop.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/metrics.h"
+#include "meta/view/view.h"
+#include "reconcile/context.h"
+#include "reconcile/time_slice.h"
+#include "runtime/sync.h"
+
+namespace hamster::reconcile {
+
+class Collector {
+  public:
+    Collector(const ReconcileContext* context, base::Metrics* metrics);
+
+    // Removes what is due.
+    runtime::Task<void> round();
+    // RemoteMethod::kRemove: another node asks for the shards of garbage to go. Answers the blobs
+    // that stay: they are read here, or are no garbage for all that this node knows. kInvalid,
+    // kTooLarge; kUnavailable.
+    runtime::Task<Result<std::string>> serve_remove(std::string payload);
+
+  private:
+    struct Due {
+        base::BlobId blob;
+        std::uint64_t bytes = 0;
+        std::vector<base::NodeId> homes;
+    };
+    using Blobs = std::set<base::BlobId>;
+    runtime::Task<void> keep_time_going();
+    [[nodiscard]] bool hurries() const;
+    [[nodiscard]] std::uint64_t rest_after(const TimeSlice& page, bool has_found) const;
+    // All garbage of the cluster.
+    runtime::Task<Result<void>> walk();
+    // Up to a page of it after `after`, which moves. True at the end.
+    Result<bool> add_next(const meta::View& view, const TimeSlice& time_slice,
+                          std::optional<base::BlobId>* after, std::vector<Due>* due);
+    // What is old enough of the garbage in partitions that this node is in, oldest first.
+    runtime::Task<Result<void>> collect_old();
+    struct Place {
+        std::uint16_t partition = 0;
+        std::optional<meta::View::GarbageEntry> after;
+    };
+    // Up to a page of it from `place` on, which moves.
+    Result<void> add_old(const meta::View& view, const TimeSlice& time_slice, Place* place,
+                         std::vector<Due>* due);
+    [[nodiscard]] Result<bool> is_in(const meta::View& view, std::uint16_t partition) const;
+    runtime::Task<Result<void>> drop_some(std::vector<Due>* due, bool is_last);
+    // Adds what of the garbage this node is to have removed now.
+    Result<void> add_due(const meta::View& view,
+                         const std::vector<meta::View::GarbageEntry>& entries,
+                         std::vector<Due>* due);
+    [[nodiscard]] bool is_collector(const std::vector<base::NodeId>& homes) const;
+    [[nodiscard]] bool is_free(const base::BlobId& blob) const;
+    [[nodiscard]] std::uint64_t garbage_grace_ms() const;
+    runtime::Task<Result<void>> drop(std::vector<Due> due);
+    // What is left on some node.
+    struct Left {
+        Blobs in_use;
+        Blobs away;  // the node does not answer
+        [[nodiscard]] bool has(const base::BlobId& blob) const {
+            return in_use.contains(blob) || away.contains(blob);
+        }
+    };
+    runtime::Task<Result<std::vector<base::BlobId>>> remove_at(
+        base::NodeId node, const std::vector<base::BlobId>* blobs);
+    runtime::Task<Result<void>> remove_here(const std::vector<Due>* due, Left* left);
+    // Those that lie here, blob after blob.
+    runtime::Task<Result<std::vector<shards::ShardId>>> shards_of(
+        const std::vector<base::BlobId>* blobs) const;
+    runtime::Task<Result<void>> drop_rows(const std::vector<Due>* due, const Left* left);
+    Result<void> append_shards(const base::BlobId& blob, std::vector<shards::ShardId>* ids) const;
+
+    const ReconcileContext* context_;
+    runtime::Semaphore one_round_{1};
+    std::uint64_t round_ms_ = 0;  // cluster time in the last round
+    runtime::Time told_time_at_{0};
+    runtime::Time walk_at_{INT64_MIN / 2};
+    bool is_behind_ = false;  // by the last garbage that was looked at
+    // Garbage that stays, as far as this walk has seen.
+    std::uint64_t seen_blobs_ = 0;
+    std::uint64_t seen_bytes_ = 0;
+    // Garbage that is gone from all of its nodes but those that are down.
+    Blobs waiting_;
+    struct Counters {
+        base::Counter& garbage_bytes;
+        base::Counter& garbage_blobs;
+        base::Counter& refused;
+        base::Gauge& pending_blobs;
+        base::Gauge& pending_bytes;
+    };
+    Counters counters_;
+};
+
+}  // namespace hamster::reconcile

@@ -1,0 +1,32 @@
+#include "reconcile/context.h"
+
+#include "reconcile/expected_shards.h"
+
+namespace hamster::reconcile {
+
+Result<bool> ReconcileContext::needs(const meta::View& view, const shards::ShardId& shard) const {
+    TRY_ASSIGN(const auto blob, view.blob(shard.blob));
+    if (!blob) return false;
+    if (meta::is_accepted_as_lost(*blob)) return true;  // its slots have settled without it
+    TRY_ASSIGN(const proto::Layout layout, view.layout());
+    // Without a layout a blob lies where it was taken in.
+    if (layout.version() == 0 || node->options.self.is_zero()) return true;
+    TRY_ASSIGN(const auto places, view.places(base::partition_of(shard.blob)));
+    return is_needed_at(node->options.self, shard.slot, *blob, places, node->options.founder);
+}
+
+Result<bool> ReconcileContext::is_first_up(const meta::View& view) const {
+    TRY_ASSIGN(const auto nodes, view.nodes());
+    for (const proto::Node& member : nodes) {
+        const auto id = base::NodeId::from_bytes(member.node_id());
+        if (id && is_up(*id)) return is_self(*id);
+    }
+    return true;
+}
+
+bool ReconcileContext::is_read(const base::BlobId& blob) const {
+    return data_path->reader().is_pinned(blob) ||
+           (is_shared() && data_path->server().is_kept(blob));
+}
+
+}  // namespace hamster::reconcile

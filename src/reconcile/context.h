@@ -1,0 +1,51 @@
+// What the parts of the reconciler work with: the node that they belong to, as far as they need it.
+// Everything outlives them. Control loop, except where said.
+#pragma once
+
+#include <cstdint>
+
+#include "base/ids.h"
+#include "meta/group.h"
+#include "meta/view/view.h"
+#include "objects/data_path.h"
+#include "reconcile/options.h"
+#include "runtime/world.h"
+#include "shards/store.h"
+
+namespace hamster::reconcile {
+
+constexpr std::uint64_t kPageGapMs = 5;  // between pages of rows: foreground traffic wins
+
+struct ReconcileContext {
+    runtime::World* control;
+    meta::Group* metadata;
+    shards::Store* shards;
+    objects::LocalNode* node;
+    objects::DataPath* data_path;
+    const Options* options;
+
+    // Waits, or until the node stops: false then.
+    runtime::Task<bool> pause(std::uint64_t ms) const { return node->pause(ms); }
+    [[nodiscard]] bool is_stopping() const { return node->is_stopping(); }
+    // Clients are being served. Any loop.
+    [[nodiscard]] bool is_busy() const { return data_path->memory().bodies()->used() > 0; }
+    [[nodiscard]] bool is_self(const base::NodeId& id) const { return node->is_self(id); }
+    [[nodiscard]] bool is_up(const base::NodeId& id) const { return node->is_up(id); }
+    // Whether this node does what one node is enough for: the first member that is up. Two may for
+    // a moment. Any loop.
+    [[nodiscard]] Result<bool> is_first_up(const meta::View& view) const;
+    // Whether other nodes may read what lies here. Any loop.
+    [[nodiscard]] bool is_shared() const { return node->is_shared(); }
+    // Whether somebody has the blob open, here or elsewhere. Any loop.
+    [[nodiscard]] bool is_read(const base::BlobId& blob) const;
+    // Whether the metadata counts on a shard that lies here. Else it is left over: from a write
+    // that never ended, of a deleted blob, or it has moved. Nobody reads or repairs it, and the
+    // collector removes it in time. Any loop.
+    [[nodiscard]] Result<bool> needs(const meta::View& view, const shards::ShardId& shard) const;
+    [[nodiscard]] runtime::Time now() const { return control->clock.now(); }
+    [[nodiscard]] std::uint64_t ms_since(runtime::Time begun) const {
+        return static_cast<std::uint64_t>((now() - begun).count()) / 1000;
+    }
+};
+
+}  // namespace hamster::reconcile

@@ -1,0 +1,36 @@
+// A file that lies with the operator. The node says which piece it wants next, and the operator's
+// command sends it: so the node needs no right to the file, and holds one piece of it at a time.
+// Control loop.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "reconcile/context.h"
+
+namespace hamster::reconcile {
+
+class FileFeed {
+  public:
+    static constexpr std::uint64_t kPieceBytes = 4ULL << 20;  // at most
+    static constexpr std::uint64_t kPatienceMs = 60'000;      // with the sender, for each piece
+    static constexpr std::uint64_t kLookEveryMs = 2;          // of each side at the other one
+
+    explicit FileFeed(const ReconcileContext* context) : context_(context) {}
+
+    // Waits for the sender. kUnavailable: it has gone, or the node stops.
+    runtime::Task<Result<std::string>> fetch(objects::ByteRange piece);
+
+    // Nullopt: none, just now.
+    [[nodiscard]] std::optional<objects::ByteRange> wanted() const { return wanted_; }
+    // kInvalid: it is not what is wanted.
+    Result<void> give(std::uint64_t offset, std::string bytes);
+
+  private:
+    const ReconcileContext* context_;
+    std::optional<objects::ByteRange> wanted_;
+    std::string given_;
+};
+
+}  // namespace hamster::reconcile

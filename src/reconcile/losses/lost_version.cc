@@ -1,0 +1,184 @@
+#include "reconcile/losses/lost_version.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "base/partitions.h"
+#include "meta/schema/level.h"
+#include "reconcile/expected_shards.h"
+
+namespace hamster::reconcile {
+
+using runtime::Task;
+
+namespace {
+
+// Before anybody was asked.
+struct RemainsSurvey {
+    std::vector<Remains> blobs;
+    std::vector<shards::ShardId> shards;  // all slots of one blob after the other
+    std::vector<base::NodeId> members;
+    bool was_recovered = false;  // then the layout may be older than what lies on the disks
+};
+
+Result<RemainsSurvey> survey_remains(const meta::View& view, const objects::Options& options,
+                                     const std::vector<meta::BlobEntry>& blobs) {
+    RemainsSurvey survey;
+    TRY_ASSIGN(const auto nodes, view.nodes());
+    for (const proto::Node& node : nodes) {
+        if (const auto id = base::NodeId::from_bytes(node.node_id())) survey.members.push_back(*id);
+    }
+    if (survey.members.empty()) survey.members.push_back(options.self);
+    TRY_ASSIGN(const auto recoveries, view.recoveries());
+    survey.was_recovered = !recoveries.all().empty();
+    for (const meta::BlobEntry& entry : blobs) {
+        TRY_ASSIGN(const auto places, view.places(base::partition_of(entry.id)));
+        TRY_ASSIGN(objects::BlobPlace place,
+                   reconcile::place_of(entry.id, entry.blob, places, options.founder));
+        survey.blobs.push_back({entry, place.shape, std::move(place.shards), {}, {}, false});
+        for (std::uint32_t i = 0; i < place.shape.width(); ++i) {
+            survey.shards.push_back({entry.id, base::Slot{static_cast<std::uint8_t>(i)}});
+        }
+    }
+    return survey;
+}
+
+void note_holdings(const base::NodeId& node, const std::vector<objects::Holding>& holdings,
+                   RemainsSurvey* survey) {
+    auto holding = holdings.begin();
+    for (Remains& blob : survey->blobs) {
+        const bool may_have_one =
+            survey->was_recovered || meta::is_accepted_as_lost(blob.entry.blob) ||
+            std::ranges::count(blob.places, node, &objects::BlobPlace::Shard::node) > 0;
+        for (std::uint32_t i = 0; i < blob.shape.width(); ++i, ++holding) {
+            if (*holding == objects::Holding::kUnknown && may_have_one) blob.silent = node;
+            if (*holding == objects::Holding::kUnknown || *holding == objects::Holding::kNone)
+                continue;
+            blob.is_beyond_repair |= *holding == objects::Holding::kBeyondRepair;
+            blob.shards.push_back({base::Slot{static_cast<std::uint8_t>(i)}, node});
+        }
+    }
+}
+
+// Without the remains of its parts; their blobs are added to `blobs`.
+Result<LostVersion> read_version(const meta::View& view, const VersionPlace& place,
+                                 std::vector<meta::BlobEntry>* blobs) {
+    TRY_ASSIGN(const proto::Level level, view.level());
+    if (level.level() < meta::kRecordsLossesFrom) {
+        return fail(Code::kPrecondition,
+                    fmt::format("this needs release {} or later on all nodes, and no `hamster "
+                                "hold-level`: see `hamster status`",
+                                meta::release_of(meta::kRecordsLossesFrom)));
+    }
+    TRY_ASSIGN(const auto bucket, view.bucket(place.bucket));
+    const auto id = bucket ? base::BucketId::from_bytes(bucket->bucket_id()) : std::nullopt;
+    if (!id) return fail(Code::kNotFound, "there is no bucket " + place.bucket);
+    TRY_ASSIGN(auto version, view.version(*id, place.key, place.version));
+    if (!version) {
+        return fail(Code::kNotFound,
+                    "the bucket has no such key with such a version: see `hamster objects -lost`");
+    }
+    TRY_ASSIGN(const auto loss, view.loss(*id, place.key, place.version));
+    LostVersion lost{*id, place, std::move(*version), {}, loss ? last_accepted_ms(*loss) : 0};
+    std::uint64_t offset = 0;
+    for (const proto::Part& part : lost.version.parts()) {
+        if (part.size() == 0) continue;
+        const auto named = base::BlobId::from_bytes(part.blob_id());
+        TRY_ASSIGN(auto blob, view.find_blob(named.value_or(base::BlobId{})));
+        if (!blob || meta::body_length(blob->blob) != part.size()) {
+            return fail(Code::kCorrupt, "the blob of a part has no usable row");
+        }
+        blobs->push_back(std::move(*blob));
+        lost.parts.push_back({part, offset, {}, false});
+        offset += part.size();
+    }
+    return lost;
+}
+
+Result<void> judge_parts(LostVersion* lost) {
+    std::set<base::BlobId> blobs;
+    for (LostVersion::Part& part : lost->parts) {
+        const Remains& remains = part.remains;
+        if (!remains.is_short()) continue;
+        if (remains.silent) {
+            return fail(Code::kPrecondition,
+                        fmt::format("node {} does not answer, and may have shards of this version. "
+                                    "Start it. If it is gone for good: `hamster remove NODE -lost`",
+                                    remains.silent->hex()));
+        }
+        part.is_lost = blobs.insert(remains.entry.id).second;
+        const std::uint64_t lost_ms = remains.entry.blob.lost_ms();
+        if (lost_ms == 0 || lost_ms > lost->accepted_ms) lost->accepted_ms = 0;
+    }
+    if (!blobs.empty()) return {};
+    return fail(Code::kPrecondition,
+                "this version has lost no body: enough of its shards are there. If you suspect "
+                "damage that nobody has found yet, run `hamster scrub` on each node");
+}
+
+}  // namespace
+
+bool Remains::is_short() const {
+    erasure::Slots slots;
+    for (const objects::BlobPlace::Shard& shard : shards) slots.add(shard.slot.value);
+    return slots.count() < shape.k() || is_beyond_repair || meta::is_accepted_as_lost(entry.blob);
+}
+
+Task<Result<std::vector<Remains>>> remains_of(const ReconcileContext* context, meta::View view,
+                                              std::vector<meta::BlobEntry> blobs) {
+    auto work = [&view, context, &blobs] {
+        return survey_remains(view, context->node->options, blobs);
+    };
+    auto surveyed = co_await runtime::run_blocking(&context->control->pool, std::move(work),
+                                                   runtime::WorkKind::kBackground);
+    CO_TRY_ASSIGN(RemainsSurvey survey, surveyed);
+    std::vector<Task<std::vector<objects::Holding>>> asking;
+    asking.reserve(survey.members.size());
+    for (const base::NodeId& node : survey.members) {
+        asking.push_back(context->data_path->client().look_up_at(node, survey.shards));
+    }
+    const std::vector<std::vector<objects::Holding>> answers =
+        co_await runtime::when_all(std::move(asking));
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+        note_holdings(survey.members[i], answers[i], &survey);
+    }
+    co_return std::move(survey.blobs);
+}
+
+Task<Result<LostVersion>> find_lost(const ReconcileContext* context, VersionPlace place) {
+    auto viewed = co_await context->metadata->view();
+    CO_TRY_ASSIGN(const meta::View view, viewed);
+    std::vector<meta::BlobEntry> blobs;
+    auto work = [&view, &place, &blobs] { return read_version(view, place, &blobs); };
+    auto read = co_await runtime::run_blocking(&context->control->pool, std::move(work),
+                                               runtime::WorkKind::kBackground);
+    CO_TRY_ASSIGN(LostVersion lost, read);
+    auto asked = co_await remains_of(context, view, std::move(blobs));
+    CO_TRY(asked);
+    for (std::size_t i = 0; i < lost.parts.size(); ++i) {
+        lost.parts[i].remains = std::move((*asked)[i]);
+    }
+    CO_TRY(judge_parts(&lost));
+    co_return lost;
+}
+
+Result<void> outcome_of(const proto::Answer& answer) {
+    if (answer.status() == proto::Answer::OK) return {};
+    if (answer.status() == proto::Answer::NO_SUCH_VERSION) {
+        return fail(Code::kConflict, "the version has been deleted meanwhile");
+    }
+    return fail(Code::kConflict, answer.detail().empty()
+                                     ? proto::Answer::Status_Name(answer.status())
+                                     : answer.detail());
+}
+
+std::uint64_t last_accepted_ms(const proto::Loss& loss) {
+    std::uint64_t at_ms = 0;
+    for (const proto::Loss::Event& event : loss.events()) {
+        if (event.kind() == proto::Loss::Event::ACCEPTED) at_ms = event.at_ms();
+    }
+    return at_ms;
+}
+
+}  // namespace hamster::reconcile

@@ -1,0 +1,67 @@
+// What is left of the blobs of one version, by asking every member for every shard of them. A blob
+// is lost when too few shards are left although every member that may have one has answered: a node
+// that is merely down loses nothing. Control loop.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "meta/view/view.h"
+#include "objects/peers/exchange.h"
+#include "reconcile/context.h"
+#include "reconcile/losses/risk.h"
+
+namespace hamster::reconcile {
+
+struct Remains {
+    meta::BlobEntry entry;
+    objects::Shape shape;
+    std::vector<objects::BlobPlace::Shard> places;  // where the layout has its shards
+    std::vector<objects::BlobPlace::Shard>
+        shards;                          // those that a member has, whole or not, anywhere
+    std::optional<base::NodeId> silent;  // a member that may have one, and has not answered
+    bool is_beyond_repair = false;       // as a node has found
+
+    // Too few shards, by those who have answered.
+    [[nodiscard]] bool is_short() const;
+};
+
+// In the order of `blobs`. kCorrupt: a row cannot be right.
+runtime::Task<Result<std::vector<Remains>>> remains_of(const ReconcileContext* context,
+                                                       meta::View view,
+                                                       std::vector<meta::BlobEntry> blobs);
+
+struct LostVersion {
+    struct Part {
+        proto::Part row;
+        std::uint64_t offset = 0;  // in the object
+        Remains remains;
+        bool is_lost = false;  // of parts that share a blob, only the first one says so
+    };
+    base::BucketId bucket;
+    VersionPlace place;
+    proto::Version version;
+    std::vector<Part> parts;        // those that are not empty
+    std::uint64_t accepted_ms = 0;  // as in VersionRisk
+
+    // Fills in the fields by which a command names it.
+    template <class Command>
+    void name_in(Command* command) const {
+        command->set_bucket_id(std::string(bucket.view()));
+        command->set_key(place.key);
+        command->set_version_id(std::string(place.version.view()));
+    }
+};
+
+// kNotFound. kPrecondition: it is not lost, or nobody can know that now, or the level of the
+// cluster is too low to do anything about it.
+runtime::Task<Result<LostVersion>> find_lost(const ReconcileContext* context, VersionPlace place);
+
+// Of a command that names such a version. Refusals are kConflict.
+Result<void> outcome_of(const proto::Answer& answer);
+
+// 0: never.
+std::uint64_t last_accepted_ms(const proto::Loss& loss);
+
+}  // namespace hamster::reconcile

@@ -1,0 +1,77 @@
+// Whether a stretch of a file is one part of a version. It is held against all that is known of the
+// part: its MD5, the checksums of S3, the hash in the row of its blob, and, if it is lost, every
+// slice that any member still has. Nothing is written. Control loop.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "crypto/digest.h"
+#include "reconcile/losses/file_feed.h"
+#include "reconcile/losses/lost_version.h"
+
+namespace hamster::reconcile {
+
+// The SHA-256 of each piece of a part, as it was when it was checked.
+using PieceMarks = std::vector<std::string>;
+
+// One part, as it comes from the file.
+class PartSource final : public objects::BodySource {
+  public:
+    // The pointers outlive it. Marks that `marks` lacks are added. A piece that differs from its
+    // mark is kConflict, before any byte of it is given out: the key of the body must never encrypt
+    // other bytes that reach a disk. `digests` get all bytes.
+    PartSource(const ReconcileContext* context, FileFeed* feed, objects::ByteRange range,
+               PieceMarks* marks, std::vector<crypto::Digest>* digests)
+        : context_(context), feed_(feed), left_(range), marks_(marks), digests_(digests) {}
+    runtime::Task<Result<std::size_t>> read(base::MutableBytes out) override;
+
+  private:
+    runtime::Task<Result<void>> next_piece();
+
+    const ReconcileContext* context_;
+    FileFeed* feed_;
+    objects::ByteRange left_;  // to be fetched
+    PieceMarks* marks_;
+    std::vector<crypto::Digest>* digests_;
+    std::size_t pieces_ = 0;
+    std::string piece_;
+    std::size_t at_ = 0;  // in it
+};
+
+class PartCheck {
+  public:
+    // The pointers outlive it.
+    PartCheck(const ReconcileContext* context, const LostVersion* lost,
+              const LostVersion::Part* part);
+
+    // Once. `key`: of the body, if it is encrypted. kPrecondition: it differs, and the context says
+    // in what; or there is only an MD5 to go by.
+    runtime::Task<Result<PieceMarks>> run(FileFeed* feed, std::optional<crypto::Key256> key);
+
+  private:
+    struct Known {
+        std::string name;
+        std::string value;
+    };
+    void expect(const proto::Checksum& checksum);
+    // `stored`: the part as its blob has it.
+    runtime::Task<Result<void>> read_through(objects::BodySource* stored);
+    runtime::Task<Result<void>> compare_stripe(std::uint32_t stripe, base::Bytes bytes);
+    runtime::Task<Result<base::Buffer>> read_slice(objects::BlobPlace::Shard shard,
+                                                   std::uint32_t stripe);
+    [[nodiscard]] Result<void> verdict(std::uint64_t hash);
+
+    const ReconcileContext* context_;
+    const LostVersion* lost_;
+    const LostVersion::Part* part_;
+    std::vector<Known> known_;  // one for each of digests_
+    std::vector<crypto::Digest> digests_;
+    std::vector<objects::BlobPlace::Shard> shards_;  // that are still to be compared
+    std::vector<std::string> other_shards_;          // what is said of those that differ
+    bool has_proof_ = false;                         // something better than MD5 is compared
+};
+
+}  // namespace hamster::reconcile

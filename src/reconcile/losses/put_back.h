@@ -1,0 +1,48 @@
+// Puts the lost parts of one version back, from a file. First the whole file is checked
+// (part_check.h), and nothing is written. Then each lost part is read once more, stored like any
+// body, and takes the place of its lost blob in one command: only that makes garbage of the shards
+// that were left. An encrypted body keeps its key, so it becomes the very bytes that it was.
+// Control loop.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "reconcile/losses/file_feed.h"
+#include "reconcile/losses/lost_version.h"
+#include "reconcile/losses/part_check.h"
+#include "reconcile/report.h"
+
+namespace hamster::reconcile {
+
+class PutBack {
+  public:
+    // `context` outlives it. `clients`: the key of a version with SSE-C.
+    PutBack(const ReconcileContext* context, LostVersion lost,
+            std::optional<crypto::Key256> clients)
+        : context_(context), lost_(std::move(lost)), clients_(std::move(clients)), feed_(context) {}
+
+    // Once.
+    runtime::Task<Result<void>> run();
+
+    FileFeed& feed() { return feed_; }
+    [[nodiscard]] bool is_checked() const { return is_checked_; }
+    // What is committed so far.
+    [[nodiscard]] Backlog done() const { return done_; }
+
+  private:
+    using Part = LostVersion::Part;
+    // Nullopt: the part is not encrypted.
+    runtime::Task<Result<std::optional<crypto::Key256>>> key_of(const Part* part);
+    runtime::Task<Result<objects::StoredBody>> store(const Part* part, PieceMarks* marks);
+    runtime::Task<Result<void>> commit(const Part* part, objects::StoredBody* body);
+
+    const ReconcileContext* context_;
+    const LostVersion lost_;
+    const std::optional<crypto::Key256> clients_;
+    FileFeed feed_;
+    bool is_checked_ = false;
+    Backlog done_;
+};
+
+}  // namespace hamster::reconcile

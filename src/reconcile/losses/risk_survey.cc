@@ -1,0 +1,288 @@
+#include "reconcile/losses/risk_survey.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "base/assert.h"
+#include "base/partitions.h"
+#include "keys/key_ring.h"
+#include "objects/misplaced_shards.h"
+#include "objects/shape.h"
+#include "reconcile/losses/lost_version.h"
+
+namespace hamster::reconcile {
+
+using runtime::Task;
+
+namespace {
+
+// A page ends behind the version with which it reaches one of these.
+constexpr std::size_t kPageVersions = 1000;
+constexpr std::size_t kPageBlobs = 4096;
+// Rows in memory at once: each may name 10,000 parts.
+constexpr std::size_t kVersionsAtOnce = 16;
+// So long nobody is waited for after the metadata could not be confirmed: there is no leader, and
+// what this node knows is the best there is.
+constexpr runtime::Micros kUnconfirmed = std::chrono::seconds(60);
+
+// The best that is known of a slot that has several places.
+objects::Holding better(objects::Holding a, objects::Holding b) {
+    for (const objects::Holding best :
+         {objects::Holding::kWhole, objects::Holding::kDamaged, objects::Holding::kUnknown,
+          objects::Holding::kBeyondRepair}) {
+        if (a == best || b == best) return best;
+    }
+    return objects::Holding::kNone;
+}
+
+struct SurveyedBlob {
+    std::size_t version = 0;  // of the page
+    base::BlobId id;
+    std::uint32_t k = 1;
+    std::vector<objects::Holding> slots;
+    std::uint64_t lost_ms = 0;      // as in its row
+    std::uint64_t accepted_ms = 0;  // for this version: a copy may share the blob
+};
+// A shard that a node should have.
+struct Inquiry {
+    shards::ShardId shard;
+    std::size_t blob = 0;
+};
+
+// One page before anybody was asked: `page.unsafe` has all of its versions.
+struct Survey {
+    RiskPage page;
+    std::vector<SurveyedBlob> blobs;
+    std::map<base::NodeId, std::vector<Inquiry>> inquiries;
+};
+
+class Surveyor {
+  public:
+    Surveyor(const meta::View* view, base::NodeId founder, const keys::KeyRing* ring)
+        : view_(view), founder_(founder), ring_(ring) {}
+    Result<Survey> run(VersionPlace at);
+
+  private:
+    [[nodiscard]] Result<std::optional<proto::Bucket>> bucket_at(const VersionPlace& at) const;
+    Result<void> read_members();
+    Result<void> add(const meta::VersionEntry& entry, const VersionPlace& place);
+    Result<void> note_accepted(const base::BucketId& bucket, const VersionPlace& place);
+    Result<void> add_blob(const proto::Part& part);
+    Result<const meta::PartitionPlaces*> places(std::uint16_t partition);
+    [[nodiscard]] bool is_enough() const {
+        return out_.page.unsafe.size() >= kPageVersions || out_.blobs.size() >= kPageBlobs;
+    }
+
+    const meta::View* view_;
+    const base::NodeId founder_;
+    const keys::KeyRing* ring_;  // may be null
+    keys::KeySurvey keys_;
+    std::set<base::NodeId> members_;
+    std::map<std::uint16_t, meta::PartitionPlaces> places_;
+    Survey out_;
+};
+
+// That of `at`, or the next one when it is through, or gone.
+Result<std::optional<proto::Bucket>> Surveyor::bucket_at(const VersionPlace& at) const {
+    if (!at.key.empty()) {
+        TRY_ASSIGN(auto same, view_->bucket(at.bucket));
+        if (same) return same;
+    }
+    TRY_ASSIGN(auto next, view_->buckets(std::nullopt, "", at.bucket, 1));
+    if (next.empty()) return std::nullopt;
+    return std::move(next.front());
+}
+
+Result<void> Surveyor::read_members() {
+    TRY_ASSIGN(const auto nodes, view_->nodes());
+    for (const proto::Node& node : nodes) {
+        if (const auto id = base::NodeId::from_bytes(node.node_id())) members_.insert(*id);
+    }
+    return {};
+}
+
+Result<Survey> Surveyor::run(VersionPlace at) {
+    TRY(read_members());
+    if (ring_ != nullptr) keys_ = ring_->survey(*view_).value_or(keys::KeySurvey{});
+    for (std::size_t reads = 0; reads < kPageVersions; ++reads) {  // buckets may be empty
+        TRY_ASSIGN(const auto bucket, bucket_at(at));
+        if (!bucket) return std::move(out_);
+        const auto id = base::BucketId::from_bytes(bucket->bucket_id());
+        if (!id) return fail(Code::kCorrupt, "a bucket row holds a malformed id");
+        const bool goes_on = !at.key.empty() && bucket->name() == at.bucket;
+        meta::ListQuery query;
+        query.limit = kVersionsAtOnce;
+        if (goes_on) query.after = at.key;
+        const auto behind = goes_on ? std::optional(at.version) : std::nullopt;
+        TRY_ASSIGN(const auto listed, view_->list_versions(*id, query, behind));
+        for (const meta::VersionEntry& entry : listed.entries) {
+            const auto version = base::VersionId::from_bytes(entry.version.version_id());
+            at = {bucket->name(), entry.key, version.value_or(base::VersionId{})};
+            TRY(add(entry, at));
+            TRY(note_accepted(*id, at));
+            if (!is_enough()) continue;
+            out_.page.next = std::move(at);
+            return std::move(out_);
+        }
+        if (!listed.truncated) at = {bucket->name(), {}, {}};
+    }
+    out_.page.next = std::move(at);
+    return std::move(out_);
+}
+
+Result<void> Surveyor::add(const meta::VersionEntry& entry, const VersionPlace& place) {
+    out_.page.unsafe.push_back({place, entry.is_latest, entry.version.size(), Risk::kSafe});
+    for (const proto::Part& part : entry.version.parts()) {
+        if (part.size() == 0) continue;
+        TRY(add_blob(part));
+    }
+    return {};
+}
+
+// Of the blobs of the version that was added last.
+Result<void> Surveyor::note_accepted(const base::BucketId& bucket, const VersionPlace& place) {
+    std::optional<std::uint64_t> accepted_ms;
+    for (auto blob = out_.blobs.rbegin();
+         blob != out_.blobs.rend() && blob->version + 1 == out_.page.unsafe.size(); ++blob) {
+        if (blob->lost_ms == 0) continue;
+        if (!accepted_ms) {
+            TRY_ASSIGN(const auto loss, view_->loss(bucket, place.key, place.version));
+            accepted_ms = loss ? last_accepted_ms(*loss) : 0;
+        }
+        if (*accepted_ms >= blob->lost_ms) blob->accepted_ms = *accepted_ms;
+    }
+    return {};
+}
+
+// What no row describes cannot be read either.
+Result<void> Surveyor::add_blob(const proto::Part& part) {
+    SurveyedBlob& judged = out_.blobs.emplace_back();
+    judged.version = out_.page.unsafe.size() - 1;
+    const auto named = base::BlobId::from_bytes(part.blob_id());
+    if (!named) return {};
+    auto found = view_->find_blob(*named);
+    if (!found && found.error().code != Code::kCorrupt) return std::unexpected(found.error());
+    if (!found || !*found) return {};
+    const meta::BlobEntry& entry = **found;
+    const proto::Seal& seal = entry.blob.seal();
+    if (!seal.is_clients() && keys_.find(seal.master(), seal.version()) != nullptr) {
+        out_.page.unsafe.back().risk = Risk::kNoKey;
+    }
+    const auto shape = objects::shape_of(entry.blob);
+    if (!shape) return {};
+    judged.id = entry.id;
+    judged.lost_ms = entry.blob.lost_ms();
+    judged.k = shape->k();
+    judged.slots.assign(shape->width(), objects::Holding::kNone);
+    TRY_ASSIGN(const auto* places, this->places(base::partition_of(entry.id)));
+    for (std::uint32_t i = 0; i < shape->width(); ++i) {
+        const base::Slot slot{static_cast<std::uint8_t>(i)};
+        for (const base::NodeId& node : meta::places_of(entry.blob, *places, slot, founder_)) {
+            if (!node.is_zero() && !members_.contains(node)) continue;  // it never comes back
+            out_.inquiries[node].push_back({{entry.id, slot}, out_.blobs.size() - 1});
+        }
+    }
+    return {};
+}
+
+Result<const meta::PartitionPlaces*> Surveyor::places(std::uint16_t partition) {
+    auto known = places_.find(partition);
+    if (known == places_.end()) {
+        TRY_ASSIGN(auto read, view_->places(partition));
+        known = places_.emplace(partition, std::move(read)).first;
+    }
+    return &known->second;
+}
+
+std::vector<shards::ShardId> shards_of(const std::vector<Inquiry>& inquiries) {
+    std::vector<shards::ShardId> shards;
+    shards.reserve(inquiries.size());
+    for (const Inquiry& inquiry : inquiries) shards.push_back(inquiry.shard);
+    return shards;
+}
+
+void note_answer(const std::vector<Inquiry>& inquiries, const std::vector<objects::Holding>& answer,
+                 std::vector<SurveyedBlob>* blobs) {
+    HAMSTER_ASSERT(answer.size() == inquiries.size(), answer.size(), inquiries.size());
+    for (std::size_t i = 0; i < answer.size(); ++i) {
+        objects::Holding& slot = (*blobs)[inquiries[i].blob].slots[inquiries[i].shard.slot.value];
+        slot = better(slot, answer[i]);
+    }
+}
+
+// For the blobs that seem lost: every slot that they lack, of each of `nodes`.
+std::map<base::NodeId, std::vector<Inquiry>> inquiries_of_all_nodes(
+    const std::vector<SurveyedBlob>& blobs, const std::vector<base::NodeId>& nodes) {
+    std::map<base::NodeId, std::vector<Inquiry>> inquiries;
+    for (std::size_t i = 0; i < blobs.size() && !nodes.empty(); ++i) {
+        const SurveyedBlob& blob = blobs[i];
+        if (risk_of(blob.k, blob.slots) != Risk::kLost) continue;
+        for (std::size_t slot = 0; slot < blob.slots.size(); ++slot) {
+            if (blob.slots[slot] == objects::Holding::kWhole) continue;
+            const shards::ShardId shard{blob.id, base::Slot{static_cast<std::uint8_t>(slot)}};
+            for (const base::NodeId& node : nodes) inquiries[node].push_back({shard, i});
+        }
+    }
+    return inquiries;
+}
+
+// What was given up is lost until it is found: no node remembers what is wrong with its shards.
+void note_blob(const SurveyedBlob& blob, VersionRisk* version) {
+    const Risk risk = blob.lost_ms != 0 ? Risk::kLost : risk_of(blob.k, blob.slots);
+    if (risk == Risk::kLost) {
+        const bool is_first = version->risk != Risk::kLost;
+        version->accepted_ms =
+            is_first ? blob.accepted_ms : std::min(version->accepted_ms, blob.accepted_ms);
+    }
+    version->risk = std::max(version->risk, risk);
+}
+
+}  // namespace
+
+Task<meta::View> RiskSurvey::newest_view() {
+    meta::Group& group = *context_->metadata;
+    if (context_->now() >= unconfirmed_until_) {
+        auto confirmed = co_await group.view();
+        if (confirmed) co_return std::move(*confirmed);
+        unconfirmed_until_ = context_->now() + kUnconfirmed;
+    }
+    co_return group.here();
+}
+
+Task<Result<RiskPage>> RiskSurvey::next_page(VersionPlace after) {
+    const meta::View view = co_await newest_view();
+    auto work = [&view, &after, this] {
+        return Surveyor(&view, context_->node->options.founder, context_->node->options.keys)
+            .run(after);
+    };
+    auto surveyed = co_await runtime::run_blocking(&context_->control->pool, std::move(work),
+                                                   runtime::WorkKind::kBackground);
+    CO_TRY_ASSIGN(Survey survey, surveyed);
+    for (const bool is_first : {true, false}) {
+        if (!is_first) {
+            const auto nodes = objects::nodes_to_search(
+                view, [this](const auto& id) { return context_->is_up(id); });
+            survey.inquiries = inquiries_of_all_nodes(survey.blobs, nodes);
+        }
+        std::vector<Task<std::vector<objects::Holding>>> asking;
+        asking.reserve(survey.inquiries.size());
+        for (const auto& [node, inquiries] : survey.inquiries) {
+            asking.push_back(context_->data_path->client().look_up_at(node, shards_of(inquiries)));
+        }
+        if (asking.empty()) continue;
+        const auto answers = co_await runtime::when_all(std::move(asking));
+        auto answer = answers.begin();
+        for (const auto& [node, inquiries] : survey.inquiries) {
+            note_answer(inquiries, *answer++, &survey.blobs);
+        }
+    }
+    for (const SurveyedBlob& blob : survey.blobs)
+        note_blob(blob, &survey.page.unsafe[blob.version]);
+    std::erase_if(survey.page.unsafe,
+                  [](const VersionRisk& version) { return version.risk == Risk::kSafe; });
+    co_return std::move(survey.page);
+}
+
+}  // namespace hamster::reconcile

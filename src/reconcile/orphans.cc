@@ -1,0 +1,199 @@
+// Orphans: shards that no row names, left by writes that never committed. Nothing may be removed
+// that a command under way could still name, be it on its way to another node that leads. Proof:
+// - A shard must have been seen here, without a row, at cluster time s, and again at s + grace.
+//   Stamps of new blobs (sealed_ms) are read from cluster time before the shard is durable, hence
+//   before it is listed: sealed_ms <= s. That holds for a shard that was pulled here later, too.
+// - At s + grace a command is committed, the barrier. What was applied before it is in the view
+//   that is taken after it. What comes after it, whenever it was proposed, has its stamp or a later
+//   one, and apply refuses new blobs older than kCommitWindowMs.
+// - A node's idea of cluster time after a view may be wrong by seconds, and differ from that of the
+//   process before it. The grace is longer than the window by an hour.
+// No machine's own clock is part of it: one that was years off, and is put right while a body is on
+// its way, makes nothing old.
+//
+// Extra shards: of a live blob, on a node that is neither the slot's nor a source of it. They go
+// after the grace of garbage, which readers with an older view have, by a view that was taken after
+// a barrier. The slot may come back to this node: its walk, and the removal, take turns.
+#include "reconcile/orphans.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/log.h"
+#include "base/planted.h"
+#include "meta/schema/limits.h"
+#include "reconcile/age.h"
+#include "reconcile/time_slice.h"
+
+namespace hamster::reconcile {
+
+using runtime::Task;
+using shards::ShardId;
+
+namespace {
+
+// Shards that are remembered, 12 MB or so; others are once there is room.
+constexpr std::size_t kMaxUnneeded = 128 * 1024;
+constexpr std::size_t kOrphanPage = 128;  // shards for one view and one barrier
+constexpr std::size_t kHurriedPage = 512;
+// A full node that has found nothing to remove looks for one part of the time in so many.
+constexpr std::uint64_t kFullScanShare = 10;
+
+}  // namespace
+
+OrphanScan::OrphanScan(const ReconcileContext* context, runtime::Semaphore* turns, base::Metrics* m)
+    : context_(context),
+      turns_(turns),
+      counters_{
+          m->counter("hamster_orphans_removed_total", "Shards of uncommitted writes removed"),
+          m->counter("hamster_orphans_removed_bytes_total", "Bytes of such shards"),
+          m->counter("hamster_extra_shards_removed_total",
+                     "Shards removed that other nodes have by now"),
+          m->counter("hamster_extra_shards_removed_bytes_total", "Bytes of such shards"),
+      } {}
+
+Task<void> OrphanScan::round() {
+    co_await one_round_.acquire(1);
+    const runtime::Time begun = context_->now();
+    is_making_space_ |= context_->shards->is_full();
+    extra_so_far_ = {};
+    auto scanned = co_await scan();
+    if (scanned) {
+        extra_ = extra_so_far_;
+        is_making_space_ &= extra_.blobs > 0;
+    } else {
+        LOG_WARN("objects", "orphan scan: {}", scanned.error().context);
+    }
+    took_ms_ = context_->ms_since(begun);
+    ended_ = context_->now();
+    one_round_.release(1);
+}
+
+// The first shards that go end `is_full()`; the others must follow, or it is full again at once.
+bool OrphanScan::is_due() const {
+    if (!ended_ || is_making_space_) return true;
+    const std::uint64_t rested_ms = context_->ms_since(*ended_);
+    if (rested_ms >= context_->options->orphan_scan_interval_ms) return true;
+    return context_->shards->is_full() && context_->is_shared() &&
+           rested_ms >= kFullScanShare * took_ms_;
+}
+
+Task<Result<void>> OrphanScan::scan() {
+    std::optional<ShardId> after;
+    ++scan_;
+    do {
+        auto next = co_await page(after);
+        CO_TRY_ASSIGN(after, next);
+        const bool go_on = !after || co_await context_->pause(std::max(kPageGapMs, rest_ms_));
+        if (!go_on) co_return Result<void>{};
+    } while (after);
+    std::erase_if(unneeded_, [this](const auto& entry) { return entry.second.scan != scan_; });
+    co_return Result<void>{};
+}
+
+Result<OrphanScan::Fate> OrphanScan::fate_of(const meta::View& view, const ShardId& shard) const {
+    if (context_->options->keeps_unknown_shards) return Fate::kStays;
+    TRY_ASSIGN(const bool is_needed, context_->needs(view, shard));
+    if (is_needed) return Fate::kStays;
+    TRY_ASSIGN(const auto blob, view.blob(shard.blob));
+    if (blob) return Fate::kExtra;
+    TRY_ASSIGN(const bool is_garbage, view.knows_blob(shard.blob));
+    return is_garbage ? Fate::kStays : Fate::kOrphan;
+}
+
+// Notes a shard that is not needed; true when it has not been for the grace.
+bool OrphanScan::note_unneeded(const ShardId& shard, Fate fate, std::uint64_t now_ms) {
+    const Options& options = *context_->options;
+    const std::uint64_t orphan_grace_ms = base::planted(base::Bug::kOrphanInFlight) ? 0
+                                          : options.orphan_grace_ms == 0 ? meta::kOrphanGraceMs
+                                                                         : options.orphan_grace_ms;
+    const std::uint64_t grace_ms = fate == Fate::kOrphan ? orphan_grace_ms : options.gc_grace_ms;
+    auto found = unneeded_.find(shard);
+    if (found == unneeded_.end()) {
+        if (unneeded_.size() >= kMaxUnneeded) return false;
+        found = unneeded_.emplace(shard, Unneeded{fate, now_ms, scan_}).first;
+    }
+    if (found->second.fate != fate) found->second = {fate, now_ms, scan_};
+    found->second.scan = scan_;
+    return is_older(now_ms, found->second.since_ms, grace_ms);
+}
+
+Task<Result<std::optional<ShardId>>> OrphanScan::page(std::optional<ShardId> after) {
+    // Somebody may be waiting for the space.
+    const bool hurries = std::exchange(has_met_extra_, false) || context_->shards->is_full();
+    const std::size_t limit = hurries ? kHurriedPage : kOrphanPage;
+    CO_TRY_ASSIGN(const auto listed, context_->shards->list(after, limit));
+    const std::optional<ShardId> next =
+        listed.size() < limit ? std::nullopt : std::optional(listed.back().id);
+    auto viewed = co_await context_->metadata->view();
+    CO_TRY_ASSIGN(const meta::View view, viewed);
+    auto looked = co_await suspects_of(&view, &listed, hurries);
+    CO_TRY_ASSIGN(auto suspects, looked);
+    if (suspects.empty()) co_return next;
+    // The barrier of the proof above; it changes nothing.
+    proto::Command barrier;
+    barrier.mutable_drop_garbage();
+    auto passed = co_await context_->metadata->propose(std::move(barrier));
+    CO_TRY(passed);
+    co_await turns_->acquire(1);
+    auto removed = co_await remove_unneeded(std::move(suspects));
+    turns_->release(1);
+    CO_TRY(removed);
+    co_return next;
+}
+
+// Those that have not been needed for long enough.
+Task<Result<std::vector<shards::ShardInfo>>> OrphanScan::suspects_of(
+    const meta::View* view, const std::vector<shards::ShardInfo>* listed, bool hurries) {
+    const std::uint64_t now_ms = context_->metadata->stamp_now();
+    std::vector<shards::ShardInfo> suspects;
+    TimeSlice time_slice(context_);
+    for (const shards::ShardInfo& shard : *listed) {
+        if (time_slice.is_over())
+            co_await time_slice.renew_after(hurries ? kPageGapMs : time_slice.rest_ms());
+        CO_TRY_ASSIGN(const Fate fate, fate_of(*view, shard.id));
+        has_met_extra_ |= fate == Fate::kExtra;
+        if (fate == Fate::kExtra) extra_so_far_ += {1, shard.bytes};
+        if (fate != Fate::kStays && note_unneeded(shard.id, fate, now_ms)) {
+            suspects.push_back(shard);
+        }
+    }
+    rest_ms_ = hurries ? 0 : time_slice.rest_ms();
+    co_return suspects;
+}
+
+// After the barrier, in turn.
+Task<Result<void>> OrphanScan::remove_unneeded(std::vector<shards::ShardInfo> suspects) {
+    auto viewed = co_await context_->metadata->view();
+    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(std::vector<ShardId> ids, still_unneeded(view, suspects));
+    auto removed = co_await context_->shards->remove(std::move(ids));
+    co_return removed;
+}
+
+Result<std::vector<ShardId>> OrphanScan::still_unneeded(
+    const meta::View& view, const std::vector<shards::ShardInfo>& suspects) {
+    std::vector<ShardId> ids;
+    std::uint64_t orphans = 0;
+    std::uint64_t extra = 0;
+    for (const shards::ShardInfo& shard : suspects) {
+        const Fate noted = unneeded_.at(shard.id).fate;
+        TRY_ASSIGN(const Fate fate, fate_of(view, shard.id));
+        const bool is_planted = base::planted(base::Bug::kOrphanInFlight);
+        if (fate != noted && !is_planted) continue;
+        if (fate == Fate::kExtra && context_->is_read(shard.id.blob)) continue;
+        ids.push_back(shard.id);
+        const bool is_orphan = noted == Fate::kOrphan;
+        (is_orphan ? counters_.orphans : counters_.extra).add();
+        (is_orphan ? counters_.orphan_bytes : counters_.extra_bytes).add(shard.bytes);
+        ++(is_orphan ? orphans : extra);
+        if (is_orphan) continue;
+        --extra_so_far_.blobs;
+        extra_so_far_.bytes -= shard.bytes;
+    }
+    if (orphans > 0) LOG_INFO("objects", "removed {} orphaned shards", orphans);
+    if (extra > 0) LOG_INFO("objects", "removed {} shards that lie elsewhere by now", extra);
+    return ids;
+}
+
+}  // namespace hamster::reconcile

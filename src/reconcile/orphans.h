@@ -1,0 +1,71 @@
+// Shards that nothing needs here: orphans, and extra ones that other nodes have by now. How they
+// are proved not to be needed stands at the top of orphans.cc. Control loop.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "base/metrics.h"
+#include "meta/view/view.h"
+#include "reconcile/context.h"
+#include "reconcile/report.h"
+#include "runtime/sync.h"
+
+namespace hamster::reconcile {
+
+class OrphanScan {
+  public:
+    // `turns`: as of the Walker.
+    OrphanScan(const ReconcileContext* context, runtime::Semaphore* turns, base::Metrics* metrics);
+
+    // Looks at every shard of this node, and removes those that have not been needed for long
+    // enough.
+    runtime::Task<void> round();
+    // Whether the next round should begin: soon where space is needed, otherwise seldom.
+    [[nodiscard]] bool is_due() const;
+    // Extra shards that the last round has met and left.
+    [[nodiscard]] Backlog extra() const { return extra_; }
+
+  private:
+    enum class Fate : std::uint8_t { kStays, kOrphan, kExtra };
+    runtime::Task<Result<void>> scan();
+    runtime::Task<Result<std::optional<shards::ShardId>>> page(
+        std::optional<shards::ShardId> after);
+    runtime::Task<Result<std::vector<shards::ShardInfo>>> suspects_of(
+        const meta::View* view, const std::vector<shards::ShardInfo>* listed, bool hurries);
+    Result<Fate> fate_of(const meta::View& view, const shards::ShardId& shard) const;
+    bool note_unneeded(const shards::ShardId& shard, Fate fate, std::uint64_t now_ms);
+    runtime::Task<Result<void>> remove_unneeded(std::vector<shards::ShardInfo> suspects);
+    Result<std::vector<shards::ShardId>> still_unneeded(
+        const meta::View& view, const std::vector<shards::ShardInfo>& suspects);
+
+    const ReconcileContext* context_;
+    runtime::Semaphore* turns_;
+    runtime::Semaphore one_round_{1};
+    // Shards that were not needed when they were last listed.
+    struct Unneeded {
+        Fate fate = Fate::kOrphan;
+        std::uint64_t since_ms = 0;  // cluster time when that was first seen
+        std::uint64_t scan = 0;      // the last one that saw it
+    };
+    std::map<shards::ShardId, Unneeded> unneeded_;
+    std::uint64_t scan_ = 0;
+    std::uint64_t rest_ms_ = 0;   // after the last page
+    bool has_met_extra_ = false;  // in it
+    Backlog extra_;
+    Backlog extra_so_far_;          // in the round under way
+    bool is_making_space_ = false;  // the disk was full, and there have been extra shards since
+    std::optional<runtime::Time> ended_;  // the last round
+    std::uint64_t took_ms_ = 0;
+    struct Counters {
+        base::Counter& orphans;
+        base::Counter& orphan_bytes;
+        base::Counter& extra;
+        base::Counter& extra_bytes;
+    };
+    Counters counters_;
+};
+
+}  // namespace hamster::reconcile

@@ -1,0 +1,117 @@
+#include "reconcile/parity_check.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+#include <vector>
+
+#include "base/encoding.h"
+#include "base/log.h"
+#include "base/partitions.h"
+#include "erasure/stripe.h"
+#include "objects/body_hash.h"
+#include "reconcile/expected_shards.h"
+
+namespace hamster::reconcile {
+
+using runtime::Task;
+using shards::ShardId;
+
+namespace {
+
+// `slices`: of one stripe, all of them.
+bool is_consistent(const objects::Shape& shape, std::vector<base::Buffer> slices) {
+    const auto is_equal = [](const base::Buffer& a, const base::Buffer& b) {
+        return std::ranges::equal(a.bytes(), b.bytes());
+    };
+    if (shape.k() == 1) {
+        return std::ranges::all_of(slices, [&](const auto& s) { return is_equal(s, slices[0]); });
+    }
+    std::vector<base::Buffer> data(std::make_move_iterator(slices.begin()),
+                                   std::make_move_iterator(slices.begin() + shape.k()));
+    const std::vector<base::Buffer> again =
+        erasure::with_parity(erasure::Codec(shape.geometry.profile), std::move(data));
+    return std::ranges::equal(slices.begin() + shape.k(), slices.end(), again.begin() + shape.k(),
+                              again.end(), is_equal);
+}
+
+// Of a body of one stripe.
+bool has_hash(const proto::Blob& blob, const objects::Shape& shape,
+              const std::vector<base::Buffer>& slices) {
+    objects::BodyHash hash;
+    hash.add(erasure::join(slices, shape.k(), shape.size).bytes());
+    return blob.hash() == 0 || blob.hash() == hash.value();
+}
+
+}  // namespace
+
+ParityCheck::ParityCheck(const ReconcileContext* context, Repairer* repairer,
+                         base::Metrics* metrics)
+    : context_(context),
+      repairer_(repairer),
+      compared_(metrics->counter("hamster_parity_checks_total",
+                                 "Stripes whose parity was compared with their data")),
+      contradictions_(metrics->counter("hamster_parity_contradictions_total",
+                                       "Stripes whose parity did not fit their data")) {}
+
+bool ParityCheck::is_due(const ShardId& shard, const Turns& turns) const {
+    if (shard.slot.value != 0 || turns.count == 0 || !context_->is_shared()) return false;
+    const std::uint64_t turn = base::load_le64(shard.blob.raw.data() + sizeof(std::uint64_t));
+    const std::uint64_t ago = (turns.now + turns.count - turn % turns.count) % turns.count;
+    return ago < turns.now - turns.before;
+}
+
+Task<Result<base::Buffer>> ParityCheck::read(const objects::BlobPlace* blob, base::Slot slot,
+                                             std::uint32_t stripe) {
+    const auto place = std::ranges::find(blob->shards, slot, &objects::BlobPlace::Shard::slot);
+    if (place == blob->shards.end()) co_return fail(Code::kNotFound, "the slot has no shard");
+    const std::uint32_t length = blob->shape.slice_length(stripe);
+    const shards::ShardId shard{blob->blob, slot};
+    if (!context_->is_self(place->node)) {
+        auto away = co_await repairer_->read_remote(place->node, {shard, stripe}, length);
+        co_return away;
+    }
+    auto here = co_await context_->shards->read(shard, stripe);
+    if (here && here->size() != length) here = fail(Code::kCorrupt, "a slice of a wrong length");
+    co_return here;
+}
+
+std::optional<ParityCheck::Known> ParityCheck::look_up(const base::BlobId& blob) const {
+    const meta::View view = context_->metadata->here();
+    auto row = view.blob(blob);
+    const auto places = view.places(base::partition_of(blob));
+    if (!row || !*row || !places) return std::nullopt;
+    const bool is_whole = (*row)->placed() && (*row)->missing() == 0;
+    auto place = place_of(blob, **row, *places, context_->node->options.founder);
+    if (!is_whole || !place || place->shape.m() == 0) return std::nullopt;
+    return Known{std::move(**row), std::move(*place)};
+}
+
+Task<bool> ParityCheck::fits(base::BlobId id, Pacer* pacer, std::uint64_t bytes_per_s) {
+    const std::optional<Known> known = look_up(id);
+    if (!known) co_return true;
+    const objects::Shape& shape = known->place.shape;
+    const auto stripe =
+        static_cast<std::uint32_t>(context_->control->random.below(shape.stripes()));
+    co_await pacer->take(std::uint64_t{shape.width()} * shape.slice_length(stripe), bytes_per_s);
+    std::vector<Task<Result<base::Buffer>>> reads;
+    reads.reserve(shape.width());
+    for (std::uint32_t slot = 0; slot < shape.width(); ++slot) {
+        reads.push_back(read(&known->place, base::Slot{static_cast<std::uint8_t>(slot)}, stripe));
+    }
+    auto read = co_await runtime::when_all(std::move(reads));
+    std::vector<base::Buffer> slices;
+    for (Result<base::Buffer>& slice : read) {
+        if (!slice) co_return true;  // repair hears of it from whoever has it
+        slices.push_back(std::move(*slice));
+    }
+    compared_.add();
+    const bool is_right = shape.stripes() > 1 || has_hash(known->row, shape, slices);
+    if (is_right && is_consistent(shape, std::move(slices))) co_return true;
+    contradictions_.add();
+    LOG_ERROR("objects", "stripe {} of blob {}: parity and data contradict each other", stripe,
+              id.hex());
+    co_return false;
+}
+
+}  // namespace hamster::reconcile

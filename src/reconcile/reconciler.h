@@ -1,0 +1,106 @@
+// The reconciler of one node: makes its disk match the metadata, for ever. Its loops do not wait
+// for each other: what is missing here is restored (walker.h); garbage goes (collector.h), and so
+// does what else nothing needs (orphans.h); objects expire (expirer.h); segments that this leaves
+// sparse are compacted; everything is read now and then (scrub.h); and blobs get another geometry
+// (reencode.h). Whatever it does follows from the metadata, so a crash costs nothing but the walk
+// that comes after it. Control loop, except where said.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "base/metrics.h"
+#include "objects/repair.h"
+#include "reconcile/collector.h"
+#include "reconcile/context.h"
+#include "reconcile/expirer.h"
+#include "reconcile/losses/losses.h"
+#include "reconcile/losses/risk_survey.h"
+#include "reconcile/orphans.h"
+#include "reconcile/reencode.h"
+#include "reconcile/repairer.h"
+#include "reconcile/resealer.h"
+#include "reconcile/scrub.h"
+#include "reconcile/walker.h"
+#include "runtime/sync.h"
+
+namespace hamster::reconcile {
+
+class Reconciler final : public objects::Repair {
+  public:
+    // The pointers outlive it.
+    Reconciler(objects::DataPath* data_path, Options options, base::Metrics* metrics);
+    Reconciler(const Reconciler&) = delete;
+    Reconciler& operator=(const Reconciler&) = delete;
+
+    // Starts the loops. They end with DataPath::stop().
+    void start();
+    // One round of all but the scrub, now: for tests and the simulator. Any loop.
+    runtime::Task<void> run_once();
+    // Begins to read every shard of this node anew, at the rate of repair. Answers what
+    // ReconcileReport::scrub_passes will be when that is done.
+    std::uint64_t scrub_now() { return scrubber_.begin_now(); }
+    // What it has to do and has done.
+    [[nodiscard]] ReconcileReport report();
+    // For the operator: which versions are at risk or lost, and what can be done about lost ones.
+    RiskSurvey& risk_survey() { return risk_survey_; }
+    Losses& losses() { return losses_; }
+
+    runtime::Task<Result<void>> pull(objects::BlobPlace blob, base::Slot slot) override;
+    runtime::Task<Result<std::string>> serve_pull(std::string payload) override;
+    runtime::Task<Result<std::string>> serve_remove(std::string payload) override {
+        return collector_.serve_remove(std::move(payload));
+    }
+    void note_suspect(const shards::ShardId& shard) override { walker_.note_suspect(shard); }
+    [[nodiscard]] objects::Holding holding_of(const shards::ShardId& shard,
+                                              objects::Holding found) const override {
+        return walker_.holding_of(shard, found);
+    }
+
+  private:
+    runtime::Task<void> round();
+    runtime::Task<void> urgent_loop();
+    runtime::Task<void> repair_loop();
+    runtime::Task<void> collect_loop();
+    runtime::Task<void> expire_loop();
+    runtime::Task<void> reseal_loop();
+    runtime::Task<void> orphans_loop();
+    runtime::Task<void> compact_loop();
+    runtime::Task<void> compact();
+    runtime::Task<void> reencode_loop();
+    [[nodiscard]] std::uint64_t pause_after(runtime::Time begun, bool is_done) const;
+    [[nodiscard]] std::uint64_t bytes_per_s();
+
+    const Options options_;
+    const ReconcileContext context_;
+    runtime::Semaphore turns_{1};
+    Repairer repairer_;
+    Reencoder reencoder_;
+    Walker walker_;
+    Collector collector_;
+    Expirer expirer_;
+    Resealer resealer_;
+    OrphanScan orphans_;
+    runtime::Semaphore one_compaction_{1};
+    ParityCheck parity_;
+    Scrubber scrubber_;
+    RiskSurvey risk_survey_{&context_};
+    Losses losses_{&context_};
+    // What had been restored at times some seconds apart, for the rate.
+    struct Mark {
+        runtime::Time at;
+        std::uint64_t bytes = 0;
+    };
+    Mark older_{context_.now()};
+    Mark newer_{context_.now()};
+    base::Gauge& missing_gauge_;
+    base::Gauge& moving_gauge_;
+    base::Gauge& damaged_gauge_;
+    base::Gauge& backlog_bytes_gauge_;
+    base::Gauge& rate_gauge_;
+    base::Gauge& left_gauge_;
+    base::Gauge& degraded_gauge_;
+    base::Counter& compactions_;
+};
+
+}  // namespace hamster::reconcile

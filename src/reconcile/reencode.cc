@@ -1,0 +1,326 @@
+#include "reconcile/reencode.h"
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "base/assert.h"
+#include "base/log.h"
+#include "base/partitions.h"
+#include "objects/body_hash.h"
+#include "objects/shape.h"
+#include "objects/stored_source.h"
+#include "reconcile/batch_size.h"
+#include "reconcile/hashed_source.h"
+#include "reconcile/time_slice.h"
+#include "runtime/sync.h"
+
+namespace hamster::reconcile {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kPage = 256;  // blobs and partitions looked at between two pauses
+// Small blobs are stored anew side by side: else each would wait for its own commit.
+constexpr std::uint64_t kBytesAtOnce = 8ULL << 20;
+// How often a layout that changes may get in the way of one blob.
+constexpr int kTries = 4;
+
+constexpr std::size_t kMaxUnreadable = 64 * 1024;
+
+// With nodes down a body may have become another geometry, or lack a shard: then the old blob is
+// better. Not so one without parity: a shard that its new blob lacks, because the old node's disk
+// is full, is filled in when the old blob has made room for it.
+bool is_better(const objects::StoredBody& body, const proto::Blob& old,
+               const std::optional<proto::Reencode>& wanted) {
+    const proto::Blob& geometry = body.blob->geometry();
+    if (!wanted) return (geometry.m() > 0 || old.m() == 0) && geometry.missing() == 0;
+    if (old.m() == 0 && geometry.m() > 0) return true;
+    const erasure::Profile is{geometry.k(), geometry.m()};
+    return is == objects::profile_of(geometry.size(), *wanted) && geometry.missing() == 0;
+}
+
+}  // namespace
+
+Reencoder::Reencoder(const ReconcileContext* context, base::Metrics* metrics)
+    : context_(context),
+      pacer_(context, true),
+      blobs_(metrics->counter("hamster_reencoded_blobs_total",
+                              "Blobs stored anew in another geometry")),
+      bytes_(metrics->counter("hamster_reencoded_bytes_total", "Bytes of such blobs")) {}
+
+Task<void> Reencoder::round() {
+    Cursor cursor;
+    BatchSize at_once;
+    while (cursor.partition < base::partitions() && !context_->is_stopping()) {
+        co_await resolve_contradictions();
+        auto viewed = co_await context_->metadata->view();
+        Result<proto::Layout> layout = viewed ? viewed->layout() : std::unexpected(viewed.error());
+        if (!layout || !layout->has_reencode()) co_return;
+        const proto::Reencode wanted = layout->reencode();
+        auto found = next(*viewed, wanted, &cursor);
+        if (!found) {
+            LOG_WARN("objects", "re-encoding: {}", found.error().context);
+            co_return;
+        }
+        for (auto next = found->begin(); next != found->end();) {
+            if (context_->is_stopping()) co_return;
+            std::vector<Task<bool>> tries;
+            std::uint64_t bytes = 0;
+            do {
+                bytes += next->blob.size();
+                tries.push_back(try_one(std::move(*next++), wanted));
+            } while (next != found->end() && tries.size() < at_once.value() &&
+                     bytes + next->blob.size() <= kBytesAtOnce);
+            const runtime::Time begun = context_->now();
+            const std::vector<bool> go_on = co_await runtime::when_all(std::move(tries));
+            at_once.note(go_on.size(), context_->now() - begun);
+            // Most likely the next one would fail as well.
+            if (std::ranges::find(go_on, false) != go_on.end()) co_return;
+        }
+        (void)co_await context_->pause(kPageGapMs);
+    }
+}
+
+Result<Reencoder::Members> Reencoder::members_of(const meta::View& view) {
+    TRY_ASSIGN(const auto rows, view.nodes());
+    Members members;
+    for (const proto::Node& row : rows) {
+        const auto id = base::NodeId::from_bytes(row.node_id());
+        if (id) (row.leaving() ? members.leaving : members.staying).push_back(*id);
+    }
+    std::ranges::sort(members.staying);
+    std::ranges::sort(members.leaving);
+    return members;
+}
+
+bool Reencoder::is_mine(const Members& members, const meta::PartitionPlaces& places) const {
+    for (const auto* group : {&members.staying, &members.leaving}) {
+        for (const base::NodeId& node : places.nodes) {
+            if (!std::ranges::binary_search(*group, node)) continue;
+            if (context_->is_self(node)) return true;
+            if (context_->is_up(node)) return false;
+        }
+    }
+    return false;
+}
+
+std::size_t Reencoder::nodes_up() const {
+    if (context_->node->options.remote == nullptr) return 1;
+    const std::vector<base::NodeId> others = context_->node->options.remote->others();
+    return 1 + static_cast<std::size_t>(std::ranges::count_if(
+                   others, [this](const base::NodeId& node) { return context_->is_up(node); }));
+}
+
+Result<std::vector<meta::BlobEntry>> Reencoder::next(const meta::View& view,
+                                                     const proto::Reencode& wanted,
+                                                     Cursor* cursor) const {
+    TRY_ASSIGN(const Members members, members_of(view));
+    std::vector<meta::BlobEntry> found;
+    const TimeSlice time_slice(context_);
+    for (std::size_t room = kPage; room > 0 && cursor->partition < base::partitions();) {
+        TRY_ASSIGN(const auto places, view.places(cursor->partition));
+        std::vector<meta::BlobEntry> blobs;
+        if (is_mine(members, places)) {
+            TRY_ASSIGN(blobs, view.blobs_of(cursor->partition, cursor->after, room));
+        }
+        const bool is_last = blobs.size() < room;
+        if (!blobs.empty()) cursor->after = blobs.back().id;
+        room -= std::min(room, blobs.size() + 1);
+        for (meta::BlobEntry& entry : blobs) {
+            if (meta::is_accepted_as_lost(entry.blob)) continue;
+            if (objects::is_to_be_reencoded(entry.blob, wanted)) found.push_back(std::move(entry));
+        }
+        if (is_last) *cursor = {static_cast<std::uint16_t>(cursor->partition + 1), std::nullopt};
+        if (found.empty() && time_slice.is_over()) break;
+    }
+    return found;
+}
+
+// Pages are old when their last blob has its turn.
+Result<std::optional<proto::Blob>> Reencoder::to_do(const meta::View& view, base::BlobId blob,
+                                                    const proto::Reencode& wanted) const {
+    TRY_ASSIGN(const proto::Layout layout, view.layout());
+    const proto::Reencode& now = layout.reencode();
+    const bool is_wanted = layout.has_reencode() && now.k() == wanted.k() && now.m() == wanted.m();
+    if (!is_wanted || hopeless_.contains(blob)) return std::nullopt;
+    TRY_ASSIGN(const Members members, members_of(view));
+    TRY_ASSIGN(const auto places, view.places(base::partition_of(blob)));
+    if (!is_mine(members, places)) return std::nullopt;
+    return view.blob(blob);
+}
+
+Task<Result<std::optional<proto::Blob>>> Reencoder::look(base::BlobId blob,
+                                                         proto::Reencode wanted) const {
+    auto viewed = co_await context_->metadata->view();
+    CO_TRY_ASSIGN(const meta::View view, viewed);
+    co_return to_do(view, blob, wanted);
+}
+
+// A failure leaves everything as it was. A blob that cannot be opened is no reason to leave the
+// others; what hinders the new one would hinder all of them.
+Task<bool> Reencoder::try_one(meta::BlobEntry entry, proto::Reencode wanted) {
+    if (objects::profile_of(entry.blob.size(), wanted).width() > nodes_up()) {
+        note_failure(entry.id, {Code::kUnavailable, "too few nodes are up"});
+        co_return true;  // smaller ones may find enough, and this one has cost nothing
+    }
+    auto due = co_await look(entry.id, wanted);
+    if (!due) note_failure(entry.id, due.error());
+    if (!due || !*due) co_return due.has_value();
+    entry.blob = std::move(**due);
+    const keys::Sealer own;  // the cluster's own key
+    const bool encrypts = wanted.encrypts() && !entry.blob.has_seal();
+    Copy copied = co_await copy(&entry, encrypts ? &own : nullptr);
+    if (!copied.stored) {
+        note_failure(entry.id, copied.stored.error());
+        co_return copied.is_old_at_fault;
+    }
+    auto done = co_await replace_by(std::move(*copied.stored), &entry, std::move(wanted));
+    if (!done) note_failure(entry.id, done.error());
+    co_return done.has_value();
+}
+
+Task<Result<void>> Reencoder::replace_by(objects::StoredBody body, const meta::BlobEntry* entry,
+                                         Wanted wanted) {
+    if (!is_better(body, entry->blob, wanted)) {
+        co_await context_->data_path->discard(std::move(body));
+        co_return fail(Code::kUnavailable, "too few nodes are up");
+    }
+    auto replaced = co_await replace(entry, &body, std::move(wanted));
+    // After an unknown outcome the new blob may be the one that counts; else it is an orphan.
+    const bool is_refused = replaced ? !*replaced : replaced.error().code != Code::kUnknownOutcome;
+    if (is_refused) co_await context_->data_path->discard(std::move(body));
+    CO_TRY(replaced);
+    if (*replaced) {
+        blobs_.add();
+        bytes_.add(entry->blob.size());
+    }
+    co_return Result<void>{};
+}
+
+// One shard may be wrong. Parity is read only for data that is left out.
+Task<Reencoder::Copy> Reencoder::copy(const meta::BlobEntry* entry, const keys::Sealer* sealer) {
+    const proto::Blob& old = entry->blob;
+    const std::uint32_t read = old.k() == 1 ? old.k() + old.m() : old.k();
+    Copy copied = co_await copy_without(entry, 0, sealer);
+    for (std::uint32_t slot = 0; slot < read && copied.has_other_hash && old.m() > 0; ++slot) {
+        copied = co_await copy_without(entry, 1ULL << slot, sealer);
+    }
+    if (copied.has_other_hash && hopeless_.size() < kMaxUnreadable) hopeless_.insert(entry->id);
+    co_return copied;
+}
+
+Task<Reencoder::Copy> Reencoder::copy_without(const meta::BlobEntry* entry, std::uint64_t slots,
+                                              const keys::Sealer* sealer) {
+    co_await pacer_.take(entry->blob.size(), context_->options->repair_bytes_per_s);
+    meta::BlobEntry old = *entry;
+    old.blob.set_missing(old.blob.missing() | slots);
+    auto viewed = co_await context_->metadata->view();
+    if (!viewed) co_return Copy{std::unexpected(std::move(viewed).error()), false, false};
+    auto opened =
+        co_await context_->data_path->reader().open_blob(std::move(*viewed), std::move(old));
+    if (!opened) co_return Copy{std::unexpected(std::move(opened).error()), true, false};
+    const std::uint64_t size = entry->blob.size();
+    objects::StoredSource source(opened->get(), size);
+    HashedSource hashed(&source);  // what is encrypted is stored under another hash
+    objects::BodySource* const from =
+        sealer == nullptr ? static_cast<objects::BodySource*>(&source) : &hashed;
+    auto stored = co_await context_->data_path->store(from, size, sealer);
+    objects::Likeness likeness = objects::Likeness::kSame;
+    if (stored) {
+        const std::uint64_t hash =
+            sealer == nullptr ? stored->blob->geometry().hash() : hashed.take_hash();
+        likeness = objects::compare(hash, entry->blob);
+    }
+    if (likeness != objects::Likeness::kSame) {
+        co_await context_->data_path->discard(std::move(*stored));
+        const bool is_other = likeness == objects::Likeness::kOther;
+        Error error = is_other ? Error{Code::kCorrupt, "it reads as another body than was stored"}
+                               : Error{Code::kUnavailable, "the level has just risen"};
+        co_return Copy{std::unexpected(std::move(error)), is_other, is_other};
+    }
+    // Else it was met further on.
+    const bool is_old_at_fault = !stored && (stored.error().code == Code::kCorrupt ||
+                                             stored.error().code == Code::kNotFound);
+    co_return Copy{std::move(stored), is_old_at_fault, false};
+}
+
+Task<Result<std::optional<proto::Blob>>> Reencoder::row_of(base::BlobId blob) const {
+    auto viewed = co_await context_->metadata->view();
+    CO_TRY_ASSIGN(const meta::View view, viewed);
+    co_return view.blob(blob);
+}
+
+// Tried again until it is done, or known to be beyond help.
+Task<void> Reencoder::resolve_contradictions() {
+    const std::set<base::BlobId> found = contradicting_;
+    for (const base::BlobId& blob : found) {
+        if (context_->is_stopping()) co_return;
+        auto resolved = co_await resolve(blob);
+        const bool is_over =
+            resolved || hopeless_.contains(blob) || resolved.error().code == Code::kUnsupported;
+        if (is_over) contradicting_.erase(blob);
+        if (resolved) {
+            LOG_WARN("objects", "blob {} was stored anew: its shards contradicted each other",
+                     blob.hex());
+        } else if (is_over || std::exchange(warned_of_, blob) != blob) {
+            LOG_ERROR("objects", "the shards of blob {} contradict each other: {}", blob.hex(),
+                      resolved.error().context);
+        }
+    }
+}
+
+Task<Result<void>> Reencoder::resolve(base::BlobId blob) {
+    auto row = co_await row_of(blob);
+    CO_TRY(row);
+    if (!*row) co_return Result<void>{};  // deleted
+    if ((*row)->hash() == 0) {
+        co_return fail(Code::kUnsupported,
+                       "a release before 0.4.0 stored it, without the hash that tells which of "
+                       "them is wrong; compare the object with its ETag");
+    }
+    const meta::BlobEntry entry{blob, std::move(**row)};
+    Copy copied = co_await copy(&entry, nullptr);
+    CO_TRY(copied.stored);
+    auto replaced = co_await replace_by(std::move(*copied.stored), &entry, std::nullopt);
+    co_return replaced;
+}
+
+// Tried again in each round, said once.
+void Reencoder::note_failure(base::BlobId blob, const Error& error) {
+    const bool is_unreadable = error.code == Code::kCorrupt || error.code == Code::kNotFound;
+    if (is_unreadable && unreadable_.size() < kMaxUnreadable) unreadable_.insert(blob);
+    if (std::exchange(warned_of_, blob) == blob) return;
+    LOG_WARN("objects", "re-encoding blob {}: {}", blob.hex(), error.context);
+}
+
+// False: the old blob is gone. Its references may have gone while the body was on its way.
+Task<Result<bool>> Reencoder::replace(const meta::BlobEntry* entry, objects::StoredBody* body,
+                                      Wanted wanted) {
+    for (int i = 0; i < kTries; ++i) {
+        proto::Command command;
+        command.mutable_replace_blob()->set_blob_id(std::string(entry->id.view()));
+        *command.mutable_replace_blob()->mutable_by() = *body->blob;
+        auto proposed = co_await context_->metadata->propose(std::move(command));
+        CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+        switch (answer.status()) {
+            case proto::Answer::OK:
+                co_return true;
+            case proto::Answer::BLOB_GONE:
+                co_return false;
+            case proto::Answer::LAYOUT_CHANGED:
+                break;
+            default:
+                co_return fail(Code::kConflict, answer.detail());
+        }
+        auto followed = co_await context_->data_path->follow_layout(*body);
+        CO_TRY_ASSIGN(*body, followed);
+        if (!is_better(*body, entry->blob, wanted))
+            co_return fail(Code::kUnavailable, "too few nodes are up");
+    }
+    co_return fail(Code::kUnavailable, "the layout changes all the time");
+}
+
+}  // namespace hamster::reconcile

@@ -1,0 +1,100 @@
+// Blobs of other geometries become those of the profile that the metadata asks for, one after the
+// other: all of them because the operator wants it, or by itself those without parity. The same way
+// those become encrypted that are not yet, if the operator wants that. They are
+// read like a body that a client fetches, stored like one that it sends, and then the new one takes
+// the place of the old one in the metadata. The first node does it that is up, of those that have
+// the partition of the old blob: where two think so, the second one is refused. Nothing is
+// remembered: what still has another geometry is still to be done.
+//
+// A body takes another one's place only if both have the same hash. A shard may hold wrong bytes
+// that verify, because memory or a processor erred when they were computed: then the body is read
+// without one of its shards after the other until the hash is right. Control loop.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "base/metrics.h"
+#include "meta/view/view.h"
+#include "reconcile/context.h"
+#include "reconcile/pacer.h"
+
+namespace hamster::reconcile {
+
+class Reencoder {
+  public:
+    Reencoder(const ReconcileContext* context, base::Metrics* metrics);
+
+    // All that is to be done and can be now.
+    runtime::Task<void> round();
+    // The shards of this blob contradict each other: it is stored anew.
+    void note_contradiction(const base::BlobId& blob) {
+        if (!hopeless_.contains(blob)) contradicting_.insert(blob);
+    }
+
+    struct Report {
+        std::uint64_t blobs = 0;  // since start
+        std::uint64_t bytes = 0;
+    };
+    // The blob could not be read when it had its turn: it stays as it is.
+    [[nodiscard]] bool is_unreadable(const base::BlobId& blob) const {
+        return unreadable_.contains(blob);
+    }
+    [[nodiscard]] Report report() const { return {blobs_.value(), bytes_.value()}; }
+
+  private:
+    struct Cursor {
+        std::uint16_t partition = 0;
+        std::optional<base::BlobId> after;
+    };
+    // Blobs that are to be re-encoded by this node, from one page of rows.
+    Result<std::vector<meta::BlobEntry>> next(const meta::View& view, const proto::Reencode& wanted,
+                                              Cursor* cursor) const;
+    // The members, in id order: only these do anything, those that are leaving as the last ones.
+    struct Members {
+        std::vector<base::NodeId> staying;
+        std::vector<base::NodeId> leaving;
+    };
+    static Result<Members> members_of(const meta::View& view);
+    [[nodiscard]] bool is_mine(const Members& members, const meta::PartitionPlaces& places) const;
+    [[nodiscard]] std::size_t nodes_up() const;
+    // The blob as it is by now; nullopt: it is not to be done any more, or not by this node.
+    Result<std::optional<proto::Blob>> to_do(const meta::View& view, base::BlobId blob,
+                                             const proto::Reencode& wanted) const;
+    runtime::Task<Result<std::optional<proto::Blob>>> look(base::BlobId blob,
+                                                           proto::Reencode wanted) const;
+    runtime::Task<Result<std::optional<proto::Blob>>> row_of(base::BlobId blob) const;
+    // True: go on with the next one.
+    runtime::Task<bool> try_one(meta::BlobEntry entry, proto::Reencode wanted);
+    using Wanted = std::optional<proto::Reencode>;  // nullopt: any geometry that is no worse
+    runtime::Task<Result<void>> replace_by(objects::StoredBody body, const meta::BlobEntry* entry,
+                                           Wanted wanted);
+    void note_failure(base::BlobId blob, const Error& error);
+    runtime::Task<void> resolve_contradictions();
+    runtime::Task<Result<void>> resolve(base::BlobId blob);
+    struct Copy {
+        Result<objects::StoredBody> stored;
+        bool is_old_at_fault = false;  // so the next blob may do
+        bool has_other_hash = false;
+    };
+    // Stores the body of the blob once more, encrypted if `sealer` is not null.
+    runtime::Task<Copy> copy(const meta::BlobEntry* entry, const keys::Sealer* sealer);
+    runtime::Task<Copy> copy_without(const meta::BlobEntry* entry, std::uint64_t slots,
+                                     const keys::Sealer* sealer);
+    runtime::Task<Result<bool>> replace(const meta::BlobEntry* entry, objects::StoredBody* body,
+                                        Wanted wanted);
+
+    const ReconcileContext* context_;
+    Pacer pacer_;
+    base::Counter& blobs_;
+    base::Counter& bytes_;
+    std::set<base::BlobId> contradicting_;
+    std::set<base::BlobId> hopeless_;        // whose body is wrong, whatever is left out; bounded
+    std::set<base::BlobId> unreadable_;      // bounded: of more than that nobody knows
+    std::optional<base::BlobId> warned_of_;  // the last one that failed
+};
+
+}  // namespace hamster::reconcile

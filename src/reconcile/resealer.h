@@ -1,0 +1,40 @@
+// After a master key was rotated: seals the keys of all bodies under its newest version, by the
+// metadata alone, and drops the older ones. Where it stands is in the metadata, so any node can go
+// on. Control loop.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "base/metrics.h"
+#include "keys/key_ring.h"
+#include "reconcile/context.h"
+
+namespace hamster::reconcile {
+
+class Resealer {
+  public:
+    Resealer(const ReconcileContext* context, base::Metrics* metrics);
+
+    // Through all bodies once, if a key has an older version.
+    runtime::Task<void> round();
+
+  private:
+    // False: all older versions are needed and do not open here, so the bodies are not looked at.
+    runtime::Task<bool> can_advance(proto::MasterKey key);
+    runtime::Task<Result<void>> finish(std::string name);
+    // As far as nothing needs them.
+    runtime::Task<Result<void>> drop_old(std::string name);
+    // For those whose keys are sealed under an older version. One that cannot be read stays so.
+    [[nodiscard]] proto::Reseal order_for(const meta::View& view, const proto::MasterKey& key,
+                                          const std::vector<meta::BlobEntry>& blobs) const;
+    runtime::Task<Result<void>> reseal_partition(std::string name, std::uint16_t partition);
+    runtime::Task<Result<void>> propose(proto::Command command);
+
+    const ReconcileContext* context_;
+    std::size_t seen_ = 0;  // rows since the last pause
+    base::Counter& resealed_;
+};
+
+}  // namespace hamster::reconcile

@@ -1,0 +1,210 @@
+#include "reconcile/scrub.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "base/log.h"
+#include "proto/objects.pb.h"
+
+namespace hamster::reconcile {
+
+using runtime::Task;
+using shards::ShardId;
+
+namespace {
+
+constexpr std::size_t kListedAtOnce = 256;  // shards listed at a time
+// A pass begins so many times a period at most, however little there is to read.
+constexpr std::uint64_t kPassesPerPeriod = 7;
+constexpr std::uint64_t kLookEveryMs = 200;  // whether a pass is asked for
+constexpr runtime::Micros kSaveEvery = std::chrono::minutes(10);
+constexpr std::size_t kMaxFileBytes = 4096;
+constexpr std::size_t kMaxPassedBy = 64 * 1024;
+
+}  // namespace
+
+Scrubber::Scrubber(const ReconcileContext* context, ParityCheck* parity, Findings findings,
+                   base::Metrics* metrics)
+    : context_(context),
+      parity_(parity),
+      findings_(std::move(findings)),
+      pacer_(context, false),
+      bytes_(metrics->counter("hamster_scrubbed_bytes_total", "Bytes of shards read by the scrub")),
+      damaged_(metrics->counter("hamster_scrub_damaged_shards_total",
+                                "Shards that the scrub found damaged")),
+      percent_(metrics->gauge("hamster_scrub_percent", "How far the scrub is in this pass")) {}
+
+Task<void> Scrubber::run() {
+    const bool begins = co_await context_->pause(context_->options->reconcile_interval_ms);
+    if (!begins) co_return;
+    co_await load();
+    while (true) {
+        const runtime::Time begun = context_->now();
+        const bool is_done = co_await pass();
+        if (!is_done) break;
+        const bool go_on = co_await wait_for_next(begun);
+        if (!go_on) break;
+    }
+    co_await save();
+}
+
+std::uint64_t Scrubber::begin_now() {
+    is_asked_ = true;
+    return passes_ + 1;
+}
+
+// So that a small store is not read all the time. False: the node stops.
+Task<bool> Scrubber::wait_for_next(runtime::Time begun) {
+    const std::uint64_t least_ms = context_->options->scrub_period_ms / kPassesPerPeriod;
+    const runtime::Time next =
+        begun +
+        runtime::Micros(static_cast<std::int64_t>(std::max<std::uint64_t>(1, least_ms)) * 1000);
+    bool go_on = true;
+    do {
+        go_on = co_await context_->pause(kLookEveryMs);
+    } while (go_on && !is_asked_ && context_->now() < next);
+    co_return go_on;
+}
+
+// False: the node stops.
+Task<bool> Scrubber::pass() {
+    begin_turns();
+    bool is_at_end = false;
+    while (!is_at_end || is_asked_) {
+        if (is_asked_) {
+            after_.reset();
+            is_asked_ = false;
+            is_hurried_ = true;
+        }
+        is_at_end = co_await page();
+        if (context_->is_stopping()) co_return false;
+        if (context_->now() - saved_at_ >= kSaveEvery) co_await save();
+    }
+    ++passes_;
+    is_hurried_ = false;
+    after_.reset();
+    percent_.set(100);
+    co_await save();
+    co_return true;
+}
+
+// True at the end of the shards.
+Task<bool> Scrubber::page() {
+    const auto listed = context_->shards->list(after_, kListedAtOnce);
+    if (!listed) {
+        LOG_WARN("objects", "scrub: {}", listed.error().context);
+        co_return true;  // the next pass tries again
+    }
+    for (const shards::ShardInfo& shard : *listed) {
+        co_await scrub(shard);
+        if (context_->is_stopping()) co_return false;
+        after_ = shard.id;
+    }
+    // Ids are random: how far it is in their range tells how far it is in the bytes.
+    if (after_) percent_.set(std::to_integer<int>(after_->blob.raw[0]) * 100 / 256);
+    co_return listed->size() < kListedAtOnce;
+}
+
+// What was written a moment ago, and is not committed or not known here yet, is read in the next
+// pass.
+Task<void> Scrubber::scrub(shards::ShardInfo shard) {
+    const Result<bool> needed = context_->needs(context_->metadata->here(), shard.id);
+    if (needed && !*needed) co_return;
+    const auto verified = co_await verify(shard);
+    if (context_->is_stopping()) co_return;
+    if (verified) {
+        passed_by_.erase(shard.id);
+        if (!parity_->is_due(shard.id, turns_)) co_return;
+        const bool fits = co_await parity_->fits(shard.id.blob, &pacer_, bytes_per_s());
+        if (!fits) findings_.on_contradiction(shard.id.blob);
+        co_return;
+    }
+    if (!is_damage(shard.id, verified.error())) co_return;
+    const bool is_alarm = co_await is_harmful(shard.id);
+    if (!is_alarm) co_return;
+    damaged_.add();
+    findings_.on_damage(shard.id);
+}
+
+// By the time, so that all blobs have their turn however often nodes restart.
+void Scrubber::begin_turns() {
+    const std::uint64_t period_ms = std::max<std::uint64_t>(1, context_->options->scrub_period_ms);
+    const std::uint64_t now = context_->control->clock.unix_ms() * kPassesPerPeriod / period_ms;
+    const bool is_first = turns_.now == 0 || now < turns_.now;  // or a clock was set back
+    turns_.before = is_first ? now - std::min(now, kPassesPerPeriod) : turns_.now;
+    turns_.now = now;
+    turns_.count = context_->options->parity_check_periods * kPassesPerPeriod;
+}
+
+// False: its file cannot be opened now, so nobody looked at it, and the next pass does. The second
+// time in a row it counts as damaged.
+bool Scrubber::is_damage(const ShardId& shard, const Error& error) {
+    if (error.code != Code::kUnavailable || passed_by_.erase(shard) > 0) return true;
+    if (passed_by_.size() < kMaxPassedBy) passed_by_.insert(shard);
+    LOG_WARN("objects", "scrub: blob {} slot {} is passed by: {}", shard.blob.hex(),
+             shard.slot.value, error.context);
+    return false;
+}
+
+// It may have been removed meanwhile, or its object deleted. Unknown: it does harm.
+Task<bool> Scrubber::is_harmful(ShardId shard) {
+    const auto found = context_->shards->find(shard);
+    if (found && !*found) co_return false;
+    auto viewed = co_await context_->metadata->view();
+    if (!viewed) co_return true;
+    const Result<bool> needed = context_->needs(*viewed, shard);
+    co_return !needed || *needed;
+}
+
+Task<Result<void>> Scrubber::verify(shards::ShardInfo shard) {
+    auto home = co_await context_->shards->verify_home(shard.id);
+    CO_TRY(home);
+    for (std::uint32_t i = 0; i < shard.slices && !context_->is_stopping(); ++i) {
+        auto read = co_await context_->shards->read(shard.id, i);
+        CO_TRY(read);
+        bytes_.add(read->size());
+        co_await pacer_.take(std::max<std::uint64_t>(kLeastRead, read->size()), bytes_per_s());
+    }
+    co_return Result<void>{};
+}
+
+// So that all of it is read in the period.
+std::uint64_t Scrubber::bytes_per_s() const {
+    const shards::Stats stats = context_->shards->stats();
+    const std::uint64_t all = stats.live_bytes + stats.shards * kLeastRead;
+    const std::uint64_t period_s =
+        std::max<std::uint64_t>(1, context_->options->scrub_period_ms / 1000);
+    const std::uint64_t hurried = is_hurried_ ? context_->options->repair_bytes_per_s : 1;
+    return std::max({all / period_s, context_->options->scrub_least_bytes_per_s, hurried});
+}
+
+Task<void> Scrubber::load() {
+    saved_at_ = context_->now();
+    auto read = co_await runtime::read_file(&context_->control->disk, std::string(kScrubFile),
+                                            kMaxFileBytes);
+    proto::ScrubPosition position;
+    if (!read || !position.ParseFromString(*read)) co_return;  // from the beginning
+    const auto blob = base::BlobId::from_bytes(position.blob_id());
+    if (!blob || position.slot() > UINT8_MAX) co_return;
+    after_ = ShardId{*blob, base::Slot{static_cast<std::uint8_t>(position.slot())}};
+}
+
+Task<void> Scrubber::save() {
+    saved_at_ = context_->now();
+    proto::ScrubPosition position;
+    if (after_) {
+        position.set_blob_id(std::string(after_->blob.view()));
+        position.set_slot(after_->slot.value);
+    }
+    auto written = co_await runtime::write_file(&context_->control->disk, std::string(kScrubFile),
+                                                position.SerializeAsString());
+    if (!written) LOG_DEBUG("objects", "scrub position: {}", written.error().context);
+}
+
+Scrubber::Report Scrubber::report() const {
+    return {bytes_.value(), passes_, static_cast<std::uint32_t>(percent_.value()),
+            damaged_.value()};
+}
+
+}  // namespace hamster::reconcile

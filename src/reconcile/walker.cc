@@ -1,0 +1,361 @@
+#include "reconcile/walker.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/assert.h"
+#include "base/log.h"
+#include "base/partitions.h"
+#include "base/planted.h"
+#include "reconcile/time_slice.h"
+
+namespace hamster::reconcile {
+
+using base::BlobId;
+using base::Slot;
+using runtime::Task;
+
+namespace {
+
+// Blobs and partitions looked at between two pauses.
+constexpr std::size_t kWalkPage = 256;
+// Blobs read without a look at the clock: a few rounds of restoring side by side.
+constexpr std::size_t kBlobsInOneGo = 64;
+// Slots settled by one command.
+constexpr std::size_t kSettled = 256;
+// A missing shard is a reason to look for others, this many times as often as without one.
+constexpr std::uint64_t kWantedShare = 10;
+
+runtime::Micros millis(std::uint64_t ms) {
+    return runtime::Micros(static_cast<std::int64_t>(ms) * 1000);
+}
+
+}  // namespace
+
+Walker::Walker(const ReconcileContext* context, Repairer* repairer, const Reencoder* reencoder,
+               runtime::Semaphore* turns, base::Metrics* metrics)
+    : context_(context),
+      repairer_(repairer),
+      reencoder_(reencoder),
+      turns_(turns),
+      settled_(metrics->counter("hamster_slots_settled_total",
+                                "Slots of partitions whose shards have all arrived here")),
+      lost_(metrics->counter("hamster_missing_slices_total",
+                             "Referenced slices found missing or misshapen")),
+      beyond_gauge_(metrics->gauge("hamster_shards_beyond_repair",
+                                   "Shards of this node that too few others are left of")) {}
+
+void Walker::Tally::add(const Job& job) {
+    if (job.is_given_up) {
+        ++given_up;
+        return;
+    }
+    Backlog& backlog = job.is_moving ? moving : missing;
+    backlog += {1, job.blob.shape.shard_bytes()};
+}
+
+Task<Result<meta::View>> Walker::view() {
+    auto viewed = co_await context_->metadata->view();
+    co_return viewed;
+}
+
+Task<bool> Walker::round(bool all) {
+    co_await one_round_.acquire(1);
+    Troubles troubles;
+    auto surveyed = co_await survey(all);
+    if (!surveyed) {
+        LOG_WARN("objects", "walk of the partitions: {}", surveyed.error().context);
+        wants_survey_ = true;
+    }
+    co_await propose_settled_slots();
+    co_await restore_partitions(&troubles);
+    co_await propose_settled_slots();
+    tell(troubles);
+    const bool is_done = troubles.is_none() && surveyed && to_settle_.empty();
+    one_round_.release(1);
+    co_return is_done;
+}
+
+// Walks what is due, and notes what each partition lacks here.
+Task<Result<void>> Walker::survey(bool all) {
+    auto viewed = co_await view();
+    CO_TRY_ASSIGN(const meta::View now_view, viewed);
+    CO_TRY_ASSIGN(const proto::Layout layout, now_view.layout());
+    const bool is_laid_out = layout.version() > 0;
+    const std::uint64_t interval_ms = context_->options->full_walk_interval_ms;
+    const auto is_due = [&](std::uint64_t ms) {
+        return context_->now() - surveyed_at_ >= millis(ms);
+    };
+    all |= is_due(interval_ms) || (wants_survey_ && is_due(interval_ms / kWantedShare));
+    if (!all && (!is_laid_out || surveyed_layout_ == layout.version())) co_return Result<void>{};
+    if (all) {
+        surveyed_at_ = context_->now();
+        wants_survey_ = false;
+    }
+    recheck_beyond_repair(now_view, all);
+    if (!is_laid_out) co_return Result<void>{};  // everything lies where it was taken in
+    Cursor cursor;
+    while (cursor.partition < base::partitions()) {
+        co_await turns_->acquire(1);
+        auto page_view = co_await view();
+        Result<void> done;
+        if (page_view) {
+            done = survey_some(*page_view, all, &cursor);
+        } else {
+            done = std::unexpected(page_view.error());
+        }
+        turns_->release(1);
+        CO_TRY(done);
+        const bool go_on = co_await context_->pause(kPageGapMs);
+        if (!go_on) co_return Result<void>{};
+    }
+    surveyed_layout_ = layout.version();
+    co_return Result<void>{};
+}
+
+// One partition that cannot be read is no reason to leave the others. It does not count as walked,
+// so it does not settle.
+bool Walker::passes_by(const Error& error, Cursor* cursor) {
+    if (error.code != Code::kCorrupt) return false;
+    LOG_WARN("objects", "partition {} is passed by: {}", cursor->partition, error.context);
+    const auto next = static_cast<std::uint16_t>(cursor->partition + 1);
+    *cursor = {};
+    cursor->partition = next;
+    return true;
+}
+
+// One page, over as many partitions as it takes.
+Result<void> Walker::survey_some(const meta::View& view, bool all, Cursor* cursor) {
+    const TimeSlice time_slice(context_);
+    for (std::size_t room = kWalkPage; room > 0 && cursor->partition < base::partitions();) {
+        if (room < kWalkPage && time_slice.is_over()) break;
+        const std::uint16_t partition = cursor->partition;
+        const auto read = view.places(partition);
+        --room;
+        if (!read && passes_by(read.error(), cursor)) continue;
+        TRY_ASSIGN(const meta::PartitionPlaces places, read);
+        const bool is_known = partitions_[partition].walked == places.version + 1;
+        if (!cursor->has_begun && !all && is_known) {
+            ++cursor->partition;
+            continue;
+        }
+        if (!cursor->has_begun || cursor->version != places.version) {
+            *cursor = {partition, true, places.version, std::nullopt, {}};
+        }
+        const std::size_t limit = std::min(room + 1, kBlobsInOneGo);
+        const auto next = read_page(view, partition, cursor->after, limit);
+        if (!next && passes_by(next.error(), cursor)) continue;
+        TRY_ASSIGN(const Page page, next);
+        room -= std::min(room, page.blobs);
+        for (const Job& job : page.jobs) cursor->tally.add(job);
+        cursor->after = page.last;
+        if (!page.is_last) continue;
+        end_partition(partition, page, cursor->tally);
+        *cursor = {};
+        cursor->partition = static_cast<std::uint16_t>(partition + 1);
+    }
+    return {};
+}
+
+// What this node lacks of up to `limit` blobs of a partition.
+Result<Walker::Page> Walker::read_page(const meta::View& view, std::uint16_t partition,
+                                       std::optional<BlobId> after, std::size_t limit) const {
+    Page page;
+    TRY_ASSIGN(const meta::PartitionPlaces places, view.places(partition));
+    page.version = places.version;
+    const auto mine = std::ranges::find(places.nodes, context_->node->options.self);
+    if (mine == places.nodes.end()) {
+        page.is_last = true;
+        return page;
+    }
+    page.slot = Slot{static_cast<std::uint8_t>(mine - places.nodes.begin())};
+    page.has_sources = std::ranges::any_of(
+        places.sources, [&](const auto& source) { return source.slot == *page.slot; });
+    TRY_ASSIGN(const auto entries, view.blobs_of(partition, after, limit));
+    Common common{&view};
+    for (const meta::BlobEntry& entry : entries) {
+        TRY_ASSIGN(std::optional<Job> job, job_of(&common, entry, places));
+        if (job) page.jobs.push_back(std::move(*job));
+    }
+    page.blobs = entries.size();
+    page.is_last = entries.size() < limit;
+    page.last = entries.empty() ? after : std::optional(entries.back().id);
+    return page;
+}
+
+Result<std::optional<Walker::Job>> Walker::job_of(Common* common, const meta::BlobEntry& entry,
+                                                  const meta::PartitionPlaces& places) const {
+    const objects::Options& options = context_->node->options;
+    const auto expected = expected_shard(entry.blob, places, options.self, options.founder);
+    if (!expected) return std::nullopt;
+    Job job;
+    TRY_ASSIGN(job.blob, place_of(entry.id, entry.blob, places, options.founder));
+    job.slot = expected->slot;
+    TRY_ASSIGN(const bool is_present, repairer_->is_present(job.shard(), job.blob.shape));
+    // Of a shard that came back to where it had been before the only other copy is about to go: so
+    // this one must verify.
+    const bool is_last_copy = expected->is_moving && job.blob.shape.m() == 0;
+    if (is_present && !expected->is_to_fill && !is_last_copy) return std::nullopt;
+    job.version = places.version;
+    job.is_to_fill = expected->is_to_fill;
+    job.is_moving = expected->is_moving;
+    TRY(forget_strangers(common, &job.blob));
+    if (meta::is_accepted_as_lost(entry.blob)) {
+        TRY(look_everywhere(*common->view, &job));
+        return job;
+    }
+    TRY_ASSIGN(job.is_waiting, waits_for_parity(common, job));
+    return job;
+}
+
+// On another disk it would be no safer, and the way there would be for nothing. But a disk that is
+// full or fails is left at once, and what cannot be read as a whole gets no parity: such a blob is
+// moved as it is.
+Result<bool> Walker::waits_for_parity(Common* common, const Job& job) const {
+    if (!job.is_moving || job.blob.shape.m() > 0 || job.blob.shards.empty()) return false;
+    const bool is_safe_there = std::ranges::all_of(job.blob.shards, [this](const auto& shard) {
+        return context_->data_path->health().has_good_disk(shard.node);
+    });
+    if (!is_safe_there) return false;
+    if (!common->adds_parity) {
+        TRY_ASSIGN(const proto::Layout layout, common->view->layout());
+        TRY_ASSIGN(const proto::Level level, common->view->level());
+        common->adds_parity = layout.m() > 0 && level.level() >= meta::kAddsParityFrom;
+    }
+    return *common->adds_parity && !reencoder_->is_unreadable(job.blob.blob);
+}
+
+void Walker::end_partition(std::uint16_t partition, const Page& page, const Tally& lacks) {
+    partitions_[partition] = {lacks, lacks.is_empty() ? page.version + 1 : 0};
+    const bool has_all = lacks.is_empty() || base::planted(base::Bug::kSettleUnfetched);
+    if (!has_all || !page.has_sources) return;
+    proto::SettleSlots::Settled& settled = to_settle_.emplace_back();
+    settled.set_partition(partition);
+    settled.set_slot(page.slot->value);
+    settled.set_node(std::string(context_->node->options.self.view()));
+    settled.set_version(page.version);
+}
+
+Task<void> Walker::propose_settled_slots() {
+    while (!to_settle_.empty() && !context_->is_stopping()) {
+        const std::size_t count = std::min(to_settle_.size(), kSettled);
+        proto::Command command;
+        for (std::size_t i = 0; i < count; ++i) {
+            *command.mutable_settle_slots()->add_settled() = to_settle_[i];
+        }
+        auto proposed = co_await context_->metadata->propose(std::move(command));
+        if (!proposed || proposed->status() != proto::Answer::OK) {  // tried again next round
+            LOG_WARN("objects", "settling slots: {}",
+                     proposed ? proposed->detail() : proposed.error().context);
+            co_return;
+        }
+        settled_.add(count);
+        to_settle_.erase(to_settle_.begin(),
+                         to_settle_.begin() + static_cast<std::ptrdiff_t>(count));
+    }
+}
+
+void Walker::tell(const Troubles& troubles) {
+    if (troubles.failed == 0) return;
+    LOG_WARN("objects", "{} shards could not be restored yet: {}", troubles.failed,
+             troubles.first->context);
+}
+
+// Lost shards before those that move; of each, where the most slots are out of reach.
+std::vector<std::uint16_t> Walker::partitions_to_restore(const meta::View& view) const {
+    struct Due {
+        bool is_moving = false;
+        std::ptrdiff_t in_reach = 0;  // slots
+        std::uint16_t partition = 0;
+        auto operator<=>(const Due&) const = default;
+    };
+    std::vector<Due> due;
+    // A scan of all rows pays only when many are needed.
+    const auto lacking = std::ranges::count_if(
+        partitions_, [](const auto& partition) { return !partition.lacks.is_empty(); });
+    std::vector<Result<meta::PartitionPlaces>> all;
+    if (lacking > base::partitions() / 8) all = view.places_of(0, base::partitions());
+    for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
+        const Tally& lacks = partitions_[partition].lacks;
+        if (lacks.is_empty()) continue;
+        const auto places = all.empty() ? view.places(partition) : std::move(all[partition]);
+        const std::ptrdiff_t in_reach = places ? slots_in_reach(*places) : 0;
+        due.push_back({lacks.missing.blobs == 0, in_reach, partition});
+    }
+    std::ranges::sort(due);
+    std::vector<std::uint16_t> partitions;
+    partitions.reserve(due.size());
+    for (const Due& one : due) partitions.push_back(one.partition);
+    return partitions;
+}
+
+// A slot whose shards are still with a node that is down is not, wherever they are to go.
+std::ptrdiff_t Walker::slots_in_reach(const meta::PartitionPlaces& places) const {
+    std::ptrdiff_t slots = 0;
+    for (std::size_t i = 0; i < places.nodes.size(); ++i) {
+        const bool is_complete = std::ranges::all_of(places.sources, [&](const auto& source) {
+            return source.slot.value != i || context_->is_up(source.node);
+        });
+        slots += is_complete && context_->is_up(places.nodes[i]) ? 1 : 0;
+    }
+    return slots;
+}
+
+Task<void> Walker::restore_partitions(Troubles* troubles) {
+    const std::vector<std::uint16_t> due = partitions_to_restore(context_->metadata->here());
+    for (const std::uint16_t partition : due) {
+        auto restored = co_await restore_partition(partition, troubles);
+        if (!restored) {
+            LOG_WARN("objects", "partition {}: {}", partition, restored.error().context);
+            co_return;
+        }
+        if (context_->is_stopping()) co_return;
+        co_await propose_settled_slots();
+    }
+}
+
+Task<Result<void>> Walker::restore_partition(std::uint16_t partition, Troubles* troubles) {
+    std::optional<std::uint64_t> version;
+    std::optional<BlobId> after;
+    Tally lacks;
+    while (true) {
+        co_await turns_->acquire(1);
+        auto viewed = co_await view();
+        const TimeSlice time_slice(context_);
+        Result<Page> read = viewed ? read_page(*viewed, partition, after, kBlobsInOneGo)
+                                   : std::unexpected(viewed.error());
+        turns_->release(1);
+        CO_TRY_ASSIGN(Page page, read);
+        // It has changed: the next survey begins with it anew.
+        if (version && *version != page.version) co_return Result<void>{};
+        version = page.version;
+        const bool all_wait =
+            !page.jobs.empty() && std::ranges::all_of(page.jobs, &Job::is_waiting);
+        if (all_wait) (void)co_await context_->pause(time_slice.rest_ms());
+        const Tally failed = co_await run(std::move(page.jobs), troubles);
+        lacks.missing += failed.missing;
+        lacks.moving += failed.moving;
+        lacks.given_up += failed.given_up;
+        after = page.last;
+        if (context_->is_stopping()) co_return Result<void>{};
+        if (!page.is_last) continue;
+        end_partition(partition, page, lacks);
+        co_return Result<void>{};
+    }
+}
+
+Walker::Report Walker::report() const {
+    Report report;
+    for (const Partition& partition : partitions_) {
+        report.missing += partition.lacks.missing;
+        report.moving += partition.lacks.moving;
+    }
+    const Suspects::Size suspects = suspects_.size();
+    report.damaged = {suspects.shards, suspects.bytes};
+    report.beyond_repair = beyond_repair_.size();
+    report.degraded = degraded_;
+    report.settled = settled_.value();
+    return report;
+}
+
+}  // namespace hamster::reconcile

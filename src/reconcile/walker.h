@@ -1,0 +1,203 @@
+// Finds the shards that this node should have and has not, and restores them. Urgent are those that
+// the metadata says were never written, and those that were found damaged: they wait for no walk.
+// A walk of the partitions finds what else is missing: lost shards come before those that only move
+// here. What can afford to lose the least is the first of each.
+//
+// Everything follows from the metadata and the index of shards, so nothing has to be remembered: a
+// node that starts walks once. A walk is also due when the layout has changed, of the partitions
+// that did; of all of them now and then, and soon when a shard was found to be missing.
+//
+// A slot is settled after a walk of its partition that found every shard of it here. Blobs that are
+// committed later have theirs here too, or say that they lack it (docs/adr/0015). A shard that is
+// beyond repair keeps its slot from settling: what is left of it elsewhere stays. So does a blob
+// without parity that is about to get some: it does not move before (reencode.h). A blob whose loss
+// is accepted (losses.h) gets a try in each walk, with all members that are up. If nothing can be
+// restored of it, that is no alarm, and the slot settles.
+// Control loop.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <set>
+#include <span>
+#include <vector>
+
+#include "base/metrics.h"
+#include "proto/commands.pb.h"
+#include "reconcile/expected_shards.h"
+#include "reconcile/reencode.h"
+#include "reconcile/repairer.h"
+#include "reconcile/report.h"
+#include "reconcile/suspects.h"
+
+namespace hamster::reconcile {
+
+class Walker {
+  public:
+    // `turns`: held by who decides from a view and the index that a shard is here, and by who
+    // removes shards that nobody needs here any more. Else a slot that comes back might count as
+    // settled with a shard that is just being removed.
+    Walker(const ReconcileContext* context, Repairer* repairer, const Reencoder* reencoder,
+           runtime::Semaphore* turns, base::Metrics* metrics);
+
+    // Everything that is due now; `all`: walks every partition. False: something could not be done
+    // yet.
+    runtime::Task<bool> round(bool all);
+    // What is urgent, beside it. False: the same.
+    runtime::Task<bool> urgent();
+    // A shard of this node was found damaged or missing. Any loop.
+    void note_suspect(const shards::ShardId& shard);
+
+    // As in Repair.
+    [[nodiscard]] objects::Holding holding_of(const shards::ShardId& shard,
+                                              objects::Holding found) const;
+
+    struct Report {
+        Backlog missing;  // never written, or lost
+        Backlog moving;   // other nodes have them for this one
+        Backlog damaged;
+        std::uint64_t beyond_repair = 0;
+        std::uint64_t degraded = 0;  // blobs of the cluster that say they lack a shard
+        std::uint64_t settled = 0;   // slots, since start
+    };
+    [[nodiscard]] Report report() const;
+
+  private:
+    // What is the same for all blobs of a page, as far as it has been looked up.
+    struct Common {
+        const meta::View* view;
+        std::set<base::NodeId> members{};
+        std::optional<bool> adds_parity{};
+    };
+    // A shard to restore, and what the metadata is to hear then.
+    struct Job {
+        objects::BlobPlace blob;
+        base::Slot slot;
+        std::uint64_t version = 0;  // of the partition's row
+        bool is_to_fill = false;
+        bool is_moving = false;
+        bool is_waiting = false;   // for parity, where it is
+        bool is_given_up = false;  // its loss is accepted
+        [[nodiscard]] shards::ShardId shard() const { return {blob.blob, slot}; }
+    };
+    using Jobs = std::vector<Job>;
+    struct Tally {
+        Backlog missing;
+        Backlog moving;
+        std::uint64_t given_up = 0;  // still to be tried
+        void add(const Job& job);
+        [[nodiscard]] bool is_empty() const { return missing.blobs + moving.blobs + given_up == 0; }
+    };
+    struct Partition {
+        Tally lacks;
+        std::uint64_t walked = 0;  // the row's version when all was here, and 1; 0: never
+    };
+    struct Page {
+        Jobs jobs;
+        std::optional<base::Slot> slot;  // this node's
+        std::uint64_t version = 0;
+        bool has_sources = false;  // of that slot
+        bool is_last = false;
+        std::size_t blobs = 0;
+        std::optional<base::BlobId> last;
+    };
+    // What one round could not do.
+    struct Troubles {
+        std::uint64_t failed = 0;
+        std::uint64_t waiting = 0;  // for parity
+        std::optional<Error> first;
+        [[nodiscard]] bool is_none() const { return failed + waiting == 0; }
+    };
+    struct Cursor {
+        std::uint16_t partition = 0;
+        bool has_begun = false;
+        std::uint64_t version = 0;
+        std::optional<base::BlobId> after;
+        Tally tally;
+    };
+
+    // walker.cc
+    runtime::Task<Result<void>> survey(bool all);
+    Result<void> survey_some(const meta::View& view, bool all, Cursor* cursor);
+    static bool passes_by(const Error& error, Cursor* cursor);
+    runtime::Task<void> restore_partitions(Troubles* troubles);
+    [[nodiscard]] std::vector<std::uint16_t> partitions_to_restore(const meta::View& view) const;
+    [[nodiscard]] std::ptrdiff_t slots_in_reach(const meta::PartitionPlaces& places) const;
+    runtime::Task<Result<void>> restore_partition(std::uint16_t partition, Troubles* troubles);
+    static void tell(const Troubles& troubles);
+    Result<Page> read_page(const meta::View& view, std::uint16_t partition,
+                           std::optional<base::BlobId> after, std::size_t limit) const;
+    // Nullopt: nothing is to be done.
+    [[nodiscard]] Result<std::optional<Job>> job_of(Common* common, const meta::BlobEntry& entry,
+                                                    const meta::PartitionPlaces& places) const;
+    [[nodiscard]] Result<bool> waits_for_parity(Common* common, const Job& job) const;
+    void end_partition(std::uint16_t partition, const Page& page, const Tally& lacks);
+    runtime::Task<void> propose_settled_slots();
+    // walker_repair.cc
+    runtime::Task<void> forget_deleted();
+    enum class Which : std::uint8_t { kAtRisk, kOthers };
+    runtime::Task<Result<void>> fill_degraded(Which which, Troubles* troubles);
+    // What is to be done of one page of degraded blobs.
+    struct Degraded {
+        Jobs jobs;
+        std::size_t rows = 0;
+        std::optional<base::BlobId> last;  // nullopt: there are no others behind it
+    };
+    runtime::Task<Result<Degraded>> look_for_degraded(Which which,
+                                                      std::optional<base::BlobId> after);
+    [[nodiscard]] Result<Degraded> degraded_of(const meta::View& view, Which which,
+                                               std::optional<base::BlobId> after) const;
+    Result<Jobs> fillings_of(const meta::View& view, std::span<const meta::BlobEntry> blobs,
+                             Which which) const;
+    [[nodiscard]] bool is_at_risk(const proto::Blob& blob,
+                                  const meta::PartitionPlaces& places) const;
+    runtime::Task<Result<void>> look_into_suspects(Troubles* troubles);
+    // Nullopt: nobody expects this shard here.
+    Result<std::optional<Job>> job_for(const meta::View& view, const shards::ShardId& shard) const;
+    // Answers what could not be done.
+    runtime::Task<Tally> run(Jobs jobs, Troubles* troubles);
+    enum class Restored : std::uint8_t {
+        kWhole,
+        kNotYet,
+        kNotWanted,  // its blob was deleted or given up, or it has moved away
+    };
+    runtime::Task<Restored> restore(const Job* job, Troubles* troubles);
+    runtime::Task<bool> examine(const Job* job, Troubles* troubles);
+    runtime::Task<void> fill(std::vector<const Job*> jobs);
+    Result<void> forget_strangers(Common* common, objects::BlobPlace* blob) const;
+    Result<void> look_everywhere(const meta::View& view, Job* job) const;
+    runtime::Task<bool> is_still_expected(shards::ShardId shard);
+    void note_failure(const Job& job, const Error& error, Troubles* troubles);
+    void recheck_beyond_repair(const meta::View& view, bool again);
+    runtime::Task<Result<meta::View>> view();
+
+    const ReconcileContext* context_;
+    Repairer* repairer_;
+    const Reencoder* reencoder_;
+    runtime::Semaphore* turns_;
+    Suspects suspects_;
+    runtime::Semaphore one_round_{1};
+    runtime::Semaphore one_urgent_{1};
+    std::array<Partition, base::kPartitions> partitions_;
+    std::vector<proto::SettleSlots::Settled> to_settle_;
+    std::optional<std::uint64_t> surveyed_layout_;  // its version
+    runtime::Time surveyed_at_{INT64_MIN / 2};      // all of it
+    bool wants_survey_ = false;                     // shards were found to be missing
+    // How far each search through the degraded blobs is.
+    struct Search {
+        std::optional<base::BlobId> after;
+        std::uint64_t seen = 0;
+    };
+    Search at_risk_;
+    Search others_;
+    std::uint64_t degraded_ = 0;
+    std::set<shards::ShardId> beyond_repair_;
+    std::optional<shards::ShardId> rechecked_;  // the last one of those
+    base::Counter& settled_;
+    base::Counter& lost_;
+    base::Gauge& beyond_gauge_;
+};
+
+}  // namespace hamster::reconcile

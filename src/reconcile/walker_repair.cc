@@ -1,0 +1,363 @@
+// The shards themselves: those that blobs say they lack, suspects, and the restoring of one.
+#include <algorithm>
+#include <utility>
+
+#include "base/assert.h"
+#include "base/log.h"
+#include "objects/misplaced_shards.h"
+#include "reconcile/walker.h"
+
+namespace hamster::reconcile {
+
+using runtime::Task;
+using shards::ShardId;
+
+namespace {
+
+// Shards restored at once; what they may hold in memory is the repairer's.
+constexpr std::size_t kAtOnce = 16;
+constexpr std::size_t kDegradedPage = 256;  // rows
+constexpr std::size_t kPagesAtRisk = 512;   // looked through in a round
+constexpr std::size_t kPagesOfOthers = 16;
+constexpr std::size_t kMaxBeyondRepair = 64 * 1024;
+constexpr std::size_t kRecheckedAtOnce = 256;
+
+// Nullopt: there is nobody else to ask.
+std::optional<objects::BlobPlace> on_all_nodes(const ReconcileContext* context,
+                                               objects::BlobPlace blob) {
+    const auto nodes = objects::nodes_to_search(
+        context->metadata->here(), [context](const auto& node) { return context->is_up(node); });
+    if (nodes.empty()) return std::nullopt;
+    for (std::uint32_t slot = 0; slot < blob.shape.width(); ++slot) {
+        for (const base::NodeId& node : nodes) {
+            const objects::BlobPlace::Shard shard{base::Slot{static_cast<std::uint8_t>(slot)},
+                                                  node};
+            if (std::ranges::count(blob.shards, shard) == 0) blob.shards.push_back(shard);
+        }
+    }
+    return blob;
+}
+
+}  // namespace
+
+// Not of a blob that was given up: nodes that ask each other for its shards would never stop.
+void Walker::note_suspect(const ShardId& shard) {
+    const auto blob = context_->metadata->here().blob(shard.blob);
+    if (blob && *blob && meta::is_accepted_as_lost(**blob)) return;
+    const auto found = context_->shards->find(shard);
+    suspects_.note(shard, found && *found ? (*found)->bytes : 0);
+}
+
+objects::Holding Walker::holding_of(const ShardId& shard, objects::Holding found) const {
+    if (beyond_repair_.contains(shard)) return objects::Holding::kBeyondRepair;
+    return found == objects::Holding::kWhole && suspects_.has(shard) ? objects::Holding::kDamaged
+                                                                     : found;
+}
+
+Task<bool> Walker::urgent() {
+    co_await one_urgent_.acquire(1);
+    Troubles troubles;
+    auto looked = co_await look_into_suspects(&troubles);
+    if (!looked) LOG_WARN("objects", "damaged shards: {}", looked.error().context);
+    auto filled = co_await fill_degraded(Which::kAtRisk, &troubles);
+    if (filled) filled = co_await fill_degraded(Which::kOthers, &troubles);
+    if (!filled) LOG_WARN("objects", "degraded blobs: {}", filled.error().context);
+    co_await forget_deleted();
+    tell(troubles);
+    one_urgent_.release(1);
+    co_return filled&& looked&& troubles.is_none();
+}
+
+// An alarm ends soon after what it is about: some of the shards beyond repair each time, in turn.
+Task<void> Walker::forget_deleted() {
+    if (beyond_repair_.empty()) co_return;
+    co_await turns_->acquire(1);
+    auto viewed = co_await view();
+    for (std::size_t i = 0; viewed && i < kRecheckedAtOnce && !beyond_repair_.empty(); ++i) {
+        auto next = rechecked_ ? beyond_repair_.upper_bound(*rechecked_) : beyond_repair_.begin();
+        if (next == beyond_repair_.end()) {
+            rechecked_.reset();
+            break;
+        }
+        rechecked_ = *next;
+        const auto job = job_for(*viewed, *next);
+        if (job && (!*job || (*job)->is_given_up)) beyond_repair_.erase(next);
+    }
+    turns_->release(1);
+    beyond_gauge_.set(static_cast<std::int64_t>(beyond_repair_.size()));
+}
+
+// Some pages of rows; the next round goes on. What is at risk is looked for in many more.
+Task<Result<void>> Walker::fill_degraded(Which which, Troubles* troubles) {
+    const bool is_at_risk = which == Which::kAtRisk;
+    Search& search = is_at_risk ? at_risk_ : others_;
+    const std::size_t pages = is_at_risk ? kPagesAtRisk : kPagesOfOthers;
+    for (std::size_t i = 0; i < pages; ++i) {
+        auto found = co_await look_for_degraded(which, search.after);
+        CO_TRY(found);
+        (void)co_await run(std::move(found->jobs), troubles);
+        search.seen += found->rows;
+        search.after = found->last;
+        if (!found->last) {
+            if (is_at_risk) degraded_ = search.seen;
+            search.seen = 0;
+            break;
+        }
+        const bool go_on = co_await context_->pause(kPageGapMs);
+        if (!go_on) break;
+    }
+    co_return Result<void>{};
+}
+
+Task<Result<Walker::Degraded>> Walker::look_for_degraded(Which which,
+                                                         std::optional<base::BlobId> after) {
+    co_await turns_->acquire(1);
+    auto viewed = co_await view();
+    Result<Degraded> found =
+        viewed ? degraded_of(*viewed, which, after) : std::unexpected(viewed.error());
+    turns_->release(1);
+    co_return found;
+}
+
+Result<Walker::Degraded> Walker::degraded_of(const meta::View& view, Which which,
+                                             std::optional<base::BlobId> after) const {
+    TRY_ASSIGN(const auto blobs, view.degraded(after, kDegradedPage));
+    Degraded found;
+    found.rows = blobs.size();
+    if (blobs.size() == kDegradedPage) found.last = blobs.back().id;
+    TRY_ASSIGN(found.jobs, fillings_of(view, blobs, which));
+    return found;
+}
+
+Result<Walker::Jobs> Walker::fillings_of(const meta::View& view,
+                                         std::span<const meta::BlobEntry> blobs,
+                                         Which which) const {
+    Jobs jobs;
+    for (const meta::BlobEntry& entry : blobs) {
+        TRY_ASSIGN(const auto places, view.places(base::partition_of(entry.id)));
+        if (is_at_risk(entry.blob, places) != (which == Which::kAtRisk)) continue;
+        Common common{&view};
+        auto read = job_of(&common, entry, places);
+        if (!read && read.error().code == Code::kCorrupt) continue;  // a row that cannot be right
+        TRY_ASSIGN(std::optional<Job> job, std::move(read));
+        if (job && job->is_to_fill) jobs.push_back(std::move(*job));
+    }
+    return jobs;
+}
+
+// One shard less, and it could not be read.
+bool Walker::is_at_risk(const proto::Blob& blob, const meta::PartitionPlaces& places) const {
+    std::uint32_t away = 0;
+    for (std::size_t i = 0; i < std::min<std::size_t>(meta::width_of(blob), places.nodes.size());
+         ++i) {
+        const base::Slot slot{static_cast<std::uint8_t>(i)};
+        away += meta::is_missing(blob, slot) || !context_->is_up(places.nodes[i]) ? 1 : 0;
+    }
+    return away >= blob.m();
+}
+
+Task<Result<void>> Walker::look_into_suspects(Troubles* troubles) {
+    std::optional<ShardId> after;
+    while (!context_->is_stopping()) {
+        auto viewed = co_await view();
+        CO_TRY_ASSIGN(const meta::View now_view, viewed);
+        Jobs jobs;
+        while (jobs.size() < kAtOnce) {
+            const auto shard = suspects_.next(after);
+            if (!shard) break;
+            after = shard;
+            CO_TRY_ASSIGN(std::optional<Job> job, job_for(now_view, *shard));
+            if (job && !job->is_to_fill) {
+                jobs.push_back(std::move(*job));
+            } else {
+                suspects_.erase(*shard);
+            }
+        }
+        if (jobs.empty()) co_return Result<void>{};
+        std::vector<Task<bool>> tasks;
+        tasks.reserve(jobs.size());
+        for (const Job& job : jobs) tasks.push_back(examine(&job, troubles));
+        (void)co_await runtime::when_all(std::move(tasks));
+    }
+    co_return Result<void>{};
+}
+
+Result<std::optional<Walker::Job>> Walker::job_for(const meta::View& view,
+                                                   const ShardId& shard) const {
+    TRY_ASSIGN(auto blob, view.blob(shard.blob));
+    if (!blob) return std::nullopt;
+    TRY_ASSIGN(const auto places, view.places(base::partition_of(shard.blob)));
+    const objects::Options& options = context_->node->options;
+    TRY_ASSIGN(const proto::Layout layout, view.layout());
+    const auto expected =
+        layout.version() > 0
+            ? expected_shard(*blob, places, options.self, options.founder)
+            : expected_shard_before_layout(*blob, places, options.self, options.founder);
+    if (!expected || expected->slot != shard.slot) return std::nullopt;
+    Job job;
+    TRY_ASSIGN(job.blob, place_of(shard.blob, *blob, places, options.founder));
+    Common common{&view};
+    TRY(forget_strangers(&common, &job.blob));
+    job.slot = shard.slot;
+    job.version = places.version;
+    job.is_to_fill = expected->is_to_fill;
+    job.is_moving = expected->is_moving;
+    if (meta::is_accepted_as_lost(*blob)) {
+        TRY(look_everywhere(view, &job));
+    }
+    return job;
+}
+
+// The shards of a blob that was given up stay where they are when its slots move on, so any member
+// may have one. Nobody waits for a node that is down and is being replaced.
+Result<void> Walker::look_everywhere(const meta::View& view, Job* job) const {
+    job->is_given_up = true;
+    std::vector<objects::BlobPlace::Shard>& places = job->blob.shards;
+    TRY_ASSIGN(const auto members, view.nodes());
+    for (const proto::Node& member : members) {
+        const auto replaced = base::NodeId::from_bytes(member.replaces());
+        if (replaced && !context_->is_up(*replaced)) {
+            std::erase_if(places, [&](const auto& place) { return place.node == *replaced; });
+        }
+        const auto node = base::NodeId::from_bytes(member.node_id());
+        if (!node || !context_->is_up(*node)) continue;
+        for (std::uint32_t i = 0; i < job->blob.shape.width(); ++i) {
+            const base::Slot slot{static_cast<std::uint8_t>(i)};
+            const auto is_it = [&](const auto& place) {
+                return place.slot == slot && place.node == *node;
+            };
+            if (std::ranges::none_of(places, is_it)) places.push_back({slot, *node});
+        }
+    }
+    return {};
+}
+
+// Who is no member never comes back: what only such nodes had is lost, and is to be called so.
+Result<void> Walker::forget_strangers(Common* common, objects::BlobPlace* blob) const {
+    std::vector<objects::BlobPlace::Shard> there;
+    for (const objects::BlobPlace::Shard& shard : blob->shards) {
+        bool is_there = context_->is_self(shard.node) || common->members.contains(shard.node);
+        if (!is_there) {
+            TRY_ASSIGN(const auto row, common->view->node(shard.node));
+            is_there = row.has_value();
+            if (is_there) common->members.insert(shard.node);
+        }
+        if (is_there) there.push_back(shard);
+    }
+    blob->shards = std::move(there);
+    return {};
+}
+
+// True: the shard is in order. What could not be decided stays a suspect.
+Task<bool> Walker::examine(const Job* job, Troubles* troubles) {
+    const Result<bool> is_present = repairer_->is_present(job->shard(), job->blob.shape);
+    const bool is_known = job->is_given_up || beyond_repair_.contains(job->shard());
+    const bool is_lost = is_present && !*is_present && !job->is_moving && !is_known;
+    if (is_lost) {
+        lost_.add();
+        wants_survey_ = true;  // there may be more
+    }
+    const Restored restored = co_await restore(job, troubles);
+    const bool is_open = restored == Restored::kNotYet && !beyond_repair_.contains(job->shard());
+    if (!is_open) suspects_.erase(job->shard());
+    co_return restored == Restored::kWhole;
+}
+
+Task<Walker::Tally> Walker::run(Jobs jobs, Troubles* troubles) {
+    Tally failed;
+    for (std::size_t at = 0; at < jobs.size(); at += kAtOnce) {
+        const std::size_t end = std::min(jobs.size(), at + kAtOnce);
+        std::vector<Task<Restored>> tasks;
+        for (std::size_t i = at; i < end; ++i) tasks.push_back(restore(&jobs[i], troubles));
+        const auto done = co_await runtime::when_all(std::move(tasks));
+        std::vector<const Job*> to_fill;
+        for (std::size_t i = at; i < end; ++i) {
+            const Restored restored = done[i - at];
+            if (restored == Restored::kNotYet) failed.add(jobs[i]);
+            if (restored == Restored::kWhole && jobs[i].is_to_fill) to_fill.push_back(&jobs[i]);
+        }
+        co_await fill(std::move(to_fill));
+    }
+    co_return failed;
+}
+
+// What the metadata or the walk does not trust may be in order all the same: then it is enough that
+// all of it verifies.
+Task<Walker::Restored> Walker::restore(const Job* job, Troubles* troubles) {
+    if (job->is_waiting) ++troubles->waiting;
+    if (job->is_waiting || context_->is_stopping()) co_return Restored::kNotYet;
+    constexpr auto kPace = Repairer::Pace::kBackground;
+    const bool is_whole = co_await repairer_->is_whole(job->shard(), job->blob.shape, kPace);
+    Result<void> restored;
+    if (!is_whole) restored = co_await repairer_->restore(job->blob, job->slot, kPace);
+    const bool lacks_shards = !restored && (restored.error().code == Code::kCorrupt ||
+                                            restored.error().code == Code::kUnavailable);
+    if (auto anywhere = lacks_shards ? on_all_nodes(context_, job->blob) : std::nullopt) {
+        restored = co_await repairer_->restore(std::move(*anywhere), job->slot, kPace);
+    }
+    if (!restored) {
+        bool is_expected = true;
+        if (restored.error().code == Code::kCorrupt) {
+            is_expected = co_await is_still_expected(job->shard());
+        }
+        if (!is_expected) co_return Restored::kNotWanted;
+        note_failure(*job, restored.error(), troubles);
+        co_return Restored::kNotYet;
+    }
+    if (beyond_repair_.erase(job->shard()) > 0) {
+        beyond_gauge_.set(static_cast<std::int64_t>(beyond_repair_.size()));
+    }
+    co_return Restored::kWhole;
+}
+
+// Blobs are deleted, given up, and move away, while a page of jobs is worked through. Unknown:
+// still expected.
+Task<bool> Walker::is_still_expected(ShardId shard) {
+    auto viewed = co_await view();
+    if (!viewed) co_return true;
+    const auto job = job_for(*viewed, shard);
+    co_return !job || (*job && !(*job)->is_given_up);
+}
+
+void Walker::note_failure(const Job& job, const Error& error, Troubles* troubles) {
+    ++troubles->failed;
+    if (!troubles->first) {
+        troubles->first = Error{error.code, fmt::format("blob {} slot {}: {}", job.blob.blob.hex(),
+                                                        job.slot.value, error.context)};
+    }
+    if (error.code != Code::kCorrupt || beyond_repair_.size() >= kMaxBeyondRepair) return;
+    if (!beyond_repair_.insert(job.shard()).second) return;
+    beyond_gauge_.set(static_cast<std::int64_t>(beyond_repair_.size()));
+    LOG_ERROR("objects", "blob {} slot {} cannot be repaired: {}", job.blob.blob.hex(),
+              job.slot.value, error.context);
+}
+
+Task<void> Walker::fill(std::vector<const Job*> jobs) {
+    if (jobs.empty()) co_return;
+    proto::Command command;
+    for (const Job* job : jobs) {
+        auto* filled = command.mutable_fill_slots()->add_filled();
+        filled->set_blob_id(std::string(job->blob.blob.view()));
+        filled->set_slot(job->slot.value);
+        filled->set_node(std::string(context_->node->options.self.view()));
+        filled->set_version(job->version);
+    }
+    auto proposed = co_await context_->metadata->propose(std::move(command));
+    if (!proposed || proposed->status() != proto::Answer::OK) {  // the next round says it again
+        LOG_WARN("objects", "filling slots: {}",
+                 proposed ? proposed->detail() : proposed.error().context);
+    }
+}
+
+// Those that were deleted, given up or moved away are no alarm any more. `again`: the others get
+// another try.
+void Walker::recheck_beyond_repair(const meta::View& view, bool again) {
+    std::erase_if(beyond_repair_, [&](const ShardId& shard) {
+        const auto job = job_for(view, shard);
+        if (again && job && *job && !(*job)->is_to_fill) note_suspect(shard);
+        return job && (!*job || (*job)->is_given_up);
+    });
+    beyond_gauge_.set(static_cast<std::int64_t>(beyond_repair_.size()));
+}
+
+}  // namespace hamster::reconcile
