@@ -1,4 +1,5 @@
-// Reads a body while its reader is still busy with the buffer before.
+// A BodyReader that reads the next buffers of another one in the background, while its caller still
+// sends the last one. The buffers come in order, and only a few are held.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,6 @@
-// The hash of a whole body, which stands in the blob's row (docs/formats/erasure.md). It does not
-// depend on the geometry: who stores a body anew compares it with that of the old blob. Pure.
+// The hash of a whole body, as the row of its blob stores it (docs/formats/erasure.md). It does not
+// depend on how the body is cut, so a body that is stored anew can be compared with the old blob.
+// Pure.
 #pragma once
 
 #include <algorithm>

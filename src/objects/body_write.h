@@ -1,11 +1,15 @@
-// One body on its way to the nodes of its slots. Each slot has a lane, which takes its slices in
-// order: to this node's store, or to another node. Stripes are sent while the next one is read;
-// memory is leased for all that is on its way.
+// Sends one body to the nodes of its slots. Each slot has a lane, which delivers its slices in
+// order, to this node's store or to another node. Memory is leased for all slices that are under
+// way.
 //
-// A lane whose node fails is dropped, and the body goes on without it while enough are left
-// (floor_of); so is one that holds up the body although enough others could go on, and one whose
-// disk hangs while the next attempt would find other nodes. Below the floor the write fails, and
-// nothing is left behind. On the loop that made it.
+// finish() succeeds only when every remaining lane has made its shard durable, and at least
+// floor_of() lanes remain. Otherwise the write fails and its shards are given up. A lane is
+// dropped:
+// - when its node fails;
+// - when it holds up the body although enough other lanes could go on;
+// - when its disk hangs and a new attempt would find other nodes.
+//
+// Used on the loop that made it.
 #pragma once
 
 #include <atomic>

@@ -1,5 +1,5 @@
-// Memory of bodies in flight, bounded for the whole node (design invariant 11). Any loop: one
-// atomic counter, no locks.
+// A limit on the memory of bodies, and leases of shares of it. The leases never add up to more than
+// the limit. Any loop: one atomic counter, no locks.
 #pragma once
 
 #include <atomic>

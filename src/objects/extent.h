@@ -1,4 +1,4 @@
-// Pure arithmetic from a byte range of an object to the slices that cover it.
+// Maps a byte range of an object to the blobs, stripes and slices that hold it. Pure.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,6 @@
-// The layout as a node saw it a moment ago, ready for choosing where new blobs go. It is a hint: a
-// commit names the version its shards were written under, and is refused when the partition has
-// changed since (docs/adr/0015).
+// A copy of the layout in memory, for choosing where new blobs go. It may be a moment old. That is
+// safe: a commit names the layout version that its shards were written under, and is refused if the
+// partition has changed since (docs/adr/0015).
 #pragma once
 
 #include <cstdint>

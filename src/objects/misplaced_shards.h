@@ -1,6 +1,6 @@
-// After a recovery the metadata may be older than the places of the shards: slots that moved since
-// are not where it says. Whoever finds too few shards asks every member for them (docs/adr/0029).
-// Any loop.
+// Where to search for shards after a recovery. The recovered metadata may be older than the last
+// moves of shards, so a shard may lie on any member. A read or a repair that finds too few shards
+// then asks all members (docs/adr/0029). Any loop.
 #pragma once
 
 #include <functional>

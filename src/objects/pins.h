@@ -1,10 +1,10 @@
-// Which blobs are being read right now: those are not collected. Three tables, shared by all loops
-// of a node, hence some of the few mutexes of the product; each is held for a few operations on its
-// container, never across a suspension.
+// Tables of the blobs that are being read. The collector removes no shard of such a blob.
 //
-// - PinTable: what readers of this node have open, wherever it lies.
-// - AwayTable: those of them that lie on another node, to be told to that node now and then.
-// - KeptTable: what readers of other nodes have open here, as far as they said so lately.
+// - PinTable: blobs that readers of this node have open, wherever the shards lie.
+// - AwayTable: those of them with shards on other nodes. KeepSender tells these nodes.
+// - KeptTable: blobs that other nodes have lately said they read.
+//
+// All loops of a node share the tables. Each has a mutex, which is never held across a suspension.
 #pragma once
 
 #include <compare>

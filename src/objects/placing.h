@@ -1,5 +1,6 @@
-// Where a new blob goes. Ids are random, so whoever makes one may choose: it draws until the nodes
-// of the slots are up, and none of them is leaving (docs/adr/0015). Pure.
+// The rules for where a new blob goes. A blob's id decides its partition, and so its nodes. Ids are
+// random, so the writer draws ids until the nodes of one are up and none of them is leaving
+// (docs/adr/0015). Pure.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,6 @@
-// Bodies are encrypted before they are cut into shards, and decrypted after these have been put
-// together: repair, moves and scrub need no key. Format: docs/formats/encryption.md.
+// Encrypts and decrypts bodies as streams. A body is encrypted before it is cut into shards, and
+// decrypted after they are joined again. So repair, moves and scrub need no key. Format:
+// docs/formats/encryption.md.
 #pragma once
 
 #include <cstdint>

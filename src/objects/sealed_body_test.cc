@@ -1,6 +1,6 @@
 // What encryption promises below S3: nothing readable is stored, and nothing opens that was
 // changed. Encrypted bodies in general: service_test.cc, layout_follower_test.cc,
-// reconcile_test.cc.
+// and the tests of reconcile/.
 #include "objects/sealed_body.h"
 
 #include <gtest/gtest.h>

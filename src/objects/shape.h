@@ -1,5 +1,5 @@
-// How one blob is cut: its size and its geometry, checked. What they mean is erasure/stripe.h's.
-// Pure; any thread.
+// The shape of a blob: its size and how it is cut into stripes and slices (erasure/stripe.h). A
+// Shape that shape_of() returns has been checked. Pure; any thread.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
-// One shard on its way into this node's store, slice by slice: of a body that comes in here, or
-// that another node sends. A shard of one small slice is packed with others under a shared sync.
-// Going away before the last slice abandons it.
+// Writes one shard into this node's store, slice by slice. The shard is durable when add() of its
+// last slice returns. A ShardWrite that is destroyed before that leaves nothing behind. A shard of
+// one small slice is packed with others, and shares their sync.
 #pragma once
 
 #include <cstdint>

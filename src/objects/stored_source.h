@@ -1,4 +1,4 @@
-// A stored body as one that comes in: to store it anew in another geometry.
+// Turns a BodyReader into a BodySource, so that a stored body can be stored anew.
 #pragma once
 
 #include <cstdint>

@@ -1,8 +1,9 @@
-// One stripe on its way in. What is wanted of it are a few data slices; each is asked of the places
-// of its slot. As soon as one fails, or is slow, others are fetched until any k of the stripe are
-// at hand, from which it is rebuilt: parity takes its place. Of copies (k = 1) the nearest one is
-// wanted. Every slice has been verified where it lies and on its way, its address included, so what
-// comes out is right or an Error. On the loop that made it.
+// Fetches the wanted bytes of one stripe. It asks for the data slices that hold them. When one of
+// these fails or is slow, it fetches other slices until it has any k, and rebuilds the wanted ones
+// from them. Of copies (k = 1) it asks for the nearest first.
+//
+// Every slice is verified, with its address, on its disk and again after the network. So the result
+// is the right bytes or an Error. Used on the loop that made it.
 #pragma once
 
 #include <cstdint>

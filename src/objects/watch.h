@@ -1,6 +1,6 @@
-// Who looks at the clock while something is under way: writes and reads that wait for other nodes.
-// One task per loop does it for all of them, and only while there are any: a timer for each slice
-// would outlive most of them. One loop.
+// A shared timer for the writes and reads of one loop that wait for other nodes. One task calls
+// on_tick() of all of them, and runs only while there are any. That costs less than a timer for
+// each slice. One loop.
 #pragma once
 
 #include <cstdint>

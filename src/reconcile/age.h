@@ -1,4 +1,4 @@
-// Ages in cluster time. Pure.
+// Compares ages in cluster time. A time in the future is never old. Pure.
 #pragma once
 
 #include <cstdint>

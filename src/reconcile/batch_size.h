@@ -1,6 +1,5 @@
-// How many pieces of background work go side by side. While they wait for disks and links, more of
-// them take no longer. When they wait for each other, so do the requests of clients: then fewer go.
-// Pure.
+// Chooses how many background jobs run side by side. The number grows while a larger batch takes no
+// longer. It shrinks when batches get slower, because then clients wait in the same queues. Pure.
 #pragma once
 
 #include <algorithm>

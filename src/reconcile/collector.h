@@ -1,5 +1,6 @@
-// Garbage goes: how it is proved not to be needed any more stands at the top of collector.cc.
-// Control loop.
+// Removes garbage: the shards, and then the row, of each blob that nothing refers to any more. It
+// never removes a blob that is being read, or before its grace has passed. The top of collector.cc
+// says why that is safe. Control loop.
 #pragma once
 
 #include <cstdint>

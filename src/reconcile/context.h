@@ -1,5 +1,5 @@
-// What the parts of the reconciler work with: the node that they belong to, as far as they need it.
-// Everything outlives them. Control loop, except where said.
+// What all jobs of the reconciler work with: the metadata, the shard store, the data path and the
+// options. All of these outlive the jobs. Control loop, except where said.
 #pragma once
 
 #include <cstdint>
@@ -31,8 +31,8 @@ struct ReconcileContext {
     [[nodiscard]] bool is_busy() const { return data_path->memory().bodies()->used() > 0; }
     [[nodiscard]] bool is_self(const base::NodeId& id) const { return node->is_self(id); }
     [[nodiscard]] bool is_up(const base::NodeId& id) const { return node->is_up(id); }
-    // Whether this node does what one node is enough for: the first member that is up. Two may for
-    // a moment. Any loop.
+    // Whether this node is the first member that is up. That node does the jobs for which one node
+    // is enough. For a moment two nodes may think that they are. Any loop.
     [[nodiscard]] Result<bool> is_first_up(const meta::View& view) const;
     // Whether other nodes may read what lies here. Any loop.
     [[nodiscard]] bool is_shared() const { return node->is_shared(); }

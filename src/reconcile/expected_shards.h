@@ -1,4 +1,5 @@
-// What a node owes to one blob, by the metadata (docs/adr/0015). Pure; any thread.
+// Which shard of a blob the metadata expects on a node, and on which nodes shards of a blob may lie
+// (docs/adr/0015). Pure; any thread.
 #pragma once
 
 #include <optional>
@@ -11,7 +12,7 @@
 
 namespace hamster::reconcile {
 
-// The shard that a node must have of a blob.
+// The shard of a blob that a node must have.
 struct ExpectedShard {
     base::Slot slot;
     // The metadata does not say yet that it is there: FillSlots is to follow.

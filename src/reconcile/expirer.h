@@ -1,5 +1,5 @@
-// Has what lifecycle rules say ended in time: proposes Expire while something is due. What that is,
-// the metadata knows (meta/apply/apply_expire.cc). Control loop.
+// Carries out lifecycle rules: proposes the command Expire while something is due. The metadata
+// decides what is due and what goes. Control loop.
 #pragma once
 
 #include "base/metrics.h"

@@ -1,4 +1,4 @@
-// Hashes a body on its way, as its blob's row has it (body_hash.h).
+// A BodySource that passes another one on and computes the hash of its bytes (objects/body_hash.h).
 #pragma once
 
 #include <cstddef>

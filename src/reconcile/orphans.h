@@ -1,5 +1,6 @@
-// Shards that nothing needs here: orphans, and extra ones that other nodes have by now. How they
-// are proved not to be needed stands at the top of orphans.cc. Control loop.
+// Removes the shards of this node that nothing needs: orphans, which no row names, and extra
+// shards, whose slot has moved to another node. A shard that a command under way could still name
+// is never removed. The top of orphans.cc has the proof. Control loop.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// Spreads work over time, so many bytes a second, and slower while clients are served. First come,
-// first served: each taker gets the time behind the one before. Control loop.
+// Limits background work to a rate in bytes per second, and to less while clients are served.
+// Callers get their turns in the order in which they came. Control loop.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,6 @@
-// Whether the shards of a blob fit together. Each slice verifies by itself, but a node whose memory
-// or processor errs can compute wrong bytes and seal them. So now and then one stripe of a blob is
-// fetched from all of its nodes, and its parity is computed again. The node of the first slot does
-// it. Control loop.
+// Checks that the shards of a blob agree with each other. Checksums cannot show this: a node with
+// faulty memory can compute wrong bytes and give them a valid checksum. So now and then the node of
+// the first slot fetches one stripe from all nodes and computes its parity again. Control loop.
 #pragma once
 
 #include <cstdint>

@@ -1,9 +1,15 @@
-// The reconciler of one node: makes its disk match the metadata, for ever. Its loops do not wait
-// for each other: what is missing here is restored (walker.h); garbage goes (collector.h), and so
-// does what else nothing needs (orphans.h); objects expire (expirer.h); segments that this leaves
-// sparse are compacted; everything is read now and then (scrub.h); and blobs get another geometry
-// (reencode.h). Whatever it does follows from the metadata, so a crash costs nothing but the walk
-// that comes after it. Control loop, except where said.
+// The reconciler of one node: the background loops that make its disk match the metadata.
+//
+// - walker.h finds missing, damaged and moving shards, and repairer.h restores them.
+// - collector.h removes garbage, and orphans.h other shards that nothing needs.
+// - scrub.h reads all shards to find damage.
+// - reencode.h stores blobs anew in another profile; resealer.h follows a rotated master key.
+// - expirer.h carries out lifecycle rules.
+// - compact() rewrites segments that have become sparse.
+// - losses/ reports on objects that are at risk or lost, and helps with lost ones.
+//
+// Each loop runs at its own pace. All work follows from the metadata and the index of shards, so a
+// crash loses no work that is still to be done. Control loop, except where said.
 #pragma once
 
 #include <cstdint>

@@ -1,14 +1,12 @@
-// Blobs of other geometries become those of the profile that the metadata asks for, one after the
-// other: all of them because the operator wants it, or by itself those without parity. The same way
-// those become encrypted that are not yet, if the operator wants that. They are
-// read like a body that a client fetches, stored like one that it sends, and then the new one takes
-// the place of the old one in the metadata. The first node does it that is up, of those that have
-// the partition of the old blob: where two think so, the second one is refused. Nothing is
-// remembered: what still has another geometry is still to be done.
+// Re-encodes blobs: reads a blob, stores it anew in the wanted profile, and replaces the old blob
+// in the metadata. It does so for all blobs when the operator asks, and by itself for blobs without
+// parity. It also encrypts plain blobs when the operator asks. Of the nodes of a blob's partition,
+// the first that is up does the work; if two do, the second command is refused. No progress is
+// stored: a blob in another profile is still to be done.
 //
-// A body takes another one's place only if both have the same hash. A shard may hold wrong bytes
-// that verify, because memory or a processor erred when they were computed: then the body is read
-// without one of its shards after the other until the hash is right. Control loop.
+// A new blob replaces an old one only if both bodies have the same hash. A shard may hold wrong
+// bytes with a valid checksum, after a fault of memory. Then the body is read again without one
+// shard after the other, until the hash is right. Control loop.
 #pragma once
 
 #include <cstdint>

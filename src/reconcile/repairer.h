@@ -1,8 +1,10 @@
-// Makes this node have a shard: copied slice by slice from other places of the same slot, or
-// rebuilt from any k others; each stripe chooses anew, so that shards which are damaged in
-// different stripes repair each other. What is here already of the shard serves as well, as far as
-// it verifies. It is written beside what there is and takes its place when it is whole; nothing is
-// ever removed here. Control loop, except where said.
+// Restores one shard on this node; this is where a lost shard is rebuilt. Each slice is copied from
+// another place of the same slot, or computed from any k other slices of its stripe. Each stripe
+// chooses its sources anew, so shards that are damaged in different stripes can repair each other.
+// Good slices of the old shard are used too.
+//
+// The new shard is written beside the old one, and replaces it only when it is whole. Repair never
+// removes anything. Control loop, except where said.
 #pragma once
 
 #include <cstdint>

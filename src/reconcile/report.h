@@ -1,4 +1,4 @@
-// What the reconciler of a node says about itself.
+// The backlog and the progress of one node's reconciler, as `hamster status` shows them.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
-// After a master key was rotated: seals the keys of all bodies under its newest version, by the
-// metadata alone, and drops the older ones. Where it stands is in the metadata, so any node can go
-// on. Control loop.
+// Finishes the rotation of a master key: seals the key of every body under the newest version, then
+// drops the older versions that nothing needs. It changes only metadata, and the progress is in the
+// metadata, so any node can go on. Control loop.
 #pragma once
 
 #include <cstddef>

@@ -1,13 +1,13 @@
-// Reads every shard that the metadata counts on here over and over, at a low rate, so that damage
-// is found while the other shards are still there to repair it. What is left over is not read: its
-// damage would be an alarm that nothing ends but its removal. What the system has in its cache is
-// not read from the disk again: it is younger than the damage that matters.
+// The scrub reads all shards of this node again and again, at a low rate. So damage is found while
+// other shards are still there to repair it. Now and then it also compares parity with data
+// (parity_check.h).
 //
-// Now and then it also compares parity with data (parity_check.h).
+// It skips shards that the metadata does not need here: their damage would raise an alarm that no
+// repair ends. It may read from the page cache, because data there is too young for the damage that
+// matters.
 //
-// The position is kept in a file, so that a node which is restarted often gets round as well. It is
-// written now and then: what a crash makes it read twice does no harm.
-// Control loop.
+// Its position is saved in a file now and then, so a node that restarts often still gets through
+// all shards. After a crash some shards are read twice. Control loop.
 #pragma once
 
 #include <cstdint>

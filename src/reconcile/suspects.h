@@ -1,5 +1,5 @@
-// Shards of this node that were found damaged or missing while they were read, until repair has
-// looked at them. Any loop: a mutex, held for a few operations on the set.
+// The shards of this node that a read found damaged or missing, and that repair has not looked at
+// yet. The set is bounded. Any loop; the mutex is held for a moment.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,7 @@
-// A stretch of background work during which the control loop does nothing else. A request passes
-// that loop several times, and may wait for a stint each time. Rows take long or not, depending on
-// the cache: so pages of rows end by the clock, too. A simulated clock stands still meanwhile.
+// Limits how long background work keeps the control loop busy without a break. A client's request
+// passes that loop several times, and may wait each time. The time to read a row depends on the
+// cache, so a page of rows ends after a time as well as after a count. In the simulator the clock
+// stands still during such work.
 #pragma once
 
 #include <algorithm>

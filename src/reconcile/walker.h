@@ -1,18 +1,23 @@
-// Finds the shards that this node should have and has not, and restores them. Urgent are those that
-// the metadata says were never written, and those that were found damaged: they wait for no walk.
-// A walk of the partitions finds what else is missing: lost shards come before those that only move
-// here. What can afford to lose the least is the first of each.
+// Finds the shards that this node should have but lacks, and has the Repairer restore them.
 //
-// Everything follows from the metadata and the index of shards, so nothing has to be remembered: a
-// node that starts walks once. A walk is also due when the layout has changed, of the partitions
-// that did; of all of them now and then, and soon when a shard was found to be missing.
+// - urgent() takes the shards that are known to be damaged, or that their blob's row marks as never
+//   written.
+// - round() walks the partitions and finds all others. Lost shards come before shards that only
+//   move here.
 //
-// A slot is settled after a walk of its partition that found every shard of it here. Blobs that are
-// committed later have theirs here too, or say that they lack it (docs/adr/0015). A shard that is
-// beyond repair keeps its slot from settling: what is left of it elsewhere stays. So does a blob
-// without parity that is about to get some: it does not move before (reencode.h). A blob whose loss
-// is accepted (losses.h) gets a try in each walk, with all members that are up. If nothing can be
-// restored of it, that is no alarm, and the slot settles.
+// In both, the blobs with the fewest shards to spare come first.
+//
+// Nothing is stored about the progress: a node walks all partitions once when it starts, again at
+// an interval, and sooner when a shard was found missing. When the layout changes, it walks the
+// partitions that changed.
+//
+// A slot that has moved here is settled (the command SettleSlots) only after a walk has found all
+// of its shards here. Only then may the old node remove its copies. Blobs that are committed later
+// have their shard here, or say that they lack it (docs/adr/0015). A shard that is beyond repair
+// keeps its slot from settling. So does a blob that waits where it is to get parity (reencode.h). A
+// blob whose loss is accepted (losses/losses.h) does not, and raises no alarm; each walk still
+// tries to restore it from all members that are up.
+//
 // Control loop.
 #pragma once
 

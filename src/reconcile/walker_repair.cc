@@ -1,4 +1,5 @@
-// The shards themselves: those that blobs say they lack, suspects, and the restoring of one.
+// The part of Walker that deals with single shards: the urgent ones, and restoring one shard and
+// reporting it to the metadata.
 #include <algorithm>
 #include <utility>
 

@@ -1,6 +1,6 @@
-// Nodes that took nothing a moment ago: one that has just gone, is stuck, or whose disk is full,
-// fails or hangs. Bodies go elsewhere for a while, if there is a choice; reads do not mind. This
-// node is among them when its own disk refuses. Any thread; the mutex is held for a moment.
+// The nodes that failed to take a shard a moment ago: they were gone or stuck, or their disk was
+// full, failed or hangs. New bodies avoid them for some seconds if there is a choice; reads do not.
+// This node can be one of them. Any thread; the mutex is held for a moment.
 #pragma once
 
 #include <algorithm>

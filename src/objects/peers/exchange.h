@@ -1,5 +1,5 @@
-// The bytes of RemoteMethod: requests and answers between the nodes of a blob, its readers and its
-// writer. Pure. Formats: docs/formats/object-requests.md.
+// Encodes and decodes the requests and answers of RemoteMethod. A decoder checks all that it reads,
+// and returns an error for bad bytes. Pure. Formats: docs/formats/object-requests.md.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,6 @@
-// Shards that other nodes write here: slices come in stripe order, and two of a shard may be on
-// their way at once. A write that goes silent is given up, so that nothing is left of a writer that
-// died. Control loop.
+// The unfinished shards that other nodes are writing to this node. Slices are written in stripe
+// order, also when they arrive out of order. A write whose sender goes silent is given up, so a
+// sender that dies leaves nothing behind. Control loop.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,5 @@
-// How the objects service of one node reaches that of another. What is sent: exchange.h.
+// The interface through which the data path reaches other nodes, and the kinds of requests. The
+// cluster room implements it. The bytes that are sent: exchange.h.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-// For tests: the stores and the objects service of one simulated node, without a front door.
+// For tests: one simulated node with its metadata, its shard store and its data path. It has no S3
+// server, and no reconciler unless the test starts one.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
-// A file that lies with the operator. The node says which piece it wants next, and the operator's
-// command sends it: so the node needs no right to the file, and holds one piece of it at a time.
-// Control loop.
+// Brings a file from the operator's machine to the node, piece by piece. The node names the piece
+// that it wants next, and the operator's command sends it. So the node needs no access to the file,
+// and holds only one piece at a time. Control loop.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // What the operator can do about a lost version (lost_version.h): put it back from a file
-// (put_back.h), or accept the loss. After that nothing waits for its blobs, and every shard of them
-// stays. If enough of them turn up, the blob is found, and is repaired like any other. Control
-// loop.
+// (put_back.h), or accept the loss. Once a loss is accepted, nothing waits for its blobs, but all
+// their shards are kept. If enough shards turn up again, the blob is marked as found and is
+// repaired like any other. Control loop.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
-// What is left of the blobs of one version, by asking every member for every shard of them. A blob
-// is lost when too few shards are left although every member that may have one has answered: a node
-// that is merely down loses nothing. Control loop.
+// Finds out whether a version is lost, by asking every member for every shard of its blobs. A blob
+// counts as lost only if too few shards are left and every member that may have one has answered. A
+// node that is merely down does not make a blob lost. Control loop.
 #pragma once
 
 #include <cstdint>

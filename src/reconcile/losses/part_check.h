@@ -1,6 +1,6 @@
-// Whether a stretch of a file is one part of a version. It is held against all that is known of the
-// part: its MD5, the checksums of S3, the hash in the row of its blob, and, if it is lost, every
-// slice that any member still has. Nothing is written. Control loop.
+// Checks that a range of a file has the same bytes as one part of a version. It compares all that
+// is known of the part: its MD5, its S3 checksums, the hash in its blob's row and, if the part is
+// lost, every slice that a member still has. It writes nothing. Control loop.
 #pragma once
 
 #include <cstdint>

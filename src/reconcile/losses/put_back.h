@@ -1,8 +1,7 @@
-// Puts the lost parts of one version back, from a file. First the whole file is checked
-// (part_check.h), and nothing is written. Then each lost part is read once more, stored like any
-// body, and takes the place of its lost blob in one command: only that makes garbage of the shards
-// that were left. An encrypted body keeps its key, so it becomes the very bytes that it was.
-// Control loop.
+// Restores the lost parts of one version from a file. It first checks the whole file (part_check.h)
+// and writes nothing. Then it reads each lost part again, stores it like any body, and replaces the
+// lost blob in one command. Only that command makes the remaining old shards garbage. An encrypted
+// body keeps its key, so the same bytes are stored as before. Control loop.
 #pragma once
 
 #include <cstdint>

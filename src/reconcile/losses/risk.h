@@ -1,5 +1,5 @@
-// How safe stored objects are at this moment. A shard counts when a node that is up has it, as far
-// as that node knows: damage that neither a read nor the scrub has met yet is not known to anybody.
+// How close a stored version is to being lost, given the shards that the nodes report. Damage that
+// no read and no scrub has found yet is not counted. Pure.
 #pragma once
 
 #include <cstdint>
