@@ -18,7 +18,7 @@
 #include "clusters/storage.h"
 #include "clusters/versions.h"
 #include "meta/schema/limits.h"
-#include "objects/pins.h"
+#include "objects/local_node.h"
 
 namespace hamster::simulation {
 
@@ -37,7 +37,8 @@ constexpr Micros kSettleLimit = seconds(30);  // after healing: members up, repl
 // all that it has when it starts, stays for up to two minutes (objects/pins.h).
 constexpr Micros kRepairLimit = seconds(180);
 // The same for what lies elsewhere by now: a scrub that reads the blob meanwhile is a reader, too.
-constexpr Micros kCleanLimit = kRepairLimit + 2 * objects::KeptTable::kKept;
+constexpr Micros kCleanLimit =
+    kRepairLimit + 2 * std::chrono::milliseconds(objects::Options().reader_lease_ms);
 constexpr Micros kOrphansSeen = seconds(30);  // every node has begun a scan and ended it
 constexpr Micros kSlowestDisk = seconds(12);  // operations that began before may last so long
 

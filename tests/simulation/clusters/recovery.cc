@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "node/recover.h"
-#include "objects/pins.h"
+#include "objects/local_node.h"
 
 namespace hamster::simulation {
 
@@ -19,7 +19,8 @@ namespace {
 constexpr int kObjectsBefore = 6;
 constexpr const char* kBackupPath = "backup";
 // A slot is copied, and its old shards have gone.
-constexpr runtime::Micros kMoveTakes = objects::KeptTable::kKept + std::chrono::seconds(60);
+constexpr runtime::Micros kMoveTakes =
+    std::chrono::milliseconds(objects::Options().reader_lease_ms) + std::chrono::seconds(60);
 constexpr runtime::Micros kAnswerWithin = std::chrono::seconds(60);
 
 // What becomes of a member that the operator does not recover on.
