@@ -28,6 +28,11 @@ constexpr auto kWatchEvery = std::chrono::seconds(2);
 
 // ---- status ---------------------------------------------------------------------------------
 
+// Empty if the node is of a release that does not have the field.
+std::string alarm_in(const json::object& object, std::string_view name) {
+    return is_known(object, name) ? text_of(object, name) : std::string();
+}
+
 std::string problem_of(const json::object& member) {
     if (text_of(member, "state") == "down") {
         const std::uint64_t silent = number_of(member, "silent_ms");
@@ -37,7 +42,7 @@ std::string problem_of(const json::object& member) {
     }
     if (bool_of(member, "full")) return full_text(member);
     if (const auto trouble = text_of(member, "trouble"); !trouble.empty()) return trouble;
-    if (const auto locked = text_of(member, "locked_keys"); !locked.empty()) {
+    if (const auto locked = alarm_in(member, "locked_keys"); !locked.empty()) {
         return "encrypted objects: " + locked;
     }
     const std::uint64_t lag = number_of(member, "lag");
@@ -84,7 +89,7 @@ void show_members(const json::array& members, Terminal& terminal) {
     for (const json::value& value : members) {
         const json::object& m = value.as_object();
         for (const char* const field : {"key_alarm", "clear_text"}) {
-            const std::string alarm = text_of(m, field);
+            const std::string alarm = alarm_in(m, field);
             if (alarm.empty()) continue;
             terminal.out << fmt::format("ALARM on {}: {}\n", text_of(m, "node"), alarm);
         }
@@ -106,7 +111,7 @@ void show_cluster(const json::object& cluster, Terminal& terminal) {
     if (const json::value* members = cluster.if_contains("members")) {
         show_members(members->as_array(), terminal);
     }
-    if (const std::string alarm = text_of(cluster, "key_difference"); !alarm.empty()) {
+    if (const std::string alarm = alarm_in(cluster, "key_difference"); !alarm.empty()) {
         terminal.out << fmt::format("ALARM: {}\n", alarm);
     }
     if (const json::value* layout = cluster.if_contains("layout")) {
@@ -174,7 +179,7 @@ void show_status(const json::object& s, Terminal& terminal) {
          fmt::format("{}{}, up {}, version {}", text_of(s, "state"),
                      is_full ? ", FULL: it takes no new data" : "",
                      duration_text(number_of(s, "uptime_seconds")), text_of(s, "version")));
-    if (const std::string why = text_of(s, "not_ready"); !why.empty()) {
+    if (const std::string why = alarm_in(s, "not_ready"); !why.empty()) {
         line("NOT READY", fmt::format("clients get 503 here: {}", why));
     }
     line("holds", fmt::format("{} objects in {} buckets, {}", number_of(s, "objects"),
