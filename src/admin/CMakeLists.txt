@@ -1,6 +1,8 @@
 hamster_room(admin
-    SOURCES backup_api.cc cluster_api.cc control.cc credentials.cc encryption_api.cc endpoints.cc http_server.cc identities.cc
-            layout_api.cc locks_api.cc master_keys_api.cc objects_api.cc access_api.cc root_pairs.cc rotation_api.cc settings_api.cc
-            losses_api.cc users_api.cc
+    SOURCES
+        control.cc credentials.cc endpoints.cc http_server.cc identities.cc root_pairs.cc
+        alarms/health_checks.cc alarms/key_alarms.cc alarms/key_comparison.cc alarms/key_watch.cc
+        ops/access.cc ops/backup.cc ops/encryption.cc ops/layout.cc ops/locks.cc ops/losses.cc
+        ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/unsafe_objects.cc ops/users.cc
     DEPS hamster_iam hamster_cluster hamster_reconcile ext_boost_json)
-hamster_test(admin SOURCES)
+hamster_test(admin SOURCES alarms/key_comparison_test.cc)

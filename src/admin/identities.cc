@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "admin/users_api.h"
+#include "admin/ops/users.h"
 #include "crypto/sealed_for.h"
 #include "iam/rules.h"
 #include "meta/replica/sealed_proposal.h"

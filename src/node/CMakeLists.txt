@@ -1,7 +1,11 @@
 hamster_room(node
-    SOURCES aside.cc backup.cc data_dir.cc front.cc health_checks.cc hold.cc init.cc key_alarms.cc key_comparison.cc key_watch.cc node.cc recover.cc reserve.cc sizes.cc saved_flags.cc version.cc
+    SOURCES
+        aside.cc backup.cc data_dir.cc front.cc hold.cc init.cc node.cc recover.cc reserve.cc saved_flags.cc
+        sizes.cc version.cc
     DEPS hamster_admin)
 set_source_files_properties(version.cc PROPERTIES
     COMPILE_DEFINITIONS "HAMSTER_VERSION=\"${PROJECT_VERSION}\"")
-hamster_test(node SOURCES admin_cost_test.cc admin_race_test.cc data_dir_test.cc key_comparison_test.cc node_test.cc
-    sessions_test.cc saved_flags_test.cc)
+hamster_test(node
+    SOURCES
+        admin_cost_test.cc admin_race_test.cc data_dir_test.cc node_test.cc saved_flags_test.cc
+        sessions_test.cc)

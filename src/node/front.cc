@@ -10,7 +10,7 @@ namespace hamster::node {
 using runtime::Task;
 
 Front::Front(runtime::World* world, objects::Service* objects, const s3::Settings* settings,
-             base::Metrics* metrics, keys::KeyRing* keys, const HealthChecks* checks,
+             base::Metrics* metrics, keys::KeyRing* keys, const admin::HealthChecks* checks,
              const admin::RootPairs* root, meta::Group* metadata,
              const admin::Identities* identities, iam::Fetch fetch,
              const s3::ServerOptions& options)

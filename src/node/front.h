@@ -5,11 +5,11 @@
 #include <memory>
 #include <string>
 
+#include "admin/alarms/health_checks.h"
 #include "admin/credentials.h"
 #include "base/metrics.h"
 #include "base/result.h"
 #include "iam/service.h"
-#include "node/health_checks.h"
 #include "objects/service.h"
 #include "runtime/world.h"
 #include "s3/front/context.h"
@@ -21,7 +21,7 @@ class Front {
   public:
     // All pointers must outlive the front; `world` is that of its loop.
     Front(runtime::World* world, objects::Service* objects, const s3::Settings* settings,
-          base::Metrics* metrics, keys::KeyRing* keys, const HealthChecks* checks,
+          base::Metrics* metrics, keys::KeyRing* keys, const admin::HealthChecks* checks,
           const admin::RootPairs* root, meta::Group* metadata, const admin::Identities* identities,
           iam::Fetch fetch, const s3::ServerOptions& options);
 

@@ -4,6 +4,9 @@
 #include <optional>
 #include <utility>
 
+#include "admin/alarms/health_checks.h"
+#include "admin/alarms/key_alarms.h"
+#include "admin/alarms/key_watch.h"
 #include "admin/control.h"
 #include "admin/endpoints.h"
 #include "admin/http_server.h"
@@ -16,9 +19,6 @@
 #include "node/aside.h"
 #include "node/backup.h"
 #include "node/front.h"
-#include "node/health_checks.h"
-#include "node/key_alarms.h"
-#include "node/key_watch.h"
 #include "node/reserve.h"
 #include "node/saved_flags.h"
 #include "node/self.h"
@@ -169,15 +169,15 @@ class NodeImpl final : public Node, public admin::Backend {
     std::unique_ptr<cluster::Secrets> secrets_;
     std::unique_ptr<cluster::Cluster> cluster_;
     std::unique_ptr<meta::Replica> group_;
-    std::unique_ptr<HealthChecks> checks_;
+    std::unique_ptr<admin::HealthChecks> checks_;
     std::unique_ptr<MetadataBackup> backup_;
     std::optional<std::uint64_t> rescued_to_;  // ms since 1970: meta/recovery/restore_older.h
     std::string damage_;  // of the metadata store: meta/recovery/rebuild_store.h
     std::unique_ptr<shards::Store> shards_;
     std::unique_ptr<admin::Identities> identities_;
     std::unique_ptr<keys::KeyRing> ring_;
-    std::unique_ptr<KeyAlarms> key_alarms_;
-    std::unique_ptr<KeyWatch> key_watch_;
+    std::unique_ptr<admin::KeyAlarms> key_alarms_;
+    std::unique_ptr<admin::KeyWatch> key_watch_;
     std::unique_ptr<objects::DataPath> data_path_;
     std::unique_ptr<reconcile::Reconciler> reconciler_;
     std::unique_ptr<runtime::TlsServer> tls_;
@@ -300,7 +300,7 @@ Task<Result<void>> NodeImpl::open_metadata() {
                        "cluster.secret is not the secret that is in use: `hamster rotate-secret` "
                        "has replaced it. Restore the newest copy of the file");
     }
-    checks_ = std::make_unique<HealthChecks>(
+    checks_ = std::make_unique<admin::HealthChecks>(
         control_, group_.get(), [this] { return cluster_->mistaken(); },
         [this] { return key_alarms_->look(); });
     backup_ = std::make_unique<MetadataBackup>(control_, group_.get());
@@ -336,9 +336,10 @@ Task<Result<void>> NodeImpl::open_stores() {
     identities_ = std::make_unique<admin::Identities>(group_.get(), keys_, secrets_->ring());
     ring_ = std::make_unique<keys::KeyRing>(group_.get(), keys_, secrets_->ring(),
                                             options_.key_wrappers, control_);
-    key_alarms_ = std::make_unique<KeyAlarms>(control_, group_.get(), ring_.get(), &metrics_);
-    key_watch_ = std::make_unique<KeyWatch>(control_, group_.get(), ring_.get(), key_alarms_.get(),
-                                            &metrics_);
+    key_alarms_ =
+        std::make_unique<admin::KeyAlarms>(control_, group_.get(), ring_.get(), &metrics_);
+    key_watch_ = std::make_unique<admin::KeyWatch>(control_, group_.get(), ring_.get(),
+                                                   key_alarms_.get(), &metrics_);
     key_watch_->start();
     options_.objects.keys = ring_.get();
     group_->watch_identities([this] { identities_->note_change(); });

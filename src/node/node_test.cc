@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "admin/users_api.h"
+#include "admin/ops/users.h"
 #include "iam/change.h"
 #include "runtime/sim/simulator.h"
 

@@ -1,4 +1,4 @@
-#include "admin/encryption_api.h"
+#include "admin/ops/encryption.h"
 
 #include <boost/json/serialize.hpp>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "admin/access_api.h"
+#include "admin/ops/access.h"
 
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "admin/users_api.h"
+#include "admin/ops/users.h"
 #include "iam/change.h"
 #include "iam/rules.h"
 #include "iam/web_token.h"

@@ -1,4 +1,4 @@
-#include "admin/master_keys_api.h"
+#include "admin/ops/master_keys.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "admin/cluster_api.h"
+#include "admin/ops/members.h"
 
 #include <algorithm>
 #include <boost/json/array.hpp>
@@ -8,7 +8,7 @@
 #include <set>
 #include <utility>
 
-#include "admin/layout_api.h"
+#include "admin/ops/layout.h"
 #include "base/encoding.h"
 #include "base/node_names.h"
 #include "cluster/membership/level_policy.h"

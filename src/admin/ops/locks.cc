@@ -1,4 +1,4 @@
-#include "admin/locks_api.h"
+#include "admin/ops/locks.h"
 
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>

@@ -1,4 +1,4 @@
-#include "admin/losses_api.h"
+#include "admin/ops/losses.h"
 
 #include <boost/json/array.hpp>
 #include <boost/json/parse.hpp>

@@ -7,7 +7,7 @@
 
 #include "cluster/host.h"
 
-namespace hamster::node {
+namespace hamster::admin {
 
 // How the members that are heard differ, for people; empty: they do not. A member that has the key
 // of another one as its old key is in the middle of a change, which is no difference.
@@ -15,4 +15,4 @@ namespace hamster::node {
 std::string key_difference(const std::vector<cluster::NodeKeys>& nodes,
                            const std::set<std::string>& foreign);
 
-}  // namespace hamster::node
+}  // namespace hamster::admin

@@ -1,4 +1,4 @@
-#include "admin/settings_api.h"
+#include "admin/ops/settings.h"
 
 #include <boost/json/serialize.hpp>
 #include <string_view>

@@ -14,7 +14,7 @@
 #include "proto/cluster.pb.h"
 #include "runtime/world.h"
 
-namespace hamster::node {
+namespace hamster::admin {
 
 class KeyAlarms {
   public:
@@ -71,4 +71,4 @@ class KeyAlarms {
     Alarm clear_;
 };
 
-}  // namespace hamster::node
+}  // namespace hamster::admin

@@ -1,4 +1,4 @@
-#include "node/key_comparison.h"
+#include "admin/alarms/key_comparison.h"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 #include <map>
 #include <tuple>
 
-namespace hamster::node {
+namespace hamster::admin {
 
 namespace {
 
@@ -60,4 +60,4 @@ std::string key_difference(const std::vector<cluster::NodeKeys>& nodes,
         fmt::join(parts, "; "));
 }
 
-}  // namespace hamster::node
+}  // namespace hamster::admin

@@ -1,11 +1,11 @@
-#include "node/health_checks.h"
+#include "admin/alarms/health_checks.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "base/log.h"
 
-namespace hamster::node {
+namespace hamster::admin {
 
 using runtime::Micros;
 using runtime::Task;
@@ -115,4 +115,4 @@ Task<void> HealthChecks::write_to_log() {
     is_writing_ = false;
 }
 
-}  // namespace hamster::node
+}  // namespace hamster::admin

@@ -18,7 +18,7 @@
 #include "runtime/sync.h"
 #include "runtime/world.h"
 
-namespace hamster::node {
+namespace hamster::admin {
 
 class HealthChecks {
   public:
@@ -70,4 +70,4 @@ class HealthChecks {
     runtime::Gate gate_;
 };
 
-}  // namespace hamster::node
+}  // namespace hamster::admin

@@ -5,14 +5,14 @@
 
 #include <string>
 
+#include "admin/alarms/key_alarms.h"
 #include "base/metrics.h"
 #include "keys/key_ring.h"
 #include "meta/replica/replica.h"
-#include "node/key_alarms.h"
 #include "runtime/sync.h"
 #include "runtime/world.h"
 
-namespace hamster::node {
+namespace hamster::admin {
 
 class KeyWatch {
   public:
@@ -41,4 +41,4 @@ class KeyWatch {
     runtime::Gate gate_;
 };
 
-}  // namespace hamster::node
+}  // namespace hamster::admin

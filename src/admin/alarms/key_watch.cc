@@ -1,10 +1,10 @@
-#include "node/key_watch.h"
+#include "admin/alarms/key_watch.h"
 
 #include <utility>
 
 #include "base/log.h"
 
-namespace hamster::node {
+namespace hamster::admin {
 
 using runtime::Task;
 
@@ -95,4 +95,4 @@ Task<void> KeyWatch::stop() {
     co_await gate_.close();
 }
 
-}  // namespace hamster::node
+}  // namespace hamster::admin

@@ -1,8 +1,8 @@
-#include "node/key_comparison.h"
+#include "admin/alarms/key_comparison.h"
 
 #include <gtest/gtest.h>
 
-namespace hamster::node {
+namespace hamster::admin {
 namespace {
 
 TEST(KeyComparison, NamesWhoHasWhat) {
@@ -38,4 +38,4 @@ TEST(KeyComparison, SamplesTellServicesOfOneNameApart) {
 }
 
 }  // namespace
-}  // namespace hamster::node
+}  // namespace hamster::admin

@@ -1,4 +1,4 @@
-#include "admin/objects_api.h"
+#include "admin/ops/unsafe_objects.h"
 
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "admin/layout_api.h"
+#include "admin/ops/layout.h"
 #include "base/encoding.h"
 
 namespace hamster::admin {

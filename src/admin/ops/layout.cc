@@ -1,4 +1,4 @@
-#include "admin/layout_api.h"
+#include "admin/ops/layout.h"
 
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>

@@ -1,4 +1,4 @@
-#include "admin/backup_api.h"
+#include "admin/ops/backup.h"
 
 #include <boost/json/serialize.hpp>
 #include <utility>

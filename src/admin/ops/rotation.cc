@@ -1,4 +1,4 @@
-#include "admin/rotation_api.h"
+#include "admin/ops/rotation.h"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>

@@ -1,4 +1,4 @@
-#include "admin/users_api.h"
+#include "admin/ops/users.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "node/key_alarms.h"
+#include "admin/alarms/key_alarms.h"
 
 #include <fmt/format.h>
 
@@ -6,11 +6,11 @@
 #include <set>
 #include <utility>
 
+#include "admin/alarms/key_comparison.h"
 #include "base/log.h"
 #include "meta/schema/level.h"
-#include "node/key_comparison.h"
 
-namespace hamster::node {
+namespace hamster::admin {
 
 using runtime::Micros;
 using runtime::Task;
@@ -217,4 +217,4 @@ void KeyAlarms::update_alarms() {
     is_off_logged_ = is_off;
 }
 
-}  // namespace hamster::node
+}  // namespace hamster::admin
