@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "admin/ops/status.h"
 #include "base/node_names.h"
 
 namespace hamster::admin {
@@ -68,20 +69,8 @@ std::int64_t as_gauge(std::uint64_t value) { return static_cast<std::int64_t>(va
 
 }  // namespace
 
-std::string_view to_string(State state) {
-    switch (state) {
-        case State::kStarting:
-            return "starting";
-        case State::kServing:
-            return "serving";
-        case State::kDraining:
-            return "draining";
-    }
-    return "unknown";
-}
-
-Endpoints::Endpoints(Backend* backend)
-    : backend_(backend), gauges_(std::make_shared<Gauges>(backend->metrics())) {}
+Endpoints::Endpoints(Backend* node)
+    : node_(node), gauges_(std::make_shared<Gauges>(*node->metrics)) {}
 
 Task<HttpAnswer> Endpoints::handle(HttpRequest request) {
     const bool is_known =
@@ -97,39 +86,45 @@ Task<HttpAnswer> Endpoints::handle(HttpRequest request) {
     co_return ready();
 }
 
+// After an error the last values stay.
+Task<void> Endpoints::update_gauges() {
+    const auto status = co_await node_status(node_);
+    if (!status) co_return;
+    gauges_->uptime.set(as_gauge(status->uptime_seconds));
+    gauges_->buckets.set(as_gauge(status->buckets));
+    gauges_->objects.set(as_gauge(status->objects));
+    gauges_->object_bytes.set(as_gauge(status->object_bytes));
+    gauges_->stored_bytes.set(as_gauge(status->stored_bytes));
+    gauges_->disk_bytes.set(as_gauge(status->disk_bytes));
+    gauges_->disk_free.set(as_gauge(status->disk_free_bytes));
+    gauges_->disk_total.set(as_gauge(status->disk_total_bytes));
+    gauges_->full.set(status->full ? 1 : 0);
+    gauges_->contradictions.set(as_gauge(status->contradictions.count));
+    gauges_->lock_behind.set(as_gauge(status->lock_seconds_behind));
+    gauges_->held.set(as_gauge(status->held_buckets.count));
+    const meta::View view = node_->metadata->here();
+    const proto::BackupState backup = view.backup_state().value_or(proto::BackupState());
+    gauges_->backup_time.set(as_gauge(backup.newest().state_ms() / 1000));
+    gauges_->backup_outdated.set(backup.rewritten().since_ms() != 0 ? 1 : 0);
+    gauges_->certificate_end.set(as_gauge(node_->cluster->certificate_ends_ms() / 1000));
+    gauges_->rotating.set(view.rotation().value_or(std::nullopt).has_value() ? 1 : 0);
+}
+
 Task<HttpAnswer> Endpoints::metrics() {
-    auto report = co_await backend_->report();
-    if (report) {  // otherwise the last values stay
-        gauges_->uptime.set(as_gauge(report->uptime_s));
-        gauges_->buckets.set(as_gauge(report->buckets));
-        gauges_->objects.set(as_gauge(report->objects));
-        gauges_->object_bytes.set(as_gauge(report->object_bytes));
-        gauges_->stored_bytes.set(as_gauge(report->stored_bytes));
-        gauges_->disk_bytes.set(as_gauge(report->disk_bytes));
-        gauges_->disk_free.set(as_gauge(report->disk_free_bytes));
-        gauges_->disk_total.set(as_gauge(report->disk_total_bytes));
-        gauges_->full.set(report->full ? 1 : 0);
-        gauges_->contradictions.set(as_gauge(report->contradictions));
-        gauges_->lock_behind.set(as_gauge(report->lock_seconds_behind));
-        gauges_->held.set(as_gauge(report->held_buckets));
-        gauges_->backup_time.set(as_gauge(report->backup.newest().state_ms() / 1000));
-        gauges_->backup_outdated.set(report->backup.rewritten().since_ms() != 0 ? 1 : 0);
-        gauges_->certificate_end.set(as_gauge(report->certificate_ends_ms / 1000));
-        gauges_->rotating.set(report->is_rotating ? 1 : 0);
-    }
-    const bool is_ready = backend_->state() == State::kServing && backend_->check_ready();
+    if (node_->has_started()) co_await update_gauges();
+    const bool is_ready = node_->state == State::kServing && node_->checks->readiness();
     gauges_->ready.set(is_ready ? 1 : 0);
     HttpAnswer answer;
     answer.content_type = "text/plain; version=0.0.4; charset=utf-8";
-    answer.body = backend_->metrics().render();
+    answer.body = node_->metrics->render();
     co_return answer;
 }
 
 // Would a restart help? A node whose log has failed answers 503, so that it is restarted or
 // replaced. What other nodes do, and a full disk, are no ill health.
 HttpAnswer Endpoints::health() {
-    if (backend_->state() == State::kStarting) return text(200, "ok");
-    const Result<void> checked = backend_->check_health();
+    if (!node_->has_started()) return text(200, "ok");
+    const Result<void> checked = node_->checks->health();
     if (!checked) return text(503, "unhealthy: " + checked.error().context);
     return text(200, "ok");
 }
@@ -137,15 +132,15 @@ HttpAnswer Endpoints::health() {
 // Should clients be sent here? A full node stays ready: it still reads and deletes, and deleting is
 // how space comes back.
 HttpAnswer Endpoints::ready() {
-    const State state = backend_->state();
+    const State state = node_->state;
     if (state != State::kServing) return text(503, std::string(to_string(state)));
-    const Result<void> healthy = backend_->check_health();
+    const Result<void> healthy = node_->checks->health();
     if (!healthy) return text(503, "unhealthy: " + healthy.error().context);
-    const Result<void> checked = backend_->check_ready();
+    const Result<void> checked = node_->checks->readiness();
     if (!checked) {
         return text(503, "not ready: " + base::with_node_names(checked.error().context));
     }
-    return text(200, backend_->is_full() ? "ready, but full: writes answer 507" : "ready");
+    return text(200, node_->shards->is_full() ? "ready, but full: writes answer 507" : "ready");
 }
 
 }  // namespace hamster::admin

@@ -1,5 +1,5 @@
-// What the admin address answers to anybody who can reach it: /metrics, /healthz, /readyz. Nothing
-// here changes anything or shows a secret.
+// The admin address: /metrics, /healthz and /readyz. Anybody who can reach it gets an answer, so
+// nothing here changes anything or shows a secret.
 #pragma once
 
 #include "admin/backend.h"
@@ -9,15 +9,16 @@ namespace hamster::admin {
 
 class Endpoints final : public HttpHandler {
   public:
-    explicit Endpoints(Backend* backend);
+    explicit Endpoints(Backend* node);
     runtime::Task<HttpAnswer> handle(HttpRequest request) override;
 
   private:
     runtime::Task<HttpAnswer> metrics();
+    runtime::Task<void> update_gauges();
     HttpAnswer health();
     HttpAnswer ready();
 
-    Backend* backend_;
+    Backend* node_;
     struct Gauges;
     std::shared_ptr<Gauges> gauges_;
 };

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "admin/ops/users.h"
 #include "crypto/sealed_for.h"
 #include "iam/rules.h"
 #include "meta/replica/sealed_proposal.h"
@@ -47,6 +46,12 @@ Result<void> check_user_name(std::string_view name) {
         fmt::format("a user name has 1 to {} letters, digits and . _ @ + - (not first), and is "
                     "not `root`",
                     kMaxNameChars));
+}
+
+iam::Outcome<proto::User> user_named(const meta::View& view, std::string_view name) {
+    TRY_ASSIGN(auto user, view.user_by_name(name));
+    if (!user) return iam::refuse(iam::kNoSuchEntity, fmt::format("there is no user `{}`", name));
+    return std::move(*user);
 }
 
 Task<Result<void>> Identities::propose(proto::Command command) {

@@ -15,6 +15,7 @@
 #include "crypto/key.h"
 #include "crypto/random.h"
 #include "crypto/secret_ring.h"
+#include "iam/fault.h"
 #include "iam/keys.h"
 #include "meta/group.h"
 #include "proto/records.pb.h"
@@ -32,6 +33,8 @@ struct KeyLimits {
 
 // kInvalid, saying which names are possible.
 Result<void> check_user_name(std::string_view name);
+// The case of the name counts. NoSuchEntity.
+iam::Outcome<proto::User> user_named(const meta::View& view, std::string_view name);
 
 class Identities {
   public:

@@ -1,7 +1,7 @@
 hamster_room(node
     SOURCES
-        aside.cc backup.cc data_dir.cc front.cc hold.cc init.cc node.cc recover.cc reserve.cc saved_flags.cc
-        sizes.cc version.cc
+        aside.cc data_dir.cc front.cc hold.cc init.cc level_promise.cc node.cc recover.cc reserve.cc
+        root_marks.cc saved_flags.cc sizes.cc version.cc
     DEPS hamster_admin)
 set_source_files_properties(version.cc PROPERTIES
     COMPILE_DEFINITIONS "HAMSTER_VERSION=\"${PROJECT_VERSION}\"")

@@ -2,7 +2,7 @@
 // with 1,000 and with 10,000 users, keys and buckets. It prints the table.
 #include <iostream>
 
-#include "admin/control.h"
+#include "admin/operation.h"
 #include "iam/operations.h"
 #include "node/testing/node_scene.h"
 
@@ -219,11 +219,10 @@ class Meter {
 };
 
 TEST(AdminCost, EveryRouteIsMeasured) {
-    std::vector<std::string_view> routes = admin::control_reads();
-    std::ranges::copy(admin::control_changes(), std::back_inserter(routes));
     const std::vector<Verb> verbs = all_verbs();
-    for (const std::string_view route : routes) {
-        EXPECT_EQ(std::ranges::count(verbs, route, &Verb::path), 1) << route;
+    for (const admin::Operation& operation : admin::operations()) {
+        EXPECT_EQ(std::ranges::count(verbs, operation.path, &Verb::path), 1)
+            << "all_verbs() needs one request for " << operation.path;
     }
 }
 

@@ -1,25 +1,21 @@
 #include "node/node.h"
 
-#include <algorithm>
-#include <optional>
 #include <utility>
 
-#include "admin/alarms/health_checks.h"
-#include "admin/alarms/key_alarms.h"
-#include "admin/alarms/key_watch.h"
+#include "admin/alarms/own_health.h"
+#include "admin/backend.h"
 #include "admin/control.h"
 #include "admin/endpoints.h"
 #include "admin/http_server.h"
 #include "base/assert.h"
 #include "base/log.h"
-#include "cluster/trust/root_keys.h"
 #include "meta/recovery/rebuild_store.h"
 #include "meta/recovery/restore_older.h"
-#include "meta/schema/held_buckets.h"
 #include "node/aside.h"
-#include "node/backup.h"
 #include "node/front.h"
+#include "node/level_promise.h"
 #include "node/reserve.h"
+#include "node/root_marks.h"
 #include "node/saved_flags.h"
 #include "node/self.h"
 #include "objects/data_path.h"
@@ -32,64 +28,13 @@ using runtime::Task;
 
 namespace {
 
-constexpr std::size_t kBucketsAtOnce = 1000;
-constexpr std::size_t kHeldBucketsNamed = 100;
-// So long the last contradiction in the metadata is an alarm.
-constexpr std::uint64_t kContradictionAlarmMs = 24ULL * 60 * 60 * 1000;
-
-void fill_in(const reconcile::Backlog& backlog, proto::Repair::Backlog* out) {
-    out->set_blobs(backlog.blobs);
-    out->set_bytes(backlog.bytes);
-}
-
-void fill_in(const reconcile::ReconcileReport& report, proto::Repair* out) {
-    fill_in(report.missing, out->mutable_missing());
-    fill_in(report.moving, out->mutable_moving());
-    fill_in(report.damaged, out->mutable_damaged());
-    if (report.extra.blobs > 0) fill_in(report.extra, out->mutable_extra());
-    out->set_degraded_blobs(report.degraded_blobs);
-    out->set_beyond_repair(report.beyond_repair);
-    out->set_restored_blobs(report.restored_blobs);
-    out->set_restored_bytes(report.restored_bytes);
-    out->set_bytes_per_s(report.bytes_per_s);
-    out->set_left_s(report.left_s);
-    out->set_settled_slots(report.settled_slots);
-    out->set_scrubbed_bytes(report.scrubbed_bytes);
-    out->set_scrub_passes(report.scrub_passes);
-    out->set_scrub_percent(report.scrub_percent);
-    out->set_reencoded_blobs(report.reencoded_blobs);
-    out->set_reencoded_bytes(report.reencoded_bytes);
-}
-
 admin::RootCredentials pairs_in(const Options& options) {
     admin::RootCredentials pairs{options.root};
     if (options.second_root) pairs.push_back(*options.second_root);
     return pairs;
 }
 
-// Not for a loop.
-Result<void> count_objects(const meta::View& view, admin::Report* report) {
-    TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
-    for (std::string after;;) {
-        TRY_ASSIGN(const auto buckets, view.buckets(std::nullopt, "", after, kBucketsAtOnce));
-        report->buckets += buckets.size();
-        for (const proto::Bucket& bucket : buckets) {
-            const auto id = base::BucketId::from_bytes(bucket.bucket_id());
-            if (!id) return fail(Code::kCorrupt, "a bucket row holds a malformed id");
-            TRY_ASSIGN(const proto::BucketCounters counters, view.counters(*id));
-            report->objects += counters.objects();
-            report->object_bytes += counters.bytes();
-            if (meta::is_held(counters, recoveries) &&
-                ++report->held_buckets <= kHeldBucketsNamed) {
-                report->held_names.push_back(bucket.name());
-            }
-        }
-        if (buckets.size() < kBucketsAtOnce || buckets.back().name() <= after) return {};
-        after = buckets.back().name();
-    }
-}
-
-class NodeImpl final : public Node, public admin::Backend {
+class NodeImpl final : public Node {
   public:
     NodeImpl(runtime::World* control, std::vector<runtime::World*> io, crypto::KeySource* keys,
              Options options)
@@ -97,8 +42,12 @@ class NodeImpl final : public Node, public admin::Backend {
           io_(std::move(io)),
           keys_(keys),
           options_(std::move(options)),
-          root_(pairs_in(options_)) {
-        started_ = control_->clock.now();
+          root_(pairs_in(options_), options_.seeker_rounds),
+          saved_flags_(&control->disk),
+          promise_(&control->disk, &identity_, options_.meta.level) {
+        backend_.control = control_;
+        backend_.metrics = &metrics_;
+        backend_.facts.started = control_->clock.now();
         metrics_
             .gauge("hamster_build_info", "Version of the binary",
                    {{"version", std::string(version())}})
@@ -115,64 +64,39 @@ class NodeImpl final : public Node, public admin::Backend {
     shards::Store& shards() override { return *shards_; }
     cluster::Cluster& cluster() override { return *cluster_; }
     meta::Replica& metadata() override { return *group_; }
-
-    // admin::Backend
-    [[nodiscard]] State state() const override { return state_; }
-    Task<Result<admin::Report>> report() override;
-    [[nodiscard]] Result<void> check_ready() override { return checks_->readiness(); }
-    [[nodiscard]] Result<void> check_health() override {
-        return checks_ ? checks_->health() : Result<void>{};  // a start that failed is being undone
-    }
-    [[nodiscard]] bool is_full() const override { return shards_->is_full(); }
-    std::uint64_t scrub_now() override { return reconciler_->scrub_now(); }
-    Result<void> begin_backup() override { return backup_->begin(); }
-    Result<admin::BackupReport> look_at_backup() override { return backup_->look(); }
     admin::Identities& identities() override { return *identities_; }
     base::Metrics& metrics() override { return metrics_; }
-    runtime::BlockingPool& pool() override { return control_->pool; }
 
   private:
-    Task<Result<void>> open_metadata();
-    Task<Result<void>> begin_epoch();
-    [[nodiscard]] std::optional<std::uint64_t> recovered_to() const;
-    Task<Result<void>> make_sure_it_has_credentials();
-    Task<Result<void>> open_stores();
-    Task<proto::Node> recall_self();
-    Task<Result<void>> keep_told(proto::Node self, proto::Node before);
-    Task<void> note_known(base::LogIndex index);
-    Task<Result<void>> open_cluster();
-    [[nodiscard]] std::vector<std::string> root_marks() const;
-    void note_seeker_key();
-    [[nodiscard]] proto::Health health();
-    Task<bool> holds_level();
-    Task<Result<void>> promise(proto::PromiseRequest asked);
-    Task<Result<void>> promise_now(std::uint32_t level);
+    // In the order in which start() calls them.
     Task<Result<void>> open_admin();
+    Task<Result<void>> open_metadata();
+    Task<Result<void>> make_sure_it_has_credentials();
+    Task<Result<void>> begin_epoch();
+    Task<Result<void>> open_stores();
+    Task<Result<void>> open_cluster();
+    void complete_backend(std::string name);
+    cluster::Host as_host();
     void open_control();
     Task<Result<void>> open_fronts();
-    Result<void> report_contradictions(admin::Report* report);
 
     runtime::World* control_;
     std::vector<runtime::World*> io_;
     crypto::KeySource* keys_;
     Options options_;
-    admin::RootPairs root_;
-    crypto::Key256 seeker_key_;  // of the first pair
+    RootMarks root_;
     // Destroyed from the bottom up: whoever uses a part stands below it.
     base::Metrics metrics_;
     Identity identity_;
-    proto::ToldSelf told_;  // as the file has it
-    bool is_promising_ = false;
-    runtime::Time started_;
-    State state_ = State::kStarting;
+    SavedFlags saved_flags_;
+    LevelPromise promise_;
+    admin::Backend backend_;
     std::unique_ptr<Reserve> reserve_;
     std::unique_ptr<cluster::Secrets> secrets_;
     std::unique_ptr<cluster::Cluster> cluster_;
     std::unique_ptr<meta::Replica> group_;
     std::unique_ptr<admin::HealthChecks> checks_;
-    std::unique_ptr<MetadataBackup> backup_;
-    std::optional<std::uint64_t> rescued_to_;  // ms since 1970: meta/recovery/restore_older.h
-    std::string damage_;  // of the metadata store: meta/recovery/rebuild_store.h
+    std::unique_ptr<admin::MetadataBackup> backup_;
     std::unique_ptr<shards::Store> shards_;
     std::unique_ptr<admin::Identities> identities_;
     std::unique_ptr<keys::KeyRing> ring_;
@@ -204,12 +128,12 @@ Task<Result<void>> NodeImpl::start() {
     CO_TRY(fronts);
     checks_->start();
     reserve_->start([this] { return group_->driver().waits_for_space(); });
-    state_ = State::kServing;
+    backend_.state = State::kServing;
     co_return Result<void>{};
 }
 
 Task<Result<void>> NodeImpl::open_admin() {
-    endpoints_ = std::make_unique<admin::Endpoints>(this);
+    endpoints_ = std::make_unique<admin::Endpoints>(&backend_);
     if (options_.admin_address.empty()) co_return Result<void>{};
     constexpr std::string_view kWhere = "the admin address (-admin) cannot be used";
     auto free = control_->network.check_free(options_.admin_address);
@@ -230,7 +154,7 @@ void NodeImpl::open_control() {
                   listener.error().context);
         return;
     }
-    control_api_ = std::make_unique<admin::Control>(this);
+    control_api_ = std::make_unique<admin::Control>(&backend_);
     control_server_ = std::make_unique<admin::HttpServer>(control_, control_api_.get());
     control_server_->start(std::move(*listener));
 }
@@ -285,7 +209,8 @@ Task<Result<void>> NodeImpl::open_metadata() {
                                            &metrics_);
     CO_TRY_ASSIGN(group_, group);
     if (group_->driver().is_alone()) {  // else the others have the rows
-        damage_ = co_await meta::known_damage(&control_->disk, std::string(kMetaDir));
+        backend_.facts.store_damage =
+            co_await meta::known_damage(&control_->disk, std::string(kMetaDir));
     }
     if (identity_.format < group_->level()) {  // a file from an older backup
         identity_.format = group_->level();
@@ -303,7 +228,8 @@ Task<Result<void>> NodeImpl::open_metadata() {
     checks_ = std::make_unique<admin::HealthChecks>(
         control_, group_.get(), [this] { return cluster_->mistaken(); },
         [this] { return key_alarms_->look(); });
-    backup_ = std::make_unique<MetadataBackup>(control_, group_.get());
+    backup_ = std::make_unique<admin::MetadataBackup>(control_, group_.get(),
+                                                      std::string(kCheckpointsDir));
     co_return Result<void>{};
 }
 
@@ -317,15 +243,6 @@ Task<Result<void>> NodeImpl::begin_epoch() {
     CO_TRY(begun);
     auto forgotten = co_await meta::forget_verdict(&control_->disk, std::string(kMetaDir));
     co_return forgotten;
-}
-
-// As long as shards are kept because of it.
-std::optional<std::uint64_t> NodeImpl::recovered_to() const {
-    if (!options_.reconcile.keeps_unknown_shards) return std::nullopt;
-    const auto recoveries = group_->here().recoveries();
-    if (recoveries && !recoveries->all().empty()) return recoveries->all().rbegin()->state_ms();
-    if (rescued_to_ || group_->last_stamp() == 0) return rescued_to_;  // it may have no rows yet
-    return group_->last_stamp();
 }
 
 Task<Result<void>> NodeImpl::open_stores() {
@@ -344,9 +261,9 @@ Task<Result<void>> NodeImpl::open_stores() {
     options_.objects.keys = ring_.get();
     group_->watch_identities([this] { identities_->note_change(); });
     auto rescued = co_await meta::rescued_to(&control_->disk, std::string(kMetaDir));
-    CO_TRY_ASSIGN(rescued_to_, rescued);
+    CO_TRY_ASSIGN(backend_.facts.restored_to_ms, rescued);
     options_.reconcile.keeps_unknown_shards =
-        rescued_to_ || cluster_->homecoming().epoch().keeps_shards();
+        backend_.facts.restored_to_ms || cluster_->homecoming().epoch().keeps_shards();
     options_.objects.self = identity_.node;
     options_.objects.founder = cluster_->founder();
     options_.objects.remote = cluster_->remote();
@@ -360,160 +277,73 @@ Task<Result<void>> NodeImpl::open_stores() {
     co_return Result<void>{};
 }
 
-// What this node was told before this start.
-Task<proto::Node> NodeImpl::recall_self() {
-    told_ = co_await load_saved_flags(&control_->disk);
-    const proto::Node* row = cluster_->self();
-    // Without rows, what is known of this node is from when it joined.
-    const bool has_rows = group_->here().nodes().has_value();
-    const base::LogIndex known = has_rows ? group_->driver().applied() : base::LogIndex{};
-    proto::Node self = recall(row, known, told_);
-    // The cluster refuses a name that another member has: it would refuse the address with it.
-    const proto::Node* namesake = cluster_->roster().find_by_name(self.name());
-    if (row != nullptr && namesake != nullptr && namesake != row) self.set_name(row->name());
-    co_return self;
-}
-
-// A disk without space must not keep a node from starting that is told nothing new.
-Task<Result<void>> NodeImpl::keep_told(proto::Node self, proto::Node before) {
-    const bool is_new = !say_the_same(self, before);
-    if (!is_new && say_the_same(self, told_.node())) co_return Result<void>{};
-    proto::ToldSelf next = tell_anew(told_, self);
-    auto stored = co_await store_saved_flags(&control_->disk, next);
-    if (stored) {
-        told_ = std::move(next);
-    } else if (is_new) {
-        co_return fail(std::move(stored).error(),
-                       "what -node, -listen, -zone and -capacity say cannot be kept");
+Task<Result<void>> NodeImpl::open_cluster() {
+    const proto::Node before =
+        co_await saved_flags_.load(identity_.node, &cluster_->roster(), group_.get());
+    CO_TRY_ASSIGN(proto::Node self, describe_self(control_, options_, identity_.node, &before));
+    complete_backend(self.name());
+    constexpr std::string_view kWhere = "the cluster address (-listen) cannot be used";
+    auto free = control_->network.check_free(self.address());
+    if (!free) co_return fail(std::move(free).error(), kWhere);
+    auto kept = co_await saved_flags_.save(self, before);
+    CO_TRY(kept);
+    auto opened = cluster_->open(std::move(self), as_host());
+    if (!opened) co_return fail(std::move(opened).error(), kWhere);
+    cluster_->keeper().on_removed(options_.on_removed);
+    // A lone node encrypts from its first request on.
+    if (ring_->wrapper() != nullptr && cluster_->roster().nodes().size() <= 1) {
+        key_alarms_->compare({{backend_.facts.name, true, ring_->wrapper()->name()}});
     }
     co_return Result<void>{};
 }
 
-// When it cannot be written down, the keeper says it again soon.
-Task<void> NodeImpl::note_known(base::LogIndex index) {
-    if (!told_.has_node() || told_.known_index() != 0 || index.value == 0) co_return;
-    proto::ToldSelf next = told_;
-    next.set_known_index(index.value);
-    auto stored = co_await store_saved_flags(&control_->disk, next);
-    if (stored) told_ = std::move(next);
+void NodeImpl::complete_backend(std::string name) {
+    admin::NodeFacts& facts = backend_.facts;
+    facts.cluster = identity_.cluster;
+    facts.node = identity_.node;
+    facts.name = std::move(name);
+    facts.release = options_.release;
+    facts.s3_address = options_.s3_address;
+    facts.admin_address = options_.admin_address;
+    facts.keeps_unknown_shards = options_.reconcile.keeps_unknown_shards;
+    backend_.metadata = group_.get();
+    backend_.cluster = cluster_.get();
+    backend_.shards = shards_.get();
+    backend_.data_path = data_path_.get();
+    backend_.reconciler = reconciler_.get();
+    backend_.key_ring = ring_.get();
+    backend_.identities = identities_.get();
+    backend_.checks = checks_.get();
+    backend_.key_alarms = key_alarms_.get();
+    backend_.key_watch = key_watch_.get();
+    backend_.backup = backup_.get();
 }
 
-Task<Result<void>> NodeImpl::open_cluster() {
-    const proto::Node before = co_await recall_self();
-    CO_TRY_ASSIGN(proto::Node self, describe_self(control_, options_, identity_.node, &before));
-    options_.name = self.name();
-    constexpr std::string_view kWhere = "the cluster address (-listen) cannot be used";
-    auto free = control_->network.check_free(self.address());
-    if (!free) co_return fail(std::move(free).error(), kWhere);
-    auto kept = co_await keep_told(self, before);
-    CO_TRY(kept);
+cluster::Host NodeImpl::as_host() {
     cluster::Host host;
-    host.health = [this] { return health(); };
-    host.promise = [this](proto::PromiseRequest asked) { return promise(std::move(asked)); };
-    host.holds_level = [this] { return holds_level(); };
-    host.on_known = [this](base::LogIndex index) { return note_known(index); };
+    host.health = [this] { return admin::own_health(backend_); };
+    host.promise = [this](proto::PromiseRequest asked) {
+        return promise_.promise(std::move(asked));
+    };
+    host.holds_level = [this] { return promise_.is_held(); };
+    host.on_known = [this](base::LogIndex index) { return saved_flags_.note_known(index); };
     host.on_superseded = options_.on_superseded;
     host.level = options_.meta.level;
-    host.root_marks = [this] { return root_marks(); };
-    note_seeker_key();
+    host.root_marks = [this] { return root_.for_members(secrets_.get()); };
     host.seeker_mark = [this](const base::ClusterId& cluster, const base::NodeId& sought) {
-        return cluster::seeker_mark(seeker_key_, cluster, sought);
+        return root_.for_seeker(cluster, sought);
     };
     host.compare_keys = [this](std::vector<cluster::NodeKeys> nodes) {
         return key_alarms_->compare(std::move(nodes));
     };
     host.on_key_difference = [this](std::string text) { key_alarms_->hear(std::move(text)); };
-    auto opened = cluster_->open(std::move(self), std::move(host));
-    if (!opened) co_return fail(std::move(opened).error(), kWhere);
-    cluster_->keeper().on_removed(options_.on_removed);
-    // A lone node encrypts from its first request on.
-    if (ring_->wrapper() != nullptr && cluster_->roster().nodes().size() <= 1) {
-        key_alarms_->compare({{options_.name, true, ring_->wrapper()->name()}});
-    }
-    co_return Result<void>{};
+    return host;
 }
 
-std::vector<std::string> NodeImpl::root_marks() const {
-    std::vector<cluster::RootPair> pairs;
-    for (const admin::RootCredential& pair : *root_.all()) {
-        pairs.push_back({pair.access_key_id, pair.secret_access_key});
-    }
-    std::vector<std::string> marks;
-    // It shows none then: it may be behind, and who has joined since never knew its secret.
-    if (!secrets_->is_settled()) marks.emplace_back();
-    for (const crypto::Key256& secret : secrets_->ring()->all()) {
-        marks.push_back(cluster::root_mark(secret, pairs));
-    }
-    return marks;
-}
-
-void NodeImpl::note_seeker_key() {
-    const admin::RootCredential first = root_.all()->front();
-    seeker_key_ =
-        cluster::seeker_key(first.access_key_id, first.secret_access_key, options_.seeker_rounds);
-}
-
-// It takes some dozen milliseconds to find the key that strangers are shown a mark of.
 Result<void> NodeImpl::set_root(admin::RootCredentials pairs) {
     TRY(admin::check_root_credentials(pairs));
     root_.set(std::move(pairs));
-    note_seeker_key();
     return {};
-}
-
-proto::Health NodeImpl::health() {
-    proto::Health health;
-    health.set_ready_for(cluster_->rotation().ready_for());
-    health.set_version(options_.release);
-    health.set_applied(group_->driver().applied().value);
-    health.set_full(shards_->is_full());
-    health.set_refusal(data_path_->health().refusal());
-    if (group_->driver().waits_for_space()) health.set_trouble("no space for the metadata's log");
-    if (group_->is_in_doubt()) {
-        health.set_trouble(std::string(group_->reason_for_doubt()));
-        health.set_wants_state(true);
-    }
-    if (const auto& failure = group_->driver().failure()) health.set_trouble(failure->context);
-    health.set_key_alarm(key_watch_->alarm());
-    key_alarms_->fill_in(&health);
-    if (const auto space = control_->disk.space()) {
-        health.set_disk_free_bytes(space->free_bytes);
-        health.set_disk_total_bytes(space->total_bytes);
-    }
-    const auto up = control_->clock.now() - started_;
-    health.set_uptime_s(static_cast<std::uint64_t>(up.count()) / 1'000'000);
-    health.set_corrupt_slices(shards_->stats().corrupt_slices);
-    fill_in(reconciler_->report(), health.mutable_repair());
-    return health;
-}
-
-Task<bool> NodeImpl::holds_level() {
-    auto held = co_await runtime::read_file(&control_->disk, std::string(kHoldFile), 1);
-    co_return held || held.error().code != Code::kNotFound;
-}
-
-// Releases that do not know the level refuse the directory from here on.
-Task<Result<void>> NodeImpl::promise(proto::PromiseRequest asked) {
-    if (asked.level() > options_.meta.level) {
-        co_return fail(Code::kPrecondition, fmt::format("it needs release {}", asked.release()));
-    }
-    if (asked.level() <= identity_.format) co_return Result<void>{};
-    if (is_promising_) co_return fail(Code::kUnavailable, "it is promising already");
-    is_promising_ = true;
-    auto promised = co_await promise_now(asked.level());
-    is_promising_ = false;
-    co_return promised;
-}
-
-Task<Result<void>> NodeImpl::promise_now(std::uint32_t level) {
-    const bool is_held = co_await holds_level();
-    if (is_held) co_return fail(Code::kPrecondition, "its operator holds the level");
-    Identity next = identity_;
-    next.format = level;
-    auto noted = co_await note_format(&control_->disk, next);
-    CO_TRY(noted);
-    identity_.format = next.format;
-    co_return Result<void>{};
 }
 
 Task<Result<void>> NodeImpl::open_fronts() {
@@ -530,9 +360,9 @@ Task<Result<void>> NodeImpl::open_fronts() {
     s3::ServerOptions server;
     server.max_connections = options_.max_connections;
     for (runtime::World* world : io_) {
-        auto front = std::make_unique<Front>(world, data_path_.get(), &options_.s3, &metrics_,
-                                             ring_.get(), checks_.get(), &root_, group_.get(),
-                                             identities_.get(), options_.fetch, server);
+        auto front = std::make_unique<Front>(
+            world, data_path_.get(), &options_.s3, &metrics_, ring_.get(), checks_.get(),
+            root_.pairs(), group_.get(), identities_.get(), options_.fetch, server);
         auto opened = co_await front->open(options_.s3_address, tls_.get());
         fronts_.push_back(std::move(front));
         if (!opened) co_return fail(std::move(opened).error(), kWhere);
@@ -543,7 +373,7 @@ Task<Result<void>> NodeImpl::open_fronts() {
 }
 
 Task<void> NodeImpl::stop() {
-    state_ = State::kDraining;
+    backend_.state = State::kDraining;
     if (checks_) checks_->end();
     std::vector<Task<bool>> drains;
     drains.reserve(fronts_.size());
@@ -567,77 +397,6 @@ Task<void> NodeImpl::stop() {
 Result<void> NodeImpl::reload_tls() {
     if (!tls_) return {};
     return tls_->reload();
-}
-
-Result<void> NodeImpl::report_contradictions(admin::Report* report) {
-    TRY_ASSIGN(auto met, group_->here().contradictions());
-    report->contradictions = met.count;
-    report->contradiction_ms = met.last.stamp_ms();
-    report->contradiction = met.last.detail();
-    report->is_contradiction_recent =
-        met.count > 0 && group_->stamp_now() < met.last.stamp_ms() + kContradictionAlarmMs;
-    return {};
-}
-
-Task<Result<admin::Report>> NodeImpl::report() {
-    if (state_ == State::kStarting) co_return fail(Code::kUnavailable, "the node is starting");
-    admin::Report report;
-    report.cluster_id = identity_.cluster.hex();
-    report.node_id = identity_.node.hex();
-    report.name = options_.name;
-    report.version = std::string(version());
-    report.level = group_->level();
-    report.state = state_;
-    if (const auto ready = checks_->readiness(); !ready) {
-        report.not_ready = ready.error().context;
-    }
-    report.uptime_s =
-        static_cast<std::uint64_t>((control_->clock.now() - started_).count()) / 1'000'000;
-    const shards::Stats stats = shards_->stats();
-    report.stored_bytes = stats.live_bytes;
-    report.disk_bytes = stats.disk_bytes;
-    report.corrupt_slices = stats.corrupt_slices;
-    const reconcile::ReconcileReport reconciled = reconciler_->report();
-    report.scrub_passes = reconciled.scrub_passes;
-    report.scrub_percent = reconciled.scrub_percent;
-    report.scrub_damaged = reconciled.scrub_damaged;
-    report.damaged_shards = reconciled.damaged.blobs;
-    report.beyond_repair = reconciled.beyond_repair;
-    CO_TRY_ASSIGN(const runtime::DiskSpace space, control_->disk.space());
-    report.disk_free_bytes = space.free_bytes;
-    report.disk_total_bytes = space.total_bytes;
-    report.full = shards_->is_full();
-    report.garbage_blobs =
-        static_cast<std::uint64_t>(metrics_.gauge("hamster_garbage_blobs", "").value());
-    report.garbage_bytes =
-        static_cast<std::uint64_t>(metrics_.gauge("hamster_garbage_bytes", "").value());
-    report.rescued_to_ms = recovered_to();
-    report.s3_address = options_.s3_address;
-    report.admin_address = options_.admin_address;
-    report.certificate_ends_ms = cluster_->certificate_ends_ms();
-    report.is_rotating = group_->here().rotation().value_or(std::nullopt).has_value();
-    const std::uint64_t steady_ms = group_->steady_now();
-    report.time_ms = group_->clocks_now();
-    report.encrypts_all = ring_->encrypts_all(group_->here()).value_or(false);
-    if (const auto times = group_->here().times(); times && times->lock_ms > 0) {
-        const std::uint64_t counted_ms = std::max(times->lock_ms, steady_ms);
-        report.lock_seconds_behind = (report.time_ms - std::min(counted_ms, report.time_ms)) / 1000;
-    }
-    report.backup = group_->here().backup_state().value_or(proto::BackupState());
-    // What is here: also while nobody leads. Not in the background: a scrape has a deadline.
-    auto work = [view = group_->here(), &report] { return count_objects(view, &report); };
-    auto counted = co_await runtime::run_blocking(&control_->pool, std::move(work),
-                                                  runtime::WorkKind::kComputes);
-    auto met = report_contradictions(&report);
-    // Who asks because something is wrong gets the rest.
-    if (!counted || !met || !damage_.empty()) {
-        report.is_contradiction_recent = true;
-        report.contradictions = 0;
-        report.contradiction = !counted ? counted.error().context
-                               : !met   ? met.error().context
-                                        : "a part of the metadata store is damaged: " + damage_;
-    }
-    co_return report;
 }
 
 }  // namespace

@@ -8,7 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "admin/backend.h"
 #include "admin/credentials.h"
 #include "base/metrics.h"
 #include "base/result.h"

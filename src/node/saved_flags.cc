@@ -63,4 +63,40 @@ bool say_the_same(const proto::Node& a, const proto::Node& b) {
            a.capacity_bytes() == b.capacity_bytes();
 }
 
+Task<proto::Node> SavedFlags::load(base::NodeId node, const cluster::Roster* roster,
+                                   meta::Replica* metadata) {
+    saved_ = co_await load_saved_flags(disk_);
+    const proto::Node* row = roster->find(node);
+    // Without rows, what is known of this node is from when it joined.
+    const bool has_rows = metadata->here().nodes().has_value();
+    const base::LogIndex known = has_rows ? metadata->driver().applied() : base::LogIndex{};
+    proto::Node self = recall(row, known, saved_);
+    // The cluster refuses a name that another member has: it would refuse the address with it.
+    const proto::Node* namesake = roster->find_by_name(self.name());
+    if (row != nullptr && namesake != nullptr && namesake != row) self.set_name(row->name());
+    co_return self;
+}
+
+Task<Result<void>> SavedFlags::save(proto::Node self, proto::Node before) {
+    const bool is_new = !say_the_same(self, before);
+    if (!is_new && say_the_same(self, saved_.node())) co_return Result<void>{};
+    proto::ToldSelf next = tell_anew(saved_, self);
+    auto stored = co_await store_saved_flags(disk_, next);
+    if (stored) {
+        saved_ = std::move(next);
+    } else if (is_new) {
+        co_return fail(std::move(stored).error(),
+                       "what -node, -listen, -zone and -capacity say cannot be kept");
+    }
+    co_return Result<void>{};
+}
+
+Task<void> SavedFlags::note_known(base::LogIndex index) {
+    if (!saved_.has_node() || saved_.known_index() != 0 || index.value == 0) co_return;
+    proto::ToldSelf next = saved_;
+    next.set_known_index(index.value);
+    auto stored = co_await store_saved_flags(disk_, next);
+    if (stored) saved_ = std::move(next);
+}
+
 }  // namespace hamster::node

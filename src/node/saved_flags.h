@@ -1,15 +1,17 @@
-// What `serve` was told last about its node: -node, -listen, -zone and -capacity. It holds until
-// `serve` is told something else.
+// The flags -node, -listen, -zone and -capacity that `serve` was given last. They hold until it is
+// given others.
 //
-// The metadata has it, too. But after a crash the store of the metadata lacks the newest entries,
-// and a node that went back to an older address would not be found by those that have them. So it
-// is in a file before anybody hears of it. docs/formats/data-directory.md
+// The metadata has them, too. But after a crash its store may lack the newest entries, and a node
+// that went back to an older address would not be found by the others. So new flags are in a file
+// before any other node hears of them. docs/formats/data-directory.md
 #pragma once
 
 #include <string_view>
 
 #include "base/ids.h"
 #include "base/result.h"
+#include "cluster/transport/roster.h"
+#include "meta/replica/replica.h"
 #include "proto/cluster.pb.h"
 #include "runtime/world.h"
 
@@ -31,5 +33,25 @@ proto::ToldSelf tell_anew(proto::ToldSelf before, const proto::Node& self);
 proto::Node recall(const proto::Node* row, base::LogIndex applied, const proto::ToldSelf& told);
 // Whether both have the same name, address, zone and capacity. Pure.
 bool say_the_same(const proto::Node& a, const proto::Node& b);
+
+// The file of a running node. Control loop.
+class SavedFlags {
+  public:
+    explicit SavedFlags(runtime::Disk* disk) : disk_(disk) {}
+
+    // Reads the file, and answers what the node was told before this start.
+    runtime::Task<proto::Node> load(base::NodeId node, const cluster::Roster* roster,
+                                    meta::Replica* metadata);
+    // `self`: what it is told now; `before`: what load() answered. Fails only if they differ, so
+    // that a full disk does not keep a node with the same flags from starting.
+    runtime::Task<Result<void>> save(proto::Node self, proto::Node before);
+    // From entry `index` on, the metadata says the same. If that cannot be written down, the keeper
+    // calls again soon.
+    runtime::Task<void> note_known(base::LogIndex index);
+
+  private:
+    runtime::Disk* disk_;
+    proto::ToldSelf saved_;  // as the file has it
+};
 
 }  // namespace hamster::node

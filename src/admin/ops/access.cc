@@ -1,13 +1,11 @@
 #include "admin/ops/access.h"
 
-#include <boost/json/array.hpp>
-#include <boost/json/serialize.hpp>
+#include <algorithm>
 #include <map>
 #include <utility>
-#include <vector>
 
-#include "admin/ops/users.h"
-#include "iam/change.h"
+#include "admin/backend.h"
+#include "admin/ops/metadata_calls.h"
 #include "iam/rules.h"
 #include "iam/web_token.h"
 #include "s3/auth/built_in_policies.h"
@@ -16,7 +14,7 @@
 
 namespace hamster::admin {
 
-namespace json = boost::json;
+using runtime::Task;
 
 namespace {
 
@@ -26,30 +24,19 @@ using proto::Entity;
 // What users of the command line begin with. It is shown like a policy, but no document can say it.
 constexpr std::string_view kOwnBuckets = "ownbuckets";
 
-std::string text_or_empty(const json::value* value) {
-    return value != nullptr && value->is_string() ? std::string(value->get_string()) : "";
-}
-
-struct AccessCall {
+// What one try of a change works with.
+struct AccessChange {
     const meta::View* view;
     const iam::KeyMaker* keys;
-    const json::object* body;
     proto::Command* command;
     std::uint64_t now_ms;
-    json::object answer = {};
+    Noted answer = {};
 
-    [[nodiscard]] std::string text(const char* name) const {
-        return text_or_empty(body->if_contains(name));
-    }
-    [[nodiscard]] json::array list(const char* name) const {
-        const json::value* value = body->if_contains(name);
-        return value != nullptr && value->is_array() ? value->get_array() : json::array();
-    }
-    [[nodiscard]] Entity fresh(Entity::Kind kind) const {
+    [[nodiscard]] Entity fresh(Entity::Kind kind, const std::string& name) const {
         Entity entity;
         entity.set_kind(kind);
         entity.set_id(keys->new_id());
-        entity.set_name(text("name"));
+        entity.set_name(name);
         entity.set_path("/");
         entity.set_created_ms(now_ms);
         return entity;
@@ -64,22 +51,35 @@ struct AccessCall {
         command->mutable_change_access()->set_erase(entity.id());
         return {};
     }
-    // Who gives a user `readonly` expects that it cannot write.
+    // An operator who gives a user `readonly` expects that it cannot write.
     void end_own_buckets(Entity* user) {
         if (user->kind() != Entity::USER || user->lacks_own_buckets()) return;
         if (!user->attached().empty() || !user->groups().empty()) {
-            answer["note"] = user->name() + " has ownbuckets, too.";
+            answer.note = user->name() + " has ownbuckets, too.";
             return;
         }
         user->set_lacks_own_buckets(true);
-        answer["note"] = user->name() +
-                         " may now do only what its policies allow. To let it use its own buckets "
-                         "as before, attach ownbuckets too.";
+        answer.note = user->name() +
+                      " may now do only what its policies allow. To let it use its own buckets "
+                      "as before, attach ownbuckets too.";
     }
 };
 
+Task<Result<Noted>> change_access(Backend* node, std::function<Outcome<>(AccessChange&)> plan) {
+    return plan_and_commit<Noted>(
+        node,
+        [node, plan = std::move(plan)](const meta::View& view,
+                                       proto::Command* command) -> Outcome<Noted> {
+            AccessChange change{&view, &node->identities->key_maker(), command,
+                                node->metadata->clocks_now()};
+            TRY(plan(change));
+            return change.answer;
+        });
+}
+
 // The names of those who hold something, by its ARN or id and by their kind.
-using NamesOfHolders = std::map<std::pair<std::string_view, Entity::Kind>, json::array>;
+using NamesOfHolders =
+    std::map<std::pair<std::string_view, Entity::Kind>, std::vector<std::string>>;
 
 // Points into `all`.
 NamesOfHolders names_of_holders(const std::vector<Entity>& all) {
@@ -95,30 +95,10 @@ NamesOfHolders names_of_holders(const std::vector<Entity>& all) {
     return names;
 }
 
-json::array names_in(const NamesOfHolders& names, std::string_view held, Entity::Kind kind) {
+std::vector<std::string> names_in(const NamesOfHolders& names, std::string_view held,
+                                  Entity::Kind kind) {
     const auto found = names.find({held, kind});
-    return found == names.end() ? json::array() : found->second;
-}
-
-Outcome<> show_users(AccessCall& call) {
-    TRY_ASSIGN(call.answer["users"], list_users(*call.view));
-    return {};
-}
-
-Outcome<std::string> name_of_user(const AccessCall& call) {
-    const json::value* name = call.body->if_contains("name");
-    if (name != nullptr && name->is_string()) return call.text("name");
-    return iam::refuse(iam::kInvalidInput, R"(send a JSON object with "name")");
-}
-
-Outcome<> set_disabled(AccessCall& call, bool disabled) {
-    TRY_ASSIGN(const std::string name, name_of_user(call));
-    return plan_disabling(*call.view, name, disabled, call.command);
-}
-
-Outcome<> delete_user(AccessCall& call) {
-    TRY_ASSIGN(const std::string name, name_of_user(call));
-    return plan_deleting(*call.view, name, call.command);
+    return found == names.end() ? std::vector<std::string>() : found->second;
 }
 
 const Entity* built_in_named(const std::string& name) {
@@ -126,27 +106,26 @@ const Entity* built_in_named(const std::string& name) {
     return found == s3::built_in_policies().end() ? nullptr : &*found;
 }
 
-Outcome<> list_policies(AccessCall& call) {
-    TRY_ASSIGN(const auto holders, iam::all_holders(*call.view));
-    TRY_ASSIGN(auto all, call.view->entities(Entity::POLICY));
+Outcome<PolicyList> policies_in(const meta::View& view) {
+    TRY_ASSIGN(const auto holders, iam::all_holders(view));
+    TRY_ASSIGN(auto all, view.entities(Entity::POLICY));
     all.insert(all.begin(), s3::built_in_policies().begin(), s3::built_in_policies().end());
-    json::array out;
+    PolicyList out;
     const NamesOfHolders names = names_of_holders(holders);
     const auto add = [&](std::string_view name, bool built_in, std::string_view text,
                          std::string_view arn) {
-        out.push_back(json::object{{"name", name},
-                                   {"built_in", built_in},
-                                   {"users", names_in(names, arn, Entity::USER)},
-                                   {"groups", names_in(names, arn, Entity::GROUP)},
-                                   {"roles", names_in(names, arn, Entity::ROLE)},
-                                   {"document", text}});
+        out.policies.push_back({.name = std::string(name),
+                                .built_in = built_in,
+                                .users = names_in(names, arn, Entity::USER),
+                                .groups = names_in(names, arn, Entity::GROUP),
+                                .roles = names_in(names, arn, Entity::ROLE),
+                                .document = std::string(text)});
     };
     add(kOwnBuckets, true, "The user may make buckets, and do everything with those.", kOwnBuckets);
     for (const Entity& policy : all) {
         add(policy.name(), s3::is_built_in(policy), s3::document_of(policy), s3::arn_of(policy));
     }
-    call.answer["policies"] = std::move(out);
-    return {};
+    return out;
 }
 
 Outcome<> check_changeable(const std::string& name) {
@@ -154,21 +133,16 @@ Outcome<> check_changeable(const std::string& name) {
     return iam::refuse(iam::kInvalidInput, name + " is built in, and cannot be changed");
 }
 
-Outcome<> put_policy(AccessCall& call) {
-    TRY(check_changeable(call.text("name")));
-    TRY_ASSIGN(const auto old, call.view->entity(Entity::POLICY, call.text("name")));
-    const bool replaces = old && old->name() == call.text("name");
-    if (replaces) call.answer["note"] = "It replaces the policy that had this name.";
-    Entity policy = replaces ? *old : call.fresh(Entity::POLICY);
-    TRY(iam::check_place(*call.view, policy));
+Outcome<> plan_policy(AccessChange& change, const PolicyRequest& request) {
+    TRY(check_changeable(request.name));
+    TRY_ASSIGN(const auto old, change.view->entity(Entity::POLICY, request.name));
+    const bool replaces = old && old->name() == request.name;
+    if (replaces) change.answer.note = "It replaces the policy that had this name.";
+    Entity policy = replaces ? *old : change.fresh(Entity::POLICY, request.name);
+    TRY(iam::check_place(*change.view, policy));
     policy.clear_versions();
-    TRY(iam::add_version(&policy, call.text("document"), call.now_ms));
-    return call.put(std::move(policy));
-}
-
-Outcome<> delete_policy(AccessCall& call) {
-    TRY(check_changeable(call.text("name")));
-    return call.erase(Entity::POLICY, call.text("name"));
+    TRY(iam::add_version(&policy, request.document, change.now_ms));
+    return change.put(std::move(policy));
 }
 
 // IAM lets a policy have the name of a built-in one. Only the ARN tells them apart then.
@@ -185,171 +159,169 @@ Outcome<Entity> policy_named(const meta::View& view, const std::string& name) {
     return found ? *found : *built_in;
 }
 
-Outcome<> set_attached(AccessCall& call, bool is_attached) {
-    if (call.text("user") == "root")
+Outcome<> plan_attaching(AccessChange& change, const AttachRequest& request, bool is_attached) {
+    if (request.user == "root") {
         return iam::refuse(iam::kInvalidInput, "root has no policies: it may do everything");
-    const bool is_user = call.body->contains("user");
-    TRY_ASSIGN(Entity holder, iam::find(*call.view, is_user ? Entity::USER : Entity::GROUP,
-                                        call.text(is_user ? "user" : "group")));
-    const std::string name = call.text("name");
-    if (name == kOwnBuckets) {
+    }
+    const bool is_user = request.user.has_value();
+    TRY_ASSIGN(Entity holder, iam::find(*change.view, is_user ? Entity::USER : Entity::GROUP,
+                                        is_user ? *request.user : request.group.value_or("")));
+    if (request.name == kOwnBuckets) {
         if (!is_user) return iam::refuse(iam::kInvalidInput, "only users can have ownbuckets");
         holder.set_lacks_own_buckets(!is_attached);
         if (is_attached) holder.set_is_of_account(false);
-        return call.put(std::move(holder));
+        return change.put(std::move(holder));
     }
-    TRY_ASSIGN(const Entity policy, policy_named(*call.view, name));
-    if (is_attached) call.end_own_buckets(&holder);
+    TRY_ASSIGN(const Entity policy, policy_named(*change.view, request.name));
+    if (is_attached) change.end_own_buckets(&holder);
     TRY(is_attached ? iam::attach(&holder, policy) : iam::detach(&holder, s3::arn_of(policy)));
-    return call.put(std::move(holder));
+    return change.put(std::move(holder));
 }
 
-Outcome<> test_policies(AccessCall& call) {
-    s3::AccessQuestion question{call.text("user"), call.text("action"), call.text("resource"), {}};
-    for (const json::value& fact : call.list("context")) {
-        if (!fact.is_array()) continue;
-        question.facts.emplace_back(s3::lower_case(text_or_empty(fact.get_array().if_contains(0))),
-                                    text_or_empty(fact.get_array().if_contains(1)));
+Outcome<PolicyVerdict> verdict_on(const meta::View& view, const PolicyTestRequest& request,
+                                  std::uint64_t now_ms) {
+    s3::AccessQuestion question{request.user, request.action, request.resource, {}};
+    for (const std::vector<std::string>& fact : request.context) {
+        if (fact.empty()) continue;
+        question.facts.emplace_back(s3::lower_case(fact[0]), fact.size() > 1 ? fact[1] : "");
     }
-    const auto answer = s3::explain_access(*call.view, question, call.now_ms);
+    const auto answer = s3::explain_access(view, question, now_ms);
     if (!answer) return iam::refuse(iam::kInvalidInput, answer.error().context);
-    call.answer = {{"allowed", answer->allowed}, {"why", answer->why}};
-    return {};
+    return PolicyVerdict{.allowed = answer->allowed, .why = answer->why};
 }
 
-Outcome<> list_groups(AccessCall& call) {
-    TRY_ASSIGN(const auto holders, iam::all_holders(*call.view));
+Outcome<GroupList> groups_in(const meta::View& view) {
+    TRY_ASSIGN(const auto holders, iam::all_holders(view));
     const NamesOfHolders names = names_of_holders(holders);
-    json::array out;
+    GroupList out;
     for (const Entity& group : holders) {
         if (group.kind() != Entity::GROUP) continue;
-        json::array policies;
-        for (const std::string& arn : group.attached())
-            policies.emplace_back(arn.substr(arn.rfind('/') + 1));
-        for (const proto::Pair& own : group.inline_policies()) policies.emplace_back(own.name());
-        out.push_back(json::object{{"name", group.name()},
-                                   {"users", names_in(names, group.id(), Entity::USER)},
-                                   {"policies", std::move(policies)}});
+        GroupInfo info{.name = group.name(), .users = names_in(names, group.id(), Entity::USER)};
+        for (const std::string& arn : group.attached()) {
+            info.policies.push_back(arn.substr(arn.rfind('/') + 1));
+        }
+        for (const proto::Pair& own : group.inline_policies()) info.policies.push_back(own.name());
+        out.groups.push_back(std::move(info));
     }
-    call.answer["groups"] = std::move(out);
-    return {};
+    return out;
 }
 
-Outcome<> create_group(AccessCall& call) {
-    Entity group = call.fresh(Entity::GROUP);
-    TRY(iam::check_place(*call.view, group));
-    return call.put(std::move(group));
-}
-
-Outcome<> set_member(AccessCall& call, bool is_member) {
-    TRY_ASSIGN(const Entity group, iam::find(*call.view, Entity::GROUP, call.text("name")));
-    TRY_ASSIGN(Entity user, iam::find(*call.view, Entity::USER, call.text("user")));
-    if (is_member) call.end_own_buckets(&user);
+Outcome<> plan_membership(AccessChange& change, const MembershipRequest& request, bool is_member) {
+    TRY_ASSIGN(const Entity group, iam::find(*change.view, Entity::GROUP, request.name));
+    TRY_ASSIGN(Entity user, iam::find(*change.view, Entity::USER, request.user));
+    if (is_member) change.end_own_buckets(&user);
     TRY(is_member ? iam::join(&user, group) : iam::leave(&user, group));
-    return call.put(std::move(user));
+    return change.put(std::move(user));
 }
 
-Outcome<> list_providers(AccessCall& call) {
-    TRY_ASSIGN(const auto all, call.view->entities(Entity::PROVIDER));
-    json::array out;
+Outcome<ProviderList> providers_in(const meta::View& view) {
+    TRY_ASSIGN(const auto all, view.entities(Entity::PROVIDER));
+    ProviderList out;
     for (const Entity& one : all) {
-        out.push_back(
-            json::object{{"name", one.issuer()},
-                         {"arn", s3::arn_of(one)},
-                         {"audiences", json::array(one.audiences().begin(), one.audiences().end())},
-                         {"approved", one.is_approved()},
-                         {"keys", one.keys().empty() ? "fetched" : "given"}});
+        out.providers.push_back({.name = one.issuer(),
+                                 .arn = s3::arn_of(one),
+                                 .audiences = {one.audiences().begin(), one.audiences().end()},
+                                 .approved = one.is_approved(),
+                                 .keys = one.keys().empty() ? "fetched" : "given"});
     }
-    call.answer["providers"] = std::move(out);
-    return {};
+    return out;
 }
 
-Outcome<> put_provider(AccessCall& call) {
-    Entity provider = call.fresh(Entity::PROVIDER);
-    TRY(iam::set_issuer(&provider, call.text("name")));
-    TRY_ASSIGN(const auto old, call.view->entity(Entity::PROVIDER, provider.name()));
+Outcome<> plan_provider(AccessChange& change, const ProviderRequest& request) {
+    Entity provider = change.fresh(Entity::PROVIDER, request.name);
+    TRY(iam::set_issuer(&provider, request.name));
+    TRY_ASSIGN(const auto old, change.view->entity(Entity::PROVIDER, provider.name()));
     if (old && old->issuer() == provider.issuer()) provider = *old;
-    TRY(iam::check_place(*call.view, provider));
+    TRY(iam::check_place(*change.view, provider));
     provider.clear_audiences();
-    for (const json::value& audience : call.list("audiences")) {
-        TRY(iam::add_audience(&provider, text_or_empty(&audience)));
+    for (const std::string& audience : request.audiences) {
+        TRY(iam::add_audience(&provider, audience));
     }
-    provider.set_keys(call.text("keys"));
+    provider.set_keys(request.keys);
     if (!provider.keys().empty()) {
         const auto keys = iam::parse_key_set(provider.keys());
         if (!keys) return iam::refuse(iam::kInvalidInput, "-keys: " + keys.error().context);
     }
     provider.set_is_approved(true);
-    call.answer["note"] = "Trust policies name it as " + s3::arn_of(provider);
-    return call.put(std::move(provider));
-}
-
-Outcome<> delete_provider(AccessCall& call) {
-    Entity named;
-    TRY(iam::set_issuer(&named, call.text("name")));
-    return call.erase(Entity::PROVIDER, named.name());
-}
-
-struct AccessRoute {
-    std::string_view path;
-    Outcome<> (*run)(AccessCall& call);
-    bool is_read = false;
-};
-constexpr AccessRoute kAccessRoutes[] = {
-    {"/v1/users", show_users, true},
-    {"/v1/users/disable", [](AccessCall& call) { return set_disabled(call, true); }},
-    {"/v1/users/enable", [](AccessCall& call) { return set_disabled(call, false); }},
-    {"/v1/users/delete", delete_user},
-    {"/v1/policies", list_policies, true},
-    {"/v1/policies/put", put_policy},
-    {"/v1/policies/delete", delete_policy},
-    {"/v1/policies/attach", [](AccessCall& call) { return set_attached(call, true); }},
-    {"/v1/policies/detach", [](AccessCall& call) { return set_attached(call, false); }},
-    {"/v1/policies/test", test_policies},
-    {"/v1/groups", list_groups, true},
-    {"/v1/groups/create", create_group},
-    {"/v1/groups/delete",
-     [](AccessCall& call) { return call.erase(Entity::GROUP, call.text("name")); }},
-    {"/v1/groups/add", [](AccessCall& call) { return set_member(call, true); }},
-    {"/v1/groups/remove", [](AccessCall& call) { return set_member(call, false); }},
-    {"/v1/providers", list_providers, true},
-    {"/v1/providers/put", put_provider},
-    {"/v1/providers/delete", delete_provider},
-};
-
-const AccessRoute* access_route(std::string_view path) {
-    const AccessRoute* const found = std::ranges::find(kAccessRoutes, path, &AccessRoute::path);
-    return found == std::end(kAccessRoutes) ? nullptr : found;
-}
-
-std::vector<std::string_view> access_paths(bool is_read) {
-    std::vector<std::string_view> paths;
-    for (const AccessRoute& route : kAccessRoutes) {
-        if (route.is_read == is_read) paths.push_back(route.path);
-    }
-    return paths;
+    change.answer.note = "Trust policies name it as " + s3::arn_of(provider);
+    return change.put(std::move(provider));
 }
 
 }  // namespace
 
-std::vector<std::string_view> access_reads() { return access_paths(true); }
-std::vector<std::string_view> access_changes() { return access_paths(false); }
-bool is_about_access(std::string_view path) { return access_route(path) != nullptr; }
+Task<Result<PolicyList>> list_policies(Backend* node, Nothing /*request*/) {
+    return plan_to_read<PolicyList>(node, policies_in);
+}
 
-runtime::Task<Result<std::string>> perform_on_access(meta::Group* group,
-                                                     runtime::BlockingPool* pool,
-                                                     iam::KeyMaker keys, std::string path,
-                                                     json::object body) {
-    std::string answer;
-    iam::Plan plan = [&](const meta::View& view, proto::Command* command) -> Outcome<> {
-        AccessCall call{&view, &keys, &body, command, group->clocks_now()};
-        TRY(access_route(path)->run(call));
-        answer = json::serialize(call.answer);
-        return {};
-    };
-    auto changed = co_await iam::change(group, pool, std::move(plan));
-    if (!changed) co_return std::unexpected(changed.error().as_error());
-    co_return answer;
+Task<Result<Noted>> put_policy(Backend* node, PolicyRequest request) {
+    return change_access(node, [=](AccessChange& change) { return plan_policy(change, request); });
+}
+
+Task<Result<Noted>> delete_policy(Backend* node, EntityRequest request) {
+    return change_access(node, [=](AccessChange& change) -> Outcome<> {
+        TRY(check_changeable(request.name));
+        return change.erase(Entity::POLICY, request.name);
+    });
+}
+
+Task<Result<Noted>> attach_policy(Backend* node, AttachRequest request) {
+    return change_access(
+        node, [=](AccessChange& change) { return plan_attaching(change, request, true); });
+}
+
+Task<Result<Noted>> detach_policy(Backend* node, AttachRequest request) {
+    return change_access(
+        node, [=](AccessChange& change) { return plan_attaching(change, request, false); });
+}
+
+Task<Result<PolicyVerdict>> test_policies(Backend* node, PolicyTestRequest request) {
+    return plan_to_read<PolicyVerdict>(node, [=](const meta::View& view) {
+        return verdict_on(view, request, node->metadata->clocks_now());
+    });
+}
+
+Task<Result<GroupList>> list_groups(Backend* node, Nothing /*request*/) {
+    return plan_to_read<GroupList>(node, groups_in);
+}
+
+Task<Result<Noted>> create_group(Backend* node, EntityRequest request) {
+    return change_access(node, [=](AccessChange& change) -> Outcome<> {
+        Entity group = change.fresh(Entity::GROUP, request.name);
+        TRY(iam::check_place(*change.view, group));
+        return change.put(std::move(group));
+    });
+}
+
+Task<Result<Noted>> delete_group(Backend* node, EntityRequest request) {
+    return change_access(
+        node, [=](AccessChange& change) { return change.erase(Entity::GROUP, request.name); });
+}
+
+Task<Result<Noted>> add_to_group(Backend* node, MembershipRequest request) {
+    return change_access(
+        node, [=](AccessChange& change) { return plan_membership(change, request, true); });
+}
+
+Task<Result<Noted>> remove_from_group(Backend* node, MembershipRequest request) {
+    return change_access(
+        node, [=](AccessChange& change) { return plan_membership(change, request, false); });
+}
+
+Task<Result<ProviderList>> list_providers(Backend* node, Nothing /*request*/) {
+    return plan_to_read<ProviderList>(node, providers_in);
+}
+
+Task<Result<Noted>> put_provider(Backend* node, ProviderRequest request) {
+    return change_access(node,
+                         [=](AccessChange& change) { return plan_provider(change, request); });
+}
+
+Task<Result<Noted>> delete_provider(Backend* node, EntityRequest request) {
+    return change_access(node, [=](AccessChange& change) -> Outcome<> {
+        Entity named;
+        TRY(iam::set_issuer(&named, request.name));
+        return change.erase(Entity::PROVIDER, named.name());
+    });
 }
 
 }  // namespace hamster::admin

@@ -1,34 +1,129 @@
-// Users, policies, groups and OpenID providers, by the same rules as the IAM API:
-//
-//   GET  /v1/users, /v1/policies, /v1/groups, /v1/providers
-//   POST /v1/users/disable|enable|delete  {"name"}
-//   POST /v1/policies/put            {"name", "document"}
-//   POST /v1/policies/attach|detach  {"name", and "user" or "group"}
-//   POST /v1/policies/test           {"user", "action", "resource", "context": [[KEY, VALUE]]}
-//   POST /v1/groups/create           {"name"}
-//   POST /v1/groups/add|remove       {"name", "user"}
-//   POST /v1/providers/put           {"name": URL, "audiences": [...], "keys"}
-//   POST /v1/policies|groups|providers/delete  {"name"}
+// Admin operations on policies, groups and OpenID providers. They follow the same rules as the IAM
+// API, which also judge a name that is missing.
 #pragma once
 
-#include <boost/json/object.hpp>
+#include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
-#include "iam/keys.h"
-#include "meta/group.h"
-#include "runtime/world.h"
+#include "admin/operation.h"
 
 namespace hamster::admin {
 
-std::vector<std::string_view> access_reads();
-std::vector<std::string_view> access_changes();  // those with a body
-bool is_about_access(std::string_view path);
-// `path` is one of them. The rows are read on `pool`.
-runtime::Task<Result<std::string>> perform_on_access(meta::Group* group,
-                                                     runtime::BlockingPool* pool,
-                                                     iam::KeyMaker keys, std::string path,
-                                                     boost::json::object body);
+// The answer to a change.
+struct Noted {
+    std::optional<std::string> note{};  // a consequence that the operator should know of
+    Fields fields() { return {{"note", &note}}; }
+};
+struct EntityRequest {
+    std::string name{};  // of a provider: its URL
+    Fields fields() { return {{"name", &name}}; }
+};
+
+struct PolicyInfo {
+    std::string name{};
+    bool built_in = false;
+    std::vector<std::string> users{};
+    std::vector<std::string> groups{};
+    std::vector<std::string> roles{};
+    std::string document{};
+    Fields fields() {
+        return {{"name", &name},     {"built_in", &built_in}, {"users", &users},
+                {"groups", &groups}, {"roles", &roles},       {"document", &document}};
+    }
+};
+struct PolicyList {
+    std::vector<PolicyInfo> policies{};
+    Fields fields() { return {{"policies", &policies}}; }
+};
+runtime::Task<Result<PolicyList>> list_policies(Backend* node, Nothing request);
+
+struct PolicyRequest {
+    std::string name{};
+    std::string document{};
+    Fields fields() { return {{"name", &name}, {"document", &document}}; }
+};
+runtime::Task<Result<Noted>> put_policy(Backend* node, PolicyRequest request);
+runtime::Task<Result<Noted>> delete_policy(Backend* node, EntityRequest request);
+
+struct AttachRequest {
+    std::string name{};  // of the policy
+    std::optional<std::string> user{};
+    std::optional<std::string> group{};  // counts only without a user
+    Fields fields() {
+        return {
+            {"name", &name}, {"user", &user, kPlain, R"("user" is not a name)"}, {"group", &group}};
+    }
+};
+runtime::Task<Result<Noted>> attach_policy(Backend* node, AttachRequest request);
+runtime::Task<Result<Noted>> detach_policy(Backend* node, AttachRequest request);
+
+struct PolicyTestRequest {
+    std::string user{};
+    std::string action{};
+    std::string resource{};
+    std::vector<std::vector<std::string>> context{};  // pairs of a condition key and its value
+    Fields fields() {
+        return {
+            {"user", &user}, {"action", &action}, {"resource", &resource}, {"context", &context}};
+    }
+};
+struct PolicyVerdict {
+    bool allowed = false;
+    std::string why{};
+    Fields fields() { return {{"allowed", &allowed}, {"why", &why}}; }
+};
+runtime::Task<Result<PolicyVerdict>> test_policies(Backend* node, PolicyTestRequest request);
+
+struct GroupInfo {
+    std::string name{};
+    std::vector<std::string> users{};
+    std::vector<std::string> policies{};
+    Fields fields() { return {{"name", &name}, {"users", &users}, {"policies", &policies}}; }
+};
+struct GroupList {
+    std::vector<GroupInfo> groups{};
+    Fields fields() { return {{"groups", &groups}}; }
+};
+runtime::Task<Result<GroupList>> list_groups(Backend* node, Nothing request);
+runtime::Task<Result<Noted>> create_group(Backend* node, EntityRequest request);
+runtime::Task<Result<Noted>> delete_group(Backend* node, EntityRequest request);
+
+struct MembershipRequest {
+    std::string name{};  // of the group
+    std::string user{};
+    Fields fields() { return {{"name", &name}, {"user", &user}}; }
+};
+runtime::Task<Result<Noted>> add_to_group(Backend* node, MembershipRequest request);
+runtime::Task<Result<Noted>> remove_from_group(Backend* node, MembershipRequest request);
+
+struct ProviderInfo {
+    std::string name{};
+    std::string arn{};
+    std::vector<std::string> audiences{};
+    bool approved = false;
+    std::string keys{};  // fetched or given
+    Fields fields() {
+        return {{"name", &name},
+                {"arn", &arn},
+                {"audiences", &audiences},
+                {"approved", &approved},
+                {"keys", &keys}};
+    }
+};
+struct ProviderList {
+    std::vector<ProviderInfo> providers{};
+    Fields fields() { return {{"providers", &providers}}; }
+};
+runtime::Task<Result<ProviderList>> list_providers(Backend* node, Nothing request);
+
+struct ProviderRequest {
+    std::string name{};  // its URL
+    std::vector<std::string> audiences{};
+    std::string keys{};  // a JWK set; empty: nodes fetch it
+    Fields fields() { return {{"name", &name}, {"audiences", &audiences}, {"keys", &keys}}; }
+};
+runtime::Task<Result<Noted>> put_provider(Backend* node, ProviderRequest request);
+runtime::Task<Result<Noted>> delete_provider(Backend* node, EntityRequest request);
 
 }  // namespace hamster::admin

@@ -1,23 +1,63 @@
-// What `hamster backup-metadata` asks for, and what the status says about it.
-//
-//   POST /v1/metadata/backup        writes a copy into the data directory
-//   POST /v1/metadata/backup/look   -> {"done", "file", "log_entry", "time"} or "error"
-//   POST /v1/metadata/backup/kept   {"log_entry"}: that copy is in a safe place now
-//     -> {"noted"}: whether the cluster remembers it; not below level 7
+// Admin operations of `hamster backup-metadata`. The node writes a copy of its metadata into its
+// data directory; the caller waits for it, takes it away, and then says that it is kept.
 #pragma once
 
-#include <boost/json/object.hpp>
-#include <boost/json/value.hpp>
+#include <cstdint>
+#include <optional>
 #include <string>
 
-#include "admin/backend.h"
+#include "admin/operation.h"
+#include "proto/records.pb.h"
 
 namespace hamster::admin {
 
-// `backend` outlives the task.
-runtime::Task<Result<std::string>> perform_on_backup(Backend* backend, std::string path,
-                                                     boost::json::object body);
-// null: none is known.
-boost::json::value backup_status(const proto::BackupState& state);
+runtime::Task<Result<Nothing>> start_backup(Backend* node, Nothing request);
+
+struct BackupFile {
+    std::string file{};           // in the data directory
+    std::uint64_t log_entry = 0;  // the last one in it
+    std::string time{};
+    Fields fields() { return {{"file", &file}, {"log_entry", &log_entry}, {"time", &time}}; }
+};
+// A backup that failed is done, too, and has `error` in place of the file.
+struct BackupProgress {
+    bool done = false;
+    std::optional<std::string> error{};
+    std::optional<BackupFile> written{};
+    Fields fields() { return {{"done", &done}, {"error", &error}, flattened(&written)}; }
+};
+runtime::Task<Result<BackupProgress>> get_backup(Backend* node, Nothing request);
+
+struct KeptRequest {
+    std::uint64_t log_entry = 0;
+    Fields fields() { return {{"log_entry", &log_entry, kRequired}}; }
+};
+struct BackupNoted {
+    bool noted = false;  // the cluster remembers it; false below level 7
+    Fields fields() { return {{"noted", &noted}}; }
+};
+runtime::Task<Result<BackupNoted>> note_backup_kept(Backend* node, KeptRequest request);
+
+// The newest backup, and since when it has been out of date in each of three ways.
+struct BackupStatus {
+    std::string time{};
+    std::string node{};
+    std::uint64_t log_entry = 0;
+    bool fits = false;
+    std::optional<std::string> objects_rewritten{};
+    std::optional<std::string> master_key_changed{};
+    std::optional<std::string> secret_changed{};
+    Fields fields() {
+        return {{"time", &time},
+                {"node", &node},
+                {"log_entry", &log_entry},
+                {"fits", &fits},
+                {"objects_rewritten", &objects_rewritten, kOrNull},
+                {"master_key_changed", &master_key_changed, kOrNull},
+                {"secret_changed", &secret_changed, kOrNull}};
+    }
+};
+// nullopt: no backup is known.
+std::optional<BackupStatus> backup_status(const proto::BackupState& state);
 
 }  // namespace hamster::admin

@@ -1,22 +1,25 @@
-// Whether the whole cluster is encrypted: what `hamster encrypt` asks for.
-//
-//   POST /v1/encryption {"do": "on" | "off" | "existing" | "look" | "stop"}
-//     -> {"on"}, and but for the first two {"running", "bytes_at_start", "blobs_left",
-//     "bytes_left"}
-//
-// "existing" and "stop" are about the bodies that are there already, and so is what is left.
+// The admin operation of `hamster encrypt`: whether all new objects of the cluster are encrypted,
+// and the work of encrypting those that are there already.
 #pragma once
 
-#include <boost/json/object.hpp>
+#include <optional>
 #include <string>
 
-#include "admin/backend.h"
-#include "base/result.h"
-#include "runtime/task.h"
+#include "admin/operation.h"
+#include "admin/ops/layout.h"
 
 namespace hamster::admin {
 
-// `backend` outlives the task. Not while it is starting.
-runtime::Task<Result<std::string>> change_encryption(Backend* backend, boost::json::object body);
+struct EncryptionRequest {
+    std::string action{};  // of new objects: on, off; of older ones: existing, look, stop
+    Fields fields() { return {{"do", &action}}; }
+};
+struct Encryption {
+    bool on = false;
+    std::optional<bool> running{};  // this and the rest: not after `on` and `off`
+    std::optional<WorkLeft> left{};
+    Fields fields() { return {{"on", &on}, {"running", &running}, flattened(&left)}; }
+};
+runtime::Task<Result<Encryption>> set_encryption(Backend* node, EncryptionRequest request);
 
 }  // namespace hamster::admin

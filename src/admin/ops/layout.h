@@ -1,36 +1,157 @@
-// The layout in the control API: its part of the status, and what `hamster drain`, `undrain`,
-// `optimize` and `set-profile` ask for. Bodies are JSON objects; nodes are members.
-//
-//   POST /v1/cluster/drain    {"node": NODE, "agreed": BOOL}   a "question" comes back, and nothing
-//                             has been done, when it costs something and nobody agreed
-//   POST /v1/cluster/undrain  {"node": NODE}
-//   POST /v1/cluster/optimize {"do": "start", "look" or "stop"}  what is left to be stored anew
-//   POST /v1/cluster/profile  {"profile": "4+2" or "auto"}
+// Admin operations on the layout: draining a node, storing objects anew, choosing the profile.
+// Also the part of the status that describes the layout. The leader decides all of them.
 #pragma once
 
-#include <boost/json/object.hpp>
+#include <cstdint>
+#include <optional>
 #include <string>
-#include <string_view>
+#include <vector>
 
-#include "base/result.h"
-#include "cluster/layout/layout_keeper.h"
+#include "admin/operation.h"
+#include "admin/ops/members.h"
 #include "proto/cluster.pb.h"
-#include "runtime/task.h"
 
 namespace hamster::admin {
 
-boost::json::object to_json(const proto::LayoutStatus& layout);
-// Whether the body has a field of this name that is true.
-bool is_true(const boost::json::object& body, std::string_view name);
+// A profile, and what it means if it is one that can be chosen.
+struct ProfileInfo {
+    std::string profile{};  // "4+2"
+    std::optional<std::uint32_t> usable_percent{};
+    std::optional<std::string> survives{};  // "any 2 nodes"
+    Fields fields() {
+        return {
+            {"profile", &profile}, {"usable_percent", &usable_percent}, {"survives", &survives}};
+    }
+};
 
-// `keeper` outlives the tasks; `name` is the node's, for the answer.
-runtime::Task<Result<std::string>> drain(cluster::LayoutKeeper* keeper, base::NodeId node,
-                                         std::string name, boost::json::object body);
-runtime::Task<Result<std::string>> undrain(cluster::LayoutKeeper* keeper, base::NodeId node,
-                                           std::string name);
-runtime::Task<Result<std::string>> optimize(cluster::LayoutKeeper* keeper,
-                                            boost::json::object body);
-runtime::Task<Result<std::string>> set_profile(cluster::LayoutKeeper* keeper,
-                                               boost::json::object body);
+// How many can be lost at once.
+struct Tolerance {
+    std::uint32_t nodes = 0;
+    std::uint32_t hosts = 0;
+    std::uint32_t zones = 0;
+    Fields fields() { return {{"nodes", &nodes}, {"hosts", &hosts}, {"zones", &zones}}; }
+};
+
+// What is stored in one profile.
+struct StoredInProfile {
+    std::string profile{};
+    std::uint64_t blobs = 0;
+    std::uint64_t bytes = 0;
+    Fields fields() { return {{"profile", &profile}, {"blobs", &blobs}, {"bytes", &bytes}}; }
+};
+
+struct ReencodeStatus {
+    std::string profile{};
+    std::string since{};
+    bool only_without_redundancy = false;
+    bool encrypts = false;
+    std::uint64_t bytes_at_start = 0;
+    std::optional<std::uint64_t> blobs_left{};  // null until they are counted
+    std::optional<std::uint64_t> bytes_left{};
+    Fields fields() {
+        return {{"profile", &profile},
+                {"since", &since},
+                {"only_without_redundancy", &only_without_redundancy},
+                {"encrypts", &encrypts},
+                {"bytes_at_start", &bytes_at_start},
+                {"blobs_left", &blobs_left, kOrNull},
+                {"bytes_left", &bytes_left, kOrNull}};
+    }
+};
+
+struct LayoutStatus {
+    ProfileInfo current{};  // of new objects
+    std::uint64_t version = 0;
+    std::uint32_t width = 0;
+    std::string pinned{};  // the profile that the operator chose; empty: none
+    std::optional<Tolerance> tolerates{};
+    std::uint32_t slots_moving = 0;
+    bool degraded = false;
+    std::vector<StoredInProfile> stored{};
+    std::optional<ReencodeStatus> reencode{};
+    std::string hindrance{};  // what the layout waits for
+    Fields fields() {
+        return {
+            flattened(&current),      {"version", &version},     {"width", &width},
+            {"pinned", &pinned},      {"tolerates", &tolerates}, {"slots_moving", &slots_moving},
+            {"degraded", &degraded},  {"stored", &stored},       {"reencode", &reencode, kOrNull},
+            {"hindrance", &hindrance}};
+    }
+};
+LayoutStatus layout_status(const proto::LayoutStatus& status);
+
+struct DrainRequest {
+    std::string node{};
+    bool agreed = false;
+    Fields fields() { return {{"node", &node, kRequired}, {"agreed", &agreed}}; }
+};
+struct DrainQuestion {
+    ProfileInfo now{};
+    ProfileInfo then{};
+    std::uint64_t bytes_to_store_anew = 0;
+    Fields fields() {
+        return {{"now", &now}, {"then", &then}, {"bytes_to_store_anew", &bytes_to_store_anew}};
+    }
+};
+struct Drain {
+    std::string node{};
+    std::string node_id{};
+    std::uint64_t nodes_left = 0;
+    bool draining = false;
+    std::optional<DrainQuestion> question{};
+    Fields fields() {
+        return {{"node", &node},
+                {"node_id", &node_id},
+                {"nodes_left", &nodes_left},
+                {"draining", &draining},
+                {"question", &question}};
+    }
+};
+// If the drain changes the profile and nobody has agreed, nothing is done, and a question comes
+// back.
+runtime::Task<Result<Drain>> drain_node(Backend* node, DrainRequest request);
+
+struct Undrain {
+    std::string node{};
+    std::string node_id{};
+    bool draining = false;
+    Fields fields() { return {{"node", &node}, {"node_id", &node_id}, {"draining", &draining}}; }
+};
+runtime::Task<Result<Undrain>> undrain_node(Backend* node, NodeRequest request);
+
+// How far the work of storing objects anew is.
+struct WorkLeft {
+    std::uint64_t bytes_at_start = 0;
+    std::uint64_t blobs_left = 0;
+    std::uint64_t bytes_left = 0;
+    Fields fields() {
+        return {{"bytes_at_start", &bytes_at_start},
+                {"blobs_left", &blobs_left},
+                {"bytes_left", &bytes_left}};
+    }
+};
+
+struct OptimizeRequest {
+    std::string action{};  // start, look or stop
+    Fields fields() { return {{"do", &action}}; }
+};
+struct Optimizing {
+    bool running = false;
+    std::optional<std::string> profile{};  // this and the rest: not after a stop
+    std::optional<WorkLeft> left{};
+    Fields fields() { return {{"running", &running}, {"profile", &profile}, flattened(&left)}; }
+};
+runtime::Task<Result<Optimizing>> optimize(Backend* node, OptimizeRequest request);
+
+struct ProfileRequest {
+    std::string profile{};  // "4+2" or "auto"
+    Fields fields() { return {{"profile", &profile}}; }
+};
+struct NewProfile {
+    ProfileInfo info{};
+    bool chosen = false;  // false: it follows the number of nodes
+    Fields fields() { return {flattened(&info), {"chosen", &chosen}}; }
+};
+runtime::Task<Result<NewProfile>> set_profile(Backend* node, ProfileRequest request);
 
 }  // namespace hamster::admin

@@ -1,35 +1,129 @@
-// Object lock for auditors and operators: what `hamster retention` and `accept-time` ask for.
-//
-//   POST /v1/retention {"bucket": NAME, "after": PLACE}
-//     -> {"versions": [{"key", "version_id", "latest", "size", "locked", "mode", "retain_until",
-//                       "retention_since", "legal_hold", "legal_hold_since"}, ...],
-//         "bypasses": [{"user", "times", "first", "last", "last_key", "last_version_id",
-//                       "last_action"}, ...],
-//         "held", "rollbacks": as below,
-//         "next": PLACE or null}
-//   POST /v1/retention/hold {"bucket": NAME}
-//     -> {"held", "rollbacks": [{"time", "to", "node", "source", "holds", "released"}, ...]}
-//   POST /v1/retention/release {"bucket": NAME, "rollbacks": how many the operator was shown}
-//   POST /v1/time/accept {"time": TIME}     as the status shows it
-//
-// Only versions that have or had a lock are listed, a page at a time: PLACE is what the page before
-// called "next". A page may be empty. "bypasses", "held" and "rollbacks" come with the last page.
+// Admin operations on object lock: the report for auditors, the release of a bucket after the
+// metadata went back, and letting locks count time that the clocks leapt over.
 #pragma once
 
-#include <boost/json/object.hpp>
+#include <cstdint>
+#include <optional>
 #include <string>
+#include <string_view>
+#include <vector>
 
-#include "base/result.h"
-#include "meta/group.h"
-#include "runtime/task.h"
+#include "admin/operation.h"
+#include "admin/ops/wire_text.h"
 
 namespace hamster::admin {
 
-// Not for a loop. kInvalid: the body makes no sense; kNotFound.
-Result<std::string> retention_report(const meta::View& view, const boost::json::object& body);
-Result<std::string> bucket_hold(const meta::View& view, const boost::json::object& body);
-// `group` outlives these tasks.
-runtime::Task<Result<std::string>> release_bucket(meta::Group* group, boost::json::object body);
-runtime::Task<Result<std::string>> accept_time(meta::Group* group, boost::json::object body);
+// The metadata went back at `time` to its state of `to`.
+struct Rollback {
+    std::optional<std::string> time{};
+    std::optional<std::string> to{};
+    std::string node{};
+    std::string source{};  // backup, checkpoint or store
+    bool holds = false;    // the bucket is held because of it
+    std::optional<std::string> released{};
+    Fields fields() {
+        return {{"time", &time, kOrNull}, {"to", &to, kOrNull}, {"node", &node},
+                {"source", &source},      {"holds", &holds},    {"released", &released, kOrNull}};
+    }
+};
+struct BucketHold {
+    bool held = false;
+    std::vector<Rollback> rollbacks{};
+    Fields fields() { return {{"held", &held}, {"rollbacks", &rollbacks}}; }
+};
+struct BucketRequest {
+    std::string bucket{};
+    Fields fields() { return {{"bucket", &bucket, kRequired}}; }
+};
+runtime::Task<Result<BucketHold>> get_bucket_hold(Backend* node, BucketRequest request);
+
+// A version that has or had a retention or a legal hold.
+struct LockedVersion {
+    std::string key{};
+    std::string version_id{};
+    bool latest = false;
+    std::uint64_t size = 0;
+    bool locked = false;  // now
+    std::string mode{};   // GOVERNANCE, COMPLIANCE or empty
+    std::optional<std::string> retain_until{};
+    std::optional<std::string> retention_since{};
+    bool legal_hold = false;
+    std::optional<std::string> legal_hold_since{};
+    Fields fields() {
+        return {{"key", &key},
+                {"version_id", &version_id},
+                {"latest", &latest},
+                {"size", &size},
+                {"locked", &locked},
+                {"mode", &mode},
+                {"retain_until", &retain_until, kOrNull},
+                {"retention_since", &retention_since, kOrNull},
+                {"legal_hold", &legal_hold},
+                {"legal_hold_since", &legal_hold_since, kOrNull}};
+    }
+};
+// How one user bypassed governance mode.
+struct Bypass {
+    std::string user{};
+    std::uint64_t times = 0;
+    std::optional<std::string> first{};
+    std::optional<std::string> last{};
+    std::string last_key{};
+    std::string last_version_id{};
+    std::string last_action{};
+    Fields fields() {
+        return {{"user", &user},
+                {"times", &times},
+                {"first", &first, kOrNull},
+                {"last", &last, kOrNull},
+                {"last_key", &last_key},
+                {"last_version_id", &last_version_id},
+                {"last_action", &last_action}};
+    }
+};
+// A position in the versions of a bucket.
+struct VersionCursor {
+    std::string key{};
+    std::string version{};
+    Fields fields() { return {{"key", &key, kRequired}, {"version", &version, kRequired}}; }
+};
+struct RetentionRequest {
+    std::optional<VersionCursor> after{};
+    std::string bucket{};
+    Fields fields() {
+        return {{"after", &after, kPlain, kBadCursor}, {"bucket", &bucket, kRequired}};
+    }
+};
+// A page may be empty and still have a next one. Only the last has the bypasses and the hold.
+struct RetentionPage {
+    std::vector<LockedVersion> versions{};
+    std::optional<std::vector<Bypass>> bypasses{};
+    std::optional<BucketHold> hold{};
+    std::optional<VersionCursor> next{};
+    Fields fields() {
+        return {{"versions", &versions, kRequired, "the node's answer names no versions"},
+                {"bypasses", &bypasses},
+                flattened(&hold),
+                {"next", &next, kOrNull}};
+    }
+};
+runtime::Task<Result<RetentionPage>> get_retention_report(Backend* node, RetentionRequest request);
+
+struct ReleaseRequest {
+    static constexpr std::string_view kComplaint =
+        R"(send a JSON object with the number of "rollbacks")";
+    std::uint32_t rollbacks = 0;  // how many the operator was shown
+    std::string bucket{};
+    Fields fields() {
+        return {{"rollbacks", &rollbacks, kRequired, kComplaint}, {"bucket", &bucket, kRequired}};
+    }
+};
+runtime::Task<Result<Nothing>> release_bucket(Backend* node, ReleaseRequest request);
+
+struct TimeRequest {
+    std::string time{};  // as the status shows it
+    Fields fields() { return {{"time", &time, kRequired}}; }
+};
+runtime::Task<Result<Nothing>> accept_time(Backend* node, TimeRequest request);
 
 }  // namespace hamster::admin

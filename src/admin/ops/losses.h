@@ -1,33 +1,104 @@
-// Lost versions: what `hamster put-back` and `accept-loss` ask for, and the record of it.
-//
-//   POST /v1/losses/accept    VERSION -> {"accepted": TIME}
-//   POST /v1/losses/put-back  VERSION, "size" of the file, maybe "sse_c_key" in base64 -> STEP
-//   POST /v1/losses/piece     {"session", "offset"}, a line feed, the bytes -> STEP
-//   POST /v1/losses           {"bucket": NAME or absent, "after": PLACE}
-//     -> {"losses": [{"bucket", "key", "version_id", "action", "time", "parts", "bytes"}, ...],
-//         "next": PLACE or null}
-//
-// VERSION is {"bucket", "key", "version_id"}. STEP is {"session", "done", "checked", "offset",
-// "length", "parts", "bytes"}: the piece of the file that is to be sent next, which may be empty,
-// and what is back so far.
+// Admin operations on lost versions: putting one back from a file, accepting its loss, and the
+// record of both, which is kept for good.
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
-#include "admin/backend.h"
-#include "base/result.h"
+#include "admin/operation.h"
 #include "reconcile/losses/file_feed.h"
-#include "runtime/task.h"
 
 namespace hamster::admin {
 
-inline constexpr std::string_view kPiecePath = "/v1/losses/piece";
-inline constexpr std::size_t kMaxPieceBodyBytes = reconcile::FileFeed::kPieceBytes + 1024;
+struct VersionName {
+    static constexpr std::string_view kComplaint = R"(send "bucket", "key" and "version_id")";
+    std::string bucket{};
+    std::string key{};
+    std::string version_id{};  // as S3 writes it
+    Fields fields() {
+        return {{"bucket", &bucket, kRequired, kComplaint},
+                {"key", &key, kRequired, kComplaint},
+                {"version_id", &version_id, kRequired, kComplaint}};
+    }
+};
 
-// `backend` outlives the task. kInvalid: the body makes no sense.
-runtime::Task<Result<std::string>> perform_on_losses(Backend* backend, std::string path,
-                                                     std::string body);
+struct LossesRequest {
+    std::optional<std::string> bucket{};  // absent: all
+    std::string after{};                  // `next` of the page before
+    Fields fields() { return {{"bucket", &bucket}, {"after", &after}}; }
+};
+struct LossRecord {
+    VersionName version{};
+    std::string action{};
+    std::string time{};
+    std::uint64_t parts = 0;
+    std::uint64_t bytes = 0;
+    Fields fields() {
+        return {flattened(&version),
+                {"action", &action},
+                {"time", &time},
+                {"parts", &parts},
+                {"bytes", &bytes}};
+    }
+};
+struct LossPage {
+    std::vector<LossRecord> losses{};
+    std::optional<std::string> next{};
+    Fields fields() {
+        return {{"losses", &losses, kRequired, "the node's answer names no losses"},
+                {"next", &next, kOrNull}};
+    }
+};
+runtime::Task<Result<LossPage>> list_losses(Backend* node, LossesRequest request);
+
+struct AcceptedLoss {
+    std::string accepted{};  // when
+    Fields fields() { return {{"accepted", &accepted}}; }
+};
+runtime::Task<Result<AcceptedLoss>> accept_loss(Backend* node, VersionName request);
+
+// The piece of the file that the node wants next, which may be empty, and what is back so far.
+struct PutBackStep {
+    std::uint64_t session = 0;
+    bool done = false;
+    bool checked = false;  // the whole file matches, and is being stored
+    std::uint64_t offset = 0;
+    std::uint64_t length = 0;
+    std::uint64_t parts = 0;
+    std::uint64_t bytes = 0;
+    Fields fields() {
+        return {{"session", &session}, {"done", &done},     {"checked", &checked},
+                {"offset", &offset},   {"length", &length}, {"parts", &parts},
+                {"bytes", &bytes}};
+    }
+};
+
+struct PutBackRequest {
+    VersionName version{};
+    std::uint64_t size = 0;                  // of the file
+    std::optional<std::string> sse_c_key{};  // in base64
+    Fields fields() {
+        return {flattened(&version),
+                {"size", &size, kRequired, R"(send a number as "size")"},
+                {"sse_c_key", &sse_c_key, kSecret}};
+    }
+};
+runtime::Task<Result<PutBackStep>> begin_put_back(Backend* node, PutBackRequest request);
+
+struct PieceRequest {
+    static constexpr std::size_t kMaxBodyBytes = reconcile::FileFeed::kPieceBytes + 1024;
+    std::uint64_t session = 0;
+    std::uint64_t offset = 0;
+    std::string payload{};
+    Fields fields() {
+        return {{"session", &session, kRequired, R"(send a number as "session")"},
+                {"offset", &offset, kRequired, R"(send a number as "offset")"}};
+    }
+};
+runtime::Task<Result<PutBackStep>> put_back_piece(Backend* node, PieceRequest request);
 
 }  // namespace hamster::admin

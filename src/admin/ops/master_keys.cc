@@ -3,23 +3,19 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <boost/json/array.hpp>
-#include <boost/json/serialize.hpp>
 #include <map>
 #include <utility>
 
+#include "admin/backend.h"
+#include "admin/ops/metadata_calls.h"
 #include "base/encoding.h"
-#include "keys/key_ring.h"
 #include "s3/ops/encryption.h"
 
 namespace hamster::admin {
 
 using runtime::Task;
-namespace json = boost::json;
 
 namespace {
-
-constexpr std::string_view kPath = "/v1/master-keys/";
 
 // The versions that other nodes cannot open, by name and number: which node says so.
 using LockedElsewhere = std::map<std::pair<std::string, std::uint32_t>, std::string>;
@@ -41,47 +37,39 @@ Task<LockedElsewhere> locked_elsewhere(cluster::Cluster* cluster) {
     co_return out;
 }
 
-json::object to_json(const proto::MasterKey& key, const keys::KeySurvey& here,
-                     const LockedElsewhere& elsewhere) {
-    std::uint64_t all = 0;
-    std::uint64_t locked_bodies = 0;
-    std::uint32_t locked_version = 0;
-    std::string locked;
+MasterKeyInfo master_key_info(const proto::MasterKey& key, const keys::KeySurvey& here,
+                              const LockedElsewhere& elsewhere) {
+    const auto& newest = *key.versions().rbegin();
+    MasterKeyInfo out{.name = key.name(),
+                      .created = base::iso8601(newest.created_ms()),
+                      .version = newest.number(),
+                      .disabled = key.disabled(),
+                      .rotating = key.versions_size() > 1,
+                      .kept_by = newest.outside().empty() ? "cluster.secret" : newest.outside(),
+                      .needs_old_master_key = std::ranges::count(here.under_old, key.name()) > 0};
     for (const auto& version : key.versions()) {
-        all += version.bodies();
+        out.objects += version.bodies();
         const keys::LockedVersion* const own = here.find(key.name(), version.number());
         const auto other = elsewhere.find({key.name(), version.number()});
         if (own == nullptr && other == elsewhere.end()) continue;
-        locked = own != nullptr ? own->why : other->second;
-        locked_version = version.number();
-        locked_bodies += version.bodies();
+        out.locked = own != nullptr ? own->why : other->second;
+        out.locked_version = version.number();
+        out.locked_objects += version.bodies();
     }
-    const bool needs_old = std::ranges::find(here.under_old, key.name()) != here.under_old.end();
-    const auto& newest = *key.versions().rbegin();
-    return {{"name", key.name()},
-            {"created", base::iso8601(newest.created_ms())},
-            {"version", newest.number()},
-            {"disabled", key.disabled()},
-            {"objects", all},
-            {"waiting", all - newest.bodies()},
-            {"rotating", key.versions_size() > 1},
-            {"kept_by", newest.outside().empty() ? "cluster.secret" : newest.outside()},
-            {"needs_old_master_key", needs_old},
-            {"locked", locked},
-            {"locked_version", locked_version},
-            {"locked_objects", locked_bodies}};
+    out.waiting = out.objects - newest.bodies();
+    return out;
 }
 
 // Not for a loop.
-Result<std::string> list_keys(const meta::View& view, const keys::KeyRing& ring,
-                              const LockedElsewhere& elsewhere) {
-    TRY_ASSIGN(const auto keys, view.master_keys());
+Result<MasterKeyList> master_keys_in(const meta::View& view, const keys::KeyRing& ring,
+                                     const LockedElsewhere& elsewhere) {
+    TRY_ASSIGN(const auto all, view.master_keys());
     TRY_ASSIGN(const keys::KeySurvey here, ring.survey(view));
-    json::array out;
-    for (const proto::MasterKey& key : keys) {
-        if (!key.versions().empty()) out.push_back(to_json(key, here, elsewhere));
+    MasterKeyList out;
+    for (const proto::MasterKey& key : all) {
+        if (!key.versions().empty()) out.keys.push_back(master_key_info(key, here, elsewhere));
     }
-    return json::serialize(json::object{{"keys", std::move(out)}});
+    return out;
 }
 
 Result<void> check_name(const std::string& name) {
@@ -117,15 +105,15 @@ Task<Result<void>> judge_nodes(cluster::Cluster* cluster, const keys::KeyRing* r
 }
 
 // Any node may be the one that seals the bodies again. What this node lacks, its ring says.
-Task<Result<void>> judge_old_versions(Backend* backend, std::string name) {
-    const LockedElsewhere elsewhere = co_await locked_elsewhere(&backend->cluster());
-    const meta::View view = backend->metadata().here();
+Task<Result<void>> judge_old_versions(Backend* node, std::string name) {
+    const LockedElsewhere elsewhere = co_await locked_elsewhere(node->cluster);
+    const meta::View view = node->metadata->here();
     CO_TRY_ASSIGN(const auto key, view.master_key(name));
     if (!key) co_return Result<void>{};
     for (const auto& version : key->versions()) {
         const auto other = elsewhere.find({name, version.number()});
         if (other == elsewhere.end() || version.bodies() == 0) continue;
-        if (!backend->key_ring().is_open(version)) continue;
+        if (!node->key_ring->is_open(version)) continue;
         co_return fail(Code::kPrecondition,
                        fmt::format("the key cannot be rotated: {}. Start that node with the same "
                                    "-old-master-key as this one",
@@ -134,46 +122,51 @@ Task<Result<void>> judge_old_versions(Backend* backend, std::string name) {
     co_return Result<void>{};
 }
 
+Task<Result<Nothing>> set_key_disabled(Backend* node, const std::string& name, bool is_disabled) {
+    proto::Command command;
+    command.mutable_disable_master_key()->set_name(name);
+    command.mutable_disable_master_key()->set_disabled(is_disabled);
+    return commit(node, std::move(command), Code::kNotFound);
+}
+
 }  // namespace
 
-Task<Result<std::string>> master_keys(Backend* backend) {
-    const LockedElsewhere elsewhere = co_await locked_elsewhere(&backend->cluster());
-    auto viewed = co_await backend->metadata().view();
-    CO_TRY(viewed);
-    const keys::KeyRing* const ring = &backend->key_ring();
-    auto work = [&viewed, ring, &elsewhere] { return list_keys(*viewed, *ring, elsewhere); };
-    auto listed =
-        co_await runtime::run_blocking(&backend->pool(), work, runtime::WorkKind::kBackground);
+Task<Result<MasterKeyList>> list_master_keys(Backend* node, Nothing /*request*/) {
+    const LockedElsewhere elsewhere = co_await locked_elsewhere(node->cluster);
+    auto read = [node, &elsewhere](const meta::View& view) {
+        return master_keys_in(view, *node->key_ring, elsewhere);
+    };
+    auto listed = co_await read_on_pool<MasterKeyList>(node, read);
     co_return listed;
 }
 
-Task<Result<std::string>> change_master_key(Backend* backend, std::string path, std::string name,
-                                            bool is_lost) {
-    keys::KeyRing* const ring = &backend->key_ring();
-    const std::string_view change = std::string_view(path).substr(kPath.size());
-    if (change == "create") {
-        CO_TRY(check_name(name));
+Task<Result<Nothing>> create_master_key(Backend* node, MasterKeyRequest request) {
+    CO_TRY(check_name(request.name));
+    const auto judged = co_await judge_nodes(node->cluster, node->key_ring);
+    CO_TRY(judged);
+    const auto made = co_await node->key_ring->create(std::move(request.name));
+    CO_TRY(made);
+    co_return Nothing{};
+}
+
+Task<Result<Nothing>> rotate_master_key(Backend* node, RotateKeyRequest request) {
+    const auto judged = co_await judge_nodes(node->cluster, node->key_ring);
+    CO_TRY(judged);
+    if (!request.lost) {
+        const auto opens = co_await judge_old_versions(node, request.name);
+        CO_TRY(opens);
     }
-    if (change == "create" || change == "rotate") {
-        const auto judged = co_await judge_nodes(&backend->cluster(), ring);
-        CO_TRY(judged);
-        if (change == "rotate" && !is_lost) {
-            const auto opens = co_await judge_old_versions(backend, name);
-            CO_TRY(opens);
-        }
-        auto task = change == "create" ? ring->create(std::move(name))
-                                       : ring->rotate(std::move(name), is_lost);
-        const auto done = co_await std::move(task);
-        CO_TRY(done);
-        co_return std::string("{}");
-    }
-    proto::Command command;
-    command.mutable_disable_master_key()->set_name(name);
-    command.mutable_disable_master_key()->set_disabled(change == "disable");
-    auto proposed = co_await backend->metadata().propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
-    if (answer.status() == proto::Answer::OK) co_return std::string("{}");
-    co_return fail(Code::kNotFound, answer.detail());
+    const auto rotated = co_await node->key_ring->rotate(std::move(request.name), request.lost);
+    CO_TRY(rotated);
+    co_return Nothing{};
+}
+
+Task<Result<Nothing>> disable_master_key(Backend* node, MasterKeyRequest request) {
+    return set_key_disabled(node, request.name, true);
+}
+
+Task<Result<Nothing>> enable_master_key(Backend* node, MasterKeyRequest request) {
+    return set_key_disabled(node, request.name, false);
 }
 
 }  // namespace hamster::admin

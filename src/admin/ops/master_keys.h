@@ -1,33 +1,63 @@
-// Master keys of encrypted objects: what `hamster kms key` and `rotate-key` ask for. The cluster's
-// own key has the name "".
-//
-//   GET  /v1/master-keys
-//     -> {"keys": [{"name", "created", "version", "disabled", "objects", "waiting", "rotating",
-//                   "kept_by", "needs_old_master_key", "locked", "locked_version",
-//                   "locked_objects"}, ...]}
-//   POST /v1/master-keys/create | rotate | disable | enable {"name": NAME}
-//     rotate also takes "lost": true, and then goes on without the versions that do not open.
-//
-// "objects" counts stored bodies: a copy adds none, each part of an upload is one. "waiting" of
-// them are still sealed under an older version: after a rotation, until it is 0 and "rotating" is
-// false. "locked" says why a node cannot open "locked_version", the newest such version; else they
-// are empty and 0. "locked_objects" need a version that a node cannot open.
+// Admin operations on the master keys of encrypted objects. The cluster's own key has the name "".
+// A key is made or rotated only if every node that is up could open the new one.
 #pragma once
 
-#include <boost/json/object.hpp>
+#include <cstdint>
 #include <string>
-#include <string_view>
+#include <vector>
 
-#include "admin/backend.h"
-#include "base/result.h"
-#include "runtime/task.h"
+#include "admin/operation.h"
 
 namespace hamster::admin {
 
-// `backend` outlives the tasks, and is not starting.
-runtime::Task<Result<std::string>> master_keys(Backend* backend);
-// kPrecondition: a node could not open the new key, or the old one.
-runtime::Task<Result<std::string>> change_master_key(Backend* backend, std::string path,
-                                                     std::string name, bool is_lost);
+// Objects are counted as stored bodies: a copy adds none, and each part of an upload is one.
+struct MasterKeyInfo {
+    std::string name{};
+    std::string created{};
+    std::uint32_t version = 0;
+    bool disabled = false;
+    std::uint64_t objects = 0;
+    std::uint64_t waiting = 0;  // still sealed under an older version
+    bool rotating = false;
+    std::string kept_by{};
+    bool needs_old_master_key = false;
+    std::string locked{};              // why a node cannot open `locked_version`; empty: all can
+    std::uint32_t locked_version = 0;  // the newest version that some node cannot open; 0: none
+    std::uint64_t locked_objects = 0;  // that need any such version
+    Fields fields() {
+        return {{"name", &name},
+                {"created", &created},
+                {"version", &version},
+                {"disabled", &disabled},
+                {"objects", &objects},
+                {"waiting", &waiting},
+                {"rotating", &rotating},
+                {"kept_by", &kept_by},
+                {"needs_old_master_key", &needs_old_master_key},
+                {"locked", &locked},
+                {"locked_version", &locked_version},
+                {"locked_objects", &locked_objects}};
+    }
+};
+struct MasterKeyList {
+    std::vector<MasterKeyInfo> keys{};
+    Fields fields() { return {{"keys", &keys, kRequired, "the node's answer names no keys"}}; }
+};
+runtime::Task<Result<MasterKeyList>> list_master_keys(Backend* node, Nothing request);
+
+struct MasterKeyRequest {
+    std::string name{};
+    Fields fields() { return {{"name", &name, kRequired}}; }
+};
+runtime::Task<Result<Nothing>> create_master_key(Backend* node, MasterKeyRequest request);
+runtime::Task<Result<Nothing>> disable_master_key(Backend* node, MasterKeyRequest request);
+runtime::Task<Result<Nothing>> enable_master_key(Backend* node, MasterKeyRequest request);
+
+struct RotateKeyRequest {
+    std::string name{};
+    bool lost = false;  // go on without the versions that do not open
+    Fields fields() { return {{"name", &name, kRequired}, {"lost", &lost, kNeedsSocket}}; }
+};
+runtime::Task<Result<Nothing>> rotate_master_key(Backend* node, RotateKeyRequest request);
 
 }  // namespace hamster::admin

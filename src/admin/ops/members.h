@@ -1,32 +1,106 @@
-// The cluster in the control API: what `hamster status`, `token`, `can-stop`, `transfer-leadership`
-// and `remove` ask for. Bodies are JSON objects; nodes are given by name or by id in hex.
-//
-//   POST /v1/cluster/token     {"ttl_ms": N}
-//   POST /v1/cluster/can-stop  {"node": NODE}
-//   POST /v1/cluster/transfer  {"node": NODE or ""}
-//   POST /v1/cluster/remove    {"node": NODE, "lost": BOOL, "agreed": BOOL}  if lost: a "question"
-//                              comes back, and nothing has been done, until somebody agreed
-//   and those of layout_api.h
+// Admin operations on the members of a cluster: join tokens, leadership, removal, and whether a
+// node can be stopped. A request names a node by its name, or by its id in hex.
 #pragma once
 
-#include <boost/json/object.hpp>
+#include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
-#include <string_view>
+#include <vector>
 
-#include "base/result.h"
+#include "admin/operation.h"
+#include "base/ids.h"
 #include "cluster/cluster.h"
-#include "runtime/task.h"
 
 namespace hamster::admin {
 
-// Members, roles and notes as the leader sees them; "error" instead when nobody leads.
-runtime::Task<boost::json::object> cluster_status(cluster::Cluster* cluster);
+// kNotFound, with the names that there are.
+Result<base::NodeId> member_named(const cluster::Cluster& cluster, const std::string& name);
 
-inline constexpr std::string_view kClusterChanges[] = {
-    "/v1/cluster/token", "/v1/cluster/can-stop", "/v1/cluster/transfer", "/v1/cluster/remove",
-    "/v1/cluster/drain", "/v1/cluster/undrain",  "/v1/cluster/optimize", "/v1/cluster/profile"};
-bool is_cluster_change(std::string_view path);
-runtime::Task<Result<std::string>> change_cluster(cluster::Cluster* cluster, std::string path,
-                                                  boost::json::object body);
+struct NodeRequest {
+    std::string node{};
+    Fields fields() { return {{"node", &node, kRequired}}; }
+};
+
+struct TokenRequest {
+    std::uint64_t ttl_ms = cluster::kDefaultTokenLifeMs;
+    Fields fields() { return {{"ttl_ms", &ttl_ms, kPlain, R"("ttl_ms" is not a number)"}}; }
+};
+struct JoinToken {
+    std::string token{};
+    std::string expires{};
+    Fields fields() { return {{"token", &token, kSecret}, {"expires", &expires}}; }
+};
+runtime::Task<Result<JoinToken>> create_join_token(Backend* node, TokenRequest request);
+
+struct NextLevel {
+    std::uint32_t level = 0;
+    std::vector<std::string> waits_for{};
+    Fields fields() { return {{"level", &level}, {"waits_for", &waits_for}}; }
+};
+// What matters while a cluster is upgraded.
+struct Releases {
+    std::uint32_t level = 0;
+    std::optional<NextLevel> next_level{};  // null: no member knows a higher one
+    std::map<std::string, std::vector<std::string>>
+        releases{};  // the names of the nodes that run each
+    Fields fields() {
+        return {{"level", &level}, {"next_level", &next_level, kOrNull}, {"releases", &releases}};
+    }
+};
+Releases releases_in(const cluster::Cluster& cluster, const proto::ClusterStatus& status);
+
+struct StopVerdict {
+    bool can_stop = false;
+    std::string reason{};
+    std::optional<Releases> upgrade{};  // absent if the leader did not say
+    Fields fields() { return {{"can_stop", &can_stop}, {"reason", &reason}, flattened(&upgrade)}; }
+};
+runtime::Task<Result<StopVerdict>> can_stop_node(Backend* node, NodeRequest request);
+
+struct NewLeader {
+    std::string leader{};
+    Fields fields() { return {{"leader", &leader}}; }
+};
+// With an empty name, the leader chooses.
+runtime::Task<Result<NewLeader>> transfer_leadership(Backend* node, NodeRequest request);
+
+struct RemoveRequest {
+    std::string node{};
+    bool lost = false;  // give up the data that only this node has
+    bool agreed = false;
+    Fields fields() {
+        return {{"node", &node, kRequired}, {"lost", &lost, kNeedsSocket}, {"agreed", &agreed}};
+    }
+};
+struct EmptyNodeRemoval {
+    std::string removed{};
+    std::string node_id{};
+    Fields fields() { return {{"removed", &removed}, {"node_id", &node_id}}; }
+};
+// What is complete nowhere but on the lost node.
+struct LossQuestion {
+    std::uint32_t slots = 0;
+    std::uint64_t blobs = 0;
+    Fields fields() { return {{"slots", &slots}, {"blobs", &blobs}}; }
+};
+// It has either `removed` or `question`. With a question, nothing has been done.
+struct LostNodeRemoval {
+    std::string node{};
+    std::string node_id{};
+    std::optional<std::string> removed{};
+    std::optional<LossQuestion> question{};
+    Fields fields() {
+        return {
+            {"node", &node}, {"node_id", &node_id}, {"removed", &removed}, {"question", &question}};
+    }
+};
+// One of the two, as the request says.
+struct Removal {
+    std::optional<EmptyNodeRemoval> empty{};
+    std::optional<LostNodeRemoval> lost{};
+    Fields fields() { return {flattened(&empty), flattened(&lost)}; }
+};
+runtime::Task<Result<Removal>> remove_node(Backend* node, RemoveRequest request);
 
 }  // namespace hamster::admin

@@ -1,52 +1,45 @@
 #include "admin/ops/rotation.h"
 
-#include <boost/json/array.hpp>
-#include <boost/json/object.hpp>
-#include <boost/json/serialize.hpp>
+#include "admin/backend.h"
 
 namespace hamster::admin {
 
-using proto::Rotation;
 using runtime::Task;
-namespace json = boost::json;
 
 namespace {
 
-constexpr std::string_view kRotateSecret = "/v1/rotate-secret";
-constexpr std::string_view kRotateCa = "/v1/rotate-ca";
-
-std::string_view name_of(Rotation::What what) { return what == Rotation::CA ? "ca" : "secret"; }
+Task<Result<Nothing>> begin_rotation(Backend* node, proto::Rotation::What what) {
+    auto begun = co_await node->cluster->rotation().begin(what);
+    CO_TRY(begun);
+    co_return Nothing{};
+}
 
 }  // namespace
 
-bool is_rotation(std::string_view path) { return path == kRotateSecret || path == kRotateCa; }
-
-Task<Result<std::string>> begin_rotation(cluster::Cluster* cluster, std::string path) {
-    const Rotation::What what = path == kRotateCa ? Rotation::CA : Rotation::SECRET;
-    auto begun = co_await cluster->rotation().begin(what);
-    CO_TRY(begun);
-    co_return std::string("{}");
+Task<Result<Nothing>> rotate_secret(Backend* node, Nothing /*request*/) {
+    return begin_rotation(node, proto::Rotation::SECRET);
 }
 
-Task<Result<std::string>> look_at_rotation(cluster::Cluster* cluster, meta::Group* group) {
-    auto viewed = co_await group->view();
+Task<Result<Nothing>> rotate_ca(Backend* node, Nothing /*request*/) {
+    return begin_rotation(node, proto::Rotation::CA);
+}
+
+Task<Result<RotationProgress>> get_rotation(Backend* node, Nothing /*request*/) {
+    auto viewed = co_await node->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY_ASSIGN(const auto rotation, view.rotation());
-    json::object answer{{"what", ""}, {"in_use", true}, {"resealed", 0}};
-    json::array waits;
-    if (rotation) {
-        answer["what"] = name_of(rotation->what());
-        answer["in_use"] = rotation->is_in_use();
-        answer["resealed"] = rotation->resealed();
-        const auto status = co_await cluster->keeper().status();
-        if (status) {  // else it goes on when somebody leads
-            for (const std::string& one : status->rotation().waits_for()) waits.emplace_back(one);
-        }
-    } else if (!cluster->rotation().is_settled()) {
-        answer["what"] = "secret";  // its own files follow in a moment
+    if (!rotation) {  // the files of this node may follow in a moment
+        co_return RotationProgress{.what = node->cluster->rotation().is_settled() ? "" : "secret"};
     }
-    answer["waits_for"] = std::move(waits);
-    co_return json::serialize(answer);
+    RotationProgress answer{.what = rotation->what() == proto::Rotation::CA ? "ca" : "secret",
+                            .in_use = rotation->is_in_use(),
+                            .resealed = rotation->resealed()};
+    const auto status = co_await node->cluster->keeper().status();
+    if (status) {  // else it goes on when there is a leader
+        const auto& waits = status->rotation().waits_for();
+        answer.waits_for.assign(waits.begin(), waits.end());
+    }
+    co_return answer;
 }
 
 }  // namespace hamster::admin

@@ -1,25 +1,31 @@
-// Another cluster secret or CA: what `hamster rotate-secret` and `rotate-ca` ask for.
-//
-//   POST /v1/rotate-secret, /v1/rotate-ca   begins it, unless it is under way
-//   GET  /v1/rotation
-//     -> {"what": "secret" | "ca" | "", "in_use": BOOL, "waits_for": [TEXT, ...], "resealed": N}
-//
-// "what" is empty when nothing is being replaced and this node has let go of the old one. "in_use":
-// the new one is. "resealed": so many secrets in the metadata are sealed under it.
+// Admin operations that replace the cluster secret or the cluster's CA. The cluster does the work
+// by itself; asking again while it is under way changes nothing.
 #pragma once
 
+#include <cstdint>
 #include <string>
-#include <string_view>
+#include <vector>
 
-#include "base/result.h"
-#include "cluster/cluster.h"
-#include "runtime/task.h"
+#include "admin/operation.h"
 
 namespace hamster::admin {
 
-bool is_rotation(std::string_view path);
-// `cluster` and `group` outlive the tasks.
-runtime::Task<Result<std::string>> begin_rotation(cluster::Cluster* cluster, std::string path);
-runtime::Task<Result<std::string>> look_at_rotation(cluster::Cluster* cluster, meta::Group* group);
+runtime::Task<Result<Nothing>> rotate_secret(Backend* node, Nothing request);
+runtime::Task<Result<Nothing>> rotate_ca(Backend* node, Nothing request);
+
+struct RotationProgress {
+    // "secret" or "ca". Empty: nothing is being replaced, and this node has let go of the old one.
+    std::string what{};
+    bool in_use = true;          // the new one is
+    std::uint64_t resealed = 0;  // secrets in the metadata that are sealed under the new one
+    std::vector<std::string> waits_for{};
+    Fields fields() {
+        return {{"what", &what},
+                {"in_use", &in_use},
+                {"resealed", &resealed},
+                {"waits_for", &waits_for}};
+    }
+};
+runtime::Task<Result<RotationProgress>> get_rotation(Backend* node, Nothing request);
 
 }  // namespace hamster::admin

@@ -1,25 +1,19 @@
 #include "admin/ops/unsafe_objects.h"
 
-#include <boost/json/array.hpp>
-#include <boost/json/serialize.hpp>
-#include <boost/json/value.hpp>
-#include <optional>
 #include <utility>
 
-#include "admin/ops/layout.h"
-#include "base/encoding.h"
+#include "admin/backend.h"
+#include "reconcile/losses/risk_survey.h"
 
 namespace hamster::admin {
 
-using reconcile::Risk;
-using reconcile::VersionPlace;
-using reconcile::VersionRisk;
 using runtime::Task;
-namespace json = boost::json;
 
 namespace {
 
-std::string_view text_of(Risk risk) {
+using reconcile::Risk;
+
+std::string_view risk_text(Risk risk) {
     switch (risk) {
         case Risk::kSafe:
             return "safe";
@@ -35,61 +29,32 @@ std::string_view text_of(Risk risk) {
     return "unknown";
 }
 
-json::object to_json(const VersionPlace& place) {
-    return {{"bucket", place.bucket}, {"key", place.key}, {"version", place.version.hex()}};
-}
-
-// As S3 writes it.
-std::string version_id_of(const VersionPlace& place) {
-    return place.version.is_zero() ? "null" : place.version.hex();
-}
-
-std::optional<std::string> text_at(const json::object& object, std::string_view name) {
-    const json::value* value = object.if_contains({name.data(), name.size()});
-    if (value == nullptr || !value->is_string()) return std::nullopt;
-    return std::string(value->get_string().data(), value->get_string().size());
-}
-
-Result<VersionPlace> version_place_in(const json::object& body) {
-    const json::value* after = body.if_contains("after");
-    if (after == nullptr || after->is_null()) return VersionPlace{};
-    const json::object* place = after->if_object();
-    if (place != nullptr) {
-        auto bucket = text_at(*place, "bucket");
-        auto key = text_at(*place, "key");
-        const auto version = base::VersionId::from_hex(text_at(*place, "version").value_or(""));
-        if (bucket && key && version) {
-            return VersionPlace{std::move(*bucket), std::move(*key), *version};
-        }
-    }
-    return fail(Code::kInvalid, R"("after" must be what another answer called "next")");
-}
-
 }  // namespace
 
-Task<Result<std::string>> unsafe_objects(reconcile::RiskSurvey* survey, json::object body) {
-    CO_TRY_ASSIGN(VersionPlace after, version_place_in(body));
-    const bool wants_risky = is_true(body, "at_risk");
-    const bool wants_lost = is_true(body, "lost");
-    auto judged = co_await survey->next_page(std::move(after));
-    CO_TRY(judged);
-    json::array found;
-    for (const VersionRisk& version : judged->unsafe) {
-        if (!(version.risk == Risk::kAtRisk ? wants_risky : wants_lost)) continue;
-        found.push_back(json::object{{"bucket", version.place.bucket},
-                                     {"key", version.place.key},
-                                     {"version_id", version_id_of(version.place)},
-                                     {"latest", version.is_latest},
-                                     {"size", version.size},
-                                     {"state", text_of(version.risk)}});
-        if (version.accepted_ms != 0) {
-            found.back().get_object()["accepted"] = base::iso8601(version.accepted_ms);
-        }
+Task<Result<UnsafePage>> list_unsafe_objects(Backend* node, UnsafeRequest request) {
+    reconcile::VersionPlace after{};
+    if (request.after) {
+        const auto version = base::VersionId::from_hex(request.after->version);
+        if (!version) co_return fail(Code::kInvalid, std::string(kBadCursor));
+        after = {request.after->bucket, request.after->key, *version};
     }
-    json::value next;
-    if (judged->next) next = to_json(*judged->next);
-    co_return json::serialize(
-        json::object{{"objects", std::move(found)}, {"next", std::move(next)}});
+    auto judged = co_await node->reconciler->risk_survey().next_page(std::move(after));
+    CO_TRY(judged);
+    UnsafePage page;
+    for (const auto& version : judged->unsafe) {
+        if (!(version.risk == Risk::kAtRisk ? request.at_risk : request.lost)) continue;
+        page.objects.push_back({.bucket = version.place.bucket,
+                                .key = version.place.key,
+                                .version_id = version_id_text(version.place.version.view()),
+                                .latest = version.is_latest,
+                                .size = version.size,
+                                .state = std::string(risk_text(version.risk)),
+                                .accepted = time_if_set(version.accepted_ms)});
+    }
+    if (const auto& next = judged->next) {
+        page.next = ObjectCursor{next->bucket, next->key, next->version.hex()};
+    }
+    co_return page;
 }
 
 }  // namespace hamster::admin

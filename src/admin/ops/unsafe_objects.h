@@ -1,25 +1,59 @@
-// Which objects cannot be read, or hardly: what `hamster objects` asks for, a page at a time.
-//
-//   POST /v1/objects/unsafe {"at_risk": BOOL, "lost": BOOL, "after": PLACE}
-//     -> {"objects": [{"bucket", "key", "version_id", "latest", "size", "state"}, ...],
-//         "next": PLACE or null}
-//
-// A lost version has "accepted": TIME, once the operator has accepted that.
-// PLACE is what the page before called "next"; without it the first page comes. A page may be
-// empty and still have a next one.
+// The admin operation of `hamster objects`: versions that are at risk or cannot be read. It looks
+// at one page of all versions at a time, so a page may be empty and still have a next one.
 #pragma once
 
-#include <boost/json/object.hpp>
+#include <cstdint>
+#include <optional>
 #include <string>
+#include <vector>
 
-#include "base/result.h"
-#include "reconcile/losses/risk_survey.h"
-#include "runtime/task.h"
+#include "admin/operation.h"
+#include "admin/ops/wire_text.h"
 
 namespace hamster::admin {
 
-// `survey` outlives the task. kInvalid: the body makes no sense.
-runtime::Task<Result<std::string>> unsafe_objects(reconcile::RiskSurvey* survey,
-                                                  boost::json::object body);
+// A position in the list of all versions.
+struct ObjectCursor {
+    std::string bucket{};
+    std::string key{};
+    std::string version{};
+    Fields fields() {
+        return {{"bucket", &bucket, kRequired, kBadCursor},
+                {"key", &key, kRequired, kBadCursor},
+                {"version", &version, kRequired, kBadCursor}};
+    }
+};
+
+struct UnsafeRequest {
+    bool at_risk = false;
+    bool lost = false;  // all that cannot be read
+    std::optional<ObjectCursor> after{};
+    Fields fields() {
+        return {{"at_risk", &at_risk}, {"lost", &lost}, {"after", &after, kPlain, kBadCursor}};
+    }
+};
+struct UnsafeObject {
+    std::string bucket{};
+    std::string key{};
+    std::string version_id{};
+    bool latest = false;
+    std::uint64_t size = 0;
+    std::string state{};                    // at-risk, unavailable, no-key or lost
+    std::optional<std::string> accepted{};  // when the operator accepted the loss
+    Fields fields() {
+        return {{"bucket", &bucket},    {"key", &key},   {"version_id", &version_id},
+                {"latest", &latest},    {"size", &size}, {"state", &state},
+                {"accepted", &accepted}};
+    }
+};
+struct UnsafePage {
+    std::vector<UnsafeObject> objects{};
+    std::optional<ObjectCursor> next{};
+    Fields fields() {
+        return {{"objects", &objects, kRequired, "the node's answer names no objects"},
+                {"next", &next, kOrNull}};
+    }
+};
+runtime::Task<Result<UnsafePage>> list_unsafe_objects(Backend* node, UnsafeRequest request);
 
 }  // namespace hamster::admin

@@ -1,78 +1,54 @@
 #include "admin/ops/users.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
-#include <boost/json/object.hpp>
 #include <map>
 #include <utility>
-#include <vector>
 
+#include "admin/backend.h"
+#include "admin/ops/metadata_calls.h"
+#include "base/dates.h"
 #include "base/encoding.h"
 #include "meta/schema/level.h"
 
 namespace hamster::admin {
 
-namespace json = boost::json;
+using runtime::Task;
 
 namespace {
 
-json::object shown_user(const proto::User& user,
-                        const std::vector<const proto::Credential*>& keys) {
-    json::array ids;
-    json::object limits;
+UserInfo user_info(const proto::User& user, const std::vector<const proto::Credential*>& keys) {
+    UserInfo out{.name = user.name(),
+                 .user_id = base::hex_encode(base::as_bytes(user.user_id())),
+                 .disabled = user.disabled(),
+                 .created = base::iso8601(user.created_ms())};
     for (const proto::Credential* key : keys) {
-        ids.emplace_back(key->access_key_id());
-        json::object own;
-        if (key->is_inactive()) own["inactive"] = true;
-        if (key->expires_ms() != 0) own["expires"] = base::iso8601(key->expires_ms());
-        if (!key->policy().empty()) own["policy"] = key->policy();
-        if (!own.empty()) limits[key->access_key_id()] = std::move(own);
+        const std::string& id = key->access_key_id();
+        out.access_key_ids.push_back(id);
+        if (key->is_inactive()) out.key_limits[id].inactive = true;
+        if (key->expires_ms() != 0) out.key_limits[id].expires = base::iso8601(key->expires_ms());
+        if (!key->policy().empty()) out.key_limits[id].policy = key->policy();
     }
-    return {{"name", user.name()},
-            {"user_id", base::hex_encode(base::as_bytes(user.user_id()))},
-            {"disabled", user.disabled()},
-            {"created", base::iso8601(user.created_ms())},
-            {"access_key_ids", std::move(ids)},
-            {"key_limits", std::move(limits)}};
+    return out;
 }
 
-Result<bool> guards_changes(const meta::View& view) {
-    TRY_ASSIGN(const proto::Level level, view.level());
-    return level.level() >= meta::kGuardsChangesFrom;
-}
-
-}  // namespace
-
-iam::Outcome<proto::User> user_named(const meta::View& view, std::string_view name) {
-    TRY_ASSIGN(auto user, view.user_by_name(name));
-    if (!user) return iam::refuse(iam::kNoSuchEntity, fmt::format("there is no user `{}`", name));
-    return std::move(*user);
-}
-
-Result<json::array> list_users(const meta::View& view) {
+// Not for a loop.
+iam::Outcome<UserList> users_in(const meta::View& view) {
     TRY_ASSIGN(auto users, view.users());
     TRY_ASSIGN(const auto keys, view.lasting_credentials());
     std::map<std::string_view, std::vector<const proto::Credential*>> by_user;
     for (const proto::Credential& key : keys) by_user[key.user_id()].push_back(&key);
     std::ranges::sort(users, {}, &proto::User::name);
-    json::array out;
-    out.reserve(users.size());
-    for (const proto::User& user : users) out.push_back(shown_user(user, by_user[user.user_id()]));
+    UserList out;
+    out.users.reserve(users.size());
+    for (const proto::User& user : users) {
+        out.users.push_back(user_info(user, by_user[user.user_id()]));
+    }
     return out;
 }
 
-iam::Outcome<> plan_disabling(const meta::View& view, std::string_view name, bool disabled,
-                              proto::Command* command) {
-    TRY_ASSIGN(proto::User user, user_named(view, name));
-    if (user.disabled() == disabled) return {};
-    user.set_disabled(disabled);
-    // Unguarded, it would bring back a user that has just been deleted, or its old name.
-    TRY_ASSIGN(const bool is_guarded, guards_changes(view));
-    proto::PutUser* const put = is_guarded ? command->mutable_change_access()->mutable_put_user()
-                                           : command->mutable_put_user();
-    *put->mutable_user() = std::move(user);
-    return {};
+Result<bool> guards_changes(const meta::View& view) {
+    TRY_ASSIGN(const proto::Level level, view.level());
+    return level.level() >= meta::kGuardsChangesFrom;
 }
 
 iam::Outcome<> plan_deleting(const meta::View& view, std::string_view name,
@@ -90,6 +66,80 @@ iam::Outcome<> plan_deleting(const meta::View& view, std::string_view name,
     erase.set_user_id(user.user_id());
     for (const proto::Credential& key : keys) erase.add_keys(key.access_key_id());
     return {};
+}
+
+Task<Result<Nothing>> set_user_disabled(Backend* node, const std::string& name, bool disabled) {
+    return plan_and_commit<Nothing>(
+        node, [=](const meta::View& view, proto::Command* command) -> iam::Outcome<Nothing> {
+            TRY(plan_disabling(view, name, disabled, command));
+            return Nothing{};
+        });
+}
+
+Result<KeyLimits> limits_in(const KeyRequest& request) {
+    KeyLimits limits{.policy = request.policy.value_or("")};
+    if (!request.expires) return limits;
+    limits.expires_ms = base::parse_date(*request.expires).value_or(0);
+    if (limits.expires_ms != 0) return limits;
+    return fail(Code::kInvalid, "write the end as YYYY-MM-DD, or as YYYY-MM-DDThh:mm:ssZ");
+}
+
+}  // namespace
+
+iam::Outcome<> plan_disabling(const meta::View& view, std::string_view name, bool disabled,
+                              proto::Command* command) {
+    TRY_ASSIGN(proto::User user, user_named(view, name));
+    if (user.disabled() == disabled) return {};
+    user.set_disabled(disabled);
+    // Unguarded, it would bring back a user that has just been deleted, or its old name.
+    TRY_ASSIGN(const bool is_guarded, guards_changes(view));
+    proto::PutUser* const put = is_guarded ? command->mutable_change_access()->mutable_put_user()
+                                           : command->mutable_put_user();
+    *put->mutable_user() = std::move(user);
+    return {};
+}
+
+Task<Result<UserList>> list_users(Backend* node, Nothing /*request*/) {
+    return plan_to_read<UserList>(node, users_in);
+}
+
+Task<Result<NewKeyPair>> create_user(Backend* node, UserRequest request) {
+    auto pair = co_await node->identities->create_user(request.name);
+    CO_TRY(pair);
+    co_return NewKeyPair{request.name, pair->access_key_id, pair->secret_access_key};
+}
+
+Task<Result<Nothing>> disable_user(Backend* node, UserRequest request) {
+    return set_user_disabled(node, request.name, true);
+}
+
+Task<Result<Nothing>> enable_user(Backend* node, UserRequest request) {
+    return set_user_disabled(node, request.name, false);
+}
+
+Task<Result<Nothing>> delete_user(Backend* node, UserRequest request) {
+    return plan_and_commit<Nothing>(
+        node, [request](const meta::View& view, proto::Command* command) -> iam::Outcome<Nothing> {
+            TRY(plan_deleting(view, request.name, command));
+            return Nothing{};
+        });
+}
+
+Task<Result<NewKeyPair>> create_key(Backend* node, KeyRequest request) {
+    CO_TRY_ASSIGN(KeyLimits limits, limits_in(request));
+    auto pair = co_await node->identities->create_key(request.name, std::move(limits));
+    CO_TRY(pair);
+    co_return NewKeyPair{request.name, pair->access_key_id, pair->secret_access_key};
+}
+
+Task<Result<NewKeyPair>> create_limited_key(Backend* node, KeyRequest request) {
+    return create_key(node, std::move(request));
+}
+
+Task<Result<Nothing>> revoke_key(Backend* node, RevokeRequest request) {
+    auto revoked = co_await node->identities->revoke_key(std::move(request.access_key_id));
+    CO_TRY(revoked);
+    co_return Nothing{};
 }
 
 }  // namespace hamster::admin

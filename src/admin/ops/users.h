@@ -1,26 +1,93 @@
-// What `hamster user list`, `disable`, `enable` and `delete` read and change. Each is a plan for
-// iam::change(): pure over a view, and not for a loop.
+// Admin operations on users and their key pairs. A secret key is in one answer only: that of the
+// operation that made it.
 #pragma once
 
-#include <boost/json/array.hpp>
+#include <map>
+#include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
-#include "base/result.h"
+#include "admin/operation.h"
 #include "iam/fault.h"
 #include "meta/view/view.h"
 #include "proto/commands.pb.h"
 
 namespace hamster::admin {
 
-// The case of the name counts. NoSuchEntity.
-iam::Outcome<proto::User> user_named(const meta::View& view, std::string_view name);
-// In the order of their names, with their keys.
-Result<boost::json::array> list_users(const meta::View& view);
-// Both: NoSuchEntity.
+// Has only the limits that there are.
+struct KeyLimitsInfo {
+    std::optional<bool> inactive{};
+    std::optional<std::string> expires{};
+    std::optional<std::string> policy{};
+    Fields fields() {
+        return {{"inactive", &inactive}, {"expires", &expires}, {"policy", &policy}};
+    }
+};
+struct UserInfo {
+    std::string name{};
+    std::string user_id{};
+    bool disabled = false;
+    std::string created{};
+    std::vector<std::string> access_key_ids{};
+    std::map<std::string, KeyLimitsInfo>
+        key_limits{};  // by access key id, for the keys that have any
+    Fields fields() {
+        return {{"name", &name},
+                {"user_id", &user_id},
+                {"disabled", &disabled},
+                {"created", &created},
+                {"access_key_ids", &access_key_ids},
+                {"key_limits", &key_limits}};
+    }
+};
+struct UserList {
+    std::vector<UserInfo> users{};  // in the order of their names
+    Fields fields() { return {{"users", &users}}; }
+};
+runtime::Task<Result<UserList>> list_users(Backend* node, Nothing request);
+
+// The case of the name counts.
+struct UserRequest {
+    std::string name{};
+    Fields fields() { return {{"name", &name, kRequired}}; }
+};
+struct NewKeyPair {
+    std::string name{};  // of the user
+    std::string access_key_id{};
+    std::string secret_access_key{};
+    Fields fields() {
+        return {{"name", &name},
+                {"access_key_id", &access_key_id},
+                {"secret_access_key", &secret_access_key, kSecret}};
+    }
+};
+runtime::Task<Result<NewKeyPair>> create_user(Backend* node, UserRequest request);
+runtime::Task<Result<Nothing>> disable_user(Backend* node, UserRequest request);
+runtime::Task<Result<Nothing>> enable_user(Backend* node, UserRequest request);
+// With all its keys.
+runtime::Task<Result<Nothing>> delete_user(Backend* node, UserRequest request);
+
+struct KeyRequest {
+    std::string name{};  // of the user
+    std::optional<std::string> expires{};
+    std::optional<std::string> policy{};
+    Fields fields() {
+        return {{"name", &name, kRequired}, {"expires", &expires}, {"policy", &policy}};
+    }
+};
+runtime::Task<Result<NewKeyPair>> create_key(Backend* node, KeyRequest request);
+// The same on a route of its own, which a node that would ignore the limits does not know.
+runtime::Task<Result<NewKeyPair>> create_limited_key(Backend* node, KeyRequest request);
+
+struct RevokeRequest {
+    std::string access_key_id{};
+    Fields fields() { return {{"access_key_id", &access_key_id, kRequired}}; }
+};
+runtime::Task<Result<Nothing>> revoke_key(Backend* node, RevokeRequest request);
+
+// The plan of disable_user and enable_user, for iam::change(). NoSuchEntity.
 iam::Outcome<> plan_disabling(const meta::View& view, std::string_view name, bool disabled,
                               proto::Command* command);
-// With all its keys.
-iam::Outcome<> plan_deleting(const meta::View& view, std::string_view name,
-                             proto::Command* command);
 
 }  // namespace hamster::admin

@@ -1,20 +1,11 @@
-#include "node/backup.h"
+#include "admin/metadata_backup.h"
 
 #include <string>
 #include <utility>
 
-#include "node/data_dir.h"
-
-namespace hamster::node {
+namespace hamster::admin {
 
 using runtime::Task;
-
-namespace {
-
-constexpr std::string_view kBackupFile = "checkpoints/backup";
-static_assert(kBackupFile.starts_with(kCheckpointsDir));
-
-}  // namespace
 
 Result<void> MetadataBackup::begin() {
     if (is_busy_) return fail(Code::kConflict, "a backup of the metadata is being written already");
@@ -25,24 +16,24 @@ Result<void> MetadataBackup::begin() {
     return {};
 }
 
-Result<admin::BackupReport> MetadataBackup::look() const {
-    if (is_busy_) return admin::BackupReport{};
+Result<BackupReport> MetadataBackup::look() const {
+    if (is_busy_) return BackupReport{};
     if (!outcome_) return fail(Code::kNotFound, "the node was restarted meanwhile: try again");
     return *outcome_;
 }
 
 Task<Result<meta::CheckpointInfo>> MetadataBackup::write_to(std::string path) {
-    auto made = co_await control_->disk.make_dir(std::string(kCheckpointsDir));
+    auto made = co_await control_->disk.make_dir(dir_);
     CO_TRY(made);
     auto written = co_await replica_->back_up(std::move(path));
     co_return written;
 }
 
 Task<void> MetadataBackup::write() {
-    const std::string path(kBackupFile);
+    const std::string path = dir_ + "/backup";
     auto written = co_await write_to(path);
     if (written) {
-        outcome_.emplace(admin::BackupReport{path, written->at.index.value, written->stamp_ms});
+        outcome_.emplace(BackupReport{path, written->at.index.value, written->stamp_ms});
     } else {
         outcome_.emplace(std::unexpected(written.error()));
         auto removed = co_await control_->disk.remove(path);
@@ -51,4 +42,4 @@ Task<void> MetadataBackup::write() {
     is_busy_ = false;
 }
 
-}  // namespace hamster::node
+}  // namespace hamster::admin

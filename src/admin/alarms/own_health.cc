@@ -1,0 +1,62 @@
+#include "admin/alarms/own_health.h"
+
+namespace hamster::admin {
+
+namespace {
+
+void fill_in(const reconcile::Backlog& backlog, proto::Repair::Backlog* out) {
+    out->set_blobs(backlog.blobs);
+    out->set_bytes(backlog.bytes);
+}
+
+void fill_in(const reconcile::ReconcileReport& report, proto::Repair* out) {
+    fill_in(report.missing, out->mutable_missing());
+    fill_in(report.moving, out->mutable_moving());
+    fill_in(report.damaged, out->mutable_damaged());
+    if (report.extra.blobs > 0) fill_in(report.extra, out->mutable_extra());
+    out->set_degraded_blobs(report.degraded_blobs);
+    out->set_beyond_repair(report.beyond_repair);
+    out->set_restored_blobs(report.restored_blobs);
+    out->set_restored_bytes(report.restored_bytes);
+    out->set_bytes_per_s(report.bytes_per_s);
+    out->set_left_s(report.left_s);
+    out->set_settled_slots(report.settled_slots);
+    out->set_scrubbed_bytes(report.scrubbed_bytes);
+    out->set_scrub_passes(report.scrub_passes);
+    out->set_scrub_percent(report.scrub_percent);
+    out->set_reencoded_blobs(report.reencoded_blobs);
+    out->set_reencoded_bytes(report.reencoded_bytes);
+}
+
+}  // namespace
+
+proto::Health own_health(const Backend& node) {
+    proto::Health health;
+    health.set_ready_for(node.cluster->rotation().ready_for());
+    health.set_version(node.facts.release);
+    health.set_applied(node.metadata->driver().applied().value);
+    health.set_full(node.shards->is_full());
+    health.set_refusal(node.data_path->health().refusal());
+    if (node.metadata->driver().waits_for_space()) {
+        health.set_trouble("no space for the metadata's log");
+    }
+    if (node.metadata->is_in_doubt()) {
+        health.set_trouble(std::string(node.metadata->reason_for_doubt()));
+        health.set_wants_state(true);
+    }
+    if (const auto& failure = node.metadata->driver().failure()) {
+        health.set_trouble(failure->context);
+    }
+    health.set_key_alarm(node.key_watch->alarm());
+    node.key_alarms->fill_in(&health);
+    if (const auto space = node.control->disk.space()) {
+        health.set_disk_free_bytes(space->free_bytes);
+        health.set_disk_total_bytes(space->total_bytes);
+    }
+    health.set_uptime_s(node.uptime_s());
+    health.set_corrupt_slices(node.shards->stats().corrupt_slices);
+    fill_in(node.reconciler->report(), health.mutable_repair());
+    return health;
+}
+
+}  // namespace hamster::admin

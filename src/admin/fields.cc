@@ -1,0 +1,80 @@
+#include "admin/fields.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace hamster::admin::codec {
+
+namespace {
+
+// `type` is that of a flattened field.
+bool has_any_field(const boost::json::object& object, const Type& type) {
+    if (type.kind == Type::Kind::kOptional) return has_any_field(object, *type.element);
+    return std::ranges::any_of(type.fields(), [&object](const Field& field) {
+        return field.name.empty() ? has_any_field(object, *field.type)
+                                  : object.contains(field.name);
+    });
+}
+
+Result<void> read_field(const Json& json, const Field& field) {
+    if (field.name.empty()) {
+        const bool is_absent = field.type->kind == Type::Kind::kOptional &&
+                               !has_any_field(json.get_object(), *field.type);
+        return is_absent ? Result<void>{} : field.type->read(json, field.value);
+    }
+    const bool is_required = (field.rules & kRequired) != 0;
+    if (const Json* const given = json.get_object().if_contains(field.name)) {
+        Result<void> read = field.type->read(*given, field.value);
+        if (read || !read.error().context.empty()) return read;
+    } else if (!is_required) {
+        return {};
+    }
+    if (!field.complaint.empty()) return fail(Code::kInvalid, std::string(field.complaint));
+    if (!is_required) return {};
+    return fail(Code::kInvalid, fmt::format("send a JSON object with \"{}\"", field.name));
+}
+
+}  // namespace
+
+Json write_fields(const Fields& fields) {
+    boost::json::object object;
+    for (const Field& field : fields) {
+        Json json = field.type->write(field.value);
+        if (json.is_null() && (field.rules & kOrNull) == 0) continue;
+        if (!field.name.empty()) {
+            object[field.name] = std::move(json);
+            continue;
+        }
+        for (auto& entry : json.get_object()) object[entry.key()] = std::move(entry.value());
+    }
+    return object;
+}
+
+Result<void> read_fields(const Json& json, const Fields& fields) {
+    if (!json.is_object()) return wrong_type();
+    for (const Field& field : fields) {
+        TRY(read_field(json, field));
+    }
+    return {};
+}
+
+Json Of<bool>::write(void* value) { return *static_cast<bool*>(value); }
+
+Result<void> Of<bool>::read(const Json& json, void* value) {
+    if (!json.is_bool()) return wrong_type();
+    *static_cast<bool*>(value) = json.get_bool();
+    return {};
+}
+
+Json Of<std::string>::write(void* value) {
+    return boost::json::string(*static_cast<std::string*>(value));
+}
+
+Result<void> Of<std::string>::read(const Json& json, void* value) {
+    if (!json.is_string()) return wrong_type();
+    static_cast<std::string*>(value)->assign(json.get_string().data(), json.get_string().size());
+    return {};
+}
+
+}  // namespace hamster::admin::codec

@@ -1,0 +1,213 @@
+// How requests and answers of admin operations become JSON. A message is a struct that lists its
+// fields once, in the order in which they are written:
+//
+//     struct DrainRequest {
+//         std::string node;
+//         bool agreed = false;
+//         Fields fields() { return {{"node", &node, kRequired}, {"agreed", &agreed}}; }
+//     };
+//
+// A member is a bool, an unsigned number, a string, another message, or an optional, a vector or a
+// map by name of these. Writing and reading walk this list, and so can any other code: type_of().
+//
+// Reading is lenient, because both sides may be of different releases. Unknown fields are ignored.
+// A field that is missing or has the wrong type keeps its default, unless its rules say otherwise.
+// Pure.
+#pragma once
+
+#include <boost/json/value.hpp>
+#include <concepts>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/result.h"
+
+namespace hamster::admin {
+
+// The rules of a field; combine them with |.
+inline constexpr unsigned kPlain = 0;
+inline constexpr unsigned kRequired = 1U << 0U;     // reading fails without it
+inline constexpr unsigned kOrNull = 1U << 1U;       // an empty optional is null, not left out
+inline constexpr unsigned kSecret = 1U << 2U;       // must not be written to a log or a record
+inline constexpr unsigned kNeedsSocket = 1U << 3U;  // only the control socket may set it
+
+struct Type;
+template <class T>
+const Type* type_of();
+
+// One field of one message.
+struct Field {
+    template <class T>
+    Field(std::string_view its_name, T* member, unsigned its_rules = kPlain,
+          std::string_view its_complaint = {})
+        : name(its_name),
+          type(type_of<T>()),
+          value(member),
+          rules(its_rules),
+          complaint(its_complaint) {}
+
+    std::string_view name;  // empty: see flattened()
+    const Type* type;
+    void* value;
+    unsigned rules;
+    // The error if the field has the wrong type, or is required and missing. Empty: a required
+    // field has a standard text, and another one is ignored.
+    std::string_view complaint;
+};
+using Fields = std::vector<Field>;
+
+// The fields of `message` stand in the enclosing object itself. An optional message is there if
+// any of its fields is.
+template <class T>
+Field flattened(T* message) {
+    return {"", message};
+}
+
+// A C++ type as JSON sees it.
+struct Type {
+    enum class Kind : std::uint8_t { kBool, kNumber, kText, kMessage, kOptional, kList, kMap };
+    Kind kind;
+    const Type* element;  // of an optional, a list or a map
+    Fields (*fields)();   // of a message; their values are the defaults, and must not be changed
+    boost::json::value (*write)(void* value);
+    // An error without a text: `json` has the wrong type.
+    Result<void> (*read)(const boost::json::value& json, void* value);
+};
+
+// A request without arguments, or an answer that only says that all went well.
+struct Nothing {
+    Fields fields() { return {}; }
+};
+
+template <class Message>
+boost::json::value to_json(Message message) {
+    return type_of<Message>()->write(&message);
+}
+
+// kInvalid, with a text that says what to send.
+template <class Message>
+Result<Message> from_json(const boost::json::value& json) {
+    if (!json.is_object()) return fail(Code::kInvalid, "send a JSON object");
+    Message message;
+    TRY(type_of<Message>()->read(json, &message));
+    return message;
+}
+
+namespace codec {
+
+using Json = boost::json::value;
+
+inline std::unexpected<Error> wrong_type() { return fail(Code::kInvalid, ""); }
+Json write_fields(const Fields& fields);
+Result<void> read_fields(const Json& json, const Fields& fields);
+
+template <class Message>
+struct Of {
+    static Fields fields() {
+        static Message defaults;
+        return defaults.fields();
+    }
+    static Json write(void* value) { return write_fields(static_cast<Message*>(value)->fields()); }
+    static Result<void> read(const Json& json, void* value) {
+        return read_fields(json, static_cast<Message*>(value)->fields());
+    }
+    static constexpr Type kType{Type::Kind::kMessage, nullptr, fields, write, read};
+};
+
+template <>
+struct Of<bool> {
+    static Json write(void* value);
+    static Result<void> read(const Json& json, void* value);
+    static constexpr Type kType{Type::Kind::kBool, nullptr, nullptr, write, read};
+};
+
+template <>
+struct Of<std::string> {
+    static Json write(void* value);
+    static Result<void> read(const Json& json, void* value);
+    static constexpr Type kType{Type::Kind::kText, nullptr, nullptr, write, read};
+};
+
+template <std::unsigned_integral Number>
+struct Of<Number> {
+    static Json write(void* value) { return *static_cast<Number*>(value); }
+    static Result<void> read(const Json& json, void* value) {
+        boost::system::error_code error;
+        const auto number = json.to_number<Number>(error);
+        if (error) return wrong_type();
+        *static_cast<Number*>(value) = number;
+        return {};
+    }
+    static constexpr Type kType{Type::Kind::kNumber, nullptr, nullptr, write, read};
+};
+
+template <class T>
+struct Of<std::optional<T>> {
+    static Json write(void* value) {
+        std::optional<T>& maybe = *static_cast<std::optional<T>*>(value);
+        return maybe ? Of<T>::write(&*maybe) : Json();
+    }
+    static Result<void> read(const Json& json, void* value) {
+        if (json.is_null()) return {};
+        T given{};
+        TRY(Of<T>::read(json, &given));
+        *static_cast<std::optional<T>*>(value) = std::move(given);
+        return {};
+    }
+    static constexpr Type kType{Type::Kind::kOptional, &Of<T>::kType, nullptr, write, read};
+};
+
+// An element of the wrong type is read as the default, so that positions stay as they were sent.
+template <class T>
+struct Of<std::vector<T>> {
+    static Json write(void* value) {
+        Json json(boost::json::array_kind);
+        for (T& one : *static_cast<std::vector<T>*>(value)) {
+            json.get_array().push_back(Of<T>::write(&one));
+        }
+        return json;
+    }
+    static Result<void> read(const Json& json, void* value) {
+        if (!json.is_array()) return wrong_type();
+        for (const Json& one : json.get_array()) {
+            (void)Of<T>::read(one, &static_cast<std::vector<T>*>(value)->emplace_back());
+        }
+        return {};
+    }
+    static constexpr Type kType{Type::Kind::kList, &Of<T>::kType, nullptr, write, read};
+};
+
+template <class T>
+struct Of<std::map<std::string, T>> {
+    using Map = std::map<std::string, T>;
+    static Json write(void* value) {
+        Json json(boost::json::object_kind);
+        for (auto& [name, one] : *static_cast<Map*>(value)) {
+            json.get_object()[name] = Of<T>::write(&one);
+        }
+        return json;
+    }
+    static Result<void> read(const Json& json, void* value) {
+        if (!json.is_object()) return wrong_type();
+        for (const auto& entry : json.get_object()) {
+            T& one = (*static_cast<Map*>(value))[std::string(entry.key())];
+            (void)Of<T>::read(entry.value(), &one);
+        }
+        return {};
+    }
+    static constexpr Type kType{Type::Kind::kMap, &Of<T>::kType, nullptr, write, read};
+};
+
+}  // namespace codec
+
+template <class T>
+const Type* type_of() {
+    return &codec::Of<T>::kType;
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,78 @@
+// The table of admin operations. Each row says what an operation is called, where it is served,
+// who may ask for it, what it takes and answers, and which function does the work. Nothing else
+// knows a route: the control socket dispatches by the table, and the command line looks its
+// requests up in it. The rows are in operation.cc, the messages and handlers in admin/ops/.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "admin/fields.h"
+#include "base/result.h"
+#include "runtime/task.h"
+
+namespace hamster::admin {
+
+struct Backend;
+
+// Runs on the control loop. `node` outlives the task.
+template <class Request, class Answer>
+using Handler = runtime::Task<Result<Answer>> (*)(Backend* node, Request request);
+
+enum class Scope : std::uint8_t {
+    kNode,     // about the node that is asked
+    kCluster,  // any member can be asked
+};
+
+// The traits of an operation; combine them with |.
+inline constexpr unsigned kReads = 0;
+inline constexpr unsigned kChanges = 1U << 0U;
+// No permission opens it to anybody but the control socket: it can lose data or shorten a lock, or
+// it works through a file in the data directory.
+inline constexpr unsigned kSocketOnly = 1U << 1U;
+inline constexpr unsigned kAfterStart = 1U << 2U;  // 503 while the node is starting
+// The answer can be long. It becomes JSON on the pool, because the control loop commits all writes.
+inline constexpr unsigned kLongAnswer = 1U << 3U;
+
+// A request with raw bytes. They follow its JSON, after a line feed.
+template <class Request>
+concept HasPayload = requires(Request request) {
+    request.payload;
+    Request::kMaxBodyBytes;
+};
+
+struct Operation {
+    using AnyHandler = void (*)();
+    using Perform = runtime::Task<Result<std::string>> (*)(const Operation* self, Backend* node,
+                                                           std::string body);
+
+    std::string_view name;
+    std::string_view method;
+    std::string_view path;
+    std::string_view permission;  // an action, as policies write it
+    Scope scope;
+    unsigned traits;
+    const Type* request;
+    const Type* answer;
+    std::size_t max_body_bytes;
+    AnyHandler handler;  // a Handler<Request, Answer>; no two rows have the same
+    Perform perform;     // reads the request from `body`, runs the handler, writes the answer
+
+    [[nodiscard]] bool has(unsigned trait) const { return (traits & trait) != 0; }
+};
+
+std::span<const Operation> operations();
+// Null: there is none.
+const Operation* operation_at(std::string_view path);
+// `handler` must be in the table.
+const Operation& operation_with(Operation::AnyHandler handler);
+
+template <class Request, class Answer>
+const Operation& operation_of(Handler<Request, Answer> handler) {
+    return operation_with(reinterpret_cast<Operation::AnyHandler>(handler));
+}
+
+}  // namespace hamster::admin

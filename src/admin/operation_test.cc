@@ -1,0 +1,108 @@
+// Walks the table of operations, and through it the fields of every request and answer.
+#include "admin/operation.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <set>
+
+namespace hamster::admin::operation_test {
+namespace {
+
+using Names = std::set<std::string>;
+
+// Calls `visit` for each field, also of the messages inside.
+void walk(const Type& type, const std::function<void(const Field&)>& visit) {
+    if (type.element != nullptr) walk(*type.element, visit);
+    if (type.kind != Type::Kind::kMessage) return;
+    for (const Field& field : type.fields()) {
+        visit(field);
+        walk(*field.type, visit);
+    }
+}
+
+// OPERATION.FIELD
+Names fields_with(unsigned rule) {
+    Names found;
+    for (const Operation& operation : operations()) {
+        const auto note = [&](const Field& field) {
+            if ((field.rules & rule) == 0) return;
+            found.insert(fmt::format("{}.{}", operation.name, field.name));
+        };
+        walk(*operation.request, note);
+        walk(*operation.answer, note);
+    }
+    return found;
+}
+
+TEST(Operations, NamesRoutesAndHandlersAreUnique) {
+    for (const Operation& operation : operations()) {
+        EXPECT_EQ(std::ranges::count(operations(), operation.name, &Operation::name), 1);
+        EXPECT_EQ(operation_at(operation.path), &operation) << operation.name;
+        EXPECT_EQ(&operation_with(operation.handler), &operation) << operation.name;
+    }
+}
+
+TEST(Operations, EachHasARouteAndAPermission) {
+    for (const Operation& operation : operations()) {
+        SCOPED_TRACE(operation.name);
+        EXPECT_TRUE(operation.path.starts_with("/v1/"));
+        ASSERT_TRUE(operation.permission.starts_with("admin:"));
+        const std::string_view action = operation.permission.substr(6);
+        EXPECT_FALSE(action.empty());
+        EXPECT_TRUE(std::ranges::all_of(action, [](char c) { return std::isalpha(c) != 0; }));
+        if (operation.method == "POST") continue;
+        EXPECT_EQ(operation.method, "GET");
+        EXPECT_FALSE(operation.has(kChanges));
+        EXPECT_EQ(operation.request, type_of<Nothing>());
+    }
+}
+
+TEST(Operations, OnlyAWholePathFindsOne) {
+    for (const char* path : {"", "/v1/", "/v1/keys", "/v1/keys/", "/v1/status/", "/v1/Status",
+                             "/v1/keys/revoke-all", "/v1/master-keys/erase"}) {
+        EXPECT_EQ(operation_at(path), nullptr) << path;
+    }
+}
+
+TEST(Operations, WhatCanLoseDataOrShortenALockStaysWithTheSocket) {
+    Names found = fields_with(kNeedsSocket);
+    for (const Operation& operation : operations()) {
+        if (operation.has(kSocketOnly)) found.emplace(operation.name);
+    }
+    EXPECT_EQ(found,
+              (Names{"AcceptLoss", "AcceptTime", "GetBackup", "NoteBackupKept", "ReleaseBucket",
+                     "RemoveNode.lost", "RotateMasterKey.lost", "StartBackup"}));
+}
+
+TEST(Operations, SecretsAreMarked) {
+    EXPECT_EQ(
+        fields_with(kSecret),
+        (Names{"BeginPutBack.sse_c_key", "CreateJoinToken.token", "CreateKey.secret_access_key",
+               "CreateLimitedKey.secret_access_key", "CreateUser.secret_access_key"}));
+}
+
+// A line of a list that was copied and not finished.
+TEST(Operations, NoMessageNamesAFieldOrAMemberTwice) {
+    const auto check = [](const Type& outer) {
+        const Type* type = &outer;
+        while (type->element != nullptr) type = type->element;
+        if (type->kind != Type::Kind::kMessage) return;
+        const Fields fields = type->fields();
+        for (const Field& field : fields) {
+            EXPECT_EQ(std::ranges::count(fields, field.value, &Field::value), 1) << field.name;
+            if (field.name.empty()) continue;
+            EXPECT_EQ(std::ranges::count(fields, field.name, &Field::name), 1) << field.name;
+        }
+    };
+    for (const Operation& operation : operations()) {
+        SCOPED_TRACE(operation.name);
+        for (const Type* type : {operation.request, operation.answer}) {
+            check(*type);
+            walk(*type, [&check](const Field& field) { check(*field.type); });
+        }
+    }
+}
+
+}  // namespace
+}  // namespace hamster::admin::operation_test

@@ -1,0 +1,134 @@
+#include "admin/ops/cluster_status.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "base/encoding.h"
+#include "base/node_names.h"
+
+namespace hamster::admin {
+
+using runtime::Task;
+
+namespace {
+
+std::string_view role_text(const proto::ClusterStatus::Member& member, bool leads) {
+    if (leads) return "leader";
+    switch (member.role()) {
+        case proto::ClusterStatus::Member::VOTER:
+            return "voter";
+        case proto::ClusterStatus::Member::LEARNER:
+            return "learner";
+        default:
+            return "joining";
+    }
+}
+
+std::string_view state_text(const proto::ClusterStatus::Member& member) {
+    if (!member.is_reachable()) return "down";
+    if (member.node().leaving()) {
+        const bool is_empty =
+            member.slots() == 0 && member.slots_owed() == 0 && member.blobs() == 0;
+        return is_empty ? "drained" : "draining";
+    }
+    const proto::Health& health = member.health();
+    const proto::Repair& repair = health.repair();
+    const bool is_damaged = repair.damaged().blobs() > 0 || repair.beyond_repair() > 0;
+    const bool is_degraded =
+        health.full() || !health.trouble().empty() || !health.locked_keys().empty() || is_damaged;
+    return is_degraded ? "degraded" : "up";
+}
+
+RepairStatus repair_status(const proto::Repair& repair) {
+    const auto backlog = [](const proto::Repair::Backlog& some) {
+        return ShardBacklog{.shards = some.blobs(), .bytes = some.bytes()};
+    };
+    return {.missing = backlog(repair.missing()),
+            .moving = backlog(repair.moving()),
+            .damaged = backlog(repair.damaged()),
+            .extra = backlog(repair.extra()),
+            .beyond_repair = repair.beyond_repair(),
+            .degraded_objects = repair.degraded_blobs(),
+            .restored_shards = repair.restored_blobs(),
+            .restored_bytes = repair.restored_bytes(),
+            .bytes_per_second = repair.bytes_per_s(),
+            .seconds_left = repair.left_s(),
+            .scrub_percent = repair.scrub_percent(),
+            .scrub_passes = repair.scrub_passes()};
+}
+
+MemberStatus member_status(const proto::ClusterStatus::Member& member, const std::string& leader,
+                           const cluster::Roster& roster) {
+    const proto::Node& node = member.node();
+    const proto::Health& health = member.health();
+    const bool leads = node.node_id() == leader;
+    MemberStatus out{.node = node.name(),
+                     .node_id = base::hex_encode(base::as_bytes(node.node_id())),
+                     .role = std::string(role_text(member, leads)),
+                     .leader = leads,
+                     .state = std::string(state_text(member)),
+                     .silent_ms = member.silent_ms(),
+                     .lag = member.lag(),
+                     .address = node.address(),
+                     .s3 = node.s3_address(),
+                     .host = node.host(),
+                     .zone = node.zone(),
+                     .capacity_bytes = node.capacity_bytes(),
+                     .version = node.version(),
+                     .full = health.full(),
+                     .trouble = health.trouble(),
+                     .locked_keys = health.locked_keys(),
+                     .key_alarm = health.key_alarm(),
+                     .key_lack = health.key_lack(),
+                     .clear_text = health.clear_text(),
+                     .corrupt_slices = health.corrupt_slices(),
+                     .blobs = member.blobs(),
+                     .leaving = node.leaving(),
+                     .slots = member.slots(),
+                     .slots_owed = member.slots_owed(),
+                     .holds_level = health.holds_level()};
+    if (health.disk_total_bytes() > 0) out.disk_free_bytes = health.disk_free_bytes();
+    if (health.has_repair()) out.repair = repair_status(health.repair());
+    if (!health.version().empty()) out.uptime_seconds = health.uptime_s();
+    // A replaced member is named only until it has left the cluster.
+    const auto replaced = base::NodeId::from_bytes(node.replaces());
+    const proto::Node* const old = replaced ? roster.find(*replaced) : nullptr;
+    if (old != nullptr) out.replaces = old->name();
+    return out;
+}
+
+std::vector<std::string> notes_in(const proto::ClusterStatus& status) {
+    std::vector<std::string> notes(status.notes().begin(), status.notes().end());
+    std::set<std::string> key_notes;  // most nodes say the same
+    for (const auto& member : status.members()) {
+        if (!member.is_reachable()) continue;
+        key_notes.insert(member.health().key_notes().begin(), member.health().key_notes().end());
+    }
+    notes.insert(notes.end(), key_notes.begin(), key_notes.end());
+    return notes;
+}
+
+}  // namespace
+
+Task<ClusterStatus> cluster_status(cluster::Cluster* cluster) {
+    auto asked = co_await cluster->keeper().status();
+    if (!asked) co_return ClusterStatus{.error = base::with_node_names(asked.error().context)};
+    const proto::ClusterStatus& status = *asked;
+    const auto leader = base::NodeId::from_bytes(status.leader()).value_or(base::NodeId{});
+    LeaderView view{.leader = cluster->roster().name_of(leader),
+                    .term = status.term(),
+                    .commit = status.commit(),
+                    .changing = status.is_changing(),
+                    .layout = layout_status(status.layout()),
+                    .key_difference = status.key_difference(),
+                    .notes = notes_in(status),
+                    .upgrade = releases_in(*cluster, status)};
+    for (const auto& member : status.members()) {
+        view.members.push_back(member_status(member, status.leader(), cluster->roster()));
+    }
+    std::ranges::sort(view.members, {}, &MemberStatus::node);
+    co_return ClusterStatus{.view = std::move(view)};
+}
+
+}  // namespace hamster::admin

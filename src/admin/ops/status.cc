@@ -1,0 +1,147 @@
+#include "admin/ops/status.h"
+
+#include <utility>
+
+#include "admin/backend.h"
+#include "admin/ops/wire_text.h"
+#include "base/node_names.h"
+#include "meta/schema/held_buckets.h"
+
+namespace hamster::admin {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kBucketsAtOnce = 1000;
+constexpr std::size_t kHeldBucketsNamed = 100;
+// So long the last contradiction in the metadata is an alarm.
+constexpr std::uint64_t kContradictionAlarmMs = 24ULL * 60 * 60 * 1000;
+
+// Not for a loop.
+Result<void> count_objects(const meta::View& view, NodeStatus* status) {
+    TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
+    HeldBuckets& held = status->held_buckets;
+    for (std::string after;;) {
+        TRY_ASSIGN(const auto buckets, view.buckets(std::nullopt, "", after, kBucketsAtOnce));
+        status->buckets += buckets.size();
+        for (const proto::Bucket& bucket : buckets) {
+            const auto id = base::BucketId::from_bytes(bucket.bucket_id());
+            if (!id) return fail(Code::kCorrupt, "a bucket row holds a malformed id");
+            TRY_ASSIGN(const proto::BucketCounters counters, view.counters(*id));
+            status->objects += counters.objects();
+            status->object_bytes += counters.bytes();
+            if (meta::is_held(counters, recoveries) && ++held.count <= kHeldBucketsNamed) {
+                held.first.push_back(bucket.name());
+            }
+        }
+        if (buckets.size() < kBucketsAtOnce || buckets.back().name() <= after) return {};
+        after = buckets.back().name();
+    }
+}
+
+// Metadata that cannot be read is an alarm here, not an error: the operator needs the rest of the
+// status most when something is wrong.
+Contradictions contradictions_of(const Backend& node, const Result<void>& counted) {
+    Contradictions out;
+    const auto met = node.metadata->here().contradictions();
+    if (met) {
+        const std::uint64_t last_ms = met->last.stamp_ms();
+        out = {.count = met->count,
+               .recent =
+                   met->count > 0 && node.metadata->stamp_now() < last_ms + kContradictionAlarmMs,
+               .last = time_if_set(last_ms),
+               .detail = met->last.detail()};
+    }
+    if (counted && met && node.facts.store_damage.empty()) return out;
+    out.recent = true;
+    out.count = 0;
+    out.detail = !counted ? counted.error().context
+                 : !met   ? met.error().context
+                          : "a part of the metadata store is damaged: " + node.facts.store_damage;
+    return out;
+}
+
+std::optional<std::uint64_t> recovered_to_ms(const Backend& node) {
+    if (!node.facts.keeps_unknown_shards) return std::nullopt;
+    const auto recoveries = node.metadata->here().recoveries();
+    if (recoveries && !recoveries->all().empty()) return recoveries->all().rbegin()->state_ms();
+    const bool has_rows = node.metadata->last_stamp() != 0;
+    if (node.facts.restored_to_ms || !has_rows) return node.facts.restored_to_ms;
+    return node.metadata->last_stamp();
+}
+
+Result<void> add_storage(const Backend& node, NodeStatus* status) {
+    const shards::Stats stats = node.shards->stats();
+    status->stored_bytes = stats.live_bytes;
+    status->disk_bytes = stats.disk_bytes;
+    status->corrupt_slices = stats.corrupt_slices;
+    const auto reconciled = node.reconciler->report();
+    status->scrub_passes = reconciled.scrub_passes;
+    status->scrub_percent = reconciled.scrub_percent;
+    status->scrub_damaged_shards = reconciled.scrub_damaged;
+    status->repair_damaged_shards = reconciled.damaged.blobs;
+    status->shards_beyond_repair = reconciled.beyond_repair;
+    TRY_ASSIGN(const runtime::DiskSpace space, node.control->disk.space());
+    status->disk_free_bytes = space.free_bytes;
+    status->disk_total_bytes = space.total_bytes;
+    status->full = node.shards->is_full();
+    status->garbage_blobs =
+        static_cast<std::uint64_t>(node.metrics->gauge("hamster_garbage_blobs", "").value());
+    status->garbage_bytes =
+        static_cast<std::uint64_t>(node.metrics->gauge("hamster_garbage_bytes", "").value());
+    return {};
+}
+
+void add_times(const Backend& node, NodeStatus* status) {
+    if (const auto ms = recovered_to_ms(node)) status->recovered_to = base::iso8601(*ms);
+    const std::uint64_t steady_ms = node.metadata->steady_now();
+    const std::uint64_t clocks_ms = node.metadata->clocks_now();
+    status->time = base::iso8601(clocks_ms);
+    if (const auto times = node.metadata->here().times(); times && times->lock_ms > 0) {
+        const std::uint64_t counted_ms = std::max(times->lock_ms, steady_ms);
+        status->lock_seconds_behind = (clocks_ms - std::min(counted_ms, clocks_ms)) / 1000;
+    }
+}
+
+}  // namespace
+
+Task<Result<NodeStatus>> node_status(Backend* node) {
+    NodeStatus status{.cluster_id = node->facts.cluster.hex(),
+                      .node_id = node->facts.node.hex(),
+                      .node = node->facts.name,
+                      .version = node->facts.release,
+                      .level = node->metadata->level(),
+                      .state = std::string(to_string(node->state)),
+                      .uptime_seconds = node->uptime_s(),
+                      .s3 = node->facts.s3_address,
+                      .admin = node->facts.admin_address};
+    if (const auto ready = node->checks->readiness(); !ready) {
+        status.not_ready = base::with_node_names(ready.error().context);
+    }
+    status.ready = status.not_ready.empty();
+    CO_TRY(add_storage(*node, &status));
+    add_times(*node, &status);
+    status.encrypts_all = node->key_ring->encrypts_all(node->metadata->here()).value_or(false);
+    status.metadata_backup =
+        backup_status(node->metadata->here().backup_state().value_or(proto::BackupState()));
+    // Not in the background: a scrape of the metrics has a deadline.
+    auto work = [view = node->metadata->here(), &status] { return count_objects(view, &status); };
+    const auto counted = co_await runtime::run_blocking(&node->control->pool, std::move(work),
+                                                        runtime::WorkKind::kComputes);
+    status.contradictions = contradictions_of(*node, counted);
+    co_return status;
+}
+
+Task<Result<Status>> get_status(Backend* node, Nothing /*request*/) {
+    auto here = co_await node_status(node);
+    CO_TRY(here);
+    ClusterStatus cluster = co_await cluster_status(node->cluster);
+    co_return Status{.here = std::move(*here), .cluster = std::move(cluster)};
+}
+
+Task<Result<Scrub>> start_scrub(Backend* node, Nothing /*request*/) {
+    co_return Scrub{node->reconciler->scrub_now()};
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,124 @@
+// Admin operations on the node that is asked: its status, and a scrub of its disk. The status comes
+// from what is on this node, so it is answered also while the cluster has no leader.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "admin/operation.h"
+#include "admin/ops/backup.h"
+#include "admin/ops/cluster_status.h"
+
+namespace hamster::admin {
+
+// Changes that were refused because rows of the metadata do not fit each other.
+struct Contradictions {
+    std::uint64_t count = 0;
+    bool recent = false;  // an alarm; with a count of 0, the metadata cannot be read
+    std::optional<std::string> last{};
+    std::string detail{};
+    Fields fields() {
+        return {
+            {"count", &count}, {"recent", &recent}, {"last", &last, kOrNull}, {"detail", &detail}};
+    }
+};
+
+// Buckets that wait for `hamster retention release`.
+struct HeldBuckets {
+    std::uint64_t count = 0;
+    std::vector<std::string> first{};  // not all of their names
+    Fields fields() { return {{"count", &count}, {"first", &first}}; }
+};
+
+struct NodeStatus {
+    std::string cluster_id{};
+    std::string node_id{};
+    std::string node{};
+    std::string version{};
+    std::uint32_t level = 0;  // of the cluster, as this node has it
+    std::string state{};
+    bool ready = false;
+    std::string not_ready{};  // why clients get no answers here
+    std::uint64_t uptime_seconds = 0;
+    std::uint64_t buckets = 0;
+    std::uint64_t objects = 0;
+    std::uint64_t object_bytes = 0;
+    std::uint64_t stored_bytes = 0;  // live in the shard store
+    std::uint64_t disk_bytes = 0;    // allocated by its segments
+    std::uint64_t disk_free_bytes = 0;
+    std::uint64_t disk_total_bytes = 0;
+    bool full = false;
+    std::uint64_t garbage_blobs = 0;  // by the collector's last full walk
+    std::uint64_t garbage_bytes = 0;
+    std::uint64_t corrupt_slices = 0;
+    std::uint64_t scrub_passes = 0;  // since the start
+    std::uint32_t scrub_percent = 0;
+    std::uint64_t scrub_damaged_shards = 0;               // found since the start
+    std::uint64_t repair_damaged_shards = 0;              // now, and not looked at by repair yet
+    std::optional<std::uint64_t> shards_beyond_repair{};  // older releases do not say
+    Contradictions contradictions{};
+    // The time of the metadata that a recovery went back to, as long as unknown shards are kept.
+    std::optional<std::string> recovered_to{};
+    std::string time{};  // by the clocks of the cluster
+    bool encrypts_all = false;
+    std::uint64_t lock_seconds_behind = 0;  // time that passed by the clocks, but not for locks
+    HeldBuckets held_buckets{};
+    std::optional<BackupStatus> metadata_backup{};
+    std::string s3{};
+    std::string admin{};
+    Fields fields() {
+        return {{"cluster_id", &cluster_id},
+                {"node_id", &node_id},
+                {"node", &node},
+                {"version", &version},
+                {"level", &level},
+                {"state", &state},
+                {"ready", &ready},
+                {"not_ready", &not_ready},
+                {"uptime_seconds", &uptime_seconds},
+                {"buckets", &buckets},
+                {"objects", &objects},
+                {"object_bytes", &object_bytes},
+                {"stored_bytes", &stored_bytes},
+                {"disk_bytes", &disk_bytes},
+                {"disk_free_bytes", &disk_free_bytes},
+                {"disk_total_bytes", &disk_total_bytes},
+                {"full", &full},
+                {"garbage_blobs", &garbage_blobs},
+                {"garbage_bytes", &garbage_bytes},
+                {"corrupt_slices", &corrupt_slices},
+                {"scrub_passes", &scrub_passes},
+                {"scrub_percent", &scrub_percent},
+                {"scrub_damaged_shards", &scrub_damaged_shards},
+                {"repair_damaged_shards", &repair_damaged_shards},
+                {"shards_beyond_repair", &shards_beyond_repair},
+                {"contradictions", &contradictions},
+                {"recovered_to", &recovered_to, kOrNull},
+                {"time", &time},
+                {"encrypts_all", &encrypts_all},
+                {"lock_seconds_behind", &lock_seconds_behind},
+                {"held_buckets", &held_buckets},
+                {"metadata_backup", &metadata_backup, kOrNull},
+                {"s3", &s3},
+                {"admin", &admin}};
+    }
+};
+// Not while the node is starting. Asks no other node.
+runtime::Task<Result<NodeStatus>> node_status(Backend* node);
+
+struct Status {
+    NodeStatus here{};
+    std::optional<ClusterStatus> cluster{};
+    Fields fields() { return {flattened(&here), {"cluster", &cluster}}; }
+};
+runtime::Task<Result<Status>> get_status(Backend* node, Nothing request);
+
+struct Scrub {
+    std::uint64_t scrub_passes = 0;  // what the status will say when this scrub is over
+    Fields fields() { return {{"scrub_passes", &scrub_passes}}; }
+};
+runtime::Task<Result<Scrub>> start_scrub(Backend* node, Nothing request);
+
+}  // namespace hamster::admin

@@ -1,0 +1,37 @@
+// Holds the key pairs of root, and makes the marks by which nodes see whether they have the same
+// pairs (cluster/trust/root_keys.h). A mark never shows a pair. Control loop; pairs() any thread.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "admin/root_pairs.h"
+#include "base/ids.h"
+#include "cluster/trust/secrets.h"
+#include "crypto/key.h"
+
+namespace hamster::node {
+
+class RootMarks {
+  public:
+    // Both this and set() derive a key, which takes some dozen milliseconds.
+    RootMarks(admin::RootCredentials pairs, std::uint32_t seeker_rounds);
+    void set(admin::RootCredentials pairs);
+
+    [[nodiscard]] const admin::RootPairs* pairs() const { return &pairs_; }
+    // For members: one mark for each cluster secret that this node has.
+    [[nodiscard]] std::vector<std::string> for_members(cluster::Secrets* secrets) const;
+    // For a stranger that looks for the node `sought` of `cluster`.
+    [[nodiscard]] std::string for_seeker(const base::ClusterId& cluster,
+                                         const base::NodeId& sought) const;
+
+  private:
+    void derive_seeker_key();
+
+    admin::RootPairs pairs_;
+    const std::uint32_t seeker_rounds_;
+    crypto::Key256 seeker_key_;  // of the first pair
+};
+
+}  // namespace hamster::node
