@@ -1,15 +1,15 @@
 hamster_room(cli
     SOURCES
-        args.cc bench_options.cc control_client.cc document_file.cc help.cc json_fields.cc key_wrappers.cc
+        args.cc bench_options.cc control_client.cc document_file.cc help.cc key_wrappers.cc
         offline.cc ownership.cc provider_fetch.cc question.cc root_key_file.cc run.cc serve_options.cc
         test_settings.cc
         terminal.cc verbs.cc
         text/backup_text.cc text/csv_text.cc text/first_commands.cc text/layout_text.cc text/level_text.cc
-        text/loss_records.cc text/shown_text.cc
-        verbs/access.cc verbs/backup.cc verbs/bench.cc verbs/users.cc verbs/cluster.cc verbs/encrypt.cc
-        verbs/hold_level.cc verbs/layout.cc verbs/losses.cc verbs/master_key.cc verbs/new_node.cc
-        verbs/objects.cc verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/serve.cc
-        verbs/settings.cc
+        text/loss_records.cc text/shown_text.cc text/units.cc
+        verbs/about.cc verbs/access.cc verbs/backup.cc verbs/bench.cc verbs/encrypt.cc verbs/layout.cc
+        verbs/losses.cc verbs/maintenance.cc verbs/master_key.cc verbs/new_node.cc verbs/objects.cc
+        verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/serve.cc
+        verbs/settings.cc verbs/status.cc verbs/token.cc verbs/users.cc
     DEPS hamster_bench hamster_http hamster_node)
 hamster_test(cli
     SOURCES

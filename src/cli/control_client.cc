@@ -11,6 +11,7 @@
 #include <ostream>
 #include <utility>
 
+#include "admin/control.h"
 #include "cli/ownership.h"
 #include "http/client.h"
 #include "node/data_dir.h"
@@ -65,16 +66,16 @@ std::string control_address(const std::string& data_dir) {
     return fmt::format("unix:{}", (path.lexically_normal() / node::kControlSocket).string());
 }
 
-Result<json::value> call_node(const std::string& data_dir, const std::string& method,
-                              const std::string& path, const std::string& body) {
+Result<json::value> call_node(const std::string& data_dir, const admin::Operation& operation,
+                              std::string body) {
     runtime::real::Options options;
     options.io_loops = 1;
     options.pool_threads = 1;
     TRY_ASSIGN(const std::unique_ptr<Loops> loops, Loops::create(options));
     http::Request request;
-    request.method = method;
-    request.url = {{false, "node", 80}, path};
-    request.body = body;
+    request.method = operation.method;
+    request.url = {{false, "node", 80}, std::string(operation.path)};
+    if (operation.method != "GET") request.body = std::move(body);
     std::optional<Result<http::Answer>> outcome;
     (void)loops->run(exchange_main(loops.get(), control_address(data_dir), request, &outcome),
                      [](int) { ::_exit(kExitFailed); });
@@ -88,21 +89,18 @@ Result<json::value> call_node(const std::string& data_dir, const std::string& me
     boost::system::error_code error;
     json::value value = json::parse((*outcome)->body, error);
     if (error) return fail(Code::kCorrupt, fmt::format("the node answered {}", status));
-    if (status == 200) return value;
-    const json::object* object = value.if_object();
-    const json::value* message = object == nullptr ? nullptr : object->if_contains("message");
-    if (message == nullptr || !message->is_string()) {
-        return fail(Code::kInvalid, fmt::format("the node answered {}", status));
+    if (status != 200) {
+        const auto failure = admin::from_json<admin::Failure>(value);
+        return fail(Code::kInvalid,
+                    failure ? failure->message : fmt::format("the node answered {}", status));
     }
-    return fail(Code::kInvalid, std::string(message->get_string().c_str()));
+    if (!value.is_object()) return fail(Code::kCorrupt, "the node's answer is no JSON object");
+    return value;
 }
 
-Result<json::object> ask_node(const std::string& data_dir, const std::string& method,
-                              const std::string& path, const json::object& body) {
-    const std::string text = method == "GET" ? std::string() : json::serialize(body);
-    TRY_ASSIGN(const json::value answer, call_node(data_dir, method, path, text));
-    if (!answer.is_object()) return fail(Code::kCorrupt, "the node's answer is no JSON object");
-    return answer.get_object();
+int show(const Args& args, Terminal& terminal, const json::value& json, std::string_view text) {
+    terminal.out << (args.is_on("json") ? json::serialize(json) : text) << "\n";
+    return kExitOk;
 }
 
 int report_failure(Terminal& terminal, const Error& error) {

@@ -1,17 +1,17 @@
-// Long work that goes on in a node: looked at again and again, and shown on one line.
+// Waits for long work of a node: asks each second, and shows the progress on one line of standard
+// error. The work goes on in the node if the command is interrupted.
 #pragma once
 
 #include <unistd.h>
 
-#include <boost/json/object.hpp>
 #include <chrono>
+#include <functional>
+#include <optional>
 #include <ostream>
 #include <string>
 #include <thread>
 
 #include "base/result.h"
-#include "cli/args.h"
-#include "cli/json_fields.h"
 #include "cli/terminal.h"
 
 namespace hamster::cli {
@@ -42,21 +42,21 @@ class ProgressLine {
     std::string shown_;
 };
 
-// Looks again and again until `step` says that it is done; its answer then. Failures are borne for
-// a while.
-template <class Step>
-Result<boost::json::object> watch(const Args& args, Terminal& terminal, Step step) {
+// What one look has found. nullopt: the work goes on.
+template <class Outcome>
+using Look = Result<std::optional<Outcome>>;
+
+// Looks again and again until there is an outcome. Looks may fail for a while.
+template <class Outcome>
+Result<Outcome> watch(Terminal& terminal, const std::function<Look<Outcome>(ProgressLine&)>& look) {
     ProgressLine line(&terminal);
     for (int failures = 0;;) {
-        Result<boost::json::object> looked = step(args, line);
-        if (looked && bool_of(*looked, "done")) {
-            line.end();
-            return looked;
-        }
+        Look<Outcome> looked = look(line);
         failures = looked ? 0 : failures + 1;
-        if (failures == kMaxFailures) {
+        if ((looked && *looked) || failures == kMaxFailures) {
             line.end();
-            return looked;
+            TRY(looked);
+            return std::move(**looked);
         }
         if (!looked) line.show("the cluster does not answer: " + looked.error().context);
         std::this_thread::sleep_for(kLookEvery);

@@ -7,7 +7,6 @@
 
 #include "cli/help.h"
 #include "cli/verbs.h"
-#include "node/node.h"
 
 namespace hamster::cli {
 
@@ -74,25 +73,6 @@ int run(const std::vector<std::string>& words, Terminal& terminal) {
                            fmt::format("hamster help {}", match->verb->path));
     }
     return match->verb->run(*args, terminal);
-}
-
-int run_completion(const Args& args, Terminal& terminal) {
-    const auto script = completion(verbs(), args.operands()[0]);
-    if (!script) {
-        terminal.err << "hamster: there are completions for bash, zsh and fish\n";
-        return kExitUsage;
-    }
-    terminal.out << *script;
-    return kExitOk;
-}
-
-int run_version(const Args& args, Terminal& terminal) {
-    if (args.is_on("json")) {
-        terminal.out << fmt::format("{{\"version\":\"{}\"}}\n", node::version());
-    } else {
-        terminal.out << fmt::format("hamster {}\n", node::version());
-    }
-    return kExitOk;
 }
 
 }  // namespace hamster::cli

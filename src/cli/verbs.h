@@ -1,4 +1,6 @@
-// The table of verbs, and what runs them. A new verb is one row and one function.
+// The table of verbs. Dispatch, help and completions are made from it. Each file in verbs/ has the
+// rows of one subject, with their flags and the functions that run them: a new verb changes only
+// that file.
 #pragma once
 
 #include <span>
@@ -8,67 +10,32 @@
 
 namespace hamster::cli {
 
+// All of them, in the order of `hamster help`.
 std::span<const Verb> verbs();
 
-int run_init(const Args& args, Terminal& terminal);
-int run_join(const Args& args, Terminal& terminal);
-int run_token(const Args& args, Terminal& terminal);
-int run_hold_level(const Args& args, Terminal& terminal);
-int run_can_stop(const Args& args, Terminal& terminal);
-int run_transfer_leadership(const Args& args, Terminal& terminal);
-int run_drain(const Args& args, Terminal& terminal);
-int run_undrain(const Args& args, Terminal& terminal);
-int run_optimize(const Args& args, Terminal& terminal);
-int run_set_profile(const Args& args, Terminal& terminal);
-int run_remove(const Args& args, Terminal& terminal);
-int run_backup_metadata(const Args& args, Terminal& terminal);
-int run_recover(const Args& args, Terminal& terminal);
-int run_serve(const Args& args, Terminal& terminal);
-int run_objects(const Args& args, Terminal& terminal);
-int run_put_back(const Args& args, Terminal& terminal);
-int run_accept_loss(const Args& args, Terminal& terminal);
-int run_retention_report(const Args& args, Terminal& terminal);
-int run_retention_release(const Args& args, Terminal& terminal);
-int run_accept_time(const Args& args, Terminal& terminal);
-int run_scrub(const Args& args, Terminal& terminal);
-int run_status(const Args& args, Terminal& terminal);
-int run_user_create(const Args& args, Terminal& terminal);
-int run_user_list(const Args& args, Terminal& terminal);
-int run_user_disable(const Args& args, Terminal& terminal);
-int run_user_enable(const Args& args, Terminal& terminal);
-int run_user_delete(const Args& args, Terminal& terminal);
-int run_key_create(const Args& args, Terminal& terminal);
-int run_kms_create(const Args& args, Terminal& terminal);
-int run_kms_disable(const Args& args, Terminal& terminal);
-int run_kms_enable(const Args& args, Terminal& terminal);
-int run_kms_list(const Args& args, Terminal& terminal);
-int run_kms_rotate(const Args& args, Terminal& terminal);
-int run_encrypt(const Args& args, Terminal& terminal);
-int run_policy_list(const Args& args, Terminal& terminal);
-int run_policy_show(const Args& args, Terminal& terminal);
-int run_policy_create(const Args& args, Terminal& terminal);
-int run_policy_delete(const Args& args, Terminal& terminal);
-int run_policy_attach(const Args& args, Terminal& terminal);
-int run_policy_detach(const Args& args, Terminal& terminal);
-int run_group_list(const Args& args, Terminal& terminal);
-int run_group_create(const Args& args, Terminal& terminal);
-int run_group_delete(const Args& args, Terminal& terminal);
-int run_group_add(const Args& args, Terminal& terminal);
-int run_group_remove(const Args& args, Terminal& terminal);
-int run_group_attach(const Args& args, Terminal& terminal);
-int run_group_detach(const Args& args, Terminal& terminal);
-int run_oidc_list(const Args& args, Terminal& terminal);
-int run_oidc_add(const Args& args, Terminal& terminal);
-int run_oidc_remove(const Args& args, Terminal& terminal);
-int run_policy_test(const Args& args, Terminal& terminal);
-int run_settings_show(const Args& args, Terminal& terminal);
-int run_settings_set(const Args& args, Terminal& terminal);
-int run_rotate_key(const Args& args, Terminal& terminal);
-int run_rotate_secret(const Args& args, Terminal& terminal);
-int run_rotate_ca(const Args& args, Terminal& terminal);
-int run_key_revoke(const Args& args, Terminal& terminal);
-int run_bench(const Args& args, Terminal& terminal);
-int run_completion(const Args& args, Terminal& terminal);
-int run_version(const Args& args, Terminal& terminal);
+inline constexpr Flag kDataDir{"data-dir", "DIR", "the node's data directory", "", true};
+inline constexpr Flag kJson{"json", "", "print JSON", ""};
+inline constexpr Flag kClientFlags[] = {kDataDir, kJson};
+
+std::span<const Verb> about_verbs();
+std::span<const Verb> access_verbs();
+std::span<const Verb> backup_verbs();
+std::span<const Verb> bench_verbs();
+std::span<const Verb> encrypt_verbs();
+std::span<const Verb> kms_verbs();
+std::span<const Verb> layout_verbs();
+std::span<const Verb> loss_verbs();
+std::span<const Verb> maintenance_verbs();
+std::span<const Verb> node_verbs();
+std::span<const Verb> objects_verbs();
+std::span<const Verb> recover_verbs();
+std::span<const Verb> retention_verbs();
+std::span<const Verb> rotate_key_verbs();
+std::span<const Verb> rotation_verbs();
+std::span<const Verb> scrub_verbs();
+std::span<const Verb> settings_verbs();
+std::span<const Verb> status_verbs();
+std::span<const Verb> token_verbs();
+std::span<const Verb> user_verbs();
 
 }  // namespace hamster::cli

@@ -1,22 +1,24 @@
-// What people are told about backups of the metadata that no longer fit.
+// Texts about backups of the metadata: which one is the newest, and why it may no longer restore
+// everything. Pure.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <string>
 #include <string_view>
 
+#include "admin/ops/backup.h"
+
 namespace hamster::cli {
 
-// For whoever has objects stored anew.
+// Printed by every verb that stores objects anew.
 inline constexpr std::string_view kOutdatesBackups =
     "An older backup of the metadata cannot restore objects that are stored anew.\n"
     "When this is done, run `hamster backup-metadata` again.\n";
 
-// The line of the status, of "metadata_backup".
+// The line of the status.
 struct BackupLine {
     std::string_view name;
     std::string text;
 };
-BackupLine backup_line(const boost::json::object& backup);
+BackupLine backup_line(const admin::BackupStatus& backup);
 
 }  // namespace hamster::cli

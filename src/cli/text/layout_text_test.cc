@@ -14,6 +14,11 @@ using ::testing::HasSubstr;
 using ::testing::Not;
 using ::testing::StartsWith;
 
+template <class Message>
+Message as(const json::object& sent) {
+    return admin::from_json<Message>(sent).value();
+}
+
 json::object layout() {
     return {{"version", 7},
             {"profile", "4+2"},
@@ -29,7 +34,7 @@ json::object layout() {
 }
 
 TEST(LayoutText, AtRest) {
-    EXPECT_EQ(layout_text(layout(), true),
+    EXPECT_EQ(layout_text(as<admin::LayoutStatus>(layout()), true),
               "Layout 7, profile 4+2: 67 % of the capacity is usable; objects survive the loss of "
               "any 2 nodes\n"
               "As it is now, objects of this profile survive the loss of 2 nodes or 1 host or 0 "
@@ -44,7 +49,7 @@ TEST(LayoutText, WhatIsUnderWay) {
     some["hindrance"] = "too few nodes";
     some["stored"].as_array().push_back(
         json::object{{"profile", "2+1"}, {"blobs", 3}, {"bytes", 2048}});
-    const std::string text = layout_text(some, false);
+    const std::string text = layout_text(as<admin::LayoutStatus>(some), false);
     EXPECT_THAT(text, HasSubstr("any 2 nodes (chosen)\n"));
     EXPECT_THAT(text, HasSubstr("2 nodes or 1 host\n"));
     EXPECT_THAT(text, HasSubstr("being moved: 1 slot to complete\n"));
@@ -53,22 +58,26 @@ TEST(LayoutText, WhatIsUnderWay) {
     EXPECT_THAT(text, HasSubstr("Waiting: too few nodes\n"));
     some["reencode"] = json::object{
         {"profile", "4+2"}, {"bytes_at_start", 100}, {"blobs_left", 1}, {"bytes_left", 25}};
-    EXPECT_THAT(layout_text(some, false),
+    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false),
                 HasSubstr("stored anew as 4+2: [######################........]"
                           " 75 %, 25 B left\n"));
-    EXPECT_THAT(layout_text(some, false), Not(HasSubstr("Older objects")));
+    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false), Not(HasSubstr("Older objects")));
     some["reencode"].as_object()["bytes_left"] = nullptr;
-    EXPECT_THAT(layout_text(some, false), HasSubstr("stored anew as 4+2\n"));
+    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false),
+                HasSubstr("stored anew as 4+2\n"));
 }
 
 TEST(LayoutText, TheWorstObjectsComeFirst) {
     json::object some = layout();
     some["stored"].as_array().push_back(
         json::object{{"profile", "1+0"}, {"blobs", 3}, {"bytes", 2048}});
-    EXPECT_THAT(layout_text(some, false), StartsWith("AT RISK: 2.0 KiB in older objects are on "));
-    EXPECT_THAT(layout_text(some, false), HasSubstr("new objects survive the loss of any 2"));
+    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false),
+                StartsWith("AT RISK: 2.0 KiB in older objects are on "));
+    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false),
+                HasSubstr("new objects survive the loss of any 2"));
     some["profile"] = "1+0";  // one node, or chosen
-    EXPECT_THAT(layout_text(some, false), StartsWith("Layout 7, profile 1+0"));
+    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false),
+                StartsWith("Layout 7, profile 1+0"));
 }
 
 TEST(LayoutText, SoDoThoseOfFewerNodes) {
@@ -76,17 +85,17 @@ TEST(LayoutText, SoDoThoseOfFewerNodes) {
     json::array& stored = some["stored"].as_array();
     stored.push_back(json::object{{"profile", "3+2"}, {"blobs", 1}, {"bytes", 4096}});
     stored.push_back(json::object{{"profile", "1+0"}, {"blobs", 0}, {"bytes", 0}});
-    EXPECT_THAT(layout_text(some, false), StartsWith("Layout 7"));
+    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false), StartsWith("Layout 7"));
     stored.push_back(json::object{{"profile", "2+1"}, {"blobs", 3}, {"bytes", 2048}});
     stored.push_back(json::object{{"profile", "1+1"}, {"blobs", 3}, {"bytes", 1024}});
     const std::string start =
         "Least protected: 3.0 KiB in older objects survive the loss of only 1 node\n"
         "Layout 7, profile 4+2: 67 % of the capacity is usable; new objects survive";
-    EXPECT_THAT(layout_text(some, false), StartsWith(start));
+    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false), StartsWith(start));
     some["reencode"] = json::object{{"profile", "4+2"}};
-    EXPECT_THAT(layout_text(some, false), StartsWith(start));
+    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false), StartsWith(start));
     some["profile"] = "2+1";
-    EXPECT_THAT(layout_text(some, false), StartsWith("Layout 7"));
+    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false), StartsWith("Layout 7"));
 }
 
 TEST(LayoutText, ProgressHasAnEnd) {
@@ -96,40 +105,45 @@ TEST(LayoutText, ProgressHasAnEnd) {
 
 TEST(LayoutText, WhatALeavingNodeStillHas) {
     json::object member{{"node", "n3"}, {"leaving", false}, {"slots", 5}};
-    EXPECT_EQ(leaving_text(member), "");
+    EXPECT_EQ(leaving_text(as<admin::MemberStatus>(member)), "");
     member["leaving"] = true;
-    EXPECT_EQ(leaving_text(member), "keeps 5 slots until others can take them");
+    EXPECT_EQ(leaving_text(as<admin::MemberStatus>(member)),
+              "keeps 5 slots until others can take them");
     member["slots"] = 0;
     member["slots_owed"] = 1;
-    EXPECT_EQ(leaving_text(member), "1 slot left to copy");
+    EXPECT_EQ(leaving_text(as<admin::MemberStatus>(member)), "1 slot left to copy");
     member["slots_owed"] = 0;
-    EXPECT_EQ(leaving_text(member), "empty: it can be removed");
+    EXPECT_EQ(leaving_text(as<admin::MemberStatus>(member)), "empty: it can be removed");
 }
 
 TEST(LayoutText, WhatIsToBeRestored) {
     json::object member{{"node", "n3"}, {"repair", nullptr}};
-    EXPECT_EQ(repair_text(member), "");
+    EXPECT_EQ(repair_text(as<admin::MemberStatus>(member)), "");
     const json::object none{{"shards", 0}, {"bytes", 0}};
     json::object repair{{"missing", none}, {"moving", none}, {"damaged", none}};
     member["repair"] = repair;
-    EXPECT_EQ(repair_text(member), "");
+    EXPECT_EQ(repair_text(as<admin::MemberStatus>(member)), "");
     repair["missing"] = json::object{{"shards", 2}, {"bytes", 1024}};
     repair["moving"] = json::object{{"shards", 1}, {"bytes", 1024}};
     repair["seconds_left"] = 90;
     member["repair"] = repair;
-    EXPECT_EQ(repair_text(member), "restores 3 shards, 2.0 KiB, about 1 min 30 s");
+    EXPECT_EQ(repair_text(as<admin::MemberStatus>(member)),
+              "restores 3 shards, 2.0 KiB, about 1 min 30 s");
     repair["beyond_repair"] = 1;
     member["repair"] = repair;
-    EXPECT_THAT(repair_text(member), HasSubstr("1 shard BEYOND REPAIR; restores"));
+    EXPECT_THAT(repair_text(as<admin::MemberStatus>(member)),
+                HasSubstr("1 shard BEYOND REPAIR; restores"));
 }
 
 TEST(LayoutText, AFullMemberSaysWhetherSpaceIsComing) {
     json::object member;
-    EXPECT_EQ(full_text(member), "disk full");
+    EXPECT_EQ(full_text(as<admin::MemberStatus>(member)), "disk full");
     member["slots_owed"] = 3;
-    EXPECT_EQ(full_text(member), "disk full; space is coming: shards are moving to other nodes");
+    EXPECT_EQ(full_text(as<admin::MemberStatus>(member)),
+              "disk full; space is coming: shards are moving to other nodes");
     member["repair"] = json::object{{"extra", json::object{{"shards", 2}, {"bytes", 2048}}}};
-    EXPECT_THAT(full_text(member), HasSubstr("space is coming: 2.0 KiB moved to other nodes"));
+    EXPECT_THAT(full_text(as<admin::MemberStatus>(member)),
+                HasSubstr("space is coming: 2.0 KiB moved to other nodes"));
 }
 
 TEST(LayoutText, TheQuestionShowsTheTrade) {
@@ -140,7 +154,7 @@ TEST(LayoutText, TheQuestionShowsTheTrade) {
         {"nodes_left", 2},
         {"question", {{"now", now}, {"then", then}, {"bytes_to_store_anew", 1024}}}};
     EXPECT_EQ(
-        question_text(answer),
+        question_text(as<admin::Drain>(answer)),
         "Without n3, objects have 2 nodes.\n"
         "  now   2+1: 67 % of the capacity is usable; objects survive the loss of any 1 node\n"
         "  then  1+1: 50 % of the capacity is usable; objects survive the loss of any 1 node\n"
@@ -152,11 +166,14 @@ TEST(LayoutText, TheQuestionShowsTheTrade) {
 
 TEST(LayoutText, TheQuestionSaysWhatIsGivenUp) {
     json::object answer{{"node", "n3"}, {"question", {{"slots", 1}, {"blobs", 0}}}};
-    EXPECT_THAT(loss_text(answer), StartsWith("n3 does not answer, and what lies on it is not "
-                                              "complete elsewhere: 1 slot.\n"));
-    EXPECT_THAT(loss_text(answer), EndsWith("Remove n3, and what only it has? [y/N] "));
+    EXPECT_THAT(loss_text(as<admin::LostNodeRemoval>(answer)),
+                StartsWith("n3 does not answer, and what lies on it is not "
+                           "complete elsewhere: 1 slot.\n"));
+    EXPECT_THAT(loss_text(as<admin::LostNodeRemoval>(answer)),
+                EndsWith("Remove n3, and what only it has? [y/N] "));
     answer["question"] = json::object{{"slots", 2}, {"blobs", 5}};
-    EXPECT_THAT(loss_text(answer), HasSubstr("2 slots and 5 blobs that lie nowhere else.\n"));
+    EXPECT_THAT(loss_text(as<admin::LostNodeRemoval>(answer)),
+                HasSubstr("2 slots and 5 blobs that lie nowhere else.\n"));
 }
 
 }  // namespace

@@ -2,13 +2,12 @@
 
 #include <fmt/format.h>
 
-#include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
 #include <ostream>
+#include <string>
 #include <utility>
 
 #include "cli/control_client.h"
-#include "cli/json_fields.h"
 #include "cli/text/csv_text.h"
 #include "cli/text/shown_text.h"
 
@@ -18,46 +17,46 @@ namespace json = boost::json;
 
 namespace {
 
-std::string loss_record_text(const json::object& loss, LossForm form, bool is_first) {
+std::string loss_record_text(const admin::LossRecord& loss, const json::value& as_sent,
+                             LossForm form, bool is_first) {
     if (form == LossForm::kJson) {
-        return (is_first ? ",\n\"losses\":[\n" : ",\n") + json::serialize(loss);
+        return (is_first ? ",\n\"losses\":[\n" : ",\n") + json::serialize(as_sent);
     }
     if (form == LossForm::kCsv) {
-        return fmt::format("loss,{},{},,{},,,,,,,,,,{},{}\r\n", csv_text(text_of(loss, "key")),
-                           text_of(loss, "version_id"), number_of(loss, "bytes"),
-                           text_of(loss, "time"), text_of(loss, "action"));
+        return fmt::format("loss,{},{},,{},,,,,,,,,,{},{}\r\n", csv_text(loss.version.key),
+                           loss.version.version_id, loss.bytes, loss.time, loss.action);
     }
     return fmt::format("{}{}  {:<13}  {}\n",
-                       is_first ? "\nWhat was done about lost versions:\n" : "",
-                       text_of(loss, "time"), text_of(loss, "action"), version_label(loss));
+                       is_first ? "\nWhat was done about lost versions:\n" : "", loss.time,
+                       loss.action, version_label(loss.version));
 }
 
 }  // namespace
 
-std::string version_label(const json::object& version) {
-    return fmt::format("{}/{}  version {}", text_of(version, "bucket"),
-                       shown_text(text_of(version, "key")), text_of(version, "version_id"));
+std::string version_label(const admin::VersionName& version) {
+    return fmt::format("{}/{}  version {}", version.bucket, shown_text(version.key),
+                       version.version_id);
 }
 
-Result<void> print_loss_records(const std::string& data_dir, const std::string& bucket,
-                                LossForm form, std::ostream& out) {
-    json::object wanted;
-    if (!bucket.empty()) wanted["bucket"] = bucket;
+Result<void> print_loss_records(const Args& args, const std::string& bucket, LossForm form,
+                                std::ostream& out) {
+    // A node of an earlier release has no such record.
+    const std::string unknown =
+        fmt::format("this node does not know {}", admin::operation_of(admin::list_losses).path);
+    admin::LossesRequest wanted;
+    if (!bucket.empty()) wanted.bucket = bucket;
     bool is_first = true;
     for (;;) {
-        const auto page = ask_node(data_dir, "POST", "/v1/losses", wanted);
-        // A node of an earlier release has no such record.
-        if (!page && page.error().context == "this node does not know /v1/losses") return {};
+        const auto page = ask(args, admin::list_losses, wanted);
+        if (!page && page.error().context == unknown) return {};
         if (!page) return std::unexpected(page.error());
-        const json::value* losses = page->if_contains("losses");
-        if (losses == nullptr || !losses->is_array()) {
-            return fail(Code::kCorrupt, "the node's answer names no losses");
+        const json::array as_sent = page->list_as_sent("losses");
+        for (std::size_t i = 0; i < page->losses.size(); ++i) {
+            out << loss_record_text(page->losses[i], as_sent[i], form,
+                                    std::exchange(is_first, false));
         }
-        for (const json::value& loss : losses->get_array()) {
-            out << loss_record_text(loss.as_object(), form, std::exchange(is_first, false));
-        }
-        if (!is_known(*page, "next")) break;
-        wanted["after"] = page->at("next");
+        if (!page->next) break;
+        wanted.after = *page->next;
     }
     if (form == LossForm::kJson && !is_first) out << "]";
     return {};

@@ -1,13 +1,14 @@
-// The record of what was done about lost versions, as `objects -lost` and `retention report` end
-// with it.
+// Prints the record of what was done about lost versions. `objects -lost` and `retention report`
+// end with it.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <cstdint>
 #include <iosfwd>
 #include <string>
 
+#include "admin/ops/losses.h"
 #include "base/result.h"
+#include "cli/args.h"
 
 namespace hamster::cli {
 
@@ -18,10 +19,10 @@ enum class LossForm : std::uint8_t {
 };
 
 // Of one bucket; empty: of all. Nothing if there is no record. One page at a time comes and goes.
-Result<void> print_loss_records(const std::string& data_dir, const std::string& bucket,
-                                LossForm form, std::ostream& out);
+Result<void> print_loss_records(const Args& args, const std::string& bucket, LossForm form,
+                                std::ostream& out);
 
 // BUCKET/KEY  version ID
-std::string version_label(const boost::json::object& version);
+std::string version_label(const admin::VersionName& version);
 
 }  // namespace hamster::cli

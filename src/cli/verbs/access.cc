@@ -1,64 +1,63 @@
 // policy, group and oidc: who may do what.
+#include "admin/ops/access.h"
+
 #include <fmt/format.h>
 
-#include <boost/json/serialize.hpp>
-#include <ostream>
 #include <sstream>
 #include <string>
+#include <vector>
 
 #include "cli/control_client.h"
 #include "cli/document_file.h"
-#include "cli/json_fields.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
 
-namespace json = boost::json;
-
 namespace {
 
-using FieldNames = std::initializer_list<const char*>;
-
-// The first operands go into `body`, under these names.
-int change_access(const Args& args, Terminal& terminal, const std::string& what,
-                  FieldNames operands, json::object body = {}) {
-    std::size_t next = 0;
-    for (const char* name : operands) body[name] = args.operands()[next++];
-    const auto answer = ask_node(args.at("data-dir"), "POST", "/v1/" + what, body);
-    if (!answer) return report_failure(terminal, answer.error());
-    const std::string note = is_known(*answer, "note") ? " " + text_of(*answer, "note") : "";
-    terminal.out << (args.is_on("json") ? json::serialize(*answer) : "Done." + note) << "\n";
-    return kExitOk;
+std::string noted_text(const admin::Noted& answer) {
+    return answer.note ? "Done. " + *answer.note : "Done.";
 }
 
-std::string column_text(const json::object& row, const char* name) {
-    const json::array* list = row.at(name).if_array();
-    if (list == nullptr) return " " + text_of(row, name);
-    std::string out;
-    for (const json::value& one : *list) out += " " + shown_text(std::string(one.as_string()));
-    return out;
+// Empty if there are no values.
+std::string column(std::string_view title, const std::vector<std::string>& values) {
+    std::string text;
+    for (const std::string& value : values) text += " " + shown_text(value);
+    return text.empty() ? text : fmt::format("  {}:{}", title, text);
 }
 
-int list_access(const Args& args, Terminal& terminal, const std::string& what, FieldNames columns) {
-    const auto answer = ask_node(args.at("data-dir"), "GET", "/v1/" + what, {});
-    if (!answer) return report_failure(terminal, answer.error());
-    if (args.is_on("json")) {
-        terminal.out << json::serialize(*answer) << "\n";
-        return kExitOk;
+// A line for each row: its name, and what `columns_of` says.
+template <class Row, class ColumnsOf>
+std::string list_text(std::string_view what, const std::vector<Row>& rows, ColumnsOf columns_of) {
+    if (rows.empty()) return fmt::format("There are no {}.", what);
+    std::string text;
+    for (const Row& row : rows) {
+        const std::string rest = columns_of(row);
+        text += fmt::format("{}{:<{}}{}", text.empty() ? "" : "\n", row.name, rest.empty() ? 0 : 24,
+                            rest);
     }
-    const json::array& rows = answer->at(what).as_array();
-    if (rows.empty()) terminal.out << "There are no " << what << ".\n";
-    for (const json::value& row : rows) {
-        std::string rest;
-        for (const char* name : columns) {
-            const std::string text = column_text(row.as_object(), name);
-            if (!text.empty()) rest += fmt::format("  {}:{}", name, text);
-        }
-        terminal.out << fmt::format("{:<{}}{}\n", text_of(row.as_object(), "name"),
-                                    rest.empty() ? 0 : 24, rest);
-    }
-    return kExitOk;
+    return text;
+}
+
+std::string policies_text(const admin::PolicyList& list) {
+    return list_text("policies", list.policies, [](const admin::PolicyInfo& one) {
+        return column("users", one.users) + column("groups", one.groups) +
+               column("roles", one.roles);
+    });
+}
+
+std::string groups_text(const admin::GroupList& list) {
+    return list_text("groups", list.groups, [](const admin::GroupInfo& one) {
+        return column("users", one.users) + column("policies", one.policies);
+    });
+}
+
+std::string providers_text(const admin::ProviderList& list) {
+    return list_text("providers", list.providers, [](const admin::ProviderInfo& one) {
+        return column("audiences", one.audiences) +
+               fmt::format("  approved: {}  keys: {}", one.approved, one.keys);
+    });
 }
 
 std::vector<std::string> between_commas(const std::string& text) {
@@ -68,27 +67,17 @@ std::vector<std::string> between_commas(const std::string& text) {
     return out;
 }
 
-}  // namespace
-
 int run_policy_list(const Args& args, Terminal& terminal) {
-    return list_access(args, terminal, "policies", {"users", "groups", "roles"});
-}
-int run_group_list(const Args& args, Terminal& terminal) {
-    return list_access(args, terminal, "groups", {"users", "policies"});
-}
-int run_oidc_list(const Args& args, Terminal& terminal) {
-    return list_access(args, terminal, "providers", {"audiences", "approved", "keys"});
+    return ask_and_show(args, terminal, admin::list_policies, {}, policies_text);
 }
 
 int run_policy_show(const Args& args, Terminal& terminal) {
-    const auto answer = ask_node(args.at("data-dir"), "GET", "/v1/policies", {});
+    const auto answer = ask(args, admin::list_policies);
     if (!answer) return report_failure(terminal, answer.error());
-    for (const json::value& value : answer->at("policies").as_array()) {
-        const json::object& policy = value.as_object();
-        if (text_of(policy, "name") != args.operands()[0]) continue;
-        terminal.out << (args.is_on("json") ? json::serialize(policy) : text_of(policy, "document"))
-                     << "\n";
-        return kExitOk;
+    for (std::size_t i = 0; i < answer->policies.size(); ++i) {
+        const admin::PolicyInfo& policy = answer->policies[i];
+        if (policy.name != args.operands()[0]) continue;
+        return show(args, terminal, answer->list_as_sent("policies")[i], policy.document);
     }
     return report_failure(terminal, {Code::kNotFound, "there is no such policy"});
 }
@@ -96,71 +85,149 @@ int run_policy_show(const Args& args, Terminal& terminal) {
 int run_policy_create(const Args& args, Terminal& terminal) {
     const auto text = read_document(args.operands()[1]);
     if (!text) return report_failure(terminal, text.error());
-    return change_access(args, terminal, "policies/put", {"name"}, {{"document", *text}});
-}
-
-int run_oidc_add(const Args& args, Terminal& terminal) {
-    const auto keys = args.was_given("keys") ? read_document(args.at("keys")) : std::string();
-    if (!keys) return report_failure(terminal, keys.error());
-    const std::vector<std::string> audiences = between_commas(args.at("audience"));
-    return change_access(
-        args, terminal, "providers/put", {"name"},
-        {{"audiences", json::array(audiences.begin(), audiences.end())}, {"keys", *keys}});
+    return ask_and_show(args, terminal, admin::put_policy,
+                        {.name = args.operands()[0], .document = *text}, noted_text);
 }
 
 int run_policy_delete(const Args& args, Terminal& terminal) {
-    return change_access(args, terminal, "policies/delete", {"name"});
+    return ask_and_show(args, terminal, admin::delete_policy, {.name = args.operands()[0]},
+                        noted_text);
 }
+
 int run_policy_attach(const Args& args, Terminal& terminal) {
-    return change_access(args, terminal, "policies/attach", {"user", "name"});
+    return ask_and_show(args, terminal, admin::attach_policy,
+                        {.name = args.operands()[1], .user = args.operands()[0]}, noted_text);
 }
+
 int run_policy_detach(const Args& args, Terminal& terminal) {
-    return change_access(args, terminal, "policies/detach", {"user", "name"});
-}
-int run_group_create(const Args& args, Terminal& terminal) {
-    return change_access(args, terminal, "groups/create", {"name"});
-}
-int run_group_delete(const Args& args, Terminal& terminal) {
-    return change_access(args, terminal, "groups/delete", {"name"});
-}
-int run_group_add(const Args& args, Terminal& terminal) {
-    return change_access(args, terminal, "groups/add", {"name", "user"});
-}
-int run_group_remove(const Args& args, Terminal& terminal) {
-    return change_access(args, terminal, "groups/remove", {"name", "user"});
-}
-int run_group_attach(const Args& args, Terminal& terminal) {
-    return change_access(args, terminal, "policies/attach", {"group", "name"});
-}
-int run_group_detach(const Args& args, Terminal& terminal) {
-    return change_access(args, terminal, "policies/detach", {"group", "name"});
-}
-int run_oidc_remove(const Args& args, Terminal& terminal) {
-    return change_access(args, terminal, "providers/delete", {"name"});
+    return ask_and_show(args, terminal, admin::detach_policy,
+                        {.name = args.operands()[1], .user = args.operands()[0]}, noted_text);
 }
 
 int run_policy_test(const Args& args, Terminal& terminal) {
-    json::array context;
+    admin::PolicyTestRequest wanted{
+        .user = args.at("user"), .action = args.at("action"), .resource = args.at("resource")};
     for (const std::string& fact : between_commas(args.value("context").value_or(""))) {
         const std::size_t equals = fact.find('=');
         if (equals == std::string::npos) {
             return report_error(terminal, {Code::kInvalid, "-context is KEY=VALUE,KEY=VALUE"},
                                 kExitUsage);
         }
-        context.push_back(json::array{fact.substr(0, equals), fact.substr(equals + 1)});
+        wanted.context.push_back({fact.substr(0, equals), fact.substr(equals + 1)});
     }
-    const auto answer = ask_node(args.at("data-dir"), "POST", "/v1/policies/test",
-                                 {{"user", args.at("user")},
-                                  {"action", args.at("action")},
-                                  {"resource", args.at("resource")},
-                                  {"context", context}});
+    const auto answer = ask(args, admin::test_policies, wanted);
     if (!answer) return report_failure(terminal, answer.error());
-    const bool allowed = bool_of(*answer, "allowed");
-    terminal.out << (args.is_on("json") ? json::serialize(*answer)
-                                        : fmt::format("{}: {}", allowed ? "allowed" : "denied",
-                                                      text_of(*answer, "why")))
-                 << "\n";
-    return allowed ? kExitOk : kExitFailed;
+    show(args, terminal, answer->as_sent,
+         fmt::format("{}: {}", answer->allowed ? "allowed" : "denied", answer->why));
+    return answer->allowed ? kExitOk : kExitFailed;
 }
+
+int run_group_list(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::list_groups, {}, groups_text);
+}
+
+int run_group_create(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::create_group, {.name = args.operands()[0]},
+                        noted_text);
+}
+
+int run_group_delete(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::delete_group, {.name = args.operands()[0]},
+                        noted_text);
+}
+
+int run_group_add(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::add_to_group,
+                        {.name = args.operands()[0], .user = args.operands()[1]}, noted_text);
+}
+
+int run_group_remove(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::remove_from_group,
+                        {.name = args.operands()[0], .user = args.operands()[1]}, noted_text);
+}
+
+int run_group_attach(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::attach_policy,
+                        {.name = args.operands()[1], .group = args.operands()[0]}, noted_text);
+}
+
+int run_group_detach(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::detach_policy,
+                        {.name = args.operands()[1], .group = args.operands()[0]}, noted_text);
+}
+
+int run_oidc_list(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::list_providers, {}, providers_text);
+}
+
+int run_oidc_add(const Args& args, Terminal& terminal) {
+    const auto keys = args.was_given("keys") ? read_document(args.at("keys")) : std::string();
+    if (!keys) return report_failure(terminal, keys.error());
+    return ask_and_show(args, terminal, admin::put_provider,
+                        {.name = args.operands()[0],
+                         .audiences = between_commas(args.at("audience")),
+                         .keys = *keys},
+                        noted_text);
+}
+
+int run_oidc_remove(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::delete_provider, {.name = args.operands()[0]},
+                        noted_text);
+}
+
+constexpr Flag kPolicyTestFlags[] = {
+    kDataDir,
+    {"user", "NAME", "who asks; root and anonymous are possible, too", "", true},
+    {"action", "ACTION", "what AWS calls it, as s3:GetObject", "", true},
+    {"resource", "BUCKET/KEY", "a bucket, or an object in it", "", true},
+    {"context", "KEY=VALUE,...", "what conditions see, as aws:SourceIp=10.0.0.7", ""},
+    kJson};
+constexpr std::string_view kPolicyTestLesson =
+    "hamster policy test -user alice -action s3:GetObject -resource photos/cat.jpg\n\n"
+    "The exit code is 0 if it is allowed, else 1. ACLs are not looked at.\n";
+constexpr std::string_view kPolicyLesson =
+    "A new user has ownbuckets: it may make buckets, and do everything with those. Its first\n"
+    "policy or group replaces this. Then it may do what its policies allow, and no more.\n\n"
+    "These exist everywhere: readonly, readwrite, writeonly, consoleAdmin, ownbuckets.\n";
+constexpr Flag kOidcFlags[] = {
+    kDataDir,
+    {"audience", "ID,...", "the client ids whose tokens are accepted", "", true},
+    {"keys", "FILE", "its public keys, a JWK set; without it, nodes fetch them from URL", ""},
+    kJson};
+constexpr std::string_view kOidcLesson =
+    "hamster oidc add https://login.example.com/realms/main -audience hamster\n\n"
+    "URL is the claim `iss` of the tokens, letter for letter. A token can assume the roles that\n"
+    "trust the provider: make them with `aws iam create-role`.\n";
+
+constexpr Verb kAccessVerbs[] = {
+    {"policy list", "", "List the policies for users, and who has them", kClientFlags,
+     run_policy_list, kPolicyLesson},
+    {"policy show", "NAME", "Print a policy", kClientFlags, run_policy_show},
+    {"policy create", "NAME FILE", "Make or replace a policy: AWS's JSON", kClientFlags,
+     run_policy_create, kPolicyLesson},
+    {"policy delete", "NAME", "Delete a policy that nobody has", kClientFlags, run_policy_delete},
+    {"policy attach", "USER NAME", "Let a user do what a policy allows, and no more", kClientFlags,
+     run_policy_attach, kPolicyLesson},
+    {"policy detach", "USER NAME", "Take a policy from a user", kClientFlags, run_policy_detach},
+    {"policy test", "", "Say whether a user may do something, and why", kPolicyTestFlags,
+     run_policy_test, kPolicyTestLesson},
+    {"group list", "", "List the groups, their users and policies", kClientFlags, run_group_list},
+    {"group create", "NAME", "Make a group of users", kClientFlags, run_group_create},
+    {"group delete", "NAME", "Delete a group that has no users", kClientFlags, run_group_delete},
+    {"group add", "NAME USER", "Put a user into a group", kClientFlags, run_group_add,
+     kPolicyLesson},
+    {"group remove", "NAME USER", "Take a user out of a group", kClientFlags, run_group_remove},
+    {"group attach", "NAME POLICY", "Give a policy to all users of a group", kClientFlags,
+     run_group_attach},
+    {"group detach", "NAME POLICY", "Take a policy from a group", kClientFlags, run_group_detach},
+    {"oidc list", "", "List the OpenID providers", kClientFlags, run_oidc_list},
+    {"oidc add", "URL", "Accept the tokens of an OpenID provider", kOidcFlags, run_oidc_add,
+     kOidcLesson},
+    {"oidc remove", "URL", "Accept its tokens no longer", kClientFlags, run_oidc_remove},
+};
+
+}  // namespace
+
+std::span<const Verb> access_verbs() { return kAccessVerbs; }
 
 }  // namespace hamster::cli

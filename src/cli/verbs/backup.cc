@@ -1,17 +1,18 @@
-// backup-metadata: the node that runs on the data directory writes a copy of its metadata, and it
-// is taken out of there.
+// backup-metadata: the running node writes a copy of its metadata into its data directory, and this
+// verb moves it out. The file gets its name only when it is verified and durable.
+#include "admin/ops/backup.h"
+
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <boost/json/serialize.hpp>
 #include <filesystem>
 #include <memory>
 #include <optional>
 #include <ostream>
 #include <string>
+#include <utility>
 
 #include "cli/control_client.h"
-#include "cli/json_fields.h"
 #include "cli/progress.h"
 #include "cli/verbs.h"
 #include "meta/recovery/checkpoint_file.h"
@@ -20,9 +21,10 @@
 namespace hamster::cli {
 
 namespace json = boost::json;
-namespace fs = std::filesystem;
 
 namespace {
+
+namespace fs = std::filesystem;
 
 Error file_error(const fs::path& path, const std::error_code& error) {
     return {Code::kIo, fmt::format("{}: {}", path.string(), error.message())};
@@ -69,8 +71,6 @@ Result<void> take_out(const fs::path& from, const fs::path& to) {
     return *named;
 }
 
-}  // namespace
-
 int run_backup_metadata(const Args& args, Terminal& terminal) {
     const std::string data_dir = args.at("data-dir");
     std::error_code error;
@@ -79,34 +79,47 @@ int run_backup_metadata(const Args& args, Terminal& terminal) {
     if (fs::exists(file, error)) {
         return report_error(terminal, {Code::kAlreadyExists, file.string() + " exists already"});
     }
-    const auto begun = ask_node(data_dir, "POST", "/v1/metadata/backup", {});
+    const auto begun = ask(args, admin::start_backup);
     if (!begun) return report_failure(terminal, begun.error());
-    const auto look = [&](const Args&, ProgressLine&) {
-        return ask_node(data_dir, "POST", "/v1/metadata/backup/look", {});
-    };
-    auto written = watch(args, terminal, look);
-    if (!written) return report_failure(terminal, written.error());
-    if (is_known(*written, "error")) {
-        return report_error(terminal, {Code::kIo, text_of(*written, "error")});
-    }
-    const fs::path made = fs::path(data_dir) / text_of(*written, "file");
+    using Progress = Reply<admin::BackupProgress>;
+    auto done = watch<Progress>(terminal, [&](ProgressLine&) -> Look<Progress> {
+        TRY_ASSIGN(Progress now, ask(args, admin::get_backup));
+        if (!now.done) return std::nullopt;
+        return now;
+    });
+    if (!done) return report_failure(terminal, done.error());
+    if (!done->written) return report_error(terminal, {Code::kIo, done->error.value_or("")});
+    const admin::BackupFile& written = *done->written;
+    const fs::path made = fs::path(data_dir) / written.file;
     const auto taken = take_out(made, file);
     fs::remove(made, error);
     if (!taken) return report_error(terminal, taken.error());
-    const auto noted = ask_node(data_dir, "POST", "/v1/metadata/backup/kept",
-                                json::object{{"log_entry", number_of(*written, "log_entry")}});
+    const auto noted = ask(args, admin::note_backup_kept, {.log_entry = written.log_entry});
     if (!noted) {
         terminal.err << fmt::format(
             "hamster: the file is good, but `status` may not know of it: {}\n",
             noted.error().context);
     }
-    (*written)["file"] = file.string();
-    written->erase("done");
-    terminal.out << (args.is_on("json") ? json::serialize(*written)
-                                        : fmt::format("{} has the metadata as it was at {}.",
-                                                      file.string(), text_of(*written, "time")))
-                 << "\n";
-    return kExitOk;
+    json::object& shown = done->as_sent.get_object();
+    shown["file"] = file.string();
+    shown.erase("done");
+    return show(args, terminal, shown,
+                fmt::format("{} has the metadata as it was at {}.", file.string(), written.time));
 }
+
+constexpr std::string_view kBackupLesson =
+    "The file has everything but the content of the objects: buckets, keys, versions, users. Any "
+    "node of a\ncluster can write it, and clients are served meanwhile. When no node has metadata "
+    "any more, restore it with:\nhamster recover -from FILE. It is of no use without the shards "
+    "on the nodes.\n";
+
+constexpr Verb kBackupVerbs[] = {
+    {"backup-metadata", "FILE", "Write a copy of the metadata to a new file", kClientFlags,
+     run_backup_metadata, kBackupLesson},
+};
+
+}  // namespace
+
+std::span<const Verb> backup_verbs() { return kBackupVerbs; }
 
 }  // namespace hamster::cli

@@ -1,73 +1,34 @@
-// encrypt: all objects of the cluster, the new ones and those that are there.
+// encrypt: all objects of the cluster, the new ones and those that are there already.
 #include <fmt/format.h>
 
-#include <boost/json/serialize.hpp>
 #include <ostream>
-#include <string>
 
+#include "admin/ops/encryption.h"
 #include "cli/control_client.h"
-#include "cli/json_fields.h"
-#include "cli/progress.h"
+#include "cli/reencoding.h"
 #include "cli/text/backup_text.h"
-#include "cli/text/layout_text.h"
+#include "cli/text/units.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
 
-namespace json = boost::json;
-
 namespace {
 
-Result<json::object> ask_encryption(const Args& args, const std::string& what) {
-    return ask_node(args.at("data-dir"), "POST", "/v1/encryption", json::object{{"do", what}});
-}
-
-int show_encryption(const Args& args, Terminal& terminal, const json::object& answer,
-                    const std::string& text) {
-    terminal.out << (args.is_on("json") ? json::serialize(answer) : text) << "\n";
-    return kExitOk;
-}
-
-Result<json::object> look(const Args& args, ProgressLine& line) {
-    TRY_ASSIGN(json::object now, ask_encryption(args, "look"));
-    if (!bool_of(now, "running")) {
-        now["done"] = true;
-        return now;
-    }
-    line.show(progress_text(number_of(now, "bytes_at_start"), number_of(now, "bytes_left")));
-    return now;
-}
-
-int show_encrypted(const Args& args, Terminal& terminal, const json::object& now) {
-    if (number_of(now, "blobs_left") == 0) {
-        return show_encryption(args, terminal, now, "All objects are encrypted.");
-    }
-    if (args.is_on("json")) terminal.out << json::serialize(now) << "\n";
-    terminal.err << fmt::format("hamster: it was ended before all were encrypted: {} are left\n",
-                                bytes_text(number_of(now, "bytes_left")));
-    return kExitFailed;
-}
-
 int encrypt_existing(const Args& args, Terminal& terminal) {
-    const auto begun = ask_encryption(args, "existing");
-    if (!begun) return report_failure(terminal, begun.error());
-    if (number_of(*begun, "blobs_left") + number_of(*begun, "bytes_at_start") > 0) {
-        terminal.err << kOutdatesBackups;
+    auto now = ask(args, admin::set_encryption, {.action = "existing"});
+    if (!now) return report_failure(terminal, now.error());
+    const admin::WorkLeft begun = now->left.value_or(admin::WorkLeft{});
+    if (begun.blobs_left + begun.bytes_at_start > 0) terminal.err << kOutdatesBackups;
+    if (begun.blobs_left > 0 && args.is_on("no-wait")) {
+        return show(args, terminal, now->as_sent,
+                    fmt::format("New objects are encrypted from now on. {} in older ones follow: "
+                                "`hamster status` shows how far it is.",
+                                bytes_text(begun.bytes_left)));
     }
-    if (number_of(*begun, "blobs_left") == 0) return show_encrypted(args, terminal, *begun);
-    if (args.is_on("no-wait")) {
-        return show_encryption(
-            args, terminal, *begun,
-            fmt::format("New objects are encrypted from now on. {} in older ones follow: "
-                        "`hamster status` shows how far it is.",
-                        bytes_text(number_of(*begun, "bytes_left"))));
-    }
-    const auto done = watch(args, terminal, look);
-    if (!done) return report_failure(terminal, done.error());
-    return show_encrypted(args, terminal, *done);
+    if (begun.blobs_left > 0) now = wait_for_reencoding(args, terminal, admin::set_encryption);
+    if (!now) return report_failure(terminal, now.error());
+    return show_reencoded(args, terminal, now->as_sent, now->left, "encrypted");
 }
-
-}  // namespace
 
 int run_encrypt(const Args& args, Terminal& terminal) {
     if (static_cast<int>(args.is_on("off")) + static_cast<int>(args.is_on("stop")) +
@@ -79,14 +40,39 @@ int run_encrypt(const Args& args, Terminal& terminal) {
     if (args.is_on("existing")) return encrypt_existing(args, terminal);
     const bool is_off = args.is_on("off");
     const bool stops = args.is_on("stop");
-    const auto answer = ask_encryption(args, is_off ? "off" : stops ? "stop" : "on");
+    const auto answer = ask(args, admin::set_encryption,
+                            {.action = is_off  ? "off"
+                                       : stops ? "stop"
+                                               : "on"});
     if (!answer) return report_failure(terminal, answer.error());
-    return show_encryption(
-        args, terminal, *answer,
-        is_off  ? "New objects are encrypted only if a client or a bucket asks for it."
-        : stops ? "No more older objects are encrypted. Those that are stay so."
-                : "New objects are encrypted from now on. To encrypt older ones, too: "
-                  "hamster encrypt -existing");
+    return show(args, terminal, answer->as_sent,
+                is_off  ? "New objects are encrypted only if a client or a bucket asks for it."
+                : stops ? "No more older objects are encrypted. Those that are stay so."
+                        : "New objects are encrypted from now on. To encrypt older ones, too: "
+                          "hamster encrypt -existing");
 }
+
+constexpr Flag kEncryptFlags[] = {
+    kDataDir,
+    {"existing", "", "encrypt the objects that are there, too. You can interrupt and repeat this",
+     ""},
+    {"no-wait", "", "with -existing: start it and return at once", ""},
+    {"stop", "", "encrypt no more of the older objects", ""},
+    {"off", "", "encrypt new objects only if a client or a bucket asks for it", ""},
+    kJson};
+constexpr std::string_view kEncryptLesson =
+    "All new objects of the cluster are encrypted from then on, as if each client had asked for "
+    "AES256. Clients\nneed no key and no change.\n\n"
+    "-existing reads each older object and stores it again, encrypted; clients go first. Objects "
+    "keep their\nversion ids, ETags and dates. Run the command again to see the progress.\n";
+
+constexpr Verb kEncryptVerbs[] = {
+    {"encrypt", "", "Encrypt all objects of the cluster", kEncryptFlags, run_encrypt,
+     kEncryptLesson},
+};
+
+}  // namespace
+
+std::span<const Verb> encrypt_verbs() { return kEncryptVerbs; }
 
 }  // namespace hamster::cli

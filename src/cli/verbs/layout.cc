@@ -1,18 +1,18 @@
-// drain, undrain, optimize and set-profile: what people ask of the layout, through the node that
-// runs on the data directory.
+// drain, undrain, optimize, set-profile and remove: which nodes hold shards, and in which profile.
+// What costs redundancy or gives up data is done only after a question.
 #include <fmt/format.h>
 
-#include <boost/json/array.hpp>
-#include <boost/json/serialize.hpp>
 #include <ostream>
 #include <string>
 
+#include "admin/ops/status.h"
 #include "cli/control_client.h"
-#include "cli/json_fields.h"
 #include "cli/progress.h"
 #include "cli/question.h"
+#include "cli/reencoding.h"
 #include "cli/text/backup_text.h"
 #include "cli/text/layout_text.h"
+#include "cli/text/units.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
@@ -21,153 +21,196 @@ namespace json = boost::json;
 
 namespace {
 
-Result<json::object> post(const Args& args, const std::string& what, const json::object& body) {
-    return ask_node(args.at("data-dir"), "POST", "/v1/cluster/" + what, body);
-}
-
-int show(const Args& args, Terminal& terminal, const json::object& answer,
-         const std::string& text) {
-    terminal.out << (args.is_on("json") ? json::serialize(answer) : text) << "\n";
-    return kExitOk;
-}
-
 // ---- drain ----------------------------------------------------------------------------------
 
-// What a drain across a boundary waits for.
-std::string reencoding_in(const json::object& cluster) {
-    const json::value* layout = cluster.if_contains("layout");
-    const json::object* fields = layout == nullptr ? nullptr : layout->if_object();
-    const json::value* reencode = fields == nullptr ? nullptr : fields->if_contains("reencode");
-    const json::object* row = reencode == nullptr ? nullptr : reencode->if_object();
-    if (row == nullptr || !is_known(*row, "bytes_left")) return {};
-    if (number_of(*row, "blobs_left") == 0) return "; old shards are being dropped";
-    return "; " + progress_text(number_of(*row, "bytes_at_start"), number_of(*row, "bytes_left"));
+// What a drain waits for when the profile has to change.
+std::string reencoding_in(const admin::LeaderView& cluster) {
+    if (!cluster.layout || !cluster.layout->reencode) return {};
+    const admin::ReencodeStatus& reencode = *cluster.layout->reencode;
+    if (!reencode.bytes_left) return {};
+    if (reencode.blobs_left.value_or(0) == 0) return "; old shards are being dropped";
+    return "; " + progress_text(reencode.bytes_at_start, *reencode.bytes_left);
 }
 
-Result<json::object> look_at_drain(const Args& args, ProgressLine& line) {
-    TRY_ASSIGN(const json::object status, ask_node(args.at("data-dir"), "GET", "/v1/status", {}));
-    const json::value* cluster = status.if_contains("cluster");
-    const json::object* fields = cluster == nullptr ? nullptr : cluster->if_object();
-    const json::value* members = fields == nullptr ? nullptr : fields->if_contains("members");
-    if (members == nullptr || !members->is_array()) {
-        return fail(Code::kInvalid, fields == nullptr ? "no cluster" : text_of(*fields, "error"));
+enum class DrainEnd : std::uint8_t { kDrained, kCancelled };
+
+Look<DrainEnd> look_at_drain(const Args& args, ProgressLine& line) {
+    TRY_ASSIGN(const auto status, ask(args, admin::get_status));
+    if (!status.cluster) return fail(Code::kInvalid, "no cluster");
+    if (!status.cluster->view) return fail(Code::kInvalid, status.cluster->error.value_or(""));
+    const admin::LeaderView& cluster = *status.cluster->view;
+    const std::string& name = args.operands()[0];
+    for (const admin::MemberStatus& member : cluster.members) {
+        if (member.node != name && member.node_id != name) continue;
+        if (member.slots + member.slots_owed + member.blobs == 0) return DrainEnd::kDrained;
+        if (!member.leaving) return DrainEnd::kCancelled;
+        line.show(fmt::format("{}: {}{}", name, leaving_text(member), reencoding_in(cluster)));
+        return std::nullopt;
     }
-    for (const json::value& value : members->get_array()) {
-        const json::object* member = value.if_object();
-        const std::string& name = args.operands()[0];
-        if (member == nullptr ||
-            (text_of(*member, "node") != name && text_of(*member, "node_id") != name)) {
-            continue;
-        }
-        const std::string state = text_of(*member, "state");
-        if (number_of(*member, "slots") + number_of(*member, "slots_owed") +
-                number_of(*member, "blobs") ==
-            0) {
-            return json::object{{"node", name}, {"drained", true}, {"done", true}};
-        }
-        if (!bool_of(*member, "leaving")) {
-            return json::object{{"node", name}, {"drained", false}, {"done", true}};
-        }
-        line.show(fmt::format("{}: {}{}", name, leaving_text(*member), reencoding_in(*fields)));
-        return json::object{};
-    }
-    return json::object{{"node", args.operands()[0]}, {"drained", true}, {"done", true}};
+    return DrainEnd::kDrained;
 }
 
 int wait_until_drained(const Args& args, Terminal& terminal) {
-    const auto waited = watch(args, terminal, look_at_drain);
+    const auto waited =
+        watch<DrainEnd>(terminal, [&](ProgressLine& line) { return look_at_drain(args, line); });
     if (!waited) return report_failure(terminal, waited.error());
     const std::string& name = args.operands()[0];
-    if (!bool_of(*waited, "drained")) {
+    if (*waited == DrainEnd::kCancelled) {
         terminal.err << fmt::format("hamster: {} was told to stay meanwhile\n", name);
         return kExitFailed;
     }
     return show(
-        args, terminal, *waited,
+        args, terminal, json::object{{"node", name}, {"drained", true}, {"done", true}},
         fmt::format("{0} is empty. To take it out of the cluster: hamster remove {0} -data-dir {1}",
                     name, args.at("data-dir")));
 }
 
-// ---- optimize -------------------------------------------------------------------------------
-
-Result<json::object> look_at_optimize(const Args& args, ProgressLine& line) {
-    TRY_ASSIGN(json::object now, post(args, "optimize", {{"do", "look"}}));
-    if (!bool_of(now, "running")) {
-        now["done"] = true;
-        return now;
-    }
-    line.show(progress_text(number_of(now, "bytes_at_start"), number_of(now, "bytes_left")));
-    return now;
-}
-
-int show_optimized(const Args& args, Terminal& terminal, const json::object& now) {
-    const std::string profile = text_of(now, "profile");
-    if (number_of(now, "blobs_left") == 0) {
-        return show(args, terminal, now, fmt::format("All objects are stored as {}.", profile));
-    }
-    if (args.is_on("json")) terminal.out << json::serialize(now) << "\n";
-    terminal.err << fmt::format("hamster: it was ended before all were stored as {}: {} are left\n",
-                                profile, bytes_text(number_of(now, "bytes_left")));
-    return kExitFailed;
-}
-
-}  // namespace
-
 int run_drain(const Args& args, Terminal& terminal) {
-    json::object wanted{{"node", args.operands()[0]}, {"agreed", args.is_on("reencode")}};
-    auto answer = post(args, "drain", wanted);
-    if (answer && answer->contains("question")) {
+    admin::DrainRequest wanted{.node = args.operands()[0], .agreed = args.is_on("reencode")};
+    auto answer = ask(args, admin::drain_node, wanted);
+    if (answer && answer->question) {
         if (!agrees(question_text(*answer), "-reencode", terminal)) return kExitFailed;
-        wanted["agreed"] = true;
-        answer = post(args, "drain", wanted);
+        wanted.agreed = true;
+        answer = ask(args, admin::drain_node, wanted);
     }
     if (!answer) return report_failure(terminal, answer.error());
     if (args.is_on("reencode")) terminal.err << kOutdatesBackups;  // else the question said it
     if (args.is_on("wait")) return wait_until_drained(args, terminal);
-    return show(args, terminal, *answer,
+    return show(args, terminal, answer->as_sent,
                 fmt::format("{0} gives its shards away: `hamster status` shows how far it is. Once "
                             "it is drained: hamster remove {0} -data-dir {1}",
-                            text_of(*answer, "node"), args.at("data-dir")));
+                            answer->node, args.at("data-dir")));
 }
 
 int run_undrain(const Args& args, Terminal& terminal) {
-    const auto answer = post(args, "undrain", {{"node", args.operands()[0]}});
-    if (!answer) return report_failure(terminal, answer.error());
-    return show(args, terminal, *answer, text_of(*answer, "node") + " stays, and takes shards.");
+    return ask_and_show(
+        args, terminal, admin::undrain_node, {.node = args.operands()[0]},
+        [](const admin::Undrain& answer) { return answer.node + " stays, and takes shards."; });
 }
+
+// ---- optimize -------------------------------------------------------------------------------
 
 int run_optimize(const Args& args, Terminal& terminal) {
     if (args.is_on("stop")) {
-        const auto stopped = post(args, "optimize", {{"do", "stop"}});
-        if (!stopped) return report_failure(terminal, stopped.error());
-        return show(args, terminal, *stopped, "No more objects are stored anew.");
+        return ask_and_show(args, terminal, admin::optimize, {.action = "stop"},
+                            [](const auto&) { return "No more objects are stored anew."; });
     }
-    const auto begun = post(args, "optimize", {{"do", "start"}});
-    if (!begun) return report_failure(terminal, begun.error());
-    if (number_of(*begun, "blobs_left") + number_of(*begun, "bytes_at_start") > 0) {
-        terminal.err << kOutdatesBackups;
+    auto now = ask(args, admin::optimize, {.action = "start"});
+    if (!now) return report_failure(terminal, now.error());
+    const admin::WorkLeft begun = now->left.value_or(admin::WorkLeft{});
+    if (begun.blobs_left + begun.bytes_at_start > 0) terminal.err << kOutdatesBackups;
+    if (begun.blobs_left > 0 && args.is_on("no-wait")) {
+        return show(args, terminal, now->as_sent,
+                    fmt::format("{} are stored anew as {}: `hamster status` shows how far it is.",
+                                bytes_text(begun.bytes_left), now->profile.value_or("")));
     }
-    if (number_of(*begun, "blobs_left") == 0) return show_optimized(args, terminal, *begun);
-    if (args.is_on("no-wait")) {
-        return show(
-            args, terminal, *begun,
-            fmt::format("{} are stored anew as {}: `hamster status` shows how far it is.",
-                        bytes_text(number_of(*begun, "bytes_left")), text_of(*begun, "profile")));
-    }
-    const auto done = watch(args, terminal, look_at_optimize);
-    if (!done) return report_failure(terminal, done.error());
-    return show_optimized(args, terminal, *done);
+    if (begun.blobs_left > 0) now = wait_for_reencoding(args, terminal, admin::optimize);
+    if (!now) return report_failure(terminal, now.error());
+    return show_reencoded(args, terminal, now->as_sent, now->left,
+                          "stored as " + now->profile.value_or(""));
 }
 
 int run_set_profile(const Args& args, Terminal& terminal) {
-    const auto answer = post(args, "profile", {{"profile", args.operands()[0]}});
-    if (!answer) return report_failure(terminal, answer.error());
-    return show(
-        args, terminal, *answer,
-        fmt::format("New objects are stored as {}: {} % of the capacity is usable; they survive "
-                    "the loss of {}.\nOlder ones stay as they are until `hamster optimize`.",
-                    text_of(*answer, "profile"), number_of(*answer, "usable_percent"),
-                    text_of(*answer, "survives")));
+    const auto text_of = [](const admin::NewProfile& now) {
+        return fmt::format(
+            "New objects are stored as {}: {} % of the capacity is usable; they survive "
+            "the loss of {}.\nOlder ones stay as they are until `hamster optimize`.",
+            now.info.profile, now.info.usable_percent.value_or(0), now.info.survives.value_or("?"));
+    };
+    return ask_and_show(args, terminal, admin::set_profile, {.profile = args.operands()[0]},
+                        text_of);
 }
+
+// ---- remove ---------------------------------------------------------------------------------
+
+int run_remove(const Args& args, Terminal& terminal) {
+    const bool is_lost = args.is_on("lost");
+    const bool is_forced = args.is_on("force");
+    if (is_forced && !is_lost) {
+        terminal.err << "hamster: -force goes with -lost: without it there is no question\n";
+        return kExitUsage;
+    }
+    admin::RemoveRequest wanted{.node = args.operands()[0], .lost = is_lost, .agreed = is_forced};
+    auto answer = ask(args, admin::remove_node, wanted);
+    if (answer && answer->lost && answer->lost->question) {
+        if (!agrees(loss_text(*answer->lost), "-force", terminal)) return kExitFailed;
+        wanted.agreed = true;
+        answer = ask(args, admin::remove_node, wanted);
+    }
+    if (!answer) return report_failure(terminal, answer.error());
+    const std::string_view then =
+        is_lost ? "It cannot start again with its data directory."
+                : "Stop it, if it runs; its data directory is of no more use.";
+    // Both forms of the answer have "removed", so both are read as the shorter one.
+    const std::string removed = answer->empty ? answer->empty->removed : wanted.node;
+    return show(args, terminal, answer->as_sent,
+                fmt::format("{} is no member any more. {}", removed, then));
+}
+
+constexpr Flag kRemoveFlags[] = {
+    kDataDir,
+    {"lost", "", "the node never comes back: give up the data that only it has (asks first)", ""},
+    {"force", "", "with -lost: do not ask", ""},
+    kJson};
+constexpr std::string_view kRemoveLesson =
+    "Drain the node first, and wait until `hamster status` shows it as drained: a node that holds "
+    "objects cannot\nbe removed. To use the machine again, start it with an empty data directory "
+    "and "
+    "a new token.\n\n"
+    "You can also drain a node that is down: the others restore its shards from their own. If they "
+    "have too few\nshards for some objects, the drain waits for the node. Use -lost when it will "
+    "never come back.\n";
+constexpr Flag kDrainFlags[] = {
+    kDataDir,
+    {"reencode", "", "answer yes to the question about the profile, for scripts", ""},
+    {"wait", "", "wait until the node is empty. You can interrupt and repeat this", ""},
+    kJson};
+constexpr std::string_view kDrainLesson =
+    "The node gives its shards to the other nodes and takes no new ones. Meanwhile it serves "
+    "clients, and all\nobjects stay as safe as before. You can also drain a node that is down.\n\n"
+    "If the other nodes are too few for the storage profile, all objects are first stored again in "
+    "a "
+    "smaller\nprofile. The command asks before that; -reencode answers yes. `hamster status` shows "
+    "the progress, and\n`hamster undrain` cancels the drain.\n\n"
+    "  hamster drain n3 -data-dir D -wait && hamster remove n3 -data-dir D\n";
+constexpr std::string_view kUndrainLesson =
+    "The node keeps its shards, gets back those that it gave away, and takes new ones.\n";
+constexpr Flag kOptimizeFlags[] = {kDataDir,
+                                   {"no-wait", "", "start it and return at once", ""},
+                                   {"stop", "", "stop the work; what is done stays done", ""},
+                                   kJson};
+constexpr std::string_view kOptimizeLesson =
+    "Objects keep the profile that they were stored with, also when the cluster has grown. This "
+    "command stores\nolder objects again in the profile of new ones. It reads and writes each of "
+    "them; clients go first. Objects\nkeep their version ids, ETags and dates. If you interrupt "
+    "the "
+    "command, the cluster goes on with the work; run\nit again to see the progress.\n";
+constexpr std::string_view kSetProfileLesson =
+    "PROFILE is k+m: k data shards and m parity shards, each on another node. `auto` follows the "
+    "number of nodes:\n"
+    "  1+0  1 node    100 % of the capacity is usable, no node may be lost\n"
+    "  1+1  2 nodes    50 %, any 1 node\n"
+    "  2+1  3 nodes    67 %, any 1 node\n"
+    "  3+2  5 nodes    60 %, any 2 nodes\n"
+    "  4+2  6 nodes    67 %, any 2 nodes\n"
+    "The profile is for new objects; `hamster optimize` stores the others again. A profile that "
+    "you "
+    "chose stays\nwhen nodes are added. A node that it needs cannot be drained or removed.\n";
+
+constexpr Verb kLayoutVerbs[] = {
+    {"drain", "NODE", "Move all shards off a node, to remove it", kDrainFlags, run_drain,
+     kDrainLesson},
+    {"undrain", "NODE", "Cancel a drain", kClientFlags, run_undrain, kUndrainLesson},
+    {"optimize", "", "Store older objects again in the profile of new ones", kOptimizeFlags,
+     run_optimize, kOptimizeLesson},
+    {"set-profile", "PROFILE", "Choose into how many shards objects are cut", kClientFlags,
+     run_set_profile, kSetProfileLesson},
+    {"remove", "NODE", "Take a node out of the cluster for good", kRemoveFlags, run_remove,
+     kRemoveLesson},
+};
+
+}  // namespace
+
+std::span<const Verb> layout_verbs() { return kLayoutVerbs; }
 
 }  // namespace hamster::cli

@@ -1,7 +1,9 @@
 // put-back and accept-loss: what the operator does about a lost version.
+#include "admin/ops/losses.h"
+
 #include <fmt/format.h>
 
-#include <boost/json/array.hpp>
+#include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <cerrno>
 #include <cstring>
@@ -9,14 +11,16 @@
 #include <fstream>
 #include <ostream>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "admin/ops/unsafe_objects.h"
 #include "base/encoding.h"
 #include "cli/control_client.h"
-#include "cli/json_fields.h"
 #include "cli/progress.h"
 #include "cli/question.h"
 #include "cli/text/loss_records.h"
+#include "cli/text/units.h"
 #include "cli/verbs.h"
 #include "crypto/key.h"
 #include "runtime/real/text_file.h"
@@ -29,10 +33,8 @@ namespace {
 
 constexpr std::size_t kLossesShown = 20;  // in the question
 
-json::object named_version(const Args& args) {
-    return {{"bucket", args.at("bucket")},
-            {"key", args.at("key")},
-            {"version_id", args.at("version-id")}};
+admin::VersionName named_version(const Args& args) {
+    return {args.at("bucket"), args.at("key"), args.at("version-id")};
 }
 
 // In base64.
@@ -46,7 +48,7 @@ Result<std::string> read_clients_key(const std::string& path) {
 }
 
 // Sends the pieces that the node asks for. Answers its last step.
-Result<json::object> send_file(const Args& args, ProgressLine& line) {
+Result<Reply<admin::PutBackStep>> send_file(const Args& args, ProgressLine& line) {
     const std::string& path = args.operands()[0];
     std::error_code error;
     const std::uint64_t size = std::filesystem::file_size(path, error);
@@ -56,59 +58,43 @@ Result<json::object> send_file(const Args& args, ProgressLine& line) {
     if (error) return fail(Code::kInvalid, fmt::format("{}: {}", path, error.message()));
     std::ifstream file(path, std::ios::binary);
     if (!file) return fail(Code::kInvalid, fmt::format("{}: {}", path, std::strerror(errno)));
-    json::object begin = named_version(args);
-    begin["size"] = size;
+    admin::PutBackRequest begin{.version = named_version(args), .size = size};
     if (const auto key_file = args.value("sse-c-key-file")) {
-        TRY_ASSIGN(begin["sse_c_key"], read_clients_key(*key_file));
+        TRY_ASSIGN(begin.sse_c_key, read_clients_key(*key_file));
     }
-    const std::string data_dir = args.at("data-dir");
-    TRY_ASSIGN(json::object step, ask_node(data_dir, "POST", "/v1/losses/put-back", begin));
-    while (!bool_of(step, "done")) {
-        const std::uint64_t offset = number_of(step, "offset");
-        const std::uint64_t length = number_of(step, "length");
-        if (offset > 0) {
-            line.show(fmt::format("{}: {} %", bool_of(step, "checked") ? "storing" : "checking",
-                                  offset * 100 / size));
+    TRY_ASSIGN(auto step, ask(args, admin::begin_put_back, begin));
+    while (!step.done) {
+        if (step.offset > 0) {
+            line.show(fmt::format("{}: {} %", step.checked ? "storing" : "checking",
+                                  step.offset * 100 / size));
         }
-        std::string body =
-            fmt::format("{{\"session\":{},\"offset\":{}}}\n", number_of(step, "session"), offset);
-        const std::size_t head = body.size();
-        body.resize(head + length);
-        file.seekg(static_cast<std::streamoff>(offset));
-        if (!file.read(body.data() + head, static_cast<std::streamsize>(length))) {
-            return fail(Code::kIo, fmt::format("{} cannot be read at byte {}", path, offset));
+        admin::PieceRequest piece{.session = step.session, .offset = step.offset};
+        piece.payload.resize(step.length);
+        file.seekg(static_cast<std::streamoff>(step.offset));
+        if (!file.read(piece.payload.data(), static_cast<std::streamsize>(step.length))) {
+            return fail(Code::kIo, fmt::format("{} cannot be read at byte {}", path, step.offset));
         }
-        TRY_ASSIGN(const json::value next, call_node(data_dir, "POST", "/v1/losses/piece", body));
-        if (!next.is_object()) return fail(Code::kCorrupt, "the node's answer is no JSON object");
-        step = next.get_object();
+        TRY_ASSIGN(step, ask(args, admin::put_back_piece, std::move(piece)));
     }
     return step;
 }
 
 // Those whose loss nobody has accepted yet.
-Result<std::vector<json::object>> open_losses(const std::string& data_dir) {
-    std::vector<json::object> versions;
-    json::object wanted{{"lost", true}};
+Result<std::vector<admin::VersionName>> open_losses(const Args& args) {
+    std::vector<admin::VersionName> versions;
+    admin::UnsafeRequest wanted{.lost = true};
     for (;;) {
-        TRY_ASSIGN(const json::object page,
-                   ask_node(data_dir, "POST", "/v1/objects/unsafe", wanted));
-        const json::value* objects = page.if_contains("objects");
-        if (objects == nullptr || !objects->is_array()) {
-            return fail(Code::kCorrupt, "the node's answer names no objects");
+        TRY_ASSIGN(const auto page, ask(args, admin::list_unsafe_objects, wanted));
+        for (const admin::UnsafeObject& object : page.objects) {
+            if (object.state != "lost" || object.accepted) continue;
+            versions.push_back({object.bucket, object.key, object.version_id});
         }
-        for (const json::value& value : objects->get_array()) {
-            const json::object& object = value.as_object();
-            if (text_of(object, "state") != "lost" || is_known(object, "accepted")) continue;
-            versions.push_back({{"bucket", object.at("bucket")},
-                                {"key", object.at("key")},
-                                {"version_id", object.at("version_id")}});
-        }
-        if (!is_known(page, "next")) return versions;
-        wanted["after"] = page.at("next");
+        if (!page.next) return versions;
+        wanted.after = page.next;
     }
 }
 
-std::string loss_question(const std::vector<json::object>& versions) {
+std::string loss_question(const std::vector<admin::VersionName>& versions) {
     std::string text;
     for (std::size_t i = 0; i < std::min(versions.size(), kLossesShown); ++i) {
         text += fmt::format("  {}\n", version_label(versions[i]));
@@ -128,22 +114,24 @@ std::string loss_question(const std::vector<json::object>& versions) {
 }
 
 // One that is refused is no reason to leave the others.
-int accept_losses(const Args& args, std::vector<json::object> versions, Terminal& terminal) {
+int accept_losses(const Args& args, const std::vector<admin::VersionName>& versions,
+                  Terminal& terminal) {
     json::array accepted;
     json::array refused;
-    for (json::object& version : versions) {
-        const auto answer = ask_node(args.at("data-dir"), "POST", "/v1/losses/accept", version);
+    for (const admin::VersionName& version : versions) {
+        json::object shown = admin::to_json(version).get_object();
+        const auto answer = ask(args, admin::accept_loss, version);
         if (!answer && (!args.is_on("all") || answer.error().code == Code::kUnavailable)) {
             return report_failure(terminal, answer.error());
         }
         if (!answer) {
             terminal.err << fmt::format("hamster: {}: {}\n", version_label(version),
                                         answer.error().context);
-            version["message"] = answer.error().context;
-            refused.emplace_back(std::move(version));
+            shown["message"] = answer.error().context;
+            refused.emplace_back(std::move(shown));
         } else if (args.is_on("json")) {
-            version["accepted"] = text_of(*answer, "accepted");
-            accepted.emplace_back(std::move(version));
+            shown["accepted"] = answer->accepted;
+            accepted.emplace_back(std::move(shown));
         } else {
             terminal.out << fmt::format("loss accepted  {}\n", version_label(version));
         }
@@ -159,21 +147,20 @@ int accept_losses(const Args& args, std::vector<json::object> versions, Terminal
     return code;
 }
 
-}  // namespace
-
 int run_put_back(const Args& args, Terminal& terminal) {
     ProgressLine line(&terminal);
     const auto sent = send_file(args, line);
     line.end();
     if (!sent) return report_failure(terminal, sent.error());
-    json::object version = named_version(args);
+    const admin::VersionName version = named_version(args);
     if (args.is_on("json")) {
-        version["parts"] = number_of(*sent, "parts");
-        version["bytes"] = number_of(*sent, "bytes");
-        terminal.out << json::serialize(version) << "\n";
+        json::object shown = admin::to_json(version).get_object();
+        shown["parts"] = sent->parts;
+        shown["bytes"] = sent->bytes;
+        terminal.out << json::serialize(shown) << "\n";
     } else {
         terminal.out << fmt::format("put back  {}  ({} were lost)\n", version_label(version),
-                                    bytes_text(number_of(*sent, "bytes")));
+                                    bytes_text(sent->bytes));
     }
     return kExitOk;
 }
@@ -186,12 +173,63 @@ int run_accept_loss(const Args& args, Terminal& terminal) {
             << "hamster: name one version with -bucket, -key and -version-id, or say -all\n";
         return kExitUsage;
     }
-    auto versions = args.is_on("all") ? open_losses(args.at("data-dir"))
-                                      : std::vector<json::object>(1, named_version(args));
+    auto versions = args.is_on("all") ? open_losses(args)
+                                      : std::vector<admin::VersionName>(1, named_version(args));
     if (!versions) return report_failure(terminal, versions.error());
     const bool must_ask = !versions->empty() && !args.is_on("force");
     if (must_ask && !agrees(loss_question(*versions), "-force", terminal)) return kExitFailed;
-    return accept_losses(args, std::move(*versions), terminal);
+    return accept_losses(args, *versions, terminal);
 }
+
+constexpr Flag kPutBackFlags[] = {
+    kDataDir,
+    {"bucket", "NAME", "of the lost version", "", true},
+    {"key", "KEY", "of the lost version", "", true},
+    {"version-id", "ID", "as `hamster objects -lost` shows it; it may be `null`", "", true},
+    {"sse-c-key-file", "FILE", "for a version with SSE-C: its key, 32 bytes, raw or in base64", ""},
+    kJson};
+constexpr std::string_view kPutBackLesson =
+    "FILE holds the whole object, as a client would download it. Hamster compares it with all "
+    "digests of the version\nand with every shard that is left. If anything differs, it says what, "
+    "and changes nothing. Otherwise it stores\nthe lost parts again. The version keeps its id, its "
+    "dates, its ETag and its locks. Copies that were made of it\nwith CopyObject are back, too. "
+    "This is recorded for good: see `hamster objects -lost`.\n\n"
+    "It works only for a lost version, locked or not. Every node that may have a shard of it must "
+    "answer, or must\nhave been removed. If you interrupt the command, run it again.\n\n"
+    "Example:\n"
+    "  hamster objects -lost\n"
+    "  hamster put-back ./report.pdf -bucket records -key 2026/report.pdf -version-id "
+    "019b6a4c1f2e7000800000000000012c\n";
+constexpr Flag kAcceptLossFlags[] = {
+    kDataDir,
+    {"bucket", "NAME", "of the lost version", ""},
+    {"key", "KEY", "of the lost version", ""},
+    {"version-id", "ID", "as `hamster objects -lost` shows it; it may be `null`", ""},
+    {"all", "", "all versions that are lost now, instead of one", ""},
+    {"force", "", "do not ask", ""},
+    kJson};
+constexpr std::string_view kAcceptLossLesson =
+    "For a lost version of which you have no copy. The alarm about it ends. `can-stop`, drains, "
+    "replacements and\nre-encoding no longer wait for it. This is recorded for good: see `hamster "
+    "objects -lost`.\n\n"
+    "Nothing is removed: the version, its locks and its remaining shards stay, and reading it "
+    "still fails. You can\nstill use `hamster put-back`. If enough of its shards turn up, it is "
+    "repaired.\n\n"
+    "Every node that may have a shard of it must answer, or must have been removed. With -all, the "
+    "exit code is 1 if\nany version was refused.\n\n"
+    "Examples:\n"
+    "  hamster accept-loss -bucket photos -key cat.jpg -version-id null\n"
+    "  hamster accept-loss -all\n";
+
+constexpr Verb kLossVerbs[] = {
+    {"put-back", "FILE", "Put a lost version back, from a copy of it", kPutBackFlags, run_put_back,
+     kPutBackLesson},
+    {"accept-loss", "", "Go on without a lost version, and end its alarm", kAcceptLossFlags,
+     run_accept_loss, kAcceptLossLesson},
+};
+
+}  // namespace
+
+std::span<const Verb> loss_verbs() { return kLossVerbs; }
 
 }  // namespace hamster::cli

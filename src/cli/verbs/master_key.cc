@@ -1,13 +1,13 @@
 // kms key and rotate-key: the master keys of encrypted objects.
 #include <fmt/format.h>
 
-#include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
+#include <optional>
 #include <ostream>
 #include <string>
 
+#include "admin/ops/master_keys.h"
 #include "cli/control_client.h"
-#include "cli/json_fields.h"
 #include "cli/progress.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
@@ -23,56 +23,38 @@ namespace {
 // fails for a moment is no reason to give up.
 constexpr int kMaxLockedLooks = 15;
 
-int change_master_keys(const Args& args, Terminal& terminal, const std::string& what) {
-    const auto done = ask_node(args.at("data-dir"), "POST", "/v1/master-keys/" + what,
-                               json::object{{"name", args.operands()[0]}});
-    if (!done) return report_failure(terminal, done.error());
-    terminal.out << (args.is_on("json") ? "{}\n" : "Done.\n");
-    return kExitOk;
+std::string name_of(const admin::MasterKeyInfo& key) {
+    return key.name.empty() ? "(the cluster's own)" : shown_text(key.name);
 }
 
-Result<json::array> keys_of(const Args& args) {
-    TRY_ASSIGN(const json::object answer,
-               ask_node(args.at("data-dir"), "GET", "/v1/master-keys", {}));
-    const json::value* keys = answer.if_contains("keys");
-    if (keys != nullptr && keys->is_array()) return keys->get_array();
-    return fail(Code::kCorrupt, "the node's answer names no keys");
-}
+bool is_newest_locked(const admin::MasterKeyInfo& key) { return key.locked_version == key.version; }
 
-std::string name_of(const json::object& key) {
-    const std::string name = text_of(key, "name");
-    return name.empty() ? "(the cluster's own)" : shown_text(name);
-}
-
-bool is_newest_locked(const json::object& key) {
-    return number_of(key, "locked_version") == number_of(key, "version");
-}
-
-std::string_view state_of_key(const json::object& key) {
-    if (bool_of(key, "disabled")) return "disabled";
+std::string_view state_of_key(const admin::MasterKeyInfo& key) {
+    if (key.disabled) return "disabled";
     return is_newest_locked(key) ? "locked" : "ready";
 }
 
-// What `watch` makes of a key that is being rotated. With "locked" it does not get any further.
+struct RotationEnd {
+    std::uint64_t objects = 0;
+    std::uint64_t waiting = 0;  // still under an older version
+    std::string locked;         // why the rotation stands still; empty: it is over
+};
+
+// Decides from one look after the other whether a rotation is over, or will get no further.
 class RotationWatch {
   public:
     explicit RotationWatch(bool is_lost) : is_lost_(is_lost) {}
-    json::object look(const json::object& key, ProgressLine& line) {
-        const std::uint64_t all = number_of(key, "objects");
-        const std::uint64_t waiting = number_of(key, "waiting");
-        const std::string locked = text_of(key, "locked");
-        line.show(fmt::format("{} of {} stored bodies use the new key", all - waiting, all));
-        const bool is_hindered = is_lost_ ? is_newest_locked(key) : !locked.empty();
-        locked_looks_ = is_hindered && waiting >= waiting_ ? locked_looks_ + 1 : 0;
-        waiting_ = waiting;
+    std::optional<RotationEnd> look(const admin::MasterKeyInfo& key, ProgressLine& line) {
+        line.show(fmt::format("{} of {} stored bodies use the new key", key.objects - key.waiting,
+                              key.objects));
+        const bool is_hindered = is_lost_ ? is_newest_locked(key) : !key.locked.empty();
+        locked_looks_ = is_hindered && key.waiting >= waiting_ ? locked_looks_ + 1 : 0;
+        waiting_ = key.waiting;
         const bool is_rest_lost =
-            is_lost_ && !is_hindered && waiting > 0 && waiting == number_of(key, "locked_objects");
-        const bool is_done = !bool_of(key, "rotating") || is_rest_lost;
-        const bool is_stuck = !is_done && locked_looks_ >= kMaxLockedLooks;
-        return {{"done", is_done || is_stuck},
-                {"objects", all},
-                {"waiting", waiting},
-                {"locked", is_stuck ? locked : ""}};
+            is_lost_ && !is_hindered && key.waiting > 0 && key.waiting == key.locked_objects;
+        if (!key.rotating || is_rest_lost) return RotationEnd{key.objects, key.waiting, ""};
+        if (locked_looks_ < kMaxLockedLooks) return std::nullopt;
+        return RotationEnd{key.objects, key.waiting, key.locked};
     }
 
   private:
@@ -83,8 +65,8 @@ class RotationWatch {
 
 // Until no object needs the old version. Another node goes on if this one stops.
 int rotate(const Args& args, Terminal& terminal, const std::string& name) {
-    const auto begun = ask_node(args.at("data-dir"), "POST", "/v1/master-keys/rotate",
-                                json::object{{"name", name}, {"lost", args.is_on("lost")}});
+    const auto begun =
+        ask(args, admin::rotate_master_key, {.name = name, .lost = args.is_on("lost")});
     if (!begun) return report_failure(terminal, begun.error());
     if (args.is_on("no-wait")) {
         terminal.out << "The new key is in use. `hamster kms key list` shows what still needs the "
@@ -92,23 +74,22 @@ int rotate(const Args& args, Terminal& terminal, const std::string& name) {
         return kExitOk;
     }
     RotationWatch rotation(args.is_on("lost"));
-    const auto look = [&](const Args& given, ProgressLine& line) -> Result<json::object> {
-        TRY_ASSIGN(const json::array keys, keys_of(given));
-        for (const json::value& value : keys) {
-            const json::object& key = value.as_object();
-            if (text_of(key, "name") == name) return rotation.look(key, line);
+    const auto done = watch<RotationEnd>(terminal, [&](ProgressLine& line) -> Look<RotationEnd> {
+        TRY_ASSIGN(const auto list, ask(args, admin::list_master_keys));
+        for (const admin::MasterKeyInfo& key : list.keys) {
+            if (key.name == name) return rotation.look(key, line);
         }
         return fail(Code::kNotFound, "the key is gone");
-    };
-    const auto done = watch(args, terminal, look);
+    });
     if (!done) return report_failure(terminal, done.error());
-    if (const std::string locked = text_of(*done, "locked"); !locked.empty()) {
+    if (!done->locked.empty()) {
         return report_failure(
-            terminal, {Code::kPrecondition, fmt::format("the rotation stands still: {}. {}", locked,
-                                                        keys::advice_on_locked_key(name))});
+            terminal,
+            {Code::kPrecondition, fmt::format("the rotation stands still: {}. {}", done->locked,
+                                              keys::advice_on_locked_key(name))});
     }
-    const std::uint64_t all = number_of(*done, "objects");
-    const std::uint64_t left = number_of(*done, "waiting");
+    const std::uint64_t all = done->objects;
+    const std::uint64_t left = done->waiting;
     if (args.is_on("json")) {
         terminal.out << json::serialize(json::object{{"objects", all}, {"locked_objects", left}})
                      << "\n";
@@ -126,49 +107,89 @@ int rotate(const Args& args, Terminal& terminal, const std::string& name) {
     return kExitOk;
 }
 
-}  // namespace
-
 int run_kms_create(const Args& args, Terminal& terminal) {
-    return change_master_keys(args, terminal, "create");
+    return ask_and_show(args, terminal, admin::create_master_key, {.name = args.operands()[0]},
+                        done_text);
 }
+
 int run_kms_disable(const Args& args, Terminal& terminal) {
-    return change_master_keys(args, terminal, "disable");
+    return ask_and_show(args, terminal, admin::disable_master_key, {.name = args.operands()[0]},
+                        done_text);
 }
+
 int run_kms_enable(const Args& args, Terminal& terminal) {
-    return change_master_keys(args, terminal, "enable");
+    return ask_and_show(args, terminal, admin::enable_master_key, {.name = args.operands()[0]},
+                        done_text);
 }
+
 int run_kms_rotate(const Args& args, Terminal& terminal) {
     return rotate(args, terminal, args.operands()[0]);
 }
 int run_rotate_key(const Args& args, Terminal& terminal) { return rotate(args, terminal, ""); }
 
-int run_kms_list(const Args& args, Terminal& terminal) {
-    const auto keys = keys_of(args);
-    if (!keys) return report_failure(terminal, keys.error());
-    if (args.is_on("json")) {
-        terminal.out << json::serialize(json::object{{"keys", *keys}}) << "\n";
-        return kExitOk;
+std::string master_keys_text(const admin::MasterKeyList& list) {
+    if (list.keys.empty()) return "There are no keys yet.";
+    std::string text;
+    for (const admin::MasterKeyInfo& key : list.keys) {
+        if (!text.empty()) text += "\n";
+        text += fmt::format("{:<20} {:<8} version {} of {}, for {} stored bodies", name_of(key),
+                            state_of_key(key), key.version, key.created, key.objects);
+        if (key.kept_by != "cluster.secret") {
+            text += ", protected by the " + shown_text(key.kept_by);
+        }
+        if (key.rotating) {
+            text += fmt::format("; {} still need the version before", key.waiting);
+        }
+        if (key.needs_old_master_key) text += "; needs -old-master-key";
+        if (!key.locked.empty()) {
+            text += fmt::format("\n    LOCKED for {} stored bodies: {}", key.locked_objects,
+                                shown_text(key.locked));
+        }
     }
-    if (keys->empty()) terminal.out << "There are no keys yet.\n";
-    for (const json::value& value : *keys) {
-        const json::object& key = value.as_object();
-        std::string text = fmt::format("{:<20} {:<8} version {} of {}, for {} stored bodies",
-                                       name_of(key), state_of_key(key), number_of(key, "version"),
-                                       text_of(key, "created"), number_of(key, "objects"));
-        if (text_of(key, "kept_by") != "cluster.secret") {
-            text += ", protected by the " + shown_text(text_of(key, "kept_by"));
-        }
-        if (bool_of(key, "rotating")) {
-            text += fmt::format("; {} still need the version before", number_of(key, "waiting"));
-        }
-        if (bool_of(key, "needs_old_master_key")) text += "; needs -old-master-key";
-        if (const std::string locked = text_of(key, "locked"); !locked.empty()) {
-            text += fmt::format("\n    LOCKED for {} stored bodies: {}",
-                                number_of(key, "locked_objects"), shown_text(locked));
-        }
-        terminal.out << text << "\n";
-    }
-    return kExitOk;
+    return text;
 }
+
+int run_kms_list(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::list_master_keys, {}, master_keys_text);
+}
+
+constexpr Flag kRotateKeyFlags[] = {
+    kDataDir,
+    {"no-wait", "", "start it and return at once", ""},
+    {"lost", "", "the old master key is lost for good: go on without it, and delete nothing", ""},
+    kJson};
+constexpr std::string_view kRotateLesson =
+    "Every encrypted object has a key of its own, which a master key protects. This command makes "
+    "a "
+    "new master\nkey. The cluster then protects the keys of all objects with it; the objects "
+    "themselves are not read or\nwritten. When nothing needs the old master key any more, it is "
+    "deleted. Clients notice nothing.\n\nIf you interrupt the command, the cluster goes on with "
+    "the "
+    "work. `hamster kms key list` shows how far it is.\n";
+constexpr std::string_view kKmsLesson =
+    "Clients name the key: aws s3 cp FILE s3://BUCKET/ --sse aws:kms --sse-kms-key-id NAME\n";
+constexpr std::string_view kDisableLesson =
+    "Objects that are encrypted with the key cannot be read or written until you enable it "
+    "again.\n";
+
+constexpr Verb kKmsVerbs[] = {
+    {"kms key create", "NAME", "Make a key with which clients can encrypt objects", kClientFlags,
+     run_kms_create, kKmsLesson},
+    {"kms key list", "", "List the keys, and how much they encrypt", kClientFlags, run_kms_list},
+    {"kms key rotate", "NAME", "Replace a key everywhere by a new one", kRotateKeyFlags,
+     run_kms_rotate, kRotateLesson},
+    {"kms key disable", "NAME", "Refuse to use a key", kClientFlags, run_kms_disable,
+     kDisableLesson},
+    {"kms key enable", "NAME", "Use a key again", kClientFlags, run_kms_enable},
+};
+constexpr Verb kRotateKeyVerbs[] = {
+    {"rotate-key", "", "Replace the key of the cluster everywhere by a new one", kRotateKeyFlags,
+     run_rotate_key, kRotateLesson},
+};
+
+}  // namespace
+
+std::span<const Verb> kms_verbs() { return kKmsVerbs; }
+std::span<const Verb> rotate_key_verbs() { return kRotateKeyVerbs; }
 
 }  // namespace hamster::cli

@@ -9,6 +9,7 @@
 #include "cli/serve_options.h"
 #include "cli/test_settings.h"
 #include "cli/verbs.h"
+#include "cli/verbs/serve.h"
 #include "node/node.h"
 
 namespace hamster::cli {
@@ -45,8 +46,6 @@ Task<int> join(runtime::World* world, node::Options options, std::string token,
     co_return kExitOk;
 }
 
-}  // namespace
-
 int run_init(const Args& args, Terminal& terminal) {
     const std::string data_dir = args.at("data-dir");
     auto described = node_options(args);
@@ -73,5 +72,102 @@ int run_join(const Args& args, Terminal& terminal) {
         return join(world, std::move(*described), args.at("token"), data_dir, &terminal);
     });
 }
+
+constexpr Flag kLogLevel{"log-level", "LEVEL", "debug, info, warn or error", "info"};
+constexpr Flag kNode{"node", "NAME", "a name for this node, unique in the cluster", ""};
+constexpr Flag kListen{
+    "listen", "ADDRESS",
+    "IP:PORT of this machine, where the other nodes connect; it is remembered. At "
+    "first 127.0.0.1:7946",
+    ""};
+constexpr Flag kZone{"zone", "NAME", "the rack, room or site of this machine", ""};
+constexpr Flag kCapacity{"capacity", "SIZE",
+                         "how large the node counts: twice the size, twice the shards. It is no "
+                         "limit. At first the disk's size",
+                         ""};
+constexpr Flag kReplaces{
+    "replaces", "NAME",
+    "take over the shards of this member, up or down; it then leaves the cluster", ""};
+constexpr Flag kMasterKeyFile{
+    "master-key-file", "FILE",
+    "protect the keys of encrypted objects with the key in this file: 32 bytes, as they are, in "
+    "hex or in base64. New objects are then encrypted",
+    ""};
+constexpr Flag kMasterKeyCommand{
+    "master-key-command", "PROGRAM",
+    "the same with a program: `PROGRAM wrap` and `PROGRAM unwrap` are given a key on standard "
+    "input, and print it",
+    ""};
+constexpr Flag kMasterKeyVault{
+    "master-key-vault", "URL",
+    "the same with Vault or OpenBao: https://HOST:PORT/transit/KEY, and VAULT_TOKEN", ""};
+constexpr Flag kInitFlags[] = {kDataDir,  kNode,          kListen,           kZone,
+                               kCapacity, kMasterKeyFile, kMasterKeyCommand, kMasterKeyVault};
+constexpr Flag kJoinFlags[] = {
+    kDataDir, {"token", "TOKEN", "what `hamster token` printed on a member", "", true},
+    kNode,    kListen,
+    kZone,    kCapacity,
+    kReplaces};
+constexpr Flag kServeFlags[] = {
+    kDataDir,
+    {"token", "TOKEN", "join the cluster of this token first, if that has not been done yet", ""},
+    kNode,
+    kListen,
+    kZone,
+    kCapacity,
+    kReplaces,
+    {"s3", "ADDRESS", "where S3 clients connect", "127.0.0.1:9000"},
+    {"no-s3", "", "do not serve S3 clients on this node", ""},
+    {"admin", "ADDRESS",
+     "where /metrics, /healthz and /readyz are served; `none`: nowhere. Else 127.0.0.1 and the S3 "
+     "port + 1000",
+     ""},
+    {"region", "NAME", "the region that clients must use. Else they may use any", ""},
+    {"domain", "NAME",
+     "serve buckets as host names, too: BUCKET.NAME. BUCKET.localhost always works", ""},
+    {"no-signature-v2", "",
+     "refuse signature version 2, which boto3 and older tools use in presigned URLs", ""},
+    {"tls-cert", "FILE", "serve HTTPS with this certificate chain (PEM); SIGHUP reads it again",
+     ""},
+    {"tls-key", "FILE", "the private key of the certificate (PEM)", ""},
+    {"root-key-file", "FILE",
+     "read the key pair of root from this file, as NAME=VALUE, and again at SIGHUP. Else it comes "
+     "from the environment",
+     ""},
+    {"allow-sse-c-http", "",
+     "take encryption keys of clients (SSE-C) over plain HTTP, too: TLS ends in front of this node",
+     ""},
+    {"oidc-ca", "FILE", "the CAs of OpenID providers, as PEM; else those of the system", ""},
+    {"trusted-proxy", "ADDRESS,...",
+     "proxies in front of this node, as 10.0.0.5 or 10.0.0.0/8: policies see the client's address, "
+     "which they send in X-Forwarded-For",
+     ""},
+    kMasterKeyFile,
+    kMasterKeyCommand,
+    kMasterKeyVault,
+    {"old-master-key", "SOURCE",
+     "what was used before, until all keys are rotated: file:FILE, command:PROGRAM or vault:URL "
+     "(with OLD_VAULT_TOKEN)",
+     ""},
+    {"access-log", "", "log a line for each request", ""},
+    {"lifecycle-day", "TIME",
+     "for tests only: a day of lifecycle rules takes so long, as 10s. Give it to all nodes, and "
+     "then "
+     "set the rules",
+     ""},
+    {"accept-lost-segments", "",
+     "start although segment files are missing, and give up what was in them", ""},
+    kLogLevel,
+};
+
+constexpr Verb kNodeVerbs[] = {
+    {"init", "", "Make a data directory for a new node", kInitFlags, run_init},
+    {"serve", "", "Run the node", kServeFlags, run_serve},
+    {"join", "", "Make a data directory for a node of an existing cluster", kJoinFlags, run_join},
+};
+
+}  // namespace
+
+std::span<const Verb> node_verbs() { return kNodeVerbs; }
 
 }  // namespace hamster::cli

@@ -1,14 +1,13 @@
-// objects: which objects are at risk or lost. One page at a time comes and goes, so memory does not
-// grow with what is stored.
+// objects: which objects are at risk or lost. Each page is printed before the next is asked for, so
+// memory does not grow with what is stored.
 #include <fmt/format.h>
 
-#include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
 #include <ostream>
 #include <string>
 
+#include "admin/ops/unsafe_objects.h"
 #include "cli/control_client.h"
-#include "cli/json_fields.h"
 #include "cli/text/loss_records.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
@@ -19,14 +18,12 @@ namespace json = boost::json;
 
 namespace {
 
-std::string line_of(const json::object& object) {
-    const std::string version = text_of(object, "version_id");
-    const std::string state = text_of(object, "state");
+std::string line_of(const admin::UnsafeObject& object) {
     // What is lost is named by its version id, whatever that is.
-    return fmt::format(
-        "{:<12} {}/{}{}{}\n", state, text_of(object, "bucket"), shown_text(text_of(object, "key")),
-        version == "null" && state != "lost" ? std::string() : "  version " + version,
-        is_known(object, "accepted") ? "  accepted " + text_of(object, "accepted") : "");
+    const bool names_version = object.version_id != "null" || object.state == "lost";
+    return fmt::format("{:<12} {}/{}{}{}\n", object.state, object.bucket, shown_text(object.key),
+                       names_version ? "  version " + object.version_id : "",
+                       object.accepted ? "  accepted " + *object.accepted : "");
 }
 
 // Writes lines, or a JSON document without its last brace, piece by piece.
@@ -35,9 +32,9 @@ class Listing {
     Listing(std::ostream* out, bool is_json) : out_(out), is_json_(is_json) {
         if (is_json_) *out_ << R"({"objects":[)";
     }
-    void add(const json::object& object) {
+    void add(const admin::UnsafeObject& object, const json::value& as_sent) {
         if (is_json_) {
-            *out_ << (count_ == 0 ? "\n" : ",\n") << json::serialize(object);
+            *out_ << (count_ == 0 ? "\n" : ",\n") << json::serialize(as_sent);
         } else {
             *out_ << line_of(object);
         }
@@ -57,36 +54,58 @@ class Listing {
     std::uint64_t count_ = 0;
 };
 
-}  // namespace
-
 int run_objects(const Args& args, Terminal& terminal) {
     const bool wants_all = !args.is_on("at-risk") && !args.is_on("lost");
-    json::object wanted{{"at_risk", wants_all || args.is_on("at-risk")},
-                        {"lost", wants_all || args.is_on("lost")}};
+    admin::UnsafeRequest wanted{.at_risk = wants_all || args.is_on("at-risk"),
+                                .lost = wants_all || args.is_on("lost")};
     Listing listing(&terminal.out, args.is_on("json"));
     for (;;) {
-        const auto page = ask_node(args.at("data-dir"), "POST", "/v1/objects/unsafe", wanted);
+        const auto page = ask(args, admin::list_unsafe_objects, wanted);
         if (!page) return report_failure(terminal, page.error());
-        const json::value* found = page->if_contains("objects");
-        const json::array* objects = found == nullptr ? nullptr : found->if_array();
-        if (objects == nullptr) {
-            return report_failure(terminal, {Code::kCorrupt, "the node's answer names no objects"});
-        }
-        for (const json::value& object : *objects) {
-            if (object.is_object()) listing.add(object.get_object());
+        const json::array as_sent = page->list_as_sent("objects");
+        for (std::size_t i = 0; i < page->objects.size(); ++i) {
+            listing.add(page->objects[i], as_sent[i]);
         }
         terminal.out << std::flush;
-        if (!is_known(*page, "next")) break;
-        wanted["after"] = page->at("next");
+        if (!page->next) break;
+        wanted.after = page->next;
     }
     listing.end();
     if (wants_all || args.is_on("lost")) {
         const LossForm form = args.is_on("json") ? LossForm::kJson : LossForm::kText;
-        const auto printed = print_loss_records(args.at("data-dir"), "", form, terminal.out);
+        const auto printed = print_loss_records(args, "", form, terminal.out);
         if (!printed) return report_failure(terminal, printed.error());
     }
     if (args.is_on("json")) terminal.out << "}\n";
     return kExitOk;
 }
+
+constexpr Flag kObjectsFlags[] = {
+    kDataDir,
+    {"at-risk", "", "only those that can be read, but survive no further failure", ""},
+    {"lost", "", "only those that cannot be read", ""},
+    kJson};
+constexpr std::string_view kObjectsLesson =
+    "Each line is a version of an object and its state:\n"
+    "  at-risk      it can be read, but not after one more node or disk has failed\n"
+    "  unavailable  it cannot be read until nodes that are down are back\n"
+    "  lost         too little of it is left; no node that is down can help\n"
+    "A node that is down counts as failed. So objects that are at risk now may be safe again when "
+    "it is back, or\nwhen repair has finished. On a cluster of one node, all objects are at risk. "
+    "Damage that no read and no scrub\nhas found yet is not known. Empty objects are always safe. "
+    "Parts of unfinished uploads are not listed.\n\n"
+    "For a lost version, see `hamster put-back` and `hamster accept-loss`. The list ends with all "
+    "that was ever done\nwith these two commands.\n\n"
+    "The command looks at every object; with millions of them this takes minutes. The exit code is "
+    "0 also when\nthere are some.\n";
+
+constexpr Verb kObjectsVerbs[] = {
+    {"objects", "", "List objects that are at risk or lost", kObjectsFlags, run_objects,
+     kObjectsLesson},
+};
+
+}  // namespace
+
+std::span<const Verb> objects_verbs() { return kObjectsVerbs; }
 
 }  // namespace hamster::cli

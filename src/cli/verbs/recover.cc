@@ -12,9 +12,9 @@
 #include <utility>
 
 #include "base/encoding.h"
-#include "cli/json_fields.h"
 #include "cli/offline.h"
 #include "cli/ownership.h"
+#include "cli/text/units.h"
 #include "cli/verbs.h"
 #include "runtime/real/disk.h"
 
@@ -211,8 +211,6 @@ runtime::Task<int> drop_unknown(runtime::World* world, Wanted wanted, Terminal* 
     co_return report_done(wanted, "", terminal);
 }
 
-}  // namespace
-
 int run_recover(const Args& args, Terminal& terminal) {
     Wanted wanted{args.at("data-dir"), args.is_on("force"), args.value("from").value_or(""), {}};
     const bool drops = args.is_on("drop-unknown");
@@ -236,5 +234,29 @@ int run_recover(const Args& args, Terminal& terminal) {
     if (backup->is_copy) std::filesystem::remove(backup->path, ignored);
     return code;
 }
+
+constexpr Flag kRecoverFlags[] = {
+    kDataDir,
+    {"from", "FILE", "restore damaged metadata from this file of `hamster backup-metadata`", ""},
+    {"rejoin", "", "keep the shards of this node, and get the metadata anew from the others", ""},
+    {"drop-unknown", "",
+     "after a recovery: remove the shards that the metadata does not expect here (asks first)", ""},
+    {"force", "", "do not ask", ""}};
+constexpr std::string_view kRecoverLesson =
+    "For a cluster that has lost most of its voters for good, and for metadata that is damaged or "
+    "missing\neverywhere. This node goes on with the metadata that it has, or with a backup. Stop "
+    "it first, and let the\nother nodes run: the command asks them whether they have newer "
+    "metadata. It says what is lost, and asks\nbefore it changes anything.\n\n"
+    "No shard is removed. Every other node comes back with its shards when it starts, also days "
+    "later.\nNever empty a data directory for this.\n";
+
+constexpr Verb kRecoverVerbs[] = {
+    {"recover", "", "Go on without what is lost for good (last resort)", kRecoverFlags, run_recover,
+     kRecoverLesson},
+};
+
+}  // namespace
+
+std::span<const Verb> recover_verbs() { return kRecoverVerbs; }
 
 }  // namespace hamster::cli

@@ -1,20 +1,23 @@
-// retention report: which versions of a bucket are locked, and who got past a lock. One page at a
-// time comes and goes, so memory does not grow with what is stored. retention release: versions can
-// be removed again after a rollback. accept-time: locks count time that the clocks leapt over.
+// The verbs of object lock. `retention report` lists the locked versions of a bucket and who got
+// past a lock, a page at a time, so memory does not grow with what is stored. `retention release`
+// lets versions be deleted again after the metadata went back. `accept-time` lets locks count time
+// that the clocks leapt over.
 #include <fmt/format.h>
 
-#include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
 #include <optional>
 #include <ostream>
 #include <string>
+#include <vector>
 
+#include "admin/ops/locks.h"
+#include "admin/ops/status.h"
 #include "cli/control_client.h"
-#include "cli/json_fields.h"
 #include "cli/question.h"
 #include "cli/text/csv_text.h"
 #include "cli/text/loss_records.h"
 #include "cli/text/shown_text.h"
+#include "cli/text/units.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
@@ -25,91 +28,74 @@ namespace {
 
 enum class Form { kText, kJson, kCsv };
 
-std::string known_text(const json::object& object, std::string_view name) {
-    return is_known(object, name) ? text_of(object, name) : std::string();
-}
-
-const json::array* array_in(const json::object& object, std::string_view name) {
-    const json::value* value = object.if_contains({name.data(), name.size()});
-    return value == nullptr ? nullptr : value->if_array();
-}
-
-json::array array_or_none(const json::object& object, std::string_view name) {
-    const json::array* array = array_in(object, name);
-    return array == nullptr ? json::array() : *array;
-}
-
-std::string version_line(const json::object& version) {
+std::string version_line(const admin::LockedVersion& version) {
     std::string lock;
-    if (const std::string mode = text_of(version, "mode"); !mode.empty()) {
-        lock = fmt::format("{} until {}", mode, known_text(version, "retain_until"));
-        if (is_known(version, "retention_since")) {
-            lock += fmt::format(", since {}", text_of(version, "retention_since"));
+    if (!version.mode.empty()) {
+        lock = fmt::format("{} until {}", version.mode, version.retain_until.value_or(""));
+        if (version.retention_since) {
+            lock += fmt::format(", since {}", *version.retention_since);
         }
     }
-    if (bool_of(version, "legal_hold")) {
+    if (version.legal_hold) {
         lock += lock.empty() ? "legal hold" : "; legal hold";
-        if (is_known(version, "legal_hold_since")) {
-            lock += fmt::format(" since {}", text_of(version, "legal_hold_since"));
+        if (version.legal_hold_since) {
+            lock += fmt::format(" since {}", *version.legal_hold_since);
         }
     }
     if (lock.empty()) lock = "legal hold is off";
-    return fmt::format("{:<9} {}  version {}\n          {}\n",
-                       bool_of(version, "locked") ? "locked" : "free",
-                       shown_text(text_of(version, "key")), text_of(version, "version_id"), lock);
+    return fmt::format("{:<9} {}  version {}\n          {}\n", version.locked ? "locked" : "free",
+                       shown_text(version.key), version.version_id, lock);
 }
 
-std::string line_of_bypass(const json::object& bypass) {
+std::string line_of_bypass(const admin::Bypass& bypass) {
     return fmt::format(
         "{} bypassed governance mode {} times, first at {}. The last time, at {}, {} "
         "{} of {}.\n",
-        shown_text(text_of(bypass, "user")), number_of(bypass, "times"), text_of(bypass, "first"),
-        text_of(bypass, "last"), text_of(bypass, "last_action"), text_of(bypass, "last_version_id"),
-        shown_text(text_of(bypass, "last_key")));
+        shown_text(bypass.user), bypass.times, bypass.first.value_or("null"),
+        bypass.last.value_or("null"), bypass.last_action, bypass.last_version_id,
+        shown_text(bypass.last_key));
 }
 
-std::string rollback_text(const json::object& rollback) {
+std::string rollback_text(const admin::Rollback& rollback) {
     return fmt::format("At {} the metadata went back to its state of {} (from a {} of node {}).\n",
-                       text_of(rollback, "time"), text_of(rollback, "to"),
-                       text_of(rollback, "source"), shown_text(text_of(rollback, "node")));
+                       rollback.time.value_or("null"), rollback.to.value_or("null"),
+                       rollback.source, shown_text(rollback.node));
 }
 
-std::string outcome_of_rollback(const json::object& rollback) {
-    if (bool_of(rollback, "holds")) return "the bucket is held";
-    if (!is_known(rollback, "released")) return "the bucket got object lock later";
-    return "the operator released the bucket at " + text_of(rollback, "released");
+std::string outcome_of_rollback(const admin::Rollback& rollback) {
+    if (rollback.holds) return "the bucket is held";
+    if (!rollback.released) return "the bucket got object lock later";
+    return "the operator released the bucket at " + *rollback.released;
 }
 
-std::string line_of_rollback(const json::object& rollback) {
+std::string line_of_rollback(const admin::Rollback& rollback) {
     return fmt::format("ROLLBACK  {}          Locks that were set in between may be missing; {}.\n",
                        rollback_text(rollback), outcome_of_rollback(rollback));
 }
 
 // From "first" to "last" changes may be lost.
-std::string csv_of_rollback(const json::object& rollback) {
-    return fmt::format("rollback,,,,,,,,,,,,,{},{},{}\r\n", known_text(rollback, "to"),
-                       known_text(rollback, "time"), outcome_of_rollback(rollback));
+std::string csv_of_rollback(const admin::Rollback& rollback) {
+    return fmt::format("rollback,,,,,,,,,,,,,{},{},{}\r\n", rollback.to.value_or(""),
+                       rollback.time.value_or(""), outcome_of_rollback(rollback));
 }
 
 constexpr std::string_view kCsvHead =
     "record,key,version_id,latest,size,locked,mode,retain_until,retention_since,legal_hold,"
     "legal_hold_since,bypassed_by,times,first,last,last_action\r\n";
 
-std::string csv_of(const json::object& version) {
-    return fmt::format("version,{},{},{},{},{},{},{},{},{},{},,,,,\r\n",
-                       csv_text(text_of(version, "key")), text_of(version, "version_id"),
-                       bool_of(version, "latest"), number_of(version, "size"),
-                       bool_of(version, "locked"), text_of(version, "mode"),
-                       known_text(version, "retain_until"), known_text(version, "retention_since"),
-                       bool_of(version, "legal_hold"), known_text(version, "legal_hold_since"));
+std::string csv_of(const admin::LockedVersion& version) {
+    return fmt::format("version,{},{},{},{},{},{},{},{},{},{},,,,,\r\n", csv_text(version.key),
+                       version.version_id, version.latest, version.size, version.locked,
+                       version.mode, version.retain_until.value_or(""),
+                       version.retention_since.value_or(""), version.legal_hold,
+                       version.legal_hold_since.value_or(""));
 }
 
-std::string csv_of_bypass(const json::object& bypass) {
-    return fmt::format("bypass,{},{},,,,,,,,,{},{},{},{},{}\r\n",
-                       csv_text(text_of(bypass, "last_key")), text_of(bypass, "last_version_id"),
-                       csv_text(text_of(bypass, "user")), number_of(bypass, "times"),
-                       text_of(bypass, "first"), text_of(bypass, "last"),
-                       text_of(bypass, "last_action"));
+std::string csv_of_bypass(const admin::Bypass& bypass) {
+    return fmt::format("bypass,{},{},,,,,,,,,{},{},{},{},{}\r\n", csv_text(bypass.last_key),
+                       bypass.last_version_id, csv_text(bypass.user), bypass.times,
+                       bypass.first.value_or("null"), bypass.last.value_or("null"),
+                       bypass.last_action);
 }
 
 class Report {
@@ -118,39 +104,38 @@ class Report {
         if (form_ == Form::kJson) *out_ << R"({"versions":[)";
         if (form_ == Form::kCsv) *out_ << kCsvHead;
     }
-    void add(const json::object& version) {
-        locked_ += bool_of(version, "locked") ? 1 : 0;
+    void add(const admin::LockedVersion& version, const json::value& as_sent) {
+        locked_ += version.locked ? 1 : 0;
         if (form_ == Form::kJson) {
-            *out_ << (count_ == 0 ? "\n" : ",\n") << json::serialize(version);
+            *out_ << (count_ == 0 ? "\n" : ",\n") << json::serialize(as_sent);
         } else {
             *out_ << (form_ == Form::kCsv ? csv_of(version) : version_line(version));
         }
         ++count_;
     }
-    void end(const json::object& last_page) {
-        const json::array bypasses = array_or_none(last_page, "bypasses");
-        const json::array rollbacks = array_or_none(last_page, "rollbacks");
+    void end(const Reply<admin::RetentionPage>& last_page) {
+        const auto bypasses = last_page.bypasses.value_or(std::vector<admin::Bypass>{});
+        const admin::BucketHold hold = last_page.hold.value_or(admin::BucketHold{});
         if (form_ == Form::kJson) {
-            *out_ << "],\n\"bypasses\":" << json::serialize(bypasses)
-                  << fmt::format(",\n\"held\":{},\"rollbacks\":{}", bool_of(last_page, "held"),
-                                 json::serialize(rollbacks));
+            *out_ << "],\n\"bypasses\":" << json::serialize(last_page.list_as_sent("bypasses"))
+                  << fmt::format(",\n\"held\":{},\"rollbacks\":{}", hold.held,
+                                 json::serialize(last_page.list_as_sent("rollbacks")));
             return;
         }
         if (form_ == Form::kText) {
             *out_ << fmt::format("{} versions are locked; {} more had a lock.\n", locked_,
                                  count_ - locked_);
             if (bypasses.empty()) {
-                *out_ << (rollbacks.empty() ? "Nobody has ever bypassed governance mode here.\n"
-                                            : "No bypass of governance mode is recorded here.\n");
+                *out_ << (hold.rollbacks.empty()
+                              ? "Nobody has ever bypassed governance mode here.\n"
+                              : "No bypass of governance mode is recorded here.\n");
             }
         }
-        for (const json::value& bypass : bypasses) {
-            const json::object& object = bypass.as_object();
-            *out_ << (form_ == Form::kCsv ? csv_of_bypass(object) : line_of_bypass(object));
+        for (const admin::Bypass& bypass : bypasses) {
+            *out_ << (form_ == Form::kCsv ? csv_of_bypass(bypass) : line_of_bypass(bypass));
         }
-        for (const json::value& rollback : rollbacks) {
-            const json::object& object = rollback.as_object();
-            *out_ << (form_ == Form::kCsv ? csv_of_rollback(object) : line_of_rollback(object));
+        for (const admin::Rollback& rollback : hold.rollbacks) {
+            *out_ << (form_ == Form::kCsv ? csv_of_rollback(rollback) : line_of_rollback(rollback));
         }
     }
 
@@ -166,14 +151,11 @@ int end_with_losses(const Args& args, Form form, Terminal& terminal) {
     const LossForm as = form == Form::kJson  ? LossForm::kJson
                         : form == Form::kCsv ? LossForm::kCsv
                                              : LossForm::kText;
-    const auto printed =
-        print_loss_records(args.at("data-dir"), args.operands()[0], as, terminal.out);
+    const auto printed = print_loss_records(args, args.operands()[0], as, terminal.out);
     if (!printed) return report_failure(terminal, printed.error());
     if (form == Form::kJson) terminal.out << "}\n";
     return kExitOk;
 }
-
-}  // namespace
 
 int run_retention_report(const Args& args, Terminal& terminal) {
     if (args.is_on("json") && args.is_on("csv")) {
@@ -183,38 +165,32 @@ int run_retention_report(const Args& args, Terminal& terminal) {
     const Form form = args.is_on("json")  ? Form::kJson
                       : args.is_on("csv") ? Form::kCsv
                                           : Form::kText;
-    json::object wanted{{"bucket", args.operands()[0]}};
+    admin::RetentionRequest wanted{.bucket = args.operands()[0]};
     std::optional<Report> report;  // nothing is printed if the first page fails
     for (;;) {
-        const auto page = ask_node(args.at("data-dir"), "POST", "/v1/retention", wanted);
+        const auto page = ask(args, admin::get_retention_report, wanted);
         if (!page) return report_failure(terminal, page.error());
-        const json::array* versions = array_in(*page, "versions");
-        if (versions == nullptr) {
-            return report_failure(terminal,
-                                  {Code::kCorrupt, "the node's answer names no versions"});
-        }
         if (!report) report.emplace(&terminal.out, form);
-        for (const json::value& version : *versions) report->add(version.as_object());
+        const json::array as_sent = page->list_as_sent("versions");
+        for (std::size_t i = 0; i < page->versions.size(); ++i) {
+            report->add(page->versions[i], as_sent[i]);
+        }
         terminal.out << std::flush;
-        if (!is_known(*page, "next")) {
+        if (!page->next) {
             report->end(*page);
             return end_with_losses(args, form, terminal);
         }
-        wanted["after"] = page->at("next");
+        wanted.after = page->next;
     }
 }
 
 int run_retention_release(const Args& args, Terminal& terminal) {
     const std::string& bucket = args.operands()[0];
-    json::object wanted{{"bucket", bucket}};
-    const auto hold = ask_node(args.at("data-dir"), "POST", "/v1/retention/hold", wanted);
+    const auto hold = ask(args, admin::get_bucket_hold, {.bucket = bucket});
     if (!hold) return report_failure(terminal, hold.error());
-    const bool is_held = bool_of(*hold, "held");
-    const json::array rollbacks = array_or_none(*hold, "rollbacks");
-    if (is_held) {
-        for (const json::value& rollback : rollbacks) {
-            const json::object& object = rollback.as_object();
-            if (bool_of(object, "holds")) terminal.err << rollback_text(object);
+    if (hold->held) {
+        for (const admin::Rollback& rollback : hold->rollbacks) {
+            if (rollback.holds) terminal.err << rollback_text(rollback);
         }
         terminal.err << fmt::format(
             "Legal holds, retentions, longer dates and changes of the default retention or the "
@@ -225,41 +201,61 @@ int run_retention_release(const Args& args, Terminal& terminal) {
         const std::string question =
             fmt::format("Have you set the missing locks again? Release {}? [y/N] ", bucket);
         if (!args.is_on("force") && !agrees(question, "-force", terminal)) return kExitFailed;
-        wanted["rollbacks"] = rollbacks.size();
-        const auto done = ask_node(args.at("data-dir"), "POST", "/v1/retention/release", wanted);
+        const auto shown = static_cast<std::uint32_t>(hold->rollbacks.size());
+        const auto done = ask(args, admin::release_bucket, {.rollbacks = shown, .bucket = bucket});
         if (!done) return report_failure(terminal, done.error());
     }
-    if (args.is_on("json")) {
-        terminal.out << json::serialize(json::object{{"bucket", bucket}, {"released", is_held}})
-                     << "\n";
-    } else {
-        terminal.out << bucket
-                     << (is_held ? " is released: versions without a lock can be deleted again.\n"
-                                 : " is not held: nothing was changed.\n");
-    }
-    return kExitOk;
+    return show(args, terminal, json::object{{"bucket", bucket}, {"released", hold->held}},
+                bucket + (hold->held ? " is released: versions without a lock can be deleted again."
+                                     : " is not held: nothing was changed."));
 }
 
 int run_accept_time(const Args& args, Terminal& terminal) {
-    const auto status = ask_node(args.at("data-dir"), "GET", "/v1/status", {});
+    const auto status = ask(args, admin::get_status);
     if (!status) return report_failure(terminal, status.error());
-    const std::uint64_t behind = number_of(*status, "lock_seconds_behind");
-    const std::string time = text_of(*status, "time");
+    const std::string& time = status->here.time;
     const std::string question = fmt::format(
         "The clocks of the cluster say that it is {}. Locks have counted {} less.\n"
         "If the clocks are right, locks can count this time, too; some may end at once.\n"
         "Is it {}? [y/N] ",
-        time, duration_text(behind), time);
+        time, duration_text(status->here.lock_seconds_behind), time);
     if (!args.is_on("force") && !agrees(question, "-force", terminal)) return kExitFailed;
-    const auto accepted =
-        ask_node(args.at("data-dir"), "POST", "/v1/time/accept", json::object{{"time", time}});
+    const auto accepted = ask(args, admin::accept_time, {.time = time});
     if (!accepted) return report_failure(terminal, accepted.error());
-    if (args.is_on("json")) {
-        terminal.out << json::serialize(json::object{{"time", time}}) << "\n";
-    } else {
-        terminal.out << fmt::format("Locks count all time until {}.\n", time);
-    }
-    return kExitOk;
+    return show(args, terminal, json::object{{"time", time}},
+                fmt::format("Locks count all time until {}.", time));
 }
+
+constexpr Flag kReportFlags[] = {kDataDir, {"csv", "", "print CSV, for a spreadsheet", ""}, kJson};
+constexpr std::string_view kReportLesson =
+    "Lists every version of the bucket that has or had a retention or a legal hold: whether it is "
+    "locked now, how,\nuntil when, and since when. Then it lists the users who bypassed governance "
+    "mode. Times are in UTC.\n\nIn CSV, text that a spreadsheet would compute has an apostrophe in "
+    "front.\n";
+constexpr Flag kAcceptFlags[] = {kDataDir, {"force", "", "do not ask", ""}, kJson};
+constexpr std::string_view kAcceptLesson =
+    "Locks end by a time that no clock can set forward. When the clocks of the cluster leap, or "
+    "all "
+    "machines are\noff, locks do not count that time and last longer. `hamster status` shows "
+    "it. If the clocks are right, this\ncommand makes locks count the missing time.\n";
+constexpr std::string_view kReleaseLesson =
+    "Older metadata lacks the locks that were set since. So after `hamster recover` no version of "
+    "a "
+    "bucket with\nobject lock can be deleted. Set the missing locks again, then release the "
+    "bucket. "
+    "`hamster retention report`\nshows the rollback and the release for good.\n";
+
+constexpr Verb kRetentionVerbs[] = {
+    {"retention report", "BUCKET", "List what is locked in a bucket, for auditors", kReportFlags,
+     run_retention_report, kReportLesson},
+    {"retention release", "BUCKET", "Let versions be deleted again after `recover`", kAcceptFlags,
+     run_retention_release, kReleaseLesson},
+    {"accept-time", "", "Let locks count time that the clocks leapt over", kAcceptFlags,
+     run_accept_time, kAcceptLesson},
+};
+
+}  // namespace
+
+std::span<const Verb> retention_verbs() { return kRetentionVerbs; }
 
 }  // namespace hamster::cli

@@ -1,76 +1,64 @@
-// rotate-secret and rotate-ca: the cluster gets another secret, or another CA.
+// rotate-secret and rotate-ca: the cluster gets another secret, or another CA. It goes on with the
+// work if the command is interrupted.
+#include "admin/ops/rotation.h"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <boost/json/array.hpp>
-#include <boost/json/serialize.hpp>
 #include <ostream>
 #include <string>
-#include <vector>
 
 #include "cli/control_client.h"
-#include "cli/json_fields.h"
 #include "cli/progress.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
 
-namespace json = boost::json;
-
 namespace {
 
 struct RotationWords {
-    std::string_view verb;
+    admin::Handler<admin::Nothing, admin::Nothing> begin;
     std::string_view what;
     std::string_view begun;
     std::string_view done;
 };
 
 constexpr RotationWords kSecretWords{
-    "rotate-secret", "secret",
+    admin::rotate_secret, "secret",
     "The cluster gets a new secret. `hamster status` shows it if a node is missing.\n",
     "The new cluster secret is in use, and the old one opens nothing any more.\n"
     "Now replace your safe copy of cluster.secret with the file in this data directory.\n"};
 constexpr RotationWords kCaWords{
-    "rotate-ca", "ca",
+    admin::rotate_ca, "ca",
     "The nodes get new certificates. `hamster status` shows it if a node is missing.\n",
     "All nodes have new certificates, and the old ones are refused.\n"
     "Tokens for new nodes that were made before are refused, too.\n"};
 
-std::string progress_of(const json::object& rotation) {
-    std::vector<std::string> nodes;
-    const json::value* waits = rotation.if_contains("waits_for");
-    if (waits != nullptr && waits->is_array()) {
-        for (const json::value& one : waits->get_array()) {
-            if (one.is_string()) nodes.emplace_back(one.get_string());
-        }
+std::string progress_of(const admin::RotationProgress& rotation) {
+    if (rotation.waits_for.empty()) {
+        return fmt::format("{} secrets are encrypted anew", rotation.resealed);
     }
-    if (!nodes.empty()) return fmt::format("waiting for {}", fmt::join(nodes, "; "));
-    return fmt::format("{} secrets are encrypted anew", number_of(rotation, "resealed"));
+    return fmt::format("waiting for {}", fmt::join(rotation.waits_for, "; "));
 }
 
-// The cluster goes on with it if this is interrupted.
 int rotate_whole(const Args& args, Terminal& terminal, const RotationWords& words) {
-    const auto begun = ask_node(args.at("data-dir"), "POST", "/v1/" + std::string(words.verb), {});
+    const auto begun = ask(args, words.begin);
     if (!begun) return report_failure(terminal, begun.error());
     if (args.is_on("no-wait")) {
         terminal.out << (args.is_on("json") ? "{}\n" : words.begun);
         return kExitOk;
     }
-    const auto look = [&words](const Args& given, ProgressLine& line) -> Result<json::object> {
-        TRY_ASSIGN(const json::object rotation,
-                   ask_node(given.at("data-dir"), "GET", "/v1/rotation", {}));
-        const bool is_over = text_of(rotation, "what") != words.what;
-        if (!is_over) line.show(progress_of(rotation));
-        return json::object{{"done", is_over}};
-    };
-    const auto done = watch(args, terminal, look);
+    const auto done =
+        watch<admin::Nothing>(terminal, [&](ProgressLine& line) -> Look<admin::Nothing> {
+            TRY_ASSIGN(const auto rotation, ask(args, admin::get_rotation));
+            if (rotation.what != words.what) return admin::Nothing{};
+            line.show(progress_of(rotation));
+            return std::nullopt;
+        });
     if (!done) return report_failure(terminal, done.error());
     terminal.out << (args.is_on("json") ? "{}\n" : words.done);
     return kExitOk;
 }
-
-}  // namespace
 
 int run_rotate_secret(const Args& args, Terminal& terminal) {
     return rotate_whole(args, terminal, kSecretWords);
@@ -78,5 +66,38 @@ int run_rotate_secret(const Args& args, Terminal& terminal) {
 int run_rotate_ca(const Args& args, Terminal& terminal) {
     return rotate_whole(args, terminal, kCaWords);
 }
+
+constexpr Flag kRotateFlags[] = {
+    kDataDir, {"no-wait", "", "start it and return at once", ""}, kJson};
+constexpr std::string_view kRotateSecretLesson =
+    "The file cluster.secret is the key to the keys: with it, the metadata keeps the master keys "
+    "of "
+    "encrypted\nobjects, the secret keys of users and the key of the cluster's CA. This command "
+    "replaces it on all nodes,\nwhile clients are served. All nodes must be up: a node that is "
+    "down "
+    "delays the command.\n\nIf somebody has the old file and old disks or backups, what was in "
+    "them "
+    "is known. Then also run\n`hamster rotate-key` and `hamster rotate-ca`, and give the users new "
+    "keys.\n\nIf you interrupt the command, the cluster goes on with the work. Run it again to see "
+    "the progress.\n";
+constexpr std::string_view kRotateCaLesson =
+    "The nodes of a cluster know each other by certificates, which the cluster's own CA issues. "
+    "This command makes\na new CA and gives all nodes new certificates, while clients are served. "
+    "Then the old ones are worthless: also\nthose of removed nodes, and copies that somebody has "
+    "made. A node that is down delays the end: it gets its\ncertificate when it is back.\n\nNodes "
+    "renew certificates by themselves long before they end. You need not run this command for "
+    "that.\n\nIf you interrupt the command, the cluster goes on with the work. Run it again to see "
+    "the progress.\n";
+
+constexpr Verb kRotationVerbs[] = {
+    {"rotate-secret", "", "Replace cluster.secret on all nodes by a new one", kRotateFlags,
+     run_rotate_secret, kRotateSecretLesson},
+    {"rotate-ca", "", "Give all nodes new certificates, of a new CA", kRotateFlags, run_rotate_ca,
+     kRotateCaLesson},
+};
+
+}  // namespace
+
+std::span<const Verb> rotation_verbs() { return kRotationVerbs; }
 
 }  // namespace hamster::cli

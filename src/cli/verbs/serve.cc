@@ -1,4 +1,6 @@
 // serve: runs the node until it is told to stop.
+#include "cli/verbs/serve.h"
+
 #include <fmt/format.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -19,7 +21,6 @@
 #include "cli/serve_options.h"
 #include "cli/test_settings.h"
 #include "cli/text/first_commands.h"
-#include "cli/verbs.h"
 #include "node/node.h"
 #include "runtime/real/descriptors.h"
 #include "runtime/real/loops.h"

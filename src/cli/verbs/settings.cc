@@ -1,44 +1,55 @@
 // settings: what holds for the whole cluster.
-#include <fmt/format.h>
+#include "admin/ops/settings.h"
 
-#include <boost/json/serialize.hpp>
-#include <ostream>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <string>
+#include <vector>
 
 #include "cli/control_client.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
 
-namespace json = boost::json;
-
 namespace {
 
-int show_settings(const Args& args, Terminal& terminal, const Result<json::object>& settings) {
-    if (!settings) return report_failure(terminal, settings.error());
-    if (args.is_on("json")) {
-        terminal.out << json::serialize(*settings) << "\n";
-        return kExitOk;
+// From the JSON, so that a setting is shown also if only the node's release knows it.
+std::string settings_text(const Reply<admin::Settings>& settings) {
+    std::vector<std::string> lines;
+    for (const auto& [name, value] : settings.as_sent.get_object()) {
+        if (!value.is_string()) continue;
+        lines.push_back(
+            fmt::format("{:<26} {}", std::string_view(name), std::string_view(value.get_string())));
     }
-    for (const auto& [name, value] : *settings) {
-        if (value.is_string()) {
-            terminal.out << fmt::format("{:<26} {}\n", std::string_view(name),
-                                        std::string_view(value.get_string()));
-        }
-    }
-    return kExitOk;
+    return fmt::format("{}", fmt::join(lines, "\n"));
 }
 
-}  // namespace
-
 int run_settings_show(const Args& args, Terminal& terminal) {
-    return show_settings(args, terminal, ask_node(args.at("data-dir"), "GET", "/v1/settings", {}));
+    return ask_and_show(args, terminal, admin::get_settings, {}, settings_text);
 }
 
 int run_settings_set(const Args& args, Terminal& terminal) {
-    const json::object body{{"name", args.operands()[0]}, {"value", args.operands()[1]}};
-    return show_settings(args, terminal,
-                         ask_node(args.at("data-dir"), "POST", "/v1/settings/set", body));
+    return ask_and_show(args, terminal, admin::set_setting,
+                        {.name = args.operands()[0], .value = args.operands()[1]}, settings_text);
 }
+
+constexpr std::string_view kSettingsLesson =
+    "default-object-ownership   BucketOwnerEnforced, BucketOwnerPreferred or ObjectWriter\n"
+    "    What new buckets begin with. The first is what AWS does: no ACLs, no public access. With\n"
+    "    the others, ACLs count and public access is not blocked, as older applications expect.\n\n"
+    "block-public-access        on or off\n"
+    "    on: no bucket can be public, whatever its own settings say.\n";
+
+constexpr Verb kSettingsVerbs[] = {
+    {"settings show", "", "Show what holds for the whole cluster", kClientFlags, run_settings_show,
+     kSettingsLesson},
+    {"settings set", "NAME VALUE", "Change what holds for the whole cluster", kClientFlags,
+     run_settings_set, kSettingsLesson},
+};
+
+}  // namespace
+
+std::span<const Verb> settings_verbs() { return kSettingsVerbs; }
 
 }  // namespace hamster::cli

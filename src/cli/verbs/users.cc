@@ -1,114 +1,113 @@
-// user and key: verbs that ask the running node.
-#include <fmt/format.h>
+// user and key: users, and the key pairs with which they sign requests.
+#include "admin/ops/users.h"
 
-#include <boost/json/serialize.hpp>
-#include <ostream>
-#include <utility>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <string>
+#include <vector>
 
 #include "cli/control_client.h"
 #include "cli/document_file.h"
-#include "cli/json_fields.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
 
-namespace json = boost::json;
-
 namespace {
 
-using Show = void (*)(const json::object& answer, Terminal& terminal);
-
-int call(const Args& args, Terminal& terminal, const std::string& method, const std::string& path,
-         const json::object& body, Show show) {
-    const std::string text = method == "GET" ? std::string() : json::serialize(body);
-    auto answer = call_node(args.at("data-dir"), method, path, text);
-    if (!answer) return report_failure(terminal, answer.error());
-    if (args.is_on("json")) {
-        terminal.out << json::serialize(*answer) << "\n";
-    } else if (const json::object* object = answer->if_object()) {
-        show(*object, terminal);
-    }
-    return kExitOk;
-}
-
-int change(const Args& args, Terminal& terminal, const std::string& path, const std::string& field,
-           Show show) {
-    return call(args, terminal, "POST", path, {{field, args.operands()[0]}}, show);
-}
-
-void show_pair(const json::object& pair, Terminal& terminal) {
-    terminal.out << fmt::format(
+std::string pair_text(const admin::NewKeyPair& pair) {
+    return fmt::format(
         "user               {}\naccess_key_id      {}\nsecret_access_key  {}\n"
-        "The secret is shown this once; it cannot be read again.\n",
-        text_of(pair, "name"), text_of(pair, "access_key_id"), text_of(pair, "secret_access_key"));
+        "The secret is shown this once; it cannot be read again.",
+        pair.name, pair.access_key_id, pair.secret_access_key);
 }
 
-std::string key_text(const json::object& user, const std::string& id) {
-    const json::value* all = user.if_contains("key_limits");
-    if (all == nullptr || !all->as_object().contains(id)) return id;
-    const json::object& limits = all->at(id).as_object();
+std::string key_text(const admin::UserInfo& user, const std::string& id) {
+    const auto found = user.key_limits.find(id);
+    if (found == user.key_limits.end()) return id;
+    const admin::KeyLimitsInfo& limits = found->second;
     std::vector<std::string> notes;
-    if (is_known(limits, "inactive")) notes.emplace_back("inactive");
-    if (is_known(limits, "policy")) notes.emplace_back("with a policy");
-    if (is_known(limits, "expires")) notes.push_back("until " + text_of(limits, "expires"));
+    if (limits.inactive.value_or(false)) notes.emplace_back("inactive");
+    if (limits.policy) notes.emplace_back("with a policy");
+    if (limits.expires) notes.push_back("until " + *limits.expires);
     return fmt::format("{} ({})", id, fmt::join(notes, ", "));
 }
 
-void show_users(const json::object& answer, Terminal& terminal) {
-    const json::value* users = answer.if_contains("users");
-    if (users == nullptr || !users->is_array() || users->get_array().empty()) {
-        terminal.out << "There are no users beside root.\n";
-        return;
-    }
-    for (const json::value& value : users->get_array()) {
-        const json::object* user = value.if_object();
-        if (user == nullptr) continue;
+std::string users_text(const admin::UserList& list) {
+    if (list.users.empty()) return "There are no users beside root.";
+    std::string text;
+    for (const admin::UserInfo& user : list.users) {
         std::string keys;
-        const json::value* ids = user->if_contains("access_key_ids");
-        if (ids != nullptr && ids->is_array()) {
-            for (const json::value& id : ids->get_array()) {
-                if (id.is_string()) keys += " " + key_text(*user, id.get_string().c_str());
-            }
-        }
-        terminal.out << fmt::format("{:<20} {:<9} since {}  keys:{}\n", text_of(*user, "name"),
-                                    text_of(*user, "disabled") == "true" ? "disabled" : "enabled",
-                                    text_of(*user, "created"), keys.empty() ? " none" : keys);
+        for (const std::string& id : user.access_key_ids) keys += " " + key_text(user, id);
+        text += fmt::format("{}{:<20} {:<9} since {}  keys:{}", text.empty() ? "" : "\n", user.name,
+                            user.disabled ? "disabled" : "enabled", user.created,
+                            keys.empty() ? " none" : keys);
     }
+    return text;
 }
 
-void show_done(const json::object&, Terminal& terminal) { terminal.out << "Done.\n"; }
-
-}  // namespace
+int run_user_create(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::create_user, {.name = args.operands()[0]},
+                        pair_text);
+}
 
 int run_user_list(const Args& args, Terminal& terminal) {
-    return call(args, terminal, "GET", "/v1/users", {}, show_users);
+    return ask_and_show(args, terminal, admin::list_users, {}, users_text);
 }
-int run_user_create(const Args& args, Terminal& terminal) {
-    return change(args, terminal, "/v1/users/create", "name", show_pair);
-}
+
 int run_user_disable(const Args& args, Terminal& terminal) {
-    return change(args, terminal, "/v1/users/disable", "name", show_done);
+    return ask_and_show(args, terminal, admin::disable_user, {.name = args.operands()[0]},
+                        done_text);
 }
+
 int run_user_enable(const Args& args, Terminal& terminal) {
-    return change(args, terminal, "/v1/users/enable", "name", show_done);
+    return ask_and_show(args, terminal, admin::enable_user, {.name = args.operands()[0]},
+                        done_text);
 }
+
 int run_user_delete(const Args& args, Terminal& terminal) {
-    return change(args, terminal, "/v1/users/delete", "name", show_done);
+    return ask_and_show(args, terminal, admin::delete_user, {.name = args.operands()[0]},
+                        done_text);
 }
+
 int run_key_create(const Args& args, Terminal& terminal) {
-    json::object body{{"name", args.operands()[0]}};
-    if (args.was_given("expires")) body["expires"] = args.at("expires");
+    admin::KeyRequest wanted{.name = args.operands()[0], .expires = args.value("expires")};
     if (args.was_given("policy")) {
         const auto policy = read_document(args.at("policy"));
         if (!policy) return report_failure(terminal, policy.error());
-        body["policy"] = *policy;
+        wanted.policy = *policy;
     }
-    // A route of its own: a node of an older release would make the key without its limits.
-    const char* const path = body.size() > 1 ? "/v1/keys/create-limited" : "/v1/keys/create";
-    return call(args, terminal, "POST", path, body, show_pair);
+    // A node of an older release would make the key without its limits; it refuses the other route.
+    const auto create =
+        wanted.expires || wanted.policy ? admin::create_limited_key : admin::create_key;
+    return ask_and_show(args, terminal, create, wanted, pair_text);
 }
+
 int run_key_revoke(const Args& args, Terminal& terminal) {
-    return change(args, terminal, "/v1/keys/revoke", "access_key_id", show_done);
+    return ask_and_show(args, terminal, admin::revoke_key, {.access_key_id = args.operands()[0]},
+                        done_text);
 }
+
+constexpr Flag kKeyFlags[] = {
+    kDataDir,
+    {"policy", "FILE", "the key may do only what both this policy and its user allow", ""},
+    {"expires", "DATE", "the key stops working then: YYYY-MM-DD, or YYYY-MM-DDThh:mm:ssZ", ""},
+    kJson};
+
+constexpr Verb kUserVerbs[] = {
+    {"user create", "NAME", "Make a user; shows the key pair, once", kClientFlags, run_user_create},
+    {"user list", "", "List users and their keys", kClientFlags, run_user_list},
+    {"user disable", "NAME", "Refuse a user's requests", kClientFlags, run_user_disable},
+    {"user enable", "NAME", "Accept a user's requests again", kClientFlags, run_user_enable},
+    {"user delete", "NAME", "Delete a user and all keys of the user", kClientFlags,
+     run_user_delete},
+    {"key create", "NAME", "Make another key pair for a user; shows it, once", kKeyFlags,
+     run_key_create},
+    {"key revoke", "ACCESS_KEY_ID", "Delete one key pair", kClientFlags, run_key_revoke},
+};
+
+}  // namespace
+
+std::span<const Verb> user_verbs() { return kUserVerbs; }
 
 }  // namespace hamster::cli

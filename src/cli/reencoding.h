@@ -1,0 +1,47 @@
+// What `optimize` and `encrypt -existing` share: the cluster stores objects anew, and the verb
+// waits for it and says how it ended.
+#pragma once
+
+#include <fmt/format.h>
+
+#include <optional>
+#include <ostream>
+#include <string_view>
+
+#include "admin/ops/layout.h"
+#include "cli/control_client.h"
+#include "cli/progress.h"
+#include "cli/text/layout_text.h"
+#include "cli/text/units.h"
+
+namespace hamster::cli {
+
+// Answers the first look that finds the work not running.
+template <class Request, class Answer>
+Result<Reply<Answer>> wait_for_reencoding(const Args& args, Terminal& terminal,
+                                          admin::Handler<Request, Answer> handler) {
+    return watch<Reply<Answer>>(terminal, [&](ProgressLine& line) -> Look<Reply<Answer>> {
+        TRY_ASSIGN(Reply<Answer> now, ask(args, handler, {.action = "look"}));
+        if (now.running != true) {  // in one of the answers it is optional
+            now.as_sent.get_object()["done"] = true;
+            return now;
+        }
+        const admin::WorkLeft left = now.left.value_or(admin::WorkLeft{});
+        line.show(progress_text(left.bytes_at_start, left.bytes_left));
+        return std::nullopt;
+    });
+}
+
+// `aim` completes "All objects are ...". The exit code says whether they are.
+inline int show_reencoded(const Args& args, Terminal& terminal, const boost::json::value& as_sent,
+                          const std::optional<admin::WorkLeft>& left, std::string_view aim) {
+    if (!left || left->blobs_left == 0) {
+        return show(args, terminal, as_sent, fmt::format("All objects are {}.", aim));
+    }
+    if (args.is_on("json")) terminal.out << boost::json::serialize(as_sent) << "\n";
+    terminal.err << fmt::format("hamster: it was ended before all were {}: {} are left\n", aim,
+                                bytes_text(left->bytes_left));
+    return kExitFailed;
+}
+
+}  // namespace hamster::cli

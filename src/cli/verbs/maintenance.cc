@@ -1,0 +1,97 @@
+// can-stop, hold-level and transfer-leadership: the verbs for restarting and upgrading one node
+// after the other. hold-level works on the data directory, whichever release runs on it, or none.
+#include <fmt/format.h>
+
+#include <boost/json/serialize.hpp>
+#include <ostream>
+#include <string>
+
+#include "admin/ops/members.h"
+#include "cli/control_client.h"
+#include "cli/offline.h"
+#include "cli/text/level_text.h"
+#include "cli/verbs.h"
+#include "node/node.h"
+
+namespace hamster::cli {
+
+namespace json = boost::json;
+
+namespace {
+
+int run_can_stop(const Args& args, Terminal& terminal) {
+    const auto answer = ask(args, admin::can_stop_node, {.node = args.at("node")});
+    if (!answer) return report_failure(terminal, answer.error());
+    if (args.is_on("json")) {
+        terminal.out << json::serialize(answer->as_sent) << "\n";
+    } else {
+        terminal.out << (answer->can_stop ? "Yes: the others keep serving.\n"
+                                          : fmt::format("No: {}\n", answer->reason));
+        const admin::Releases upgrade = answer->upgrade.value_or(admin::Releases{});
+        const std::string releases = releases_text(upgrade);
+        if (!releases.empty()) terminal.out << fmt::format("Releases: {}.\n", releases);
+        terminal.out << level_text(upgrade);
+    }
+    return answer->can_stop ? kExitOk : kExitFailed;
+}
+
+runtime::Task<int> hold(runtime::World* world, bool is_held, bool as_json, Terminal* terminal) {
+    auto done = co_await node::hold_level(world, is_held);
+    if (!done) co_return report_error(*terminal, done.error());
+    if (as_json) {
+        terminal->out << fmt::format("{{\"holds_level\":{},\"level\":{}}}\n", is_held, *done);
+    } else if (is_held) {
+        terminal->out << fmt::format(
+            "The cluster of this node stays at level {}, until you say -off.\n", *done);
+    } else {
+        terminal->out
+            << "This node does not hold the level any more. Once it has risen, there is no "
+               "way back to the release before.\n";
+    }
+    co_return kExitOk;
+}
+
+int run_hold_level(const Args& args, Terminal& terminal) {
+    return work_on(args.at("data-dir"), Absent::kRefuse, terminal, [&](runtime::World* world) {
+        return hold(world, !args.is_on("off"), args.is_on("json"), &terminal);
+    });
+}
+
+int run_transfer_leadership(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::transfer_leadership,
+                        {.node = args.value("to").value_or("")},
+                        [](const admin::NewLeader& now) { return now.leader + " leads now."; });
+}
+
+constexpr Flag kCanStopFlags[] = {
+    kDataDir, {"node", "NAME", "the node that you want to stop", "", true}, kJson};
+constexpr Flag kTransferFlags[] = {
+    kDataDir,
+    {"to", "NAME", "the voter that becomes the leader; else the leader chooses", ""},
+    kJson};
+constexpr std::string_view kCanStopLesson =
+    "The leader asks all nodes now. Exit code 0: you can stop the node, and the others keep "
+    "serving. "
+    "Exit code 1:\ndo not stop it; the reason is printed. In scripts:\n"
+    "  hamster can-stop -data-dir DIR -node n2 && ssh n2 systemctl stop hamster\n";
+constexpr Flag kHoldLevelFlags[] = {kDataDir, {"off", "", "let the level rise again", ""}, kJson};
+constexpr std::string_view kHoldLevelLesson =
+    "When all nodes run a new release, the level of the cluster rises. After that, no node can go "
+    "back to the\nrelease before. To keep that possible, run this command on one node before you "
+    "upgrade the last one. It\nworks on the data directory, also while the node runs. `hamster "
+    "status` shows the level and what it waits for.\n";
+
+constexpr Verb kMaintenanceVerbs[] = {
+    {"can-stop", "", "Say whether you can stop a node safely", kCanStopFlags, run_can_stop,
+     kCanStopLesson},
+    {"hold-level", "", "Keep it possible to go back to the release before", kHoldLevelFlags,
+     run_hold_level, kHoldLevelLesson},
+    {"transfer-leadership", "", "Make another voter the leader", kTransferFlags,
+     run_transfer_leadership},
+};
+
+}  // namespace
+
+std::span<const Verb> maintenance_verbs() { return kMaintenanceVerbs; }
+
+}  // namespace hamster::cli
