@@ -1,5 +1,5 @@
-// Where the S3 front door of one loop looks access keys up: root's are given to the node, those of
-// users are in the metadata. Opened secrets are kept in memory until any user or key changes.
+// Looks up access keys for the S3 server of one loop. The node is given root's keys; those of users
+// are in the metadata. An opened secret is cached only until any user or key changes.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// Makes users and their key pairs. Secrets are sealed under the cluster secret before they reach
-// the metadata, and shown once, to whoever created them. Control loop.
+// Makes users and their key pairs. A secret key is sealed under the cluster secret before it
+// reaches the metadata, and is shown only once, to its creator. Control loop.
 #pragma once
 
 #include <atomic>

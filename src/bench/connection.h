@@ -1,4 +1,5 @@
-// One keep-alive connection of the load generator. One loop.
+// One keep-alive connection of the load generator: sends a request and checks the answer, which
+// http::Connection reads. A failure is counted, and the next request connects again. One loop.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// What one run of the load generator is asked to do. Pure.
+// The options of one run of the load generator, and the parsers of sizes and durations. Pure.
 #pragma once
 
 #include <chrono>

@@ -1,5 +1,5 @@
-// Which request comes next. A phase is a ticket counter that all clients of all loops draw from;
-// everything else belongs to the client that draws.
+// Decides which request a client sends next. A phase is a counter of tickets that the clients of
+// all loops draw from. All other state belongs to one client.
 #pragma once
 
 #include <atomic>

@@ -1,4 +1,4 @@
-// What a process has used, from /proc. Linux.
+// Reads from /proc how much processor time and memory a process has used. Linux.
 #pragma once
 
 #include <cstdint>

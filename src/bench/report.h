@@ -1,4 +1,4 @@
-// What a run has measured, and how it is told. Pure.
+// The measurements of one run of the load generator, and their text and JSON. Pure.
 #pragma once
 
 #include <array>

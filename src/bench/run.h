@@ -1,4 +1,5 @@
-// One run: bucket, objects, load, report, clean-up. Lives on the control loop.
+// One run of the load generator: makes the bucket and the objects, runs the load, reports, and
+// cleans up. Control loop.
 #pragma once
 
 #include <cstdint>

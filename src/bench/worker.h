@@ -1,4 +1,5 @@
-// The clients of one loop during one phase.
+// Runs the clients of one loop during one phase of the load generator, and adds up what they
+// measure.
 #pragma once
 
 #include <atomic>

@@ -1,4 +1,4 @@
-// Policies and key sets that people name on the command line.
+// Reads a policy or a key set from a file that is named on the command line.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// What protects master keys outside of the cluster, as a node is told: -master-key-file, -command
-// and -vault, and -old-master-key for what was told before.
+// Turns the flags -master-key-file, -master-key-command, -master-key-vault and -old-master-key into
+// the objects that protect master keys outside of the cluster.
 #pragma once
 
 #include "cli/args.h"

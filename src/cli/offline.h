@@ -1,4 +1,4 @@
-// For verbs that work on a data directory themselves, instead of asking the node that runs there.
+// Runs a verb that works on a data directory itself, instead of asking a running node.
 #pragma once
 
 #include <functional>

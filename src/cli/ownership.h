@@ -1,5 +1,5 @@
-// Whose files a data directory holds. A node must be able to write all of them: one start as
-// another user leaves files that its own user cannot open later.
+// Checks which user owns the files of a data directory. A node must be able to write all of them:
+// one start as another user leaves files that its own user cannot open later.
 #pragma once
 
 #include <string>

@@ -1,4 +1,5 @@
-// How a node asks OpenID providers: with -oidc-ca and the proxies of the environment.
+// Fetches the keys of OpenID providers for a node, with -oidc-ca and the proxies of the
+// environment.
 #pragma once
 
 #include "cli/args.h"

@@ -1,4 +1,4 @@
-// Asks before something that cannot be taken back.
+// Asks the operator before something that cannot be undone. Without a terminal the answer is no.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// What init, join and serve are told: by their flags and by the environment. Errors are wrong
-// command lines (kExitUsage) and name the flag.
+// Turns the flags and the environment of init, join and serve into the options of a node. An error
+// is a wrong command line (kExitUsage), and names the flag.
 #pragma once
 
 #include "base/result.h"

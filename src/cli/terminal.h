@@ -1,4 +1,5 @@
-// Where a verb writes, and the environment it reads: replaced in tests.
+// The output streams and the environment of a verb, and the exit codes. Verbs get them as an
+// argument, so that tests can replace them.
 #pragma once
 
 #include <iosfwd>

@@ -1,5 +1,6 @@
-// Metadata that must not count any more is set aside, never deleted, and the node returns to its
-// cluster without it (docs/adr/0029). Its shards stay as they are. Before the stores are open.
+// Sets aside metadata that must not be used any more, so that the node returns to its cluster
+// without it (docs/adr/0029). The metadata is moved, never deleted, and the shards stay as they
+// are. It runs before the stores are opened.
 #pragma once
 
 #include "base/result.h"

@@ -1,5 +1,5 @@
-// The S3 front door of one I/O loop: everything of it that lives and runs there. Called from the
-// control loop.
+// The S3 server of one I/O loop, with its own cache of credentials and its IAM service. All of that
+// runs on this loop only. The methods are called from the control loop.
 #pragma once
 
 #include <memory>

@@ -1,5 +1,5 @@
-// Builds a node from its parts, for the real binary and for the simulator alike, and takes it down
-// again in order. Control loop.
+// Builds a node from its parts and takes it down again in order, for the real binary and for the
+// simulator alike. It only wires: the work is done in the modules below. Control loop.
 #pragma once
 
 #include <cstdint>

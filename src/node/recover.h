@@ -1,5 +1,5 @@
-// `hamster recover`, on the data directory of a node that is not running (docs/adr/0029). What
-// plans changes nothing, but ends what was interrupted.
+// `hamster recover`, on the data directory of a node that is not running (docs/adr/0029). Making a
+// plan changes nothing, except that it finishes a step that was interrupted.
 #pragma once
 
 #include <cstdint>

@@ -1,8 +1,8 @@
-// The file `reserve`: space that the node holds against other programs. When they have filled the
-// disk it is given back, so that the node can start, read and delete; when there is space it grows
-// again. It goes in pieces, because whoever filled the disk may take each piece too: the last ones
-// are only for the log of the metadata, and the very last only for starts. Its content means
-// nothing, and nothing depends on its being there. Control loop.
+// The file `reserve` holds disk space against other programs. When they have filled the disk, the
+// node gives the space back, so that it can start, read and delete; when there is space, the file
+// grows again. It shrinks in pieces, because the other program may take each piece, too: the last
+// pieces are only for the metadata's log, and the very last only for starts. Its content means
+// nothing, and the node works without it. Control loop.
 #pragma once
 
 #include <cstdint>

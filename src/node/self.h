@@ -1,4 +1,5 @@
-// What a node says about itself. Private to the room.
+// Makes this node's row for the metadata from its options. An option that is not given keeps the
+// value that the row had. Only for node/.
 #pragma once
 
 #include "base/ids.h"

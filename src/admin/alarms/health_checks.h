@@ -1,11 +1,12 @@
-// What load balancers and supervisors are told of this node. Answers come at once, from what was
-// found in the background: whoever asks often, or while a disk hangs, does no harm.
+// Readiness and health of this node, for load balancers and supervisors. The checks run in the
+// background and answers come from their last result, so frequent questions or a hanging disk block
+// nothing.
 //
-// Ready: clients get answers here. Every request needs a view of the metadata that has all that was
-// acknowledged. So this node asks itself for one each second, as a request would. Both wait some
-// seconds for a new leader, so a change of leaders sends nobody away.
+// Ready: clients get answers here. Every request needs an up-to-date view of the metadata, so the
+// node asks itself for one each second, as a request would. Both wait some seconds for a new
+// leader, so a change of leaders does not make a node unready.
 //
-// Healthy: a restart would not help. Nothing that other nodes do is part of it.
+// Healthy: a restart would not help. It never depends on what other nodes do.
 #pragma once
 
 #include <atomic>

@@ -1,6 +1,6 @@
-// Says what is wrong with the master key of a node, in its health, its metrics and its log: the
-// members have different ones, this node cannot open a key, or it stores clear text though it was
-// given one. Lets encryption begin once all members have the same. Control loop.
+// Alarms about the master key of a node, in its health, its metrics and its log. There are three:
+// the members have different keys, this node cannot open a key, or it stores clear text although it
+// was given a key. Encryption begins only once all members have the same key. Control loop.
 #pragma once
 
 #include <map>

@@ -1,4 +1,5 @@
-// Whether the members have the same master key, by what they say of its sources. Pure.
+// Decides whether all members have the same master key. It compares what each member reports about
+// the source of its key, never the keys. Pure.
 #pragma once
 
 #include <set>

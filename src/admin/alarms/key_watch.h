@@ -1,6 +1,6 @@
-// Opens the master keys that are wrapped outside of the cluster, before anybody needs them: at the
-// start, when one was added, and again when a key service answers once more. Keeps the access to
-// such a service, and raises an alarm when the next start would lack it. Control loop.
+// Opens the master keys that a file, a program or a key service protects, before a request needs
+// them: at the start, when a key is added, and when a service answers again. It also renews the
+// access to the service, and raises an alarm if the next start would not have it. Control loop.
 #pragma once
 
 #include <string>

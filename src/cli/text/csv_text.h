@@ -1,4 +1,5 @@
-// Text of users in a CSV file.
+// Writes text of users, such as object keys, as one field of a CSV file, so that a spreadsheet does
+// not run it as a formula. Pure.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// What somebody can paste into another terminal once a node is ready.
+// The commands that `serve` prints when a node is ready, to paste into another terminal.
 #pragma once
 
 #include <string>

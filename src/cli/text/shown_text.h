@@ -1,4 +1,5 @@
-// Text of users on a terminal.
+// Writes text of users, such as object keys, for a terminal: control characters are made visible,
+// so that they cannot act there. Pure.
 #pragma once
 
 #include <string>
