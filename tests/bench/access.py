@@ -14,7 +14,7 @@ import subprocess
 
 import page
 from encryption import row
-from nodes import BINARY, ENV, Cluster, Node, bench, verb, write_section
+from nodes import BINARY, ENV, Cluster, Node, bench, say, verb, write_section
 
 TURNS = 2 if page.QUICK else 30
 POLICIES, STATEMENTS = 10, 20
@@ -26,7 +26,7 @@ def judging() -> str:
     words = ["--benchmark_filter=judge_200_statements_same", "--benchmark_format=json"]
     run = subprocess.run([program, *words], capture_output=True, check=True)
     us = json.loads(run.stdout)["benchmarks"][0]["cpu_time"] / 1000
-    return row("judge one request", "< 2 us", f"{us:.2f} us", "", "", us < 2)
+    return row("judge one request", f"{us:.2f} us", "< 2 us", us < 2)
 
 
 def new_user(node: Node, name: str) -> dict[str, str]:
@@ -60,26 +60,29 @@ def reading(node: Node) -> str:
     turns = [[rate_as(node, key, "get", "-reuse") for key in (reader, owner)] for _ in range(TURNS)]
     kept = statistics.median(judged / plain for judged, plain in turns)
     judged, plain = (statistics.median(column) for column in zip(*turns, strict=True))
+    say(f"{judged:,.0f}/s, {plain:,.0f}/s without")
     return row(
         "GET 4 KiB, 64 clients",
+        f"{100 * kept:.1f} % of the rate",
         ">= 97 % of the rate without policies",
-        f"{judged:,.0f}/s",
-        f"{plain:,.0f}/s without",
-        f"{100 * kept:.1f} %",
         kept >= 0.97,
     )
+
+
+def document(rows: list[str]) -> str:
+    method = page.paragraph(
+        f"A user has {POLICIES} policies of {STATEMENTS} statements. All name the action, and only"
+        " the last one names the bucket. This user and the owner of the bucket, who has no"
+        f" policies, read in turns, {TURNS} times. The figure is the median."
+    )
+    head = "| work | with these policies |\n|---|---|"
+    return "\n".join(["### Policies", "", page.measured_with(), "", method, "", head, *rows])
 
 
 def main() -> None:
     with Cluster(1) as cluster:
         rows = [judging(), reading(cluster.nodes[0])]
-    method = page.paragraph(
-        f"A user has {POLICIES} policies of {STATEMENTS} statements. All name the action, and only"
-        " the last one names the bucket. This user and the owner of the bucket, who has no"
-        f" policies, read in turns, {TURNS} times. The rates are medians."
-    )
-    head = "| work | promise | measured | reference | ratio | result |\n|---|---|---|---|---|---|"
-    write_section("access.py", "\n".join(["## Policies", "", method, "", head, *rows]))
+    write_section("access.py", document(rows))
 
 
 if __name__ == "__main__":

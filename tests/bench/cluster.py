@@ -8,7 +8,6 @@ Prints the tables and writes its section of docs/internals/performance.md.
 Exit code 0 when everything could be measured.
 """
 import os
-import platform
 import threading
 import time
 
@@ -107,10 +106,11 @@ def document(rates, heads, join):
     return "\n".join([
         "## Three nodes",
         "",
+        page.measured_with(),
+        "",
         page.paragraph(
-            f"All nodes and the clients run on one machine with {os.cpu_count()} cores ({platform.machine()})."
-            " Three nodes do three times the work of one node on the same cores, and write to the same disk."
-            " With a machine for each node the ratios should be higher."),
+            "All nodes share the cores and the disk, so three nodes do three times the work of one node on"
+            f" the same machine. The figures are medians of {ROUNDS} runs of {SECONDS} s."),
         "",
         "| PUT of 1 byte, 64 clients | requests/s | ratio to one node |",
         "|---|---|---|",

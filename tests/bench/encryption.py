@@ -100,9 +100,9 @@ def fill(node: Node) -> None:
         load(node, "put", bucket, "-size", "4KiB", *flags)
 
 
-def row(work: str, promise: str, measured: str, reference: str, ratio: str, is_met: bool) -> str:
-    result = "met" if is_met else "missed"
-    return f"| {work} | {promise} | {measured} | {reference} | {ratio} | {result} |"
+def row(work: str, measured: str, aim: str, is_met: bool) -> str:
+    page.print_aim(work, aim, is_met)
+    return f"| {work} | {measured} |"
 
 
 def added_time(mode: str, size: int, pairs_per_turn: int, seconds: Callable[[str], float]) -> str:
@@ -118,12 +118,13 @@ def added_time(mode: str, size: int, pairs_per_turn: int, seconds: Callable[[str
         more.append(statistics.median(sealed - plain for plain, sealed in pairs))
     aes, added = statistics.median(alone), statistics.median(more)
     low, high = interval(more)
+    plain = statistics.median(without)
+    say(f"{added * 1000:.1f} ms on top of {plain * 1000:.0f} ms; AES alone: {aes * 1000:.1f} ms")
     return row(
-        f"{work}, one client: time that encryption adds",
+        f"{work}, one client",
+        f"{100 * added / plain:.0f} % more time; that is {added / aes:.2f}x AES-256-GCM alone"
+        f" ({low / aes:.2f} to {high / aes:.2f})",
         "<= 1.2x AES-256-GCM alone",
-        f"{added * 1000:.1f} ms on top of {statistics.median(without) * 1000:.0f} ms",
-        f"{aes * 1000:.1f} ms",
-        f"{added / aes:.2f}x ({low / aes:.2f} to {high / aes:.2f})",
         added <= 1.2 * aes,
     )
 
@@ -161,12 +162,11 @@ def small(node: Node, mode: str) -> str:
     without, sealed = zip(*pairs, strict=True)
     shares = [ours / theirs for theirs, ours in pairs]
     kept, (low, high) = statistics.median(shares), interval(shares)
+    say(f"{statistics.median(sealed):,.0f}/s, {statistics.median(without):,.0f}/s without")
     return row(
         f"{mode.upper()} 4 KiB, 64 clients",
+        f"{100 * kept:.1f} % of the rate ({100 * low:.1f} to {100 * high:.1f})",
         "> 95 % of the rate without encryption",
-        f"{statistics.median(sealed):,.0f}/s",
-        f"{statistics.median(without):,.0f}/s without",
-        f"{100 * kept:.1f} % ({100 * low:.1f} to {100 * high:.1f})",
         kept > 0.95,
     )
 
@@ -180,7 +180,9 @@ def cpu_ticks() -> tuple[int, int]:
 
 def document(rows: list[str], stolen_share: float) -> str:
     lines = [
-        "## Encryption",
+        "### Encryption",
+        "",
+        page.measured_with(),
         "",
         page.paragraph(
             "One node has a bucket with encryption (`AES256`) and one without. They are measured in"
@@ -191,8 +193,8 @@ def document(rows: list[str], stolen_share: float) -> str:
             f" took {100 * stolen_share:.0f} % of the CPU time (steal); that widens the intervals."
         ),
         "",
-        "| work | promise | measured | reference | ratio | result |",
-        "|---|---|---|---|---|---|",
+        "| work | with encryption |",
+        "|---|---|",
         *rows,
         "",
     ]

@@ -6,8 +6,6 @@ Prints the tables and writes its section of docs/internals/performance.md.
   BENCH_QUICK=1     a short run, to see that everything works; the document stays as it is
 Exit code 0 when everything could be measured.
 """
-import os
-import platform
 import threading
 import time
 
@@ -118,37 +116,37 @@ def memory(cluster, node):
     return peak[node.name], max(v for name, v in peak.items() if name != node.name)
 
 
-def result(is_met):
-    return "met" if is_met else "missed"
-
-
 def document(put, get, degraded, repaired, entry, other):
     rate = repaired["bytes"] / repaired["seconds"]
     before, during = repaired["p99_before"], repaired["p99_during"]
+    page.print_aim("PUT", ">= 0.35 GB/s", put >= 0.35 * GB)
+    page.print_aim("restored shards", ">= 0.2 GB/s", rate >= 0.2 * GB)
+    page.print_aim("p99 of small PUTs during repair", "at most 20 % longer", during <= 1.2 * before)
     return "\n".join([
         "## Six nodes with erasure coding",
         "",
-        page.paragraph(
-            f"Six nodes with profile 4+2 and the clients run on one machine with {os.cpu_count()} cores"
-            f" ({platform.machine()}) and one disk. Every slice that goes to another node is encrypted and"
-            " decrypted (TLS 1.3) on the same cores."),
+        page.measured_with(),
         "",
-        "| objects of 64 MiB, 4 clients, through one node | GB/s | promise | result |",
-        "|---|---|---|---|",
-        f"| PUT | {put / GB:.2f} | >= 0.35 | {result(put >= 0.35 * GB)} |",
-        f"| GET | {get / GB:.2f} | | |",
-        f"| GET with two nodes down | {degraded / GB:.2f} ({degraded / get:.2f}x the GET above) | | |",
+        page.paragraph(
+            "Six nodes with profile 4+2 share the cores and the disk. Every slice that goes to another node is"
+            f" encrypted and decrypted (TLS 1.3) on these cores. The rates are medians of {ROUNDS} runs of"
+            f" {SECONDS} s."),
+        "",
+        "| objects of 64 MiB, 4 clients, through one node | GB/s |",
+        "|---|---|",
+        f"| PUT | {put / GB:.2f} |",
+        f"| GET | {get / GB:.2f} |",
+        f"| GET with two nodes down | {degraded / GB:.2f} |",
         "",
         page.paragraph(
             f"Repair: one node is down while clients store {OBJECTS} objects of 64 MiB. Then it comes back and"
             f" restores its shards: {repaired['bytes'] / MIB:,.0f} MiB in {repaired['seconds']:.1f} s. To restore"
             " one byte, it reads four. Repair, nodes and clients share the same cores."),
         "",
-        "| repair | measured | promise | result |",
-        "|---|---|---|---|",
-        f"| restored shards | {rate / GB:.2f} GB/s | >= 0.2 GB/s | {result(rate >= 0.2 * GB)} |",
-        f"| p99 of small PUTs meanwhile | {during:.1f} ms, {before:.1f} ms before | at most 20 % longer"
-        f" | {result(during <= 1.2 * before)} |",
+        "| repair | measured |",
+        "|---|---|",
+        f"| restored shards | {rate / GB:.2f} GB/s |",
+        f"| p99 of small PUTs meanwhile | {during:.1f} ms, {before:.1f} ms before |",
         "",
         "| 64 clients PUT objects of 1 GiB through one node | resident memory, at most |",
         "|---|---|",

@@ -1,9 +1,14 @@
 """docs/internals/performance.md: each benchmark writes its own section and leaves the rest.
 
-A section stands between two HTML comments. Everything outside of them is written by hand.
+A section stands between two HTML comments. Everything outside of them is written by hand. The page
+has figures only: whether a figure meets its aim is printed, and not written there.
 """
 
 import os
+import pathlib
+import platform
+import re
+import subprocess
 import textwrap
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
@@ -27,3 +32,26 @@ def write_section(program: str, text: str) -> None:
 def paragraph(text: str) -> str:
     """In lines of at most 120 characters."""
     return textwrap.fill(text, 120, break_long_words=False, break_on_hyphens=False)
+
+
+def machine() -> str:
+    info = pathlib.Path("/proc/cpuinfo").read_text(encoding="utf-8")
+    model = re.search(r"^model name\s*: (.+)$", info, re.MULTILINE)
+    memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
+    mount = ["findmnt", "-n", "-o", "FSTYPE", "-T", os.path.join(ROOT, "build")]
+    file_system = subprocess.run(mount, capture_output=True, text=True, check=False).stdout.strip()
+    return (
+        f"{os.cpu_count()} cores of {model[1] if model else 'an unknown processor'}, "
+        f"{memory / (1 << 30):.0f} GiB of memory, {file_system}, Linux {platform.release()}"
+    )
+
+
+def measured_with() -> str:
+    """The first line of each section."""
+    project = pathlib.Path(ROOT, "CMakeLists.txt").read_text(encoding="utf-8")
+    (release,) = re.findall(r"project\(hamster VERSION (\S+)", project)
+    return paragraph(f"*Release {release} on {machine()}.*")
+
+
+def print_aim(work: str, aim: str, is_met: bool) -> None:
+    print(f"{work}: {aim}: {'met' if is_met else 'missed'}", flush=True)

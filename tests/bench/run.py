@@ -14,7 +14,6 @@ import datetime
 import hashlib
 import json
 import os
-import platform
 import shutil
 import signal
 import statistics
@@ -206,6 +205,10 @@ class Row:
     def cells(self):
         return [self.name, self.promise, self.measured, self.reference, self.ratio, self.met]
 
+    def figures(self):
+        """For the page. Without a reference, the ratio is to the promise."""
+        return [self.name, self.measured, self.reference, self.ratio if self.reference else ""]
+
 
 def at_least(ratio, wanted):
     return "met" if ratio >= wanted else f"missed by {100 * (1 - ratio / wanted):.0f} %"
@@ -296,7 +299,7 @@ def many_keys():
     listed, idle = statistics.median(rates), max(after_load, after_start)
     keys = f"{KEYS:,} keys"
     return [
-        Row(f"LIST, {keys}", ">= 225,000 keys/s", f"{listed:,.0f} keys/s", "best published figure",
+        Row(f"LIST, {keys}", ">= 225,000 keys/s", f"{listed:,.0f} keys/s", "",
             f"{listed / 225000:.2f}x", at_least(listed / 225000, 1), raw),
         Row(f"memory, idle with {keys}", "<= 150 MiB",
             f"{after_load / MIB:.0f} MiB after the load, {after_start / MIB:.0f} after a start", "",
@@ -351,10 +354,10 @@ def erasure():
         ours = rates.pop(best)
         slower = sorted(rates.items(), key=lambda entry: -entry[1])
         others = ", ".join(f"{name} {rate / GIB:.1f}" for name, rate in slower)
-        ratios = ", ".join(f"{name} {rate / theirs:.2f}x" for name, rate in slower)
         rows.append(Row(f"EC 4+2 {work}, slices of 256 KiB, one core", ">= ISA-L 2.30",
-                        f"{best} {ours / GIB:.1f} GiB/s ({others})", f"{theirs / GIB:.1f} GiB/s",
-                        f"{ours / theirs:.2f}x ({ratios})", at_least(ours / theirs, 1),
+                        f"{best} {ours / GIB:.1f} GiB/s ({others})",
+                        f"ISA-L 2.30 {theirs / GIB:.1f} GiB/s",
+                        f"{ours / theirs:.2f}x", at_least(ours / theirs, 1),
                         result["benchmarks"]))
     return rows
 
@@ -383,20 +386,6 @@ ROWS = {"put_small": put_small, "get_small": get_small, "get_large": get_large,
 
 # ---- the report ----------------------------------------------------------------------------------
 
-def machine():
-    cpu = "unknown processor"
-    with open("/proc/cpuinfo", encoding="utf-8") as info:
-        for line in info:
-            if line.startswith("model name"):
-                cpu = line.split(":", 1)[1].strip()
-                break
-    pages = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
-    run = subprocess.run(["findmnt", "-n", "-o", "FSTYPE", "-T", OUT], capture_output=True,
-                         text=True, check=False)
-    return (f"{os.cpu_count()} cores of {cpu}, {pages / (1 << 30):.0f} GiB of memory, "
-            f"{run.stdout.strip()}, Linux {platform.release()}")
-
-
 def table(head, rows):
     lines = ["| " + " | ".join(head) + " |", "|" + "---|" * len(head)]
     return "\n".join(lines + ["| " + " | ".join(map(str, row)) + " |" for row in rows]) + "\n"
@@ -416,26 +405,28 @@ def matrix_table(cells):
                   "p99.9 ms", "server CPU, us/request", "client CPU, us/request"], rows)
 
 
+def is_for_page(cell):
+    """One client and 64. The first table has 64 clients with 4 KiB already."""
+    return cell["clients"] == 1 or (cell["clients"] == 64 and cell["size_name"] != "4KiB")
+
+
 def document(rows, cells, failures, load):
     text = ["## One node\n",
-            f"- machine: {machine()}",
-            "- the clients run on the same machine and take a part of its cores",
-            f"- load average before the run: {load:.1f} (above 1, the machine had other work)\n",
-            "### Promises\n",
+            page.measured_with() + "\n",
             page.paragraph(
-                "Hamster and its reference are measured in turns in one run. Compare the ratios: the "
-                "figures themselves depend on the machine. `gfni`, `avx2` and `portable` are the "
-                "versions of the erasure code for different processors; Hamster uses the fastest one "
-                "that the processor has.") + "\n",
-            table(["work", "promise", "measured", "reference", "ratio", "result"],
-                  [row.cells() for row in rows])]
+                f"Hamster and its reference take turns, {ROUNDS} times for {SECONDS} s; the rates are "
+                "medians. Every request is signed, and every PUT is on stable storage before it is "
+                "answered. nginx serves plain files without signatures. The disk's syncs are those of "
+                "one writer that calls `fdatasync` after each 4 KiB. `gfni`, `avx2` and `portable` are "
+                "the versions of the erasure code; Hamster uses the fastest one that the processor "
+                f"has. The load average before the run was {load:.1f}.") + "\n",
+            table(["work", "measured", "reference", "ratio"], [row.figures() for row in rows])]
     if failures:
         text.append("Not measured:\n\n" +
                     "\n".join(f"- {name}: {why}" for name, why in failures.items()) + "\n")
     if cells:
-        text += ["### By size and number of clients\n",
-                 "Every request is signed. Every PUT is on stable storage before it is answered.\n",
-                 matrix_table(cells)]
+        text += [f"Other sizes and numbers of clients, one run of {CELL_SECONDS} s each:\n",
+                 matrix_table([cell for cell in cells if is_for_page(cell)])]
     return "\n".join(text)
 
 
@@ -464,14 +455,17 @@ def main():
     os.makedirs(OUT, exist_ok=True)
     load = os.getloadavg()[0]
     rows, cells, failures = measure_all()
-    text = document(rows, cells, failures, load)
-    print(text)
+    print(table(["work", "promise", "measured", "reference", "ratio", "result"],
+                [row.cells() for row in rows]))
+    print(matrix_table(cells))
+    for name, why in failures.items():
+        print(f"not measured: {name}: {why}")
     stamp = datetime.datetime.now(datetime.timezone.utc).strftime("%Y%m%dT%H%M%SZ")
     with open(os.path.join(OUT, f"{stamp}.json"), "w", encoding="utf-8") as file:
         json.dump({"rows": [vars(row) for row in rows], "matrix": cells, "failures": failures,
-                   "machine": machine(), "load": load}, file, indent=1)
+                   "machine": page.machine(), "load": load}, file, indent=1)
     if not QUICK and not ONLY:
-        page.write_section("run.py", text)
+        page.write_section("run.py", document(rows, cells, failures, load))
     sys.exit(1 if failures else 0)
 
 

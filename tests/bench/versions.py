@@ -99,27 +99,28 @@ def expiry(cluster: Cluster) -> tuple[float, list[float], list[float]]:
     return seconds, prober.took[:calm], prober.took[calm:]
 
 
-def row(name: str, *columns: list[float]) -> str:
-    cells = [f"{percentile(times, per_cent):.1f}" for times in columns for per_cent in (50, 99)]
-    return f"| {name} | {' | '.join(cells)} |"
+def row(name: str, times: list[float], reference: list[float]) -> str:
+    ratios = [percentile(times, at) / percentile(reference, at) for at in (50, 99)]
+    return f"| {name} | {' | '.join(f'{ratio:.1f}x' for ratio in ratios)} |"
 
 
 def document(
     times: dict[str, dict[str, list[float]]], ended: tuple[float, list[float], list[float]]
 ) -> str:
     seconds, before, meanwhile = ended
-    in_ms = [[took * 1000 for took in part] for part in (before, meanwhile)]
     requests = [row(method, keys["old"], keys["new"]) for method, keys in times.items()]
     lines = [
-        "## Many versions, and objects that expire",
+        "### Many versions, and objects that expire",
+        "",
+        page.measured_with(),
         "",
         page.paragraph(
             f"One node, one client. One key has {COUNT:,} versions of 1 KiB. Requests for this key"
             " and for a new key take turns; each DELETE removes one version."
         ),
         "",
-        "| | old key, p50 ms | p99 ms | new key, p50 ms | p99 ms |",
-        "|---|---|---|---|---|",
+        "| time for the old key, compared with the new one | p50 | p99 |",
+        "|---|---|---|",
         *requests,
         "",
         page.paragraph(
@@ -128,9 +129,9 @@ def document(
             f" 1s`) make them due at once. The last one has expired after {seconds:.1f} s."
         ),
         "",
-        "| | before, p50 ms | p99 ms | meanwhile, p50 ms | p99 ms |",
-        "|---|---|---|---|---|",
-        row("small PUTs and GETs", *in_ms),
+        "| time meanwhile, compared with before | p50 | p99 |",
+        "|---|---|---|",
+        row("small PUTs and GETs", meanwhile, before),
         "",
     ]
     return "\n".join(lines)
