@@ -1,4 +1,4 @@
-// hamster-sim: runs whole nodes in simulated worlds; see docs/internals/testing.md.
+// hamster-sim: runs whole nodes in simulated worlds; see docs/internals/simulation.md.
 #include <fmt/format.h>
 #include <unistd.h>
 

@@ -11,7 +11,7 @@
 namespace hamster::simulation {
 
 struct Violation {
-    std::string invariant;  // of the table in docs/internals/testing.md
+    std::string invariant;  // of the table in docs/internals/simulation.md
     std::string account;    // readable
 };
 
