@@ -1,7 +1,8 @@
 """Runs steps in lanes, and prints where the minutes went.
 
 The steps of one lane run one after the other, the lanes side by side. The first step that fails
-ends all others. What a step prints goes to a file, which is shown if the step fails.
+ends all others, unless the run is to keep going. What a step prints goes to a file, which is shown
+if the step fails.
 """
 
 import os
@@ -53,6 +54,10 @@ class Run:
         found = re.findall(r"(\d+) passed", "\n".join(self.lines()))
         return int(found[-1]) if found else 0
 
+    def has_failed(self) -> bool:
+        """A step of tests that has run none has failed, too."""
+        return self.exit_code != 0 or (self.step.counts != "" and self.passed() == 0)
+
     def has_ended(self) -> bool:
         if self.exit_code is None:
             pid, status, usage = os.wait4(self.pid, os.WNOHANG)
@@ -79,7 +84,8 @@ def clock(seconds: float) -> str:
 
 
 class Runner:
-    def __init__(self, steps: list[Step]) -> None:
+    def __init__(self, steps: list[Step], keep_going: bool = False) -> None:
+        self.keep_going = keep_going
         self.waiting = list(steps)
         self.running: list[Run] = []
         self.ended: list[Run] = []
@@ -92,22 +98,24 @@ class Runner:
         signal.signal(signal.SIGTERM, signal.default_int_handler)
         signal.signal(signal.SIGHUP, signal.default_int_handler)
         try:
-            failed = self.run_to_first_failure()
+            self.run_steps()
         except KeyboardInterrupt:
             self.say("interrupted")
             return 130
         finally:
             self.end_all()
         self.print_minutes()
+        failed = [run for run in self.ended if run.has_failed()]
+        for run in failed:
+            print(*run.lines()[-SHOWN_LINES:], sep="\n")
+            print(f"\nFAILED: {run.step.name}. All of its output is in {run.log}. Repeat it:")
+            print(f"  {run.step.command}\n")
         if failed:
-            print(*failed.lines()[-SHOWN_LINES:], sep="\n")
-            print(f"\nFAILED: {failed.step.name}. All of its output is in {failed.log}. Repeat it:")
-            print(f"  {failed.step.command}")
             return 1
         self.print_counts()
         return 0
 
-    def run_to_first_failure(self) -> Run | None:
+    def run_steps(self) -> None:
         shown = time.monotonic()
         while self.waiting or self.running:
             self.begin_what_is_ready()
@@ -115,25 +123,32 @@ class Runner:
             for run in [run for run in self.running if run.has_ended()]:
                 self.running.remove(run)
                 self.ended.append(run)
-                if not self.report(run):
-                    return run
+                self.report(run)
+                if run.has_failed() and not self.keep_going:
+                    return
+                if run.has_failed():
+                    self.leave_out_what_needs(run.step)
             if time.monotonic() - shown >= PROGRESS_SECONDS:
                 shown = time.monotonic()
                 for run in self.running:
                     self.say(f"  {run.step.name}: {''.join(run.lines()[-1:])[-90:]}")
-        return None
 
-    def report(self, run: Run) -> bool:
-        """Whether it has passed. A step of tests that has run none has not."""
-        if run.exit_code != 0 or (run.step.counts and run.passed() == 0):
-            self.say(f"{run.step.name}: FAILED")
-            return False
+    def report(self, run: Run) -> None:
         for line in run.lines():
             if line.startswith("SKIPPED"):
                 self.say(f"  {line}")
-        count = f"{run.passed()} passed" if run.step.counts else "done"
-        self.say(f"{run.step.name}: {count} in {clock(run.seconds)}")
-        return True
+        verdict = f"{run.passed()} passed" if run.step.counts else "done"
+        self.say(
+            f"{run.step.name}: {'FAILED' if run.has_failed() else verdict} in {clock(run.seconds)}"
+        )
+
+    def leave_out_what_needs(self, failed: Step) -> None:
+        lacking = {failed.name}
+        for step in list(self.waiting):
+            if lacking.intersection(step.needs):
+                self.say(f"{step.name}: not run")
+                self.waiting.remove(step)
+                lacking.add(step.name)
 
     def begin_what_is_ready(self) -> None:
         passed = {run.step.name for run in self.ended}

@@ -14,8 +14,10 @@ SANITIZERS = Lane("sanitizers", nice=19)
 
 BINARY = "build hamster"
 CLIENTS = "install clients"
+UNIT_BINARIES = "build the unit tests"
 SIMULATOR = "build the simulator"
 ASAN_BINARIES = "build the simulator and fuzzers with ASan"
+ASAN_UNIT_BINARIES = "build the unit tests with ASan"
 TSAN_BINARIES = "build with TSan"
 
 # Fewer random cases than in the release build, where they cost a twentieth. The search for planted
@@ -66,8 +68,8 @@ BUILDS = [
     Step(CLIENTS, PROCESSES, "scripts/setup test"),
 ]
 UNIT = [
-    Step("build the unit tests", RELEASE, build("release", "unit_tests")),
-    Step("unit tests", RELEASE, "scripts/unit-tests release", counts="tests"),
+    Step(UNIT_BINARIES, RELEASE, build("release", "unit_tests")),
+    Step("unit tests", RELEASE, "scripts/unit-tests release", (UNIT_BINARIES,), "tests"),
 ]
 SIM = [
     Step(SIMULATOR, RELEASE, build("release", "hamster-sim")),
@@ -106,7 +108,8 @@ TSAN = [
         RELEASE,
         # Tests that fork do not go with TSan; they run in the other builds.
         "GTEST_FILTER='-*Death*:*Dies*:*Aborts*:*Asserts*' scripts/unit-tests tsan runtime",
-        counts="tests",
+        (TSAN_BINARIES,),
+        "tests",
     ),
     Step(
         "a cluster under TSan",
@@ -117,8 +120,14 @@ TSAN = [
     ),
 ]
 SLOW_ASAN = [
-    Step("build the unit tests with ASan", SANITIZERS, build("asan", "unit_tests")),
-    Step("unit tests under ASan", SANITIZERS, f"{UNDER_ASAN} scripts/unit-tests asan", (), "tests"),
+    Step(ASAN_UNIT_BINARIES, SANITIZERS, build("asan", "unit_tests")),
+    Step(
+        "unit tests under ASan",
+        SANITIZERS,
+        f"{UNDER_ASAN} scripts/unit-tests asan",
+        (ASAN_UNIT_BINARIES,),
+        "tests",
+    ),
     under_asan("more seeds under ASan", f"--first {ASAN_SEEDS + 1} --seeds 75"),
     under_asan(
         "more cluster seeds under ASan", f"--cluster --first {ASAN_CLUSTER_SEEDS + 1} --seeds 20"
