@@ -14,7 +14,8 @@ RELEASE = "4c1e2eb"
 LEVEL = 7  # that the cluster rises to
 CLIENTS = 4
 
-pytestmark = [pytest.mark.full, pytest.mark.long]
+# The release knows no HAMSTER_TEST_SETTINGS, and all nodes need the same timers.
+pytestmark = [pytest.mark.full, pytest.mark.long, pytest.mark.usefixtures("defaults")]
 
 
 @pytest.fixture(scope="module")
