@@ -64,8 +64,8 @@ lint-quick: tools ## the same without clang-tidy: seconds
 reference: build ## write the reference of commands and metrics from the code
 	@scripts/reference
 
-format: ## clang-format everything
-	@git ls-files '*.cc' '*.h' '*.inl' | xargs clang-format-19 -i
+format: tools ## clang-format everything
+	@git ls-files -co --exclude-standard '*.cc' '*.h' '*.inl' | xargs clang-format-19 -i
 
 fuzz: tools ## run every fuzzer for FUZZ_SECONDS (default 60) each
 	@scripts/build asan fuzzers

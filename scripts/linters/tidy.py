@@ -2,8 +2,9 @@
 
 A unit is what the compiler is given at once: mostly all sources of a module. For each unit that has
 passed, a mark is kept outside the clone. Its name is a hash of all that the verdict depends on: the
-sources, every header of ours that they include, the schemas, the flags and the checks. So a unit is
-checked again exactly when one of these has changed, whatever git says.
+sources, every header of ours that they include, the schemas, the flags, the checks, and the
+versions of clang-tidy and the libraries. So a unit is checked again exactly when one of these has
+changed, whatever git says. Fuzzers are in no unit of the release build, and are not checked.
 """
 
 import concurrent.futures
@@ -13,6 +14,7 @@ import json
 import os
 import re
 import subprocess
+from collections.abc import Callable
 from pathlib import Path
 
 TIDY = "clang-tidy-19"
@@ -63,12 +65,15 @@ def fingerprint(unit: str, command: str, tool: str) -> str:
     return digest.hexdigest()
 
 
-def findings(unit: str, mark: Path) -> list[str]:
+def findings(unit: str, mark_of: Callable[[str], Path]) -> list[str]:
+    mark = mark_of(unit)
+    mark.unlink(missing_ok=True)
     command = [TIDY, "-p", BUILD, "--quiet", unit]
     run = subprocess.run(command, capture_output=True, text=True, check=False)
     if run.returncode != 0:
         return [run.stdout.strip() or f"{unit}: {run.stderr.strip()[-500:]}"]
-    mark.touch()
+    if mark_of(unit) == mark:  # nobody has edited it meanwhile
+        mark.touch()
     return []
 
 
@@ -85,13 +90,16 @@ def check(files: list[str], again: bool) -> list[str]:
     unchecked = sources.difference(*map(files_of, units))
 
     marks = Path(output_of("scripts/cache", "tidy").strip())
-    tool = output_of(TIDY, "--version").split("Host CPU")[0]
-    mark_of = {unit: marks / fingerprint(unit, commands[unit], tool) for unit in units}
-    due = [unit for unit in units if again or not mark_of[unit].exists()]
+    tool = output_of("dpkg-query", "--show", TIDY, "lib*-dev")
+
+    def mark_of(unit: str) -> Path:
+        return marks / fingerprint(unit, commands[unit], tool)
+
+    due = [unit for unit in units if again or not mark_of(unit).exists()]
     due.sort(key=lambda unit: -len(files_of(unit)))  # so that no long one is left for the end
     print(f"lint: clang-tidy: {len(due)} of {len(units)} units to check", flush=True)
     jobs = int(os.environ.get("JOBS", os.cpu_count() or 2))
     with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
-        found = list(pool.map(findings, due, [mark_of[unit] for unit in due]))
+        found = list(pool.map(lambda unit: findings(unit, mark_of), due))
     problems = [line for lines in found for line in lines]
     return problems + [f"{path}: compiled by nothing, so not checked" for path in sorted(unchecked)]

@@ -49,14 +49,15 @@ class Run:
     def lines(self) -> list[str]:
         return self.log.read_text(errors="replace").replace("\r", "\n").splitlines()
 
-    def passed(self) -> int:
-        """The last "N passed" of its output."""
-        found = re.findall(r"(\d+) passed", "\n".join(self.lines()))
+    def count(self, outcome: str = "passed") -> int:
+        """The last "N passed" of its output, or "N skipped"."""
+        found = re.findall(rf"(\d+) {outcome}", "\n".join(self.lines()))
         return int(found[-1]) if found else 0
 
     def has_failed(self) -> bool:
-        """A step of tests that has run none has failed, too."""
-        return self.exit_code != 0 or (self.step.counts != "" and self.passed() == 0)
+        """A step of tests that has found none has failed, too."""
+        is_empty = self.step.counts != "" and self.count() + self.count("skipped") == 0
+        return self.exit_code != 0 or is_empty
 
     def has_ended(self) -> bool:
         if self.exit_code is None:
@@ -137,7 +138,7 @@ class Runner:
         for line in run.lines():
             if line.startswith("SKIPPED"):
                 self.say(f"  {line}")
-        verdict = f"{run.passed()} passed" if run.step.counts else "done"
+        verdict = f"{run.count()} passed" if run.step.counts else "done"
         self.say(
             f"{run.step.name}: {'FAILED' if run.has_failed() else verdict} in {clock(run.seconds)}"
         )
@@ -191,11 +192,16 @@ class Runner:
         print("\n" + row("step (minutes:seconds)", "began", "took", "CPU", "passed"))
         for run in sorted(self.ended, key=lambda run: run.began):
             times = map(clock, [run.began - self.began, run.seconds, run.cpu_seconds])
-            print(row(run.step.name, *times, run.passed() if run.step.counts else ""))
+            print(row(run.step.name, *times, run.count() if run.step.counts else ""))
         cpu_seconds = sum(run.cpu_seconds for run in self.ended)
         print(row("all", "", clock(time.monotonic() - self.began), clock(cpu_seconds), "") + "\n")
 
     def print_counts(self) -> None:
         for what in ["simulated runs", "tests"]:
-            if count := sum(run.passed() for run in self.ended if run.step.counts == what):
-                print(f"{count} {what} passed, 0 failed")
+            if runs := [run for run in self.ended if run.step.counts == what]:
+                passed = sum(run.count() for run in runs)
+                skipped = sum(run.count("skipped") for run in runs)
+                print(
+                    f"{passed} {what} passed, 0 failed"
+                    + (f", {skipped} skipped" if skipped else "")
+                )

@@ -1,6 +1,8 @@
 """Every step of the tests, and the layers that they make; see docs/internals/testing.md."""
 
 import os
+import zlib
+from pathlib import Path
 
 from testing.runner import Lane, Step
 
@@ -58,15 +60,26 @@ def under_asan(name: str, arguments: str) -> Step:
     return Step(name, SANITIZERS, command, (ASAN_BINARIES,), "simulated runs")
 
 
+def first_fresh_seed() -> int:
+    """Other seeds for each state of the code, and the same ones for the same code."""
+    root = Path(__file__).resolve().parents[2]
+    sources = sorted([*root.glob("src/**/*.cc"), *root.glob("tests/simulation/**/*.cc")])
+    return 1_000_000 + zlib.crc32(b"".join(path.read_bytes() for path in sources)) // 4
+
+
+FIRST = setting("FIRST_SEED", first_fresh_seed())
 SEEDS = setting("SEEDS", 300)
 CLUSTER_SEEDS = setting("CLUSTER_SEEDS", 100)
 ASAN_SEEDS = setting("ASAN_SEEDS", 25)
 ASAN_CLUSTER_SEEDS = setting("ASAN_CLUSTER_SEEDS", 5)
 
-BUILDS = [
-    Step(BINARY, RELEASE, build("release", "hamster")),
-    Step(CLIENTS, PROCESSES, "scripts/setup test"),
-]
+
+def seeds(count: int, after: int = 0) -> str:
+    return f"--first {FIRST + after} --seeds {count}"
+
+
+BUILD_BINARY = Step(BINARY, RELEASE, build("release", "hamster"))
+INSTALL_CLIENTS = Step(CLIENTS, PROCESSES, "scripts/setup test")
 UNIT = [
     Step(UNIT_BINARIES, RELEASE, build("release", "unit_tests")),
     Step("unit tests", RELEASE, "scripts/unit-tests release", (UNIT_BINARIES,), "tests"),
@@ -77,8 +90,8 @@ SIM = [
     simulation("cluster seeds that once failed", "--cluster --corpus tests/simulation/corpus"),
     simulation("planted bugs", "--planted all"),
     simulation("planted bugs of clusters", "--cluster --planted all --limit 10000"),
-    simulation("seeds", f"--seeds {SEEDS}"),
-    simulation("cluster seeds", f"--cluster --seeds {CLUSTER_SEEDS}"),
+    simulation("fresh seeds", seeds(SEEDS)),
+    simulation("fresh cluster seeds", f"--cluster {seeds(CLUSTER_SEEDS)}"),
 ]
 REAL = [
     processes("real processes and clients", "-m 'not full and not tsan' tests/e2e tests/compat")
@@ -88,16 +101,16 @@ COMPAT = [processes("clients", "tests/compat")]
 ASAN = [
     Step(ASAN_BINARIES, SANITIZERS, build("asan", "hamster-sim fuzzers")),
     Step("corpus of the fuzzers", SANITIZERS, "scripts/fuzz 0", (ASAN_BINARIES,), "tests"),
-    under_asan("seeds under ASan", f"--seeds {ASAN_SEEDS}"),
-    under_asan("cluster seeds under ASan", f"--cluster --seeds {ASAN_CLUSTER_SEEDS}"),
+    under_asan("seeds under ASan", seeds(ASAN_SEEDS)),
+    under_asan("cluster seeds under ASan", f"--cluster {seeds(ASAN_CLUSTER_SEEDS)}"),
 ]
 
 SLOW_REAL = [processes("long tests and older releases", "-m full tests/e2e tests/compat")]
 SLOW_SIM = [
-    simulation("more seeds", f"--first {SEEDS + 1} --seeds {setting('MORE_SEEDS', 1700)}"),
+    simulation("more seeds", seeds(setting("MORE_SEEDS", 1700), after=SEEDS)),
     simulation(
         "more cluster seeds",
-        f"--cluster --first {CLUSTER_SEEDS + 1} --seeds {setting('MORE_CLUSTER_SEEDS', 5000)} "
+        f"--cluster {seeds(setting('MORE_CLUSTER_SEEDS', 5000), after=CLUSTER_SEEDS)} "
         f"--within {setting('CLUSTER_SECONDS', 240)}",
     ),
 ]
@@ -128,10 +141,8 @@ SLOW_ASAN = [
         (ASAN_UNIT_BINARIES,),
         "tests",
     ),
-    under_asan("more seeds under ASan", f"--first {ASAN_SEEDS + 1} --seeds 75"),
-    under_asan(
-        "more cluster seeds under ASan", f"--cluster --first {ASAN_CLUSTER_SEEDS + 1} --seeds 20"
-    ),
+    under_asan("more seeds under ASan", seeds(75, after=ASAN_SEEDS)),
+    under_asan("more cluster seeds under ASan", f"--cluster {seeds(20, after=ASAN_CLUSTER_SEEDS)}"),
     Step(
         "fuzzing",
         SANITIZERS,
@@ -143,7 +154,7 @@ SLOW_ASAN = [
 TIDY = [Step("clang-tidy on every unit", RELEASE, "scripts/lint --all")]
 
 # In the order in which they run, lane by lane.
-STEPS = BUILDS + UNIT + SIM + REAL + E2E + COMPAT + ASAN
+STEPS = [BUILD_BINARY, INSTALL_CLIENTS] + UNIT + SIM + REAL + E2E + COMPAT + ASAN
 STEPS += SLOW_REAL + TSAN + SLOW_SIM + SLOW_ASAN + TIDY
 
 LAYERS = {
