@@ -39,7 +39,10 @@ VERBS = [
     ["can-stop", "-node", "n1"],
     ["settings", "show"],
 ]
-REPORT = re.compile(r"ThreadSanitizer.*?(?:^SUMMARY: .*?$|\Z)", re.MULTILINE | re.DOTALL)
+# Not its last line, which counts the reports.
+REPORT = re.compile(
+    r"ThreadSanitizer(?!: reported ).*?(?:^SUMMARY: .*?$|\Z)", re.MULTILINE | re.DOTALL
+)
 
 
 class SecureCluster(Cluster):
