@@ -12,6 +12,7 @@ from ports import free_port
 TOFU = pathlib.Path(ROOT, "build", "tofu")
 
 
+@pytest.mark.full
 @pytest.mark.long
 @pytest.mark.skipif(not TOFU.exists(), reason="`make setup` installs OpenTofu only with micromamba")
 def test_whole_job(run, fresh, tmp_path):
