@@ -10,5 +10,6 @@ hamster_test(access
 add_executable(access_heap_test heap_test.cc)
 target_compile_options(access_heap_test PRIVATE ${HAMSTER_WARNINGS})
 target_link_libraries(access_heap_test PRIVATE hamster_access GTest::gtest_main)
+add_dependencies(unit_tests access_heap_test)
 add_test(NAME access_heap COMMAND access_heap_test --gtest_brief=1)
 hamster_fuzz(policy SOURCE policy_fuzz.cc DEPS hamster_access)

@@ -22,5 +22,6 @@ set_target_properties(erasure_oracle_test PROPERTIES LINK_OPTIONS "${options}")
 target_compile_options(erasure_oracle_test PRIVATE ${HAMSTER_WARNINGS})
 target_link_libraries(erasure_oracle_test PRIVATE hamster_erasure ext_isal ext_rapidcheck
     GTest::gtest_main ext_malloc)
+add_dependencies(unit_tests erasure_oracle_test)
 add_test(NAME erasure_oracle COMMAND erasure_oracle_test --gtest_brief=1)
 set_tests_properties(erasure_oracle PROPERTIES TIMEOUT 900)
