@@ -85,7 +85,9 @@ def delete_all_but(cluster, kept):
 
 
 @pytest.mark.long
-def test_space_comes_back(tmp_path):
+def test_space_comes_back(tmp_path, defaults):
+    """With the real grace, so that the nodes crash before they remove anything. A shard that was
+    removed in the last second before a crash comes back, and goes as an orphan two hours later."""
     with Cluster(tmp_path, 3) as cluster:
         cluster.wait_profile("2+1")
         kept = fill(cluster, "kept", sizes=[0, 100, 70_000, MIB, 9 * MIB + 5], multipart=False)
