@@ -1,4 +1,4 @@
-// Master keys that a program of the operator wraps, and so any key service or HSM.
+// Wraps master keys with a program of the operator, which can call any key service or HSM.
 #pragma once
 
 #include <memory>

@@ -1,7 +1,7 @@
-// The keys that seal those of encrypted bodies (docs/formats/encryption.md). They lie in the
-// metadata, sealed under the cluster secret or wrapped outside of the cluster. Each has versions:
-// the newest one is for new bodies, older ones are there until nothing needs them. What was wrapped
-// outside is opened when it is needed for the first time, and then kept in memory.
+// The master keys, which seal the keys of encrypted bodies (docs/formats/encryption.md). They lie
+// in the metadata, sealed under the cluster secret or wrapped outside of the cluster. Each has
+// versions: the newest is for new bodies, and older ones stay until nothing needs them. A key that
+// is wrapped outside is opened at its first use, and then kept in memory.
 #pragma once
 
 #include <atomic>

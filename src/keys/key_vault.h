@@ -1,4 +1,4 @@
-// Master keys that the transit engine of HashiCorp Vault or OpenBao wraps.
+// Wraps master keys with the transit engine of HashiCorp Vault or OpenBao.
 #pragma once
 
 #include <memory>

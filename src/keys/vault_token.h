@@ -1,5 +1,5 @@
-// Keeps the token of Vault alive, and says when it will end or has ended. A running node has its
-// keys in memory, so without this the next start would be the first sign. One loop.
+// Renews the token of Vault, and warns when it will end or has ended. A running node has its keys
+// in memory, so without the warning only the next start would fail. One loop.
 #pragma once
 
 #include <cstdint>

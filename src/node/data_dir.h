@@ -5,7 +5,7 @@
 //   cluster.secret   0600; seals the secrets in the metadata. It and its like:
 //   cluster/trust/secrets.h node.key  node.crt  ca.crt  cluster.acquaintances cluster/trust/trust.h
 //   cluster.epoch    after a recovery: cluster/membership/epoch.h
-//   node.told        what `serve` was told last about the node: told.h
+//   node.told        what `serve` was told last about the node: saved_flags.h
 //   lock             held by the process that uses the directory
 //   reserve          space against a full disk: reserve.h
 //   meta/  shards/   the stores

@@ -1,5 +1,5 @@
-// What the metadata says of the layout, gathered for the policy and for people. Reads one view; any
-// thread, but not a control loop: it takes milliseconds, reencode_left() longer.
+// Gathers the layout's rows from one view of the metadata, for the layout policy and for `hamster
+// status`. It takes milliseconds, and reencode_left() longer: any thread, but not a control loop.
 #pragma once
 
 #include <cstdint>

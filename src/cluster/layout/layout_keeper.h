@@ -1,7 +1,7 @@
-// Keeps the layout after the members: the leader asks layout_policy.h what comes next and proposes
-// it, one step at a time. What it goes by is read from the metadata each time, so the next leader
-// goes on where this one stopped. Also what people ask of the layout. Control loop; tables are
-// computed on the blocking pool.
+// Changes the layout when the members change. The leader asks layout_policy.h for the next step and
+// proposes it, one step at a time. It reads its facts from the metadata each time, so the next
+// leader goes on where this one stopped. It also serves drain, undrain, optimize and set-profile.
+// Control loop; tables are computed on the blocking pool.
 #pragma once
 
 #include <functional>

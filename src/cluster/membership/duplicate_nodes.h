@@ -1,7 +1,6 @@
-// Which members run as two processes: somebody has started a copy of a data directory while the
-// node runs. Every process has an id of its own. One that was heard of before another one is not
-// heard of again when the node was only restarted; of two that run side by side, both are, again
-// and again.
+// Finds members that run twice, because somebody has started a copy of a data directory. Every
+// process has an id of its own. After a restart the old id is never heard again; with two
+// processes, both ids are heard again and again.
 #pragma once
 
 #include <map>

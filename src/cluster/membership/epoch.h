@@ -1,6 +1,6 @@
-// Which history of the metadata a node is in. Each recovery begins an epoch, and nodes of different
-// epochs get no connection: so no old log, vote or leader can count again (docs/adr/0029). The
-// file: docs/formats/data-directory.md.
+// The epoch of a node: which history of the metadata it belongs to. Each recovery begins a new
+// epoch. Nodes of different epochs cannot connect, so no old log, vote or leader counts again
+// (docs/adr/0029). The file: docs/formats/data-directory.md.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
-// How this node gets back into its cluster after a recovery that it has missed, or without its
-// metadata (docs/adr/0029). It meets a later epoch and falls silent; its next start sets its
-// metadata aside; then it serves its shards, and takes no part in consensus until the leader says
-// that it is in no membership. Control loop.
+// Brings this node back into its cluster after it has missed a recovery, or lost its metadata
+// (docs/adr/0029). When it meets a later epoch it stops taking part. Its next start sets its
+// metadata aside. It then serves its shards, but does not vote until the leader has confirmed that
+// its old vote is in no membership. Control loop.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-// The member's side of joining: minting tokens and admitting who shows one. Control loop.
+// The member's side of joining: it makes join tokens, and admits a new node that shows one. Control
+// loop.
 #pragma once
 
 #include <cstdint>

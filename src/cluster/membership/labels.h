@@ -1,5 +1,5 @@
-// What operators call their nodes and say about them on the command line. Pure; any thread. Errors
-// are kInvalid and say what would be right.
+// Checks and parses the names, zones, addresses and capacities that operators give their nodes.
+// Pure; any thread. Errors are kInvalid and say what would be right.
 #pragma once
 
 #include <cstdint>

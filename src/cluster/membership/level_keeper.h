@@ -1,5 +1,5 @@
-// The leader's part in the level of the cluster: it rises when every member has promised never to
-// run a release again that does not know it (docs/adr/0019). Control loop.
+// Raises the level of the cluster, on the leader. The level rises only after every member has
+// promised never again to run a release that does not know it (docs/adr/0019). Control loop.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-// To which level a cluster can go, and what keeps it from the next one (docs/adr/0019). Pure.
+// Computes the highest level that a cluster can have now, and what keeps it from the next one
+// (docs/adr/0019). Pure.
 #pragma once
 
 #include <cstdint>

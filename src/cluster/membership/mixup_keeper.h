@@ -1,7 +1,6 @@
-// Finds two mistakes in how the members are run, by what they say about their health: a member that
-// runs twice, because somebody has started a copy of its data directory (doubles.h), and key pairs
-// of root that differ (root_keys.h). The leader hears what all others have found and tells
-// everybody. Control loop.
+// Finds two mistakes of operators in the health reports of the members: a member that runs twice
+// (duplicate_nodes.h), and nodes with different key pairs of root (root_keys.h). The leader
+// collects what the others have found, and tells all of them. Control loop.
 #pragma once
 
 #include <functional>

@@ -1,6 +1,6 @@
-// Compares the metadata of all nodes by the sums of their rows (meta/replica/state_sum.h), which go
-// with what nodes say about their health. Once a second the leader asks all for the sum after one
-// entry. Most voters are right: who differs from them gets their rows. Control loop.
+// Compares the metadata of all nodes by the sums of their rows (meta/replica/state_sum.h). Once a
+// second the leader asks every node for its sum after one entry. The majority of the voters counts
+// as right, and a node that differs gets their rows. Control loop.
 #pragma once
 
 #include <map>

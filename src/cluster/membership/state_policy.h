@@ -1,4 +1,5 @@
-// Which replicas of the metadata are wrong, when they differ after the same entry. Pure.
+// Decides which replicas of the metadata are wrong, when their sums differ after the same entry.
+// Pure.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-// Before a recovery: what the other members say of themselves, asked by a node that is not running.
+// Asks the other members for their state before a recovery. The node that asks is not running.
 // Control loop.
 #pragma once
 

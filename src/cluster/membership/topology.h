@@ -1,5 +1,5 @@
-// What people should know about the shape of their cluster: whether a node may be stopped, and what
-// one failure would cost. Pure; any thread.
+// Judges the shape of a cluster for the operator: whether a node may be stopped, and what one
+// failure would cost. Pure; any thread.
 #pragma once
 
 #include <string>

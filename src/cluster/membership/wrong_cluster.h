@@ -1,9 +1,9 @@
-// Whether this node stands where the members of another cluster look for one of theirs. It happens
-// when the data directory of a member is not mounted, or empty, and somebody makes a new cluster in
-// it: with the same key pair of root, it would take writes that nobody else ever sees.
+// Notices that this node runs a new cluster at the address of a member of another one. That happens
+// when a member's data directory is not mounted, and somebody runs `init` in the empty folder. With
+// the same key pair of root, the node would take writes that the real cluster never sees.
 //
-// Only a node alone is in doubt. What strangers say is believed when they show the mark of the key
-// pair (root_keys.h). Control loop.
+// Only a node that is alone is suspected. It believes another node only if that shows the mark of
+// the same key pair (root_keys.h). Control loop.
 #pragma once
 
 #include <functional>

@@ -1,7 +1,6 @@
-// The conversations of this node with all others: what meta, objects and this room ask of other
-// nodes goes out here, and what others ask comes in and is handed to whom it concerns. Connections
-// are rpc's, over TLS; a node is who its certificate says. Control loop, unless a method says
-// otherwise.
+// The connections of this node to all others. Requests of meta, objects and this room go out here,
+// and incoming ones are handed to the room that answers them. Connections are rpc's, over TLS, and
+// a node's identity is its certificate. Control loop, unless a method says otherwise.
 #pragma once
 
 #include <atomic>
@@ -100,7 +99,7 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     [[nodiscard]] std::string trouble_with(NodeId node) const;
     // Shows strangers that this node is run by the same people: root_keys.h.
     void set_mark(WrongCluster::Mark mark);
-    // Why clients must not be served here: mistaken.h. Empty: they may.
+    // Why clients must not be served here: wrong_cluster.h. Empty: they may.
     [[nodiscard]] std::string mistaken() const;
     // Cluster time as far as it is known: what certificates are judged by.
     void set_time(std::function<std::uint64_t()> now_ms) { now_ms_ = std::move(now_ms); }

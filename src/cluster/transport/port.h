@@ -1,5 +1,5 @@
-// The cluster port: accepts connections of members and of newcomers, and finds out which it is.
-// Control loop.
+// Listens on the cluster port, and tells connections of members from those of nodes that want to
+// join. Control loop.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,4 @@
-// Who belongs to the cluster, as this node's metadata has it, and where they are reached. Control
-// loop.
+// The members of the cluster and their addresses, from this node's metadata. Control loop.
 #pragma once
 
 #include <map>

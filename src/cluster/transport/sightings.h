@@ -1,7 +1,7 @@
-// Addresses of nodes that are not in the metadata, or not there yet: a node that moved says where
-// it is to everyone it still finds, and asks them where the others are, until there is a leader
-// that can write it down. Only hints: whoever is found at one still shows his certificate. Control
-// loop.
+// Addresses of nodes that the metadata does not have yet. Without a leader a new address cannot be
+// stored, so a node that has moved tells it to the nodes that it reaches, and asks them for the
+// others. These are only hints: the node at such an address must still show its certificate.
+// Control loop.
 #pragma once
 
 #include <map>

@@ -1,5 +1,5 @@
-// The key pair of root is given to each `serve` and not stored. Where it differs, clients that sign
-// as root are refused by some nodes. So the nodes show each other a mark of theirs. Pure; any
+// Marks of the key pair of root, which nodes compare. The pair is given to each `serve` and not
+// stored. If it differs between nodes, some of them refuse clients that sign as root. Pure; any
 // thread.
 #pragma once
 

@@ -1,6 +1,6 @@
-// The loop that takes rotations of the cluster secret and the CA to their end (docs/adr/0026): each
-// node does its part, and the leader goes on to the next step when all have. Where it stands is in
-// the metadata, so it outlives every node that works on it. Control loop.
+// Drives a rotation of the cluster secret or the CA to its end (docs/adr/0026). Each node does its
+// part of a step, and the leader begins the next step when all have. The progress is in the
+// metadata, so no crash loses it. Control loop.
 #pragma once
 
 #include <functional>

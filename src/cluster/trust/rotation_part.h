@@ -1,6 +1,6 @@
-// What this node does when the cluster secret or the CA is replaced (docs/adr/0026): its files, its
-// certificate and whom it trusts follow the metadata. Certificates are also renewed here, long
-// before they end. Control loop.
+// This node's part in a rotation of the cluster secret or the CA (docs/adr/0026): it updates its
+// files, its certificate and the CAs that it trusts from the metadata. It also renews its
+// certificate, long before that ends. Control loop.
 #pragma once
 
 #include <cstdint>

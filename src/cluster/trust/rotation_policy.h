@@ -1,4 +1,4 @@
-// What a rotation waits for (docs/adr/0026). Pure.
+// Computes which nodes a rotation still waits for (docs/adr/0026). Pure.
 #pragma once
 
 #include <string>

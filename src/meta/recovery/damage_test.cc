@@ -96,7 +96,7 @@ struct Trio {
 
     Simulator sim;
     std::array<Peer, 3> peers;
-    std::string_view checkpoints = "checkpoints";  // of a node alone: mend_test.cc
+    std::string_view checkpoints = "checkpoints";  // of a node alone: rebuild_store_test.cc
 };
 
 Task<void> deliver(Peer* to, proto::RaftMessage message) {

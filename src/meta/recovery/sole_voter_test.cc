@@ -20,7 +20,7 @@ struct Scene {
     explicit Scene(std::uint64_t seed) : sim(seed), machine(sim.machine("m")) {
         world = &machine.boot();
         options.self = id_of(1);
-        options.level = kFirstLevel;  // as the nodes of testing.h, until it is prepared
+        options.level = kFirstLevel;  // as the nodes of scene.h, until it is prepared
     }
     ~Scene() {
         if (machine.is_up()) crash();

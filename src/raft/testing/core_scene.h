@@ -1,6 +1,6 @@
-// Cores of several nodes with the world made of dice: messages get lost, doubled and out of order,
-// disks lag and lose what was not durable, nodes die and come back. What must always hold is
-// checked after each step. For tests.
+// For tests: the cores of several nodes under random faults. Messages are lost, doubled and
+// reordered, disks lag and lose what was not durable, nodes die and come back. The invariants are
+// checked after each step.
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// Drivers on simulated machines: real logs on disks that crash, messages that get lost, late and
-// out of order. What a proposer was told must be so, on every node. For tests.
+// For tests: drivers on simulated machines, with real logs on disks that crash, and messages that
+// are lost, late and reordered. It checks that every answer to a proposal is true on every node.
 #pragma once
 
 #include <gtest/gtest.h>
