@@ -32,6 +32,10 @@ if(HAMSTER_SANITIZE)
     # A null that is followed ends the process anyway. These checks cost a sixth of what compiling
     # for the sanitizers does.
     add_compile_options(-fno-sanitize=null,object-size,vptr)
+    # Calls in place of inline checks: less to compile, for runs that are short anyway.
+    if(HAMSTER_SANITIZE MATCHES address)
+        add_compile_options(-fsanitize-address-outline-instrumentation)
+    endif()
     # The library's own checks: an optional that is read while it is empty, an index out of range.
     add_compile_definitions(_GLIBCXX_ASSERTIONS)
     # Recycled coroutine frames would hide use-after-free from the sanitizer.
