@@ -37,6 +37,12 @@ runtime::Task<Result<bool>> SmallLane::append(std::shared_ptr<Append> record) {
         CO_TRY_ASSIGN(const std::optional<Row> row, core_->index->get(record->id));
         if (row) co_return fail(Code::kAlreadyExists, "this shard is stored already");
     }
+    // A move that is too late must not reach the disk: a replay would take it for the newest
+    // record. From here on only a removal can change the row; other records wait for this one.
+    if (record->replaces) {
+        CO_TRY_ASSIGN(const std::optional<Row> row, core_->index->get(record->id));
+        if (!row || row->sequence != *record->replaces) co_return false;
+    }
     on_the_way_.emplace(record->id, record);
     queue_.push_back(record);
     queued_.notify_all();

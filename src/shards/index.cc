@@ -284,11 +284,15 @@ void Change::free_extents(const Row& old, const Row* kept) {
 }
 
 void Change::set(ShardId id, const std::optional<Row>& old, const Row& row) {
+    if (old) free_extents(*old, &row);
+    set_keeping_extents(id, old, row);
+}
+
+void Change::set_keeping_extents(ShardId id, const std::optional<Row>& old, const Row& row) {
     HAMSTER_ASSERT(!old || old->sequence < row.sequence, row.sequence);
     if (old) {
         count(*old, -1);
         link(id, *old, false);
-        free_extents(*old, &row);
     } else {
         ++shards_;
     }

@@ -106,7 +106,8 @@ class Change {
     // `old`: the row it takes the place of.
     void set(ShardId id, const std::optional<Row>& old, const Row& row);
     void erase(ShardId id, const Row& old);
-    // The same, but the extents of a large shard are not freed: another row may come to name them.
+    // The same, but the extents of the old row are not freed: a later row may come to name them.
+    void set_keeping_extents(ShardId id, const std::optional<Row>& old, const Row& row);
     void erase_keeping_extents(ShardId id, const Row& old);
     // The segment's state row is written even if no count of it changes.
     void touch(std::uint32_t segment) { deltas_.try_emplace(segment); }

@@ -306,8 +306,7 @@ void Recovery::unseal(const Geometry& geometry) {
 
 Result<void> Recovery::commit(Change* change) {
     TRY_ASSIGN(auto freed, change->commit());
-    // Their rows are in the index; the list of all holes is read at the end.
-    freed.clear();
+    HAMSTER_ASSERT(freed.empty(), freed.size());  // a start frees extents only in settle_large()
     return {};
 }
 
@@ -375,7 +374,10 @@ runtime::Task<Result<void>> Recovery::apply(Change* change, Header header, std::
         CO_TRY_ASSIGN(row.large, checked);
         if (!row.large) co_return Result<void>();
     }
-    change->set(id, before, row);
+    // This may be a seal whose write was reported as failed, and a later move then names the old
+    // extents again. So a replay frees nothing: settle_large() punches what stays unused.
+    change->set_keeping_extents(id, before, row);
+    if (before && before->large) unseal(*before->large);
     ++replayed_;
     co_return Result<void>();
 }

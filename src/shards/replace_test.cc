@@ -1,4 +1,5 @@
 // Shards that take the place of others: repair writes a damaged one anew.
+#include "runtime/sync.h"
 #include "shards/segment.h"
 #include "shards/testing/store_scene.h"
 
@@ -218,6 +219,102 @@ TEST_F(ReplaceTest, ASealInDoubtLosesNothing) {
     }
     EXPECT_GT(replaced, 0);
     EXPECT_LT(replaced, 20);
+}
+
+// Shard 1 holds pattern(100 + i) in a segment that is worth compacting. The writer has all slices
+// pattern(200 + i) that are to replace it, and is not finished.
+std::unique_ptr<Writer> prepare_replacement(StoreScene* scene) {
+    EXPECT_TRUE(is_ok(scene->open()));
+    EXPECT_TRUE(is_ok(scene->write(shard(1), 100, 20'000, 2, 20'000)));
+    std::vector<ShardId> fillers;
+    for (std::uint64_t i = 2; i < 8; ++i) {
+        EXPECT_TRUE(is_ok(scene->write(shard(i), i, 30'000, 2, 30'000)));
+        fillers.push_back(shard(i));
+    }
+    auto created =
+        scene->call<std::unique_ptr<Writer>>(scene->store->create(shard(1), 0, Mode::kReplace));
+    if (!created) return nullptr;
+    for (std::uint64_t i = 0; i < 2; ++i) {
+        const std::string bytes = pattern(200 + i, 20'000);
+        EXPECT_TRUE(is_ok(scene->call<void>((*created)->append(buffer_of(bytes)))));
+    }
+    EXPECT_TRUE(is_ok(scene->remove(fillers)));
+    scene->sleep(3000);
+    return std::move(*created);
+}
+
+runtime::Task<Result<void>> compact_once(Store* store) {
+    auto compacted = co_await store->compact_one();
+    CO_TRY(compacted);
+    if (!*compacted) co_return fail(Code::kNotFound, "nothing to compact");
+    co_return Result<void>();
+}
+
+runtime::Task<Result<void>> finish_after(runtime::Clock* clock, Writer* writer,
+                                         runtime::Micros delay) {
+    co_await clock->sleep(delay);
+    auto finished = co_await writer->finish();
+    co_return finished;
+}
+
+runtime::Task<Result<void>> finish_during_compaction(StoreScene* scene, Writer* writer,
+                                                     runtime::Micros delay) {
+    std::vector<runtime::Task<Result<void>>> both;
+    both.push_back(compact_once(scene->store.get()));
+    both.push_back(finish_after(&scene->machine.world().clock, writer, delay));
+    auto outcomes = co_await runtime::when_all(std::move(both));
+    for (const auto& outcome : outcomes) {
+        CO_TRY(outcome);
+    }
+    co_return Result<void>();
+}
+
+// Compaction has read the old row when the replacement is acknowledged. Its move must not count,
+// also not at a replay after a crash.
+TEST_F(ReplaceTest, AMoveThatCameTooLateDoesNotWinAfterACrash) {
+    for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+        StoreScene one(seed);
+        auto writer = prepare_replacement(&one);
+        ASSERT_NE(writer, nullptr);
+        const runtime::Micros delay(static_cast<std::int64_t>(seed % 8) * 100);
+        ASSERT_TRUE(is_ok(one.call<void>(finish_during_compaction(&one, writer.get(), delay))));
+        writer.reset();
+        for (int start = 0; start < 2; ++start) {
+            ASSERT_TRUE(is_ok(one.restart()));
+            one.sleep(5000);
+            for (std::uint32_t i = 0; i < 2; ++i) {
+                EXPECT_TRUE(one.read(shard(1), i) == pattern(200 + i, 20'000)) << seed;
+            }
+        }
+    }
+}
+
+// The replay goes from the old slices to those of the seal in doubt, and back to the old ones.
+TEST_F(ReplaceTest, AMoveAfterASealInDoubtLosesNothing) {
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+        StoreScene one(seed);
+        ASSERT_TRUE(is_ok(one.open()));
+        ASSERT_TRUE(is_ok(one.write(shard(1), 100, 30'000, 3, 30'000)));
+        ASSERT_TRUE(is_ok(one.put(shard(2), pattern(2, 100'000))));
+        ASSERT_TRUE(is_ok(one.remove({shard(2)})));  // makes the seal's segment worth compacting
+        auto created =
+            one.call<std::unique_ptr<Writer>>(one.store->create(shard(1), 0, Mode::kReplace));
+        ASSERT_TRUE(is_ok(created));
+        ASSERT_TRUE(is_ok(one.call<void>((*created)->append(buffer_of(pattern(200, 30'000))))));
+        one.sleep(3000);
+        one.machine.set_faults({.sync_eio_ppm = 1'000'000});
+        EXPECT_FALSE(one.call<void>((*created)->finish()).has_value());
+        one.machine.set_faults({});
+        created->reset();
+        ASSERT_EQ(one.compact(), true);
+        for (int start = 0; start < 2; ++start) {
+            ASSERT_TRUE(is_ok(one.restart()));
+            one.sleep(5000);
+            for (std::uint32_t i = 0; i < 3; ++i) {
+                EXPECT_TRUE(one.read(shard(1), i) == pattern(100 + i, 30'000)) << seed;
+            }
+        }
+    }
 }
 
 }  // namespace
