@@ -5,6 +5,7 @@ import os
 import random
 import shutil
 
+import pytest
 from bodies import Writer, fill, read_all
 from cluster import Cluster, wait_for
 
@@ -68,13 +69,15 @@ def test_a_thousand_flipped_bits(tmp_path):
         read_with_its_shards(cluster, victim, stored)
 
 
-def test_a_segment_file_is_gone(tmp_path):
+@pytest.mark.parametrize("lane", [".small", ".large"])
+def test_a_segment_file_is_gone(tmp_path, lane):
     with Cluster(tmp_path, 3) as cluster:
         cluster.wait_profile("2+1")
         stored = fill(cluster, "first")
         victim = cluster.followers()[0]
         victim.kill()
-        os.unlink(max(segments_of(victim), key=os.path.getsize))
+        of_lane = [path for path in segments_of(victim) if path.endswith(lane)]
+        os.unlink(max(of_lane, key=os.path.getsize))
         victim.start("-accept-lost-segments")
         for node in cluster.nodes:
             read_all(node, stored)

@@ -28,7 +28,7 @@ GROUP_START = 1
 
 
 @pytest.fixture
-def limited(request, tmp_path, monkeypatch):
+def limited(request, tmp_path, monkeypatch, real_sizes):
     """A node that is started after `ulimit` with the parameter of the test."""
     script = tmp_path / "hamster"
     script.write_text(f'#!/bin/sh\nulimit {request.param}\nexec {hamster_process.BINARY} "$@"\n')
