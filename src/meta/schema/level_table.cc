@@ -260,6 +260,8 @@ constexpr LevelRow kLevelRows[] = {
     {7, "Upload", "start is_checksum_unasked key_changes"},
     {7, "UploadStart", "by facts"},
     {7, "UploadWatch", "uploads changes"},
+
+    // Level 8, release 0.8.0
 };
 
 }  // namespace
