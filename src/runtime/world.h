@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -120,6 +121,17 @@ class Disk {
 Task<Result<std::string>> read_file(Disk* disk, std::string path, std::size_t limit);
 Task<Result<void>> write_file(Disk* disk, std::string path, std::string content);
 
+// A process of this machine, as the operating system knows it.
+struct LocalProcess {
+    struct User {
+        std::uint32_t uid = 0;
+        std::string name;  // the number, if it has none
+    };
+    std::uint32_t pid = 0;  // 0: it runs where we cannot see it, as outside of our container
+    User user;
+    std::optional<User> login;  // who logged in to start it; sudo does not change this
+};
+
 // A connection: bytes in order, both ways. One read and one write may be pending at a time.
 class Stream {
   public:
@@ -135,6 +147,8 @@ class Stream {
     // Fails everything pending. Idempotent.
     virtual void close() = 0;
     virtual std::string peer() const = 0;  // address:port
+    // Who has connected to a unix socket; nullopt for other streams. Reads two small files.
+    virtual std::optional<LocalProcess> local_peer() const { return std::nullopt; }
     virtual bool is_tls() const { return false; }
     // Ends the TLS handshake, within the deadline. Only of use before peer_certificates().
     virtual Task<Result<void>> handshake() { co_return Result<void>{}; }

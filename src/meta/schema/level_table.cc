@@ -262,6 +262,8 @@ constexpr LevelRow kLevelRows[] = {
     {7, "UploadWatch", "uploads changes"},
 
     // Level 8, release 0.8.0
+    {8, "ClusterSettings", "max_retention"},
+    {8, "RetentionLimit", "days years"},
 };
 
 }  // namespace
