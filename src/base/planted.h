@@ -45,6 +45,7 @@ enum class Bug {
     kSealLost,              // a body that is re-encoded loses the key that opens it
     kSecretForgotten,       // an old cluster secret goes although a key is still sealed under it
     kOldCaTrusted,          // a certificate that was good once stays so when its CA is replaced
+    kQuotaTooEarly,         // a quota is judged before the log only
     kRevokedKeyKept,        // a node believes what it remembers of a key, however far behind it is
     kBypassUnpermitted,     // whoever asks to bypass governance mode may
     // Of consensus; found by the tests of raft/core.h.

@@ -132,6 +132,8 @@ Answered dispatch(Txn& txn, const Command& command) {
         case Command::kAdvanceRotation:
         case Command::kResealSecrets:
             return apply_rotation(txn, command);
+        case Command::kCountUsage:
+        case Command::kSetQuota:
         case Command::BODY_NOT_SET:
             break;
     }

@@ -129,6 +129,18 @@ std::string buckets_owned_row(const UserId& owner) {
 std::string bucket_counters_row(const BucketId& bucket) {
     return row(Table::kBucketCounters, bucket.view());
 }
+std::string owner_usage_row(const UserId& owner) { return row(Table::kOwnerUsage, owner.view()); }
+std::string locked_bytes_row(std::uint64_t hour, const BucketId& bucket) {
+    std::string time;
+    base::put_be64(time, hour);
+    return row(Table::kLockedBytes, time, bucket.view());
+}
+std::string quota_row(const BucketId& bucket) {
+    return row(Table::kQuota, std::string(1, static_cast<char>(QuotaOf::kBucket)), bucket.view());
+}
+std::string quota_row(const UserId& user) {
+    return row(Table::kQuota, std::string(1, static_cast<char>(QuotaOf::kUser)), user.view());
+}
 std::string bucket_setting_row(const BucketId& bucket, std::uint32_t kind) {
     std::string out = settings_of_bucket(bucket);
     base::put_be32(out, kind);

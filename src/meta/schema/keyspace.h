@@ -28,6 +28,9 @@ enum class Table : unsigned char {
     kBucketByOwner = 'o',   // user id | name -> bucket id
     kBucketsOwned = 'O',    // user id -> how many (be64); since level 7
     kBucketCounters = 'n',  // bucket id -> BucketCounters
+    kOwnerUsage = 'H',      // user id -> Usage; since level 8
+    kLockedBytes = 'l',     // hour (be64) | bucket id -> LockedBytes; since level 8
+    kQuota = 'Q',           // QuotaOf | bucket id or user id -> Quota; since level 8
     kBucketSetting = 'S',   // bucket id | kind (be32) -> BucketSetting; since level 3
     kDue = 'E',             // due_ms (be64) | bucket id | Due | key -> Look; since level 5
     kBypass = 'y',          // bucket id | user id -> Bypass; since level 5
@@ -68,6 +71,7 @@ enum class Table : unsigned char {
                             // "layout" -> Layout, "contradiction" -> Contradiction,
                             // "secret" -> ClusterSecret, "rotation" -> Rotation, "access" -> the
                             // revision, "sessions" -> the kCredential row to go on from; level 6
+                            // "usage" -> UsageProgress; level 8
 };
 
 // Order-preserving escape: 0x00 -> 0x00 0xFF, end -> 0x00 0x01, so that a key ends before any
@@ -92,6 +96,12 @@ std::string bucket_owner_row(const UserId& owner, std::string_view name);
 std::string buckets_of_owner(const UserId& owner);  // prefix
 std::string buckets_owned_row(const UserId& owner);
 std::string bucket_counters_row(const BucketId& bucket);
+std::string owner_usage_row(const UserId& owner);
+// `hour`: since 1970. The retention of these bytes has ended when this hour begins.
+std::string locked_bytes_row(std::uint64_t hour, const BucketId& bucket);
+enum class QuotaOf : unsigned char { kBucket = 'b', kUser = 'u' };
+std::string quota_row(const BucketId& bucket);
+std::string quota_row(const UserId& user);
 // `kind`: the number of the field in BucketSetting.
 std::string bucket_setting_row(const BucketId& bucket, std::uint32_t kind);
 std::string settings_of_bucket(const BucketId& bucket);  // prefix

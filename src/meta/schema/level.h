@@ -55,6 +55,8 @@ inline constexpr std::uint32_t kRecordsLossesFrom = 7;
 inline constexpr std::uint32_t kKnowsBackupsFrom = 7;
 // From this level on, the buckets of an owner are counted.
 inline constexpr std::uint32_t kCountsBucketsFrom = 7;
+// From this level on, what owners hold and what is locked is counted, and there can be quotas.
+inline constexpr std::uint32_t kCountsUsageFrom = 8;
 // From this level on, an upload knows whether its key has changed since it began, and whether its
 // checksum was asked for.
 inline constexpr std::uint32_t kWatchesKeysFrom = 7;

@@ -264,6 +264,17 @@ constexpr LevelRow kLevelRows[] = {
     // Level 8, release 0.8.0
     {8, "ClusterSettings", "max_retention"},
     {8, "RetentionLimit", "days years"},
+    {8, "Command.count_usage", "limit"},
+    {8, "Command.set_quota", "bucket_id user_id limits"},
+    {8, "Answer.Status", "QUOTA_EXCEEDED STILL_COUNTING"},
+    {8, "BucketCounters", "usage has_quota"},
+    {8, "BucketUsage", "owner markers locked_bytes counted_to"},
+    {8, "LockedBytes", "bytes"},
+    {8, "Quota", "bytes objects requests_per_s bytes_per_s"},
+    {8, "Usage",
+     "buckets uncounted_buckets objects versions markers uploads bytes locked_bytes has_quota"},
+    {8, "UsageProgress", "stage next_bucket unlocked_to"},
+    {8, "UsageProgress.Stage", "BUCKETS VERSIONS DONE"},
 };
 
 }  // namespace

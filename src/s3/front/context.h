@@ -1,5 +1,5 @@
 // The parts of the node that a handler may use, and the type of a handler. There is one Context per
-// I/O loop. While requests run, only its cache of policies changes.
+// I/O loop. While requests run, only its caches change.
 #pragma once
 
 #include <atomic>
@@ -46,11 +46,12 @@ struct Context {
     std::function<bool()> is_ready = {};
     // Whether clients are turned away, because this node is not the one they mean; the same.
     std::function<bool()> is_closed = {};
-    // Grows with every change of users, keys and entities, before a view can have it as
+    // Grows with every change of users, keys, entities and quotas, before a view can have it as
     // acknowledged. Null: they never change.
     const std::atomic<std::uint64_t>* generation = nullptr;
     QueryService* queries = nullptr;  // IAM and STS; null: there are none
     PolicyCache policies = {};
+    std::uint64_t no_quotas_at = 0;  // the last `generation` at which nobody had a quota
 };
 
 // Every handler: parse, authorize, plan (pure), perform, reply. `body` is never null (it may be

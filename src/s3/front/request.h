@@ -69,6 +69,9 @@ struct Identity {
     // Tells the secrets of root apart: of the pair that signed, or that began its key. Never
     // stored.
     std::uint64_t root_print = 0;
+    // The rates of the user behind the key (Rights::person), on this node. 0: no limit.
+    std::uint64_t requests_per_s = 0;
+    std::uint64_t bytes_per_s = 0;
     // Of the buckets and objects that it makes.
     [[nodiscard]] base::UserId owner() const { return is_of_account ? base::UserId{} : user; }
     [[nodiscard]] bool is_root() const { return user.is_zero(); }

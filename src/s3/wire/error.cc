@@ -100,6 +100,7 @@ constexpr std::array kTable = {
     ErrorRow{kNotModified, "NotModified", 304, "Not Modified"},
     ErrorRow{kPreconditionFailed, "PreconditionFailed", 412,
              "At least one of the pre-conditions you specified did not hold"},
+    ErrorRow{kQuotaExceeded, "QuotaExceeded", 403, "A quota does not allow this request."},
     ErrorRow{kRequestHeaderSectionTooLarge, "RequestHeaderSectionTooLarge", 431,
              "Your request header section exceeds the maximum allowed size"},
     ErrorRow{kRequestTimeTooSkewed, "RequestTimeTooSkewed", 403,

@@ -62,6 +62,7 @@ enum class ErrorCode : std::uint8_t {
     kNotImplemented,
     kNotModified,
     kPreconditionFailed,
+    kQuotaExceeded,
     kRequestHeaderSectionTooLarge,
     kRequestTimeTooSkewed,
     kRequestTimeout,
