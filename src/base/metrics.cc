@@ -32,16 +32,21 @@ std::string escaped(std::string_view text, bool quotes) {
     return out;
 }
 
-// a="1",b="2", ordered by name: the key of a series, and its text.
-std::string label_key(Labels labels) {
+// The key of a series.
+Labels in_order(Labels labels) {
+    for (const auto& [name, value] : labels) HAMSTER_ASSERT(is_metric_name(name), name);
     std::ranges::sort(labels);
-    std::string key;
+    return labels;
+}
+
+// a="1",b="2"
+std::string labels_text(const Labels& labels) {
+    std::string text;
     for (const auto& [name, value] : labels) {
-        HAMSTER_ASSERT(is_metric_name(name), name);
-        if (!key.empty()) key.push_back(',');
-        key += fmt::format("{}=\"{}\"", name, escaped(value, true));
+        if (!text.empty()) text.push_back(',');
+        text += fmt::format("{}=\"{}\"", name, escaped(value, true));
     }
-    return key;
+    return text;
 }
 
 std::string number(double value) {
@@ -63,11 +68,23 @@ void add_sample(std::string* out, std::string_view name, std::string_view labels
 
 double seconds(std::uint64_t us) { return static_cast<double>(us) / 1e6; }
 
-template <class T>
-T& find_or_add(std::map<std::string, std::unique_ptr<T>>* all, std::string key) {
-    std::unique_ptr<T>& slot = (*all)[std::move(key)];
-    if (slot == nullptr) slot = std::make_unique<T>();
-    return *slot;
+// The count is the sum of the buckets, so that a scrape amid observations still has its +Inf bucket
+// equal to its count.
+void add_histogram(std::string* out, const std::string& name, const Series& series) {
+    const std::string labels = labels_text(series.labels);
+    std::uint64_t total = 0;
+    int bucket = 0;
+    for (const std::uint64_t count : series.buckets) {
+        total += count;
+        const std::string bound = bucket < Histogram::kBuckets
+                                      ? number(seconds(Histogram::bound_us(bucket)))
+                                      : std::string("+Inf");
+        add_sample(out, name + "_bucket", labels, fmt::format("le=\"{}\"", bound),
+                   fmt::format("{}", total));
+        ++bucket;
+    }
+    add_sample(out, name + "_sum", labels, "", number(series.value));
+    add_sample(out, name + "_count", labels, "", fmt::format("{}", total));
 }
 
 }  // namespace
@@ -80,69 +97,127 @@ void Histogram::observe_us(std::uint64_t us) {
     sum_us_.fetch_add(us, std::memory_order_relaxed);
 }
 
-Metrics::Family& Metrics::family(std::string_view name, std::string_view help,
-                                 std::string_view type) {
+std::string_view to_string(MetricType type) {
+    if (type == MetricType::kCounter) return "counter";
+    return type == MetricType::kGauge ? "gauge" : "histogram";
+}
+
+std::string prometheus_text(const MetricsSnapshot& snapshot) {
+    std::string out;
+    for (const Metric& metric : snapshot) {
+        out += fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", metric.name,
+                           escaped(metric.help, false), to_string(metric.type));
+        for (const Series& series : metric.series) {
+            if (metric.type == MetricType::kHistogram) {
+                add_histogram(&out, metric.name, series);
+            } else {
+                add_sample(&out, metric.name, labels_text(series.labels), "", number(series.value));
+            }
+        }
+    }
+    return out;
+}
+
+void Collected::add(std::vector<std::string> label_values, double value) {
+    HAMSTER_ASSERT(label_values.size() == names_->size(), label_values.size(), names_->size());
+    Labels labels;
+    labels.reserve(label_values.size());
+    for (std::size_t i = 0; i < label_values.size(); ++i) {
+        labels.emplace_back((*names_)[i], std::move(label_values[i]));
+    }
+    labels = in_order(std::move(labels));
+    if (values_.size() < kMaxSeries || values_.contains(labels)) values_[labels] += value;
+}
+
+Metrics::Family& Metrics::family(std::string_view name, std::string_view help, MetricType type) {
     HAMSTER_ASSERT(is_metric_name(name), name);
-    Family& found = families_[std::string(name)];
-    if (found.type.empty()) {
+    const auto [at, is_new] = families_.try_emplace(std::string(name));
+    Family& found = at->second;
+    if (is_new) {
         found.type = type;
         found.help = help;
     }
-    HAMSTER_ASSERT(found.type == type, name, found.type, type);
+    HAMSTER_ASSERT(found.type == type, name, to_string(found.type), to_string(type));
+    return found;
+}
+
+Metrics::Family& Metrics::family_of_objects(std::string_view name, std::string_view help,
+                                            MetricType type) {
+    Family& found = family(name, help, type);
+    HAMSTER_ASSERT(!found.collector, name);
     return found;
 }
 
 Counter& Metrics::counter(std::string_view name, std::string_view help, const Labels& labels) {
     const std::lock_guard lock(mutex_);
-    return find_or_add(&family(name, help, "counter").counters, label_key(labels));
+    return family_of_objects(name, help, MetricType::kCounter).counters[in_order(labels)];
 }
 
 Gauge& Metrics::gauge(std::string_view name, std::string_view help, const Labels& labels) {
     const std::lock_guard lock(mutex_);
-    return find_or_add(&family(name, help, "gauge").gauges, label_key(labels));
+    return family_of_objects(name, help, MetricType::kGauge).gauges[in_order(labels)];
 }
 
 Histogram& Metrics::histogram(std::string_view name, std::string_view help, const Labels& labels) {
     const std::lock_guard lock(mutex_);
-    return find_or_add(&family(name, help, "histogram").histograms, label_key(labels));
+    return family_of_objects(name, help, MetricType::kHistogram).histograms[in_order(labels)];
+}
+
+void Metrics::collect(std::string_view name, std::string_view help, MetricType type,
+                      std::vector<std::string> label_names, Collector collector) {
+    const std::lock_guard lock(mutex_);
+    Family& found = family(name, help, type);
+    HAMSTER_ASSERT(found.counters.empty() && found.gauges.empty(), name);
+    found.label_names = std::move(label_names);
+    found.collector = std::move(collector);
+}
+
+void Metrics::collect_gauges(std::string_view name, std::string_view help,
+                             std::vector<std::string> label_names, Collector collector) {
+    collect(name, help, MetricType::kGauge, std::move(label_names), std::move(collector));
+}
+
+void Metrics::collect_counters(std::string_view name, std::string_view help,
+                               std::vector<std::string> label_names, Collector collector) {
+    collect(name, help, MetricType::kCounter, std::move(label_names), std::move(collector));
 }
 
 void Metrics::gauge_fn(std::string_view name, std::string_view help, std::function<double()> fn) {
-    const std::lock_guard lock(mutex_);
-    family(name, help, "gauge").fn = std::move(fn);
+    collect_gauges(name, help, {}, [fn = std::move(fn)](Collected& out) { out.add({}, fn()); });
 }
 
-std::string Metrics::render() const {
-    const std::lock_guard lock(mutex_);
-    std::string out;
-    for (const auto& [name, family] : families_) {
-        out += fmt::format("# HELP {} {}\n# TYPE {} {}\n", name, escaped(family.help, false), name,
-                           family.type);
-        for (const auto& [labels, counter] : family.counters) {
-            add_sample(&out, name, labels, "", fmt::format("{}", counter->value()));
-        }
-        for (const auto& [labels, gauge] : family.gauges) {
-            add_sample(&out, name, labels, "", fmt::format("{}", gauge->value()));
-        }
-        if (family.fn) add_sample(&out, name, "", "", number(family.fn()));
-        for (const auto& [labels, histogram] : family.histograms) {
-            // The count is the sum of the buckets as read here, so that a scrape amid
-            // observations still has its +Inf bucket equal to its count.
-            std::uint64_t total = 0;
-            for (int i = 0; i <= Histogram::kBuckets; ++i) {
-                total += histogram->buckets_[i].load(std::memory_order_relaxed);
-                const std::string bound = i < Histogram::kBuckets
-                                              ? number(seconds(Histogram::bound_us(i)))
-                                              : std::string("+Inf");
-                add_sample(&out, name + "_bucket", labels, fmt::format("le=\"{}\"", bound),
-                           fmt::format("{}", total));
-            }
-            const std::uint64_t sum = histogram->sum_us_.load(std::memory_order_relaxed);
-            add_sample(&out, name + "_sum", labels, "", number(seconds(sum)));
-            add_sample(&out, name + "_count", labels, "", fmt::format("{}", total));
-        }
+std::vector<Series> Metrics::series_of(const Family& family) {
+    Collected collected(&family.label_names);
+    if (family.collector) family.collector(collected);
+    std::vector<Series> all;
+    all.reserve(collected.values_.size() + family.counters.size() + family.gauges.size() +
+                family.histograms.size());
+    for (const auto& [labels, value] : collected.values_) all.push_back({labels, value, {}});
+    for (const auto& [labels, counter] : family.counters) {
+        all.push_back({labels, static_cast<double>(counter.value()), {}});
     }
-    return out;
+    for (const auto& [labels, gauge] : family.gauges) {
+        all.push_back({labels, static_cast<double>(gauge.value()), {}});
+    }
+    for (const auto& [labels, histogram] : family.histograms) {
+        Series series{labels, seconds(histogram.sum_us_.load(std::memory_order_relaxed)), {}};
+        series.buckets.reserve(Histogram::kBuckets + 1);
+        for (const auto& count : histogram.buckets_) {
+            series.buckets.push_back(count.load(std::memory_order_relaxed));
+        }
+        all.push_back(std::move(series));
+    }
+    return all;
+}
+
+MetricsSnapshot Metrics::snapshot(const std::function<bool(std::string_view)>& wanted) const {
+    const std::lock_guard lock(mutex_);
+    MetricsSnapshot all;
+    for (const auto& [name, family] : families_) {
+        if (wanted && !wanted(name)) continue;
+        all.push_back({name, family.help, family.type, series_of(family)});
+    }
+    return all;
 }
 
 }  // namespace hamster::base

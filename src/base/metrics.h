@@ -1,7 +1,7 @@
-// Metrics: counters, gauges, histograms, rendered as Prometheus text (exposition format 0.0.4).
-// A registry belongs to a node; nothing is global. Metric objects live as long as the registry and
-// may be bumped from any thread without locks; registration takes a lock, so do it once and keep
-// the reference.
+// The metrics of one node: counters, gauges and histograms in a registry. A snapshot has their
+// values at one moment; Prometheus's text, `hamster metrics` and `hamster top` are made from it.
+// Nothing is global. Metric objects live as long as the registry and may be bumped from any thread
+// without locks; registration takes a lock, so do it once and keep the reference.
 #pragma once
 
 #include <atomic>
@@ -53,6 +53,44 @@ class Histogram {
 
 using Labels = std::vector<std::pair<std::string, std::string>>;
 
+enum class MetricType : std::uint8_t { kCounter, kGauge, kHistogram };
+std::string_view to_string(MetricType type);
+
+struct Series {
+    Labels labels;     // ordered by name
+    double value = 0;  // of a histogram: the sum of its durations, in seconds
+    // Of a histogram: how many durations fell into each bucket, and last how many were longer.
+    std::vector<std::uint64_t> buckets;
+};
+
+// All series of one name, ordered by their labels.
+struct Metric {
+    std::string name;
+    std::string help;
+    MetricType type = MetricType::kGauge;
+    std::vector<Series> series;
+};
+using MetricsSnapshot = std::vector<Metric>;  // ordered by name
+
+// Exposition format 0.0.4.
+std::string prometheus_text(const MetricsSnapshot& snapshot);
+
+// Where a collector puts the series that exist right now.
+class Collected {
+  public:
+    static constexpr std::size_t kMaxSeries = 1024;  // of one name; further ones are dropped
+    // One value, in UTF-8, for each label that was registered, in that order. The same labels twice
+    // add up.
+    void add(std::vector<std::string> label_values, double value);
+
+  private:
+    friend class Metrics;
+    explicit Collected(const std::vector<std::string>* names) : names_(names) {}
+    const std::vector<std::string>* names_;
+    std::map<Labels, double> values_;
+};
+using Collector = std::function<void(Collected&)>;
+
 class Metrics {
   public:
     // The same name and labels, in any order, give the same object. Asking for a name as another
@@ -60,21 +98,38 @@ class Metrics {
     Counter& counter(std::string_view name, std::string_view help, const Labels& labels = {});
     Gauge& gauge(std::string_view name, std::string_view help, const Labels& labels = {});
     Histogram& histogram(std::string_view name, std::string_view help, const Labels& labels = {});
-    // Evaluated at render time, on the rendering thread, under the registry's lock: it must not
-    // call back into the registry. Registering the name again replaces the function.
+
+    // For series that come and go, or whose values are kept elsewhere. The collector is called for
+    // each snapshot that wants the name: on the control loop, under the registry's lock. It must be
+    // quick, and must not call the registry. A name has either objects or one collector;
+    // registering it again replaces the collector.
+    void collect_gauges(std::string_view name, std::string_view help,
+                        std::vector<std::string> label_names, Collector collector);
+    void collect_counters(std::string_view name, std::string_view help,
+                          std::vector<std::string> label_names, Collector collector);
+    // A collector of one gauge without labels.
     void gauge_fn(std::string_view name, std::string_view help, std::function<double()> fn);
-    [[nodiscard]] std::string render() const;
+
+    // Of the names that `wanted` accepts; without it, of all.
+    [[nodiscard]] MetricsSnapshot snapshot(
+        const std::function<bool(std::string_view)>& wanted = {}) const;
+    [[nodiscard]] std::string render() const { return prometheus_text(snapshot()); }
 
   private:
     struct Family {
         std::string help;
-        std::string type;
-        std::map<std::string, std::unique_ptr<Counter>> counters;  // by rendered labels
-        std::map<std::string, std::unique_ptr<Gauge>> gauges;
-        std::map<std::string, std::unique_ptr<Histogram>> histograms;
-        std::function<double()> fn;
+        MetricType type = MetricType::kGauge;
+        std::map<Labels, Counter> counters;
+        std::map<Labels, Gauge> gauges;
+        std::map<Labels, Histogram> histograms;
+        std::vector<std::string> label_names;  // of the collector
+        Collector collector;
     };
-    Family& family(std::string_view name, std::string_view help, std::string_view type);
+    Family& family(std::string_view name, std::string_view help, MetricType type);
+    Family& family_of_objects(std::string_view name, std::string_view help, MetricType type);
+    void collect(std::string_view name, std::string_view help, MetricType type,
+                 std::vector<std::string> label_names, Collector collector);
+    static std::vector<Series> series_of(const Family& family);
 
     mutable std::mutex mutex_;
     std::map<std::string, Family> families_;

@@ -12,9 +12,11 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <charconv>
 #include <condition_variable>
 #include <cstdarg>
 #include <cstdio>
+#include <map>
 #include <mutex>
 #include <utility>
 
@@ -34,6 +36,7 @@ constexpr double kBloomBits = 10;                      // per key: about 1 % fal
 constexpr double kMemtableBloomShare = 0.02;           // of a memtable: about 10 bits per row
 constexpr std::size_t kLogLineBytes = 1024;  // of what RocksDB says at once; the rest is cut
 constexpr runtime::Micros kResumeEvery = std::chrono::seconds(1);
+constexpr runtime::Micros kShortestStall = std::chrono::milliseconds(1);  // RocksDB sleeps so long
 
 rocksdb::Slice slice(std::string_view text) { return {text.data(), text.size()}; }
 std::string_view view(const rocksdb::Slice& text) { return {text.data(), text.size()}; }
@@ -301,8 +304,8 @@ class RocksSnapshot final : public Snapshot {
 
 class RocksStore final : public Store {
   public:
-    RocksStore(runtime::World* world, std::shared_ptr<Database> database)
-        : world_(world), database_(std::move(database)) {}
+    RocksStore(runtime::World* world, std::shared_ptr<Database> database, Stalls* stalls)
+        : world_(world), database_(std::move(database)), stalls_(stalls) {}
 
     std::unique_ptr<Batch> batch() override { return std::make_unique<RocksBatch>(); }
 
@@ -316,7 +319,16 @@ class RocksStore final : public Store {
         }
         rocksdb::WriteOptions options;
         options.disableWAL = true;
-        return to_result(database_->db->Write(options, &static_cast<RocksBatch&>(batch).raw()));
+        rocksdb::WriteBatch* const raw = &static_cast<RocksBatch&>(batch).raw();
+        if (stalls_ == nullptr) {
+            return to_result(database_->db->Write(options, raw));
+        }
+        const runtime::Time began = world_->clock.now();
+        const rocksdb::Status status = database_->db->Write(options, raw);
+        if (world_->clock.now() - began >= kShortestStall) {
+            note_stall();
+        }
+        return to_result(status);
     }
 
     [[nodiscard]] Result<std::optional<std::string>> get(std::string_view key) const override {
@@ -353,6 +365,20 @@ class RocksStore final : public Store {
         std::uint64_t value = 0;
         return database_->db->GetIntProperty(name, &value) ? value : 0;
     }
+    // A write was slow. RocksDB knows whether it has held it back.
+    void note_stall() {
+        std::map<std::string, std::string> figures;
+        if (!database_->db->GetMapProperty(rocksdb::DB::Properties::kDBStats, &figures)) {
+            return;
+        }
+        const std::string& text = figures["db.user_write_stall_micros"];
+        std::uint64_t total_us = 0;
+        (void)std::from_chars(text.data(), text.data() + text.size(), total_us);
+        if (total_us > stalled_us_) {
+            ++stalls_->writes;
+            stalls_->us += total_us - std::exchange(stalled_us_, total_us);
+        }
+    }
     void resume_in_background() {
         const runtime::Time now = world_->clock.now();
         if (now < next_resume_ || database_->resuming.exchange(true)) {
@@ -369,6 +395,8 @@ class RocksStore final : public Store {
 
     runtime::World* world_;
     std::shared_ptr<Database> database_;
+    Stalls* stalls_;
+    std::uint64_t stalled_us_ = 0;  // of this store, as far as stalls_ has it
     runtime::Time next_resume_{INT64_MIN};
 };
 
@@ -478,7 +506,7 @@ Result<std::unique_ptr<Store>> open_rocksdb(runtime::World* world, const std::st
     }
     database->db.reset(db);
     database->listener->note_flushed(db->GetLatestSequenceNumber());  // no log: all is in tables
-    return std::make_unique<RocksStore>(world, std::move(database));
+    return std::make_unique<RocksStore>(world, std::move(database), options.stalls);
 }
 
 }  // namespace hamster::kv

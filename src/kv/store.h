@@ -4,6 +4,7 @@
 // a whole suffix of write() batches. Callers replay their own log from what they find.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <optional>
 #include <string>
@@ -74,10 +75,17 @@ class Store {
     [[nodiscard]] virtual bool is_damaged() const = 0;
 };
 
+// RocksDB holds writes back while its flushes or compactions are too far behind.
+struct Stalls {
+    std::atomic<std::uint64_t> writes{0};
+    std::atomic<std::uint64_t> us{0};  // for which they were held
+};
+
 struct Options {
     std::uint64_t cache_bytes = 64ULL << 20;         // block cache
     std::uint64_t write_buffer_bytes = 16ULL << 20;  // memtable; flushed when full
     int open_tables = 512;                           // table files kept open
+    Stalls* stalls = nullptr;  // grows with each stall, and outlives the store; may be null
     // The store in memory only: flush() first reads what it wrote before, as RocksDB does when it
     // merges tables, and meets the damage there.
     bool reads_at_flush = false;

@@ -181,6 +181,8 @@ class TlsServer {
     virtual ~TlsServer() = default;
     // Reads the files again; on an error the old certificate stays in use.
     virtual Result<void> reload() = 0;
+    // When the certificate in use ends, ms since 1970; 0: it does not say. Any thread.
+    [[nodiscard]] virtual std::uint64_t ends_ms() = 0;
 };
 
 // The other side of a TLS connection that we open.

@@ -119,6 +119,7 @@ runtime::Task<Result<void>> Recovery::open_index() {
     options.cache_bytes = 24ULL << 20;
     options.write_buffer_bytes = 8ULL << 20;
     options.open_tables = core_->options.open_tables;
+    options.stalls = core_->options.index_stalls;
     auto opened = co_await kv::open(core_->world, core_->index_dir, options);
     CO_TRY_ASSIGN(std::unique_ptr<kv::Store> store, opened);
     core_->index = std::make_unique<Index>(std::move(store));

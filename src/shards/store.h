@@ -50,6 +50,7 @@ struct Options {
     // Opens without segments that are missing: their shards are no longer in the index, so that
     // they can be written anew. Else kInvalid.
     bool accept_lost_segments = false;
+    kv::Stalls* index_stalls = nullptr;  // as in kv::Options
 };
 
 struct Stats {

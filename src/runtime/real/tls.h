@@ -36,6 +36,7 @@ class RealTlsServer final : public TlsServer {
   public:
     static Result<std::unique_ptr<TlsServer>> load(std::string cert_path, std::string key_path);
     Result<void> reload() override;
+    [[nodiscard]] std::uint64_t ends_ms() override;
     // For one new connection; it keeps the certificate of this moment for its whole life.
     SslPtr accept();
 

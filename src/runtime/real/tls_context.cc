@@ -1,6 +1,7 @@
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
 
+#include <ctime>
 #include <utility>
 
 #include "base/assert.h"
@@ -86,6 +87,17 @@ Result<void> RealTlsServer::reload() {
     const std::lock_guard lock(mutex_);
     context_ = std::move(fresh);  // open connections hold the old one
     return {};
+}
+
+std::uint64_t RealTlsServer::ends_ms() {
+    const std::lock_guard lock(mutex_);
+    const X509* const certificate = SSL_CTX_get0_certificate(context_.get());
+    std::tm end{};
+    if (certificate == nullptr || ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end) != 1) {
+        return 0;
+    }
+    const std::time_t end_s = ::timegm(&end);
+    return end_s > 0 ? static_cast<std::uint64_t>(end_s) * 1000 : 0;
 }
 
 SslPtr RealTlsServer::accept() {
