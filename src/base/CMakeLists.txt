@@ -6,7 +6,7 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
 endif()
 hamster_room(base
     SOURCES assert.cc bytes.cc dates.cc encoding.cc hash.cc hash_baseline.cc ${hash_wide} ids.cc partitions.cc planted.cc
-            log.cc metrics.cc node_names.cc result.cc text.cc fmt_impl.cc)
+            log.cc metrics.cc node_names.cc result.cc text.cc units.cc fmt_impl.cc)
 # What another binary may bring its own of comes alone: see partitions.h and planted.h.
 set_source_files_properties(partitions.cc planted.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 set_source_files_properties(fmt_impl.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -5,7 +5,7 @@ hamster_room(cli
         test_settings.cc
         terminal.cc verbs.cc
         text/backup_text.cc text/csv_text.cc text/first_commands.cc text/layout_text.cc text/level_text.cc
-        text/loss_records.cc text/shown_text.cc text/units.cc
+        text/loss_records.cc text/shown_text.cc
         verbs/about.cc verbs/access.cc verbs/backup.cc verbs/bench.cc verbs/encrypt.cc verbs/layout.cc
         verbs/losses.cc verbs/maintenance.cc verbs/master_key.cc verbs/new_node.cc verbs/objects.cc
         verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/serve.cc

@@ -1,12 +1,11 @@
-// Sizes and durations for people. Pure.
+// Sizes and durations for people, under their short names.
 #pragma once
 
-#include <cstdint>
-#include <string>
+#include "base/units.h"
 
 namespace hamster::cli {
 
-std::string bytes_text(std::uint64_t bytes);       // 1.5 GiB
-std::string duration_text(std::uint64_t seconds);  // 3 h 12 min
+using base::bytes_text;
+using base::duration_text;
 
 }  // namespace hamster::cli

@@ -1,10 +1,10 @@
-#include "cli/text/units.h"
+#include "base/units.h"
 
 #include <fmt/format.h>
 
 #include <iterator>
 
-namespace hamster::cli {
+namespace hamster::base {
 
 std::string bytes_text(std::uint64_t bytes) {
     constexpr const char* kUnits[] = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
@@ -24,4 +24,4 @@ std::string duration_text(std::uint64_t seconds) {
     return fmt::format("{} d {} h", seconds / 86400, seconds / 3600 % 24);
 }
 
-}  // namespace hamster::cli
+}  // namespace hamster::base
