@@ -3,7 +3,8 @@ hamster_room(objects
         layout_table.cc local_node.cc local_shards.cc loop_state.cc misplaced_shards.cc pins.cc
         placing.cc read_path.cc sealed_body.cc shape.cc shard_write.cc stored_source.cc
         stripe_fetch.cc target_chooser.cc write_path.cc peers/exchange.cc peers/incoming_writes.cc
-        peers/keep_sender.cc peers/peer_health.cc peers/shard_client.cc peers/shard_server.cc
+        peers/keep_sender.cc peers/overload.cc peers/peer_health.cc peers/shard_client.cc
+        peers/shard_server.cc
     DEPS hamster_erasure hamster_keys)
 hamster_test(objects
     SOURCES ../../tests/simulation/partitions.cc ahead_reader_test.cc body_write_test.cc

@@ -17,14 +17,14 @@ constexpr std::uint64_t kFirstProbeMs = 50;
 
 DataPath::DataPath(runtime::World* control, meta::Group* metadata, shards::Store* shards,
                    Options options, base::Metrics* metrics)
-    : node_(control, metadata, shards, options),
+    : node_(control, metadata, shards, std::move(options)),
       memory_(&node_, metrics),
       loops_(&control->clock),
       layout_(&node_),
       local_(&node_),
       health_(&node_, &layout_),
       client_(&node_, &local_, metrics),
-      server_(&node_, &local_, &health_, &memory_, metrics),
+      server_(&node_, &local_, &health_, &overload_, &memory_, metrics),
       keep_sender_(&node_),
       writer_({.node = &node_,
                .local = &local_,
@@ -50,6 +50,9 @@ DataPath::DataPath(runtime::World* control, meta::Group* metadata, shards::Store
 
 void DataPath::start(Repair* repair) {
     local_.attach(repair);
+    if (node_.options.is_overloaded) {
+        runtime::spawn(node_.control->executor, node_.background(), "overload", overload_.run());
+    }
     if (node_.options.remote == nullptr) return;
     runtime::spawn(node_.control->executor, node_.background(), "keep", keep_sender_.run());
     runtime::spawn(node_.control->executor, node_.background(), "probe", probe_loop());

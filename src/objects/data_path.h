@@ -16,6 +16,7 @@
 #include "objects/local_shards.h"
 #include "objects/loop_state.h"
 #include "objects/peers/keep_sender.h"
+#include "objects/peers/overload.h"
 #include "objects/peers/peer_health.h"
 #include "objects/peers/shard_client.h"
 #include "objects/peers/shard_server.h"
@@ -61,6 +62,7 @@ class DataPath final : public Service {
     BodyMemory& memory() { return memory_; }
     LocalShards& local() { return local_; }
     PeerHealth& health() { return health_; }
+    Overload& overload() { return overload_; }
     ShardClient& client() { return client_; }
     ShardServer& server() { return server_; }
     ReadPath& reader() { return reader_; }
@@ -74,6 +76,7 @@ class DataPath final : public Service {
     LayoutSource layout_;
     LocalShards local_;
     PeerHealth health_;
+    Overload overload_{&node_};
     ShardClient client_;
     ShardServer server_;
     KeepSender keep_sender_;

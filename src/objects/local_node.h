@@ -5,6 +5,8 @@
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
+#include <utility>
 
 #include "base/ids.h"
 #include "keys/key_ring.h"
@@ -16,12 +18,14 @@
 
 namespace hamster::objects {
 
+inline constexpr std::uint64_t kReaderLeaseMs = 60'000;
+
 struct Options {
     // All bodies in flight on this node together, bytes. Requests wait a moment for room, then
     // fail with kUnavailable; read-ahead shrinks first.
     std::uint64_t body_memory_bytes = 256ULL << 20;
     // What a reader on another node has open is kept this long after it said so last (pins.h).
-    std::uint64_t reader_lease_ms = 60'000;
+    std::uint64_t reader_lease_ms = kReaderLeaseMs;
     // Of encrypted bodies; outlives the data path. Null: there are none.
     const keys::KeyRing* keys = nullptr;
     // Whose shards these are. Zero: there are no other nodes, and everything lies here.
@@ -30,13 +34,15 @@ struct Options {
     base::NodeId founder{};
     // The way to other holders; outlives the data path. Null: what they hold is kUnavailable.
     Remote* remote = nullptr;
+    // Whether requests of clients wait in a queue on this node. Any thread. Empty: never.
+    std::function<bool()> is_overloaded{};
 };
 
 class LocalNode {
   public:
     // The pointers outlive it.
     LocalNode(runtime::World* control_loop, meta::Group* group, shards::Store* store, Options given)
-        : control(control_loop), metadata(group), shards(store), options(given) {}
+        : control(control_loop), metadata(group), shards(store), options(std::move(given)) {}
 
     runtime::World* const control;
     meta::Group* const metadata;

@@ -118,6 +118,16 @@ Result<std::vector<base::BlobId>> decode_keep(std::string_view payload) {
     return decode_blobs<proto::KeepBlobs>(payload, &proto::KeepBlobs::blob_ids);
 }
 
+std::string encode_overloaded() {
+    proto::KeepBlobs request;
+    request.set_is_overloaded(true);
+    return request.SerializeAsString();
+}
+bool says_overloaded(std::string_view payload) {
+    const auto request = parse<proto::KeepBlobs>(payload);
+    return request && request->is_overloaded();
+}
+
 // The slice goes behind the message as its field 8, which is where the encoding has it anyway, so
 // that it is copied once.
 std::string encode_write(const SliceWrite& write, base::Bytes slice) {

@@ -46,6 +46,9 @@ Result<SliceAddress> decode_read(std::string_view payload);
 std::string encode_keep(const std::vector<base::BlobId>& blobs);
 // kInvalid, kTooLarge.
 Result<std::vector<base::BlobId>> decode_keep(std::string_view payload);
+// A keep request that names no blob, and says that its sender is overloaded.
+std::string encode_overloaded();
+bool says_overloaded(std::string_view payload);
 
 // One slice of a shard that is being written. An empty one only says that the shard is whole.
 struct SliceWrite {

@@ -18,10 +18,11 @@ Task<Result<std::string>> refuse(Error error) { co_return std::unexpected(std::m
 }  // namespace
 
 ShardServer::ShardServer(const LocalNode* node, LocalShards* local, PeerHealth* health,
-                         BodyMemory* memory, base::Metrics* metrics)
+                         Overload* overload, BodyMemory* memory, base::Metrics* metrics)
     : node_(node),
       local_(local),
       health_(health),
+      overload_(overload),
       memory_(memory),
       kept_(node->now(), std::chrono::milliseconds(node->options.reader_lease_ms),
             node->options.remote != nullptr),
@@ -36,7 +37,7 @@ Task<Result<std::string>> ShardServer::serve(base::NodeId from, RemoteMethod wha
         case RemoteMethod::kReadSlice:
             return serve_slice(std::move(payload));
         case RemoteMethod::kKeep:
-            return serve_keep(std::move(payload));
+            return serve_keep(from, std::move(payload));
         case RemoteMethod::kPutSlice:
             return serve_put(from, std::move(payload));
         case RemoteMethod::kAbandon:
@@ -74,8 +75,9 @@ Task<Result<std::string>> ShardServer::serve_slice(std::string payload) {
     co_return encode_slice(address, slice.bytes());
 }
 
-Task<Result<std::string>> ShardServer::serve_keep(std::string payload) {
+Task<Result<std::string>> ShardServer::serve_keep(base::NodeId from, std::string payload) {
     CO_TRY_ASSIGN(const std::vector<base::BlobId> blobs, decode_keep(payload));
+    if (blobs.empty() && says_overloaded(payload)) overload_->note(from);
     kept_.keep(blobs, node_->control->clock.now());
     co_return encode_intake(health_->intake());
 }

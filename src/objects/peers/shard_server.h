@@ -9,6 +9,7 @@
 #include "objects/local_node.h"
 #include "objects/local_shards.h"
 #include "objects/peers/incoming_writes.h"
+#include "objects/peers/overload.h"
 #include "objects/peers/peer_health.h"
 #include "objects/pins.h"
 
@@ -16,8 +17,8 @@ namespace hamster::objects {
 
 class ShardServer {
   public:
-    ShardServer(const LocalNode* node, LocalShards* local, PeerHealth* health, BodyMemory* memory,
-                base::Metrics* metrics);
+    ShardServer(const LocalNode* node, LocalShards* local, PeerHealth* health, Overload* overload,
+                BodyMemory* memory, base::Metrics* metrics);
 
     // What another node asks of this one, after it has shown who it is: the far end of
     // Remote::call(). Any loop; ends in bounded time. None may be under way any more when the data
@@ -36,7 +37,7 @@ class ShardServer {
 
   private:
     runtime::Task<Result<std::string>> serve_slice(std::string payload);
-    runtime::Task<Result<std::string>> serve_keep(std::string payload);
+    runtime::Task<Result<std::string>> serve_keep(base::NodeId from, std::string payload);
     runtime::Task<Result<std::string>> serve_put(base::NodeId from, std::string payload);
     runtime::Task<Result<std::string>> serve_abandon(base::NodeId from, std::string payload);
     runtime::Task<Result<std::string>> serve_keep_writing(base::NodeId from, std::string payload);
@@ -50,6 +51,7 @@ class ShardServer {
     const LocalNode* node_;
     LocalShards* local_;
     PeerHealth* health_;
+    Overload* overload_;
     BodyMemory* memory_;
     KeptTable kept_;
     IncomingWrites incoming_;  // control loop

@@ -92,7 +92,7 @@ using StartRepair = std::function<std::unique_ptr<Repair>(SimNode*)>;
 
 struct SimNode {
     explicit SimNode(runtime::World* w, Options o = {}, StartRepair s = nullptr)
-        : world(w), options(o), start_repair(std::move(s)) {}
+        : world(w), options(std::move(o)), start_repair(std::move(s)) {}
     runtime::World* world;
     Options options;
     StartRepair start_repair;  // null: NoRepair

@@ -38,7 +38,7 @@ constexpr Micros kSettleLimit = seconds(30);  // after healing: members up, repl
 constexpr Micros kRepairLimit = seconds(180);
 // The same for what lies elsewhere by now: a scrub that reads the blob meanwhile is a reader, too.
 constexpr Micros kCleanLimit =
-    kRepairLimit + 2 * std::chrono::milliseconds(objects::Options().reader_lease_ms);
+    kRepairLimit + 2 * std::chrono::milliseconds(objects::kReaderLeaseMs);
 constexpr Micros kOrphansSeen = seconds(30);  // every node has begun a scan and ended it
 constexpr Micros kSlowestDisk = seconds(12);  // operations that began before may last so long
 

@@ -20,7 +20,7 @@ constexpr int kObjectsBefore = 6;
 constexpr const char* kBackupPath = "backup";
 // A slot is copied, and its old shards have gone.
 constexpr runtime::Micros kMoveTakes =
-    std::chrono::milliseconds(objects::Options().reader_lease_ms) + std::chrono::seconds(60);
+    std::chrono::milliseconds(objects::kReaderLeaseMs) + std::chrono::seconds(60);
 constexpr runtime::Micros kAnswerWithin = std::chrono::seconds(60);
 
 // What becomes of a member that the operator does not recover on.

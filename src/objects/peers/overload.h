@@ -1,0 +1,40 @@
+// Which nodes are overloaded, this one included, so that background work can leave them alone. An
+// overloaded node tells all others each second. What is not said again is forgotten, so a node that
+// dies or runs an older release holds nothing back. Any loop, except where said.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <set>
+
+#include "objects/local_node.h"
+
+namespace hamster::objects {
+
+class Overload {
+  public:
+    // A node counts as overloaded for so long after it was: queues come and go in milliseconds.
+    static constexpr runtime::Micros kRemembered = std::chrono::seconds(3);
+
+    explicit Overload(LocalNode* node) : node_(node) {}
+
+    // Watches Options::is_overloaded and tells the others, until the node stops. Control loop.
+    runtime::Task<void> run();
+    // The node has just said, or shown, that it is overloaded.
+    void note(const base::NodeId& node);
+
+    [[nodiscard]] bool is_here() const { return is_at(node_->options.self); }
+    [[nodiscard]] bool is_at(const base::NodeId& node) const;
+    [[nodiscard]] bool is_anywhere() const;
+
+  private:
+    runtime::Task<void> tell(base::NodeId node);
+
+    LocalNode* node_;
+    mutable std::mutex mutex_;
+    std::map<base::NodeId, runtime::Time> until_;  // under the mutex; members only
+    std::set<base::NodeId> being_told_;            // control loop
+};
+
+}  // namespace hamster::objects
