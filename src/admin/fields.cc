@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 
 namespace hamster::admin::codec {
 
@@ -64,6 +65,20 @@ Json Of<bool>::write(void* value) { return *static_cast<bool*>(value); }
 Result<void> Of<bool>::read(const Json& json, void* value) {
     if (!json.is_bool()) return wrong_type();
     *static_cast<bool*>(value) = json.get_bool();
+    return {};
+}
+
+Json Of<double>::write(void* value) {
+    constexpr double kExactUpTo = 0x1p53;
+    const double number = *static_cast<double*>(value);
+    if (!std::isfinite(number)) return nullptr;
+    if (std::abs(number) > kExactUpTo || std::trunc(number) != number) return number;
+    return static_cast<std::int64_t>(number);
+}
+
+Result<void> Of<double>::read(const Json& json, void* value) {
+    if (!json.is_number()) return wrong_type();
+    *static_cast<double*>(value) = json.to_number<double>();
     return {};
 }
 

@@ -7,8 +7,9 @@
 //         Fields fields() { return {{"node", &node, kRequired}, {"agreed", &agreed}}; }
 //     };
 //
-// A member is a bool, an unsigned number, a string, another message, or an optional, a vector or a
-// map by name of these. Writing and reading walk this list, and so can any other code: type_of().
+// A member is a bool, an unsigned number, a double, a string, another message, or an optional, a
+// vector or a map by name of these. Writing and reading walk this list, and so can any other code:
+// type_of().
 //
 // Reading is lenient, because both sides may be of different releases. Unknown fields are ignored.
 // A field that is missing or has the wrong type keeps its default, unless its rules say otherwise.
@@ -131,6 +132,14 @@ struct Of<std::string> {
     static Json write(void* value);
     static Result<void> read(const Json& json, void* value);
     static constexpr Type kType{Type::Kind::kText, nullptr, nullptr, write, read};
+};
+
+// A whole number is written as one. JSON has neither NaN nor infinity: they are null.
+template <>
+struct Of<double> {
+    static Json write(void* value);
+    static Result<void> read(const Json& json, void* value);
+    static constexpr Type kType{Type::Kind::kNumber, nullptr, nullptr, write, read};
 };
 
 template <std::unsigned_integral Number>

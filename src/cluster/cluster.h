@@ -40,6 +40,7 @@ class Cluster {
     runtime::Task<void> stop();
 
     [[nodiscard]] const Roster& roster() const { return roster_; }
+    [[nodiscard]] Links& links() { return links_; }
     [[nodiscard]] Homecoming& homecoming() { return homecoming_; }
     [[nodiscard]] Keeper& keeper() { return *keeper_; }
     [[nodiscard]] JoinServer& join_server() { return *join_server_; }

@@ -166,6 +166,9 @@ class Vouched {
 // identity_of() without a time.
 Result<Vouched> vouched_by(const ClusterCa& ca, const Certificate& certificate);
 
+// The end that the CA's own certificate names, ms since 1970; 0: it is malformed, or earlier.
+std::uint64_t end_ms_of(const ClusterCa& ca);
+
 // Whose certificate it is, when `ca` issued it as a node certificate and it has not ended at
 // `now_ms`; else kDenied, and the context says what is wrong. Proves nothing about who sent it: the
 // TLS handshake does. Whether the node is still a member is the caller's question.

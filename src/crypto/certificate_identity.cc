@@ -216,6 +216,14 @@ Result<Vouched> vouched_by(const ClusterCa& ca, const Certificate& certificate) 
     return Vouched(identity, *first, *last);
 }
 
+std::uint64_t end_ms_of(const ClusterCa& ca) {
+    const ErrorsDropped guard;
+    const X509Ptr parsed = parse_certificate(base::as_bytes(ca.certificate().der()));
+    HAMSTER_ASSERT(parsed != nullptr);
+    const auto last = seconds_of(X509_get0_notAfter(parsed.get()));
+    return last && *last > 0 ? static_cast<std::uint64_t>(*last) * 1000 : 0;
+}
+
 Result<Identity> identity_of(const Certificate& certificate, const ClusterCa& ca,
                              std::uint64_t now_ms) {
     TRY_ASSIGN(const Vouched vouched, vouched_by(ca, certificate));

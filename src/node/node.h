@@ -60,6 +60,8 @@ struct Options {
     std::uint64_t largest_zeroed_bytes = 64ULL << 20;  // of files that are written in advance
     std::uint64_t reserve_file_bytes = 0;              // reserve.h
     std::int64_t max_connections = 10'000;             // of S3 clients
+    std::uint64_t descriptor_limit = 0;                // of the process; 0: not known
+    std::uint64_t (*count_descriptors)() = nullptr;    // that it has open; may block
     runtime::Micros drain = std::chrono::seconds(30);  // for requests under way at stop()
     // Called once when the node learns that it was removed from its cluster: it had better stop.
     std::function<void()> on_removed;

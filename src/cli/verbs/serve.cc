@@ -96,6 +96,8 @@ void fit_to_process(node::Options* options) {
     const std::int64_t usual = options->max_connections;
     const std::uint64_t most = runtime::real::raise_descriptor_limit();
     node::fit_to_descriptors(options, most);
+    options->descriptor_limit = most;
+    options->count_descriptors = runtime::real::count_descriptors;
     if (options->max_connections >= usual) return;
     LOG_WARN("cli",
              "this process may open only {} files: it takes {} connections at most. LimitNOFILE "

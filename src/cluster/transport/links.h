@@ -43,6 +43,8 @@ inline constexpr rpc::Method kTransfer{9};   // TransferRequest -> TransferReply
 inline constexpr rpc::Method kPromise{10};   // PromiseRequest -> nothing
 inline constexpr rpc::Method kSecret{11};    // SecretRequest -> a cluster secret
 inline constexpr rpc::Method kReturn{12};    // ReturnRequest -> nothing, from the leader
+inline constexpr rpc::Method kMetrics{15};   // MetricsRequest -> MetricsReply
+inline constexpr rpc::Method kHistory{16};   // HistoryRequest -> HistoryReply
 // Of objects::RemoteMethod those behind kKeep: this and their own number.
 inline constexpr std::uint16_t kRemoteBase = 20;
 

@@ -9,4 +9,7 @@ namespace hamster::runtime::real {
 // of programs that call select().
 std::uint64_t raise_descriptor_limit();
 
+// How many it has. Blocks, the longer the more there are. 0: /proc does not say.
+std::uint64_t count_descriptors();
+
 }  // namespace hamster::runtime::real
