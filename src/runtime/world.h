@@ -66,6 +66,13 @@ class Random {
     }
 };
 
+// How long one write took, and what else this process gave the disk to do meanwhile.
+struct TimedWrite {
+    Micros took{0};  // without the waits for a thread, a processor or a loop
+    std::uint64_t other_operations = 0;
+    std::uint64_t other_bytes = 0;
+};
+
 // An open file. Calls may overlap; each resumes on its caller's loop. Offsets and lengths of
 // write_durable must be multiples of base::kBlock, and its memory aligned to it.
 // A File is closed by its destructor.
@@ -77,6 +84,8 @@ class File {
     // Written and on stable storage (data and the metadata needed to read it) when it returns.
     // kNoSpace leaves the file usable; after kIo the caller must stop using the file.
     virtual Task<Result<void>> write_durable(std::uint64_t offset, std::vector<Bytes> pieces) = 0;
+    // As write_durable(), to measure the disk.
+    virtual Task<Result<TimedWrite>> write_timed(std::uint64_t offset, Bytes block) = 0;
     // Written to the cache only; durable after a later sync().
     virtual Task<Result<void>> write(std::uint64_t offset, std::vector<Bytes> pieces) = 0;
     virtual Task<Result<void>> sync() = 0;
@@ -112,6 +121,8 @@ class Disk {
     // when another process has it.
     virtual Result<void> lock(std::string path) = 0;
     virtual Result<DiskSpace> space() = 0;
+    // Reads, writes and syncs of its files that ended with kIo. It only grows.
+    virtual std::uint64_t errors() = 0;
     // Absolute path for libraries that open files themselves (RocksDB); empty in simulation.
     virtual std::string real_path(std::string_view path) = 0;
 };

@@ -88,6 +88,8 @@ class Replica : public Group {
     // As raft::Driver's; only where the leader is.
     virtual runtime::Task<Result<void>> change_members(raft::Members next) = 0;
     virtual Result<void> transfer(base::NodeId to) = 0;
+    // As raft::Driver's.
+    virtual void set_disk_degraded(bool is_degraded) = 0;
     // As GroupOptions::floor, from now on.
     virtual void set_floor(base::LogIndex index) = 0;
 };

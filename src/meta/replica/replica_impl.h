@@ -81,6 +81,9 @@ class ReplicaImpl final : public Replica {
     [[nodiscard]] const raft::Driver& driver() const override { return *context_.driver; }
     runtime::Task<Result<void>> change_members(raft::Members next) override;
     Result<void> transfer(base::NodeId to) override { return context_.driver->transfer(to); }
+    void set_disk_degraded(bool is_degraded) override {
+        context_.driver->set_disk_degraded(is_degraded);
+    }
     void set_floor(base::LogIndex index) override { context_.driver->set_floor(index); }
 
   private:

@@ -115,7 +115,13 @@ Task<void> Driver::tick_loop() {
     while (!stopping_ && !failed_) {
         co_await world_->clock.sleep(options_.tick);
         if (stopping_ || failed_) break;
-        review_followers();
+        if (core_->role() == Role::kLeader) {
+            catch_up_.tick(core_->progress(), core_->log().base().index,
+                           [this](LogIndex index) { return log_->bytes_behind(index); });
+        } else {
+            catch_up_.clear();
+        }
+        writers_.let_in(core_->role() == Role::kLeader);
         if (installing_) continue;
         const bool was_making_way = core_->is_making_way();
         core_->tick();
@@ -125,22 +131,12 @@ Task<void> Driver::tick_loop() {
         }
         if (fitness_.is_distrusted() && core_->role() == Role::kLeader) {
             hand_over({});
-        } else if (fitness_.is_distrusted()) {
+        } else if (fitness_.holds_back()) {
             fitness_.tick(core_.get());
         }
         reads_.tick(read_patience(options_.core));
         pump();
     }
-}
-
-void Driver::review_followers() {
-    if (core_->role() == Role::kLeader) {
-        catch_up_.tick(core_->progress(), core_->log().base().index,
-                       [this](LogIndex index) { return log_->bytes_behind(index); });
-    } else {
-        catch_up_.clear();
-    }
-    writers_.let_in(core_->role() == Role::kLeader);
 }
 
 // ---- to the disk ----------------------------------------------------------------------------
@@ -293,6 +289,7 @@ Task<void> Driver::send_backlog(Send send) {
 
 void Driver::receive(const proto::RaftMessage& message) {
     if (failed_ || stopping_ || installing_ || core_ == nullptr) return;
+    if (message.has_timeout_now()) fitness_.note_asked_to_lead(core_.get());
     // What is not applied stays in memory. The leader keeps the rest until the new state is here.
     const bool is_full =
         fitness_.is_distrusted() && cache_.bytes() > kMostWaiting * options_.cache_bytes;

@@ -138,6 +138,9 @@ class Driver {
     // A write waits for space: a snapshot would be refused, and need not be sent.
     [[nodiscard]] bool waits_for_space() const { return fitness_.is_disk_full(); }
 
+    // With a dying disk this node lets the others campaign first. Once has_begun().
+    void set_disk_degraded(bool is_degraded) { fitness_.set_degraded(core_.get(), is_degraded); }
+
     // From here on there is a core().
     [[nodiscard]] bool has_begun() const { return core_ != nullptr; }
     [[nodiscard]] const Core& core() const { return *core_; }
@@ -153,7 +156,6 @@ class Driver {
     [[nodiscard]] const std::optional<Error>& failure() const { return failed_; }
 
   private:
-    void review_followers();
     runtime::Task<Result<void>> replace(Tail at, Members members);
     runtime::Task<Result<bool>> replace_state(Tail at);
     runtime::Task<Result<void>> empty_log(Tail at);

@@ -37,6 +37,7 @@ struct Root {
 
     const std::string path;
     const Fd fd;
+    const std::shared_ptr<DiskTraffic> traffic = std::make_shared<DiskTraffic>();
 };
 
 Result<Fd> open_at(const Root& root, const std::string& name, int flags) {
@@ -56,7 +57,7 @@ Result<std::shared_ptr<OpenFile>> Root::open(const std::string& name, Disk::Mode
         auto opened = open_at(*this, name, O_WRONLY | O_DIRECT);
         if (opened) direct = std::move(*opened);
     }
-    return std::make_shared<OpenFile>(name, std::move(buffered), std::move(direct));
+    return std::make_shared<OpenFile>(name, std::move(buffered), std::move(direct), traffic);
 }
 
 Result<void> Root::remove(const std::string& name) const {
@@ -144,6 +145,7 @@ class RealDisk final : public Disk {
     }
     Result<void> lock(std::string path) override;
     Result<DiskSpace> space() override;
+    std::uint64_t errors() override { return root_->traffic->errors(); }
     std::string real_path(std::string_view path) override {
         return path.empty() ? root_->path : root_->path + "/" + std::string(path);
     }

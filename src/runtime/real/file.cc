@@ -5,10 +5,13 @@
 #include <sys/uio.h>
 
 #include <algorithm>
+#include <chrono>
 #include <climits>
 #include <utility>
 
 #include "base/assert.h"
+#include "base/encoding.h"
+#include "runtime/real/text_file.h"
 
 namespace hamster::runtime::real {
 
@@ -67,16 +70,49 @@ int write_buffered_durably(int fd, std::uint64_t offset, const std::vector<Bytes
     return ::fdatasync(fd) == 0 ? 0 : errno;
 }
 
+Result<void> write_to_device(OpenFile& file, std::uint64_t offset,
+                             const std::vector<Bytes>& pieces) {
+    HAMSTER_ASSERT(offset % base::kBlock == 0, offset);
+    HAMSTER_ASSERT(is_aligned(pieces), file.path, offset);
+    int error = EINVAL;
+    if (file.use_direct.load(std::memory_order_relaxed)) {
+        error = write_fully(file.direct.get(), offset, make_iovecs(pieces), RWF_DSYNC);
+        // Some file systems take O_DIRECT at open and refuse it here.
+        if (error == EINVAL || error == EOPNOTSUPP) file.use_direct = false;
+    }
+    if (error == EINVAL || error == EOPNOTSUPP) {
+        error = write_buffered_durably(file.buffered.get(), offset, pieces);
+    }
+    if (error != 0) return file.failed(error, "write ");
+    return {};
+}
+
+// How long this thread has waited for a processor so far: the second number of the file, in
+// nanoseconds. Zero where the kernel does not say.
+Micros waited_for_processor() {
+    constexpr std::size_t kMaxBytes = 128;
+    const std::string text = read_saved_file("/proc/thread-self/schedstat", kMaxBytes).value_or("");
+    const std::string_view rest = std::string_view(text).substr(text.find(' ') + 1);
+    return Micros(base::parse_u64(rest.substr(0, rest.find(' '))).value_or(0) / 1000);
+}
+
 }  // namespace
 
+std::unexpected<Error> OpenFile::failed(int error, const char* operation) const {
+    auto failure = os_error(error, operation + path);
+    if (failure.error().code == Code::kIo) traffic->note_error();
+    return failure;
+}
+
 Result<std::size_t> OpenFile::read(std::uint64_t offset, MutableBytes out) const {
+    const DiskTraffic::Operation counted(traffic.get(), out.size());
     std::size_t done = 0;
     while (done < out.size()) {
         const ssize_t n = retry([&] {
             return ::pread(buffered.get(), out.data() + done, out.size() - done,
                            as_off(offset + done));
         });
-        if (n < 0) return os_error(errno, "read " + path);
+        if (n < 0) return failed(errno, "read ");
         if (n == 0) break;
         done += static_cast<std::size_t>(n);
     }
@@ -85,28 +121,30 @@ Result<std::size_t> OpenFile::read(std::uint64_t offset, MutableBytes out) const
 
 Result<void> OpenFile::write(std::uint64_t offset, const std::vector<Bytes>& pieces) const {
     const int error = write_fully(buffered.get(), offset, make_iovecs(pieces), 0);
-    if (error != 0) return os_error(error, "write " + path);
+    if (error != 0) return failed(error, "write ");
     return {};
 }
 
 Result<void> OpenFile::write_durable(std::uint64_t offset, const std::vector<Bytes>& pieces) {
-    HAMSTER_ASSERT(offset % base::kBlock == 0, offset);
-    HAMSTER_ASSERT(is_aligned(pieces), path, offset);
-    int error = EINVAL;
-    if (use_direct.load(std::memory_order_relaxed)) {
-        error = write_fully(direct.get(), offset, make_iovecs(pieces), RWF_DSYNC);
-        // Some file systems take O_DIRECT at open and refuse it here.
-        if (error == EINVAL || error == EOPNOTSUPP) use_direct = false;
-    }
-    if (error == EINVAL || error == EOPNOTSUPP) {
-        error = write_buffered_durably(buffered.get(), offset, pieces);
-    }
-    if (error != 0) return os_error(error, "write " + path);
-    return {};
+    std::uint64_t bytes = 0;
+    for (const Bytes piece : pieces) bytes += piece.size();
+    const DiskTraffic::Operation counted(traffic.get(), bytes);
+    return write_to_device(*this, offset, pieces);
+}
+
+Result<TimedWrite> OpenFile::write_timed(std::uint64_t offset, Bytes block) {
+    const auto begun = std::chrono::steady_clock::now();
+    const Micros waited_before = waited_for_processor();
+    const DiskTraffic::Mark mark = traffic->mark();
+    TRY(write_to_device(*this, offset, {block}));
+    const Micros waited = waited_for_processor() - waited_before;
+    const auto took = std::chrono::duration_cast<Micros>(std::chrono::steady_clock::now() - begun);
+    return traffic->timed(mark, took - std::clamp(waited, Micros(0), took));
 }
 
 Result<void> OpenFile::sync() const {
-    if (::fdatasync(buffered.get()) != 0) return os_error(errno, "sync " + path);
+    const DiskTraffic::Operation counted(traffic.get(), 0);
+    if (::fdatasync(buffered.get()) != 0) return failed(errno, "sync ");
     return {};
 }
 
@@ -120,12 +158,13 @@ Result<void> write_zeros(OpenFile& file, std::uint64_t offset, std::uint64_t len
     const std::uint64_t end = offset + length;
     while (offset < end) {
         const std::size_t n = std::min<std::uint64_t>(end - offset, zeros.size());
+        const DiskTraffic::Operation counted(file.traffic.get(), n);
         int error = EINVAL;
         if (direct) error = write_fully(file.direct.get(), offset, {{zeros.data(), n}}, 0);
         if (error == EINVAL) {
             error = write_fully(file.buffered.get(), offset, {{zeros.data(), n}}, 0);
         }
-        if (error != 0) return os_error(error, "write " + file.path);
+        if (error != 0) return file.failed(error, "write ");
         offset += n;
     }
     return file.sync();
@@ -213,6 +252,10 @@ class RealFile final : public File {
         return run_blocking(pool_, [file = file_, offset, pieces = std::move(pieces)] {
             return file->write_durable(offset, pieces);
         });
+    }
+    Task<Result<TimedWrite>> write_timed(std::uint64_t offset, Bytes block) override {
+        return run_blocking(
+            pool_, [file = file_, offset, block] { return file->write_timed(offset, block); });
     }
     Task<Result<void>> write(std::uint64_t offset, std::vector<Bytes> pieces) override {
         return run_blocking(pool_, [file = file_, offset, pieces = std::move(pieces)] {

@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 
+#include "runtime/disk_traffic.h"
 #include "runtime/real/os.h"
 #include "runtime/world.h"
 
@@ -13,24 +14,29 @@ namespace hamster::runtime::real {
 
 // What an operation in flight shares with its handle. All calls block; any thread.
 struct OpenFile {
-    OpenFile(std::string of, Fd buffered_fd, Fd direct_fd)
+    OpenFile(std::string of, Fd buffered_fd, Fd direct_fd, std::shared_ptr<DiskTraffic> of_disk)
         : path(std::move(of)),
           buffered(std::move(buffered_fd)),
           direct(std::move(direct_fd)),
+          traffic(std::move(of_disk)),
           use_direct(static_cast<bool>(direct)) {}
 
     Result<std::size_t> read(std::uint64_t offset, MutableBytes out) const;
     Result<void> write(std::uint64_t offset, const std::vector<Bytes>& pieces) const;
     Result<void> write_durable(std::uint64_t offset, const std::vector<Bytes>& pieces);
+    Result<TimedWrite> write_timed(std::uint64_t offset, Bytes block);
     Result<void> sync() const;
     Result<void> allocate(std::uint64_t offset, std::uint64_t length, bool zeroed);
     Result<void> punch(std::uint64_t offset, std::uint64_t length) const;
     Result<void> truncate(std::uint64_t size) const;
     Result<std::uint64_t> size() const;
+    // As os_error(), and counts what the device is to blame for.
+    [[nodiscard]] std::unexpected<Error> failed(int error, const char* operation) const;
 
     const std::string path;  // for messages
     const Fd buffered;
     const Fd direct;  // none when the file system has no O_DIRECT, or for reading only
+    const std::shared_ptr<DiskTraffic> traffic;
     // Off for good once the file system refused a direct write after all.
     std::atomic<bool> use_direct;
 };

@@ -87,6 +87,7 @@ class NoDisk final : public Disk {
     Task<Result<std::vector<std::string>>> list(std::string) override { none(); }
     Result<void> lock(std::string) override { none(); }
     Result<DiskSpace> space() override { none(); }
+    std::uint64_t errors() override { none(); }
     std::string real_path(std::string_view) override { none(); }
 
   private:

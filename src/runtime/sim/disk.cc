@@ -13,6 +13,11 @@ namespace {
 
 std::unexpected<Error> halted() { return fail(Code::kIo, "the machine has crashed"); }
 
+std::unexpected<Error> device_error(DiskState& disk, const char* what) {
+    disk.traffic()->note_error();
+    return fail(Code::kIo, what);
+}
+
 // What an operation in flight shares with its handle: an operation may outlive the handle when
 // its caller does not belong to the machine.
 struct Handle {
@@ -106,7 +111,7 @@ Task<Result<void>> change_file(HandlePtr handle, FileChange change, const char* 
                              change.kind == FileChange::Kind::kZero;
     disk.trace(what, change.offset, change.length);
     if (disk.draw(disk.faults().write_eio_ppm)) {
-        co_return fail(Code::kIo, "simulated write error");
+        co_return device_error(disk, "simulated write error");
     }
     if (needs_space && !fits(*handle, change)) {
         if (change.kind == FileChange::Kind::kWrite) co_return no_space(*handle, std::move(change));
@@ -119,8 +124,9 @@ Task<Result<void>> change_file(HandlePtr handle, FileChange change, const char* 
     co_return Result<void>();
 }
 
-Task<Result<void>> write_through(HandlePtr handle, std::uint64_t offset,
-                                 std::vector<Bytes> pieces) {
+// `timed` may be null.
+Task<Result<void>> write_through(HandlePtr handle, std::uint64_t offset, std::vector<Bytes> pieces,
+                                 TimedWrite* timed) {
     DiskState& disk = *handle->disk;
     FileState& file = handle->node->file;
     HAMSTER_ASSERT(handle->writable);
@@ -133,7 +139,15 @@ Task<Result<void>> write_through(HandlePtr handle, std::uint64_t offset,
     if (!fits(*handle, change)) co_return no_space(*handle, std::move(change));
     const std::string content = change.data;
     const ChangeNumber number = file.begin_durable(std::move(change));
-    co_await disk.sleep(disk.delay(20, 400));
+    const Micros takes = disk.queue_write(length) + disk.delay(20, 400);
+    if (timed == nullptr) {
+        const DiskTraffic::Operation counted(disk.traffic(), length);
+        co_await disk.sleep(takes);
+    } else {
+        const DiskTraffic::Mark mark = disk.traffic()->mark();
+        co_await disk.sleep(takes);
+        *timed = disk.traffic()->timed(mark, takes);
+    }
     if (handle->alive() && disk.boundary()) co_await disk.halted().wait();
     if (!handle->alive()) co_return halted();
     check_unchanged(content, pieces);
@@ -141,12 +155,20 @@ Task<Result<void>> write_through(HandlePtr handle, std::uint64_t offset,
     if (disk.draw(eio_ppm)) {
         disk.trace("write_durable failed", offset, length);
         disk.account(*handle->node, [&] { file.fail_durable(number, disk.random()); });
-        co_return fail(Code::kIo, "simulated write error");
+        co_return device_error(disk, "simulated write error");
     }
     disk.account(*handle->node, [&] { file.finish_durable(number); });
     if (disk.boundary()) co_await disk.halted().wait();
     if (!handle->alive()) co_return halted();
     co_return Result<void>();
+}
+
+Task<Result<TimedWrite>> write_and_time(HandlePtr handle, std::uint64_t offset, Bytes block) {
+    TimedWrite timed;
+    std::vector<Bytes> pieces{block};
+    auto written = co_await write_through(std::move(handle), offset, std::move(pieces), &timed);
+    CO_TRY(written);
+    co_return timed;
 }
 
 Task<Result<void>> sync_file(HandlePtr handle) {
@@ -155,6 +177,7 @@ Task<Result<void>> sync_file(HandlePtr handle) {
     if (disk.boundary()) co_await disk.halted().wait();
     if (!handle->alive()) co_return halted();
     const ChangeNumber mark = file.sync_mark();
+    const DiskTraffic::Operation counted(disk.traffic(), 0);
     co_await disk.sleep(disk.delay(50, 1000));
     if (handle->alive() && disk.boundary()) co_await disk.halted().wait();
     if (!handle->alive()) co_return halted();
@@ -162,7 +185,7 @@ Task<Result<void>> sync_file(HandlePtr handle) {
     disk.trace("sync", mark, failed ? 1 : 0);
     if (failed) {
         file.fail_sync(mark);
-        co_return fail(Code::kIo, "simulated sync error");
+        co_return device_error(disk, "simulated sync error");
     }
     file.finish_sync(mark);
     if (disk.boundary()) co_await disk.halted().wait();
@@ -173,11 +196,12 @@ Task<Result<void>> sync_file(HandlePtr handle) {
 Task<Result<std::size_t>> read_file_at(HandlePtr handle, std::uint64_t offset, MutableBytes out) {
     DiskState& disk = *handle->disk;
     if (!handle->alive()) co_return halted();
+    const DiskTraffic::Operation counted(disk.traffic(), out.size());
     co_await disk.sleep(disk.delay(2, 200));
     if (!handle->alive()) co_return halted();
     if (disk.draw(disk.faults().read_eio_ppm)) {
         disk.trace("read failed", offset, out.size());
-        co_return fail(Code::kIo, "simulated read error");
+        co_return device_error(disk, "simulated read error");
     }
     FileState& file = handle->node->file;
     const std::uint64_t size = file.cached().size();
@@ -201,7 +225,10 @@ class SimFile final : public File {
         return read_file_at(handle_, offset, out);
     }
     Task<Result<void>> write_durable(std::uint64_t offset, std::vector<Bytes> pieces) override {
-        return write_through(handle_, offset, std::move(pieces));
+        return write_through(handle_, offset, std::move(pieces), nullptr);
+    }
+    Task<Result<TimedWrite>> write_timed(std::uint64_t offset, Bytes block) override {
+        return write_and_time(handle_, offset, block);
     }
     Task<Result<void>> write(std::uint64_t offset, std::vector<Bytes> pieces) override {
         return change_file(handle_, make_write(offset, pieces), "write");
@@ -356,6 +383,7 @@ class SimDisk final : public Disk {
     Result<DiskSpace> space() override {
         return DiskSpace{state_->free_pages() * kPage, state_->faults().capacity_bytes};
     }
+    std::uint64_t errors() override { return state_->traffic()->errors(); }
     std::string real_path(std::string_view) override { return {}; }
 
   private:

@@ -215,9 +215,16 @@ void DiskState::crash() {
 
 Micros DiskState::delay(std::int64_t low_us, std::int64_t high_us) {
     if (draw(faults_.slow_ppm)) high_us = kSlowestUs;
-    return faults_.extra_latency +
-           Micros(low_us + static_cast<std::int64_t>(
-                               random().below(static_cast<std::uint64_t>(high_us - low_us + 1))));
+    const auto drawn = random().below(static_cast<std::uint64_t>(high_us - low_us + 1));
+    return (faults_.extra_latency + Micros(low_us + static_cast<std::int64_t>(drawn))) *
+           faults_.slowdown;
+}
+
+Micros DiskState::queue_write(std::uint64_t bytes) {
+    if (faults_.written_bytes_per_s == 0) return Micros(0);
+    const Micros own(bytes * 1'000'000 / faults_.written_bytes_per_s * faults_.slowdown);
+    busy_until_ = std::max(busy_until_, scheduler_->now()) + own;
+    return busy_until_ - scheduler_->now();
 }
 
 void DiskState::trace(std::string_view operation, std::uint64_t a, std::uint64_t b) {

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "runtime/disk_traffic.h"
 #include "runtime/prng.h"
 #include "runtime/sim/file_state.h"
 #include "runtime/sim/scheduler.h"
@@ -81,6 +82,9 @@ class DiskState {
     bool draw(std::uint32_t ppm) { return ppm != 0 && random().below(1'000'000) < ppm; }
     // How long an operation takes: between low and high, or far longer when the disk is slow.
     Micros delay(std::int64_t low_us, std::int64_t high_us);
+    // How long a durable write waits for those before it, and for its own bytes.
+    Micros queue_write(std::uint64_t bytes);
+    [[nodiscard]] DiskTraffic* traffic() { return &traffic_; }
     Random& random() { return scheduler_->random(); }
     Task<void> sleep(Micros duration) { return scheduler_->sleep(duration); }
     void trace(std::string_view operation, std::uint64_t a, std::uint64_t b);
@@ -122,6 +126,8 @@ class DiskState {
     std::size_t open_files_ = 0;
     std::size_t most_open_ = 0;
     DiskFaults faults_;
+    DiskTraffic traffic_;
+    Time busy_until_;  // with durable writes
     std::uint64_t boundaries_ = 0;
     std::uint64_t crash_after_ = 0;  // 0: not armed
     bool crash_due_ = false;
