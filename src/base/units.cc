@@ -24,4 +24,8 @@ std::string duration_text(std::uint64_t seconds) {
     return fmt::format("{} d {} h", seconds / 86400, seconds / 3600 % 24);
 }
 
+std::string count_text(std::uint64_t count, std::string_view what) {
+    return fmt::format("{} {}{}", count, what, count == 1 ? "" : "s");
+}
+
 }  // namespace hamster::base
