@@ -88,7 +88,7 @@ TEST(RealDisk, DurableWritesOfManyPieces) {
 TEST(RealDisk, DurableWritesWithoutDirectIo) {
     const TempDir dir;
     Fd fd(::open((dir.path() + "/f").c_str(), O_RDWR | O_CREAT, 0600));
-    OpenFile file("f", std::move(fd), Fd());
+    OpenFile file("f", std::move(fd), Fd(), std::make_shared<DiskTraffic>());
     const Buffer a = block('a');
     expect_ok(file.write_durable(0, {a.bytes()}));
     expect_ok(file.allocate(0, 2 * kBlock, true));
@@ -104,7 +104,7 @@ TEST(RealDisk, OtherErrorsOfDirectIoAreNotHidden) {
     const TempDir dir;
     Fd fd(::open((dir.path() + "/f").c_str(), O_RDWR | O_CREAT, 0600));
     Fd read_only(::open((dir.path() + "/f").c_str(), O_RDONLY));
-    OpenFile file("f", std::move(fd), std::move(read_only));
+    OpenFile file("f", std::move(fd), std::move(read_only), std::make_shared<DiskTraffic>());
     const Buffer a = block('a');
     EXPECT_FALSE(file.write_durable(0, {a.bytes()}).has_value());
 }
@@ -112,8 +112,26 @@ TEST(RealDisk, OtherErrorsOfDirectIoAreNotHidden) {
 TEST(RealDisk, FullDeviceIsNoSpace) {
     Fd fd(::open("/dev/full", O_RDWR));
     ASSERT_TRUE(static_cast<bool>(fd));
-    OpenFile file("full", std::move(fd), Fd());
+    OpenFile file("full", std::move(fd), Fd(), std::make_shared<DiskTraffic>());
     EXPECT_EQ(file.write(0, text("x")).error().code, Code::kNoSpace);
+}
+
+TEST(RealFile, CountsDeviceErrorsAndWhatATimedWriteWaitsBehind) {
+    const auto traffic = std::make_shared<DiskTraffic>();
+    base::Buffer block(base::kBlock);
+    block.resize(base::kBlock);
+    std::ranges::fill(block.writable(), std::byte{1});
+    OpenFile file("null", Fd(::open("/dev/null", O_RDWR | O_CLOEXEC)), Fd(), traffic);
+    EXPECT_TRUE(file.write_durable(0, {block.bytes()}));
+    const DiskTraffic::Operation under_way(traffic.get(), 1000);
+    const auto timed = file.write_timed(0, block.bytes());
+    ASSERT_TRUE(timed);
+    EXPECT_EQ(timed->other_operations, 1U);
+    EXPECT_EQ(timed->other_bytes, 1000U);
+    EXPECT_EQ(file.failed(ENOSPC, "write ").error().code, Code::kNoSpace);
+    EXPECT_EQ(traffic->errors(), 0U);
+    EXPECT_EQ(file.failed(EIO, "write ").error().code, Code::kIo);
+    EXPECT_EQ(traffic->errors(), 1U);
 }
 
 Task<void> allocate_and_punch(World* world, std::string path) {
