@@ -19,6 +19,7 @@
 #include "base/ids.h"
 #include "base/metrics.h"
 #include "cluster/cluster.h"
+#include "disks/watch.h"
 #include "keys/key_ring.h"
 #include "meta/replica/replica.h"
 #include "objects/data_path.h"
@@ -59,6 +60,7 @@ struct Backend {
     meta::Replica* metadata = nullptr;
     cluster::Cluster* cluster = nullptr;
     shards::Store* shards = nullptr;
+    disks::Watch* disk_watch = nullptr;
     objects::DataPath* data_path = nullptr;
     reconcile::Reconciler* reconciler = nullptr;
     keys::KeyRing* key_ring = nullptr;

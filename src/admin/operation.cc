@@ -10,6 +10,7 @@
 #include "admin/http_server.h"
 #include "admin/ops/access.h"
 #include "admin/ops/backup.h"
+#include "admin/ops/disk.h"
 #include "admin/ops/encryption.h"
 #include "admin/ops/layout.h"
 #include "admin/ops/locks.h"
@@ -95,6 +96,8 @@ const Operation kOperations[] = {
     row("GetStatus", "GET /v1/status", "admin:GetStatus", kNode, kReads | kAfterStart, get_status),
     row("StartScrub", "POST /v1/scrub", "admin:StartScrub", kNode, kChanges | kAfterStart,
         start_scrub),
+    row("AcceptDisk", "POST /v1/disk/accept", "admin:AcceptDisk", kNode, kChanges | kAfterStart,
+        accept_disk),
     row("StartBackup", "POST /v1/metadata/backup", "admin:BackUpMetadata", kNode,
         kChanges | kSocketOnly | kAfterStart, start_backup),
     row("GetBackup", "POST /v1/metadata/backup/look", "admin:BackUpMetadata", kNode,

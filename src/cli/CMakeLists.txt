@@ -8,7 +8,8 @@ hamster_room(cli
         text/loss_records.cc text/shown_text.cc
         verbs/about.cc verbs/access.cc verbs/backup.cc verbs/bench.cc verbs/encrypt.cc verbs/layout.cc
         verbs/losses.cc verbs/maintenance.cc verbs/master_key.cc verbs/new_node.cc verbs/objects.cc
-        verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/serve.cc
+        verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/accept_disk.cc
+        verbs/serve.cc
         verbs/settings.cc verbs/status.cc verbs/token.cc verbs/users.cc
     DEPS hamster_bench hamster_http hamster_node)
 hamster_test(cli

@@ -42,9 +42,10 @@ Result<void> apply_test_setting(std::string_view setting, node::Options* options
     const std::string_view name = setting.substr(0, sign);
     const std::string_view value = setting.substr(std::min(sign + 1, setting.size()));
     if (name == "round") return shorten_timer(value, &options->reconcile.reconcile_interval_ms);
+    if (name == "probe") return shorten_timer(value, &options->disk_probe_ms);
     if (name == "files") return shrink_files(value, &options->largest_zeroed_bytes);
     if (name != "garbage") {
-        return fail(Code::kInvalid, "the settings are garbage, round and files");
+        return fail(Code::kInvalid, "the settings are garbage, round, probe and files");
     }
     TRY(shorten_timer(value, &options->reconcile.gc_grace_ms));
     options->objects.reader_lease_ms = options->reconcile.gc_grace_ms;

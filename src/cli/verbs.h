@@ -33,6 +33,7 @@ std::span<const Verb> retention_verbs();
 std::span<const Verb> rotate_key_verbs();
 std::span<const Verb> rotation_verbs();
 std::span<const Verb> scrub_verbs();
+std::span<const Verb> accept_disk_verbs();
 std::span<const Verb> settings_verbs();
 std::span<const Verb> status_verbs();
 std::span<const Verb> token_verbs();

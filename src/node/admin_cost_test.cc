@@ -114,6 +114,7 @@ std::vector<Verb> all_verbs() {
         {"/v1/cluster/optimize", R"({"do":"start"})"},
         {"/v1/cluster/profile", R"({"profile":"auto"})"},
         {"/v1/scrub", "{}"},
+        {"/v1/disk/accept", "{}"},
         {"/v1/metadata/backup", "{}"},
         {"/v1/metadata/backup/look", "{}"},
         {"/v1/metadata/backup/kept", R"({"log_entry":1})", 409},

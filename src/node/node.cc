@@ -74,6 +74,7 @@ class NodeImpl final : public Node {
     Task<Result<void>> make_sure_it_has_credentials();
     Task<Result<void>> begin_epoch();
     Task<Result<void>> open_stores();
+    Task<void> open_disk_watch();
     Task<Result<void>> open_cluster();
     void complete_backend(std::string name);
     cluster::Host as_host();
@@ -104,6 +105,7 @@ class NodeImpl final : public Node {
     std::unique_ptr<admin::KeyWatch> key_watch_;
     std::unique_ptr<objects::DataPath> data_path_;
     std::unique_ptr<reconcile::Reconciler> reconciler_;
+    std::unique_ptr<disks::Watch> disk_watch_;
     std::unique_ptr<runtime::TlsServer> tls_;
     std::unique_ptr<admin::Endpoints> endpoints_;
     std::unique_ptr<admin::Control> control_api_;
@@ -121,12 +123,14 @@ Task<Result<void>> NodeImpl::start() {
     CO_TRY(metadata);
     auto stores = co_await open_stores();
     CO_TRY(stores);
+    co_await open_disk_watch();
     auto clustered = co_await open_cluster();
     CO_TRY(clustered);
     open_control();
     auto fronts = co_await open_fronts();
     CO_TRY(fronts);
     checks_->start();
+    disk_watch_->start();
     reserve_->start([this] { return group_->driver().waits_for_space(); });
     backend_.state = State::kServing;
     co_return Result<void>{};
@@ -277,6 +281,18 @@ Task<Result<void>> NodeImpl::open_stores() {
     co_return Result<void>{};
 }
 
+Task<void> NodeImpl::open_disk_watch() {
+    disks::Watch::Links links;
+    links.others = [this] { return data_path_->health().other_disks(); };
+    links.tell = [this](const disks::Vitals& vitals) {
+        data_path_->health().note_own_disk(vitals);
+        group_->set_disk_degraded(vitals.is_degraded);
+    };
+    disk_watch_ = std::make_unique<disks::Watch>(
+        control_, std::chrono::milliseconds(options_.disk_probe_ms), std::move(links), &metrics_);
+    co_await disk_watch_->load();
+}
+
 Task<Result<void>> NodeImpl::open_cluster() {
     const proto::Node before =
         co_await saved_flags_.load(identity_.node, &cluster_->roster(), group_.get());
@@ -309,6 +325,7 @@ void NodeImpl::complete_backend(std::string name) {
     backend_.metadata = group_.get();
     backend_.cluster = cluster_.get();
     backend_.shards = shards_.get();
+    backend_.disk_watch = disk_watch_.get();
     backend_.data_path = data_path_.get();
     backend_.reconciler = reconciler_.get();
     backend_.key_ring = ring_.get();
@@ -375,6 +392,7 @@ Task<Result<void>> NodeImpl::open_fronts() {
 Task<void> NodeImpl::stop() {
     backend_.state = State::kDraining;
     if (checks_) checks_->end();
+    if (disk_watch_) disk_watch_->end();
     std::vector<Task<bool>> drains;
     drains.reserve(fronts_.size());
     for (const auto& front : fronts_) drains.push_back(front->drain(options_.drain));
@@ -386,6 +404,7 @@ Task<void> NodeImpl::stop() {
     if (cluster_) co_await cluster_->stop();
     if (data_path_) co_await data_path_->stop();  // and the reconciler
     if (key_watch_) co_await key_watch_->stop();
+    if (disk_watch_) co_await disk_watch_->stop();
     if (shards_) co_await shards_->stop();
     if (group_) co_await group_->stop();
     if (backup_) co_await backup_->stop();

@@ -56,6 +56,7 @@ struct Options {
     reconcile::Options reconcile;
     shards::Options shards;
     meta::GroupOptions meta;
+    std::uint64_t disk_probe_ms = 1000;  // between two probes of the disk
     bool fit_to_disk = true;  // derive segment, log and reserve sizes from the size of the disk
     std::uint64_t largest_zeroed_bytes = 64ULL << 20;  // of files that are written in advance
     std::uint64_t reserve_file_bytes = 0;              // reserve.h

@@ -409,6 +409,104 @@ TEST_F(GrowthTest, ANewcomerThatGetsPlacesWhileItIsRemovedIsToBeDrained) {
     EXPECT_EQ(refusal, "n4 has just got a place for objects: `hamster drain n4` first");
 }
 
+Task<void> hand_to(Process* at, base::NodeId node, std::string* refusal) {
+    auto done = co_await at->node->cluster().keeper().transfer(node);
+    *refusal = done ? "" : done.error().context;
+}
+
+// Three nodes whose disks take about 1 ms for a write. The founder leads.
+class DyingDiskTest : public GrowthTest {
+  protected:
+    static constexpr Micros kSecond{1'000'000};
+    void SetUp() override {
+        set_slowdown("a", 1);
+        GrowthTest::SetUp();
+        for (const int number : {2, 3}) {
+            set_slowdown("n" + std::to_string(number), 1);
+            ASSERT_NO_FATAL_FAILURE(add(number));
+        }
+        sim_.run_for(30 * kSecond);
+        ASSERT_TRUE(meta::leads(process_->node->metadata()));
+    }
+    void set_slowdown(const std::string& machine, std::uint32_t times) {
+        sim_.machine(machine).set_faults({.extra_latency = Micros(800), .slowdown = times});
+    }
+    // Null: none.
+    Process* leader() {
+        if (meta::leads(process_->node->metadata())) return process_.get();
+        for (const auto& [name, process] : joined_) {
+            if (process && meta::leads(process->node->metadata())) return process.get();
+        }
+        return nullptr;
+    }
+    // The reasons of all members, as the leader has them.
+    std::string reasons() {
+        if (leader() == nullptr) return {};
+        const proto::ClusterStatus status = leader()->node->cluster().keeper().members_here();
+        std::string all;
+        for (const auto& member : status.members()) all += member.health().disk_degraded();
+        return all;
+    }
+    bool is_named_within(Micros time) {
+        for (; time.count() > 0 && reasons().empty(); time -= kSecond) sim_.run_for(kSecond);
+        return !reasons().empty();
+    }
+};
+
+TEST_F(DyingDiskTest, TwentyTimesAsSlowIsNamedWithinThirtySecondsAndDoesNotLeadAgain) {
+    set_slowdown("a", 20);
+    ASSERT_TRUE(is_named_within(30 * kSecond));
+    sim_.run_for(3 * kSecond);
+    EXPECT_TRUE(reasons().starts_with("its disk is slow: a small write takes ")) << reasons();
+    EXPECT_TRUE(get("9001", "/metrics").contains("hamster_disk_degraded{reason=\"slow\"} 1"));
+    ASSERT_NE(leader(), nullptr);
+    ASSERT_NE(leader(), process_.get());
+    std::string refusal;
+    ASSERT_TRUE(
+        sim_.run_on(machine_, hand_to(process_.get(), process_->node->identity().node, &refusal)));
+    EXPECT_TRUE(refusal.contains("is degraded")) << refusal;
+
+    crash();
+    boot();
+    ASSERT_TRUE(sim_.run_on(machine_, serve(process_.get())));
+    ASSERT_FALSE(process_->error) << process_->error->context;
+    sim_.run_for(3 * kSecond);
+    EXPECT_NE(reasons(), "") << "a restart heals nothing";
+    const auto leads_here = [this] { return leader() == process_.get(); };
+    for (int election = 0; election < 6; ++election) {
+        ASSERT_NE(leader(), nullptr);
+        runtime::sim::Machine& leading = sim_.machine(leader()->options.name);
+        leading.pause();
+        EXPECT_FALSE(sim_.run_until(leads_here, 2 * kSecond));
+        leading.resume();
+        EXPECT_FALSE(sim_.run_until(leads_here, 2 * kSecond));
+    }
+
+    EXPECT_TRUE(post("/v1/disk/accept", "{}").contains("\"was_degraded\":\"its disk is slow"));
+    sim_.run_for(2 * kSecond);
+    EXPECT_FALSE(is_named_within(40 * kSecond));
+}
+
+TEST_F(DyingDiskTest, AllSlowAtOnceNamesNobodyAndAllDyingStillHaveALeader) {
+    for (const char* name : {"a", "n2", "n3"}) set_slowdown(name, 20);
+    EXPECT_FALSE(is_named_within(40 * kSecond));
+    for (const char* name : {"a", "n2", "n3"}) set_slowdown(name, 1);
+    for (const char* name : {"a", "n2", "n3"}) {
+        sim_.machine(name).set_faults({.write_eio_ppm = 1'000'000});
+    }
+    sim_.run_for(4 * kSecond);  // at rest, only the probes write
+    for (const char* name : {"a", "n2", "n3"}) set_slowdown(name, 1);
+    sim_.run_for(2 * kSecond);
+    EXPECT_TRUE(reasons().starts_with("its disk has reported ")) << reasons();
+    ASSERT_EQ(leader(), process_.get());
+    std::string refusal;
+    const base::NodeId next = joined_.at("n2")->node->identity().node;
+    ASSERT_TRUE(sim_.run_on(machine_, hand_to(process_.get(), next, &refusal)));
+    EXPECT_EQ(refusal, "");
+    sim_.machine("n2").crash([this] { joined_.erase("n2"); });
+    EXPECT_TRUE(sim_.run_until([this] { return leader() != nullptr; }, 10 * kSecond));
+}
+
 TEST(NodeInit, CrashesAtEveryBoundary) {
     for (std::uint64_t boundary = 1;; ++boundary) {
         SCOPED_TRACE(boundary);

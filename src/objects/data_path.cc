@@ -37,6 +37,7 @@ DataPath::DataPath(runtime::World* control, meta::Group* metadata, shards::Store
       reader_({.node = &node_,
                .local = &local_,
                .client = &client_,
+               .health = &health_,
                .memory = &memory_,
                .missing_slices = &metrics->counter("hamster_missing_slices_total",
                                                    "Referenced slices found missing or misshapen"),

@@ -65,6 +65,7 @@ class DataPath final : public Service {
     Overload& overload() { return overload_; }
     ShardClient& client() { return client_; }
     ShardServer& server() { return server_; }
+    WritePath& writer() { return writer_; }
     ReadPath& reader() { return reader_; }
 
   private:

@@ -7,6 +7,7 @@
 
 #include "base/partitions.h"
 #include "objects/shape.h"
+#include "placement/profile.h"
 
 namespace hamster::objects {
 
@@ -23,6 +24,7 @@ class UpNodes {
     [[nodiscard]] bool has(const base::NodeId& node) const {
         return std::ranges::binary_search(up_, node);
     }
+    [[nodiscard]] std::size_t count() const { return up_.size(); }
 
   private:
     std::vector<base::NodeId> up_;
@@ -53,6 +55,7 @@ class Choice {
         return best_->missing == 0 && on_leaving_ == 0;
     }
     [[nodiscard]] bool will_do() const { return best_ && best_->present() >= floor_of(profile_); }
+    [[nodiscard]] bool is_whole() const { return best_ && best_->missing == 0; }
     Target take() { return std::move(*best_); }
 
   private:
@@ -114,6 +117,24 @@ std::optional<Target> choose(const LayoutTable& table, bool is_small, const Choo
     if (!choice.will_do()) look_at_all(last, &choice);
     if (!choice.will_do()) return std::nullopt;
     return choice.take();
+}
+
+// A narrower blob takes the first slots of its partition. No zone or host has more of these than
+// of all slots.
+std::optional<Target> choose_whole(const LayoutTable& table, bool is_small, bool may_narrow,
+                                   const Chooser& chooser) {
+    const UpNodes up(table, chooser.is_up);
+    const std::uint32_t m = table.profile().m;
+    const std::uint32_t widest = is_small ? 1 : table.profile().k;
+    for (std::uint32_t k = widest; k >= (may_narrow ? 1 : widest); --k) {
+        const erasure::Profile profile{k, m};
+        const bool is_tested = k == widest || k == 1 || placement::is_supported(profile);
+        if (!is_tested || up.count() < profile.width()) continue;
+        Choice choice(&table, profile, &up);
+        (void)draw(chooser, &choice);
+        if (choice.is_whole()) return choice.take();
+    }
+    return std::nullopt;
 }
 
 // Copies find a place wherever the layout's profile does.

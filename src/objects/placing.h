@@ -38,6 +38,12 @@ struct Chooser {
 // that. Nullopt: too few are up even for them.
 std::optional<Target> choose(const LayoutTable& table, bool is_small, const Chooser& chooser);
 
+// A place on nodes that are all up, with the layout's parity: so the blob survives as many failures
+// as any other. If the layout's profile finds none and `may_narrow`, one with fewer data shards is
+// tried, down to copies. Nullopt: the draws found none.
+std::optional<Target> choose_whole(const LayoutTable& table, bool is_small, bool may_narrow,
+                                   const Chooser& chooser);
+
 // Whether choose() finds a place while only the nodes for which `is_up` is true are there.
 bool has_place(const LayoutTable& table, const std::function<bool(base::NodeId)>& is_up);
 

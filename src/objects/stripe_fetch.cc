@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
-#include <iterator>
+#include <map>
 #include <utility>
 
 #include "base/assert.h"
@@ -47,7 +47,7 @@ StripeFetch::StripeFetch(const Context* context, LoopState* loop, StripeRead rea
       parts_(read_.blob->shape.width()),
       scratch_(context->memory->rebuild()) {}
 
-// Those that are up first.
+// Those that are up first, and of these the healthy ones.
 std::vector<base::NodeId> StripeFetch::places_of(std::uint32_t slot) const {
     const base::Slot number{static_cast<std::uint8_t>(slot)};
     std::vector<base::NodeId> all = holders_of(*context_->node, *read_.blob, number);
@@ -55,30 +55,32 @@ std::vector<base::NodeId> StripeFetch::places_of(std::uint32_t slot) const {
         if (std::ranges::count(all, node) == 0) all.push_back(node);
     }
     if (all.size() < 2) return all;
-    std::vector<base::NodeId> places;
-    for (const bool wanted : {true, false}) {
-        std::ranges::copy_if(all, std::back_inserter(places), [this, wanted](const auto& node) {
-            return context_->node->is_up(node) == wanted;
-        });
+    // Ranks may change meanwhile, so each is asked for once.
+    std::multimap<ReadRank, base::NodeId> ranked;
+    for (const base::NodeId& node : all) {
+        ranked.emplace(std::max(context_->health->read_rank(node), ReadRank::kUp), node);
     }
-    return places;
+    all.clear();
+    for (const auto& [rank, node] : ranked) all.push_back(node);
+    return all;
 }
 
-bool StripeFetch::is_likely(std::uint32_t slot) const {
+ReadRank StripeFetch::rank_of(std::uint32_t slot) const {
     const std::vector<base::NodeId> places = places_of(slot);
-    return !places.empty() && context_->node->is_up(places.front());
+    return places.empty() ? ReadRank::kDown : context_->health->read_rank(places.front());
 }
 
 // Of copies.
 std::optional<std::uint32_t> StripeFetch::nearest() const {
-    std::optional<std::uint32_t> likely;
-    for (std::uint32_t slot = 0; slot < parts_.size(); ++slot) {
-        const std::vector<base::NodeId> places = places_of(slot);
-        if (places.empty()) continue;
-        if (context_->node->is_self(places.front())) return slot;
-        if (!likely && context_->node->is_up(places.front())) likely = slot;
+    std::optional<std::uint32_t> best;
+    ReadRank best_rank = ReadRank::kDown;
+    for (std::uint32_t slot = 0; slot < parts_.size() && best_rank != ReadRank::kHere; ++slot) {
+        const ReadRank rank = rank_of(slot);
+        if (rank >= best_rank) continue;
+        best = slot;
+        best_rank = rank;
     }
-    return likely;
+    return best;
 }
 
 void StripeFetch::start() {
@@ -92,10 +94,14 @@ void StripeFetch::start() {
     } else {
         for (const SlicePart& piece : pieces_) wanted_.push_back(piece.slot.value);
     }
-    for (const std::uint32_t slot : wanted_) {
-        if (parts_[slot].state == State::kUntried && is_likely(slot)) ask(slot);
-    }
+    ask_wanted(read_.blob->shape.k() == 1 ? ReadRank::kDegraded : ReadRank::kUp);
     watch_ = loop_->watch(this);
+}
+
+void StripeFetch::ask_wanted(ReadRank worst) {
+    for (const std::uint32_t slot : wanted_) {
+        if (parts_[slot].state == State::kUntried && rank_of(slot) <= worst) ask(slot);
+    }
 }
 
 std::uint32_t StripeFetch::count(State state) const {
@@ -115,15 +121,20 @@ bool StripeFetch::needs_others() const {
     });
 }
 
-// Low slots first, that is data before parity, and whoever seems to be up before all others.
+// Healthy nodes first, then dying disks, then who seems to be down. Among equals the lowest slot,
+// that is data before parity.
 std::optional<std::uint32_t> StripeFetch::next_untried() const {
-    std::optional<std::uint32_t> unlikely;
+    std::optional<std::uint32_t> best;
+    ReadRank best_rank = ReadRank::kDown;
     for (std::uint32_t slot = 0; slot < parts_.size(); ++slot) {
         if (parts_[slot].state != State::kUntried) continue;
-        if (is_likely(slot)) return slot;
-        if (!unlikely) unlikely = slot;
+        const ReadRank rank = rank_of(slot);
+        if (rank <= ReadRank::kUp) return slot;
+        if (best && rank >= best_rank) continue;
+        best = slot;
+        best_rank = rank;
     }
-    return unlikely;
+    return best;
 }
 
 void StripeFetch::ask_others() {
@@ -213,6 +224,7 @@ Task<Result<void>> StripeFetch::gather() {
             const std::uint64_t bytes = read_.blob->shape.k() * std::uint64_t{length_};
             room = co_await context_->memory->grow(&scratch_, bytes);
             if (room && !is_complete()) ask_others();
+            if (!room) ask_wanted(ReadRank::kDegraded);  // the way around it needs memory
             if (is_complete()) break;  // a slice of this node may have come at once
         }
         if (count(State::kAsked) + count(State::kSlow) == 0) {

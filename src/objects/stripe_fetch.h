@@ -1,6 +1,7 @@
 // Fetches the wanted bytes of one stripe. It asks for the data slices that hold them. When one of
 // these fails or is slow, it fetches other slices until it has any k, and rebuilds the wanted ones
-// from them. Of copies (k = 1) it asks for the nearest first.
+// from them. Of copies (k = 1) it asks for the nearest first. A dying disk is asked only when the
+// others do not suffice.
 //
 // Every slice is verified, with its address, on its disk and again after the network. So the result
 // is the right bytes or an Error. Used on the loop that made it.
@@ -18,6 +19,7 @@
 #include "objects/local_node.h"
 #include "objects/local_shards.h"
 #include "objects/loop_state.h"
+#include "objects/peers/peer_health.h"
 #include "objects/peers/shard_client.h"
 #include "runtime/sync.h"
 
@@ -39,6 +41,7 @@ class StripeFetch final : public Watched, public std::enable_shared_from_this<St
         const LocalNode* node;
         LocalShards* local;
         ShardClient* client;
+        const PeerHealth* health;
         BodyMemory* memory;
         base::Counter* missing_slices;
         base::Counter* rebuilt_slices;
@@ -64,9 +67,10 @@ class StripeFetch final : public Watched, public std::enable_shared_from_this<St
     };
 
     [[nodiscard]] std::vector<base::NodeId> places_of(std::uint32_t slot) const;
-    [[nodiscard]] bool is_likely(std::uint32_t slot) const;
+    [[nodiscard]] ReadRank rank_of(std::uint32_t slot) const;
     [[nodiscard]] std::optional<std::uint32_t> nearest() const;
     void start();
+    void ask_wanted(ReadRank worst);
     runtime::Task<Result<void>> gather();
     runtime::Task<Result<void>> fetch_only();
     [[nodiscard]] bool is_complete() const;

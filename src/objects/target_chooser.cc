@@ -15,10 +15,10 @@ TargetChooser::TargetChooser(const LocalNode* node, LayoutSource* layout, const 
     node->control->random.fill(seed_);
 }
 
-Task<Result<Target>> TargetChooser::choose_target(bool is_small) {
+Task<Result<Target>> TargetChooser::choose_target(bool is_small, Width width) {
     auto read = co_await layout_->current();
     CO_TRY_ASSIGN(auto table, read);
-    auto target = choose_from(*table, is_small);
+    auto target = choose_from(*table, is_small, width);
     const auto is_outdated = [this](const LayoutTable& used) {
         const auto layout = node_->metadata->here().layout();
         return layout && layout->version() > used.version();
@@ -26,7 +26,7 @@ Task<Result<Target>> TargetChooser::choose_target(bool is_small) {
     if (!target && is_outdated(*table)) {  // the new one may be for the nodes that are left
         auto again = co_await layout_->read();
         CO_TRY_ASSIGN(table, again);
-        target = choose_from(*table, is_small);
+        target = choose_from(*table, is_small, width);
     }
     if (target) target->keeps_hash = table->level() >= meta::kHashesBodiesFrom;
     co_return target;
@@ -34,7 +34,7 @@ Task<Result<Target>> TargetChooser::choose_target(bool is_small) {
 
 // Nodes that took nothing a moment ago are tried again when there is no choice, but not those whose
 // disks are known to be full: they count as if they were down.
-Result<Target> TargetChooser::choose_from(const LayoutTable& table, bool is_small) {
+Result<Target> TargetChooser::choose_from(const LayoutTable& table, bool is_small, Width width) {
     if (table.version() == 0 && !node_->options.self.is_zero()) {
         // Nobody has laid out the cluster yet: what this node takes in must not depend on another.
         if (node_->shards->is_full()) {
@@ -44,6 +44,13 @@ Result<Target> TargetChooser::choose_from(const LayoutTable& table, bool is_smal
         return Target{mint_blob_id(), erasure::Profile{}, 0, {node_->options.self}, 0};
     }
     const auto draw = [this] { return mint_blob_id(); };
+    if (health_->has_degraded()) {  // avoided only where that costs no redundancy
+        const Chooser around{draw, [this](base::NodeId node) {
+                                 return health_->takes_shards(node) && !health_->is_degraded(node);
+                             }};
+        auto whole = choose_whole(table, is_small, width == Width::kMayNarrow, around);
+        if (whole) return std::move(*whole);
+    }
     const Chooser first{draw, [this](base::NodeId node) { return health_->takes_shards(node); }};
     auto target = choose(table, is_small, first);
     if (target) return std::move(*target);

@@ -14,16 +14,19 @@
 
 namespace hamster::objects {
 
+// Whether a body may get fewer data shards than the layout says, to keep it off a dying disk.
+enum class Width : std::uint8_t { kMayNarrow, kOfLayout };
+
 class TargetChooser {
   public:
     TargetChooser(const LocalNode* node, LayoutSource* layout, const PeerHealth* health);
 
     // `is_small`: copies instead of stripes. kNoSpace: too many disks are full; kUnavailable: too
     // few nodes are up.
-    runtime::Task<Result<Target>> choose_target(bool is_small);
+    runtime::Task<Result<Target>> choose_target(bool is_small, Width width = Width::kMayNarrow);
 
   private:
-    Result<Target> choose_from(const LayoutTable& table, bool is_small);
+    Result<Target> choose_from(const LayoutTable& table, bool is_small, Width width);
     base::BlobId mint_blob_id();
 
     const LocalNode* node_;

@@ -78,16 +78,17 @@ WritePath::WritePath(BodyWrite::Context context, LayoutSource* layout, BodyMemor
 
 Task<Result<StoredBody>> WritePath::store(BodySource* source,
                                           std::optional<std::uint64_t> size_hint,
-                                          const keys::Sealer* sealer) {
-    if (sealer != nullptr) return store_sealed(source, size_hint, sealer);
-    return store_as_it_is(source, size_hint);
+                                          const keys::Sealer* sealer, Width width) {
+    if (sealer != nullptr) return store_sealed(source, size_hint, sealer, width);
+    return store_as_it_is(source, size_hint, width);
 }
 
 // A disk that became full under a body is no reason to refuse it for good while others have space:
 // the next attempt goes to them.
 Task<Result<StoredBody>> WritePath::store_as_it_is(BodySource* source,
-                                                   std::optional<std::uint64_t> size_hint) {
-    auto stored = co_await store_somewhere(source, size_hint);
+                                                   std::optional<std::uint64_t> size_hint,
+                                                   Width width) {
+    auto stored = co_await store_somewhere(source, size_hint, width);
     if (stored || stored.error().code != Code::kNoSpace) co_return stored;
     const auto table = layout_->cached();
     if (table == nullptr || context_.health->lacks_space(*table)) co_return stored;
@@ -96,7 +97,7 @@ Task<Result<StoredBody>> WritePath::store_as_it_is(BodySource* source,
 
 Task<Result<StoredBody>> WritePath::store_sealed(BodySource* source,
                                                  std::optional<std::uint64_t> size_hint,
-                                                 const keys::Sealer* sealer) {
+                                                 const keys::Sealer* sealer, Width width) {
     HAMSTER_ASSERT(node_->options.keys != nullptr);
     const crypto::Key256 secret = base::planted(base::Bug::kBodyKeyReused)
                                       ? crypto::Key256()
@@ -104,7 +105,7 @@ Task<Result<StoredBody>> WritePath::store_sealed(BodySource* source,
     SealingSource sealing(source, secret, size_hint, &node_->control->pool,
                           Lease(memory_->bodies()));
     if (size_hint) size_hint = crypto::sealed_length(*size_hint);
-    auto stored = co_await store_as_it_is(&sealing, size_hint);
+    auto stored = co_await store_as_it_is(&sealing, size_hint, width);
     CO_TRY(stored);
     stored->size = sealing.size();
     if (stored->blob) {
@@ -132,10 +133,11 @@ Task<Result<StoredBody>> WritePath::store_sealed(BodySource* source,
 // Refused as far as possible before the body is read: the client keeps its bandwidth, the disks
 // their reserve.
 Task<Result<StoredBody>> WritePath::store_somewhere(BodySource* source,
-                                                    std::optional<std::uint64_t> size_hint) {
+                                                    std::optional<std::uint64_t> size_hint,
+                                                    Width width) {
     if (node_->is_stopping()) co_return fail(Code::kUnavailable, "the node is stopping");
     if (size_hint && *size_hint > kSmallBlobBytes) {
-        auto stored = co_await store_stream(source, base::Buffer(), *size_hint);
+        auto stored = co_await store_stream(source, base::Buffer(), *size_hint, width);
         co_return stored;
     }
     std::optional<Target> target;
@@ -156,7 +158,7 @@ Task<Result<StoredBody>> WritePath::store_somewhere(BodySource* source,
         co_return small;
     }
     // Longer than announced. Its head keeps its share meanwhile: it is small beside a stripe's.
-    auto stored = co_await store_stream(source, std::move(body), 0);
+    auto stored = co_await store_stream(source, std::move(body), 0, width);
     co_return stored;
 }
 
@@ -215,8 +217,8 @@ Task<Result<StoredBody>> WritePath::send_small(base::Buffer body, Target target,
 }
 
 Task<Result<StoredBody>> WritePath::store_stream(BodySource* source, base::Buffer head,
-                                                 std::uint64_t expected) {
-    auto chosen = co_await chooser_.choose_target(false);
+                                                 std::uint64_t expected, Width width) {
+    auto chosen = co_await chooser_.choose_target(false, width);
     CO_TRY_ASSIGN(Target target, chosen);
     // Its whole share at once: nobody holds a part of it and waits for the rest.
     Lease lease(memory_->bodies());

@@ -26,23 +26,26 @@ class WritePath {
     // As in Service.
     runtime::Task<Result<StoredBody>> store(BodySource* source,
                                             std::optional<std::uint64_t> size_hint,
-                                            const keys::Sealer* sealer);
+                                            const keys::Sealer* sealer,
+                                            Width width = Width::kMayNarrow);
     runtime::Task<void> discard(StoredBody body);
 
   private:
     runtime::Task<Result<StoredBody>> store_sealed(BodySource* source,
                                                    std::optional<std::uint64_t> size_hint,
-                                                   const keys::Sealer* sealer);
+                                                   const keys::Sealer* sealer, Width width);
     runtime::Task<Result<StoredBody>> store_as_it_is(BodySource* source,
-                                                     std::optional<std::uint64_t> size_hint);
+                                                     std::optional<std::uint64_t> size_hint,
+                                                     Width width);
     runtime::Task<Result<StoredBody>> store_somewhere(BodySource* source,
-                                                      std::optional<std::uint64_t> size_hint);
+                                                      std::optional<std::uint64_t> size_hint,
+                                                      Width width);
     runtime::Task<Result<StoredBody>> store_small(base::Buffer body, std::optional<Target> target,
                                                   Lease lease);
     runtime::Task<Result<StoredBody>> send_copies(base::Buffer body, Target target);
     runtime::Task<Result<StoredBody>> send_small(base::Buffer body, Target target, Lease lease);
     runtime::Task<Result<StoredBody>> store_stream(BodySource* source, base::Buffer head,
-                                                   std::uint64_t expected);
+                                                   std::uint64_t expected, Width width);
     runtime::Task<Result<StoredBody>> stream(BodySource* source, erasure::StripeBuilder* stripe,
                                              BodyWrite* write, std::uint64_t expected);
     // What was sealed of a body.

@@ -227,7 +227,9 @@ Task<Reencoder::Copy> Reencoder::copy_without(const meta::BlobEntry* entry, std:
     HashedSource hashed(&source);  // what is encrypted is stored under another hash
     objects::BodySource* const from =
         sealer == nullptr ? static_cast<objects::BodySource*>(&source) : &hashed;
-    auto stored = co_await context_->data_path->store(from, size, sealer);
+    // A narrower blob would be thrown away, in every round anew.
+    auto stored =
+        co_await context_->data_path->writer().store(from, size, sealer, objects::Width::kOfLayout);
     objects::Likeness likeness = objects::Likeness::kSame;
     if (stored) {
         const std::uint64_t hash =

@@ -1,6 +1,7 @@
 #include "reconcile/repairer.h"
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -34,14 +35,17 @@ class Rebuild {
           blob_(std::move(blob)),
           slot_(slot),
           codec_(blob_.shape.geometry.profile) {
-        // This node first: no network. Those that are likely not to answer last.
-        for (const int rank : {0, 1, 2}) {
-            for (const objects::BlobPlace::Shard& shard : blob_.shards) {
-                const bool is_own = shard.slot == slot && context->is_self(shard.node);
-                const bool is_slot = shard.slot.value < blob_.shape.width();
-                if (is_own || !is_slot || rank_of(shard.node) != rank) continue;
-                places_.push_back({shard.slot, shard.node, rank == 2 && !asks_all});
-            }
+        // This node first: no network. Dying disks late, and who is likely not to answer last.
+        std::multimap<objects::ReadRank, objects::BlobPlace::Shard> ranked;
+        for (const objects::BlobPlace::Shard& shard : blob_.shards) {
+            const bool is_own = shard.slot == slot && context->is_self(shard.node);
+            if (is_own || shard.slot.value >= blob_.shape.width()) continue;
+            ranked.emplace(context->data_path->health().read_rank(shard.node), shard);
+        }
+        places_.reserve(ranked.size());
+        for (const auto& [rank, shard] : ranked) {
+            places_.push_back(
+                {shard.slot, shard.node, rank == objects::ReadRank::kDown && !asks_all});
         }
     }
 
@@ -70,11 +74,6 @@ class Rebuild {
         bool is_away = false;   // did not answer: not asked again
         bool is_empty = false;  // has no such shard
     };
-
-    [[nodiscard]] int rank_of(const NodeId& node) const {
-        if (context_->is_self(node)) return 0;
-        return context_->is_up(node) ? 1 : 2;
-    }
 
     Task<Result<base::Buffer>> read_here(Slot slot, std::uint32_t stripe) {
         auto read = co_await context_->shards->read({blob_.blob, slot}, stripe);

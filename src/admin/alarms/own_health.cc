@@ -37,6 +37,7 @@ proto::Health own_health(const Backend& node) {
     health.set_applied(node.metadata->driver().applied().value);
     health.set_full(node.shards->is_full());
     health.set_refusal(node.data_path->health().refusal());
+    health.set_disk_degraded(node.disk_watch->reason());
     if (node.metadata->driver().waits_for_space()) {
         health.set_trouble("no space for the metadata's log");
     }

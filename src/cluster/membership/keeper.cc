@@ -34,9 +34,11 @@ std::string new_process_id(runtime::World* control) {
     return id;
 }
 
-// Releases before this field say only that they are full.
-std::string refusal_of(const proto::Health& health) {
-    return health.refusal().empty() && health.full() ? "its disk is full" : health.refusal();
+// Releases before `refusal` say only that they are full.
+void note_disk(const proto::Health& health, NodeFacts* fact) {
+    fact->refusal =
+        health.refusal().empty() && health.full() ? "its disk is full" : health.refusal();
+    fact->is_degraded = !health.disk_degraded().empty();
 }
 
 }  // namespace
@@ -347,10 +349,11 @@ Facts Keeper::facts() const {
                                            progress->second.ticks_since_heard <= kHeardTicks);
         const auto seen = seen_.find(id);
         if (id == self_id_) {
-            fact.refusal = refusal_of(host_.health());
+            note_disk(host_.health(), &fact);
         } else if (seen != seen_.end()) {
-            fact.refusal = refusal_of(seen->second.health);
+            note_disk(seen->second.health, &fact);
         }
+        fact.has_told = id == self_id_ || (seen != seen_.end() && seen->second.answered);
         const bool has_rows =
             !fact.is_returning && (seen == seen_.end() || !seen->second.health.wants_state());
         fact.caught_up =

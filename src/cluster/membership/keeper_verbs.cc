@@ -68,6 +68,14 @@ std::string who_restores(const ClusterStatus& status, NodeId but) {
     return {};
 }
 
+// Whether leadership would leave this node at once, because its disk is dying.
+bool would_hand_on(Facts facts, NodeId node) {
+    facts.leader = node;
+    const auto found = std::ranges::find(facts.nodes, node, &NodeFacts::id);
+    return found != facts.nodes.end() && found->is_degraded &&
+           std::holds_alternative<HandOver>(next_step(facts));
+}
+
 // A node without the key for new objects counts as down. One that lacks another key counts only
 // where `but` has them all: a key that is lost for good must not forbid every restart.
 std::string who_lacks_keys(const ClusterStatus& status, NodeId but) {
@@ -229,12 +237,17 @@ Task<Result<std::string>> Keeper::answer_transfer(std::string payload) {
     NodeId to = NodeId::from_bytes(request.to()).value_or(NodeId{});
     const Facts now = facts();
     if (to.is_zero()) {
-        for (const NodeFacts& node : now.nodes) {
-            const bool is_fit = now.members.is_voter(node.id) && node.reachable && node.caught_up &&
-                                !node.leaving && node.id != self_id_;
-            if (is_fit) to = node.id;
+        const NodeFacts* heir = heir_of(now);
+        if (heir == nullptr || heir->leaving) {
+            co_return fail(Code::kPrecondition, "no other voter is fit to lead");
         }
-        if (to.is_zero()) co_return fail(Code::kPrecondition, "no other voter is fit to lead");
+        to = heir->id;
+    }
+    if (to != self_id_ && would_hand_on(now, to)) {
+        co_return fail(
+            Code::kPrecondition,
+            roster_->name_of(to) +
+                " is degraded, and would hand leadership on at once: `hamster status` says why");
     }
     if (!is_reachable(to)) {
         co_return fail(Code::kPrecondition, roster_->name_of(to) + " does not answer");

@@ -22,25 +22,32 @@ NodeList without(NodeList nodes, const NodeFacts* less) {
     return nodes;
 }
 
+// Smaller leads better.
+auto unfitness_of(const NodeFacts& node) {
+    return std::tuple(node.leaving, node.is_degraded, !node.refusal.empty(), !node.has_told,
+                      !node.is_heard);
+}
+
 // One question, with the facts sorted by id. Each step_... answers the step that its rule wants, or
 // nothing.
 class Policy {
   public:
     explicit Policy(const Facts& facts);
     [[nodiscard]] Step next() const;
+    [[nodiscard]] const NodeFacts* heir() const;
 
   private:
     [[nodiscard]] Step drop_removed() const;
     [[nodiscard]] Step drop_returning() const;
     [[nodiscard]] Step add_learner() const;
     [[nodiscard]] Step let_return() const;
+    [[nodiscard]] Step leave_dying_disk() const;
     [[nodiscard]] Step promote() const;
     [[nodiscard]] Step demote() const;
     [[nodiscard]] Step begin_swap() const;
 
     [[nodiscard]] bool is_reachable(const NodeId& id) const;
     [[nodiscard]] bool has_quorum(const std::set<NodeId>& voters) const;
-    [[nodiscard]] const NodeFacts* heir() const;
     // So that the leader can go; nothing unless the others can do without it.
     [[nodiscard]] Step hand_over(std::string why) const;
     [[nodiscard]] Step make_voter(const NodeFacts& node, std::string why) const;
@@ -87,7 +94,7 @@ const NodeFacts* Policy::heir() const {
     const NodeFacts* best = nullptr;
     for (const NodeFacts* node : voters_) {
         if (node->id == facts_.leader || !node->reachable || !node->caught_up) continue;
-        if (best == nullptr || (best->leaving && !node->leaving)) best = node;
+        if (best == nullptr || unfitness_of(*node) < unfitness_of(*best)) best = node;
     }
     return best;
 }
@@ -111,7 +118,7 @@ Step Policy::make_voter(const NodeFacts& node, std::string why) const {
 Step Policy::next() const {
     if (facts_.change_pending || nodes_.empty()) return {};
     for (const auto rule : {&Policy::drop_removed, &Policy::drop_returning, &Policy::add_learner,
-                            &Policy::let_return}) {
+                            &Policy::let_return, &Policy::leave_dying_disk}) {
         Step step = (this->*rule)();
         if (!std::holds_alternative<std::monostate>(step)) return step;
     }
@@ -177,6 +184,15 @@ Step Policy::add_learner() const {
         return Change{std::move(next), label(*node) + " is new"};
     }
     return {};
+}
+
+// Only to a voter that has no reason to hand it on, or to refuse it.
+Step Policy::leave_dying_disk() const {
+    const auto leader = nodes_.find(facts_.leader);
+    if (leader == nodes_.end() || !leader->second->is_degraded) return {};
+    const NodeFacts* to = heir();
+    if (to == nullptr || unfitness_of(*to) != unfitness_of(NodeFacts{})) return {};
+    return HandOver{to->id, "the disk of the leader is dying"};
 }
 
 Step Policy::promote() const {
@@ -249,5 +265,7 @@ std::size_t voters_wanted(std::size_t nodes) {
 }
 
 Step next_step(const Facts& facts) { return Policy(facts).next(); }
+
+const NodeFacts* heir_of(const Facts& facts) { return Policy(facts).heir(); }
 
 }  // namespace hamster::cluster

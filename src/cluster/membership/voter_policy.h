@@ -33,6 +33,8 @@ struct NodeFacts {
     bool is_awaited = false;  // it has not come back since a recovery
     // It has forgotten its log and its votes, and takes no part until it is let return.
     bool is_returning = false;
+    bool is_degraded = false;  // its disk is dying
+    bool has_told = true;      // this leader how it is; else its disk may be in any state
 };
 
 // What messages call it.
@@ -68,5 +70,7 @@ using Step = std::variant<std::monostate, Change, HandOver, LetReturn>;
 // How many of `nodes` members should vote.
 std::size_t voters_wanted(std::size_t nodes);
 Step next_step(const Facts& facts);
+// The voter that had best lead instead of the leader. Null: none can.
+const NodeFacts* heir_of(const Facts& facts);
 
 }  // namespace hamster::cluster

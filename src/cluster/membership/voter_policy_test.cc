@@ -80,6 +80,21 @@ TEST(Policy, OnlyWhoIsThereAndCaughtUpIsPromoted) {
     EXPECT_EQ(course(some), "^3");
 }
 
+TEST(Policy, LeadershipLeavesADyingDiskOnlyForAFitVoter) {
+    Facts some = facts(members({1, 2, 3}, {4}), {node(1), node(2), node(3), node(4)});
+    some.nodes[0].is_degraded = some.nodes[1].is_degraded = true;
+    const std::vector<void (*)(NodeFacts*)> flaws{
+        [](NodeFacts* it) { it->is_degraded = true; }, [](NodeFacts* it) { it->reachable = false; },
+        [](NodeFacts* it) { it->caught_up = false; }, [](NodeFacts* it) { it->has_told = false; },
+        [](NodeFacts* it) { it->refusal = "its disk hangs"; }};
+    for (const auto flaw : flaws) {
+        Facts flawed = some;
+        flaw(&flawed.nodes[2]);
+        EXPECT_EQ(course(flawed), "");
+    }
+    EXPECT_EQ(course(some), ">3");
+}
+
 TEST(Policy, OneChangeAtATime) {
     Facts some = facts(members({1}), {node(1), node(2)});
     some.change_pending = true;

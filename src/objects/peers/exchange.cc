@@ -184,11 +184,16 @@ std::string encode_intake(const Intake& intake) {
     reply.set_is_full(intake.is_full);
     reply.set_is_failing(intake.is_failing);
     reply.set_hangs(intake.hangs);
+    reply.set_is_degraded(intake.disk.is_degraded);
+    reply.set_disk_latency_us(static_cast<std::uint64_t>(intake.disk.latency.count()));
+    reply.set_disk_baseline_us(static_cast<std::uint64_t>(intake.disk.baseline.count()));
     return reply.SerializeAsString();
 }
 Result<Intake> decode_intake(std::string_view answer) {
     TRY_ASSIGN(const auto reply, parse<proto::KeepBlobsReply>(answer));
-    return Intake{reply.is_full(), reply.is_failing(), reply.hangs()};
+    const disks::Vitals disk{disks::bounded_time(reply.disk_latency_us()),
+                             disks::bounded_time(reply.disk_baseline_us()), reply.is_degraded()};
+    return Intake{reply.is_full(), reply.is_failing(), reply.hangs(), disk};
 }
 
 Result<shards::ShardId> decode_abandon(std::string_view payload) {

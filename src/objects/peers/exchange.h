@@ -12,6 +12,7 @@
 #include "base/bytes.h"
 #include "base/ids.h"
 #include "base/result.h"
+#include "disks/vitals.h"
 #include "meta/schema/limits.h"
 #include "objects/peers/holding.h"
 #include "objects/shape.h"
@@ -70,6 +71,7 @@ struct Intake {
     bool is_full = false;     // its disk has no space
     bool is_failing = false;  // its disk has just failed to store some
     bool hangs = false;       // its disk finishes no write
+    disks::Vitals disk{};
     bool operator==(const Intake&) const = default;
 };
 std::string encode_intake(const Intake& intake);

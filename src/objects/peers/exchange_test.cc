@@ -37,6 +37,9 @@ TEST(Exchange, GoldenBytesOfIntake) {
     EXPECT_EQ(base::hex_encode(base::as_bytes(encode_intake({true, false}))), "0801");
     EXPECT_EQ(base::hex_encode(base::as_bytes(encode_intake({false, true}))), "1001");
     EXPECT_EQ(base::hex_encode(base::as_bytes(encode_intake({.hangs = true}))), "1801");
+    const Intake dying{.disk = {runtime::Micros(2), runtime::Micros(1), true}};
+    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_intake(dying))), "f00601f80602800701");
+    EXPECT_EQ(decode_intake(encode_intake(dying)), dying);
     for (const Intake intake :
          {Intake{}, Intake{true, false}, Intake{false, true}, Intake{.hangs = true}}) {
         EXPECT_EQ(decode_intake(encode_intake(intake)), intake);

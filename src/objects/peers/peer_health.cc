@@ -27,12 +27,31 @@ bool PeerHealth::has_space(const base::NodeId& node) const {
 }
 
 bool PeerHealth::has_good_disk(const base::NodeId& node) const {
-    return has_space(node) &&
+    return has_space(node) && !is_degraded(node) &&
            !avoided_.is_failing(node_->is_self(node) ? node_->options.self : node, node_->now());
 }
 
 bool PeerHealth::hangs(const base::NodeId& node) const {
     return node_->is_self(node) ? node_->shards->hangs() : avoided_.hangs(node);
+}
+
+bool PeerHealth::is_degraded(const base::NodeId& node) const {
+    return has_degraded() &&
+           disks_.of(node_->is_self(node) ? node_->options.self : node).is_degraded;
+}
+
+ReadRank PeerHealth::read_rank(const base::NodeId& node) const {
+    if (!node_->is_up(node)) return ReadRank::kDown;
+    if (is_degraded(node)) return ReadRank::kDegraded;
+    return node_->is_self(node) ? ReadRank::kHere : ReadRank::kUp;
+}
+
+std::vector<disks::Vitals> PeerHealth::other_disks() const {
+    return disks_.fresh_but(node_->options.self, node_->now());
+}
+
+void PeerHealth::note_own_disk(const disks::Vitals& vitals) {
+    disks_.hear(node_->options.self, vitals, node_->now());
 }
 
 bool PeerHealth::has_good_place() const {
@@ -56,7 +75,7 @@ bool PeerHealth::refuses_bodies() const {
 
 Intake PeerHealth::intake() const {
     return {node_->shards->is_full(), avoided_.is_failing(node_->options.self, node_->now()),
-            node_->shards->hangs()};
+            node_->shards->hangs(), disks_.of(node_->options.self)};
 }
 
 // A disk that is nearly full takes something now and then: people hear a little longer that it is.
@@ -87,7 +106,9 @@ Task<bool> PeerHealth::probe_all() {
     // Before there is a layout nobody chooses nodes; a probe that failed would only put off the
     // next dial, which a read may need.
     if (!table || table->version() == 0) co_return false;
-    for (const base::NodeId& node : node_->options.remote->others()) {
+    const std::vector<base::NodeId> others = node_->options.remote->others();
+    disks_.keep_only(node_->options.self, others);
+    for (const base::NodeId& node : others) {
         if (!node_->background().is_open() || !probed_.insert(node).second) continue;
         runtime::spawn(node_->control->executor, node_->background(), "probe", probe(node));
     }
@@ -101,6 +122,7 @@ Task<void> PeerHealth::probe(base::NodeId node) {
     if (intake && intake->is_full) avoided_.add_full(node, node_->now());
     if (intake && intake->is_failing) avoided_.add_failing(node, node_->now());
     if (intake) avoided_.set_hangs(node, intake->hangs);
+    if (intake) disks_.hear(node, intake->disk, node_->now());
     probed_.erase(node);
 }
 

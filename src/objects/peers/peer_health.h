@@ -1,17 +1,23 @@
-// Which nodes can take a new shard now, this one included. It follows from failed writes and from a
-// probe of every member each second. All of it is a guess that only steers where bodies go: a wrong
-// guess costs a retry or a refusal, never data. Any loop, except where said.
+// Which nodes can take a new shard now, and whose disks are dying, this one included. It follows
+// from failed writes and from a probe of every member each second. All of it is a guess that only
+// steers where bodies go: a wrong guess costs a retry or a refusal, never data. Any loop, except
+// where said.
 #pragma once
 
 #include <set>
 #include <string>
+#include <vector>
 
 #include "objects/layout_table.h"
 #include "objects/local_node.h"
 #include "objects/peers/avoided_nodes.h"
 #include "objects/peers/exchange.h"
+#include "objects/peers/known_disks.h"
 
 namespace hamster::objects {
+
+// How good it is to ask a node for a slice; the best first.
+enum class ReadRank : std::uint8_t { kHere, kUp, kDegraded, kDown };
 
 class PeerHealth {
   public:
@@ -27,6 +33,11 @@ class PeerHealth {
     // Whether its disk finishes no write.
     [[nodiscard]] bool hangs(const base::NodeId& node) const;
 
+    // Whether its disk is dying. It still takes and gives shards where no other node can.
+    [[nodiscard]] bool is_degraded(const base::NodeId& node) const;
+    [[nodiscard]] bool has_degraded() const { return disks_.has_degraded(); }
+    [[nodiscard]] ReadRank read_rank(const base::NodeId& node) const;
+
     // Whether a new body would find a place on nodes that take shards.
     [[nodiscard]] bool has_good_place() const;
     // Whether a body finds no place, whoever is up, because disks are full.
@@ -38,6 +49,10 @@ class PeerHealth {
     [[nodiscard]] Intake intake() const;
     // Why this node takes no new shards, now or a moment ago; empty: it does.
     [[nodiscard]] std::string refusal() const;
+
+    // What the others have said about their disks a moment ago.
+    [[nodiscard]] std::vector<disks::Vitals> other_disks() const;
+    void note_own_disk(const disks::Vitals& vitals);
 
     // A node, this one too, failed to take a shard.
     void note_failure(const base::NodeId& node, Code code);
@@ -51,6 +66,7 @@ class PeerHealth {
     LocalNode* node_;
     LayoutSource* layout_;
     AvoidedNodes avoided_;
+    KnownDisks disks_;
     std::set<base::NodeId> probed_;  // now; control loop
 };
 

@@ -1,0 +1,122 @@
+#include "disks/watch.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "base/log.h"
+
+namespace hamster::disks {
+
+using runtime::Micros;
+using runtime::Task;
+
+namespace {
+
+constexpr Micros kNap = std::chrono::milliseconds(100);  // how late end() may be noticed
+constexpr Micros kAcceptedWithin = std::chrono::seconds(10);
+
+base::Gauge& degraded_gauge(base::Metrics* metrics, const char* reason) {
+    return metrics->gauge("hamster_disk_degraded",
+                          "1 while the disk counts as dying for this reason", {{"reason", reason}});
+}
+
+}  // namespace
+
+Watch::Watch(runtime::World* control, Micros interval, Links links, base::Metrics* metrics)
+    : control_(control),
+      interval_(interval),
+      links_(std::move(links)),
+      file_(&control->disk),
+      judge_(std::make_unique<Judge>(interval, proto::DiskRecord{})),
+      slow_gauge_(degraded_gauge(metrics, "slow")),
+      errors_gauge_(degraded_gauge(metrics, "errors")),
+      errors_(metrics->counter("hamster_disk_errors_total",
+                               "Reads, writes and syncs that the disk has failed")),
+      disk_errors_(control->disk.errors()) {
+    metrics->gauge_fn("hamster_disk_probe_seconds",
+                      "Median time of the last small writes that test the disk; 0: not known yet",
+                      [this] { return static_cast<double>(latency_us_) / 1e6; });
+    metrics->gauge_fn("hamster_disk_baseline_seconds",
+                      "What such a write usually takes on this disk; 0: not known yet",
+                      [this] { return static_cast<double>(baseline_us_) / 1e6; });
+}
+
+Task<void> Watch::load() {
+    proto::DiskRecord record = co_await file_.read();
+    judge_ = std::make_unique<Judge>(interval_, std::move(record));
+    publish();
+}
+
+void Watch::start() { runtime::spawn(control_->executor, gate_, "disk watch", probe_loop()); }
+
+Task<void> Watch::stop() {
+    end();
+    co_await gate_.close();
+}
+
+// A slow disk gets a rest between two probes, too.
+Task<void> Watch::probe_loop() {
+    runtime::Time due = control_->clock.now() + interval_;
+    while (!is_ending_) {
+        const runtime::Time now = control_->clock.now();
+        if (now < due) {
+            co_await control_->clock.sleep(std::min(due - now, kNap));
+            continue;
+        }
+        co_await probe();
+        due = std::max(now + interval_, control_->clock.now() + interval_ / 2);
+    }
+}
+
+Task<void> Watch::probe() {
+    const std::uint64_t number = ++probes_begun_;
+    const auto written = co_await file_.write(judge_->record());
+    if (written) {
+        last_durable_probe_ = number;
+        judge_->note_probe(*written, links_.others());
+    }
+    const std::uint64_t before = std::exchange(disk_errors_, control_->disk.errors());
+    // A file system that meets errors makes itself read-only. Then no write reaches the device.
+    const bool is_read_only = !written && written.error().code == Code::kDenied;
+    const std::uint64_t errors = disk_errors_ - before + (is_read_only ? 1 : 0);
+    errors_.add(errors);
+    judge_->note_errors(errors, control_->clock.now());
+    publish();
+}
+
+void Watch::publish() {
+    const Vitals vitals = judge_->vitals();
+    slow_gauge_.set(judge_->is_slow() ? 1 : 0);
+    errors_gauge_.set(judge_->has_errors() ? 1 : 0);
+    latency_us_ = vitals.latency.count();
+    baseline_us_ = vitals.baseline.count();
+    links_.tell(vitals);
+    if (std::exchange(is_told_, vitals.is_degraded) == vitals.is_degraded) return;
+    if (!vitals.is_degraded) {
+        LOG_INFO("disks", "this node is not degraded any more");
+        return;
+    }
+    LOG_WARN("disks",
+             "this node is degraded: {}. Check the disk with dmesg and smartctl, and replace the "
+             "node if it is dying. If the disk is as it should be, run `hamster accept-disk`",
+             reason());
+}
+
+Task<Result<void>> Watch::accept() {
+    judge_->accept();
+    publish();
+    const std::uint64_t stale = probes_begun_;  // these carry the old record
+    const runtime::Time deadline = control_->clock.now() + kAcceptedWithin;
+    while (last_durable_probe_ <= stale) {
+        if (is_ending_ || control_->clock.now() >= deadline) {
+            co_return fail(Code::kUnavailable,
+                           "the disk is accepted, but that could not be written down yet: the disk "
+                           "is full, fails or hangs, or the node stops. Repeat the command later");
+        }
+        co_await control_->clock.sleep(kNap);
+    }
+    co_return Result<void>{};
+}
+
+}  // namespace hamster::disks

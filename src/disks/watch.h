@@ -1,0 +1,69 @@
+// Watches the disk of this node: it probes it once in each interval, has the judge decide, and
+// shows the verdict in the metrics and the log. What follows from the verdict is up to its owner.
+// Control loop.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/metrics.h"
+#include "disks/judge.h"
+#include "disks/probe_file.h"
+#include "runtime/sync.h"
+#include "runtime/world.h"
+
+namespace hamster::disks {
+
+class Watch {
+  public:
+    struct Links {
+        // Of the other nodes that were heard a moment ago.
+        std::function<std::vector<Vitals>()> others;
+        // Called with those of this disk: by load(), and whenever they may have changed.
+        std::function<void(const Vitals&)> tell;
+    };
+
+    // The pointers outlive it.
+    Watch(runtime::World* control, runtime::Micros interval, Links links, base::Metrics* metrics);
+
+    // Reads the verdict from before the restart, and writes nothing. Once, before all else.
+    runtime::Task<void> load();
+    void start();
+    // No probe begins any more. May be repeated.
+    void end() { is_ending_ = true; }
+    runtime::Task<void> stop();
+
+    // Why the disk counts as dying, for people; empty: it does not.
+    [[nodiscard]] std::string reason() const { return judge_->reason(); }
+    // As Judge's; returns when that is durable. After an error it is in force all the same, until
+    // the node stops.
+    runtime::Task<Result<void>> accept();
+
+  private:
+    runtime::Task<void> probe_loop();
+    runtime::Task<void> probe();
+    void publish();
+
+    runtime::World* control_;
+    const runtime::Micros interval_;
+    const Links links_;
+    ProbeFile file_;
+    std::unique_ptr<Judge> judge_;  // never null
+    base::Gauge& slow_gauge_;
+    base::Gauge& errors_gauge_;
+    base::Counter& errors_;
+    std::atomic<std::int64_t> latency_us_{0};  // for the metrics, on any thread
+    std::atomic<std::int64_t> baseline_us_{0};
+    std::uint64_t disk_errors_ = 0;  // as Disk::errors() was last
+    std::uint64_t probes_begun_ = 0;
+    std::uint64_t last_durable_probe_ = 0;
+    bool is_told_ = false;  // the log says that the disk is dying
+    bool is_ending_ = false;
+    runtime::Gate gate_;
+};
+
+}  // namespace hamster::disks
