@@ -16,6 +16,7 @@ enable_testing()
 # The rooms, bottom up; see docs/architecture.md. A room may link only rooms above it here.
 add_subdirectory(src/base)
 add_subdirectory(src/access)
+add_subdirectory(src/limit)
 add_subdirectory(src/proto)
 add_subdirectory(src/runtime)
 add_subdirectory(src/http)

@@ -84,7 +84,7 @@ endif()
 # machinery, fmt, the common containers and gtest are half of what a source costs to compile. They
 # can hide a missing include: `make lint` does not see that.
 function(hamster_precompile target room)
-    if(room MATCHES "^(base|access|proto)$")
+    if(room MATCHES "^(base|access|limit|proto)$")
         return()
     endif()
     target_compile_options(${target} PRIVATE $<$<COMPILE_LANGUAGE:CXX>:SHELL:-Xclang -fno-pch-timestamp>)
@@ -96,7 +96,7 @@ function(hamster_precompile target room)
 endfunction()
 
 function(hamster_precompile_test target room)
-    if(room MATCHES "^(base|access|erasure|placement)$")  # do not link what the header needs
+    if(room MATCHES "^(base|access|limit|erasure|placement)$")  # do not link what the header needs
         return()
     endif()
     # Optimizing the code of these tests takes longer than running it. Of a template that both use, the
@@ -117,7 +117,7 @@ endfunction()
 
 # The counters that guide a fuzzer make code slower to compile and to run. Rooms that judge no input
 # of a fuzzer have none.
-set(HAMSTER_UNFUZZED "^hamster_(raft|cluster|admin|node|bench|cli|scripts)$")
+set(HAMSTER_UNFUZZED "^hamster_(limit|raft|cluster|admin|node|bench|cli|scripts)$")
 function(hamster_unfuzzed target)
     if(HAMSTER_FUZZ)  # not -fno-sanitize: the precompiled header would not fit
         target_compile_options(${target} PRIVATE

@@ -1,0 +1,4 @@
+hamster_room(limit
+    SOURCES adaptive_limit.cc fair_queue.cc limiter.cc rates.cc
+    DEPS hamster_base)
+hamster_test(limit SOURCES limiter_test.cc load_test.cc rates_test.cc)

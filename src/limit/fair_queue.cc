@@ -1,0 +1,72 @@
+#include "limit/fair_queue.h"
+
+namespace hamster::limit {
+
+namespace {
+
+// What has begun goes first, because it holds memory. But transfers can last for hours, so a new
+// request may pass them this often.
+constexpr Us kNewOneEvery = 50 * kMillisecond;
+
+Ticket* take_first(std::deque<Ticket*>* tickets) {
+    Ticket* const first = tickets->front();
+    tickets->pop_front();
+    return first;
+}
+
+}  // namespace
+
+Ticket* FairQueue::Line::pop(Us now, Allowed allowed) {
+    if (allowed == Allowed::kNothing) return nullptr;
+    const bool has_new = allowed == Allowed::kAll && new_ones() > 0;
+    if (has_new && (admitted.empty() || now - new_one_at >= kNewOneEvery)) {
+        new_one_at = now;
+        return take_first(retries.empty() ? &fresh : &retries);
+    }
+    return admitted.empty() ? nullptr : take_first(&admitted);
+}
+
+bool FairQueue::push(Ticket* ticket) {
+    Line& line = lines_[ticket->user];
+    if (ticket->is_admitted) {
+        line.admitted.push_back(ticket);
+    } else if (line.new_ones() < kLongestLine) {
+        (ticket->is_retry ? line.retries : line.fresh).push_back(ticket);
+    } else {
+        return false;
+    }
+    ++size_;
+    return true;
+}
+
+Ticket* FairQueue::pop(Us now, const std::function<Allowed(std::uint64_t)>& allowed) {
+    auto line = lines_.upper_bound(last_served_);
+    for (std::size_t left = lines_.size(); left > 0; --left, ++line) {
+        if (line == lines_.end()) line = lines_.begin();
+        Ticket* const ticket = line->second.pop(now, allowed(line->first));
+        if (ticket == nullptr) continue;
+        last_served_ = line->first;
+        if (line->second.empty()) lines_.erase(line);
+        --size_;
+        return ticket;
+    }
+    return nullptr;
+}
+
+std::vector<Ticket*> FairQueue::take_overdue(Us now) {
+    std::vector<Ticket*> overdue;
+    for (auto& [user, line] : lines_) {
+        for (std::deque<Ticket*>* tickets : {&line.fresh, &line.retries}) {
+            while (!tickets->empty()) {
+                const Us allowed = line.new_ones() > kShortLine ? kQueueWait : kLongestQueueWait;
+                if (now - tickets->front()->since < allowed) break;
+                overdue.push_back(take_first(tickets));
+            }
+        }
+    }
+    std::erase_if(lines_, [](const auto& entry) { return entry.second.empty(); });
+    size_ -= overdue.size();
+    return overdue;
+}
+
+}  // namespace hamster::limit

@@ -1,0 +1,199 @@
+#include "limit/limiter.h"
+
+#include <algorithm>
+
+#include "base/assert.h"
+
+namespace hamster::limit {
+
+namespace {
+
+using State = Ticket::State;
+
+// The signal for background work lasts so long after its cause.
+constexpr Us kOverloadLasts = kSecond;
+// Refusals that lie further apart are not the same overload.
+constexpr Us kSheddingLasts = 10 * kSecond;
+
+AdaptiveLimit first_limit(Class work, const Options& options) {
+    const bool is_small = work == Class::kSmallRead || work == Class::kSmallWrite;
+    if (is_small) return {options.range.value_or(Range{8, 1024}), 128};
+    return {options.range.value_or(Range{is_large(work) ? 2U : 4U, 256}), 16};
+}
+
+}  // namespace
+
+Limiter::Limiter(Options options) : options_(options) {
+    lanes_.reserve(kClasses.size());
+    for (const Class work : kClasses) lanes_.push_back({first_limit(work, options_)});
+}
+
+// A user without a place gets one beyond the limit: it does not wait for another user's slow turns.
+bool Limiter::has_place(const Lane& lane, std::uint64_t user) const {
+    if (!options_.is_on || lane.working.size() < lane.limit.value()) return true;
+    const std::uint32_t most = std::min(2 * lane.limit.value(), lane.limit.range().ceiling);
+    return lane.working_of[user] == 0 && lane.working.size() < most;
+}
+
+bool Limiter::may_admit(Class work, std::uint64_t user, Moment moment) const {
+    if (!options_.is_on) return admitted_ < options_.crowd;
+    if (admitted_ >= options_.crowd + options_.crowd / 4) return false;
+    const bool is_crowded =
+        admitted_ >= options_.crowd || (is_large(work) && moment.is_short_of_memory);
+    return !is_crowded || admitted_of_[user] < kCrowdedShare;
+}
+
+void Limiter::take_place(Ticket* ticket) {
+    Lane& lane = lane_of(ticket->work);
+    ticket->state = State::kWorking;
+    ticket->place = lane.working.size();
+    lane.working.push_back(ticket);
+    ++lane.working_of[ticket->user];
+    lane.limit.note_working(static_cast<std::uint32_t>(lane.working.size()));
+}
+
+void Limiter::give_place(Ticket* ticket) {
+    Lane& lane = lane_of(ticket->work);
+    HAMSTER_ASSERT(ticket->place < lane.working.size() && lane.working[ticket->place] == ticket);
+    lane.working[ticket->place] = lane.working.back();
+    lane.working[ticket->place]->place = ticket->place;
+    lane.working.pop_back();
+    --lane.working_of[ticket->user];
+}
+
+void Limiter::begin_turn(Ticket* ticket, Us now) {
+    if (!std::exchange(ticket->is_admitted, true)) {
+        ++admitted_;
+        ++admitted_of_[ticket->user];
+    }
+    ticket->since = now;
+    ticket->client_wait = 0;
+    take_place(ticket);
+}
+
+void Limiter::refuse(Ticket* ticket, Us now) {
+    HAMSTER_ASSERT(!ticket->is_admitted);
+    ticket->state = State::kRefused;
+    if (shedding_for(now) == 0) first_refusal_at_ = now;
+    last_refusal_at_ = now;
+    if (options_.is_on) overloaded_until_ = now + kOverloadLasts;
+}
+
+Us Limiter::shedding_for(Us now) const {
+    if (!last_refusal_at_ || now - *last_refusal_at_ > kSheddingLasts) return 0;
+    return std::max<Us>(now - first_refusal_at_, 1);
+}
+
+bool Limiter::try_enter(Ticket* ticket, Moment moment) {
+    HAMSTER_ASSERT(ticket->state == State::kOutside, std::to_underlying(ticket->state));
+    const Lane& lane = lane_of(ticket->work);
+    if (!lane.queue.empty() || !has_place(lane, ticket->user)) return false;
+    if (!ticket->is_admitted && !may_admit(ticket->work, ticket->user, moment)) return false;
+    begin_turn(ticket, moment.now);
+    return true;
+}
+
+void Limiter::enter(Ticket* ticket, Moment moment) {
+    if (try_enter(ticket, moment)) return;
+    ticket->since = moment.now;
+    if (!options_.is_on || !lane_of(ticket->work).queue.push(ticket)) {
+        refuse(ticket, moment.now);
+        return;
+    }
+    ticket->state = State::kQueued;
+    tick(moment);
+    serve_queue(ticket->work, moment);
+    std::erase(decided_, ticket);  // its caller sees that by itself
+}
+
+void Limiter::serve_queue(Class work, Moment moment) {
+    Lane& lane = lane_of(work);
+    if (lane.queue.empty()) return;
+    const std::function<FairQueue::Allowed(std::uint64_t)> allowed = [&](std::uint64_t user) {
+        if (!has_place(lane, user)) return FairQueue::Allowed::kNothing;
+        return may_admit(work, user, moment) ? FairQueue::Allowed::kAll
+                                             : FairQueue::Allowed::kAdmitted;
+    };
+    while (lane.working.size() < 2 * std::size_t{lane.limit.value()}) {
+        Ticket* const next = lane.queue.pop(moment.now, allowed);
+        if (next == nullptr) break;
+        begin_turn(next, moment.now);
+        decided_.push_back(next);
+    }
+    if (!lane.queue.empty() && lane.working.size() >= lane.limit.value()) lane.limit.note_full();
+}
+
+void Limiter::measure(const Ticket& ticket, Us now) {
+    AdaptiveLimit& limit = lane_of(ticket.work).limit;
+    const AdaptiveLimit::Turn turn{now - ticket.since - ticket.client_wait,
+                                   std::min(ticket.client_wait, kClientGrace)};
+    if (!options_.is_on || !limit.add(turn, now)) return;
+    const bool others_are_quiet = std::ranges::all_of(lanes_, [&limit](const Lane& lane) {
+        return &lane.limit == &limit || lane.working.size() <= lane.limit.range().floor;
+    });
+    limit.adjust(others_are_quiet, now);
+    if (limit.is_saturated()) overloaded_until_ = now + kOverloadLasts;
+}
+
+void Limiter::end_turn(Ticket* ticket, Moment moment) {
+    HAMSTER_ASSERT(ticket->state == State::kWorking || ticket->state == State::kAway,
+                   std::to_underlying(ticket->state));
+    if (ticket->state == State::kWorking) give_place(ticket);
+    ticket->state = State::kOutside;
+    measure(*ticket, moment.now);
+    serve_queue(ticket->work, moment);
+}
+
+void Limiter::leave(Ticket* ticket, Moment moment) {
+    HAMSTER_ASSERT(ticket->state != State::kQueued);
+    if (std::exchange(ticket->is_admitted, false)) {
+        --admitted_;
+        --admitted_of_[ticket->user];
+    }
+    if (ticket->state == State::kWorking || ticket->state == State::kAway) end_turn(ticket, moment);
+    ticket->state = State::kOutside;
+}
+
+void Limiter::go_away(Ticket* ticket, Moment moment) {
+    if (ticket->state != State::kWorking) return;
+    give_place(ticket);
+    ticket->state = State::kAway;
+    serve_queue(ticket->work, moment);
+}
+
+// It does not wait: its turn is not over. The next ones wait the longer for it.
+void Limiter::come_back(Ticket* ticket) {
+    if (ticket->state == State::kAway) take_place(ticket);
+}
+
+void Limiter::free_slow_places(Lane* lane, Us now) {
+    for (std::size_t i = lane->working.size(); i-- > 0;) {
+        Ticket* const ticket = lane->working[i];
+        if (ticket->away_from.load(std::memory_order_relaxed) > now) continue;
+        give_place(ticket);
+        ticket->state = State::kAway;
+    }
+}
+
+void Limiter::tick(Moment moment) {
+    if (moment.now - ticked_at_ < kTick / 2) return;  // several loops call it
+    ticked_at_ = moment.now;
+    for (const Class work : kClasses) {
+        Lane& lane = lane_of(work);
+        if (lane.queue.empty()) continue;
+        free_slow_places(&lane, moment.now);
+        serve_queue(work, moment);
+        for (Ticket* const ticket : lane.queue.take_overdue(moment.now)) {
+            refuse(ticket, moment.now);
+            decided_.push_back(ticket);
+        }
+    }
+}
+
+Limiter::Figures Limiter::figures(Class work) const {
+    const Lane& lane = lanes_[std::to_underlying(work)];
+    return {options_.is_on ? lane.limit.value() : options_.crowd, lane.working.size(),
+            lane.queue.size()};
+}
+
+}  // namespace hamster::limit

@@ -1,0 +1,140 @@
+#include "limit/limiter.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <deque>
+
+namespace hamster::limit {
+namespace {
+
+class LimiterTest : public ::testing::Test {
+  protected:
+    using State = Ticket::State;
+
+    Ticket* enter(std::uint64_t user, bool is_retry = false, Class work = Class::kLargeWrite) {
+        Ticket& ticket = tickets.emplace_back();
+        ticket.user = user;
+        ticket.work = work;
+        ticket.is_retry = is_retry;
+        limiter.enter(&ticket, moment);
+        return &ticket;
+    }
+    void pass(Us time) {
+        moment.now += time;
+        limiter.tick(moment);
+    }
+    std::ptrdiff_t count(State state) const {
+        return std::ranges::count(tickets, state, &Ticket::state);
+    }
+
+    Limiter limiter{{.range = Range{1, 1}}};
+    Moment moment{kSecond};
+    std::deque<Ticket> tickets;
+};
+
+TEST_F(LimiterTest, UsersTakeTurns) {
+    Ticket* working = enter(1);
+    for (const std::uint64_t user : {1U, 1U, 1U, 2U, 3U, 3U}) enter(user);
+    std::vector<std::uint64_t> order;
+    while (limiter.figures(Class::kLargeWrite).queued > 0) {
+        limiter.leave(working, moment);
+        const std::vector<Ticket*> decided = limiter.take_decided();
+        ASSERT_EQ(decided.size(), 1U);
+        working = decided.front();
+        order.push_back(working->user);
+    }
+    EXPECT_EQ(order, (std::vector<std::uint64_t>{1, 2, 3, 1, 3, 1}));
+}
+
+TEST_F(LimiterTest, ALongLineIsCutAfterSecondsAndAShortOneMuchLater) {
+    for (int i = 0; i < 101; ++i) enter(1);
+    const Ticket* const other = enter(2);
+    pass(kQueueWait - kTick);
+    EXPECT_EQ(count(State::kRefused), 0);
+    EXPECT_EQ(limiter.shedding_for(moment.now), 0);
+    pass(kTick);
+    EXPECT_EQ(count(State::kRefused), 100 - std::ptrdiff_t{kShortLine});
+    EXPECT_EQ(limiter.take_decided().size(), 100 - kShortLine);
+    EXPECT_EQ(other->state, State::kQueued);
+    EXPECT_EQ(limiter.shedding_for(moment.now + kSecond), kSecond);
+    EXPECT_EQ(limiter.shedding_for(moment.now + 11 * kSecond), 0);
+    pass(kLongestQueueWait - kQueueWait);
+    EXPECT_EQ(count(State::kQueued), 0);
+    EXPECT_EQ(count(State::kWorking), 1);
+}
+
+TEST_F(LimiterTest, ALineHasAnEnd) {
+    for (std::size_t i = 0; i <= kLongestLine; ++i) enter(1);
+    EXPECT_EQ(enter(1)->state, State::kRefused);
+    EXPECT_EQ(enter(2)->state, State::kQueued);
+}
+
+TEST_F(LimiterTest, ARetryGoesFirstInItsOwnLine) {
+    Ticket* const working = enter(1);
+    enter(1);
+    Ticket* const retry = enter(1, true);
+    limiter.leave(working, moment);
+    EXPECT_EQ(limiter.take_decided(), std::vector<Ticket*>{retry});
+}
+
+TEST_F(LimiterTest, AdmittedWorkIsNeverRefused) {
+    Ticket* const begun = enter(1);
+    limiter.end_turn(begun, moment);
+    Ticket* const hog = enter(1);
+    limiter.enter(begun, moment);
+    for (int i = 0; i < 200; ++i) enter(1);
+    pass(3600 * kSecond);
+    EXPECT_EQ(count(State::kRefused), 200);
+    limiter.leave(hog, moment);
+    EXPECT_EQ(begun->state, State::kWorking);
+}
+
+TEST_F(LimiterTest, ASlowClientLosesItsPlaceAndGetsItBackAtOnce) {
+    Ticket* const slow = enter(1);
+    slow->away_from = moment.now + kClientGrace;
+    const Ticket* const next = enter(1);
+    pass(kClientGrace - kTick);
+    EXPECT_EQ(next->state, State::kQueued);
+    pass(kTick);
+    EXPECT_EQ(next->state, State::kWorking);
+    EXPECT_EQ(slow->state, State::kAway);
+    limiter.come_back(slow);
+    EXPECT_EQ(limiter.figures(Class::kLargeWrite).working, 2U);
+}
+
+TEST_F(LimiterTest, ClassesDoNotWaitForEachOther) {
+    for (const Class work : kClasses) EXPECT_EQ(enter(1, false, work)->state, State::kWorking);
+}
+
+TEST_F(LimiterTest, OneUsersSlowRequestsLeaveRoomForOthers) {
+    limiter = Limiter({.crowd = 100});
+    for (int i = 0; i < 300; ++i) limiter.go_away(enter(1), moment);
+    EXPECT_EQ(limiter.admitted(), 100U);
+    for (int i = 0; i < 30; ++i) limiter.go_away(enter(2), moment);
+    EXPECT_EQ(limiter.admitted(), 125U);
+}
+
+TEST_F(LimiterTest, TheLastMemoryIsForUsersWhoHaveLittle) {
+    limiter = Limiter({});
+    for (std::uint32_t i = 0; i < kCrowdedShare; ++i) limiter.go_away(enter(1), moment);
+    moment.is_short_of_memory = true;
+    const Ticket* const large = enter(1);
+    EXPECT_EQ(large->state, State::kQueued);
+    EXPECT_EQ(enter(1, false, Class::kSmallRead)->state, State::kWorking);
+    EXPECT_EQ(enter(2)->state, State::kWorking);
+    moment.is_short_of_memory = false;
+    pass(kTick);
+    EXPECT_EQ(large->state, State::kWorking);
+}
+
+TEST_F(LimiterTest, SwitchedOffItOnlyCountsToTheCrowd) {
+    limiter = Limiter({.is_on = false, .crowd = 300});
+    for (int i = 0; i < 301; ++i) enter(1);
+    EXPECT_EQ(count(State::kWorking), 300);
+    EXPECT_EQ(count(State::kRefused), 1);
+    EXPECT_EQ(limiter.overloaded_until(), 0);
+}
+
+}  // namespace
+}  // namespace hamster::limit

@@ -1,0 +1,55 @@
+#include "limit/rates.h"
+
+#include <algorithm>
+
+namespace hamster::limit {
+
+namespace {
+
+constexpr Us kSavedUp = kSecond;
+constexpr Us kSweepEvery = 60 * kSecond;
+
+double paid_at(double before, std::uint64_t amount, std::uint64_t per_s, Us now) {
+    const double cost = static_cast<double>(amount) * kSecond / static_cast<double>(per_s);
+    return std::max(before, static_cast<double>(now - kSavedUp)) + cost;
+}
+
+}  // namespace
+
+Rates::Account& Rates::account_of(std::uint64_t user, Rate rate, Us now) {
+    const auto saved_from = static_cast<double>(now - kSavedUp);
+    if (now - swept_at_ >= kSweepEvery) {
+        swept_at_ = now;
+        std::erase_if(accounts_, [saved_from](const auto& entry) {
+            const Account& account = entry.second;
+            return std::max(account.requests_paid_at, account.bytes_paid_at) <= saved_from;
+        });
+    }
+    return accounts_.try_emplace(user, Account{rate, saved_from, saved_from}).first->second;
+}
+
+std::optional<Us> Rates::begin_request(std::uint64_t user, Rate rate, Us now) {
+    Account& account = account_of(user, rate, now);
+    if (account.rate != rate) {  // debts under another rate are forgiven
+        const auto saved_from = static_cast<double>(now - kSavedUp);
+        account = {rate, saved_from, saved_from};
+    }
+    double requests_paid_at = account.requests_paid_at;
+    if (rate.requests_per_s > 0) {
+        requests_paid_at = paid_at(requests_paid_at, 1, rate.requests_per_s, now);
+    }
+    const auto at = static_cast<Us>(std::max(requests_paid_at, account.bytes_paid_at));
+    if (at - now > kLongestRateWait) return std::nullopt;
+    account.requests_paid_at = requests_paid_at;
+    return std::max(at, now);
+}
+
+// A transfer that is under way follows the rate of the user's newest request.
+Us Rates::pay_bytes(std::uint64_t user, Rate rate, std::uint64_t bytes, Us now) {
+    Account& account = account_of(user, rate, now);
+    if (account.rate.bytes_per_s == 0) return now;
+    account.bytes_paid_at = paid_at(account.bytes_paid_at, bytes, account.rate.bytes_per_s, now);
+    return std::max(static_cast<Us>(account.bytes_paid_at), now);
+}
+
+}  // namespace hamster::limit
