@@ -25,6 +25,7 @@
 #include "objects/data_path.h"
 #include "reconcile/reconciler.h"
 #include "runtime/world.h"
+#include "s3/front/node_limits.h"
 #include "shards/store.h"
 
 namespace hamster::admin {
@@ -57,6 +58,7 @@ struct Backend {
     NodeFacts facts;
     runtime::World* control = nullptr;
     base::Metrics* metrics = nullptr;
+    const s3::NodeLimits* limits = nullptr;
     meta::Replica* metadata = nullptr;
     cluster::Cluster* cluster = nullptr;
     shards::Store* shards = nullptr;

@@ -44,7 +44,9 @@ class NodeImpl final : public Node {
           options_(std::move(options)),
           root_(pairs_in(options_), options_.seeker_rounds),
           saved_flags_(&control->disk),
-          promise_(&control->disk, &identity_, options_.meta.level) {
+          promise_(&control->disk, &identity_, options_.meta.level),
+          limits_(std::make_shared<s3::NodeLimits>(options_.limit, &metrics_, &control->clock)) {
+        backend_.limits = limits_.get();
         backend_.control = control_;
         backend_.metrics = &metrics_;
         backend_.facts.started = control_->clock.now();
@@ -91,6 +93,7 @@ class NodeImpl final : public Node {
     Identity identity_;
     SavedFlags saved_flags_;
     LevelPromise promise_;
+    std::shared_ptr<s3::NodeLimits> limits_;
     admin::Backend backend_;
     std::unique_ptr<Reserve> reserve_;
     std::unique_ptr<cluster::Secrets> secrets_;
@@ -269,6 +272,7 @@ Task<Result<void>> NodeImpl::open_stores() {
     options_.reconcile.keeps_unknown_shards =
         backend_.facts.restored_to_ms || cluster_->homecoming().epoch().keeps_shards();
     options_.objects.self = identity_.node;
+    options_.objects.is_overloaded = [this] { return limits_->is_overloaded(); };
     options_.objects.founder = cluster_->founder();
     options_.objects.remote = cluster_->remote();
     data_path_ = std::make_unique<objects::DataPath>(control_, group_.get(), shards_.get(),
@@ -375,6 +379,8 @@ Task<Result<void>> NodeImpl::open_fronts() {
     auto free = control_->network.check_free(options_.s3_address);
     if (!free) co_return fail(std::move(free).error(), kWhere);
     s3::ServerOptions server;
+    server.limits = limits_;
+    server.shed_status = options_.shed_status;
     server.max_connections = options_.max_connections;
     for (runtime::World* world : io_) {
         auto front = std::make_unique<Front>(

@@ -16,6 +16,7 @@
 #include "crypto/key_wrapper.h"
 #include "crypto/random.h"
 #include "iam/provider_keys.h"
+#include "limit/limiter.h"
 #include "meta/replica/replica.h"
 #include "node/data_dir.h"
 #include "objects/local_node.h"
@@ -52,6 +53,8 @@ struct Options {
     std::uint32_t seeker_rounds = cluster::kSeekerRounds;  // fewer where nothing is secret
     iam::Fetch fetch;                                      // asks OpenID providers for their keys
     s3::Settings s3;
+    limit::Options limit;
+    int shed_status = 503;  // of SlowDown; or 429
     objects::Options objects;
     reconcile::Options reconcile;
     shards::Options shards;

@@ -32,7 +32,7 @@ Task<Result<void>> BodyMemory::grow(Lease* lease, std::uint64_t bytes) {
         co_await node_->control->clock.sleep(kMemoryRetry);
     }
     refused_memory_.add();
-    co_return fail(Code::kUnavailable, "too many bodies in flight");
+    co_return fail(Code::kUnavailable, std::string(kNoBodyMemory));
 }
 
 }  // namespace hamster::objects

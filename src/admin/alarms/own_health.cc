@@ -54,6 +54,7 @@ proto::Health own_health(const Backend& node) {
         health.set_disk_free_bytes(space->free_bytes);
         health.set_disk_total_bytes(space->total_bytes);
     }
+    health.set_shedding_s(node.limits->shedding_s());
     health.set_uptime_s(node.uptime_s());
     health.set_corrupt_slices(node.shards->stats().corrupt_slices);
     fill_in(node.reconciler->report(), health.mutable_repair());

@@ -150,6 +150,12 @@ constexpr Flag kServeFlags[] = {
      "(with OLD_VAULT_TOKEN)",
      ""},
     {"access-log", "", "log a line for each request", ""},
+    {"limit", "RANGE",
+     "how many requests of each class may work at once. auto: the node finds it; 4-64: it finds "
+     "it between this floor and ceiling; off: no limit and no queue",
+     "auto"},
+    {"shed-status", "STATUS",
+     "of SlowDown answers: 503, or 429 for a proxy that takes 503 for a dead node", "503"},
     {"lifecycle-day", "TIME",
      "for tests only: a day of lifecycle rules takes so long, as 10s. Give it to all nodes, and "
      "then "

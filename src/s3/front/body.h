@@ -11,6 +11,7 @@
 #include "objects/service.h"
 #include "proto/records.pb.h"
 #include "s3/wire/error.h"
+#include "s3/wire/pace.h"
 
 namespace hamster::s3 {
 
@@ -34,6 +35,9 @@ class RequestBody : public objects::BodySource {
     // Why read() failed, as S3 puts it; nullopt while it has not, or when the failure was not the
     // client's (use from_error then).
     [[nodiscard]] virtual const std::optional<S3Error>& failure() const = 0;
+
+    // Of this request, for handlers that move other bytes than the body's. Null: it has no limits.
+    [[nodiscard]] virtual Pace* pace() const = 0;
 };
 
 // The whole body in memory, verified: for XML. More than `limit` bytes: MalformedXML /

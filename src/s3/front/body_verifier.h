@@ -52,7 +52,9 @@ class BodyVerifier final : public RequestBody {
     [[nodiscard]] std::string md5() const override { return md5_; }
     [[nodiscard]] std::optional<proto::Checksum> checksum() const override;
     [[nodiscard]] const std::optional<S3Error>& failure() const override { return failure_; }
+    [[nodiscard]] Pace* pace() const override { return pace_; }
 
+    void set_pace(Pace* pace) { pace_ = pace; }
     [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
     // Must be awaited before destruction.
     runtime::Task<void> stop() { return lane_.stop(); }
@@ -68,6 +70,7 @@ class BodyVerifier final : public RequestBody {
     ByteSource* source_;
     const AwsChunkedSource* chunked_;
     BodyExpectations expected_;
+    Pace* pace_ = nullptr;
     proto::ChecksumAlgorithm wanted_ = proto::CHECKSUM_NONE;
     bool wants_md5_ = false;
     bool md5_on_pool_ = false;

@@ -7,6 +7,7 @@
 
 #include "runtime/world.h"
 #include "s3/auth/authenticator.h"
+#include "s3/front/admission.h"
 #include "s3/front/context.h"
 #include "s3/front/request_metrics.h"
 #include "s3/front/slow_readers.h"
@@ -18,7 +19,8 @@ namespace hamster::s3 {
 struct ServerOptions {
     // Of the whole node: all its loops count on the same gauges.
     std::int64_t max_connections = 10'000;
-    std::int64_t max_requests = 1'024;  // executing at once; more are answered 503 SlowDown
+    std::shared_ptr<NodeLimits> limits;  // null: the server has its own, with the defaults
+    int shed_status = 503;               // of SlowDown; or 429
 
     runtime::Micros idle = std::chrono::seconds(30);  // for the next request to begin
     runtime::Micros head = std::chrono::seconds(10);  // for its head to be complete, once begun
@@ -44,6 +46,7 @@ struct Frontend {
     RequestMetrics* metrics;
     ReplyHead* reply_head;
     SlowReaders* slow_readers;
+    WaitingRoom* waiting_room;
     ServerOptions options;
 };
 

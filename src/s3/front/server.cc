@@ -19,8 +19,12 @@ Server::Server(Context* context, CredentialSource* credentials, Handler handler,
     : context_(context),
       authenticator_(context->world, context->settings, credentials),
       metrics_(context->metrics),
-      frontend_{context,      &authenticator_, handler, &metrics_,
-                &reply_head_, &slow_readers_,  options} {}
+      limits_(options.limits ? options.limits
+                             : std::make_shared<NodeLimits>(limit::Options{}, context->metrics,
+                                                            &context->world->clock)),
+      waiting_room_(context, limits_.get()),
+      frontend_{context,      &authenticator_, handler,        &metrics_,
+                &reply_head_, &slow_readers_,  &waiting_room_, std::move(options)} {}
 
 Server::~Server() = default;
 
@@ -74,7 +78,9 @@ runtime::Task<void> Server::drain(runtime::Micros limit) {
         co_await clock.sleep(kDrainLook);
     }
     for (const auto& [id, session] : sessions_) session->abort();
+    waiting_room_.end_sleeps();
     co_await gate_.close();
+    co_await waiting_room_.stop();
 }
 
 }  // namespace hamster::s3

@@ -40,6 +40,8 @@ class Server {
     RequestMetrics metrics_;
     ReplyHead reply_head_;
     SlowReaders slow_readers_;
+    std::shared_ptr<NodeLimits> limits_;
+    WaitingRoom waiting_room_;
     Frontend frontend_;
     std::unique_ptr<runtime::Listener> listener_;
     std::map<std::uint64_t, Session*> sessions_;  // by arrival

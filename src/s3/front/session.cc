@@ -101,17 +101,16 @@ runtime::Task<bool> Session::serve(RequestHead head) {
     exchange.keep_alive = head.keep_alive;
     head.secure = stream_->is_tls();
     head.client = without_port(stream_->peer());
-    HttpBody http(&world(), stream_.get(), &received_, head, frontend_->options.body);
+    Admission admission(frontend_->waiting_room);
+    exchange.admission = &admission;
+    HttpBody http(&world(), stream_.get(), &received_, head, frontend_->options.body, &admission);
 
     base::Gauge& in_flight = frontend_->metrics->in_flight();
     in_flight.add(1);
     if (is_crowded()) {
         frontend_->slow_readers->cut_one(exchange.began, frontend_->options.crowded_write);
     }
-    S3Result<Reply> result = refuse(ErrorCode::kSlowDown);
-    if (in_flight.value() <= frontend_->options.max_requests) {
-        result = co_await perform(&exchange, std::move(head), &http);
-    }
+    S3Result<Reply> result = co_await perform(&exchange, std::move(head), &http);
     const bool is_there = result || result.error().code != ErrorCode::kNoSuchBucket;
     if (!is_there && !exchange.bucket_host.empty()) {
         result.error().message =
@@ -120,9 +119,7 @@ runtime::Task<bool> Session::serve(RequestHead head) {
             "-domain " +
             domain_of(exchange.bucket_host) + ".";
     }
-    Reply reply = result ? std::move(*result)
-                         : error_reply(result.error(), exchange.resource, exchange.request_id,
-                                       exchange.is_head());
+    Reply reply = result ? std::move(*result) : reply_to(exchange, result.error());
     if (is_there) add_bucket_headers(exchange, reply);
     // An unread body can be skipped when it is short; one that the client still holds back, or
     // that broke off, leaves the connection in doubt.
@@ -144,6 +141,7 @@ runtime::Task<bool> Session::serve(RequestHead head) {
         usable = interim.has_value();
     }
     if (usable) usable = co_await send(&exchange, std::move(reply), close);
+    admission.leave();
     in_flight.add(-1);
     account(exchange, status, http.bytes_read());
     if (!usable) co_return false;
@@ -157,6 +155,14 @@ runtime::Task<bool> Session::serve(RequestHead head) {
     }
     usable = co_await drain(&http);
     co_return usable;
+}
+
+Reply Session::reply_to(const Exchange& exchange, const S3Error& error) {
+    Reply reply = error_reply(error, exchange.resource, exchange.request_id, exchange.is_head());
+    if (error.code == ErrorCode::kSlowDown) {
+        describe_slow_down(reply, frontend_->options.shed_status, world().random);
+    }
+    return reply;
 }
 
 // Anybody may ask: the status is all there is to know.
@@ -208,7 +214,7 @@ void Session::add_bucket_headers(const Exchange& exchange, Reply& reply) {
 
 bool Session::is_crowded() const {
     const objects::Service* objects = frontend_->context->objects;
-    return frontend_->metrics->in_flight().value() > frontend_->options.max_requests / 2 ||
+    return frontend_->waiting_room->limits().is_half_full() ||
            (objects != nullptr && objects->is_short_of_memory());
 }
 
@@ -264,6 +270,14 @@ runtime::Task<Reply> Session::perform_query(Exchange* exchange, RequestHead head
     exchange->who = query->identity().access_key_id + "/" + query->identity().name;
     exchange->what =
         base::uri_encode(query->head().param("Action").value_or("").substr(0, 64), false);
+    if (!exchange->admission->try_enter(query->identity(), query->head(), limit::Class::kControl)) {
+        const auto entered = co_await exchange->admission->wait();
+        if (!entered) {
+            Reply refusal = service->refusal(entered.error(), exchange->request_id);
+            describe_slow_down(refusal, frontend_->options.shed_status, world().random);
+            co_return refusal;
+        }
+    }
     auto reply = co_await service->answer(&*query);
     co_return reply;
 }
@@ -276,6 +290,12 @@ runtime::Task<S3Result<Reply>> Session::run_handler(Exchange* exchange,
         exchange->who = request->identity().access_key_id + "/" + request->identity().name;
         exchange->what = base::uri_encode(request->bucket() + "/" + request->key(), true);
     }
+    const limit::Class work = class_of(request->operation(), request->head());
+    if (!exchange->admission->try_enter(request->identity(), request->head(), work)) {
+        auto entered = co_await exchange->admission->wait();
+        CO_TRY(entered);
+    }
+    body->set_pace(exchange->admission);
     auto reply = co_await frontend_->handler(frontend_->context, request, body);
     // Whatever the handler made of it: what went wrong with the body is the answer.
     if (!reply && body->failure()) co_return std::unexpected(*body->failure());
@@ -304,7 +324,9 @@ runtime::Task<bool> Session::write(Exchange* exchange, base::Bytes first, base::
         const runtime::Time now = world().clock.now();
         stream_->set_deadline(now + frontend_->options.write);
         const SlowReaders::Wait wait(frontend_->slow_readers, stream_.get(), now);
+        if (exchange->admission != nullptr) exchange->admission->begin_client_wait();
         auto written = co_await stream_->write(std::move(pieces));
+        if (exchange->admission != nullptr) exchange->admission->end_client_wait();
         if (!written) co_return false;
         exchange->bytes_out += first.size() + part.size();
         first = {};
@@ -345,7 +367,9 @@ runtime::Task<bool> Session::send_stream(Exchange* exchange, Reply* reply, bool 
         left -= piece->size();
         const bool sent = co_await write(exchange, before, piece->bytes());
         if (!sent) co_return false;
+        exchange->admission->count(piece->size());
         if (left == 0) co_return true;
+        if (exchange->admission->must_pause(left)) co_await exchange->admission->pause();
         before = {};
         piece = co_await reply->stream->next();
         if (!piece) {

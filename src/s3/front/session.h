@@ -47,6 +47,7 @@ class Session {
         std::string who;   // access key id and user
         std::string what;  // bucket/key, escaped
         std::uint64_t bytes_out = 0;
+        Admission* admission = nullptr;  // null: the head was refused
         [[nodiscard]] bool is_head() const { return method == "HEAD"; }
     };
 
@@ -63,6 +64,7 @@ class Session {
     runtime::Task<Reply> perform_query(Exchange* exchange, RequestHead head, HttpBody* http);
     runtime::Task<S3Result<Reply>> run_handler(Exchange* exchange, const VerifiedRequest* request,
                                                BodyVerifier* body);
+    Reply reply_to(const Exchange& exchange, const S3Error& error);
     // What every answer about a bucket says, whatever became of the request.
     void add_bucket_headers(const Exchange& exchange, Reply& reply);
     // Others need what slow readers hold.

@@ -191,10 +191,7 @@ TEST_F(SessionTest, AnErrorInTheMiddleOfAReplyEndsTheConnection) {
 }
 
 TEST_F(SessionTest, TooManyRequestsAtOnceAreToldToSlowDown) {
-    stop();
-    ServerOptions options;
-    options.max_requests = 2;
-    start(options);
+    start_with({.is_on = false, .crowd = 2});
     const std::string slow = signed_request(head("GET", "/bkt/slow"), std::string(kEmptySha256));
     const std::string quick = signed_request(head("GET", "/bkt/a"), std::string(kEmptySha256));
     const std::vector<std::string> replies =
@@ -258,10 +255,7 @@ class SlowClient final : public runtime::Stream {
 
 // A restore that is piped into a database stalls for minutes.
 TEST_F(SessionTest, ASlowReaderGetsTheRestUnlessItsMemoryIsNeeded) {
-    stop();
-    ServerOptions options;
-    options.max_requests = 3;  // two at once are a crowd
-    start(options);
+    start_with({.crowd = 3});  // two at once are a crowd
     const auto read_slowly = [&](std::string* got) {
         const std::string get =
             signed_request(head("GET", "/bkt/stream9"), std::string(kEmptySha256));

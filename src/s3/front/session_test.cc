@@ -116,12 +116,11 @@ TEST_F(SessionTest, AnybodyMayAskWhetherItIsReady) {
     EXPECT_EQ(seen.calls, 1);
 }
 
-TEST_F(SessionTest, ReadyChecksCountAsRequests) {
-    stop();
-    ServerOptions options;
-    options.max_requests = 0;
-    start(options);
-    EXPECT_CODE(exchange("GET /-/ready HTTP/1.1\r\nHost: h\r\n\r\n"), "SlowDown");
+TEST_F(SessionTest, ReadyChecksAreNeverShed) {
+    start_with({.is_on = false, .crowd = 0});
+    EXPECT_CODE(exchange(signed_request(head("GET", "/bkt/a"), std::string(kEmptySha256))),
+                "SlowDown");
+    EXPECT_TRUE(exchange("GET /-/ready HTTP/1.1\r\nHost: h\r\n\r\n").starts_with("HTTP/1.1 200"));
 }
 
 TEST_F(SessionTest, RefusesBadSignatures) {

@@ -89,7 +89,8 @@ runtime::Task<S3Result<CopyOrigin>> open_copy_source(Context* context,
     CO_TRY(check_key_use(access, source->key, version.encryption(), KeyUse::kDecrypt));
     CO_TRY_ASSIGN(const auto key, reading_key(*context, request->head(), version.encryption(),
                                               KeyFor::kCopySource));
-    co_return CopyOrigin{std::move(access.view), std::move(access.bucket), std::move(version), key};
+    co_return CopyOrigin{std::move(access.view), std::move(access.bucket), std::move(version), key,
+                         source->pace};
 }
 
 std::vector<std::string> blobs_of(const proto::Version& version) {

@@ -17,6 +17,7 @@ struct CopyOrigin {
     proto::Bucket bucket;
     proto::Version version;
     std::optional<crypto::Key256> key;  // the client's, if that is what opens its bodies
+    Pace* pace = nullptr;               // as in CopySource
 };
 
 // What x-amz-copy-source names. Parsed once: authorization and reading use the same values.
@@ -24,6 +25,7 @@ struct CopySource {
     std::string bucket;
     std::string key;
     std::optional<base::VersionId> version;
+    Pace* pace = nullptr;  // of the request that reads it; null: it has no limits
 };
 // [/]bucket/key[?versionId=id], bucket and key as in a query: '+' is a space, and %2B a plus. The
 // '?' is looked for before decoding: an encoded one belongs to the key. Pure.

@@ -20,8 +20,9 @@ namespace {
 // A stored body read once more, hashed on its way.
 class StoredAgain final : public objects::BodySource {
   public:
-    StoredAgain(std::unique_ptr<objects::BodyReader> reader, proto::ChecksumAlgorithm algorithm)
-        : reader_(std::move(reader)), md5_(crypto::DigestKind::kMd5) {
+    StoredAgain(std::unique_ptr<objects::BodyReader> reader, proto::ChecksumAlgorithm algorithm,
+                Pace* pace)
+        : reader_(std::move(reader)), pace_(pace), md5_(crypto::DigestKind::kMd5) {
         if (algorithm != proto::CHECKSUM_NONE) checksum_.emplace(digest_kind(algorithm));
     }
 
@@ -29,6 +30,7 @@ class StoredAgain final : public objects::BodySource {
         std::size_t filled = 0;
         while (filled < out.size()) {
             if (at_ == piece_.size()) {
+                if (pace_ != nullptr && pace_->must_pause(UINT64_MAX)) co_await pace_->pause();
                 auto next = co_await reader_->next();
                 if (!next) co_return std::unexpected(std::move(next).error());
                 if (next->empty()) break;
@@ -48,11 +50,13 @@ class StoredAgain final : public objects::BodySource {
     void take(base::Buffer piece) {
         piece_ = std::move(piece);
         at_ = 0;
+        if (pace_ != nullptr) pace_->count(piece_.size());
         md5_.update(piece_.bytes());
         if (checksum_) checksum_->update(piece_.bytes());
     }
 
     std::unique_ptr<objects::BodyReader> reader_;
+    Pace* pace_;
     crypto::Digest md5_;
     std::optional<crypto::Digest> checksum_;
     base::Buffer piece_;
@@ -162,7 +166,7 @@ runtime::Task<S3Result<Stored>> store_copy(Context* context, const CopyOrigin* f
             out.checksum.set_value(crypto::digest_of(digest_kind(algorithm), {}));
         }
     } else {
-        StoredAgain source(std::move(reader), algorithm);
+        StoredAgain source(std::move(reader), algorithm, from->pace);
         auto stored =
             co_await context->objects->store(&source, range.length, sealer ? &*sealer : nullptr);
         if (!stored) co_return std::unexpected(from_error(stored.error()));

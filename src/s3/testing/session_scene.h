@@ -23,10 +23,17 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 inline const SigningIdentity kAlice{"ALICE", "alice-secret", "us-east-1"};
+inline const SigningIdentity kBob{"BOB", "bob-secret", "us-east-1"};
 
 class FakeCredentials final : public CredentialSource {
   public:
     runtime::Task<Result<std::optional<Credential>>> find(std::string access_key_id) override {
+        if (access_key_id == kBob.access_key_id) {
+            Credential credential;
+            credential.secret = kBob.secret;
+            credential.identity = bob;
+            co_return std::optional<Credential>(std::move(credential));
+        }
         if (access_key_id != kAlice.access_key_id) co_return std::optional<Credential>();
         Credential credential;
         credential.secret = kAlice.secret;
@@ -34,6 +41,8 @@ class FakeCredentials final : public CredentialSource {
         credential.identity.access_key_id = access_key_id;
         co_return std::optional<Credential>(std::move(credential));
     }
+
+    Identity bob{*base::UserId::from_hex(std::string(32, 'b')), "bob", kBob.access_key_id};
 };
 
 // A stored body of equal pieces; the read number `fails_at`, counted from 0, is an error.
@@ -122,6 +131,11 @@ class SessionTest : public ::testing::Test {
     void start(ServerOptions options) {
         server = std::make_unique<Server>(&context, &credentials, fake_handler, options);
         server->start(world.network.listen("127.0.0.1:9000", nullptr).value());
+    }
+    void start_with(limit::Options limits, ServerOptions options = {}) {
+        stop();
+        options.limits = std::make_shared<NodeLimits>(limits, &metrics, &world.clock);
+        start(std::move(options));
     }
     void stop() {
         if (server) simulator.run(drain(this, seconds(5)));

@@ -5,6 +5,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "objects/body_memory.h"
 #include "raft/driver/leaderless.h"
 
 namespace hamster::s3 {
@@ -197,6 +198,7 @@ S3Error from_error(const Error& error) {
             return plain(kInsufficientStorage);
         case Code::kUnsupported:  // by a node that is to be upgraded
         case Code::kUnavailable:  // the client is told no more than this; who runs the node is
+            if (error.context == objects::kNoBodyMemory) return plain(kSlowDown);
             LOG_WARN("s3", "service unavailable: {}", error.context);
             if (error.context.contains(raft::kLeaderOutOfReach)) {  // another node may help
                 return {kServiceUnavailable,

@@ -40,11 +40,12 @@ void Received::shrink() {
 }
 
 HttpBody::HttpBody(runtime::World* world, runtime::Stream* stream, Received* received,
-                   const RequestHead& head, BodyDeadlines deadlines)
+                   const RequestHead& head, BodyDeadlines deadlines, Pace* pace)
     : world_(world),
       stream_(stream),
       received_(received),
       deadlines_(deadlines),
+      pace_(pace),
       chunked_(head.chunked),
       awaits_continue_(head.expect_continue),
       left_(head.content_length.value_or(0)),
@@ -84,7 +85,9 @@ runtime::Task<S3Result<std::size_t>> HttpBody::fill(base::MutableBytes out) {
     if (allowed.count() <= 0) co_return fail_with(ErrorCode::kRequestTimeout);
     const runtime::Time before = world_->clock.now();
     stream_->set_deadline(before + std::min(deadlines_.read, allowed));
+    pace_->begin_client_wait();
     auto n = co_await stream_->read_some(out);
+    pace_->end_client_wait();
     waited_ += world_->clock.now() - before;
     if (!n) {
         co_return fail_with(n.error().code == Code::kTimeout ? ErrorCode::kRequestTimeout
@@ -131,13 +134,16 @@ runtime::Task<S3Result<std::size_t>> HttpBody::read_some(base::MutableBytes out)
     HAMSTER_ASSERT(!out.empty());
     if (broken_) co_return refuse(ErrorCode::kIncompleteBody);
     if (is_done()) co_return std::size_t{0};
+    if (pace_->must_pause(bytes_left())) co_await pace_->pause();
     if (chunked_) {
         auto n = co_await read_chunked(out);
+        if (n) pace_->count(*n);
         co_return n;
     }
     auto n = co_await take(out, left_);
     CO_TRY(n);
     left_ -= *n;
+    pace_->count(*n);
     co_return *n;
 }
 

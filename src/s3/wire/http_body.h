@@ -10,6 +10,7 @@
 #include "runtime/world.h"
 #include "s3/front/request.h"
 #include "s3/wire/byte_source.h"
+#include "s3/wire/pace.h"
 #include "s3/wire/transfer_chunks.h"
 
 namespace hamster::s3 {
@@ -45,7 +46,7 @@ class HttpBody final : public ByteSource {
   public:
     // Everything must outlive the body.
     HttpBody(runtime::World* world, runtime::Stream* stream, Received* received,
-             const RequestHead& head, BodyDeadlines deadlines);
+             const RequestHead& head, BodyDeadlines deadlines, Pace* pace);
 
     runtime::Task<S3Result<std::size_t>> read_some(base::MutableBytes out) override;
 
@@ -72,6 +73,7 @@ class HttpBody final : public ByteSource {
     runtime::Stream* stream_;
     Received* received_;
     BodyDeadlines deadlines_;
+    Pace* pace_;
     bool chunked_;
     bool awaits_continue_;
     bool broken_ = false;

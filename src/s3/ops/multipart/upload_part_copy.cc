@@ -104,12 +104,13 @@ bool can_share(const proto::Version& source, objects::ByteRange range,
 }
 
 runtime::Task<S3Result<Reply>> upload_part_copy(Context* context, const VerifiedRequest* request,
-                                                RequestBody*) {
+                                                RequestBody* body) {
     const RequestHead& head = request->head();
     CO_TRY_ASSIGN(const std::uint32_t number,
                   part_number_argument(param_or_empty(head, "partNumber")));
-    CO_TRY_ASSIGN(const CopySource source,
+    CO_TRY_ASSIGN(CopySource source,
                   parse_copy_source(head.header("x-amz-copy-source").value_or("")));
+    source.pace = body->pace();
     if (context->objects->refuses_bodies()) co_return refuse(ErrorCode::kInsufficientStorage);
     for (int attempt = 0; attempt < kMaxCopyAttempts; ++attempt) {
         const bool by_value = attempt + 1 == kMaxCopyAttempts;

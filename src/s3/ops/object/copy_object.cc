@@ -217,9 +217,10 @@ proto::Version plan_copy(const CopyRequest& copy, const proto::Version& source,
 }
 
 runtime::Task<S3Result<Reply>> copy_object(Context* context, const VerifiedRequest* request,
-                                           RequestBody*) {
-    CO_TRY_ASSIGN(const CopySource source,
+                                           RequestBody* body) {
+    CO_TRY_ASSIGN(CopySource source,
                   parse_copy_source(request->head().header("x-amz-copy-source").value_or("")));
+    source.pace = body->pace();
     // A version that is named is brought back.
     const bool onto_itself =
         source.bucket == request->bucket() && source.key == request->key() && !source.version;

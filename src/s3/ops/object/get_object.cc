@@ -22,7 +22,7 @@ std::vector<proto::Part> take_parts(proto::Version& version) {
 }  // namespace
 
 runtime::Task<S3Result<Reply>> get_object(Context* context, const VerifiedRequest* request,
-                                          RequestBody*) {
+                                          RequestBody* body) {
     CO_TRY_ASSIGN(const auto wanted, requested_version(request->head()));
     auto opened = co_await open_bucket(context, request);
     CO_TRY_ASSIGN(const BucketAccess access, opened);
@@ -30,6 +30,13 @@ runtime::Task<S3Result<Reply>> get_object(Context* context, const VerifiedReques
     CO_TRY(check_unsigned_read(*request, version));
     CO_TRY_ASSIGN(const ReadPlan plan,
                   plan_read(request->head(), version, context->world->clock.unix_ms()));
+    if (Pace* const pace = body->pace(); pace != nullptr && !pace->may_read(plan.range.length)) {
+        // The blobs of this view may be collected while it waits, so it begins anew.
+        auto entered = co_await pace->wait_as_large_read();
+        CO_TRY(entered);
+        auto again = co_await get_object(context, request, body);
+        co_return again;
+    }
     CO_TRY(check_key_use(access, request->key(), version.encryption(), KeyUse::kDecrypt));
     CO_TRY_ASSIGN(const auto key, reading_key(*context, request->head(), version.encryption()));
     Reply reply = read_reply(plan, version, access.bucket);

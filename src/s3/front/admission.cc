@@ -1,0 +1,200 @@
+#include "s3/front/admission.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/hash.h"
+#include "s3/front/operations.h"
+
+namespace hamster::s3 {
+
+namespace {
+
+using TicketState = limit::Ticket::State;
+
+// The SDKs of AWS send `amz-sdk-request: attempt=2; max=3`.
+bool is_retry(const RequestHead& head) {
+    constexpr std::string_view kAttempt = "attempt=";
+    const std::string_view value = head.header("amz-sdk-request").value_or("");
+    const std::size_t at = value.find(kAttempt);
+    if (at == std::string_view::npos) return false;
+    const std::string_view rest = value.substr(at + kAttempt.size());
+    return rest.substr(0, rest.find(';')) != "1";
+}
+
+}  // namespace
+
+limit::Class class_of(const Operation& operation, const RequestHead& head) {
+    if (operation.work == Work::kRead) return limit::Class::kSmallRead;
+    if (operation.work == Work::kListing) return limit::Class::kListing;
+    if (operation.work == Work::kControl) return limit::Class::kControl;
+    const bool copies_part =
+        operation.route.variant == Variant::kCopySource && operation.has(Traits::kContinuesUpload);
+    const bool is_large = copies_part || operation == kDeleteObjects || head.chunked ||
+                          head.content_length.value_or(0) > kSmallRequestBytes;
+    return is_large ? limit::Class::kLargeWrite : limit::Class::kSmallWrite;
+}
+
+void describe_slow_down(Reply& reply, int status, runtime::Random& random) {
+    reply.status = status;
+    // Clients that were refused together shall not come back together.
+    reply.header("Retry-After", "1");
+    reply.header("x-amz-retry-after", std::to_string(500 + random.below(1000)));
+}
+
+limit::Moment WaitingRoom::moment() const {
+    const objects::Service* const objects = context_->objects;
+    return {world().clock.now().us, objects != nullptr && objects->is_short_of_memory()};
+}
+
+runtime::Task<void> WaitingRoom::wait_for_place(NodeLimits::Ticket* ticket) {
+    runtime::Event& decided = ticket->decided.emplace();
+    ++waiting_;
+    if (gate_.count() == 0) runtime::spawn(world().executor, gate_, "limiter tick", tick(this));
+    co_await decided.wait();
+    --waiting_;
+}
+
+runtime::Task<void> WaitingRoom::tick(WaitingRoom* room) {
+    while (room->waiting_ > 0) {
+        co_await room->world().clock.sleep(runtime::Micros(limit::kTick));
+        const limit::Moment moment = room->moment();
+        room->limits_->with_limiter([moment](limit::Limiter& limiter) { limiter.tick(moment); });
+    }
+}
+
+runtime::Task<void> WaitingRoom::sleep_until(limit::Us time) {
+    while (!are_sleeps_ended_) {
+        const limit::Us left = time - world().clock.now().us;
+        if (left <= 0) break;
+        co_await world().clock.sleep(runtime::Micros(std::min(left, limit::kSecond)));
+    }
+}
+
+bool Admission::try_enter(const Identity& who, const RequestHead& head, limit::Class work) {
+    ticket_.loop = &room_->world();
+    ticket_.user = base::xxh3_64(base::as_bytes(who.user.view()));
+    ticket_.work = work;
+    rate_ = {who.requests_per_s, who.bytes_per_s};
+    ticket_.is_retry = is_retry(head);
+    return rate_ == limit::Rate{} && try_place();
+}
+
+bool Admission::try_place() {
+    const limit::Moment moment = room_->moment();
+    room_->limits().with_limiter(
+        [&](limit::Limiter& limiter) { is_in_ = limiter.try_enter(&ticket_, moment); });
+    if (is_in_) meters().admitted->add();
+    return is_in_;
+}
+
+runtime::Task<bool> Admission::wait_for_place() {
+    const limit::Moment moment = room_->moment();
+    TicketState state = TicketState::kOutside;
+    room_->limits().with_limiter([this, moment, &state](limit::Limiter& limiter) {
+        limiter.enter(&ticket_, moment);
+        state = ticket_.state;
+    });
+    if (state == TicketState::kQueued) {
+        co_await room_->wait_for_place(&ticket_);
+        room_->limits().with_limiter([this, &state](limit::Limiter&) { state = ticket_.state; });
+        const limit::Us waited = room_->world().clock.now().us - moment.now;
+        meters().queue_time->observe_us(static_cast<std::uint64_t>(waited));
+    }
+    co_return state != TicketState::kRefused;
+}
+
+runtime::Task<S3Result<>> Admission::wait_to_be_let_in() {
+    is_in_ = co_await wait_for_place();
+    (is_in_ ? meters().admitted : meters().refused_for_overload)->add();
+    if (is_in_) co_return S3Result<>();
+    co_return refuse(ErrorCode::kSlowDown);
+}
+
+runtime::Task<S3Result<>> Admission::wait() {
+    if (rate_ != limit::Rate{}) {
+        const limit::Us now = room_->world().clock.now().us;
+        const auto at = room_->limits().with_rates([this, now](limit::Rates& rates) {
+            return rates.begin_request(ticket_.user, rate_, now);
+        });
+        if (!at) {
+            meters().refused_for_rate->add();
+            co_return refuse(ErrorCode::kSlowDown,
+                             "Please reduce your request rate. It is above the rate that has been "
+                             "set for your user.");
+        }
+        co_await room_->sleep_until(*at);
+    }
+    auto entered = co_await wait_to_be_let_in();
+    co_return entered;
+}
+
+void Admission::leave() {
+    if (!std::exchange(is_in_, false)) return;
+    const limit::Moment moment = room_->moment();
+    room_->limits().with_limiter([&](limit::Limiter& limiter) { limiter.leave(&ticket_, moment); });
+}
+
+// Within its grace, this takes no lock: the limiter looks at `away_from` when it needs a place.
+void Admission::begin_client_wait() {
+    if (!is_in_) return;
+    client_wait_since_ = room_->world().clock.now().us;
+    const limit::Us grace = limit::kClientGrace - ticket_.client_wait;
+    ticket_.away_from.store(client_wait_since_ + grace, std::memory_order_relaxed);
+    if (grace > 0) return;
+    const limit::Moment moment = room_->moment();
+    room_->limits().with_limiter(
+        [&](limit::Limiter& limiter) { limiter.go_away(&ticket_, moment); });
+}
+
+void Admission::end_client_wait() {
+    if (!is_in_) return;
+    ticket_.away_from.store(limit::kNever, std::memory_order_relaxed);
+    ticket_.client_wait += room_->world().clock.now().us - client_wait_since_;
+    if (ticket_.client_wait < limit::kClientGrace) return;
+    room_->limits().with_limiter([this](limit::Limiter& limiter) { limiter.come_back(&ticket_); });
+}
+
+void Admission::count(std::uint64_t bytes) {
+    if (!is_in_) return;
+    turn_bytes_ += bytes;
+    if (rate_.bytes_per_s == 0) return;
+    const limit::Us now = room_->world().clock.now().us;
+    const limit::Us at = room_->limits().with_rates(
+        [&](limit::Rates& rates) { return rates.pay_bytes(ticket_.user, rate_, bytes, now); });
+    if (at > now) rate_allows_at_ = at;
+}
+
+// A small rest needs no turn of its own.
+bool Admission::must_pause(std::uint64_t left) const {
+    return is_in_ && left > 0 &&
+           (rate_allows_at_ || (turn_bytes_ >= kTurnBytes && left > kSmallRequestBytes));
+}
+
+runtime::Task<void> Admission::pause() {
+    if (const auto at = std::exchange(rate_allows_at_, std::nullopt)) {
+        begin_client_wait();
+        co_await room_->sleep_until(*at);
+        end_client_wait();
+    }
+    if (turn_bytes_ < kTurnBytes) co_return;
+    turn_bytes_ = 0;
+    const limit::Moment moment = room_->moment();
+    room_->limits().with_limiter(
+        [this, moment](limit::Limiter& limiter) { limiter.end_turn(&ticket_, moment); });
+    if (ticket_.work == limit::Class::kSmallWrite) ticket_.work = limit::Class::kLargeWrite;
+    const bool has_place = co_await wait_for_place();
+    HAMSTER_ASSERT(has_place);
+}
+
+bool Admission::may_read(std::uint64_t bytes) {
+    if (bytes <= kSmallRequestBytes || ticket_.work != limit::Class::kSmallRead) return true;
+    leave();
+    ticket_.work = limit::Class::kLargeRead;
+    return try_place();
+}
+
+runtime::Task<S3Result<>> Admission::wait_as_large_read() { return wait_to_be_let_in(); }
+
+}  // namespace hamster::s3

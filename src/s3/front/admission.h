@@ -1,0 +1,94 @@
+// How a request gets past the limits of its node (docs/adr/0032): it waits for its user's rate,
+// then for a place, or is refused with SlowDown. This comes after the signature, because the queue
+// is fair between users, and before the body. A request that was let in is never refused later.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "limit/rates.h"
+#include "runtime/sync.h"
+#include "s3/front/context.h"
+#include "s3/front/node_limits.h"
+#include "s3/front/request.h"
+#include "s3/wire/pace.h"
+
+namespace hamster::s3 {
+
+// A read or write of more is large. Bytes.
+inline constexpr std::uint64_t kSmallRequestBytes = 128 * 1024;
+// What a large request moves in one turn. Bytes.
+inline constexpr std::uint64_t kTurnBytes = 1024 * 1024;
+
+// A read counts as small until it has found its object.
+limit::Class class_of(const Operation& operation, const RequestHead& head);
+
+// Where the requests of one I/O loop wait. While any does, it gives the limiter its ticks.
+class WaitingRoom {
+  public:
+    WaitingRoom(const Context* context, NodeLimits* limits) : context_(context), limits_(limits) {}
+
+    [[nodiscard]] NodeLimits& limits() const { return *limits_; }
+    [[nodiscard]] runtime::World& world() const { return *context_->world; }
+    [[nodiscard]] limit::Moment moment() const;
+
+    // Until the queued ticket is working or refused.
+    runtime::Task<void> wait_for_place(NodeLimits::Ticket* ticket);
+    runtime::Task<void> sleep_until(limit::Us time);
+    // The connections are being cut: nobody waits for a rate any more.
+    void end_sleeps() { are_sleeps_ended_ = true; }
+    // After the last request.
+    runtime::Task<void> stop() { return gate_.close(); }
+
+  private:
+    static runtime::Task<void> tick(WaitingRoom* room);
+
+    const Context* context_;
+    NodeLimits* limits_;
+    std::size_t waiting_ = 0;
+    bool are_sleeps_ended_ = false;
+    runtime::Gate gate_;
+};
+
+// Of one request. Until it has been let in, its Pace does nothing.
+class Admission final : public Pace {
+  public:
+    explicit Admission(WaitingRoom* room) : room_(room) {}
+
+    // False: call wait() next. Most requests need not wait, and so need no coroutine.
+    [[nodiscard]] bool try_enter(const Identity& who, const RequestHead& head, limit::Class work);
+    // SlowDown.
+    runtime::Task<S3Result<>> wait();
+    // Must be called when the reply has been sent, whatever became of the request.
+    void leave();
+
+    void begin_client_wait() override;
+    void end_client_wait() override;
+    void count(std::uint64_t bytes) override;
+    [[nodiscard]] bool must_pause(std::uint64_t left) const override;
+    runtime::Task<void> pause() override;
+    [[nodiscard]] bool may_read(std::uint64_t bytes) override;
+    runtime::Task<S3Result<>> wait_as_large_read() override;
+
+  private:
+    [[nodiscard]] bool try_place();
+    // False: refused.
+    runtime::Task<bool> wait_for_place();
+    runtime::Task<S3Result<>> wait_to_be_let_in();
+    [[nodiscard]] const NodeLimits::Meters& meters() const {
+        return room_->limits().meters(ticket_.work);
+    }
+
+    WaitingRoom* room_;
+    NodeLimits::Ticket ticket_;
+    limit::Rate rate_;
+    bool is_in_ = false;
+    std::uint64_t turn_bytes_ = 0;
+    limit::Us client_wait_since_ = 0;
+    std::optional<limit::Us> rate_allows_at_;  // nullopt: it need not wait for its rate
+};
+
+// What tells a client when to try again. `status`: 503 or 429.
+void describe_slow_down(Reply& reply, int status, runtime::Random& random);
+
+}  // namespace hamster::s3

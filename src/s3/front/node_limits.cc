@@ -1,0 +1,71 @@
+#include "s3/front/node_limits.h"
+
+#include <string>
+
+namespace hamster::s3 {
+
+NodeLimits::NodeLimits(limit::Options options, base::Metrics* metrics, runtime::Clock* clock)
+    : clock_(clock), crowd_(options.crowd), limiter_(options) {
+    for (const limit::Class work : limit::kClasses) {
+        const std::string name(limit::name_of(work));
+        const auto refused = [&](const char* reason) {
+            return &metrics->counter("hamster_limit_refused_total",
+                                     "Requests refused with SlowDown: for overload, or for the "
+                                     "rate of their user",
+                                     {{"class", name}, {"reason", reason}});
+        };
+        meters_[std::to_underlying(work)] = {
+            &metrics->counter("hamster_limit_admitted_total", "Requests that the limiter let in",
+                              {{"class", name}}),
+            refused("overload"), refused("rate"),
+            &metrics->histogram("hamster_limit_queue_seconds",
+                                "Time in the queue, of the requests that had to wait",
+                                {{"class", name}})};
+    }
+    add_gauges(metrics);
+}
+
+void NodeLimits::add_gauges(base::Metrics* metrics) {
+    const auto by_class = [this](auto figure) {
+        return [this, figure](base::Collected& out) {
+            const std::lock_guard lock(mutex_);
+            for (const limit::Class work : limit::kClasses) {
+                out.add({std::string(limit::name_of(work))},
+                        static_cast<double>(limiter_.figures(work).*figure));
+            }
+        };
+    };
+    using Figures = limit::Limiter::Figures;
+    metrics->collect_gauges("hamster_limit_requests", "How many requests may work at once",
+                            {"class"}, by_class(&Figures::limit));
+    metrics->collect_gauges("hamster_limit_working_requests",
+                            "Requests that work now; not those that wait for a slow client",
+                            {"class"}, by_class(&Figures::working));
+    metrics->collect_gauges("hamster_limit_queued_requests", "Requests that wait for their turn",
+                            {"class"}, by_class(&Figures::queued));
+    metrics->gauge_fn("hamster_overloaded",
+                      "1 while clients ask for more than this node can do; background work slows "
+                      "down then",
+                      [this] { return is_overloaded() ? 1.0 : 0.0; });
+}
+
+// The request goes on only after this handler, so its ticket is still there.
+void NodeLimits::wake(Ticket* ticket) {
+    runtime::asio::post(ticket->loop->executor, [ticket] {
+        if (ticket->decided) ticket->decided->set();
+    });
+}
+
+bool NodeLimits::is_overloaded() const {
+    const std::lock_guard lock(mutex_);
+    const limit::Us until = limiter_.overloaded_until();
+    return until != 0 && clock_->now().us < until;
+}
+
+std::uint64_t NodeLimits::shedding_s() const {
+    const std::lock_guard lock(mutex_);
+    const limit::Us lasted = limiter_.shedding_for(clock_->now().us);
+    return static_cast<std::uint64_t>((lasted + limit::kSecond - 1) / limit::kSecond);
+}
+
+}  // namespace hamster::s3

@@ -1,0 +1,79 @@
+// The limiter and the rates of users (limit/) as all I/O loops of a node share them: under one
+// lock, with their metrics. A request that was queued is woken on its own loop. Any loop.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <mutex>
+#include <optional>
+#include <vector>
+
+#include "base/metrics.h"
+#include "limit/limiter.h"
+#include "limit/rates.h"
+#include "runtime/sync.h"
+#include "runtime/world.h"
+
+namespace hamster::s3 {
+
+class NodeLimits {
+  public:
+    // Every ticket that enters is one of these.
+    struct Ticket : limit::Ticket {
+        runtime::World* loop = nullptr;
+        std::optional<runtime::Event> decided;  // made by its loop when it has been queued
+    };
+    struct Meters {
+        base::Counter* admitted;
+        base::Counter* refused_for_overload;
+        base::Counter* refused_for_rate;
+        base::Histogram* queue_time;
+    };
+
+    // `metrics` must not be read after this is gone.
+    NodeLimits(limit::Options options, base::Metrics* metrics, runtime::Clock* clock);
+
+    // Calls `use(limiter)` under the lock, and wakes the requests that this has decided.
+    template <class Use>
+    void with_limiter(Use use) {
+        std::vector<limit::Ticket*> decided;
+        {
+            const std::lock_guard lock(mutex_);
+            use(limiter_);
+            decided = limiter_.take_decided();
+            admitted_.store(limiter_.admitted(), std::memory_order_relaxed);
+        }
+        for (limit::Ticket* const ticket : decided) wake(static_cast<Ticket*>(ticket));
+    }
+    template <class Use>
+    auto with_rates(Use use) {
+        const std::lock_guard lock(mutex_);
+        return use(rates_);
+    }
+
+    [[nodiscard]] const Meters& meters(limit::Class work) const {
+        return meters_[std::to_underlying(work)];
+    }
+    // Half of the requests that the node takes are under way.
+    [[nodiscard]] bool is_half_full() const {
+        return admitted_.load(std::memory_order_relaxed) >= crowd_ / 2;
+    }
+    // The signal that background work follows.
+    [[nodiscard]] bool is_overloaded() const;
+    // For how long requests have been refused; 0: they are not.
+    [[nodiscard]] std::uint64_t shedding_s() const;
+
+  private:
+    static void wake(Ticket* ticket);
+    void add_gauges(base::Metrics* metrics);
+
+    runtime::Clock* clock_;
+    const std::uint32_t crowd_;
+    std::array<Meters, limit::kClasses.size()> meters_{};
+    std::atomic<std::uint32_t> admitted_{0};
+    mutable std::mutex mutex_;
+    limit::Limiter limiter_;  // under mutex_
+    limit::Rates rates_;      // under mutex_
+};
+
+}  // namespace hamster::s3
