@@ -54,6 +54,7 @@ bench: setup ## measure everything and write the figures into docs/internals/per
 	@python3 tests/bench/versions.py
 	@python3 tests/bench/encryption.py build/release/hamster
 	@python3 tests/bench/access.py build/release/hamster
+	@python3 tests/bench/overload.py build/release/hamster
 
 lint: tools ## format, rules and linters, clang-tidy among them
 	@scripts/lint

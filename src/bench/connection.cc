@@ -56,8 +56,9 @@ Task<Result<void>> Connection::connect() {
             co_await world_->network.start_tls(std::move(*stream), std::move(target), deadline);
     }
     CO_TRY(stream);
-    http_ = std::make_unique<http::Connection>(
-        std::move(*stream), options_->size > kLargeInput ? kLargeInput : kSmallInput);
+    const bool reads_much = options_->size > kLargeInput && options_->mode != Mode::kPut;
+    http_ = std::make_unique<http::Connection>(std::move(*stream),
+                                               reads_much ? kLargeInput : kSmallInput);
     co_return Result<void>{};
 }
 
@@ -91,19 +92,20 @@ Task<Result<void>> Connection::attempt(const Request* request, Outcome* outcome)
     http_->stream().set_deadline(world_->clock.now() + kPatience);
     auto sent = co_await send(request);
     // A server that refuses early answers, and then stops reading: the answer says more.
-    if (!sent && request->sends_object == 0) co_return sent;
+    if (!sent && request->sends_object == 0) co_return std::unexpected(sent.error());
     auto answer = co_await http_->read_head(request->op != Op::kStat);
     answered_ = http_->was_answered();
-    if (!answer) co_return sent ? answer : sent;
+    if (!answer) co_return std::unexpected(sent ? answer.error() : sent.error());
     outcome->status = http_->head().status;
     auto read = co_await read_body(request, outcome);
     CO_TRY(read);
-    if (sent && is_success(outcome->status)) outcome->bytes += request->sends_object;
-    if (!sent || !http_->is_reusable()) http_.reset();
+    const bool is_whole = sent && *sent;
+    if (is_whole && is_success(outcome->status)) outcome->bytes += request->sends_object;
+    if (!is_whole || !http_->is_reusable()) http_.reset();
     co_return Result<void>{};
 }
 
-Task<Result<void>> Connection::send(const Request* request) {
+Task<Result<bool>> Connection::send(const Request* request) {
     const bool has_object = request->sends_object > 0;
     head_.clear();
     const std::string own_hash =
@@ -113,6 +115,13 @@ Task<Result<void>> Connection::send(const Request* request) {
                          world_->clock.unix_ms());
     std::vector<base::Bytes> pieces = {base::as_bytes(head_)};
     if (!request->body.empty()) pieces.push_back(base::as_bytes(request->body));
+    if (request->expects_continue) {
+        auto asked = co_await http_->stream().write(std::move(pieces));
+        CO_TRY(asked);
+        auto is_wanted = co_await http_->is_told_to_continue();
+        if (!is_wanted || !*is_wanted) co_return is_wanted;
+        pieces.clear();
+    }
     std::uint64_t offset = 0;
     do {
         const std::uint64_t end =
@@ -126,7 +135,7 @@ Task<Result<void>> Connection::send(const Request* request) {
         pieces.clear();
         if (has_object) http_->stream().set_deadline(world_->clock.now() + kPatience);
     } while (offset < request->sends_object);
-    co_return Result<void>{};
+    co_return true;
 }
 
 Task<Result<void>> Connection::read_body(const Request* request, Outcome* outcome) {

@@ -18,6 +18,10 @@ struct Outcome {
     unsigned status = 0;
     std::string error;        // empty: all is well; else the S3 code, the status, or what broke
     std::uint64_t bytes = 0;  // of object content, either way
+    // The server asks for fewer requests. The answer to a HEAD has no code.
+    [[nodiscard]] bool is_refusal() const {
+        return status == 429 || error == "503" || error == "503 SlowDown";
+    }
 };
 
 class Connection {
@@ -35,7 +39,8 @@ class Connection {
 
   private:
     runtime::Task<Result<void>> attempt(const Request* request, Outcome* outcome);
-    runtime::Task<Result<void>> send(const Request* request);
+    // False: the server has answered instead of asking for the body.
+    runtime::Task<Result<bool>> send(const Request* request);
     runtime::Task<Result<void>> read_body(const Request* request, Outcome* outcome);
     Result<void> take(const Request& request, base::Bytes content, bool is_object,
                       Outcome* outcome);

@@ -27,6 +27,9 @@ struct Options {
     std::size_t clients = 0;
     std::size_t threads = 0;
     std::chrono::microseconds duration{};
+    // Before the duration. With it, rates count only what is answered within the duration.
+    std::chrono::microseconds warm_up{};
+    std::uint64_t rate = 0;  // requests offered in a second; 0: each client sends at once
     std::optional<std::uint64_t> requests;  // ends the run instead of the duration
     std::uint64_t objects = 0;              // prepared; for put: keys to write over, 0: all new
     std::uint64_t page = 1000;              // keys per listing
@@ -35,6 +38,8 @@ struct Options {
     bool reuse = false;
     bool verify = false;
     bool unsigned_payload = false;
+    bool expects_continue = false;
+    bool backs_off = true;  // after a refusal
     bool insecure = false;
     bool json = false;
 };

@@ -87,6 +87,7 @@ Request Plan::on_object(Op op, std::uint64_t object) const {
     if (op == Op::kStat) request.method = "HEAD";
     if (op == Op::kDelete) request.method = "DELETE";
     if (op == Op::kPut) request.sends_object = options_->size;
+    request.expects_continue = options_->expects_continue && request.sends_object > 0;
     if (!options_->path.empty()) {
         request.path = options_->path;
     } else {

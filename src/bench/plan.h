@@ -36,6 +36,7 @@ class Plan {
     std::optional<Request> next(Client* client);
     // What a listing answered; sets where the client goes on. The number of keys in it.
     std::uint64_t take_listing(Client* client, std::string_view xml) const;
+    [[nodiscard]] bool measures() const { return phase_ == Phase::kMeasure; }
     // Objects [0, this) may exist now.
     [[nodiscard]] std::uint64_t objects_end() const;
 

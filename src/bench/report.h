@@ -20,6 +20,10 @@ struct Tally {
     std::string first_error;  // with what was asked
     std::uint64_t bytes = 0;  // of object content, either way
     std::uint64_t keys = 0;   // listed
+    // With a warm-up: successes during it, which are in no latency, and those after the duration,
+    // which are, or the slowest would be missing. Neither count for a rate.
+    std::uint64_t early = 0;
+    std::uint64_t late = 0;
 
     void merge(const Tally& other);
     [[nodiscard]] Histogram latency() const;  // of all operations

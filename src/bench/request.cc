@@ -87,6 +87,7 @@ void Signer::append_head(std::string* out, const Request& request, std::string_v
         *out += "\r\ncontent-md5: ";
         *out += request.content_md5;
     }
+    if (request.expects_continue) *out += "\r\nexpect: 100-continue";
     if (!identity_.access_key_id.empty()) {
         tell_time(unix_ms);
         append_signature(out, request, payload_hash);

@@ -24,6 +24,7 @@ struct Request {
     std::uint64_t object = 0;        // whose content goes out, or comes back
     std::uint64_t sends_object = 0;  // bytes of it in the body
     std::string body;                // otherwise: the body itself
+    bool expects_continue = false;   // the body waits until the server asks for it
     std::string content_md5;         // base64; empty: none
 };
 

@@ -147,16 +147,19 @@ Task<Report> Run::run_phase(Plan* plan, Micros limit, std::string_view name) {
     const auto before = use_of(options_->server_pid);
     const std::uint64_t own_before = own_cpu_us();
     const Time start = control->clock.now();
+    const Micros warm_up = plan->measures() ? options_->warm_up : Micros(0);
+    const Span span{start, start + warm_up, start + (warm_up + limit)};
     runtime::spawn(control->executor, gate, "bench watch", watch(std::string(name), &report));
     std::vector<Task<bool>> running;
     running.reserve(workers_.size());
     for (const auto& worker : workers_) {
         running.push_back(
-            runtime::run_on(worker->world()->executor, worker->run(plan, start + limit)));
+            runtime::run_on(worker->world()->executor, worker->run(plan, span)));
     }
     auto finished = co_await runtime::when_all(std::move(running));
+    const Time end = warm_up.count() > 0 ? std::min(control->clock.now(), span.end) : control->clock.now();
     report.elapsed_us = static_cast<std::uint64_t>(
-        std::max<std::int64_t>(1, (control->clock.now() - start).count()));
+        std::max<std::int64_t>(1, (end - span.counts_from).count()));
     report.own_cpu_us = own_cpu_us() - own_before;
     const auto after = use_of(options_->server_pid);
     phase_over_ = true;

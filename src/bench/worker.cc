@@ -14,6 +14,9 @@ namespace {
 
 // Between a failed request and the next: a server that refuses connections is not flooded.
 constexpr runtime::Micros kAfterError = std::chrono::milliseconds(20);
+constexpr runtime::Micros kLongestNap = std::chrono::seconds(1);  // a stop is noticed within it
+// Of a request that prepares or cleans up, while it is refused.
+constexpr unsigned kMostTries = 10;
 
 // One writer; readers may see an older value.
 void add(std::atomic<std::uint64_t>* counter, std::uint64_t n) {
@@ -24,7 +27,7 @@ void add(std::atomic<std::uint64_t>* counter, std::uint64_t n) {
 
 Worker::Worker(runtime::World* world, Shared* shared, std::size_t first, std::size_t step,
                std::size_t clients)
-    : world_(world), shared_(shared), signer_(*shared->options) {
+    : world_(world), shared_(shared), signer_(*shared->options), number_(first) {
     for (std::size_t number = first; number < clients; number += step) {
         members_.push_back(std::make_unique<Member>(
             Client(number),
@@ -40,32 +43,72 @@ Task<Result<void>> Worker::connect() {
     co_return Result<void>{};
 }
 
-Task<bool> Worker::run(Plan* plan, runtime::Time deadline) {
+Task<bool> Worker::run(Plan* plan, Span span) {
+    const Options& options = *shared_->options;
+    span_ = span;
+    schedule_.reset();
+    if (options.rate > 0 && plan->measures()) {
+        schedule_.emplace(span.start, options.rate, number_, std::min(options.threads, options.clients));
+    }
     tally_ = Tally();
     done_ = moved_ = failed_ = 0;
     runtime::Gate gate;
     for (const auto& member : members_) {
-        runtime::spawn(world_->executor, gate, "bench client", serve(member.get(), plan, deadline));
+        runtime::spawn(world_->executor, gate, "bench client", serve(member.get(), plan));
     }
     co_await gate.close();
     co_return true;
 }
 
-Task<void> Worker::serve(Member* member, Plan* plan, runtime::Time deadline) {
-    while (world_->clock.now() < deadline && !shared_->stop.load(std::memory_order_relaxed)) {
-        const std::optional<Request> request = plan->next(&member->client);
-        if (!request) break;
-        const runtime::Time start = world_->clock.now();
-        const Outcome outcome = co_await member->connection.exchange(&*request);
-        count(plan, member, *request, outcome, world_->clock.now() - start);
-        if (!outcome.error.empty()) {
-            co_await world_->clock.sleep(kAfterError);
-        }
+bool Worker::is_over() const {
+    return world_->clock.now() >= span_.end || shared_->stop.load(std::memory_order_relaxed);
+}
+
+Task<void> Worker::wait_until(runtime::Time time) {
+    while (!is_over()) {
+        const runtime::Micros left = std::min(time, span_.end) - world_->clock.now();
+        if (left.count() <= 0) break;
+        co_await world_->clock.sleep(std::min(left, kLongestNap));
     }
+}
+
+// With an offered rate a latency begins when the request was due, also if no client was free then.
+Task<void> Worker::serve(Member* member, Plan* plan) {
+    std::optional<Request> request;
+    while (!is_over()) {
+        runtime::Time start = world_->clock.now();
+        if (schedule_) {
+            start = schedule_->next();
+            co_await wait_until(start);
+            if (is_over()) break;
+        }
+        if (!request) request = plan->next(&member->client);
+        if (!request) break;
+        const Outcome outcome = co_await member->connection.exchange(&*request);
+        const runtime::Micros pause = pause_after(member, *plan, outcome);
+        const bool tries_again =
+            !plan->measures() && outcome.is_refusal() && member->refusals < kMostTries;
+        if (!tries_again) {
+            count(plan, member, *request, outcome, world_->clock.now() - start);
+            request.reset();
+        }
+        if (pause.count() > 0) co_await wait_until(world_->clock.now() + pause);
+    }
+}
+
+runtime::Micros Worker::pause_after(Member* member, const Plan& plan, const Outcome& outcome) {
+    member->refusals = outcome.is_refusal() ? member->refusals + 1 : 0;
+    if (outcome.error.empty()) return {};
+    if (!outcome.is_refusal()) return kAfterError;
+    if (plan.measures() && !shared_->options->backs_off) return {};
+    return backoff(member->refusals, &world_->random);
 }
 
 void Worker::count(Plan* plan, Member* member, const Request& request, const Outcome& outcome,
                    runtime::Micros took) {
+    const runtime::Time now = world_->clock.now();
+    const bool is_early = now < span_.counts_from;
+    if (is_early && outcome.is_refusal()) return;
     std::string error = outcome.error;
     // DeleteObjects tells its failures in a reply with status 200.
     if (error.empty() && request.op == Op::kAdmin) {
@@ -79,16 +122,23 @@ void Worker::count(Plan* plan, Member* member, const Request& request, const Out
         }
         return;
     }
+    const std::uint64_t keys = request.op == Op::kList
+                                   ? plan->take_listing(&member->client, member->connection.kept())
+                                   : 0;
     add(&done_, 1);
+    add(&moved_, request.op == Op::kList ? keys : outcome.bytes);
+    if (is_early) {
+        ++tally_.early;
+        return;
+    }
     tally_.latency_us[static_cast<std::size_t>(request.op)].record(
         static_cast<std::uint64_t>(std::max<std::int64_t>(0, took.count())));
-    tally_.bytes += outcome.bytes;
-    std::uint64_t moved = outcome.bytes;
-    if (request.op == Op::kList) {
-        moved = plan->take_listing(&member->client, member->connection.kept());
-        tally_.keys += moved;
+    if (span_.counts_from > span_.start && now > span_.end) {
+        ++tally_.late;
+        return;
     }
-    add(&moved_, moved);
+    tally_.bytes += outcome.bytes;
+    tally_.keys += keys;
 }
 
 }  // namespace hamster::bench

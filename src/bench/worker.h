@@ -4,10 +4,12 @@
 
 #include <atomic>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "bench/connection.h"
+#include "bench/pace.h"
 #include "bench/plan.h"
 #include "bench/report.h"
 #include "runtime/sync.h"
@@ -23,6 +25,13 @@ struct Shared {
     std::atomic<bool> stop = false;  // asked for by a signal
 };
 
+// The times of one phase.
+struct Span {
+    runtime::Time start;
+    runtime::Time counts_from;  // later than the start after a warm-up
+    runtime::Time end;          // no request begins after it
+};
+
 class Worker {
   public:
     // Clients `first`, `first` + `step`, ... below `clients`. Any loop may construct and destroy it
@@ -32,8 +41,8 @@ class Worker {
 
     // On its own loop, like run().
     runtime::Task<Result<void>> connect();
-    // Until the plan is done, the deadline has passed or a stop was asked for.
-    runtime::Task<bool> run(Plan* plan, runtime::Time deadline);
+    // Until the plan is done, the span is over or a stop was asked for.
+    runtime::Task<bool> run(Plan* plan, Span span);
 
     [[nodiscard]] runtime::World* world() const { return world_; }
     // After run().
@@ -47,14 +56,23 @@ class Worker {
     struct Member {
         Client client;
         Connection connection;
+        unsigned refusals = 0;  // in a row
     };
-    runtime::Task<void> serve(Member* member, Plan* plan, runtime::Time deadline);
+    runtime::Task<void> serve(Member* member, Plan* plan);
+    [[nodiscard]] bool is_over() const;
+    // Or until the phase is over.
+    runtime::Task<void> wait_until(runtime::Time time);
+    // The pause that a client makes after this outcome.
+    runtime::Micros pause_after(Member* member, const Plan& plan, const Outcome& outcome);
     void count(Plan* plan, Member* member, const Request& request, const Outcome& outcome,
                runtime::Micros took);
 
     runtime::World* world_;
     Shared* shared_;
     Signer signer_;
+    std::size_t number_;
+    Span span_;
+    std::optional<Schedule> schedule_;  // with an offered rate
     std::vector<std::unique_ptr<Member>> members_;
     Tally tally_;
     std::atomic<std::uint64_t> done_ = 0;

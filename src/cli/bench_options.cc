@@ -12,6 +12,7 @@ namespace hamster::cli {
 namespace {
 
 constexpr std::size_t kMaxClients = 20'000;  // connections that one address pair can carry
+constexpr std::uint64_t kMaxRate = 10'000'000;  // requests in a second
 constexpr std::uint64_t kMaxObjects = 1'000'000'000;
 constexpr std::uint64_t kPrepareBytes = 1ULL << 30;  // of objects made unless told otherwise
 
@@ -64,6 +65,12 @@ Result<void> read_load(const Args& args, bench::Options* options) {
     TRY_ASSIGN(options->clients, bounded_number(args, "clients", 1, kMaxClients));
     TRY_ASSIGN(options->duration, bench::parse_duration(args.at("duration")));
     TRY_ASSIGN(options->page, bounded_number(args, "page", 1, 1000));
+    if (args.was_given("warm-up")) {
+        TRY_ASSIGN(options->warm_up, bench::parse_duration(args.at("warm-up")));
+    }
+    if (args.was_given("rate")) {
+        TRY_ASSIGN(options->rate, bounded_number(args, "rate", 1, kMaxRate));
+    }
     options->objects = default_objects(*options);
     if (args.was_given("objects")) {
         TRY_ASSIGN(options->objects, bounded_number(args, "objects", 1, kMaxObjects));
@@ -95,6 +102,9 @@ Result<void> check_bench_options(const bench::Options& options) {
     if (options.mode == bench::Mode::kDelete && *options.requests > options.objects) {
         return fail(Code::kInvalid, "there are fewer -objects than -requests to delete them");
     }
+    if (options.warm_up.count() > 0 && options.requests) {
+        return fail(Code::kInvalid, "-warm-up comes before a -duration, not before a number of requests");
+    }
     if (options.reuse && options.mode == bench::Mode::kPut) {
         return fail(Code::kInvalid, "-reuse means objects to read; put makes its own");
     }
@@ -117,6 +127,8 @@ Result<bench::Options> bench_options(const Args& args, const Terminal& terminal)
     options.keep = options.reuse || args.is_on("keep");
     options.verify = args.is_on("verify");
     options.unsigned_payload = args.is_on("unsigned-payload");
+    options.expects_continue = args.is_on("expect-continue");
+    options.backs_off = !args.is_on("no-backoff");
     options.insecure = args.is_on("insecure");
     options.json = args.is_on("json");
     TRY(check_bench_options(options));

@@ -20,6 +20,16 @@ Task<Result<void>> Connection::read_head(bool may_have_body) {
     co_return Result<void>{};
 }
 
+Task<Result<bool>> Connection::is_told_to_continue() {
+    constexpr std::size_t kStatusAt = std::string_view("HTTP/1.1 ").size();
+    while (input_.size() - used_ <= kStatusAt) {
+        auto filled = co_await fill();
+        CO_TRY(filled);
+        if (*filled == 0) co_return fail(Code::kClosed, "the connection ended without an answer");
+    }
+    co_return input_.bytes()[used_ + kStatusAt] == std::byte{'1'};
+}
+
 Task<Result<base::Bytes>> Connection::read_body() {
     while (!is_answer_done()) {
         CO_TRY_ASSIGN(const AnswerParser::Piece piece, parse());

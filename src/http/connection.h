@@ -22,6 +22,9 @@ class Connection {
     // Of the next answer, once the last one was read to its end. kClosed, kTimeout, and as
     // AnswerParser.
     runtime::Task<Result<void>> read_head(bool may_have_body);
+    // After a head with `Expect: 100-continue`, waits for the answer to begin. False: it is the
+    // final one, and the body is not wanted. read_head() follows either way.
+    runtime::Task<Result<bool>> is_told_to_continue();
     [[nodiscard]] const Head& head() const { return parser_.head(); }
     // The next piece, valid until the next call; empty at the end. A body that is cut is kClosed.
     runtime::Task<Result<base::Bytes>> read_body();

@@ -10,6 +10,7 @@
 #include "cli/bench_options.h"
 #include "cli/verbs.h"
 #include "http/dial.h"
+#include "runtime/real/descriptors.h"
 
 namespace hamster::cli {
 
@@ -42,6 +43,7 @@ runtime::Task<int> bench_main(runtime::real::Loops* loops, bench::Shared* shared
 int run_bench(const Args& args, Terminal& terminal) {
     auto options = bench_options(args, terminal);
     if (!options) return report_error(terminal, options.error(), kExitUsage);
+    (void)runtime::real::raise_descriptor_limit();  // one for each client
     runtime::real::Options loop_options;
     loop_options.io_loops = options->threads;
     loop_options.pool_threads = 1;
@@ -70,6 +72,10 @@ constexpr Flag kBenchFlags[] = {
     {"size", "SIZE", "of an object: 512, 4KiB, 64MiB, 1GiB", "4KiB"},
     {"clients", "N", "connections, each with one request at a time", "64"},
     {"duration", "TIME", "of the load: 500ms, 10s, 5m", "10s"},
+    {"warm-up", "TIME", "of load before the duration, which is not measured", ""},
+    {"rate", "N", "offer so many requests a second; else each client sends without a pause", ""},
+    {"no-backoff", "", "do not pause after a SlowDown", ""},
+    {"expect-continue", "", "send a body only when the server has asked for it", ""},
     {"requests", "N", "end after so many requests instead", ""},
     {"objects", "N", "objects to prepare; for put: keys to write over (else all are new)", ""},
     {"page", "N", "keys per listing", "1000"},
@@ -86,11 +92,14 @@ constexpr Flag kBenchFlags[] = {
 constexpr std::string_view kBenchLesson =
     "MODE is put, get, stat, list, delete or mixed (45 % GET, 30 % PUT, 15 % STAT, 10 % DELETE).\n"
     "What the load needs is made first and removed afterwards. Ctrl-C ends the load early, still\n"
-    "with a report. The exit code is 0 only when every request succeeded.\n\n"
+    "with a report. The exit code is 0 only when every request succeeded.\n"
+    "After a SlowDown a client pauses for a random time of up to 1, 2, then 4 s. With -rate, a\n"
+    "latency includes the wait for a free client.\n\n"
     "Examples:\n"
     "  hamster bench put                                small durable writes, 64 at a time\n"
     "  hamster bench get -size 64MiB -clients 4         throughput of large reads\n"
     "  hamster bench mixed -size 1MiB -duration 5m      a longer look\n"
+    "  hamster bench get -rate 500 -warm-up 5s          latencies at a fixed load\n"
     "  hamster bench list -objects 1000000              keys listed per second\n"
     "  hamster bench put -size 4KiB -requests 100000 -objects 100000 -keep\n"
     "  hamster bench get -objects 100000 -reuse -verify read back what that has written\n"

@@ -8,6 +8,7 @@
 #include "base/encoding.h"
 #include "bench/histogram.h"
 #include "bench/options.h"
+#include "bench/pace.h"
 #include "bench/plan.h"
 #include "bench/process.h"
 #include "bench/report.h"
@@ -133,6 +134,28 @@ TEST(BenchOptions, DefaultsAndContradictions) {
     EXPECT_FALSE(options_from({"delete", "-objects", "10", "-requests", "11"}));
     EXPECT_FALSE(options_from({"get", "-clients", "0"}));
     EXPECT_FALSE(options_from({"get", "-clients", "many"}));
+    EXPECT_FALSE(options_from({"get", "-rate", "0"}));
+    EXPECT_FALSE(options_from({"get", "-warm-up", "1s", "-requests", "5"}));
+}
+
+TEST(BenchPace, ThreadsOfferTheRateTogether) {
+    Schedule first({1000}, 3, 0, 2);
+    Schedule second({1000}, 3, 1, 2);
+    EXPECT_EQ(first.next().us, 1000);
+    EXPECT_EQ(second.next().us, 334'333);
+    EXPECT_EQ(first.next().us, 667'666);
+    EXPECT_EQ(second.next().us, 1'001'000);
+}
+
+TEST(BenchPace, PausesGrowToFourSeconds) {
+    runtime::Prng random(1);
+    const std::map<unsigned, std::int64_t> most_ms{{1, 1000}, {2, 2000}, {3, 4000}, {99, 4000}};
+    for (const auto& [refusals, most] : most_ms) {
+        runtime::Micros longest{};
+        for (int i = 0; i < 200; ++i) longest = std::max(longest, backoff(refusals, &random));
+        EXPECT_LT(longest.count(), most * 1000);
+        EXPECT_GT(longest.count(), most * 900);
+    }
 }
 
 TEST(BenchReply, Xml) {
@@ -285,6 +308,11 @@ TEST(BenchReport, CountsAndTellsErrors) {
     const std::string json = report_json(*options, report);
     EXPECT_NE(json.find("\"503 SlowDown\":3"), std::string::npos);
     EXPECT_NE(json.find("\"requests\":2000"), std::string::npos);
+    report.tally.late = 500;
+    report.tally.early = 500;
+    const std::string warmed = report_text(*options, report);
+    EXPECT_NE(warmed.find("requests/s      750\n"), std::string::npos) << warmed;
+    EXPECT_NE(warmed.find("generator CPU   4.0 us"), std::string::npos) << warmed;
 }
 
 }  // namespace
