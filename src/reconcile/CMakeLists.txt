@@ -7,6 +7,6 @@ hamster_room(reconcile
 hamster_test(reconcile
     SOURCES ../../tests/simulation/partitions.cc batch_size_test.cc before_layout_test.cc
         collector_test.cc data_path_test.cc encryption_test.cc expected_shards_test.cc
-        lone_node_test.cc parity_check_test.cc put_crash_test.cc real_test.cc
+        lone_node_test.cc overload_test.cc parity_check_test.cc put_crash_test.cc real_test.cc
         reconcile_crash_test.cc reconcile_random_test.cc reconcile_test.cc scrub_test.cc
         urgent_test.cc losses/risk_survey_test.cc)

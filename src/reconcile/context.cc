@@ -1,5 +1,8 @@
 #include "reconcile/context.h"
 
+#include <algorithm>
+#include <vector>
+
 #include "reconcile/expected_shards.h"
 
 namespace hamster::reconcile {
@@ -13,6 +16,19 @@ Result<bool> ReconcileContext::needs(const meta::View& view, const shards::Shard
     if (layout.version() == 0 || node->options.self.is_zero()) return true;
     TRY_ASSIGN(const auto places, view.places(base::partition_of(shard.blob)));
     return is_needed_at(node->options.self, shard.slot, *blob, places, node->options.founder);
+}
+
+bool ReconcileContext::is_overload_at(const objects::BlobPlace& blob) const {
+    return overload().is_here() || std::ranges::any_of(blob.shards, [this](const auto& shard) {
+               return overload().is_at(shard.node);
+           });
+}
+
+std::size_t ReconcileContext::nodes_up() const {
+    if (node->options.remote == nullptr) return 1;
+    const std::vector<base::NodeId> others = node->options.remote->others();
+    return 1 + static_cast<std::size_t>(std::ranges::count_if(
+                   others, [this](const base::NodeId& other) { return is_up(other); }));
 }
 
 Result<bool> ReconcileContext::is_first_up(const meta::View& view) const {

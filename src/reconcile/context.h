@@ -29,6 +29,11 @@ struct ReconcileContext {
     [[nodiscard]] bool is_stopping() const { return node->is_stopping(); }
     // Clients are being served. Any loop.
     [[nodiscard]] bool is_busy() const { return data_path->memory().bodies()->used() > 0; }
+    [[nodiscard]] const objects::Overload& overload() const { return data_path->overload(); }
+    // Whether this node is overloaded, or one that has a shard of the blob.
+    [[nodiscard]] bool is_overload_at(const objects::BlobPlace& blob) const;
+    // This one included.
+    [[nodiscard]] std::size_t nodes_up() const;
     [[nodiscard]] bool is_self(const base::NodeId& id) const { return node->is_self(id); }
     [[nodiscard]] bool is_up(const base::NodeId& id) const { return node->is_up(id); }
     // Whether this node is the first member that is up. That node does the jobs for which one node

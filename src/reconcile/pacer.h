@@ -1,30 +1,48 @@
-// Limits background work to a rate in bytes per second, and to less while clients are served.
-// Callers get their turns in the order in which they came. Control loop.
+// Limits background work to a rate in bytes per second: to less while clients are served, and to
+// much less while a node is overloaded, but never to nothing. Callers get their turns in the order
+// in which they came. Control loop.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 
+#include "base/metrics.h"
 #include "reconcile/context.h"
+#include "runtime/sync.h"
 
 namespace hamster::reconcile {
 
 class Pacer {
   public:
-    // While clients are served this share of the rate is left: one part in so many.
+    // While clients are served this share of the rate is left: one part in so many. The scrub is
+    // slow enough as it is.
     static constexpr std::uint64_t kBusyShare = 4;
+    // The same for work that is held back.
+    static constexpr std::uint64_t kOverloadShare = 32;
+    // A step that is held back counts for so many bytes at least: small ones cost nearly as much.
+    static constexpr std::uint64_t kLeastStep = 64 * 1024;
     // Time that was not used counts for so much at most.
     static constexpr runtime::Micros kBurst = std::chrono::milliseconds(50);
 
-    // `yields`: slows down while clients are served.
-    Pacer(const ReconcileContext* context, bool yields) : context_(context), yields_(yields) {}
+    enum class Work : std::uint8_t { kRepair, kScrub, kReencode };
+    // Whether a step would burden an overloaded node, and can wait. Asked again while it waits.
+    using IsHeldBack = std::function<bool()>;
+
+    Pacer(const ReconcileContext* context, Work work, base::Metrics* metrics);
 
     // Waits until so many bytes may be moved at `bytes_per_s`, at least 1; or until the node stops.
-    runtime::Task<void> take(std::uint64_t bytes, std::uint64_t bytes_per_s);
+    // Steps that are held back delay no others. `is_held_back` may be empty: never.
+    runtime::Task<void> take(std::uint64_t bytes, std::uint64_t bytes_per_s,
+                             IsHeldBack is_held_back);
 
   private:
+    runtime::Task<void> hold_back(runtime::Micros span, IsHeldBack is_held_back);
+
     const ReconcileContext* context_;
     const bool yields_;
     runtime::Time free_at_{INT64_MIN / 2};
+    runtime::Semaphore held_turn_{1};
+    base::Counter& held_back_;
 };
 
 }  // namespace hamster::reconcile

@@ -93,7 +93,11 @@ Task<bool> ParityCheck::fits(base::BlobId id, Pacer* pacer, std::uint64_t bytes_
     const objects::Shape& shape = known->place.shape;
     const auto stripe =
         static_cast<std::uint32_t>(context_->control->random.below(shape.stripes()));
-    co_await pacer->take(std::uint64_t{shape.width()} * shape.slice_length(stripe), bytes_per_s);
+    const Pacer::IsHeldBack is_held_back = [this, place = &known->place] {
+        return context_->is_overload_at(*place);
+    };
+    co_await pacer->take(std::uint64_t{shape.width()} * shape.slice_length(stripe), bytes_per_s,
+                         is_held_back);
     std::vector<Task<Result<base::Buffer>>> reads;
     reads.reserve(shape.width());
     for (std::uint32_t slot = 0; slot < shape.width(); ++slot) {

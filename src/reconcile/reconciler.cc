@@ -62,6 +62,7 @@ void Reconciler::start() {
     runtime::Gate& gate = context_.node->background();
     const runtime::Executor& executor = context_.control->executor;
     runtime::spawn(executor, gate, "urgent repair", urgent_loop());
+    runtime::spawn(executor, gate, "pressing repair", pressing_loop());
     runtime::spawn(executor, gate, "repair", repair_loop());
     runtime::spawn(executor, gate, "collect", collect_loop());
     runtime::spawn(executor, gate, "expire", expire_loop());
@@ -85,8 +86,21 @@ Task<void> Reconciler::urgent_loop() {
         const bool go_on = co_await context_.pause(wait_ms);
         if (!go_on) co_return;
         const runtime::Time begun = context_.now();
+        is_in_urgent_round_ = true;
         const bool is_done = co_await walker_.urgent();
+        is_in_urgent_round_ = false;
         wait_ms = pause_after(begun, is_done);
+    }
+}
+
+// Overtakes an urgent round that overload holds back.
+Task<void> Reconciler::pressing_loop() {
+    while (true) {
+        const bool go_on = co_await context_.pause(options_.reconcile_interval_ms);
+        if (!go_on) co_return;
+        if (is_in_urgent_round_ && context_.overload().is_anywhere()) {
+            (void)co_await walker_.pressing();
+        }
     }
 }
 

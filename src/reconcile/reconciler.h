@@ -66,6 +66,7 @@ class Reconciler final : public objects::Repair {
   private:
     runtime::Task<void> round();
     runtime::Task<void> urgent_loop();
+    runtime::Task<void> pressing_loop();
     runtime::Task<void> repair_loop();
     runtime::Task<void> collect_loop();
     runtime::Task<void> expire_loop();
@@ -80,6 +81,7 @@ class Reconciler final : public objects::Repair {
     const Options options_;
     const ReconcileContext context_;
     runtime::Semaphore turns_{1};
+    bool is_in_urgent_round_ = false;
     Repairer repairer_;
     Reencoder reencoder_;
     Walker walker_;

@@ -46,7 +46,7 @@ bool is_better(const objects::StoredBody& body, const proto::Blob& old,
 
 Reencoder::Reencoder(const ReconcileContext* context, base::Metrics* metrics)
     : context_(context),
-      pacer_(context, true),
+      pacer_(context, Pacer::Work::kReencode, metrics),
       blobs_(metrics->counter("hamster_reencoded_blobs_total",
                               "Blobs stored anew in another geometry")),
       bytes_(metrics->counter("hamster_reencoded_bytes_total", "Bytes of such blobs")) {}
@@ -107,13 +107,6 @@ bool Reencoder::is_mine(const Members& members, const meta::PartitionPlaces& pla
     return false;
 }
 
-std::size_t Reencoder::nodes_up() const {
-    if (context_->node->options.remote == nullptr) return 1;
-    const std::vector<base::NodeId> others = context_->node->options.remote->others();
-    return 1 + static_cast<std::size_t>(std::ranges::count_if(
-                   others, [this](const base::NodeId& node) { return context_->is_up(node); }));
-}
-
 Result<std::vector<meta::BlobEntry>> Reencoder::next(const meta::View& view,
                                                      const proto::Reencode& wanted,
                                                      Cursor* cursor) const {
@@ -162,7 +155,7 @@ Task<Result<std::optional<proto::Blob>>> Reencoder::look(base::BlobId blob,
 // A failure leaves everything as it was. A blob that cannot be opened is no reason to leave the
 // others; what hinders the new one would hinder all of them.
 Task<bool> Reencoder::try_one(meta::BlobEntry entry, proto::Reencode wanted) {
-    if (objects::profile_of(entry.blob.size(), wanted).width() > nodes_up()) {
+    if (objects::profile_of(entry.blob.size(), wanted).width() > context_->nodes_up()) {
         note_failure(entry.id, {Code::kUnavailable, "too few nodes are up"});
         co_return true;  // smaller ones may find enough, and this one has cost nothing
     }
@@ -214,7 +207,9 @@ Task<Reencoder::Copy> Reencoder::copy(const meta::BlobEntry* entry, const keys::
 
 Task<Reencoder::Copy> Reencoder::copy_without(const meta::BlobEntry* entry, std::uint64_t slots,
                                               const keys::Sealer* sealer) {
-    co_await pacer_.take(entry->blob.size(), context_->options->repair_bytes_per_s);
+    // The new blob may come to lie on any node.
+    const Pacer::IsHeldBack is_held_back = [this] { return context_->overload().is_anywhere(); };
+    co_await pacer_.take(entry->blob.size(), context_->options->repair_bytes_per_s, is_held_back);
     meta::BlobEntry old = *entry;
     old.blob.set_missing(old.blob.missing() | slots);
     auto viewed = co_await context_->metadata->view();

@@ -58,7 +58,6 @@ class Reencoder {
     };
     static Result<Members> members_of(const meta::View& view);
     [[nodiscard]] bool is_mine(const Members& members, const meta::PartitionPlaces& places) const;
-    [[nodiscard]] std::size_t nodes_up() const;
     // The blob as it is by now; nullopt: it is not to be done any more, or not by this node.
     Result<std::optional<proto::Blob>> to_do(const meta::View& view, base::BlobId blob,
                                              const proto::Reencode& wanted) const;

@@ -8,6 +8,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "base/partitions.h"
 #include "base/planted.h"
 
 namespace hamster::reconcile {
@@ -49,6 +50,7 @@ class Rebuild {
         }
     }
 
+    [[nodiscard]] const objects::BlobPlace& blob() const { return blob_; }
     [[nodiscard]] const objects::Shape& shape() const { return blob_.shape; }
 
     // kUnavailable, kCorrupt: as of restore().
@@ -196,20 +198,38 @@ Task<Result<Slices>> fetch(Rebuild* rebuild, std::uint32_t first, std::uint32_t 
     co_return slices;
 }
 
+// Whether the blob lacks shards and can lose no other, as long as `wanted` is not restored here. A
+// slot whose old node is down does not count, wherever it is to go. Unknown: it can lose none.
+bool has_none_to_spare(const ReconcileContext& context, const objects::BlobPlace& blob,
+                       Slot wanted) {
+    const auto places = context.metadata->here().places(base::partition_of(blob.blob));
+    if (!places) return true;
+    std::set<std::uint8_t> in_reach;
+    for (const objects::BlobPlace::Shard& shard : blob.shards) {
+        const bool is_own = shard.slot == wanted && context.is_self(shard.node);
+        if (!is_own && context.is_up(shard.node)) in_reach.insert(shard.slot.value);
+    }
+    for (const auto& source : places->sources) {
+        if (!context.is_up(source.node)) in_reach.erase(source.slot.value);
+    }
+    return in_reach.size() <= blob.shape.k() && in_reach.size() < blob.shape.width();
+}
+
 // Background work within its rate.
 struct Allowance {
     Pacer* pacer = nullptr;  // null: no limit
     std::uint64_t bytes_per_s = 0;
+    Pacer::IsHeldBack is_held_back;
     [[nodiscard]] Task<void> take(std::uint64_t bytes) const {
-        if (pacer != nullptr) co_await pacer->take(bytes, bytes_per_s);
+        if (pacer != nullptr) co_await pacer->take(bytes, bytes_per_s, is_held_back);
     }
 };
 
-Task<Result<void>> stream(Rebuild* rebuild, shards::Writer* writer, Allowance allowance) {
+Task<Result<void>> stream(Rebuild* rebuild, shards::Writer* writer, const Allowance* allowance) {
     const std::uint32_t stripes = rebuild->shape().stripes();
     for (std::uint32_t at = 0; at < stripes;) {
         const std::uint32_t end = std::min(stripes, at + Repairer::kStripesAtOnce);
-        co_await allowance.take(std::uint64_t{end - at} * rebuild->shape().slice_length(at));
+        co_await allowance->take(std::uint64_t{end - at} * rebuild->shape().slice_length(at));
         auto fetched = co_await fetch(rebuild, at, end);
         CO_TRY_ASSIGN(Slices slices, fetched);
         for (base::Buffer& slice : slices) {
@@ -223,9 +243,9 @@ Task<Result<void>> stream(Rebuild* rebuild, shards::Writer* writer, Allowance al
 }
 
 Task<Result<void>> write_anew(const ReconcileContext* context, Rebuild* rebuild, shards::ShardId id,
-                              Allowance allowance) {
+                              const Allowance* allowance) {
     if (rebuild->shape().stripes() == 1) {
-        co_await allowance.take(rebuild->shape().shard_bytes());
+        co_await allowance->take(rebuild->shape().shard_bytes());
         auto fetched = co_await rebuild->stripe(0);
         CO_TRY_ASSIGN(base::Buffer slice, fetched);
         auto put = co_await context->shards->put(id, std::move(slice), shards::Mode::kReplace);
@@ -242,7 +262,7 @@ Task<Result<void>> write_anew(const ReconcileContext* context, Rebuild* rebuild,
 
 Repairer::Repairer(const ReconcileContext* context, base::Metrics* metrics)
     : context_(context),
-      pacer_(context, true),
+      pacer_(context, Pacer::Work::kRepair, metrics),
       blobs_(metrics->counter("hamster_repaired_shards_total",
                               "Shards copied from other nodes, or rebuilt")),
       bytes_(metrics->counter("hamster_repaired_bytes_total", "Bytes of such shards")),
@@ -262,8 +282,8 @@ Task<bool> Repairer::is_whole(shards::ShardId shard, objects::Shape shape, Pace 
     const std::uint32_t stripes = shape.stripes();
     for (std::uint32_t i = 0; i < stripes && !context_->is_stopping(); ++i) {
         const std::uint32_t length = shape.slice_length(i);
-        if (pace == Pace::kBackground) {
-            co_await pacer_.take(length, context_->options->repair_bytes_per_s);
+        if (pace != Pace::kUrgent) {
+            co_await pacer_.take(length, context_->options->repair_bytes_per_s, nullptr);
         }
         auto read = co_await context_->shards->read(shard, i);
         if (!read || read->size() != length) co_return false;
@@ -291,6 +311,10 @@ Task<Result<base::Buffer>> Repairer::read_remote(NodeId node, objects::SliceAddr
 Task<Result<void>> Repairer::restore(objects::BlobPlace blob, Slot slot, Pace pace) {
     if (slot.value >= blob.shape.width()) co_return fail(Code::kInvalid, "no such slot");
     const shards::ShardId shard{blob.blob, slot};
+    const bool is_pressing =
+        pace != Pace::kBackground ||
+        (context_->overload().is_anywhere() && has_none_to_spare(*context_, blob, slot));
+    pressing_ += is_pressing ? 1 : 0;
     bool has_waited = false;
     while (under_way_.contains(shard)) {
         has_waited = true;
@@ -302,6 +326,7 @@ Task<Result<void>> Repairer::restore(objects::BlobPlace blob, Slot slot, Pace pa
     Result<void> restored;
     if (!is_done) restored = co_await restore_alone(std::move(blob), slot, pace);
     under_way_.erase(shard);
+    pressing_ -= is_pressing ? 1 : 0;
     ended_.notify_all();
     co_return restored;
 }
@@ -314,11 +339,15 @@ Task<Result<void>> Repairer::restore_alone(objects::BlobPlace blob, Slot slot, P
     const std::uint64_t bytes = blob.shape.shard_bytes();
     const std::size_t memory = memory_to_repair(blob.shape);
     Rebuild rebuild(context_, this, std::move(blob), slot, pace == Pace::kUrgent);
+    const auto is_held_back = [this, &rebuild, slot] {
+        return pressing_ == 0 && context_->is_overload_at(rebuild.blob()) &&
+               !has_none_to_spare(*context_, rebuild.blob(), slot);
+    };
     const Allowance allowance{pace == Pace::kUrgent ? nullptr : &pacer_,
-                              context_->options->repair_bytes_per_s};
+                              context_->options->repair_bytes_per_s, is_held_back};
     runtime::Semaphore& room = pace == Pace::kUrgent ? urgent_memory_ : memory_;
     co_await room.acquire(memory);
-    auto written = co_await write_anew(context_, &rebuild, shard, allowance);
+    auto written = co_await write_anew(context_, &rebuild, shard, &allowance);
     room.release(memory);
     if (!written) {
         failures_.add();

@@ -4,7 +4,12 @@
 // Good slices of the old shard are used too.
 //
 // The new shard is written beside the old one, and replaces it only when it is whole. Repair never
-// removes anything. Control loop, except where said.
+// removes anything.
+//
+// Overload never holds back what is pressing: a shard that a client waits for, one that was found
+// damaged, or one of a blob that can lose no other. While such a one is under way, no repair here
+// is held back, because it might have what the pressing one waits for. Control loop, except where
+// said.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +37,8 @@ class Repairer {
     static constexpr std::uint32_t kStripesAtOnce = 4;
 
     enum class Pace : std::uint8_t {
-        kBackground,  // within the rate that the options give
+        kBackground,  // within the rate that the options give; held back for overloaded nodes
+        kDamaged,     // within that rate: a reader or the scrub has met the damage
         kUrgent,      // a client waits for it
     };
 
@@ -70,6 +76,7 @@ class Repairer {
     std::map<base::NodeId, runtime::Semaphore> windows_;
     std::set<shards::ShardId> under_way_;
     runtime::Signal ended_;
+    std::size_t pressing_ = 0;  // calls of restore() that are
     base::Counter& blobs_;
     base::Counter& bytes_;
     base::Counter& failures_;

@@ -29,7 +29,7 @@ Scrubber::Scrubber(const ReconcileContext* context, ParityCheck* parity, Finding
     : context_(context),
       parity_(parity),
       findings_(std::move(findings)),
-      pacer_(context, false),
+      pacer_(context, Pacer::Work::kScrub, metrics),
       bytes_(metrics->counter("hamster_scrubbed_bytes_total", "Bytes of shards read by the scrub")),
       damaged_(metrics->counter("hamster_scrub_damaged_shards_total",
                                 "Shards that the scrub found damaged")),
@@ -160,11 +160,13 @@ Task<bool> Scrubber::is_harmful(ShardId shard) {
 Task<Result<void>> Scrubber::verify(shards::ShardInfo shard) {
     auto home = co_await context_->shards->verify_home(shard.id);
     CO_TRY(home);
+    const Pacer::IsHeldBack is_held_back = [this] { return context_->overload().is_here(); };
     for (std::uint32_t i = 0; i < shard.slices && !context_->is_stopping(); ++i) {
         auto read = co_await context_->shards->read(shard.id, i);
         CO_TRY(read);
         bytes_.add(read->size());
-        co_await pacer_.take(std::max<std::uint64_t>(kLeastRead, read->size()), bytes_per_s());
+        co_await pacer_.take(std::max<std::uint64_t>(kLeastRead, read->size()), bytes_per_s(),
+                             is_held_back);
     }
     co_return Result<void>{};
 }

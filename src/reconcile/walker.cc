@@ -303,6 +303,7 @@ std::ptrdiff_t Walker::slots_in_reach(const meta::PartitionPlaces& places) const
 
 Task<void> Walker::restore_partitions(Troubles* troubles) {
     const std::vector<std::uint16_t> due = partitions_to_restore(context_->metadata->here());
+    const std::size_t nodes_up = context_->nodes_up();
     for (const std::uint16_t partition : due) {
         auto restored = co_await restore_partition(partition, troubles);
         if (!restored) {
@@ -311,6 +312,11 @@ Task<void> Walker::restore_partitions(Troubles* troubles) {
         }
         if (context_->is_stopping()) co_return;
         co_await propose_settled_slots();
+        if (!context_->overload().is_anywhere()) continue;
+        // The rest may be held back for long. The next round puts first what is at risk by now.
+        const auto layout = context_->metadata->here().layout();
+        if (layout && layout->version() != surveyed_layout_) co_return;
+        if (context_->nodes_up() < nodes_up) co_return;
     }
 }
 

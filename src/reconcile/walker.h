@@ -52,6 +52,9 @@ class Walker {
     runtime::Task<bool> round(bool all);
     // What is urgent, beside it. False: the same.
     runtime::Task<bool> urgent();
+    // The first part of that: damaged shards, and blobs that can lose no other. It may run beside
+    // the rest, which overload can hold back for long.
+    runtime::Task<bool> pressing();
     // A shard of this node was found damaged or missing. Any loop.
     void note_suspect(const shards::ShardId& shard);
 
@@ -85,6 +88,7 @@ class Walker {
         bool is_moving = false;
         bool is_waiting = false;   // for parity, where it is
         bool is_given_up = false;  // its loss is accepted
+        bool is_suspect = false;
         [[nodiscard]] shards::ShardId shard() const { return {blob.blob, slot}; }
     };
     using Jobs = std::vector<Job>;
@@ -185,6 +189,7 @@ class Walker {
     Suspects suspects_;
     runtime::Semaphore one_round_{1};
     runtime::Semaphore one_urgent_{1};
+    runtime::Semaphore one_pressing_{1};
     std::array<Partition, base::kPartitions> partitions_;
     std::vector<proto::SettleSlots::Settled> to_settle_;
     std::optional<std::uint64_t> surveyed_layout_;  // its version

@@ -57,16 +57,26 @@ objects::Holding Walker::holding_of(const ShardId& shard, objects::Holding found
 
 Task<bool> Walker::urgent() {
     co_await one_urgent_.acquire(1);
+    const bool is_done = co_await pressing();
     Troubles troubles;
-    auto looked = co_await look_into_suspects(&troubles);
-    if (!looked) LOG_WARN("objects", "damaged shards: {}", looked.error().context);
-    auto filled = co_await fill_degraded(Which::kAtRisk, &troubles);
-    if (filled) filled = co_await fill_degraded(Which::kOthers, &troubles);
+    auto filled = co_await fill_degraded(Which::kOthers, &troubles);
     if (!filled) LOG_WARN("objects", "degraded blobs: {}", filled.error().context);
     co_await forget_deleted();
     tell(troubles);
     one_urgent_.release(1);
-    co_return filled&& looked&& troubles.is_none();
+    co_return is_done&& filled.has_value() && troubles.is_none();
+}
+
+Task<bool> Walker::pressing() {
+    co_await one_pressing_.acquire(1);
+    Troubles troubles;
+    auto looked = co_await look_into_suspects(&troubles);
+    if (!looked) LOG_WARN("objects", "damaged shards: {}", looked.error().context);
+    auto filled = co_await fill_degraded(Which::kAtRisk, &troubles);
+    if (!filled) LOG_WARN("objects", "degraded blobs: {}", filled.error().context);
+    tell(troubles);
+    one_pressing_.release(1);
+    co_return filled.has_value() && looked.has_value() && troubles.is_none();
 }
 
 // An alarm ends soon after what it is about: some of the shards beyond repair each time, in turn.
@@ -169,6 +179,7 @@ Task<Result<void>> Walker::look_into_suspects(Troubles* troubles) {
             after = shard;
             CO_TRY_ASSIGN(std::optional<Job> job, job_for(now_view, *shard));
             if (job && !job->is_to_fill) {
+                job->is_suspect = true;
                 jobs.push_back(std::move(*job));
             } else {
                 suspects_.erase(*shard);
@@ -287,14 +298,14 @@ Task<Walker::Tally> Walker::run(Jobs jobs, Troubles* troubles) {
 Task<Walker::Restored> Walker::restore(const Job* job, Troubles* troubles) {
     if (job->is_waiting) ++troubles->waiting;
     if (job->is_waiting || context_->is_stopping()) co_return Restored::kNotYet;
-    constexpr auto kPace = Repairer::Pace::kBackground;
-    const bool is_whole = co_await repairer_->is_whole(job->shard(), job->blob.shape, kPace);
+    const auto pace = job->is_suspect ? Repairer::Pace::kDamaged : Repairer::Pace::kBackground;
+    const bool is_whole = co_await repairer_->is_whole(job->shard(), job->blob.shape, pace);
     Result<void> restored;
-    if (!is_whole) restored = co_await repairer_->restore(job->blob, job->slot, kPace);
+    if (!is_whole) restored = co_await repairer_->restore(job->blob, job->slot, pace);
     const bool lacks_shards = !restored && (restored.error().code == Code::kCorrupt ||
                                             restored.error().code == Code::kUnavailable);
     if (auto anywhere = lacks_shards ? on_all_nodes(context_, job->blob) : std::nullopt) {
-        restored = co_await repairer_->restore(std::move(*anywhere), job->slot, kPace);
+        restored = co_await repairer_->restore(std::move(*anywhere), job->slot, pace);
     }
     if (!restored) {
         bool is_expected = true;

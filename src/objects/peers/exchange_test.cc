@@ -31,6 +31,15 @@ TEST(Exchange, GoldenBytes) {
               "3aaf87f8f397a0b86642102dec729ece68616d73746572");
 }
 
+// To an older release it is a keep request that names no blob.
+TEST(Exchange, GoldenBytesOfOverload) {
+    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_overloaded())), "e00801");
+    EXPECT_TRUE(says_overloaded(encode_overloaded()));
+    EXPECT_TRUE(decode_keep(encode_overloaded()).value().empty());
+    EXPECT_FALSE(says_overloaded(encode_keep({})));
+    EXPECT_FALSE(says_overloaded("\xe0"));
+}
+
 // Nothing to say is what older releases say.
 TEST(Exchange, GoldenBytesOfIntake) {
     EXPECT_EQ(encode_intake({}), "");

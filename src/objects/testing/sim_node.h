@@ -106,7 +106,8 @@ struct SimNode {
     std::uint64_t reserve_bytes = 0;          // of the shard store
     std::uint32_t level = meta::kFirstLevel;  // of the cluster that it founds
     std::string dir;                          // in front of its paths, where nodes share a disk
-    bool encrypts = false;                    // bodies; takes meta::kEncryptsFrom
+    bool is_overloaded = false;
+    bool encrypts = false;  // bodies; takes meta::kEncryptsFrom
     std::optional<crypto::PredictableKeySource> keys;
     const crypto::SecretRing secrets{crypto::Key256()};
     std::optional<keys::KeyRing> ring;
@@ -150,6 +151,7 @@ struct SimNode {
     // One that was there before must have been stopped.
     void start_data_path() {
         repair.reset();
+        options.is_overloaded = [this] { return is_overloaded; };
         objects = std::make_unique<DataPath>(world, group, shards.get(), options, &metrics);
         repair = start_repair ? start_repair(this) : std::make_unique<NoRepair>();
         objects->start(repair.get());
