@@ -19,7 +19,7 @@ hamster_room(meta
         replica/time_note.cc
         schema/command_level.cc schema/composite.cc schema/held_buckets.cc schema/keyspace.cc
         schema/layout.cc schema/level.cc schema/level_table.cc schema/lifecycle.cc schema/node_rules.cc
-        schema/object_lock.cc schema/steady_time.cc
+        schema/object_lock.cc schema/retention_limit.cc schema/steady_time.cc
         view/version_walk.cc view/view.cc view/view_access.cc view/view_cluster.cc view/view_layout.cc
         view/view_list.cc view/view_secrets.cc
     DEPS hamster_raft hamster_shards hamster_placement hamster_crypto)
@@ -35,6 +35,7 @@ hamster_test(meta
         replica/replica_test.cc replica/stamp_clock_test.cc replica/store_state_test.cc
         replica/time_note_test.cc
         schema/held_buckets_test.cc schema/keyspace_test.cc schema/layout_test.cc schema/level_test.cc
-        schema/level_table_test.cc schema/lifecycle_test.cc schema/object_lock_test.cc schema/steady_time_test.cc
+        schema/level_table_test.cc schema/lifecycle_test.cc schema/object_lock_test.cc
+        schema/retention_limit_test.cc schema/steady_time_test.cc
         view/view_test.cc)
 hamster_fuzz(command SOURCE apply/command_fuzz.cc DEPS hamster_meta)

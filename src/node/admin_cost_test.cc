@@ -87,7 +87,7 @@ std::vector<Verb> all_verbs() {
         {"/v1/providers/put", R"({"name":"https://login.test","audiences":["a"]})"},
         {"/v1/providers", ""},
         {"/v1/providers/delete", R"({"name":"https://login.test"})"},
-        {"/v1/settings/set", R"({"name":"block-public-access","value":"on"})"},
+        {"/v1/settings/set", R"({"name":"max-retention","value":"10y"})"},
         {"/v1/settings", ""},
         {"/v1/master-keys/create", R"({"name":"k"})"},
         {"/v1/master-keys/rotate", R"({"name":"k"})"},

@@ -150,6 +150,7 @@ def test_what_holds_for_all_buckets(run, hamster, tmp_path):
     assert json.loads(settings("show")) == {
         "default-object-ownership": "BucketOwnerEnforced",
         "block-public-access": "off",
+        "max-retention": "off",
     }
     rc, said = run(
         os.path.abspath(BINARY),

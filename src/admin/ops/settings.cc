@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "admin/backend.h"
+#include "meta/schema/retention_limit.h"
 #include "s3/ops/bucket/bucket_ownership.h"
 
 namespace hamster::admin {
@@ -11,9 +12,37 @@ using runtime::Task;
 
 namespace {
 
-Settings shown_settings(const proto::ClusterSettings& settings) {
-    return {.ownership = std::string(s3::ops::name_of_ownership(settings.new_buckets())),
-            .block_public_access = settings.blocks_public_access() ? "on" : "off"};
+Result<LongerDefaults> longer_defaults(const meta::View& view,
+                                       const proto::ClusterSettings& settings,
+                                       std::uint64_t now_ms) {
+    constexpr std::size_t kPage = 1000;
+    LongerDefaults longer;
+    for (std::string after;;) {
+        TRY_ASSIGN(const auto page, view.buckets(std::nullopt, "", after, kPage));
+        for (const proto::Bucket& bucket : page) {
+            if (!meta::why_too_long(settings, bucket.lock(), now_ms)) continue;
+            if (++longer.count <= LongerDefaults::kMaxNames)
+                longer.buckets.push_back(bucket.name());
+        }
+        if (page.size() < kPage) return longer;
+        after = page.back().name();
+    }
+}
+
+Task<Result<Settings>> shown_settings(Backend* node, meta::View view,
+                                      proto::ClusterSettings settings) {
+    const bool has_limit = settings.has_max_retention();
+    Settings shown{.ownership = std::string(s3::ops::name_of_ownership(settings.new_buckets())),
+                   .block_public_access = settings.blocks_public_access() ? "on" : "off",
+                   .max_retention = has_limit ? meta::text_of(settings.max_retention()) : "off"};
+    if (!has_limit) co_return shown;
+    const std::uint64_t now_ms = node->metadata->stamp_now();
+    auto work = [&] { return longer_defaults(view, settings, now_ms); };
+    auto longer =
+        co_await runtime::run_blocking(&node->control->pool, work, runtime::WorkKind::kComputes);
+    CO_TRY(longer);
+    if (longer->count > 0) shown.longer_defaults = std::move(*longer);
+    co_return shown;
 }
 
 Result<void> change_setting(proto::ClusterSettings& settings, std::string_view name,
@@ -32,8 +61,19 @@ Result<void> change_setting(proto::ClusterSettings& settings, std::string_view n
         settings.set_blocks_public_access(value == "on");
         return {};
     }
+    if (name == kRetentionSetting) {
+        settings.clear_max_retention();
+        if (value == "off") return {};
+        const auto limit = meta::parse_retention_limit(value);
+        if (!limit) {
+            return fail(Code::kInvalid,
+                        "it is days (1d to 36500d), years (1y to 100y), or off for no limit");
+        }
+        *settings.mutable_max_retention() = *limit;
+        return {};
+    }
     return fail(Code::kInvalid,
-                "the settings are default-object-ownership and block-public-access");
+                "the settings are default-object-ownership, block-public-access and max-retention");
 }
 
 }  // namespace
@@ -42,7 +82,8 @@ Task<Result<Settings>> get_settings(Backend* node, Nothing /*request*/) {
     auto viewed = co_await node->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY_ASSIGN(const proto::ClusterSettings settings, view.settings());
-    co_return shown_settings(settings);
+    auto shown = co_await shown_settings(node, view, settings);
+    co_return shown;
 }
 
 Task<Result<Settings>> set_setting(Backend* node, SettingRequest request) {
@@ -59,7 +100,10 @@ Task<Result<Settings>> set_setting(Backend* node, SettingRequest request) {
         *set.mutable_settings() = settings;
         auto proposed = co_await node->metadata->propose(std::move(command));
         CO_TRY_ASSIGN(const proto::Answer answer, proposed);
-        if (answer.status() == proto::Answer::OK) co_return shown_settings(settings);
+        if (answer.status() == proto::Answer::OK) {
+            auto shown = co_await shown_settings(node, view, settings);
+            co_return shown;
+        }
         if (answer.status() != proto::Answer::SETTING_CHANGED || tried == kTries) {
             co_return fail(Code::kConflict, answer.detail());
         }

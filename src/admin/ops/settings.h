@@ -2,8 +2,11 @@
 // afterwards. Changes that are made at the same time do not undo each other.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "admin/operation.h"
 
@@ -11,12 +14,26 @@ namespace hamster::admin {
 
 inline constexpr std::string_view kOwnershipSetting = "default-object-ownership";
 inline constexpr std::string_view kBlockSetting = "block-public-access";
+inline constexpr std::string_view kRetentionSetting = "max-retention";
+
+// The buckets whose default retention is longer than the limit. New versions get the limit there.
+struct LongerDefaults {
+    static constexpr std::size_t kMaxNames = 100;
+    std::uint64_t count = 0;
+    std::vector<std::string> buckets{};
+    Fields fields() { return {{"count", &count}, {"buckets", &buckets}}; }
+};
 
 struct Settings {
     std::string ownership;
     std::string block_public_access;  // on or off
+    std::string max_retention;        // 90d, 10y or off
+    std::optional<LongerDefaults> longer_defaults{};
     Fields fields() {
-        return {{kOwnershipSetting, &ownership}, {kBlockSetting, &block_public_access}};
+        return {{kOwnershipSetting, &ownership},
+                {kBlockSetting, &block_public_access},
+                {kRetentionSetting, &max_retention},
+                {"longer_default_retention", &longer_defaults}};
     }
 };
 runtime::Task<Result<Settings>> get_settings(Backend* node, Nothing request);

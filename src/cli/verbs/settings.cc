@@ -22,6 +22,14 @@ std::string settings_text(const Reply<admin::Settings>& settings) {
         lines.push_back(
             fmt::format("{:<26} {}", std::string_view(name), std::string_view(value.get_string())));
     }
+    if (const auto& longer = settings.longer_defaults) {
+        lines.push_back(fmt::format(
+            "\nThese buckets have a longer default retention. Their new versions are locked for "
+            "only {}:\n  {}",
+            settings.max_retention, fmt::join(longer->buckets, "\n  ")));
+        const std::uint64_t more = longer->count - longer->buckets.size();
+        if (more > 0) lines.push_back(fmt::format("  and {} more", more));
+    }
     return fmt::format("{}", fmt::join(lines, "\n"));
 }
 
@@ -39,7 +47,12 @@ constexpr std::string_view kSettingsLesson =
     "    What new buckets begin with. The first is what AWS does: no ACLs, no public access. With\n"
     "    the others, ACLs count and public access is not blocked, as older applications expect.\n\n"
     "block-public-access        on or off\n"
-    "    on: no bucket can be public, whatever its own settings say.\n";
+    "    on: no bucket can be public, whatever its own settings say.\n\n"
+    "max-retention              days (90d), years (10y) or off\n"
+    "    The longest retention that clients may set, counted from the moment at which they set "
+    "it.\n"
+    "    Locks that exist stay. Where a bucket has a longer default already, new versions get the\n"
+    "    limit instead; the command names these buckets.\n";
 
 constexpr Verb kSettingsVerbs[] = {
     {"settings show", "", "Show what holds for the whole cluster", kClientFlags, run_settings_show,

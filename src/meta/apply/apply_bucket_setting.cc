@@ -4,6 +4,7 @@
 #include "meta/schema/keyspace.h"
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/limits.h"
+#include "meta/schema/retention_limit.h"
 
 namespace hamster::meta {
 
@@ -51,7 +52,23 @@ bool has_acls(const proto::BucketSetting& setting) {
     return setting.has_ownership() && setting.ownership().rule() != proto::Ownership::ENFORCED;
 }
 
+Result<proto::ClusterSettings> load_cluster_settings(const Txn& txn) {
+    TRY_ASSIGN(auto settings, txn.load<proto::ClusterSettings>(system_row("settings")));
+    return std::move(settings).value_or(proto::ClusterSettings());
+}
+
+Result<std::optional<Answer>> judge_retention(const Txn& txn, const proto::Retention& wanted) {
+    if (wanted.until_ms() == 0) return std::nullopt;
+    TRY_ASSIGN(const auto settings, load_cluster_settings(txn));
+    const auto why = why_too_long(settings, wanted, txn.stamp_ms());
+    if (!why) return std::nullopt;
+    return refuse(Answer::INVALID_REQUEST, *why);
+}
+
 Answered apply_set_cluster_settings(Txn& txn, const proto::SetClusterSettings& command) {
+    if (command.settings().has_max_retention() && !is_valid(command.settings().max_retention())) {
+        return refuse(Answer::INVALID_REQUEST, "malformed limit of retention");
+    }
     const std::string row = system_row("settings");
     if (command.has_instead_of()) {
         TRY_ASSIGN(const auto now, txn.get(row));

@@ -151,6 +151,8 @@ Answered apply_complete_upload(Txn& txn, const proto::CompleteUpload& command) {
     proto::Version version;
     if (auto refusal = plan(command, *upload, stored, version)) return *refusal;
     if (auto refusal = judge_lock(*counters, version)) return *refusal;
+    TRY_ASSIGN(const auto too_long, judge_retention(txn, version.retention()));
+    if (too_long) return *too_long;
     KeyVersions versions(&txn, *bucket, &command.key(), &*counters);
     TRY(versions.load());
     if (auto refusal = judge(command.precondition(), versions.present())) return *refusal;

@@ -73,6 +73,8 @@ Answered apply_put_object(Txn& txn, const proto::PutObject& command) {
     TRY_ASSIGN(auto counters, load_counters(txn, *bucket));
     if (!counters) return refuse(Answer::NO_SUCH_BUCKET);
     if (auto refusal = judge_lock(*counters, version)) return *refusal;
+    TRY_ASSIGN(const auto too_long, judge_retention(txn, version.retention()));
+    if (too_long) return *too_long;
     KeyVersions versions(&txn, *bucket, &command.key(), &*counters);
     TRY(versions.load());
     if (auto refusal = judge(command.precondition(), versions.present())) return *refusal;

@@ -93,6 +93,10 @@ Answered apply_put_session(Txn& txn, const proto::PutSession& command);
 // Ends every change of users, keys and entities: what was planned before it is refused.
 Answered next_access_revision(Txn& txn);
 Answered apply_put_object_acl(Txn& txn, const proto::PutObjectAcl& command);
+Result<proto::ClusterSettings> load_cluster_settings(const Txn& txn);
+// The refusal of a retention that is longer than the cluster allows. An absent one reads no row.
+Result<std::optional<proto::Answer>> judge_retention(const Txn& txn,
+                                                     const proto::Retention& wanted);
 Answered apply_set_cluster_settings(Txn& txn, const proto::SetClusterSettings& command);
 // Judges a condition against the version it is about; nullopt: it holds.
 std::optional<proto::Answer> judge(const proto::Precondition& condition,

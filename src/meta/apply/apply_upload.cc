@@ -139,6 +139,8 @@ Answered apply_create_upload(Txn& txn, const proto::CreateUpload& command) {
     TRY_ASSIGN(const bool running, txn.exists(upload_id_row(*id)));
     TRY_ASSIGN(const bool finished, txn.exists(finished_upload_row(*id)));
     if (running || finished) return refuse(Answer::INVALID_REQUEST, "the upload id is taken");
+    TRY_ASSIGN(const auto too_long, judge_retention(txn, upload.retention()));
+    if (too_long) return *too_long;
     upload.set_initiated_ms(txn.stamp_ms());
     TRY(watch_key(txn, *bucket, upload));
     txn.put(upload_row(*bucket, upload.key(), *id), upload);

@@ -8,6 +8,7 @@
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/object_lock.h"
+#include "meta/schema/retention_limit.h"
 
 namespace hamster::meta {
 
@@ -49,6 +50,13 @@ Answered apply_set_object_lock(Txn& txn, const proto::SetObjectLock& command) {
     if (rows->counters.versioning() != proto::VERSIONING_ENABLED) {
         return refuse(Answer::INVALID_BUCKET_STATE, kNeedsVersioning);
     }
+    TRY_ASSIGN(const auto settings, load_cluster_settings(txn));
+    const auto too_long = why_too_long(settings, command.lock(), txn.stamp_ms());
+    // Some programs send their bucket's configuration again at each start.
+    if (too_long &&
+        command.lock().SerializeAsString() != rows->counters.lock().SerializeAsString()) {
+        return refuse(Answer::INVALID_REQUEST, *too_long);
+    }
     if (!rows->counters.has_lock()) {
         TRY(begin_unheld(txn, rows->counters));
     }
@@ -63,6 +71,7 @@ Answered apply_put_retention(Txn& txn, const proto::PutRetention& command) {
     if (wanted != nullptr && !is_valid(*wanted)) {
         return refuse(Answer::INVALID_REQUEST, "malformed retention");
     }
+    TRY_ASSIGN(const auto too_long, judge_retention(txn, command.retention()));
     bool is_bypass = false;
     const auto change = [&](const proto::BucketCounters& counters,
                             proto::Version& version) -> std::optional<Answer> {
@@ -70,6 +79,7 @@ Answered apply_put_retention(Txn& txn, const proto::PutRetention& command) {
         if (!may_retain(version, wanted, txn.lock_ms(), command.bypass_governance())) {
             return refuse(Answer::OBJECT_LOCKED);
         }
+        if (too_long && !adds_nothing(version, command.retention())) return too_long;
         is_bypass = !may_retain(version, wanted, txn.lock_ms(), false);
         const bool goes_on = version.retention().until_ms() > txn.lock_ms();
         const std::uint64_t since_ms = goes_on ? version.retention().since_ms() : 0;

@@ -9,6 +9,7 @@
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
+#include "meta/schema/retention_limit.h"
 
 namespace hamster::meta {
 
@@ -147,8 +148,11 @@ Result<void> KeyVersions::show(const std::optional<proto::Version>& newest) {
 Answered KeyVersions::add(proto::Version version) {
     version.clear_delete_marker();
     if (!version.has_retention()) {
-        const auto retention = default_retention(counters_->lock(), txn_->stamp_ms());
-        if (retention) *version.mutable_retention() = *retention;
+        if (auto retention = default_retention(counters_->lock(), txn_->stamp_ms())) {
+            TRY_ASSIGN(const auto settings, load_cluster_settings(*txn_));
+            cut_to_limit(settings, txn_->stamp_ms(), &*retention);
+            *version.mutable_retention() = std::move(*retention);
+        }
     }
     note_lock(version, *txn_);
     TRY(put_newest(&version));

@@ -60,13 +60,16 @@ bool is_valid(const proto::ObjectLock& lock) {
            lock.days() <= kMaxRetentionDays && lock.years() <= kMaxRetentionYears;
 }
 
+std::uint64_t end_of_period(std::uint64_t now_ms, std::uint32_t years, std::uint32_t days) {
+    return up_to_second(after_years(now_ms, years) + days * kDayMs);
+}
+
 std::optional<proto::Retention> default_retention(const proto::ObjectLock& lock,
                                                   std::uint64_t now_ms) {
     if (lock.mode() == proto::RETENTION_NONE) return std::nullopt;
     proto::Retention retention;
     retention.set_mode(lock.mode());
-    const std::uint64_t end = after_years(now_ms, lock.years()) + lock.days() * kDayMs;
-    retention.set_until_ms(up_to_second(end));
+    retention.set_until_ms(end_of_period(now_ms, lock.years(), lock.days()));
     return retention;
 }
 

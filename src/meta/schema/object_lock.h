@@ -22,6 +22,8 @@ bool may_retain(const proto::Version& version, const proto::Retention* wanted, s
 bool is_valid(const proto::Retention& retention);
 // No mode and no period, or a mode and one period.
 bool is_valid(const proto::ObjectLock& lock);
+// Years count by the calendar. In whole seconds.
+std::uint64_t end_of_period(std::uint64_t now_ms, std::uint32_t years, std::uint32_t days);
 // What a version gets that is made now and says nothing.
 std::optional<proto::Retention> default_retention(const proto::ObjectLock& lock,
                                                   std::uint64_t now_ms);

@@ -4,6 +4,8 @@
 
 #include "base/dates.h"
 #include "base/encoding.h"
+#include "meta/schema/retention_limit.h"
+#include "s3/ops/access.h"
 #include "s3/ops/arguments.h"
 
 namespace hamster::s3::ops {
@@ -51,14 +53,13 @@ S3Result<proto::Retention> retention_until(proto::RetentionMode mode, std::strin
     return out;
 }
 
-S3Result<WantedLock> wanted_lock(const RequestHead& head, const proto::Bucket& bucket,
-                                 std::uint64_t now_ms) {
+S3Result<WantedLock> wanted_lock(const RequestHead& head, const BucketAccess& access) {
     WantedLock out;
     const auto mode = head.header(kMode);
     const auto until = head.header(kUntil);
     const auto hold = head.header(kHold);
     if (!mode && !until && !hold) return out;
-    if (!bucket.has_lock()) {
+    if (!access.bucket.has_lock()) {
         return refuse(ErrorCode::kInvalidRequest, "Bucket is missing ObjectLockConfiguration");
     }
     if (mode.has_value() != until.has_value()) {
@@ -67,7 +68,14 @@ S3Result<WantedLock> wanted_lock(const RequestHead& head, const proto::Bucket& b
     if (mode) {
         const auto known = parse_retention_mode(*mode);
         if (!known) return invalid_argument(kMode, *mode, "Unknown wormMode directive.");
-        TRY_ASSIGN(out.retention, retention_until(*known, *until, now_ms));
+        const std::uint64_t now_ms = access.group->stamp_now();
+        TRY_ASSIGN(proto::Retention retention, retention_until(*known, *until, now_ms));
+        const auto settings = access.view.settings();
+        if (!settings) return std::unexpected(from_error(settings.error()));
+        if (auto why = meta::why_too_long(*settings, retention, now_ms)) {
+            return refuse(ErrorCode::kInvalidRequest, std::move(*why));
+        }
+        out.retention = std::move(retention);
     }
     if (hold) {
         TRY_ASSIGN(out.legal_hold, parse_hold(*hold));

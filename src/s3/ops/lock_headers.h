@@ -13,6 +13,8 @@
 
 namespace hamster::s3::ops {
 
+struct BucketAccess;
+
 struct WantedLock {
     std::optional<proto::Retention> retention;
     proto::LegalHold legal_hold = proto::LEGAL_HOLD_NEVER;
@@ -24,10 +26,10 @@ struct WantedLock {
         record.set_legal_hold(legal_hold);
     }
 };
-// InvalidRequest if the bucket has no object lock; InvalidArgument for half a retention, or one
-// that has ended already. Pure.
-S3Result<WantedLock> wanted_lock(const RequestHead& head, const proto::Bucket& bucket,
-                                 std::uint64_t now_ms);
+// InvalidRequest if the bucket has no object lock, or the retention is longer than the cluster
+// allows; InvalidArgument for half a retention, or one that has ended already. Apply judges the
+// length again: here it spares the client the upload.
+S3Result<WantedLock> wanted_lock(const RequestHead& head, const BucketAccess& access);
 // Also of the body of PutObjectRetention: GOVERNANCE or COMPLIANCE.
 std::optional<proto::RetentionMode> parse_retention_mode(std::string_view text);
 std::string_view name_of(proto::RetentionMode mode);

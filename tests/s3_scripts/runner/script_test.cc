@@ -127,6 +127,15 @@ Task<void> make_master_keys(testing::Stack* stack) {
     EXPECT_TRUE(disabled.has_value());
 }
 
+// For retention_limit.script.
+Task<void> limit_retention(testing::Stack* stack) {
+    proto::Command command;
+    auto& settings = *command.mutable_set_cluster_settings()->mutable_settings();
+    settings.mutable_max_retention()->set_years(1);
+    const auto limited = co_await stack->group->propose(std::move(command));
+    EXPECT_TRUE(limited.has_value());
+}
+
 Task<void> run_case(Scene* scene, const Case* test, std::string file) {
     testing::Door* const door = &scene->door;
     testing::Stack* stack = &door->stack;
@@ -134,6 +143,7 @@ Task<void> run_case(Scene* scene, const Case* test, std::string file) {
     EXPECT_TRUE(opened);
     if (!opened) co_return;
     if (file == "encryption.script") co_await make_master_keys(stack);
+    if (file == "retention_limit.script") co_await limit_retention(stack);
     script::Captures captures;
     std::set<std::string> known{"root", std::string(testing::Door::kNobody)};
     for (const Exchange& exchange : test->exchanges) {

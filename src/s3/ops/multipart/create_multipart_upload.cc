@@ -60,8 +60,7 @@ runtime::Task<S3Result<Reply>> create_multipart_upload(Context* context,
     auto opened = co_await open_bucket(context, request);
     CO_TRY_ASSIGN(const BucketAccess access, opened);
     CO_TRY_ASSIGN(const NewAcl acl, acl_of_new(access, *request));
-    CO_TRY_ASSIGN(const WantedLock lock,
-                  wanted_lock(head, access.bucket, access.group->stamp_now()));
+    CO_TRY_ASSIGN(const WantedLock lock, wanted_lock(head, access));
     auto encrypted = co_await new_encryption(context, &head, &access);
     CO_TRY_ASSIGN(const NewEncryption encryption, encrypted);
     if (context->objects->refuses_bodies()) co_return refuse(ErrorCode::kInsufficientStorage);

@@ -135,8 +135,7 @@ runtime::Task<S3Result<std::optional<Copied>>> copy_once(Context* context,
     proto::Command command = command_for(target, request->key(), *copy,
                                          plan_copy(*copy, origin.version, target.bucket.owner()));
     proto::PutObject& put = *command.mutable_put_object();
-    CO_TRY_ASSIGN(const WantedLock lock,
-                  wanted_lock(request->head(), target.bucket, target.group->stamp_now()));
+    CO_TRY_ASSIGN(const WantedLock lock, wanted_lock(request->head(), target));
     lock.put_into(*put.mutable_version());
     CO_TRY_ASSIGN(const NewAcl acl, acl_of_new(target, *request));
     acl.put_into(*put.mutable_version());

@@ -75,8 +75,7 @@ runtime::Task<S3Result<PutOutcome>> write_object(Context* context, const Verifie
     auto opened = co_await open_bucket(context, request);
     CO_TRY_ASSIGN(const BucketAccess access, opened);
     CO_TRY_ASSIGN(const NewAcl acl, acl_of_new(access, *request));
-    CO_TRY_ASSIGN(const WantedLock lock,
-                  wanted_lock(head, access.bucket, access.group->stamp_now()));
+    CO_TRY_ASSIGN(const WantedLock lock, wanted_lock(head, access));
     auto encrypted = co_await new_encryption(context, &head, &access);
     CO_TRY_ASSIGN(const NewEncryption encryption, encrypted);
     CO_TRY(check_early(access, request->key(), precondition));

@@ -1,0 +1,37 @@
+// The longest retention that may be set in a cluster. The limit judges only what is set from now
+// on: it never shortens a lock that exists. A date that a client names is taken as it is, or
+// refused. Only a bucket's default that is older than the limit is cut to it. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "proto/records.pb.h"
+
+namespace hamster::meta {
+
+// A client that asks for exactly the limit counts from its own clock. That may be as far ahead as
+// a signature allows.
+inline constexpr std::uint64_t kRetentionLeewayMs = 15 * 60 * 1000;
+
+// Days or years, and at most what a bucket's default can be.
+bool is_valid(const proto::RetentionLimit& limit);
+// 90d, 10y.
+std::optional<proto::RetentionLimit> parse_retention_limit(std::string_view text);
+std::string text_of(const proto::RetentionLimit& limit);
+
+// Why the settings do not allow it at this time, for the client; nullopt: they do.
+std::optional<std::string> why_too_long(const proto::ClusterSettings& settings,
+                                        const proto::Retention& wanted, std::uint64_t now_ms);
+std::optional<std::string> why_too_long(const proto::ClusterSettings& settings,
+                                        const proto::ObjectLock& lock, std::uint64_t now_ms);
+// Whether `wanted` locks the version neither longer nor harder than it is locked already. The limit
+// does not stand in the way of that.
+bool adds_nothing(const proto::Version& version, const proto::Retention& wanted);
+// For the retention that a bucket's default gives a version that is made now.
+void cut_to_limit(const proto::ClusterSettings& settings, std::uint64_t now_ms,
+                  proto::Retention* retention);
+
+}  // namespace hamster::meta
