@@ -1,7 +1,7 @@
 hamster_room(admin
     SOURCES
-        control.cc credentials.cc endpoints.cc fields.cc http_server.cc identities.cc metadata_backup.cc
-        operation.cc root_pairs.cc
+        change_log.cc control.cc credentials.cc endpoints.cc fields.cc http_server.cc identities.cc
+        metadata_backup.cc operation.cc root_pairs.cc
         alarms/health_checks.cc alarms/key_alarms.cc alarms/key_comparison.cc alarms/key_watch.cc
         alarms/own_health.cc
         ops/access.cc ops/backup.cc ops/cluster_status.cc ops/disk.cc
@@ -9,4 +9,4 @@ hamster_room(admin
         ops/losses.cc ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/status.cc
         ops/unsafe_objects.cc ops/users.cc
     DEPS hamster_iam hamster_cluster hamster_reconcile ext_boost_json)
-hamster_test(admin SOURCES fields_test.cc operation_test.cc alarms/key_comparison_test.cc)
+hamster_test(admin SOURCES change_log_test.cc fields_test.cc operation_test.cc alarms/key_comparison_test.cc)

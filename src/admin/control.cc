@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "admin/backend.h"
+#include "admin/change_log.h"
 #include "base/node_names.h"
 
 namespace hamster::admin {
@@ -65,7 +66,13 @@ Task<HttpAnswer> Control::handle(HttpRequest request) {
     if (operation->has(kAfterStart) && !node_->has_started()) {
         co_return error_answer({Code::kUnavailable, "the node is starting"});
     }
+    std::optional<Change> change;
+    if (operation->has(kChanges)) {
+        change.emplace(*operation, request.body,
+                       request.from != nullptr ? request.from->local_peer() : std::nullopt);
+    }
     auto performed = co_await operation->perform(operation, node_, std::move(request.body));
+    if (const auto record = change ? change->record(performed) : std::nullopt) record->write();
     if (!performed) co_return error_answer(performed.error());
     co_return json_answer(200, std::move(*performed));
 }

@@ -1,6 +1,7 @@
 // The control socket: serves the table of admin operations (operation.h) as JSON over HTTP. It is a
 // unix socket in the data directory that only its owner can open (0600). That is its whole
-// authentication, and its caller has every permission. Control loop.
+// authentication, and its caller has every permission. Each change is logged with its caller
+// (change_log.h). Control loop.
 //
 // An error is {"error": CODE, "message": TEXT}, with status 400, 404, 405, 409, 500, 503 or 507.
 #pragma once

@@ -36,6 +36,8 @@ inline constexpr unsigned kRequired = 1U << 0U;     // reading fails without it
 inline constexpr unsigned kOrNull = 1U << 1U;       // an empty optional is null, not left out
 inline constexpr unsigned kSecret = 1U << 2U;       // must not be written to a log or a record
 inline constexpr unsigned kNeedsSocket = 1U << 3U;  // only the control socket may set it
+// The text of a file. It is logged only if it was accepted: the wrong file may hold a secret.
+inline constexpr unsigned kDocument = 1U << 4U;
 
 struct Type;
 template <class T>

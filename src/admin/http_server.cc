@@ -166,7 +166,8 @@ Task<HttpAnswer> HttpServer::answer_to(runtime::Stream* stream, Asked* asked) {
         if (!more || !*more) co_return plain(408, "the body is incomplete");
     }
     asked->is_read = true;
-    HttpRequest request{head->head.method, head->head.raw_path, buffer.substr(head->bytes, length)};
+    HttpRequest request{head->head.method, head->head.raw_path, buffer.substr(head->bytes, length),
+                        stream};
     HttpAnswer answer = co_await handler_->handle(std::move(request));
     co_return answer;
 }

@@ -26,6 +26,7 @@ struct HttpRequest {
     std::string method;
     std::string path;  // without the query
     std::string body;
+    const runtime::Stream* from = nullptr;  // lives until the answer is given
 };
 
 struct HttpAnswer {

@@ -117,7 +117,8 @@ const Operation kOperations[] = {
     row("DrainNode", "POST /v1/cluster/drain", "admin:DrainNode", kCluster, kChanges, drain_node),
     row("UndrainNode", "POST /v1/cluster/undrain", "admin:UndrainNode", kCluster, kChanges,
         undrain_node),
-    row("Optimize", "POST /v1/cluster/optimize", "admin:Optimize", kCluster, kChanges, optimize),
+    row("Optimize", "POST /v1/cluster/optimize", "admin:Optimize", kCluster, kChanges | kCanLook,
+        optimize),
     row("SetProfile", "POST /v1/cluster/profile", "admin:SetProfile", kCluster, kChanges,
         set_profile),
 
@@ -130,8 +131,8 @@ const Operation kOperations[] = {
         kChanges | kSocketOnly | kAfterStart, accept_loss),
     row("BeginPutBack", "POST /v1/losses/put-back", "admin:PutBack", kNode, kChanges | kAfterStart,
         begin_put_back),
-    row("PutBackPiece", "POST /v1/losses/piece", "admin:PutBack", kNode, kChanges | kAfterStart,
-        put_back_piece),
+    row("PutBackPiece", "POST /v1/losses/piece", "admin:PutBack", kNode,
+        kChanges | kPiece | kAfterStart, put_back_piece),
 
     // Object lock
     row("GetRetentionReport", "POST /v1/retention", "admin:GetRetentionReport", kCluster,
@@ -190,7 +191,7 @@ const Operation kOperations[] = {
 
     // Encryption, and the secrets of the cluster
     row("SetEncryption", "POST /v1/encryption", "admin:SetEncryption", kCluster,
-        kChanges | kAfterStart, set_encryption),
+        kChanges | kCanLook | kAfterStart, set_encryption),
     row("ListMasterKeys", "GET /v1/master-keys", "admin:ListMasterKeys", kCluster,
         kReads | kAfterStart | kLongAnswer, list_master_keys),
     row("CreateMasterKey", "POST /v1/master-keys/create", "admin:CreateMasterKey", kCluster,

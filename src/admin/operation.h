@@ -29,13 +29,17 @@ enum class Scope : std::uint8_t {
 
 // The traits of an operation; combine them with |.
 inline constexpr unsigned kReads = 0;
-inline constexpr unsigned kChanges = 1U << 0U;
+inline constexpr unsigned kChanges = 1U << 0U;  // each call gets a line in the log of changes
 // No permission opens it to anybody but the control socket: it can lose data or shorten a lock, or
 // it works through a file in the data directory.
 inline constexpr unsigned kSocketOnly = 1U << 1U;
 inline constexpr unsigned kAfterStart = 1U << 2U;  // 503 while the node is starting
 // The answer can be long. It becomes JSON on the pool, because the control loop commits all writes.
 inline constexpr unsigned kLongAnswer = 1U << 3U;
+// With "do": "look" it only says how far a change has come, and is not logged.
+inline constexpr unsigned kCanLook = 1U << 4U;
+// It carries one of many pieces of a file. It is logged only if it fails, or answers "done".
+inline constexpr unsigned kPiece = 1U << 5U;
 
 // A request with raw bytes. They follow its JSON, after a line feed.
 template <class Request>

@@ -76,10 +76,10 @@ TEST(Operations, WhatCanLoseDataOrShortenALockStaysWithTheSocket) {
 }
 
 TEST(Operations, SecretsAreMarked) {
-    EXPECT_EQ(
-        fields_with(kSecret),
-        (Names{"BeginPutBack.sse_c_key", "CreateJoinToken.token", "CreateKey.secret_access_key",
-               "CreateLimitedKey.secret_access_key", "CreateUser.secret_access_key"}));
+    EXPECT_EQ(fields_with(kSecret),
+              (Names{"BeginPutBack.sse_c_key", "CreateJoinToken.token",
+                     "CreateKey.secret_access_key", "CreateLimitedKey.secret_access_key",
+                     "CreateUser.secret_access_key", "PutProvider.keys"}));
 }
 
 // A line of a list that was copied and not finished.

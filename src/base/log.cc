@@ -2,11 +2,14 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <atomic>
 #include <cerrno>
 #include <chrono>
+#include <mutex>
 
 #include "base/encoding.h"
+#include "base/log_record.h"
 #include "base/node_names.h"
 
 namespace hamster::base {
@@ -17,6 +20,7 @@ namespace {
 std::atomic<LogLevel> g_level{LogLevel::kInfo};
 std::atomic<LogFormat> g_format{LogFormat::kHuman};
 std::atomic<LogSink> g_sink{nullptr};
+std::mutex g_stderr_mutex;
 
 std::string_view level_name(LogLevel level) {
     switch (level) {
@@ -50,9 +54,14 @@ std::string_view json_level_name(LogLevel level) {
     return "off";
 }
 
-bool is_control(char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; }
+// What a terminal obeys, what some programs take for the end of a line, and what turns the
+// direction of the text around.
+bool is_control(std::uint32_t c) {
+    return c < 0x20 || (c >= 0x7F && c <= 0x9F) || (c >= 0x2028 && c <= 0x202E) ||
+           (c >= 0x2066 && c <= 0x2069);
+}
 
-void append_control_escaped(std::string* out, char c) {
+void append_control_escaped(std::string* out, std::uint32_t c) {
     switch (c) {
         case '\n':
             *out += "\\n";
@@ -64,47 +73,55 @@ void append_control_escaped(std::string* out, char c) {
             *out += "\\t";
             return;
         default:
-            fmt::format_to(std::back_inserter(*out), "\\u{:04x}", static_cast<unsigned>(c));
+            fmt::format_to(std::back_inserter(*out), "\\u{:04x}", c);
     }
 }
 
-void append_human(std::string* out, std::string_view text) {
-    for (const char c : text) {
-        if (is_control(c)) {
-            append_control_escaped(out, c);
-        } else {
-            out->push_back(c);
-        }
-    }
-}
-
-// Length of the longest valid UTF-8 character at the start of `text`, 0 when there is none.
+// Length of the valid UTF-8 character at the start of `text`, 0 when there is none.
 std::size_t utf8_prefix(std::string_view text) {
-    for (std::size_t length = 1; length <= 4 && length <= text.size(); ++length) {
+    if (static_cast<unsigned char>(text[0]) < 0x80) return 1;
+    for (std::size_t length = 2; length <= 4 && length <= text.size(); ++length) {
         if (is_valid_utf8(text.substr(0, length))) return length;
     }
     return 0;
 }
 
+std::uint32_t code_point_of(std::string_view character) {
+    std::uint32_t code = static_cast<unsigned char>(character[0]);
+    if (character.size() > 1) code &= 0x7FU >> character.size();
+    for (const char c : character.substr(1)) {
+        code = (code << 6U) | (static_cast<unsigned char>(c) & 0x3FU);
+    }
+    return code;
+}
+
+// Escapes as JSON does. `in_quotes`: quotes and backslashes too.
+void append_escaped(std::string* out, std::string_view text, bool in_quotes) {
+    while (!text.empty()) {
+        const std::size_t length = utf8_prefix(text);
+        const std::string_view character = text.substr(0, length);
+        if (length == 0) {
+            *out += "\\ufffd";
+        } else if (const std::uint32_t code = code_point_of(character); is_control(code)) {
+            append_control_escaped(out, code);
+        } else {
+            if (in_quotes && (code == '"' || code == '\\')) out->push_back('\\');
+            *out += character;
+        }
+        text.remove_prefix(std::max<std::size_t>(length, 1));
+    }
+}
+
 void append_json_string(std::string* out, std::string_view text) {
     out->push_back('"');
-    while (!text.empty()) {
-        const char c = text[0];
-        std::size_t length = 1;
-        if (is_control(c)) {
-            append_control_escaped(out, c);
-        } else if (c == '"' || c == '\\') {
-            out->push_back('\\');
-            out->push_back(c);
-        } else if ((length = utf8_prefix(text)) != 0) {
-            *out += text.substr(0, length);
-        } else {
-            *out += "\\ufffd";
-            length = 1;
-        }
-        text.remove_prefix(length);
-    }
+    append_escaped(out, text, true);
     out->push_back('"');
+}
+
+bool needs_quotes(std::string_view text) {
+    return std::ranges::any_of(text, [](unsigned char c) {
+        return c <= ' ' || c >= 0x7F || c == '"' || c == '\\' || c == '=' || c == '{';
+    });
 }
 
 std::uint64_t wall_clock_ms() {
@@ -113,8 +130,9 @@ std::uint64_t wall_clock_ms() {
         std::chrono::duration_cast<std::chrono::milliseconds>(now).count());
 }
 
-// One write(2) per line keeps lines of several threads apart. A failure has nowhere to be told.
+// A failure has nowhere to be told.
 void write_stderr(std::string_view line) {
+    const std::lock_guard lock(g_stderr_mutex);  // a pipe takes a long line in several parts
     while (!line.empty()) {
         const ssize_t n = ::write(STDERR_FILENO, line.data(), line.size());
         if (n < 0 && errno == EINTR) continue;
@@ -151,7 +169,7 @@ std::string format_log_line(LogFormat format, std::uint64_t unix_ms, LogLevel le
                             std::string_view room, std::string_view message) {
     if (format == LogFormat::kHuman) {
         std::string out = fmt::format("{} {:<5} {}  ", iso8601(unix_ms), level_name(level), room);
-        append_human(&out, message);
+        append_escaped(&out, message, false);
         out.push_back('\n');
         return out;
     }
@@ -162,6 +180,71 @@ std::string format_log_line(LogFormat format, std::uint64_t unix_ms, LogLevel le
     append_json_string(&out, message);
     out += "}\n";
     return out;
+}
+
+LogRecord::LogRecord(std::string_view room, std::string message)
+    : room_(room), message_(std::move(message)) {}
+
+LogRecord LogRecord::of_change(std::string_view operation, std::string_view result) {
+    std::string word(result);
+    std::ranges::replace(word, ' ', '_');
+    LogRecord record("change", fmt::format("{} {}", operation, word));
+    record.text("operation", operation, Shown::kInMessage).text("result", word, Shown::kInMessage);
+    return record;
+}
+
+void LogRecord::add(std::string_view name, std::string_view json, std::string_view human,
+                    Shown shown) {
+    json_fields_.append(",\"").append(name).append("\":").append(json);
+    if (shown == Shown::kAsField) human_fields_.append(" ").append(name).append("=").append(human);
+}
+
+LogRecord& LogRecord::text(std::string_view name, std::string_view value, Shown shown) {
+    if (value.empty()) return *this;
+    if (value.size() > kMaxValueBytes) {
+        return text(std::string(name) + "_cut", value.substr(0, kMaxValueBytes), shown);
+    }
+    std::string quoted;
+    append_json_string(&quoted, value);
+    add(name, quoted, needs_quotes(value) ? quoted : value, shown);
+    return *this;
+}
+
+LogRecord& LogRecord::number(std::string_view name, std::uint64_t value, Shown shown) {
+    const std::string digits = std::to_string(value);
+    add(name, digits, digits, shown);
+    return *this;
+}
+
+LogRecord& LogRecord::flag(std::string_view name, bool is_set) {
+    if (is_set) add(name, "true", "true", Shown::kAsField);
+    return *this;
+}
+
+LogRecord& LogRecord::object(std::string_view name, std::string_view serialized) {
+    if (serialized == "{}") return *this;
+    if (serialized.size() > kMaxValueBytes) return text(name, serialized);
+    std::string escaped;
+    append_escaped(&escaped, serialized, false);
+    add(name, escaped, escaped, Shown::kAsField);
+    return *this;
+}
+
+std::string LogRecord::line(LogFormat format, std::uint64_t unix_ms) const {
+    std::string out = format_log_line(format, unix_ms, LogLevel::kInfo, room_, message_);
+    const bool is_json = format == LogFormat::kJson;
+    const std::string_view end = is_json ? "}\n" : "\n";
+    out.insert(out.size() - end.size(), is_json ? json_fields_ : human_fields_);
+    return out;
+}
+
+void LogRecord::write() const {
+    if (g_level.load(std::memory_order_relaxed) == LogLevel::kOff) return;
+    if (const LogSink sink = g_sink.load(std::memory_order_acquire); sink != nullptr) {
+        sink(LogLevel::kInfo, room_, message_ + human_fields_);
+        return;
+    }
+    write_stderr(line(g_format.load(std::memory_order_relaxed), wall_clock_ms()));
 }
 
 }  // namespace hamster::base

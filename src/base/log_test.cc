@@ -5,6 +5,7 @@
 
 #include <vector>
 
+#include "base/log_record.h"
 #include "base/node_names.h"
 
 namespace hamster::base {
@@ -47,6 +48,40 @@ TEST(LogFormat, JsonReplacesInvalidUtf8) {
     EXPECT_EQ(json("\xed\xa0\x80"), json_line(R"(\ufffd\ufffd\ufffd)"));
 }
 
+TEST(LogFormat, NothingReachesATerminalThatItWouldObey) {
+    const std::string text = "\xc2\x9b \xe2\x80\xa8 \xe2\x80\xae\xe2\x80\xac \x9b";
+    EXPECT_EQ(json(text), json_line(R"(\u009b \u2028 \u202e\u202c \ufffd)"));
+    EXPECT_THAT(human(LogLevel::kInfo, text),
+                testing::EndsWith(" \\u009b \\u2028 \\u202e\\u202c \\ufffd\n"));
+}
+
+TEST(LogRecord, HasFieldsInBothFormats) {
+    LogRecord record = LogRecord::of_change("Do", "not found");
+    record.text("user", "ada").text("none", "").text("key", "a b=\"c\"\n").number("uid", 7);
+    record.flag("no", false).flag("yes", true).object("empty", "{}");
+    record.object("arguments", "{\"a\":\"\\n\xff\"}");
+    EXPECT_EQ(record.line(LogFormat::kHuman, kNow),
+              R"(2026-11-22T14:43:50.123Z INFO  change  Do not_found user=ada key="a b=\"c\"\n" )"
+              R"(uid=7 yes=true arguments={"a":"\n\ufffd"})"
+              "\n");
+    EXPECT_EQ(record.line(LogFormat::kJson, kNow),
+              R"({"time":"2026-11-22T14:43:50.123Z","level":"info","room":"change",)"
+              R"("message":"Do not_found","operation":"Do","result":"not_found","user":"ada",)"
+              R"("key":"a b=\"c\"\n","uid":7,"yes":true,"arguments":{"a":"\n\ufffd"}})"
+              "\n");
+}
+
+TEST(LogRecord, CutsALongValueAndSaysSo) {
+    const std::string most(LogRecord::kMaxValueBytes, 'x');
+    const auto line_with = [](const std::string& value) {
+        return LogRecord("s3", "").text("a", value).line(LogFormat::kHuman, kNow);
+    };
+    EXPECT_THAT(line_with(most), testing::EndsWith(" a=" + most + "\n"));
+    EXPECT_THAT(line_with(most + "y"), testing::EndsWith(" a_cut=" + most + "\n"));
+    EXPECT_THAT(LogRecord("s3", "").object("a", "[\"" + most + "\"]").line(LogFormat::kJson, kNow),
+                testing::HasSubstr(R"("a_cut":"[\"xxx)"));
+}
+
 struct Line {
     LogLevel level;
     std::string room;
@@ -86,6 +121,12 @@ TEST_F(LogSinkTest, LevelsFilter) {
     configure_log(LogLevel::kDebug, LogFormat::kHuman);
     LOG_DEBUG("s3", "yes");
     EXPECT_EQ(lines_.size(), 3U);
+}
+
+TEST_F(LogSinkTest, RecordsAreWrittenAtEveryLevel) {
+    configure_log(LogLevel::kError, LogFormat::kHuman);
+    LogRecord::of_change("Do", "ok").number("uid", 0).write();
+    EXPECT_THAT(lines_, testing::ElementsAre(Line{LogLevel::kInfo, "change", "Do ok uid=0"}));
 }
 
 TEST_F(LogSinkTest, NodesHaveNames) {

@@ -3,9 +3,12 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <boost/json/serialize.hpp>
 #include <memory>
 
+#include "admin/change_log.h"
 #include "cli/ownership.h"
+#include "runtime/real/local_process.h"
 #include "runtime/real/loops.h"
 
 namespace hamster::cli {
@@ -21,6 +24,22 @@ int work_on(const std::string& data_dir, Absent absent, Terminal& terminal,
     const auto loops = runtime::real::Loops::create(options);
     if (!loops) return report_error(terminal, loops.error());
     return (*loops)->run(work(&(*loops)->control()), [](int) { ::_exit(kExitFailed); });
+}
+
+void log_offline_change(const Terminal& terminal, std::string_view operation,
+                        const boost::json::object& arguments, const Error* error) {
+    base::LogRecord record = base::LogRecord::of_change(
+        operation, error != nullptr ? base::to_string(error->code) : "ok");
+    record.text("via", "offline");
+    const auto pid = static_cast<std::uint32_t>(::getpid());
+    admin::add_caller(&record, runtime::real::local_process(pid, ::geteuid()));
+    record.object("arguments", boost::json::serialize(arguments));
+    if (error != nullptr) record.text("reason", error->context);
+    const char* const format = terminal.env("HAMSTER_LOG_FORMAT");
+    const bool is_json = format != nullptr && std::string_view(format) == "json";
+    base::configure_log(base::LogLevel::kInfo,
+                        is_json ? base::LogFormat::kJson : base::LogFormat::kHuman);
+    record.write();
 }
 
 std::string next_step(const std::string& data_dir) {

@@ -12,26 +12,14 @@
 #include <optional>
 #include <system_error>
 
-#include "base/encoding.h"
 #include "node/data_dir.h"
+#include "runtime/real/local_process.h"
 
 namespace hamster::cli {
 
 namespace {
 
-// As commands take it: the name, or the number of a user without one. A static binary cannot ask
-// the C library, which loads plugins for that.
-std::string user_name(uid_t id) {
-    std::ifstream users("/etc/passwd");
-    for (std::string line; std::getline(users, line);) {  // name:password:id:...
-        const std::size_t name = line.find(':');
-        const std::size_t password = line.find(':', name + 1);
-        if (name == std::string::npos || password == std::string::npos) continue;
-        const std::string_view rest = std::string_view(line).substr(password + 1);
-        if (base::parse_u64(rest.substr(0, rest.find(':'))) == id) return line.substr(0, name);
-    }
-    return std::to_string(id);
-}
+using runtime::real::user_name;
 
 std::optional<uid_t> owner_of(const std::string& path) {
     struct stat status{};

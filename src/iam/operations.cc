@@ -180,8 +180,7 @@ Outcome<> open_by_arn(const Operation& operation, Call& call) {
     TRY(authorize_operation(operation, call, found ? s3::arn_of(*found) : arn));
     if (!found)
         return refuse(kNoSuchEntity, word_of(operation.kind) + " " + arn + " was not found.");
-    const bool reads = operation.name.starts_with("Get") || operation.name.starts_with("List");
-    if (!reads && s3::is_built_in(*found))
+    if (!operation.only_reads() && s3::is_built_in(*found))
         return refuse(kAccessDenied, "A built-in policy cannot be changed.");
     return {};
 }

@@ -28,6 +28,10 @@ struct Operation {
     [[nodiscard]] bool is_of_sts() const {
         return about == About::kSession || about == About::kToken;
     }
+    // Of an operation of IAM.
+    [[nodiscard]] bool only_reads() const {
+        return name.starts_with("Get") || name.starts_with("List");
+    }
 };
 
 std::span<const Operation> all_operations();

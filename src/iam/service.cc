@@ -2,6 +2,7 @@
 
 #include "base/encoding.h"
 #include "iam/change.h"
+#include "iam/logged.h"
 #include "iam/operations.h"
 
 namespace hamster::iam {
@@ -36,7 +37,9 @@ s3::Reply reply_to(const Fault& fault, bool is_of_sts, std::string_view request_
     xml.close();
     xml.element("RequestId", request_id);
     xml.close();
-    return reply_with(fault.code.status, std::move(xml).take(), request_id);
+    s3::Reply reply = reply_with(fault.code.status, std::move(xml).take(), request_id);
+    reply.error_code = fault.code.name;
+    return reply;
 }
 
 Outcome<> check_signed(const s3::VerifiedQuery& query, const Operation& operation) {
@@ -63,7 +66,16 @@ Outcome<std::string> response_of(const Operation& operation, Call& call) {
     return std::move(call.xml).take();
 }
 
+const std::string& new_key_in(const proto::Command& command) {
+    if (command.has_put_session()) return command.put_session().credential().access_key_id();
+    return command.change_access().put_key().credential().access_key_id();
+}
+
 }  // namespace
+
+s3::QueryName Service::name_of(const s3::VerifiedQuery& query) const {
+    return name_of_query(query, find_operation(query.head().param("Action").value_or("")));
+}
 
 s3::Reply Service::refusal(const s3::S3Error& error, std::string_view request_id) const {
     return reply_to(error, false, request_id);
@@ -76,13 +88,20 @@ Task<s3::Reply> Service::answer(const s3::VerifiedQuery* query) {
         const Fault unknown(kInvalidAction, "Could not find operation " + name);
         co_return reply_to(unknown, query->service() == "sts", query->request_id());
     }
-    auto body = co_await run(query, operation);
-    if (!body) co_return reply_to(body.error(), operation->is_of_sts(), query->request_id());
-    co_return reply_with(200, std::move(*body), query->request_id());
+    auto done = co_await run(query, operation);
+    const std::string_view error_code = done ? "" : done.error().code.name;
+    if (auto record = change_record(*query, *operation, error_code, *context_->settings)) {
+        if (done) record->text("new_access_key", done->new_access_key);
+        record->write();
+    }
+    if (!done) co_return reply_to(done.error(), operation->is_of_sts(), query->request_id());
+    s3::Reply reply = reply_with(200, std::move(done->body), query->request_id());
+    if (context_->settings->access_log) reply.note().new_access_key = done->new_access_key;
+    co_return reply;
 }
 
-Task<Outcome<std::string>> Service::run(const s3::VerifiedQuery* query,
-                                        const Operation* operation) {
+Task<Outcome<Service::Done>> Service::run(const s3::VerifiedQuery* query,
+                                          const Operation* operation) {
     std::optional<WebToken> token;
     if (operation->about == About::kToken) {
         auto verified = co_await verified_token(query);
@@ -91,7 +110,7 @@ Task<Outcome<std::string>> Service::run(const s3::VerifiedQuery* query,
         CO_TRY(check_signed(*query, *operation));
     }
     meta::Group* const group = context_->metadata;
-    std::string body;
+    Done done;
     // Those of IAM may read all users: they run on the pool, without the policies that this loop
     // remembers.
     s3::Context apart{.world = context_->world,
@@ -113,12 +132,13 @@ Task<Outcome<std::string>> Service::run(const s3::VerifiedQuery* query,
                   command,
                   group->clocks_now(),
                   token ? &*token : nullptr};
-        TRY_ASSIGN(body, response_of(*operation, call));
+        TRY_ASSIGN(done.body, response_of(*operation, call));
+        done.new_access_key = new_key_in(*command);
         return {};
     };
     auto changed = co_await change(group, pool, std::move(plan));
     CO_TRY(changed);
-    co_return body;
+    co_return done;
 }
 
 Task<Outcome<WebToken>> Service::verified_token(const s3::VerifiedQuery* query) {

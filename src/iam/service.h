@@ -19,13 +19,17 @@ class Service final : public s3::QueryService {
     Service(s3::Context* context, KeyMaker keys, Fetch fetch)
         : context_(context), keys_(keys), providers_(context->world, std::move(fetch)) {}
 
+    [[nodiscard]] s3::QueryName name_of(const s3::VerifiedQuery& query) const override;
     runtime::Task<s3::Reply> answer(const s3::VerifiedQuery* query) override;
     [[nodiscard]] s3::Reply refusal(const s3::S3Error& error,
                                     std::string_view request_id) const override;
 
   private:
-    runtime::Task<Outcome<std::string>> run(const s3::VerifiedQuery* query,
-                                            const Operation* operation);
+    struct Done {
+        std::string body;
+        std::string new_access_key;  // only its id; empty: it made none
+    };
+    runtime::Task<Outcome<Done>> run(const s3::VerifiedQuery* query, const Operation* operation);
     runtime::Task<Outcome<WebToken>> verified_token(const s3::VerifiedQuery* query);
 
     s3::Context* context_;

@@ -110,6 +110,7 @@ class NodeImpl final : public Node {
     std::unique_ptr<reconcile::Reconciler> reconciler_;
     std::unique_ptr<disks::Watch> disk_watch_;
     std::unique_ptr<runtime::TlsServer> tls_;
+    std::unique_ptr<s3::BucketTraffic> traffic_;
     std::unique_ptr<admin::Endpoints> endpoints_;
     std::unique_ptr<admin::Control> control_api_;
     std::unique_ptr<admin::HttpServer> admin_server_;
@@ -382,6 +383,8 @@ Task<Result<void>> NodeImpl::open_fronts() {
     server.limits = limits_;
     server.shed_status = options_.shed_status;
     server.max_connections = options_.max_connections;
+    traffic_ = std::make_unique<s3::BucketTraffic>(&metrics_, &control_->clock);
+    server.traffic = traffic_.get();
     for (runtime::World* world : io_) {
         auto front = std::make_unique<Front>(
             world, data_path_.get(), &options_.s3, &metrics_, ring_.get(), checks_.get(),

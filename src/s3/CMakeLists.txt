@@ -4,8 +4,8 @@ hamster_room(s3
         auth/built_in_policies.cc auth/explain_access.cc auth/fact_sources.cc auth/payload.cc
         auth/permission.cc auth/policy_cache.cc auth/post_policy.cc auth/principals.cc auth/request_facts.cc
         auth/rights.cc auth/signature_checks.cc auth/sigv2.cc auth/sigv4.cc auth/stored_acls.cc
-        front/address.cc front/admission.cc front/node_limits.cc
-        front/amz_headers.cc front/body_verifier.cc front/bucket_name.cc front/cors.cc
+        front/access_log.cc front/address.cc front/admission.cc front/node_limits.cc front/amz_headers.cc
+        front/body_verifier.cc front/bucket_name.cc front/bucket_traffic.cc front/change_log.cc front/cors.cc
         front/cross_origin.cc front/forwarded.cc front/md5_lane.cc front/operations.cc front/query.cc
         front/query_headers.cc front/request.cc front/request_metrics.cc front/route.cc front/server.cc
         front/session.cc
@@ -36,7 +36,7 @@ hamster_room(s3
 hamster_test(s3
     SOURCES
         auth/fact_sources_test.cc auth/sigv2_test.cc auth/sigv4_test.cc
-        front/admission_test.cc
+        front/access_log_test.cc front/admission_test.cc front/bucket_traffic_test.cc
         front/forwarded_test.cc front/md5_lane_test.cc front/operations_test.cc front/route_test.cc
         front/session_flow_test.cc front/session_test.cc
         ops/commit_test.cc ops/end_to_end_test.cc ops/reading_test.cc ops/writing_test.cc

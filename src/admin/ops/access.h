@@ -41,7 +41,7 @@ runtime::Task<Result<PolicyList>> list_policies(Backend* node, Nothing request);
 struct PolicyRequest {
     std::string name{};
     std::string document{};
-    Fields fields() { return {{"name", &name}, {"document", &document}}; }
+    Fields fields() { return {{"name", &name}, {"document", &document, kDocument}}; }
 };
 runtime::Task<Result<Noted>> put_policy(Backend* node, PolicyRequest request);
 runtime::Task<Result<Noted>> delete_policy(Backend* node, EntityRequest request);
@@ -121,7 +121,10 @@ struct ProviderRequest {
     std::string name{};  // its URL
     std::vector<std::string> audiences{};
     std::string keys{};  // a JWK set; empty: nodes fetch it
-    Fields fields() { return {{"name", &name}, {"audiences", &audiences}, {"keys", &keys}}; }
+    // By mistake, `keys` may have private keys beside the public ones.
+    Fields fields() {
+        return {{"name", &name}, {"audiences", &audiences}, {"keys", &keys, kSecret}};
+    }
 };
 runtime::Task<Result<Noted>> put_provider(Backend* node, ProviderRequest request);
 runtime::Task<Result<Noted>> delete_provider(Backend* node, EntityRequest request);

@@ -37,6 +37,7 @@ int run_can_stop(const Args& args, Terminal& terminal) {
 
 runtime::Task<int> hold(runtime::World* world, bool is_held, bool as_json, Terminal* terminal) {
     auto done = co_await node::hold_level(world, is_held);
+    log_offline_change(*terminal, "HoldLevel", {{"off", !is_held}}, done ? nullptr : &done.error());
     if (!done) co_return report_error(*terminal, done.error());
     if (as_json) {
         terminal->out << fmt::format("{{\"holds_level\":{},\"level\":{}}}\n", is_held, *done);

@@ -135,6 +135,14 @@ bool is_agreed(const Wanted& wanted, const std::string& consequences, Terminal* 
     return answer == "yes";
 }
 
+template <class T>
+void log_recovery(std::string_view operation, const Wanted& wanted, const Result<T>& done,
+                  const Terminal& terminal) {
+    boost::json::object arguments{{"data_dir", wanted.data_dir}, {"force", wanted.is_forced}};
+    if (!wanted.backup.empty()) arguments["from"] = wanted.backup;
+    log_offline_change(terminal, operation, arguments, done ? nullptr : &done.error());
+}
+
 int report_done(const Wanted& wanted, std::string_view more, Terminal* terminal) {
     terminal->out << "Done. " << next_step(wanted.data_dir) << more;
     return kExitOk;
@@ -166,6 +174,7 @@ runtime::Task<int> recover(runtime::World* world, Wanted wanted, Terminal* termi
     }
     if (!is_agreed(wanted, question, terminal)) co_return kExitFailed;
     auto done = co_await node::perform_recovery(world, node::Options{}, std::move(*planned));
+    log_recovery("Recover", wanted, done, *terminal);
     if (!done) co_return report_error(*terminal, done.error());
     co_return report_done(wanted, then, terminal);
 }
@@ -179,6 +188,7 @@ runtime::Task<int> rejoin(runtime::World* world, Wanted wanted, Terminal* termin
         "that is to count.\n";
     if (!is_agreed(wanted, question, terminal)) co_return kExitFailed;
     auto done = co_await node::rejoin(world);
+    log_recovery("Rejoin", wanted, done, *terminal);
     if (!done) co_return report_error(*terminal, done.error());
     co_return report_done(wanted, "", terminal);
 }
@@ -206,6 +216,7 @@ runtime::Task<int> drop_unknown(runtime::World* world, Wanted wanted, Terminal* 
         co_return kExitFailed;
     }
     auto done = co_await node::release_kept_shards(world);
+    log_recovery("DropUnknownShards", wanted, done, *terminal);
     if (!done) co_return report_error(*terminal, done.error());
     terminal->out << "Shards without metadata are removed again, two hours after the start.\n";
     co_return report_done(wanted, "", terminal);

@@ -110,7 +110,7 @@ Task<Result<std::unique_ptr<Stream>>> RealListener::accept_on(std::shared_ptr<St
         prepare(socket);
         auto connection = std::make_shared<Connection>(std::move(socket), on->ticker);
         const bool is_ip = peer.data()->sa_family == AF_INET || peer.data()->sa_family == AF_INET6;
-        connection->peer = is_ip ? to_text(peer) : "unix";
+        connection->peer = is_ip ? to_text(peer) : kUnixPeer;
         if (on->new_tls == nullptr) co_return make_plain_stream(std::move(connection));
         co_return make_tls_stream(std::move(connection), on->new_tls());
     }

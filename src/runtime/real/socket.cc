@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "runtime/real/local_process.h"
 #include "runtime/real/os.h"
 
 namespace hamster::runtime::real {
@@ -193,6 +194,14 @@ class PlainStream final : public Stream {
     Task<void> shutdown() override { return shut_down_plain(connection_); }
     void close() override { connection_->close(); }
     std::string peer() const override { return connection_->peer; }
+    std::optional<LocalProcess> local_peer() const override {
+        if (connection_->peer != kUnixPeer) return std::nullopt;
+        ucred who{};
+        socklen_t size = sizeof who;
+        const int socket = connection_->socket.native_handle();
+        if (::getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &who, &size) != 0) return std::nullopt;
+        return local_process(static_cast<std::uint32_t>(who.pid), who.uid);
+    }
 
   private:
     ConnectionPtr connection_;

@@ -28,6 +28,9 @@ inline constexpr std::chrono::milliseconds kTick{250};
 // Operations that finish at once before a stream lets others of its loop run.
 inline constexpr unsigned kInlineOperations = 32;
 
+// Connection::peer of a connection that a unix socket has accepted.
+inline constexpr const char* kUnixPeer = "unix";
+
 class Ticker;
 
 // A connected socket with a deadline; linked into its loop's ticker while it has one. Shared with

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "base/log.h"
+#include "base/log_record.h"
 #include "base/planted.h"
 #include "s3/auth/permission.h"
 #include "s3/auth/principals.h"
@@ -27,7 +27,13 @@ std::string resource_of(std::string_view bucket, std::string_view key) {
 std::unexpected<S3Error> deny(const Context& context, std::string_view request_id,
                               std::string_view reason) {
     // Who asks does not learn why; who runs the node can.
-    if (context.settings->access_log) LOG_INFO("access", "{} denied: {}", request_id, reason);
+    if (context.settings->access_log) {
+        constexpr auto kShown = base::LogRecord::Shown::kInMessage;
+        base::LogRecord("access", fmt::format("{} denied: {}", request_id, reason))
+            .text("request_id", request_id, kShown)
+            .text("denied", reason, kShown)
+            .write();
+    }
     return refuse(ErrorCode::kAccessDenied);
 }
 

@@ -42,6 +42,13 @@ std::string_view source_of(const RequestHead& head, std::span<const access::Addr
     return source;
 }
 
+std::string_view forwarded_client(const RequestHead& head,
+                                  std::span<const access::AddressRange> proxies) {
+    const std::string_view source = source_of(head, proxies);
+    const bool is_plain = source.find_first_not_of("0123456789abcdefABCDEF.:") == source.npos;
+    return source != head.client && is_plain && access::parse_range(source) ? source : "";
+}
+
 bool is_encrypted(const RequestHead& head, std::span<const access::AddressRange> proxies) {
     if (head.secure) return true;
     return is_proxy(head.client, proxies) &&

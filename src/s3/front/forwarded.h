@@ -14,6 +14,10 @@ namespace hamster::s3 {
 // sent the request. Whoever else sends the header is not believed.
 std::string_view source_of(const RequestHead& head, std::span<const access::AddressRange> proxies);
 
+// The same for logs. Empty unless a trusted proxy has named another client, by a real address.
+std::string_view forwarded_client(const RequestHead& head,
+                                  std::span<const access::AddressRange> proxies);
+
 // Whether the client itself uses TLS: of proxies, X-Forwarded-Proto tells.
 bool is_encrypted(const RequestHead& head, std::span<const access::AddressRange> proxies);
 

@@ -31,6 +31,8 @@ struct ServerOptions {
     // A refused body: how long it may pause, and how long it may come in all.
     runtime::Micros linger_pause = std::chrono::seconds(5);
     runtime::Micros linger = std::chrono::seconds(30);
+
+    BucketTraffic* traffic = nullptr;  // of the whole node; null: nothing is counted by bucket
 };
 
 inline constexpr std::size_t kWritePiece = 256 * 1024;      // bytes

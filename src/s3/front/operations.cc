@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "s3/front/change_log.h"
 #include "s3/ops/bucket/bucket_cors.h"
 #include "s3/ops/bucket/bucket_encryption.h"
 #include "s3/ops/bucket/bucket_lifecycle.h"
@@ -334,6 +335,7 @@ std::span<const Operation> all_operations() { return operation_table::kRows; }
 
 runtime::Task<S3Result<Reply>> run_operation(Context* context, const VerifiedRequest* request,
                                              RequestBody* body) {
+    if (changes_bucket(request->operation())) return run_bucket_change(context, request, body);
     return request->operation().handler(context, request, body);
 }
 

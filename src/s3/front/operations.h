@@ -61,7 +61,7 @@ struct Operation {
 
 std::span<const Operation> all_operations();
 
-// Calls the handler in the row of the request.
+// Calls the handler in the row of the request. A change of a bucket is logged (change_log.h).
 runtime::Task<S3Result<Reply>> run_operation(Context* context, const VerifiedRequest* request,
                                              RequestBody* body);
 

@@ -39,10 +39,17 @@ class VerifiedQuery {
     std::string request_id_;
 };
 
+// What metrics and logs call a query.
+struct QueryName {
+    std::string operation = {};  // iam:CreateUser; one of a fixed set, whatever the client sends
+    std::string target = {};     // user/ada, or an ARN; empty: it has none
+};
+
 // One per I/O loop. Errors have another form there than in S3.
 class QueryService {
   public:
     virtual ~QueryService() = default;
+    [[nodiscard]] virtual QueryName name_of(const VerifiedQuery& query) const = 0;
     virtual runtime::Task<Reply> answer(const VerifiedQuery* query) = 0;
     [[nodiscard]] virtual Reply refusal(const S3Error& error,
                                         std::string_view request_id) const = 0;

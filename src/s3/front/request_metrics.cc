@@ -6,7 +6,23 @@
 
 namespace hamster::s3 {
 
-RequestMetrics::RequestMetrics(base::Metrics* metrics)
+namespace {
+
+// A refusal may come before anybody has looked for the bucket.
+BucketIs bucket_after(const Operation* operation, const Ending& ending) {
+    if (operation == nullptr) return BucketIs::kNotKnown;
+    if (ending.status < 400) {
+        return operation->name == "DeleteBucket" ? BucketIs::kGone : BucketIs::kThere;
+    }
+    // A copy may be refused because of its source.
+    if (operation->route.variant == Variant::kCopySource) return BucketIs::kNotKnown;
+    if (ending.error_code == "NoSuchKey") return BucketIs::kThere;
+    return ending.error_code == "NoSuchBucket" ? BucketIs::kGone : BucketIs::kNotKnown;
+}
+
+}  // namespace
+
+RequestMetrics::RequestMetrics(base::Metrics* metrics, BucketTraffic* traffic)
     : metrics_(metrics),
       in_flight_(metrics->gauge("hamster_s3_requests_in_flight", "Requests being executed.")),
       connections_(metrics->gauge("hamster_s3_connections", "Open client connections.")),
@@ -14,7 +30,9 @@ RequestMetrics::RequestMetrics(base::Metrics* metrics)
           metrics->counter("hamster_s3_received_bytes_total", "Bytes of request bodies received.")),
       bytes_out_(metrics->counter("hamster_s3_sent_bytes_total",
                                   "Bytes of replies sent, heads included.")),
-      rows_(all_operations().size() + 1) {}
+      rows_(all_operations().size() + 1) {
+    if (traffic != nullptr) buckets_.emplace(traffic);
+}
 
 base::Counter& RequestMetrics::requests(PerOperation& row, std::string_view name, int status) {
     for (const PerStatus& known : row.statuses) {
@@ -27,22 +45,34 @@ base::Counter& RequestMetrics::requests(PerOperation& row, std::string_view name
     return counter;
 }
 
-void RequestMetrics::finished(const Operation* operation, int status, std::uint64_t duration_us,
-                              std::uint64_t bytes_in, std::uint64_t bytes_out) {
+void RequestMetrics::finished(const Operation* operation, const std::string& bucket,
+                              runtime::Time now, const Ending& ending) {
     const std::string_view name = operation != nullptr ? operation->name : "Unknown";
     PerOperation& row =
         operation != nullptr
             ? rows_.at(static_cast<std::size_t>(operation - all_operations().data()))
             : rows_.back();
+    count(row, name, ending);
+    if (buckets_ && !bucket.empty()) {
+        buckets_->count(bucket, bucket_after(operation, ending), now, ending.bytes_in,
+                        ending.bytes_out);
+    }
+}
+
+void RequestMetrics::finished_query(const std::string& name, const Ending& ending) {
+    count(queries_[name], name, ending);
+}
+
+void RequestMetrics::count(PerOperation& row, std::string_view name, const Ending& ending) {
     if (row.duration == nullptr) {
         row.duration = &metrics_->histogram("hamster_s3_request_duration_seconds",
                                             "From the end of the head to the end of the reply.",
                                             {{"operation", std::string(name)}});
     }
-    requests(row, name, status).add();
-    row.duration->observe_us(duration_us);
-    bytes_in_.add(bytes_in);
-    bytes_out_.add(bytes_out);
+    requests(row, name, ending.status).add();
+    row.duration->observe_us(ending.duration_us);
+    bytes_in_.add(ending.bytes_in);
+    bytes_out_.add(ending.bytes_out);
 }
 
 }  // namespace hamster::s3

@@ -1,24 +1,41 @@
-// The metrics of S3 requests, by operation and status. Each I/O loop has its own RequestMetrics,
-// which registers a series once and then counts without locks.
+// The metrics of S3 requests, by operation and status, and by bucket. Each I/O loop has its own
+// RequestMetrics, which registers a series once and then counts without locks.
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/metrics.h"
+#include "s3/front/bucket_traffic.h"
 
 namespace hamster::s3 {
 
 struct Operation;
 
+// How a request has ended.
+struct Ending {
+    int status = 0;
+    std::string_view error_code = {};
+    bool is_whole = true;  // all of the reply was sent
+    std::uint64_t bytes_in = 0;
+    std::uint64_t bytes_out = 0;
+    std::uint64_t duration_us = 0;
+};
+
 class RequestMetrics {
   public:
-    explicit RequestMetrics(base::Metrics* metrics);
+    // `traffic` null: nothing is counted by bucket.
+    RequestMetrics(base::Metrics* metrics, BucketTraffic* traffic);
 
-    // `operation` null: refused before it had one.
-    void finished(const Operation* operation, int status, std::uint64_t duration_us,
-                  std::uint64_t bytes_in, std::uint64_t bytes_out);
+    // `operation` null: refused before it had one. `bucket` empty: it names none.
+    void finished(const Operation* operation, const std::string& bucket, runtime::Time now,
+                  const Ending& ending);
+    // `name` as in QueryName.
+    void finished_query(const std::string& name, const Ending& ending);
     // Shared by all loops of the node, so their values bound the whole node.
     base::Gauge& in_flight() { return in_flight_; }
     base::Gauge& connections() { return connections_; }
@@ -33,6 +50,7 @@ class RequestMetrics {
         std::vector<PerStatus> statuses;  // few; found by a linear scan
     };
     base::Counter& requests(PerOperation& row, std::string_view name, int status);
+    void count(PerOperation& row, std::string_view name, const Ending& ending);
 
     base::Metrics* metrics_;
     base::Gauge& in_flight_;
@@ -40,6 +58,8 @@ class RequestMetrics {
     base::Counter& bytes_in_;
     base::Counter& bytes_out_;
     std::vector<PerOperation> rows_;  // as in all_operations(); one more for "Unknown"
+    std::map<std::string, PerOperation> queries_;
+    std::optional<BucketTraffic::Tally> buckets_;
 };
 
 }  // namespace hamster::s3

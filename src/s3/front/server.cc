@@ -18,7 +18,7 @@ Server::Server(Context* context, CredentialSource* credentials, Handler handler,
                ServerOptions options)
     : context_(context),
       authenticator_(context->world, context->settings, credentials),
-      metrics_(context->metrics),
+      metrics_(context->metrics, options.traffic),
       limits_(options.limits ? options.limits
                              : std::make_shared<NodeLimits>(limit::Options{}, context->metrics,
                                                             &context->world->clock)),

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/encoding.h"
 #include "base/log.h"
 #include "s3/front/address.h"
 #include "s3/front/cross_origin.h"
@@ -14,14 +13,6 @@
 #include "s3/front/route.h"
 
 namespace hamster::s3 {
-
-namespace {
-
-std::string new_request_id(runtime::World& world) {
-    return fmt::format("{:016X}", world.random.next());
-}
-
-}  // namespace
 
 Session::Session(Frontend* frontend, std::unique_ptr<runtime::Stream> stream)
     : frontend_(frontend), stream_(std::move(stream)) {}
@@ -79,28 +70,41 @@ runtime::Task<std::optional<RequestHead>> Session::read_head() {
     }
 }
 
-runtime::Task<void> Session::refuse_head(S3Error error) {
+Session::Exchange Session::begin_exchange() {
     Exchange exchange;
     exchange.began = world().clock.now();
-    exchange.request_id = new_request_id(world());
+    exchange.request_id = fmt::format("{:016X}", world().random.next());
+    if (frontend_->context->settings->access_log) {
+        exchange.log = std::make_unique<AccessEntry>(stream_->peer(), exchange.request_id);
+    }
+    return exchange;
+}
+
+void Session::Exchange::note(const Reply& reply) {
+    ending.status = reply.status;
+    ending.error_code = reply.error_code;
+    if (log) log->note_reply(reply);
+}
+
+runtime::Task<void> Session::refuse_head(S3Error error) {
+    Exchange exchange = begin_exchange();
     exchange.ends_by_close = true;  // its client may hold a body back: see serve()
     Reply reply = error_reply(error, "", exchange.request_id, false);
-    const int status = reply.status;
+    exchange.note(reply);
     const bool sent = co_await send(&exchange, std::move(reply), true);
-    account(exchange, status, 0);
+    account(exchange, sent, 0);
     if (sent) co_await linger();
 }
 
 runtime::Task<bool> Session::serve(RequestHead head) {
-    Exchange exchange;
-    exchange.began = world().clock.now();
-    exchange.request_id = new_request_id(world());
+    Exchange exchange = begin_exchange();
     exchange.method = head.method;
     exchange.resource = head.raw_path;
     exchange.http_minor = head.http_minor;
     exchange.keep_alive = head.keep_alive;
     head.secure = stream_->is_tls();
     head.client = without_port(stream_->peer());
+    if (exchange.log) exchange.log->note_head(head, frontend_->context->settings->proxies);
     Admission admission(frontend_->waiting_room);
     exchange.admission = &admission;
     HttpBody http(&world(), stream_.get(), &received_, head, frontend_->options.body, &admission);
@@ -121,6 +125,7 @@ runtime::Task<bool> Session::serve(RequestHead head) {
     }
     Reply reply = result ? std::move(*result) : reply_to(exchange, result.error());
     if (is_there) add_bucket_headers(exchange, reply);
+    exchange.note(reply);
     // An unread body can be skipped when it is short; one that the client still holds back, or
     // that broke off, leaves the connection in doubt.
     const bool in_doubt = http.is_broken() || http.awaits_continue() ||
@@ -143,7 +148,7 @@ runtime::Task<bool> Session::serve(RequestHead head) {
     if (usable) usable = co_await send(&exchange, std::move(reply), close);
     admission.leave();
     in_flight.add(-1);
-    account(exchange, status, http.bytes_read());
+    account(exchange, usable, http.bytes_read());
     if (!usable) co_return false;
     if (close) {
         if (!http.is_done() || !received_.empty()) {
@@ -185,6 +190,7 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead 
     }
     CO_TRY_ASSIGN(Address address, parse_address(head, frontend_->context->settings->domain));
     exchange->bucket = address.bucket;
+    if (exchange->log) exchange->log->note_address(address);
     if (address.is_in_host) exchange->bucket_host = head.header("host").value_or("");
     exchange->cors = cors_question(head);
     if (head.method == "OPTIONS" && !address.bucket.empty()) {
@@ -267,9 +273,9 @@ runtime::Task<Reply> Session::perform_query(Exchange* exchange, RequestHead head
     auto query = co_await frontend_->authenticator->verify_query(std::move(head), std::move(*body),
                                                                  exchange->request_id);
     if (!query) co_return service->refusal(query.error(), exchange->request_id);
-    exchange->who = query->identity().access_key_id + "/" + query->identity().name;
-    exchange->what =
-        base::uri_encode(query->head().param("Action").value_or("").substr(0, 64), false);
+    const QueryName name = service->name_of(*query);
+    exchange->query = name.operation;
+    if (exchange->log) exchange->log->note_query(*query, name);
     if (!exchange->admission->try_enter(query->identity(), query->head(), limit::Class::kControl)) {
         const auto entered = co_await exchange->admission->wait();
         if (!entered) {
@@ -286,10 +292,7 @@ runtime::Task<S3Result<Reply>> Session::run_handler(Exchange* exchange,
                                                     const VerifiedRequest* request,
                                                     BodyVerifier* body) {
     exchange->operation = &request->operation();
-    if (frontend_->context->settings->access_log) {
-        exchange->who = request->identity().access_key_id + "/" + request->identity().name;
-        exchange->what = base::uri_encode(request->bucket() + "/" + request->key(), true);
-    }
+    if (exchange->log) exchange->log->note_request(*request);
     const limit::Class work = class_of(request->operation(), request->head());
     if (!exchange->admission->try_enter(request->identity(), request->head(), work)) {
         auto entered = co_await exchange->admission->wait();
@@ -328,7 +331,7 @@ runtime::Task<bool> Session::write(Exchange* exchange, base::Bytes first, base::
         auto written = co_await stream_->write(std::move(pieces));
         if (exchange->admission != nullptr) exchange->admission->end_client_wait();
         if (!written) co_return false;
-        exchange->bytes_out += first.size() + part.size();
+        exchange->ending.bytes_out += first.size() + part.size();
         first = {};
     } while (!second.empty());
     co_return true;
@@ -352,6 +355,7 @@ runtime::Task<bool> Session::send_stream(Exchange* exchange, Reply* reply, bool 
     if (!piece) {
         Reply error =
             error_reply(from_error(piece.error()), exchange->resource, exchange->request_id, false);
+        exchange->note(error);
         const bool sent = co_await send(exchange, std::move(error), close);
         co_return sent;
     }
@@ -407,16 +411,20 @@ runtime::Task<void> Session::linger() {
     }
 }
 
-void Session::account(const Exchange& exchange, int status, std::uint64_t bytes_in) {
-    const auto duration = world().clock.now() - exchange.began;
-    const auto us = static_cast<std::uint64_t>(std::max<std::int64_t>(0, duration.count()));
-    frontend_->metrics->finished(exchange.operation, status, us, bytes_in, exchange.bytes_out);
-    if (!frontend_->context->settings->access_log) return;
-    LOG_INFO("access", "{} {} {} {} {} {} {} {} {} us", stream_->peer(), exchange.request_id,
-             exchange.who.empty() ? "-" : exchange.who,
-             exchange.operation != nullptr ? exchange.operation->name : exchange.method,
-             exchange.what.empty() ? exchange.resource : exchange.what, status, bytes_in,
-             exchange.bytes_out, us);
+void Session::account(Exchange& exchange, bool is_sent, std::uint64_t bytes_in) {
+    const runtime::Time now = world().clock.now();
+    Ending& ending = exchange.ending;
+    ending.is_whole = is_sent;
+    ending.bytes_in = bytes_in;
+    ending.duration_us =
+        static_cast<std::uint64_t>(std::max<std::int64_t>(0, (now - exchange.began).count()));
+    if (exchange.query.empty()) {
+        frontend_->metrics->finished(exchange.operation, exchange.bucket, now, ending);
+    } else {
+        frontend_->metrics->finished_query(exchange.query, ending);
+    }
+    if (!exchange.log) return;
+    for (const auto& record : exchange.log->records(exchange.operation, ending)) record.write();
 }
 
 }  // namespace hamster::s3

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "runtime/world.h"
+#include "s3/front/access_log.h"
 #include "s3/front/body_verifier.h"
 #include "s3/front/cors.h"
 #include "s3/front/frontend.h"
@@ -44,13 +45,15 @@ class Session {
         std::string bucket;                    // that the URL names; empty: none
         std::string bucket_host;               // that it was taken from; empty: from the path
         CorsQuestion cors;
-        std::string who;   // access key id and user
-        std::string what;  // bucket/key, escaped
-        std::uint64_t bytes_out = 0;
-        Admission* admission = nullptr;  // null: the head was refused
+        std::string query;  // its name, if it is one of IAM or STS
+        Ending ending;
+        std::unique_ptr<AccessEntry> log;  // null while the access log is off
+        Admission* admission = nullptr;    // null: the head was refused
         [[nodiscard]] bool is_head() const { return method == "HEAD"; }
+        void note(const Reply& reply);
     };
 
+    Exchange begin_exchange();
     runtime::Task<std::optional<RequestHead>> read_head();
     runtime::Task<void> refuse_head(S3Error error);
     // False when the connection cannot be used further.
@@ -77,7 +80,8 @@ class Session {
     runtime::Task<bool> drain(HttpBody* http);
     runtime::Task<void> linger();
     std::string head_of(const Exchange& exchange, const Reply& reply, bool close);
-    void account(const Exchange& exchange, int status, std::uint64_t bytes_in);
+    // Counts the request and logs it. `is_sent`: all of the reply.
+    void account(Exchange& exchange, bool is_sent, std::uint64_t bytes_in);
     [[nodiscard]] runtime::World& world() const { return *frontend_->context->world; }
 
     Frontend* frontend_;

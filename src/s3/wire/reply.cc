@@ -34,6 +34,7 @@ Reply error_reply(const S3Error& error, std::string_view resource, std::string_v
     }
     reply.status = row.status;
     reply.is_head = is_head;
+    reply.error_code = row.name;
     for (const auto& [name, value] : error.headers) reply.header(name, value);
     return reply;
 }

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -12,6 +13,23 @@
 #include "s3/wire/error.h"
 
 namespace hamster::s3 {
+
+// What became of one key of DeleteObjects, as DeleteObject would have said it.
+struct DeletedKey {
+    std::string key;
+    std::string asked_version;
+    std::string version = {};  // that was deleted, or the new delete marker
+    bool is_delete_marker = false;
+    int status = 204;
+    std::string_view error_code = {};
+};
+
+// What the access log needs to know, and the headers of a reply do not say. It is not sent.
+struct ReplyNotes {
+    std::vector<DeletedKey> deleted;
+    std::string upload_id;       // of a new upload
+    std::string new_access_key;  // only its id
+};
 
 struct Reply {
     int status = 200;
@@ -23,7 +41,13 @@ struct Reply {
     // HEAD: Content-Length says this while no body is sent.
     std::uint64_t head_length = 0;
     bool is_head = false;
+    std::string_view error_code = {};             // of a refusal; a constant
+    std::unique_ptr<ReplyNotes> notes = nullptr;  // only while the access log is on
 
+    ReplyNotes& note() {
+        if (!notes) notes = std::make_unique<ReplyNotes>();
+        return *notes;
+    }
     Reply& header(std::string name, std::string value) {
         headers.emplace_back(std::move(name), std::move(value));
         return *this;

@@ -83,6 +83,7 @@ runtime::Task<S3Result<Reply>> create_multipart_upload(Context* context,
     CO_TRY_ASSIGN(const Committed outcome, committed);
     if (!outcome.ok()) co_return std::unexpected(error_of(outcome.answer));
     Reply reply = xml_reply(render(*request, id));
+    if (context->settings->access_log) reply.note().upload_id = id.hex();
     proto::Upload made;
     made.set_key(request->key());
     made.set_initiated_ms(outcome.answer.modified_ms());

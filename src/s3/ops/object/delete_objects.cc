@@ -97,6 +97,26 @@ void render_error(XmlWriter& xml, const ObjectToDelete& object, const S3Error& e
     xml.close();
 }
 
+std::vector<DeletedKey> for_access_log(const DeleteList& list,
+                                       const std::vector<DeleteOutcome>& outcomes) {
+    std::vector<DeletedKey> keys;
+    keys.reserve(outcomes.size());
+    for (std::size_t i = 0; i < outcomes.size(); ++i) {
+        const ObjectToDelete& object = list.objects[i];
+        const auto& [error, answer] = outcomes[i];
+        DeletedKey& key = keys.emplace_back(DeletedKey{object.key, object.version.value_or("")});
+        if (error) {
+            key.status = row_of(error->code).status;
+            key.error_code = row_of(error->code).name;
+            continue;
+        }
+        key.is_delete_marker = answer.delete_marker();
+        key.version =
+            answer.delete_marker() ? version_text(answer.version_id()) : key.asked_version;
+    }
+    return keys;
+}
+
 }  // namespace
 
 S3Result<DeleteList> parse_delete_list(std::string_view body) {
@@ -161,7 +181,9 @@ runtime::Task<S3Result<Reply>> delete_objects(Context* context, const VerifiedRe
         auto finished = co_await runtime::when_all(std::move(tasks));
         std::ranges::move(finished, std::back_inserter(outcomes));
     }
-    co_return xml_reply(render_delete_result(list, outcomes));
+    Reply reply = xml_reply(render_delete_result(list, outcomes));
+    if (context->settings->access_log) reply.note().deleted = for_access_log(list, outcomes);
+    co_return reply;
 }
 
 }  // namespace hamster::s3::ops

@@ -1,0 +1,105 @@
+#include "admin/change_log.h"
+
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+#include <utility>
+
+#include "base/node_names.h"
+
+namespace hamster::admin {
+
+namespace {
+
+boost::json::value json_or_null(std::string_view text) {
+    boost::system::error_code ignored;
+    return boost::json::parse(text, ignored);
+}
+
+boost::json::value loggable(const Type& type, const boost::json::value& json, unsigned hidden);
+
+void add_loggable_fields(const Type& type, const boost::json::object& from, unsigned hidden,
+                         boost::json::object* to) {
+    if (type.kind == Type::Kind::kOptional) {
+        add_loggable_fields(*type.element, from, hidden, to);
+        return;
+    }
+    for (const Field& field : type.fields()) {
+        if ((field.rules & hidden) != 0) continue;
+        if (field.name.empty()) {
+            add_loggable_fields(*field.type, from, hidden, to);
+        } else if (const auto* const given = from.if_contains(field.name)) {
+            boost::json::value shown = loggable(*field.type, *given, hidden);
+            if (!shown.is_null()) (*to)[field.name] = std::move(shown);
+        }
+    }
+}
+
+// What `type` would read of `json`, without the fields that have one of the rules `hidden`.
+boost::json::value loggable(const Type& type, const boost::json::value& json, unsigned hidden) {
+    if (type.kind == Type::Kind::kOptional) return loggable(*type.element, json, hidden);
+    if (type.kind == Type::Kind::kList && json.is_array()) {
+        boost::json::array list;
+        list.reserve(json.get_array().size());
+        for (const auto& one : json.get_array())
+            list.push_back(loggable(*type.element, one, hidden));
+        return list;
+    }
+    boost::json::object object;
+    if (type.kind == Type::Kind::kMessage && json.is_object()) {
+        add_loggable_fields(type, json.get_object(), hidden, &object);
+        return object;
+    }
+    if (type.kind == Type::Kind::kMap && json.is_object()) {
+        for (const auto& entry : json.get_object()) {
+            object[entry.key()] = loggable(*type.element, entry.value(), hidden);
+        }
+        return object;
+    }
+    const bool is_primitive = type.element == nullptr && type.kind != Type::Kind::kMessage;
+    return is_primitive && json.is_primitive() ? json : boost::json::value();
+}
+
+void add_message(base::LogRecord* record, std::string_view name, const Type& type,
+                 const boost::json::value& json, unsigned hidden) {
+    const boost::json::value shown = loggable(type, json, hidden);
+    if (shown.is_object()) record->object(name, boost::json::serialize(shown));
+}
+
+bool has_value(const boost::json::value& json, std::string_view name,
+               const boost::json::value& value) {
+    const auto* const found = json.is_object() ? json.get_object().if_contains(name) : nullptr;
+    return found != nullptr && *found == value;
+}
+
+}  // namespace
+
+void add_caller(base::LogRecord* record, const runtime::LocalProcess& caller) {
+    record->text("user", caller.user.name).number("uid", caller.user.uid);
+    if (caller.pid != 0) record->number("pid", caller.pid);
+    if (caller.login) {
+        record->text("login_user", caller.login->name).number("login_uid", caller.login->uid);
+    }
+}
+
+Change::Change(const Operation& operation, std::string_view body,
+               std::optional<runtime::LocalProcess> caller)
+    : operation_(&operation),
+      request_(json_or_null(operation.has(kPiece) ? body.substr(0, body.find('\n')) : body)),
+      caller_(std::move(caller)) {}
+
+std::optional<base::LogRecord> Change::record(const Result<std::string>& answer) const {
+    if (operation_->has(kCanLook) && has_value(request_, "do", "look")) return std::nullopt;
+    const boost::json::value answered = answer ? json_or_null(*answer) : boost::json::value();
+    if (operation_->has(kPiece) && has_value(answered, "done", false)) return std::nullopt;
+    base::LogRecord line = base::LogRecord::of_change(
+        operation_->name, answer ? "ok" : base::to_string(answer.error().code));
+    line.text("via", "socket");
+    if (caller_) add_caller(&line, *caller_);
+    add_message(&line, "arguments", *operation_->request, request_,
+                answer ? kSecret : kSecret | kDocument);
+    add_message(&line, "answer", *operation_->answer, answered, kSecret);
+    if (!answer) line.text("reason", base::with_node_names(answer.error().context));
+    return line;
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,37 @@
+// The lines of the log of changes for admin operations: who asked, with what, and what came of it.
+// A line shows only fields that the operation's messages declare, and none that is kSecret. Pure.
+#pragma once
+
+#include <boost/json/value.hpp>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "admin/operation.h"
+#include "base/log_record.h"
+#include "base/result.h"
+#include "runtime/world.h"
+
+namespace hamster::admin {
+
+// Adds the user and the process to the line of a change.
+void add_caller(base::LogRecord* record, const runtime::LocalProcess& caller);
+
+// Made before the operation runs, while its caller is still there.
+class Change {
+  public:
+    // `body` is that of the request. Without `caller`, the line names nobody.
+    Change(const Operation& operation, std::string_view body,
+           std::optional<runtime::LocalProcess> caller);
+
+    // `answer` is JSON. Nullopt: the call only watched a change, or was a step in the middle of
+    // one.
+    [[nodiscard]] std::optional<base::LogRecord> record(const Result<std::string>& answer) const;
+
+  private:
+    const Operation* operation_;
+    boost::json::value request_;
+    std::optional<runtime::LocalProcess> caller_;
+};
+
+}  // namespace hamster::admin

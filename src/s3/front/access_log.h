@@ -1,0 +1,67 @@
+// What the access log says about one request (docs/reference/logs.md). A session makes an entry
+// only while that log is on. Of the query and the headers, it takes a few values by name: so no
+// signature, token or key reaches the log. One loop.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "access/values.h"
+#include "base/log_record.h"
+#include "s3/front/address.h"
+#include "s3/front/query.h"
+#include "s3/front/request.h"
+#include "s3/front/request_metrics.h"
+#include "s3/wire/reply.h"
+
+namespace hamster::s3 {
+
+class AccessEntry {
+  public:
+    // `peer`: the other end of the connection, with its port.
+    AccessEntry(std::string peer, std::string request_id);
+
+    // Each adds what is known by then. A request that is refused early skips the later ones.
+    void note_head(const RequestHead& head, std::span<const access::AddressRange> proxies);
+    void note_address(const Address& address);
+    void note_request(const VerifiedRequest& request);
+    void note_query(const VerifiedQuery& query, const QueryName& name);
+    void note_reply(const Reply& reply);
+
+    // `operation`: null if the request is none of S3's, or was refused before it had one. The
+    // request's own line comes last, after one for each key of DeleteObjects.
+    [[nodiscard]] std::vector<base::LogRecord> records(const Operation* operation,
+                                                       const Ending& ending) const;
+
+  private:
+    [[nodiscard]] base::LogRecord begin(std::string_view operation, std::string_view what,
+                                        const Ending& ending) const;
+    [[nodiscard]] base::LogRecord record_of(const DeletedKey& deleted) const;
+
+    std::string peer_;
+    std::string request_id_;
+    std::string forwarded_;  // the client's address, if `peer_` is a proxy that has named one
+    std::string method_;
+    std::string path_;  // as sent
+    std::string access_key_id_;
+    std::string user_;
+    std::string what_;  // as the message has it, once the signature is checked
+    std::string bucket_;
+    std::string key_;
+    std::string asked_version_;
+    std::string upload_id_;
+    std::optional<std::uint64_t> part_number_;
+    std::string source_bucket_;
+    std::string source_key_;
+    std::string source_version_;
+    QueryName query_;
+    std::string version_;
+    bool is_delete_marker_ = false;
+    ReplyNotes notes_;
+};
+
+}  // namespace hamster::s3

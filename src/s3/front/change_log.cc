@@ -1,0 +1,107 @@
+#include "s3/front/change_log.h"
+
+#include <algorithm>
+#include <boost/json/object.hpp>
+#include <boost/json/serialize.hpp>
+#include <string>
+
+#include "s3/front/forwarded.h"
+#include "s3/front/operations.h"
+
+namespace hamster::s3 {
+
+namespace {
+
+// The headers that say what a bucket is to become. No others are logged.
+constexpr std::string_view kHeadersOfChanges[] = {"x-amz-acl",
+                                                  "x-amz-bucket-object-lock-enabled",
+                                                  "x-amz-grant-read",
+                                                  "x-amz-grant-full-control",
+                                                  "x-amz-grant-write",
+                                                  "x-amz-grant-read-acp",
+                                                  "x-amz-grant-write-acp",
+                                                  "x-amz-object-ownership"};
+
+// Keeps as much of a body as a line can show, and one byte more.
+class RememberedBody final : public RequestBody {
+  public:
+    explicit RememberedBody(RequestBody* body) : body_(body) {}
+
+    runtime::Task<Result<std::size_t>> read(base::MutableBytes out) override {
+        auto got = co_await body_->read(out);
+        const std::size_t room = base::LogRecord::kMaxValueBytes + 1 - start_.size();
+        if (got) start_.append(reinterpret_cast<const char*>(out.data()), std::min(*got, room));
+        co_return got;
+    }
+    [[nodiscard]] std::optional<std::uint64_t> length() const override { return body_->length(); }
+    [[nodiscard]] proto::ChecksumAlgorithm announced() const override { return body_->announced(); }
+    void want_checksum(proto::ChecksumAlgorithm algorithm) override {
+        body_->want_checksum(algorithm);
+    }
+    void want_md5() override { body_->want_md5(); }
+    [[nodiscard]] std::string md5() const override { return body_->md5(); }
+    [[nodiscard]] std::optional<proto::Checksum> checksum() const override {
+        return body_->checksum();
+    }
+    [[nodiscard]] const std::optional<S3Error>& failure() const override {
+        return body_->failure();
+    }
+    [[nodiscard]] Pace* pace() const override { return body_->pace(); }
+
+    [[nodiscard]] const std::string& start() const { return start_; }
+
+  private:
+    RequestBody* body_;
+    std::string start_;
+};
+
+std::string headers_of_change(const RequestHead& head) {
+    boost::json::object headers;
+    for (const std::string_view name : kHeadersOfChanges) {
+        if (const auto value = head.header(name)) headers[name] = *value;
+    }
+    return boost::json::serialize(headers);
+}
+
+}  // namespace
+
+std::optional<base::LogRecord> change_record(std::string_view operation,
+                                             std::string_view error_code, const Changer& by,
+                                             const Settings& settings) {
+    const bool is_anonymous = by.identity.is_anonymous();
+    if (is_anonymous && !error_code.empty()) return std::nullopt;
+    base::LogRecord record =
+        base::LogRecord::of_change(operation, error_code.empty() ? "ok" : error_code);
+    record.text("via", by.via).text("user", by.identity.name);
+    if (!is_anonymous) record.text("access_key", by.identity.access_key_id);
+    const std::string_view forwarded = forwarded_client(by.head, settings.proxies);
+    record.text("client", forwarded.empty() ? by.head.client : forwarded);
+    if (!forwarded.empty()) record.text("proxy", by.head.client);
+    record.text("request_id", by.request_id);
+    return record;
+}
+
+bool changes_bucket(const Operation& operation) {
+    const Route& route = operation.route;
+    return operation.work == Work::kControl && route.level == Level::kBucket &&
+           route.method != "GET" && route.method != "HEAD";
+}
+
+runtime::Task<S3Result<Reply>> run_bucket_change(Context* context, const VerifiedRequest* request,
+                                                 RequestBody* body) {
+    RememberedBody remembered(body);
+    auto reply = co_await request->operation().handler(context, request, &remembered);
+    const std::string_view error_code = reply ? "" : row_of(reply.error().code).name;
+    const Changer by{request->head(), request->identity(), request->request_id(), "s3"};
+    if (auto record =
+            change_record(request->operation().name, error_code, by, *context->settings)) {
+        record->text("bucket", request->bucket());
+        record->object("arguments", headers_of_change(request->head()));
+        // One that was refused may be the wrong file, with a secret in it.
+        if (reply) record->text("document", remembered.start());
+        record->write();
+    }
+    co_return reply;
+}
+
+}  // namespace hamster::s3
