@@ -4,7 +4,7 @@ hamster_room(admin
         metadata_backup.cc operation.cc root_pairs.cc
         alarms/health_checks.cc alarms/key_alarms.cc alarms/key_comparison.cc alarms/key_watch.cc
         alarms/own_health.cc
-        ops/access.cc ops/backup.cc ops/cluster_status.cc ops/disk.cc
+        ops/access.cc ops/backup.cc ops/cluster_status.cc ops/disk.cc ops/durability.cc
         ops/encryption.cc ops/layout.cc ops/locks.cc
         ops/losses.cc ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/status.cc
         ops/unsafe_objects.cc ops/users.cc

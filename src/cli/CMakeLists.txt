@@ -4,7 +4,8 @@ hamster_room(cli
         offline.cc ownership.cc provider_fetch.cc question.cc root_key_file.cc run.cc serve_options.cc
         test_settings.cc
         terminal.cc verbs.cc
-        text/backup_text.cc text/csv_text.cc text/first_commands.cc text/layout_text.cc text/level_text.cc
+        text/backup_text.cc text/csv_text.cc text/durability_text.cc
+        text/first_commands.cc text/layout_text.cc text/level_text.cc
         text/loss_records.cc text/shown_text.cc
         verbs/about.cc verbs/access.cc verbs/backup.cc verbs/bench.cc verbs/encrypt.cc verbs/layout.cc
         verbs/losses.cc verbs/maintenance.cc verbs/master_key.cc verbs/new_node.cc verbs/objects.cc
@@ -15,6 +16,7 @@ hamster_room(cli
 hamster_test(cli
     SOURCES
         args_test.cc root_key_file_test.cc run_test.cc
-        text/csv_text_test.cc text/first_commands_test.cc text/layout_text_test.cc text/level_text_test.cc
+        text/csv_text_test.cc text/durability_text_test.cc
+        text/first_commands_test.cc text/layout_text_test.cc text/level_text_test.cc
         text/shown_text_test.cc
         verbs/bench_test.cc)

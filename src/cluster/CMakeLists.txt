@@ -1,6 +1,7 @@
 hamster_room(cluster
     SOURCES
         cluster.cc
+        layout/durability.cc layout/durability_keeper.cc
         layout/encryption_verbs.cc layout/layout_facts.cc layout/layout_keeper.cc layout/layout_policy.cc
         layout/layout_verbs.cc
         membership/duplicate_nodes.cc membership/epoch.cc membership/homecoming.cc membership/join.cc
@@ -15,6 +16,7 @@ hamster_room(cluster
     DEPS hamster_meta hamster_placement hamster_rpc hamster_objects)
 hamster_test(cluster
     SOURCES
+        layout/durability_test.cc
         layout/layout_facts_test.cc layout/layout_keeper_test.cc layout/layout_policy_test.cc
         membership/epoch_test.cc membership/labels_test.cc membership/level_policy_test.cc
         membership/mixup_keeper_test.cc membership/state_policy_test.cc membership/topology_test.cc

@@ -23,7 +23,8 @@ struct NodeKeys {
 };
 
 struct Host {
-    std::function<proto::Health()> health;  // must not wait
+    std::function<proto::Health()> health;                                       // must not wait
+    std::function<proto::ShardGaps()> gaps = [] { return proto::ShardGaps(); };  // the same
     // Durable when it returns. kPrecondition: not this node, or not now.
     std::function<runtime::Task<Result<void>>(proto::PromiseRequest)> promise;
     std::function<runtime::Task<bool>()> holds_level;

@@ -11,7 +11,8 @@ hamster_room(meta
         recovery/backup_state.cc recovery/checkpoint_file.cc recovery/checkpoints.cc recovery/log_check.cc
         recovery/open_without_store.cc recovery/rebuild_store.cc recovery/restore_older.cc
         recovery/sole_voter.cc recovery/starting_points.cc
-        replica/active_store.cc replica/applier.cc replica/checkpointer.cc replica/confirmed_reader.cc
+        replica/active_store.cc replica/applier.cc replica/blob_census.cc
+        replica/checkpointer.cc replica/confirmed_reader.cc
         replica/damage_handler.cc replica/flusher.cc replica/log_anchor.cc replica/open_group.cc
         replica/proposer.cc replica/replica_clock.cc replica/replica_impl.cc replica/sealed_proposal.cc
         replica/snapshot.cc replica/snapshot_receiver.cc replica/snapshot_sender.cc replica/stamp_clock.cc
@@ -32,7 +33,8 @@ hamster_test(meta
         apply/rotation_test.cc apply/total_test.cc apply/upload_test.cc apply/versions_test.cc
         recovery/backup_state_test.cc recovery/checkpoint_test.cc recovery/damage_test.cc
         recovery/rebuild_store_test.cc recovery/sole_voter_test.cc
-        replica/replica_test.cc replica/stamp_clock_test.cc replica/store_state_test.cc
+        replica/blob_census_test.cc replica/replica_test.cc
+        replica/stamp_clock_test.cc replica/store_state_test.cc
         replica/time_note_test.cc
         schema/held_buckets_test.cc schema/keyspace_test.cc schema/layout_test.cc schema/level_test.cc
         schema/level_table_test.cc schema/lifecycle_test.cc schema/object_lock_test.cc

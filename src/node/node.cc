@@ -7,6 +7,7 @@
 #include "admin/control.h"
 #include "admin/endpoints.h"
 #include "admin/http_server.h"
+#include "admin/ops/durability.h"
 #include "base/assert.h"
 #include "base/log.h"
 #include "meta/recovery/rebuild_store.h"
@@ -310,6 +311,7 @@ Task<Result<void>> NodeImpl::open_cluster() {
     CO_TRY(kept);
     auto opened = cluster_->open(std::move(self), as_host());
     if (!opened) co_return fail(std::move(opened).error(), kWhere);
+    admin::export_durability(&cluster_->keeper().durability(), &metrics_);
     cluster_->keeper().on_removed(options_.on_removed);
     // A lone node encrypts from its first request on.
     if (ring_->wrapper() != nullptr && cluster_->roster().nodes().size() <= 1) {
@@ -344,6 +346,7 @@ void NodeImpl::complete_backend(std::string name) {
 cluster::Host NodeImpl::as_host() {
     cluster::Host host;
     host.health = [this] { return admin::own_health(backend_); };
+    host.gaps = [this] { return reconciler_->gaps(); };
     host.promise = [this](proto::PromiseRequest asked) {
         return promise_.promise(std::move(asked));
     };

@@ -105,6 +105,7 @@ Task<void> Reconciler::pressing_loop() {
 }
 
 Task<void> Reconciler::repair_loop() {
+    co_await walker_.take_sample(context_.metadata->here());
     std::uint64_t wait_ms = options_.reconcile_interval_ms;
     while (true) {
         const bool go_on = co_await context_.pause(wait_ms);

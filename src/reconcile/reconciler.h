@@ -48,6 +48,8 @@ class Reconciler final : public objects::Repair {
     std::uint64_t scrub_now() { return scrubber_.begin_now(); }
     // What it has to do and has done.
     [[nodiscard]] ReconcileReport report();
+    // For the counts of what survives.
+    [[nodiscard]] proto::ShardGaps gaps() const { return walker_.gaps(); }
     // For the operator: which versions are at risk or lost, and what can be done about lost ones.
     RiskSurvey& risk_survey() { return risk_survey_; }
     Losses& losses() { return losses_; }

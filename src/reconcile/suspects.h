@@ -44,6 +44,12 @@ class Suspects {
         if (found == shards_.end()) return std::nullopt;
         return found->first;
     }
+    // Calls `visit(shard, bytes)` for each, under the mutex.
+    template <class Visit>
+    void for_each(const Visit& visit) const {
+        const std::lock_guard lock(mutex_);
+        for (const auto& [shard, bytes] : shards_) visit(shard, bytes);
+    }
     struct Size {
         std::size_t shards = 0;
         std::uint64_t bytes = 0;

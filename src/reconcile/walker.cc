@@ -25,6 +25,8 @@ constexpr std::size_t kBlobsInOneGo = 64;
 constexpr std::size_t kSettled = 256;
 // A missing shard is a reason to look for others, this many times as often as without one.
 constexpr std::uint64_t kWantedShare = 10;
+// Lost shards of one partition that are remembered by name.
+constexpr std::size_t kNamedLost = 8;
 
 runtime::Micros millis(std::uint64_t ms) {
     return runtime::Micros(static_cast<std::int64_t>(ms) * 1000);
@@ -52,6 +54,17 @@ void Walker::Tally::add(const Job& job) {
     }
     Backlog& backlog = job.is_moving ? moving : missing;
     backlog += {1, job.blob.shape.shard_bytes()};
+    if (job.is_moving || job.is_to_fill) return;
+    if (++lost <= kNamedLost) first_lost.push_back(job.shard());
+}
+
+void Walker::Tally::add(const Tally& other) {
+    missing += other.missing;
+    moving += other.moving;
+    given_up += other.given_up;
+    lost += other.lost;
+    first_lost.insert(first_lost.end(), other.first_lost.begin(), other.first_lost.end());
+    if (first_lost.size() > kNamedLost) first_lost.resize(kNamedLost);
 }
 
 Task<Result<meta::View>> Walker::view() {
@@ -62,7 +75,9 @@ Task<Result<meta::View>> Walker::view() {
 Task<bool> Walker::round(bool all) {
     co_await one_round_.acquire(1);
     Troubles troubles;
+    co_await renew_sample();
     auto surveyed = co_await survey(all);
+    retire_sample();
     if (!surveyed) {
         LOG_WARN("objects", "walk of the partitions: {}", surveyed.error().context);
         wants_survey_ = true;
@@ -70,6 +85,7 @@ Task<bool> Walker::round(bool all) {
     co_await propose_settled_slots();
     co_await restore_partitions(&troubles);
     co_await propose_settled_slots();
+    retire_sample();
     tell(troubles);
     const bool is_done = troubles.is_none() && surveyed && to_settle_.empty();
     one_round_.release(1);
@@ -339,9 +355,7 @@ Task<Result<void>> Walker::restore_partition(std::uint16_t partition, Troubles* 
             !page.jobs.empty() && std::ranges::all_of(page.jobs, &Job::is_waiting);
         if (all_wait) (void)co_await context_->pause(time_slice.rest_ms());
         const Tally failed = co_await run(std::move(page.jobs), troubles);
-        lacks.missing += failed.missing;
-        lacks.moving += failed.moving;
-        lacks.given_up += failed.given_up;
+        lacks.add(failed);
         after = page.last;
         if (context_->is_stopping()) co_return Result<void>{};
         if (!page.is_last) continue;

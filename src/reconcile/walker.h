@@ -30,6 +30,7 @@
 #include <vector>
 
 #include "base/metrics.h"
+#include "proto/cluster.pb.h"
 #include "proto/commands.pb.h"
 #include "reconcile/expected_shards.h"
 #include "reconcile/reencode.h"
@@ -71,6 +72,11 @@ class Walker {
         std::uint64_t settled = 0;   // slots, since start
     };
     [[nodiscard]] Report report() const;
+    // The shards that the metadata counts on, and that this node has found lost or damaged.
+    [[nodiscard]] proto::ShardGaps gaps() const;
+    // Looks for the shards of a few blobs. The first walk can take an hour, and an empty disk must
+    // not pass for a full one for so long.
+    runtime::Task<void> take_sample(meta::View view);
 
   private:
     // What is the same for all blobs of a page, as far as it has been looked up.
@@ -96,7 +102,11 @@ class Walker {
         Backlog missing;
         Backlog moving;
         std::uint64_t given_up = 0;  // still to be tried
+        // Of `missing`, those that the metadata takes to be here; and the first few of them.
+        std::uint64_t lost = 0;
+        std::vector<shards::ShardId> first_lost;
         void add(const Job& job);
+        void add(const Tally& other);
         [[nodiscard]] bool is_empty() const { return missing.blobs + moving.blobs + given_up == 0; }
     };
     struct Partition {
@@ -127,6 +137,16 @@ class Walker {
         Tally tally;
     };
 
+    struct Sample {
+        std::vector<shards::ShardId> lost;
+        bool is_in_doubt = false;  // so many that the disk may lack whatever no walk has found
+    };
+
+    // walker_gaps.cc
+    [[nodiscard]] Result<Sample> sample_of(const meta::View& view,
+                                           std::span<const meta::BlobEntry> blobs) const;
+    runtime::Task<void> renew_sample();
+    void retire_sample();
     // walker.cc
     runtime::Task<Result<void>> survey(bool all);
     Result<void> survey_some(const meta::View& view, bool all, Cursor* cursor);
@@ -195,6 +215,8 @@ class Walker {
     std::optional<std::uint64_t> surveyed_layout_;  // its version
     runtime::Time surveyed_at_{INT64_MIN / 2};      // all of it
     bool wants_survey_ = false;                     // shards were found to be missing
+    Sample sample_;
+    bool is_sampled_ = false;  // from a view that was up to date
     // How far each search through the degraded blobs is.
     struct Search {
         std::optional<base::BlobId> after;

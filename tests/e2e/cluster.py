@@ -171,6 +171,16 @@ def all_there(node, stored):
         assert (status, got) == (200, body), (node.name, path, status, got[:200])
 
 
+def counts_of(node):
+    """What survives how many more failures, once the leader knows it."""
+
+    def known():
+        told = ((node.status() or {}).get("cluster") or {}).get("durability") or {}
+        return told if "nodes" in told else None
+
+    return wait_for("the counts of what survives", known)
+
+
 class Cluster:
     """n1 founds it, the others join. Use as a context manager."""
 

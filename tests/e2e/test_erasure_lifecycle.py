@@ -4,7 +4,7 @@ import time
 
 import pytest
 from bodies import Writer, fill, read_all, sample
-from cluster import Cluster, wait_for
+from cluster import Cluster, counts_of, wait_for
 
 LIMIT_S = 300
 SAMPLE = 40
@@ -49,9 +49,12 @@ def test_grow_optimize_drain_replace_and_remove_under_load(tmp_path):
             cluster.wait_profile(profile, LIMIT_S)
             check(cluster, stored, f"{count} nodes")
 
-        assert "older objects survive the loss of only 1 node" in verb(cluster, "status")
+        def survive_only_one():
+            return counts_of(cluster.any())["nodes"]["survives"][1]["objects"]
+
+        assert survive_only_one() > 0 and "Older objects: " in verb(cluster, "status")
         verb(cluster, "optimize")
-        assert "older objects survive" not in verb(cluster, "status")
+        wait_for("that all objects survive two nodes", lambda: survive_only_one() == 0, LIMIT_S)
         kinds = {s["profile"] for s in cluster.layout()["stored"]}
         assert kinds <= {"4+2", "1+2"}, kinds
         check(cluster, stored, "optimized")

@@ -121,6 +121,7 @@ Task<ClusterStatus> cluster_status(cluster::Cluster* cluster) {
                     .commit = status.commit(),
                     .changing = status.is_changing(),
                     .layout = layout_status(status.layout()),
+                    .durability = durability_status(status),
                     .key_difference = status.key_difference(),
                     .notes = notes_in(status),
                     .upgrade = releases_in(*cluster, status)};

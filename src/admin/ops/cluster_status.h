@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "admin/operation.h"
+#include "admin/ops/durability.h"
 #include "admin/ops/layout.h"
 #include "admin/ops/members.h"
 #include "cluster/cluster.h"
@@ -120,19 +121,16 @@ struct LeaderView {
     bool changing = false;  // a change of the voters is under way
     std::vector<MemberStatus> members{};
     std::optional<LayoutStatus> layout{};
+    std::optional<DurabilityStatus> durability{};
     std::string key_difference{};
     std::vector<std::string> notes{};
     Releases upgrade{};
     Fields fields() {
-        return {{"leader", &leader},
-                {"term", &term},
-                {"commit", &commit},
-                {"changing", &changing},
-                {"members", &members},
-                {"layout", &layout},
-                {"key_difference", &key_difference},
-                {"notes", &notes},
-                flattened(&upgrade)};
+        return {{"leader", &leader},         {"term", &term},
+                {"commit", &commit},         {"changing", &changing},
+                {"members", &members},       {"layout", &layout},
+                {"durability", &durability}, {"key_difference", &key_difference},
+                {"notes", &notes},           flattened(&upgrade)};
     }
 };
 

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 #include <utility>
@@ -49,11 +51,24 @@ Task<Result<JoinToken>> create_join_token(Backend* node, TokenRequest request) {
     co_return JoinToken{.token = minted->text, .expires = base::iso8601(minted->expires_ms)};
 }
 
-Task<Result<StopVerdict>> can_stop_node(Backend* node, NodeRequest request) {
-    CO_TRY_ASSIGN(const base::NodeId id, member_named(*node->cluster, request.node));
-    auto judged = co_await node->cluster->keeper().can_stop(id);
+Task<Result<StopVerdict>> can_stop_node(Backend* node, StopRequest request) {
+    proto::CanStopRequest asked;
+    asked.set_host(request.host.value_or(""));
+    asked.set_zone(request.zone.value_or(""));
+    const std::array named{request.node.has_value(), !asked.host().empty(), !asked.zone().empty()};
+    if (std::ranges::count(named, true) != 1) {
+        co_return fail(Code::kInvalid,
+                       R"(send a JSON object with one of "node", "host" and "zone")");
+    }
+    if (request.node) {
+        CO_TRY_ASSIGN(const base::NodeId id, member_named(*node->cluster, *request.node));
+        asked.set_node_id(std::string(id.view()));
+    }
+    auto judged = co_await node->cluster->keeper().can_stop(std::move(asked));
     CO_TRY(judged);
     StopVerdict answer{.can_stop = judged->yes(), .reason = judged->reason()};
+    answer.nodes.assign(judged->nodes().begin(), judged->nodes().end());
+    std::ranges::sort(answer.nodes);
     const auto status = co_await node->cluster->keeper().status();
     if (status) answer.upgrade = releases_in(*node->cluster, *status);
     co_return answer;

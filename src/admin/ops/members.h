@@ -50,13 +50,24 @@ struct Releases {
 };
 Releases releases_in(const cluster::Cluster& cluster, const proto::ClusterStatus& status);
 
+// Exactly one of them. A release before 0.8.0 refuses a request without `node`.
+struct StopRequest {
+    std::optional<std::string> node{};
+    std::optional<std::string> host{};
+    std::optional<std::string> zone{};
+    Fields fields() { return {{"node", &node}, {"host", &host}, {"zone", &zone}}; }
+};
 struct StopVerdict {
     bool can_stop = false;
     std::string reason{};
+    std::vector<std::string> nodes{};   // that would be stopped; empty if the leader did not say
     std::optional<Releases> upgrade{};  // absent if the leader did not say
-    Fields fields() { return {{"can_stop", &can_stop}, {"reason", &reason}, flattened(&upgrade)}; }
+    Fields fields() {
+        return {
+            {"can_stop", &can_stop}, {"reason", &reason}, {"nodes", &nodes}, flattened(&upgrade)};
+    }
 };
-runtime::Task<Result<StopVerdict>> can_stop_node(Backend* node, NodeRequest request);
+runtime::Task<Result<StopVerdict>> can_stop_node(Backend* node, StopRequest request);
 
 struct NewLeader {
     std::string leader{};

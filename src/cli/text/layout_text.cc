@@ -56,11 +56,7 @@ std::string alarm_text(const admin::LayoutStatus& layout) {
     }
     if (bytes_by_parity.empty()) return {};
     const auto [parity, bytes] = *bytes_by_parity.begin();
-    if (parity >= parity_of(layout.current.profile)) return {};
-    if (parity > 0) {
-        return fmt::format("Least protected: {} in older objects survive the loss of only {}\n",
-                           bytes_text(bytes), count_text(parity, "node"));
-    }
+    if (parity > 0 || parity_of(layout.current.profile) == 0) return {};
     return fmt::format(
         "AT RISK: {} in older objects are on one disk only. They are being stored again, with "
         "redundancy.\n",
@@ -130,20 +126,12 @@ std::string leaving_text(const admin::MemberStatus& member) {
     return "empty: it can be removed";
 }
 
-std::string layout_text(const admin::LayoutStatus& layout, bool has_zones) {
+std::string layout_text(const admin::LayoutStatus& layout) {
     const std::string alarm = alarm_text(layout);
-    std::string out =
-        alarm + fmt::format("Layout {}, profile {}", layout.version,
-                            describe(layout.current, alarm.empty() ? "objects" : "new objects"));
+    std::string out = alarm + fmt::format("Layout {}, profile {}", layout.version,
+                                          describe(layout.current, "new objects"));
     if (!layout.pinned.empty()) out += " (chosen)";
     out += "\n";
-    if (const auto& tolerates = layout.tolerates) {
-        out +=
-            fmt::format("As it is now, objects of this profile survive the loss of {} or {}",
-                        count_text(tolerates->nodes, "node"), count_text(tolerates->hosts, "host"));
-        if (has_zones) out += " or " + count_text(tolerates->zones, "zone");
-        out += "\n";
-    }
     if (layout.slots_moving > 0) {
         out += fmt::format("Shards are being moved: {} to complete\n",
                            count_text(layout.slots_moving, "slot"));

@@ -1,4 +1,4 @@
-// Texts about the layout: what the cluster survives, what its members still have to move, and the
+// Texts about the layout: its profile, what its members still have to move, and the
 // questions before a drain or the removal of a lost node. Pure.
 #pragma once
 
@@ -9,8 +9,8 @@
 
 namespace hamster::cli {
 
-// Lines of `hamster status`. `has_zones`: some node names one.
-std::string layout_text(const admin::LayoutStatus& layout, bool has_zones);
+// Lines of `hamster status`.
+std::string layout_text(const admin::LayoutStatus& layout);
 // What a member that is leaving has still to give away; empty for others.
 std::string leaving_text(const admin::MemberStatus& member);
 // Of a member whose disk is full: that, and whether space is coming.

@@ -34,11 +34,10 @@ json::object layout() {
 }
 
 TEST(LayoutText, AtRest) {
-    EXPECT_EQ(layout_text(as<admin::LayoutStatus>(layout()), true),
-              "Layout 7, profile 4+2: 67 % of the capacity is usable; objects survive the loss of "
-              "any 2 nodes\n"
-              "As it is now, objects of this profile survive the loss of 2 nodes or 1 host or 0 "
-              "zones\n");
+    EXPECT_EQ(
+        layout_text(as<admin::LayoutStatus>(layout())),
+        "Layout 7, profile 4+2: 67 % of the capacity is usable; new objects survive the loss of "
+        "any 2 nodes\n");
 }
 
 TEST(LayoutText, WhatIsUnderWay) {
@@ -49,53 +48,32 @@ TEST(LayoutText, WhatIsUnderWay) {
     some["hindrance"] = "too few nodes";
     some["stored"].as_array().push_back(
         json::object{{"profile", "2+1"}, {"blobs", 3}, {"bytes", 2048}});
-    const std::string text = layout_text(as<admin::LayoutStatus>(some), false);
+    const std::string text = layout_text(as<admin::LayoutStatus>(some));
     EXPECT_THAT(text, HasSubstr("any 2 nodes (chosen)\n"));
-    EXPECT_THAT(text, HasSubstr("2 nodes or 1 host\n"));
     EXPECT_THAT(text, HasSubstr("being moved: 1 slot to complete\n"));
     EXPECT_THAT(text, HasSubstr("lack shards"));
     EXPECT_THAT(text, HasSubstr("Older objects: 2.0 KiB as 2+1; `hamster optimize`"));
     EXPECT_THAT(text, HasSubstr("Waiting: too few nodes\n"));
     some["reencode"] = json::object{
         {"profile", "4+2"}, {"bytes_at_start", 100}, {"blobs_left", 1}, {"bytes_left", 25}};
-    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false),
+    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some)),
                 HasSubstr("stored anew as 4+2: [######################........]"
                           " 75 %, 25 B left\n"));
-    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false), Not(HasSubstr("Older objects")));
+    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some)), Not(HasSubstr("Older objects")));
     some["reencode"].as_object()["bytes_left"] = nullptr;
-    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false),
-                HasSubstr("stored anew as 4+2\n"));
+    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some)), HasSubstr("stored anew as 4+2\n"));
 }
 
 TEST(LayoutText, TheWorstObjectsComeFirst) {
     json::object some = layout();
     some["stored"].as_array().push_back(
         json::object{{"profile", "1+0"}, {"blobs", 3}, {"bytes", 2048}});
-    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false),
+    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some)),
                 StartsWith("AT RISK: 2.0 KiB in older objects are on "));
-    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false),
+    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some)),
                 HasSubstr("new objects survive the loss of any 2"));
     some["profile"] = "1+0";  // one node, or chosen
-    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false),
-                StartsWith("Layout 7, profile 1+0"));
-}
-
-TEST(LayoutText, SoDoThoseOfFewerNodes) {
-    json::object some = layout();
-    json::array& stored = some["stored"].as_array();
-    stored.push_back(json::object{{"profile", "3+2"}, {"blobs", 1}, {"bytes", 4096}});
-    stored.push_back(json::object{{"profile", "1+0"}, {"blobs", 0}, {"bytes", 0}});
-    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false), StartsWith("Layout 7"));
-    stored.push_back(json::object{{"profile", "2+1"}, {"blobs", 3}, {"bytes", 2048}});
-    stored.push_back(json::object{{"profile", "1+1"}, {"blobs", 3}, {"bytes", 1024}});
-    const std::string start =
-        "Least protected: 3.0 KiB in older objects survive the loss of only 1 node\n"
-        "Layout 7, profile 4+2: 67 % of the capacity is usable; new objects survive";
-    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false), StartsWith(start));
-    some["reencode"] = json::object{{"profile", "4+2"}};
-    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false), StartsWith(start));
-    some["profile"] = "2+1";
-    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some), false), StartsWith("Layout 7"));
+    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some)), StartsWith("Layout 7, profile 1+0"));
 }
 
 TEST(LayoutText, ProgressHasAnEnd) {

@@ -1,7 +1,10 @@
 // can-stop, hold-level and transfer-leadership: the verbs for restarting and upgrading one node
 // after the other. hold-level works on the data directory, whichever release runs on it, or none.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include <algorithm>
+#include <array>
 #include <boost/json/serialize.hpp>
 #include <ostream>
 #include <string>
@@ -20,13 +23,29 @@ namespace json = boost::json;
 namespace {
 
 int run_can_stop(const Args& args, Terminal& terminal) {
-    const auto answer = ask(args, admin::can_stop_node, {.node = args.at("node")});
+    const admin::StopRequest request{args.value("node"), args.value("host"), args.value("zone")};
+    const std::array names{request.node, request.host, request.zone};
+    if (std::ranges::count(names, std::optional<std::string>()) != 2 ||
+        std::ranges::count(names, std::optional<std::string>("")) != 0) {
+        terminal.err << "hamster: give one of -node NAME, -host NAME and -zone NAME\n";
+        return kExitUsage;
+    }
+    const auto answer = ask(args, admin::can_stop_node, request);
+    // What releases before 0.8.0 say to a question about a host or a zone.
+    if (!answer && answer.error().context.contains(R"(send a JSON object with "node")")) {
+        return report_error(terminal, {Code::kPrecondition,
+                                       "this node runs a release that answers only for -node. Ask "
+                                       "a node that is upgraded"});
+    }
     if (!answer) return report_failure(terminal, answer.error());
     if (args.is_on("json")) {
         terminal.out << json::serialize(answer->as_sent) << "\n";
     } else {
-        terminal.out << (answer->can_stop ? "Yes: the others keep serving.\n"
-                                          : fmt::format("No: {}\n", answer->reason));
+        const std::string without =
+            request.node ? "" : fmt::format(" without {}", fmt::join(answer->nodes, ", "));
+        terminal.out << (answer->can_stop
+                             ? fmt::format("Yes: the others keep serving{}.\n", without)
+                             : fmt::format("No: {}\n", answer->reason));
         const admin::Releases upgrade = answer->upgrade.value_or(admin::Releases{});
         const std::string releases = releases_text(upgrade);
         if (!releases.empty()) terminal.out << fmt::format("Releases: {}.\n", releases);
@@ -64,17 +83,21 @@ int run_transfer_leadership(const Args& args, Terminal& terminal) {
                         [](const admin::NewLeader& now) { return now.leader + " leads now."; });
 }
 
-constexpr Flag kCanStopFlags[] = {
-    kDataDir, {"node", "NAME", "the node that you want to stop", "", true}, kJson};
+constexpr Flag kCanStopFlags[] = {kDataDir,
+                                  {"node", "NAME", "the node that you want to stop", ""},
+                                  {"host", "NAME", "or a host: all its nodes at once", ""},
+                                  {"zone", "NAME", "or a zone: all its nodes at once", ""},
+                                  kJson};
 constexpr Flag kTransferFlags[] = {
     kDataDir,
     {"to", "NAME", "the voter that becomes the leader; else the leader chooses", ""},
     kJson};
 constexpr std::string_view kCanStopLesson =
-    "The leader asks all nodes now. Exit code 0: you can stop the node, and the others keep "
-    "serving. "
-    "Exit code 1:\ndo not stop it; the reason is printed. In scripts:\n"
-    "  hamster can-stop -data-dir DIR -node n2 && ssh n2 systemctl stop hamster\n";
+    "The leader asks all nodes now. Exit code 0: you can stop it, and the others keep "
+    "serving all reads and writes.\nExit code 1: do not stop it; the reason is printed. In "
+    "scripts:\n"
+    "  hamster can-stop -data-dir DIR -node n2 && ssh n2 systemctl stop hamster\n"
+    "  hamster can-stop -data-dir DIR -host rack1-a && ssh rack1-a reboot\n";
 constexpr Flag kHoldLevelFlags[] = {kDataDir, {"off", "", "let the level rise again", ""}, kJson};
 constexpr std::string_view kHoldLevelLesson =
     "When all nodes run a new release, the level of the cluster rises. After that, no node can go "
@@ -83,8 +106,8 @@ constexpr std::string_view kHoldLevelLesson =
     "status` shows the level and what it waits for.\n";
 
 constexpr Verb kMaintenanceVerbs[] = {
-    {"can-stop", "", "Say whether you can stop a node safely", kCanStopFlags, run_can_stop,
-     kCanStopLesson},
+    {"can-stop", "", "Say whether you can stop a node, a host or a zone safely", kCanStopFlags,
+     run_can_stop, kCanStopLesson},
     {"hold-level", "", "Keep it possible to go back to the release before", kHoldLevelFlags,
      run_hold_level, kHoldLevelLesson},
     {"transfer-leadership", "", "Make another voter the leader", kTransferFlags,

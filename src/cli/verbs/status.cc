@@ -14,6 +14,7 @@
 
 #include "cli/control_client.h"
 #include "cli/text/backup_text.h"
+#include "cli/text/durability_text.h"
 #include "cli/text/layout_text.h"
 #include "cli/text/level_text.h"
 #include "cli/text/units.h"
@@ -89,9 +90,8 @@ void show_cluster(const admin::ClusterStatus& status, Terminal& terminal) {
     if (!cluster.key_difference.empty()) {
         terminal.out << fmt::format("ALARM: {}\n", cluster.key_difference);
     }
-    const bool has_zones =
-        std::ranges::any_of(cluster.members, [](const auto& one) { return !one.zone.empty(); });
-    if (cluster.layout) terminal.out << layout_text(*cluster.layout, has_zones);
+    terminal.out << durability_text(cluster);
+    if (cluster.layout) terminal.out << layout_text(*cluster.layout);
     terminal.out << level_text(cluster.upgrade);
     if (cluster.changing) terminal.out << "A change of the voters is under way.\n";
     for (const std::string& note : cluster.notes) terminal.out << fmt::format("Note: {}\n", note);

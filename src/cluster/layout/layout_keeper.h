@@ -12,6 +12,7 @@
 
 #include "base/result.h"
 #include "cluster/layout/layout_facts.h"
+#include "cluster/membership/topology.h"
 #include "meta/replica/replica.h"
 #include "proto/cluster.pb.h"
 #include "runtime/sync.h"
@@ -41,6 +42,10 @@ struct Reencoding {
 Result<DrainPlan> plan_drain(const LayoutRows& rows, const NodeId& node);
 // Why `node` would be missed if it stopped for a while; empty: the rows know of no reason.
 std::string why_missed(const LayoutRows& rows, const NodeId& node);
+// The same for nodes that stop together, none of which would be missed alone. `unreadable`: what
+// could not be read without them.
+std::string why_missed_together(const LayoutRows& rows, const Outage& outage,
+                                const proto::Durability::Amount& unreadable);
 // Why the member cannot be removed yet, and what to do; empty: nothing lies on it.
 std::string why_not_removed(const LayoutRows& rows, const NodeId& node);
 // Why a member that is lost for good cannot be removed with what lies on it; empty: it can.

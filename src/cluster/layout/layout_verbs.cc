@@ -2,7 +2,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/partitions.h"
+#include "base/units.h"
 #include "cluster/layout/layout_keeper.h"
+#include "objects/shape.h"
 #include "placement/profile.h"
 
 namespace hamster::cluster {
@@ -144,6 +147,38 @@ std::string why_missed(const LayoutRows& rows, const NodeId& node) {
                                                : "; see `hamster set-profile`");
     }
     return {};
+}
+
+// Objects that are written between the answer and the stop count too, so the table is judged even
+// where nothing is stored.
+std::string why_missed_together(const LayoutRows& rows, const Outage& outage,
+                                const proto::Durability::Amount& unreadable) {
+    if (unreadable.blobs() > 0) {
+        return fmt::format("without {}, {} in {} could not be read", outage.name,
+                           base::bytes_text(unreadable.bytes()),
+                           base::count_text(unreadable.blobs(), "object"));
+    }
+    const Profile profile = rows.profile();
+    const Profile copies = placement::small_copies(profile);
+    std::uint32_t most_gone = 0;
+    bool takes_copies = false;  // what a write falls back to, in any partition
+    for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
+        const auto gone_of = [&](Profile some) {
+            return static_cast<std::uint32_t>(std::ranges::count_if(
+                rows.places->table.of(partition).first(some.width()),
+                [&outage](const NodeId& node) { return outage.nodes.contains(node); }));
+        };
+        most_gone = std::max(most_gone, gone_of(profile));
+        takes_copies |= copies.width() - gone_of(copies) >= objects::floor_of(copies);
+    }
+    if (most_gone > profile.m) {
+        return fmt::format(
+            "{} has up to {} of the {} shards of a new object, and only {} may be away",
+            outage.name, most_gone, profile.width(), profile.m);
+    }
+    if (takes_copies) return {};
+    return fmt::format("without {} new objects would find too few nodes: writes would stop",
+                       outage.name);
 }
 
 std::string why_not_removed(const LayoutRows& rows, const NodeId& node) {

@@ -54,6 +54,7 @@ Keeper::Keeper(runtime::World* control, meta::Replica* replica, Links* links, co
       self_id_(NodeId::from_bytes(self_.node_id()).value_or(NodeId{})),
       host_(std::move(host)),
       layout_(control, replica, [this] { return facts(); }),
+      durability_(control, replica, &host_, [this] { return facts(); }),
       removal_(control, replica, roster, &layout_, self_id_,
                [this](NodeId node) { return answers_somebody(node); }),
       level_(replica, links, roster, self_id_, &host_),
@@ -85,6 +86,7 @@ void Keeper::start() {
 Task<void> Keeper::stop() {
     stopping_ = true;
     removal_.stop();
+    co_await durability_.stop();
     co_await layout_.stop();
     co_await gate_.close();
 }
@@ -147,6 +149,7 @@ Task<void> Keeper::lead_loop() {
             seen_.clear();
             states_.forget();
         }
+        durability_.tick();
         const bool is_led = !leads() && !replica_->driver().core().leader().is_zero();
         if (!is_led && control_->clock.now() >= ask_at) {
             ask_at = control_->clock.now() + kAskEvery;
@@ -263,6 +266,7 @@ Task<Result<std::string>> Keeper::answer_health(NodeId from, std::string payload
     if (request.has_returning()) co_await readmit(from, request.returning());
     proto::Health health = this->health();
     states_.answer(request, &health);
+    durability_.answer(from, request, &health);
     mixups_.answer(from, request, control_->clock.now(), &health);
     if (!leads()) mixups_.log_notes(false, control_->clock.now());
     if (request.address().empty()) co_return health.SerializeAsString();
@@ -293,6 +297,7 @@ Task<bool> Keeper::ask_health(NodeId node) {
         request.mutable_returning()->set_public_key(links_->credentials().key.public_key());
     }
     if (leads()) states_.ask(&request);
+    if (leads()) durability_.ask(&request);
     if (leads()) request.set_key_difference(key_difference_);
     mixups_.ask(node, leads(), control_->clock.now(), &request);
     auto reply = co_await links_->call(node, kHealth, request.SerializeAsString(), kHealthWithin);
@@ -308,6 +313,7 @@ Task<bool> Keeper::ask_health(NodeId node) {
         }
         health.clear_whereabouts();
         if (leads()) states_.hear(node, health);
+        durability_.hear(node, &health);
         mixups_.hear(node, health, control_->clock.now());
         seen.answered = control_->clock.now();
         seen.health = std::move(health);

@@ -11,11 +11,13 @@
 
 #include "base/result.h"
 #include "cluster/host.h"
+#include "cluster/layout/durability_keeper.h"
 #include "cluster/layout/layout_keeper.h"
 #include "cluster/membership/level_keeper.h"
 #include "cluster/membership/mixup_keeper.h"
 #include "cluster/membership/removal.h"
 #include "cluster/membership/state_keeper.h"
+#include "cluster/membership/topology.h"
 #include "cluster/membership/voter_policy.h"
 #include "cluster/transport/links.h"
 #include "cluster/transport/roster.h"
@@ -39,7 +41,8 @@ class Keeper {
 
     // Asks the leader, whoever that is. kUnavailable when there is none.
     runtime::Task<Result<proto::ClusterStatus>> status();
-    runtime::Task<Result<proto::CanStopReply>> can_stop(NodeId node);
+    // kNotFound: no member is on this host, or in this zone.
+    runtime::Task<Result<proto::CanStopReply>> can_stop(proto::CanStopRequest request);
     // Hands leadership to a voter, zero: to one that is fit; answers once another one leads.
     runtime::Task<Result<NodeId>> transfer(NodeId to);
     // See Removal.
@@ -53,6 +56,7 @@ class Keeper {
     [[nodiscard]] proto::ClusterStatus members_here() const;
     // What people ask of the layout.
     [[nodiscard]] LayoutKeeper& layout() { return layout_; }
+    [[nodiscard]] DurabilityKeeper& durability() { return durability_; }
 
   private:
     struct Seen {
@@ -87,8 +91,9 @@ class Keeper {
     [[nodiscard]] bool leads() const;
     [[nodiscard]] Facts facts() const;
     [[nodiscard]] bool is_reachable(NodeId node) const;
-    runtime::Task<Result<void>> judge_stop(NodeId node);
+    runtime::Task<Result<void>> judge_stop(Outage outage);
     runtime::Task<Result<bool>> answers_somebody(NodeId node);
+    runtime::Task<Result<proto::ClusterStatus>> status_here();
     runtime::Task<Result<std::string>> answer_status();
     runtime::Task<Result<std::string>> answer_can_stop(std::string payload);
     runtime::Task<Result<std::string>> answer_transfer(std::string payload);
@@ -107,6 +112,7 @@ class Keeper {
     std::function<void()> on_removed_;
     std::map<NodeId, Seen> seen_;
     LayoutKeeper layout_;
+    DurabilityKeeper durability_;
     Removal removal_;
     LevelKeeper level_;
     StateKeeper states_;

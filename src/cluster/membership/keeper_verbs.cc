@@ -1,4 +1,4 @@
-// What people ask of a cluster: how it is, whether a node may be stopped, and who should lead.
+// What people ask of a cluster: how it is, whether nodes may be stopped, and who should lead.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -57,12 +57,16 @@ Error no_leader(const raft::Driver& driver, const Roster& roster, const Links& l
     return {kNoLeader.code, kNoLeader.context + ". No answer from: " + silent};
 }
 
+bool is_among(const ClusterStatus::Member& member, const std::set<NodeId>& nodes) {
+    return nodes.contains(NodeId::from_bytes(member.node().node_id()).value_or(NodeId{}));
+}
+
 // Who has shards to restore that still can be: "n2 is restoring 5 shards". Empty: nobody but `but`.
-std::string who_restores(const ClusterStatus& status, NodeId but) {
+std::string who_restores(const ClusterStatus& status, const std::set<NodeId>& but) {
     for (const ClusterStatus::Member& member : status.members()) {
         const proto::Repair& repair = member.health().repair();
         const std::uint64_t lost = repair.missing().blobs() + repair.damaged().blobs();
-        if (member.node().node_id() == but.view() || lost <= repair.beyond_repair()) continue;
+        if (is_among(member, but) || lost <= repair.beyond_repair()) continue;
         return fmt::format("{} is restoring {} shards", member.node().name(), lost);
     }
     return {};
@@ -77,9 +81,9 @@ bool would_hand_on(Facts facts, NodeId node) {
 }
 
 // A node without the key for new objects counts as down. One that lacks another key counts only
-// where `but` has them all: a key that is lost for good must not forbid every restart.
-std::string who_lacks_keys(const ClusterStatus& status, NodeId but) {
-    const auto is_it = [&but](const auto& member) { return member.node().node_id() == but.view(); };
+// where one of `but` has them all: a key that is lost for good must not forbid every restart.
+std::string who_lacks_keys(const ClusterStatus& status, const std::set<NodeId>& but) {
+    const auto is_it = [&but](const auto& member) { return is_among(member, but); };
     const bool has_all = std::ranges::any_of(status.members(), [&is_it](const auto& member) {
         return is_it(member) && member.is_reachable() && member.health().locked_keys().empty();
     });
@@ -169,16 +173,24 @@ ClusterStatus Keeper::members_here() const {
     return status;
 }
 
+Task<Result<ClusterStatus>> Keeper::status_here() {
+    auto status = co_await layout_.complete(members_here());
+    CO_TRY(status);
+    proto::Durability durability = co_await durability_.now();
+    *status->mutable_durability() = std::move(durability);
+    co_return status;
+}
+
 Task<Result<std::string>> Keeper::answer_status() {
     if (!leads()) co_return std::unexpected(kNoLeader);
-    auto status = co_await layout_.complete(members_here());
+    auto status = co_await status_here();
     CO_TRY(status);
     co_return status->SerializeAsString();
 }
 
 Task<Result<ClusterStatus>> Keeper::status() {
     if (leads()) {
-        auto status = co_await layout_.complete(members_here());
+        auto status = co_await status_here();
         co_return status;
     }
     auto answered = co_await ask_leader(kStatus, "");
@@ -188,15 +200,22 @@ Task<Result<ClusterStatus>> Keeper::status() {
 // ---- can-stop -------------------------------------------------------------------------------
 
 // kPrecondition: better not, and why.
-Task<Result<void>> Keeper::judge_stop(NodeId node) {
-    const Result<void> judged = cluster::can_stop(facts(), node);
+Task<Result<void>> Keeper::judge_stop(Outage outage) {
+    const Result<void> judged = cluster::can_stop(facts(), outage);
     CO_TRY(judged);
     auto read = co_await layout_.read();
     CO_TRY_ASSIGN(const LayoutRows rows, read);
     const ClusterStatus members = members_here();
-    std::string why = who_lacks_keys(members, node);
-    if (why.empty()) why = why_missed(rows, node);
-    if (why.empty()) why = who_restores(members, node);
+    std::string why = who_lacks_keys(members, outage.nodes);
+    for (const NodeId& node : outage.nodes) {
+        if (why.empty()) why = why_missed(rows, node);
+    }
+    if (why.empty()) why = who_restores(members, outage.nodes);
+    // So far every blob can do without any one node.
+    if (why.empty() && outage.nodes.size() > 1) {
+        const auto lost = co_await durability_.unreadable_without(outage.nodes);
+        why = lost ? why_missed_together(rows, outage, *lost) : lost.error().context;
+    }
     if (!why.empty()) co_return fail(Code::kPrecondition, std::move(why));
     co_return Result<void>{};
 }
@@ -206,25 +225,29 @@ Task<Result<std::string>> Keeper::answer_can_stop(std::string payload) {
     if (!leads()) co_return std::unexpected(kNoLeader);
     CO_TRY_ASSIGN(const auto request,
                   parse<proto::CanStopRequest>(Result<std::string>(std::move(payload))));
-    const auto node = NodeId::from_bytes(request.node_id());
-    if (!node) co_return fail(Code::kInvalid, "a malformed node id");
     co_await ask_all_now();
-    const Result<void> judged = co_await judge_stop(*node);
+    CO_TRY_ASSIGN(const Outage outage, outage_of(facts(), request));
+    const Result<void> judged = co_await judge_stop(outage);
     if (!judged && judged.error().code != Code::kPrecondition) {
         co_return std::unexpected(judged.error());
     }
     proto::CanStopReply reply;
     reply.set_yes(judged.has_value());
     if (!judged) reply.set_reason(judged.error().context);
+    for (const NodeId& node : outage.nodes) reply.add_nodes(roster_->name_of(node));
     co_return reply.SerializeAsString();
 }
 
-Task<Result<proto::CanStopReply>> Keeper::can_stop(NodeId node) {
-    proto::CanStopRequest request;
-    request.set_node_id(std::string(node.view()));
+Task<Result<proto::CanStopReply>> Keeper::can_stop(proto::CanStopRequest request) {
     auto task = leads() ? answer_can_stop(request.SerializeAsString())
                         : ask_leader(kCanStop, request.SerializeAsString());
     auto answered = co_await std::move(task);
+    // A leader before 0.8.0 sees only that the id of a node is missing.
+    if (!answered && answered.error().code == Code::kInvalid && request.node_id().empty()) {
+        co_return fail(Code::kPrecondition,
+                       "the leader runs a release that answers only for one node. Upgrade it, or "
+                       "let another node lead: `hamster transfer-leadership`");
+    }
     co_return parse<proto::CanStopReply>(answered);
 }
 

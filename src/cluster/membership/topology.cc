@@ -1,6 +1,7 @@
 #include "cluster/membership/topology.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <string_view>
 
@@ -89,29 +90,61 @@ void note_awaited(const Facts& facts, std::vector<std::string>& notes) {
                     "it, or give it up with `hamster remove NAME -lost`");
 }
 
+Result<Outage> outage_in(const Groups& groups, const std::string& what, const std::string& name) {
+    const auto found = groups.find(name);
+    if (found == groups.end()) {
+        std::string known;
+        for (const auto& [other, nodes] : groups) known += " " + other;
+        return fail(Code::kNotFound,
+                    "no " + what + " is called " + name + "; " +
+                        (known.empty() ? "no node names one" : "there are:" + known));
+    }
+    Outage outage{{}, what + " " + name};
+    for (const NodeFacts* node : found->second) outage.nodes.insert(node->id);
+    return outage;
+}
+
 }  // namespace
 
-Result<void> can_stop(const Facts& facts, const NodeId& node) {
-    const auto at = std::ranges::find(facts.nodes, node, &NodeFacts::id);
+Result<Outage> outage_of(const Facts& facts, const proto::CanStopRequest& request) {
+    const std::array named{!request.node_id().empty(), !request.host().empty(),
+                           !request.zone().empty()};
+    if (std::ranges::count(named, true) != 1) {
+        return fail(Code::kInvalid, "name one node, one host or one zone");
+    }
+    if (!request.host().empty()) {
+        return outage_in(group(facts, &NodeFacts::host, false), "host", request.host());
+    }
+    if (!request.zone().empty()) {
+        return outage_in(group(facts, &NodeFacts::zone, false), "zone", request.zone());
+    }
+    const auto node = NodeId::from_bytes(request.node_id());
+    if (!node) return fail(Code::kInvalid, "a malformed node id");
+    const auto at = std::ranges::find(facts.nodes, *node, &NodeFacts::id);
     if (at == facts.nodes.end()) return fail(Code::kNotFound, "no member has this id");
+    return Outage{{*node}, label(*at)};
+}
+
+Result<void> can_stop(const Facts& facts, const Outage& outage) {
+    const auto stays = [&outage](const NodeFacts& node) { return !outage.nodes.contains(node.id); };
     const auto refuse = [](std::string why) { return fail(Code::kPrecondition, std::move(why)); };
     const auto live = live_voters(facts);
     const auto left = static_cast<std::size_t>(
-        std::ranges::count_if(live, [&node](const NodeFacts* voter) { return voter->id != node; }));
+        std::ranges::count_if(live, [&stays](const NodeFacts* voter) { return stays(*voter); }));
     if (left < majority(facts)) {
-        return refuse("without " + label(*at) + " only " + std::to_string(left) + " of " +
+        return refuse("without " + outage.name + " only " + std::to_string(left) + " of " +
                       std::to_string(facts.members.voters.size()) +
                       " voters are left: writes would stop");
     }
     for (const NodeFacts& other : facts.nodes) {
-        if (other.id != node && !is_up(facts, other)) return refuse(label(other) + " is down");
+        if (stays(other) && !is_up(facts, other)) return refuse(label(other) + " is down");
     }
     for (const NodeFacts& other : facts.nodes) {  // new objects do without it, as if it were down
-        if (other.id == node || other.refusal.empty()) continue;
+        if (!stays(other) || other.refusal.empty()) continue;
         return refuse(label(other) + " takes no new data: " + other.refusal);
     }
     for (const NodeFacts& other : facts.nodes) {
-        if (other.id == node || other.id == facts.leader || other.caught_up) continue;
+        if (!stays(other) || other.id == facts.leader || other.caught_up) continue;
         return refuse(label(other) + " is still catching up");
     }
     if (facts.change_pending) return refuse("a change of the membership is under way");

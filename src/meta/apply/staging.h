@@ -16,6 +16,8 @@
 
 namespace hamster::meta {
 
+class BlobCensus;
+
 // Ordered, so that equal commands give equal batches. nullopt: erased.
 using Changes = std::map<std::string, std::optional<std::string>, std::less<>>;
 
@@ -24,9 +26,10 @@ void add_to(kv::Batch& batch, const Changes& changes);
 
 class Staging {
   public:
-    // `level`: the highest that the replica knows.
-    explicit Staging(kv::Store& store, std::uint32_t level = kLevel)
-        : store_(store), level_(level) {}
+    // `level`: the highest that the replica knows. `census` hears of the changes of live blobs; may
+    // be null.
+    explicit Staging(kv::Store& store, std::uint32_t level = kLevel, BlobCensus* census = nullptr)
+        : store_(store), level_(level), census_(census) {}
     Staging(const Staging&) = delete;
     Staging& operator=(const Staging&) = delete;
 
@@ -38,12 +41,14 @@ class Staging {
     Result<void> write();
     [[nodiscard]] kv::Store& store() { return store_; }
     [[nodiscard]] std::uint32_t level() const { return level_; }
+    [[nodiscard]] BlobCensus* census() const { return census_; }
     // write() when enough waits that its memory counts; a no-op before.
     Result<void> write_if_large();
 
   private:
     kv::Store& store_;
     const std::uint32_t level_;
+    BlobCensus* census_;
     Changes changes_;
     std::size_t bytes_ = 0;  // taken since the last write
 };

@@ -7,7 +7,9 @@
 
 #include "base/assert.h"
 #include "base/encoding.h"
+#include "meta/replica/blob_census.h"
 #include "meta/replica/state_sum.h"
+#include "meta/schema/keyspace.h"
 
 namespace hamster::meta {
 
@@ -108,8 +110,27 @@ void Txn::join() {
     whole_->noted_.last = std::move(noted_.last);
 }
 
+// From the rows themselves, so that no command can forget it.
+Result<void> Txn::tell_census() const {
+    BlobCensus* const census = staging_.census();
+    if (census == nullptr) return {};
+    constexpr char kTable = static_cast<char>(Table::kBlob);
+    auto change = changes_.lower_bound(std::string_view(&kTable, 1));
+    for (; change != changes_.end() && change->first.front() == kTable; ++change) {
+        const auto& [row, after] = *change;
+        if (const auto known = read_.find(row); known != read_.end()) {
+            census->note_change(row, known->second, after);
+            continue;
+        }
+        TRY_ASSIGN(const auto before, staging_.get(row));
+        census->note_change(row, before, after);
+    }
+    return {};
+}
+
 Result<void> Txn::commit() {
     HAMSTER_ASSERT(whole_ == nullptr);
+    TRY(tell_census());
     if (ranges_.empty()) {
         staging_.take(std::move(changes_));
         return {};

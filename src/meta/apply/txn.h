@@ -115,6 +115,7 @@ class Txn {
           lock_ms_(whole->lock_ms_),
           whole_(whole) {}
     void join();
+    Result<void> tell_census() const;
     [[nodiscard]] bool was_scanned(std::string_view row) const;
 
     struct Range {

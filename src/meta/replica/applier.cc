@@ -73,7 +73,7 @@ Result<Answer> Applier::apply_entry(Staging& staging, const Entry& entry) {
 Result<void> Applier::apply(const std::vector<Entry>& entries, const std::vector<bool>& wanted) {
     HAMSTER_ASSERT(entries.size() == wanted.size());
     const std::shared_ptr<kv::Store> store = parts_.store->get();
-    Staging staging(*store, context_->options.level);
+    Staging staging(*store, context_->options.level, &census_);
     for (std::size_t i = 0; i < entries.size(); ++i) {
         auto answer = apply_entry(staging, entries[i]);
         if (!answer && answer.error().code == Code::kUnsupported) {
@@ -124,6 +124,7 @@ Answer Applier::take_answer(raft::LogIndex index) {
 }
 
 void Applier::note_new_rows() {
+    census_.reset();
     if (identities_changed_) identities_changed_();
     ++master_key_changes_;
 }

@@ -11,6 +11,7 @@
 
 #include "base/metrics.h"
 #include "meta/apply/staging.h"
+#include "meta/replica/blob_census.h"
 #include "meta/replica/flusher.h"
 #include "meta/replica/replica_clock.h"
 #include "meta/replica/sum_audit.h"
@@ -36,6 +37,7 @@ class Applier {
     // Of an applied entry that was `wanted`. Once.
     proto::Answer take_answer(raft::LogIndex index);
 
+    [[nodiscard]] BlobCensus& census() { return census_; }
     // These four as in Group and Replica.
     [[nodiscard]] std::uint32_t level() const { return level_; }
     [[nodiscard]] std::uint64_t master_key_changes() const { return master_key_changes_; }
@@ -58,6 +60,7 @@ class Applier {
     ReplicaContext* context_;
     Parts parts_;
     base::Counter& commits_;
+    BlobCensus census_;
     std::map<std::uint64_t, proto::Answer> answers_;  // by index: of proposals that wait
     std::uint32_t level_ = kFirstLevel;
     std::uint64_t contradictions_ = 0;  // that were told of

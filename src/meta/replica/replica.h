@@ -17,6 +17,8 @@
 
 namespace hamster::meta {
 
+class BlobCensus;
+
 // What the group of one node asks of that of another.
 enum class Ask : std::uint8_t { kPropose = 1, kSnapshot = 2 };
 
@@ -55,6 +57,8 @@ class Replica : public Group {
     virtual void watch_identities(std::function<void()> changed) = 0;
     // The level of the cluster, as far as it is applied here.
     [[nodiscard]] virtual std::uint32_t level() const = 0;
+    // The live blobs by partition. It follows apply; somebody else must call its count_more().
+    virtual BlobCensus& census() = 0;
 
     // The sum of the state (state_sum.h) after the latest entry; nullopt: not known, or in doubt.
     struct Summed {

@@ -56,6 +56,7 @@ class ReplicaImpl final : public Replica {
     [[nodiscard]] std::uint64_t master_key_changes() const override {
         return applier_.master_key_changes();
     }
+    BlobCensus& census() override { return applier_.census(); }
     void watch(std::function<void()> changed) override { applier_.watch(std::move(changed)); }
     void watch_identities(std::function<void()> changed) override {
         applier_.watch_identities(std::move(changed));

@@ -1,6 +1,7 @@
 // Queries about where blobs lie: the layout, and blobs by partition, by missing shards and by
 // geometry.
 #include "meta/schema/layout.h"
+#include "meta/view/blob_walk.h"
 #include "meta/view/view.h"
 #include "meta/view/view_rows.h"
 
@@ -95,6 +96,29 @@ Result<std::vector<BlobEntry>> View::blobs_of(std::uint16_t partition, std::opti
                  return {};
              }));
     return out;
+}
+
+std::optional<BlobId> blob_of_row(std::string_view row) {
+    const auto id = BlobId::from_bytes(row.substr(std::min(row.size(), kBlobIdAt)));
+    return id && base::get_be16(row.data() + 1) == base::partition_of(*id) ? id : std::nullopt;
+}
+
+Result<std::vector<BlobEntry>> blobs_between(const View& view, std::uint16_t first,
+                                             std::uint16_t end, std::optional<BlobId> after,
+                                             std::size_t limit) {
+    if (first >= end) return {};
+    const std::string from = blobs_of_partition(first);
+    return load_readable<BlobEntry>(
+        view.rows(), after ? start_after(from, blob_row(*after)) : from,
+        after_prefix(blobs_of_partition(static_cast<std::uint16_t>(end - 1))), limit,
+        [](std::string_view row, std::string_view value) -> Result<BlobEntry> {
+            const auto id = blob_of_row(row);
+            proto::Blob blob;
+            if (!id || !blob.ParseFromArray(value.data(), static_cast<int>(value.size()))) {
+                return corrupt_view_row(row);
+            }
+            return BlobEntry{*id, std::move(blob)};
+        });
 }
 
 Result<std::vector<BlobEntry>> View::degraded(std::optional<BlobId> after,

@@ -9,6 +9,7 @@
 #include "clusters/world.h"
 #include "meta/recovery/checkpoints.h"
 #include "meta/replica/state_sum.h"
+#include "meta/testing/recount.h"
 #include "placement/profile.h"
 
 namespace hamster::simulation {
@@ -203,6 +204,14 @@ void SimCluster::compare_replicas() {
         Rows rows = rows_of(member->node()->metadata().here());
         if (rows.sum != member->node()->metadata().sum()->sum) {
             report_->violation("I9", member->name() + " keeps a wrong sum of its rows");
+        }
+        meta::Replica& replica = member->node()->metadata();
+        if (replica.census().is_complete()) {
+            report_->reached("census.compared");
+            const auto recounted = meta::testing::recount(replica.here());
+            if (recounted && *recounted != replica.census().counts()) {
+                report_->violation("I9", member->name() + " keeps wrong counts of its blobs");
+            }
         }
         if (rows.has_altered) {
             report_->violation("I9",

@@ -1,0 +1,95 @@
+#include "admin/ops/durability.h"
+
+#include <array>
+#include <utility>
+
+namespace hamster::admin {
+
+namespace {
+
+using Counted = proto::Durability::Amount;
+using Measure = std::uint64_t (Counted::*)() const;
+
+StoredAmount stored_amount(const Counted& amount) { return {amount.blobs(), amount.bytes()}; }
+
+DomainDurability domain_durability(const proto::Durability::Domain& domain) {
+    DomainDurability out{.planned = domain.planned()};
+    out.survives.reserve(static_cast<std::size_t>(domain.survives_size()));
+    for (const Counted& amount : domain.survives()) out.survives.push_back(stored_amount(amount));
+    return out;
+}
+
+// With their labels.
+auto labelled_domains(const proto::Durability& counts) {
+    return std::array{std::pair{"node", &counts.nodes()}, std::pair{"host", &counts.hosts()},
+                      std::pair{"zone", &counts.zones()}};
+}
+
+auto survivors_collector(const cluster::DurabilityKeeper* keeper, Measure measure) {
+    return [keeper, measure](base::Collected& out) {
+        const proto::Durability* const counts = keeper->latest();
+        if (counts == nullptr) return;
+        for (const auto& [label, domain] : labelled_domains(*counts)) {
+            for (int failures = 0; failures < domain->survives_size(); ++failures) {
+                out.add({label, std::to_string(failures)},
+                        static_cast<double>((domain->survives(failures).*measure)()));
+            }
+        }
+    };
+}
+
+auto unreadable_collector(const cluster::DurabilityKeeper* keeper, Measure measure) {
+    return [keeper, measure](base::Collected& out) {
+        const proto::Durability* const counts = keeper->latest();
+        if (counts != nullptr) out.add({}, static_cast<double>((counts->unreadable().*measure)()));
+    };
+}
+
+auto planned_collector(const cluster::DurabilityKeeper* keeper) {
+    return [keeper](base::Collected& out) {
+        const proto::Durability* const counts = keeper->latest();
+        if (counts == nullptr) return;
+        for (const auto& [label, domain] : labelled_domains(*counts)) {
+            out.add({label}, domain->planned());
+        }
+    };
+}
+
+}  // namespace
+
+std::optional<DurabilityStatus> durability_status(const proto::ClusterStatus& status) {
+    if (!status.has_durability()) return std::nullopt;
+    const proto::Durability& told = status.durability();
+    if (!told.unknown().empty()) return DurabilityStatus{.unknown = told.unknown()};
+    return DurabilityStatus{.counts =
+                                DurabilityCounts{.unreadable = stored_amount(told.unreadable()),
+                                                 .nodes = domain_durability(told.nodes()),
+                                                 .hosts = domain_durability(told.hosts()),
+                                                 .zones = domain_durability(told.zones()),
+                                                 .worst_case = told.is_worst_case()}};
+}
+
+void export_durability(const cluster::DurabilityKeeper* keeper, base::Metrics* metrics) {
+    metrics->gauge_fn("hamster_durability_known",
+                      "1 while this node knows what survives; else those series are absent",
+                      [keeper] { return keeper->latest() == nullptr ? 0.0 : 1.0; });
+    metrics->collect_gauges(
+        "hamster_durability_bytes",
+        "Bytes in the cluster that survive so many more failures of a domain; 2: two or more",
+        {"domain", "survives"}, survivors_collector(keeper, &Counted::bytes));
+    metrics->collect_gauges(
+        "hamster_durability_objects",
+        "Objects and parts that survive so many more failures of a domain; 2: two or more",
+        {"domain", "survives"}, survivors_collector(keeper, &Counted::blobs));
+    metrics->collect_gauges("hamster_durability_planned_failures",
+                            "Failures of a domain that new objects survive while all nodes are up",
+                            {"domain"}, planned_collector(keeper));
+    metrics->collect_gauges("hamster_unreadable_bytes",
+                            "Bytes in the cluster that lack too many shards to be read now", {},
+                            unreadable_collector(keeper, &Counted::bytes));
+    metrics->collect_gauges("hamster_unreadable_objects",
+                            "Objects and parts that lack too many shards to be read now", {},
+                            unreadable_collector(keeper, &Counted::blobs));
+}
+
+}  // namespace hamster::admin

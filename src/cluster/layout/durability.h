@@ -1,0 +1,58 @@
+// How many more failures of nodes, hosts and zones the stored blobs survive (docs/adr/0036).
+//
+// Invariant: no blob is counted as safer than the facts prove. A shard of a slot that moves may be
+// on the slot's node or on any of its sources, so it counts only while all of these are up, and
+// goes with any of them. The cost depends on the number of partitions, not of blobs. Any thread.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "erasure/codec.h"
+#include "meta/replica/blob_census.h"
+#include "meta/view/view.h"
+#include "proto/cluster.pb.h"
+
+namespace hamster::cluster {
+
+// Failures beyond this are not told apart. No profile has more parity shards.
+inline constexpr std::uint32_t kMostFailures = 2;
+
+// A member, as the leader sees it.
+struct ShardHolder {
+    base::NodeId id;
+    std::string host;  // empty: a host of its own
+    std::string zone;  // empty: one zone with all others that name none
+    bool is_up = false;
+    proto::ShardGaps gaps{};
+};
+
+// A blob of which nodes have lost shards.
+struct DamagedBlob {
+    meta::BlobCount count;    // of this blob alone
+    std::uint64_t slots = 0;  // bit i: the shard of slot i is lost or damaged
+    bool is_beyond_repair = false;
+};
+
+struct DurabilityFacts {
+    std::vector<ShardHolder> members;
+    meta::BlobCounts counts;  // the damaged blobs are among them
+    // These four come from the rows.
+    std::shared_ptr<const std::vector<meta::PartitionPlaces>> places{};  // of every partition
+    base::NodeId founder{};
+    erasure::Profile profile{};  // of new blobs
+    std::map<base::BlobId, DamagedBlob> damaged{};
+};
+
+// Adds what comes from the rows; `places` only if it is null. `view` must be of the same moment as
+// the counts. kCorrupt.
+Result<void> add_rows(const meta::View& view, DurabilityFacts* facts);
+
+// Pure.
+proto::Durability durability_of(const DurabilityFacts& facts);
+
+}  // namespace hamster::cluster

@@ -1,0 +1,92 @@
+// Keeps the counts of what survives (durability.h) up to date on every node.
+//
+// Every node counts its blobs, so that a new leader has the counts at once. The leader hears from
+// each node which shards it has lost, computes the result, and sends it with its next question
+// about health. A result that is not renewed is dropped, never shown as the present. Control loop.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "cluster/host.h"
+#include "cluster/layout/durability.h"
+#include "cluster/membership/voter_policy.h"
+#include "meta/replica/replica.h"
+#include "runtime/sync.h"
+#include "runtime/world.h"
+
+namespace hamster::cluster {
+
+class DurabilityKeeper {
+  public:
+    // `seen`: what this node sees of the others while it leads; must not wait. The pointers outlive
+    // the keeper.
+    DurabilityKeeper(runtime::World* control, meta::Replica* replica, const Host* host,
+                     std::function<Facts()> seen);
+    // Begins what is due. Several times a second.
+    void tick();
+    runtime::Task<void> stop();
+
+    // The three steps of a question about health. hear() takes the gaps out of the answer.
+    void ask(proto::HealthRequest* request) const;
+    void answer(const NodeId& from, const proto::HealthRequest& request, proto::Health* health);
+    void hear(const NodeId& node, proto::Health* health);
+
+    // On any node: the leader's result, some seconds old at most. nullptr: there is none.
+    [[nodiscard]] const proto::Durability* latest() const;
+    // On the leader: the result of this moment, or why there is none.
+    runtime::Task<proto::Durability> now();
+    // On the leader: what can be read now, and could not without these nodes. kUnavailable: not
+    // known.
+    runtime::Task<Result<proto::Durability::Amount>> unreadable_without(std::set<NodeId> nodes);
+
+  private:
+    struct Heard {
+        proto::ShardGaps gaps;
+        bool has_unnamed_gaps = false;  // of an older release, which only says how many
+    };
+    // What a result follows from.
+    struct Inputs {
+        std::string members;  // their state, as bytes that are only compared
+        base::LogIndex applied;
+        bool operator==(const Inputs&) const = default;
+    };
+    struct Outcome {
+        Inputs inputs;
+        proto::Durability result;
+        runtime::Time at;
+    };
+
+    runtime::Task<void> count();
+    runtime::Task<void> renew();
+    [[nodiscard]] Result<std::vector<ShardHolder>> members() const;
+    [[nodiscard]] Inputs inputs_of(const std::vector<ShardHolder>& members) const;
+    runtime::Task<Result<DurabilityFacts>> read_facts(std::vector<ShardHolder> members);
+    void publish(proto::Durability result);
+
+    runtime::World* control_;
+    meta::Replica* replica_;
+    const Host* host_;
+    const std::function<Facts()> seen_;
+    std::map<NodeId, Heard> heard_;
+    // Of a layout of this version in which no slot moves.
+    std::shared_ptr<const std::vector<meta::PartitionPlaces>> places_;
+    std::uint64_t places_version_ = 0;
+    std::optional<Outcome> computed_;  // last, on the leader; nullopt: it could not
+    std::optional<proto::Durability> latest_;
+    runtime::Time latest_at_{};
+    runtime::Time count_at_{INT64_MIN / 2};  // not before
+    runtime::Time renew_at_{INT64_MIN / 2};
+    std::string count_error_;
+    bool is_counting_ = false;
+    bool is_renewing_ = false;
+    bool stopping_ = false;
+    runtime::Gate gate_;
+};
+
+}  // namespace hamster::cluster
