@@ -490,13 +490,11 @@ TEST_F(DyingDiskTest, TwentyTimesAsSlowIsNamedWithinThirtySecondsAndDoesNotLeadA
 TEST_F(DyingDiskTest, AllSlowAtOnceNamesNobodyAndAllDyingStillHaveALeader) {
     for (const char* name : {"a", "n2", "n3"}) set_slowdown(name, 20);
     EXPECT_FALSE(is_named_within(40 * kSecond));
-    for (const char* name : {"a", "n2", "n3"}) set_slowdown(name, 1);
-    for (const char* name : {"a", "n2", "n3"}) {
+    for (const char* name : {"n2", "n3", "a"}) {  // the leader last
         sim_.machine(name).set_faults({.write_eio_ppm = 1'000'000});
+        sim_.run_for(4 * kSecond);  // at rest, only the probes write
+        set_slowdown(name, 1);
     }
-    sim_.run_for(4 * kSecond);  // at rest, only the probes write
-    for (const char* name : {"a", "n2", "n3"}) set_slowdown(name, 1);
-    sim_.run_for(2 * kSecond);
     EXPECT_TRUE(reasons().starts_with("its disk has reported ")) << reasons();
     ASSERT_EQ(leader(), process_.get());
     std::string refusal;

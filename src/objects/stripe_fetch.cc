@@ -65,9 +65,15 @@ std::vector<base::NodeId> StripeFetch::places_of(std::uint32_t slot) const {
     return all;
 }
 
+// A slot that moves has several places, and the shard may be only at the degraded one.
 ReadRank StripeFetch::rank_of(std::uint32_t slot) const {
     const std::vector<base::NodeId> places = places_of(slot);
-    return places.empty() ? ReadRank::kDown : context_->health->read_rank(places.front());
+    if (places.empty()) return ReadRank::kDown;
+    const auto is_degraded = [this](const base::NodeId& node) {
+        return context_->health->read_rank(node) == ReadRank::kDegraded;
+    };
+    if (std::any_of(places.begin() + 1, places.end(), is_degraded)) return ReadRank::kDegraded;
+    return context_->health->read_rank(places.front());
 }
 
 // Of copies.
