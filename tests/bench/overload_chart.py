@@ -78,7 +78,7 @@ def draw(lines: Lines) -> str:
 
     points = [point for line in lines.values() for point in line]
     parts = [
-        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {HEIGHT}" width="{WIDTH}"'
+        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {HEIGHT}" width="{WIDTH}"',
         f' role="img" font-family="sans-serif" font-size="14" fill="{INK}">',
         "<title>Goodput and p99 against offered load, with and without the limiter</title>",
     ]

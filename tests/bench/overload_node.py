@@ -14,7 +14,7 @@ from typing import Any, Self
 import page
 
 sys.path.insert(0, os.path.join(page.ROOT, "tests"))
-import hamster_process  # noqa: E402
+import hamster_process
 
 OUT = pathlib.Path(page.ROOT, "build", "bench", "overload-quick" if page.QUICK else "overload")
 # What a flood overwrites stays on the disk for a minute.
