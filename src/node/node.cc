@@ -385,7 +385,7 @@ Task<Result<void>> NodeImpl::open_fronts() {
     s3::ServerOptions server;
     server.limits = limits_;
     server.shed_status = options_.shed_status;
-    server.max_connections = options_.max_connections;
+    server.places = std::make_shared<s3::Places>(options_.max_connections, &metrics_);
     traffic_ = std::make_unique<s3::BucketTraffic>(&metrics_, &control_->clock);
     server.traffic = traffic_.get();
     for (runtime::World* world : io_) {

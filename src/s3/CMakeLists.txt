@@ -8,7 +8,7 @@ hamster_room(s3
         front/body_verifier.cc front/bucket_name.cc front/bucket_traffic.cc front/change_log.cc front/cors.cc
         front/cross_origin.cc front/forwarded.cc front/md5_lane.cc front/operations.cc front/query.cc
         front/query_headers.cc front/request.cc front/request_metrics.cc front/route.cc front/server.cc
-        front/session.cc
+        front/places.cc front/session.cc
         ops/access.cc ops/acl.cc ops/answer.cc ops/arguments.cc ops/checksums.cc ops/conditions.cc
         ops/copy_source.cc ops/encryption.cc ops/expiry_headers.cc ops/lock_headers.cc ops/object_headers.cc
         ops/owner.cc ops/put_acl.cc ops/range.cc ops/stored.cc ops/tags.cc ops/version_ids.cc
@@ -38,7 +38,7 @@ hamster_test(s3
         auth/fact_sources_test.cc auth/sigv2_test.cc auth/sigv4_test.cc
         front/access_log_test.cc front/admission_test.cc front/bucket_traffic_test.cc
         front/forwarded_test.cc front/md5_lane_test.cc front/operations_test.cc front/route_test.cc
-        front/session_flow_test.cc front/session_test.cc
+        front/places_test.cc front/session_flow_test.cc front/session_test.cc
         ops/commit_test.cc ops/end_to_end_test.cc ops/reading_test.cc ops/writing_test.cc
         ops/listing/listing_test.cc
         wire/form_reader_test.cc wire/http_parser_test.cc wire/xml_test.cc

@@ -9,6 +9,7 @@
 #include "s3/auth/authenticator.h"
 #include "s3/front/admission.h"
 #include "s3/front/context.h"
+#include "s3/front/places.h"
 #include "s3/front/request_metrics.h"
 #include "s3/front/slow_readers.h"
 #include "s3/wire/http_body.h"
@@ -17,10 +18,10 @@
 namespace hamster::s3 {
 
 struct ServerOptions {
-    // Of the whole node: all its loops count on the same gauges.
-    std::int64_t max_connections = 10'000;
-    std::shared_ptr<NodeLimits> limits;  // null: the server has its own, with the defaults
-    int shed_status = 503;               // of SlowDown; or 429
+    // Of the whole node. Null: the server has its own, with the defaults.
+    std::shared_ptr<Places> places;
+    std::shared_ptr<NodeLimits> limits;
+    int shed_status = 503;  // of SlowDown; or 429
 
     runtime::Micros idle = std::chrono::seconds(30);  // for the next request to begin
     runtime::Micros head = std::chrono::seconds(10);  // for its head to be complete, once begun

@@ -12,6 +12,7 @@ namespace {
 // After a failed accept (out of file descriptors, mostly) and between looks while draining.
 constexpr runtime::Micros kAcceptPause = std::chrono::milliseconds(100);
 constexpr runtime::Micros kDrainLook = std::chrono::milliseconds(10);
+constexpr runtime::Micros kClearingLook = std::chrono::milliseconds(1);
 }  // namespace
 
 Server::Server(Context* context, CredentialSource* credentials, Handler handler,
@@ -19,6 +20,8 @@ Server::Server(Context* context, CredentialSource* credentials, Handler handler,
     : context_(context),
       authenticator_(context->world, context->settings, credentials),
       metrics_(context->metrics, options.traffic),
+      places_(options.places ? options.places
+                             : std::make_shared<Places>(kMostConnections, context->metrics)),
       limits_(options.limits ? options.limits
                              : std::make_shared<NodeLimits>(limit::Options{}, context->metrics,
                                                             &context->world->clock)),
@@ -36,6 +39,10 @@ void Server::start(std::unique_ptr<runtime::Listener> listener) {
 
 runtime::Task<void> Server::accept_loop(Server* server) {
     while (!server->draining_) {
+        if (server->places_->is_clearing()) {
+            co_await server->context_->world->clock.sleep(kClearingLook);
+            continue;
+        }
         auto stream = co_await server->listener_->accept();
         if (stream) {
             server->serve(std::move(*stream));
@@ -48,22 +55,24 @@ runtime::Task<void> Server::accept_loop(Server* server) {
 }
 
 void Server::serve(std::unique_ptr<runtime::Stream> stream) {
-    base::Gauge& connections = metrics_.connections();
-    if (draining_ || connections.value() >= frontend_.options.max_connections) {
+    auto place = draining_ ? nullptr : places_->enter(context_->world, stream.get());
+    if (place == nullptr) {
         stream->close();
         return;
     }
-    connections.add(1);
+    metrics_.connections().add(1);
     runtime::spawn(context_->world->executor, gate_, "s3 session",
-                   run_session(this, std::move(stream)));
+                   run_session(this, std::move(stream), std::move(place)));
 }
 
-runtime::Task<void> Server::run_session(Server* server, std::unique_ptr<runtime::Stream> stream) {
-    Session session(&server->frontend_, std::move(stream));
+runtime::Task<void> Server::run_session(Server* server, std::unique_ptr<runtime::Stream> stream,
+                                        std::shared_ptr<Place> place) {
+    Session session(&server->frontend_, std::move(stream), place.get());
     const std::uint64_t id = server->arrivals_++;
     server->sessions_.emplace(id, &session);
     if (server->draining_) session.stop();
     co_await session.run();
+    place->leave();
     server->sessions_.erase(id);
     server->metrics_.connections().add(-1);
 }

@@ -1,5 +1,5 @@
-// The S3 server of one I/O loop. It accepts connections up to the node's limit, and runs one
-// Session for each.
+// The S3 server of one I/O loop. It accepts the connections that find a place on the node
+// (places.h), and runs one Session for each.
 #pragma once
 
 #include <cstdint>
@@ -33,13 +33,15 @@ class Server {
 
   private:
     static runtime::Task<void> accept_loop(Server* server);
-    static runtime::Task<void> run_session(Server* server, std::unique_ptr<runtime::Stream> stream);
+    static runtime::Task<void> run_session(Server* server, std::unique_ptr<runtime::Stream> stream,
+                                           std::shared_ptr<Place> place);
 
     Context* context_;
     Authenticator authenticator_;
     RequestMetrics metrics_;
     ReplyHead reply_head_;
     SlowReaders slow_readers_;
+    std::shared_ptr<Places> places_;
     std::shared_ptr<NodeLimits> limits_;
     WaitingRoom waiting_room_;
     Frontend frontend_;

@@ -14,8 +14,8 @@
 
 namespace hamster::s3 {
 
-Session::Session(Frontend* frontend, std::unique_ptr<runtime::Stream> stream)
-    : frontend_(frontend), stream_(std::move(stream)) {}
+Session::Session(Frontend* frontend, std::unique_ptr<runtime::Stream> stream, Place* place)
+    : frontend_(frontend), stream_(std::move(stream)), place_(place) {}
 
 void Session::stop() {
     stopping_ = true;
@@ -111,6 +111,7 @@ runtime::Task<bool> Session::serve(RequestHead head) {
 
     base::Gauge& in_flight = frontend_->metrics->in_flight();
     in_flight.add(1);
+    place_->note_request(exchange.began);
     if (is_crowded()) {
         frontend_->slow_readers->cut_one(exchange.began, frontend_->options.crowded_write);
     }
@@ -130,7 +131,7 @@ runtime::Task<bool> Session::serve(RequestHead head) {
     // that broke off, leaves the connection in doubt.
     const bool in_doubt = http.is_broken() || http.awaits_continue() ||
                           (!http.is_done() && http.bytes_left() > kMaxDrainBytes);
-    const bool close = !exchange.keep_alive || stopping_ || in_doubt;
+    const bool close = !exchange.keep_alive || stopping_ || in_doubt || place_->loses_keep_alive();
     const int status = reply.status;
     // Connection: close ends only our connection with a proxy. HAProxy keeps the one with the
     // client, and takes its next request for the body that it held back. A reply without a length
@@ -147,6 +148,7 @@ runtime::Task<bool> Session::serve(RequestHead head) {
     }
     if (usable) usable = co_await send(&exchange, std::move(reply), close);
     admission.leave();
+    place_->end_work(world().clock.now());
     in_flight.add(-1);
     account(exchange, usable, http.bytes_read());
     if (!usable) co_return false;
@@ -276,13 +278,15 @@ runtime::Task<Reply> Session::perform_query(Exchange* exchange, RequestHead head
     const QueryName name = service->name_of(*query);
     exchange->query = name.operation;
     if (exchange->log) exchange->log->note_query(*query, name);
-    if (!exchange->admission->try_enter(query->identity(), query->head(), limit::Class::kControl)) {
-        const auto entered = co_await exchange->admission->wait();
-        if (!entered) {
-            Reply refusal = service->refusal(entered.error(), exchange->request_id);
-            describe_slow_down(refusal, frontend_->options.shed_status, world().random);
-            co_return refusal;
-        }
+    S3Result<> entered = place_->begin_work(query->identity());
+    if (entered &&
+        !exchange->admission->try_enter(query->identity(), query->head(), limit::Class::kControl)) {
+        entered = co_await exchange->admission->wait();
+    }
+    if (!entered) {
+        Reply refusal = service->refusal(entered.error(), exchange->request_id);
+        describe_slow_down(refusal, frontend_->options.shed_status, world().random);
+        co_return refusal;
     }
     auto reply = co_await service->answer(&*query);
     co_return reply;
@@ -293,6 +297,7 @@ runtime::Task<S3Result<Reply>> Session::run_handler(Exchange* exchange,
                                                     BodyVerifier* body) {
     exchange->operation = &request->operation();
     if (exchange->log) exchange->log->note_request(*request);
+    CO_TRY(place_->begin_work(request->identity()));
     const limit::Class work = class_of(request->operation(), request->head());
     if (!exchange->admission->try_enter(request->identity(), request->head(), work)) {
         auto entered = co_await exchange->admission->wait();

@@ -21,8 +21,8 @@ namespace hamster::s3 {
 
 class Session {
   public:
-    // `frontend` must outlive the session.
-    Session(Frontend* frontend, std::unique_ptr<runtime::Stream> stream);
+    // `frontend` and `place` must outlive the session.
+    Session(Frontend* frontend, std::unique_ptr<runtime::Stream> stream, Place* place);
 
     // Until the connection is over. Call once.
     runtime::Task<void> run();
@@ -86,6 +86,7 @@ class Session {
 
     Frontend* frontend_;
     std::unique_ptr<runtime::Stream> stream_;
+    Place* place_;
     Received received_;
     bool idle_ = true;  // between requests
     bool stopping_ = false;
