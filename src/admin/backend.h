@@ -1,9 +1,9 @@
 // The parts of a node that admin operations, metrics and health checks work with. The node owns
 // them all, and fills this in while it starts. Control loop.
 //
-// The admin address answers early. Until has_started(), it may use only `state`, `control` and
-// `metrics`. All other fields are set at once, before the node talks to its cluster or opens the
-// control socket.
+// The admin address answers early. Until has_started(), it may use only `state`, `control`,
+// `metrics` and `status_gauges`. All other fields are set at once, before the node talks to its
+// cluster or opens the control socket.
 #pragma once
 
 #include <cstdint>
@@ -29,6 +29,9 @@
 #include "shards/store.h"
 
 namespace hamster::admin {
+
+class Recorder;
+class StatusGauges;
 
 enum class State : std::uint8_t { kStarting, kServing, kDraining };
 
@@ -59,6 +62,8 @@ struct Backend {
     runtime::World* control = nullptr;
     base::Metrics* metrics = nullptr;
     const s3::NodeLimits* limits = nullptr;
+    StatusGauges* status_gauges = nullptr;
+    Recorder* recorder = nullptr;
     meta::Replica* metadata = nullptr;
     cluster::Cluster* cluster = nullptr;
     shards::Store* shards = nullptr;

@@ -9,18 +9,15 @@ namespace hamster::admin {
 
 class Endpoints final : public HttpHandler {
   public:
-    explicit Endpoints(Backend* node);
+    explicit Endpoints(Backend* node) : node_(node) {}
     runtime::Task<HttpAnswer> handle(HttpRequest request) override;
 
   private:
     runtime::Task<HttpAnswer> metrics();
-    runtime::Task<void> update_gauges();
     HttpAnswer health();
     HttpAnswer ready();
 
     Backend* node_;
-    struct Gauges;
-    std::shared_ptr<Gauges> gauges_;
 };
 
 }  // namespace hamster::admin

@@ -17,6 +17,7 @@
 #include "admin/ops/losses.h"
 #include "admin/ops/master_keys.h"
 #include "admin/ops/members.h"
+#include "admin/ops/metrics.h"
 #include "admin/ops/rotation.h"
 #include "admin/ops/settings.h"
 #include "admin/ops/status.h"
@@ -104,6 +105,12 @@ const Operation kOperations[] = {
         kReads | kSocketOnly | kAfterStart, get_backup),
     row("NoteBackupKept", "POST /v1/metadata/backup/kept", "admin:BackUpMetadata", kNode,
         kChanges | kSocketOnly | kAfterStart, note_backup_kept),
+
+    // Metrics
+    row("GetMetrics", "POST /v1/metrics", "admin:GetMetrics", kCluster,
+        kReads | kAfterStart | kLongAnswer, get_metrics),
+    row("GetMetricsHistory", "POST /v1/metrics/history", "admin:GetMetrics", kCluster,
+        kReads | kAfterStart | kLongAnswer, get_metrics_history),
 
     // Members and the layout
     row("CreateJoinToken", "POST /v1/cluster/token", "admin:CreateJoinToken", kCluster, kChanges,

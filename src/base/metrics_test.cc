@@ -84,6 +84,33 @@ TEST(Metrics, HistogramBucketsAreCumulativeSeconds) {
     EXPECT_THAT(text, HasSubstr("t_seconds_count{op=\"put\"} 5\n"));
 }
 
+TEST(Metrics, CollectedSeriesComeAndGo) {
+    Metrics metrics;
+    std::vector<std::string> buckets = {"b", "a", "b"};
+    metrics.collect_counters("c_total", "C", {"kind", "bucket"}, [&buckets](Collected& out) {
+        for (const std::string& bucket : buckets) out.add({"k", bucket}, 0.25);
+    });
+    const std::string head = "# HELP c_total C\n# TYPE c_total counter\n";
+    EXPECT_EQ(metrics.render(), head +
+                                    "c_total{bucket=\"a\",kind=\"k\"} 0.25\n"
+                                    "c_total{bucket=\"b\",kind=\"k\"} 0.5\n");
+    buckets.clear();
+    EXPECT_EQ(metrics.render(), head);
+    for (int i = 0; i < 2000; ++i) buckets.push_back(std::to_string(i));
+    EXPECT_EQ(metrics.snapshot().at(0).series.size(), Collected::kMaxSeries);
+}
+
+TEST(Metrics, ASnapshotCallsOnlyTheCollectorsThatItWants) {
+    Metrics metrics;
+    metrics.collect_gauges("other", "O", {}, [](Collected&) { ADD_FAILURE(); });
+    metrics.histogram("t_seconds", "T").observe_us(100);
+    const MetricsSnapshot all = metrics.snapshot([](auto name) { return name != "other"; });
+    ASSERT_EQ(all.size(), 1U);
+    EXPECT_EQ(all[0].type, MetricType::kHistogram);
+    EXPECT_EQ(all[0].series.at(0).value, 0.0001);
+    EXPECT_EQ(all[0].series.at(0).buckets.at(1), 1U);
+}
+
 TEST(MetricsDeathTest, AssertsOnMisuse) {
     Metrics metrics;
     metrics.counter("a_total", "A");

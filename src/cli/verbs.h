@@ -26,6 +26,7 @@ std::span<const Verb> kms_verbs();
 std::span<const Verb> layout_verbs();
 std::span<const Verb> loss_verbs();
 std::span<const Verb> maintenance_verbs();
+std::span<const Verb> metrics_verbs();
 std::span<const Verb> node_verbs();
 std::span<const Verb> objects_verbs();
 std::span<const Verb> recover_verbs();
@@ -37,6 +38,7 @@ std::span<const Verb> accept_disk_verbs();
 std::span<const Verb> settings_verbs();
 std::span<const Verb> status_verbs();
 std::span<const Verb> token_verbs();
+std::span<const Verb> top_verbs();
 std::span<const Verb> user_verbs();
 
 }  // namespace hamster::cli

@@ -25,7 +25,7 @@ namespace fs = std::filesystem;
 using runtime::Task;
 using runtime::sim::Simulator;
 
-enum class Fault { kNone, kNoSpace, kIo };
+enum class Fault { kNone, kNoSpace, kIo, kSlow };
 
 class FaultyFile final : public rocksdb::FSWritableFileOwnerWrapper {
   public:
@@ -41,6 +41,9 @@ class FaultyFile final : public rocksdb::FSWritableFileOwnerWrapper {
         }
         if (fault_->load() == Fault::kIo) {
             return rocksdb::IOStatus::IOError("injected");
+        }
+        if (fault_->load() == Fault::kSlow) {
+            ::usleep(20'000);
         }
         return FSWritableFileOwnerWrapper::Append(data, options, context);
     }
@@ -126,6 +129,38 @@ std::ptrdiff_t batch_threads_of_niceness(int niceness) {
         return ::getpriority(PRIO_PROCESS, thread) == niceness &&
                ::sched_getscheduler(static_cast<pid_t>(thread)) == SCHED_BATCH;
     });
+}
+
+// By it every write is slow, so that only RocksDB's word makes a stall.
+struct HastyClock final : runtime::Clock {
+    runtime::Time now() override { return {us += 5000}; }
+    std::uint64_t unix_ms() override { return 0; }
+    runtime::Uptime uptime() override { return {}; }
+    Task<void> sleep(runtime::Micros /*duration*/) override { co_return; }
+    std::int64_t us = 0;
+};
+
+TEST_F(RocksDbTest, CountsTheWritesThatWaitForAFlush) {
+    HastyClock clock;
+    const runtime::World& sim = sim_.harness();
+    runtime::World world{sim.executor, clock, sim.random, sim.disk, sim.network, sim.pool};
+    Stalls stalls;
+    Options options;
+    options.write_buffer_bytes = 64 << 10;
+    options.stalls = &stalls;
+    const auto store = open_rocksdb(&world, dir_.string(), options, env_.get());
+    ASSERT_TRUE(store);
+    const auto write = [&store](std::size_t bytes) {
+        const auto batch = (*store)->batch();
+        batch->put("key", std::string(bytes, 'v'));
+        return (*store)->write(*batch);
+    };
+    ASSERT_TRUE(write(1));
+    EXPECT_EQ(stalls.writes, 0U);
+    files_->fault = Fault::kSlow;
+    for (int i = 0; i < 1000 && stalls.writes == 0; ++i) ASSERT_TRUE(write(100 << 10));
+    EXPECT_EQ(stalls.writes, 1U);
+    EXPECT_GT(stalls.us, 0U);
 }
 
 TEST_F(RocksDbTest, FlushesAndCompactionsMakeWayForOtherThreads) {

@@ -65,6 +65,8 @@ std::vector<Verb> all_verbs() {
         R"(\"Action\":\"s3:*\",\"Resource\":\"*\"}})";
     return {
         {"/v1/status", ""},
+        {"/v1/metrics", "{}"},
+        {"/v1/metrics/history", "{}"},
         {"/v1/users", ""},
         {"/v1/users/disable", R"({"name":"u5"})"},
         {"/v1/users/enable", R"({"name":"u5"})"},

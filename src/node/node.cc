@@ -7,6 +7,8 @@
 #include "admin/control.h"
 #include "admin/endpoints.h"
 #include "admin/http_server.h"
+#include "admin/metrics/recorder.h"
+#include "admin/metrics/status_gauges.h"
 #include "admin/ops/durability.h"
 #include "base/assert.h"
 #include "base/log.h"
@@ -50,6 +52,8 @@ class NodeImpl final : public Node {
         backend_.limits = limits_.get();
         backend_.control = control_;
         backend_.metrics = &metrics_;
+        options_.meta.store.stalls = &metadata_stalls_;
+        options_.shards.index_stalls = &index_stalls_;
         backend_.facts.started = control_->clock.now();
         metrics_
             .gauge("hamster_build_info", "Version of the binary",
@@ -80,6 +84,7 @@ class NodeImpl final : public Node {
     Task<void> open_disk_watch();
     Task<Result<void>> open_cluster();
     void complete_backend(std::string name);
+    void open_recorder();
     cluster::Host as_host();
     void open_control();
     Task<Result<void>> open_fronts();
@@ -91,6 +96,8 @@ class NodeImpl final : public Node {
     RootMarks root_;
     // Destroyed from the bottom up: whoever uses a part stands below it.
     base::Metrics metrics_;
+    kv::Stalls metadata_stalls_;
+    kv::Stalls index_stalls_;
     Identity identity_;
     SavedFlags saved_flags_;
     LevelPromise promise_;
@@ -112,6 +119,8 @@ class NodeImpl final : public Node {
     std::unique_ptr<disks::Watch> disk_watch_;
     std::unique_ptr<runtime::TlsServer> tls_;
     std::unique_ptr<s3::BucketTraffic> traffic_;
+    std::unique_ptr<admin::StatusGauges> status_gauges_;
+    std::unique_ptr<admin::Recorder> recorder_;
     std::unique_ptr<admin::Endpoints> endpoints_;
     std::unique_ptr<admin::Control> control_api_;
     std::unique_ptr<admin::HttpServer> admin_server_;
@@ -131,6 +140,7 @@ Task<Result<void>> NodeImpl::start() {
     co_await open_disk_watch();
     auto clustered = co_await open_cluster();
     CO_TRY(clustered);
+    recorder_->start();
     open_control();
     auto fronts = co_await open_fronts();
     CO_TRY(fronts);
@@ -142,6 +152,8 @@ Task<Result<void>> NodeImpl::start() {
 }
 
 Task<Result<void>> NodeImpl::open_admin() {
+    status_gauges_ = std::make_unique<admin::StatusGauges>(&backend_);
+    backend_.status_gauges = status_gauges_.get();
     endpoints_ = std::make_unique<admin::Endpoints>(&backend_);
     if (options_.admin_address.empty()) co_return Result<void>{};
     constexpr std::string_view kWhere = "the admin address (-admin) cannot be used";
@@ -304,6 +316,7 @@ Task<Result<void>> NodeImpl::open_cluster() {
         co_await saved_flags_.load(identity_.node, &cluster_->roster(), group_.get());
     CO_TRY_ASSIGN(proto::Node self, describe_self(control_, options_, identity_.node, &before));
     complete_backend(self.name());
+    open_recorder();
     constexpr std::string_view kWhere = "the cluster address (-listen) cannot be used";
     auto free = control_->network.check_free(self.address());
     if (!free) co_return fail(std::move(free).error(), kWhere);
@@ -341,6 +354,18 @@ void NodeImpl::complete_backend(std::string name) {
     backend_.key_alarms = key_alarms_.get();
     backend_.key_watch = key_watch_.get();
     backend_.backup = backup_.get();
+}
+
+void NodeImpl::open_recorder() {
+    admin::Vitals::Sources sources;
+    sources.metadata_stalls = &metadata_stalls_;
+    sources.index_stalls = &index_stalls_;
+    sources.tls_end_ms = [this] { return tls_ ? tls_->ends_ms() : 0; };
+    sources.count_descriptors = options_.count_descriptors;
+    sources.descriptor_limit = options_.descriptor_limit;
+    sources.reserve_bytes = options_.shards.reserve_bytes;
+    recorder_ = std::make_unique<admin::Recorder>(&backend_, std::move(sources));
+    backend_.recorder = recorder_.get();
 }
 
 cluster::Host NodeImpl::as_host() {
@@ -403,6 +428,7 @@ Task<Result<void>> NodeImpl::open_fronts() {
 
 Task<void> NodeImpl::stop() {
     backend_.state = State::kDraining;
+    if (recorder_) recorder_->end();
     if (checks_) checks_->end();
     if (disk_watch_) disk_watch_->end();
     std::vector<Task<bool>> drains;
@@ -414,6 +440,7 @@ Task<void> NodeImpl::stop() {
     if (group_) group_->end_waiting();
     if (checks_) co_await checks_->stop();
     if (cluster_) co_await cluster_->stop();
+    if (recorder_) co_await recorder_->stop();
     if (data_path_) co_await data_path_->stop();  // and the reconciler
     if (key_watch_) co_await key_watch_->stop();
     if (disk_watch_) co_await disk_watch_->stop();

@@ -43,13 +43,17 @@ std::string KeyWatch::alarm() const {
     return {};
 }
 
-void KeyWatch::set_gauges() {
+std::uint64_t KeyWatch::token_end_ms() const {
     std::uint64_t first_ms = 0;
     for (const crypto::KeyWrapper* const wrapper : ring_->wrappers().all()) {
         const std::uint64_t end_ms = wrapper->state().token_end_ms;
         if (end_ms != 0 && (first_ms == 0 || end_ms < first_ms)) first_ms = end_ms;
     }
-    token_end_->set(static_cast<std::int64_t>(first_ms / 1000));
+    return first_ms;
+}
+
+void KeyWatch::set_gauges() {
+    token_end_->set(static_cast<std::int64_t>(token_end_ms() / 1000));
     alarm_->set(alarm().empty() ? 0 : 1);
 }
 

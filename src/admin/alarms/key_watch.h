@@ -24,6 +24,8 @@ class KeyWatch {
     runtime::Task<void> stop();
     // Empty: there is none.
     [[nodiscard]] std::string alarm() const;
+    // When the first token of a key service ends, ms since 1970; 0: never, or not known.
+    [[nodiscard]] std::uint64_t token_end_ms() const;
 
   private:
     runtime::Task<void> loop();

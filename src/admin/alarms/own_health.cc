@@ -1,5 +1,7 @@
 #include "admin/alarms/own_health.h"
 
+#include "admin/metrics/recorder.h"
+
 namespace hamster::admin {
 
 namespace {
@@ -56,6 +58,7 @@ proto::Health own_health(const Backend& node) {
     }
     health.set_shedding_s(node.limits->shedding_s());
     health.set_uptime_s(node.uptime_s());
+    node.recorder->vitals().fill_in(&health);
     health.set_corrupt_slices(node.shards->stats().corrupt_slices);
     fill_in(node.reconciler->report(), health.mutable_repair());
     return health;

@@ -1,0 +1,82 @@
+#include "admin/metrics/recorder.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "admin/backend.h"
+#include "admin/metrics/status_gauges.h"
+#include "admin/metrics/totals.h"
+
+namespace hamster::admin {
+
+using runtime::Task;
+
+namespace {
+
+constexpr runtime::Micros kRecorderNap = std::chrono::milliseconds(200);  // stop() waits for one
+
+}  // namespace
+
+Recorder::Recorder(Backend* node, Vitals::Sources sources)
+    : node_(node), vitals_(node, std::move(sources)) {
+    cluster::Links& links = node_->cluster->links();
+    links.answer(cluster::kMetrics, [this](base::NodeId /*from*/, std::string request) {
+        return answer_metrics(std::move(request));
+    });
+    links.answer(cluster::kHistory, [this](base::NodeId /*from*/, std::string request) {
+        return answer_history(std::move(request));
+    });
+}
+
+void Recorder::start() { runtime::spawn(node_->control->executor, gate_, "history", loop()); }
+
+Task<void> Recorder::stop() {
+    end();
+    co_await gate_.close();
+}
+
+runtime::Micros Recorder::uptime() const {
+    return node_->control->clock.now() - node_->facts.started;
+}
+
+Task<void> Recorder::loop() {
+    base::MetricsSnapshot before;
+    runtime::Micros before_at{0};
+    while (!is_ending_) {
+        co_await vitals_.measure();
+        base::MetricsSnapshot now = node_->metrics->snapshot(is_kept_metric);
+        const runtime::Micros at = uptime();
+        Activity activity;
+        activity.add(before, now, static_cast<double>((at - before_at).count()) / 1e6);
+        history_.note(at, activity);
+        before = std::move(now);
+        before_at = at;
+        while (!is_ending_ && uptime() / History::kFineStep == at / History::kFineStep) {
+            co_await node_->control->clock.sleep(kRecorderNap);
+        }
+    }
+}
+
+Task<Result<std::string>> Recorder::answer_metrics(std::string request) {
+    proto::MetricsRequest asked;
+    if (!asked.ParseFromString(request)) co_return fail(Code::kInvalid, "no MetricsRequest");
+    co_await node_->status_gauges->refresh();
+    const auto is_wanted = [&asked](std::string_view name) {
+        const auto is_part = [name](const std::string& part) { return name.contains(part); };
+        return asked.names().empty() || std::ranges::any_of(asked.names(), is_part);
+    };
+    proto::MetricsReply reply = reply_with(node_->metrics->snapshot(is_wanted));
+    reply.set_uptime_ms(static_cast<std::uint64_t>(uptime().count()) / 1000);
+    if (meta::leads(*node_->metadata)) {
+        reply.set_leads_term(node_->metadata->driver().core().term().value);
+    }
+    co_return reply.SerializeAsString();
+}
+
+Task<Result<std::string>> Recorder::answer_history(std::string request) {
+    proto::HistoryRequest asked;
+    if (!asked.ParseFromString(request)) co_return fail(Code::kInvalid, "no HistoryRequest");
+    co_return history_.last(std::chrono::seconds(asked.span_s())).SerializeAsString();
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,99 @@
+#include "admin/metrics/status_gauges.h"
+
+#include "admin/backend.h"
+#include "admin/ops/status.h"
+
+namespace hamster::admin {
+
+using runtime::Task;
+
+struct StatusGauges::Gauges {
+    explicit Gauges(base::Metrics& m)
+        : uptime(m.gauge("hamster_uptime_seconds", "Seconds since the node started")),
+          buckets(m.gauge("hamster_buckets", "Buckets")),
+          objects(m.gauge("hamster_objects", "Current objects")),
+          object_bytes(m.gauge("hamster_object_bytes", "Bytes of all versions and parts")),
+          stored_bytes(m.gauge("hamster_store_live_bytes", "Live bytes of the shard store")),
+          disk_bytes(m.gauge("hamster_store_disk_bytes", "Bytes its segments occupy")),
+          disk_free(m.gauge("hamster_disk_free_bytes", "Free bytes of the data directory's disk")),
+          disk_total(m.gauge("hamster_disk_total_bytes", "Size of the data directory's disk")),
+          full(m.gauge("hamster_store_full", "1 while writes are refused for lack of space")),
+          contradictions(m.gauge("hamster_meta_contradictions",
+                                 "Changes refused so far because metadata rows do not fit")),
+          lock_behind(m.gauge("hamster_lock_time_behind_seconds",
+                              "Time that the clocks leapt over, and that locks do not count")),
+          held(m.gauge("hamster_held_buckets",
+                       "Buckets with object lock that wait for `hamster retention release`")),
+          backup_time(m.gauge("hamster_metadata_backup_seconds",
+                              "Time of the newest backup of the metadata, in seconds since 1970; "
+                              "0: none is known")),
+          backup_outdated(m.gauge("hamster_metadata_backup_outdated",
+                                  "1 if objects were stored anew since that backup")),
+          certificate_end(m.gauge("hamster_certificate_end_seconds",
+                                  "When the certificate ends that this node shows to the others, "
+                                  "in seconds since 1970; it is renewed long before")),
+          rotating(m.gauge("hamster_rotating",
+                           "1 while the cluster secret or the CA is being replaced")),
+          ready(m.gauge("hamster_ready", "1 while clients get answers here, as /readyz says")) {}
+    base::Gauge& uptime;
+    base::Gauge& buckets;
+    base::Gauge& objects;
+    base::Gauge& object_bytes;
+    base::Gauge& stored_bytes;
+    base::Gauge& disk_bytes;
+    base::Gauge& disk_free;
+    base::Gauge& disk_total;
+    base::Gauge& full;
+    base::Gauge& contradictions;
+    base::Gauge& lock_behind;
+    base::Gauge& held;
+    base::Gauge& backup_time;
+    base::Gauge& backup_outdated;
+    base::Gauge& certificate_end;
+    base::Gauge& rotating;
+    base::Gauge& ready;
+};
+
+namespace {
+
+std::int64_t as_gauge(std::uint64_t value) { return static_cast<std::int64_t>(value); }
+
+}  // namespace
+
+StatusGauges::StatusGauges(Backend* node)
+    : node_(node), gauges_(std::make_shared<Gauges>(*node->metrics)) {}
+
+Task<void> StatusGauges::refresh() {
+    if (node_->has_started()) co_await read_status();
+    const bool is_ready = node_->state == State::kServing && node_->checks->readiness();
+    gauges_->ready.set(is_ready ? 1 : 0);
+}
+
+void StatusGauges::set_disk(const runtime::DiskSpace& space) {
+    gauges_->disk_free.set(as_gauge(space.free_bytes));
+    gauges_->disk_total.set(as_gauge(space.total_bytes));
+}
+
+Task<void> StatusGauges::read_status() {
+    const auto status = co_await node_status(node_);
+    if (!status) co_return;
+    gauges_->uptime.set(as_gauge(status->uptime_seconds));
+    gauges_->buckets.set(as_gauge(status->buckets));
+    gauges_->objects.set(as_gauge(status->objects));
+    gauges_->object_bytes.set(as_gauge(status->object_bytes));
+    gauges_->stored_bytes.set(as_gauge(status->stored_bytes));
+    gauges_->disk_bytes.set(as_gauge(status->disk_bytes));
+    set_disk({status->disk_free_bytes, status->disk_total_bytes});
+    gauges_->full.set(status->full ? 1 : 0);
+    gauges_->contradictions.set(as_gauge(status->contradictions.count));
+    gauges_->lock_behind.set(as_gauge(status->lock_seconds_behind));
+    gauges_->held.set(as_gauge(status->held_buckets.count));
+    const meta::View view = node_->metadata->here();
+    const proto::BackupState backup = view.backup_state().value_or(proto::BackupState());
+    gauges_->backup_time.set(as_gauge(backup.newest().state_ms() / 1000));
+    gauges_->backup_outdated.set(backup.rewritten().since_ms() != 0 ? 1 : 0);
+    gauges_->certificate_end.set(as_gauge(node_->cluster->certificate_ends_ms() / 1000));
+    gauges_->rotating.set(view.rotation().value_or(std::nullopt).has_value() ? 1 : 0);
+}
+
+}  // namespace hamster::admin

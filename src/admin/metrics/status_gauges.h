@@ -1,0 +1,31 @@
+// The gauges that repeat figures of the node's status. Nothing keeps them current: whoever shows
+// them calls refresh() first. Control loop.
+#pragma once
+
+#include <memory>
+
+#include "runtime/task.h"
+#include "runtime/world.h"
+
+namespace hamster::admin {
+
+struct Backend;
+
+class StatusGauges {
+  public:
+    // `node` outlives this, and may still be starting.
+    explicit StatusGauges(Backend* node);
+
+    // After an error the last values stay.
+    runtime::Task<void> refresh();
+    void set_disk(const runtime::DiskSpace& space);
+
+  private:
+    runtime::Task<void> read_status();
+
+    Backend* node_;
+    struct Gauges;
+    std::shared_ptr<Gauges> gauges_;
+};
+
+}  // namespace hamster::admin

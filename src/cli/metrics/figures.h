@@ -1,0 +1,31 @@
+// Measured values and tables of them, short enough for a terminal. What is not known is "-". Pure.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace hamster::cli::figures {
+
+using Figure = std::optional<double>;
+
+std::string count(Figure value);    // 0.25, 12, 1234, 56.7k
+std::string whole(Figure value);    // 1234567
+std::string bytes(Figure value);    // 1.5 GiB
+std::string seconds(Figure value);  // 1.2 ms, 3 h 12 min
+// By the unit that ends the name of a metric or of a series of the history.
+std::string in_unit_of(std::string_view name, Figure value);
+
+// In characters; `text` is UTF-8.
+std::size_t width_of(std::string_view text);
+std::string cut_to(std::string_view text, std::size_t width);
+
+using Row = std::vector<std::string>;
+// One line for each row. The first `texts` columns are aligned left, the others right. Columns that
+// would pass `width` are left out.
+std::vector<std::string> aligned(const std::vector<Row>& rows, std::size_t texts,
+                                 std::size_t width = std::string::npos);
+
+}  // namespace hamster::cli::figures

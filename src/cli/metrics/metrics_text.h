@@ -1,0 +1,17 @@
+// Metrics and their history, as `hamster metrics` lists them for people. Pure.
+#pragma once
+
+#include <string>
+
+#include "admin/ops/metrics.h"
+#include "cli/metrics/chart.h"
+
+namespace hamster::cli {
+
+// A table for each metric: a row for each series, a column for the total and for each node.
+std::string metrics_text(const admin::ClusterMetrics& metrics);
+
+// Large charts of a few series, or small ones of many.
+std::string history_text(const admin::MetricsHistory& history, Canvas canvas);
+
+}  // namespace hamster::cli

@@ -1,0 +1,74 @@
+// The figures of one frame of `top`, from two answers of GetMetrics. Rates are computed for each
+// node by its own uptime and then added, so a node that restarts or is silent for a while makes no
+// jump. Its fields are the JSON of `top -json`. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "admin/ops/metrics.h"
+#include "cli/metrics/figures.h"
+
+namespace hamster::cli {
+
+struct Overview {
+    using Figure = figures::Figure;
+
+    struct Traffic {
+        Figure requests, errors, refused, received_bytes, sent_bytes;  // per second
+        Figure p50_s, p99_s;
+        admin::Fields fields();
+    };
+    struct Node {
+        std::string name;
+        std::string state;  // leader, ready, not ready, full, degraded, overloaded or silent
+        std::optional<std::string> silent;  // why
+        Traffic traffic;
+        Figure uptime_s, connections, disk_free_bytes, disk_full_in_s, lag_entries, clock_ahead_s;
+        Figure open_descriptors, descriptor_limit;
+        admin::Fields fields();
+    };
+    struct WorkClass {
+        std::string name;
+        Figure limit, working, queued, admitted, refused, wait_p99_s;
+        admin::Fields fields();
+    };
+    struct Bucket {
+        std::string name;
+        Figure requests, received_bytes, sent_bytes;  // per second
+        admin::Fields fields();
+    };
+    struct Alarm {
+        std::string name, severity, subject;
+        admin::Fields fields();
+    };
+    // Of nodes, hosts or zones: every object survives the loss of `survives` more (2: or more).
+    // `objects` and `bytes` survive no more than that.
+    struct Durability {
+        std::string domain;
+        Figure survives, planned, objects, bytes;
+        admin::Fields fields();
+    };
+
+    std::string time;
+    std::optional<std::string> leader;
+    Figure bucket_count, objects, object_bytes, unreadable_objects;
+    Figure repair_backlog_bytes, repaired_bytes;  // the second per second
+    Traffic traffic;                              // of all nodes
+    std::vector<Alarm> alarms;                    // the worst first
+    std::vector<Durability> durability;           // empty: not known
+    std::vector<Node> nodes;
+    std::vector<WorkClass> classes;
+    std::vector<Bucket> buckets;  // the busiest first
+    admin::Fields fields();
+};
+
+// The metrics that an overview is made from, as parts of their names.
+std::vector<std::string> overview_metrics();
+// Without `before`, or for a node that was silent then, there are no rates.
+Overview overview_between(const admin::ClusterMetrics* before, const admin::ClusterMetrics& now);
+// With the counts since each node's start in the place of the rates.
+Overview overview_since_start(const admin::ClusterMetrics& now);
+
+}  // namespace hamster::cli

@@ -1,0 +1,50 @@
+// The terminal of this process: its size, and the whole of it for a live view. While a Screen
+// exists, the signals that end or stop a process are events instead, so that the terminal is always
+// given back as it was. Make it before any thread.
+#pragma once
+
+#include <termios.h>
+
+#include <chrono>
+#include <csignal>
+#include <cstdint>
+#include <vector>
+
+#include "cli/metrics/overview_text.h"
+#include "cli/terminal.h"
+
+namespace hamster::cli {
+
+// Of standard output. If that is no terminal: a usual width, and any height.
+Canvas canvas_of(const Terminal& terminal);
+
+class Screen {
+  public:
+    // Standard input and output are a terminal that can move its cursor.
+    static bool is_possible(const Terminal& terminal);
+
+    explicit Screen(Terminal* terminal);
+    Screen(const Screen&) = delete;
+    Screen& operator=(const Screen&) = delete;
+    ~Screen();
+
+    // What does not fit is cut off.
+    void draw(const std::vector<FrameLine>& lines);
+    enum class Event : std::uint8_t { kNone, kRedraw, kQuit };
+    // Returns early when a key is pressed or a signal comes.
+    Event wait(std::chrono::milliseconds at_most);
+    // Gives the terminal back. May be repeated.
+    void leave();
+
+  private:
+    void enter();
+    Event take_signal();
+
+    Terminal* terminal_;
+    termios modes_before_{};
+    sigset_t blocked_before_{};
+    int signals_ = -1;  // a signalfd
+    bool is_entered_ = false;
+};
+
+}  // namespace hamster::cli
