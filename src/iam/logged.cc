@@ -64,13 +64,12 @@ s3::QueryName name_of_query(const s3::VerifiedQuery& query, const Operation* ope
 
 std::optional<base::LogRecord> change_record(const s3::VerifiedQuery& query,
                                              const Operation& operation,
-                                             std::string_view error_code,
-                                             const s3::Settings& settings) {
+                                             std::string_view error_code, s3::Context* context) {
     if (operation.is_of_sts() || operation.only_reads()) return std::nullopt;
     const s3::RequestHead& head = query.head();
     const s3::QueryName name = name_of_query(query, &operation);
     auto record = s3::change_record(name.operation, error_code,
-                                    {head, query.identity(), query.request_id(), "iam"}, settings);
+                                    {head, query.identity(), query.request_id(), "iam"}, context);
     if (!record) return record;
     record->text("target", name.target).object("arguments", arguments_of(head));
     // One that was refused may be the wrong file, with a secret in it.

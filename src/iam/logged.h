@@ -18,7 +18,6 @@ s3::QueryName name_of_query(const s3::VerifiedQuery& query, const Operation* ope
 // The line for the log of changes. `error_code` is empty after a success. Nullopt: it gets none.
 std::optional<base::LogRecord> change_record(const s3::VerifiedQuery& query,
                                              const Operation& operation,
-                                             std::string_view error_code,
-                                             const s3::Settings& settings);
+                                             std::string_view error_code, s3::Context* context);
 
 }  // namespace hamster::iam

@@ -90,7 +90,7 @@ Task<s3::Reply> Service::answer(const s3::VerifiedQuery* query) {
     }
     auto done = co_await run(query, operation);
     const std::string_view error_code = done ? "" : done.error().code.name;
-    if (auto record = change_record(*query, *operation, error_code, *context_->settings)) {
+    if (auto record = change_record(*query, *operation, error_code, context_)) {
         if (done) record->text("new_access_key", done->new_access_key);
         record->write();
     }

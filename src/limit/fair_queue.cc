@@ -5,8 +5,8 @@ namespace hamster::limit {
 namespace {
 
 // What has begun goes first, because it holds memory. But transfers can last for hours, so a new
-// request may pass them this often.
-constexpr Us kNewOneEvery = 50 * kMillisecond;
+// request may pass them after so many of their turns.
+constexpr std::uint32_t kTurnsUntilNewOne = 8;
 
 Ticket* take_first(std::deque<Ticket*>* tickets) {
     Ticket* const first = tickets->front();
@@ -16,14 +16,16 @@ Ticket* take_first(std::deque<Ticket*>* tickets) {
 
 }  // namespace
 
-Ticket* FairQueue::Line::pop(Us now, Allowed allowed) {
+Ticket* FairQueue::Line::pop(Allowed allowed) {
     if (allowed == Allowed::kNothing) return nullptr;
     const bool has_new = allowed == Allowed::kAll && new_ones() > 0;
-    if (has_new && (admitted.empty() || now - new_one_at >= kNewOneEvery)) {
-        new_one_at = now;
+    if (has_new && (admitted.empty() || turns_since_new_one >= kTurnsUntilNewOne)) {
+        turns_since_new_one = 0;
         return take_first(retries.empty() ? &fresh : &retries);
     }
-    return admitted.empty() ? nullptr : take_first(&admitted);
+    if (admitted.empty()) return nullptr;
+    ++turns_since_new_one;
+    return take_first(&admitted);
 }
 
 bool FairQueue::push(Ticket* ticket) {
@@ -39,11 +41,11 @@ bool FairQueue::push(Ticket* ticket) {
     return true;
 }
 
-Ticket* FairQueue::pop(Us now, const std::function<Allowed(std::uint64_t)>& allowed) {
+Ticket* FairQueue::pop(const std::function<Allowed(std::uint64_t)>& allowed) {
     auto line = lines_.upper_bound(last_served_);
     for (std::size_t left = lines_.size(); left > 0; --left, ++line) {
         if (line == lines_.end()) line = lines_.begin();
-        Ticket* const ticket = line->second.pop(now, allowed(line->first));
+        Ticket* const ticket = line->second.pop(allowed(line->first));
         if (ticket == nullptr) continue;
         last_served_ = line->first;
         if (line->second.empty()) lines_.erase(line);

@@ -34,7 +34,7 @@ class FairQueue {
     // False when the line is too long. `ticket->since` is the time now.
     [[nodiscard]] bool push(Ticket* ticket);
     // From the next line that may go on; null when none may.
-    Ticket* pop(Us now, const std::function<Allowed(std::uint64_t user)>& allowed);
+    Ticket* pop(const std::function<Allowed(std::uint64_t user)>& allowed);
     // Takes out the requests that have waited too long.
     std::vector<Ticket*> take_overdue(Us now);
 
@@ -44,11 +44,11 @@ class FairQueue {
         std::deque<Ticket*> admitted;
         std::deque<Ticket*> retries;
         std::deque<Ticket*> fresh;
-        Us new_one_at = 0;  // when the last new request got its place
+        std::uint64_t turns_since_new_one = 0;
 
         [[nodiscard]] std::size_t new_ones() const { return retries.size() + fresh.size(); }
         [[nodiscard]] bool empty() const { return admitted.empty() && new_ones() == 0; }
-        Ticket* pop(Us now, Allowed allowed);
+        Ticket* pop(Allowed allowed);
     };
 
     std::map<std::uint64_t, Line> lines_;  // by user; none is empty

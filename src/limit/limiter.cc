@@ -23,6 +23,12 @@ AdaptiveLimit first_limit(Class work, const Options& options) {
 
 }  // namespace
 
+void Limiter::PerUser::remove(std::uint64_t user) {
+    const auto found = counts_.find(user);
+    HAMSTER_ASSERT(found != counts_.end(), user);
+    if (--found->second == 0) counts_.erase(found);
+}
+
 Limiter::Limiter(Options options) : options_(options) {
     lanes_.reserve(kClasses.size());
     for (const Class work : kClasses) lanes_.push_back({first_limit(work, options_)});
@@ -32,15 +38,16 @@ Limiter::Limiter(Options options) : options_(options) {
 bool Limiter::has_place(const Lane& lane, std::uint64_t user) const {
     if (!options_.is_on || lane.working.size() < lane.limit.value()) return true;
     const std::uint32_t most = std::min(2 * lane.limit.value(), lane.limit.range().ceiling);
-    return lane.working_of[user] == 0 && lane.working.size() < most;
+    return lane.working_of.of(user) == 0 && lane.working.size() < most;
 }
 
 bool Limiter::may_admit(Class work, std::uint64_t user, Moment moment) const {
     if (!options_.is_on) return admitted_ < options_.crowd;
     if (admitted_ >= options_.crowd + options_.crowd / 4) return false;
-    const bool is_crowded =
-        admitted_ >= options_.crowd || (is_large(work) && moment.is_short_of_memory);
-    return !is_crowded || admitted_of_[user] < kCrowdedShare;
+    const double memory_used = is_large(work) ? moment.memory_used : 0;
+    if (memory_used >= kFullMemory) return false;
+    const bool is_crowded = admitted_ >= options_.crowd || memory_used >= kCrowdedMemory;
+    return !is_crowded || admitted_of_.of(user) < kCrowdedShare;
 }
 
 void Limiter::take_place(Ticket* ticket) {
@@ -48,7 +55,7 @@ void Limiter::take_place(Ticket* ticket) {
     ticket->state = State::kWorking;
     ticket->place = lane.working.size();
     lane.working.push_back(ticket);
-    ++lane.working_of[ticket->user];
+    lane.working_of.add(ticket->user);
     lane.limit.note_working(static_cast<std::uint32_t>(lane.working.size()));
 }
 
@@ -58,13 +65,13 @@ void Limiter::give_place(Ticket* ticket) {
     lane.working[ticket->place] = lane.working.back();
     lane.working[ticket->place]->place = ticket->place;
     lane.working.pop_back();
-    --lane.working_of[ticket->user];
+    lane.working_of.remove(ticket->user);
 }
 
 void Limiter::begin_turn(Ticket* ticket, Us now) {
     if (!std::exchange(ticket->is_admitted, true)) {
         ++admitted_;
-        ++admitted_of_[ticket->user];
+        admitted_of_.add(ticket->user);
     }
     ticket->since = now;
     ticket->client_wait = 0;
@@ -115,7 +122,7 @@ void Limiter::serve_queue(Class work, Moment moment) {
                                              : FairQueue::Allowed::kAdmitted;
     };
     while (lane.working.size() < 2 * std::size_t{lane.limit.value()}) {
-        Ticket* const next = lane.queue.pop(moment.now, allowed);
+        Ticket* const next = lane.queue.pop(allowed);
         if (next == nullptr) break;
         begin_turn(next, moment.now);
         decided_.push_back(next);
@@ -148,7 +155,7 @@ void Limiter::leave(Ticket* ticket, Moment moment) {
     HAMSTER_ASSERT(ticket->state != State::kQueued);
     if (std::exchange(ticket->is_admitted, false)) {
         --admitted_;
-        --admitted_of_[ticket->user];
+        admitted_of_.remove(ticket->user);
     }
     if (ticket->state == State::kWorking || ticket->state == State::kAway) end_turn(ticket, moment);
     ticket->state = State::kOutside;

@@ -8,8 +8,8 @@
 // - Every queued ticket comes out of take_decided() once, if tick() is called while any is queued.
 #pragma once
 
-#include <array>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -27,6 +27,12 @@ inline constexpr Us kTick = 10 * kMillisecond;
 // On a crowded node, a user who has so many admitted requests gets no further ones.
 inline constexpr std::uint32_t kCrowdedShare = 32;
 
+// With so much of the memory for bodies in use, the node is crowded for large requests.
+inline constexpr double kCrowdedMemory = 7.0 / 8;
+// Then no large request is admitted. It would wait for memory while it keeps a place from the
+// requests that are about to free some.
+inline constexpr double kFullMemory = 31.0 / 32;
+
 struct Options {
     // Off: no limits and no queues. A request is refused at once when `crowd` are admitted.
     bool is_on = true;
@@ -39,7 +45,7 @@ struct Options {
 // What the limiter is told with each call.
 struct Moment {
     Us now = 0;
-    bool is_short_of_memory = false;  // for bodies: the node is crowded for large requests
+    double memory_used = 0;  // of the memory for bodies, from 0 to 1
 };
 
 class Limiter {
@@ -76,16 +82,18 @@ class Limiter {
     [[nodiscard]] Us shedding_for(Us now) const;
 
   private:
-    // A number for each user. Users with the same hash share one, which needs no allocation.
+    // A number for each user. Only those above 0 take memory.
     class PerUser {
       public:
-        std::uint32_t& operator[](std::uint64_t user) { return counts_[user % counts_.size()]; }
-        std::uint32_t operator[](std::uint64_t user) const {
-            return counts_[user % counts_.size()];
+        [[nodiscard]] std::uint32_t of(std::uint64_t user) const {
+            const auto found = counts_.find(user);
+            return found == counts_.end() ? 0 : found->second;
         }
+        void add(std::uint64_t user) { ++counts_[user]; }
+        void remove(std::uint64_t user);
 
       private:
-        std::array<std::uint32_t, 1021> counts_{};
+        std::map<std::uint64_t, std::uint32_t> counts_;
     };
     struct Lane {
         AdaptiveLimit limit;

@@ -118,12 +118,14 @@ TEST_F(LimiterTest, OneUsersSlowRequestsLeaveRoomForOthers) {
 TEST_F(LimiterTest, TheLastMemoryIsForUsersWhoHaveLittle) {
     limiter = Limiter({});
     for (std::uint32_t i = 0; i < kCrowdedShare; ++i) limiter.go_away(enter(1), moment);
-    moment.is_short_of_memory = true;
+    moment.memory_used = kCrowdedMemory;
     const Ticket* const large = enter(1);
     EXPECT_EQ(large->state, State::kQueued);
     EXPECT_EQ(enter(1, false, Class::kSmallRead)->state, State::kWorking);
     EXPECT_EQ(enter(2)->state, State::kWorking);
-    moment.is_short_of_memory = false;
+    moment.memory_used = kFullMemory;
+    EXPECT_EQ(enter(3)->state, State::kQueued);
+    moment.memory_used = 0.5;
     pass(kTick);
     EXPECT_EQ(large->state, State::kWorking);
 }

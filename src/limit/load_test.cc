@@ -104,6 +104,24 @@ TEST_P(LoadTest, TwoClassesThatShareTheNodeDoNotDriveEachOtherUp) {
               std::max(writes.turns_done, reads.turns_done));
 }
 
+TEST_P(LoadTest, ManyUsersWithFewUploadsEachStayWithinTheMemory) {
+    scene.memory_for = 170;
+    std::vector<const Load*> loads;
+    loads.reserve(20);
+    for (std::uint64_t user = 1; user <= 20; ++user) {
+        loads.push_back(&scene.add({.user = user, .clients = 16, .turns = {16}}));
+    }
+    for (int i = 0; i < 200; ++i) {
+        scene.run_for(kSecond / 10);
+        ASSERT_LE(scene.limiter.admitted(), 170U);
+    }
+    scene.run_for(10 * kSecond);
+    for (const Load* load : loads) {
+        EXPECT_EQ(load->refused, 0);
+        EXPECT_NEAR(static_cast<double>(load->turns_done), scene.capacity_per_s() / 2, 80);
+    }
+}
+
 TEST_P(LoadTest, LightLoadChangesNothing) {
     scene.add({.clients = 4});
     scene.run_for(60 * kSecond);

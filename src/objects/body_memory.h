@@ -35,7 +35,10 @@ class BodyMemory {
     [[nodiscard]] const std::shared_ptr<MemoryBudget>& served() const { return served_; }
     // For slices from which a reader rebuilds others.
     [[nodiscard]] const std::shared_ptr<MemoryBudget>& rebuild() const { return rebuild_; }
-    [[nodiscard]] bool is_short() const { return bodies_->used() > bodies_->limit() / 4 * 3; }
+    // Of bodies(), from 0 to 1.
+    [[nodiscard]] double share_used() const {
+        return static_cast<double>(bodies_->used()) / static_cast<double>(bodies_->limit());
+    }
 
     // Waits up to a few seconds for room; kUnavailable then.
     runtime::Task<Result<void>> grow(Lease* lease, std::uint64_t bytes);

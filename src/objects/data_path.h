@@ -54,7 +54,7 @@ class DataPath final : public Service {
         const crypto::Key256* clients = nullptr) override {
         return reader_.open(std::move(view), std::move(parts), range, clients);
     }
-    [[nodiscard]] bool is_short_of_memory() const override { return memory_.is_short(); }
+    [[nodiscard]] double memory_used() const override { return memory_.share_used(); }
     [[nodiscard]] bool refuses_bodies() const override { return health_.refuses_bodies(); }
 
     // For the reconciler and the node.

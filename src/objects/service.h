@@ -78,8 +78,8 @@ class Service {
     virtual runtime::Task<Result<std::unique_ptr<BodyReader>>> open(
         meta::View view, std::vector<proto::Part> parts, ByteRange range,
         const crypto::Key256* clients = nullptr) = 0;
-    // True while the bodies in flight take most of what they may (body_memory_bytes). Any loop.
-    [[nodiscard]] virtual bool is_short_of_memory() const = 0;
+    // The part of body_memory_bytes that bodies in flight take, from 0 to 1. Any loop.
+    [[nodiscard]] virtual double memory_used() const = 0;
     // True while bodies must be refused for lack of space: too few nodes have any.
     [[nodiscard]] virtual bool refuses_bodies() const = 0;
 };

@@ -207,8 +207,10 @@ Task<Reencoder::Copy> Reencoder::copy(const meta::BlobEntry* entry, const keys::
 
 Task<Reencoder::Copy> Reencoder::copy_without(const meta::BlobEntry* entry, std::uint64_t slots,
                                               const keys::Sealer* sealer) {
-    // The new blob may come to lie on any node.
-    const Pacer::IsHeldBack is_held_back = [this] { return context_->overload().is_anywhere(); };
+    // The new blob may come to lie on any node. One without parity is urgent.
+    const Pacer::IsHeldBack is_held_back = [this, has_parity = entry->blob.m() > 0] {
+        return has_parity && context_->overload().is_anywhere();
+    };
     co_await pacer_.take(entry->blob.size(), context_->options->repair_bytes_per_s, is_held_back);
     meta::BlobEntry old = *entry;
     old.blob.set_missing(old.blob.missing() | slots);

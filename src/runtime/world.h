@@ -160,6 +160,8 @@ class Stream {
     virtual std::string peer() const = 0;  // address:port
     // Who has connected to a unix socket; nullopt for other streams. Reads two small files.
     virtual std::optional<LocalProcess> local_peer() const { return std::nullopt; }
+    // Whether the other side has closed or reset, or we have. It reads nothing. False: not known.
+    virtual bool has_ended() const { return false; }
     virtual bool is_tls() const { return false; }
     // Ends the TLS handshake, within the deadline. Only of use before peer_certificates().
     virtual Task<Result<void>> handshake() { co_return Result<void>{}; }

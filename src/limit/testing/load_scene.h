@@ -37,6 +37,7 @@ class LoadScene {
     Limiter limiter;
     int servers = 8;
     Us service = 10 * kMillisecond;  // of a turn, on average
+    double memory_for = 1e6;         // so many admitted requests
     Us most_node_wait = 0;           // of a turn for a server
 
     [[nodiscard]] double capacity_per_s() const {
@@ -95,8 +96,11 @@ class LoadScene {
     void after(Us delay, std::function<void()> event) {
         events_.emplace(now_ + delay, std::move(event));
     }
+    [[nodiscard]] Moment moment() const {
+        return {now_, static_cast<double>(limiter.admitted()) / memory_for};
+    }
     void tick() {
-        limiter.tick({now_});
+        limiter.tick(moment());
         after(kTick, [this] { tick(); });
     }
     void begin(Client* client) {
@@ -105,13 +109,13 @@ class LoadScene {
         ask(client);
     }
     void ask(Client* client) {
-        limiter.enter(client, {now_});
+        limiter.enter(client, moment());
         if (client->state != Ticket::State::kQueued) go_on(client);
     }
     void go_on(Client* client) {
         if (client->state == Ticket::State::kRefused) {
             ++client->load->refused;
-            limiter.leave(client, {now_});
+            limiter.leave(client, moment());
             after(around(kSecond), [this, client] { begin(client); });
             return;
         }
@@ -140,11 +144,11 @@ class LoadScene {
         serve();
         ++client->load->turns_done;
         if (--client->turns_left > 0) {
-            limiter.end_turn(client, {now_});
+            limiter.end_turn(client, moment());
             ask(client);
             return;
         }
-        limiter.leave(client, {now_});
+        limiter.leave(client, moment());
         client->load->latencies.push_back(now_ - client->began);
         after(around(client->load->pause), [this, client] { begin(client); });
     }

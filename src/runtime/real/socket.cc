@@ -1,5 +1,6 @@
 #include "runtime/real/socket.h"
 
+#include <poll.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
 
@@ -57,6 +58,12 @@ void Connection::close() {
     unlink();
     ErrorCode ignored;  // nobody can do anything about it
     socket.close(ignored);
+}
+
+bool Connection::has_ended() {
+    if (!is_open()) return true;
+    pollfd asked{.fd = socket.native_handle(), .events = POLLRDHUP, .revents = 0};
+    return ::poll(&asked, 1, 0) > 0;
 }
 
 Error Connection::explain(const ErrorCode& error, const char* what) const {
@@ -193,6 +200,7 @@ class PlainStream final : public Stream {
     void set_deadline(Time deadline) override { connection_->set_deadline(deadline); }
     Task<void> shutdown() override { return shut_down_plain(connection_); }
     void close() override { connection_->close(); }
+    bool has_ended() const override { return connection_->has_ended(); }
     std::string peer() const override { return connection_->peer; }
     std::optional<LocalProcess> local_peer() const override {
         if (connection_->peer != kUnixPeer) return std::nullopt;

@@ -46,6 +46,7 @@ class Connection {
     void set_deadline(Time deadline);
     void close();
     [[nodiscard]] bool is_open() const { return socket.is_open(); }
+    [[nodiscard]] bool has_ended();  // as Stream's
     // What a failed operation means: a deadline, a close of ours, or the other side.
     [[nodiscard]] Error explain(const ErrorCode& error, const char* what) const;
     // Why no operation may start; kClosed or kTimeout.

@@ -180,6 +180,7 @@ class TlsStream final : public Stream {
     void set_deadline(Time deadline) override { connection_->connection->set_deadline(deadline); }
     Task<void> shutdown() override { return shut_down_tls(connection_); }
     void close() override { connection_->connection->close(); }
+    bool has_ended() const override { return connection_->connection->has_ended(); }
     std::string peer() const override { return connection_->connection->peer; }
     bool is_tls() const override { return true; }
     Task<Result<void>> handshake() override { return shake_hands(connection_); }

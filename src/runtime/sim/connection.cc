@@ -266,6 +266,11 @@ class SimStream final : public Stream {
     }
     Task<void> shutdown() override { return shut_down(net_.get(), connection_, side_); }
     void close() override { close_end(*net_, connection_, side_); }
+    bool has_ended() const override {
+        const End& self = connection_->ends[side_];
+        return self.closed || self.reset ||
+               connection_->pipes[side_].end.value_or(Time::never()) <= net_->now();
+    }
     std::string peer() const override { return connection_->ends[1 - side_].name; }
     bool is_tls() const override { return connection_->ends[side_].tls != nullptr; }
     Task<Result<void>> handshake() override { return shake_hands(net_.get(), connection_, side_); }

@@ -1,10 +1,9 @@
 #include "s3/front/admission.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "base/hash.h"
+#include "s3/auth/rights.h"
 #include "s3/front/operations.h"
 
 namespace hamster::s3 {
@@ -12,6 +11,9 @@ namespace hamster::s3 {
 namespace {
 
 using TicketState = limit::Ticket::State;
+
+// A client that closes its side sooner is one that does so after each request, and still listens.
+constexpr limit::Us kShortestClientTimeout = limit::kSecond / 2;
 
 // The SDKs of AWS send `amz-sdk-request: attempt=2; max=3`.
 bool is_retry(const RequestHead& head) {
@@ -45,7 +47,7 @@ void describe_slow_down(Reply& reply, int status, runtime::Random& random) {
 
 limit::Moment WaitingRoom::moment() const {
     const objects::Service* const objects = context_->objects;
-    return {world().clock.now().us, objects != nullptr && objects->is_short_of_memory()};
+    return {world().clock.now().us, objects != nullptr ? objects->memory_used() : 0};
 }
 
 runtime::Task<void> WaitingRoom::wait_for_place(NodeLimits::Ticket* ticket) {
@@ -74,7 +76,9 @@ runtime::Task<void> WaitingRoom::sleep_until(limit::Us time) {
 
 bool Admission::try_enter(const Identity& who, const RequestHead& head, limit::Class work) {
     ticket_.loop = &room_->world();
-    ticket_.user = base::xxh3_64(base::as_bytes(who.user.view()));
+    const bool has_person = who.rights != nullptr && !who.rights->person.is_zero();
+    ticket_.user =
+        base::xxh3_64(base::as_bytes((has_person ? who.rights->person : who.user).view()));
     ticket_.work = work;
     rate_ = {who.requests_per_s, who.bytes_per_s};
     ticket_.is_retry = is_retry(head);
@@ -113,8 +117,8 @@ runtime::Task<S3Result<>> Admission::wait_to_be_let_in() {
 }
 
 runtime::Task<S3Result<>> Admission::wait() {
+    const limit::Us now = room_->world().clock.now().us;
     if (rate_ != limit::Rate{}) {
-        const limit::Us now = room_->world().clock.now().us;
         const auto at = room_->limits().with_rates([this, now](limit::Rates& rates) {
             return rates.begin_request(ticket_.user, rate_, now);
         });
@@ -127,6 +131,10 @@ runtime::Task<S3Result<>> Admission::wait() {
         co_await room_->sleep_until(*at);
     }
     auto entered = co_await wait_to_be_let_in();
+    // Its client may have repeated it at another node, and gone on. To write now would undo that.
+    if (room_->world().clock.now().us - now >= kShortestClientTimeout && client_->has_ended()) {
+        co_return refuse(ErrorCode::kSlowDown);
+    }
     co_return entered;
 }
 

@@ -1,6 +1,6 @@
 // How a request gets past the limits of its node (docs/adr/0032): it waits for its user's rate,
 // then for a place, or is refused with SlowDown. This comes after the signature, because the queue
-// is fair between users, and before the body. A request that was let in is never refused later.
+// is fair between users, and before the body. Once let in, it may only have to wait.
 #pragma once
 
 #include <cstdint>
@@ -53,11 +53,11 @@ class WaitingRoom {
 // Of one request. Until it has been let in, its Pace does nothing.
 class Admission final : public Pace {
   public:
-    explicit Admission(WaitingRoom* room) : room_(room) {}
+    Admission(WaitingRoom* room, const runtime::Stream* client) : room_(room), client_(client) {}
 
     // False: call wait() next. Most requests need not wait, and so need no coroutine.
     [[nodiscard]] bool try_enter(const Identity& who, const RequestHead& head, limit::Class work);
-    // SlowDown.
+    // SlowDown; also if the client has given up meanwhile.
     runtime::Task<S3Result<>> wait();
     // Must be called when the reply has been sent, whatever became of the request.
     void leave();
@@ -80,6 +80,7 @@ class Admission final : public Pace {
     }
 
     WaitingRoom* room_;
+    const runtime::Stream* client_;
     NodeLimits::Ticket ticket_;
     limit::Rate rate_;
     bool is_in_ = false;

@@ -91,15 +91,27 @@ TEST_F(AdmissionTest, LargeBodiesTakeTurnsAndArriveWhole) {
     expect_nothing_left();
 }
 
-TEST_F(AdmissionTest, AClientThatHangsUpInTheQueueLeavesNothingBehind) {
+TEST_F(AdmissionTest, AWriteWhoseClientGaveUpInTheQueueIsNotDone) {
     start_with(kOnePlace);
-    const std::string broken = request(kAlice, "PUT", "/bkt/key", length(10)) + "x";
+    const std::string late = request(kAlice, "DELETE", "/bkt/key");
     std::string first;
     runtime::Gate gate;
     runtime::spawn(world.executor, gate, "first", talk(this, flood(1)[0], false, &first));
-    EXPECT_CODE(exchange_steps({{seconds(1), broken}}, true), "IncompleteBody");
+    EXPECT_CODE(exchange_steps({{seconds(1), late}}, true), "SlowDown");
     simulator.run(gate.close());
+    EXPECT_EQ(seen.calls, 1);
     expect_nothing_left();
+}
+
+TEST_F(AdmissionTest, FormsThatHaveShownNoSignatureYetAreCounted) {
+    start_with({.crowd = 2});
+    const std::string form = "POST /bkt HTTP/1.1\r\nHost: h\r\n" + length(1000) +
+                             "Content-Type: multipart/form-data; boundary=b\r\n\r\n--b\r\n";
+    const std::vector<std::string> replies =
+        exchange_all({{{{}, form}}, {{{}, form}}, {{seconds(1), form}}});
+    EXPECT_CODE(replies[0], "RequestTimeout");
+    EXPECT_CODE(replies[2], "SlowDown");
+    EXPECT_CODE(exchange(form), "RequestTimeout");
 }
 
 TEST_F(AdmissionTest, AUsersRequestsWaitForItsRateAndThenAreRefused) {
@@ -124,6 +136,15 @@ TEST_F(AdmissionTest, AUsersBytesFollowItsRateBothWays) {
     EXPECT_GT(exchange(request(kBob, "GET", "/bkt/stream9")).size(), 3 * FakeReader::kPiece);
     EXPECT_GE(world.clock.now() - began, seconds(19));
     expect_nothing_left();
+}
+
+TEST(RefusalBudget, AHundredAtOnceAndThenOneASecond) {
+    RefusalBudget budget;
+    const runtime::Time start{1'000'000};
+    for (int i = 0; i < 100; ++i) EXPECT_EQ(budget.take(start), 0U);
+    for (int i = 0; i < 7; ++i) EXPECT_EQ(budget.take(start), std::nullopt);
+    EXPECT_EQ(budget.take(start + seconds(1)), 7U);
+    EXPECT_EQ(budget.take(start + seconds(1)), std::nullopt);
 }
 
 }  // namespace

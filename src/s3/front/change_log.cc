@@ -67,17 +67,22 @@ std::string headers_of_change(const RequestHead& head) {
 
 std::optional<base::LogRecord> change_record(std::string_view operation,
                                              std::string_view error_code, const Changer& by,
-                                             const Settings& settings) {
+                                             Context* context) {
     const bool is_anonymous = by.identity.is_anonymous();
     if (is_anonymous && !error_code.empty()) return std::nullopt;
+    const auto left_out = error_code.empty()
+                              ? std::optional<std::uint64_t>(0)
+                              : context->refused_changes.take(context->world->clock.now());
+    if (!left_out) return std::nullopt;
     base::LogRecord record =
         base::LogRecord::of_change(operation, error_code.empty() ? "ok" : error_code);
     record.text("via", by.via).text("user", by.identity.name);
     if (!is_anonymous) record.text("access_key", by.identity.access_key_id);
-    const std::string_view forwarded = forwarded_client(by.head, settings.proxies);
+    const std::string_view forwarded = forwarded_client(by.head, context->settings->proxies);
     record.text("client", forwarded.empty() ? by.head.client : forwarded);
     if (!forwarded.empty()) record.text("proxy", by.head.client);
     record.text("request_id", by.request_id);
+    if (*left_out > 0) record.number("refusals_left_out", *left_out);
     return record;
 }
 
@@ -93,8 +98,7 @@ runtime::Task<S3Result<Reply>> run_bucket_change(Context* context, const Verifie
     auto reply = co_await request->operation().handler(context, request, &remembered);
     const std::string_view error_code = reply ? "" : row_of(reply.error().code).name;
     const Changer by{request->head(), request->identity(), request->request_id(), "s3"};
-    if (auto record =
-            change_record(request->operation().name, error_code, by, *context->settings)) {
+    if (auto record = change_record(request->operation().name, error_code, by, context)) {
         record->text("bucket", request->bucket());
         record->object("arguments", headers_of_change(request->head()));
         // One that was refused may be the wrong file, with a secret in it.

@@ -21,7 +21,7 @@ struct Changer {
 // success. Nullopt: it gets no line.
 std::optional<base::LogRecord> change_record(std::string_view operation,
                                              std::string_view error_code, const Changer& by,
-                                             const Settings& settings);
+                                             Context* context);
 
 bool changes_bucket(const Operation& operation);
 // Calls the handler of such an operation, and writes the line before the client gets its reply.

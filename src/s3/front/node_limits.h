@@ -30,6 +30,22 @@ class NodeLimits {
         base::Histogram* queue_time;
     };
 
+    // Counts a request whose body is read before its signature, and so before admission: a form, or
+    // a call of IAM. Each can hold 256 KiB.
+    class EarlyBody {
+      public:
+        explicit EarlyBody(NodeLimits* limits)
+            : count_(&limits->early_bodies_), fits_(count_->fetch_add(1) < limits->crowd_) {}
+        EarlyBody(const EarlyBody&) = delete;
+        EarlyBody& operator=(const EarlyBody&) = delete;
+        ~EarlyBody() { count_->fetch_sub(1); }
+        [[nodiscard]] bool fits() const { return fits_; }
+
+      private:
+        std::atomic<std::uint32_t>* count_;
+        bool fits_;
+    };
+
     // `metrics` must not be read after this is gone.
     NodeLimits(limit::Options options, base::Metrics* metrics, runtime::Clock* clock);
 
@@ -71,6 +87,7 @@ class NodeLimits {
     const std::uint32_t crowd_;
     std::array<Meters, limit::kClasses.size()> meters_{};
     std::atomic<std::uint32_t> admitted_{0};
+    std::atomic<std::uint32_t> early_bodies_{0};
     mutable std::mutex mutex_;
     limit::Limiter limiter_;  // under mutex_
     limit::Rates rates_;      // under mutex_

@@ -105,7 +105,7 @@ runtime::Task<bool> Session::serve(RequestHead head) {
     head.secure = stream_->is_tls();
     head.client = without_port(stream_->peer());
     if (exchange.log) exchange.log->note_head(head, frontend_->context->settings->proxies);
-    Admission admission(frontend_->waiting_room);
+    Admission admission(frontend_->waiting_room, stream_.get());
     exchange.admission = &admission;
     HttpBody http(&world(), stream_.get(), &received_, head, frontend_->options.body, &admission);
 
@@ -223,7 +223,7 @@ void Session::add_bucket_headers(const Exchange& exchange, Reply& reply) {
 bool Session::is_crowded() const {
     const objects::Service* objects = frontend_->context->objects;
     return frontend_->waiting_room->limits().is_half_full() ||
-           (objects != nullptr && objects->is_short_of_memory());
+           (objects != nullptr && objects->memory_used() > 0.75);
 }
 
 runtime::Task<S3Result<Reply>> Session::perform_signed(Exchange* exchange, RequestHead head,
@@ -252,6 +252,8 @@ runtime::Task<S3Result<Reply>> Session::perform_form(Exchange* exchange, Request
     const std::string boundary = boundary_of(head.header("content-type").value_or(""));
     if (boundary.empty()) co_return refuse(ErrorCode::kMalformedPostRequest);
     if (!head.chunked && !head.content_length) co_return refuse(ErrorCode::kMissingContentLength);
+    const NodeLimits::EarlyBody early(&frontend_->waiting_room->limits());
+    if (!early.fits()) co_return refuse(ErrorCode::kSlowDown);
     FormReader form(http, boundary);
     auto fields = co_await form.read_fields();
     CO_TRY(fields);
@@ -270,6 +272,13 @@ runtime::Task<S3Result<Reply>> Session::perform_form(Exchange* exchange, Request
 
 runtime::Task<Reply> Session::perform_query(Exchange* exchange, RequestHead head, HttpBody* http) {
     QueryService* const service = frontend_->context->queries;
+    const auto slow_down = [this, service, exchange](const S3Error& error) {
+        Reply refusal = service->refusal(error, exchange->request_id);
+        describe_slow_down(refusal, frontend_->options.shed_status, world().random);
+        return refusal;
+    };
+    const NodeLimits::EarlyBody early(&frontend_->waiting_room->limits());
+    if (!early.fits()) co_return slow_down(refuse(ErrorCode::kSlowDown).error());
     auto body = co_await read_query_body(http);
     if (!body) co_return service->refusal(body.error(), exchange->request_id);
     auto query = co_await frontend_->authenticator->verify_query(std::move(head), std::move(*body),
@@ -283,11 +292,7 @@ runtime::Task<Reply> Session::perform_query(Exchange* exchange, RequestHead head
         !exchange->admission->try_enter(query->identity(), query->head(), limit::Class::kControl)) {
         entered = co_await exchange->admission->wait();
     }
-    if (!entered) {
-        Reply refusal = service->refusal(entered.error(), exchange->request_id);
-        describe_slow_down(refusal, frontend_->options.shed_status, world().random);
-        co_return refusal;
-    }
+    if (!entered) co_return slow_down(entered.error());
     auto reply = co_await service->answer(&*query);
     co_return reply;
 }

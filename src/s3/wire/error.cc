@@ -198,8 +198,8 @@ S3Error from_error(const Error& error) {
             return plain(kInsufficientStorage);
         case Code::kUnsupported:  // by a node that is to be upgraded
         case Code::kUnavailable:  // the client is told no more than this; who runs the node is
-            if (error.context == objects::kNoBodyMemory) return plain(kSlowDown);
             LOG_WARN("s3", "service unavailable: {}", error.context);
+            if (error.context == objects::kNoBodyMemory) return plain(kSlowDown);
             if (error.context.contains(raft::kLeaderOutOfReach)) {  // another node may help
                 return {kServiceUnavailable,
                         "This node reaches most voters of its cluster, but not the leader. Please "

@@ -1,0 +1,35 @@
+// How many lines about refused changes one I/O loop may still write. Any user can cause such lines,
+// and a journal that gets too many drops the lines about real changes, too. Pure.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "runtime/world.h"
+
+namespace hamster::s3 {
+
+class RefusalBudget {
+  public:
+    static constexpr std::int64_t kAtOnce = 100;
+    static constexpr runtime::Micros kThenEvery = std::chrono::seconds(1);
+
+    // Nullopt: this line is left out. Else how many were left out since the last one.
+    std::optional<std::uint64_t> take(runtime::Time now) {
+        const runtime::Time paid_at = std::max(paid_at_, now) + kThenEvery;
+        if (paid_at - now > kAtOnce * kThenEvery) {
+            ++left_out_;
+            return std::nullopt;
+        }
+        paid_at_ = paid_at;
+        return std::exchange(left_out_, 0);
+    }
+
+  private:
+    runtime::Time paid_at_;
+    std::uint64_t left_out_ = 0;
+};
+
+}  // namespace hamster::s3
