@@ -1,13 +1,13 @@
 hamster_room(admin
     SOURCES
         change_log.cc control.cc credentials.cc endpoints.cc fields.cc http_server.cc identities.cc
-        metadata_backup.cc operation.cc root_pairs.cc
+        metadata_backup.cc operation.cc root_pairs.cc usage_survey.cc
         alarms/health_checks.cc alarms/key_alarms.cc alarms/key_comparison.cc alarms/key_watch.cc
         alarms/own_health.cc
         ops/access.cc ops/backup.cc ops/cluster_status.cc ops/disk.cc ops/durability.cc
         ops/encryption.cc ops/layout.cc ops/locks.cc
         ops/losses.cc ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/status.cc
-        ops/unsafe_objects.cc ops/users.cc
+        ops/unsafe_objects.cc ops/usage.cc ops/users.cc
         ops/metrics.cc metrics/activity.cc metrics/disk_trend.cc metrics/history.cc metrics/recorder.cc
         metrics/status_gauges.cc metrics/totals.cc metrics/vitals.cc
     DEPS hamster_iam hamster_cluster hamster_reconcile ext_boost_json)

@@ -16,6 +16,7 @@
 #include "admin/alarms/key_watch.h"
 #include "admin/identities.h"
 #include "admin/metadata_backup.h"
+#include "admin/usage_survey.h"
 #include "base/ids.h"
 #include "base/metrics.h"
 #include "cluster/cluster.h"
@@ -59,6 +60,7 @@ struct NodeFacts {
 struct Backend {
     State state = State::kStarting;
     NodeFacts facts;
+    UsageSurvey usage;  // as node_status() has last found it
     runtime::World* control = nullptr;
     base::Metrics* metrics = nullptr;
     const s3::NodeLimits* limits = nullptr;

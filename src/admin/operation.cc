@@ -22,6 +22,7 @@
 #include "admin/ops/settings.h"
 #include "admin/ops/status.h"
 #include "admin/ops/unsafe_objects.h"
+#include "admin/ops/usage.h"
 #include "admin/ops/users.h"
 #include "base/assert.h"
 
@@ -163,6 +164,16 @@ const Operation kOperations[] = {
     row("CreateLimitedKey", "POST /v1/keys/create-limited", "admin:CreateKey", kCluster, kChanges,
         create_limited_key),
     row("RevokeKey", "POST /v1/keys/revoke", "admin:RevokeKey", kCluster, kChanges, revoke_key),
+
+    // Usage and quotas
+    row("ListBucketUsage", "POST /v1/usage/buckets", "admin:ListUsage", kCluster,
+        kReads | kLongAnswer, list_bucket_usage),
+    row("ListOwnerUsage", "POST /v1/usage/owners", "admin:ListUsage", kCluster,
+        kReads | kLongAnswer, list_owner_usage),
+    row("ListQuotas", "POST /v1/quotas", "admin:ListQuotas", kCluster, kReads | kLongAnswer,
+        list_quotas),
+    row("SetQuota", "POST /v1/quotas/set", "admin:SetQuota", kCluster, kChanges, set_quota),
+    row("ClearQuota", "POST /v1/quotas/clear", "admin:ClearQuota", kCluster, kChanges, clear_quota),
 
     // Policies, groups and OpenID providers
     row("ListPolicies", "GET /v1/policies", "admin:ListPolicies", kCluster, kReads | kLongAnswer,

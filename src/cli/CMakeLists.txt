@@ -8,12 +8,12 @@ hamster_room(cli
         metrics/overview_text.cc metrics/screen.cc verbs/metrics.cc verbs/top.cc
         text/backup_text.cc text/csv_text.cc text/durability_text.cc
         text/first_commands.cc text/layout_text.cc text/level_text.cc
-        text/loss_records.cc text/shown_text.cc
+        text/loss_records.cc text/shown_text.cc text/usage_text.cc
         verbs/about.cc verbs/access.cc verbs/backup.cc verbs/bench.cc verbs/encrypt.cc verbs/layout.cc
         verbs/losses.cc verbs/maintenance.cc verbs/master_key.cc verbs/new_node.cc verbs/objects.cc
         verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/accept_disk.cc
         verbs/serve.cc
-        verbs/settings.cc verbs/status.cc verbs/token.cc verbs/users.cc
+        verbs/settings.cc verbs/status.cc verbs/token.cc verbs/usage.cc verbs/users.cc
     DEPS hamster_bench hamster_http hamster_node)
 hamster_test(cli
     SOURCES
@@ -21,5 +21,5 @@ hamster_test(cli
         metrics/chart_test.cc metrics/overview_test.cc
         text/csv_text_test.cc text/durability_text_test.cc
         text/first_commands_test.cc text/layout_text_test.cc text/level_text_test.cc
-        text/shown_text_test.cc
+        text/shown_text_test.cc text/usage_text_test.cc
         verbs/bench_test.cc)

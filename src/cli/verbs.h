@@ -39,6 +39,7 @@ std::span<const Verb> settings_verbs();
 std::span<const Verb> status_verbs();
 std::span<const Verb> token_verbs();
 std::span<const Verb> top_verbs();
+std::span<const Verb> usage_verbs();
 std::span<const Verb> user_verbs();
 
 }  // namespace hamster::cli

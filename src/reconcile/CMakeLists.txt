@@ -1,7 +1,7 @@
 hamster_room(reconcile
     SOURCES collector.cc context.cc expected_shards.cc expirer.cc hashed_source.cc orphans.cc
         pacer.cc parity_check.cc reconciler.cc reencode.cc repairer.cc resealer.cc scrub.cc
-        walker.cc walker_gaps.cc walker_repair.cc
+        usage_counter.cc walker.cc walker_gaps.cc walker_repair.cc
         losses/file_feed.cc losses/losses.cc losses/lost_version.cc
         losses/part_check.cc losses/put_back.cc losses/risk.cc losses/risk_survey.cc
     DEPS hamster_objects)

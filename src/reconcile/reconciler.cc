@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "reconcile/usage_counter.h"
 
 namespace hamster::reconcile {
 
@@ -66,6 +67,7 @@ void Reconciler::start() {
     runtime::spawn(executor, gate, "repair", repair_loop());
     runtime::spawn(executor, gate, "collect", collect_loop());
     runtime::spawn(executor, gate, "expire", expire_loop());
+    runtime::spawn(executor, gate, "count usage", keep_usage_counted(&context_));
     runtime::spawn(executor, gate, "reseal", reseal_loop());
     runtime::spawn(executor, gate, "orphans", orphans_loop());
     runtime::spawn(executor, gate, "compact", compact_loop());

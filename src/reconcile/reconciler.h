@@ -4,7 +4,7 @@
 // - collector.h removes garbage, and orphans.h other shards that nothing needs.
 // - scrub.h reads all shards to find damage.
 // - reencode.h stores blobs anew in another profile; resealer.h follows a rotated master key.
-// - expirer.h carries out lifecycle rules.
+// - expirer.h carries out lifecycle rules; usage_counter.h keeps the usage counted.
 // - compact() rewrites segments that have become sparse.
 // - losses/ reports on objects that are at risk or lost, and helps with lost ones.
 //

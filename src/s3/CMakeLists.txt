@@ -11,7 +11,7 @@ hamster_room(s3
         front/places.cc front/session.cc
         ops/access.cc ops/acl.cc ops/answer.cc ops/arguments.cc ops/checksums.cc ops/conditions.cc
         ops/copy_source.cc ops/encryption.cc ops/expiry_headers.cc ops/lock_headers.cc ops/object_headers.cc
-        ops/owner.cc ops/put_acl.cc ops/range.cc ops/stored.cc ops/tags.cc ops/version_ids.cc
+        ops/owner.cc ops/put_acl.cc ops/quotas.cc ops/range.cc ops/stored.cc ops/tags.cc ops/version_ids.cc
         ops/bucket/bucket_cors.cc ops/bucket/bucket_encryption.cc ops/bucket/bucket_lifecycle.cc
         ops/bucket/bucket_object_lock.cc ops/bucket/bucket_ownership.cc ops/bucket/bucket_policy.cc
         ops/bucket/bucket_setting.cc ops/bucket/bucket_tagging.cc ops/bucket/bucket_versioning.cc

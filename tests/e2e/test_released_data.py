@@ -5,7 +5,7 @@ import sys
 import tarfile
 
 import pytest
-from cluster import Cluster, Node
+from cluster import Cluster, Node, wait_for
 from ports import fixed_ports
 
 RELEASED = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "released")
@@ -38,6 +38,20 @@ def own_ports():
         yield
 
 
+def check_usage(node):
+    """What the release did not count is counted by now, and a quota holds against it."""
+    wait_for("the usage is counted", lambda: node.json("usage")["state"] == "counted")
+    usage = node.json("usage", "-owner", "root")
+    for count in "objects", "versions", "delete_markers", "uploads", "bytes", "locked_bytes":
+        assert usage["owners"][0][count] == sum(row[count] for row in usage["buckets"])
+    for row in usage["buckets"]:
+        expected = (1, len(b"firstsecond")) if row["name"] == contents.RECORDS else (0, 0)
+        assert (row["delete_markers"], row["locked_bytes"]) == expected
+    node.json("quota", "set", "user", "root", "-bytes", usage["owners"][0]["bytes"] + 1)
+    for key, status in ("fits", 200), ("too-much", 403):
+        assert node.client(60).request("PUT", f"/{contents.BUCKET}/{key}", body=b"x")[0] == status
+
+
 @pytest.mark.long
 @pytest.mark.xdist_group("released")
 @pytest.mark.parametrize("archive", ARCHIVES)
@@ -63,5 +77,6 @@ def test_it_opens_whole(archive, tmp_path, own_ports):
         for node in cluster.nodes:
             assert node.client().request("PUT", f"/{contents.BUCKET}/by-{node.name}", body=b"new")[0] == 200
             assert node.status()["contradictions"]["count"] == 0
+        check_usage(cluster.nodes[0])
     finally:
         cluster.close()

@@ -28,7 +28,7 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kDropBeforeFlush, 275},
         {Bug::kPreconditionTooEarly, 5},
     }};
-    constexpr std::array<std::pair<Bug, std::uint64_t>, 26> kClusters{{
+    constexpr std::array<std::pair<Bug, std::uint64_t>, 27> kClusters{{
         {Bug::kRaftVoteLost, 1008},     {Bug::kRaftAckBeforeSync, 484},
         {Bug::kRaftStaleReads, 740},    {Bug::kRaftKeepConflict, 53},
         {Bug::kRaftVoteForShorter, 23}, {Bug::kPreconditionTooEarly, 30},
@@ -42,6 +42,7 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kSecretForgotten, 90},    {Bug::kOldCaTrusted, 76},
         {Bug::kRevokedKeyKept, 32},     {Bug::kBypassUnpermitted, 28},
         {Bug::kOldEpochAdmitted, 8},    {Bug::kShardsUnsought, 42},
+        {Bug::kQuotaTooEarly, 9},
     }};
     const auto seed_in = [bug](const auto& seeds) {
         const auto found =

@@ -48,6 +48,7 @@ inline constexpr std::array kClusterBugs = {
     base::PlantedBug{base::Bug::kMarkerLost, "marker-lost"},
     base::PlantedBug{base::Bug::kRevokedKeyKept, "revoked-key-kept"},
     base::PlantedBug{base::Bug::kBypassUnpermitted, "bypass-unpermitted"},
+    base::PlantedBug{base::Bug::kQuotaTooEarly, "quota-too-early"},
     base::PlantedBug{base::Bug::kOldEpochAdmitted, "old-epoch-admitted"},
     base::PlantedBug{base::Bug::kShardsUnsought, "shards-unsought"},
 };

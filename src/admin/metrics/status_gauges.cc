@@ -61,7 +61,9 @@ std::int64_t as_gauge(std::uint64_t value) { return static_cast<std::int64_t>(va
 }  // namespace
 
 StatusGauges::StatusGauges(Backend* node)
-    : node_(node), gauges_(std::make_shared<Gauges>(*node->metrics)) {}
+    : node_(node), gauges_(std::make_shared<Gauges>(*node->metrics)) {
+    show_usage(node->metrics, &node->usage);
+}
 
 Task<void> StatusGauges::refresh() {
     if (node_->has_started()) co_await read_status();

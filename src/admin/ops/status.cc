@@ -126,9 +126,15 @@ Task<Result<NodeStatus>> node_status(Backend* node) {
     status.metadata_backup =
         backup_status(node->metadata->here().backup_state().value_or(proto::BackupState()));
     // Not in the background: a scrape of the metrics has a deadline.
-    auto work = [view = node->metadata->here(), &status] { return count_objects(view, &status); };
+    UsageSurvey usage;
+    auto work = [view = node->metadata->here(), &status, &usage]() -> Result<void> {
+        TRY(count_objects(view, &status));
+        TRY_ASSIGN(usage, survey_usage(view));
+        return {};
+    };
     const auto counted = co_await runtime::run_blocking(&node->control->pool, std::move(work),
                                                         runtime::WorkKind::kComputes);
+    if (counted) node->usage = std::move(usage);
     status.contradictions = contradictions_of(*node, counted);
     co_return status;
 }

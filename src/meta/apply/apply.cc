@@ -94,6 +94,10 @@ Answered dispatch(Txn& txn, const Command& command) {
             return apply_put_bucket_setting(txn, command.put_bucket_setting());
         case Command::kCountBlobs:
             return apply_count_blobs(txn, command.count_blobs());
+        case Command::kCountUsage:
+            return apply_count_usage(txn, command.count_usage());
+        case Command::kSetQuota:
+            return apply_set_quota(txn, command.set_quota());
         case Command::kSetVersioning:
             return apply_set_versioning(txn, command.set_versioning());
         case Command::kSetObjectLock:
@@ -132,8 +136,6 @@ Answered dispatch(Txn& txn, const Command& command) {
         case Command::kAdvanceRotation:
         case Command::kResealSecrets:
             return apply_rotation(txn, command);
-        case Command::kCountUsage:
-        case Command::kSetQuota:
         case Command::BODY_NOT_SET:
             break;
     }

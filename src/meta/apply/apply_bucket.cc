@@ -6,6 +6,7 @@
 #include "meta/apply/apply_parts.h"
 #include "meta/apply/bypasses.h"
 #include "meta/apply/references.h"
+#include "meta/apply/usage_counts.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
@@ -31,7 +32,7 @@ void note_buckets(Txn& txn, const UserId& owner, std::uint64_t count) {
 }
 
 // False: the owner has too many. The note saves a look at all of them, but never refuses one.
-Result<bool> count_new_bucket(Txn& txn, const UserId& owner) {
+Result<bool> count_new_bucket(Txn& txn, const UserId& owner, std::uint32_t level) {
     TRY_ASSIGN(std::uint64_t count, noted_buckets(txn, owner));
     if (count == 0 || count >= kMaxBucketsPerUser) {
         const std::string owned = buckets_of_owner(owner);
@@ -39,11 +40,15 @@ Result<bool> count_new_bucket(Txn& txn, const UserId& owner) {
         count = rows.size();
     }
     if (count >= kMaxBucketsPerUser) return false;
-    // Replicas of older releases do not look at the level here, and meet no contradiction.
-    const auto level = load_level(txn);
-    if (!level && level.error().code != Code::kContradiction) return std::unexpected(level.error());
-    if (level && *level >= kCountsBucketsFrom) note_buckets(txn, owner, count + 1);
+    if (level >= kCountsBucketsFrom) note_buckets(txn, owner, count + 1);
     return true;
+}
+
+// Replicas of older releases do not look at the level for a new bucket, and meet no contradiction.
+Result<std::uint32_t> level_for_new_bucket(const Txn& txn) {
+    auto level = load_level(txn);
+    if (!level && level.error().code == Code::kContradiction) return kFirstLevel;
+    return level;
 }
 
 Answered name_is_taken(const Txn& txn, const std::string& name, const std::string& owner) {
@@ -116,8 +121,9 @@ Result<void> count_bytes(const BucketId& bucket, proto::BucketCounters& counters
     return {};
 }
 
-void put_counters(Txn& txn, const BucketId& bucket, const proto::BucketCounters& counters) {
-    txn.put(bucket_counters_row(bucket), counters);
+Result<void> put_counters(Txn& txn, const BucketId& bucket, const proto::BucketCounters& counters) {
+    TRY(replace_counters(txn, bucket, &counters));
+    return {};
 }
 
 Result<std::optional<BucketRows>> load_bucket(const Txn& txn, const BucketId& id) {
@@ -134,7 +140,7 @@ Result<std::optional<BucketRows>> load_bucket(const Txn& txn, const BucketId& id
 
 void put_bucket(Txn& txn, const BucketId& id, const BucketRows& rows) {
     txn.put(bucket_row(rows.bucket.name()), rows.bucket);
-    put_counters(txn, id, rows.counters);
+    txn.put(bucket_counters_row(id), rows.counters);
 }
 
 Answered apply_create_bucket(Txn& txn, const proto::CreateBucket& command) {
@@ -151,7 +157,8 @@ Answered apply_create_bucket(Txn& txn, const proto::CreateBucket& command) {
     }
     TRY_ASSIGN(const bool id_taken, txn.exists(bucket_id_row(*id)));
     if (id_taken) return refuse(Answer::INVALID_REQUEST, "the bucket id is taken");
-    TRY_ASSIGN(const bool has_room, count_new_bucket(txn, *owner));
+    TRY_ASSIGN(const std::uint32_t level, level_for_new_bucket(txn));
+    TRY_ASSIGN(const bool has_room, count_new_bucket(txn, *owner, level));
     if (!has_room) return refuse(Answer::TOO_MANY_BUCKETS);
 
     proto::Bucket bucket;
@@ -172,7 +179,8 @@ Answered apply_create_bucket(Txn& txn, const proto::CreateBucket& command) {
     txn.put(bucket_row(command.name()), bucket);
     txn.put(bucket_id_row(*id), command.name());
     txn.put(bucket_owner_row(*owner, command.name()), command.bucket_id());
-    put_counters(txn, *id, counters);
+    if (level >= kCountsUsageFrom) begin_usage(counters, command.owner());
+    TRY(put_counters(txn, *id, counters));
     TRY_ASSIGN(Answer answer, put_first_settings(txn, *id, command.settings()));
     answer.set_modified_ms(txn.stamp_ms());
     return answer;
@@ -211,7 +219,8 @@ Answered apply_delete_bucket(Txn& txn, const proto::DeleteBucket& command) {
     txn.erase(bucket_row(*name));
     txn.erase(bucket_id_row(*id));
     txn.erase(bucket_owner_row(*owner, *name));
-    txn.erase(bucket_counters_row(*id));
+    TRY(replace_counters(txn, *id, nullptr));
+    if (counters->has_quota()) txn.erase(quota_row(*id));
     TRY_ASSIGN(const std::uint64_t owned, noted_buckets(txn, *owner));
     if (owned > 0) note_buckets(txn, *owner, owned - 1);
     return Answer{};

@@ -170,7 +170,8 @@ Answered apply_complete_upload(Txn& txn, const proto::CompleteUpload& command) {
     }
     TRY(end_upload(txn, *upload, stored, keep, *counters));
     TRY_ASSIGN(auto answer, versions.add(std::move(version)));
-    put_counters(txn, *bucket, *counters);
+    TRY_ASSIGN(const auto too_much, put_counters_within_quotas(txn, *bucket, *counters));
+    if (too_much) return *too_much;
     proto::FinishedUpload finished;
     finished.set_bucket_id(command.bucket_id());
     finished.set_key(command.key());

@@ -127,6 +127,25 @@ TEST(ApplyCost, AWriteReadsNoMoreRowsBesideMoreUploadsOfItsKey) {
     EXPECT_EQ(reads_of_write_beside(1), reads_of_write_beside(100));
 }
 
+// Of the rise to level 8, a step of its count, a user's quota, and a write under that quota.
+std::vector<std::uint64_t> reads_of_quota(std::uint64_t buckets) {
+    BareReplica replica;
+    EXPECT_EQ(replica.status(raise_level(kCountsUsageFrom - 1)), Answer::OK);
+    for (std::uint64_t i = 1; i <= buckets; ++i) {
+        replica.apply(create_bucket("b" + std::to_string(i), id16('b', i)));
+    }
+    std::vector<std::uint64_t> reads{reads_of(&replica, raise_level(kCountsUsageFrom))};
+    reads.push_back(reads_of(&replica, count_usage(50)));
+    replica.apply(count_usage(10'000));
+    reads.push_back(reads_of(&replica, set_user_quota(kRoot, 10, 10)));
+    reads.push_back(reads_of(&replica, put_object(kBucket, "k", kBlob1, 3)));
+    return reads;
+}
+
+TEST(ApplyCost, UsageAndQuotasReadNoMoreRowsOfMoreBuckets) {
+    EXPECT_EQ(reads_of_quota(200), reads_of_quota(800));
+}
+
 TEST(ApplyCost, TheFirstLayoutLooksUpNoRowThatItsScanDidNotFind) {
     BareReplica replica;
     EXPECT_EQ(replica.status(found_trust()), Answer::OK);

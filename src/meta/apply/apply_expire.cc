@@ -220,8 +220,7 @@ Result<void> Expirer::look_at_versions(Scene scene) {
         TRY(end_noncurrent(scene, top, versions));
     }
     TRY(end_newest(scene, top, versions));
-    put_counters(scene.txn, scene.due.bucket, scene.counters);
-    return {};
+    return put_counters(scene.txn, scene.due.bucket, scene.counters);
 }
 
 // Versions are in the order in which they were made, and each has not been the newest since the one
@@ -301,8 +300,7 @@ Result<void> Expirer::end_newest(const Scene& scene, std::span<const proto::Vers
 
 Result<void> Expirer::look_at_uploads(Scene scene) {
     TRY(end_due_uploads(scene));
-    put_counters(scene.txn, scene.due.bucket, scene.counters);
-    return {};
+    return put_counters(scene.txn, scene.due.bucket, scene.counters);
 }
 
 // The oldest first.

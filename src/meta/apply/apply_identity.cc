@@ -25,6 +25,8 @@ Answered erase_user_rows(Txn& txn, const std::string& user_id) {
     }
     txn.erase(user_name_row(user->name()));
     txn.erase(user_row(*id));
+    txn.erase(quota_row(*id));
+    txn.erase(owner_usage_row(*id));
     return next_access_revision(txn);
 }
 

@@ -6,6 +6,10 @@
 
 namespace hamster::meta {
 
+namespace {
+constexpr std::uint32_t kFirstUsageWork = 100;  // rows; every release must use the same number
+}
+
 Result<std::uint32_t> load_level(const Txn& txn) {
     const std::string row = system_row("level");
     TRY_ASSIGN(const auto level, txn.load<proto::Level>(row));
@@ -28,6 +32,14 @@ Answered apply_raise_level(Txn& txn, const proto::RaiseLevel& command) {
     next.set_level(command.level());
     next.set_release(command.release());
     txn.put(system_row("level"), next);
+    if (now >= kCountsUsageFrom || command.level() < kCountsUsageFrom) return proto::Answer{};
+    // The first step of the count: it is the only one for a new or small cluster.
+    proto::CountUsage first;
+    first.set_limit(kFirstUsageWork);
+    TRY(txn.attempt([&first](Txn& part) -> Result<void> {
+        TRY(apply_count_usage(part, first));
+        return {};
+    }));
     return proto::Answer{};
 }
 

@@ -83,7 +83,8 @@ Answered apply_put_object(Txn& txn, const proto::PutObject& command) {
                take_references(txn, version.parts(), command.new_blobs(), command.shared_blobs()));
     if (refusal) return *refusal;
     TRY_ASSIGN(auto answer, versions.add(version));
-    put_counters(txn, *bucket, *counters);
+    TRY_ASSIGN(const auto too_much, put_counters_within_quotas(txn, *bucket, *counters));
+    if (too_much) return *too_much;
     return answer;
 }
 
@@ -99,7 +100,7 @@ Answered apply_delete_object(Txn& txn, const proto::DeleteObject& command) {
     if (!command.has_version_id()) {
         if (auto refusal = judge(command.precondition(), versions.present())) return *refusal;
         TRY_ASSIGN(auto answer, versions.hide(command.owner()));
-        put_counters(txn, *bucket, *counters);
+        TRY(put_counters(txn, *bucket, *counters));
         return answer;
     }
     const auto id = VersionId::from_bytes(command.version_id());
@@ -124,7 +125,7 @@ Answered apply_delete_object(Txn& txn, const proto::DeleteObject& command) {
         TRY(note_bypass(txn, {*bucket, command.by(), command.key(), command.version_id(), true}));
     }
     TRY_ASSIGN(auto answer, versions.remove(*id, *version, bypasses));
-    put_counters(txn, *bucket, *counters);
+    TRY(put_counters(txn, *bucket, *counters));
     return answer;
 }
 

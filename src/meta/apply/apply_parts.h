@@ -55,13 +55,16 @@ Answered apply_delete_bucket(Txn& txn, const proto::DeleteBucket& command);
 // The row that every command on a bucket reads and writes; absent: no such bucket.
 Result<std::optional<proto::BucketCounters>> load_counters(const Txn& txn,
                                                            const base::BucketId& bucket);
-void put_counters(Txn& txn, const base::BucketId& bucket, const proto::BucketCounters& counters);
+// The usage of the owner follows. Not for what a client adds: see put_counters_within_quotas().
+Result<void> put_counters(Txn& txn, const base::BucketId& bucket,
+                          const proto::BucketCounters& counters);
 // What a bucket is like: its own row says it to who reads, the counters to who writes.
 struct BucketRows {
     proto::Bucket bucket;
     proto::BucketCounters counters;
 };
 Result<std::optional<BucketRows>> load_bucket(const Txn& txn, const base::BucketId& bucket);
+// Only for changes that leave every count as it is.
 void put_bucket(Txn& txn, const base::BucketId& bucket, const BucketRows& rows);
 // So many more and so many less. Objects: keys whose newest version is no delete marker.
 Result<void> count_objects(const base::BucketId& bucket, proto::BucketCounters& counters,
@@ -72,6 +75,15 @@ Result<void> count_uploads(const base::BucketId& bucket, proto::BucketCounters& 
                            std::uint64_t more, std::uint64_t less);
 Result<void> count_bytes(const base::BucketId& bucket, proto::BucketCounters& counters,
                          std::uint64_t more, std::uint64_t less);
+
+// apply_count_usage.cc
+Answered apply_count_usage(Txn& txn, const proto::CountUsage& command);
+
+// apply_quota.cc
+Answered apply_set_quota(Txn& txn, const proto::SetQuota& command);
+// put_counters(), and the refusal if they have grown beyond a quota.
+Result<std::optional<proto::Answer>> put_counters_within_quotas(
+    Txn& txn, const base::BucketId& bucket, const proto::BucketCounters& counters);
 
 // apply_bucket_setting.cc
 // Whether the setting is one with which ACLs count.

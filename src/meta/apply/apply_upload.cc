@@ -146,7 +146,7 @@ Answered apply_create_upload(Txn& txn, const proto::CreateUpload& command) {
     txn.put(upload_row(*bucket, upload.key(), *id), upload);
     txn.put(upload_id_row(*id), upload.bucket_id() + upload.key());
     TRY(count_uploads(*bucket, *counters, 1, 0));
-    put_counters(txn, *bucket, *counters);
+    TRY(put_counters(txn, *bucket, *counters));
     if (counters->has_lifecycle()) {
         TRY(txn.attempt([&](Txn& part) { return note_upload(part, *bucket, upload); }));
     }
@@ -180,7 +180,8 @@ Answered apply_put_part(Txn& txn, const proto::PutPart& command) {
         TRY(drop_reference(txn, *old));
     }
     txn.put(row, part);
-    put_counters(txn, found.bucket, found.counters);
+    TRY_ASSIGN(const auto too_much, put_counters_within_quotas(txn, found.bucket, found.counters));
+    if (too_much) return *too_much;
 
     Answer answer;
     answer.set_etag(base::hex_encode(base::as_bytes(part.md5())));
@@ -204,7 +205,7 @@ Answered apply_abort_upload(Txn& txn, const proto::AbortUpload& command) {
     if (missing) return *missing;
     TRY_ASSIGN(const auto parts, load_parts(txn, found.id, kMaxParts));
     TRY(end_upload(txn, found.upload, parts, {}, found.counters));
-    put_counters(txn, found.bucket, found.counters);
+    TRY(put_counters(txn, found.bucket, found.counters));
     TRY(remember_aborted(txn, found.upload));
     return Answer{};
 }

@@ -6,6 +6,7 @@
 #include "meta/apply/due.h"
 #include "meta/apply/references.h"
 #include "meta/apply/upload_watch.h"
+#include "meta/apply/usage_counts.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
@@ -78,7 +79,9 @@ Result<void> KeyVersions::drop(const VersionId& id, const proto::Version& versio
     for (const auto& part : version.parts()) {
         TRY(drop_reference(*txn_, part));
     }
-    txn_->erase(row_of(id));
+    const std::string row = row_of(id);
+    TRY(count_change(*txn_, bucket_, *counters_, {.row = row, .gone = share_of(version)}));
+    txn_->erase(row);
     if (!counters_->has_lifecycle() || counters_->versioning() != proto::VERSIONING_NEVER)
         return {};
     return txn_->attempt([&](Txn& part) { return forget_only(part, bucket_, *key_, version); });
@@ -126,7 +129,9 @@ Result<void> KeyVersions::put_newest(proto::Version* version) {
     version->set_version_id(std::string(id.view()));
     TRY(count_versions(bucket_, *counters_, 1, 0));
     TRY(count_bytes(bucket_, *counters_, version->size(), 0));
-    txn_->put(row_of(id), *version);
+    std::string row = row_of(id);
+    TRY(count_change(*txn_, bucket_, *counters_, {.row = row, .come = share_of(*version)}));
+    txn_->put(std::move(row), *version);
     TRY(note(*version, counters_->versioning() != proto::VERSIONING_NEVER));
     if (was_present_ || !version->delete_marker()) {
         TRY(tell_uploads());
@@ -247,8 +252,13 @@ Answered change_version(Txn& txn, const NamedVersion& named, const ChangeVersion
     const std::string row = version_row(*bucket, named.key, *id);
     TRY_ASSIGN(auto version, txn.load<proto::Version>(row));
     if (!version || version->delete_marker()) return refuse(Answer::NO_SUCH_VERSION);
+    const VersionShare share = share_of(*version);
     if (auto refusal = change(*counters, *version)) return *refusal;
     txn.put(row, *version);
+    if (counters->has_usage() && share != share_of(*version)) {
+        TRY(count_change(txn, *bucket, *counters, {row, share, share_of(*version)}));
+        TRY(put_counters(txn, *bucket, *counters));
+    }
     if (counters->has_lifecycle()) {
         TRY(txn.attempt(
             [&](Txn& part) { return note_changed(part, *bucket, named.key, *version); }));

@@ -9,6 +9,7 @@
 #include "meta/testing/row_rules.h"
 #include "meta/testing/scene.h"
 #include "meta/testing/twins.h"
+#include "meta/view/usage.h"
 
 namespace hamster::meta {
 namespace {
@@ -32,7 +33,7 @@ void tell_run(int /*signal*/) {
 }
 
 std::string some_row(const kv::Store& store, OddCommands& odd) {
-    constexpr std::string_view kTables = "bionvcuxpfFBgDAGLUwkKrNmRhjs";
+    constexpr std::string_view kTables = "bionvcuxpfFBgDAGLUwkKrNmRhjsHlQ";
     std::string from(1, kTables[odd.dice().below(kTables.size())]);
     if (odd.dice().one_in(2)) from += odd.odd_bytes();
     const auto snapshot = store.snapshot();
@@ -70,6 +71,9 @@ void read_everything(const kv::Store& store) {
         expect_answer(view.newest(bucket, "a"));
     }
     expect_answer(view.blobs_of(0, std::nullopt, 100));
+    expect_answer(list_quotas(view, "", 100));
+    expect_answer(usage_of_owners(view, std::nullopt, 100));
+    expect_answer(is_usage_due(view, kStart));
     expect_answer(view.geometries());
     expect_answer(view.nodes());
     expect_answer(view.tokens());
@@ -136,6 +140,10 @@ void run(std::uint64_t seed, Seen& seen) {
     }
     for (std::uint64_t i = 0; i < kEntriesPerRun; ++i) {
         if (damages && odd.dice().one_in(20)) damage_a_row(twins, odd);
+        // A third of the runs go to level 8 on the way.
+        if (seed % 3 == 0 && i >= seed % 500 && i % 20 == 0) {
+            twins.apply(Entry::COMMAND, odd.next_usage_payload(), true);
+        }
         const bool writes = odd.dice().one_in(8);
         Answer answer;
         if (odd.dice().one_in(100)) {

@@ -52,7 +52,7 @@ Answered apply_release_bucket(Txn& txn, const proto::ReleaseBucket& command) {
     release.set_bucket(rows->bucket.name());
     txn.put(release_row(*id, release.end()), release);
     rows->counters.set_settled_recoveries(release.end());
-    put_counters(txn, *id, rows->counters);
+    TRY(put_counters(txn, *id, rows->counters));
     // What was due meanwhile has lost its note.
     if (rows->counters.has_lifecycle()) note_bucket(txn, *id);
     return Answer{};

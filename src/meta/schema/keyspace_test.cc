@@ -101,6 +101,10 @@ TEST(Keyspace, GoldenRows) {
     EXPECT_EQ(hex(session_counts_row(user.view())), "54" + id);
     EXPECT_EQ(hex(bucket_owner_row(user, "bkt")), "6f" + id + "626b74");
     EXPECT_EQ(hex(bucket_counters_row(bucket)), "6e" + id);
+    EXPECT_EQ(hex(owner_usage_row(UserId{bucket.raw})), "48" + id);
+    EXPECT_EQ(hex(locked_bytes_row(258, bucket)), "6c0000000000000102" + id);
+    EXPECT_EQ(hex(quota_row(bucket)), "5162" + id);
+    EXPECT_EQ(hex(quota_row(UserId{bucket.raw})), "5175" + id);
     EXPECT_EQ(hex(bucket_setting_row(bucket, 2)), "53" + id + "00000002");
     EXPECT_EQ(hex(version_row(bucket, key, *VersionId::from_hex(id))),
               "76" + id + "6b00ff7a0001" + "fffefdfcfbfaf9f8f7f6f5f4f3f2f1f0");

@@ -29,10 +29,13 @@ bool is_governance(const proto::Retention& retention) {
 
 }  // namespace
 
+bool has_legal_hold(const proto::Version& version) {
+    return version.legal_hold() != proto::LEGAL_HOLD_NEVER &&
+           version.legal_hold() != proto::LEGAL_HOLD_OFF;
+}
+
 bool is_locked(const proto::Version& version, std::uint64_t now_ms, bool bypasses) {
-    const bool is_held = version.legal_hold() != proto::LEGAL_HOLD_NEVER &&
-                         version.legal_hold() != proto::LEGAL_HOLD_OFF;
-    if (is_held) return true;
+    if (has_legal_hold(version)) return true;
     if (!version.has_retention() || version.retention().until_ms() <= now_ms) return false;
     if (base::planted(base::Bug::kLockUnread)) return is_governance(version.retention());
     return !bypasses || !is_governance(version.retention());

@@ -13,6 +13,7 @@ namespace hamster::meta {
 inline constexpr std::uint32_t kMaxRetentionYears = 100;
 inline constexpr std::uint32_t kMaxRetentionDays = 36'500;
 
+bool has_legal_hold(const proto::Version& version);
 // At this cluster time. `bypasses`: whoever asks may bypass governance mode, and wants to.
 bool is_locked(const proto::Version& version, std::uint64_t now_ms, bool bypasses);
 // Whether the retention of the version may become `wanted`; null: none.

@@ -14,13 +14,14 @@
 #include <vector>
 
 #include "meta/replica/stamp_clock.h"
+#include "meta/schema/quota.h"
 #include "meta/testing/scene.h"
 
 namespace hamster::meta::testing {
 
 class OddCommands {
   public:
-    explicit OddCommands(std::uint64_t seed) : dice_(seed) {}
+    explicit OddCommands(std::uint64_t seed) : dice_(seed), usage_dice_(~seed) {}
     Dice& dice() { return dice_; }
     std::uint64_t now = kStart;
 
@@ -55,6 +56,24 @@ class OddCommands {
         std::string payload = command.SerializeAsString();
         if (dice_.one_in(15)) garble(payload);
         return payload;
+    }
+    // The same about usage and quotas, to be mixed in. The first one raises the level.
+    std::string next_usage_payload() {
+        const auto limit = [this](std::uint64_t unit) {
+            return usage_dice_.one_in(2) ? kNoLimit : usage_dice_.below(20) * unit;
+        };
+        const std::uint64_t bytes = limit(5 * kMiB);
+        const std::uint64_t objects = limit(1);
+        const std::array commands{
+            raise_level(kCountsUsageFrom, {1, 2, 3, 4, 5}),
+            count_usage(static_cast<std::uint32_t>(usage_dice_.below(5))),
+            set_bucket_quota(id16('b', 1 + usage_dice_.below(2)), bytes, objects),
+            set_user_quota(kRoot, bytes, objects)};
+        Command command = commands[usage_commands_++ == 0 ? 0 : usage_dice_.below(commands.size())];
+        command.set_stamp_ms(now);
+        const auto salt = as_id<base::RequestId>(id16('q', usage_commands_));
+        command.set_request_id(std::string(mint_request_id(now, salt).view()));
+        return command.SerializeAsString();
     }
     std::string next_membership() {
         proto::Membership members;
@@ -362,6 +381,12 @@ class OddCommands {
                 return std::make_unique<proto::BucketSetting>();
             case Table::kBucketCounters:
                 return std::make_unique<proto::BucketCounters>();
+            case Table::kOwnerUsage:
+                return std::make_unique<proto::Usage>();
+            case Table::kLockedBytes:
+                return std::make_unique<proto::LockedBytes>();
+            case Table::kQuota:
+                return std::make_unique<proto::Quota>();
             case Table::kVersion:
                 return std::make_unique<proto::Version>();
             case Table::kCurrent:
@@ -500,7 +525,9 @@ class OddCommands {
     }
 
     Dice dice_;
+    Dice usage_dice_;  // apart, so that a seed keeps its other commands
     std::uint64_t requests_ = 0;
+    std::uint64_t usage_commands_ = 0;
     std::uint64_t blobs_ = 0;
     std::uint64_t last_upload_ = 0;
     std::deque<Upload> uploads_;

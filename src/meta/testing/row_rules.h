@@ -16,6 +16,7 @@
 #include "meta/schema/keyspace.h"
 #include "meta/schema/layout.h"
 #include "meta/schema/limits.h"
+#include "meta/testing/usage_rules.h"
 #include "proto/records.pb.h"
 
 namespace hamster::meta::testing {
@@ -30,6 +31,7 @@ class RowRules {
                  std::string(it->value()));
         }
         if (flaw_.empty()) judge();
+        if (flaw_.empty()) flaw_ = flaw_of_usage(*snapshot);
     }
     // Empty: all of it holds. Else what does not, for people.
     [[nodiscard]] const std::string& flaw() const { return flaw_; }

@@ -583,6 +583,26 @@ inline Command count_blobs(std::uint32_t limit) {
     command.mutable_count_blobs()->set_limit(limit);
     return command;
 }
+inline Command count_usage(std::uint32_t limit) {
+    Command command;
+    command.mutable_count_usage()->set_limit(limit);
+    return command;
+}
+// A limit that is not given stays as it is.
+inline Command set_user_quota(const std::string& user, std::optional<std::uint64_t> bytes,
+                              std::optional<std::uint64_t> objects = std::nullopt) {
+    Command command;
+    command.mutable_set_quota()->set_user_id(user);
+    if (bytes) command.mutable_set_quota()->mutable_limits()->set_bytes(*bytes);
+    if (objects) command.mutable_set_quota()->mutable_limits()->set_objects(*objects);
+    return command;
+}
+inline Command set_bucket_quota(const std::string& bucket, std::optional<std::uint64_t> bytes,
+                                std::optional<std::uint64_t> objects = std::nullopt) {
+    Command command = set_user_quota("", bytes, objects);
+    command.mutable_set_quota()->set_bucket_id(bucket);
+    return command;
+}
 inline Command set_profile(const std::string& pinned) {
     Command command;
     command.mutable_set_profile()->set_pinned(pinned);

@@ -1,6 +1,7 @@
 #include "s3/auth/rights.h"
 
 #include "base/encoding.h"
+#include "meta/view/usage.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/auth/principals.h"
 
@@ -80,6 +81,9 @@ class RightsReader {
             if (rights_.chain == 0) return std::nullopt;
             TRY(read_session(key));
         }
+        TRY_ASSIGN(const proto::Quota quota, meta::quota_of(*view_, *person));
+        identity_.requests_per_s = quota.requests_per_s();
+        identity_.bytes_per_s = quota.bytes_per_s();
         rights_.person = *person;
         rights_.expires_ms = key.expires_ms();
         identity_.access_key_id = key.access_key_id();

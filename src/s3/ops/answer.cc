@@ -85,6 +85,8 @@ S3Error error_of(const Answer& answer) {
                          "computed.");
         case Answer::TOO_MANY_BUCKETS:
             return plain(ErrorCode::kTooManyBuckets);
+        case Answer::QUOTA_EXCEEDED:
+            return plain(ErrorCode::kQuotaExceeded, answer.detail());
         case Answer::OBJECT_LOCKED:
             if (!answer.detail().empty()) return plain(ErrorCode::kAccessDenied, answer.detail());
             return plain(ErrorCode::kAccessDenied,

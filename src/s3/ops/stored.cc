@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "crypto/digest.h"
 #include "meta/schema/limits.h"
+#include "s3/ops/quotas.h"
 #include "s3/wire/checksum_names.h"
 
 namespace hamster::s3::ops {
@@ -185,6 +186,9 @@ runtime::Task<S3Result<Committed>> commit_body(Context* context, meta::Group* gr
                                                proto::Command command, objects::StoredBody* body) {
     for (int settles = 0;; ++settles) {
         auto committed = co_await commit_and_keep(context->world, group, &command);
+        if (committed && committed->answer.status() == proto::Answer::QUOTA_EXCEEDED) {
+            quota_refusals(context->metrics).add();
+        }
         const bool has_moved = committed && body != nullptr && body->blob &&
                                committed->answer.status() == proto::Answer::LAYOUT_CHANGED;
         if (!has_moved || settles == kMaxSettles) co_return committed;

@@ -6,6 +6,7 @@
 
 #include "base/hash.h"
 #include "cluster/membership/voter_policy.h"
+#include "clusters/quotas.h"
 #include "clusters/world.h"
 #include "meta/recovery/checkpoints.h"
 #include "meta/replica/state_sum.h"
@@ -218,6 +219,8 @@ void SimCluster::compare_replicas() {
                                "the rows of the wrong replicas have won on " + member->name());
         }
         if (!first) {
+            const std::string flaw = flaw_of_quotas(member->node()->metadata().here());
+            if (!flaw.empty()) report_->violation("I16", member->name() + ": " + flaw);
             first = std::move(rows);
             first_name = member->name();
         } else if (first->hash != rows.hash) {

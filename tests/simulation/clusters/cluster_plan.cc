@@ -145,6 +145,7 @@ ClusterPlan draw_cluster_plan(std::uint64_t seed) {
     plan.has_lifecycle = runtime::Prng::split(seed, "lifecycle").below(100) < 50;
     plan.encrypts = runtime::Prng::split(seed, "encryption").below(100) < 25;
     plan.rotates = runtime::Prng::split(seed, "rotations?").below(100) < 25;
+    plan.has_quotas = runtime::Prng::split(seed, "has quota clients?").below(100) < 12;
     plan.revokes = runtime::Prng::split(seed, "revocations").below(100) < 15;
     if (runtime::Prng::split(seed, "short pages").below(100) < 2)
         plan.options.reconcile.time_slice = {};

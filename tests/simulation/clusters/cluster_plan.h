@@ -68,6 +68,7 @@ struct ClusterPlan {
     bool attacks_locks = false;      // and tries all the time to remove locked ones
     bool encrypts = false;           // bodies, from some time on, with keys that rotate
     bool revokes = false;            // keys are given and taken away
+    bool has_quotas = false;         // several clients fill buckets that have them
     bool rotates = false;            // the cluster secret and the CA are replaced now and then
     // After healing, in this order:
     bool has_outage = false;    // nodes are down, as many as the objects can do without

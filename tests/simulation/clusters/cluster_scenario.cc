@@ -13,6 +13,7 @@
 #include "clusters/clients.h"
 #include "clusters/encryption.h"
 #include "clusters/faults.h"
+#include "clusters/quotas.h"
 #include "clusters/recovery.h"
 #include "clusters/rotations.h"
 #include "clusters/storage.h"
@@ -168,6 +169,7 @@ void ClusterScenario::grow_up() {
 void ClusterScenario::work() {
     for (int i = 0; i < plan_.workers; ++i) spawn(new_client().run(plan_.operations));
     if (plan_.has_versions) spawn(versions_.run(plan_.operations));
+    if (plan_.has_quotas) spawn(fill_quotas(&stage_));
     if (plan_.revokes) spawn(grant_and_revoke(&stage_));
     // It would go on for ever: nobody waits for it.
     if (plan_.encrypts)
@@ -588,6 +590,7 @@ static const std::set<std::string, std::less<>> kPointsBesideFaults = {"op.put",
                                                                        "rotate-ca.done",
                                                                        "secret.replaced",
                                                                        "ca.replaced",
+                                                                       "quota.refused",
                                                                        "access.granted",
                                                                        "access.revoked",
                                                                        "access.bypassed",

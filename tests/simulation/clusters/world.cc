@@ -24,8 +24,8 @@ SimCluster::SimCluster(runtime::sim::Simulator* sim, Report* report, const Clust
       releases_(runtime::Prng::split(plan->seed, "releases")) {
     // A restart makes the rows anew from the log, and older releases are not compared.
     is_upgraded_ = !plan->has(ClusterFault::kStateDiffers) && releases_.below(100) < 92;
-    // An upgrade often ends only after the faults, and IAM needs the newest level.
-    if (plan->revokes) is_upgraded_ = false;
+    // An upgrade often ends only after the faults, and IAM and quotas need the newest level.
+    if (plan->revokes || plan->has_quotas) is_upgraded_ = false;
     upgrade_at_ = now() + milliseconds(releases_.below(20'000));
     constexpr std::array<std::string_view, 4> kZones = {"", "a", "b", "c"};
     const bool has_zones = chance(50);

@@ -17,6 +17,7 @@
 #include "s3/ops/expiry_headers.h"
 #include "s3/ops/multipart/repeated_headers.h"
 #include "s3/ops/multipart/uploads.h"
+#include "s3/ops/stored.h"
 #include "s3/ops/version_ids.h"
 #include "s3/wire/xml.h"
 
@@ -256,7 +257,7 @@ runtime::Task<S3Result<Reply>> complete_multipart_upload(Context* context,
     complete.set_upload_id(std::string(id.view()));
     proto::Command command;
     *command.mutable_complete_upload() = complete;
-    auto committed = co_await commit(context->world, access.group, std::move(command));
+    auto committed = co_await commit_body(context, access.group, std::move(command), nullptr);
     CO_TRY_ASSIGN(const Committed outcome, committed);
     if (!outcome.ok()) co_return std::unexpected(refusal_of(outcome.answer, id, complete));
     CO_TRY_ASSIGN(const auto version,

@@ -11,6 +11,7 @@
 #include "s3/ops/expiry_headers.h"
 #include "s3/ops/lock_headers.h"
 #include "s3/ops/object_headers.h"
+#include "s3/ops/quotas.h"
 #include "s3/wire/xml.h"
 
 namespace hamster::s3::ops {
@@ -64,6 +65,7 @@ runtime::Task<S3Result<Reply>> create_multipart_upload(Context* context,
     auto encrypted = co_await new_encryption(context, &head, &access);
     CO_TRY_ASSIGN(const NewEncryption encryption, encrypted);
     if (context->objects->refuses_bodies()) co_return refuse(ErrorCode::kInsufficientStorage);
+    CO_TRY(check_room_for_object(access, request->key(), 0));  // before all its parts are sent
 
     std::array<std::byte, 16> random{};
     context->world->random.fill(random);

@@ -11,6 +11,7 @@
 #include "s3/ops/encryption.h"
 #include "s3/ops/multipart/repeated_headers.h"
 #include "s3/ops/multipart/uploads.h"
+#include "s3/ops/quotas.h"
 
 namespace hamster::s3::ops {
 
@@ -71,6 +72,7 @@ runtime::Task<S3Result<Reply>> upload_part(Context* context, const VerifiedReque
     CO_TRY(check_part_checksum(upload, body->announced()));
     CO_TRY(check_repeated_headers(access, *request, upload));
     CO_TRY(check_before_body(*context, *body));
+    CO_TRY(check_room_for_part(access, id, number, body->length().value_or(0)));
 
     CO_TRY_ASSIGN(const NewEncryption encryption, part_encryption(*context, head, access, upload));
     auto read =

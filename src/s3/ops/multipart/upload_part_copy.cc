@@ -13,6 +13,7 @@
 #include "s3/ops/multipart/repeated_headers.h"
 #include "s3/ops/multipart/upload_part.h"
 #include "s3/ops/multipart/uploads.h"
+#include "s3/ops/quotas.h"
 #include "s3/ops/range.h"
 #include "s3/ops/version_ids.h"
 #include "s3/wire/xml.h"
@@ -62,6 +63,7 @@ runtime::Task<S3Result<std::optional<CopiedPart>>> copy_part_once(Context* conte
     CO_TRY_ASSIGN(const objects::ByteRange range,
                   plan_copy_range(head.header("x-amz-copy-source-range"), origin.version.size()));
     CO_TRY(check_put_size(range.length));
+    CO_TRY(check_room_for_part(target, id, number, range.length));
 
     CO_TRY_ASSIGN(const NewEncryption encryption, part_encryption(*context, head, target, upload));
 

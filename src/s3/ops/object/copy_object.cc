@@ -16,6 +16,7 @@
 #include "s3/ops/expiry_headers.h"
 #include "s3/ops/lock_headers.h"
 #include "s3/ops/object_headers.h"
+#include "s3/ops/quotas.h"
 #include "s3/ops/version_ids.h"
 #include "s3/wire/xml.h"
 
@@ -143,6 +144,7 @@ runtime::Task<S3Result<std::optional<Copied>>> copy_once(Context* context,
         co_await copy_encryption(context, &request->head(), &target, &origin.version.encryption());
     CO_TRY_ASSIGN(const NewEncryption encryption, encrypted);
     encryption.put_into(*put.mutable_version());
+    CO_TRY(check_room_for_object(target, request->key(), origin.version.size()));
     std::optional<Stored> stored;
     if (by_value || must_rewrite(*copy, origin.version) ||
         !can_share_bodies(origin.version.encryption(), encryption.record)) {

@@ -13,6 +13,7 @@
 #include "s3/ops/expiry_headers.h"
 #include "s3/ops/lock_headers.h"
 #include "s3/ops/object_headers.h"
+#include "s3/ops/quotas.h"
 #include "s3/ops/version_ids.h"
 
 namespace hamster::s3::ops {
@@ -79,6 +80,7 @@ runtime::Task<S3Result<PutOutcome>> write_object(Context* context, const Verifie
     auto encrypted = co_await new_encryption(context, &head, &access);
     CO_TRY_ASSIGN(const NewEncryption encryption, encrypted);
     CO_TRY(check_early(access, request->key(), precondition));
+    CO_TRY(check_room_for_object(access, request->key(), body->length().value_or(0)));
     if (base::planted(base::Bug::kPreconditionTooEarly)) precondition.Clear();
     if (context->objects->refuses_bodies()) co_return refuse(ErrorCode::kInsufficientStorage);
 

@@ -1,0 +1,115 @@
+// Admin operations on usage and quotas. Lists come in pages, and are read from counters.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "admin/operation.h"
+
+namespace hamster::admin {
+
+// Absent: no limit.
+struct QuotaLimits {
+    static constexpr std::string_view kComplaint = "a limit is a whole number, 0 or more";
+    std::optional<std::uint64_t> bytes{};
+    std::optional<std::uint64_t> objects{};  // versions, without delete markers
+    std::optional<std::uint64_t> requests_per_second{};
+    std::optional<std::uint64_t> bytes_per_second{};
+    Fields fields() {
+        return {{"bytes", &bytes, kOrNull, kComplaint},
+                {"objects", &objects, kOrNull, kComplaint},
+                {"requests_per_second", &requests_per_second, kOrNull, kComplaint},
+                {"bytes_per_second", &bytes_per_second, kOrNull, kComplaint}};
+    }
+};
+
+// Of a bucket, or of all buckets of an owner.
+struct UsageRow {
+    std::string name{};
+    std::optional<std::string> owner{};      // of a bucket
+    std::optional<std::uint64_t> buckets{};  // of an owner
+    std::uint64_t objects = 0;
+    std::uint64_t versions = 0;  // without delete markers
+    std::uint64_t delete_markers = 0;
+    std::uint64_t uploads = 0;
+    std::uint64_t bytes = 0;
+    std::uint64_t locked_bytes = 0;
+    // Else some delete markers count as versions, and locked bytes or whole buckets are missing.
+    bool counted = false;
+    std::optional<QuotaLimits> quota{};
+    Fields fields() {
+        return {
+            {"name", &name},       {"owner", &owner},         {"buckets", &buckets},
+            {"objects", &objects}, {"versions", &versions},   {"delete_markers", &delete_markers},
+            {"uploads", &uploads}, {"bytes", &bytes},         {"locked_bytes", &locked_bytes},
+            {"counted", &counted}, {"quota", &quota, kOrNull}};
+    }
+};
+
+// How far the data from before level 8 is counted.
+inline constexpr std::string_view kUsageWaits = "waiting";  // for the level
+inline constexpr std::string_view kUsageCounting = "counting";
+inline constexpr std::string_view kUsageCounted = "counted";
+
+struct UsagePage {
+    std::string state{};
+    std::vector<UsageRow> rows{};
+    std::optional<std::string> next{};
+    Fields fields() { return {{"state", &state}, {"rows", &rows}, {"next", &next, kOrNull}}; }
+};
+struct UsageRequest {
+    std::optional<std::string> bucket{};  // only this one
+    std::optional<std::string> owner{};   // only this one, or its buckets
+    std::optional<std::string> after{};
+    Fields fields() { return {{"bucket", &bucket}, {"owner", &owner}, {"after", &after}}; }
+};
+// In name order.
+runtime::Task<Result<UsagePage>> list_bucket_usage(Backend* node, UsageRequest request);
+// Those with a bucket or a quota, in no order.
+runtime::Task<Result<UsagePage>> list_owner_usage(Backend* node, UsageRequest request);
+
+struct QuotaInfo {
+    std::string of{};  // bucket or user
+    std::string name{};
+    QuotaLimits limits{};
+    std::uint64_t used_bytes = 0;
+    std::uint64_t used_objects = 0;
+    Fields fields() {
+        return {{"of", &of},
+                {"name", &name},
+                flattened(&limits),
+                {"used_bytes", &used_bytes},
+                {"used_objects", &used_objects}};
+    }
+};
+struct QuotaPage {
+    std::vector<QuotaInfo> quotas{};
+    std::optional<std::string> next{};
+    Fields fields() { return {{"quotas", &quotas}, {"next", &next, kOrNull}}; }
+};
+struct QuotaPageRequest {
+    std::optional<std::string> after{};
+    Fields fields() { return {{"after", &after}}; }
+};
+runtime::Task<Result<QuotaPage>> list_quotas(Backend* node, QuotaPageRequest request);
+
+struct QuotaHolder {
+    std::string of{};
+    std::string name{};
+    Fields fields() { return {{"of", &of, kRequired}, {"name", &name, kRequired}}; }
+};
+// Limits that it does not name stay as they are.
+struct QuotaChange {
+    QuotaHolder holder{};
+    QuotaLimits set{};
+    std::vector<std::string> remove{};  // names of limits
+    Fields fields() { return {flattened(&holder), flattened(&set), {"remove", &remove}}; }
+};
+// Both answer the quota as it is afterwards.
+runtime::Task<Result<QuotaInfo>> set_quota(Backend* node, QuotaChange request);
+runtime::Task<Result<QuotaInfo>> clear_quota(Backend* node, QuotaHolder request);
+
+}  // namespace hamster::admin

@@ -1,0 +1,128 @@
+#include "admin/usage_survey.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "meta/schema/level.h"
+#include "meta/view/usage.h"
+#include "s3/ops/quotas.h"
+
+namespace hamster::admin {
+
+namespace {
+
+constexpr std::size_t kQuotasSurveyedAtOnce = 1000;
+
+// `kept` is sorted by `rank`, highest first. Of equal ones the earlier stays in front.
+template <class Entry, class Rank>
+void keep_highest(std::vector<Entry>* kept, Entry entry, Rank rank) {
+    const auto at = std::ranges::upper_bound(*kept, rank(entry), std::greater(), rank);
+    if (at == kept->end() && kept->size() == kSurveyKeeps) return;
+    kept->insert(at, std::move(entry));
+    if (kept->size() > kSurveyKeeps) kept->pop_back();
+}
+
+Result<void> survey_buckets(const meta::View& view, UsageSurvey* survey) {
+    using Found = std::pair<base::BucketId, LargeBucket>;
+    std::vector<Found> largest;
+    TRY(meta::visit_usage(view, [&](const base::BucketId& id, const proto::Usage& usage) {
+        survey->locked_bytes += usage.locked_bytes();
+        if (usage.bytes() == 0 && usage.objects() == 0) return;
+        keep_highest(&largest, {id, {{}, usage.bytes(), usage.objects(), usage.locked_bytes()}},
+                     [](const Found& found) { return found.second.bytes; });
+    }));
+    survey->largest.reserve(largest.size());
+    for (auto& [id, bucket] : largest) {
+        TRY_ASSIGN(bucket.name, meta::name_of_bucket(view, id));
+        survey->largest.push_back(std::move(bucket));
+    }
+    return {};
+}
+
+void note_quota_use(QuotaUse use, UsageSurvey* survey) {
+    if (use.is_nearly_full()) ++survey->nearly_full;
+    keep_highest(&survey->fullest, std::move(use), [](const QuotaUse& one) {
+        return one.limit == 0 ? 0 : static_cast<double>(one.used) / static_cast<double>(one.limit);
+    });
+}
+
+Result<void> survey_quotas(const meta::View& view, UsageSurvey* survey) {
+    for (std::string after;;) {
+        TRY_ASSIGN(const auto page, meta::list_quotas(view, after, kQuotasSurveyedAtOnce));
+        for (const meta::QuotaEntry& entry : page) {
+            const std::string_view of = to_string(entry.of);
+            const proto::Quota& quota = entry.quota;
+            if (quota.has_bytes()) {
+                note_quota_use({of, entry.name, "bytes", entry.used.bytes, quota.bytes()}, survey);
+            }
+            if (quota.has_objects()) {
+                note_quota_use({of, entry.name, "objects", entry.used.objects, quota.objects()},
+                               survey);
+            }
+        }
+        if (page.size() < kQuotasSurveyedAtOnce) return {};
+        after = page.back().place;
+    }
+}
+
+base::Collector of_largest(const UsageSurvey* survey, std::uint64_t LargeBucket::* figure) {
+    return [=](base::Collected& out) {
+        for (const LargeBucket& bucket : survey->largest) {
+            out.add({bucket.name}, static_cast<double>(bucket.*figure));
+        }
+    };
+}
+
+base::Collector of_fullest(const UsageSurvey* survey, std::uint64_t QuotaUse::* figure) {
+    return [=](base::Collected& out) {
+        for (const QuotaUse& use : survey->fullest) {
+            out.add({std::string(use.of), use.name, std::string(use.resource)},
+                    static_cast<double>(use.*figure));
+        }
+    };
+}
+
+}  // namespace
+
+std::string_view to_string(meta::QuotaOf of) {
+    return of == meta::QuotaOf::kBucket ? "bucket" : "user";
+}
+
+Result<UsageSurvey> survey_usage(const meta::View& view) {
+    UsageSurvey survey;
+    TRY_ASSIGN(const proto::Level level, view.level());
+    TRY_ASSIGN(const proto::UsageProgress progress, meta::usage_progress(view));
+    survey.is_counting =
+        level.level() >= meta::kCountsUsageFrom && progress.stage() != proto::UsageProgress::DONE;
+    TRY(survey_buckets(view, &survey));
+    TRY(survey_quotas(view, &survey));
+    return survey;
+}
+
+void show_usage(base::Metrics* metrics, const UsageSurvey* survey) {
+    metrics->collect_gauges("hamster_bucket_bytes",
+                            "Bytes of all versions and parts, of the 20 largest buckets",
+                            {"bucket"}, of_largest(survey, &LargeBucket::bytes));
+    metrics->collect_gauges("hamster_bucket_objects", "Current objects of the 20 largest buckets",
+                            {"bucket"}, of_largest(survey, &LargeBucket::objects));
+    metrics->collect_gauges("hamster_bucket_locked_bytes",
+                            "Bytes under a retention or a legal hold, of the 20 largest buckets",
+                            {"bucket"}, of_largest(survey, &LargeBucket::locked_bytes));
+    metrics->collect_gauges("hamster_quota_used",
+                            "Bytes or objects that count towards each of the 20 fullest limits",
+                            {"of", "name", "resource"}, of_fullest(survey, &QuotaUse::used));
+    metrics->collect_gauges("hamster_quota_limit",
+                            "Bytes or objects that each of the 20 fullest limits allows",
+                            {"of", "name", "resource"}, of_fullest(survey, &QuotaUse::limit));
+    metrics->gauge_fn("hamster_quotas_nearly_full",
+                      "Limits of quotas that are used to 90 % or more",
+                      [survey] { return static_cast<double>(survey->nearly_full); });
+    metrics->gauge_fn("hamster_locked_bytes", "Bytes under a retention or a legal hold",
+                      [survey] { return static_cast<double>(survey->locked_bytes); });
+    metrics->gauge_fn("hamster_usage_counting",
+                      "1 while the data from before an upgrade is being counted",
+                      [survey] { return survey->is_counting ? 1 : 0; });
+    s3::ops::quota_refusals(metrics);  // the series exists before the first refusal
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,52 @@
+// The largest buckets and the fullest quotas, for metrics and alarms. A survey reads the counters
+// of every bucket and every quota, and keeps only a few: so the number of series is bounded.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/metrics.h"
+#include "base/result.h"
+#include "meta/view/view.h"
+
+namespace hamster::admin {
+
+inline constexpr std::size_t kSurveyKeeps = 20;  // buckets, and as many limits
+
+struct LargeBucket {
+    std::string name;
+    std::uint64_t bytes = 0;
+    std::uint64_t objects = 0;
+    std::uint64_t locked_bytes = 0;
+};
+
+// One limit of one quota.
+struct QuotaUse {
+    std::string_view of;  // bucket or user
+    std::string name;
+    std::string_view resource;  // bytes or objects
+    std::uint64_t used = 0;
+    std::uint64_t limit = 0;
+    // 90 % or more. A limit of 0 is meant to be full, and never is "nearly full".
+    [[nodiscard]] bool is_nearly_full() const { return limit > 0 && used >= limit - limit / 10; }
+};
+
+struct UsageSurvey {
+    std::vector<LargeBucket> largest;  // by bytes; none is empty
+    std::vector<QuotaUse> fullest;     // those that are nearly full come first
+    std::uint64_t nearly_full = 0;     // limits, also those that `fullest` has no room for
+    std::uint64_t locked_bytes = 0;    // of all buckets
+    bool is_counting = false;          // what was stored below level 8
+};
+
+// Not for a loop.
+Result<UsageSurvey> survey_usage(const meta::View& view);
+// The metrics show whatever `survey` holds when they are read. It outlives their last reading.
+void show_usage(base::Metrics* metrics, const UsageSurvey* survey);
+
+std::string_view to_string(meta::QuotaOf of);
+
+}  // namespace hamster::admin

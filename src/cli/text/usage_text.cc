@@ -1,0 +1,174 @@
+#include "cli/text/usage_text.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <utility>
+
+#include "base/encoding.h"
+#include "base/units.h"
+
+namespace hamster::cli {
+
+namespace {
+
+// Far above any cluster, and below what means "no limit".
+constexpr std::uint64_t kMostTypedBytes = 1ULL << 62U;
+constexpr std::size_t kMostDecimals = 3;
+
+std::optional<std::uint64_t> bytes_in_unit(std::string_view unit) {
+    if (unit.empty() || unit == "B") return 1;
+    const std::size_t power = std::string_view("KMGTP").find(unit[0] == 'k' ? 'K' : unit[0]);
+    const std::string_view rest = unit.substr(1);
+    if (power == std::string_view::npos || (!rest.empty() && rest != "iB" && rest != "B")) {
+        return std::nullopt;
+    }
+    std::uint64_t bytes = 1;
+    for (std::size_t i = 0; i <= power; ++i) bytes *= rest == "B" ? 1000 : 1024;
+    return bytes;
+}
+
+using UsageLine = std::vector<std::string>;
+
+// `sides`: for each column, '<' if it is aligned left, or '>'.
+std::string usage_table(std::string_view sides, const std::vector<UsageLine>& lines) {
+    std::vector<std::size_t> widths(sides.size());
+    for (const UsageLine& line : lines) {
+        for (std::size_t i = 0; i < sides.size(); ++i) {
+            widths[i] = std::max(widths[i], line[i].size());
+        }
+    }
+    std::string text;
+    for (const UsageLine& line : lines) {
+        if (!text.empty()) text += '\n';
+        for (std::size_t i = 0; i < sides.size(); ++i) {
+            text += sides[i] == '<' ? fmt::format("{:<{}}  ", line[i], widths[i])
+                                    : fmt::format("{:>{}}  ", line[i], widths[i]);
+        }
+        text.erase(text.find_last_not_of(' ') + 1);
+    }
+    return text;
+}
+
+// Rounded down: 100 % is full.
+std::string quota_percent(std::uint64_t used, std::uint64_t limit) {
+    if (limit == 0) return "full";
+    const auto percent = static_cast<unsigned __int128>(used) * 100 / limit;
+    return fmt::format("{} %", percent);
+}
+
+std::string quota_cell(const admin::UsageRow& row) {
+    std::vector<std::string> parts;
+    const admin::QuotaLimits quota = row.quota.value_or(admin::QuotaLimits{});
+    if (quota.bytes) {
+        parts.push_back(fmt::format("{} ({})", base::bytes_text(*quota.bytes),
+                                    quota_percent(row.bytes, *quota.bytes)));
+    }
+    if (quota.objects) {
+        parts.push_back(fmt::format("{} objects ({})", *quota.objects,
+                                    quota_percent(row.versions, *quota.objects)));
+    }
+    return parts.empty() ? "-" : fmt::format("{}", fmt::join(parts, ", "));
+}
+
+std::string rows_table(bool are_buckets, const std::vector<admin::UsageRow>& rows) {
+    std::vector<UsageLine> lines;
+    lines.reserve(rows.size() + 1);
+    lines.push_back({are_buckets ? "BUCKET" : "OWNER", are_buckets ? "OWNER" : "BUCKETS", "OBJECTS",
+                     "VERSIONS", "MARKERS", "UPLOADS", "BYTES", "LOCKED", "QUOTA"});
+    for (const admin::UsageRow& row : rows) {
+        lines.push_back({row.name + (row.counted ? "" : " *"),
+                         row.owner.value_or(std::to_string(row.buckets.value_or(0))),
+                         std::to_string(row.objects), std::to_string(row.versions),
+                         std::to_string(row.delete_markers), std::to_string(row.uploads),
+                         base::bytes_text(row.bytes), base::bytes_text(row.locked_bytes),
+                         quota_cell(row)});
+    }
+    return usage_table(are_buckets ? "<<>>>>>><" : "<>>>>>>><", lines);
+}
+
+UsageLine quota_line(const admin::QuotaInfo& quota) {
+    const admin::QuotaLimits& limits = quota.limits;
+    UsageLine line{quota.of, quota.name, "-", "-", "-", "-"};
+    if (limits.bytes) {
+        line[2] = fmt::format("{} of {} ({})", base::bytes_text(quota.used_bytes),
+                              base::bytes_text(*limits.bytes),
+                              quota_percent(quota.used_bytes, *limits.bytes));
+    }
+    if (limits.objects) {
+        line[3] = fmt::format("{} of {} ({})", quota.used_objects, *limits.objects,
+                              quota_percent(quota.used_objects, *limits.objects));
+    }
+    if (limits.requests_per_second) line[4] = std::to_string(*limits.requests_per_second);
+    if (limits.bytes_per_second) line[5] = base::bytes_text(*limits.bytes_per_second);
+    return line;
+}
+
+bool has_rate(const admin::QuotaInfo& quota) {
+    return quota.limits.requests_per_second || quota.limits.bytes_per_second;
+}
+
+}  // namespace
+
+Result<std::uint64_t> parse_bytes(std::string_view text) {
+    const std::size_t unit_at = std::min(text.find_first_not_of("0123456789."), text.size());
+    const std::string_view number = text.substr(0, unit_at);
+    const std::size_t point = std::min(number.find('.'), number.size());
+    const std::string_view decimals = point == number.size() ? "0" : number.substr(point + 1);
+    const auto whole = base::parse_u64(number.substr(0, point));
+    const auto fraction = base::parse_u64(decimals);
+    const auto unit = bytes_in_unit(text.substr(unit_at + (text.substr(unit_at).starts_with(' '))));
+    if (!whole || !fraction || !unit || decimals.size() > kMostDecimals ||
+        *whole > kMostTypedBytes / *unit || (*unit == 1 && *fraction != 0)) {
+        return fail(Code::kInvalid,
+                    fmt::format("`{}` is no size: say 4096, 500MiB, 1.5TiB or 2TB", text));
+    }
+    std::uint64_t part = *fraction * *unit;
+    for (std::size_t i = 0; i < decimals.size(); ++i) part /= 10;
+    return *whole * *unit + part;
+}
+
+std::string usage_text(std::string_view state, const std::vector<admin::UsageRow>& buckets,
+                       const std::vector<admin::UsageRow>& owners) {
+    std::string text = buckets.empty() ? "There are no buckets." : rows_table(true, buckets);
+    if (!owners.empty()) text += "\n\n" + rows_table(false, owners);
+    if (state == admin::kUsageWaits) {
+        text +=
+            "\n\nOwners, delete markers and locked bytes are counted once all nodes run 0.8.0 or "
+            "later.\nUntil then, rows with * show no locked bytes, and delete markers as versions.";
+    } else if (state == admin::kUsageCounting) {
+        text +=
+            "\n\nWhat was stored before the upgrade is still being counted. Rows with * are not "
+            "complete:\nlocked bytes are missing, delete markers count as versions, and an owner "
+            "may lack buckets.";
+    }
+    return text;
+}
+
+std::string quotas_text(const std::vector<admin::QuotaInfo>& quotas) {
+    if (quotas.empty()) return "There are no quotas. `hamster quota set` makes one.";
+    std::vector<UsageLine> lines;
+    lines.reserve(quotas.size() + 1);
+    lines.push_back({"OF", "NAME", "BYTES", "OBJECTS", "REQUESTS/S", "BYTES/S"});
+    for (const admin::QuotaInfo& quota : quotas) lines.push_back(quota_line(quota));
+    if (std::ranges::none_of(quotas, has_rate)) return usage_table("<<<<", lines);
+    return usage_table("<<<<<<", lines) + "\nRates hold on each node by itself.";
+}
+
+std::string quota_text(const admin::QuotaInfo& quota) {
+    const admin::QuotaLimits& limits = quota.limits;
+    if (!limits.bytes && !limits.objects && !has_rate(quota)) {
+        return fmt::format("The {} {} has no quota.", quota.of, quota.name);
+    }
+    const bool is_over = quota.used_bytes > limits.bytes.value_or(UINT64_MAX) ||
+                         quota.used_objects > limits.objects.value_or(UINT64_MAX);
+    return quotas_text({quota}) +
+           (is_over ? "\nIt holds more than that already. Nothing is deleted; writes that add more "
+                      "are refused."
+                    : "");
+}
+
+}  // namespace hamster::cli

@@ -1,0 +1,209 @@
+// usage and quota: what buckets and their owners hold, and how much they may hold.
+#include "admin/ops/usage.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "base/encoding.h"
+#include "cli/control_client.h"
+#include "cli/text/usage_text.h"
+#include "cli/verbs.h"
+
+namespace hamster::cli {
+
+namespace {
+
+// The entries of all pages, each also as the node sent it.
+template <class Entry>
+struct Gathered {
+    std::vector<std::pair<Entry, boost::json::value>> all;
+
+    void add(const std::vector<Entry>& entries, const boost::json::array& as_sent) {
+        for (std::size_t i = 0; i < entries.size(); ++i) all.emplace_back(entries[i], as_sent[i]);
+    }
+    template <class Key>
+    void sort_by(Key key) {
+        std::ranges::sort(all, {}, [&key](const auto& one) { return key(one.first); });
+    }
+    [[nodiscard]] std::vector<Entry> typed() const {
+        std::vector<Entry> out;
+        out.reserve(all.size());
+        for (const auto& one : all) out.push_back(one.first);
+        return out;
+    }
+    [[nodiscard]] boost::json::array as_json() const {
+        boost::json::array out;
+        for (const auto& one : all) out.push_back(one.second);
+        return out;
+    }
+};
+
+// Answers the state of the first page: the count may end while the others are read.
+Result<std::string> gather_usage(const Args& args,
+                                 admin::Handler<admin::UsageRequest, admin::UsagePage> list,
+                                 Gathered<admin::UsageRow>* rows) {
+    admin::UsageRequest request{.bucket = args.value("bucket"), .owner = args.value("owner")};
+    std::string state;
+    do {
+        TRY_ASSIGN(const auto page, ask(args, list, request));
+        if (state.empty()) state = page.state;
+        rows->add(page.rows, page.list_as_sent("rows"));
+        request.after = page.next;
+    } while (request.after);
+    rows->sort_by([](const admin::UsageRow& row) { return std::string_view(row.name); });
+    return state;
+}
+
+int run_usage(const Args& args, Terminal& terminal) {
+    if (args.was_given("bucket") && args.was_given("owner")) {
+        return report_error(terminal, {Code::kInvalid, "say -bucket or -owner, not both"},
+                            kExitUsage);
+    }
+    Gathered<admin::UsageRow> buckets;
+    Gathered<admin::UsageRow> owners;
+    const auto state = gather_usage(args, admin::list_bucket_usage, &buckets);
+    if (!state) return report_failure(terminal, state.error());
+    if (!args.was_given("bucket")) {
+        const auto listed = gather_usage(args, admin::list_owner_usage, &owners);
+        if (!listed) return report_failure(terminal, listed.error());
+    }
+    const boost::json::object all{
+        {"state", *state}, {"buckets", buckets.as_json()}, {"owners", owners.as_json()}};
+    return show(args, terminal, all, usage_text(*state, buckets.typed(), owners.typed()));
+}
+
+int run_quota_list(const Args& args, Terminal& terminal) {
+    Gathered<admin::QuotaInfo> quotas;
+    admin::QuotaPageRequest request;
+    do {
+        const auto page = ask(args, admin::list_quotas, request);
+        if (!page) return report_failure(terminal, page.error());
+        quotas.add(page->quotas, page->list_as_sent("quotas"));
+        request.after = page->next;
+    } while (request.after);
+    quotas.sort_by([](const admin::QuotaInfo& quota) { return std::tie(quota.of, quota.name); });
+    return show(args, terminal, boost::json::object{{"quotas", quotas.as_json()}},
+                quotas_text(quotas.typed()));
+}
+
+Result<std::uint64_t> parse_quota_count(std::string_view text) {
+    const auto count = base::parse_u64(text);
+    if (count && *count <= static_cast<std::uint64_t>(INT64_MAX)) return *count;
+    return fail(Code::kInvalid, fmt::format("`{}` is no whole number", text));
+}
+
+struct LimitFlag {
+    std::string_view flag;
+    std::string_view name;  // in admin::QuotaLimits
+    std::optional<std::uint64_t> admin::QuotaLimits::* limit;
+    Result<std::uint64_t> (*parse)(std::string_view);
+};
+constexpr LimitFlag kLimitFlags[] = {
+    {"bytes", "bytes", &admin::QuotaLimits::bytes, parse_bytes},
+    {"objects", "objects", &admin::QuotaLimits::objects, parse_quota_count},
+    {"requests-per-second", "requests_per_second", &admin::QuotaLimits::requests_per_second,
+     parse_quota_count},
+    {"bytes-per-second", "bytes_per_second", &admin::QuotaLimits::bytes_per_second, parse_bytes},
+};
+
+Result<admin::QuotaChange> quota_change(const Args& args, const char* of) {
+    admin::QuotaChange change{.holder = {of, args.operands()[0]}};
+    bool has_limit = false;
+    for (const LimitFlag& one : kLimitFlags) {
+        if (!args.was_given(one.flag)) continue;
+        has_limit = true;
+        const std::string text = args.at(one.flag);
+        if (text == "none") {
+            change.remove.emplace_back(one.name);
+            continue;
+        }
+        const auto value = one.parse(text);
+        if (!value) return fail(value.error(), fmt::format("-{}", one.flag));
+        change.set.*one.limit = *value;
+    }
+    if (!has_limit) return fail(Code::kInvalid, "name a limit, such as -bytes 100GiB");
+    return change;
+}
+
+int set_quota_of(const char* of, const Args& args, Terminal& terminal) {
+    const auto change = quota_change(args, of);
+    if (!change) return report_error(terminal, change.error(), kExitUsage);
+    return ask_and_show(args, terminal, admin::set_quota, *change, quota_text);
+}
+
+int clear_quota_of(const char* of, const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::clear_quota, {of, args.operands()[0]}, quota_text);
+}
+
+int run_quota_set_bucket(const Args& args, Terminal& terminal) {
+    return set_quota_of("bucket", args, terminal);
+}
+int run_quota_set_user(const Args& args, Terminal& terminal) {
+    return set_quota_of("user", args, terminal);
+}
+int run_quota_clear_bucket(const Args& args, Terminal& terminal) {
+    return clear_quota_of("bucket", args, terminal);
+}
+int run_quota_clear_user(const Args& args, Terminal& terminal) {
+    return clear_quota_of("user", args, terminal);
+}
+
+constexpr Flag kUsageFlags[] = {
+    kDataDir,
+    {"bucket", "NAME", "only this bucket", ""},
+    {"owner", "NAME", "only this user, or root, and the buckets of that owner", ""},
+    kJson};
+constexpr std::string_view kUsageLesson =
+    "OBJECTS    keys that a listing shows\n"
+    "VERSIONS   current and old versions with data. A quota's -objects limits this number\n"
+    "MARKERS    delete markers\n"
+    "UPLOADS    unfinished multipart uploads\n"
+    "BYTES      of all versions and uploaded parts, as clients sent them: without parity\n"
+    "LOCKED     bytes under a retention or a legal hold. A retention that has ended counts\n"
+    "           until the next full hour\n\n"
+    "The numbers come from counters, so asking is cheap however much is stored.\n";
+
+constexpr Flag kQuotaBytes{"bytes", "SIZE", "of all versions and uploaded parts, or none", ""};
+constexpr Flag kQuotaObjects{"objects", "N", "each old version counts as one; or none", ""};
+constexpr Flag kBucketQuotaFlags[] = {kDataDir, kQuotaBytes, kQuotaObjects, kJson};
+constexpr Flag kUserQuotaFlags[] = {
+    kDataDir,
+    kQuotaBytes,
+    kQuotaObjects,
+    {"requests-per-second", "N", "of all keys of the user, on each node by itself; or none", ""},
+    {"bytes-per-second", "SIZE", "of all keys of the user, on each node by itself; or none", ""},
+    kJson};
+constexpr std::string_view kQuotaLesson =
+    "  hamster quota set bucket logs -bytes 500GiB -objects 1000000 -data-dir DIR\n"
+    "  hamster quota set user ada -bytes 2TiB -data-dir DIR\n"
+    "  hamster quota set user ada -bytes none -data-dir DIR\n\n"
+    "A write that would exceed a quota gets 403 QuotaExceeded. Reads and deletes always work, and\n"
+    "nothing is deleted. A user's quota counts the buckets that the user owns, whoever writes to\n"
+    "them. Limits that you do not name stay as they are; `none` takes one away.\n\n"
+    "GiB and G count by 1024, GB by 1000.\n";
+
+constexpr Verb kUsageVerbs[] = {
+    {"usage", "", "Show what each bucket and each owner holds", kUsageFlags, run_usage,
+     kUsageLesson},
+    {"quota set bucket", "NAME", "Limit what a bucket may hold", kBucketQuotaFlags,
+     run_quota_set_bucket, kQuotaLesson},
+    {"quota set user", "NAME", "Limit what a user's buckets may hold, or the user's rates",
+     kUserQuotaFlags, run_quota_set_user, kQuotaLesson},
+    {"quota list", "", "List the quotas, and how much of each is used", kClientFlags,
+     run_quota_list},
+    {"quota clear bucket", "NAME", "Take all limits of a bucket away", kClientFlags,
+     run_quota_clear_bucket},
+    {"quota clear user", "NAME", "Take all limits of a user away", kClientFlags,
+     run_quota_clear_user},
+};
+
+}  // namespace
+
+std::span<const Verb> usage_verbs() { return kUsageVerbs; }
+
+}  // namespace hamster::cli

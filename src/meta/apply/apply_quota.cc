@@ -1,0 +1,129 @@
+// Sets quotas, and enforces them. A write is judged in the order of the log, by counters that the
+// same command changes. So a quota holds exactly, however many nodes write at once.
+//
+// A quota is accepted only when the counts that it needs are complete. The counters of a bucket and
+// the row of an owner say whether there is a quota, so that other writes look for none.
+#include <utility>
+
+#include "base/planted.h"
+#include "meta/apply/apply_parts.h"
+#include "meta/apply/usage_counts.h"
+#include "meta/schema/level.h"
+
+namespace hamster::meta {
+
+namespace {
+
+using Answer = proto::Answer;
+
+Answer refuse_uncounted() {
+    return refuse(Answer::STILL_COUNTING,
+                  "what was stored before the upgrade is still being counted, and this quota needs "
+                  "the result. Try again when `hamster usage` no longer says so");
+}
+
+// True: the row is there now. One that cannot be read is replaced.
+Result<bool> change_quota(Txn& txn, const std::string& row, const proto::Quota& limits) {
+    TRY_ASSIGN(const auto old, txn.get(row));
+    proto::Quota quota;
+    if (old && !quota.ParseFromString(*old)) quota.Clear();
+    quota.MergeFrom(limits);
+    if (quota.bytes() == kNoLimit) quota.clear_bytes();
+    if (quota.objects() == kNoLimit) quota.clear_objects();
+    if (quota.requests_per_s() == kNoLimit) quota.clear_requests_per_s();
+    if (quota.bytes_per_s() == kNoLimit) quota.clear_bytes_per_s();
+    const bool has_limit = quota.has_bytes() || quota.has_objects() || quota.has_requests_per_s() ||
+                           quota.has_bytes_per_s();
+    if (has_limit) {
+        txn.put(row, quota);
+    } else {
+        txn.erase(row);
+    }
+    return has_limit;
+}
+
+bool sets_bytes(const proto::Quota& limits) {
+    return limits.has_bytes() && limits.bytes() != kNoLimit;
+}
+bool sets_objects(const proto::Quota& limits) {
+    return limits.has_objects() && limits.objects() != kNoLimit;
+}
+bool sets_rate(const proto::Quota& limits) {
+    return (limits.has_requests_per_s() && limits.requests_per_s() != kNoLimit) ||
+           (limits.has_bytes_per_s() && limits.bytes_per_s() != kNoLimit);
+}
+
+Answered set_bucket_quota(Txn& txn, const BucketId& bucket, const proto::Quota& limits) {
+    if (sets_rate(limits)) return refuse(Answer::INVALID_REQUEST, "only users have rates");
+    TRY_ASSIGN(auto counters, load_counters(txn, bucket));
+    if (!counters) return refuse(Answer::NO_SUCH_BUCKET, "the bucket is gone");
+    TRY(adopt_bucket(txn, bucket, *counters));
+    if (sets_objects(limits) && counters->usage().has_counted_to()) return refuse_uncounted();
+    TRY_ASSIGN(const bool has_quota, change_quota(txn, quota_row(bucket), limits));
+    counters->set_has_quota(has_quota);
+    TRY(put_counters(txn, bucket, *counters));
+    return Answer{};
+}
+
+Answered set_user_quota(Txn& txn, const UserId& user, const proto::Quota& limits) {
+    if (user.is_zero() && sets_rate(limits)) {
+        return refuse(Answer::INVALID_REQUEST,
+                      "root has no rates: give the application a user of its own");
+    }
+    if ((limits.has_requests_per_s() && limits.requests_per_s() == 0) ||
+        (limits.has_bytes_per_s() && limits.bytes_per_s() == 0)) {
+        return refuse(Answer::INVALID_REQUEST,
+                      "a rate is at least 1. To stop a user: hamster user disable");
+    }
+    TRY_ASSIGN(const bool is_known, txn.exists(user_row(user)));
+    if (!is_known && !user.is_zero()) return refuse(Answer::NO_SUCH_USER, "the user is gone");
+    TRY_ASSIGN(const bool has_quota, change_quota(txn, quota_row(user), limits));
+    TRY_ASSIGN(const proto::Usage usage, note_owner_quota(txn, user, has_quota));
+    TRY_ASSIGN(const proto::UsageProgress progress, load_usage_progress(txn));
+    const bool lacks_buckets = progress.stage() == proto::UsageProgress::BUCKETS;
+    if (sets_bytes(limits) && lacks_buckets) return refuse_uncounted();
+    if (sets_objects(limits) && (lacks_buckets || usage.uncounted_buckets() > 0)) {
+        return refuse_uncounted();
+    }
+    return Answer{};
+}
+
+Result<std::optional<Answer>> judge_quota(const Txn& txn, QuotaOf of, const std::string& row,
+                                          const Stock& used, const Stock& growth) {
+    TRY_ASSIGN(const auto quota, txn.load<proto::Quota>(row));
+    if (!quota) return Txn::contradiction(row);
+    auto refusal = quota_refusal(of, *quota, used, growth);
+    if (!refusal) return std::nullopt;
+    return refuse(Answer::QUOTA_EXCEEDED, std::move(*refusal));
+}
+
+}  // namespace
+
+Answered apply_set_quota(Txn& txn, const proto::SetQuota& command) {
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+    if (level < kCountsUsageFrom) return refuse(Answer::INVALID_REQUEST, "quotas need level 8");
+    const auto bucket = BucketId::from_bytes(command.bucket_id());
+    const auto user = UserId::from_bytes(command.user_id());
+    if (bucket && command.user_id().empty())
+        return set_bucket_quota(txn, *bucket, command.limits());
+    if (user && command.bucket_id().empty()) return set_user_quota(txn, *user, command.limits());
+    return refuse(Answer::INVALID_REQUEST, "a quota is of one bucket or one user");
+}
+
+Result<std::optional<Answer>> put_counters_within_quotas(Txn& txn, const BucketId& bucket,
+                                                         const proto::BucketCounters& counters) {
+    TRY_ASSIGN(const Recounted recounted, replace_counters(txn, bucket, &counters));
+    const Stock& growth = recounted.growth;
+    if (growth == Stock{} || base::planted(base::Bug::kQuotaTooEarly)) return std::nullopt;
+    if (counters.has_quota()) {
+        const Stock used = growth_of(growth, stock_of(usage_of(counters)));  // before this command
+        TRY_ASSIGN(auto refusal,
+                   judge_quota(txn, QuotaOf::kBucket, quota_row(bucket), used, growth));
+        if (refusal) return refusal;
+    }
+    const auto owner = UserId::from_bytes(counters.usage().owner());
+    if (!owner || !recounted.owner.has_quota()) return std::nullopt;
+    return judge_quota(txn, QuotaOf::kUser, quota_row(*owner), stock_of(recounted.owner), growth);
+}
+
+}  // namespace hamster::meta

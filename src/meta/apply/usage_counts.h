@@ -1,0 +1,63 @@
+// Keeps the counts of usage in step with the versions: the delete markers and locked bytes of each
+// bucket, and the sum of each owner (docs/adr/0033). Private to apply.
+//
+// - An owner's row is the sum of usage_of() over its buckets that have `usage`.
+// - A bucket's `usage` has exactly its versions up to the row `counted_to`, or all of them.
+// - The locked bytes of a bucket are those under a legal hold, and those in its LockedBytes rows.
+//   Such a row has the versions whose retention ends in one hour. Rows up to `unlocked_to` are
+//   gone.
+//
+// A count that is damaged is noted as a contradiction, and stops no command: deletes must work.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "base/result.h"
+#include "meta/apply/txn.h"
+#include "meta/schema/keyspace.h"
+#include "meta/schema/quota.h"
+#include "proto/records.pb.h"
+
+namespace hamster::meta {
+
+// All that these counts need to know of a version.
+struct VersionShare {
+    bool is_marker = false;
+    std::uint64_t locked_bytes = 0;
+    bool has_legal_hold = false;
+    std::uint64_t until_hour = 0;  // as in locked_bytes_row(); only without a legal hold
+    bool operator==(const VersionShare&) const = default;
+};
+VersionShare share_of(const proto::Version& version);
+
+// The version in `row` was as `gone`, and is as `come` now. For no version, either is empty.
+struct VersionChange {
+    const std::string& row;
+    VersionShare gone = {};
+    VersionShare come = {};
+};
+// The caller puts the counters.
+Result<void> count_change(Txn& txn, const BucketId& bucket, proto::BucketCounters& counters,
+                          const VersionChange& change);
+// The hour of this LockedBytes row is over.
+Result<void> unlock_bytes(Txn& txn, const std::string& row);
+
+// From now on the bucket counts for its owner. The caller puts the counters.
+void begin_usage(proto::BucketCounters& counters, const std::string& owner);
+// The same for a bucket from before level 8, unless that is done. It reads no version.
+Result<void> adopt_bucket(Txn& txn, const BucketId& bucket, proto::BucketCounters& counters);
+
+struct Recounted {
+    Stock growth;        // of the bucket, and so of its owner
+    proto::Usage owner;  // before that
+};
+// Puts the counters (null: erases them), and changes the owner's row by as much as they change.
+Result<Recounted> replace_counters(Txn& txn, const BucketId& bucket,
+                                   const proto::BucketCounters* counters);
+// Says in the owner's row whether there is a quota; answers that row.
+Result<proto::Usage> note_owner_quota(Txn& txn, const UserId& owner, bool has_quota);
+
+Result<proto::UsageProgress> load_usage_progress(Txn& txn);
+
+}  // namespace hamster::meta
