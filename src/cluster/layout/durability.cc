@@ -255,4 +255,18 @@ proto::Durability durability_of(const DurabilityFacts& facts) {
     return sum.sum();
 }
 
+proto::Durability::Amount newly_unreadable(DurabilityFacts facts,
+                                           const std::set<base::NodeId>& gone) {
+    // A node that may lack any shard of a partition may also have the one that a read needs.
+    for (ShardHolder& member : facts.members) {
+        if (gone.contains(member.id)) member.gaps.clear_partitions();
+    }
+    const proto::Durability::Amount before = durability_of(facts).unreadable();
+    for (ShardHolder& member : facts.members) member.is_up &= !gone.contains(member.id);
+    proto::Durability::Amount more = durability_of(facts).unreadable();
+    more.set_blobs(more.blobs() - before.blobs());
+    more.set_bytes(more.bytes() - before.bytes());
+    return more;
+}
+
 }  // namespace hamster::cluster

@@ -8,7 +8,9 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
@@ -21,6 +23,9 @@ namespace hamster::cluster {
 
 // Failures beyond this are not told apart. No profile has more parity shards.
 inline constexpr std::uint32_t kMostFailures = 2;
+
+// So begins `Durability.unknown` if the rows could not be read. Other nodes know it by these words.
+inline constexpr std::string_view kCountHasFailed = "the leader cannot count the objects: ";
 
 // A member, as the leader sees it.
 struct ShardHolder {
@@ -54,5 +59,9 @@ Result<void> add_rows(const meta::View& view, DurabilityFacts* facts);
 
 // Pure.
 proto::Durability durability_of(const DurabilityFacts& facts);
+
+// What may be readable now, and would not be without the nodes of `gone`. Pure.
+proto::Durability::Amount newly_unreadable(DurabilityFacts facts,
+                                           const std::set<base::NodeId>& gone);
 
 }  // namespace hamster::cluster

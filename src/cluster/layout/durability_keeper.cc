@@ -19,19 +19,10 @@ constexpr runtime::Micros kFollowWritesEvery = std::chrono::seconds(5);
 constexpr runtime::Micros kResultLasts = std::chrono::seconds(10);
 constexpr runtime::Micros kCountAgainAfter = std::chrono::minutes(1);  // a store that gave an error
 
-proto::Durability unknown_because(const Error& error) {
+proto::Durability unknown_because(std::string reason) {
     proto::Durability result;
-    result.set_unknown(error.context);
+    result.set_unknown(std::move(reason));
     return result;
-}
-
-proto::Durability::Amount newly_unreadable(DurabilityFacts facts, const std::set<NodeId>& gone) {
-    const proto::Durability::Amount before = durability_of(facts).unreadable();
-    for (ShardHolder& member : facts.members) member.is_up &= !gone.contains(member.id);
-    proto::Durability::Amount more = durability_of(facts).unreadable();
-    more.set_blobs(more.blobs() - before.blobs());
-    more.set_bytes(more.bytes() - before.bytes());
-    return more;
 }
 
 }  // namespace
@@ -119,7 +110,7 @@ const proto::Durability* DurabilityKeeper::latest() const {
 // An error says why there can be no result now.
 Result<std::vector<ShardHolder>> DurabilityKeeper::members() const {
     if (!count_error_.empty()) {
-        return fail(Code::kUnavailable, "the leader cannot count the objects: " + count_error_);
+        return fail(Code::kUnavailable, std::string(kCountHasFailed) + count_error_);
     }
     if (const meta::BlobCensus& census = replica_->census(); !census.is_complete()) {
         return fail(
@@ -146,6 +137,13 @@ Result<std::vector<ShardHolder>> DurabilityKeeper::members() const {
         }
         member.gaps = heard->second.gaps;
     }
+    return all;
+}
+
+std::map<NodeId, proto::ShardGaps> DurabilityKeeper::gaps() const {
+    std::map<NodeId, proto::ShardGaps> all;
+    for (const auto& [node, heard] : heard_) all[node] = heard.gaps;
+    all[seen_().leader] = host_->gaps();
     return all;
 }
 
@@ -179,7 +177,7 @@ Task<proto::Durability> DurabilityKeeper::now() {
     auto seen = members();
     if (!seen) {
         computed_.reset();
-        co_return unknown_because(seen.error());
+        co_return unknown_because(seen.error().context);
     }
     Outcome outcome{inputs_of(*seen), {}, control_->clock.now()};
     if (computed_ && computed_->inputs == outcome.inputs) {
@@ -189,7 +187,7 @@ Task<proto::Durability> DurabilityKeeper::now() {
     auto facts = co_await read_facts(std::move(*seen));
     if (!facts) {
         computed_.reset();
-        co_return unknown_because(facts.error());
+        co_return unknown_because(std::string(kCountHasFailed) + facts.error().context);
     }
     auto work = [read = std::move(*facts)] { return durability_of(read); };
     outcome.result = co_await runtime::run_blocking(&control_->pool, std::move(work),

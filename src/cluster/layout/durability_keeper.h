@@ -44,6 +44,8 @@ class DurabilityKeeper {
     // On the leader: what can be read now, and could not without these nodes. kUnavailable: not
     // known.
     runtime::Task<Result<proto::Durability::Amount>> unreadable_without(std::set<NodeId> nodes);
+    // On the leader: what each node has said last about the shards that it has lost.
+    [[nodiscard]] std::map<NodeId, proto::ShardGaps> gaps() const;
 
   private:
     struct Heard {

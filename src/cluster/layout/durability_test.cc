@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/partitions.h"
 #include "cluster/layout/layout_keeper.h"
 #include "meta/testing/layout_scene.h"
 #include "meta/testing/recount.h"
@@ -184,10 +185,24 @@ class DurabilityOfRows : public LayoutTest {
         shard.set_slot(slot);
         shard.set_kind(kind);
     }
-    proto::Durability result() {
+    void doubt_all_of(std::uint64_t node) {
+        for (std::uint32_t i = 0; i < base::partitions(); ++i) {
+            members_[node - 1].gaps.add_partitions(i);
+        }
+    }
+    DurabilityFacts facts_now() {
         DurabilityFacts facts{members_, *recount(replica_.view())};
         EXPECT_TRUE(add_rows(replica_.view(), &facts));
-        return durability_of(facts);
+        return facts;
+    }
+    proto::Durability result() { return durability_of(facts_now()); }
+    std::string why_not_alone(std::uint64_t node, bool is_counted) {
+        const Outage outage{{n(node)}, "it"};
+        Result<proto::Durability::Amount> lost = newly_unreadable(facts_now(), outage.nodes);
+        if (!is_counted) lost = fail(Code::kUnavailable, "nothing is counted");
+        std::map<NodeId, proto::ShardGaps> gaps;
+        for (const ShardHolder& member : members_) gaps[member.id] = member.gaps;
+        return why_missed_alone(*read_layout(replica_.view(), nullptr), outage, lost, gaps);
     }
     // Blobs: unreadable, then those that survive 0, 1 and 2 nodes.
     Numbers by_nodes() {
@@ -246,6 +261,50 @@ TEST_F(DurabilityOfRows, ASlotThatMovesNeedsBothNodes) {
     members_[2].is_up = false;
     EXPECT_EQ(by_nodes(), (Numbers{0, 1, 0, 0}));
     EXPECT_TRUE(result().is_worst_case());
+}
+
+TEST_F(DurabilityOfRows, OneNodeIsMissedAsSoonAsAnotherOneTellsOfLostShards) {
+    begin(3);
+    lay_and_settle(2, 1, {1, 2, 3});
+    put(kBlob1, 2, 1);
+    for (const bool is_counted : {true, false}) EXPECT_EQ(why_not_alone(3, is_counted), "");
+    report(2, kBlob1, 1, Shard::ABSENT);
+    EXPECT_TRUE(why_not_alone(3, true).ends_with(" in 1 object could not be read"));
+    EXPECT_TRUE(why_not_alone(3, false).ends_with(" has lost shards, and nothing is counted"));
+    for (const bool is_counted : {true, false}) EXPECT_EQ(why_not_alone(2, is_counted), "");
+    report(2, kBlob1, 1, Shard::BEYOND_REPAIR);
+    for (const bool is_counted : {true, false}) EXPECT_EQ(why_not_alone(3, is_counted), "");
+    doubt_all_of(2);
+    EXPECT_NE(why_not_alone(3, false), "");
+}
+
+TEST_F(DurabilityOfRows, NodesThatMayLackAnyShardMayStillBeNeeded) {
+    begin(3);
+    lay_and_settle(2, 1, {1, 2, 3});
+    put(kBlob1, 2, 1);
+    doubt_all_of(2);
+    EXPECT_EQ(newly_unreadable(facts_now(), {n(2)}).blobs(), 0U);
+    doubt_all_of(3);
+    EXPECT_EQ(newly_unreadable(facts_now(), {n(2), n(3)}).blobs(), 1U);
+    EXPECT_EQ(newly_unreadable(facts_now(), {n(3)}).bytes(), kSize);
+}
+
+TEST_F(DurabilityOfRows, TheCensusKnowsTheLiveGeometriesWithoutTheGarbage) {
+    begin(3);
+    ASSERT_EQ(replica_.status(put_object(kBucket, "old", kBlob1, kSize)), Answer::OK);
+    lay_and_settle(2, 1, {1, 2, 3});
+    put(kBlob2, 2, 1);
+    put(kBlob3, 2, 1);
+    const auto counted = [this] {
+        Numbers numbers;
+        for (const auto& [k, m, count] : counted_geometries(*recount(replica_.view()))) {
+            numbers.insert(numbers.end(), {k, m, count.blobs(), count.bytes()});
+        }
+        return numbers;
+    };
+    EXPECT_EQ(counted(), (Numbers{1, 0, 1, kSize, 2, 1, 2, 2 * kSize}));
+    ASSERT_EQ(replica_.status(delete_object(kBucket, "old")), Answer::OK);
+    EXPECT_EQ(counted(), (Numbers{2, 1, 2, 2 * kSize}));
 }
 
 TEST_F(DurabilityOfRows, NodesThatStopTogetherMustLeaveEnoughForReadsAndWrites) {

@@ -142,6 +142,23 @@ Result<std::vector<meta::GeometryEntry>> live_geometries(const meta::View& view,
     return all;
 }
 
+std::vector<meta::GeometryEntry> counted_geometries(const meta::BlobCounts& counts) {
+    std::map<std::pair<std::uint32_t, std::uint32_t>, meta::GeometryEntry> sums;
+    for (const std::vector<meta::BlobCount>& partition : counts) {
+        for (const meta::BlobCount& some : partition) {
+            meta::GeometryEntry& sum = sums[{some.kind.k, some.kind.m}];
+            sum.k = some.kind.k;
+            sum.m = some.kind.m;
+            sum.count.set_blobs(sum.count.blobs() + some.blobs);
+            sum.count.set_bytes(sum.count.bytes() + some.bytes);
+        }
+    }
+    std::vector<meta::GeometryEntry> all;
+    all.reserve(sums.size());
+    for (const auto& [profile, sum] : sums) all.push_back(sum);
+    return all;
+}
+
 bool lacks_parity(const std::vector<meta::GeometryEntry>& geometries, Profile now) {
     return now.m > 0 && std::ranges::any_of(geometries, [](const meta::GeometryEntry& entry) {
                return entry.m == 0 && entry.count.blobs() > 0;

@@ -12,6 +12,7 @@
 #include "base/result.h"
 #include "cluster/layout/layout_policy.h"
 #include "cluster/membership/voter_policy.h"
+#include "meta/replica/blob_census.h"
 #include "meta/view/view.h"
 #include "placement/tolerance.h"
 
@@ -61,6 +62,9 @@ Result<LayoutRows> read_layout(const meta::View& view,
 Result<std::vector<meta::GeometryEntry>> live_geometries(const meta::View& view,
                                                          std::vector<meta::GeometryEntry> all,
                                                          Profile now);
+
+// The same from the counts of a census. Reads no row.
+std::vector<meta::GeometryEntry> counted_geometries(const meta::BlobCounts& counts);
 
 // Live blobs that a re-encoding is for.
 struct ReencodeLeft {

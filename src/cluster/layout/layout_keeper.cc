@@ -91,11 +91,16 @@ Task<Result<LayoutRows>> LayoutKeeper::read_rows(meta::View view) {
     co_return read;
 }
 
-Task<Result<LayoutRows>> LayoutKeeper::read() {
+Task<Result<LayoutRows>> LayoutKeeper::read(LiveFrom live_from) {
     auto viewed = co_await replica_->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     auto read = co_await read_rows(view);
     CO_TRY_ASSIGN(LayoutRows rows, read);
+    if (live_from == LiveFrom::kCensus) {
+        const meta::BlobCensus& census = replica_->census();
+        if (census.is_complete()) rows.live = counted_geometries(census.counts());
+        co_return rows;
+    }
     auto work = [view, all = rows.geometries, now = rows.profile()] {
         return live_geometries(view, all, now);
     };

@@ -4,7 +4,9 @@
 // Control loop; tables are computed on the blocking pool.
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -38,10 +40,21 @@ struct Reencoding {
     ReencodeLeft left;
 };
 
+// Where LayoutRows::live comes from.
+enum class LiveFrom : std::uint8_t {
+    kRows,    // may walk all garbage: only where people ask
+    kCensus,  // at once; empty while this node is still counting
+};
+
 // kPrecondition: it cannot be; the context says what to do.
 Result<DrainPlan> plan_drain(const LayoutRows& rows, const NodeId& node);
 // Why `node` would be missed if it stopped for a while; empty: the rows know of no reason.
 std::string why_missed(const LayoutRows& rows, const NodeId& node);
+// The same by the shards that other nodes have lost, for an outage of one node. `unreadable`: what
+// could not be read without it. While that is not known, the `gaps` of the members decide.
+std::string why_missed_alone(const LayoutRows& rows, const Outage& outage,
+                             const Result<proto::Durability::Amount>& unreadable,
+                             const std::map<NodeId, proto::ShardGaps>& gaps);
 // The same for nodes that stop together, none of which would be missed alone. `unreadable`: what
 // could not be read without them.
 std::string why_missed_together(const LayoutRows& rows, const Outage& outage,
@@ -66,9 +79,10 @@ class LayoutKeeper {
     [[nodiscard]] bool is_drained(const NodeId& node) const;
 
     // The rows for people, as of now. kUnavailable without a leader.
-    runtime::Task<Result<LayoutRows>> read();
+    runtime::Task<Result<LayoutRows>> read(LiveFrom live_from = LiveFrom::kRows);
     // `status` with the layout and the slots of its members. Of use at the leader.
-    runtime::Task<Result<proto::ClusterStatus>> complete(proto::ClusterStatus status);
+    runtime::Task<Result<proto::ClusterStatus>> complete(proto::ClusterStatus status,
+                                                         LiveFrom live_from);
 
     // The node gives its places away. A plan that people should agree to is only answered, unless
     // they did: see must_ask(). kPrecondition: the others are too few, or too few for the profile

@@ -1,5 +1,7 @@
 // What people ask of the layout: how it is, and drain, undrain, optimize and set-profile.
 #include <algorithm>
+#include <set>
+#include <string_view>
 #include <utility>
 
 #include "base/partitions.h"
@@ -72,6 +74,24 @@ LayoutStatus status_of(const LayoutRows& rows) {
     return status;
 }
 
+std::string unreadable_text(const Outage& outage, const proto::Durability::Amount& unreadable) {
+    return fmt::format("without {}, {} in {} could not be read", outage.name,
+                       base::bytes_text(unreadable.bytes()),
+                       base::count_text(unreadable.blobs(), "object"));
+}
+
+// Blobs that are lost for good must not forbid every restart.
+bool has_gaps_to_restore(const proto::ShardGaps& gaps) {
+    std::set<std::string_view> lost;
+    for (const auto& shard : gaps.shards()) {
+        if (shard.kind() == proto::ShardGaps::Shard::BEYOND_REPAIR) lost.insert(shard.blob_id());
+    }
+    const auto can_be_restored = [&lost](const auto& shard) {
+        return !lost.contains(shard.blob_id());
+    };
+    return !gaps.partitions().empty() || std::ranges::any_of(gaps.shards(), can_be_restored);
+}
+
 Result<void> end_optimizing(const LayoutRows& rows, Command* command) {
     if (!rows.layout.has_reencode()) return {};
     if (rows.layout.reencode().encrypts() && rows.layout.reencode().only_without_parity()) {
@@ -98,8 +118,8 @@ Result<void> end_optimizing(const LayoutRows& rows, Command* command) {
 
 // ---- how it is ------------------------------------------------------------------------------
 
-Task<Result<ClusterStatus>> LayoutKeeper::complete(ClusterStatus status) {
-    auto read_now = co_await read();
+Task<Result<ClusterStatus>> LayoutKeeper::complete(ClusterStatus status, LiveFrom live_from) {
+    auto read_now = co_await read(live_from);
     CO_TRY_ASSIGN(const LayoutRows rows, read_now);
     CO_TRY_ASSIGN(const LayoutFacts facts, layout_facts(rows, seen_(), false));
     LayoutStatus& layout = *status.mutable_layout();
@@ -149,15 +169,25 @@ std::string why_missed(const LayoutRows& rows, const NodeId& node) {
     return {};
 }
 
+std::string why_missed_alone(const LayoutRows& rows, const Outage& outage,
+                             const Result<proto::Durability::Amount>& unreadable,
+                             const std::map<NodeId, proto::ShardGaps>& gaps) {
+    if (unreadable) return unreadable->blobs() > 0 ? unreadable_text(outage, *unreadable) : "";
+    for (const auto& [node, its] : gaps) {
+        const bool stays = rows.find(node) != nullptr && !outage.nodes.contains(node);
+        if (stays && has_gaps_to_restore(its)) {
+            return fmt::format("{} has lost shards, and {}", name_of(rows, node),
+                               unreadable.error().context);
+        }
+    }
+    return {};
+}
+
 // Objects that are written between the answer and the stop count too, so the table is judged even
 // where nothing is stored.
 std::string why_missed_together(const LayoutRows& rows, const Outage& outage,
                                 const proto::Durability::Amount& unreadable) {
-    if (unreadable.blobs() > 0) {
-        return fmt::format("without {}, {} in {} could not be read", outage.name,
-                           base::bytes_text(unreadable.bytes()),
-                           base::count_text(unreadable.blobs(), "object"));
-    }
+    if (unreadable.blobs() > 0) return unreadable_text(outage, unreadable);
     const Profile profile = rows.profile();
     const Profile copies = placement::small_copies(profile);
     std::uint32_t most_gone = 0;

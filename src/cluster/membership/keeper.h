@@ -39,8 +39,9 @@ class Keeper {
     void start();
     runtime::Task<void> stop();
 
-    // Asks the leader, whoever that is. kUnavailable when there is none.
-    runtime::Task<Result<proto::ClusterStatus>> status();
+    // Asks the leader, whoever that is. kUnavailable when there is none. `live_from` counts only if
+    // this node leads.
+    runtime::Task<Result<proto::ClusterStatus>> status(LiveFrom live_from = LiveFrom::kRows);
     // kNotFound: no member is on this host, or in this zone.
     runtime::Task<Result<proto::CanStopReply>> can_stop(proto::CanStopRequest request);
     // Hands leadership to a voter, zero: to one that is fit; answers once another one leads.
@@ -93,7 +94,7 @@ class Keeper {
     [[nodiscard]] bool is_reachable(NodeId node) const;
     runtime::Task<Result<void>> judge_stop(Outage outage);
     runtime::Task<Result<bool>> answers_somebody(NodeId node);
-    runtime::Task<Result<proto::ClusterStatus>> status_here();
+    runtime::Task<Result<proto::ClusterStatus>> status_here(LiveFrom live_from);
     runtime::Task<Result<std::string>> answer_status();
     runtime::Task<Result<std::string>> answer_can_stop(std::string payload);
     runtime::Task<Result<std::string>> answer_transfer(std::string payload);

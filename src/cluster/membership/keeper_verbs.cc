@@ -173,8 +173,8 @@ ClusterStatus Keeper::members_here() const {
     return status;
 }
 
-Task<Result<ClusterStatus>> Keeper::status_here() {
-    auto status = co_await layout_.complete(members_here());
+Task<Result<ClusterStatus>> Keeper::status_here(LiveFrom live_from) {
+    auto status = co_await layout_.complete(members_here(), live_from);
     CO_TRY(status);
     proto::Durability durability = co_await durability_.now();
     *status->mutable_durability() = std::move(durability);
@@ -183,14 +183,14 @@ Task<Result<ClusterStatus>> Keeper::status_here() {
 
 Task<Result<std::string>> Keeper::answer_status() {
     if (!leads()) co_return std::unexpected(kNoLeader);
-    auto status = co_await status_here();
+    auto status = co_await status_here(LiveFrom::kRows);
     CO_TRY(status);
     co_return status->SerializeAsString();
 }
 
-Task<Result<ClusterStatus>> Keeper::status() {
+Task<Result<ClusterStatus>> Keeper::status(LiveFrom live_from) {
     if (leads()) {
-        auto status = co_await status_here();
+        auto status = co_await status_here(live_from);
         co_return status;
     }
     auto answered = co_await ask_leader(kStatus, "");
@@ -211,10 +211,14 @@ Task<Result<void>> Keeper::judge_stop(Outage outage) {
         if (why.empty()) why = why_missed(rows, node);
     }
     if (why.empty()) why = who_restores(members, outage.nodes);
-    // So far every blob can do without any one node.
-    if (why.empty() && outage.nodes.size() > 1) {
+    // A node tells of lost shards at once, long before it has found all that it must restore.
+    if (why.empty()) {
         const auto lost = co_await durability_.unreadable_without(outage.nodes);
-        why = lost ? why_missed_together(rows, outage, *lost) : lost.error().context;
+        if (outage.nodes.size() == 1) {
+            why = why_missed_alone(rows, outage, lost, durability_.gaps());
+        } else {
+            why = lost ? why_missed_together(rows, outage, *lost) : lost.error().context;
+        }
     }
     if (!why.empty()) co_return fail(Code::kPrecondition, std::move(why));
     co_return Result<void>{};
