@@ -2,6 +2,8 @@ hamster_room(admin
     SOURCES
         change_log.cc control.cc credentials.cc endpoints.cc fields.cc http_server.cc identities.cc
         metadata_backup.cc operation.cc root_pairs.cc usage_survey.cc
+        alarms/alarm.cc alarms/alarm_watch.cc alarms/assessment.cc alarms/cluster_alarms.cc
+        alarms/node_alarms.cc alarms/own_concerns.cc alarms/standing_alarms.cc
         alarms/health_checks.cc alarms/key_alarms.cc alarms/key_comparison.cc alarms/key_watch.cc
         alarms/own_health.cc
         ops/access.cc ops/backup.cc ops/cluster_status.cc ops/disk.cc ops/durability.cc
@@ -13,4 +15,5 @@ hamster_room(admin
     DEPS hamster_iam hamster_cluster hamster_reconcile ext_boost_json)
 hamster_test(admin SOURCES
     metrics/activity_test.cc metrics/disk_trend_test.cc metrics/history_test.cc metrics/totals_test.cc
-    change_log_test.cc fields_test.cc operation_test.cc alarms/key_comparison_test.cc)
+    change_log_test.cc fields_test.cc operation_test.cc
+    alarms/assessment_test.cc alarms/key_comparison_test.cc alarms/standing_alarms_test.cc)

@@ -31,6 +31,7 @@
 
 namespace hamster::admin {
 
+class AlarmWatch;
 class Recorder;
 class StatusGauges;
 
@@ -75,6 +76,7 @@ struct Backend {
     keys::KeyRing* key_ring = nullptr;
     Identities* identities = nullptr;
     HealthChecks* checks = nullptr;
+    AlarmWatch* alarms = nullptr;
     KeyAlarms* key_alarms = nullptr;
     KeyWatch* key_watch = nullptr;
     MetadataBackup* backup = nullptr;

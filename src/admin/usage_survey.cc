@@ -99,6 +99,12 @@ Result<UsageSurvey> survey_usage(const meta::View& view) {
     return survey;
 }
 
+Result<UsageSurvey> survey_only_quotas(const meta::View& view) {
+    UsageSurvey survey;
+    TRY(survey_quotas(view, &survey));
+    return survey;
+}
+
 void show_usage(base::Metrics* metrics, const UsageSurvey* survey) {
     metrics->collect_gauges("hamster_bucket_bytes",
                             "Bytes of all versions and parts, of the 20 largest buckets",

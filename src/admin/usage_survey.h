@@ -44,6 +44,8 @@ struct UsageSurvey {
 
 // Not for a loop.
 Result<UsageSurvey> survey_usage(const meta::View& view);
+// The same for `fullest` and `nearly_full` alone: it reads no bucket that has no quota.
+Result<UsageSurvey> survey_only_quotas(const meta::View& view);
 // The metrics show whatever `survey` holds when they are read. It outlives their last reading.
 void show_usage(base::Metrics* metrics, const UsageSurvey* survey);
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "admin/alarms/alarm_watch.h"
 #include "admin/alarms/own_health.h"
 #include "admin/backend.h"
 #include "admin/control.h"
@@ -117,6 +118,7 @@ class NodeImpl final : public Node {
     std::unique_ptr<objects::DataPath> data_path_;
     std::unique_ptr<reconcile::Reconciler> reconciler_;
     std::unique_ptr<disks::Watch> disk_watch_;
+    std::unique_ptr<admin::AlarmWatch> alarms_;
     std::unique_ptr<runtime::TlsServer> tls_;
     std::unique_ptr<s3::BucketTraffic> traffic_;
     std::unique_ptr<admin::StatusGauges> status_gauges_;
@@ -146,6 +148,7 @@ Task<Result<void>> NodeImpl::start() {
     CO_TRY(fronts);
     checks_->start();
     disk_watch_->start();
+    alarms_->start();
     reserve_->start([this] { return group_->driver().waits_for_space(); });
     backend_.state = State::kServing;
     co_return Result<void>{};
@@ -354,6 +357,8 @@ void NodeImpl::complete_backend(std::string name) {
     backend_.key_alarms = key_alarms_.get();
     backend_.key_watch = key_watch_.get();
     backend_.backup = backup_.get();
+    alarms_ = std::make_unique<admin::AlarmWatch>(&backend_);
+    backend_.alarms = alarms_.get();
 }
 
 void NodeImpl::open_recorder() {
@@ -439,6 +444,7 @@ Task<void> NodeImpl::stop() {
     if (control_server_) co_await control_server_->stop();
     if (group_) group_->end_waiting();
     if (checks_) co_await checks_->stop();
+    if (alarms_) co_await alarms_->stop();
     if (cluster_) co_await cluster_->stop();
     if (recorder_) co_await recorder_->stop();
     if (data_path_) co_await data_path_->stop();  // and the reconciler

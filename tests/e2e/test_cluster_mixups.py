@@ -92,6 +92,7 @@ def test_a_member_that_runs_twice(three, leads, splits):
     try:
         copy.start("-listen", copy.listen, wait=False)
         all_say(others, f"{node.name} runs twice, also at ")
+        wait_for("the alarm", lambda: "node_runs_twice" in others[0].verb("status").stdout)
         # Only one of the two has a leader, and it may be either of them.
         all_say([node, copy], "runs twice")
         for other in others:
@@ -113,6 +114,8 @@ def test_a_node_with_another_key_pair_of_root(three):
     odd.start()
     all_say(three.nodes, f"{odd.name} has another key pair of root than the other nodes")
     assert "this node has another key pair of root than the leader" in odd.log()
+    shown = odd.verb("status").stdout
+    assert "root_key_differs" in shown and shown.count("another key pair") == 1, shown
     assert not any("that-secret" in node.log() for node in three.nodes)
     assert odd.stop() == 0
     odd.prefix = []

@@ -83,7 +83,7 @@ def test_it_starts_reads_and_deletes_whenever_the_disk_is_filled(on_small_disk, 
         node.kill()
         take_every_byte(node)
         node.start()
-        assert "FULL" in node.verb("status").stdout
+        assert "disk_full, see" in node.verb("status").stdout
         all_there(node, stored)
         client = node.client()
         assert client.request("PUT", "/records/new", body=bytes(300_000))[0] == 507

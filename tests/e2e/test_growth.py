@@ -28,8 +28,8 @@ def test_old_objects_survive_any_dead_disk_after_growing(tmp_path):
 
         wait_for("all objects have redundancy", has_no_bare_objects)
         # Until then status says so first, and nobody is told that all is well.
-        assert any(text.find("AT RISK: ") > 0 for text in shown), shown[0]
-        assert "AT RISK" not in founder.verb("status").stdout
+        assert any("on one disk only" in text for text in shown), shown[0]
+        assert "on one disk only" not in founder.verb("status").stdout
         cluster.wait_redundant()
         for node in cluster.nodes:
             node.kill()

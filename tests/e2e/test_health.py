@@ -99,8 +99,8 @@ def test_ready_means_that_requests_are_answered(cluster):
     assert text == f"not ready: {why}\n"
     assert f"service unavailable: {why}\n" in last.log()
     told = last.verb("status").stdout
-    assert f"NOT READY clients get 503 here: {why}\n" in told
-    silent = re.search(r"has no leader: .* No answer from: (.*)", told)[1].split(", ")
+    assert f"{last.name} is not ready, clients get 503 there: {why}.\n" in told
+    silent = re.search(r"has no leader: .* No answer from: (.*) \(and", told)[1].split(", ")
     assert sorted(silent) == sorted(n.name for n in cluster.nodes if n is not last), told
 
     other.start(wait=False)

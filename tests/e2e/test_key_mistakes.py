@@ -55,7 +55,7 @@ def test_different_master_keys_are_an_alarm(tmp_path, monkeypatch):
         for one in cluster.nodes:
             assert DIFFER in one.log() and CLEAR in one.log()
             assert DIFFER in one.status()["cluster"]["key_difference"]
-            assert f"ALARM on {one.name}: this node has a master key" in first.verb("status").stdout
+            assert f"on {one.name}: this node has a master key" in first.verb("status").stdout
 
         restart(second, "-master-key-vault", other.key_url)
         wait_for_status(first, "n2 has the key hamster of Vault")
@@ -86,7 +86,7 @@ def test_a_node_without_the_key_counts_as_down(tmp_path):
         wait_for("a whole cluster", lambda: can_stop(last))
         assert not any(CLEAR in one.log() for one in cluster.nodes)  # also not while they joined
         restart(last, "-master-key-file", new)
-        wait_for_status(last, "NOT READY clients get 503 here: it cannot encrypt new objects")
+        wait_for_status(last, "clients get 503 there: it cannot encrypt new objects")
         assert not is_ready(last) and metric(last, "hamster_master_key_locked") == 1
         wait_for(
             "the refusal",

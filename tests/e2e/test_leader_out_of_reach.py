@@ -70,7 +70,7 @@ def test_it_says_that_only_the_leader_is_out_of_reach(tmp_path):
         why = f"{TOLD}: no answer from node {leader.name}"
         wait_for(follower.log, lambda: why in follower.get(follower.admin_port, "/readyz"))
         told = follower.verb("status").stdout
-        assert f"CLUSTER   {why}" in told and "too few" not in told, told
+        assert f"CRITICAL: {why}" in told and "too few" not in told, told
         # Each of these waits some seconds for a leader.
         with concurrent.futures.ThreadPoolExecutor(4) as pool:
             signed = Client(follower.port).sign("GET", "/", {}, {}, "UNSIGNED-PAYLOAD")

@@ -158,7 +158,7 @@ def test_older_metadata_lifts_no_lock(tmp_path):
             assert b"AccessDenied" in body and b"retention release" in body, body
             assert client.request("GET", f"/records/{key}", {"versionId": version})[2] == b"x"
         assert node.status()["held_buckets"] == {"count": 1, "first": ["records"]}
-        assert "HELD      records" in node.verb("status").stdout
+        assert "the metadata went back: records" in node.verb("status").stdout
         report = node.json("retention", "report", "records")
         assert report["held"] and [r["source"] for r in report["rollbacks"]] == ["backup"]
         refused = node.verb("retention", "release", "records")
@@ -169,7 +169,7 @@ def test_older_metadata_lifts_no_lock(tmp_path):
         assert node.json("retention", "release", "records", "-force")["released"] is True
         assert purge(client, "held", versions["held"]) == 403
         assert purge(client, "longer", versions["longer"]) == 204
-        assert "HELD" not in node.verb("status").stdout
+        assert "buckets_held" not in node.verb("status").stdout
         report = node.json("retention", "report", "records")
         assert not report["held"] and report["rollbacks"][0]["released"]
         text = node.verb("retention", "report", "records").stdout

@@ -7,6 +7,7 @@ import subprocess
 import tempfile
 import threading
 
+import pytest
 from hamster_process import BINARY
 
 # As release 0.1.0 answers: it has no field for any alarm about keys, and none for readiness.
@@ -43,8 +44,16 @@ def status(*flags):
 def test_a_field_that_the_node_does_not_know_is_no_alarm():
     shown = status()
     assert "n1    leader   up" in shown
-    for false_alarm in ("?", "ALARM", "NOT READY", "encrypted objects"):
+    for false_alarm in ("?", "WARNING", "CRITICAL", "not ready", "master key"):
         assert false_alarm not in shown
+
+
+def test_it_is_not_called_well():
+    line = "UNKNOWN: this node runs release 0.1.0, which does not report all alarms.\n"
+    assert status().startswith(line)
+    with pytest.raises(subprocess.CalledProcessError) as check:
+        status("-check")
+    assert (check.value.returncode, check.value.stdout) == (3, line)
 
 
 def test_json_is_what_the_node_said():

@@ -16,7 +16,7 @@ def back_up(node, path):
     run = node.verb("backup-metadata", str(path))
     assert run.returncode == 0 and run.stderr == "", run
     assert node.status()["metadata_backup"]["fits"]
-    assert "BACKUP" not in node.verb("status").stdout
+    assert "backup_outdated" not in node.verb("status").stdout
 
 
 def test_encrypting_what_is_there_outdates_the_backup(tmp_path):
@@ -28,11 +28,11 @@ def test_encrypting_what_is_there_outdates_the_backup(tmp_path):
         run = node.verb("encrypt", "-existing")
         assert run.returncode == 0 and "backup" in run.stderr, run
         assert not node.status()["metadata_backup"]["fits"]
-        assert "It no longer fits" in node.verb("status").stdout
+        assert "no longer fits" in node.verb("status").stdout
 
         back_up(node, tmp_path / "second")
         assert node.verb("rotate-key").returncode == 0
-        assert "BACKUP" not in node.verb("status").stdout
+        assert "backup_outdated" not in node.verb("status").stdout
         assert node.verb("rotate-secret").returncode == 0
         assert node.status()["metadata_backup"]["fits"]
         assert "cluster.secret.past" in node.verb("status").stdout
@@ -47,5 +47,5 @@ def test_all_nodes_say_that_parity_has_outdated_the_backup(tmp_path):
         for node in cluster.nodes:
             wait_for(
                 f"{node.name} to say it",
-                lambda node=node: "It no longer fits" in node.verb("status").stdout,
+                lambda node=node: "no longer fits" in node.verb("status").stdout,
             )

@@ -48,7 +48,7 @@ def test_real_tokens(tmp_path, node, real_vault, monkeypatch):  # noqa: F811
     give(ttl="3s", renewable=False)
     expect("the token has ended")
     assert metric(node, "hamster_key_service_alarm") == 1
-    assert f"ALARM on {node.name}: Vault at https://" in node.verb("status").stdout
+    assert f"WARNING: on {node.name}: Vault at https://" in node.verb("status").stdout
     assert f"Put a new token into {file}" in node.log()
     give(num_uses=100)
     expect("number of uses")

@@ -31,6 +31,7 @@ HealthChecks::HealthChecks(runtime::World* control, meta::Replica* replica,
       found_(fail(Code::kUnavailable, "the node has not answered its first request yet")) {}
 
 void HealthChecks::start() {
+    started_at_ = control_->clock.now();
     runtime::spawn(control_->executor, gate_, "health checks", look_loop());
 }
 
@@ -40,6 +41,13 @@ Task<void> HealthChecks::stop() {
 }
 
 bool HealthChecks::is_ready() const { return control_->clock.now().us < ready_until_us_.load(); }
+
+bool HealthChecks::is_starting() const {
+    if (has_viewed_ || is_closed_) return false;
+    const bool has_leader = !replica_->driver().core().leader().is_zero();
+    const std::chrono::seconds within(has_leader ? kCatchesUpWithinS : kFindsLeaderWithinS);
+    return control_->clock.now() - started_at_ < within;
+}
 
 Result<void> HealthChecks::readiness() const {
     if (is_ready()) return {};
@@ -72,6 +80,7 @@ Task<void> HealthChecks::look() {
         co_return;
     }
     auto viewed = co_await replica_->view();
+    if (viewed) has_viewed_ = true;
     Result<void> failed = failure();
     const std::string lack = viewed ? lack_() : std::string();
     if (failed && !lack.empty()) {

@@ -23,6 +23,11 @@ namespace hamster::admin {
 
 class HealthChecks {
   public:
+    // How long an ordinary start takes at most: until the node knows a leader, and until it has
+    // caught up, which a new member does by a copy of all metadata.
+    static constexpr std::uint64_t kFindsLeaderWithinS = 30;
+    static constexpr std::uint64_t kCatchesUpWithinS = 600;
+
     // Both outlive it. `objection`: why clients must not be served here, for people; empty: they
     // may. `lack`: the same for what keeps it from being ready, while it serves whom it can; asked
     // after each confirmed view.
@@ -41,6 +46,8 @@ class HealthChecks {
 
     // Any loop.
     [[nodiscard]] bool is_ready() const;
+    // It has not been able to answer a request yet, and that is still ordinary. Control loop.
+    [[nodiscard]] bool is_starting() const;
     // There is an objection, and clients are turned away. Any loop.
     [[nodiscard]] bool is_closed() const { return is_closed_.load(); }
     // Says why not. Control loop.
@@ -63,8 +70,10 @@ class HealthChecks {
     std::atomic<bool> is_closed_{false};
     // By the clock of the control loop. A node whose control loop hangs stops being ready as well.
     std::atomic<std::int64_t> ready_until_us_{0};
-    Result<void> found_;    // by the last look
-    bool is_told_ = false;  // the log says that clients get no answers
+    Result<void> found_;       // by the last look
+    bool is_told_ = false;     // the log says that clients get no answers
+    bool has_viewed_ = false;  // a view was confirmed since the start
+    runtime::Time started_at_{};
     bool is_ending_ = false;
     bool is_writing_ = false;
     runtime::Time wrote_at_{INT64_MIN / 2};

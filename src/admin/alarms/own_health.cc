@@ -1,5 +1,6 @@
 #include "admin/alarms/own_health.h"
 
+#include "admin/alarms/alarm_watch.h"
 #include "admin/metrics/recorder.h"
 
 namespace hamster::admin {
@@ -57,6 +58,7 @@ proto::Health own_health(const Backend& node) {
         health.set_disk_total_bytes(space->total_bytes);
     }
     health.set_shedding_s(node.limits->shedding_s());
+    *health.mutable_concerns() = node.alarms->concerns();
     health.set_uptime_s(node.uptime_s());
     node.recorder->vitals().fill_in(&health);
     health.set_corrupt_slices(node.shards->stats().corrupt_slices);

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "admin/backend.h"
 #include "base/encoding.h"
 #include "base/node_names.h"
 
@@ -35,8 +36,9 @@ std::string_view state_text(const proto::ClusterStatus::Member& member) {
     const proto::Health& health = member.health();
     const proto::Repair& repair = health.repair();
     const bool is_damaged = repair.damaged().blobs() > 0 || repair.beyond_repair() > 0;
-    const bool is_degraded =
-        health.full() || !health.trouble().empty() || !health.locked_keys().empty() || is_damaged;
+    const bool is_degraded = health.full() || !health.trouble().empty() ||
+                             !health.locked_keys().empty() || !health.disk_degraded().empty() ||
+                             is_damaged;
     return is_degraded ? "degraded" : "up";
 }
 
@@ -58,10 +60,40 @@ RepairStatus repair_status(const proto::Repair& repair) {
             .scrub_passes = repair.scrub_passes()};
 }
 
+MemberVitals vitals_in(const proto::Health& health, std::uint64_t now_ms) {
+    const auto seconds_until = [now_ms](std::uint64_t end_ms) -> std::optional<std::uint64_t> {
+        if (end_ms == 0) return std::nullopt;
+        return (end_ms - std::min(end_ms, now_ms)) / 1000;
+    };
+    const proto::Concerns& concerns = health.concerns();
+    const bool is_ahead = health.clock_ahead_ms() > 0;
+    const auto ahead_ms = static_cast<std::uint64_t>(health.clock_ahead_ms());
+    MemberVitals out{.not_ready = concerns.not_ready(),
+                     .disk_degraded = health.disk_degraded(),
+                     .metadata_damage = concerns.metadata_damage(),
+                     .contradictions = concerns.contradictions(),
+                     .recovered_to = concerns.recovered_to(),
+                     .corrupt_slices = concerns.corrupt_slices(),
+                     .missing_slices = concerns.missing_slices(),
+                     .failed_writes = concerns.failed_writes(),
+                     .wrong_stripes = concerns.wrong_stripes(),
+                     .lacking_seconds = concerns.lacking_s(),
+                     .shedding_seconds = health.shedding_s(),
+                     .stalled_ms = health.stalled_ms(),
+                     .clock_ahead_ms = is_ahead ? ahead_ms : 0,
+                     .clock_behind_ms = is_ahead ? 0 : 0 - ahead_ms,
+                     .open_descriptors = health.open_descriptors(),
+                     .descriptor_limit = health.descriptor_limit(),
+                     .tls_seconds_left = seconds_until(health.tls_end_ms()),
+                     .certificate_seconds_left = seconds_until(health.certificate_end_ms()),
+                     .ca_seconds_left = seconds_until(health.ca_end_ms())};
+    if (health.disk_full_in_s() > 0) out.disk_full_in_seconds = health.disk_full_in_s();
+    return out;
+}
+
 MemberStatus member_status(const proto::ClusterStatus::Member& member, const std::string& leader,
-                           const cluster::Roster& roster) {
+                           const cluster::Roster& roster, std::uint64_t now_ms) {
     const proto::Node& node = member.node();
-    const proto::Health& health = member.health();
     const bool leads = node.node_id() == leader;
     MemberStatus out{.node = node.name(),
                      .node_id = base::hex_encode(base::as_bytes(node.node_id())),
@@ -76,21 +108,12 @@ MemberStatus member_status(const proto::ClusterStatus::Member& member, const std
                      .zone = node.zone(),
                      .capacity_bytes = node.capacity_bytes(),
                      .version = node.version(),
-                     .full = health.full(),
-                     .trouble = health.trouble(),
-                     .locked_keys = health.locked_keys(),
-                     .key_alarm = health.key_alarm(),
-                     .key_lack = health.key_lack(),
-                     .clear_text = health.clear_text(),
-                     .corrupt_slices = health.corrupt_slices(),
                      .blobs = member.blobs(),
                      .leaving = node.leaving(),
                      .slots = member.slots(),
                      .slots_owed = member.slots_owed(),
-                     .holds_level = health.holds_level()};
-    if (health.disk_total_bytes() > 0) out.disk_free_bytes = health.disk_free_bytes();
-    if (health.has_repair()) out.repair = repair_status(health.repair());
-    if (!health.version().empty()) out.uptime_seconds = health.uptime_s();
+                     .seconds_since_join = (now_ms - std::min(now_ms, node.joined_ms())) / 1000};
+    add_health(member.health(), now_ms, &out);
     // A replaced member is named only until it has left the cluster.
     const auto replaced = base::NodeId::from_bytes(node.replaces());
     const proto::Node* const old = replaced ? roster.find(*replaced) : nullptr;
@@ -111,7 +134,28 @@ std::vector<std::string> notes_in(const proto::ClusterStatus& status) {
 
 }  // namespace
 
-Task<ClusterStatus> cluster_status(cluster::Cluster* cluster) {
+void add_health(const proto::Health& health, std::uint64_t now_ms, MemberStatus* member) {
+    member->full = health.full();
+    member->trouble = health.trouble();
+    member->locked_keys = health.locked_keys();
+    member->key_alarm = health.key_alarm();
+    member->key_lack = health.key_lack();
+    member->clear_text = health.clear_text();
+    member->corrupt_slices = health.corrupt_slices();
+    member->holds_level = health.holds_level();
+    member->refusal = health.refusal();
+    member->wants_metadata = health.wants_state();
+    if (health.disk_total_bytes() > 0) {
+        member->disk_free_bytes = health.disk_free_bytes();
+        member->disk_total_bytes = health.disk_total_bytes();
+    }
+    if (health.has_repair()) member->repair = repair_status(health.repair());
+    if (!health.version().empty()) member->uptime_seconds = health.uptime_s();
+    if (health.has_concerns()) member->vitals = vitals_in(health, now_ms);
+}
+
+Task<ClusterStatus> cluster_status(Backend* node) {
+    cluster::Cluster* const cluster = node->cluster;
     auto asked = co_await cluster->keeper().status();
     if (!asked) co_return ClusterStatus{.error = base::with_node_names(asked.error().context)};
     const proto::ClusterStatus& status = *asked;
@@ -125,8 +169,9 @@ Task<ClusterStatus> cluster_status(cluster::Cluster* cluster) {
                     .key_difference = status.key_difference(),
                     .notes = notes_in(status),
                     .upgrade = releases_in(*cluster, status)};
+    const std::uint64_t now_ms = node->metadata->clocks_now();
     for (const auto& member : status.members()) {
-        view.members.push_back(member_status(member, status.leader(), cluster->roster()));
+        view.members.push_back(member_status(member, status.leader(), cluster->roster(), now_ms));
     }
     std::ranges::sort(view.members, {}, &MemberStatus::node);
     co_return ClusterStatus{.view = std::move(view)};

@@ -50,6 +50,55 @@ struct RepairStatus {
     }
 };
 
+// What a member has noticed and measured of itself, for the alarms about it. Texts are empty, and
+// numbers 0 or null, where there is nothing to say.
+struct MemberVitals {
+    std::string not_ready{};  // why clients get 503 there; not while it starts or stops
+    std::string disk_degraded{};
+    std::string metadata_damage{};
+    std::string contradictions{};
+    std::string recovered_to{};
+    // These four: in the last 24 hours.
+    std::uint64_t corrupt_slices = 0;
+    std::uint64_t missing_slices = 0;
+    std::uint64_t failed_writes = 0;
+    std::uint64_t wrong_stripes = 0;
+    std::uint64_t lacking_seconds = 0;  // objects have lacked shards, and it has restored none
+    std::uint64_t shedding_seconds = 0;
+    std::uint64_t stalled_ms = 0;  // of the last minute
+    std::uint64_t clock_ahead_ms = 0;
+    std::uint64_t clock_behind_ms = 0;
+    std::uint64_t open_descriptors = 0;
+    std::uint64_t descriptor_limit = 0;
+    std::optional<std::uint64_t> disk_full_in_seconds{};
+    // Until the certificates end; 0: it has ended.
+    std::optional<std::uint64_t> tls_seconds_left{};
+    std::optional<std::uint64_t> certificate_seconds_left{};
+    std::optional<std::uint64_t> ca_seconds_left{};
+    Fields fields() {
+        return {{"not_ready", &not_ready},
+                {"disk_degraded", &disk_degraded},
+                {"metadata_damage", &metadata_damage},
+                {"contradictions", &contradictions},
+                {"recovered_to", &recovered_to},
+                {"corrupt_slices", &corrupt_slices},
+                {"missing_slices", &missing_slices},
+                {"failed_writes", &failed_writes},
+                {"wrong_stripes", &wrong_stripes},
+                {"lacking_seconds", &lacking_seconds},
+                {"shedding_seconds", &shedding_seconds},
+                {"stalled_ms", &stalled_ms},
+                {"clock_ahead_ms", &clock_ahead_ms},
+                {"clock_behind_ms", &clock_behind_ms},
+                {"open_descriptors", &open_descriptors},
+                {"descriptor_limit", &descriptor_limit},
+                {"disk_full_in_seconds", &disk_full_in_seconds, kOrNull},
+                {"tls_seconds_left", &tls_seconds_left, kOrNull},
+                {"certificate_seconds_left", &certificate_seconds_left, kOrNull},
+                {"ca_seconds_left", &ca_seconds_left, kOrNull}};
+    }
+};
+
 // The optional fields are null until the leader has heard them from the member.
 struct MemberStatus {
     std::string node{};
@@ -81,6 +130,13 @@ struct MemberStatus {
     std::string replaces{};  // the member whose place it takes
     bool holds_level = false;
     std::optional<std::uint64_t> uptime_seconds{};
+    std::optional<std::uint64_t> seconds_since_join{};
+    std::optional<std::uint64_t> disk_total_bytes{};
+    std::string refusal{};                 // why it takes no new shards
+    bool wants_metadata = false;           // it waits for the metadata of the others
+    std::optional<MemberVitals> vitals{};  // null also if it runs a release before 0.8.0
+
+    [[nodiscard]] bool is_down() const { return state == "down"; }
     Fields fields() {
         return {{"node", &node},
                 {"node_id", &node_id},
@@ -110,9 +166,16 @@ struct MemberStatus {
                 {"repair", &repair, kOrNull},
                 {"replaces", &replaces},
                 {"holds_level", &holds_level},
-                {"uptime_seconds", &uptime_seconds, kOrNull}};
+                {"uptime_seconds", &uptime_seconds, kOrNull},
+                {"seconds_since_join", &seconds_since_join, kOrNull},
+                {"disk_total_bytes", &disk_total_bytes, kOrNull},
+                {"refusal", &refusal},
+                {"wants_metadata", &wants_metadata},
+                {"vitals", &vitals, kOrNull}};
     }
 };
+// Fills in what a member says about itself. `now_ms`: by the clocks of the cluster.
+void add_health(const proto::Health& health, std::uint64_t now_ms, MemberStatus* member);
 
 struct LeaderView {
     std::string leader{};
@@ -141,6 +204,6 @@ struct ClusterStatus {
     Fields fields() { return {{"error", &error}, flattened(&view)}; }
 };
 
-runtime::Task<ClusterStatus> cluster_status(cluster::Cluster* cluster);
+runtime::Task<ClusterStatus> cluster_status(Backend* node);
 
 }  // namespace hamster::admin

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "admin/alarms/alarm_watch.h"
+#include "admin/alarms/assessment.h"
 #include "admin/backend.h"
 #include "admin/ops/wire_text.h"
 #include "base/node_names.h"
@@ -19,8 +21,9 @@ constexpr std::size_t kHeldBucketsNamed = 100;
 constexpr std::uint64_t kContradictionAlarmMs = 24ULL * 60 * 60 * 1000;
 
 // Not for a loop.
-Result<void> count_objects(const meta::View& view, NodeStatus* status) {
+Result<void> count_objects(const meta::View& view, Counting counting, NodeStatus* status) {
     TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
+    if (counting == Counting::kOnlyForAlarms && recoveries.all().empty()) return {};
     HeldBuckets& held = status->held_buckets;
     for (std::string after;;) {
         TRY_ASSIGN(const auto buckets, view.buckets(std::nullopt, "", after, kBucketsAtOnce));
@@ -38,28 +41,6 @@ Result<void> count_objects(const meta::View& view, NodeStatus* status) {
         if (buckets.size() < kBucketsAtOnce || buckets.back().name() <= after) return {};
         after = buckets.back().name();
     }
-}
-
-// Metadata that cannot be read is an alarm here, not an error: the operator needs the rest of the
-// status most when something is wrong.
-Contradictions contradictions_of(const Backend& node, const Result<void>& counted) {
-    Contradictions out;
-    const auto met = node.metadata->here().contradictions();
-    if (met) {
-        const std::uint64_t last_ms = met->last.stamp_ms();
-        out = {.count = met->count,
-               .recent =
-                   met->count > 0 && node.metadata->stamp_now() < last_ms + kContradictionAlarmMs,
-               .last = time_if_set(last_ms),
-               .detail = met->last.detail()};
-    }
-    if (counted && met && node.facts.store_damage.empty()) return out;
-    out.recent = true;
-    out.count = 0;
-    out.detail = !counted ? counted.error().context
-                 : !met   ? met.error().context
-                          : "a part of the metadata store is damaged: " + node.facts.store_damage;
-    return out;
 }
 
 std::optional<std::uint64_t> recovered_to_ms(const Backend& node) {
@@ -94,7 +75,7 @@ Result<void> add_storage(const Backend& node, NodeStatus* status) {
 }
 
 void add_times(const Backend& node, NodeStatus* status) {
-    if (const auto ms = recovered_to_ms(node)) status->recovered_to = base::iso8601(*ms);
+    status->recovered_to = recovered_to(node);
     const std::uint64_t steady_ms = node.metadata->steady_now();
     const std::uint64_t clocks_ms = node.metadata->clocks_now();
     status->time = base::iso8601(clocks_ms);
@@ -106,7 +87,38 @@ void add_times(const Backend& node, NodeStatus* status) {
 
 }  // namespace
 
-Task<Result<NodeStatus>> node_status(Backend* node) {
+// Metadata that cannot be read is an alarm here, not an error: the operator needs the rest of the
+// status most when something is wrong.
+Contradictions contradictions_of(const Backend& node, const Result<void>& counted) {
+    Contradictions out;
+    const auto met = node.metadata->here().contradictions();
+    if (met) {
+        const std::uint64_t last_ms = met->last.stamp_ms();
+        out = {.count = met->count,
+               .recent =
+                   met->count > 0 && node.metadata->stamp_now() < last_ms + kContradictionAlarmMs,
+               .last = time_if_set(last_ms),
+               .detail = met->last.detail()};
+    }
+    // Rows that are not there yet, because they come from the others, are not damaged.
+    const auto is_damage = [](const auto& read) {
+        return !read && read.error().code != Code::kUnavailable;
+    };
+    if (!is_damage(counted) && !is_damage(met) && node.facts.store_damage.empty()) return out;
+    out.recent = true;
+    out.count = 0;
+    out.detail = is_damage(counted) ? counted.error().context
+                 : is_damage(met)
+                     ? met.error().context
+                     : "a part of the metadata store is damaged: " + node.facts.store_damage;
+    return out;
+}
+
+std::optional<std::string> recovered_to(const Backend& node) {
+    return recovered_to_ms(node).transform([](std::uint64_t ms) { return base::iso8601(ms); });
+}
+
+Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
     NodeStatus status{.cluster_id = node->facts.cluster.hex(),
                       .node_id = node->facts.node.hex(),
                       .node = node->facts.name,
@@ -127,23 +139,34 @@ Task<Result<NodeStatus>> node_status(Backend* node) {
         backup_status(node->metadata->here().backup_state().value_or(proto::BackupState()));
     // Not in the background: a scrape of the metrics has a deadline.
     UsageSurvey usage;
-    auto work = [view = node->metadata->here(), &status, &usage]() -> Result<void> {
-        TRY(count_objects(view, &status));
-        TRY_ASSIGN(usage, survey_usage(view));
+    auto work = [view = node->metadata->here(), counting, &status, &usage]() -> Result<void> {
+        TRY(count_objects(view, counting, &status));
+        TRY_ASSIGN(usage,
+                   counting == Counting::kAll ? survey_usage(view) : survey_only_quotas(view));
         return {};
     };
     const auto counted = co_await runtime::run_blocking(&node->control->pool, std::move(work),
                                                         runtime::WorkKind::kComputes);
-    if (counted) node->usage = std::move(usage);
+    for (const QuotaUse& use : usage.fullest) {
+        if (!use.is_nearly_full()) continue;
+        status.nearly_full_quotas.push_back(
+            {std::string(use.of), use.name, std::string(use.resource), use.used, use.limit});
+    }
+    if (counted && counting == Counting::kAll) node->usage = std::move(usage);
     status.contradictions = contradictions_of(*node, counted);
     co_return status;
 }
 
 Task<Result<Status>> get_status(Backend* node, Nothing /*request*/) {
+    // First what may take seconds, so that the rest is fresh.
+    ClusterStatus cluster = co_await cluster_status(node);
     auto here = co_await node_status(node);
     CO_TRY(here);
-    ClusterStatus cluster = co_await cluster_status(node->cluster);
-    co_return Status{.here = std::move(*here), .cluster = std::move(cluster)};
+    Assessment assessment =
+        assess(*here, node->alarms->look_at_self(), cluster, node->cluster->keeper().mixups());
+    co_return Status{.here = std::move(*here),
+                     .cluster = std::move(cluster),
+                     .assessment = std::move(assessment)};
 }
 
 Task<Result<Scrub>> start_scrub(Backend* node, Nothing /*request*/) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "admin/alarms/alarm.h"
 #include "admin/operation.h"
 #include "admin/ops/backup.h"
 #include "admin/ops/cluster_status.h"
@@ -25,11 +26,33 @@ struct Contradictions {
     }
 };
 
+// `counted`: how reading further rows has gone.
+Contradictions contradictions_of(const Backend& node, const Result<void>& counted = {});
+
+// NodeStatus::recovered_to.
+std::optional<std::string> recovered_to(const Backend& node);
+
 // Buckets that wait for `hamster retention release`.
 struct HeldBuckets {
     std::uint64_t count = 0;
     std::vector<std::string> first{};  // not all of their names
     Fields fields() { return {{"count", &count}, {"first", &first}}; }
+};
+
+// One limit of a quota.
+struct NearlyFullQuota {
+    std::string of{};  // bucket or user
+    std::string name{};
+    std::string resource{};  // bytes or objects
+    std::uint64_t used = 0;
+    std::uint64_t limit = 0;
+    Fields fields() {
+        return {{"of", &of},
+                {"name", &name},
+                {"resource", &resource},
+                {"used", &used},
+                {"limit", &limit}};
+    }
 };
 
 struct NodeStatus {
@@ -65,6 +88,7 @@ struct NodeStatus {
     bool encrypts_all = false;
     std::uint64_t lock_seconds_behind = 0;  // time that passed by the clocks, but not for locks
     HeldBuckets held_buckets{};
+    std::vector<NearlyFullQuota> nearly_full_quotas{};  // the fullest, kSurveyKeeps at most
     std::optional<BackupStatus> metadata_backup{};
     std::string s3{};
     std::string admin{};
@@ -100,18 +124,22 @@ struct NodeStatus {
                 {"encrypts_all", &encrypts_all},
                 {"lock_seconds_behind", &lock_seconds_behind},
                 {"held_buckets", &held_buckets},
+                {"nearly_full_quotas", &nearly_full_quotas},
                 {"metadata_backup", &metadata_backup, kOrNull},
                 {"s3", &s3},
                 {"admin", &admin}};
     }
 };
+// kOnlyForAlarms: the buckets are read only if some may be held, so their counts may be missing.
+enum class Counting : std::uint8_t { kAll, kOnlyForAlarms };
 // Not while the node is starting. Asks no other node.
-runtime::Task<Result<NodeStatus>> node_status(Backend* node);
+runtime::Task<Result<NodeStatus>> node_status(Backend* node, Counting counting = Counting::kAll);
 
 struct Status {
     NodeStatus here{};
     std::optional<ClusterStatus> cluster{};
-    Fields fields() { return {flattened(&here), {"cluster", &cluster}}; }
+    std::optional<Assessment> assessment{};  // releases before 0.8.0 send none
+    Fields fields() { return {flattened(&assessment), flattened(&here), {"cluster", &cluster}}; }
 };
 runtime::Task<Result<Status>> get_status(Backend* node, Nothing request);
 

@@ -1,11 +1,7 @@
-// Texts about backups of the metadata: which one is the newest, and why it may no longer restore
-// everything. Pure.
+// What verbs say about backups of the metadata.
 #pragma once
 
-#include <string>
 #include <string_view>
-
-#include "admin/ops/backup.h"
 
 namespace hamster::cli {
 
@@ -13,12 +9,5 @@ namespace hamster::cli {
 inline constexpr std::string_view kOutdatesBackups =
     "An older backup of the metadata cannot restore objects that are stored anew.\n"
     "When this is done, run `hamster backup-metadata` again.\n";
-
-// The line of the status.
-struct BackupLine {
-    std::string_view name;
-    std::string text;
-};
-BackupLine backup_line(const admin::BackupStatus& backup);
 
 }  // namespace hamster::cli

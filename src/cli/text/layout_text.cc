@@ -3,22 +3,18 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <string>
 
-#include "base/encoding.h"
 #include "cli/text/backup_text.h"
 #include "cli/text/units.h"
 
 namespace hamster::cli {
 
+using base::count_text;
+
 namespace {
 
 constexpr std::uint64_t kBarCells = 30;
-
-std::string count_text(std::uint64_t count, std::string_view what) {
-    return fmt::format("{} {}{}", count, what, count == 1 ? "" : "s");
-}
 
 std::string describe(const admin::ProfileInfo& info, std::string_view which = "objects") {
     return fmt::format("{}: {} % of the capacity is usable; {} survive the loss of {}",
@@ -41,26 +37,6 @@ std::string stored_text(const admin::LayoutStatus& layout) {
                            stored.profile);
     }
     return out;
-}
-
-// The m of "k+m": how many nodes an object of this profile can lose.
-std::uint64_t parity_of(const std::string& profile) {
-    return base::parse_u64(profile.substr(profile.find('+') + 1)).value_or(0);
-}
-
-// The worst comes first: the objects that survive least, if new ones survive more.
-std::string alarm_text(const admin::LayoutStatus& layout) {
-    std::map<std::uint64_t, std::uint64_t> bytes_by_parity;
-    for (const admin::StoredInProfile& stored : layout.stored) {
-        if (stored.blobs > 0) bytes_by_parity[parity_of(stored.profile)] += stored.bytes;
-    }
-    if (bytes_by_parity.empty()) return {};
-    const auto [parity, bytes] = *bytes_by_parity.begin();
-    if (parity > 0 || parity_of(layout.current.profile) == 0) return {};
-    return fmt::format(
-        "AT RISK: {} in older objects are on one disk only. They are being stored again, with "
-        "redundancy.\n",
-        bytes_text(bytes));
 }
 
 std::string reencode_text(const admin::ReencodeStatus& reencode) {
@@ -127,9 +103,8 @@ std::string leaving_text(const admin::MemberStatus& member) {
 }
 
 std::string layout_text(const admin::LayoutStatus& layout) {
-    const std::string alarm = alarm_text(layout);
-    std::string out = alarm + fmt::format("Layout {}, profile {}", layout.version,
-                                          describe(layout.current, "new objects"));
+    std::string out = fmt::format("Layout {}, profile {}", layout.version,
+                                  describe(layout.current, "new objects"));
     if (!layout.pinned.empty()) out += " (chosen)";
     out += "\n";
     if (layout.slots_moving > 0) {

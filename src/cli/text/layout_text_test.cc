@@ -64,18 +64,6 @@ TEST(LayoutText, WhatIsUnderWay) {
     EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some)), HasSubstr("stored anew as 4+2\n"));
 }
 
-TEST(LayoutText, TheWorstObjectsComeFirst) {
-    json::object some = layout();
-    some["stored"].as_array().push_back(
-        json::object{{"profile", "1+0"}, {"blobs", 3}, {"bytes", 2048}});
-    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some)),
-                StartsWith("AT RISK: 2.0 KiB in older objects are on "));
-    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some)),
-                HasSubstr("new objects survive the loss of any 2"));
-    some["profile"] = "1+0";  // one node, or chosen
-    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some)), StartsWith("Layout 7, profile 1+0"));
-}
-
 TEST(LayoutText, ProgressHasAnEnd) {
     EXPECT_EQ(progress_text(0, 0), "[##############################] 100 %, 0 B left");
     EXPECT_EQ(progress_text(10, 20), "[..............................] 0 %, 20 B left");

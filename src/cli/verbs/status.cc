@@ -1,8 +1,7 @@
-// status: the members and the layout of the cluster, then the node that is asked, with its alarms.
+// status: the alarms, the members and the layout of the cluster, then the node that is asked.
 #include "admin/ops/status.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <boost/json/serialize.hpp>
@@ -12,11 +11,14 @@
 #include <thread>
 #include <vector>
 
+#include "admin/alarms/assessment.h"
+#include "admin/alarms/cluster_alarms.h"
 #include "cli/control_client.h"
-#include "cli/text/backup_text.h"
+#include "cli/text/alarm_text.h"
 #include "cli/text/durability_text.h"
 #include "cli/text/layout_text.h"
 #include "cli/text/level_text.h"
+#include "cli/text/shown_text.h"
 #include "cli/text/units.h"
 #include "cli/verbs.h"
 
@@ -27,17 +29,28 @@ namespace json = boost::json;
 namespace {
 
 constexpr auto kWatchEvery = std::chrono::seconds(2);
+// `-check` gives an election or a start so long to end.
+constexpr auto kCheckAgainAfter = std::chrono::milliseconds(500);
+constexpr auto kCheckWithin = std::chrono::seconds(8);
 
+// Of `-check`, as monitoring plugins have them.
+constexpr int kCheckWarning = 1;
+constexpr int kCheckCritical = 2;
+constexpr int kCheckUnknown = 3;
+static_assert(kCheckUnknown == kExitNotRunning);
+
+// In a few words: the alarms say the rest.
 std::string problem_of(const admin::MemberStatus& member) {
     std::string leaving = leaving_text(member);
-    if (member.state == "down") {
+    if (member.is_down()) {
         const std::uint64_t silent = member.silent_ms;
         return (silent == 0 ? "not heard yet" : "silent for " + duration_text(silent / 1000)) +
                (leaving.empty() ? "" : "; " + leaving);
     }
     if (member.full) return full_text(member);
-    if (!member.trouble.empty()) return member.trouble;
-    if (!member.locked_keys.empty()) return "encrypted objects: " + member.locked_keys;
+    if (!member.trouble.empty()) return "takes no part in the metadata";
+    if (!member.locked_keys.empty()) return "cannot open a master key";
+    if (member.vitals && !member.vitals->disk_degraded.empty()) return member.vitals->disk_degraded;
     if (member.lag > 1000) return fmt::format("{} entries behind", member.lag);
     if (!leaving.empty()) return leaving;
     if (auto repair = repair_text(member); !repair.empty()) return repair;
@@ -73,56 +86,18 @@ void show_members(const std::vector<admin::MemberStatus>& members, Terminal& ter
             m.disk_free_bytes ? bytes_text(*m.disk_free_bytes) : "-", m.version, m.address,
             problem_of(m));
     }
-    for (const admin::MemberStatus& m : members) {
-        for (const std::string& alarm : {m.key_alarm, m.clear_text}) {
-            if (!alarm.empty()) terminal.out << fmt::format("ALARM on {}: {}\n", m.node, alarm);
-        }
-    }
 }
 
-void show_cluster(const admin::ClusterStatus& status, Terminal& terminal) {
-    if (!status.view) {
-        terminal.out << fmt::format("CLUSTER   {}\n\n", status.error.value_or(""));
-        return;
-    }
-    const admin::LeaderView& cluster = *status.view;
+void show_cluster(const admin::LeaderView& cluster, Terminal& terminal) {
     show_members(cluster.members, terminal);
-    if (!cluster.key_difference.empty()) {
-        terminal.out << fmt::format("ALARM: {}\n", cluster.key_difference);
-    }
     terminal.out << durability_text(cluster);
     if (cluster.layout) terminal.out << layout_text(*cluster.layout);
     terminal.out << level_text(cluster.upgrade);
     if (cluster.changing) terminal.out << "A change of the voters is under way.\n";
-    for (const std::string& note : cluster.notes) terminal.out << fmt::format("Note: {}\n", note);
+    for (const std::string& note : cluster.notes) {
+        if (!admin::is_alarm_note(note)) terminal.out << fmt::format("Note: {}\n", note);
+    }
     terminal.out << "\n";
-}
-
-// A shorter leap makes locks last a little longer, which is no reason for an alarm.
-constexpr std::uint64_t kLeapAlarmS = 24 * 3600;
-
-// Empty when none was met lately.
-std::string contradiction_text(const admin::Contradictions& met) {
-    if (!met.recent) return {};
-    if (met.count == 0) return met.detail;
-    return fmt::format(
-        "{} refused because metadata rows do not fit each other; everything else goes on.\n"
-        "{:<9} The last, at {}: {}.\n{:<9} Please report it with the log of this node.",
-        met.count == 1 ? "1 change was" : fmt::format("{} changes were", met.count), "",
-        met.last.value_or("null"), met.detail, "");
-}
-
-// Empty when none is held.
-std::string held_text(const admin::HeldBuckets& held) {
-    constexpr std::size_t kNamed = 5;
-    if (held.first.empty()) return {};
-    const std::size_t named = std::min(held.first.size(), kNamed);
-    std::string names = fmt::format("{}", fmt::join(std::span(held.first).first(named), ", "));
-    if (held.count > named) names += fmt::format(" and {} more", held.count - named);
-    return fmt::format(
-        "{}: no version can be deleted, because the metadata went back and locks may be "
-        "missing.\n{:<9} Set them again, then: hamster retention release BUCKET",
-        names, "");
 }
 
 void show_node(const admin::NodeStatus& s, Terminal& terminal) {
@@ -131,48 +106,66 @@ void show_node(const admin::NodeStatus& s, Terminal& terminal) {
     };
     line("node", fmt::format("{} ({})", s.node, s.node_id));
     line("cluster", s.cluster_id);
-    line("state", fmt::format("{}{}, up {}, version {}", s.state,
-                              s.full ? ", FULL: it takes no new data" : "",
-                              duration_text(s.uptime_seconds), s.version));
-    if (!s.not_ready.empty()) {
-        line("NOT READY", fmt::format("clients get 503 here: {}", s.not_ready));
-    }
+    line("state",
+         fmt::format("{}, up {}, version {}", s.state, duration_text(s.uptime_seconds), s.version));
     line("holds", fmt::format("{} objects in {} buckets, {}", s.objects, s.buckets,
                               bytes_text(s.object_bytes)));
     line("disk", fmt::format("{} free of {}, {} in segments", bytes_text(s.disk_free_bytes),
                              bytes_text(s.disk_total_bytes), bytes_text(s.disk_bytes)));
     line("garbage", fmt::format("{} blobs, {}, waiting to be collected", s.garbage_blobs,
                                 bytes_text(s.garbage_bytes)));
-    if (s.corrupt_slices > 0) {
-        line("DAMAGE",
-             fmt::format("{} corrupt slices found since the start: see the log", s.corrupt_slices));
-    }
-    if (const std::string alarm = contradiction_text(s.contradictions); !alarm.empty()) {
-        line("ALARM", alarm);
-    }
-    if (const std::uint64_t behind = s.lock_seconds_behind; behind >= kLeapAlarmS) {
-        line("ALARM",
-             fmt::format(
-                 "the clocks leapt forward, or all machines were off: locks have not "
-                 "counted {}.\n{:<9} `hamster accept-time` asks whether the clocks are right",
-                 duration_text(behind), ""));
-    }
-    if (s.recovered_to) {
-        line("RECOVERED",
-             fmt::format("to the metadata of {}. Shards that it does not know are kept "
-                         "until `hamster recover -drop-unknown`",
-                         *s.recovered_to));
-    }
-    if (const std::string held = held_text(s.held_buckets); !held.empty()) line("HELD", held);
-    if (s.metadata_backup) {
-        const BackupLine said = backup_line(*s.metadata_backup);
-        line(said.name, said.text);
+    if (const auto& backup = s.metadata_backup) {
+        line("backup",
+             fmt::format("of the metadata of {}, written by {}", backup->time, backup->node));
     }
     line("s3", s.s3);
     line("admin", s.admin.empty() ? "none" : s.admin);
 }
 
+admin::Assessment assessment_of(const admin::Status& status) {
+    return status.assessment ? *status.assessment : admin::assess_older_release(status);
+}
+
+// A node of an older release would never know more.
+Result<Reply<admin::Status>> ask_until_known(const Args& args) {
+    const auto deadline = std::chrono::steady_clock::now() + kCheckWithin;
+    for (;;) {
+        auto answer = ask(args, admin::get_status);
+        const bool may_know_soon =
+            answer && answer->assessment && answer->assessment->verdict == admin::kVerdictUnknown;
+        if (!may_know_soon || std::chrono::steady_clock::now() >= deadline) return answer;
+        std::this_thread::sleep_for(kCheckAgainAfter);
+    }
+}
+
+// Its line goes to stdout also after an error: that is what monitoring programs show.
+int run_status_check(const Args& args, Terminal& terminal) {
+    const auto answer = ask_until_known(args);
+    admin::Assessment found{.verdict = std::string(admin::kVerdictUnknown)};
+    if (answer) {
+        found = assessment_of(*answer);
+    } else {
+        found.not_known = answer.error().context;
+        found.summary = fmt::format("UNKNOWN: {}.", found.not_known);
+    }
+    const int code = found.verdict == admin::kVerdictOk  ? kExitOk
+                     : found.verdict == admin::kWarning  ? kCheckWarning
+                     : found.verdict == admin::kCritical ? kCheckCritical
+                                                         : kCheckUnknown;
+    if (code != kExitOk || !args.is_on("quiet")) {
+        show(args, terminal, admin::to_json(found), shown_text(found.summary));
+    }
+    return code;
+}
+
 int run_status(const Args& args, Terminal& terminal) {
+    if (args.is_on("check") ? args.is_on("watch") : args.is_on("quiet")) {
+        const Error wrong{Code::kInvalid, args.is_on("check")
+                                              ? "-check looks once: leave out -watch"
+                                              : "-quiet needs -check"};
+        return report_error(terminal, wrong, kExitUsage);
+    }
+    if (args.is_on("check")) return run_status_check(args, terminal);
     for (;;) {
         auto answer = ask(args, admin::get_status);
         if (!answer && !args.is_on("watch")) return report_failure(terminal, answer.error());
@@ -182,7 +175,9 @@ int run_status(const Args& args, Terminal& terminal) {
         } else if (args.is_on("json")) {
             terminal.out << json::serialize(answer->as_sent) << "\n";
         } else {
-            if (answer->cluster) show_cluster(*answer->cluster, terminal);
+            terminal.out << alarms_text(assessment_of(*answer));
+            const auto& cluster = answer->cluster;
+            if (cluster && cluster->view) show_cluster(*cluster->view, terminal);
             show_node(answer->here, terminal);
         }
         terminal.out << std::flush;
@@ -192,10 +187,27 @@ int run_status(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kStatusFlags[] = {
-    kDataDir, {"watch", "", "show it again every two seconds", ""}, kJson};
+    kDataDir,
+    {"check", "", "print only the first sentence, and tell it by the exit code", ""},
+    {"quiet", "", "with -check: print nothing if the exit code is 0", ""},
+    {"watch", "", "show it again every two seconds", ""},
+    kJson};
+
+constexpr std::string_view kStatusLesson =
+    "The first sentence says that all is well, or names the worst alarm of the whole cluster. "
+    "Each\n"
+    "alarm says what it means for the data, and what to do.\n"
+    "\n"
+    "With -check the exit code is 0 if all is well, 1 for a warning, 2 for a critical alarm, and "
+    "3\n"
+    "if the node does not answer or cannot tell. In a crontab, this mails you when something is "
+    "wrong:\n"
+    "\n"
+    "  */10 * * * * hamster status -check -quiet -data-dir /var/lib/hamster\n";
 
 constexpr Verb kStatusVerbs[] = {
-    {"status", "", "Show the cluster and this node", kStatusFlags, run_status},
+    {"status", "", "Show the alarms, the cluster and this node", kStatusFlags, run_status,
+     kStatusLesson},
 };
 
 }  // namespace

@@ -1,0 +1,210 @@
+#include "admin/alarms/alarm.h"
+
+#include <iterator>
+#include <tuple>
+#include <utility>
+
+namespace hamster::admin {
+
+namespace {
+
+// docs/reference/alarms.md lists them all, and says when each is raised.
+constexpr AlarmKind kAlarmKinds[] = {
+    {AlarmId::kTwoClusters, "two_clusters", kCritical,
+     "Each side takes writes that the other one never gets.",
+     "Stop all clients. Choose one side and copy the new objects of the other one. Then stop the "
+     "nodes of the other side, and run `hamster recover -rejoin` on each.",
+     "docs/guides/recover-cluster.md#two-clusters"},
+    {AlarmId::kNodeRunsTwice, "node_runs_twice", kCritical,
+     "One process uses a copy of the data directory. What one has confirmed, the other one does "
+     "not have.",
+     "Stop the copy at once, and never start it again. Then replace the node.",
+     "docs/guides/recover-node.md#a-node-runs-twice"},
+    {AlarmId::kNoLeader, "no_leader", kCritical,
+     "This node can neither read nor write. No data is lost.",
+     "Start the voters that are down, or repair the network between them.",
+     "docs/guides/recover-cluster.md#most-voters-are-down"},
+    {AlarmId::kShardsBeyondRepair, "shards_beyond_repair", kCritical,
+     "Some objects are damaged and cannot be read.",
+     "List them with `hamster objects -lost`. Put them back from a copy, or accept the loss.",
+     "docs/guides/lost-objects.md#shards-are-beyond-repair"},
+    {AlarmId::kObjectsUnreadable, "objects_unreadable", kCritical,
+     "Reading them fails. They are not lost as long as the disks of the nodes that are down can be "
+     "read.",
+     "Start the nodes that are down, and empty no data directory. If all are up: `hamster objects "
+     "-lost`.",
+     "docs/guides/recovery.md#what-do-you-see"},
+    {AlarmId::kMetadataDamaged, "metadata_damaged", kCritical,
+     "Requests to this node can fail. In a cluster the other nodes have the metadata.",
+     "Check the disk. A member of a cluster gets the metadata anew by itself. Restart a node "
+     "alone; if the alarm stays, restore a backup.",
+     "docs/guides/recover-node.md#a-node-does-not-start"},
+    {AlarmId::kMetadataFailed, "metadata_failed", kCritical,
+     "The node takes no writes until it is started again. What was acknowledged is safe.",
+     "Check the disk first, then restart the node.",
+     "docs/guides/recover-node.md#a-node-has-stopped-taking-writes"},
+    {AlarmId::kMetadataDiffers, "metadata_differs", kCritical,
+     "The nodes can give different answers to the same request.",
+     "Replace the node that you trust less, and report it with the logs.",
+     "docs/guides/recover-node.md#other-things-that-status-says"},
+    {AlarmId::kMasterKeyLocked, "master_key_locked", kCritical,
+     "This node answers 503 for the objects that need this key. They are not damaged.",
+     "Restart the node with the key that it names, or let it reach the key service.",
+     "docs/guides/master-keys.md#alarms"},
+    {AlarmId::kDiskFull, "disk_full", kCritical,
+     "When too few nodes have space, writes answer 507. Reads and deletes work.",
+     "Delete objects, free or enlarge the file system, or add a node.",
+     "docs/guides/recover-node.md#the-disk-is-full"},
+    {AlarmId::kDiskFailed, "disk_failed", kCritical,
+     "New objects go to the other nodes. On a node alone, writes fail.",
+     "Check the disk with dmesg and smartctl. If it is broken, replace the node.",
+     "docs/guides/recover-node.md#data-on-a-disk-is-damaged"},
+    {AlarmId::kNotReady, "not_ready", kCritical,
+     "Clients of this node are not served. No data is lost.",
+     "Send clients to another node, and look up the reason.",
+     "docs/reference/status.md#why-a-node-is-not-ready"},
+    {AlarmId::kNodeDown, "node_down", kWarning,
+     "Until it is back, objects survive fewer losses. No data is moved meanwhile.",
+     "Start it. If its disk is lost, replace it.",
+     "docs/guides/recover-node.md#one-node-is-down-or-lost"},
+    {AlarmId::kObjectsAtRisk, "objects_at_risk", kWarning,
+     "If one more node or disk fails, they cannot be read.",
+     "Stop no other node. Start or replace the nodes that are down; missing shards are restored by "
+     "themselves. `hamster objects -at-risk` lists the objects.",
+     "docs/guides/recover-node.md#one-node-is-down-or-lost"},
+    {AlarmId::kDiskDying, "disk_dying", kWarning,
+     "Nothing is lost yet. In a cluster, reads and new shards avoid this node where they can.",
+     "Check the disk with dmesg and smartctl, and replace the node. If the disk is meant to be "
+     "like this, run `hamster accept-disk` on that node.",
+     "docs/guides/recover-node.md#a-disk-is-slow-or-dying"},
+    {AlarmId::kWriteFailed, "write_failed", kWarning,
+     "The write was not acknowledged from this disk. The disk may be dying.",
+     "Check the disk with dmesg and smartctl before you restart the node.",
+     "docs/guides/recover-node.md#a-node-has-stopped-taking-writes"},
+    {AlarmId::kDataDamaged, "data_damaged", kWarning,
+     "No client gets wrong bytes. A cluster restores them; on a node alone the objects are lost.",
+     "Check the disk with dmesg and smartctl, and run `hamster scrub` on that node.",
+     "docs/guides/recover-node.md#data-on-a-disk-is-damaged"},
+    {AlarmId::kWrongParity, "wrong_parity", kWarning,
+     "Some node has computed wrong bytes. The object is repaired, or the log says why not.",
+     "Read the log of this node, and test the memory of the machines.",
+     "docs/reference/alarms.md#wrong_parity"},
+    {AlarmId::kRepairStuck, "repair_stuck", kWarning,
+     "These objects survive fewer losses than their profile says.",
+     "Look for `could not be restored` in the logs of the nodes, and for a full or failing disk.",
+     "docs/reference/alarms.md#repair_stuck"},
+    {AlarmId::kLayoutStuck, "layout_stuck", kWarning,
+     "Shards of lost nodes are not restored, so objects survive fewer losses.",
+     "Add nodes, or store the objects anew for fewer nodes with `hamster optimize`.",
+     "docs/guides/recover-cluster.md#too-many-nodes-are-lost-for-the-profile"},
+    {AlarmId::kMetadataContradiction, "metadata_contradiction", kWarning,
+     "The change had no effect. Everything else goes on.",
+     "Please report it with the log of this node. If no other node has this alarm, replace the "
+     "node.",
+     "docs/reference/alarms.md#metadata_contradiction"},
+    {AlarmId::kMasterKeysDiffer, "master_keys_differ", kWarning,
+     "Encryption does not begin, or some nodes cannot read encrypted objects.",
+     "Start all nodes with the same master key.", "docs/guides/master-keys.md#alarms"},
+    {AlarmId::kMasterKeyUnused, "master_key_unused", kWarning,
+     "New objects lie on the disks unencrypted.", "Start all nodes with this master key.",
+     "docs/guides/master-keys.md#alarms"},
+    {AlarmId::kKeyService, "key_service", kWarning,
+     "The node serves, but after its next start it may not open encrypted objects.",
+     "Repair the access to the key service before you restart a node.",
+     "docs/guides/master-keys.md#the-token"},
+    {AlarmId::kRootKeyDiffers, "root_key_differs", kWarning,
+     "Clients that sign as root are refused by some nodes.",
+     "Give all nodes the same HAMSTER_ACCESS_KEY_ID and HAMSTER_SECRET_ACCESS_KEY.",
+     "docs/guides/users.md#change-roots-key"},
+    {AlarmId::kCertificateEnds, "certificate_ends", kWarning,
+     "After its end, clients or the other nodes refuse to talk to this node. No data is lost.",
+     "For S3 clients: replace the files of -tls-cert and -tls-key, and send SIGHUP. Else check the "
+     "clocks, and run `hamster rotate-ca`.",
+     "docs/reference/alarms.md#certificate_ends"},
+    {AlarmId::kDiskNearlyFull, "disk_nearly_full", kWarning,
+     "When it is full, the node takes no new data.",
+     "Delete objects, free or enlarge the file system, or add a node.",
+     "docs/guides/recover-node.md#the-disk-is-full"},
+    {AlarmId::kDiskFullSoon, "disk_full_soon", kWarning,
+     "When it is full, the node takes no new data.",
+     "Delete objects, free or enlarge the file system, or add a node.",
+     "docs/guides/recover-node.md#the-disk-is-full"},
+    {AlarmId::kClockDiffers, "clock_differs", kWarning,
+     "From 15 minutes on, this node refuses signed requests. If most clocks are wrong, so are the "
+     "dates of objects.",
+     "Run NTP on all machines.", "docs/guides/cluster.md#clocks"},
+    {AlarmId::kClockLeapt, "clock_leapt", kWarning,
+     "Object locks last longer than their dates say.",
+     "Check the clocks. If they are right, run `hamster accept-time`.",
+     "docs/guides/object-lock.md#when-clocks-are-wrong"},
+    {AlarmId::kDescriptorsLow, "descriptors_low", kWarning,
+     "At the limit, new connections and requests fail. No data is lost.",
+     "Raise the limit of open files (LimitNOFILE= in systemd), and restart the node.",
+     "docs/reference/alarms.md#descriptors_low"},
+    {AlarmId::kMetadataStalls, "metadata_stalls", kWarning, "Writes are slow. No data is lost.",
+     "The disk does not keep up: look for other programs that use it, write less at once, or use a "
+     "faster disk.",
+     "docs/reference/alarms.md#metadata_stalls"},
+    {AlarmId::kNodeBehind, "node_behind", kWarning,
+     "Requests to this node wait or get 503. It never answers with old data.",
+     "Check its disk, its load, and its network to the leader.",
+     "docs/reference/alarms.md#node_behind"},
+    {AlarmId::kOverloaded, "overloaded", kWarning,
+     "Some clients get SlowDown and try again. No data is lost.",
+     "See with `hamster top` what causes the load. Slow that client down, or add nodes.",
+     "docs/guides/overload.md#when-a-node-refuses-requests"},
+    {AlarmId::kQuotaNearlyFull, "quota_nearly_full", kWarning,
+     "At the limit, writes answer 403 QuotaExceeded. Reads and deletes work.",
+     "Delete objects, or raise the limit with `hamster quota set`.",
+     "docs/guides/quotas.md#when-a-quota-is-nearly-full"},
+    {AlarmId::kBucketsHeld, "buckets_held", kWarning,
+     "Locks that were set since may be missing, so no version in these buckets can be deleted.",
+     "Set the locks again, then run `hamster retention release BUCKET`.",
+     "docs/guides/object-lock.md#after-the-metadata-went-back"},
+    {AlarmId::kRecoveryUnfinished, "recovery_unfinished", kWarning,
+     "Later changes are gone. Shards that this metadata does not know are kept, and take space.",
+     "Check what is missing, then run `hamster recover -drop-unknown`.",
+     "docs/guides/recover-cluster.md#after-a-recovery"},
+    {AlarmId::kBackupOutdated, "backup_outdated", kWarning,
+     "The cluster is in order, but this backup alone does not restore everything.",
+     "Make a new one: `hamster backup-metadata FILE`.", "docs/guides/backups.md#copy-the-metadata"},
+    {AlarmId::kObjectsWithoutRedundancy, "objects_without_redundancy", kInfo,
+     "As before, they do not survive the loss of that disk.",
+     "Wait. Do not stop or replace a node until this alarm has ended.",
+     "docs/guides/cluster.md#add-a-node"},
+};
+
+constexpr bool has_each_kind_in_its_place() {
+    for (std::size_t i = 0; i < std::size(kAlarmKinds); ++i) {
+        if (std::to_underlying(kAlarmKinds[i].id) != i) return false;
+    }
+    return std::rbegin(kAlarmKinds)->id == AlarmId::kObjectsWithoutRedundancy;
+}
+static_assert(has_each_kind_in_its_place());
+
+}  // namespace
+
+std::span<const AlarmKind> alarm_kinds() { return kAlarmKinds; }
+
+void Alarms::raise(AlarmId id, std::string subject, std::string text) {
+    while (text.ends_with('.')) text.pop_back();
+    std::size_t at = 0;
+    while (at < ids_.size() && std::tie(ids_[at], alarms_[at].subject) < std::tie(id, subject))
+        ++at;
+    if (at < ids_.size() && ids_[at] == id && alarms_[at].subject == subject) {
+        if (!alarms_[at].text.contains(text)) alarms_[at].text += "; " + text;
+        return;
+    }
+    const AlarmKind& kind = kAlarmKinds[std::to_underlying(id)];
+    const auto offset = static_cast<std::ptrdiff_t>(at);
+    ids_.insert(ids_.begin() + offset, id);
+    alarms_.insert(alarms_.begin() + offset, {.name = std::string(kind.name),
+                                              .severity = std::string(kind.severity),
+                                              .subject = std::move(subject),
+                                              .text = std::move(text),
+                                              .meaning = std::string(kind.meaning),
+                                              .action = std::string(kind.action),
+                                              .manual = std::string(kind.manual)});
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,123 @@
+// Alarms as values. Each alarm is of one kind; the table of kinds (alarm.cc) has its name, its
+// severity, what it means for the data, what to do, and where the manual says more. Programs depend
+// on names, so a released name stays. Pure.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "admin/fields.h"
+
+namespace hamster::admin {
+
+// Clients fail now, or data is lost or in danger of it.
+inline constexpr std::string_view kCritical = "critical";
+// Somebody has to act soon.
+inline constexpr std::string_view kWarning = "warning";
+// It ends by itself.
+inline constexpr std::string_view kInfo = "info";
+
+// The worst comes first, and a cause before what follows from it.
+enum class AlarmId : std::uint8_t {
+    kTwoClusters,
+    kNodeRunsTwice,
+    kNoLeader,
+    kShardsBeyondRepair,
+    kObjectsUnreadable,
+    kMetadataDamaged,
+    kMetadataFailed,
+    kMetadataDiffers,
+    kMasterKeyLocked,
+    kDiskFull,
+    kDiskFailed,
+    kNotReady,
+    kNodeDown,
+    kObjectsAtRisk,
+    kDiskDying,
+    kWriteFailed,
+    kDataDamaged,
+    kWrongParity,
+    kRepairStuck,
+    kLayoutStuck,
+    kMetadataContradiction,
+    kMasterKeysDiffer,
+    kMasterKeyUnused,
+    kKeyService,
+    kRootKeyDiffers,
+    kCertificateEnds,
+    kDiskNearlyFull,
+    kDiskFullSoon,
+    kClockDiffers,
+    kClockLeapt,
+    kDescriptorsLow,
+    kMetadataStalls,
+    kNodeBehind,
+    kOverloaded,
+    kQuotaNearlyFull,
+    kBucketsHeld,
+    kRecoveryUnfinished,
+    kBackupOutdated,
+    kObjectsWithoutRedundancy,
+};
+
+struct AlarmKind {
+    AlarmId id;
+    std::string_view name;
+    std::string_view severity;
+    std::string_view meaning;  // for the data and for clients
+    std::string_view action;
+    std::string_view manual;  // path and anchor
+};
+// In the order of AlarmId.
+std::span<const AlarmKind> alarm_kinds();
+
+// It carries the words of its kind, so that a reader of another release needs no table.
+struct Alarm {
+    std::string name{};
+    std::string severity{};
+    std::string subject{};  // a node, a bucket or a user; empty: the cluster
+    std::string text{};     // what is wrong: a sentence without its full stop
+    std::string meaning{};
+    std::string action{};
+    std::string manual{};
+    Fields fields() {
+        return {{"name", &name},    {"severity", &severity}, {"subject", &subject},
+                {"text", &text},    {"meaning", &meaning},   {"action", &action},
+                {"manual", &manual}};
+    }
+};
+
+// Alarms in the order of AlarmId, then of their subjects. No two have the same kind and subject.
+class Alarms {
+  public:
+    // If there is one of this kind and subject, the text is added to its text.
+    void raise(AlarmId id, std::string subject, std::string text);
+    [[nodiscard]] const std::vector<Alarm>& all() const { return alarms_; }
+
+  private:
+    std::vector<Alarm> alarms_;
+    std::vector<AlarmId> ids_;  // of each of `alarms_`
+};
+
+// Verdicts, beside kCritical and kWarning.
+inline constexpr std::string_view kVerdictOk = "ok";
+inline constexpr std::string_view kVerdictUnknown = "unknown";
+
+// What all alarms together say.
+struct Assessment {
+    std::string verdict{};
+    std::string summary{};    // one sentence
+    std::string not_known{};  // why there may be more alarms than these; empty: there are not
+    std::vector<Alarm> alarms{};
+    Fields fields() {
+        return {{"verdict", &verdict},
+                {"summary", &summary},
+                {"not_known", &not_known},
+                {"alarms", &alarms}};
+    }
+};
+
+}  // namespace hamster::admin

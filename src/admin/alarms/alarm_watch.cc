@@ -1,0 +1,145 @@
+#include "admin/alarms/alarm_watch.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "admin/alarms/cluster_alarms.h"
+#include "admin/alarms/node_alarms.h"
+#include "admin/alarms/own_health.h"
+#include "admin/backend.h"
+#include "admin/ops/status.h"
+#include "base/log.h"
+
+namespace hamster::admin {
+
+using runtime::Micros;
+using runtime::Task;
+
+namespace {
+
+constexpr Micros kAlarmNap = std::chrono::milliseconds(200);  // how late stop() may be noticed
+constexpr int kAlarmNapsBetweenLooks = 5;
+constexpr Micros kLookAtClusterEvery = std::chrono::seconds(5);
+// The status of the cluster can take long, as while much garbage of older profiles waits. The
+// pause after it is then so many times as long, up to the limit.
+constexpr int kPauseForEachLook = 4;
+constexpr Micros kLongestPause = std::chrono::seconds(30);
+
+// Members of an older release do not watch their own alarms, so the leader does.
+Alarms alarms_of_leader(const NodeStatus& here, const LeaderView& cluster) {
+    Alarms found;
+    raise_for_cluster(cluster, &found);
+    raise_for_metadata(here, &found);
+    for (const MemberStatus& member : cluster.members) {
+        if (!member.vitals) raise_for_node(member, &found);
+    }
+    return found;
+}
+
+void log_changes(const StandingAlarms::Changes& changes) {
+    for (const Alarm& alarm : changes.begun) {
+        const std::string line = fmt::format("{} begins: {}. {} See {}", alarm.name, alarm.text,
+                                             alarm.action, alarm.manual);
+        if (alarm.severity == kCritical) {
+            LOG_ERROR("alarm", "{}", line);
+        } else if (alarm.severity == kWarning) {
+            LOG_WARN("alarm", "{}", line);
+        } else {
+            LOG_INFO("alarm", "{}", line);
+        }
+    }
+    for (const Alarm& alarm : changes.ended) {
+        LOG_INFO("alarm", "{} has ended{}", alarm.name,
+                 alarm.subject.empty() ? "" : " for " + alarm.subject);
+    }
+}
+
+}  // namespace
+
+AlarmWatch::AlarmWatch(Backend* node) : node_(node), concerns_(node) {
+    node->metrics->collect_gauges(
+        "hamster_alarm",
+        "1 while an alarm stands; a node shows those about itself, the leader also the cluster's",
+        {"name", "severity", "subject"}, [this](base::Collected& out) { collect(out); });
+}
+
+void AlarmWatch::start() { runtime::spawn(node_->control->executor, gate_, "alarms", loop()); }
+
+Task<void> AlarmWatch::stop() {
+    stopping_ = true;
+    co_await gate_.close();
+}
+
+void AlarmWatch::collect(base::Collected& out) const {
+    for (const AlarmKind& kind : alarm_kinds()) {
+        out.add({std::string(kind.name), std::string(kind.severity), ""}, 0);
+    }
+    for (const StandingAlarms* const some : {&own_, &of_cluster_}) {
+        for (const Alarm& alarm : some->standing()) {
+            out.add({alarm.name, alarm.severity, alarm.subject}, 1);
+        }
+    }
+}
+
+MemberStatus AlarmWatch::look_at_self() {
+    concerns_.look();
+    MemberStatus self{.node = node_->facts.name, .node_id = node_->facts.node.hex()};
+    add_health(own_health(*node_), node_->metadata->clocks_now(), &self);
+    return self;
+}
+
+Task<void> AlarmWatch::loop() {
+    while (!stopping_) {
+        if (node_->state == State::kServing) look();
+        for (int i = 0; i < kAlarmNapsBetweenLooks && !stopping_; ++i) {
+            co_await node_->control->clock.sleep(kAlarmNap);
+        }
+    }
+}
+
+void AlarmWatch::look() {
+    const runtime::Time now = node_->control->clock.now();
+    const bool leads = meta::leads(*node_->metadata);
+    const bool has_leader = !node_->metadata->driver().core().leader().is_zero();
+    if (has_leader) why_no_leader_.clear();
+    if (!leads) leave_to_next_leader();
+    const MemberStatus self = look_at_self();
+    Alarms found;
+    raise_for_node(self, &found);
+    if (!why_no_leader_.empty()) {
+        raise_without_leader(self, why_no_leader_, node_->cluster->keeper().mixups(), &found);
+    }
+    log_changes(own_.update(found.all(), now));
+    // In both cases the status of the cluster is answered here.
+    const bool is_due = !has_leader || (leads && now >= look_at_cluster_at_);
+    if (!is_due || is_looking_at_cluster_) return;
+    is_looking_at_cluster_ = true;
+    runtime::spawn(node_->control->executor, gate_, "alarms of the cluster", look_at_cluster());
+}
+
+// After an error the alarms stay as they were.
+Task<void> AlarmWatch::look_at_cluster() {
+    const runtime::Time begun = node_->control->clock.now();
+    const ClusterStatus cluster = co_await cluster_status(node_);
+    why_no_leader_ = cluster.error.value_or("");
+    if (cluster.view && !stopping_) {
+        const auto here = co_await node_status(node_, Counting::kOnlyForAlarms);
+        const runtime::Time now = node_->control->clock.now();
+        look_at_cluster_at_ =
+            now + std::clamp((now - begun) * kPauseForEachLook, kLookAtClusterEvery, kLongestPause);
+        if (here && meta::leads(*node_->metadata) && node_->state == State::kServing) {
+            log_changes(of_cluster_.update(alarms_of_leader(*here, *cluster.view).all(), now));
+        }
+    }
+    is_looking_at_cluster_ = false;
+}
+
+void AlarmWatch::leave_to_next_leader() {
+    for (const Alarm& alarm : std::exchange(of_cluster_, {}).standing()) {
+        LOG_INFO("alarm", "{}{} is now watched by the next leader", alarm.name,
+                 alarm.subject.empty() ? "" : " for " + alarm.subject);
+    }
+    look_at_cluster_at_ = {};
+}
+
+}  // namespace hamster::admin

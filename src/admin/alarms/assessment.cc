@@ -1,0 +1,140 @@
+#include "admin/alarms/assessment.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "admin/alarms/cluster_alarms.h"
+#include "admin/alarms/health_checks.h"
+#include "admin/alarms/node_alarms.h"
+#include "base/units.h"
+
+namespace hamster::admin {
+
+namespace {
+
+bool is_node_of(const MemberStatus& member, const NodeStatus& here) {
+    return member.node_id == here.node_id || member.node == here.node;
+}
+
+std::vector<Alarm> all_alarms(const NodeStatus& here, MemberStatus self,
+                              const ClusterStatus& cluster,
+                              const std::vector<std::string>& own_notes) {
+    // For `here` the node has read more rows than it does each second.
+    MemberVitals& vitals = self.vitals ? *self.vitals : self.vitals.emplace();
+    vitals.metadata_damage = metadata_damage_text(here.contradictions);
+    vitals.contradictions = contradictions_text(here.contradictions);
+    Alarms alarms;
+    raise_for_node(self, &alarms);
+    raise_for_metadata(here, &alarms);
+    if (cluster.view) {
+        raise_for_cluster(*cluster.view, &alarms);
+        for (const MemberStatus& member : cluster.view->members) {
+            if (!is_node_of(member, here)) raise_for_node(member, &alarms);
+        }
+    } else if (cluster.error) {
+        raise_without_leader(self, *cluster.error, own_notes, &alarms);
+    }
+    return alarms.all();
+}
+
+// What is amiss, though no alarm says so: the node starts or stops, or a leader is being elected.
+std::string what_is_not_known(const NodeStatus& here, const ClusterStatus& cluster,
+                              const std::vector<Alarm>& alarms) {
+    const auto is_untold = [&alarms](const std::string& words) {
+        const auto tells = [&words](const Alarm& alarm) { return alarm.text.contains(words); };
+        return !words.empty() && std::ranges::none_of(alarms, tells);
+    };
+    std::vector<std::string> reasons;
+    if (is_untold(here.not_ready)) {
+        reasons.push_back(fmt::format("this node is not ready{}: {}",
+                                      here.state == "draining" ? "" : " yet", here.not_ready));
+    }
+    if (cluster.error && is_untold(*cluster.error)) reasons.push_back(*cluster.error);
+    return fmt::format("{}", fmt::join(reasons, "; "));
+}
+
+std::string well_sentence(const ClusterStatus& cluster) {
+    std::vector<std::string> older;
+    if (cluster.view) {
+        for (const MemberStatus& member : cluster.view->members) {
+            if (member.uptime_seconds && !member.vitals) older.push_back(member.node);
+        }
+    }
+    if (older.empty()) return "All is well.";
+    return fmt::format("All is well, as far as the older release on {} tells.",
+                       fmt::join(older, ", "));
+}
+
+Assessment conclude(std::vector<Alarm> alarms, std::string not_known,
+                    const ClusterStatus& cluster) {
+    Assessment out{.not_known = std::move(not_known), .alarms = std::move(alarms)};
+    const bool needs_action = !out.alarms.empty() && out.alarms.front().severity != kInfo;
+    if (needs_action) {
+        out.verdict = out.alarms.front().severity;
+    } else {
+        out.verdict = out.not_known.empty() ? kVerdictOk : kVerdictUnknown;
+    }
+    if (out.verdict == kVerdictUnknown) {
+        out.summary = fmt::format("UNKNOWN: {}.", out.not_known);
+    } else if (out.alarms.empty()) {
+        out.summary = well_sentence(cluster);
+    } else if (const std::size_t more = out.alarms.size() - 1; more > 0) {
+        out.summary = fmt::format("{} (and {}).", headline(out.alarms.front()),
+                                  base::count_text(more, "more alarm"));
+    } else {
+        out.summary = headline(out.alarms.front()) + ".";
+    }
+    return out;
+}
+
+// What the leader has heard of the node, and what the node has said in `here`.
+MemberStatus self_of_older_release(const NodeStatus& here, const ClusterStatus& cluster) {
+    MemberStatus self{.node = here.node};
+    if (cluster.view) {
+        for (const MemberStatus& member : cluster.view->members) {
+            if (is_node_of(member, here) && !member.is_down()) self = member;
+        }
+    }
+    self.full = here.full;
+    self.disk_free_bytes = here.disk_free_bytes;
+    self.disk_total_bytes = here.disk_total_bytes;
+    if (here.shards_beyond_repair) self.repair.emplace().beyond_repair = *here.shards_beyond_repair;
+    const bool may_start = here.uptime_seconds < HealthChecks::kFindsLeaderWithinS;
+    self.vitals =
+        MemberVitals{.not_ready = may_start || here.state != "serving" ? "" : here.not_ready,
+                     .recovered_to = here.recovered_to.value_or(""),
+                     .corrupt_slices = here.corrupt_slices};
+    return self;
+}
+
+}  // namespace
+
+Assessment assess(const NodeStatus& here, MemberStatus self, const ClusterStatus& cluster,
+                  const std::vector<std::string>& own_notes) {
+    std::vector<Alarm> alarms = all_alarms(here, std::move(self), cluster, own_notes);
+    std::string not_known = what_is_not_known(here, cluster, alarms);
+    return conclude(std::move(alarms), std::move(not_known), cluster);
+}
+
+Assessment assess_older_release(const Status& status) {
+    const NodeStatus& here = status.here;
+    const ClusterStatus cluster = status.cluster.value_or(ClusterStatus{});
+    std::vector<Alarm> alarms = all_alarms(here, self_of_older_release(here, cluster), cluster, {});
+    std::string not_known = what_is_not_known(here, cluster, alarms);
+    not_known += fmt::format("{}this node runs release {}, which does not report all alarms",
+                             not_known.empty() ? "" : "; ", here.version);
+    return conclude(std::move(alarms), std::move(not_known), cluster);
+}
+
+std::string headline(const Alarm& alarm) {
+    std::string severity = alarm.severity;
+    for (char& c : severity) {
+        if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
+    }
+    return fmt::format("{}: {}", severity, alarm.text);
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,387 @@
+// Each case changes one thing in a healthy cluster of three, in which n1 is asked.
+#include "admin/alarms/assessment.h"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <set>
+
+#include "admin/alarms/cluster_alarms.h"
+
+namespace hamster::admin::assessment_test {
+namespace {
+
+constexpr std::uint64_t kDay = 24ULL * 3600;
+constexpr std::uint64_t kGiB = 1ULL << 30U;
+constexpr std::uint64_t kNowMs = 1'800'000'000'000;
+
+struct Scene {
+    Scene() {
+        for (proto::Health* const health : {&own, &other}) {
+            health->set_version("0.8.0");
+            health->set_uptime_s(3600);
+            health->set_disk_total_bytes(100 * kGiB);
+            health->set_disk_free_bytes(50 * kGiB);
+            health->mutable_concerns();
+        }
+        view.notes = {"all voters are on one host (vm): losing it stops writes"};
+    }
+    proto::Concerns& concerns() { return *other.mutable_concerns(); }
+    void lose_leader() { no_leader = "the cluster has no leader"; }
+    void refuse_clients() {
+        here.not_ready = "no leader is known";
+        own.mutable_concerns()->set_not_ready(here.not_ready);
+    }
+
+    [[nodiscard]] MemberStatus self() const { return with({.node = "n1", .node_id = "1"}, own); }
+    [[nodiscard]] ClusterStatus cluster() const {
+        if (no_leader) return {.error = no_leader};
+        LeaderView all = view;
+        all.layout = layout;
+        all.durability = DurabilityStatus{.counts = counts};
+        all.members = {self(), with({.node = "n2", .node_id = "2"}, own), with(n3, other)};
+        return {.view = all};
+    }
+    [[nodiscard]] Assessment assessed() const { return assess(here, self(), cluster(), own_notes); }
+    static MemberStatus with(MemberStatus member, const proto::Health& health) {
+        add_health(health, kNowMs, &member);
+        return member;
+    }
+
+    NodeStatus here{.node_id = "1", .node = "n1", .version = "0.8.0", .state = "serving"};
+    proto::Health own;    // of n1 and n2
+    proto::Health other;  // of n3
+    MemberStatus n3{.node = "n3", .node_id = "3", .role = "voter", .state = "up", .slots = 4096};
+    LeaderView view;
+    LayoutStatus layout{.current = {.profile = "2+1"}};
+    DurabilityCounts counts;
+    std::optional<std::string> no_leader;
+    std::vector<std::string> own_notes;
+};
+
+// "name:subject name:subject"
+std::string names_in(const Assessment& assessment) {
+    std::string names;
+    for (const Alarm& alarm : assessment.alarms) {
+        names += fmt::format("{}{}:{}", names.empty() ? "" : " ", alarm.name, alarm.subject);
+    }
+    return names;
+}
+
+// With `is` the scene gets these alarms. Without, it comes as near as it can without any.
+struct Case {
+    std::string_view alarms;
+    void (*change)(Scene& s, bool is);
+};
+
+const Case kCasesOfNodes[] = {
+    {"shards_beyond_repair:n3",
+     [](Scene& s, bool is) {
+         s.other.mutable_repair()->mutable_missing()->set_blobs(5);
+         s.other.mutable_repair()->set_beyond_repair(is ? 1 : 0);
+     }},
+    {"metadata_damaged:n3",
+     [](Scene& s, bool is) {
+         if (!is) return;
+         s.other.set_trouble("its metadata store is damaged");
+         s.other.set_wants_state(true);
+         s.other.set_locked_keys("there are no rows");
+     }},
+    {"metadata_damaged:n3",
+     [](Scene& s, bool is) { s.concerns().set_metadata_damage(is ? "a row" : ""); }},
+    {"metadata_damaged:n1",
+     [](Scene& s, bool is) { s.here.contradictions = {.recent = is, .detail = "a row"}; }},
+    {"metadata_failed:n3", [](Scene& s, bool is) { s.other.set_trouble(is ? "sync: EIO" : ""); }},
+    {"master_key_locked:n3", [](Scene& s, bool is) { s.other.set_locked_keys(is ? "a key" : ""); }},
+    {"disk_full:n3",
+     [](Scene& s, bool is) {
+         s.other.set_refusal("its disk is full");
+         s.other.set_full(is);
+         if (is) s.other.set_disk_free_bytes(0);
+         if (is) s.other.set_disk_full_in_s(1);
+     }},
+    {"disk_full:n3",
+     [](Scene& s, bool is) { s.other.set_trouble(is ? "no space for the metadata's log" : ""); }},
+    {"disk_failed:n3", [](Scene& s, bool is) { s.other.set_refusal(is ? "its disk hangs" : ""); }},
+    {"not_ready:n3",
+     [](Scene& s, bool is) { s.concerns().set_not_ready(is ? "it is behind" : ""); }},
+    {"disk_dying:n3",
+     [](Scene& s, bool is) { s.other.set_disk_degraded(is ? "its disk is slow" : ""); }},
+    {"write_failed:n3", [](Scene& s, bool is) { s.concerns().set_failed_writes(is ? 1 : 0); }},
+    {"data_damaged:n3",
+     [](Scene& s, bool is) {
+         s.other.set_corrupt_slices(7);  // since its start
+         s.concerns().set_corrupt_slices(is ? 1 : 0);
+         s.concerns().set_missing_slices(is ? 1 : 0);
+     }},
+    {"data_damaged:n3",
+     [](Scene& s, bool is) {
+         s.other.clear_concerns();
+         s.other.set_corrupt_slices(7);
+         s.other.set_uptime_s(is ? kDay : 2 * kDay);
+     }},
+    {"wrong_parity:n3", [](Scene& s, bool is) { s.concerns().set_wrong_stripes(is ? 1 : 0); }},
+    {"metadata_contradiction:n3",
+     [](Scene& s, bool is) { s.concerns().set_contradictions(is ? "one" : ""); }},
+    {"metadata_contradiction:n1",
+     [](Scene& s, bool is) { s.here.contradictions = {.count = 2, .recent = is}; }},
+    {"master_key_unused:n3", [](Scene& s, bool is) { s.other.set_clear_text(is ? "clear" : ""); }},
+    {"key_service:n3",
+     [](Scene& s, bool is) {
+         s.other.set_token_end_ms(kNowMs + 60'000);  // it may be renewed
+         s.other.set_key_alarm(is ? "the token ends" : "");
+     }},
+    {"certificate_ends:n3",
+     [](Scene& s, bool is) { s.other.set_tls_end_ms(kNowMs + (is ? 14 : 15) * kDay * 1000); }},
+    {"certificate_ends:n3",
+     [](Scene& s, bool is) {
+         s.other.set_certificate_end_ms(kNowMs + (is ? 30 : 31) * kDay * 1000);
+     }},
+    {"certificate_ends:n3", [](Scene& s, bool is) { s.other.set_ca_end_ms(is ? 1 : 0); }},
+    {"disk_nearly_full:n3",
+     [](Scene& s, bool is) { s.other.set_disk_free_bytes((is ? 14 : 15) * kGiB); }},
+    {"disk_full_soon:n3",
+     [](Scene& s, bool is) { s.other.set_disk_full_in_s((is ? 7 : 8) * kDay); }},
+    {"clock_differs:n3",
+     [](Scene& s, bool is) { s.other.set_clock_ahead_ms(is ? 10'000 : 9'999); }},
+    {"clock_differs:n3",
+     [](Scene& s, bool is) { s.other.set_clock_ahead_ms(is ? INT64_MIN : -9'999); }},
+    {"descriptors_low:n3",
+     [](Scene& s, bool is) {
+         s.other.set_descriptor_limit(1000);
+         s.other.set_open_descriptors(is ? 900 : 899);
+     }},
+    {"metadata_stalls:n3", [](Scene& s, bool is) { s.other.set_stalled_ms(is ? 10'000 : 9'999); }},
+    {"overloaded:n3", [](Scene& s, bool is) { s.other.set_shedding_s(is ? 30 : 29); }},
+    {"recovery_unfinished:n3",
+     [](Scene& s, bool is) { s.concerns().set_recovered_to(is ? "noon" : ""); }},
+};
+
+const Case kCasesOfTheCluster[] = {
+    {"two_clusters:",
+     [](Scene& s, bool is) {
+         s.view.notes = {is ? "TWO CLUSTERS: n3 has the metadata of a `hamster recover`"
+                            : "n3 has not followed the last `hamster recover` yet"};
+     }},
+    {"two_clusters:",
+     [](Scene& s, bool is) {
+         s.lose_leader();
+         if (is) s.own_notes = {"TWO CLUSTERS: n3 has the metadata of a `hamster recover`"};
+     }},
+    {"node_runs_twice:n3",
+     [](Scene& s, bool is) {
+         if (is) s.view.notes = {"n3 runs twice, also at 10.0.0.9:1: one of the processes uses"};
+     }},
+    {"node_runs_twice:",
+     [](Scene& s, bool is) { s.no_leader = is ? "this node runs twice" : "no leader"; }},
+    {"no_leader:n1 not_ready:n1",
+     [](Scene& s, bool is) {
+         s.lose_leader();
+         if (is) s.refuse_clients();
+     }},
+    {"metadata_differs:",
+     [](Scene& s, bool is) {
+         if (is) s.view.notes = {"the metadata of n1, n3 differs, and there is no majority that"};
+     }},
+    {"node_down:n3",
+     [](Scene& s, bool is) {
+         s.n3.state = is ? "down" : "draining";
+         s.other.set_full(is);  // long ago
+     }},
+    {"node_down:n3",
+     [](Scene& s, bool is) {  // it has joined, and was never started
+         s.other.Clear();
+         s.n3 = {.node = "n3",
+                 .role = "learner",
+                 .state = "down",
+                 .seconds_since_join = is ? 600 : 599};
+     }},
+    {"repair_stuck:",
+     [](Scene& s, bool is) {
+         s.layout.degraded = true;
+         s.own.mutable_concerns()->set_lacking_s(kDay);
+         s.concerns().set_lacking_s(is ? 3600 : 3599);
+     }},
+    {"layout_stuck:",
+     [](Scene& s, bool is) {
+         s.layout.hindrance = is ? "objects need 6 nodes and there are 3: add nodes"
+                                 : "objects of 6 shards are to be re-encoded for 3 nodes";
+     }},
+    {"master_keys_differ:",
+     [](Scene& s, bool is) { s.view.key_difference = is ? "n2 has none" : ""; }},
+    {"root_key_differs:",
+     [](Scene& s, bool is) {
+         if (is) s.view.notes = {"n3 has another key pair of root than the other nodes: give all"};
+     }},
+    {"clock_leapt:", [](Scene& s, bool is) { s.here.lock_seconds_behind = is ? kDay : kDay - 1; }},
+    {"node_behind:n3", [](Scene& s, bool is) { s.n3.lag = is ? 10'000 : 9'999; }},
+    {"node_behind:n3",
+     [](Scene& s, bool is) {  // it catches up after its start
+         s.n3.lag = 1'000'000;
+         s.other.set_uptime_s(is ? 600 : 599);
+     }},
+    {"quota_nearly_full:photos",
+     [](Scene& s, bool is) {
+         if (is) s.here.nearly_full_quotas = {{"bucket", "photos", "objects", 9, 10}};
+     }},
+    {"buckets_held:",
+     [](Scene& s, bool is) {
+         if (is) s.here.held_buckets = {1, {"records"}};
+     }},
+    {"backup_outdated:",
+     [](Scene& s, bool is) {
+         s.here.metadata_backup.emplace();
+         if (is) s.here.metadata_backup = BackupStatus{.objects_rewritten = "noon"};
+     }},
+    {"backup_outdated:",
+     [](Scene& s, bool is) {
+         if (is) s.here.metadata_backup = BackupStatus{.master_key_changed = "noon"};
+     }},
+    {"backup_outdated:",
+     [](Scene& s, bool is) {
+         if (is) s.here.metadata_backup = BackupStatus{.secret_changed = "noon"};
+     }},
+    {"objects_without_redundancy:",
+     [](Scene& s, bool is) {
+         s.layout.stored = {{"1+0", 3, 2048}};
+         if (!is) s.layout.current.profile = "1+0";
+     }},
+    {"objects_unreadable:", [](Scene& s, bool is) { s.counts.unreadable.objects = is ? 1 : 0; }},
+    {"objects_at_risk:",
+     [](Scene& s, bool is) {  // a node alone plans for no loss
+         s.counts.nodes = {.survives = {{80, kGiB}, {}, {}}, .planned = is ? 1U : 0U};
+     }},
+    {"objects_at_risk:",
+     [](Scene& s, bool is) {
+         s.counts = {.nodes = {.survives = {{80, kGiB}, {}, {}}, .planned = 1}, .worst_case = true};
+         s.other.mutable_repair()->mutable_missing()->set_blobs(100);
+         s.n3.slots_owed = is ? 0 : 10;
+     }},
+    {"objects_at_risk:",
+     [](Scene& s, bool is) {
+         s.counts = {.nodes = {.survives = {{80, kGiB}, {}, {}}, .planned = 1}, .worst_case = true};
+         s.other.mutable_repair()->mutable_missing()->set_blobs(is ? 100 : 99);
+     }},
+    {"node_down:n3 objects_at_risk:",
+     [](Scene& s, bool is) {  // shards move
+         s.counts = {.nodes = {.survives = {{80, kGiB}, {}, {}}, .planned = 1}, .worst_case = true};
+         s.other.mutable_repair()->mutable_moving()->set_blobs(80);
+         if (is) s.n3.state = "down";
+     }},
+};
+
+TEST(Alarms, EachKindIsRaisedByItsCauseAndNotBefore) {
+    std::set<std::string> raised;
+    const auto try_out = [&raised](const Case& one) {
+        Scene near;
+        one.change(near, false);
+        EXPECT_EQ(names_in(near.assessed()), "") << one.alarms;
+        Scene there;
+        one.change(there, true);
+        const Assessment assessment = there.assessed();
+        EXPECT_EQ(names_in(assessment), one.alarms);
+        for (const Alarm& alarm : assessment.alarms) {
+            EXPECT_NE(alarm.text, "") << alarm.name;
+            raised.insert(alarm.name);
+        }
+    };
+    for (const Case& one : kCasesOfNodes) try_out(one);
+    for (const Case& one : kCasesOfTheCluster) try_out(one);
+    for (const AlarmKind& kind : alarm_kinds()) {
+        EXPECT_TRUE(raised.contains(std::string(kind.name))) << kind.name << " needs a case";
+    }
+}
+
+TEST(Alarms, KindsAreCompleteAndTheWorstComeFirst) {
+    std::set<std::string_view> names;
+    std::vector<std::string_view> severities;
+    for (const AlarmKind& kind : alarm_kinds()) {
+        EXPECT_TRUE(names.insert(kind.name).second) << kind.name;
+        EXPECT_TRUE(kind.meaning.ends_with('.') && kind.action.ends_with('.')) << kind.name;
+        EXPECT_TRUE(kind.manual.starts_with("docs/") && kind.manual.contains('#')) << kind.name;
+        if (severities.empty() || severities.back() != kind.severity) {
+            severities.push_back(kind.severity);
+        }
+    }
+    EXPECT_EQ(severities, (std::vector{kCritical, kWarning, kInfo}));
+}
+
+TEST(Assessment, AdviceAboutTheTopologyIsNoAlarm) {
+    const Scene scene;
+    EXPECT_EQ(scene.assessed().summary, "All is well.");
+    EXPECT_EQ(scene.assessed().verdict, "ok");
+    EXPECT_FALSE(is_alarm_note(scene.view.notes[0]));
+}
+
+TEST(Assessment, TheSentenceNamesTheWorstAlarm) {
+    Scene scene;
+    scene.n3.state = "down";
+    scene.n3.silent_ms = 6000;
+    EXPECT_EQ(scene.assessed().summary, "WARNING: n3 is down: silent for 6 s.");
+    EXPECT_EQ(scene.assessed().verdict, "warning");
+    scene.own.set_full(true);
+    EXPECT_EQ(scene.assessed().summary,
+              "CRITICAL: n1 takes no new data: its disk is full (and 2 more alarms).");
+    EXPECT_EQ(scene.assessed().verdict, "critical");
+}
+
+TEST(Assessment, WhatEndsByItselfIsSaidButNeedsNobody) {
+    Scene scene;
+    scene.layout.stored = {{"1+0", 3, 2048}};
+    scene.counts.nodes = {.survives = {{3, 2048}, {}, {}}, .planned = 1};
+    scene.other.mutable_repair()->mutable_missing()->set_blobs(1);
+    EXPECT_EQ(names_in(scene.assessed()), "objects_without_redundancy:");
+    EXPECT_TRUE(scene.assessed().summary.starts_with("INFO: 2.0 KiB in older objects are on one"));
+    EXPECT_EQ(scene.assessed().verdict, "ok");
+}
+
+TEST(Assessment, AnElectionOrAStartIsNeitherWellNorAnAlarm) {
+    Scene scene;
+    scene.lose_leader();
+    EXPECT_EQ(scene.assessed().summary, "UNKNOWN: the cluster has no leader.");
+    scene.here.not_ready = "no leader is known";
+    EXPECT_EQ(
+        scene.assessed().summary,
+        "UNKNOWN: this node is not ready yet: no leader is known; the cluster has no leader.");
+    EXPECT_EQ(scene.assessed().verdict, "unknown");
+}
+
+TEST(Assessment, WithoutALeaderANodeTellsWhatItKnowsItself) {
+    Scene scene;
+    scene.lose_leader();
+    scene.own.set_disk_degraded("its disk is slow");
+    scene.here.held_buckets = {1, {"records"}};
+    EXPECT_EQ(names_in(scene.assessed()), "disk_dying:n1 buckets_held:");
+    EXPECT_EQ(scene.assessed().not_known, "the cluster has no leader");
+    scene.refuse_clients();
+    EXPECT_EQ(scene.assessed().not_known, "");  // the alarms say it
+}
+
+TEST(Assessment, AMemberOfAnOlderReleaseRaisesNothing) {
+    Scene scene;
+    scene.other.clear_concerns();
+    EXPECT_EQ(scene.assessed().summary, "All is well, as far as the older release on n3 tells.");
+    EXPECT_EQ(scene.assessed().verdict, "ok");
+}
+
+TEST(Assessment, ANodeOfAnOlderReleaseIsNeverCalledWell) {
+    Scene scene;
+    scene.own.clear_concerns();
+    scene.other.clear_concerns();
+    scene.here.version = "0.7.0";
+    const auto assessed = [&scene] { return assess_older_release({scene.here, scene.cluster()}); };
+    EXPECT_EQ(assessed().summary,
+              "UNKNOWN: this node runs release 0.7.0, which does not report all alarms.");
+    scene.here.uptime_seconds = 60;
+    scene.here.not_ready = "it is behind";
+    scene.here.full = true;
+    scene.here.corrupt_slices = 1;
+    scene.here.recovered_to = "noon";
+    scene.n3.state = "down";
+    EXPECT_EQ(names_in(assessed()),
+              "disk_full:n1 not_ready:n1 node_down:n3 data_damaged:n1 recovery_unfinished:n1");
+    EXPECT_EQ(assessed().verdict, "critical");
+}
+
+}  // namespace
+}  // namespace hamster::admin::assessment_test

@@ -1,0 +1,221 @@
+#include "admin/alarms/cluster_alarms.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <span>
+
+#include "base/units.h"
+
+namespace hamster::admin {
+
+namespace {
+
+// So long a node may take from `join` to its first answer, and from its start to catching up.
+constexpr std::uint64_t kArrivesWithinS = 600;
+// Ten times what a busy follower lacks at any moment.
+constexpr std::uint64_t kBehindEntries = 10'000;
+// Fewer are left by writes during any change of the layout, and are restored within seconds.
+constexpr std::uint64_t kManyMissingShards = 100;
+constexpr std::uint64_t kRepairStuckS = 3600;
+// A shorter leap makes locks last a little longer, which is no reason for an alarm.
+constexpr std::uint64_t kLeapAlarmS = 24ULL * 3600;
+constexpr std::size_t kHeldBucketsInText = 5;
+
+// Leaders of all releases send these mistakes as notes for people, so they are known by their
+// words. The advice at the end of a note is left out: the kind of the alarm has it.
+struct NoteOfMistake {
+    AlarmId id;
+    std::string_view words;
+    std::string_view advice_begins;
+};
+constexpr std::string_view kRunsTwiceWords = " runs twice";
+constexpr NoteOfMistake kNotesOfMistakes[] = {
+    {AlarmId::kTwoClusters, "TWO CLUSTERS: ", ". Stop all clients"},
+    {AlarmId::kNodeRunsTwice, kRunsTwiceWords, ": one of the processes"},
+    {AlarmId::kRootKeyDiffers, " another key pair of root ", ": give all nodes"},
+    {AlarmId::kMetadataDiffers, " differs, and there is no majority", ": please report"},
+};
+
+const NoteOfMistake* mistake_in(std::string_view note) {
+    for (const NoteOfMistake& mistake : kNotesOfMistakes) {
+        if (note.contains(mistake.words)) return &mistake;
+    }
+    return nullptr;
+}
+
+void raise_for_notes(const std::vector<std::string>& notes, Alarms* alarms) {
+    for (const std::string& note : notes) {
+        const NoteOfMistake* const mistake = mistake_in(note);
+        if (mistake == nullptr) continue;
+        const bool names_node = mistake->id == AlarmId::kNodeRunsTwice;
+        alarms->raise(mistake->id, names_node ? note.substr(0, note.find(kRunsTwiceWords)) : "",
+                      note.substr(0, note.find(mistake->advice_begins)));
+    }
+}
+
+// It was admitted a moment ago, has not answered yet, and nothing depends on it.
+bool is_arriving(const MemberStatus& member) {
+    return member.silent_ms == 0 && member.role != "voter" && member.slots == 0 &&
+           member.seconds_since_join.value_or(0) < kArrivesWithinS;
+}
+
+bool is_missed(const MemberStatus& member) { return member.is_down() && !is_arriving(member); }
+
+void raise_for_member(const MemberStatus& member, Alarms* alarms) {
+    if (is_missed(member)) {
+        const std::string since =
+            member.silent_ms == 0 ? "the leader has not heard from it yet"
+                                  : "silent for " + base::duration_text(member.silent_ms / 1000);
+        alarms->raise(AlarmId::kNodeDown, member.node,
+                      fmt::format("{} is down: {}", member.node, since));
+    }
+    const bool had_time = member.uptime_seconds.value_or(0) >= kArrivesWithinS;
+    if (!member.is_down() && member.trouble.empty() && had_time && member.lag >= kBehindEntries) {
+        alarms->raise(
+            AlarmId::kNodeBehind, member.node,
+            fmt::format("{} is {} changes of the metadata behind", member.node, member.lag));
+    }
+}
+
+// Of objects without parity, while new ones get some; nullopt: there are none.
+std::optional<std::uint64_t> bytes_without_redundancy(const LayoutStatus& layout) {
+    if (layout.current.profile.ends_with("+0")) return std::nullopt;
+    std::optional<std::uint64_t> bytes;
+    for (const StoredInProfile& stored : layout.stored) {
+        if (stored.blobs > 0 && stored.profile.ends_with("+0")) {
+            bytes = bytes.value_or(0) + stored.bytes;
+        }
+    }
+    return bytes;
+}
+
+void raise_for_layout(const LeaderView& cluster, const LayoutStatus& layout, Alarms* alarms) {
+    if (const auto bytes = bytes_without_redundancy(layout)) {
+        alarms->raise(AlarmId::kObjectsWithoutRedundancy, "",
+                      fmt::format("{} in older objects are on one disk only, and are being stored "
+                                  "again with redundancy",
+                                  base::bytes_text(*bytes)));
+    }
+    // The layout also waits for other things, which end by themselves or have their own alarm.
+    if (layout.hindrance.starts_with("objects need ")) {
+        alarms->raise(AlarmId::kLayoutStuck, "",
+                      layout.hindrance.substr(0, layout.hindrance.find(':')));
+    }
+    const auto is_idle = [](const MemberStatus& member) {
+        return !member.is_down() && member.vitals &&
+               member.vitals->lacking_seconds >= kRepairStuckS;
+    };
+    if (layout.degraded && std::ranges::all_of(cluster.members, is_idle)) {
+        alarms->raise(AlarmId::kRepairStuck, "",
+                      "objects lack shards, and no node has restored one for an hour");
+    }
+}
+
+// While nodes hand shards over, those that are missing at their new place are no loss.
+bool has_lost_shards(const LeaderView& cluster) {
+    const bool hands_over = std::ranges::any_of(
+        cluster.members, [](const MemberStatus& member) { return member.slots_owed > 0; });
+    return std::ranges::any_of(cluster.members, [hands_over](const MemberStatus& member) {
+        const RepairStatus repair = member.repair.value_or(RepairStatus{});
+        return repair.damaged.shards > 0 || repair.beyond_repair > 0 ||
+               (repair.missing.shards >= kManyMissingShards && !hands_over);
+    });
+}
+
+// While shards move, the counts assume the worst. That is believed only if something is amiss.
+void raise_for_durability(const LeaderView& cluster, const DurabilityCounts& counts,
+                          Alarms* alarms) {
+    const bool lacks_node = std::ranges::any_of(cluster.members, is_missed);
+    if (counts.worst_case && !lacks_node && !has_lost_shards(cluster)) return;
+    const auto raise = [&](AlarmId id, const StoredAmount& amount, std::string_view predicate) {
+        if (amount.objects == 0) return;
+        alarms->raise(id, "",
+                      fmt::format("{}{} ({}) {}", counts.worst_case ? "up to " : "",
+                                  base::count_text(amount.objects, "object"),
+                                  base::bytes_text(amount.bytes), predicate));
+    };
+    raise(AlarmId::kObjectsUnreadable, counts.unreadable, "cannot be read now");
+    const bool is_growing =
+        !lacks_node && cluster.layout && bytes_without_redundancy(*cluster.layout);
+    if (counts.nodes.planned > 0 && !counts.nodes.survives.empty() && !is_growing) {
+        raise(AlarmId::kObjectsAtRisk, counts.nodes.survives.front(),
+              "would not survive the loss of one more node");
+    }
+}
+
+void raise_for_backup(const BackupStatus& backup, Alarms* alarms) {
+    std::vector<std::string> flaws;
+    if (backup.objects_rewritten) {
+        flaws.push_back("no longer fits: it cannot restore objects that were stored anew since " +
+                        *backup.objects_rewritten);
+    }
+    if (backup.master_key_changed) {
+        flaws.push_back("needs the master key that was replaced at " + *backup.master_key_changed);
+    }
+    if (backup.secret_changed) {
+        flaws.push_back(fmt::format(
+            "needs the cluster secret that was replaced at {}: keep cluster.secret.past",
+            *backup.secret_changed));
+    }
+    if (flaws.empty()) return;
+    alarms->raise(AlarmId::kBackupOutdated, "",
+                  fmt::format("the newest backup of the metadata {}", fmt::join(flaws, "; it ")));
+}
+
+}  // namespace
+
+void raise_for_cluster(const LeaderView& cluster, Alarms* alarms) {
+    for (const MemberStatus& member : cluster.members) raise_for_member(member, alarms);
+    if (cluster.layout) raise_for_layout(cluster, *cluster.layout, alarms);
+    if (cluster.durability && cluster.durability->counts) {
+        raise_for_durability(cluster, *cluster.durability->counts, alarms);
+    }
+    if (!cluster.key_difference.empty()) {
+        alarms->raise(AlarmId::kMasterKeysDiffer, "", cluster.key_difference);
+    }
+    raise_for_notes(cluster.notes, alarms);
+}
+
+void raise_for_metadata(const NodeStatus& here, Alarms* alarms) {
+    if (here.lock_seconds_behind >= kLeapAlarmS) {
+        alarms->raise(
+            AlarmId::kClockLeapt, "",
+            "the clocks leapt forward, or all machines were off: locks have not counted " +
+                base::duration_text(here.lock_seconds_behind));
+    }
+    if (const HeldBuckets& held = here.held_buckets; held.count > 0) {
+        const std::size_t named = std::min(held.first.size(), kHeldBucketsInText);
+        alarms->raise(
+            AlarmId::kBucketsHeld, "",
+            fmt::format("buckets are held because the metadata went back: {}{}",
+                        fmt::join(std::span(held.first).first(named), ", "),
+                        held.count > named ? fmt::format(" and {} more", held.count - named) : ""));
+    }
+    for (const NearlyFullQuota& quota : here.nearly_full_quotas) {
+        const std::string share =
+            quota.resource == "bytes"
+                ? fmt::format("{} of the {}", base::bytes_text(quota.used),
+                              base::bytes_text(quota.limit))
+                : fmt::format("{} of the {} {}", quota.used, quota.limit, quota.resource);
+        alarms->raise(
+            AlarmId::kQuotaNearlyFull, quota.name,
+            fmt::format("{} {} has {} that its quota allows", quota.of, quota.name, share));
+    }
+    if (here.metadata_backup) raise_for_backup(*here.metadata_backup, alarms);
+}
+
+void raise_without_leader(const MemberStatus& self, const std::string& why,
+                          const std::vector<std::string>& notes, Alarms* alarms) {
+    raise_for_notes(notes, alarms);
+    if (why.contains(kRunsTwiceWords)) {
+        alarms->raise(AlarmId::kNodeRunsTwice, "", why);
+    } else if (self.vitals && !self.vitals->not_ready.empty()) {
+        alarms->raise(AlarmId::kNoLeader, self.node, why);
+    }
+}
+
+bool is_alarm_note(std::string_view note) { return mistake_in(note) != nullptr; }
+
+}  // namespace hamster::admin

@@ -1,0 +1,198 @@
+#include "admin/alarms/node_alarms.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <string_view>
+
+#include "base/units.h"
+
+namespace hamster::admin {
+
+namespace {
+
+constexpr std::uint64_t kSecondsOfADay = 24ULL * 3600;
+constexpr std::uint64_t kNearlyFullFreePercent = 15;
+constexpr std::uint64_t kFullSoonS = 7 * kSecondsOfADay;
+// Programs that renew certificates of 90 days do so 30 days before their end.
+constexpr std::uint64_t kTlsEndsSoonS = 14 * kSecondsOfADay;
+// The cluster renews its own years before their end.
+constexpr std::uint64_t kOwnCertificateEndsSoonS = 30 * kSecondsOfADay;
+// Far more than NTP leaves, far less than the 15 minutes that signatures allow.
+constexpr std::uint64_t kClockDiffersMs = 10'000;
+constexpr std::uint64_t kDescriptorsLowPercent = 90;
+constexpr std::uint64_t kStallsMs = 10'000;  // of a minute
+// A shorter burst is what the retries of clients are for.
+constexpr std::uint64_t kOverloadedS = 30;
+
+// Raises alarms whose text begins with the name of the node.
+class NodeJudge {
+  public:
+    NodeJudge(const MemberStatus* member, Alarms* alarms)
+        : member_(*member), vitals_(member->vitals.value_or(MemberVitals{})), alarms_(alarms) {}
+
+    void judge_metadata() const;
+    void judge_space() const;
+    void judge_disk() const;
+    void judge_keys() const;
+    void judge_certificates() const;
+    void judge_service() const;
+
+  private:
+    void raise(AlarmId id, std::string_view predicate) const {
+        alarms_->raise(id, member_.node, fmt::format("{} {}", member_.node, predicate));
+    }
+    // For words that the node has chosen. Nothing if they are empty.
+    void quote(AlarmId id, std::string_view words) const {
+        if (words.empty()) return;
+        alarms_->raise(id, member_.node, fmt::format("on {}: {}", member_.node, words));
+    }
+    void judge_end(std::string_view what, std::optional<std::uint64_t> left_s,
+                   std::uint64_t soon_s) const;
+    [[nodiscard]] bool log_lacks_space() const { return member_.trouble.starts_with("no space"); }
+
+    const MemberStatus& member_;
+    const MemberVitals vitals_;
+    Alarms* alarms_;
+};
+
+void NodeJudge::judge_metadata() const {
+    if (!member_.trouble.empty() && !log_lacks_space()) {
+        raise(member_.wants_metadata ? AlarmId::kMetadataDamaged : AlarmId::kMetadataFailed,
+              "takes no part in the metadata: " + member_.trouble);
+    }
+    quote(AlarmId::kMetadataDamaged, vitals_.metadata_damage);
+    quote(AlarmId::kMetadataContradiction, vitals_.contradictions);
+    if (!vitals_.recovered_to.empty()) {
+        raise(AlarmId::kRecoveryUnfinished, "went back to the metadata of " + vitals_.recovered_to);
+    }
+}
+
+// Only the worst of the three.
+void NodeJudge::judge_space() const {
+    const std::uint64_t total = member_.disk_total_bytes.value_or(0);
+    const std::uint64_t free = member_.disk_free_bytes.value_or(total);
+    const std::uint64_t full_in_s = vitals_.disk_full_in_seconds.value_or(UINT64_MAX);
+    const std::string when =
+        full_in_s > kFullSoonS ? "" : ", and is full in about " + base::duration_text(full_in_s);
+    const std::string has = fmt::format("has {} of {} free on its disk{}", base::bytes_text(free),
+                                        base::bytes_text(total), when);
+    if (member_.full || log_lacks_space()) {
+        raise(AlarmId::kDiskFull,
+              member_.full ? "takes no new data: its disk is full" : "has " + member_.trouble);
+    } else if (free < total / 100 * kNearlyFullFreePercent) {
+        raise(AlarmId::kDiskNearlyFull, has);
+    } else if (!when.empty()) {
+        raise(AlarmId::kDiskFullSoon, has);
+    }
+}
+
+void NodeJudge::judge_disk() const {
+    if (const std::uint64_t lost = member_.repair ? member_.repair->beyond_repair : 0; lost > 0) {
+        raise(AlarmId::kShardsBeyondRepair,
+              fmt::format("cannot restore {}", base::count_text(lost, "shard")));
+    }
+    if (!member_.refusal.empty() && !member_.refusal.ends_with("full")) {
+        raise(AlarmId::kDiskFailed, "takes no new data: " + member_.refusal);
+    }
+    if (!vitals_.disk_degraded.empty()) {
+        raise(AlarmId::kDiskDying, "is degraded, because " + vitals_.disk_degraded);
+    }
+    const auto found = [this](AlarmId id, std::uint64_t count, std::string_view what) {
+        if (count > 0) raise(id, fmt::format("has found {}", base::count_text(count, what)));
+    };
+    // An older release counts since its start.
+    const bool is_recent = member_.uptime_seconds.value_or(0) <= kSecondsOfADay;
+    found(AlarmId::kDataDamaged,
+          member_.vitals || !is_recent ? vitals_.corrupt_slices : member_.corrupt_slices,
+          "corrupt slice");
+    found(AlarmId::kDataDamaged, vitals_.missing_slices, "missing slice");
+    if (vitals_.wrong_stripes > 0) {
+        raise(AlarmId::kWrongParity,
+              "has found wrong parity in " + base::count_text(vitals_.wrong_stripes, "stripe"));
+    }
+    if (vitals_.failed_writes > 0) {
+        raise(
+            AlarmId::kWriteFailed,
+            "has had " + base::count_text(vitals_.failed_writes, "failed write") + " to its disk");
+    }
+}
+
+void NodeJudge::judge_keys() const {
+    // Without its metadata it cannot look at the keys, and says that in their place.
+    if (!member_.locked_keys.empty() && !member_.wants_metadata) {
+        raise(AlarmId::kMasterKeyLocked, "cannot open " + member_.locked_keys);
+    }
+    quote(AlarmId::kMasterKeyUnused, member_.clear_text);
+    quote(AlarmId::kKeyService, member_.key_alarm);
+}
+
+void NodeJudge::judge_end(std::string_view what, std::optional<std::uint64_t> left_s,
+                          std::uint64_t soon_s) const {
+    if (!left_s || *left_s > soon_s) return;
+    const std::string when = *left_s == 0 ? "has ended" : "ends in " + base::duration_text(*left_s);
+    quote(AlarmId::kCertificateEnds, fmt::format("{} {}", what, when));
+}
+
+void NodeJudge::judge_certificates() const {
+    judge_end("the certificate for S3 clients", vitals_.tls_seconds_left, kTlsEndsSoonS);
+    judge_end("the certificate for the other nodes", vitals_.certificate_seconds_left,
+              kOwnCertificateEndsSoonS);
+    judge_end("the certificate of the CA", vitals_.ca_seconds_left, kOwnCertificateEndsSoonS);
+}
+
+void NodeJudge::judge_service() const {
+    if (!vitals_.not_ready.empty()) {
+        raise(AlarmId::kNotReady, "is not ready, clients get 503 there: " + vitals_.not_ready);
+    }
+    const std::uint64_t off_ms = std::max(vitals_.clock_ahead_ms, vitals_.clock_behind_ms);
+    if (off_ms >= kClockDiffersMs) {
+        raise(AlarmId::kClockDiffers,
+              fmt::format("has a clock that is {} {} the time of the cluster",
+                          base::duration_text(off_ms / 1000),
+                          vitals_.clock_ahead_ms > 0 ? "ahead of" : "behind"));
+    }
+    const std::uint64_t limit = vitals_.descriptor_limit;
+    if (limit > 0 && vitals_.open_descriptors * 100 / limit >= kDescriptorsLowPercent) {
+        raise(AlarmId::kDescriptorsLow,
+              fmt::format("has {} of at most {} files and connections open",
+                          vitals_.open_descriptors, limit));
+    }
+    if (vitals_.stalled_ms >= kStallsMs) {
+        raise(AlarmId::kMetadataStalls,
+              fmt::format("has waited for RocksDB for {} in the last minute",
+                          base::duration_text(vitals_.stalled_ms / 1000)));
+    }
+    if (vitals_.shedding_seconds >= kOverloadedS) {
+        raise(AlarmId::kOverloaded, "is overloaded, and has been refusing requests for " +
+                                        base::duration_text(vitals_.shedding_seconds));
+    }
+}
+
+}  // namespace
+
+void raise_for_node(const MemberStatus& member, Alarms* alarms) {
+    if (member.is_down()) return;
+    const NodeJudge judge(&member, alarms);
+    judge.judge_metadata();
+    judge.judge_space();
+    judge.judge_disk();
+    judge.judge_keys();
+    judge.judge_certificates();
+    judge.judge_service();
+}
+
+std::string metadata_damage_text(const Contradictions& met) {
+    return met.recent && met.count == 0 ? met.detail : "";
+}
+
+std::string contradictions_text(const Contradictions& met) {
+    if (!met.recent || met.count == 0) return {};
+    return fmt::format(
+        "{} {} refused because metadata rows do not fit each other. The last, at {}: {}",
+        base::count_text(met.count, "change"), met.count == 1 ? "was" : "were",
+        met.last.value_or("an unknown time"), met.detail);
+}
+
+}  // namespace hamster::admin

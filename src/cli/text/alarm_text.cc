@@ -1,0 +1,31 @@
+#include "cli/text/alarm_text.h"
+
+#include <fmt/format.h>
+
+#include <vector>
+
+#include "admin/alarms/assessment.h"
+#include "cli/text/shown_text.h"
+
+namespace hamster::cli {
+
+std::string alarms_text(const admin::Assessment& assessment) {
+    const std::vector<admin::Alarm>& alarms = assessment.alarms;
+    const bool is_unknown = assessment.verdict == admin::kVerdictUnknown;
+    const bool names_first_alarm = !is_unknown && !alarms.empty();
+    std::string out = shown_text(assessment.summary) + (names_first_alarm ? "\n" : "\n\n");
+    for (std::size_t i = 0; i < alarms.size(); ++i) {
+        const admin::Alarm& alarm = alarms[i];
+        if (i > 0 || !names_first_alarm) out += shown_text(admin::headline(alarm)) + ".\n";
+        if (i + 1 < alarms.size() && alarms[i + 1].name == alarm.name) continue;
+        out += fmt::format("  means   {}\n  do      {}\n  alarm   {}, see {}\n\n",
+                           shown_text(alarm.meaning), shown_text(alarm.action),
+                           shown_text(alarm.name), shown_text(alarm.manual));
+    }
+    if (!is_unknown && !assessment.not_known.empty()) {
+        out += fmt::format("There may be more alarms: {}.\n\n", shown_text(assessment.not_known));
+    }
+    return out;
+}
+
+}  // namespace hamster::cli
