@@ -119,7 +119,9 @@ Result<std::uint64_t> parse_bytes(std::string_view text) {
     const std::size_t point = std::min(number.find('.'), number.size());
     const std::string_view decimals = point == number.size() ? "0" : number.substr(point + 1);
     const auto whole = base::parse_u64(number.substr(0, point));
-    const auto fraction = base::parse_u64(decimals);
+    // A whole number has no zeros in front; decimals may.
+    const std::size_t first_digit = std::min(decimals.find_first_not_of('0'), decimals.size() - 1);
+    const auto fraction = base::parse_u64(decimals.substr(decimals.empty() ? 0 : first_digit));
     const auto unit = bytes_in_unit(text.substr(unit_at + (text.substr(unit_at).starts_with(' '))));
     if (!whole || !fraction || !unit || decimals.size() > kMostDecimals ||
         *whole > kMostTypedBytes / *unit || (*unit == 1 && *fraction != 0)) {
