@@ -63,7 +63,10 @@ def test_objects_survive_the_zone_that_had_most_voters(tmp_path):
         cluster.wait_voters(5)
         assert cluster.any().verb("set-profile", "2+1").returncode == 0
         cluster.wait_profile("2+1")
-        wait_for("a zone can be lost", lambda: "or 1 zone" in cluster.any().verb("status").stdout)
+        wait_for(
+            "a zone can be lost",
+            lambda: (cluster.layout() or {}).get("tolerates", {}).get("zones") == 1,
+        )
         first, kept, other, *zone_a = cluster.nodes
         stored = fill(kept)
         cluster.wait_voters(5)
