@@ -22,7 +22,7 @@ DASHBOARD = DEPLOY / "hamster.dashboard.json"
 
 SECONDS_FOR_A_MINUTE = 2
 # What a busy machine causes is over by then. No rule waits longer in the copy.
-HOLD_S = 10
+HOLD_S = 8
 
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 

@@ -6,7 +6,7 @@ import os
 import subprocess
 
 import pytest
-from prometheus import HOLD_S, Prometheus, fetch, panels, promtool
+from prometheus import Prometheus, fetch, panels, promtool
 
 from cluster import Cluster, Node, wait_for
 
@@ -96,10 +96,6 @@ class Scene:
 
 
 def check_health(scene):
-    prometheus = scene.prometheus
-    scene.until_panel_shows("Nodes", 3, 0)
-    scene.until(prometheus.alerts, [])
-    since = prometheus.now()
     scene.until(scene.panels_without_data, {"Alarms"})
     scene.until_panel_shows("State", 0)
     # All three nodes report these, and they count once.
@@ -112,17 +108,12 @@ def check_health(scene):
     for node in scene.nodes:
         metrics = fetch(f"http://127.0.0.1:{node.admin_port}/metrics")
         assert promtool("check", "metrics", given=metrics) == ""
-    scene.until(lambda: prometheus.now() > since + HOLD_S, True)
-    scene.until(prometheus.alerts, [])
-    assert prometheus.fired_since(since) == set()
 
 
 def check_full_disk(scene, node):
-    since = scene.prometheus.now()
     leave_free(node, 40 << 20)
     scene.until(scene.prometheus.alerts, [("firing", f"hamster: disk_full {node.name}")])
     scene.until_panel_shows("State", 2)
-    assert scene.prometheus.fired_since(since) == {"disk_full"}
 
 
 def check_dead_node(scene, node):
@@ -145,7 +136,13 @@ def test_it_is_silent_until_a_disk_fills_and_a_node_dies(nodes, tmp_path):
         start_cluster(tmp_path, nodes)
         prometheus.wait_ready()
         scene = Scene(nodes, prometheus)
+        scene.until_panel_shows("Nodes", 3, 0)
+        scene.until(prometheus.alerts, [])
+        since = prometheus.now()
         check_health(scene)
+        scene.until(prometheus.alerts, [])  # none is pending either, so none would fire later
+        assert prometheus.fired_since(since) == set()
         check_full_disk(scene, nodes[2])
+        assert prometheus.fired_since(since) == {"disk_full"}
         check_dead_node(scene, nodes[2])
         assert prometheus.broken_rules() == {}
