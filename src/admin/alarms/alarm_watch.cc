@@ -20,15 +20,17 @@ namespace {
 constexpr Micros kAlarmNap = std::chrono::milliseconds(200);  // how late stop() may be noticed
 constexpr int kAlarmNapsBetweenLooks = 5;
 constexpr Micros kLookAtClusterEvery = std::chrono::seconds(5);
-// The status of the cluster can take long, as while much garbage of older profiles waits. The
-// pause after it is then so many times as long, up to the limit.
+// On a busy node a look can take long. The pause after it is then so many times as long, up to the
+// limit.
 constexpr int kPauseForEachLook = 4;
 constexpr Micros kLongestPause = std::chrono::seconds(30);
 
 // Members of an older release do not watch their own alarms, so the leader does.
-Alarms alarms_of_leader(const NodeStatus& here, const LeaderView& cluster) {
+Alarms alarms_of_leader(const NodeStatus& here, const LeaderView& cluster,
+                        const std::vector<Alarm>& standing) {
     Alarms found;
     raise_for_cluster(cluster, &found);
+    keep_while_uncounted(cluster, standing, &found);
     raise_for_metadata(here, &found);
     for (const MemberStatus& member : cluster.members) {
         if (!member.vitals) raise_for_node(member, &found);
@@ -120,7 +122,7 @@ void AlarmWatch::look() {
 // After an error the alarms stay as they were.
 Task<void> AlarmWatch::look_at_cluster() {
     const runtime::Time begun = node_->control->clock.now();
-    const ClusterStatus cluster = co_await cluster_status(node_);
+    const ClusterStatus cluster = co_await cluster_status_for_alarms(node_);
     why_no_leader_ = cluster.error.value_or("");
     if (cluster.view && !stopping_) {
         const auto here = co_await node_status(node_, Counting::kOnlyForAlarms);
@@ -128,7 +130,8 @@ Task<void> AlarmWatch::look_at_cluster() {
         look_at_cluster_at_ =
             now + std::clamp((now - begun) * kPauseForEachLook, kLookAtClusterEvery, kLongestPause);
         if (here && meta::leads(*node_->metadata) && node_->state == State::kServing) {
-            log_changes(of_cluster_.update(alarms_of_leader(*here, *cluster.view).all(), now));
+            const Alarms found = alarms_of_leader(*here, *cluster.view, of_cluster_.standing());
+            log_changes(of_cluster_.update(found.all(), now));
         }
     }
     is_looking_at_cluster_ = false;

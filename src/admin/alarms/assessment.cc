@@ -40,7 +40,8 @@ std::vector<Alarm> all_alarms(const NodeStatus& here, MemberStatus self,
     return alarms.all();
 }
 
-// What is amiss, though no alarm says so: the node starts or stops, or a leader is being elected.
+// What is amiss, though no alarm says so: the node starts or stops, a leader is being elected, or
+// the leader has no counts of what survives.
 std::string what_is_not_known(const NodeStatus& here, const ClusterStatus& cluster,
                               const std::vector<Alarm>& alarms) {
     const auto is_untold = [&alarms](const std::string& words) {
@@ -53,6 +54,10 @@ std::string what_is_not_known(const NodeStatus& here, const ClusterStatus& clust
                                       here.state == "draining" ? "" : " yet", here.not_ready));
     }
     if (cluster.error && is_untold(*cluster.error)) reasons.push_back(*cluster.error);
+    if (cluster.view) {
+        std::string why = why_risk_is_unknown(*cluster.view);
+        if (!why.empty()) reasons.push_back(std::move(why));
+    }
     return fmt::format("{}", fmt::join(reasons, "; "));
 }
 

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "admin/alarms/cluster_alarms.h"
+#include "cluster/layout/durability.h"
 
 namespace hamster::admin::assessment_test {
 namespace {
@@ -39,6 +40,7 @@ struct Scene {
         LeaderView all = view;
         all.layout = layout;
         all.durability = DurabilityStatus{.counts = counts};
+        if (uncounted) all.durability = DurabilityStatus{.unknown = uncounted};
         all.members = {self(), with({.node = "n2", .node_id = "2"}, own), with(n3, other)};
         return {.view = all};
     }
@@ -55,6 +57,7 @@ struct Scene {
     LeaderView view;
     LayoutStatus layout{.current = {.profile = "2+1"}};
     DurabilityCounts counts;
+    std::optional<std::string> uncounted;
     std::optional<std::string> no_leader;
     std::vector<std::string> own_notes;
 };
@@ -262,6 +265,33 @@ const Case kCasesOfTheCluster[] = {
          s.counts = {.nodes = {.survives = {{80, kGiB}, {}, {}}, .planned = 1}, .worst_case = true};
          s.other.mutable_repair()->mutable_missing()->set_blobs(is ? 100 : 99);
      }},
+    {"objects_at_risk:",
+     [](Scene& s, bool is) {  // an empty disk during a move
+         s.counts = {.nodes = {.survives = {{80, kGiB}, {}, {}}, .planned = 1}, .worst_case = true};
+         s.other.mutable_repair()->mutable_missing()->set_blobs(is ? 10'000 : 9'999);
+         s.n3.slots_owed = 10;
+     }},
+    {"objects_at_risk:",
+     [](Scene& s, bool is) {  // the same with large objects
+         s.counts = {.nodes = {.survives = {{80, kGiB}, {}, {}}, .planned = 1}, .worst_case = true};
+         s.other.mutable_repair()->mutable_missing()->set_blobs(100);
+         s.other.mutable_repair()->mutable_missing()->set_bytes((is ? 10 : 9) * kGiB);
+         s.n3.slots_owed = 10;
+     }},
+    {"objects_at_risk:",
+     [](Scene& s, bool is) {  // a read asks for a shard that has not arrived
+         s.counts = {.nodes = {.survives = {{80, kGiB}, {}, {}}, .planned = 1}, .worst_case = true};
+         s.other.mutable_repair()->mutable_damaged()->set_blobs(1);
+         s.other.mutable_repair()->mutable_damaged()->set_bytes(is ? 1 : 0);
+         s.n3.slots_owed = 10;
+     }},
+    {"objects_at_risk:",
+     [](Scene& s, bool is) {  // slots move from a node that was removed as lost
+         s.counts = {.nodes = {.survives = {{80, kGiB}, {}, {}}, .planned = 1}, .worst_case = true};
+         s.other.mutable_repair()->mutable_moving()->set_blobs(80);
+         s.layout.slots_moving = 10;
+         s.n3.slots_owed = is ? 9 : 10;
+     }},
     {"node_down:n3 objects_at_risk:",
      [](Scene& s, bool is) {  // shards move
          s.counts = {.nodes = {.survives = {{80, kGiB}, {}, {}}, .planned = 1}, .worst_case = true};
@@ -344,6 +374,38 @@ TEST(Assessment, AnElectionOrAStartIsNeitherWellNorAnAlarm) {
         scene.assessed().summary,
         "UNKNOWN: this node is not ready yet: no leader is known; the cluster has no leader.");
     EXPECT_EQ(scene.assessed().verdict, "unknown");
+}
+
+TEST(Assessment, WithoutCountsAllIsWellOnlyIfNothingElseIsAmiss) {
+    Scene scene;
+    scene.uncounted = "the leader is still counting";
+    EXPECT_EQ(scene.assessed().verdict, "ok");
+    scene.other.mutable_repair()->mutable_missing()->set_blobs(1);
+    EXPECT_EQ(scene.assessed().summary,
+              "UNKNOWN: n3 restores shards, and what the objects survive is not known: the leader "
+              "is still counting.");
+    scene.other.clear_repair();
+    scene.other.mutable_repair()->mutable_damaged()->set_blobs(1);
+    EXPECT_EQ(scene.assessed().verdict, "unknown");
+    scene.other.clear_repair();
+    scene.uncounted = std::string(cluster::kCountHasFailed) + "a row";
+    EXPECT_EQ(scene.assessed().summary, "UNKNOWN: the leader cannot count the objects: a row.");
+}
+
+TEST(Alarms, OnlyCountsEndThoseThatFollowFromCounts) {
+    Alarms standing;
+    standing.raise(AlarmId::kObjectsUnreadable, "", "one");
+    standing.raise(AlarmId::kNodeDown, "n3", "two");
+    standing.raise(AlarmId::kObjectsAtRisk, "", "three");
+    Scene scene;
+    const auto kept = [&] {
+        Alarms found;
+        keep_while_uncounted(scene.cluster().view.value_or(LeaderView{}), standing.all(), &found);
+        return names_in({.alarms = found.all()});
+    };
+    EXPECT_EQ(kept(), "");
+    scene.uncounted = "the leader has not heard from n3 yet";
+    EXPECT_EQ(kept(), "objects_unreadable: objects_at_risk:");
 }
 
 TEST(Assessment, WithoutALeaderANodeTellsWhatItKnowsItself) {

@@ -5,8 +5,10 @@
 
 #include <algorithm>
 #include <span>
+#include <utility>
 
 #include "base/units.h"
+#include "cluster/layout/durability.h"
 
 namespace hamster::admin {
 
@@ -18,6 +20,8 @@ constexpr std::uint64_t kArrivesWithinS = 600;
 constexpr std::uint64_t kBehindEntries = 10'000;
 // Fewer are left by writes during any change of the layout, and are restored within seconds.
 constexpr std::uint64_t kManyMissingShards = 100;
+// Writes that go on during a long move can leave more, but not as much as an empty disk lacks.
+constexpr ShardBacklog kManyMissingInAMove{.shards = 10'000, .bytes = 10ULL << 30U};
 constexpr std::uint64_t kRepairStuckS = 3600;
 // A shorter leap makes locks last a little longer, which is no reason for an alarm.
 constexpr std::uint64_t kLeapAlarmS = 24ULL * 3600;
@@ -113,21 +117,35 @@ void raise_for_layout(const LeaderView& cluster, const LayoutStatus& layout, Ala
     }
 }
 
-// While nodes hand shards over, those that are missing at their new place are no loss.
+// Shards on their way are not among the missing ones, but those that a write has left out are.
 bool has_lost_shards(const LeaderView& cluster) {
     const bool hands_over = std::ranges::any_of(
         cluster.members, [](const MemberStatus& member) { return member.slots_owed > 0; });
     return std::ranges::any_of(cluster.members, [hands_over](const MemberStatus& member) {
         const RepairStatus repair = member.repair.value_or(RepairStatus{});
-        return repair.damaged.shards > 0 || repair.beyond_repair > 0 ||
-               (repair.missing.shards >= kManyMissingShards && !hands_over);
+        const bool can_be_of_writes = hands_over &&
+                                      repair.missing.shards < kManyMissingInAMove.shards &&
+                                      repair.missing.bytes < kManyMissingInAMove.bytes;
+        // A shard that a read has not found at its new place counts as damaged, with no bytes.
+        const bool has_damage = (hands_over ? repair.damaged.bytes : repair.damaged.shards) > 0;
+        return has_damage || repair.beyond_repair > 0 ||
+               (repair.missing.shards >= kManyMissingShards && !can_be_of_writes);
     });
+}
+
+// A slot moves only if it has a source; one that a wider profile adds has none. So if more slots
+// move than the members owe, some source is no member, as after `remove -lost`.
+bool moves_from_removed_node(const LeaderView& cluster) {
+    std::uint64_t owed = 0;
+    for (const MemberStatus& member : cluster.members) owed += member.slots_owed;
+    return cluster.layout && cluster.layout->slots_moving > owed;
 }
 
 // While shards move, the counts assume the worst. That is believed only if something is amiss.
 void raise_for_durability(const LeaderView& cluster, const DurabilityCounts& counts,
                           Alarms* alarms) {
-    const bool lacks_node = std::ranges::any_of(cluster.members, is_missed);
+    const bool lacks_node =
+        std::ranges::any_of(cluster.members, is_missed) || moves_from_removed_node(cluster);
     if (counts.worst_case && !lacks_node && !has_lost_shards(cluster)) return;
     const auto raise = [&](AlarmId id, const StoredAmount& amount, std::string_view predicate) {
         if (amount.objects == 0) return;
@@ -176,6 +194,31 @@ void raise_for_cluster(const LeaderView& cluster, Alarms* alarms) {
         alarms->raise(AlarmId::kMasterKeysDiffer, "", cluster.key_difference);
     }
     raise_for_notes(cluster.notes, alarms);
+}
+
+std::string why_risk_is_unknown(const LeaderView& cluster) {
+    if (!cluster.durability || cluster.durability->counts) return {};
+    std::string why = cluster.durability->unknown.value_or("");
+    if (why.starts_with(hamster::cluster::kCountHasFailed)) return why;
+    for (const MemberStatus& member : cluster.members) {
+        const RepairStatus repair = member.repair.value_or(RepairStatus{});
+        if (member.is_down() || (repair.missing.shards == 0 && repair.damaged.shards == 0))
+            continue;
+        return fmt::format("{} restores shards, and what the objects survive is not known: {}",
+                           member.node, why);
+    }
+    return {};
+}
+
+void keep_while_uncounted(const LeaderView& cluster, const std::vector<Alarm>& standing,
+                          Alarms* alarms) {
+    if (!cluster.durability || cluster.durability->counts) return;
+    for (const AlarmId id : {AlarmId::kObjectsUnreadable, AlarmId::kObjectsAtRisk}) {
+        const std::string_view name = alarm_kinds()[std::to_underlying(id)].name;
+        for (const Alarm& alarm : standing) {
+            if (alarm.name == name) alarms->raise(id, alarm.subject, alarm.text);
+        }
+    }
 }
 
 void raise_for_metadata(const NodeStatus& here, Alarms* alarms) {

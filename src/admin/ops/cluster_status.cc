@@ -132,6 +132,29 @@ std::vector<std::string> notes_in(const proto::ClusterStatus& status) {
     return notes;
 }
 
+Task<ClusterStatus> ask_for_cluster_status(Backend* node, cluster::LiveFrom live_from) {
+    cluster::Cluster* const cluster = node->cluster;
+    auto asked = co_await cluster->keeper().status(live_from);
+    if (!asked) co_return ClusterStatus{.error = base::with_node_names(asked.error().context)};
+    const proto::ClusterStatus& status = *asked;
+    const auto leader = base::NodeId::from_bytes(status.leader()).value_or(base::NodeId{});
+    LeaderView view{.leader = cluster->roster().name_of(leader),
+                    .term = status.term(),
+                    .commit = status.commit(),
+                    .changing = status.is_changing(),
+                    .layout = layout_status(status.layout()),
+                    .durability = durability_status(status),
+                    .key_difference = status.key_difference(),
+                    .notes = notes_in(status),
+                    .upgrade = releases_in(*cluster, status)};
+    const std::uint64_t now_ms = node->metadata->clocks_now();
+    for (const auto& member : status.members()) {
+        view.members.push_back(member_status(member, status.leader(), cluster->roster(), now_ms));
+    }
+    std::ranges::sort(view.members, {}, &MemberStatus::node);
+    co_return ClusterStatus{.view = std::move(view)};
+}
+
 }  // namespace
 
 void add_health(const proto::Health& health, std::uint64_t now_ms, MemberStatus* member) {
@@ -155,26 +178,11 @@ void add_health(const proto::Health& health, std::uint64_t now_ms, MemberStatus*
 }
 
 Task<ClusterStatus> cluster_status(Backend* node) {
-    cluster::Cluster* const cluster = node->cluster;
-    auto asked = co_await cluster->keeper().status();
-    if (!asked) co_return ClusterStatus{.error = base::with_node_names(asked.error().context)};
-    const proto::ClusterStatus& status = *asked;
-    const auto leader = base::NodeId::from_bytes(status.leader()).value_or(base::NodeId{});
-    LeaderView view{.leader = cluster->roster().name_of(leader),
-                    .term = status.term(),
-                    .commit = status.commit(),
-                    .changing = status.is_changing(),
-                    .layout = layout_status(status.layout()),
-                    .durability = durability_status(status),
-                    .key_difference = status.key_difference(),
-                    .notes = notes_in(status),
-                    .upgrade = releases_in(*cluster, status)};
-    const std::uint64_t now_ms = node->metadata->clocks_now();
-    for (const auto& member : status.members()) {
-        view.members.push_back(member_status(member, status.leader(), cluster->roster(), now_ms));
-    }
-    std::ranges::sort(view.members, {}, &MemberStatus::node);
-    co_return ClusterStatus{.view = std::move(view)};
+    return ask_for_cluster_status(node, cluster::LiveFrom::kRows);
+}
+
+Task<ClusterStatus> cluster_status_for_alarms(Backend* node) {
+    return ask_for_cluster_status(node, cluster::LiveFrom::kCensus);
 }
 
 }  // namespace hamster::admin

@@ -205,5 +205,7 @@ struct ClusterStatus {
 };
 
 runtime::Task<ClusterStatus> cluster_status(Backend* node);
+// On the leader this walks no garbage: `stored` of the layout is empty while it is still counting.
+runtime::Task<ClusterStatus> cluster_status_for_alarms(Backend* node);
 
 }  // namespace hamster::admin
