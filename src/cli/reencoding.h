@@ -9,10 +9,10 @@
 #include <string_view>
 
 #include "admin/ops/layout.h"
+#include "base/units.h"
 #include "cli/control_client.h"
 #include "cli/progress.h"
 #include "cli/text/layout_text.h"
-#include "cli/text/units.h"
 
 namespace hamster::cli {
 
@@ -40,7 +40,7 @@ inline int show_reencoded(const Args& args, Terminal& terminal, const boost::jso
     }
     if (args.is_on("json")) terminal.out << boost::json::serialize(as_sent) << "\n";
     terminal.err << fmt::format("hamster: it was ended before all were {}: {} are left\n", aim,
-                                bytes_text(left->bytes_left));
+                                base::bytes_text(left->bytes_left));
     return kExitFailed;
 }
 

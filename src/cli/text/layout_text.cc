@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <string>
 
+#include "base/units.h"
 #include "cli/text/backup_text.h"
-#include "cli/text/units.h"
 
 namespace hamster::cli {
 
@@ -33,7 +33,7 @@ std::string stored_text(const admin::LayoutStatus& layout) {
     std::string out;
     for (const admin::StoredInProfile& stored : layout.stored) {
         if (stored.profile == profile || stored.profile == small_of(profile)) continue;
-        out += fmt::format("{}{} as {}", out.empty() ? "" : ", ", bytes_text(stored.bytes),
+        out += fmt::format("{}{} as {}", out.empty() ? "" : ", ", base::bytes_text(stored.bytes),
                            stored.profile);
     }
     return out;
@@ -60,7 +60,7 @@ std::string progress_text(std::uint64_t at_start, std::uint64_t left) {
     const auto cells = static_cast<std::size_t>(part * kBarCells);
     return fmt::format("[{}{}] {} %, {} left", std::string(cells, '#'),
                        std::string(kBarCells - cells, '.'), static_cast<int>(part * 100),
-                       bytes_text(left));
+                       base::bytes_text(left));
 }
 
 std::string repair_text(const admin::MemberStatus& member) {
@@ -74,8 +74,8 @@ std::string repair_text(const admin::MemberStatus& member) {
         out = count_text(repair.beyond_repair, "shard") + " BEYOND REPAIR";
     if (shards > 0) {
         out += fmt::format("{}restores {}, {}", out.empty() ? "" : "; ",
-                           count_text(shards, "shard"), bytes_text(bytes));
-        if (repair.seconds_left > 0) out += ", about " + duration_text(repair.seconds_left);
+                           count_text(shards, "shard"), base::bytes_text(bytes));
+        if (repair.seconds_left > 0) out += ", about " + base::duration_text(repair.seconds_left);
     }
     return out;
 }
@@ -84,7 +84,7 @@ std::string full_text(const admin::MemberStatus& member) {
     if (member.repair && member.repair->extra.shards > 0) {
         return fmt::format(
             "disk full; space is coming: {} moved to other nodes, free here in a minute or two",
-            bytes_text(member.repair->extra.bytes));
+            base::bytes_text(member.repair->extra.bytes));
     }
     if (member.slots_owed > 0) {
         return "disk full; space is coming: shards are moving to other nodes";
@@ -131,7 +131,7 @@ std::string question_text(const admin::Drain& answer) {
                                   describe(question.now), describe(question.then));
     if (question.bytes_to_store_anew > 0) {
         out += fmt::format("{} are stored anew for that before {} gives its shards away.\n",
-                           bytes_text(question.bytes_to_store_anew), answer.node);
+                           base::bytes_text(question.bytes_to_store_anew), answer.node);
         out += kOutdatesBackups;
     }
     return out + fmt::format("Drain {}? [y/N] ", answer.node);

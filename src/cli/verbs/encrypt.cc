@@ -4,10 +4,10 @@
 #include <ostream>
 
 #include "admin/ops/encryption.h"
+#include "base/units.h"
 #include "cli/control_client.h"
 #include "cli/reencoding.h"
 #include "cli/text/backup_text.h"
-#include "cli/text/units.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
@@ -23,7 +23,7 @@ int encrypt_existing(const Args& args, Terminal& terminal) {
         return show(args, terminal, now->as_sent,
                     fmt::format("New objects are encrypted from now on. {} in older ones follow: "
                                 "`hamster status` shows how far it is.",
-                                bytes_text(begun.bytes_left)));
+                                base::bytes_text(begun.bytes_left)));
     }
     if (begun.blobs_left > 0) now = wait_for_reencoding(args, terminal, admin::set_encryption);
     if (!now) return report_failure(terminal, now.error());

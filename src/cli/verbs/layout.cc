@@ -6,13 +6,13 @@
 #include <string>
 
 #include "admin/ops/status.h"
+#include "base/units.h"
 #include "cli/control_client.h"
 #include "cli/progress.h"
 #include "cli/question.h"
 #include "cli/reencoding.h"
 #include "cli/text/backup_text.h"
 #include "cli/text/layout_text.h"
-#include "cli/text/units.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
@@ -102,7 +102,7 @@ int run_optimize(const Args& args, Terminal& terminal) {
     if (begun.blobs_left > 0 && args.is_on("no-wait")) {
         return show(args, terminal, now->as_sent,
                     fmt::format("{} are stored anew as {}: `hamster status` shows how far it is.",
-                                bytes_text(begun.bytes_left), now->profile.value_or("")));
+                                base::bytes_text(begun.bytes_left), now->profile.value_or("")));
     }
     if (begun.blobs_left > 0) now = wait_for_reencoding(args, terminal, admin::optimize);
     if (!now) return report_failure(terminal, now.error());

@@ -16,11 +16,11 @@
 
 #include "admin/ops/unsafe_objects.h"
 #include "base/encoding.h"
+#include "base/units.h"
 #include "cli/control_client.h"
 #include "cli/progress.h"
 #include "cli/question.h"
 #include "cli/text/loss_records.h"
-#include "cli/text/units.h"
 #include "cli/verbs.h"
 #include "crypto/key.h"
 #include "runtime/real/text_file.h"
@@ -160,7 +160,7 @@ int run_put_back(const Args& args, Terminal& terminal) {
         terminal.out << json::serialize(shown) << "\n";
     } else {
         terminal.out << fmt::format("put back  {}  ({} were lost)\n", version_label(version),
-                                    bytes_text(sent->bytes));
+                                    base::bytes_text(sent->bytes));
     }
     return kExitOk;
 }

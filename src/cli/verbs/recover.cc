@@ -12,9 +12,9 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "base/units.h"
 #include "cli/offline.h"
 #include "cli/ownership.h"
-#include "cli/text/units.h"
 #include "cli/verbs.h"
 #include "runtime/real/disk.h"
 
@@ -199,8 +199,8 @@ std::string kept_text(const node::KeptShards& kept) {
         "  {} ({}) that the metadata does not know. Newer metadata could need them.\n"
         "  {} ({}) that it expects on other nodes. While `hamster status` shows missing shards, "
         "they may be the only ones.\n",
-        kept.unknown.shards, bytes_text(kept.unknown.bytes), kept.misplaced.shards,
-        bytes_text(kept.misplaced.bytes));
+        kept.unknown.shards, base::bytes_text(kept.unknown.bytes), kept.misplaced.shards,
+        base::bytes_text(kept.misplaced.bytes));
     if (kept.awaited.empty()) return text;
     return text +
            fmt::format("STOP: {} did not come back yet. Better start or remove them first.\n",

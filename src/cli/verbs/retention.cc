@@ -12,12 +12,12 @@
 
 #include "admin/ops/locks.h"
 #include "admin/ops/status.h"
+#include "base/units.h"
 #include "cli/control_client.h"
 #include "cli/question.h"
 #include "cli/text/csv_text.h"
 #include "cli/text/loss_records.h"
 #include "cli/text/shown_text.h"
-#include "cli/text/units.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
@@ -218,7 +218,7 @@ int run_accept_time(const Args& args, Terminal& terminal) {
         "The clocks of the cluster say that it is {}. Locks have counted {} less.\n"
         "If the clocks are right, locks can count this time, too; some may end at once.\n"
         "Is it {}? [y/N] ",
-        time, duration_text(status->here.lock_seconds_behind), time);
+        time, base::duration_text(status->here.lock_seconds_behind), time);
     if (!args.is_on("force") && !agrees(question, "-force", terminal)) return kExitFailed;
     const auto accepted = ask(args, admin::accept_time, {.time = time});
     if (!accepted) return report_failure(terminal, accepted.error());

@@ -13,13 +13,13 @@
 
 #include "admin/alarms/assessment.h"
 #include "admin/alarms/cluster_alarms.h"
+#include "base/units.h"
 #include "cli/control_client.h"
 #include "cli/text/alarm_text.h"
 #include "cli/text/durability_text.h"
 #include "cli/text/layout_text.h"
 #include "cli/text/level_text.h"
 #include "cli/text/shown_text.h"
-#include "cli/text/units.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
@@ -44,7 +44,8 @@ std::string problem_of(const admin::MemberStatus& member) {
     std::string leaving = leaving_text(member);
     if (member.is_down()) {
         const std::uint64_t silent = member.silent_ms;
-        return (silent == 0 ? "not heard yet" : "silent for " + duration_text(silent / 1000)) +
+        return (silent == 0 ? "not heard yet"
+                            : "silent for " + base::duration_text(silent / 1000)) +
                (leaving.empty() ? "" : "; " + leaving);
     }
     if (member.full) return full_text(member);
@@ -82,8 +83,8 @@ void show_members(const std::vector<admin::MemberStatus>& members, Terminal& ter
     };
     row("NODE", "ROLE", "STATE", "HOST", "ZONE", "CAPACITY", "FREE", "VERSION", "ADDRESS", "");
     for (const admin::MemberStatus& m : members) {
-        row(m.node, m.role, m.state, m.host, m.zone, bytes_text(m.capacity_bytes),
-            m.disk_free_bytes ? bytes_text(*m.disk_free_bytes) : "-", m.version, m.address,
+        row(m.node, m.role, m.state, m.host, m.zone, base::bytes_text(m.capacity_bytes),
+            m.disk_free_bytes ? base::bytes_text(*m.disk_free_bytes) : "-", m.version, m.address,
             problem_of(m));
     }
 }
@@ -106,14 +107,14 @@ void show_node(const admin::NodeStatus& s, Terminal& terminal) {
     };
     line("node", fmt::format("{} ({})", s.node, s.node_id));
     line("cluster", s.cluster_id);
-    line("state",
-         fmt::format("{}, up {}, version {}", s.state, duration_text(s.uptime_seconds), s.version));
+    line("state", fmt::format("{}, up {}, version {}", s.state,
+                              base::duration_text(s.uptime_seconds), s.version));
     line("holds", fmt::format("{} objects in {} buckets, {}", s.objects, s.buckets,
-                              bytes_text(s.object_bytes)));
-    line("disk", fmt::format("{} free of {}, {} in segments", bytes_text(s.disk_free_bytes),
-                             bytes_text(s.disk_total_bytes), bytes_text(s.disk_bytes)));
+                              base::bytes_text(s.object_bytes)));
+    line("disk", fmt::format("{} free of {}, {} in segments", base::bytes_text(s.disk_free_bytes),
+                             base::bytes_text(s.disk_total_bytes), base::bytes_text(s.disk_bytes)));
     line("garbage", fmt::format("{} blobs, {}, waiting to be collected", s.garbage_blobs,
-                                bytes_text(s.garbage_bytes)));
+                                base::bytes_text(s.garbage_bytes)));
     if (const auto& backup = s.metadata_backup) {
         line("backup",
              fmt::format("of the metadata of {}, written by {}", backup->time, backup->node));
