@@ -113,20 +113,21 @@ Result<std::vector<std::string>> Root::list(const std::string& name) const {
 
 using RootPtr = std::shared_ptr<Root>;
 
-Task<Result<std::unique_ptr<File>>> open_file(RootPtr root, BlockingPool* pool, std::string path,
-                                              Disk::Mode mode) {
+Task<Result<std::unique_ptr<File>>> open_file(RootPtr root, BlockingPool* pool, BlockingPool* bulk,
+                                              std::string path, Disk::Mode mode) {
     auto open = [root, path, mode] { return root->open(path, mode); };
     auto opened = co_await run_blocking(pool, std::move(open));
     CO_TRY_ASSIGN(auto file, std::move(opened));
-    co_return make_file(std::move(file), pool);
+    co_return make_file(std::move(file), pool, bulk);
 }
 
 class RealDisk final : public Disk {
   public:
-    RealDisk(RootPtr root, BlockingPool* pool) : root_(std::move(root)), pool_(pool) {}
+    RealDisk(RootPtr root, BlockingPool* pool, BlockingPool* bulk)
+        : root_(std::move(root)), pool_(pool), bulk_(bulk) {}
 
     Task<Result<std::unique_ptr<File>>> open(std::string path, Mode mode) override {
-        return open_file(root_, pool_, std::move(path), mode);
+        return open_file(root_, pool_, bulk_, std::move(path), mode);
     }
     Task<Result<void>> remove(std::string path) override {
         return run_blocking(pool_, [root = root_, path] { return root->remove(path); });
@@ -153,6 +154,7 @@ class RealDisk final : public Disk {
   private:
     RootPtr root_;
     BlockingPool* pool_;
+    BlockingPool* bulk_;
     std::mutex mutex_;
     std::map<std::string, Fd> locks_;  // by path; guarded by mutex_
 };
@@ -191,7 +193,8 @@ Result<void> make_root(const std::string& root) {
 
 }  // namespace
 
-Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, BlockingPool* pool) {
+Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, BlockingPool* pool,
+                                        BlockingPool* bulk) {
     HAMSTER_ASSERT(!root.empty());
     while (root.size() > 1 && root.ends_with('/')) {
         root.pop_back();
@@ -206,7 +209,8 @@ Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, BlockingP
     if (absolute == nullptr) return os_error(errno, "data directory " + root);
     std::string path(absolute);
     std::free(absolute);
-    return std::make_unique<RealDisk>(std::make_shared<Root>(std::move(path), std::move(fd)), pool);
+    return std::make_unique<RealDisk>(std::make_shared<Root>(std::move(path), std::move(fd)), pool,
+                                      bulk != nullptr ? bulk : pool);
 }
 
 }  // namespace hamster::runtime::real

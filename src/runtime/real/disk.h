@@ -9,7 +9,9 @@
 
 namespace hamster::runtime::real {
 
-// `root` must exist, or is made (with parents, mode 0700) when `create` is set.
-Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, BlockingPool* pool);
+// `root` must exist, or is made (with parents, mode 0700) when `create` is set. Large durable
+// writes run on `bulk`, if there is one: then no small write waits for a thread behind them.
+Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, BlockingPool* pool,
+                                        BlockingPool* bulk = nullptr);
 
 }  // namespace hamster::runtime::real

@@ -243,13 +243,17 @@ Task<Result<std::size_t>> read_at(FilePtr file, BlockingPool* pool, std::uint64_
 
 class RealFile final : public File {
   public:
-    RealFile(FilePtr file, BlockingPool* pool) : file_(std::move(file)), pool_(pool) {}
+    RealFile(FilePtr file, BlockingPool* pool, BlockingPool* bulk)
+        : file_(std::move(file)), pool_(pool), bulk_(bulk) {}
 
     Task<Result<std::size_t>> read(std::uint64_t offset, MutableBytes out) override {
         return read_at(file_, pool_, offset, out);
     }
     Task<Result<void>> write_durable(std::uint64_t offset, std::vector<Bytes> pieces) override {
-        return run_blocking(pool_, [file = file_, offset, pieces = std::move(pieces)] {
+        std::size_t bytes = 0;
+        for (const Bytes piece : pieces) bytes += piece.size();
+        BlockingPool* const pool = bytes >= kBulkWriteBytes ? bulk_ : pool_;
+        return run_blocking(pool, [file = file_, offset, pieces = std::move(pieces)] {
             return file->write_durable(offset, pieces);
         });
     }
@@ -282,12 +286,14 @@ class RealFile final : public File {
   private:
     FilePtr file_;
     BlockingPool* pool_;
+    BlockingPool* bulk_;
 };
 
 }  // namespace
 
-std::unique_ptr<File> make_file(std::shared_ptr<OpenFile> file, BlockingPool* pool) {
-    return std::make_unique<RealFile>(std::move(file), pool);
+std::unique_ptr<File> make_file(std::shared_ptr<OpenFile> file, BlockingPool* pool,
+                                BlockingPool* bulk) {
+    return std::make_unique<RealFile>(std::move(file), pool, bulk);
 }
 
 }  // namespace hamster::runtime::real

@@ -42,6 +42,11 @@ struct OpenFile {
 };
 
 // `direct` may be empty.
-std::unique_ptr<File> make_file(std::shared_ptr<OpenFile> file, BlockingPool* pool);
+// A durable write of so many bytes is a bulk write.
+inline constexpr std::size_t kBulkWriteBytes = 256 * 1024;
+
+// `bulk` runs the bulk writes, and `pool` all else.
+std::unique_ptr<File> make_file(std::shared_ptr<OpenFile> file, BlockingPool* pool,
+                                BlockingPool* bulk);
 
 }  // namespace hamster::runtime::real

@@ -120,8 +120,10 @@ struct Loop {
 
 class RealLoops final : public Loops {
   public:
-    RealLoops(std::unique_ptr<ThreadPool> pool, std::unique_ptr<Disk> disk, std::size_t io_loops)
+    RealLoops(std::unique_ptr<ThreadPool> pool, std::unique_ptr<ThreadPool> bulk,
+              std::unique_ptr<Disk> disk, std::size_t io_loops)
         : pool_(std::move(pool)),
+          bulk_(std::move(bulk)),
           disk_(std::move(disk)),
           control_(std::make_unique<Loop>(*disk_, *pool_)) {
         for (std::size_t i = 0; i < io_loops; ++i) {
@@ -149,6 +151,7 @@ class RealLoops final : public Loops {
     void stop();
 
     std::unique_ptr<ThreadPool> pool_;
+    std::unique_ptr<ThreadPool> bulk_;  // of the disk; null without one
     std::unique_ptr<Disk> disk_;
     std::unique_ptr<Loop> control_;
     std::vector<std::unique_ptr<Loop>> io_;
@@ -179,6 +182,7 @@ void RealLoops::stop() {
         if (loop->thread.joinable()) loop->thread.join();
     }
     pool_->stop();
+    if (bulk_) bulk_->stop();
 }
 
 void RealLoops::start_threads() {
@@ -236,12 +240,17 @@ Result<std::unique_ptr<Loops>> Loops::create(Options options) {
     auto pool =
         std::make_unique<ThreadPool>(options.pool_threads, std::min(cores, options.pool_threads));
     std::unique_ptr<Disk> disk = std::make_unique<NoDisk>();
+    std::unique_ptr<ThreadPool> bulk;
     if (!options.data_dir.empty()) {
+        // Enough to keep a disk busy. More would only stand in its queue, in front of small writes.
+        bulk = std::make_unique<ThreadPool>(cores + 1, 1);
         // RocksDB makes its files with whatever this leaves them.
         ::umask(S_IRWXG | S_IRWXO);
-        TRY_ASSIGN(disk, open_disk(options.data_dir, options.create_data_dir, pool.get()));
+        TRY_ASSIGN(disk,
+                   open_disk(options.data_dir, options.create_data_dir, pool.get(), bulk.get()));
     }
-    return std::make_unique<RealLoops>(std::move(pool), std::move(disk), options.io_loops);
+    return std::make_unique<RealLoops>(std::move(pool), std::move(bulk), std::move(disk),
+                                       options.io_loops);
 }
 
 }  // namespace hamster::runtime::real
