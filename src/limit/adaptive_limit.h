@@ -16,9 +16,9 @@ struct Range {
     std::uint32_t ceiling = 1;
 };
 
-// How long a turn may wait: this, or the baseline if that is longer. Disks need some waiting
-// requests to write them together.
-inline constexpr Us kTargetWait = 50 * kMillisecond;
+// How long a turn may wait: this, or the baseline if that is longer. With half of it, a disk
+// stood idle for a quarter of the time.
+inline constexpr Us kTargetWait = 100 * kMillisecond;
 
 class AdaptiveLimit {
   public:

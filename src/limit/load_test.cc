@@ -27,17 +27,17 @@ TEST_P(LoadTest, FindsACapacityThatChangesTenfold) {
         scene.run_for(3 * kSecond);
         EXPECT_GE(share_used(flood), 0.97) << servers;
         EXPECT_LE(scene.most_node_wait, 3 * kTargetWait) << servers;
-        // Each server has one turn of 10 ms in hand, and five that wait.
-        EXPECT_NEAR(scene.limit(Class::kLargeWrite), 6 * servers, 2 * servers);
+        // Each server has one turn of 10 ms in hand, and ten that wait.
+        EXPECT_NEAR(scene.limit(Class::kLargeWrite), 11 * servers, 3 * servers);
     }
 }
 
 // More places would not help at first sight: every turn is slow, also without any waiting.
 TEST_P(LoadTest, FollowsANodeThatBecomesTenTimesAsSlowAndFastAgain) {
     const Load& flood = scene.add({.clients = 1500});
-    for (const Us service_ms : {20, 200, 20}) {
+    for (const Us service_ms : {40, 400, 40}) {
         scene.service = service_ms * kMillisecond;
-        scene.run_for(20 * kSecond);
+        scene.run_for(40 * kSecond);
         EXPECT_GE(share_used(flood), 0.9) << service_ms;
         EXPECT_LE(scene.most_node_wait, 3 * std::max(kTargetWait, scene.service)) << service_ms;
     }
@@ -62,7 +62,7 @@ TEST_P(LoadTest, AnotherUserIsNeverRefusedAndDoesNotQueue) {
 
 TEST_P(LoadTest, UsersWhoAllWantMoreGetTheSame) {
     const Load& many = scene.add({.clients = 1500});
-    const Load& few = scene.add({.user = 2, .clients = 60});
+    const Load& few = scene.add({.user = 2, .clients = 64});
     const Load& huge = scene.add({.user = 3, .clients = 40, .turns = {1000}});
     scene.run_for(5 * kSecond);
     EXPECT_NEAR(share_used(many), 0.333, 0.02);
@@ -88,7 +88,7 @@ TEST_P(LoadTest, MixedSizesDoNotLowerTheLimit) {
     const Load& mixed = scene.add({.clients = 500, .turns = {1, 1, 8, 1, 300, 2}});
     scene.run_for(5 * kSecond);
     EXPECT_GE(share_used(mixed), 0.97);
-    EXPECT_NEAR(scene.limit(Class::kLargeWrite), 48, 16);
+    EXPECT_NEAR(scene.limit(Class::kLargeWrite), 88, 24);
     EXPECT_LE(scene.most_node_wait, 3 * kTargetWait);
 }
 

@@ -219,6 +219,36 @@ TEST(RealDisk, LockIsExclusiveUntilTheDiskGoes) {
     EXPECT_LE(space->free_bytes, space->total_bytes);
 }
 
+// Counts the jobs that it hands on.
+struct CountingPool final : BlockingPool {
+    explicit CountingPool(BlockingPool* to) : pool(to) {}
+    void post(std::move_only_function<void()> work, WorkKind kind) override {
+        ++jobs;
+        pool->post(std::move(work), kind);
+    }
+    BlockingPool* pool;
+    int jobs = 0;
+};
+
+Task<void> write_small_and_large(World* world, std::string path) {
+    CountingPool bulk(&world->pool);
+    const auto disk = open_disk(std::move(path), false, &world->pool, &bulk).value();
+    auto file = co_await disk->open("f", Disk::Mode::kCreate);
+    for (const std::size_t size : {kBulkWriteBytes - kBlock, kBulkWriteBytes}) {
+        const Buffer bytes = block('a', size);
+        std::vector<Bytes> pieces{bytes.bytes()};
+        auto written = co_await file.value()->write_durable(0, std::move(pieces));
+        expect_ok(written);
+        EXPECT_EQ(bulk.jobs, size == kBulkWriteBytes ? 1 : 0);
+    }
+}
+
+TEST(RealDisk, OnlyLargeDurableWritesUseTheBulkThreads) {
+    const TempDir dir;
+    auto loops = make_loops(dir.path());
+    run_main(*loops, write_small_and_large(&loops->control(), dir.path()));
+}
+
 TEST(RealDisk, DataDirectoryIsMadeOnlyWhenAsked) {
     const TempDir dir;
     ThreadPool pool(1, 1);
