@@ -1,4 +1,7 @@
 // The hamster binary.
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <cstdlib>
 #include <iostream>
 #include <string>
@@ -17,10 +20,21 @@ namespace {
 const char* environment(const char* name) {
     return std::getenv(name);  // NOLINT(concurrency-mt-unsafe): before any thread starts
 }
+
+// A reader that has gone, like `head`, wants no more: that is no loss.
+bool has_lost_output() {
+    if (std::cout.flush()) return false;
+    struct stat out = {};
+    return ::fstat(STDOUT_FILENO, &out) != 0 || !(S_ISFIFO(out.st_mode) || S_ISSOCK(out.st_mode));
+}
 }  // namespace
 
 int main(int argc, char** argv) {
     const std::vector<std::string> words(argv + 1, argv + argc);
     hamster::cli::Terminal terminal{std::cout, std::cerr, environment};
-    return hamster::cli::run(words, terminal);
+    const int code = hamster::cli::run(words, terminal);
+    // The exit code of a node tells how it has stopped.
+    if ((!words.empty() && words[0] == "serve") || !has_lost_output()) return code;
+    std::cerr << "hamster: the output could not be written completely. Is its disk full?\n";
+    return code == hamster::cli::kExitOk ? hamster::cli::kExitFailed : code;
 }

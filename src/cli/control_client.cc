@@ -91,6 +91,12 @@ Result<json::value> call_node(const std::string& data_dir, const admin::Operatio
     if (error) return fail(Code::kCorrupt, fmt::format("the node answered {}", status));
     if (status != 200) {
         const auto failure = admin::from_json<admin::Failure>(value);
+        if (failure && failure->message.starts_with("this node does not know /")) {
+            return fail(Code::kInvalid,
+                        failure->message +
+                            ": it runs an older release than this command. Upgrade the node, or "
+                            "restart it if the new binary is installed already");
+        }
         return fail(Code::kInvalid,
                     failure ? failure->message : fmt::format("the node answered {}", status));
     }

@@ -43,7 +43,7 @@ Walker::Walker(const ReconcileContext* context, Repairer* repairer, const Reenco
       settled_(metrics->counter("hamster_slots_settled_total",
                                 "Slots of partitions whose shards have all arrived here")),
       lost_(metrics->counter("hamster_missing_slices_total",
-                             "Referenced slices found missing or misshapen")),
+                             "Referenced slices found missing or misshapen on this node")),
       beyond_gauge_(metrics->gauge("hamster_shards_beyond_repair",
                                    "Shards of this node that too few others are left of")) {}
 

@@ -170,6 +170,21 @@ def test_top_prints_json_until_nobody_reads(hamster):
     assert frame["nodes"][0]["disk_free_bytes"] > 0
 
 
+def test_output_that_cannot_be_written_is_a_failure(hamster):
+    command = [BINARY, "metrics", "-data-dir", hamster.data_dir, "-json"]
+    with open("/dev/full", "w") as full:
+        run = subprocess.run(
+            command, env=environment(), stdout=full, stderr=subprocess.PIPE, check=False
+        )
+    assert run.returncode == 1 and b"could not be written" in run.stderr
+
+
+def test_top_says_in_json_that_no_node_runs(tmp_path):
+    command = [BINARY, "top", "-data-dir", tmp_path, "-json", "-frames", "1"]
+    run = subprocess.run(command, env=environment(), capture_output=True, check=False)
+    assert (run.returncode, json.loads(run.stdout)) == (3, {"error": "the node is not running"})
+
+
 class Top:
     """`hamster top` on a terminal of its own."""
 

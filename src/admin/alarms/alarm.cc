@@ -31,8 +31,8 @@ constexpr AlarmKind kAlarmKinds[] = {
     {AlarmId::kObjectsUnreadable, "objects_unreadable", kCritical,
      "Reading them fails. They are not lost as long as the disks of the nodes that are down can be "
      "read.",
-     "Start the nodes that are down, and empty no data directory. If all are up: `hamster objects "
-     "-lost`.",
+     "If nodes are down, start them, and empty no data directory. If none is down, list the "
+     "objects with `hamster objects -lost`, and put them back from a copy.",
      "docs/guides/recovery.md#what-do-you-see"},
     {AlarmId::kMetadataDamaged, "metadata_damaged", kCritical,
      "Requests to this node can fail. In a cluster the other nodes have the metadata.",
@@ -74,8 +74,8 @@ constexpr AlarmKind kAlarmKinds[] = {
      "docs/guides/recover-node.md#one-node-is-down-or-lost"},
     {AlarmId::kDiskDying, "disk_dying", kWarning,
      "Nothing is lost yet. In a cluster, reads and new shards avoid this node where they can.",
-     "Check the disk with dmesg and smartctl, and replace the node. If the disk is meant to be "
-     "like this, run `hamster accept-disk` on that node.",
+     "Check the disk with dmesg and smartctl, and replace the node. Only if the disk has no errors "
+     "and is meant to be this slow, run `hamster accept-disk` on that node.",
      "docs/guides/recover-node.md#a-disk-is-slow-or-dying"},
     {AlarmId::kWriteFailed, "write_failed", kWarning,
      "The write was not acknowledged from this disk. The disk may be dying.",
@@ -83,7 +83,8 @@ constexpr AlarmKind kAlarmKinds[] = {
      "docs/guides/recover-node.md#a-node-has-stopped-taking-writes"},
     {AlarmId::kDataDamaged, "data_damaged", kWarning,
      "No client gets wrong bytes. A cluster restores them; on a node alone the objects are lost.",
-     "Check the disk with dmesg and smartctl, and run `hamster scrub` on that node.",
+     "Check the disk with dmesg and smartctl, and run `hamster scrub` on that node. The alarm ends "
+     "24 hours after the last find, or with a restart of the node.",
      "docs/guides/recover-node.md#data-on-a-disk-is-damaged"},
     {AlarmId::kWrongParity, "wrong_parity", kWarning,
      "Some node has computed wrong bytes. The object is repaired, or the log says why not.",

@@ -261,9 +261,9 @@ const Case kCasesOfTheCluster[] = {
          s.n3.slots_owed = is ? 0 : 10;
      }},
     {"objects_at_risk:",
-     [](Scene& s, bool is) {
+     [](Scene& s, bool is) {  // an emptied node, before its walk has counted what it lacks
          s.counts = {.nodes = {.survives = {{80, kGiB}, {}, {}}, .planned = 1}, .worst_case = true};
-         s.other.mutable_repair()->mutable_missing()->set_blobs(is ? 100 : 99);
+         s.n3.slots_owed = is ? 0 : 10;
      }},
     {"objects_at_risk:",
      [](Scene& s, bool is) {  // an empty disk during a move
@@ -296,6 +296,7 @@ const Case kCasesOfTheCluster[] = {
      [](Scene& s, bool is) {  // shards move
          s.counts = {.nodes = {.survives = {{80, kGiB}, {}, {}}, .planned = 1}, .worst_case = true};
          s.other.mutable_repair()->mutable_moving()->set_blobs(80);
+         s.n3.slots_owed = 10;
          if (is) s.n3.state = "down";
      }},
 };
@@ -390,6 +391,16 @@ TEST(Assessment, WithoutCountsAllIsWellOnlyIfNothingElseIsAmiss) {
     scene.other.clear_repair();
     scene.uncounted = std::string(cluster::kCountHasFailed) + "a row";
     EXPECT_EQ(scene.assessed().summary, "UNKNOWN: the leader cannot count the objects: a row.");
+}
+
+TEST(Assessment, NothingIsWellWhileObjectsAreCountedAsUnreadable) {
+    Scene scene;
+    scene.counts.worst_case = true;
+    scene.counts.unreadable.objects = 184;
+    EXPECT_EQ(scene.assessed().verdict, "critical");
+    scene.n3.slots_owed = 10;
+    EXPECT_EQ(scene.assessed().summary,
+              "UNKNOWN: shards are moving, and up to 184 objects may not be readable now.");
 }
 
 TEST(Alarms, OnlyCountsEndThoseThatFollowFromCounts) {

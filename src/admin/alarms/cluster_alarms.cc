@@ -117,20 +117,15 @@ void raise_for_layout(const LeaderView& cluster, const LayoutStatus& layout, Ala
     }
 }
 
-// Shards on their way are not among the missing ones, but those that a write has left out are.
-bool has_lost_shards(const LeaderView& cluster) {
-    const bool hands_over = std::ranges::any_of(
-        cluster.members, [](const MemberStatus& member) { return member.slots_owed > 0; });
-    return std::ranges::any_of(cluster.members, [hands_over](const MemberStatus& member) {
-        const RepairStatus repair = member.repair.value_or(RepairStatus{});
-        const bool can_be_of_writes = hands_over &&
-                                      repair.missing.shards < kManyMissingInAMove.shards &&
-                                      repair.missing.bytes < kManyMissingInAMove.bytes;
-        // A shard that a read has not found at its new place counts as damaged, with no bytes.
-        const bool has_damage = (hands_over ? repair.damaged.bytes : repair.damaged.shards) > 0;
-        return has_damage || repair.beyond_repair > 0 ||
-               (repair.missing.shards >= kManyMissingShards && !can_be_of_writes);
-    });
+// For the time of a move. Shards on their way are not among the missing ones, but those that a
+// write has left out are.
+bool has_lost_shards(const MemberStatus& member) {
+    const RepairStatus repair = member.repair.value_or(RepairStatus{});
+    const bool can_be_of_writes = repair.missing.shards < kManyMissingInAMove.shards &&
+                                  repair.missing.bytes < kManyMissingInAMove.bytes;
+    // A shard that a read has not found at its new place counts as damaged, with no bytes.
+    return repair.damaged.bytes > 0 || repair.beyond_repair > 0 ||
+           (repair.missing.shards >= kManyMissingShards && !can_be_of_writes);
 }
 
 // A slot moves only if it has a source; one that a wider profile adds has none. So if more slots
@@ -141,12 +136,22 @@ bool moves_from_removed_node(const LeaderView& cluster) {
     return cluster.layout && cluster.layout->slots_moving > owed;
 }
 
+bool lacks_a_node(const LeaderView& cluster) {
+    return std::ranges::any_of(cluster.members, is_missed) || moves_from_removed_node(cluster);
+}
+
 // While shards move, the counts assume the worst. That is believed only if something is amiss.
+// Without a move, a worst case comes from the gaps that nodes report, and is always believed.
+bool is_believed(const LeaderView& cluster, const DurabilityCounts& counts) {
+    const bool hands_over = std::ranges::any_of(
+        cluster.members, [](const MemberStatus& member) { return member.slots_owed > 0; });
+    return !counts.worst_case || !hands_over || lacks_a_node(cluster) ||
+           std::ranges::any_of(cluster.members, has_lost_shards);
+}
+
 void raise_for_durability(const LeaderView& cluster, const DurabilityCounts& counts,
                           Alarms* alarms) {
-    const bool lacks_node =
-        std::ranges::any_of(cluster.members, is_missed) || moves_from_removed_node(cluster);
-    if (counts.worst_case && !lacks_node && !has_lost_shards(cluster)) return;
+    if (!is_believed(cluster, counts)) return;
     const auto raise = [&](AlarmId id, const StoredAmount& amount, std::string_view predicate) {
         if (amount.objects == 0) return;
         alarms->raise(id, "",
@@ -156,7 +161,7 @@ void raise_for_durability(const LeaderView& cluster, const DurabilityCounts& cou
     };
     raise(AlarmId::kObjectsUnreadable, counts.unreadable, "cannot be read now");
     const bool is_growing =
-        !lacks_node && cluster.layout && bytes_without_redundancy(*cluster.layout);
+        !lacks_a_node(cluster) && cluster.layout && bytes_without_redundancy(*cluster.layout);
     if (counts.nodes.planned > 0 && !counts.nodes.survives.empty() && !is_growing) {
         raise(AlarmId::kObjectsAtRisk, counts.nodes.survives.front(),
               "would not survive the loss of one more node");
@@ -197,7 +202,12 @@ void raise_for_cluster(const LeaderView& cluster, Alarms* alarms) {
 }
 
 std::string why_risk_is_unknown(const LeaderView& cluster) {
-    if (!cluster.durability || cluster.durability->counts) return {};
+    if (!cluster.durability) return {};
+    if (const auto& counts = cluster.durability->counts) {
+        if (counts->unreadable.objects == 0 || is_believed(cluster, *counts)) return {};
+        return fmt::format("shards are moving, and up to {} may not be readable now",
+                           base::count_text(counts->unreadable.objects, "object"));
+    }
     std::string why = cluster.durability->unknown.value_or("");
     if (why.starts_with(hamster::cluster::kCountHasFailed)) return why;
     for (const MemberStatus& member : cluster.members) {

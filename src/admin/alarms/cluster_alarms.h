@@ -15,9 +15,9 @@ namespace hamster::admin {
 // Without the alarms that raise_for_node() decides for each member.
 void raise_for_cluster(const LeaderView& cluster, Alarms* alarms);
 
-// Why objects may be in danger though no alarm says so: the leader cannot count them, or has no
-// counts while a member lacks shards. Empty otherwise, so also while it only counts after its
-// start.
+// Why objects may be in danger though no alarm says so: the leader cannot count them, has no counts
+// while a member lacks shards, or counts unreadable ones in the worst case of a move. Empty
+// otherwise, so also while it only counts after its start.
 std::string why_risk_is_unknown(const LeaderView& cluster);
 
 // While the leader has no counts, raises those of `standing` again that follow from counts.

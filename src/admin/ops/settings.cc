@@ -63,7 +63,7 @@ Result<void> change_setting(proto::ClusterSettings& settings, std::string_view n
     }
     if (name == kRetentionSetting) {
         settings.clear_max_retention();
-        if (value == "off") return {};
+        if (value == "off" || value == "none") return {};
         const auto limit = meta::parse_retention_limit(value);
         if (!limit) {
             return fail(Code::kInvalid,

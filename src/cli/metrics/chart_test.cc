@@ -40,6 +40,8 @@ TEST(Figures, FollowTheUnitInTheName) {
 TEST(Figures, TablesLoseWholeColumns) {
     EXPECT_THAT(figures::aligned({{"A", "B", "C"}, {"größe", "12", "345"}}, 1, 12),
                 ElementsAre("A       B", "größe  12"));
+    EXPECT_EQ(figures::cut_at_word("one two three", 13), "one two three");
+    EXPECT_EQ(figures::cut_at_word("one two three", 12), "one two ...");
     EXPECT_EQ(figures::cut_to("größe", 3), "grö");
 }
 

@@ -70,6 +70,15 @@ std::size_t width_of(std::string_view text) {
     return static_cast<std::size_t>(std::ranges::count_if(text, begins_character));
 }
 
+std::string cut_at_word(std::string_view text, std::size_t width) {
+    constexpr std::string_view kMark = " ...";
+    if (width_of(text) <= width || width <= kMark.size()) return cut_to(text, width);
+    const std::string fits = cut_to(text, width - kMark.size() + 1);
+    const std::size_t space = fits.rfind(' ');
+    if (space == std::string::npos) return cut_to(text, width);
+    return fits.substr(0, space) + std::string(kMark);
+}
+
 std::string cut_to(std::string_view text, std::size_t width) {
     std::size_t end = 0;
     for (std::size_t seen = 0; end < text.size(); ++end) {

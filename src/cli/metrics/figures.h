@@ -21,6 +21,8 @@ std::string in_unit_of(std::string_view name, Figure value);
 // In characters; `text` is UTF-8.
 std::size_t width_of(std::string_view text);
 std::string cut_to(std::string_view text, std::size_t width);
+// Between two words if it can be, and "..." tells of the cut.
+std::string cut_at_word(std::string_view text, std::size_t width);
 
 using Row = std::vector<std::string>;
 // One line for each row. The first `texts` columns are aligned left, the others right. Columns that

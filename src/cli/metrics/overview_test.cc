@@ -87,6 +87,7 @@ TEST(Overview, FitsEveryTerminalAndShowsTroubleFirst) {
     for (const char* part : {"n50   silent: down", " more\nCLASS", "\nBUCKET", "\nHISTORY"}) {
         EXPECT_THAT(text, HasSubstr(part));
     }
+    EXPECT_THAT(text_of(frame_of(overview, &history, {80, 8})), HasSubstr("  and 40 more"));
     EXPECT_THAT(metrics_text(now), HasSubstr("cluster  least  most\n"));
 }
 

@@ -43,7 +43,12 @@ FrameLine cluster_line(const Overview& overview) {
     const std::ptrdiff_t silent = silent_nodes_in(overview);
     std::string text = so_many(static_cast<double>(overview.nodes.size()), "node");
     if (silent > 0) text += fmt::format(", {} silent", silent);
-    text += overview.leader ? ", leader " + short_name(*overview.leader) : ", no leader answers";
+    // A node that cannot be asked for its metrics may well lead.
+    const bool has_older = std::ranges::any_of(overview.nodes, [](const Overview::Node& node) {
+        return node.silent && node.silent->starts_with("its release is older");
+    });
+    const std::string no_leader = has_older ? ", leader not known" : ", no leader answers";
+    text += overview.leader ? ", leader " + short_name(*overview.leader) : no_leader;
     text += fmt::format("; {} in {}, {}", so_many(overview.objects, "object"),
                         so_many(overview.bucket_count, "bucket"),
                         figures::bytes(overview.object_bytes));
@@ -86,6 +91,8 @@ FrameLine durability_line(const Overview& overview) {
                                   so_many(nodes.objects, "object"), figures::bytes(nodes.bytes)),
                       Tone::kWarning);
     }
+    if (*nodes.survives == 0)
+        return titled(kTitle, "no redundancy: objects do not survive the loss of a node");
     std::string losses;
     for (const Overview::Durability& one : overview.durability) {
         losses += (losses.empty() ? "" : ", ") + so_many(one.survives, one.domain);
@@ -232,6 +239,11 @@ std::vector<FrameLine> frame_of(const Overview& overview, const admin::MetricsHi
         hidden = tables[i].size() - 1 - rows[i];
         tables[i].resize(rows[i] + 1);
         frame.insert(frame.end(), tables[i].begin(), tables[i].end());
+    }
+    // If only the nodes are shown, the empty line above them makes room for this one.
+    if (hidden > 0 && std::ranges::count(rows, 0U) + 1 == std::ssize(rows) && rows[0] > 0) {
+        frame.erase(frame.end() - std::ssize(tables[0]) - 1);
+        frame.push_back({fmt::format("  and {} more", hidden)});
     }
     return frame;
 }

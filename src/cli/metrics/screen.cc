@@ -107,7 +107,7 @@ void Screen::draw(const std::vector<FrameLine>& lines) {
             text += "\x1b[J";
             break;
         }
-        const std::string line = figures::cut_to(lines[i].text, canvas.width);
+        const std::string line = figures::cut_at_word(lines[i].text, canvas.width);
         text.append(style_of(lines[i].tone, has_colour)).append(line).append("\x1b[m");
         if (figures::width_of(line) < canvas.width) text += "\x1b[K";
     }

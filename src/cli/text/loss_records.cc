@@ -48,7 +48,7 @@ Result<void> print_loss_records(const Args& args, const std::string& bucket, Los
     bool is_first = true;
     for (;;) {
         const auto page = ask(args, admin::list_losses, wanted);
-        if (!page && page.error().context == unknown) return {};
+        if (!page && page.error().context.starts_with(unknown)) return {};
         if (!page) return std::unexpected(page.error());
         const json::array as_sent = page->list_as_sent("losses");
         for (std::size_t i = 0; i < page->losses.size(); ++i) {

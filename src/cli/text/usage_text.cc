@@ -19,11 +19,16 @@ namespace {
 constexpr std::uint64_t kMostTypedBytes = 1ULL << 62U;
 constexpr std::size_t kMostDecimals = 3;
 
-std::optional<std::uint64_t> bytes_in_unit(std::string_view unit) {
+// In any case of letters.
+std::optional<std::uint64_t> bytes_in_unit(std::string_view typed) {
+    std::string unit(typed);
+    for (char& c : unit) {
+        if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
+    }
     if (unit.empty() || unit == "B") return 1;
-    const std::size_t power = std::string_view("KMGTP").find(unit[0] == 'k' ? 'K' : unit[0]);
-    const std::string_view rest = unit.substr(1);
-    if (power == std::string_view::npos || (!rest.empty() && rest != "iB" && rest != "B")) {
+    const std::size_t power = std::string_view("KMGTP").find(unit[0]);
+    const std::string_view rest = std::string_view(unit).substr(1);
+    if (power == std::string_view::npos || (!rest.empty() && rest != "IB" && rest != "B")) {
         return std::nullopt;
     }
     std::uint64_t bytes = 1;
@@ -68,7 +73,7 @@ std::string quota_cell(const admin::UsageRow& row) {
                                     quota_percent(row.bytes, *quota.bytes)));
     }
     if (quota.objects) {
-        parts.push_back(fmt::format("{} objects ({})", *quota.objects,
+        parts.push_back(fmt::format("{} ({})", base::count_text(*quota.objects, "object"),
                                     quota_percent(row.versions, *quota.objects)));
     }
     return parts.empty() ? "-" : fmt::format("{}", fmt::join(parts, ", "));

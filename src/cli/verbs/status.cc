@@ -147,7 +147,8 @@ int run_status_check(const Args& args, Terminal& terminal) {
         found = assessment_of(*answer);
     } else {
         found.not_known = answer.error().context;
-        found.summary = fmt::format("UNKNOWN: {}.", found.not_known);
+        found.summary = fmt::format("UNKNOWN: {}{}", found.not_known,
+                                    found.not_known.ends_with('?') ? "" : ".");
     }
     const int code = found.verdict == admin::kVerdictOk  ? kExitOk
                      : found.verdict == admin::kWarning  ? kCheckWarning

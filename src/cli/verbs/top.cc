@@ -164,7 +164,10 @@ int run_top(const Args& args, Terminal& terminal) {
     const auto options = top_options(args);
     if (!options) return report_error(terminal, options.error(), kExitUsage);
     TopLook first = look_again(args, {});
-    if (first.failure) return report_failure(terminal, *first.failure);
+    if (const auto& failure = first.failure) {
+        if (args.is_on("json")) print_look(args, terminal, first);
+        return report_failure(terminal, *failure);
+    }
     if (args.is_on("json") || options->frames || !Screen::is_possible(terminal)) {
         return print_frames(args, terminal, *options, std::move(first));
     }

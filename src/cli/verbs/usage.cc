@@ -118,7 +118,7 @@ Result<admin::QuotaChange> quota_change(const Args& args, const char* of) {
         if (!args.was_given(one.flag)) continue;
         has_limit = true;
         const std::string text = args.at(one.flag);
-        if (text == "none") {
+        if (text == "none" || text == "off") {
             change.remove.emplace_back(one.name);
             continue;
         }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/units.h"
 #include "cluster/membership/keeper.h"
 #include "cluster/membership/topology.h"
 #include "cluster/trust/rotation_policy.h"
@@ -67,7 +68,8 @@ std::string who_restores(const ClusterStatus& status, const std::set<NodeId>& bu
         const proto::Repair& repair = member.health().repair();
         const std::uint64_t lost = repair.missing().blobs() + repair.damaged().blobs();
         if (is_among(member, but) || lost <= repair.beyond_repair()) continue;
-        return fmt::format("{} is restoring {} shards", member.node().name(), lost);
+        return fmt::format("{} is restoring {}", member.node().name(),
+                           base::count_text(lost, "shard"));
     }
     return {};
 }
