@@ -90,18 +90,23 @@ def two_users(node: Node) -> tuple[User, User]:
     return flooder, other
 
 
-def watch(node: Node, other: User, seconds: int, large: Load | None = None) -> Scene:
+def small_loads(node: Node, other: User, *flags) -> tuple[Load, Load]:
     steady = ["-objects", 100, "-rate", SMALL_RATE, "-clients", 8, "-threads", 1, "-no-backoff"]
-    steady += ["-duration", seconds]
-    get = node.load(other, "get", "-reuse", *steady)
-    put = node.load(other, "put", "-keep", "-prefix", "new/", *steady)
-    return Scene(large and large.report(), get.report(), put.report(), node.most_memory())
+    get = node.load(other, "get", "-reuse", *steady, *flags)
+    return get, node.load(other, "put", "-keep", "-prefix", "new/", *steady, *flags)
+
+
+def watch(node: Node, other: User, seconds: int) -> Scene:
+    get, put = small_loads(node, other, "-duration", seconds)
+    return Scene(None, get.report(), put.report(), node.most_memory())
 
 
 def beside(node: Node, users: tuple[User, User], warm_up: int, seconds: int, *flags) -> Scene:
-    large = node.load(users[0], *LARGE, "-warm-up", warm_up, "-duration", seconds, *flags)
-    time.sleep(warm_up)
-    return watch(node, users[1], seconds, large)
+    timed = ["-warm-up", warm_up, "-duration", seconds]
+    get, put = small_loads(node, users[1], *timed)
+    time.sleep(0.2)  # without the limiter, they could not even begin during the flood
+    large = node.load(users[0], *LARGE, *timed, *flags)
+    return Scene(large.report(), get.report(), put.report(), node.most_memory())
 
 
 def baseline(binary: str) -> tuple[Scene, Scene]:
