@@ -25,15 +25,14 @@ Rates::Account& Rates::account_of(std::uint64_t user, Rate rate, Us now) {
             return std::max(account.requests_paid_at, account.bytes_paid_at) <= saved_from;
         });
     }
-    return accounts_.try_emplace(user, Account{rate, saved_from, saved_from}).first->second;
+    const Account fresh{rate, saved_from, saved_from};
+    Account& account = accounts_.try_emplace(user, fresh).first->second;
+    if (account.rate != rate) account = fresh;  // debts under another rate are forgiven
+    return account;
 }
 
 std::optional<Us> Rates::begin_request(std::uint64_t user, Rate rate, Us now) {
     Account& account = account_of(user, rate, now);
-    if (account.rate != rate) {  // debts under another rate are forgiven
-        const auto saved_from = static_cast<double>(now - kSavedUp);
-        account = {rate, saved_from, saved_from};
-    }
     double requests_paid_at = account.requests_paid_at;
     if (rate.requests_per_s > 0) {
         requests_paid_at = paid_at(requests_paid_at, 1, rate.requests_per_s, now);
@@ -44,11 +43,10 @@ std::optional<Us> Rates::begin_request(std::uint64_t user, Rate rate, Us now) {
     return std::max(at, now);
 }
 
-// A transfer that is under way follows the rate of the user's newest request.
 Us Rates::pay_bytes(std::uint64_t user, Rate rate, std::uint64_t bytes, Us now) {
     Account& account = account_of(user, rate, now);
-    if (account.rate.bytes_per_s == 0) return now;
-    account.bytes_paid_at = paid_at(account.bytes_paid_at, bytes, account.rate.bytes_per_s, now);
+    if (rate.bytes_per_s == 0) return now;
+    account.bytes_paid_at = paid_at(account.bytes_paid_at, bytes, rate.bytes_per_s, now);
     return std::max(static_cast<Us>(account.bytes_paid_at), now);
 }
 

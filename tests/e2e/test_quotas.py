@@ -243,6 +243,16 @@ def test_a_rate_reaches_a_temporary_key_that_is_in_use(node, name):
         wait_for("requests beyond the rate are refused", some_are_refused, every_s=2)
 
 
+def test_a_rate_that_is_cleared_lets_a_running_download_go(node, name, s3):
+    body = b"x" * (1 << 20)
+    s3.put_object(Bucket=name, Key="k", Body=body)
+    node.json("quota", "set", "user", name, "-bytes-per-second", "8")  # for a day and a half
+    stream = s3.get_object(Bucket=name, Key="k")["Body"]
+    first = stream.read(20)
+    node.json("quota", "clear", "user", name)
+    assert first + stream.read() == body
+
+
 def test_mistakes_say_what_to_do(node, name):
     client(node, "iam").create_user(UserName=name)
     for words, code, text in [

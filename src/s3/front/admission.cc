@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/hash.h"
+#include "meta/view/usage.h"
 #include "s3/auth/rights.h"
 #include "s3/front/operations.h"
 
@@ -66,19 +67,34 @@ runtime::Task<void> WaitingRoom::tick(WaitingRoom* room) {
     }
 }
 
-runtime::Task<void> WaitingRoom::sleep_until(limit::Us time) {
-    while (!are_sleeps_ended_) {
-        const limit::Us left = time - world().clock.now().us;
-        if (left <= 0) break;
-        co_await world().clock.sleep(runtime::Micros(std::min(left, limit::kSecond)));
+std::optional<limit::Rate> WaitingRoom::rate_of(const base::UserId& user) const {
+    const auto quota = meta::quota_of(context_->metadata->here(), user);
+    if (!quota) return std::nullopt;
+    return limit::Rate{quota->requests_per_s(), quota->bytes_per_s()};
+}
+
+bool Admission::follow_rate(limit::Us now) {
+    if (rate_read_at_ == 0) rate_read_at_ = now;
+    if (person_.is_zero() || now - rate_read_at_ < limit::kSecond) return false;
+    rate_read_at_ = now;
+    const limit::Rate rate = room_->rate_of(person_).value_or(rate_);
+    return std::exchange(rate_, rate) != rate;
+}
+
+runtime::Task<bool> Admission::sleep_for_rate(limit::Us until) {
+    runtime::Clock* const clock = &room_->world().clock;
+    for (limit::Us now = clock->now().us; now < until; now = clock->now().us) {
+        if (room_->are_sleeps_ended()) break;
+        if (follow_rate(now)) co_return false;
+        co_await clock->sleep(runtime::Micros(std::min(until - now, limit::kSecond)));
     }
+    co_return true;
 }
 
 bool Admission::try_enter(const Identity& who, const RequestHead& head, limit::Class work) {
     ticket_.loop = &room_->world();
-    const bool has_person = who.rights != nullptr && !who.rights->person.is_zero();
-    ticket_.user =
-        base::xxh3_64(base::as_bytes((has_person ? who.rights->person : who.user).view()));
+    if (who.rights != nullptr) person_ = who.rights->person;
+    ticket_.user = base::xxh3_64(base::as_bytes((person_.is_zero() ? who.user : person_).view()));
     ticket_.work = work;
     rate_ = {who.requests_per_s, who.bytes_per_s};
     ticket_.is_retry = is_retry(head);
@@ -117,8 +133,9 @@ runtime::Task<S3Result<>> Admission::wait_to_be_let_in() {
 }
 
 runtime::Task<S3Result<>> Admission::wait() {
-    const limit::Us now = room_->world().clock.now().us;
-    if (rate_ != limit::Rate{}) {
+    const limit::Us began = room_->world().clock.now().us;
+    for (bool has_waited = false; !has_waited && rate_ != limit::Rate{};) {
+        const limit::Us now = room_->world().clock.now().us;
         const auto at = room_->limits().with_rates([this, now](limit::Rates& rates) {
             return rates.begin_request(ticket_.user, rate_, now);
         });
@@ -128,11 +145,11 @@ runtime::Task<S3Result<>> Admission::wait() {
                              "Please reduce your request rate. It is above the rate that has been "
                              "set for your user.");
         }
-        co_await room_->sleep_until(*at);
+        has_waited = co_await sleep_for_rate(*at);
     }
     auto entered = co_await wait_to_be_let_in();
     // Its client may have repeated it at another node, and gone on. To write now would undo that.
-    if (room_->world().clock.now().us - now >= kShortestClientTimeout && client_->has_ended()) {
+    if (room_->world().clock.now().us - began >= kShortestClientTimeout && client_->has_ended()) {
         co_return refuse(ErrorCode::kSlowDown);
     }
     co_return entered;
@@ -164,11 +181,19 @@ void Admission::end_client_wait() {
     room_->limits().with_limiter([this](limit::Limiter& limiter) { limiter.come_back(&ticket_); });
 }
 
+// An eighth of a second's worth, so that the user's other requests do not wait long behind it.
+std::size_t Admission::at_once(std::size_t bytes) const {
+    if (rate_.bytes_per_s == 0) return bytes;
+    return std::min<std::uint64_t>(bytes, std::max<std::uint64_t>(rate_.bytes_per_s / 8, 1));
+}
+
 void Admission::count(std::uint64_t bytes) {
     if (!is_in_) return;
     turn_bytes_ += bytes;
-    if (rate_.bytes_per_s == 0) return;
+    if (person_.is_zero() && rate_.bytes_per_s == 0) return;
     const limit::Us now = room_->world().clock.now().us;
+    follow_rate(now);
+    if (rate_.bytes_per_s == 0) return;
     const limit::Us at = room_->limits().with_rates(
         [&](limit::Rates& rates) { return rates.pay_bytes(ticket_.user, rate_, bytes, now); });
     if (at > now) rate_allows_at_ = at;
@@ -183,7 +208,7 @@ bool Admission::must_pause(std::uint64_t left) const {
 runtime::Task<void> Admission::pause() {
     if (const auto at = std::exchange(rate_allows_at_, std::nullopt)) {
         begin_client_wait();
-        co_await room_->sleep_until(*at);
+        co_await sleep_for_rate(*at);
         end_client_wait();
     }
     if (turn_bytes_ < kTurnBytes) co_return;

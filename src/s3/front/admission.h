@@ -34,9 +34,11 @@ class WaitingRoom {
 
     // Until the queued ticket is working or refused.
     runtime::Task<void> wait_for_place(NodeLimits::Ticket* ticket);
-    runtime::Task<void> sleep_until(limit::Us time);
+    // As this node has applied it; nullopt: not known.
+    [[nodiscard]] std::optional<limit::Rate> rate_of(const base::UserId& user) const;
     // The connections are being cut: nobody waits for a rate any more.
     void end_sleeps() { are_sleeps_ended_ = true; }
+    [[nodiscard]] bool are_sleeps_ended() const { return are_sleeps_ended_; }
     // After the last request.
     runtime::Task<void> stop() { return gate_.close(); }
 
@@ -64,6 +66,7 @@ class Admission final : public Pace {
 
     void begin_client_wait() override;
     void end_client_wait() override;
+    [[nodiscard]] std::size_t at_once(std::size_t bytes) const override;
     void count(std::uint64_t bytes) override;
     [[nodiscard]] bool must_pause(std::uint64_t left) const override;
     runtime::Task<void> pause() override;
@@ -71,6 +74,10 @@ class Admission final : public Pace {
     runtime::Task<S3Result<>> wait_as_large_read() override;
 
   private:
+    // Reads the user's rate anew, once a second at most. True: it has changed.
+    bool follow_rate(limit::Us now);
+    // False: the rate has changed before that time.
+    runtime::Task<bool> sleep_for_rate(limit::Us until);
     [[nodiscard]] bool try_place();
     // False: refused.
     runtime::Task<bool> wait_for_place();
@@ -82,7 +89,9 @@ class Admission final : public Pace {
     WaitingRoom* room_;
     const runtime::Stream* client_;
     NodeLimits::Ticket ticket_;
+    base::UserId person_;  // whose rate counts; zero: nobody's
     limit::Rate rate_;
+    limit::Us rate_read_at_ = 0;  // 0: with the request, and no time has been noted since
     bool is_in_ = false;
     std::uint64_t turn_bytes_ = 0;
     limit::Us client_wait_since_ = 0;

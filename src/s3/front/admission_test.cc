@@ -138,6 +138,15 @@ TEST_F(AdmissionTest, AUsersBytesFollowItsRateBothWays) {
     expect_nothing_left();
 }
 
+TEST_F(AdmissionTest, ADownloadAtALowRateDoesNotLockItsUserOut) {
+    credentials.bob.bytes_per_s = 2000;
+    const std::vector<std::string> replies =
+        exchange_all({{{{}, request(kBob, "GET", "/bkt/stream9")}},
+                      {{seconds(5), request(kBob, "HEAD", "/bkt/a")}}});
+    EXPECT_GT(replies[0].size(), 3 * FakeReader::kPiece);
+    EXPECT_TRUE(replies[1].starts_with("HTTP/1.1 200")) << replies[1];
+}
+
 TEST(RefusalBudget, AHundredAtOnceAndThenOneASecond) {
     RefusalBudget budget;
     const runtime::Time start{1'000'000};

@@ -378,13 +378,19 @@ runtime::Task<bool> Session::send_stream(Exchange* exchange, Reply* reply, bool 
                       left);
             co_return false;
         }
-        left -= piece->size();
-        const bool sent = co_await write(exchange, before, piece->bytes());
-        if (!sent) co_return false;
-        exchange->admission->count(piece->size());
+        base::Bytes rest = piece->bytes();
+        do {
+            Admission* const pace = exchange->admission;
+            const base::Bytes part = rest.first(pace->at_once(rest.size()));
+            rest = rest.subspan(part.size());
+            left -= part.size();
+            const bool sent = co_await write(exchange, before, part);
+            if (!sent) co_return false;
+            before = {};
+            pace->count(part.size());
+            if (pace->must_pause(left)) co_await pace->pause();
+        } while (!rest.empty());
         if (left == 0) co_return true;
-        if (exchange->admission->must_pause(left)) co_await exchange->admission->pause();
-        before = {};
         piece = co_await reply->stream->next();
         if (!piece) {
             LOG_ERROR("s3", "reading a body failed in the middle of a reply: {}",

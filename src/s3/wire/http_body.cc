@@ -135,6 +135,7 @@ runtime::Task<S3Result<std::size_t>> HttpBody::read_some(base::MutableBytes out)
     if (broken_) co_return refuse(ErrorCode::kIncompleteBody);
     if (is_done()) co_return std::size_t{0};
     if (pace_->must_pause(bytes_left())) co_await pace_->pause();
+    out = out.first(pace_->at_once(out.size()));
     if (chunked_) {
         auto n = co_await read_chunked(out);
         if (n) pace_->count(*n);

@@ -17,6 +17,8 @@ class Pace {
     virtual void begin_client_wait() = 0;
     virtual void end_client_wait() = 0;
 
+    // How many of `bytes` may move at once: under a low rate, few.
+    [[nodiscard]] virtual std::size_t at_once(std::size_t bytes) const = 0;
     virtual void count(std::uint64_t bytes) = 0;
     // Whether pause() must come before more bytes move, of which at most `left` are to come.
     [[nodiscard]] virtual bool must_pause(std::uint64_t left) const = 0;
