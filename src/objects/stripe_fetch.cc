@@ -264,7 +264,7 @@ Error StripeFetch::failure() const {
     }
     if (parts_.size() == 1 && parts_[0].error->code == Code::kIo) code = Code::kIo;
     if (code == Code::kCorrupt) {
-        context_->missing_slices->add();
+        context_->unreadable_stripes->add();
         LOG_ERROR("objects", "stripe {} of blob {} cannot be read: {}", read_.stripe,
                   read_.blob->id.hex(), why);
     }

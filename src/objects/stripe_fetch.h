@@ -43,7 +43,7 @@ class StripeFetch final : public Watched, public std::enable_shared_from_this<St
         ShardClient* client;
         const PeerHealth* health;
         BodyMemory* memory;
-        base::Counter* missing_slices;
+        base::Counter* unreadable_stripes;
         base::Counter* rebuilt_slices;
         base::Counter* hedged_reads;
     };

@@ -42,10 +42,19 @@ Walker::Walker(const ReconcileContext* context, Repairer* repairer, const Reenco
       turns_(turns),
       settled_(metrics->counter("hamster_slots_settled_total",
                                 "Slots of partitions whose shards have all arrived here")),
-      lost_(metrics->counter("hamster_missing_slices_total",
-                             "Referenced slices found missing or misshapen on this node")),
+      lost_(metrics->counter("hamster_lost_slices_total",
+                             "Slices that belong on this node, found missing or misshapen")),
       beyond_gauge_(metrics->gauge("hamster_shards_beyond_repair",
-                                   "Shards of this node that too few others are left of")) {}
+                                   "Shards of this node that too few others are left of")) {
+    // The data path has registered it, with its help.
+    const base::Counter* const unreadable =
+        &metrics->counter("hamster_unreadable_stripes_total", "");
+    metrics->collect_counters(
+        "hamster_missing_slices_total", "The sum of lost slices and unreadable stripes", {},
+        [lost = &lost_, unreadable](base::Collected& out) {
+            out.add({}, static_cast<double>(lost->value() + unreadable->value()));
+        });
+}
 
 void Walker::Tally::add(const Job& job) {
     if (job.is_given_up) {

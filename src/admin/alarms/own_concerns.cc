@@ -21,7 +21,7 @@ std::string why_clients_fail(const Backend& node) {
 OwnConcerns::OwnConcerns(const Backend* node)
     : node_(node),
       corrupt_slices_{&node->metrics->counter("hamster_shards_corrupt_slices_total", "")},
-      missing_slices_{&node->metrics->counter("hamster_missing_slices_total", "")},
+      missing_slices_{&node->metrics->counter("hamster_lost_slices_total", "")},
       failed_writes_{&node->metrics->counter("hamster_shards_poisoned_segments_total", "")},
       wrong_stripes_{&node->metrics->counter("hamster_parity_contradictions_total", "")} {}
 
