@@ -11,6 +11,7 @@ WITHOUT_VERSIONS = {"4c1e2eb", "edf3e8f", "b134f3d"}
 WITHOUT_ENCRYPTION = WITHOUT_VERSIONS | {"096eacf"}
 SHARED = "shared"  # with a policy; the group of the user ann may read it
 WITHOUT_POLICIES = WITHOUT_ENCRYPTION | {"d7ea70a"}
+WITHOUT_QUOTAS = WITHOUT_POLICIES | {"0a1c35a", "8df72bf"}
 KMS_KEY = "documents"  # of `hamster kms key create`
 CUSTOMER_KEY = b"k" * 32
 SEALED_SIZE = 5000  # it does not compress
@@ -177,3 +178,16 @@ def check_shared(node):
     assert ann.request("GET", f"/{SHARED}/allowed")[0] == 200
     assert ann.request("GET", f"/{SHARED}/denied")[0] == 403
     assert ann.request("PUT", f"/{SHARED}/allowed")[0] == 403
+
+
+def fill_limits(node):
+    """A bucket that is full, and a longest retention."""
+    for verb in (f"quota set bucket {SHARED} -objects 2", "settings set max-retention 100y"):
+        run = node.verb(*verb.split())
+        assert run.returncode == 0, (verb, run.stderr)
+
+
+def check_limits(node):
+    status, _, body = node.client(60).request("PUT", f"/{SHARED}/third")
+    assert status == 403 and b"QuotaExceeded" in body
+    assert "100y" in node.verb("settings", "show").stdout
