@@ -146,7 +146,10 @@ def test_nobody_comes_for_two_lost_disks(tmp_path):
             run = remove(cluster, node, "-lost", "-force")
             assert run.returncode == 0, run
             cluster.forget(node)
-        cluster.wait_voters(2)
+        # As soon as they find their shards beyond repair, they are `degraded` and not `up`.
+        wait_for("two voters that are caught up", lambda: [
+            (m["role"] in ("leader", "voter"), m["state"] in ("up", "degraded"), m["lag"])
+            for m in (cluster.any().members() or {}).values()] == [(True, True, 0)] * 2, LIMIT_S)
         told = cluster.layout()
         assert told["profile"] == "1+1" and "add nodes" in told["hindrance"], told
         for node in cluster.running():
