@@ -57,7 +57,8 @@ void AdaptiveLimit::adjust(bool others_are_quiet, Us now) {
     const Window seen = std::exchange(window_, Window{.began = now});
     const Us own = seen.own / seen.samples;
     const Us client = seen.client / seen.samples;
-    const bool is_at_floor = value() == range_.floor || seen.most_working <= range_.floor;
+    // At the floor, users who have no place yet get one beyond it.
+    const bool is_at_floor = seen.most_working <= (value() == range_.floor ? 2 : 1) * range_.floor;
     learn_baseline(own, is_at_floor && others_are_quiet);
     is_saturated_ = seen.was_full && own >= allowed() / 4 * 3;
     full_windows_ = seen.was_full ? full_windows_ + 1 : 0;

@@ -139,6 +139,8 @@ void Limiter::measure(const Ticket& ticket, Us now) {
         return &lane.limit == &limit || lane.working.size() <= lane.limit.range().floor;
     });
     limit.adjust(others_are_quiet, now);
+    // Above a limit that has just fallen, a whole window can pass in which nobody takes a place.
+    limit.note_working(static_cast<std::uint32_t>(lane_of(ticket.work).working.size()));
     if (limit.is_saturated()) overloaded_until_ = now + kOverloadLasts;
 }
 
