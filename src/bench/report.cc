@@ -88,7 +88,8 @@ std::string report_text(const Options& options, const Report& report) {
     append_line(&text, "requests",
                 fmt::format("{} in {:.2f} s", grouped(static_cast<double>(all.count())),
                             static_cast<double>(report.elapsed_us) / 1e6));
-    if (options.rate > 0) append_line(&text, "offered/s", grouped(static_cast<double>(options.rate)));
+    if (options.rate > 0)
+        append_line(&text, "offered/s", grouped(static_cast<double>(options.rate)));
     append_line(&text, "requests/s", grouped(per_second(all.count() - tally.late, report)));
     if (options.mode == Mode::kList) {
         append_line(&text, "keys/s", grouped(per_second(tally.keys, report)));
@@ -100,12 +101,13 @@ std::string report_text(const Options& options, const Report& report) {
     for (std::size_t op = 0; op < kOps && options.mode == Mode::kMixed; ++op) {
         const Histogram& one = tally.latency_us[op];
         if (one.count() == 0) continue;
-        append_line(
-            &text, fmt::format("  {}", name_of(static_cast<Op>(op))),
-            fmt::format("{}/s  {}", grouped(per_second(one.count(), report) * in_time), latency_text(one)));
+        append_line(&text, fmt::format("  {}", name_of(static_cast<Op>(op))),
+                    fmt::format("{}/s  {}", grouped(per_second(one.count(), report) * in_time),
+                                latency_text(one)));
     }
-    append_line(&text, "generator CPU",
-                fmt::format("{:.1f} us/request", per(report.own_cpu_us, all.count() + tally.early)));
+    append_line(
+        &text, "generator CPU",
+        fmt::format("{:.1f} us/request", per(report.own_cpu_us, all.count() + tally.early)));
     if (report.server) {
         append_line(&text, "server",
                     fmt::format("{:.1f} CPU us/request, {:.0f} MiB resident, at most {:.0f}",
@@ -133,21 +135,22 @@ std::string report_json(const Options& options, const Report& report) {
         operations[name_of(static_cast<Op>(op))] =
             json::object{{"requests", one.count()}, {"latency_us", latency_json(one)}};
     }
-    json::object out = {{"mode", name_of(options.mode)},
-                        {"size", options.size},
-                        {"clients", options.clients},
-                        {"offered_per_second", options.rate},
-                        {"seconds", static_cast<double>(report.elapsed_us) / 1e6},
-                        {"requests", all.count()},
-                        {"requests_per_second", per_second(all.count() - tally.late, report)},
-                        {"bytes_per_second", per_second(tally.bytes, report)},
-                        {"keys", tally.keys},
-                        {"keys_per_second", per_second(tally.keys, report)},
-                        {"latency_us", latency_json(all)},
-                        {"operations", std::move(operations)},
-                        {"generator_cpu_us_per_request", per(report.own_cpu_us, all.count() + tally.early)},
-                        {"errors", std::move(errors)},
-                        {"first_error", tally.first_error}};
+    json::object out = {
+        {"mode", name_of(options.mode)},
+        {"size", options.size},
+        {"clients", options.clients},
+        {"offered_per_second", options.rate},
+        {"seconds", static_cast<double>(report.elapsed_us) / 1e6},
+        {"requests", all.count()},
+        {"requests_per_second", per_second(all.count() - tally.late, report)},
+        {"bytes_per_second", per_second(tally.bytes, report)},
+        {"keys", tally.keys},
+        {"keys_per_second", per_second(tally.keys, report)},
+        {"latency_us", latency_json(all)},
+        {"operations", std::move(operations)},
+        {"generator_cpu_us_per_request", per(report.own_cpu_us, all.count() + tally.early)},
+        {"errors", std::move(errors)},
+        {"first_error", tally.first_error}};
     if (report.server) {
         out["server_cpu_us_per_request"] = per(report.server->cpu_us, all.count() + tally.early);
         out["server_rss_bytes"] = report.server->rss_bytes;

@@ -153,13 +153,13 @@ Task<Report> Run::run_phase(Plan* plan, Micros limit, std::string_view name) {
     std::vector<Task<bool>> running;
     running.reserve(workers_.size());
     for (const auto& worker : workers_) {
-        running.push_back(
-            runtime::run_on(worker->world()->executor, worker->run(plan, span)));
+        running.push_back(runtime::run_on(worker->world()->executor, worker->run(plan, span)));
     }
     auto finished = co_await runtime::when_all(std::move(running));
-    const Time end = warm_up.count() > 0 ? std::min(control->clock.now(), span.end) : control->clock.now();
-    report.elapsed_us = static_cast<std::uint64_t>(
-        std::max<std::int64_t>(1, (end - span.counts_from).count()));
+    const Time end =
+        warm_up.count() > 0 ? std::min(control->clock.now(), span.end) : control->clock.now();
+    report.elapsed_us =
+        static_cast<std::uint64_t>(std::max<std::int64_t>(1, (end - span.counts_from).count()));
     report.own_cpu_us = own_cpu_us() - own_before;
     const auto after = use_of(options_->server_pid);
     phase_over_ = true;

@@ -48,7 +48,8 @@ Task<bool> Worker::run(Plan* plan, Span span) {
     span_ = span;
     schedule_.reset();
     if (options.rate > 0 && plan->measures()) {
-        schedule_.emplace(span.start, options.rate, number_, std::min(options.threads, options.clients));
+        schedule_.emplace(span.start, options.rate, number_,
+                          std::min(options.threads, options.clients));
     }
     tally_ = Tally();
     done_ = moved_ = failed_ = 0;

@@ -11,7 +11,7 @@ namespace hamster::cli {
 
 namespace {
 
-constexpr std::size_t kMaxClients = 20'000;  // connections that one address pair can carry
+constexpr std::size_t kMaxClients = 20'000;     // connections that one address pair can carry
 constexpr std::uint64_t kMaxRate = 10'000'000;  // requests in a second
 constexpr std::uint64_t kMaxObjects = 1'000'000'000;
 constexpr std::uint64_t kPrepareBytes = 1ULL << 30;  // of objects made unless told otherwise
@@ -103,7 +103,8 @@ Result<void> check_bench_options(const bench::Options& options) {
         return fail(Code::kInvalid, "there are fewer -objects than -requests to delete them");
     }
     if (options.warm_up.count() > 0 && options.requests) {
-        return fail(Code::kInvalid, "-warm-up comes before a -duration, not before a number of requests");
+        return fail(Code::kInvalid,
+                    "-warm-up comes before a -duration, not before a number of requests");
     }
     if (options.reuse && options.mode == bench::Mode::kPut) {
         return fail(Code::kInvalid, "-reuse means objects to read; put makes its own");

@@ -33,7 +33,7 @@ class RetentionLimit : public ::testing::Test {
         command.mutable_create_bucket()->set_object_lock(true);
         EXPECT_EQ(replica_.status(command), Answer::OK);
     }
-    ~RetentionLimit() override { EXPECT_EQ(flaw_of_rows(replica_.store()), ""); }
+    void TearDown() override { EXPECT_EQ(flaw_of_rows(replica_.store()), ""); }
 
     void limit(std::uint32_t days) { EXPECT_EQ(replica_.status(limit_to(days)), Answer::OK); }
     Answer put(const std::optional<proto::Retention>& wanted = std::nullopt) {
