@@ -18,31 +18,34 @@ base::Bug simulation::what_is_planted() { return planted_bug; }
 
 std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
     using base::Bug;
-    constexpr std::array<std::pair<Bug, std::uint64_t>, 8> kAlone{{
-        {Bug::kWalRetrySync, 36},
+    constexpr std::array<std::pair<Bug, std::uint64_t>, 11> kAlone{{
+        {Bug::kWalRetrySync, 436},
         {Bug::kWalTruncateOnDamage, 532},
-        {Bug::kWalStaleRecord, 7},
-        {Bug::kShardNoAddress, 31},
-        {Bug::kCollectPinned, 330},
-        {Bug::kOrphanInFlight, 381},
-        {Bug::kDropBeforeFlush, 275},
-        {Bug::kPreconditionTooEarly, 5},
+        {Bug::kWalStaleRecord, 17},
+        {Bug::kShardAckBeforeSync, 7},
+        {Bug::kShardNoAddress, 396},
+        {Bug::kCollectPinned, 332},
+        {Bug::kOrphanInFlight, 322},
+        {Bug::kDropBeforeFlush, 7},
+        {Bug::kPreconditionTooEarly, 12},
+        {Bug::kListSkipsAtBorder, 5},
+        {Bug::kDeleteForgotten, 5},
     }};
-    constexpr std::array<std::pair<Bug, std::uint64_t>, 27> kClusters{{
-        {Bug::kRaftVoteLost, 1008},     {Bug::kRaftAckBeforeSync, 484},
-        {Bug::kRaftStaleReads, 740},    {Bug::kRaftKeepConflict, 53},
-        {Bug::kRaftVoteForShorter, 23}, {Bug::kPreconditionTooEarly, 30},
-        {Bug::kAckBelowFloor, 4},       {Bug::kLayoutFenceIgnored, 100},
-        {Bug::kSettleUnfetched, 135},   {Bug::kReadWrongSlot, 19},
-        {Bug::kRepairUnverified, 130},  {Bug::kReplaceBeforeSync, 19},
-        {Bug::kNullMixUp, 56},          {Bug::kBypassCompliance, 276},
-        {Bug::kExpireLocked, 148},      {Bug::kLockUnread, 89},
-        {Bug::kMarkerLost, 40},         {Bug::kStragglerLost, 33},
-        {Bug::kBodyKeyReused, 56},      {Bug::kSealLost, 205},
-        {Bug::kSecretForgotten, 90},    {Bug::kOldCaTrusted, 76},
-        {Bug::kRevokedKeyKept, 32},     {Bug::kBypassUnpermitted, 28},
-        {Bug::kOldEpochAdmitted, 8},    {Bug::kShardsUnsought, 42},
-        {Bug::kQuotaTooEarly, 9},
+    constexpr std::array<std::pair<Bug, std::uint64_t>, 28> kClusters{{
+        {Bug::kRaftVoteLost, 455},       {Bug::kRaftAckBeforeSync, 99},
+        {Bug::kRaftStaleReads, 134},     {Bug::kRaftKeepConflict, 7},
+        {Bug::kRaftVoteForShorter, 49},  {Bug::kAckBelowFloor, 4},
+        {Bug::kLayoutFenceIgnored, 230}, {Bug::kSettleUnfetched, 193},
+        {Bug::kParityWrong, 6},          {Bug::kRepairUnverified, 25},
+        {Bug::kReadWrongSlot, 29},       {Bug::kReplaceBeforeSync, 7},
+        {Bug::kLevelTooEarly, 13},       {Bug::kNullMixUp, 56},
+        {Bug::kBypassCompliance, 276},   {Bug::kExpireLocked, 148},
+        {Bug::kStragglerLost, 33},       {Bug::kBodyKeyReused, 56},
+        {Bug::kSealLost, 205},           {Bug::kSecretForgotten, 90},
+        {Bug::kOldCaTrusted, 76},        {Bug::kLockUnread, 89},
+        {Bug::kMarkerLost, 40},          {Bug::kRevokedKeyKept, 32},
+        {Bug::kBypassUnpermitted, 28},   {Bug::kQuotaTooEarly, 9},
+        {Bug::kOldEpochAdmitted, 8},     {Bug::kShardsUnsought, 29},
     }};
     const auto seed_in = [bug](const auto& seeds) {
         const auto found =
