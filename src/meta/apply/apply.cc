@@ -130,6 +130,8 @@ Answered dispatch(Txn& txn, const Command& command) {
             return apply_change_access(txn, command.change_access());
         case Command::kPutSession:
             return apply_put_session(txn, command.put_session());
+        case Command::kEndSession:
+            return apply_end_session(txn, command.end_session());
         case Command::kSetEncryption:
             return apply_set_encryption(txn, command.set_encryption());
         case Command::kBeginRotation:

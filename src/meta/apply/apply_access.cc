@@ -152,4 +152,17 @@ Answered apply_put_session(Txn& txn, const proto::PutSession& command) {
     return Answer{};
 }
 
+Answered apply_end_session(Txn& txn, const proto::EndSession& command) {
+    if (command.session_id().size() != 16) {
+        return refuse(Answer::INVALID_REQUEST, "malformed session");
+    }
+    // Cluster time may be far ahead of the clocks, by which sessions end.
+    const std::string to = ended_session_row(std::min(txn.stamp_ms(), command.now_ms()), "");
+    TRY_ASSIGN(const auto over,
+               txn.scan(table_prefix(Table::kEndedSession), to, kForgetSessionsPerCommand));
+    for (const Txn::Row& row : over) txn.erase(row.key);
+    txn.put(ended_session_row(command.until_ms(), command.session_id()), std::string());
+    return Answer{};
+}
+
 }  // namespace hamster::meta

@@ -102,6 +102,7 @@ Answered apply_delete_object(Txn& txn, const proto::DeleteObject& command);
 Answered apply_put_tags(Txn& txn, const proto::PutTags& command);
 Answered apply_change_access(Txn& txn, const proto::ChangeAccess& command);
 Answered apply_put_session(Txn& txn, const proto::PutSession& command);
+Answered apply_end_session(Txn& txn, const proto::EndSession& command);
 // Ends every change of users, keys and entities: what was planned before it is refused.
 Answered next_access_revision(Txn& txn);
 Answered apply_put_object_acl(Txn& txn, const proto::PutObjectAcl& command);

@@ -115,6 +115,12 @@ std::uint64_t uuid_ms(std::string_view id) {
     return base::get_be64(id.data()) >> 16;
 }
 
+std::string ended_session_row(std::uint64_t until_ms, std::string_view session_id) {
+    std::string until;
+    base::put_be64(until, until_ms);
+    return row(Table::kEndedSession, until, session_id);
+}
+
 std::string bucket_row(std::string_view name) { return row(Table::kBucketByName, name); }
 std::string bucket_id_row(const BucketId& bucket) { return row(Table::kBucketById, bucket.view()); }
 std::string bucket_owner_row(const UserId& owner, std::string_view name) {

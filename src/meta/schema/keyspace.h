@@ -59,6 +59,7 @@ enum class Table : unsigned char {
     kEntity = 'P',          // kind | name in lower case -> Entity; no users; since level 6
     kEntityById = 'J',      // id -> its kEntity row; since level 6
     kSessionCounts = 'T',   // caller -> SessionCounts; no caller: of all; since level 7
+    kEndedSession = 'X',    // until_ms (be64) | session id -> nothing; since level 9
     kRequest = 'r',         // request id -> Answer; a request id starts with its time
     kNode = 'N',            // node id -> Node; the members
     kNodeByName = 'm',      // name -> node id
@@ -90,6 +91,8 @@ base::RequestId mint_request_id(std::uint64_t stamp_ms, const base::RequestId& r
 // The first 48 bits of a UUIDv7: ms since 1970.
 std::uint64_t uuid_ms(std::string_view id);
 
+// Of a session of the console that would have lasted to `until_ms` at most.
+std::string ended_session_row(std::uint64_t until_ms, std::string_view session_id);
 std::string bucket_row(std::string_view name);
 std::string bucket_id_row(const BucketId& bucket);
 std::string bucket_owner_row(const UserId& owner, std::string_view name);

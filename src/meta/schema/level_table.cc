@@ -275,6 +275,10 @@ constexpr LevelRow kLevelRows[] = {
      "buckets uncounted_buckets objects versions markers uploads bytes locked_bytes has_quota"},
     {8, "UsageProgress", "stage next_bucket unlocked_to"},
     {8, "UsageProgress.Stage", "BUCKETS VERSIONS DONE"},
+
+    {9, "Command.end_session", "session_id until_ms now_ms"},
+    {9, "Entity", "sign_in"},
+    {9, "SignIn", "client_id sealed_secret secret roles scopes label"},
 };
 
 }  // namespace
