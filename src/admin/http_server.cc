@@ -28,6 +28,8 @@ std::string_view reason(int status) {
             return "OK";
         case 400:
             return "Bad Request";
+        case 403:
+            return "Forbidden";
         case 404:
             return "Not Found";
         case 405:
@@ -125,6 +127,12 @@ Task<void> HttpServer::serve_one(std::unique_ptr<runtime::Stream> stream, std::u
     stream->set_deadline(world_->clock.now() + kConnectionDeadline);
     Asked asked;
     const HttpAnswer answer = co_await answer_to(stream.get(), &asked);
+    if (asked.passed_on) {
+        open_.erase(number);  // it takes no place from health checks
+        co_await handler_->take_over(stream.get(), std::move(*asked.passed_on));
+        stream->close();
+        co_return;
+    }
     const std::string text = render_answer(answer, asked.is_head, asked.holds_back);
     std::vector<base::Bytes> pieces{base::as_bytes(text)};
     auto written = co_await stream->write(std::move(pieces));
@@ -146,6 +154,10 @@ Task<HttpAnswer> HttpServer::answer_to(runtime::Stream* stream, Asked* asked) {
             co_return plain(status >= 400 ? status : 400, "malformed request");
         }
         head = std::move(*parsed);
+    }
+    if (handler_->passes_on(head->head.raw_path)) {
+        asked->passed_on = std::move(buffer);
+        co_return HttpAnswer{};
     }
     asked->is_head = head->head.method == "HEAD";
     asked->holds_back = head->head.expect_continue;

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -43,6 +44,12 @@ class HttpHandler {
     [[nodiscard]] virtual std::size_t max_body_bytes(std::string_view /*path*/) const {
         return kMaxBodyBytes;
     }
+    // Whether a connection that asks for this is served by take_over() from there on.
+    [[nodiscard]] virtual bool passes_on(std::string_view /*path*/) const { return false; }
+    // Returns when the connection is over. `received` has been read from it already.
+    virtual runtime::Task<void> take_over(runtime::Stream* /*stream*/, std::string /*received*/) {
+        co_return;
+    }
 };
 
 class HttpServer {
@@ -59,8 +66,9 @@ class HttpServer {
     // What is known of the request that was answered.
     struct Asked {
         bool is_head = false;
-        bool is_read = false;    // to its end
-        bool holds_back = true;  // its client may still wait for 100 Continue
+        bool is_read = false;                  // to its end
+        bool holds_back = true;                // its client may still wait for 100 Continue
+        std::optional<std::string> passed_on;  // what has been read; the answer does not count
     };
     runtime::Task<HttpAnswer> answer_to(runtime::Stream* stream, Asked* asked);
 

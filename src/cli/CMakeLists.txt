@@ -14,7 +14,7 @@ hamster_room(cli
         verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/accept_disk.cc
         verbs/serve.cc
         verbs/settings.cc verbs/status.cc verbs/token.cc verbs/usage.cc verbs/users.cc
-    DEPS hamster_bench hamster_http hamster_node)
+    DEPS hamster_bench hamster_console_files hamster_http hamster_node)
 hamster_test(cli
     SOURCES
         args_test.cc root_key_file_test.cc run_test.cc

@@ -13,6 +13,7 @@
 #include "cli/control_client.h"
 #include "cli/root_key_file.h"
 #include "cluster/membership/labels.h"
+#include "http/url.h"
 #include "meta/schema/lifecycle.h"
 #include "runtime/real/network.h"
 #include "s3/front/address.h"
@@ -56,6 +57,27 @@ Result<void> check_address(const std::string& address, std::string_view flag) {
     auto good = runtime::real::check_address(address);
     if (!good) return fail(std::move(good).error(), flag);
     return {};
+}
+
+// A path is refused, because clients sign it and S3 reads the bucket from it.
+Result<std::string> public_url(const std::string& text) {
+    if (text.empty()) return text;
+    const auto url = http::parse_url(text);
+    if (url && url->target == "/") return url->origin.text();
+    return fail(Code::kInvalid,
+                "-public-url is where clients reach S3, with http:// or https:// and without a "
+                "path. Example: https://s3.example.com");
+}
+
+Result<console::Options> console_options(const Args& args) {
+    const std::string address = args.value("console").value_or("");
+    console::Options options{.is_on = address != "none",
+                             .allows_http = args.is_on("console-allow-http"),
+                             .files = console::built_files()};
+    if (options.is_on) options.address = address;
+    TRY(check_address(options.address, "-console"));
+    TRY_ASSIGN(options.public_url, public_url(args.value("public-url").value_or("")));
+    return options;
 }
 
 Result<std::uint64_t> lifecycle_day(const std::string& text) {
@@ -153,6 +175,11 @@ Result<node::Options> serve_options(const Args& args, const Terminal& terminal) 
     TRY(check_address(options.s3_address, "-s3"));
     TRY_ASSIGN(options.admin_address, admin_address(args, options.s3_address));
     TRY(check_address(options.admin_address, "-admin"));
+    TRY_ASSIGN(options.console, console_options(args));
+    if (!options.console.address.empty() && options.console.address == options.admin_address) {
+        return fail(Code::kInvalid,
+                    "-console is the admin address: leave it out, or choose another port");
+    }
     options.control_address = control_address(args.at("data-dir"));
     options.tls_cert = args.value("tls-cert").value_or("");
     options.tls_key = args.value("tls-key").value_or("");

@@ -1,8 +1,8 @@
 hamster_room(node
     SOURCES
-        aside.cc data_dir.cc front.cc hold.cc init.cc level_promise.cc node.cc recover.cc reserve.cc
+        aside.cc console_site.cc data_dir.cc front.cc hold.cc init.cc level_promise.cc node.cc recover.cc reserve.cc
         root_marks.cc saved_flags.cc sizes.cc version.cc
-    DEPS hamster_admin)
+    DEPS hamster_console)
 set_source_files_properties(version.cc PROPERTIES
     COMPILE_DEFINITIONS "HAMSTER_VERSION=\"${PROJECT_VERSION}\"")
 hamster_test(node

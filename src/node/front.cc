@@ -9,11 +9,20 @@ namespace hamster::node {
 
 using runtime::Task;
 
+namespace {
+
+s3::ServerOptions with_door(s3::ServerOptions options, s3::Door* door) {
+    options.door = door;
+    return options;
+}
+
+}  // namespace
+
 Front::Front(runtime::World* world, objects::Service* objects, const s3::Settings* settings,
              base::Metrics* metrics, keys::KeyRing* keys, const admin::HealthChecks* checks,
              const admin::RootPairs* root, meta::Group* metadata,
              const admin::Identities* identities, iam::Fetch fetch,
-             const s3::ServerOptions& options)
+             const s3::ServerOptions& options, const console::Site* site)
     : world_(world),
       context_{world,
                metadata,
@@ -26,7 +35,8 @@ Front::Front(runtime::World* world, objects::Service* objects, const s3::Setting
                &identities->generation()},
       credentials_(root, metadata, identities),
       iam_(&context_, identities->key_maker(), std::move(fetch)),
-      server_(&context_, &credentials_, s3::run_operation, options) {
+      door_(site != nullptr ? std::make_unique<console::Door>(site, &context_) : nullptr),
+      server_(&context_, &credentials_, s3::run_operation, with_door(options, door_.get())) {
     context_.queries = &iam_;
 }
 
@@ -44,6 +54,15 @@ Task<void> Front::serve() { (void)co_await runtime::run_on(world_->executor, ser
 
 Task<bool> Front::serve_here() {
     server_.start(std::move(listener_));
+    co_return true;
+}
+
+Task<void> Front::serve_to_end(std::unique_ptr<runtime::Stream> stream) {
+    (void)co_await runtime::run_on(world_->executor, serve_to_end_here(std::move(stream)));
+}
+
+Task<bool> Front::serve_to_end_here(std::unique_ptr<runtime::Stream> stream) {
+    co_await server_.serve_to_end(std::move(stream));
     co_return true;
 }
 

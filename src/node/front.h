@@ -9,6 +9,7 @@
 #include "admin/credentials.h"
 #include "base/metrics.h"
 #include "base/result.h"
+#include "console/door.h"
 #include "iam/service.h"
 #include "objects/service.h"
 #include "runtime/world.h"
@@ -19,27 +20,32 @@ namespace hamster::node {
 
 class Front {
   public:
-    // All pointers must outlive the front; `world` is that of its loop.
+    // All pointers must outlive the front; `world` is that of its loop. With `site` it serves the
+    // console instead of S3.
     Front(runtime::World* world, objects::Service* objects, const s3::Settings* settings,
           base::Metrics* metrics, keys::KeyRing* keys, const admin::HealthChecks* checks,
           const admin::RootPairs* root, meta::Group* metadata, const admin::Identities* identities,
-          iam::Fetch fetch, const s3::ServerOptions& options);
+          iam::Fetch fetch, const s3::ServerOptions& options, const console::Site* site = nullptr);
 
     // Binds the address. Connections wait until serve().
     runtime::Task<Result<void>> open(std::string address, runtime::TlsServer* tls);
     runtime::Task<void> serve();
+    // A connection that was accepted elsewhere.
+    runtime::Task<void> serve_to_end(std::unique_ptr<runtime::Stream> stream);
     // Once, also when open() failed or was never called. True when every request had finished.
     runtime::Task<bool> drain(runtime::Micros limit);
 
   private:
     runtime::Task<Result<void>> open_here(std::string address, runtime::TlsServer* tls);
     runtime::Task<bool> serve_here();
+    runtime::Task<bool> serve_to_end_here(std::unique_ptr<runtime::Stream> stream);
     runtime::Task<bool> drain_here(runtime::Micros limit);
 
     runtime::World* world_;
     s3::Context context_;
     admin::Credentials credentials_;
     iam::Service iam_;
+    std::unique_ptr<console::Door> door_;
     s3::Server server_;
     std::unique_ptr<runtime::Listener> listener_;
 };

@@ -6,7 +6,6 @@
 #include "admin/alarms/own_health.h"
 #include "admin/backend.h"
 #include "admin/control.h"
-#include "admin/endpoints.h"
 #include "admin/http_server.h"
 #include "admin/metrics/recorder.h"
 #include "admin/metrics/status_gauges.h"
@@ -16,6 +15,7 @@
 #include "meta/recovery/rebuild_store.h"
 #include "meta/recovery/restore_older.h"
 #include "node/aside.h"
+#include "node/console_site.h"
 #include "node/front.h"
 #include "node/level_promise.h"
 #include "node/reserve.h"
@@ -89,6 +89,10 @@ class NodeImpl final : public Node {
     cluster::Host as_host();
     void open_control();
     Task<Result<void>> open_fronts();
+    Task<Result<void>> open_console();
+    s3::ServerOptions server_options(std::int64_t connections);
+    std::unique_ptr<Front> make_front(runtime::World* world, const s3::ServerOptions& server,
+                                      const console::Site* site);
 
     runtime::World* control_;
     std::vector<runtime::World*> io_;
@@ -123,7 +127,7 @@ class NodeImpl final : public Node {
     std::unique_ptr<s3::BucketTraffic> traffic_;
     std::unique_ptr<admin::StatusGauges> status_gauges_;
     std::unique_ptr<admin::Recorder> recorder_;
-    std::unique_ptr<admin::Endpoints> endpoints_;
+    std::unique_ptr<ConsoleSite> console_;
     std::unique_ptr<admin::Control> control_api_;
     std::unique_ptr<admin::HttpServer> admin_server_;
     std::unique_ptr<admin::HttpServer> control_server_;
@@ -146,6 +150,8 @@ Task<Result<void>> NodeImpl::start() {
     open_control();
     auto fronts = co_await open_fronts();
     CO_TRY(fronts);
+    auto console = co_await open_console();
+    CO_TRY(console);
     checks_->start();
     disk_watch_->start();
     alarms_->start();
@@ -157,14 +163,14 @@ Task<Result<void>> NodeImpl::start() {
 Task<Result<void>> NodeImpl::open_admin() {
     status_gauges_ = std::make_unique<admin::StatusGauges>(&backend_);
     backend_.status_gauges = status_gauges_.get();
-    endpoints_ = std::make_unique<admin::Endpoints>(&backend_);
+    console_ = std::make_unique<ConsoleSite>(&backend_, &options_.console, &options_.s3);
     if (options_.admin_address.empty()) co_return Result<void>{};
     constexpr std::string_view kWhere = "the admin address (-admin) cannot be used";
     auto free = control_->network.check_free(options_.admin_address);
     if (!free) co_return fail(std::move(free).error(), kWhere);
     auto listener = control_->network.listen(options_.admin_address, nullptr);
     if (!listener) co_return fail(std::move(listener).error(), kWhere);
-    admin_server_ = std::make_unique<admin::HttpServer>(control_, endpoints_.get());
+    admin_server_ = std::make_unique<admin::HttpServer>(control_, console_.get());
     admin_server_->start(std::move(*listener));
     co_return Result<void>{};
 }
@@ -412,16 +418,9 @@ Task<Result<void>> NodeImpl::open_fronts() {
     constexpr std::string_view kWhere = "the S3 address (-s3) cannot be used";
     auto free = control_->network.check_free(options_.s3_address);
     if (!free) co_return fail(std::move(free).error(), kWhere);
-    s3::ServerOptions server;
-    server.limits = limits_;
-    server.shed_status = options_.shed_status;
-    server.places = std::make_shared<s3::Places>(options_.max_connections, &metrics_);
-    traffic_ = std::make_unique<s3::BucketTraffic>(&metrics_, &control_->clock);
-    server.traffic = traffic_.get();
+    const s3::ServerOptions server = server_options(options_.max_connections);
     for (runtime::World* world : io_) {
-        auto front = std::make_unique<Front>(
-            world, data_path_.get(), &options_.s3, &metrics_, ring_.get(), checks_.get(),
-            root_.pairs(), group_.get(), identities_.get(), options_.fetch, server);
+        auto front = make_front(world, server, nullptr);
         auto opened = co_await front->open(options_.s3_address, tls_.get());
         fronts_.push_back(std::move(front));
         if (!opened) co_return fail(std::move(opened).error(), kWhere);
@@ -431,13 +430,42 @@ Task<Result<void>> NodeImpl::open_fronts() {
     co_return Result<void>{};
 }
 
+// It has places of its own: clients of S3 cannot keep an operator out.
+Task<Result<void>> NodeImpl::open_console() {
+    if (!options_.console.is_on) co_return Result<void>{};
+    ConsoleSite::MakeFront make = [this, server = server_options(options_.console_connections)](
+                                      runtime::World* world, const console::Site* site) {
+        return make_front(world, server, site);
+    };
+    auto opened = co_await console_->open(io_, std::move(make), tls_.get(), options_.fetch);
+    co_return opened;
+}
+
+s3::ServerOptions NodeImpl::server_options(std::int64_t connections) {
+    if (!traffic_) traffic_ = std::make_unique<s3::BucketTraffic>(&metrics_, &control_->clock);
+    s3::ServerOptions server;
+    server.limits = limits_;
+    server.shed_status = options_.shed_status;
+    server.places = std::make_shared<s3::Places>(connections, &metrics_);
+    server.traffic = traffic_.get();
+    return server;
+}
+
+std::unique_ptr<Front> NodeImpl::make_front(runtime::World* world, const s3::ServerOptions& server,
+                                            const console::Site* site) {
+    return std::make_unique<Front>(world, data_path_.get(), &options_.s3, &metrics_, ring_.get(),
+                                   checks_.get(), root_.pairs(), group_.get(), identities_.get(),
+                                   options_.fetch, server, site);
+}
+
 Task<void> NodeImpl::stop() {
     backend_.state = State::kDraining;
     if (recorder_) recorder_->end();
     if (checks_) checks_->end();
     if (disk_watch_) disk_watch_->end();
     std::vector<Task<bool>> drains;
-    drains.reserve(fronts_.size());
+    drains.reserve(fronts_.size() + 1);
+    if (console_ && options_.console.is_on) drains.push_back(console_->drain(options_.drain));
     for (const auto& front : fronts_) drains.push_back(front->drain(options_.drain));
     auto drained = co_await runtime::when_all(std::move(drains));
     (void)drained;

@@ -13,6 +13,7 @@
 #include "base/result.h"
 #include "cluster/cluster.h"
 #include "cluster/trust/root_keys.h"
+#include "console/options.h"
 #include "crypto/key_wrapper.h"
 #include "crypto/random.h"
 #include "iam/provider_keys.h"
@@ -53,6 +54,7 @@ struct Options {
     std::uint32_t seeker_rounds = cluster::kSeekerRounds;  // fewer where nothing is secret
     iam::Fetch fetch;                                      // asks OpenID providers for their keys
     s3::Settings s3;
+    console::Options console;
     limit::Options limit;
     int shed_status = 503;  // of SlowDown; or 429
     objects::Options objects;
@@ -64,6 +66,7 @@ struct Options {
     std::uint64_t largest_zeroed_bytes = 64ULL << 20;  // of files that are written in advance
     std::uint64_t reserve_file_bytes = 0;              // reserve.h
     std::int64_t max_connections = 10'000;             // of S3 clients
+    std::int64_t console_connections = 256;
     std::uint64_t descriptor_limit = 0;                // of the process; 0: not known
     std::uint64_t (*count_descriptors)() = nullptr;    // that it has open; may block
     runtime::Micros drain = std::chrono::seconds(30);  // for requests under way at stop()

@@ -31,7 +31,7 @@ void fit_to_disk(Options* options, std::uint64_t total_bytes) {
 
 // Connections get three eighths, segment files a quarter (two for each) and the tables of RocksDB
 // three sixteenths: there are two stores, and a third one while a snapshot arrives. The rest is for
-// the logs, the loops, other nodes and the admin endpoint.
+// the logs, the loops, other nodes, the admin endpoint and the console.
 void fit_to_descriptors(Options* options, std::uint64_t most) {
     const auto tables = static_cast<int>(std::clamp<std::uint64_t>(most / 16, 20, 512));
     options->shards.open_tables = tables;
@@ -39,6 +39,8 @@ void fit_to_descriptors(Options* options, std::uint64_t most) {
     options->shards.open_segments = std::clamp<std::uint64_t>(most / 8, 8, 8192);
     options->max_connections =
         static_cast<std::int64_t>(std::clamp<std::uint64_t>(most / 8 * 3, 8, 10'000));
+    options->console_connections =
+        static_cast<std::int64_t>(std::clamp<std::uint64_t>(most / 32, 8, 256));
 }
 
 }  // namespace hamster::node

@@ -21,10 +21,9 @@ std::string shell_word(std::string_view text) {
 }
 
 // Nobody can connect to "all addresses"; a certificate is for a name.
-std::string url_of(const node::Options& options) {
-    const std::string& address = options.s3_address;
+std::string url_of(const node::Options& options, const std::string& address, bool has_tls) {
     const std::string port = address.substr(address.rfind(':') + 1);
-    if (!options.tls_cert.empty()) return fmt::format("https://{}:{}", options.host, port);
+    if (has_tls) return fmt::format("https://{}:{}", options.host, port);
     const bool is_any = address.starts_with("0.0.0.0:") || address.starts_with("[::]:");
     return fmt::format("http://{}", is_any ? "127.0.0.1:" + port : address);
 }
@@ -41,7 +40,25 @@ std::string first_commands(const node::Options& options) {
         "  aws --endpoint-url {3} s3 mb s3://first-bucket\n"
         "  aws --endpoint-url {3} s3 ls\n\n",
         shell_word(options.root.access_key_id), shell_word(options.root.secret_access_key),
-        shell_word(options.s3.region), url_of(options));
+        shell_word(options.s3.region),
+        url_of(options, options.s3_address, !options.tls_cert.empty()));
+}
+
+std::string console_line(const node::Options& options) {
+    const console::Options& console = options.console;
+    const std::string& address = console.address.empty() ? options.admin_address : console.address;
+    if (!console.is_on || address.empty()) return {};
+    const bool has_tls = !console.address.empty() && !options.tls_cert.empty();
+    if (has_tls || console.allows_http || console::is_loopback(address)) {
+        return fmt::format("console: {}/\n", url_of(options, address, has_tls));
+    }
+    if (!options.s3.proxies.empty()) {
+        return fmt::format("console: at {}, only through the trusted proxies\n", address);
+    }
+    return fmt::format(
+        "console: off, because {} has no TLS. See -console, -trusted-proxy and "
+        "-console-allow-http\n",
+        address);
 }
 
 }  // namespace hamster::cli

@@ -9,5 +9,7 @@ namespace hamster::cli {
 
 // Holds root's key pair: for a terminal, never for a log. Empty when S3 is not served.
 std::string first_commands(const node::Options& options);
+// Where the console is, or why it is off. Empty if the operator has not asked for one.
+std::string console_line(const node::Options& options);
 
 }  // namespace hamster::cli

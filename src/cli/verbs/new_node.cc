@@ -119,8 +119,20 @@ constexpr Flag kServeFlags[] = {
     {"s3", "ADDRESS", "where S3 clients connect", "127.0.0.1:9000"},
     {"no-s3", "", "do not serve S3 clients on this node", ""},
     {"admin", "ADDRESS",
-     "where /metrics, /healthz and /readyz are served; `none`: nowhere. Else 127.0.0.1 and the S3 "
-     "port + 1000",
+     "where the console, the admin API, /metrics, /healthz and /readyz are served; `none`: "
+     "nowhere. "
+     "Else 127.0.0.1 and the S3 port + 1000",
+     ""},
+    {"console", "ADDRESS",
+     "serve the console and the admin API here instead, with TLS if S3 has it; `none`: nowhere",
+     ""},
+    {"console-allow-http", "",
+     "serve the console and the admin API without TLS beyond loopback, too. Keys then cross the "
+     "network in clear",
+     ""},
+    {"public-url", "URL",
+     "where clients reach S3, such as https://s3.example.com: for the links and settings that the "
+     "console gives out",
      ""},
     {"region", "NAME", "the region that clients must use. Else they may use any", ""},
     {"domain", "NAME",

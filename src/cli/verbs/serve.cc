@@ -158,7 +158,8 @@ Task<int> serve_main(Loops* loops, node::Options options, std::string token, Ser
                                      s3.empty() ? "no S3" : fmt::format("S3 {}://{}", scheme, s3),
                                      node->cluster().address(),
                                      admin.empty() ? "" : fmt::format(", admin http://{}", admin))
-                      << (::isatty(STDERR_FILENO) == 1 ? commands : "") << std::flush;
+                      << console_line(options) << (::isatty(STDERR_FILENO) == 1 ? commands : "")
+                      << std::flush;
         while (!serving->is_stop_asked && !serving->is_superseded) co_await serving->changed.wait();
         serving->node = nullptr;
         co_await node->stop();

@@ -25,6 +25,12 @@ bool same_signature(std::string_view a, std::string_view b) {
     return crypto::equal_constant_time(base::as_bytes(a), base::as_bytes(b));
 }
 
+// 32 bytes.
+std::string mark_of_secret(std::string_view secret) {
+    const std::string text = "hamster console session\n" + std::string(secret);
+    return crypto::sha256(base::as_bytes(text));
+}
+
 WantedScope scope_of_s3(const Settings& settings) {
     if (settings.takes_any_region) return {true, std::nullopt};
     return {true, settings.region};
@@ -196,27 +202,94 @@ runtime::Task<S3Result<Authenticated>> Authenticator::verify(RequestHead head, A
         proved = co_await prove_v4(&head);
     }
     CO_TRY_ASSIGN(Proof proof, proved);
+    const auto place = proof.presigned ? Signing::Place::kQuery : Signing::Place::kHeader;
+    Signing signing{is_signed ? place : Signing::Place::kNowhere, is_v2, proof.signed_ms};
+    co_return complete(std::move(head), std::move(address), std::move(request_id), std::move(proof),
+                       std::move(signing));
+}
 
+S3Result<Authenticated> Authenticator::complete(RequestHead head, Address address,
+                                                std::string request_id, Proof proof,
+                                                Signing signing) {
     VerifiedRequest request;
     request.signed_region_ = proof.seed.scope.region;
-    CO_TRY_ASSIGN(request.operation_, route(head, address.level));
+    TRY_ASSIGN(request.operation_, route(head, address.level));
     auto plan = plan_request(head, proof.payload_line, proof.presigned, request.operation());
-    CO_TRY(plan);
+    TRY(plan);
     if (has_signed_chunks(plan->mode)) {
-        if (is_v2 || !is_signed) {
-            co_return refuse(ErrorCode::kInvalidRequest, "Signed chunks need signature version 4.");
+        if (signing.is_version_2 || signing.place == Signing::Place::kNowhere) {
+            return refuse(ErrorCode::kInvalidRequest, "Signed chunks need signature version 4.");
         }
         plan->seed = std::move(proof.seed);
     }
-    const auto place = proof.presigned ? Signing::Place::kQuery : Signing::Place::kHeader;
-    request.signing_ = {is_signed ? place : Signing::Place::kNowhere, is_v2, proof.signed_ms,
-                        std::move(proof.payload_line)};
+    signing.payload = std::move(proof.payload_line);
+    request.signing_ = std::move(signing);
     request.head_ = std::move(head);
     request.identity_ = std::move(proof.identity);
     request.bucket_ = std::move(address.bucket);
     request.key_ = std::move(address.key);
     request.request_id_ = std::move(request_id);
-    co_return Authenticated{std::move(request), std::move(*plan)};
+    return Authenticated{std::move(request), std::move(*plan)};
+}
+
+runtime::Task<S3Result<VerifiedQuery>> Authenticator::verify_call(RequestHead head,
+                                                                  std::string body,
+                                                                  std::string request_id) {
+    CO_TRY_ASSIGN(const bool is_signed, has_signature(head));
+    if (!is_signed) co_return refuse(ErrorCode::kAccessDenied);
+    if (is_version_2(head)) co_return refuse_v2();
+    auto proved = co_await prove_v4(&head, &body);
+    CO_TRY(proved);
+    VerifiedQuery query;
+    query.identity_ = std::move(proved->identity);
+    query.service_ = proved->seed.scope.service;
+    query.head_ = std::move(head);
+    query.request_id_ = std::move(request_id);
+    co_return query;
+}
+
+runtime::Task<S3Result<SessionClaim>> Authenticator::verify_secret(std::string access_key_id,
+                                                                   std::string secret,
+                                                                   std::string token) {
+    auto signer = co_await signer_of(access_key_id, token.empty() ? Token() : Token(token));
+    if (!signer && signer.error().code != ErrorCode::kInvalidToken) {
+        co_return std::unexpected(signer.error());
+    }
+    std::string mark = mark_of_secret(secret);
+    const bool matches = same_signature(mark, mark_of_secret(signer ? signer->secret : ""));
+    if (!matches || !signer || !signer->identity) co_return refuse(ErrorCode::kInvalidAccessKeyId);
+    co_return SessionClaim{std::move(access_key_id), std::move(mark)};
+}
+
+runtime::Task<S3Result<VerifiedSession>> Authenticator::verify_session(SessionClaim claim) {
+    auto found = co_await credentials_->find(std::move(claim.access_key_id));
+    if (!found) co_return std::unexpected(from_error(found.error()));
+    std::optional<Credential>& key = *found;
+    if (!key || key->has_ended || !same_signature(claim.mark, mark_of_secret(key->secret))) {
+        co_return refuse(ErrorCode::kInvalidAccessKeyId);
+    }
+    co_return VerifiedSession(std::move(*key));
+}
+
+S3Result<Authenticated> Authenticator::verify_in(const VerifiedSession& session, RequestHead head,
+                                                 Address address, std::string request_id) const {
+    TRY(hoist_params(head, nullptr));
+    Proof proof{session.identity(), std::string(kUnsignedPayload), {}, false};
+    Signing signing{Signing::Place::kHeader, false, world_->clock.unix_ms()};
+    return complete(std::move(head), std::move(address), std::move(request_id), std::move(proof),
+                    std::move(signing));
+}
+
+S3Result<VerifiedQuery> Authenticator::verify_query_in(const VerifiedSession& session,
+                                                       RequestHead head, std::string_view form,
+                                                       std::string request_id) {
+    VerifiedQuery query;
+    TRY(parse_params(form, &head.query));
+    query.identity_ = session.identity();
+    query.service_ = "iam";
+    query.head_ = std::move(head);
+    query.request_id_ = std::move(request_id);
+    return query;
 }
 
 runtime::Task<S3Result<VerifiedQuery>> Authenticator::verify_query(RequestHead head,

@@ -1,6 +1,6 @@
 // The authenticator: it checks the signature of a request and makes a VerifiedRequest, or refuses.
-// Every way to sign (header, presigned URL, POST form; version 4 or 2) is checked here. No other
-// code can make a VerifiedRequest.
+// Every way to sign (header, presigned URL, POST form; version 4 or 2) is checked here, and so
+// is the key behind a session of the console. No other code can make a VerifiedRequest.
 #pragma once
 
 #include <cstdint>
@@ -49,6 +49,25 @@ struct AuthenticatedForm {
     std::uint64_t max_bytes = UINT64_MAX;
 };
 
+// The key that a session of the console stands for. It must come back unchanged: sealed.
+struct SessionClaim {
+    std::string access_key_id;
+    std::string mark;  // of the secret at that time
+};
+
+// The key of a session, as it is now. Immutable. Made by the authenticator only.
+class VerifiedSession {
+  public:
+    [[nodiscard]] const Identity& identity() const { return key_.identity; }
+    // To sign links with. It must not reach the browser.
+    [[nodiscard]] const Credential& key() const { return key_; }
+
+  private:
+    friend class Authenticator;
+    explicit VerifiedSession(Credential key) : key_(std::move(key)) {}
+    Credential key_;
+};
+
 // One per I/O loop.
 class Authenticator {
   public:
@@ -67,6 +86,22 @@ class Authenticator {
     // A request to IAM or STS, whose whole body has been read.
     runtime::Task<S3Result<VerifiedQuery>> verify_query(RequestHead head, std::string body,
                                                         std::string request_id);
+    // A signed request to the admin API, whose whole body has been read. The body is no form.
+    runtime::Task<S3Result<VerifiedQuery>> verify_call(RequestHead head, std::string body,
+                                                       std::string request_id);
+
+    // Somebody has typed a key pair. `token`: of a temporary key, else empty. All mistakes but an
+    // ended key are InvalidAccessKeyId.
+    runtime::Task<S3Result<SessionClaim>> verify_secret(std::string access_key_id,
+                                                        std::string secret, std::string token);
+    // InvalidAccessKeyId: the key has gone or ended, or has another secret.
+    runtime::Task<S3Result<VerifiedSession>> verify_session(SessionClaim claim);
+    // As verify() and verify_query(), for a request of a session. It needs no signature.
+    [[nodiscard]] S3Result<Authenticated> verify_in(const VerifiedSession& session,
+                                                    RequestHead head, Address address,
+                                                    std::string request_id) const;
+    static S3Result<VerifiedQuery> verify_query_in(const VerifiedSession& session, RequestHead head,
+                                                   std::string_view form, std::string request_id);
 
   private:
     using Token = std::optional<std::string_view>;  // x-amz-security-token; it outlives the task
@@ -78,6 +113,8 @@ class Authenticator {
         bool presigned = false;
         std::optional<std::uint64_t> signed_ms = {};
     };
+    static S3Result<Authenticated> complete(RequestHead head, Address address,
+                                            std::string request_id, Proof proof, Signing signing);
     static S3Result<Proof> accept_anonymous(const RequestHead& head);
     // `query_body`: of a request to IAM or STS.
     runtime::Task<S3Result<Proof>> prove_v4(RequestHead* head,

@@ -66,6 +66,12 @@ void AccessEntry::note_query(const VerifiedQuery& query, const QueryName& name) 
     query_ = name;
 }
 
+void AccessEntry::note_visit(const Identity& who, std::string name) {
+    access_key_id_ = who.access_key_id;
+    user_ = who.name;
+    query_.operation = std::move(name);
+}
+
 void AccessEntry::note_reply(const Reply& reply) {
     for (const auto& [name, value] : reply.headers) {
         if (name == "x-amz-version-id") version_ = value;

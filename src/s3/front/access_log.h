@@ -30,6 +30,7 @@ class AccessEntry {
     void note_address(const Address& address);
     void note_request(const VerifiedRequest& request);
     void note_query(const VerifiedQuery& query, const QueryName& name);
+    void note_visit(const Identity& who, std::string name);  // work of a door
     void note_reply(const Reply& reply);
 
     // `operation`: null if the request is none of S3's, or was refused before it had one. The

@@ -7,16 +7,12 @@
 
 namespace hamster::s3 {
 
-namespace {
-
 bool is_proxy(std::string_view address, std::span<const access::AddressRange> proxies) {
     const auto parsed = access::parse_range(address);
     return parsed && std::ranges::any_of(proxies, [&](const access::AddressRange& range) {
                return access::contains(range, *parsed);
            });
 }
-
-}  // namespace
 
 std::string_view without_port(std::string_view peer) {
     if (peer.starts_with('[')) return peer.substr(1, peer.find(']') - 1);

@@ -10,6 +10,8 @@
 
 namespace hamster::s3 {
 
+bool is_proxy(std::string_view address, std::span<const access::AddressRange> proxies);
+
 // The address of the client: the last one of X-Forwarded-For that is none of ours, if `proxies`
 // sent the request. Whoever else sends the header is not believed.
 std::string_view source_of(const RequestHead& head, std::span<const access::AddressRange> proxies);

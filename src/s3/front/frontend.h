@@ -17,6 +17,8 @@
 
 namespace hamster::s3 {
 
+class Door;
+
 struct ServerOptions {
     // Of the whole node. Null: the server has its own, with the defaults.
     std::shared_ptr<Places> places;
@@ -34,6 +36,7 @@ struct ServerOptions {
     runtime::Micros linger = std::chrono::seconds(30);
 
     BucketTraffic* traffic = nullptr;  // of the whole node; null: nothing is counted by bucket
+    Door* door = nullptr;  // of this loop; it gets every request. Null: they are S3's own
 };
 
 inline constexpr std::size_t kWritePiece = 256 * 1024;      // bytes

@@ -10,16 +10,17 @@ bool is_query(const RequestHead& head) {
                                         .starts_with("application/x-www-form-urlencoded");
 }
 
-runtime::Task<S3Result<std::string>> read_query_body(ByteSource* body) {
+runtime::Task<S3Result<std::string>> read_query_body(ByteSource* body, std::size_t limit) {
     std::string text;
     std::array<std::byte, 4096> piece{};
-    while (text.size() <= kMaxQueryBytes) {
+    while (text.size() <= limit) {
         auto got = co_await body->read_some(piece);
         CO_TRY(got);
         if (*got == 0) co_return text;
         text += base::as_text(base::Bytes(piece).first(*got));
     }
-    co_return refuse(ErrorCode::kEntityTooLarge, "A request to IAM or STS has at most 256 KiB.");
+    co_return refuse(ErrorCode::kEntityTooLarge,
+                     "This request may have at most " + std::to_string(limit / 1024) + " KiB.");
 }
 
 }  // namespace hamster::s3

@@ -19,7 +19,8 @@ inline constexpr std::size_t kMaxQueryBytes = 256 * 1024;
 // Of a request that names no bucket.
 bool is_query(const RequestHead& head);
 // EntityTooLarge.
-runtime::Task<S3Result<std::string>> read_query_body(ByteSource* body);
+runtime::Task<S3Result<std::string>> read_query_body(ByteSource* body,
+                                                     std::size_t limit = kMaxQueryBytes);
 
 // Immutable. Made by the authenticator only.
 class VerifiedQuery {

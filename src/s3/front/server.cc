@@ -54,15 +54,29 @@ runtime::Task<void> Server::accept_loop(Server* server) {
     }
 }
 
-void Server::serve(std::unique_ptr<runtime::Stream> stream) {
-    auto place = draining_ ? nullptr : places_->enter(context_->world, stream.get());
+std::shared_ptr<Place> Server::place_for(runtime::Stream* stream) {
+    auto place = draining_ ? nullptr : places_->enter(context_->world, stream);
     if (place == nullptr) {
         stream->close();
-        return;
+    } else {
+        metrics_.connections().add(1);
     }
-    metrics_.connections().add(1);
+    return place;
+}
+
+void Server::serve(std::unique_ptr<runtime::Stream> stream) {
+    auto place = place_for(stream.get());
+    if (place == nullptr) return;
     runtime::spawn(context_->world->executor, gate_, "s3 session",
                    run_session(this, std::move(stream), std::move(place)));
+}
+
+runtime::Task<void> Server::serve_to_end(std::unique_ptr<runtime::Stream> stream) {
+    auto place = place_for(stream.get());
+    if (place == nullptr) co_return;
+    gate_.enter();
+    co_await run_session(this, std::move(stream), std::move(place));
+    gate_.leave();
 }
 
 runtime::Task<void> Server::run_session(Server* server, std::unique_ptr<runtime::Stream> stream,

@@ -26,12 +26,16 @@ class Server {
     void start(std::unique_ptr<runtime::Listener> listener);
     // Serves one connection that came another way (tests).
     void serve(std::unique_ptr<runtime::Stream> stream);
+    // The same, and returns when it is over.
+    runtime::Task<void> serve_to_end(std::unique_ptr<runtime::Stream> stream);
     // Stops accepting, closes idle connections, lets running requests finish for up to `limit`,
     // then cuts what is left. Call once; nothing may follow but destruction.
     runtime::Task<void> drain(runtime::Micros limit);
     [[nodiscard]] std::size_t sessions() const { return sessions_.size(); }
 
   private:
+    // Null: there is none, and the stream is closed.
+    std::shared_ptr<Place> place_for(runtime::Stream* stream);
     static runtime::Task<void> accept_loop(Server* server);
     static runtime::Task<void> run_session(Server* server, std::unique_ptr<runtime::Stream> stream,
                                            std::shared_ptr<Place> place);

@@ -131,13 +131,16 @@ runtime::Task<bool> Session::serve(RequestHead head) {
     // that broke off, leaves the connection in doubt.
     const bool in_doubt = http.is_broken() || http.awaits_continue() ||
                           (!http.is_done() && http.bytes_left() > kMaxDrainBytes);
-    const bool close = !exchange.keep_alive || stopping_ || in_doubt || place_->loses_keep_alive();
+    // HTTP/1.0 has no chunks.
+    const bool lacks_length = reply.stream_length == kUnknownLength && exchange.http_minor == 0;
+    const bool close =
+        !exchange.keep_alive || stopping_ || in_doubt || lacks_length || place_->loses_keep_alive();
     const int status = reply.status;
     // Connection: close ends only our connection with a proxy. HAProxy keeps the one with the
     // client, and takes its next request for the body that it held back. A reply without a length
     // makes it close that one too. Where the reply cannot end so, the body is asked for instead.
     const bool can_end_by_close = !exchange.is_head() && !is_bodyless(status) && !reply.stream;
-    exchange.ends_by_close = http.awaits_continue() && can_end_by_close;
+    exchange.ends_by_close = lacks_length || (http.awaits_continue() && can_end_by_close);
     const bool asks_for_body = http.awaits_continue() && !can_end_by_close;
     // Nothing obliges us to say 100 when no body follows, but version 1 of the AWS CLI takes the
     // status line of a connection's first reply without it for that of all later ones too.
@@ -184,6 +187,10 @@ Reply Session::answer_ready_check() const {
 
 runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead head,
                                                 HttpBody* http) {
+    if (frontend_->options.door != nullptr) {
+        auto reply = co_await perform_at_door(exchange, std::move(head), http);
+        co_return reply;
+    }
     if (is_ready_check(head, frontend_->context->settings->domain)) co_return answer_ready_check();
     if (frontend_->context->is_closed && frontend_->context->is_closed()) {
         co_return refuse(ErrorCode::kServiceUnavailable,
@@ -231,6 +238,12 @@ runtime::Task<S3Result<Reply>> Session::perform_signed(Exchange* exchange, Reque
     auto verified = co_await frontend_->authenticator->verify(std::move(head), std::move(address),
                                                               exchange->request_id);
     CO_TRY(verified);
+    auto reply = co_await perform_verified(exchange, &*verified, http);
+    co_return reply;
+}
+
+runtime::Task<S3Result<Reply>> Session::perform_verified(Exchange* exchange,
+                                                         Authenticated* verified, HttpBody* http) {
     const VerifiedRequest& request = verified->request;
     auto expected = expectations_of(request.head(), request.operation(), verified->payload);
     CO_TRY(expected);
@@ -270,20 +283,28 @@ runtime::Task<S3Result<Reply>> Session::perform_form(Exchange* exchange, Request
     co_return reply;
 }
 
-runtime::Task<Reply> Session::perform_query(Exchange* exchange, RequestHead head, HttpBody* http) {
-    QueryService* const service = frontend_->context->queries;
-    const auto slow_down = [this, service, exchange](const S3Error& error) {
-        Reply refusal = service->refusal(error, exchange->request_id);
+Reply Session::refusal_of_query(const Exchange& exchange, const S3Error& error) {
+    Reply refusal = frontend_->context->queries->refusal(error, exchange.request_id);
+    if (error.code == ErrorCode::kSlowDown) {
         describe_slow_down(refusal, frontend_->options.shed_status, world().random);
-        return refusal;
-    };
+    }
+    return refusal;
+}
+
+runtime::Task<Reply> Session::perform_query(Exchange* exchange, RequestHead head, HttpBody* http) {
     const NodeLimits::EarlyBody early(&frontend_->waiting_room->limits());
-    if (!early.fits()) co_return slow_down(refuse(ErrorCode::kSlowDown).error());
+    if (!early.fits()) co_return refusal_of_query(*exchange, refuse(ErrorCode::kSlowDown).error());
     auto body = co_await read_query_body(http);
-    if (!body) co_return service->refusal(body.error(), exchange->request_id);
+    if (!body) co_return refusal_of_query(*exchange, body.error());
     auto query = co_await frontend_->authenticator->verify_query(std::move(head), std::move(*body),
                                                                  exchange->request_id);
-    if (!query) co_return service->refusal(query.error(), exchange->request_id);
+    if (!query) co_return refusal_of_query(*exchange, query.error());
+    auto reply = co_await answer_query(exchange, &*query);
+    co_return reply;
+}
+
+runtime::Task<Reply> Session::answer_query(Exchange* exchange, const VerifiedQuery* query) {
+    QueryService* const service = frontend_->context->queries;
     const QueryName name = service->name_of(*query);
     exchange->query = name.operation;
     if (exchange->log) exchange->log->note_query(*query, name);
@@ -292,8 +313,8 @@ runtime::Task<Reply> Session::perform_query(Exchange* exchange, RequestHead head
         !exchange->admission->try_enter(query->identity(), query->head(), limit::Class::kControl)) {
         entered = co_await exchange->admission->wait();
     }
-    if (!entered) co_return slow_down(entered.error());
-    auto reply = co_await service->answer(&*query);
+    if (!entered) co_return refusal_of_query(*exchange, entered.error());
+    auto reply = co_await service->answer(query);
     co_return reply;
 }
 
@@ -349,7 +370,9 @@ runtime::Task<bool> Session::write(Exchange* exchange, base::Bytes first, base::
 
 runtime::Task<bool> Session::send(Exchange* exchange, Reply reply, bool close) {
     if (reply.stream && !reply.is_head && !is_bodyless(reply.status)) {
-        const bool sent = co_await send_stream(exchange, &reply, close);
+        auto sending = reply.stream_length == kUnknownLength ? send_chunks(exchange, &reply, close)
+                                                             : send_stream(exchange, &reply, close);
+        const bool sent = co_await std::move(sending);
         co_return sent;
     }
     const std::string head = head_of(*exchange, reply, close);
@@ -400,6 +423,34 @@ runtime::Task<bool> Session::send_stream(Exchange* exchange, Reply* reply, bool 
     }
 }
 
+// After an error the last chunk is missing: so the client knows that it has not got everything.
+runtime::Task<bool> Session::send_chunks(Exchange* exchange, Reply* reply, bool close) {
+    const bool has_chunks = !exchange->ends_by_close;
+    Admission* const pace = exchange->admission;
+    std::string before = head_of(*exchange, *reply, close);
+    while (true) {
+        auto piece = co_await reply->stream->next();
+        if (!piece) {
+            LOG_WARN("s3", "a reply ends early: {}", piece.error().context);
+            co_return false;
+        }
+        if (has_chunks)
+            before += fmt::format("{:x}\r\n{}", piece->size(), piece->empty() ? "\r\n" : "");
+        base::Bytes rest = piece->bytes();
+        while (!before.empty() || !rest.empty()) {
+            const base::Bytes part = rest.first(pace->at_once(rest.size()));
+            rest = rest.subspan(part.size());
+            const bool sent = co_await write(exchange, base::as_bytes(before), part);
+            if (!sent) co_return false;
+            before.clear();
+            pace->count(part.size());
+            if (pace->must_pause(kUnknownLength)) co_await pace->pause();
+        }
+        if (piece->empty()) co_return true;
+        if (has_chunks) before = "\r\n";
+    }
+}
+
 runtime::Task<bool> Session::drain(HttpBody* http) {
     std::array<std::byte, 4096> sink;
     while (!http->is_done()) {
@@ -434,10 +485,10 @@ void Session::account(Exchange& exchange, bool is_sent, std::uint64_t bytes_in) 
     ending.bytes_in = bytes_in;
     ending.duration_us =
         static_cast<std::uint64_t>(std::max<std::int64_t>(0, (now - exchange.began).count()));
-    if (exchange.query.empty()) {
-        frontend_->metrics->finished(exchange.operation, exchange.bucket, now, ending);
-    } else {
+    if (!exchange.query.empty()) {
         frontend_->metrics->finished_query(exchange.query, ending);
+    } else if (!exchange.is_of_door) {
+        frontend_->metrics->finished(exchange.operation, exchange.bucket, now, ending);
     }
     if (!exchange.log) return;
     for (const auto& record : exchange.log->records(exchange.operation, ending)) record.write();

@@ -32,6 +32,7 @@ class Session {
     void abort() { stream_->close(); }
 
   private:
+    class Visitor;
     // What is known of the request being served.
     struct Exchange {
         runtime::Time began;
@@ -45,7 +46,8 @@ class Session {
         std::string bucket;                    // that the URL names; empty: none
         std::string bucket_host;               // that it was taken from; empty: from the path
         CorsQuestion cors;
-        std::string query;  // its name, if it is one of IAM or STS
+        std::string query;        // its name, if it is one of IAM or STS
+        bool is_of_door = false;  // a door has answered by itself: it is no request to S3
         Ending ending;
         std::unique_ptr<AccessEntry> log;  // null while the access log is off
         Admission* admission = nullptr;    // null: the head was refused
@@ -62,9 +64,14 @@ class Session {
     [[nodiscard]] Reply answer_ready_check() const;
     runtime::Task<S3Result<Reply>> perform_signed(Exchange* exchange, RequestHead head,
                                                   Address address, HttpBody* http);
+    runtime::Task<S3Result<Reply>> perform_verified(Exchange* exchange, Authenticated* verified,
+                                                    HttpBody* http);
+    runtime::Task<Reply> perform_at_door(Exchange* exchange, RequestHead head, HttpBody* http);
     runtime::Task<S3Result<Reply>> perform_form(Exchange* exchange, RequestHead head,
                                                 Address address, HttpBody* http);
     runtime::Task<Reply> perform_query(Exchange* exchange, RequestHead head, HttpBody* http);
+    runtime::Task<Reply> answer_query(Exchange* exchange, const VerifiedQuery* query);
+    Reply refusal_of_query(const Exchange& exchange, const S3Error& error);
     runtime::Task<S3Result<Reply>> run_handler(Exchange* exchange, const VerifiedRequest* request,
                                                BodyVerifier* body);
     Reply reply_to(const Exchange& exchange, const S3Error& error);
@@ -75,6 +82,7 @@ class Session {
     // False when the client is gone or the body could not be sent whole.
     runtime::Task<bool> send(Exchange* exchange, Reply reply, bool close);
     runtime::Task<bool> send_stream(Exchange* exchange, Reply* reply, bool close);
+    runtime::Task<bool> send_chunks(Exchange* exchange, Reply* reply, bool close);
     runtime::Task<bool> write(Exchange* exchange, base::Bytes first, base::Bytes second);
     // Takes what is left of a refused body off the connection.
     runtime::Task<bool> drain(HttpBody* http);

@@ -31,6 +31,9 @@ struct ReplyNotes {
     std::string new_access_key;  // only its id
 };
 
+// As `stream_length`: the body ends with the first empty piece of the stream.
+inline constexpr std::uint64_t kUnknownLength = UINT64_MAX;
+
 struct Reply {
     int status = 200;
     std::vector<std::pair<std::string, std::string>> headers;  // names as sent

@@ -61,7 +61,12 @@ std::string ReplyHead::write(const Reply& reply, const ReplyFraming& framing) {
     append_header(out, "X-Content-Type-Options", "nosniff");
     for (const auto& [name, value] : reply.headers) append_header(out, name, value);
     if (!is_bodyless(reply.status) && !framing.ends_by_close) {
-        append_header(out, "Content-Length", std::to_string(length_of(reply)));
+        const std::uint64_t length = length_of(reply);
+        if (length == kUnknownLength) {
+            append_header(out, "Transfer-Encoding", "chunked");
+        } else {
+            append_header(out, "Content-Length", std::to_string(length));
+        }
     }
     if (framing.close) {
         append_header(out, "Connection", "close");

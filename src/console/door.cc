@@ -1,0 +1,243 @@
+#include "console/door.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "admin/openapi.h"
+#include "admin/operation.h"
+#include "base/encoding.h"
+#include "console/replies.h"
+#include "console/s3_route.h"
+#include "crypto/digest.h"
+#include "s3/auth/signature_checks.h"
+#include "s3/front/forwarded.h"
+#include "s3/front/operations.h"
+
+namespace hamster::console {
+
+using iam::Outcome;
+using runtime::Task;
+
+namespace {
+
+constexpr std::string_view kApi = "/api/";
+constexpr std::string_view kAdminApi = "/api/v1/";
+constexpr std::size_t kMaxLargeBodies = 2;  // on one loop; each has some MiB
+
+constexpr iam::FaultCode kNoRoute{"NotFound", 404};
+constexpr iam::FaultCode kWrongMethod{"MethodNotAllowed", 405};
+constexpr iam::FaultCode kNeedsTls{"NeedsTls", 403};
+
+constexpr std::string_view kWhyOff =
+    "The console and the admin API are off at this address, because keys would cross the network "
+    "without encryption. Metrics and health checks are not affected.\n\n"
+    "To switch them on, start `hamster serve` in one of these ways:\n"
+    "  with TLS:                     -console ADDRESS -tls-cert FILE -tls-key FILE\n"
+    "  behind a proxy that has TLS:  -trusted-proxy ADDRESS, and open the URL of the proxy\n"
+    "  on a network that you trust:  -console-allow-http";
+
+std::unexpected<iam::Fault> wrong_method(std::string_view method) {
+    return iam::refuse(kWrongMethod, "Use " + std::string(method) + " here.");
+}
+
+Task<Outcome<s3::Reply>> call_s3(Call* call) {
+    s3::RequestHead head = *call->head;
+    auto address = take_address(head);
+    s3::S3Result<s3::Authenticated> verified =
+        address ? call->visit->authenticator().verify_in(call->session->caller, std::move(head),
+                                                         *address, call->visit->request_id())
+                : std::unexpected(address.error());
+    const bool is_object = verified && (verified->request.operation() == s3::kGetObject ||
+                                        verified->request.operation().name == "HeadObject");
+    s3::Reply reply = co_await call->visit->perform(std::move(verified));
+    if (is_object && reply.error_code.empty()) disarm(reply, address->key);
+    co_return std::move(reply);
+}
+
+Task<Outcome<s3::Reply>> call_iam(Call* call) {
+    if (call->head->method != "POST") co_return wrong_method("POST");
+    auto form = co_await call->visit->read_body(s3::kMaxQueryBytes);
+    CO_TRY(form);
+    auto query = s3::Authenticator::verify_query_in(call->session->caller, *call->head, *form,
+                                                    call->visit->request_id());
+    auto reply = co_await call->visit->ask(std::move(query));
+    co_return std::move(reply);
+}
+
+Task<Outcome<s3::Reply>> call_own(Call* call, const Operation* operation) {
+    if (call->head->method != operation->method) co_return wrong_method(operation->method);
+    if (call->session == nullptr) {
+        CO_TRY(check_own_page(*call->head));
+    } else {
+        s3::Visit::Work work{"console:" + std::string(operation->name), operation->queue};
+        auto entered = co_await call->visit->enter(&call->who(), call->head, std::move(work));
+        CO_TRY(entered);
+    }
+    auto body = co_await call->visit->read_body(s3::kMaxQueryBytes);
+    CO_TRY(body);
+    auto reply = co_await operation->perform(operation, call, std::move(*body));
+    co_return reply;
+}
+
+Task<Outcome<s3::VerifiedQuery>> verify_signed(const Call* call, std::string body) {
+    auto query = co_await call->visit->authenticator().verify_call(*call->head, std::move(body),
+                                                                   call->visit->request_id());
+    CO_TRY(query);
+    if (query->service() != "admin") {
+        co_return iam::refuse(iam::kSignatureDoesNotMatch,
+                              "Credential should be scoped to correct service: 'admin'.");
+    }
+    co_return std::move(*query);
+}
+
+// One of a fixed set.
+std::string_view kind_of_route(std::string_view path) {
+    if (path.starts_with(kAdminApi)) return "admin";
+    if (path == "/api/s3" || path == "/api/iam") return path.substr(kApi.size());
+    if (!path.starts_with(kApi)) return "page";
+    const Operation* const operation = operation_named(path.substr(kApi.size()));
+    return operation == nullptr ? "unknown" : operation->name;
+}
+
+}  // namespace
+
+bool is_console_path(const Options& options, std::string_view path) {
+    return path == "/" || path.starts_with(kApi) ||
+           std::ranges::find(options.files, path, &WebFile::path) != options.files.end();
+}
+
+Door::Door(const Site* site, s3::Context* context) : site_(site), context_(context) {
+    tags_.reserve(site->options->files.size());
+    for (const WebFile& file : site->options->files) {
+        const std::string digest =
+            crypto::digest_of(crypto::DigestKind::kXxHash128, base::as_bytes(file.gzipped));
+        tags_.push_back("W/\"" + base::hex_encode(base::as_bytes(digest)) + "\"");
+    }
+}
+
+Task<s3::Reply> Door::answer(s3::RequestHead head, s3::Visit* visit) {
+    // A proxy uses one connection for all paths of the admin address.
+    if (site_->endpoints != nullptr && !is_console_path(*site_->options, head.raw_path)) {
+        admin::HttpRequest request{head.method, head.raw_path, {}};
+        auto answer = co_await runtime::run_on(site_->control->executor,
+                                               site_->endpoints->handle(std::move(request)));
+        s3::Reply reply = reply_of(std::move(answer));
+        make_inert(reply);
+        co_return reply;
+    }
+    if (auto file = is_safe(head) ? file_for(head) : std::nullopt) {
+        count(head.raw_path, file->status);
+        co_return std::move(*file);
+    }
+    Call call{.site = site_, .context = context_, .visit = visit, .head = &head};
+    auto routed = co_await route(&call);
+    s3::Reply reply = routed ? std::move(*routed) : reply_of(routed.error());
+    for (std::string& cookie : call.new_cookies) reply.header("Set-Cookie", std::move(cookie));
+    make_inert(reply);
+    count(head.raw_path, reply.status);
+    co_return reply;
+}
+
+bool Door::is_safe(const s3::RequestHead& head) const {
+    return site_->is_on_loopback || head.secure || site_->options->allows_http ||
+           s3::is_proxy(head.client, context_->settings->proxies);
+}
+
+std::optional<s3::Reply> Door::file_for(const s3::RequestHead& head) const {
+    const std::span<const WebFile> files = site_->options->files;
+    const auto file = std::ranges::find(files, head.raw_path, &WebFile::path);
+    if (file == files.end() || (head.method != "GET" && head.method != "HEAD")) return std::nullopt;
+    return file_reply(*file, tags_[static_cast<std::size_t>(file - files.begin())], head);
+}
+
+Door::Answered Door::route(Call* call) {
+    const std::string_view path = call->head->raw_path;
+    if (!is_safe(*call->head)) {
+        if (path.starts_with(kApi)) co_return iam::refuse(kNeedsTls, std::string(kWhyOff));
+        co_return text_reply(403, std::string(kWhyOff));
+    }
+    if (!path.starts_with(kApi)) {
+        co_return text_reply(404,
+                             "The console is at /. A proxy must take its sub-path off: in nginx, "
+                             "end proxy_pass with a slash. S3 has another port.");
+    }
+    if (context_->is_closed && context_->is_closed()) {
+        co_return std::unexpected(s3::S3Error{s3::ErrorCode::kServiceUnavailable,
+                                              "Another cluster looks for a node of its own at this "
+                                              "address: `hamster status` there says more.",
+                                              {},
+                                              {}});
+    }
+    if (path == "/api/v1/openapi.json") co_return json_reply(admin::openapi());
+    const std::string_view name = path.substr(kApi.size());
+    const Operation* const own = operation_named(name);
+    const bool is_admin = path.starts_with(kAdminApi);
+    if (own == nullptr && !is_admin && name != "s3" && name != "iam") {
+        co_return iam::refuse(
+            kNoRoute, "This node has no such route. If it was upgraded, load the page again.");
+    }
+    const bool is_signed = is_admin && s3::has_signature(*call->head).value_or(true) &&
+                           !call->head->header("x-hamster-token");
+    std::optional<Session> session;
+    if (!is_signed && (own == nullptr || own->callers == Callers::kSignedIn)) {
+        auto found = co_await find_session(call);
+        CO_TRY_ASSIGN(session, found);
+        call->session = &*session;
+    }
+    Answered answering = is_admin         ? call_admin(call)
+                         : own != nullptr ? call_own(call, own)
+                         : name == "s3"   ? call_s3(call)
+                                          : call_iam(call);
+    auto reply = co_await std::move(answering);
+    call->session = nullptr;
+    co_return reply;
+}
+
+Door::Answered Door::call_admin(Call* call) {
+    const std::string path = call->head->raw_path.substr(kApi.size() - 1);
+    auto body = co_await read_admin_body(call, path);
+    CO_TRY(body);
+    Outcome<s3::VerifiedQuery> query = iam::refuse(iam::kAccessDenied, "");
+    if (call->session == nullptr) {
+        query = co_await verify_signed(call, *body);
+    } else if (call->head->header("x-hamster-token")) {  // a ticket is for files only
+        CO_TRY_ASSIGN(query, s3::Authenticator::verify_query_in(call->session->caller, *call->head,
+                                                                "", call->visit->request_id()));
+    } else {
+        query = iam::refuse(kNotSignedIn, "The header X-Hamster-Token is missing.");
+    }
+    CO_TRY(query);
+    const admin::Operation* const operation = admin::operation_at(path);
+    // It does not queue behind clients: an operator must get in when the node is overloaded.
+    s3::Visit::Work work{"admin:" +
+                         std::string(operation != nullptr ? operation->name : "Unknown")};
+    auto entered = co_await call->visit->enter(&query->identity(), call->head, std::move(work));
+    CO_TRY(entered);
+    const std::string_view via = call->session == nullptr ? "signature" : "console";
+    auto answer = co_await runtime::run_on(site_->control->executor,
+                                           site_->api->call(&*query, path, std::move(*body), via));
+    co_return reply_of(std::move(answer));
+}
+
+Task<Outcome<std::string>> Door::read_admin_body(Call* call, std::string_view path) {
+    const admin::Operation* const operation = admin::operation_at(path);
+    const std::size_t limit =
+        operation != nullptr ? operation->max_body_bytes : admin::kMaxBodyBytes;
+    const std::size_t large = limit > admin::kMaxBodyBytes ? 1 : 0;
+    if (large_bodies_ + large > kMaxLargeBodies)
+        co_return std::unexpected(s3::refuse(s3::ErrorCode::kSlowDown).error());
+    large_bodies_ += large;
+    auto body = co_await call->visit->read_body(limit);
+    large_bodies_ -= large;
+    CO_TRY(body);
+    co_return std::move(*body);
+}
+
+void Door::count(std::string_view path, int status) {
+    context_->metrics
+        ->counter("hamster_console_requests_total", "Requests to the console and the admin API",
+                  {{"route", std::string(kind_of_route(path))}, {"status", std::to_string(status)}})
+        .add(1);
+}
+
+}  // namespace hamster::console

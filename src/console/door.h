@@ -1,0 +1,43 @@
+// The entrance of the console and the admin API on one I/O loop. Without a caller it gives only the
+// files of the page, the description of the API, and the operations by which one signs in.
+// docs/internals/console.md has the routes.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "console/call.h"
+#include "console/operation.h"
+#include "s3/front/door.h"
+
+namespace hamster::console {
+
+// Whether the door has anything at this path.
+bool is_console_path(const Options& options, std::string_view path);
+
+class Door final : public s3::Door {
+  public:
+    // Both outlive it.
+    Door(const Site* site, s3::Context* context);
+    runtime::Task<s3::Reply> answer(s3::RequestHead head, s3::Visit* visit) override;
+
+  private:
+    using Answered = runtime::Task<iam::Outcome<s3::Reply>>;
+    // Whether secrets may be sent over this connection.
+    [[nodiscard]] bool is_safe(const s3::RequestHead& head) const;
+    // Nullopt: it is none of the page's files.
+    [[nodiscard]] std::optional<s3::Reply> file_for(const s3::RequestHead& head) const;
+    Answered route(Call* call);
+    Answered call_admin(Call* call);
+    runtime::Task<iam::Outcome<std::string>> read_admin_body(Call* call, std::string_view path);
+    void count(std::string_view path, int status);
+
+    const Site* site_;
+    s3::Context* context_;
+    std::vector<std::string> tags_;  // of the files
+    std::size_t large_bodies_ = 0;   // being read before their signature can be checked
+};
+
+}  // namespace hamster::console

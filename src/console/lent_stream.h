@@ -1,0 +1,35 @@
+// A connection of one loop, for use on another. The admin address belongs to the control loop,
+// which must not hash and cut the bodies of uploads: so it only moves the bytes for an I/O loop.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "runtime/world.h"
+
+namespace hamster::console {
+
+class LentStream final : public runtime::Stream {
+  public:
+    // On the loop `home`. `stream` must live until that loop has run all that was posted to it
+    // while this one lived. `received` has been read from it already, and is read here first.
+    LentStream(runtime::Executor home, runtime::Stream* stream, std::string received);
+
+    runtime::Task<Result<std::size_t>> read_some(base::MutableBytes out) override;
+    runtime::Task<Result<void>> write(std::vector<base::Bytes> pieces) override;
+    // For the operations that begin from here on.
+    void set_deadline(runtime::Time deadline) override { deadline_ = deadline; }
+    runtime::Task<void> shutdown() override;
+    void close() override;
+    [[nodiscard]] std::string peer() const override { return peer_; }
+
+  private:
+    runtime::Executor home_;
+    runtime::Stream* stream_;
+    std::string received_;
+    std::string peer_;
+    runtime::Time deadline_{};
+};
+
+}  // namespace hamster::console

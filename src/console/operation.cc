@@ -1,0 +1,93 @@
+#include "console/operation.h"
+
+#include <algorithm>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+#include <utility>
+
+#include "console/ops/session.h"
+#include "console/replies.h"
+
+namespace hamster::console {
+
+using iam::Outcome;
+using runtime::Task;
+
+namespace {
+
+template <class Request, class Answer>
+Task<Outcome<s3::Reply>> perform_json(const Operation* operation, Call* call, std::string body) {
+    boost::system::error_code ignored;
+    auto request =
+        admin::from_json<Request>(boost::json::parse(body.empty() ? "{}" : body, ignored));
+    if (!request) co_return iam::refuse(iam::kValidationError, request.error().context);
+    const auto handler = reinterpret_cast<Handler<Request, Answer>>(operation->handler);
+    auto answer = co_await handler(call, std::move(*request));
+    CO_TRY(answer);
+    co_return json_reply(boost::json::serialize(admin::to_json(std::move(*answer))));
+}
+
+template <class Request, class Answer>
+Operation row(std::string_view name, Callers callers, std::optional<limit::Class> queue,
+              Handler<Request, Answer> handler) {
+    return {name,
+            "POST",
+            callers,
+            queue,
+            admin::type_of<Request>(),
+            admin::type_of<Answer>(),
+            reinterpret_cast<Operation::AnyHandler>(handler),
+            perform_json<Request, Answer>};
+}
+
+[[maybe_unused]] Operation download(std::string_view name, limit::Class queue, Download handler) {
+    const Operation::Perform perform = [](const Operation* self, Call* call, std::string /*body*/) {
+        return reinterpret_cast<Download>(self->handler)(call);
+    };
+    return {name,
+            "GET",
+            Callers::kSignedIn,
+            queue,
+            nullptr,
+            nullptr,
+            reinterpret_cast<Operation::AnyHandler>(handler),
+            perform};
+}
+
+using enum Callers;
+constexpr std::nullopt_t kAtOnce = std::nullopt;
+
+const Operation kOperations[] = {
+    // Sessions
+    row("welcome", kAnybody, kAtOnce, welcome),
+    row("sign-in", kAnybody, kAtOnce, sign_in),
+    row("session", kSignedIn, kAtOnce, describe_session),
+    row("renew", kSignedIn, kAtOnce, renew),
+    row("sign-out", kSignedIn, kAtOnce, sign_out),
+
+    // Single sign-on
+
+    // Buckets and files
+
+    // The caller's own keys, and policies
+};
+
+}  // namespace
+
+std::span<const Operation> operations() { return kOperations; }
+
+const Operation* operation_named(std::string_view name) {
+    const Operation* const found = std::ranges::find(kOperations, name, &Operation::name);
+    return found == std::end(kOperations) ? nullptr : found;
+}
+
+std::vector<admin::Route> routes() {
+    std::vector<admin::Route> all;
+    for (const Operation& one : kOperations) {
+        if (one.request != nullptr)
+            all.push_back({one.name, one.method, one.name, one.request, one.answer});
+    }
+    return all;
+}
+
+}  // namespace hamster::console

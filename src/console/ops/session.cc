@@ -1,0 +1,87 @@
+#include "console/ops/session.h"
+
+#include <utility>
+
+#include "console/call.h"
+#include "s3/auth/rights.h"
+
+namespace hamster::console {
+
+using iam::Outcome;
+using runtime::Task;
+
+namespace {
+
+constexpr iam::FaultCode kWrongKey{"WrongKey", 403};
+
+std::string kind_of(const s3::Rights& rights) {
+    using Kind = access::Caller::Kind;
+    if (rights.kind == Kind::kRoot) return "root";
+    if (rights.kind == Kind::kUser) return "user";
+    return rights.kind == Kind::kRoleSession ? "role" : "federated";
+}
+
+// The line does not say what was typed: people paste a secret into the wrong field.
+std::unexpected<iam::Fault> wrong_key(const Call& call) {
+    s3::Identity nobody;
+    nobody.name = nobody.access_key_id = "-";
+    if (const auto record = call.change_record("SignIn", kWrongKey.name, nobody)) record->write();
+    return iam::refuse(
+        kWrongKey, "The access key or the secret key is wrong, or the key is not active any more.");
+}
+
+}  // namespace
+
+Task<Outcome<Welcome>> welcome(Call* /*call*/, admin::Nothing /*request*/) { co_return Welcome{}; }
+
+Task<Outcome<Entry>> sign_in(Call* call, SignInRequest request) {
+    CO_TRY(count_attempt(*call, request.access_key_id));
+    auto claim = co_await call->visit->authenticator().verify_secret(
+        request.access_key_id, std::move(request.secret_access_key),
+        std::move(request.session_token));
+    if (!claim && (claim.error().code == s3::ErrorCode::kInvalidAccessKeyId ||
+                   claim.error().code == s3::ErrorCode::kExpiredToken)) {
+        co_return wrong_key(*call);
+    }
+    CO_TRY(claim);
+    call->site->attempts->succeed(call->client(), request.access_key_id);
+    auto entry = co_await begin_session(call, std::move(*claim));
+    co_return entry;
+}
+
+Task<Outcome<SessionFacts>> describe_session(Call* call, admin::Nothing /*request*/) {
+    const Site& site = *call->site;
+    CO_TRY_ASSIGN(const s3::VerifiedQuery query,
+                  s3::Authenticator::verify_query_in(call->session->caller, *call->head, "",
+                                                     call->visit->request_id()));
+    auto actions = co_await runtime::run_on(site.control->executor, site.api->actions_of(&query));
+    CO_TRY(actions);
+    const s3::Rights& rights = s3::rights_of(call->who());
+    co_return SessionFacts{.name = call->who().name,
+                           .arn = rights.arn,
+                           .kind = kind_of(rights),
+                           .access_key_id = call->who().access_key_id,
+                           .is_temporary = rights.is_temporary,
+                           .now_ms = call->now_ms(),
+                           .ends_ms = call->session->record.ends_ms,
+                           .latest_ms = call->session->record.latest_ms,
+                           .actions = std::move(*actions),
+                           .s3_url = call->s3_url(),
+                           .has_public_url = !site.options->public_url.empty(),
+                           .region = call->context->settings->region,
+                           .cluster_id = site.facts->cluster.hex(),
+                           .node = site.facts->name,
+                           .release = site.facts->release};
+}
+
+Task<Outcome<Renewal>> renew(Call* call, admin::Nothing /*request*/) {
+    co_return Renewal{renew_session(call)};
+}
+
+Task<Outcome<SignedOut>> sign_out(Call* call, admin::Nothing /*request*/) {
+    auto is_revoked = co_await end_session(call);
+    CO_TRY(is_revoked);
+    co_return SignedOut{*is_revoked};
+}
+
+}  // namespace hamster::console

@@ -1,0 +1,86 @@
+// Signing in with a key pair, and what the page needs to know about its session.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "admin/fields.h"
+#include "console/sessions.h"
+
+namespace hamster::console {
+
+// An OpenID provider that signs people in.
+struct SignOnOffer {
+    std::string provider;
+    std::string label;
+    admin::Fields fields() { return {{"provider", &provider}, {"label", &label}}; }
+};
+struct Welcome {
+    std::vector<SignOnOffer> sign_ons;
+    admin::Fields fields() { return {{"sign_ons", &sign_ons}}; }
+};
+runtime::Task<iam::Outcome<Welcome>> welcome(Call* call, admin::Nothing request);
+
+struct SignInRequest {
+    std::string access_key_id;
+    std::string secret_access_key;
+    std::string session_token;  // of a temporary key
+    admin::Fields fields() {
+        return {{"access_key_id", &access_key_id, admin::kRequired},
+                {"secret_access_key", &secret_access_key, admin::kRequired | admin::kSecret},
+                {"session_token", &session_token, admin::kSecret}};
+    }
+};
+// WrongKey (403), TooManyAttempts.
+runtime::Task<iam::Outcome<Entry>> sign_in(Call* call, SignInRequest request);
+
+struct SessionFacts {
+    std::string name;
+    std::string arn;
+    std::string kind;  // root, user, role or federated
+    std::string access_key_id;
+    bool is_temporary = false;         // the key is
+    std::uint64_t now_ms = 0;          // by the clocks of the cluster
+    std::uint64_t ends_ms = 0;         // unless it is renewed
+    std::uint64_t latest_ms = 0;       // whatever happens
+    std::vector<std::string> actions;  // the admin actions that the caller has
+    std::string s3_url;                // empty: this node serves no S3
+    bool has_public_url = false;       // else `s3_url` is a guess
+    std::string region;
+    std::string cluster_id;
+    std::string node;
+    std::string release;
+    admin::Fields fields() {
+        return {{"name", &name},
+                {"arn", &arn},
+                {"kind", &kind},
+                {"access_key_id", &access_key_id},
+                {"is_temporary", &is_temporary},
+                {"now_ms", &now_ms},
+                {"ends_ms", &ends_ms},
+                {"latest_ms", &latest_ms},
+                {"actions", &actions},
+                {"s3_url", &s3_url},
+                {"has_public_url", &has_public_url},
+                {"region", &region},
+                {"cluster_id", &cluster_id},
+                {"node", &node},
+                {"release", &release}};
+    }
+};
+runtime::Task<iam::Outcome<SessionFacts>> describe_session(Call* call, admin::Nothing request);
+
+struct Renewal {
+    std::uint64_t ends_ms = 0;
+    admin::Fields fields() { return {{"ends_ms", &ends_ms}}; }
+};
+runtime::Task<iam::Outcome<Renewal>> renew(Call* call, admin::Nothing request);
+
+struct SignedOut {
+    bool is_revoked = false;  // a copy of the cookie is worthless too
+    admin::Fields fields() { return {{"is_revoked", &is_revoked}}; }
+};
+runtime::Task<iam::Outcome<SignedOut>> sign_out(Call* call, admin::Nothing request);
+
+}  // namespace hamster::console

@@ -1,0 +1,25 @@
+// What the operator has said about the console and the admin API.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "console/web_files.h"
+
+namespace hamster::console {
+
+struct Options {
+    bool is_on = false;
+    std::string address = {};     // of a listener of its own; empty: it is on the admin address
+    bool allows_http = false;     // without TLS beyond loopback, too
+    std::string public_url = {};  // of S3, without a slash at its end; empty: not known
+    std::span<const WebFile> files = {};
+};
+
+// `address`: ip:port or [ip6]:port.
+inline bool is_loopback(std::string_view address) {
+    return address.starts_with("127.") || address.starts_with("[::1]:");
+}
+
+}  // namespace hamster::console

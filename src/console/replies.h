@@ -1,0 +1,29 @@
+// The replies that the console makes by itself, and the headers that keep browsers safe. Pure.
+#pragma once
+
+#include <string>
+
+#include "admin/http_server.h"
+#include "console/web_files.h"
+#include "iam/fault.h"
+#include "s3/front/request.h"
+#include "s3/wire/reply.h"
+
+namespace hamster::console {
+
+s3::Reply json_reply(std::string json, int status = 200);
+// {"error": CODE, "message": TEXT}
+s3::Reply reply_of(const iam::Fault& fault);
+s3::Reply reply_of(admin::HttpAnswer answer);
+s3::Reply text_reply(int status, std::string text);
+// `tag` changes with the file.
+s3::Reply file_reply(const WebFile& file, const std::string& tag, const s3::RequestHead& head);
+
+// For every reply but a file of the page: a browser runs nothing in it, keeps no copy of it, and
+// gives it to no page of another origin.
+void make_inert(s3::Reply& reply);
+
+// The value of Content-Disposition for a download under this name.
+std::string attachment(std::string_view file_name);
+
+}  // namespace hamster::console

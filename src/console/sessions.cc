@@ -1,0 +1,184 @@
+#include "console/sessions.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+#include <utility>
+
+#include "base/encoding.h"
+#include "console/call.h"
+#include "crypto/digest.h"
+#include "meta/schema/keyspace.h"
+#include "meta/schema/level.h"
+#include "s3/auth/rights.h"
+#include "s3/front/change_log.h"
+
+namespace hamster::console {
+
+using iam::Outcome;
+using iam::refuse;
+using runtime::Task;
+
+namespace {
+
+constexpr std::string_view kSessionCookie = "session";
+constexpr std::string_view kTokenHeader = "x-hamster-token";
+constexpr std::size_t kMaxOriginBytes = 300;  // a scheme, the longest host name and a port
+
+std::unexpected<iam::Fault> not_signed_in() {
+    return refuse(kNotSignedIn, "You are not signed in, or your session has ended. Sign in again.");
+}
+
+std::string proof_of(const SessionRecord& record, std::string_view kind) {
+    const std::string proof = crypto::hmac_sha256(base::as_bytes(record.id), base::as_bytes(kind));
+    return base::base64url_encode(base::as_bytes(proof));
+}
+
+bool only_reads(const s3::RequestHead& head) {
+    return head.method == "GET" || head.method == "HEAD";
+}
+
+bool shows_proof(const s3::RequestHead& head, const SessionRecord& record) {
+    const auto token = head.header(kTokenHeader);
+    if (!token && !only_reads(head)) return false;
+    const std::string_view shown = token ? *token : head.param("x-ticket").value_or("");
+    const std::string wanted = proof_of(record, token ? "token" : "ticket");
+    return crypto::equal_constant_time(base::as_bytes(shown), base::as_bytes(wanted));
+}
+
+// Browsers say this only over TLS and on loopback.
+bool is_from_elsewhere(const s3::RequestHead& head) {
+    const std::string_view site = head.header("sec-fetch-site").value_or("none");
+    return site != "same-origin" && site != "none";
+}
+
+std::unexpected<iam::Fault> foreign_page() {
+    return refuse(kForeignPage, "This request does not come from the page that has signed in.");
+}
+
+void store(Call* call, const SessionRecord& record) {
+    call->set_cookie(kSessionCookie, boost::json::serialize(admin::to_json(record)));
+}
+
+std::string id_bytes(const SessionRecord& record) {
+    return base::hex_decode(record.id).value_or("");
+}
+
+// Root must be able to look at a cluster that has no quorum. It gets what this node knows then.
+Task<Result<meta::View>> view_for(const s3::Context* context, bool is_root) {
+    if (is_root && context->is_ready && !context->is_ready()) co_return context->metadata->here();
+    auto view = co_await context->metadata->view();
+    if (!view && is_root) co_return context->metadata->here();
+    co_return view;
+}
+
+Task<Outcome<s3::VerifiedSession>> key_of(const Call* call, s3::SessionClaim claim) {
+    auto caller = co_await call->visit->authenticator().verify_session(std::move(claim));
+    if (!caller && caller.error().code == s3::ErrorCode::kInvalidAccessKeyId)
+        co_return not_signed_in();
+    CO_TRY(caller);
+    co_return std::move(*caller);
+}
+
+}  // namespace
+
+Outcome<> check_own_page(const s3::RequestHead& head) {
+    // No page of another origin can send this header: the browser would ask first, and be refused.
+    if (!head.header(kTokenHeader))
+        return refuse(kForeignPage, "The header X-Hamster-Token is missing.");
+    const std::string origin = s3::lower_case(head.header("origin").value_or(""));
+    if (is_from_elsewhere(head) || origin.size() > kMaxOriginBytes) return foreign_page();
+    if (origin.empty() || head.header("sec-fetch-site") == "same-origin") return {};
+    for (const std::string_view name : {"host", "x-forwarded-host"}) {
+        if (origin.ends_with("://" + s3::lower_case(head.header(name).value_or("")))) return {};
+    }
+    return refuse(
+        kForeignPage,
+        "The page is at another host or port than the one that Hamster was asked for. A "
+        "proxy must pass the header Host on: in nginx, `proxy_set_header Host $http_host;`.");
+}
+
+Outcome<> count_attempt(const Call& call, std::string_view key) {
+    const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
+        call.context->world->clock.now() - call.site->facts->started);
+    const std::uint64_t wait_ms =
+        call.site->attempts->begin(call.client(), key, static_cast<std::uint64_t>(now.count()));
+    if (wait_ms == 0) return {};
+    return refuse(kTooManyAttempts, fmt::format("Too many attempts to sign in. Try again in {} s.",
+                                                (wait_ms + 999) / 1000));
+}
+
+Task<Outcome<Entry>> begin_session(Call* call, s3::SessionClaim claim) {
+    auto found = co_await key_of(call, claim);
+    CO_TRY_ASSIGN(const s3::VerifiedSession caller, found);
+    const std::uint64_t now_ms = call->now_ms();
+    const std::uint64_t key_ends_ms = s3::rights_of(caller.identity()).expires_ms;
+    const std::string id = call->site->keys.new_id();
+    SessionRecord record;
+    record.id = base::hex_encode(base::as_bytes(id));
+    record.latest_ms =
+        std::min(now_ms + kLongestSessionMs, key_ends_ms == 0 ? UINT64_MAX : key_ends_ms);
+    record.ends_ms = std::min(now_ms + kIdleSessionMs, record.latest_ms);
+    record.origin = call->head->header("origin").value_or("");
+    record.access_key_id = std::move(claim.access_key_id);
+    record.mark = base::hex_encode(base::as_bytes(claim.mark));
+    store(call, record);
+    call->log_change("SignIn", caller.identity());
+    co_return Entry{proof_of(record, "token"), proof_of(record, "ticket")};
+}
+
+Task<Outcome<Session>> find_session(const Call* call) {
+    const s3::RequestHead& head = *call->head;
+    std::optional<SessionRecord> record;
+    for (const std::string& content : call->cookies(kSessionCookie)) {
+        boost::system::error_code ignored;
+        auto read = admin::from_json<SessionRecord>(boost::json::parse(content, ignored));
+        if (read && call->now_ms() < read->ends_ms && shows_proof(head, *read))
+            record = std::move(*read);
+    }
+    if (!record) co_return not_signed_in();
+    // Browsers leave Origin out when a page reads from its own.
+    const std::string_view origin =
+        head.header("origin").value_or(only_reads(head) ? std::string_view(record->origin) : "");
+    if (origin != record->origin || is_from_elsewhere(head)) co_return foreign_page();
+
+    const s3::SessionClaim claim{record->access_key_id,
+                                 base::hex_decode(record->mark).value_or("")};
+    auto before = co_await key_of(call, claim);
+    CO_TRY(before);
+    auto viewed = co_await view_for(call->context, before->identity().rights == nullptr);
+    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const auto ended,
+                  view.rows().get(meta::ended_session_row(record->latest_ms, id_bytes(*record))));
+    if (ended) co_return not_signed_in();
+    // Only now does this node know of all keys that were revoked elsewhere.
+    auto caller = co_await key_of(call, claim);
+    CO_TRY(caller);
+    co_return Session{std::move(*record), std::move(*caller)};
+}
+
+std::uint64_t renew_session(Call* call) {
+    SessionRecord record = call->session->record;
+    record.ends_ms = std::min(call->now_ms() + kIdleSessionMs, record.latest_ms);
+    store(call, record);
+    return record.ends_ms;
+}
+
+Task<Outcome<bool>> end_session(Call* call) {
+    call->set_cookie(kSessionCookie, "");
+    meta::Group* const metadata = call->context->metadata;
+    CO_TRY_ASSIGN(const proto::Level level, metadata->here().level());
+    if (level.level() < meta::kHasConsoleFrom) co_return false;
+    proto::Command command;
+    command.mutable_end_session()->set_session_id(id_bytes(call->session->record));
+    command.mutable_end_session()->set_until_ms(call->session->record.latest_ms);
+    command.mutable_end_session()->set_now_ms(call->now_ms());
+    auto answer = co_await metadata->propose(std::move(command));
+    CO_TRY(answer);
+    call->log_change("SignOut", call->who());
+    co_return answer->status() == proto::Answer::OK;
+}
+
+}  // namespace hamster::console

@@ -1,0 +1,7 @@
+#include "console/web_files.h"
+
+namespace hamster::console {
+
+std::span<const WebFile> built_files() { return {}; }
+
+}  // namespace hamster::console

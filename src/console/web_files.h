@@ -1,0 +1,19 @@
+// The files of the page, as they are built into the binary from web/.
+#pragma once
+
+#include <span>
+#include <string_view>
+
+namespace hamster::console {
+
+struct WebFile {
+    std::string_view path;  // "/", "/console.js"
+    std::string_view type;
+    std::string_view plain;
+    std::string_view gzipped;
+};
+
+// In a library of its own, so that only the binary needs the tools of web/.
+std::span<const WebFile> built_files();
+
+}  // namespace hamster::console
