@@ -16,5 +16,5 @@ hamster_room(admin
     DEPS hamster_iam hamster_cluster hamster_reconcile ext_boost_json)
 hamster_test(admin SOURCES
     metrics/activity_test.cc metrics/disk_trend_test.cc metrics/history_test.cc metrics/totals_test.cc
-    change_log_test.cc fields_test.cc operation_test.cc
+    change_log_test.cc fields_test.cc openapi_test.cc operation_test.cc
     alarms/assessment_test.cc alarms/key_comparison_test.cc alarms/standing_alarms_test.cc)

@@ -23,6 +23,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <typeinfo>
 #include <utility>
 #include <vector>
 
@@ -80,6 +81,7 @@ struct Type {
     boost::json::value (*write)(void* value);
     // An error without a text: `json` has the wrong type.
     Result<void> (*read)(const boost::json::value& json, void* value);
+    const std::type_info* message = nullptr;  // for its name
 };
 
 // A request without arguments, or an answer that only says that all went well.
@@ -119,7 +121,8 @@ struct Of {
     static Result<void> read(const Json& json, void* value) {
         return read_fields(json, static_cast<Message*>(value)->fields());
     }
-    static constexpr Type kType{Type::Kind::kMessage, nullptr, fields, write, read};
+    static constexpr Type kType{Type::Kind::kMessage, nullptr, fields, write, read,
+                                &typeid(Message)};
 };
 
 template <>

@@ -1,9 +1,280 @@
 #include "admin/openapi.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/core/demangle.hpp>
+#include <boost/json/serialize.hpp>
+#include <cctype>
+#include <utility>
+#include <vector>
+
+#include "admin/control.h"
+#include "admin/operation.h"
+
 namespace hamster::admin {
 
-std::string openapi() { return openapi_of({}); }
+namespace {
 
-std::string openapi_of(std::span<const Route> /*routes*/) { return R"({"openapi":"3.1.0"})"; }
+using JsonObject = boost::json::object;
+using JsonArray = boost::json::array;
+
+// A field may be left out of a request that is always there in an answer.
+enum class Direction : std::uint8_t { kRequest, kAnswer };
+
+// The words of the C++ name that begin with a capital: no namespaces.
+std::string name_of_message(const Type& message) {
+    std::string name;
+    bool is_in_word = false;
+    bool is_kept = false;
+    for (const char c : boost::core::demangle(message.message->name())) {
+        const bool is_letter = std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_';
+        if (!is_in_word) is_kept = c >= 'A' && c <= 'Z';
+        is_in_word = is_letter;
+        if (is_letter && is_kept) name += c;
+    }
+    return name;
+}
+
+// Whether a value of this type can be written as null.
+bool can_be_null(const Type& type) {
+    return type.kind == Type::Kind::kOptional || &type == type_of<double>();
+}
+
+JsonObject or_null(JsonObject schema) {
+    if (const auto* const type = schema.if_contains("type")) {
+        schema["type"] = JsonArray{*type, "null"};
+        return schema;
+    }
+    JsonArray either;
+    either.emplace_back(std::move(schema));
+    either.emplace_back(JsonObject{{"type", "null"}});
+    return {{"anyOf", std::move(either)}};
+}
+
+// The schemas of one document. Each message is described once for each direction.
+class Schemas {
+  public:
+    // Of a value that is not null. Answers first: their messages get the plain names.
+    JsonObject of(const Type& type, Direction direction) {
+        switch (type.kind) {
+            case Type::Kind::kBool:
+                return {{"type", "boolean"}};
+            case Type::Kind::kText:
+                return {{"type", "string"}};
+            case Type::Kind::kNumber:
+                if (&type == type_of<double>()) return {{"type", "number"}, {"format", "double"}};
+                return {{"type", "integer"}, {"format", "int64"}, {"minimum", 0}};
+            case Type::Kind::kOptional:
+                return of(*type.element, direction);
+            case Type::Kind::kList:
+                return {{"type", "array"}, {"items", of_element(*type.element, direction)}};
+            case Type::Kind::kMap:
+                return {{"type", "object"},
+                        {"additionalProperties", of_element(*type.element, direction)}};
+            case Type::Kind::kMessage:
+                break;
+        }
+        return {{"$ref", "#/components/schemas/" + name_of(type, direction)}};
+    }
+
+    [[nodiscard]] const JsonObject& components() const { return components_; }
+
+  private:
+    struct Named {
+        const Type* type;
+        Direction direction;
+        std::string name;
+    };
+    struct Members {
+        JsonObject properties;
+        JsonArray required;
+    };
+
+    JsonObject of_element(const Type& type, Direction direction) {
+        JsonObject schema = of(type, direction);
+        return can_be_null(type) ? or_null(std::move(schema)) : schema;
+    }
+
+    // Describes the message if it is new.
+    std::string name_of(const Type& message, Direction direction) {
+        std::string stem = name_of_message(message);
+        for (const Named& known : named_) {
+            if (known.type != &message) continue;
+            if (known.direction == direction || message.fields().empty()) return known.name;
+            stem = known.name + "Input";
+        }
+        std::string name = stem;
+        for (int n = 2; components_.contains(name); ++n) name = stem + std::to_string(n);
+        named_.push_back({&message, direction, name});
+        components_[name] = nullptr;  // its fields may lead back to it
+        Members members;
+        add_members(message, direction, true, &members);
+        JsonObject schema{{"type", "object"}, {"properties", std::move(members.properties)}};
+        if (!members.required.empty()) schema["required"] = std::move(members.required);
+        components_[name] = std::move(schema);
+        return name;
+    }
+
+    // `is_present`: false inside a flattened message that is optional.
+    void add_members(const Type& type, Direction direction, bool is_present, Members* members) {
+        if (type.kind == Type::Kind::kOptional) {
+            add_members(*type.element, direction, false, members);
+            return;
+        }
+        for (const Field& field : type.fields()) {
+            if (field.name.empty()) {
+                add_members(*field.type, direction, is_present, members);
+                continue;
+            }
+            members->properties[field.name] = of_field(field, direction);
+            const bool is_always_there =
+                direction == Direction::kRequest
+                    ? (field.rules & kRequired) != 0
+                    : (field.rules & kOrNull) != 0 || !can_be_null(*field.type);
+            const boost::json::value name = boost::json::string(field.name);
+            const bool is_new = std::ranges::count(members->required, name) == 0;
+            if (is_present && is_always_there && is_new) members->required.push_back(name);
+        }
+    }
+
+    JsonObject of_field(const Field& field, Direction direction) {
+        JsonObject schema = of(*field.type, direction);
+        const bool takes_null = direction == Direction::kRequest
+                                    ? field.type->kind == Type::Kind::kOptional
+                                    : (field.rules & kOrNull) != 0 && can_be_null(*field.type);
+        if (takes_null) schema = or_null(std::move(schema));
+        if (direction == Direction::kRequest && (field.rules & kRequired) == 0) {
+            boost::json::value fallback = field.type->write(field.value);
+            if (fallback.is_primitive() && !fallback.is_null()) {
+                schema["default"] = std::move(fallback);
+            }
+        }
+        if ((field.rules & kSecret) != 0) schema["x-secret"] = true;
+        if ((field.rules & kNeedsSocket) != 0) schema["x-socket-only"] = true;
+        return schema;
+    }
+
+    std::vector<Named> named_;
+    JsonObject components_;
+};
+
+JsonObject json_content(JsonObject schema) {
+    return {{"application/json", JsonObject{{"schema", std::move(schema)}}}};
+}
+
+JsonObject described_route(const Route& route, Schemas* schemas) {
+    JsonObject described{{"operationId", route.name}};
+    if (route.method != "GET") {
+        described["requestBody"] =
+            JsonObject{{"required", true},
+                       {"content", json_content(schemas->of(*route.request, Direction::kRequest))}};
+    }
+    const JsonObject done{
+        {"description", "Done"},
+        {"content", json_content(schemas->of(*route.answer, Direction::kAnswer))}};
+    described["responses"] = JsonObject{
+        {"200", done}, {"default", JsonObject{{"$ref", "#/components/responses/Failure"}}}};
+    return described;
+}
+
+JsonObject security_schemes() {
+    const JsonObject signature{
+        {"type", "apiKey"},
+        {"in", "header"},
+        {"name", "Authorization"},
+        {"description",
+         "AWS Signature Version 4 with the service `admin` and any region. The hash of the body "
+         "is signed. The signed path begins at `/api/`, also if a proxy puts more in front."},
+        {"x-amazon-apigateway-authtype", "awsSigv4"}};
+    const JsonObject session{
+        {"type", "apiKey"},
+        {"in", "header"},
+        {"name", "X-Hamster-Token"},
+        {"description", "The token of a session of the web console, together with its cookie."}};
+    return {{"signature", signature}, {"session", session}};
+}
+
+JsonObject document_of(std::string_view title, std::span<const Route> routes) {
+    Schemas schemas;
+    const JsonObject failure{
+        {"description", "`error` is a code for programs; `message` tells people what to do"},
+        {"content", json_content(schemas.of(*type_of<Failure>(), Direction::kAnswer))}};
+    for (const Route& route : routes) (void)schemas.of(*route.answer, Direction::kAnswer);
+    JsonObject paths;
+    for (const Route& route : routes) {
+        paths[fmt::format("{}{}", route.path.starts_with('/') ? "" : "/", route.path)] =
+            JsonObject{{route.method == "GET" ? "get" : "post", described_route(route, &schemas)}};
+    }
+    JsonArray servers;
+    // Seen from api/v1/openapi.json; without a slash at the end, because paths are appended.
+    servers.emplace_back(JsonObject{{"url", "../../api"}});
+    JsonArray security;
+    for (const char* const scheme : {"signature", "session"}) {
+        security.emplace_back(JsonObject{{scheme, JsonArray()}});
+    }
+    const JsonObject info{{"title", title},
+                          {"version", "1"},
+                          {"description",
+                           "Later releases add operations and fields. Ignore the fields that you "
+                           "do not know: a node does the same."}};
+    const JsonObject components{{"securitySchemes", security_schemes()},
+                                {"responses", JsonObject{{"Failure", failure}}},
+                                {"schemas", schemas.components()}};
+    return {{"openapi", "3.1.0"},
+            {"info", info},
+            {"servers", std::move(servers)},
+            {"security", std::move(security)},
+            {"paths", std::move(paths)},
+            {"components", components}};
+}
+
+// What the table knows beside the route and the messages.
+void add_traits(const Operation& operation, JsonObject* described) {
+    const std::string_view subject = operation.path.substr(std::string_view("/v1/").size());
+    JsonArray tags;
+    tags.emplace_back(subject.substr(0, subject.find('/')));
+    (*described)["tags"] = std::move(tags);
+    (*described)["description"] = fmt::format(
+        "{} {}",
+        operation.has(kSocketOnly) ? "Only the control socket may ask for it."
+                                   : fmt::format("Needs the action `{}`.", operation.permission),
+        operation.scope == Scope::kNode ? "It is about the node that is asked."
+                                        : "Any node of the cluster can be asked.");
+    (*described)["x-permission"] = operation.permission;
+    (*described)["x-socket-only"] = operation.has(kSocketOnly);
+    (*described)["x-changes"] = operation.has(kChanges);
+    if (!operation.has(kPiece)) return;
+    JsonObject& body = described->at("requestBody").as_object();
+    const JsonObject piece{
+        {"x-first-line", body.at("content").at("application/json").at("schema")}};
+    body["description"] = "The JSON of `x-first-line`, a line feed, and the bytes of the piece.";
+    body["content"] = JsonObject{{"application/octet-stream", piece}};
+}
+
+std::string admin_document() {
+    std::vector<Route> routes;
+    routes.reserve(operations().size());
+    for (const Operation& one : operations()) {
+        routes.push_back({one.name, one.method, one.path, one.request, one.answer});
+    }
+    JsonObject document = document_of("Hamster admin API", routes);
+    for (const Operation& one : operations()) {
+        JsonObject& methods = document.at("paths").as_object().at(one.path).as_object();
+        add_traits(one, &methods.begin()->value().as_object());
+    }
+    return boost::json::serialize(document);
+}
+
+}  // namespace
+
+std::string openapi() {
+    static const std::string text = admin_document();  // anybody may ask for it, and often
+    return text;
+}
+
+std::string openapi_of(std::span<const Route> routes) {
+    return boost::json::serialize(document_of("Hamster console", routes));
+}
 
 }  // namespace hamster::admin

@@ -1,4 +1,5 @@
-// The description of a table of operations, as OpenAPI has it. Pure.
+// The description of a table of operations in OpenAPI 3.1, as JSON. It is made from the same lists
+// of fields that write and read the messages (fields.h), so it cannot differ from them. Pure.
 #pragma once
 
 #include <span>
@@ -17,8 +18,9 @@ struct Route {
     const Type* answer;
 };
 
-// Of the admin operations.
+// Of the admin operations, with their permissions and traits.
 std::string openapi();
+// Of the console's own operations, for the types of its page.
 std::string openapi_of(std::span<const Route> routes);
 
 }  // namespace hamster::admin

@@ -1,10 +1,12 @@
-// completion and version: what the binary says about itself.
+// completion, openapi and version: what the binary says about itself.
 #include <fmt/format.h>
 
 #include <ostream>
 
+#include "admin/openapi.h"
 #include "cli/help.h"
 #include "cli/verbs.h"
+#include "console/operation.h"
 #include "node/node.h"
 
 namespace hamster::cli {
@@ -21,6 +23,13 @@ int run_completion(const Args& args, Terminal& terminal) {
     return kExitOk;
 }
 
+int run_openapi(const Args& args, Terminal& terminal) {
+    terminal.out << (args.is_on("console") ? admin::openapi_of(console::routes())
+                                           : admin::openapi())
+                 << "\n";
+    return kExitOk;
+}
+
 int run_version(const Args& args, Terminal& terminal) {
     if (args.is_on("json")) {
         terminal.out << fmt::format("{{\"version\":\"{}\"}}\n", node::version());
@@ -30,10 +39,17 @@ int run_version(const Args& args, Terminal& terminal) {
     return kExitOk;
 }
 
+constexpr Flag kOpenApiFlags[] = {
+    {"console", "", "describe the routes of the web console instead; any release may change them",
+     ""}};
+constexpr std::string_view kOpenApiLesson =
+    "The document is JSON, in OpenAPI 3.1. A node serves the same at /api/v1/openapi.json.\n";
 constexpr Flag kVersionFlags[] = {kJson};
 
 constexpr Verb kAboutVerbs[] = {
     {"completion", "SHELL", "Print completions for bash, zsh or fish", {}, run_completion},
+    {"openapi", "", "Print the description of the admin API", kOpenApiFlags, run_openapi,
+     kOpenApiLesson},
     {"version", "", "Print the version", kVersionFlags, run_version},
 };
 

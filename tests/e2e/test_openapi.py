@@ -1,0 +1,125 @@
+"""The OpenAPI document is valid, and says the truth about the answers of a node."""
+
+import http.client
+import json
+import socket
+import subprocess
+import urllib.parse
+import urllib.request
+from pathlib import Path
+
+import jsonschema
+import openapi_spec_validator
+import pytest
+from hamster_process import BINARY, ROOT
+
+from cluster import Cluster, counts_of, hamster
+
+POLICY = '{"Statement":[{"Effect":"Allow","Action":"s3:GetObject","Resource":"*"}]}'
+# They come first, so that the lists are not empty.
+CHANGES = {
+    "CreateUser": {"name": "ada"},
+    "CreateLimitedKey": {"name": "ada", "expires": "2099-01-01", "policy": POLICY},
+    "PutPolicy": {"name": "read", "document": POLICY},
+    "CreateGroup": {"name": "staff"},
+    "AddToGroup": {"name": "staff", "user": "ada"},
+    "AttachPolicy": {"name": "read", "user": "ada"},
+    "SetQuota": {"of": "bucket", "name": "records", "bytes": 1000, "objects": None},
+    "SetSetting": {"name": "block-public-access", "value": "on"},
+    "CreateMasterKey": {"name": "k"},
+    "SetEncryption": {"do": "look"},
+    "Optimize": {"do": "look"},
+    "SetProfile": {"profile": "auto"},
+    "CreateJoinToken": {},
+    "StartScrub": {},
+    "AcceptDisk": {},
+    "StartBackup": {},
+}
+ARGUMENTS_OF_READS = {
+    "GetMetricsHistory": {"seconds": 60},
+    "CanStopNode": {"node": "n1"},
+    "ListUnsafeObjects": {"at_risk": True},
+    "GetRetentionReport": {"bucket": "records"},
+    "GetBucketHold": {"bucket": "records"},
+    "TestPolicies": {"user": "ada", "action": "s3:GetObject", "resource": "records/a"},
+}
+
+
+def printed(*flags):
+    run = hamster("openapi", *flags)
+    assert run.returncode == 0, run.stderr
+    return json.loads(run.stdout)
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    with Cluster(tmp_path_factory.mktemp("node"), 1) as cluster:
+        client = cluster.any().client()
+        locks = {"x-amz-bucket-object-lock-enabled": "true"}
+        assert client.request("PUT", "/records", headers=locks)[0] == 200
+        held = {"x-amz-object-lock-legal-hold": "ON", "x-amz-checksum-crc32": "g9zvtw=="}
+        assert client.request("PUT", "/records/a", headers=held, body=b"1")[0] == 200
+        counts_of(cluster.any())
+        yield cluster.any()
+
+
+def ask(node, method, path, request):
+    connection = http.client.HTTPConnection("node")
+    with socket.socket(socket.AF_UNIX) as connection.sock:
+        connection.sock.connect(f"{node.data_dir}/admin.sock")
+        connection.request(method, path, json.dumps(request) if method == "POST" else None)
+        answer = connection.getresponse()
+        return answer.status, json.load(answer)
+
+
+@pytest.mark.parametrize("flags", [[], ["-console"]])
+def test_the_document_is_valid(flags):
+    openapi_spec_validator.validate(printed(*flags))
+
+
+def test_a_node_serves_it_to_anybody_and_it_leads_to_the_operations(node):
+    url = f"http://127.0.0.1:{node.admin_port}/api/v1/openapi.json"
+    with urllib.request.urlopen(url) as answer:
+        document = json.load(answer)
+    assert document == printed()
+    server = urllib.parse.urljoin("https://example.com/a/api/v1/x", document["servers"][0]["url"])
+    assert server == "https://example.com/a/api"
+
+
+def test_real_requests_and_answers_fit_their_schemas(node):
+    document = printed()
+    for schema in document["components"]["schemas"].values():
+        schema["additionalProperties"] = False
+
+    def check(value, body):
+        schema = body["content"]["application/json"]["schema"]
+        whole = schema | {"components": document["components"]}
+        jsonschema.Draft202012Validator(whole).validate(value)
+
+    operations = {
+        one["operationId"]: (method.upper(), path, one)
+        for path, methods in document["paths"].items()
+        for method, one in methods.items()
+    }
+    reads = {name: {} for name, (_, _, one) in operations.items() if not one["x-changes"]}
+    for name, request in (CHANGES | reads | ARGUMENTS_OF_READS).items():
+        method, path, operation = operations[name]
+        if method == "POST":
+            check(request, operation["requestBody"])
+        status, answer = ask(node, method, path, request)
+        assert status == 200, (name, answer)
+        check(answer, operation["responses"]["200"])
+    status, answer = ask(node, "POST", "/v1/users/create", {})
+    assert status == 400
+    check(answer, document["components"]["responses"]["Failure"])
+
+
+def test_the_types_of_the_console_lack_what_only_the_socket_may_ask(tmp_path):
+    out = tmp_path / "new" / "api.d.ts"
+    subprocess.run([Path(ROOT, "scripts", "api-types"), BINARY, out], check=True)
+    types = out.read_text()
+    assert '"GET /v1/status": { request: Nothing; answer: Status };' in types
+    assert '"sign-in": { request: SignInRequest;' in types
+    assert "interface RemoveRequest {\n  node: string;\n  agreed?: boolean;\n}" in types
+    assert "interface LossPage {\n  losses: LossRecord[];\n  next: string | null;\n}" in types
+    assert "/v1/time/accept" not in types
