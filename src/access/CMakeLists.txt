@@ -1,10 +1,12 @@
 hamster_room(access
-    SOURCES actions.cc caller.cc condition.cc condition_keys.cc document.cc elements.cc
+    SOURCES actions.cc admin_actions.cc bounds.cc caller.cc condition.cc condition_keys.cc
+            document.cc elements.cc
             elements_condition.cc evaluate.cc explain.cc pattern.cc policy.cc principal.cc print.cc
             public.cc reach.cc refusal.cc values.cc
     DEPS hamster_base ext_boost_json)
 hamster_test(access
-    SOURCES condition_test.cc evaluate_test.cc testing/model_test.cc policy_test.cc public_test.cc)
+    SOURCES admin_actions_test.cc condition_test.cc evaluate_test.cc
+            testing/model_test.cc policy_test.cc public_test.cc)
 
 # It replaces operator new, which jemalloc does too: a program of its own.
 add_executable(access_heap_test heap_test.cc)

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "access/letters.h"
+#include "access/no_facts.h"
 
 namespace hamster::access {
 
@@ -233,13 +234,6 @@ constexpr auto kActions = std::to_array<Action>({
 });
 static_assert(kActions.size() <= kMostActions);
 static_assert(std::ranges::is_sorted(kActions, less_ignoring_case, &Action::name));
-
-class NoFacts final : public Facts {
-  public:
-    [[nodiscard]] std::span<const std::string_view> find(std::string_view /*key*/) const override {
-        return {};
-    }
-};
 
 }  // namespace
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "access/admin_actions.h"
 #include "access/letters.h"
 #include "base/assert.h"
 
@@ -52,6 +53,9 @@ struct Scene {
 
 bool covers_action(const Statement& statement, const Scene& scene) {
     if (scene.action) return statement.covers[*scene.action];
+    if (is_admin_action(scene.question.action)) {
+        return covers_admin_action(statement, scene.question.action);
+    }
     const auto is_named = [&scene](const Pattern& pattern) {
         return pattern.matches(scene.question.action, Pattern::Reading::kIgnoringCase, scene.facts)
             .value_or(false);

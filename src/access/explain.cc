@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "access/admin_actions.h"
 #include "access/evaluate.h"
 
 namespace hamster::access {
@@ -75,9 +76,22 @@ std::string reason(const Question& question, const Decision& decision) {
     }
 }
 
+std::string_view admin_hint(const Question& question, const Decision& decision) {
+    if (decision.allowed || decision.statement >= 0) return "";
+    if (find_admin_action(question.action) == find_admin_action(kJoinTokenAction)) {
+        return " Only its exact name allows this action, no wildcard.";
+    }
+    return " Only an Action that begins with admin: allows it, not *.";
+}
+
 }  // namespace
 
 std::string explain(const Question& question, const Decision& decision) {
+    if (is_admin_action(question.action)) {
+        return fmt::format("{} {} {}: {}.{}", caller_of(question),
+                           decision.allowed ? "may do" : "may not do", question.action,
+                           reason(question, decision), admin_hint(question, decision));
+    }
     return fmt::format("{} {} {} on {}: {}.", caller_of(question),
                        decision.allowed ? "may do" : "may not do", question.action,
                        question.resource, reason(question, decision));

@@ -1,33 +1,92 @@
 #include "admin/api.h"
 
-#include <set>
 #include <utility>
 
-#include "admin/control.h"
+#include "admin/backend.h"
+#include "admin/dispatch.h"
+#include "iam/giving.h"
+#include "s3/auth/authorize.h"
 
 namespace hamster::admin {
 
-runtime::Task<HttpAnswer> Api::call(const s3::VerifiedQuery* query, std::string path,
-                                    std::string body, std::string_view /*via*/) {
-    const Operation* const operation = operation_at(path);
-    const bool is_root = query->identity().is_root() && query->identity().rights == nullptr;
-    if (!is_root || (operation != nullptr && operation->has(kSocketOnly))) {
-        co_return HttpAnswer{
-            403, "application/json", R"({"error":"AccessDenied","message":"Access Denied"})", {}};
+using runtime::Task;
+
+namespace {
+
+std::unexpected<Error> access_denied(std::string why) {
+    return std::unexpected(iam::Fault(iam::kAccessDenied, std::move(why)).as_error());
+}
+
+}  // namespace
+
+class Api::SignedEntrance final : public Entrance {
+  public:
+    SignedEntrance(Api* api, const s3::VerifiedQuery* query, std::string_view via)
+        : api_(api),
+          query_(query),
+          changer_{query->head(), query->identity(), query->request_id(), via} {}
+
+    [[nodiscard]] Caller caller() const override { return &query_->identity(); }
+
+    Task<Result<void>> admit(const Operation* operation) override {
+        if (operation->has(kSocketOnly)) co_return std::unexpected(needs_socket(operation->name));
+        auto confirmed = co_await api_->confirm(query_);
+        CO_TRY(confirmed);
+        const auto allowed =
+            s3::authorize_admin(&api_->context_, *query_, s3::rights_of(confirmed->identity),
+                                confirmed->level, operation->permission);
+        if (!allowed) co_return access_denied(allowed.error().message);
+        co_return Result<void>{};
     }
-    Control control(node_);
+
+    [[nodiscard]] Change change(const Operation& operation, std::string_view body) const override {
+        return {operation, body, &changer_, &api_->context_};
+    }
+
+  private:
+    Api* api_;
+    const s3::VerifiedQuery* query_;
+    s3::Changer changer_;
+};
+
+Task<Result<Api::Confirmed>> Api::confirm(const s3::VerifiedQuery* query) {
+    const s3::Identity* const signer = &query->identity();
+    if (signer->is_anonymous()) co_return access_denied("the request is not signed");
+    if (iam::is_root_or_socket(signer)) co_return Confirmed{*signer};
+    if (!node_->has_started()) co_return fail(Code::kUnavailable, "the node is starting");
+    auto view = co_await node_->metadata->view();
+    if (!view) {
+        co_return fail(view.error().code,
+                       "this node cannot confirm your rights now, so only root's key pair and the "
+                       "control socket get an answer: " +
+                           view.error().context);
+    }
+    context_.generation = &node_->identities->generation();
+    s3::Identity fresh;
+    const auto who = s3::confirm_key(&context_, *view, *signer, &fresh);
+    if (!who && who.error().code == s3::ErrorCode::kInvalidAccessKeyId) {
+        co_return access_denied("the key may not be used any more");
+    }
+    if (!who) co_return fail(Code::kUnavailable, "this node cannot read your rights");
+    CO_TRY_ASSIGN(const proto::Level level, view->level());
+    co_return Confirmed{**who, level.level()};
+}
+
+Task<HttpAnswer> Api::call(const s3::VerifiedQuery* query, std::string path, std::string body,
+                           std::string_view via) {
+    context_.world = node_->control;
+    SignedEntrance entrance(this, query, via);
     HttpRequest request{query->head().method, std::move(path), std::move(body)};
-    auto answer = co_await control.handle(std::move(request));
+    HttpAnswer answer = co_await dispatch(node_, &entrance, std::move(request));
     co_return answer;
 }
 
-runtime::Task<Result<std::vector<std::string>>> Api::actions_of(const s3::VerifiedQuery* query) {
-    std::set<std::string> actions;
-    for (const Operation& operation : operations()) {
-        if (query->identity().is_root() && !operation.has(kSocketOnly))
-            actions.emplace(operation.permission);
-    }
-    co_return std::vector<std::string>(actions.begin(), actions.end());
+Task<Result<std::vector<std::string>>> Api::actions_of(const s3::VerifiedQuery* query) {
+    context_.world = node_->control;
+    auto confirmed = co_await confirm(query);
+    CO_TRY(confirmed);
+    co_return s3::admin_actions_of(&context_, *query, s3::rights_of(confirmed->identity),
+                                   confirmed->level);
 }
 
 }  // namespace hamster::admin

@@ -1,6 +1,10 @@
-// The table of admin operations for callers other than the control socket. Control loop.
+// The table of admin operations for callers other than the control socket. Each call needs the
+// admin action of its row, as of a linearizable view. Root's own key pairs need no view, so root
+// can ask a node that has no quorum. What is kSocketOnly or kNeedsSocket is refused for root, too.
+// Control loop.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,7 +20,7 @@ struct Backend;
 class Api {
   public:
     // Both outlive it.
-    Api(Backend* node, const s3::Settings* settings) : node_(node), settings_(settings) {}
+    Api(Backend* node, const s3::Settings* settings) : node_(node) { context_.settings = settings; }
 
     // `path`: as in the table. `via`: "signature" or "console", a literal. `query` outlives the
     // task.
@@ -26,8 +30,16 @@ class Api {
     runtime::Task<Result<std::vector<std::string>>> actions_of(const s3::VerifiedQuery* query);
 
   private:
+    class SignedEntrance;
+    // A caller as the metadata knows it now.
+    struct Confirmed {
+        s3::Identity identity;
+        std::uint32_t level = 0;  // of the cluster; 0 for root
+    };
+    runtime::Task<Result<Confirmed>> confirm(const s3::VerifiedQuery* query);
+
     Backend* node_;
-    [[maybe_unused]] const s3::Settings* settings_;
+    s3::Context context_{};  // as far as the authorizer and the log of changes need one
 };
 
 }  // namespace hamster::admin

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/node_names.h"
+#include "iam/fault.h"
 
 namespace hamster::admin {
 
@@ -73,6 +74,10 @@ bool has_value(const boost::json::value& json, std::string_view name,
 
 }  // namespace
 
+std::string_view code_of(const Error& error) {
+    return iam::is_access_denied(error) ? iam::kAccessDenied.name : base::to_string(error.code);
+}
+
 void add_caller(base::LogRecord* record, const runtime::LocalProcess& caller) {
     record->text("user", caller.user.name).number("uid", caller.user.uid);
     if (caller.pid != 0) record->number("pid", caller.pid);
@@ -87,14 +92,30 @@ Change::Change(const Operation& operation, std::string_view body,
       request_(json_or_null(operation.has(kPiece) ? body.substr(0, body.find('\n')) : body)),
       caller_(std::move(caller)) {}
 
+Change::Change(const Operation& operation, std::string_view body, const s3::Changer* changer,
+               s3::Context* context)
+    : Change(operation, body, std::nullopt) {
+    changer_ = changer;
+    context_ = context;
+}
+
+std::optional<base::LogRecord> Change::begin(std::string_view error_code) const {
+    if (changer_ != nullptr)
+        return s3::change_record(operation_->name, error_code, *changer_, context_);
+    base::LogRecord line =
+        base::LogRecord::of_change(operation_->name, error_code.empty() ? "ok" : error_code);
+    line.text("via", "socket");
+    if (caller_) add_caller(&line, *caller_);
+    return line;
+}
+
 std::optional<base::LogRecord> Change::record(const Result<std::string>& answer) const {
     if (operation_->has(kCanLook) && has_value(request_, "do", "look")) return std::nullopt;
     const boost::json::value answered = answer ? json_or_null(*answer) : boost::json::value();
     if (operation_->has(kPiece) && has_value(answered, "done", false)) return std::nullopt;
-    base::LogRecord line = base::LogRecord::of_change(
-        operation_->name, answer ? "ok" : base::to_string(answer.error().code));
-    line.text("via", "socket");
-    if (caller_) add_caller(&line, *caller_);
+    auto begun = begin(answer ? "" : code_of(answer.error()));
+    if (!begun) return std::nullopt;
+    base::LogRecord line = std::move(*begun);
     add_message(&line, "arguments", *operation_->request, request_,
                 answer ? kSecret : kSecret | kDocument);
     add_message(&line, "answer", *operation_->answer, answered, kSecret);

@@ -2,8 +2,6 @@
 // unix socket in the data directory that only its owner can open (0600). That is its whole
 // authentication, and its caller has every permission. Each change is logged with its caller
 // (change_log.h). Control loop.
-//
-// An error is {"error": CODE, "message": TEXT}, with status 400, 404, 405, 409, 500, 503 or 507.
 #pragma once
 
 #include <string>
@@ -15,6 +13,7 @@
 
 namespace hamster::admin {
 
+// The body of every error, also of the admin API.
 struct Failure {
     std::string error;
     std::string message;

@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "crypto/sealed_for.h"
+#include "iam/change.h"
+#include "iam/giving.h"
 #include "iam/rules.h"
 #include "meta/replica/sealed_proposal.h"
 
@@ -16,13 +18,14 @@ using runtime::Task;
 namespace {
 
 constexpr std::size_t kMaxNameChars = 64;
+constexpr std::string_view kUserExists = "the user exists already";
 
 Result<void> to_result(const proto::Answer& answer) {
     switch (answer.status()) {
         case proto::Answer::OK:
             return {};
         case proto::Answer::USER_EXISTS:
-            return fail(Code::kAlreadyExists, "the user exists already");
+            return fail(Code::kAlreadyExists, std::string(kUserExists));
         case proto::Answer::NO_SUCH_USER:
             return fail(Code::kNotFound, "there is no such user");
         case proto::Answer::NO_SUCH_CREDENTIAL:
@@ -68,20 +71,41 @@ Task<Result<void>> Identities::propose_sealed(std::function<proto::Command()> ma
     co_return to_result(answer);
 }
 
-Task<Result<KeyPair>> Identities::create_user(std::string name) {
+Task<Result<void>> Identities::propose_checked(std::function<proto::Command()> make, Giver giver) {
+    iam::Plan plan = [&make](const meta::View& view, proto::Command* command) -> iam::Outcome<> {
+        const proto::Command made = make();
+        proto::ChangeAccess& change = *command->mutable_change_access();
+        if (made.has_put_credential()) {
+            *change.mutable_put_key() = made.put_credential();
+            return {};
+        }
+        TRY_ASSIGN(const auto namesake, view.user_by_name(made.put_user().user().name()));
+        if (namesake) return fail(Code::kAlreadyExists, std::string(kUserExists));
+        *change.mutable_put_user() = made.put_user();
+        return {};
+    };
+    const auto changed = co_await iam::change(metadata_, giver.pool, std::move(plan), giver.caller);
+    if (!changed) co_return std::unexpected(changed.error().as_error());
+    co_return Result<void>{};
+}
+
+Task<Result<KeyPair>> Identities::create_user(std::string name, Giver giver) {
     CO_TRY(check_user_name(name));
     proto::User user;
     user.set_user_id(maker_.new_id());
     user.set_name(name);
     proto::Command command;
     *command.mutable_put_user()->mutable_user() = user;
-    auto put = co_await propose(std::move(command));
+    auto putting = iam::is_root_or_socket(giver.caller)
+                       ? propose(command)
+                       : propose_checked([command] { return command; }, giver);
+    auto put = co_await std::move(putting);
     CO_TRY(put);
-    auto pair = co_await create_key_for(std::move(user));
+    auto pair = co_await create_key_for(std::move(user), KeyLimits(), giver);
     co_return pair;
 }
 
-Task<Result<KeyPair>> Identities::create_key(std::string name, KeyLimits limits) {
+Task<Result<KeyPair>> Identities::create_key(std::string name, KeyLimits limits, Giver giver) {
     if (limits.expires_ms != 0 && limits.expires_ms <= metadata_->clocks_now()) {
         co_return fail(Code::kInvalid, "the end of the key must be in the future");
     }
@@ -94,11 +118,11 @@ Task<Result<KeyPair>> Identities::create_key(std::string name, KeyLimits limits)
     CO_TRY(viewed);
     auto user = user_named(*viewed, name);
     if (!user) co_return std::unexpected(user.error().as_error());
-    auto pair = co_await create_key_for(std::move(*user), std::move(limits));
+    auto pair = co_await create_key_for(std::move(*user), std::move(limits), giver);
     co_return pair;
 }
 
-Task<Result<KeyPair>> Identities::create_key_for(proto::User user, KeyLimits limits) {
+Task<Result<KeyPair>> Identities::create_key_for(proto::User user, KeyLimits limits, Giver giver) {
     KeyPair pair = maker_.lasting_pair();
     std::function<proto::Command()> make = [&] {
         proto::Command command;
@@ -108,7 +132,9 @@ Task<Result<KeyPair>> Identities::create_key_for(proto::User user, KeyLimits lim
         key.set_expires_ms(limits.expires_ms);
         return command;
     };
-    auto put = co_await propose_sealed(std::move(make));
+    auto putting =
+        iam::is_root_or_socket(giver.caller) ? propose_sealed(make) : propose_checked(make, giver);
+    auto put = co_await std::move(putting);
     CO_TRY(put);
     co_return pair;
 }

@@ -20,6 +20,7 @@
 #include "meta/group.h"
 #include "proto/records.pb.h"
 #include "runtime/world.h"
+#include "s3/front/request.h"
 
 namespace hamster::admin {
 
@@ -29,6 +30,13 @@ using iam::KeyPair;
 struct KeyLimits {
     std::string policy = {};       // empty: none
     std::uint64_t expires_ms = 0;  // 0: never
+};
+
+// Who asks for a user or a key, as for iam::change(). Empty: the node itself. Both outlive the
+// task.
+struct Giver {
+    const s3::Identity* caller = nullptr;
+    runtime::BlockingPool* pool = nullptr;
 };
 
 // kInvalid, saying which names are possible.
@@ -42,8 +50,9 @@ class Identities {
     Identities(meta::Group* metadata, crypto::KeySource* keys, const crypto::SecretRing* secrets)
         : metadata_(metadata), maker_{keys, secrets} {}
 
-    runtime::Task<Result<KeyPair>> create_user(std::string name);
-    runtime::Task<Result<KeyPair>> create_key(std::string name, KeyLimits limits = {});
+    runtime::Task<Result<KeyPair>> create_user(std::string name, Giver giver = {});
+    runtime::Task<Result<KeyPair>> create_key(std::string name, KeyLimits limits = {},
+                                              Giver giver = {});
     runtime::Task<Result<void>> revoke_key(std::string access_key_id);
 
     // Opens the sealed secret of a credential. Any thread.
@@ -59,7 +68,9 @@ class Identities {
     runtime::Task<Result<void>> propose(proto::Command command);
     // What holds something sealed: meta/replica/sealed_proposal.h.
     runtime::Task<Result<void>> propose_sealed(std::function<proto::Command()> make);
-    runtime::Task<Result<KeyPair>> create_key_for(proto::User user, KeyLimits limits = {});
+    runtime::Task<Result<KeyPair>> create_key_for(proto::User user, KeyLimits limits, Giver giver);
+    // A PutUser or PutCredential that holds only if the giver has every admin action that it gives.
+    runtime::Task<Result<void>> propose_checked(std::function<proto::Command()> make, Giver giver);
 
     meta::Group* metadata_;
     iam::KeyMaker maker_;

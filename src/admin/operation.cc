@@ -1,5 +1,7 @@
 #include "admin/operation.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -25,6 +27,7 @@
 #include "admin/ops/usage.h"
 #include "admin/ops/users.h"
 #include "base/assert.h"
+#include "iam/fault.h"
 
 namespace hamster::admin {
 
@@ -52,6 +55,17 @@ Result<Request> request_in(std::string body) {
     }
 }
 
+// Judges the values that the handler gets, not the JSON: reading is lenient.
+Result<void> check_needs_no_socket(const Fields& given, const Fields& defaults) {
+    for (std::size_t i = 0; i < given.size(); ++i) {
+        const Field& field = given[i];
+        if ((field.rules & kNeedsSocket) == 0) continue;
+        if (field.type->write(field.value) == field.type->write(defaults[i].value)) continue;
+        return std::unexpected(needs_socket(fmt::format("\"{}\"", field.name)));
+    }
+    return {};
+}
+
 // `answer` has the type that the row names, and outlives the task.
 Task<std::string> answer_as_text(const Operation* operation, Backend* node, void* answer) {
     auto write = [=] { return boost::json::serialize(operation->answer->write(answer)); };
@@ -62,8 +76,13 @@ Task<std::string> answer_as_text(const Operation* operation, Backend* node, void
 }
 
 template <class Request, class Answer>
-Task<Result<std::string>> perform(const Operation* operation, Backend* node, std::string body) {
+Task<Result<std::string>> perform(const Operation* operation, Backend* node, Caller caller,
+                                  std::string body) {
     CO_TRY_ASSIGN(Request request, request_in<Request>(std::move(body)));
+    if (caller != nullptr) {
+        CO_TRY(check_needs_no_socket(request.fields(), operation->request->fields()));
+    }
+    if constexpr (HasCaller<Request>) request.caller = caller;
     const auto handler = reinterpret_cast<Handler<Request, Answer>>(operation->handler);
     auto answer = co_await handler(node, std::move(request));
     CO_TRY(answer);
@@ -137,10 +156,10 @@ const Operation kOperations[] = {
         list_losses),
     row("AcceptLoss", "POST /v1/losses/accept", "admin:AcceptLoss", kCluster,
         kChanges | kSocketOnly | kAfterStart, accept_loss),
-    row("BeginPutBack", "POST /v1/losses/put-back", "admin:PutBack", kNode, kChanges | kAfterStart,
-        begin_put_back),
+    row("BeginPutBack", "POST /v1/losses/put-back", "admin:PutBack", kNode,
+        kChanges | kSocketOnly | kAfterStart, begin_put_back),
     row("PutBackPiece", "POST /v1/losses/piece", "admin:PutBack", kNode,
-        kChanges | kPiece | kAfterStart, put_back_piece),
+        kChanges | kSocketOnly | kPiece | kAfterStart, put_back_piece),
 
     // Object lock
     row("GetRetentionReport", "POST /v1/retention", "admin:GetRetentionReport", kCluster,
@@ -227,6 +246,14 @@ const Operation kOperations[] = {
 };
 
 }  // namespace
+
+Error needs_socket(std::string_view what) {
+    const iam::Fault fault(
+        iam::kAccessDenied,
+        fmt::format("{} is only for the control socket: run the command on a node, with -data-dir",
+                    what));
+    return fault.as_error();
+}
 
 std::span<const Operation> operations() { return kOperations; }
 

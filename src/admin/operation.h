@@ -1,7 +1,8 @@
 // The table of admin operations. Each row says what an operation is called, where it is served,
 // who may ask for it, what it takes and answers, and which function does the work. Nothing else
-// knows a route: the control socket dispatches by the table, and the command line looks its
-// requests up in it. The rows are in operation.cc, the messages and handlers in admin/ops/.
+// knows a route: the control socket and the admin API dispatch by the table, and the command line
+// looks its requests up in it. The rows are in operation.cc, the messages and handlers in
+// admin/ops/.
 #pragma once
 
 #include <cstddef>
@@ -14,9 +15,16 @@
 #include "base/result.h"
 #include "runtime/task.h"
 
+namespace hamster::s3 {
+struct Identity;
+}
+
 namespace hamster::admin {
 
 struct Backend;
+
+// Who signed, or is signed in. Null: the control socket. It outlives the operation.
+using Caller = const s3::Identity*;
 
 // Runs on the control loop. `node` outlives the task.
 template <class Request, class Answer>
@@ -30,8 +38,8 @@ enum class Scope : std::uint8_t {
 // The traits of an operation; combine them with |.
 inline constexpr unsigned kReads = 0;
 inline constexpr unsigned kChanges = 1U << 0U;  // each call gets a line in the log of changes
-// No permission opens it to anybody but the control socket: it can lose data or shorten a lock, or
-// it works through a file in the data directory.
+// No permission opens it to anybody but the control socket: it can lose data or shorten a lock, it
+// writes the bytes of a version, or it works through a file in the data directory.
 inline constexpr unsigned kSocketOnly = 1U << 1U;
 inline constexpr unsigned kAfterStart = 1U << 2U;  // 503 while the node is starting
 // The answer can be long. It becomes JSON on the pool, because the control loop commits all writes.
@@ -48,10 +56,18 @@ concept HasPayload = requires(Request request) {
     Request::kMaxBodyBytes;
 };
 
+// A request whose handler must know who asks, for example to let nobody give a right that they
+// lack. The member is set after the JSON is read, and is none of its fields.
+template <class Request>
+concept HasCaller = requires(Request request) { request.caller; };
+
+// The error for anybody but the control socket. `what`: the subject of a sentence.
+Error needs_socket(std::string_view what);
+
 struct Operation {
     using AnyHandler = void (*)();
     using Perform = runtime::Task<Result<std::string>> (*)(const Operation* self, Backend* node,
-                                                           std::string body);
+                                                           Caller caller, std::string body);
 
     std::string_view name;
     std::string_view method;

@@ -6,6 +6,9 @@
 #include <algorithm>
 #include <set>
 
+#include "access/bounds.h"
+#include "s3/auth/built_in_policies.h"
+
 namespace hamster::admin::operation_test {
 namespace {
 
@@ -70,9 +73,62 @@ TEST(Operations, WhatCanLoseDataOrShortenALockStaysWithTheSocket) {
     for (const Operation& operation : operations()) {
         if (operation.has(kSocketOnly)) found.emplace(operation.name);
     }
-    EXPECT_EQ(found,
-              (Names{"AcceptLoss", "AcceptTime", "GetBackup", "NoteBackupKept", "ReleaseBucket",
-                     "RemoveNode.lost", "RotateMasterKey.lost", "StartBackup"}));
+    EXPECT_EQ(found, (Names{"AcceptLoss", "AcceptTime", "BeginPutBack", "GetBackup",
+                            "NoteBackupKept", "PutBackPiece", "ReleaseBucket", "RemoveNode.lost",
+                            "RotateMasterKey.lost", "StartBackup"}));
+}
+
+// Only there is the rule looked for.
+TEST(Operations, WhatNeedsTheSocketIsAFieldOfTheRequestItself) {
+    Names found;
+    for (const Operation& operation : operations()) {
+        for (const Field& field : operation.request->fields()) {
+            if ((field.rules & kNeedsSocket) == 0) continue;
+            found.insert(fmt::format("{}.{}", operation.name, field.name));
+        }
+    }
+    EXPECT_EQ(found, fields_with(kNeedsSocket));
+}
+
+// Of the operations that have none of these traits.
+Names actions_without(unsigned traits) {
+    Names found;
+    for (const Operation& operation : operations()) {
+        if (!operation.has(traits)) found.emplace(operation.permission);
+    }
+    return found;
+}
+
+Names actions_of_built_in(std::string_view name) {
+    const auto policy = std::ranges::find(s3::built_in_policies(), name, &proto::Entity::name);
+    const auto parsed =
+        access::parse_policy(s3::document_of(*policy), access::PolicyKind::kIdentity);
+    const access::AdminActions given = access::admin_actions_at_most(parsed.value());
+    Names found;
+    for (std::size_t i = 0; i < access::admin_actions().size(); ++i) {
+        if (given[i]) found.emplace(access::admin_actions()[i]);
+    }
+    return found;
+}
+
+TEST(Operations, PoliciesKnowTheirActions) {
+    const Names known(access::admin_actions().begin(), access::admin_actions().end());
+    EXPECT_EQ(known, actions_without(kSocketOnly)) << "see src/access/admin_actions.cc";
+}
+
+TEST(Operations, TheAuditorReadsAllAndChangesNothing) {
+    EXPECT_EQ(actions_of_built_in("auditor"), actions_without(kSocketOnly | kChanges));
+    for (const Operation& operation : operations()) {
+        if (!operation.has(kChanges)) continue;
+        EXPECT_FALSE(actions_of_built_in("auditor").contains(std::string(operation.permission)));
+    }
+}
+
+TEST(Operations, NoOtherBuiltInPolicyHasAnAdminAction) {
+    for (const proto::Entity& policy : s3::built_in_policies()) {
+        const bool has_any = policy.name() == "operator" || policy.name() == "auditor";
+        EXPECT_EQ(!actions_of_built_in(policy.name()).empty(), has_any) << policy.name();
+    }
 }
 
 TEST(Operations, SecretsAreMarked) {

@@ -2,16 +2,22 @@
 
 #include <utility>
 
+#include "iam/giving.h"
+
 namespace hamster::iam {
 
-runtime::Task<Outcome<>> change(meta::Group* group, runtime::BlockingPool* pool, Plan plan) {
+runtime::Task<Outcome<>> change(meta::Group* group, runtime::BlockingPool* pool, Plan plan,
+                                const s3::Identity* by) {
     // Of those who try at once, one succeeds each time.
     constexpr int kTries = 64;
     for (int i = 0; i < kTries; ++i) {
         auto view = co_await group->view();
         CO_TRY(view);
         proto::Command command;
-        auto work = [&plan, &view, &command] { return plan(*view, &command); };
+        auto work = [&plan, &view, &command, by]() -> Outcome<> {
+            TRY(plan(*view, &command));
+            return check_giving(*view, by, command);
+        };
         if (pool == nullptr) {
             CO_TRY(work());
         } else {

@@ -4,6 +4,10 @@
 
 namespace hamster::iam {
 
+namespace {
+constexpr std::string_view kNotAllowed = "not allowed: ";
+}  // namespace
+
 Fault::Fault(const s3::S3Error& error)
     : code{row_of(error.code).name, row_of(error.code).status},
       message(error.message.empty() ? std::string(row_of(error.code).message) : error.message) {
@@ -23,12 +27,17 @@ Fault::Fault(const Error& error) : Fault(s3::from_error(error)) { cause = error;
 
 Error Fault::as_error() const {
     if (cause) return *cause;
+    if (code.name == kAccessDenied.name) return {Code::kDenied, std::string(kNotAllowed) + message};
     if (code.status == 404) return {Code::kNotFound, message};
     return {code.status == 409 ? Code::kPrecondition : Code::kInvalid, message};
 }
 
 std::unexpected<Fault> refuse(FaultCode code, std::string message) {
     return std::unexpected(Fault(code, std::move(message)));
+}
+
+bool is_access_denied(const Error& error) {
+    return error.code == Code::kDenied && error.context.starts_with(kNotAllowed);
 }
 
 }  // namespace hamster::iam

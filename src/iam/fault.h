@@ -49,5 +49,8 @@ template <class T = void>
 using Outcome = std::expected<T, Fault>;
 
 std::unexpected<Fault> refuse(FaultCode code, std::string message);
+// Whether as_error() has made it of AccessDenied: the caller lacks a right. Other errors with
+// kDenied say that this node was refused somewhere.
+bool is_access_denied(const Error& error);
 
 }  // namespace hamster::iam

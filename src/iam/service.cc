@@ -136,7 +136,7 @@ Task<Outcome<Service::Done>> Service::run(const s3::VerifiedQuery* query,
         done.new_access_key = new_key_in(*command);
         return {};
     };
-    auto changed = co_await change(group, pool, std::move(plan));
+    auto changed = co_await change(group, pool, std::move(plan), &query->identity());
     CO_TRY(changed);
     co_return done;
 }

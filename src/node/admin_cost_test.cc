@@ -181,6 +181,7 @@ class Meter {
         scene_.ask(scene_.to_s3({}, "s3", "PUT /first", ""));  // it counts those of root, once
         measure("CreateBucket", scene_.to_s3({}, "s3", "PUT /second", ""), 200);
         measure_queries();
+        measure_giving();
         for (const Verb& verb : all_verbs()) {
             // It follows a rotation, which must end first.
             if (verb.path == "/v1/rotate-secret") scene_.sim.run_for(std::chrono::seconds(20));
@@ -209,6 +210,21 @@ class Meter {
                 name,
                 scene_.to_query({}, operation.is_of_sts() ? "sts" : "iam", name, params_of(name)),
                 status);
+        }
+    }
+
+    // Of a user other than root, each change is searched for admin actions that it may give.
+    void measure_giving() {
+        scene_.ask(to_control("/v1/policies/attach", R"({"name":"IAMFullAccess","user":"u9"})"));
+        const Key key =
+            key_in(scene_.ask(scene_.to_query({}, "iam", "CreateAccessKey", {{"UserName", "u9"}})));
+        for (const char* action : {"CreateAccessKey", "PutGroupPolicy", "CreatePolicy"}) {
+            Params params = params_of(action);
+            params["UserName"] = "u10";
+            params["GroupName"] = "all";
+            params["PolicyName"] = "given";
+            measure(fmt::format("{} by a user", action),
+                    scene_.to_query(key, "iam", action, params), 200);
         }
     }
 

@@ -6,6 +6,7 @@
 
 #include "admin/backend.h"
 #include "admin/ops/metadata_calls.h"
+#include "iam/giving.h"
 #include "iam/rules.h"
 #include "iam/web_token.h"
 #include "s3/auth/built_in_policies.h"
@@ -65,9 +66,10 @@ struct AccessChange {
     }
 };
 
-Task<Result<Noted>> change_access(Backend* node, std::function<Outcome<>(AccessChange&)> plan) {
+Task<Result<Noted>> change_access(Backend* node, Caller caller,
+                                  std::function<Outcome<>(AccessChange&)> plan) {
     return plan_and_commit<Noted>(
-        node,
+        node, caller,
         [node, plan = std::move(plan)](const meta::View& view,
                                        proto::Command* command) -> Outcome<Noted> {
             AccessChange change{&view, &node->identities->key_maker(), command,
@@ -106,6 +108,11 @@ const Entity* built_in_named(const std::string& name) {
     return found == s3::built_in_policies().end() ? nullptr : &*found;
 }
 
+// The name of a policy that came in a later release may be in use. A stored policy keeps it.
+bool yields_its_name(const Entity& built_in) {
+    return s3::is_arn_of_admin_policy(s3::arn_of(built_in));
+}
+
 Outcome<PolicyList> policies_in(const meta::View& view) {
     TRY_ASSIGN(const auto holders, iam::all_holders(view));
     TRY_ASSIGN(auto all, view.entities(Entity::POLICY));
@@ -123,13 +130,19 @@ Outcome<PolicyList> policies_in(const meta::View& view) {
     };
     add(kOwnBuckets, true, "The user may make buckets, and do everything with those.", kOwnBuckets);
     for (const Entity& policy : all) {
-        add(policy.name(), s3::is_built_in(policy), s3::document_of(policy), s3::arn_of(policy));
+        const std::string arn = s3::arn_of(policy);
+        std::optional<Entity> namesake;
+        if (yields_its_name(policy)) {
+            TRY_ASSIGN(namesake, view.entity(Entity::POLICY, policy.name()));
+        }
+        add(namesake ? arn : policy.name(), s3::is_built_in(policy), s3::document_of(policy), arn);
     }
     return out;
 }
 
 Outcome<> check_changeable(const std::string& name) {
-    if (name != kOwnBuckets && built_in_named(name) == nullptr) return {};
+    const Entity* const built_in = built_in_named(name);
+    if (name != kOwnBuckets && (built_in == nullptr || yields_its_name(*built_in))) return {};
     return iam::refuse(iam::kInvalidInput, name + " is built in, and cannot be changed");
 }
 
@@ -137,6 +150,10 @@ Outcome<> plan_policy(AccessChange& change, const PolicyRequest& request) {
     TRY(check_changeable(request.name));
     TRY_ASSIGN(const auto old, change.view->entity(Entity::POLICY, request.name));
     const bool replaces = old && old->name() == request.name;
+    if (const Entity* const built_in = built_in_named(request.name)) {
+        change.answer.note =
+            "The built-in policy of this name now goes by " + s3::arn_of(*built_in);
+    }
     if (replaces) change.answer.note = "It replaces the policy that had this name.";
     Entity policy = replaces ? *old : change.fresh(Entity::POLICY, request.name);
     TRY(iam::check_place(*change.view, policy));
@@ -150,7 +167,7 @@ Outcome<Entity> policy_named(const meta::View& view, const std::string& name) {
     TRY_ASSIGN(const auto found, name.starts_with("arn:") ? s3::policy_by_arn(view, name)
                                                           : view.entity(Entity::POLICY, name));
     const Entity* const built_in = built_in_named(name);
-    if (found && built_in != nullptr) {
+    if (found && built_in != nullptr && !yields_its_name(*built_in)) {
         return iam::refuse(iam::kInvalidInput, "two policies have this name: say " +
                                                    s3::arn_of(*found) + " or " +
                                                    s3::arn_of(*built_in));
@@ -174,6 +191,10 @@ Outcome<> plan_attaching(AccessChange& change, const AttachRequest& request, boo
     }
     TRY_ASSIGN(const Entity policy, policy_named(*change.view, request.name));
     if (is_attached) change.end_own_buckets(&holder);
+    if (is_attached && !s3::is_built_in(policy) && built_in_named(request.name) != nullptr) {
+        change.answer.note = "This is the stored policy of that name, not the built-in one." +
+                             (change.answer.note ? " " + *change.answer.note : "");
+    }
     TRY(is_attached ? iam::attach(&holder, policy) : iam::detach(&holder, s3::arn_of(policy)));
     return change.put(std::move(holder));
 }
@@ -242,8 +263,12 @@ Outcome<> plan_provider(AccessChange& change, const ProviderRequest& request) {
         const auto keys = iam::parse_key_set(provider.keys());
         if (!keys) return iam::refuse(iam::kInvalidInput, "-keys: " + keys.error().context);
     }
-    provider.set_is_approved(true);
-    change.answer.note = "Trust policies name it as " + s3::arn_of(provider);
+    // Nodes send requests to an approved provider. Any name may lead into their own network.
+    if (iam::is_root_or_socket(request.caller)) provider.set_is_approved(true);
+    change.answer.note = provider.is_approved()
+                             ? "Trust policies name it as " + s3::arn_of(provider)
+                             : "It is not in use until root approves it: root must run `hamster "
+                               "oidc add` for it once.";
     return change.put(std::move(provider));
 }
 
@@ -254,24 +279,27 @@ Task<Result<PolicyList>> list_policies(Backend* node, Nothing /*request*/) {
 }
 
 Task<Result<Noted>> put_policy(Backend* node, PolicyRequest request) {
-    return change_access(node, [=](AccessChange& change) { return plan_policy(change, request); });
+    return change_access(node, request.caller,
+                         [=](AccessChange& change) { return plan_policy(change, request); });
 }
 
 Task<Result<Noted>> delete_policy(Backend* node, EntityRequest request) {
-    return change_access(node, [=](AccessChange& change) -> Outcome<> {
+    return change_access(node, request.caller, [=](AccessChange& change) -> Outcome<> {
         TRY(check_changeable(request.name));
         return change.erase(Entity::POLICY, request.name);
     });
 }
 
 Task<Result<Noted>> attach_policy(Backend* node, AttachRequest request) {
-    return change_access(
-        node, [=](AccessChange& change) { return plan_attaching(change, request, true); });
+    return change_access(node, request.caller, [=](AccessChange& change) {
+        return plan_attaching(change, request, true);
+    });
 }
 
 Task<Result<Noted>> detach_policy(Backend* node, AttachRequest request) {
-    return change_access(
-        node, [=](AccessChange& change) { return plan_attaching(change, request, false); });
+    return change_access(node, request.caller, [=](AccessChange& change) {
+        return plan_attaching(change, request, false);
+    });
 }
 
 Task<Result<PolicyVerdict>> test_policies(Backend* node, PolicyTestRequest request) {
@@ -285,7 +313,7 @@ Task<Result<GroupList>> list_groups(Backend* node, Nothing /*request*/) {
 }
 
 Task<Result<Noted>> create_group(Backend* node, EntityRequest request) {
-    return change_access(node, [=](AccessChange& change) -> Outcome<> {
+    return change_access(node, request.caller, [=](AccessChange& change) -> Outcome<> {
         Entity group = change.fresh(Entity::GROUP, request.name);
         TRY(iam::check_place(*change.view, group));
         return change.put(std::move(group));
@@ -293,18 +321,21 @@ Task<Result<Noted>> create_group(Backend* node, EntityRequest request) {
 }
 
 Task<Result<Noted>> delete_group(Backend* node, EntityRequest request) {
-    return change_access(
-        node, [=](AccessChange& change) { return change.erase(Entity::GROUP, request.name); });
+    return change_access(node, request.caller, [=](AccessChange& change) {
+        return change.erase(Entity::GROUP, request.name);
+    });
 }
 
 Task<Result<Noted>> add_to_group(Backend* node, MembershipRequest request) {
-    return change_access(
-        node, [=](AccessChange& change) { return plan_membership(change, request, true); });
+    return change_access(node, request.caller, [=](AccessChange& change) {
+        return plan_membership(change, request, true);
+    });
 }
 
 Task<Result<Noted>> remove_from_group(Backend* node, MembershipRequest request) {
-    return change_access(
-        node, [=](AccessChange& change) { return plan_membership(change, request, false); });
+    return change_access(node, request.caller, [=](AccessChange& change) {
+        return plan_membership(change, request, false);
+    });
 }
 
 Task<Result<ProviderList>> list_providers(Backend* node, Nothing /*request*/) {
@@ -312,12 +343,12 @@ Task<Result<ProviderList>> list_providers(Backend* node, Nothing /*request*/) {
 }
 
 Task<Result<Noted>> put_provider(Backend* node, ProviderRequest request) {
-    return change_access(node,
+    return change_access(node, request.caller,
                          [=](AccessChange& change) { return plan_provider(change, request); });
 }
 
 Task<Result<Noted>> delete_provider(Backend* node, EntityRequest request) {
-    return change_access(node, [=](AccessChange& change) -> Outcome<> {
+    return change_access(node, request.caller, [=](AccessChange& change) -> Outcome<> {
         Entity named;
         TRY(iam::set_issuer(&named, request.name));
         return change.erase(Entity::PROVIDER, named.name());

@@ -17,6 +17,7 @@ struct Noted {
 };
 struct EntityRequest {
     std::string name{};  // of a provider: its URL
+    Caller caller = nullptr;
     Fields fields() { return {{"name", &name}}; }
 };
 
@@ -41,6 +42,7 @@ runtime::Task<Result<PolicyList>> list_policies(Backend* node, Nothing request);
 struct PolicyRequest {
     std::string name{};
     std::string document{};
+    Caller caller = nullptr;
     Fields fields() { return {{"name", &name}, {"document", &document, kDocument}}; }
 };
 runtime::Task<Result<Noted>> put_policy(Backend* node, PolicyRequest request);
@@ -50,6 +52,7 @@ struct AttachRequest {
     std::string name{};  // of the policy
     std::optional<std::string> user{};
     std::optional<std::string> group{};  // counts only without a user
+    Caller caller = nullptr;
     Fields fields() {
         return {
             {"name", &name}, {"user", &user, kPlain, R"("user" is not a name)"}, {"group", &group}};
@@ -92,6 +95,7 @@ runtime::Task<Result<Noted>> delete_group(Backend* node, EntityRequest request);
 struct MembershipRequest {
     std::string name{};  // of the group
     std::string user{};
+    Caller caller = nullptr;
     Fields fields() { return {{"name", &name}, {"user", &user}}; }
 };
 runtime::Task<Result<Noted>> add_to_group(Backend* node, MembershipRequest request);
@@ -121,6 +125,7 @@ struct ProviderRequest {
     std::string name{};  // its URL
     std::vector<std::string> audiences{};
     std::string keys{};  // a JWK set; empty: nodes fetch it
+    Caller caller = nullptr;
     // By mistake, `keys` may have private keys beside the public ones.
     Fields fields() {
         return {{"name", &name}, {"audiences", &audiences}, {"keys", &keys, kSecret}};

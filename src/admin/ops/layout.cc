@@ -99,6 +99,11 @@ Task<Result<Optimizing>> optimize(Backend* node, OptimizeRequest request) {
 }
 
 Task<Result<NewProfile>> set_profile(Backend* node, ProfileRequest request) {
+    // With it, `optimize` takes the redundancy from all objects.
+    const auto wanted = placement::parse_profile(request.profile);
+    if (request.caller != nullptr && wanted && wanted->m == 0) {
+        co_return std::unexpected(needs_socket("a profile without parity"));
+    }
     auto set = co_await node->cluster->keeper().layout().set_profile(request.profile);
     CO_TRY(set);
     co_return NewProfile{.info = described(*set), .chosen = request.profile != "auto"};

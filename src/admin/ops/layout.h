@@ -145,6 +145,7 @@ runtime::Task<Result<Optimizing>> optimize(Backend* node, OptimizeRequest reques
 
 struct ProfileRequest {
     std::string profile{};  // "4+2" or "auto"
+    Caller caller = nullptr;
     Fields fields() { return {{"profile", &profile}}; }
 };
 struct NewProfile {

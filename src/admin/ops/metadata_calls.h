@@ -7,6 +7,7 @@
 
 #include "admin/backend.h"
 #include "admin/fields.h"
+#include "admin/operation.h"
 #include "iam/change.h"
 
 namespace hamster::admin {
@@ -35,13 +36,15 @@ runtime::Task<Result<Answer>> read_on_pool(Backend* node,
 // As iam::change(), with an answer. `plan` may run more than once; its last answer counts.
 template <class Answer>
 runtime::Task<Result<Answer>> plan_and_commit(
-    Backend* node, std::function<iam::Outcome<Answer>(const meta::View&, proto::Command*)> plan) {
+    Backend* node, Caller caller,
+    std::function<iam::Outcome<Answer>(const meta::View&, proto::Command*)> plan) {
     Answer answer;
     iam::Plan keep = [&](const meta::View& view, proto::Command* command) -> iam::Outcome<> {
         TRY_ASSIGN(answer, plan(view, command));
         return {};
     };
-    auto changed = co_await iam::change(node->metadata, &node->control->pool, std::move(keep));
+    auto changed =
+        co_await iam::change(node->metadata, &node->control->pool, std::move(keep), caller);
     if (!changed) co_return std::unexpected(changed.error().as_error());
     co_return answer;
 }
@@ -52,7 +55,7 @@ template <class Answer>
 runtime::Task<Result<Answer>> plan_to_read(
     Backend* node, std::function<iam::Outcome<Answer>(const meta::View&)> read) {
     return plan_and_commit<Answer>(
-        node,
+        node, nullptr,
         [read = std::move(read)](const meta::View& view, proto::Command*) { return read(view); });
 }
 

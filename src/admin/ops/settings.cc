@@ -87,6 +87,10 @@ Task<Result<Settings>> get_settings(Backend* node, Nothing /*request*/) {
 }
 
 Task<Result<Settings>> set_setting(Backend* node, SettingRequest request) {
+    // The limit shortens the locks that new versions get from the default of their bucket.
+    if (request.caller != nullptr && request.name == kRetentionSetting) {
+        co_return std::unexpected(needs_socket("the setting max-retention"));
+    }
     constexpr int kTries = 64;  // of those who try at once, one succeeds each time
     for (int tried = 1;; ++tried) {
         auto viewed = co_await node->metadata->view();

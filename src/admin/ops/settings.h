@@ -41,6 +41,7 @@ runtime::Task<Result<Settings>> get_settings(Backend* node, Nothing request);
 struct SettingRequest {
     std::string name{};
     std::string value{};
+    Caller caller = nullptr;
     Fields fields() { return {{"name", &name}, {"value", &value}}; }
 };
 runtime::Task<Result<Settings>> set_setting(Backend* node, SettingRequest request);

@@ -68,10 +68,11 @@ iam::Outcome<> plan_deleting(const meta::View& view, std::string_view name,
     return {};
 }
 
-Task<Result<Nothing>> set_user_disabled(Backend* node, const std::string& name, bool disabled) {
+Task<Result<Nothing>> set_user_disabled(Backend* node, const UserRequest& request, bool disabled) {
     return plan_and_commit<Nothing>(
-        node, [=](const meta::View& view, proto::Command* command) -> iam::Outcome<Nothing> {
-            TRY(plan_disabling(view, name, disabled, command));
+        node, request.caller,
+        [=](const meta::View& view, proto::Command* command) -> iam::Outcome<Nothing> {
+            TRY(plan_disabling(view, request.name, disabled, command));
             return Nothing{};
         });
 }
@@ -104,22 +105,24 @@ Task<Result<UserList>> list_users(Backend* node, Nothing /*request*/) {
 }
 
 Task<Result<NewKeyPair>> create_user(Backend* node, UserRequest request) {
-    auto pair = co_await node->identities->create_user(request.name);
+    const Giver giver{request.caller, &node->control->pool};
+    auto pair = co_await node->identities->create_user(request.name, giver);
     CO_TRY(pair);
     co_return NewKeyPair{request.name, pair->access_key_id, pair->secret_access_key};
 }
 
 Task<Result<Nothing>> disable_user(Backend* node, UserRequest request) {
-    return set_user_disabled(node, request.name, true);
+    return set_user_disabled(node, request, true);
 }
 
 Task<Result<Nothing>> enable_user(Backend* node, UserRequest request) {
-    return set_user_disabled(node, request.name, false);
+    return set_user_disabled(node, request, false);
 }
 
 Task<Result<Nothing>> delete_user(Backend* node, UserRequest request) {
     return plan_and_commit<Nothing>(
-        node, [request](const meta::View& view, proto::Command* command) -> iam::Outcome<Nothing> {
+        node, request.caller,
+        [request](const meta::View& view, proto::Command* command) -> iam::Outcome<Nothing> {
             TRY(plan_deleting(view, request.name, command));
             return Nothing{};
         });
@@ -127,7 +130,8 @@ Task<Result<Nothing>> delete_user(Backend* node, UserRequest request) {
 
 Task<Result<NewKeyPair>> create_key(Backend* node, KeyRequest request) {
     CO_TRY_ASSIGN(KeyLimits limits, limits_in(request));
-    auto pair = co_await node->identities->create_key(request.name, std::move(limits));
+    const Giver giver{request.caller, &node->control->pool};
+    auto pair = co_await node->identities->create_key(request.name, std::move(limits), giver);
     CO_TRY(pair);
     co_return NewKeyPair{request.name, pair->access_key_id, pair->secret_access_key};
 }

@@ -50,6 +50,7 @@ runtime::Task<Result<UserList>> list_users(Backend* node, Nothing request);
 // The case of the name counts.
 struct UserRequest {
     std::string name{};
+    Caller caller = nullptr;
     Fields fields() { return {{"name", &name, kRequired}}; }
 };
 struct NewKeyPair {
@@ -72,6 +73,7 @@ struct KeyRequest {
     std::string name{};  // of the user
     std::optional<std::string> expires{};
     std::optional<std::string> policy{};
+    Caller caller = nullptr;
     Fields fields() {
         return {{"name", &name, kRequired}, {"expires", &expires}, {"policy", &policy}};
     }

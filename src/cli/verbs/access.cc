@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "access/admin_actions.h"
 #include "cli/control_client.h"
 #include "cli/document_file.h"
 #include "cli/text/shown_text.h"
@@ -105,8 +106,14 @@ int run_policy_detach(const Args& args, Terminal& terminal) {
 }
 
 int run_policy_test(const Args& args, Terminal& terminal) {
-    admin::PolicyTestRequest wanted{
-        .user = args.at("user"), .action = args.at("action"), .resource = args.at("resource")};
+    admin::PolicyTestRequest wanted{.user = args.at("user"),
+                                    .action = args.at("action"),
+                                    .resource = args.value("resource").value_or("")};
+    if (!args.value("resource") && !access::is_admin_action(wanted.action)) {
+        return report_error(terminal,
+                            {Code::kInvalid, "-resource is required, except for admin: actions"},
+                            kExitUsage);
+    }
     for (const std::string& fact : between_commas(args.value("context").value_or(""))) {
         const std::size_t equals = fact.find('=');
         if (equals == std::string::npos) {
@@ -178,8 +185,8 @@ int run_oidc_remove(const Args& args, Terminal& terminal) {
 constexpr Flag kPolicyTestFlags[] = {
     kDataDir,
     {"user", "NAME", "who asks; root and anonymous are possible, too", "", true},
-    {"action", "ACTION", "what AWS calls it, as s3:GetObject", "", true},
-    {"resource", "BUCKET/KEY", "a bucket, or an object in it", "", true},
+    {"action", "ACTION", "what AWS calls it, as s3:GetObject; or an admin: action", "", true},
+    {"resource", "BUCKET/KEY", "a bucket, or an object in it; an admin action needs none", ""},
     {"context", "KEY=VALUE,...", "what conditions see, as aws:SourceIp=10.0.0.7", ""},
     kJson};
 constexpr std::string_view kPolicyTestLesson =
@@ -188,7 +195,9 @@ constexpr std::string_view kPolicyTestLesson =
 constexpr std::string_view kPolicyLesson =
     "A new user has ownbuckets: it may make buckets, and do everything with those. Its first\n"
     "policy or group replaces this. Then it may do what its policies allow, and no more.\n\n"
-    "These exist everywhere: readonly, readwrite, writeonly, consoleAdmin, ownbuckets.\n";
+    "These exist everywhere: readonly, readwrite, writeonly, consoleAdmin, ownbuckets.\n"
+    "For the admin API and the console: operator runs the cluster, auditor reads how it is set "
+    "up.\n";
 constexpr Flag kOidcFlags[] = {
     kDataDir,
     {"audience", "ID,...", "the client ids whose tokens are accepted", "", true},

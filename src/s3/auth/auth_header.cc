@@ -74,7 +74,7 @@ bool parse_credential(std::string_view text, Claim& claim) {
     const auto region = cut_last(text);
     const auto date = cut_last(text);
     if (!date || terminator != "aws4_request" || !is_date(*date)) return false;
-    if (service != "s3" && service != "iam" && service != "sts") return false;
+    if (service != "s3" && service != "iam" && service != "sts" && service != "admin") return false;
     if (region->size() > kMaxRegionBytes) return false;
     if (text.empty() || text.size() > kMaxAccessKeyBytes) return false;
     claim.access_key_id = text;

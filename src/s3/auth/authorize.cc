@@ -4,8 +4,10 @@
 #include <string>
 #include <utility>
 
+#include "access/admin_actions.h"
 #include "base/log_record.h"
 #include "base/planted.h"
+#include "meta/schema/level.h"
 #include "s3/auth/permission.h"
 #include "s3/auth/principals.h"
 #include "s3/auth/stored_acls.h"
@@ -148,6 +150,37 @@ S3Result<> authorize_query(Context* context, const VerifiedQuery& query, const R
     AccessCheck check(&who, &facts, {.policy = question.trust});
     if (check.allows(question.permission, question.resource)) return {};
     return deny(*context, query.request_id(), check.reason());
+}
+
+std::string why_no_admin_actions(const Rights& who, std::uint32_t level) {
+    if (!who.lacks_admin_actions.empty()) return std::string(who.lacks_admin_actions);
+    // Nodes of older releases let anybody with rights in IAM write such a policy.
+    if (who.kind == access::Caller::Kind::kRoot || level >= meta::kHasConsoleFrom) return {};
+    return fmt::format("only root has admin actions until all nodes run {} or later (level {})",
+                       meta::release_of(meta::kHasConsoleFrom), meta::kHasConsoleFrom);
+}
+
+S3Result<> authorize_admin(Context* context, const VerifiedQuery& query, const Rights& who,
+                           std::uint32_t level, std::string_view action) {
+    std::string why = why_no_admin_actions(who, level);
+    if (why.empty()) {
+        const QueryQuestion question{std::string(action), std::string(access::kAdminResource)};
+        if (authorize_query(context, query, who, question)) return {};
+        why = "no policy gives you this action, or one denies it";
+    }
+    return refuse(ErrorCode::kAccessDenied, fmt::format("this needs {}: {}", action, why));
+}
+
+std::vector<std::string> admin_actions_of(Context* context, const VerifiedQuery& query,
+                                          const Rights& who, std::uint32_t level) {
+    std::vector<std::string> allowed;
+    if (!why_no_admin_actions(who, level).empty()) return allowed;
+    const RequestFacts facts(facts_about(*context, query.head(), who));
+    AccessCheck check(&who, &facts, {});
+    for (const std::string_view action : access::admin_actions()) {
+        if (check.allows(action, access::kAdminResource)) allowed.emplace_back(action);
+    }
+    return allowed;
 }
 
 S3Result<bool> authorize_service(Context* context, const meta::View& view,

@@ -1,10 +1,13 @@
-// The authorizer: every request to S3, IAM and STS is allowed or denied here. A caller may do what
-// a policy or an ACL allows, and may use its own buckets, unless a policy denies it. What cannot be
-// decided is denied.
+// The authorizer: every request to S3, IAM, STS and the admin API is allowed or denied here. A
+// caller may do what a policy or an ACL allows, and may use its own buckets, unless a policy denies
+// it. What cannot be decided is denied.
 #pragma once
 
+#include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "meta/view/view.h"
 #include "s3/auth/access_check.h"
@@ -47,6 +50,16 @@ struct QueryQuestion {
 // `who`: from confirm_key(), or whom a token of a provider names. AccessDenied.
 S3Result<> authorize_query(Context* context, const VerifiedQuery& query, const Rights& who,
                            const QueryQuestion& question);
+
+// Of the admin API. `who`: from confirm_key(). `level`: of the cluster; root needs none.
+// AccessDenied, with a message that names the action.
+S3Result<> authorize_admin(Context* context, const VerifiedQuery& query, const Rights& who,
+                           std::uint32_t level, std::string_view action);
+// All that authorize_admin() would allow for this request.
+std::vector<std::string> admin_actions_of(Context* context, const VerifiedQuery& query,
+                                          const Rights& who, std::uint32_t level);
+// Why the policies of `who` do not count for admin actions. Empty: they do.
+std::string why_no_admin_actions(const Rights& who, std::uint32_t level);
 
 // A node knows keys from what it has applied, which may be behind. This is who signed according to
 // a linearizable view: `signer` itself, or `*fresh`. InvalidAccessKeyId.

@@ -39,6 +39,21 @@ access::Policy of_everything(std::string_view effect) {
     return std::move(*parsed);
 }
 
+// Nothing that leads to objects, or to more rights: no users, settings or join tokens.
+constexpr std::string_view kOfOperator = R"(
+    "admin:GetStatus", "admin:GetMetrics", "admin:GetSettings", "admin:StartScrub",
+    "admin:AcceptDisk", "admin:CanStopNode", "admin:TransferLeadership", "admin:DrainNode",
+    "admin:UndrainNode", "admin:RemoveNode", "admin:Optimize", "admin:SetProfile",
+    "admin:ListUnsafeObjects", "admin:ListLosses", "admin:GetRetentionReport",
+    "admin:GetBucketHold", "admin:ListUsage", "admin:ListQuotas", "admin:SetQuota",
+    "admin:ClearQuota", "admin:ListMasterKeys", "admin:CreateMasterKey", "admin:RotateMasterKey",
+    "admin:RotateSecret", "admin:RotateCa", "admin:GetRotation")";
+constexpr std::string_view kOfAuditor = R"(
+    "admin:Get*", "admin:List*", "admin:CanStopNode", "admin:TestPolicies",
+    "iam:Get*", "iam:List*", "s3:ListAllMyBuckets", "s3:GetBucket*",
+    "s3:GetEncryptionConfiguration", "s3:GetLifecycleConfiguration")";
+constexpr std::string_view kArnOfBuiltIn = "arn:aws:iam::aws:policy/";
+
 }  // namespace
 
 const std::vector<proto::Entity>& built_in_policies() {
@@ -53,6 +68,8 @@ const std::vector<proto::Entity>& built_in_policies() {
         allowing("AmazonS3ReadOnlyAccess", R"("s3:Get*", "s3:List*")"),
         allowing("IAMFullAccess", R"("iam:*")"),
         allowing("IAMReadOnlyAccess", R"("iam:Get*", "iam:List*")"),
+        allowing("operator", kOfOperator),
+        allowing("auditor", kOfAuditor),
     };
     return all;
 }
@@ -61,6 +78,14 @@ bool is_built_in(const proto::Entity& entity) {
     return std::ranges::any_of(built_in_policies(), [&](const proto::Entity& policy) {
         return policy.id() == entity.id();
     });
+}
+
+bool is_arn_of_built_in(std::string_view arn) { return arn.starts_with(kArnOfBuiltIn); }
+
+bool is_arn_of_admin_policy(std::string_view arn) {
+    if (!is_arn_of_built_in(arn)) return false;
+    arn.remove_prefix(kArnOfBuiltIn.size());
+    return arn == "operator" || arn == "auditor";
 }
 
 Result<std::optional<proto::Entity>> policy_by_arn(const meta::View& view, std::string_view arn) {

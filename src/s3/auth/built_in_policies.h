@@ -1,5 +1,5 @@
-// The managed policies that every cluster has, under the names that MinIO and AWS use. They are
-// part of the program, and are not stored in the metadata.
+// The managed policies that every cluster has, most of them under the names that MinIO and AWS
+// use. They are part of the program, and are not stored in the metadata.
 #pragma once
 
 #include <optional>
@@ -13,6 +13,9 @@ namespace hamster::s3 {
 
 const std::vector<proto::Entity>& built_in_policies();
 bool is_built_in(const proto::Entity& entity);
+bool is_arn_of_built_in(std::string_view arn);
+// Of those that give admin actions. Nodes know them from meta::kHasConsoleFrom on.
+bool is_arn_of_admin_policy(std::string_view arn);
 
 // A managed policy, built in or stored.
 Result<std::optional<proto::Entity>> policy_by_arn(const meta::View& view, std::string_view arn);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "access/actions.h"
+#include "access/admin_actions.h"
 #include "s3/auth/authorize.h"
 #include "s3/auth/principals.h"
 
@@ -89,10 +90,35 @@ std::string with_absent(std::string why, const RequestFacts& facts) {
                        fmt::join(absent, ", "));
 }
 
+Result<AccessAnswer> explain_admin_action(const meta::View& view, const AccessQuestion& question,
+                                          std::uint64_t now_ms) {
+    if (!access::find_admin_action(question.action)) {
+        return fail(Code::kInvalid,
+                    fmt::format("`{}` is no action that a policy can give: write it as "
+                                "admin:GetStatus",
+                                question.action));
+    }
+    PolicyCache cache;
+    TRY_ASSIGN(const auto who, identity_of_user(&cache, view, question.user));
+    if (!who) return AccessAnswer{false, "the user is disabled"};
+    const Rights& rights = rights_of(*who);
+    TRY_ASSIGN(const proto::Level level, view.level());
+    std::string why_none = why_no_admin_actions(rights, level.level());
+    if (!why_none.empty()) return AccessAnswer{false, std::move(why_none)};
+    const RequestHead head;
+    const Settings settings;
+    const RequestFacts facts({&head, &rights, &settings, now_ms, &question.facts});
+    AccessCheck check(&rights, &facts, {});
+    const bool allowed = check.allows(question.action, access::kAdminResource);
+    return AccessAnswer{allowed, with_absent(check.reason(), facts)};
+}
+
 }  // namespace
 
 Result<AccessAnswer> explain_access(const meta::View& view, const AccessQuestion& question,
                                     std::uint64_t now_ms) {
+    if (access::is_admin_action(question.action))
+        return explain_admin_action(view, question, now_ms);
     const bool is_of_key =
         question.action == "kms:Decrypt" || question.action == "kms:GenerateDataKey";
     if (!is_of_key && !access::find_action(question.action)) {

@@ -13,7 +13,7 @@ namespace hamster::s3 {
 struct AccessQuestion {
     std::string user;      // a name, `root` or `anonymous`
     std::string action;    // s3:GetObject
-    std::string resource;  // bucket or bucket/key; an ARN is fine, too
+    std::string resource;  // bucket or bucket/key; an ARN is fine, too; an admin action has none
     SentFacts facts;       // what conditions see of the request
 };
 struct AccessAnswer {

@@ -1,5 +1,7 @@
 #include "s3/auth/rights.h"
 
+#include <algorithm>
+
 #include "base/encoding.h"
 #include "meta/view/usage.h"
 #include "s3/auth/built_in_policies.h"
@@ -36,22 +38,44 @@ Result<bool> has_its_provider(const meta::View& view, const proto::KeySession& s
     return true;
 }
 
-// How many temporary keys lead to this one, itself included. 0: one of them is revoked, or its role
-// or provider is gone. None of them ends before this one does.
-Result<std::size_t> whole_chain(const meta::View& view, proto::KeySession session) {
-    for (std::size_t length = 1; length <= kMaxChain; ++length) {
+struct Chain {
+    // How many temporary keys lead to this one, itself included. 0: one of them is revoked, or its
+    // role or provider is gone. None of them ends before this one does.
+    std::size_t length = 0;
+    bool has_stored_policy = false;  // among the session policies of any of them
+};
+
+Result<Chain> whole_chain(const meta::View& view, proto::KeySession session) {
+    Chain chain;
+    for (chain.length = 1; chain.length <= kMaxChain; ++chain.length) {
+        if (!std::ranges::all_of(session.attached(), is_arn_of_built_in)) {
+            chain.has_stored_policy = true;
+        }
         if (session.asked_by().empty()) {
             TRY_ASSIGN(const bool is_whole, has_its_provider(view, session));
-            return is_whole ? length : 0;
+            return is_whole ? chain : Chain{};
         }
         TRY_ASSIGN(const auto before, view.credential(session.asked_by()));
-        if (!before || before->is_inactive()) return 0;
+        if (!before || before->is_inactive()) return Chain{};
         session = before->session();
         if (session.kind() != proto::KeySession::ROLE) continue;
         TRY_ASSIGN(const auto role, view.entity_by_id(session.role_id()));
-        if (!role) return 0;
+        if (!role) return Chain{};
     }
-    return 0;
+    return Chain{};
+}
+
+std::string_view why_it_lacks_admin_actions(const proto::KeySession& session, const Chain& chain) {
+    // As with IAM: it could make itself a lasting key.
+    if (session.kind() != proto::KeySession::ROLE) {
+        return "of temporary keys, only those of roles have admin actions";
+    }
+    // Whoever may write that policy could widen the session later, and no change would show it.
+    if (chain.has_stored_policy) {
+        return "a session that a stored policy narrows has no admin actions: give the document "
+               "itself as its Policy";
+    }
+    return {};
 }
 
 class RightsReader {
@@ -77,8 +101,10 @@ class RightsReader {
         if (!is_usable || !lasting || lasting->is_inactive()) return std::nullopt;
         if (!lasting->policy().empty()) rights_.of_key.add("", parse(lasting->policy()));
         if (key.has_session()) {
-            TRY_ASSIGN(rights_.chain, whole_chain(*view_, key.session()));
-            if (rights_.chain == 0) return std::nullopt;
+            TRY_ASSIGN(const Chain chain, whole_chain(*view_, key.session()));
+            if (chain.length == 0) return std::nullopt;
+            rights_.chain = chain.length;
+            rights_.lacks_admin_actions = why_it_lacks_admin_actions(key.session(), chain);
             TRY(read_session(key));
         }
         TRY_ASSIGN(const proto::Quota quota, meta::quota_of(*view_, *person));

@@ -54,6 +54,8 @@ struct Rights {
     bool is_temporary = false;
     std::string parent_key;  // as in proto::KeySession
     std::size_t chain = 0;   // temporary keys that lead to it, its own included
+    // Not empty: it has no admin actions, whatever its policies say, for this reason. A literal.
+    std::string_view lacks_admin_actions;
 
     [[nodiscard]] access::Caller caller() const;
     [[nodiscard]] bool has_policies() const;

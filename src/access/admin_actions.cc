@@ -1,0 +1,74 @@
+#include "access/admin_actions.h"
+
+#include <algorithm>
+#include <array>
+
+#include "access/letters.h"
+#include "access/no_facts.h"
+
+namespace hamster::access {
+
+namespace {
+
+constexpr auto kAdminActions = std::to_array<std::string_view>({
+    "admin:AcceptDisk",       "admin:AddToGroup",         "admin:AttachPolicy",
+    "admin:CanStopNode",      "admin:ClearQuota",         "admin:CreateGroup",
+    "admin:CreateJoinToken",  "admin:CreateKey",          "admin:CreateMasterKey",
+    "admin:CreateUser",       "admin:DeleteGroup",        "admin:DeletePolicy",
+    "admin:DeleteProvider",   "admin:DeleteUser",         "admin:DetachPolicy",
+    "admin:DisableMasterKey", "admin:DisableUser",        "admin:DrainNode",
+    "admin:EnableMasterKey",  "admin:EnableUser",         "admin:GetBucketHold",
+    "admin:GetMetrics",       "admin:GetRetentionReport", "admin:GetRotation",
+    "admin:GetSettings",      "admin:GetStatus",          "admin:ListGroups",
+    "admin:ListLosses",       "admin:ListMasterKeys",     "admin:ListPolicies",
+    "admin:ListProviders",    "admin:ListQuotas",         "admin:ListUnsafeObjects",
+    "admin:ListUsage",        "admin:ListUsers",          "admin:Optimize",
+    "admin:PutPolicy",        "admin:PutProvider",        "admin:RemoveFromGroup",
+    "admin:RemoveNode",       "admin:RevokeKey",          "admin:RotateCa",
+    "admin:RotateMasterKey",  "admin:RotateSecret",       "admin:SetEncryption",
+    "admin:SetProfile",       "admin:SetQuota",           "admin:SetSetting",
+    "admin:StartScrub",       "admin:TestPolicies",       "admin:TransferLeadership",
+    "admin:UndrainNode",
+});
+static_assert(kAdminActions.size() <= AdminActions().size());
+static_assert(std::ranges::is_sorted(kAdminActions, less_ignoring_case));
+
+}  // namespace
+
+std::span<const std::string_view> admin_actions() { return kAdminActions; }
+
+bool is_admin_action(std::string_view name) {
+    constexpr std::string_view kService = "admin:";
+    return same_ignoring_case(name.substr(0, kService.size()), kService);
+}
+
+std::optional<std::size_t> find_admin_action(std::string_view name) {
+    const auto found = std::ranges::lower_bound(kAdminActions, name, less_ignoring_case);
+    if (found == kAdminActions.end() || !same_ignoring_case(*found, name)) return std::nullopt;
+    return static_cast<std::size_t>(found - kAdminActions.begin());
+}
+
+bool covers_admin_action(const Statement& statement, std::string_view action) {
+    const auto matches = [action](const Pattern& pattern) {
+        return pattern.matches(action, Pattern::Reading::kIgnoringCase, NoFacts()).value_or(false);
+    };
+    if (statement.effect == Effect::kDeny) {
+        return std::ranges::any_of(statement.actions, matches) != statement.not_action;
+    }
+    const bool needs_its_name = same_ignoring_case(action, kJoinTokenAction);
+    const auto gives = [&](const Pattern& pattern) {
+        return is_admin_action(pattern.text()) && (pattern.is_fixed() || !needs_its_name) &&
+               matches(pattern);
+    };
+    return !statement.not_action && std::ranges::any_of(statement.actions, gives);
+}
+
+AdminActions admin_actions_in(const Statement& statement) {
+    AdminActions set;
+    for (std::size_t i = 0; i < kAdminActions.size(); ++i) {
+        set[i] = covers_admin_action(statement, kAdminActions[i]);
+    }
+    return set;
+}
+
+}  // namespace hamster::access

@@ -1,0 +1,88 @@
+#include "admin/dispatch.h"
+
+#include <boost/json/serialize.hpp>
+#include <optional>
+#include <utility>
+
+#include "admin/backend.h"
+#include "admin/control.h"
+#include "base/node_names.h"
+#include "iam/fault.h"
+
+namespace hamster::admin {
+
+using runtime::Task;
+
+namespace {
+
+HttpAnswer json_answer(int status, std::string body) {
+    HttpAnswer answer;
+    answer.status = status;
+    answer.content_type = "application/json";
+    answer.body = std::move(body) + "\n";
+    return answer;
+}
+
+int status_of(Code code) {
+    switch (code) {
+        case Code::kInvalid:
+            return 400;
+        case Code::kNotFound:
+            return 404;
+        case Code::kAlreadyExists:
+        case Code::kPrecondition:
+        case Code::kConflict:
+        case Code::kDenied:
+            return 409;
+        case Code::kNoSpace:
+            return 507;
+        case Code::kUnavailable:
+        case Code::kUnknownOutcome:
+            return 503;
+        default:
+            return 500;
+    }
+}
+
+HttpAnswer failure_answer(int status, Failure failure) {
+    return json_answer(status, boost::json::serialize(to_json(std::move(failure))));
+}
+
+HttpAnswer error_answer(const Error& error) {
+    return failure_answer(iam::is_access_denied(error) ? 403 : status_of(error.code),
+                          {std::string(code_of(error)), base::with_node_names(error.context)});
+}
+
+}  // namespace
+
+Task<HttpAnswer> dispatch(Backend* node, Entrance* entrance, HttpRequest request) {
+    const Operation* const operation = operation_at(request.path);
+    if (operation == nullptr) {
+        co_return error_answer({Code::kNotFound, "this node does not know " + request.path});
+    }
+    if (request.method != operation->method) {
+        HttpAnswer answer = failure_answer(405, {"method", "wrong method"});
+        answer.headers.emplace_back("Allow", operation->method);
+        co_return answer;
+    }
+    // The admin address answers before the node has its parts.
+    const bool must_wait = operation->has(kAfterStart) || entrance->caller() != nullptr;
+    if (must_wait && !node->has_started()) {
+        co_return error_answer({Code::kUnavailable, "the node is starting"});
+    }
+    std::optional<Change> change;
+    if (operation->has(kChanges)) change = entrance->change(*operation, request.body);
+    const auto admitted = co_await entrance->admit(operation);
+    Result<std::string> performed;
+    if (admitted) {
+        performed = co_await operation->perform(operation, node, entrance->caller(),
+                                                std::move(request.body));
+    } else {
+        performed = std::unexpected(admitted.error());
+    }
+    if (const auto record = change ? change->record(performed) : std::nullopt) record->write();
+    if (!performed) co_return error_answer(performed.error());
+    co_return json_answer(200, std::move(*performed));
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,98 @@
+#include "iam/giving.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "access/bounds.h"
+#include "iam/gifts.h"
+#include "iam/rules.h"
+#include "meta/schema/level.h"
+#include "s3/auth/built_in_policies.h"
+#include "s3/auth/rights.h"
+
+namespace hamster::iam {
+
+namespace {
+
+// A node denies everything to the holder of a policy that it does not know.
+Outcome<> check_known_everywhere(const meta::View& view, const Texts& arns) {
+    const auto named = std::ranges::find_if(arns, s3::is_arn_of_admin_policy);
+    if (named == arns.end()) return {};
+    TRY_ASSIGN(const proto::Level level, view.level());
+    if (level.level() >= meta::kHasConsoleFrom) return {};
+    Fault fault({"ServiceUnavailable", 503},
+                fmt::format("the policy {} needs level {}: upgrade all nodes to {} or later first",
+                            named->substr(named->rfind('/') + 1), meta::kHasConsoleFrom,
+                            meta::release_of(meta::kHasConsoleFrom)));
+    fault.cause = Error{Code::kUnavailable, fault.message};
+    return std::unexpected(std::move(fault));
+}
+
+// Those that it has in every request. An action under a condition is not its to give: the gift
+// would be free of that condition.
+access::AdminActions owned_by(const s3::Rights& who) {
+    if (!who.lacks_admin_actions.empty()) return {};
+    access::AdminActions owned = access::admin_actions_at_least(who.of_identity.all());
+    for (const s3::PolicyList* limits : {&who.of_session, &who.of_key}) {
+        if (!limits->all().empty()) owned &= access::admin_actions_at_least(limits->all());
+    }
+    return owned;
+}
+
+// A key of the signer's own user, that can do no more than the signing key and ends no later.
+Result<bool> is_twin_of(const meta::View& view, const proto::Credential& signer,
+                        const proto::ChangeAccess& change) {
+    std::optional<proto::Credential> key;
+    if (change.has_put_key()) key = change.put_key().credential();
+    if (change.has_key_status()) {
+        TRY_ASSIGN(key, view.credential(change.key_status().access_key_id()));
+    }
+    if (!key || signer.has_session() || key->user_id() != signer.user_id()) return false;
+    const bool ends_in_time = signer.expires_ms() == 0 ||
+                              (key->expires_ms() != 0 && key->expires_ms() <= signer.expires_ms());
+    return ends_in_time && (signer.policy().empty() || signer.policy() == key->policy());
+}
+
+std::unexpected<Fault> refuse_gifts(const access::AdminActions& gifts) {
+    std::size_t first = 0;
+    while (!gifts[first]) ++first;
+    const std::size_t more = gifts.count() - 1;
+    return refuse(
+        kAccessDenied,
+        fmt::format("This change could give somebody {}{}. Only root, and who has such an "
+                    "action without a condition, can give it.",
+                    access::admin_actions()[first],
+                    more == 0 ? "" : fmt::format(" and {} more admin actions", more)));
+}
+
+}  // namespace
+
+Outcome<> check_giving(const meta::View& view, const s3::Identity* by,
+                       const proto::Command& command) {
+    TRY(check_known_everywhere(view, command.change_access().put().attached()));
+    TRY(check_known_everywhere(view, command.put_session().credential().session().attached()));
+    if (is_root_or_socket(by)) return {};
+    // These carry no revision: what is checked here might not hold when they are applied.
+    if (command.has_put_user() || command.has_put_credential()) {
+        return refuse(kAccessDenied, "Only root can make this change.");
+    }
+    if (!command.has_change_access()) return {};
+
+    // Its rights as of this view, of which the revision of the command is, too.
+    TRY_ASSIGN(const auto signer, view.credential(by->access_key_id));
+    if (!signer) return refuse(kAccessDenied, "The key that signed is gone.");
+    s3::PolicyCache cache;
+    TRY_ASSIGN(const auto who, s3::identity_of_key(&cache, view, *signer));
+    if (!who) return refuse(kAccessDenied, "The key that signed may not be used any more.");
+
+    TRY_ASSIGN(const bool is_twin, is_twin_of(view, *signer, command.change_access()));
+    if (is_twin) return {};
+    TRY_ASSIGN(const access::AdminActions gifts,
+               gifts_of(view, command.change_access(), ~owned_by(s3::rights_of(*who))));
+    if (gifts.any()) return refuse_gifts(gifts);
+    return {};
+}
+
+}  // namespace hamster::iam
