@@ -6,6 +6,7 @@ hamster_room(cli
         terminal.cc verbs.cc
         metrics/chart.cc metrics/figures.cc metrics/metrics_text.cc metrics/overview.cc
         metrics/overview_text.cc metrics/screen.cc verbs/metrics.cc verbs/top.cc
+        remote/diagnosis.cc remote/endpoint.cc remote/guarded_output.cc
         text/alarm_text.cc text/csv_text.cc text/durability_text.cc
         text/first_commands.cc text/layout_text.cc text/level_text.cc
         text/loss_records.cc text/shown_text.cc text/usage_text.cc
@@ -19,6 +20,7 @@ hamster_test(cli
     SOURCES
         args_test.cc root_key_file_test.cc run_test.cc
         metrics/chart_test.cc metrics/overview_test.cc
+        remote/diagnosis_test.cc remote/endpoint_test.cc remote/guarded_output_test.cc
         text/alarm_text_test.cc text/csv_text_test.cc text/durability_text_test.cc
         text/first_commands_test.cc text/layout_text_test.cc text/level_text_test.cc
         text/shown_text_test.cc text/usage_text_test.cc

@@ -9,13 +9,6 @@ namespace hamster::cli {
 
 namespace {
 
-const Flag* find_flag(const Verb& verb, std::string_view name) {
-    for (const Flag& flag : verb.flags) {
-        if (flag.name == name) return &flag;
-    }
-    return nullptr;
-}
-
 std::vector<std::string_view> split_words(std::string_view text) {
     std::vector<std::string_view> words;
     while (!text.empty()) {
@@ -54,6 +47,12 @@ std::string did_you_mean(std::string_view word, std::span<const std::string_view
 }
 
 Error unknown_flag(const Verb& verb, std::string_view name) {
+    if (name == "endpoint" && find_flag(verb, "data-dir") != nullptr) {
+        return {Code::kInvalid,
+                fmt::format("`hamster {}` does not work with -endpoint, whatever the key may do: "
+                            "run it on the node's machine, with -data-dir DIR",
+                            verb.path)};
+    }
     std::vector<std::string_view> names;
     for (const Flag& flag : verb.flags) names.push_back(flag.name);
     return {Code::kInvalid, fmt::format("`hamster {}` has no flag -{}{}", verb.path, name,
@@ -61,6 +60,13 @@ Error unknown_flag(const Verb& verb, std::string_view name) {
 }
 
 }  // namespace
+
+const Flag* find_flag(const Verb& verb, std::string_view name) {
+    for (const Flag& flag : verb.flags) {
+        if (flag.name == name) return &flag;
+    }
+    return nullptr;
+}
 
 std::optional<std::string_view> closest(std::string_view word,
                                         std::span<const std::string_view> candidates) {
@@ -182,6 +188,8 @@ Result<Args> parse(const Verb& verb, std::span<const std::string> words) {
 std::string usage_line(const Verb& verb) {
     std::string line = fmt::format("hamster {}", verb.path);
     if (!verb.operands.empty()) line += fmt::format(" {}", verb.operands);
+    const Flag* const data_dir = find_flag(verb, "data-dir");
+    if (data_dir != nullptr && !data_dir->required) line += " (-data-dir DIR | -endpoint URL)";
     bool has_optional = false;
     for (const Flag& flag : verb.flags) {
         if (flag.required) line += fmt::format(" -{} {}", flag.name, flag.value);

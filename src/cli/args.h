@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -20,9 +21,11 @@ struct Flag {
     std::string_view help;
     std::string_view fallback;  // used when not given; empty: none
     bool required = false;
+    bool needs_socket = false;  // refused with -endpoint
 };
 
 class Args;
+struct Endpoint;
 struct Terminal;
 using Run = int (*)(const Args& args, Terminal& terminal);
 
@@ -46,6 +49,9 @@ class Args {
     [[nodiscard]] bool was_given(std::string_view flag) const { return given_.contains(flag); }
     [[nodiscard]] const std::vector<std::string>& operands() const { return operands_; }
 
+    // The node to ask, from -endpoint or the environment. Null: that of -data-dir.
+    std::shared_ptr<const Endpoint> endpoint;
+
   private:
     friend Result<Args> parse(const Verb& verb, std::span<const std::string> words);
     const Verb* verb_ = nullptr;
@@ -64,10 +70,13 @@ Result<Match> find_verb(std::span<const Verb> verbs, std::span<const std::string
 // `words` are those after the verb. Errors are kInvalid and say what to type instead.
 Result<Args> parse(const Verb& verb, std::span<const std::string> words);
 
+// Null: the verb has none of this name.
+const Flag* find_flag(const Verb& verb, std::string_view name);
+
 // The candidate closest to `word`, if any is close enough to be what was meant.
 std::optional<std::string_view> closest(std::string_view word,
                                         std::span<const std::string_view> candidates);
 
-std::string usage_line(const Verb& verb);  // hamster user create NAME -data-dir DIR [flags]
+std::string usage_line(const Verb& verb);  // hamster init -data-dir DIR [flags]
 
 }  // namespace hamster::cli

@@ -5,14 +5,16 @@
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
+#include <chrono>
 #include <filesystem>
 #include <memory>
-#include <optional>
 #include <ostream>
 #include <utility>
 
 #include "admin/control.h"
 #include "cli/ownership.h"
+#include "cli/remote/diagnosis.h"
+#include "cli/remote/endpoint.h"
 #include "http/client.h"
 #include "node/data_dir.h"
 #include "runtime/real/loops.h"
@@ -45,16 +47,93 @@ Error why_not_running(const std::string& data_dir) {
                         data_dir)};
 }
 
-Task<int> exchange_main(Loops* loops, std::string address, http::Request request,
-                        std::optional<Result<http::Answer>>* out) {
-    http::ClientOptions options;
-    options.address = std::move(address);
+Task<int> exchange_main(Loops* loops, http::ClientOptions options, http::Request request,
+                        Result<http::Answer>* out) {
     http::Client client(&loops->control(), std::move(options));
     request.deadline = loops->control().clock.now() + kCallDeadline;
     request.patience = kCallDeadline;
     auto answer = co_await client.ask(std::move(request), kMaxAnswerBytes);
-    out->emplace(std::move(answer));
+    *out = std::move(answer);
     co_return 0;
+}
+
+// Errors as http::Client.
+Result<http::Answer> exchange(http::ClientOptions client, http::Request request) {
+    runtime::real::Options options;
+    options.io_loops = 1;
+    options.pool_threads = 1;
+    TRY_ASSIGN(const std::unique_ptr<Loops> loops, Loops::create(options));
+    Result<http::Answer> outcome = fail(Code::kClosed, "interrupted");
+    (void)loops->run(exchange_main(loops.get(), std::move(client), std::move(request), &outcome),
+                     [](int) { ::_exit(kExitFailed); });
+    return outcome;
+}
+
+// Null if it is none.
+json::value json_in(const http::Answer& answer) {
+    boost::system::error_code ignored;
+    return json::parse(answer.body, ignored);
+}
+
+Error error_of_node(const admin::Failure& failure) {
+    if (failure.message.starts_with("this node does not know /")) {
+        return {Code::kInvalid,
+                failure.message +
+                    ": it runs an older release than this command. Upgrade the node, or "
+                    "restart it if the new binary is installed already"};
+    }
+    if (failure.message == "the node is starting") {
+        return {Code::kInvalid, failure.message + ": try again in a moment"};
+    }
+    return {Code::kInvalid, failure.message};
+}
+
+Result<json::value> call_socket(const std::string& data_dir, const admin::Operation& operation,
+                                std::string body) {
+    http::ClientOptions client;
+    client.address = control_address(data_dir);
+    http::Request request;
+    request.method = operation.method;
+    request.url = {{false, "node", 80}, std::string(operation.path)};
+    request.body = std::move(body);
+    const auto answer = exchange(std::move(client), std::move(request));
+    if (!answer) {
+        if (answer.error().code != Code::kUnavailable) {
+            return fail(answer.error(), "asking the node");
+        }
+        return std::unexpected(why_not_running(data_dir));
+    }
+    json::value value = json_in(*answer);
+    if (answer->head.status == 200 && value.is_object()) return value;
+    const auto failure = admin::from_json<admin::Failure>(value);
+    if (failure) return std::unexpected(error_of_node(*failure));
+    return fail(Code::kCorrupt,
+                fmt::format("the node answered {}, without a JSON object", answer->head.status));
+}
+
+std::uint64_t unix_ms_here() {
+    const auto since = std::chrono::system_clock::now().time_since_epoch();
+    return static_cast<std::uint64_t>(since / std::chrono::milliseconds(1));
+}
+
+Result<json::value> call_endpoint(const Endpoint& endpoint, const admin::Operation& operation,
+                                  std::string body) {
+    if (exposes_secret(endpoint, operation)) {
+        *endpoint.warnings << fmt::format(
+            "hamster: warning: {} is plain HTTP: others on the network can read the secret of "
+            "this command. Use https://\n",
+            endpoint.text());
+    }
+    const auto answer = exchange(
+        endpoint.client, signed_request(endpoint, operation, std::move(body), unix_ms_here()));
+    if (!answer) return std::unexpected(why_no_answer(endpoint, operation, answer.error()));
+    const unsigned status = answer->head.status;
+    json::value value = json_in(*answer);
+    if (status == 200 && value.is_object()) return value;
+    const auto failure = admin::from_json<admin::Failure>(value);
+    if (!failure || failure->error.empty()) return std::unexpected(why_no_node(endpoint, *answer));
+    if (status != 401 && status != 403) return std::unexpected(error_of_node(*failure));
+    return std::unexpected(why_denied(endpoint, answer->head, *failure, unix_ms_here()));
 }
 
 }  // namespace
@@ -66,42 +145,17 @@ std::string control_address(const std::string& data_dir) {
     return fmt::format("unix:{}", (path.lexically_normal() / node::kControlSocket).string());
 }
 
-Result<json::value> call_node(const std::string& data_dir, const admin::Operation& operation,
+std::string flags_of_node(const Args& args) {
+    if (args.endpoint == nullptr) return "-data-dir " + args.at("data-dir");
+    const auto ca = args.value("endpoint-ca");
+    return "-endpoint " + args.endpoint->text() + (ca ? " -endpoint-ca " + *ca : "");
+}
+
+Result<json::value> call_node(const Args& args, const admin::Operation& operation,
                               std::string body) {
-    runtime::real::Options options;
-    options.io_loops = 1;
-    options.pool_threads = 1;
-    TRY_ASSIGN(const std::unique_ptr<Loops> loops, Loops::create(options));
-    http::Request request;
-    request.method = operation.method;
-    request.url = {{false, "node", 80}, std::string(operation.path)};
-    if (operation.method != "GET") request.body = std::move(body);
-    std::optional<Result<http::Answer>> outcome;
-    (void)loops->run(exchange_main(loops.get(), control_address(data_dir), request, &outcome),
-                     [](int) { ::_exit(kExitFailed); });
-    if (!outcome) return fail(Code::kUnavailable, "interrupted");
-    if (!*outcome) {
-        if (outcome->error().code != Code::kUnavailable)
-            return fail(outcome->error(), "asking the node");
-        return std::unexpected(why_not_running(data_dir));
-    }
-    const unsigned status = (*outcome)->head.status;
-    boost::system::error_code error;
-    json::value value = json::parse((*outcome)->body, error);
-    if (error) return fail(Code::kCorrupt, fmt::format("the node answered {}", status));
-    if (status != 200) {
-        const auto failure = admin::from_json<admin::Failure>(value);
-        if (failure && failure->message.starts_with("this node does not know /")) {
-            return fail(Code::kInvalid,
-                        failure->message +
-                            ": it runs an older release than this command. Upgrade the node, or "
-                            "restart it if the new binary is installed already");
-        }
-        return fail(Code::kInvalid,
-                    failure ? failure->message : fmt::format("the node answered {}", status));
-    }
-    if (!value.is_object()) return fail(Code::kCorrupt, "the node's answer is no JSON object");
-    return value;
+    if (operation.method == "GET") body.clear();
+    if (args.endpoint != nullptr) return call_endpoint(*args.endpoint, operation, std::move(body));
+    return call_socket(args.at("data-dir"), operation, std::move(body));
 }
 
 int show(const Args& args, Terminal& terminal, const json::value& json, std::string_view text) {

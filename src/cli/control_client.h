@@ -1,5 +1,6 @@
-// Asks the running node for an admin operation, over the control socket of its data directory. An
-// operation is named by its handler; the table (admin/operation.h) has its route.
+// Asks the running node for an admin operation: over the control socket of its data directory, or
+// at an endpoint (remote/endpoint.h). A verb does not notice which. An operation is named by its
+// handler; the table (admin/operation.h) has its route.
 //
 // During an upgrade the node may be of another release. A field that it does not send has its
 // default in the typed answer, and -json prints what the node sent, not what was read from it.
@@ -34,12 +35,15 @@ struct Reply : Answer {
     }
 };
 
-// Answers a JSON object. kUnavailable: no node is running on that directory. An error of the node
-// is kInvalid, and keeps its text.
-Result<boost::json::value> call_node(const std::string& data_dir, const admin::Operation& operation,
+// The flags that name the same node in the next command, for a hint: "-data-dir DIR".
+std::string flags_of_node(const Args& args);
+
+// Answers a JSON object. kUnavailable: no node is running there. kDenied: this caller may not ask.
+// Another error of the node is kInvalid, and keeps its text.
+Result<boost::json::value> call_node(const Args& args, const admin::Operation& operation,
                                      std::string body);
 
-// Asks the node of -data-dir. Errors as call_node().
+// Asks the node of -data-dir or -endpoint. Errors as call_node().
 template <class Request, class Answer>
 Result<Reply<Answer>> ask(const Args& args, admin::Handler<Request, Answer> handler,
                           std::type_identity_t<Request> request = {}) {
@@ -47,7 +51,7 @@ Result<Reply<Answer>> ask(const Args& args, admin::Handler<Request, Answer> hand
     if constexpr (admin::HasPayload<Request>) payload = "\n" + std::move(request.payload);
     std::string body = boost::json::serialize(admin::to_json(std::move(request))) + payload;
     TRY_ASSIGN(boost::json::value json,
-               call_node(args.at("data-dir"), admin::operation_of(handler), std::move(body)));
+               call_node(args, admin::operation_of(handler), std::move(body)));
     TRY_ASSIGN(Answer answer, admin::from_json<Answer>(json));
     return Reply<Answer>{std::move(answer), std::move(json)};
 }

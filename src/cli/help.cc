@@ -48,7 +48,7 @@ std::string bash(std::span<const Verb> verbs) {
         "    local word=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD-1]}\n"
         "    case $before in\n"
         "        -data-dir|--data-dir) COMPREPLY=($(compgen -d -- \"$word\")); return ;;\n"
-        "        -tls-cert|-tls-key|--tls-cert|--tls-key)\n"
+        "        -tls-cert|-tls-key|-endpoint-ca|--tls-cert|--tls-key|--endpoint-ca)\n"
         "            COMPREPLY=($(compgen -f -- \"$word\")); return ;;\n"
         "    esac\n"
         "    local words=\n"
@@ -120,7 +120,9 @@ std::string overview(std::span<const Verb> verbs) {
     text +=
         "Flags may be written -flag value, -flag=value, --flag value or --flag=value.\n\n"
         "Environment:\n"
-        "  HAMSTER_ACCESS_KEY_ID, HAMSTER_SECRET_ACCESS_KEY   the key pair of root, for serve\n"
+        "  HAMSTER_ACCESS_KEY_ID, HAMSTER_SECRET_ACCESS_KEY   the key pair of root, for serve;\n"
+        "                                                     yours, for -endpoint\n"
+        "  HAMSTER_ENDPOINT, HAMSTER_ENDPOINT_CA              in place of -endpoint, -endpoint-ca\n"
         "  HAMSTER_LOG_FORMAT=json                            log in JSON\n\n";
     text += fmt::format(
         "Exit codes: {} done, {} failed, {} wrong command line or environment, {} the node is not "
@@ -137,6 +139,7 @@ std::string help_of(const Verb& verb) {
                                                     : fmt::format("-{} {}", flag.name, flag.value);
         std::string note;
         if (flag.required) note = " (required)";
+        if (flag.needs_socket) note = " (only with -data-dir)";
         if (!flag.fallback.empty()) note = fmt::format(" (default {})", flag.fallback);
         text += fmt::format("  {:<20} {}{}\n", left, flag.help, note);
     }

@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "base/result.h"
+#include "cli/remote/guarded_output.h"
 #include "cli/terminal.h"
 
 namespace hamster::cli {
@@ -26,7 +27,8 @@ class ProgressLine {
         : terminal_(terminal), is_terminal_(::isatty(STDERR_FILENO) == 1) {}
     void show(const std::string& text) {
         if (is_terminal_) {
-            terminal_->err << "\r\x1b[K" << text << std::flush;
+            unguarded(terminal_->err) << "\r\x1b[K";
+            terminal_->err << text << std::flush;
         } else if (text != shown_) {
             terminal_->err << text << "\n" << std::flush;
         }
@@ -46,12 +48,17 @@ class ProgressLine {
 template <class Outcome>
 using Look = Result<std::optional<Outcome>>;
 
-// Looks again and again until there is an outcome. Looks may fail for a while.
+// Looks again and again until there is an outcome. Looks may fail for a while, unless they
+// are denied.
 template <class Outcome>
 Result<Outcome> watch(Terminal& terminal, const std::function<Look<Outcome>(ProgressLine&)>& look) {
     ProgressLine line(&terminal);
     for (int failures = 0;;) {
         Look<Outcome> looked = look(line);
+        if (!looked && looked.error().code == Code::kDenied) {
+            line.end();
+            return fail(looked.error(), "the work goes on, but cannot be watched");
+        }
         failures = looked ? 0 : failures + 1;
         if ((looked && *looked) || failures == kMaxFailures) {
             line.end();

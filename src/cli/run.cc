@@ -6,6 +6,8 @@
 #include <span>
 
 #include "cli/help.h"
+#include "cli/remote/endpoint.h"
+#include "cli/remote/guarded_output.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
@@ -46,6 +48,33 @@ int help(std::span<const std::string> words, Terminal& terminal) {
     return kExitOk;
 }
 
+// With the node to ask, if the verb has a choice.
+Result<Args> args_of(const Verb& verb, std::span<const std::string> words,
+                     const Terminal& terminal) {
+    TRY_ASSIGN(Args args, parse(verb, words));
+    const Flag* const data_dir = find_flag(verb, kAskedNode.name);
+    if (data_dir == nullptr || data_dir->required) return args;
+    for (const Flag& flag : verb.flags) {
+        if (!flag.needs_socket || !args.was_given(flag.name) || args.was_given("data-dir"))
+            continue;
+        return fail(Code::kInvalid,
+                    fmt::format("-{} gives data up, so it does not work with -endpoint: run the "
+                                "command on a node's machine, with -data-dir DIR",
+                                flag.name));
+    }
+    TRY_ASSIGN(args.endpoint, endpoint_in(args, terminal));
+    return args;
+}
+
+int run_remotely(const Verb& verb, const Args& args, const Terminal& terminal) {
+    GuardedOutput out(&terminal.out);
+    GuardedOutput err(&terminal.err);
+    // Programs must get every key as it is.
+    const bool is_for_programs = args.was_given("json") || args.was_given("csv");
+    Terminal guarded{is_for_programs ? terminal.out : out, err, terminal.env};
+    return verb.run(args, guarded);
+}
+
 }  // namespace
 
 int run(const std::vector<std::string>& words, Terminal& terminal) {
@@ -67,11 +96,12 @@ int run(const std::vector<std::string>& words, Terminal& terminal) {
         terminal.out << help_of(*match->verb);
         return kExitOk;
     }
-    const auto args = parse(*match->verb, rest);
+    const auto args = args_of(*match->verb, rest, terminal);
     if (!args) {
         return usage_error(terminal, args.error(),
                            fmt::format("hamster help {}", match->verb->path));
     }
+    if (args->endpoint != nullptr) return run_remotely(*match->verb, *args, terminal);
     return match->verb->run(*args, terminal);
 }
 

@@ -13,9 +13,13 @@ namespace hamster::cli {
 // All of them, in the order of `hamster help`.
 std::span<const Verb> verbs();
 
+// Of a verb that works on the data directory itself, or asks for an operation with kSocketOnly.
 inline constexpr Flag kDataDir{"data-dir", "DIR", "the node's data directory", "", true};
+// Of every other verb that asks a node. verbs() adds -endpoint and -endpoint-ca behind it.
+inline constexpr Flag kAskedNode{"data-dir", "DIR", "the data directory of a node on this machine",
+                                 ""};
 inline constexpr Flag kJson{"json", "", "print JSON", ""};
-inline constexpr Flag kClientFlags[] = {kDataDir, kJson};
+inline constexpr Flag kClientFlags[] = {kAskedNode, kJson};
 
 std::span<const Verb> about_verbs();
 std::span<const Verb> access_verbs();

@@ -13,6 +13,8 @@
 #include <utility>
 
 #include "cli/metrics/figures.h"
+#include "cli/remote/guarded_output.h"
+#include "cli/text/shown_text.h"
 
 namespace hamster::cli {
 
@@ -86,13 +88,13 @@ void Screen::enter() {
     modes.c_cc[VMIN] = 1;
     modes.c_cc[VTIME] = 0;
     ::tcsetattr(STDIN_FILENO, TCSANOW, &modes);
-    terminal_->out << kEnterScreen << std::flush;
+    unguarded(terminal_->out) << kEnterScreen << std::flush;
     is_entered_ = true;
 }
 
 void Screen::leave() {
     if (!std::exchange(is_entered_, false)) return;
-    terminal_->out << kLeaveScreen << std::flush;
+    unguarded(terminal_->out) << kLeaveScreen << std::flush;
     ::tcsetattr(STDIN_FILENO, TCSANOW, &modes_before_);
 }
 
@@ -107,11 +109,12 @@ void Screen::draw(const std::vector<FrameLine>& lines) {
             text += "\x1b[J";
             break;
         }
-        const std::string line = figures::cut_at_word(lines[i].text, canvas.width);
+        const std::string line =
+            figures::cut_at_word(without_controls(lines[i].text), canvas.width);
         text.append(style_of(lines[i].tone, has_colour)).append(line).append("\x1b[m");
         if (figures::width_of(line) < canvas.width) text += "\x1b[K";
     }
-    terminal_->out << text << std::flush;
+    unguarded(terminal_->out) << text << std::flush;
 }
 
 Screen::Event Screen::take_signal() {

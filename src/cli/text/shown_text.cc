@@ -48,4 +48,21 @@ std::string shown_text(std::string_view text) {
     return out;
 }
 
+std::string without_controls(std::string_view text) {
+    std::string out;
+    while (!text.empty()) {
+        const std::size_t control = control_bytes(text);
+        const std::string_view piece = text.substr(0, std::max<std::size_t>(control, 1));
+        const bool is_layout =
+            piece == "\n" || piece == "\t" || text.starts_with("\r\n") || control == 3;
+        if (control == 0 || is_layout) {
+            out += piece;
+        } else {
+            out += shown_text(piece);
+        }
+        text.remove_prefix(piece.size());
+    }
+    return out;
+}
+
 }  // namespace hamster::cli

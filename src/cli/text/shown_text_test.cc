@@ -21,5 +21,11 @@ TEST(ShownText, NothingSteersATerminal) {
     EXPECT_EQ(shown_text(R"(a\nb)"), R"(a\\nb)") << "no line break";
 }
 
+TEST(ShownText, TextThatIsLaidOutLosesOnlyTheCommands) {
+    const std::string_view laid_out = "a\tb\\x1b\r\ncaf\xC3\xA9\xE2\x80\xA8\n";
+    EXPECT_EQ(without_controls(laid_out), laid_out);
+    EXPECT_EQ(without_controls("\x1B]0;x\a\rz\xC2\x9B"), R"(\x1b]0;x\x07\x0dz\xc2\x9b)");
+}
+
 }  // namespace
 }  // namespace hamster::cli

@@ -1,4 +1,4 @@
-// accept-disk: the disk of the node that runs on the data directory is as it should be.
+// accept-disk: the disk of the node that is asked is as it should be.
 #include <fmt/format.h>
 
 #include <string>
@@ -25,7 +25,7 @@ int run_accept_disk(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::accept_disk, {}, accepted_disk_text);
 }
 
-constexpr Flag kAcceptDiskFlags[] = {kDataDir, kJson};
+constexpr Flag kAcceptDiskFlags[] = {kAskedNode, kJson};
 constexpr std::string_view kAcceptDiskLesson =
     "A node is degraded while its disk is much slower than usual, or reports errors. When the disk "
     "is well again,\nthat ends by itself. Use this command on that node if you have moved its data "

@@ -183,7 +183,7 @@ int run_oidc_remove(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kPolicyTestFlags[] = {
-    kDataDir,
+    kAskedNode,
     {"user", "NAME", "who asks; root and anonymous are possible, too", "", true},
     {"action", "ACTION", "what AWS calls it, as s3:GetObject; or an admin: action", "", true},
     {"resource", "BUCKET/KEY", "a bucket, or an object in it; an admin action needs none", ""},
@@ -199,7 +199,7 @@ constexpr std::string_view kPolicyLesson =
     "For the admin API and the console: operator runs the cluster, auditor reads how it is set "
     "up.\n";
 constexpr Flag kOidcFlags[] = {
-    kDataDir,
+    kAskedNode,
     {"audience", "ID,...", "the client ids whose tokens are accepted", "", true},
     {"keys", "FILE", "its public keys, a JWK set; without it, nodes fetch them from URL", ""},
     kJson};

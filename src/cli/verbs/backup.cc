@@ -107,6 +107,7 @@ int run_backup_metadata(const Args& args, Terminal& terminal) {
                 fmt::format("{} has the metadata as it was at {}.", file.string(), written.time));
 }
 
+constexpr Flag kBackupFlags[] = {kDataDir, kJson};
 constexpr std::string_view kBackupLesson =
     "The file has everything but the content of the objects: buckets, keys, versions, users. Any "
     "node of a\ncluster can write it, and clients are served meanwhile. When no node has metadata "
@@ -114,7 +115,7 @@ constexpr std::string_view kBackupLesson =
     "on the nodes.\n";
 
 constexpr Verb kBackupVerbs[] = {
-    {"backup-metadata", "FILE", "Write a copy of the metadata to a new file", kClientFlags,
+    {"backup-metadata", "FILE", "Write a copy of the metadata to a new file", kBackupFlags,
      run_backup_metadata, kBackupLesson},
 };
 

@@ -53,7 +53,7 @@ int run_encrypt(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kEncryptFlags[] = {
-    kDataDir,
+    kAskedNode,
     {"existing", "", "encrypt the objects that are there, too. You can interrupt and repeat this",
      ""},
     {"no-wait", "", "with -existing: start it and return at once", ""},

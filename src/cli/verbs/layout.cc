@@ -59,10 +59,9 @@ int wait_until_drained(const Args& args, Terminal& terminal) {
         terminal.err << fmt::format("hamster: {} was told to stay meanwhile\n", name);
         return kExitFailed;
     }
-    return show(
-        args, terminal, json::object{{"node", name}, {"drained", true}, {"done", true}},
-        fmt::format("{0} is empty. To take it out of the cluster: hamster remove {0} -data-dir {1}",
-                    name, args.at("data-dir")));
+    return show(args, terminal, json::object{{"node", name}, {"drained", true}, {"done", true}},
+                fmt::format("{0} is empty. To take it out of the cluster: hamster remove {0} {1}",
+                            name, flags_of_node(args)));
 }
 
 int run_drain(const Args& args, Terminal& terminal) {
@@ -78,8 +77,8 @@ int run_drain(const Args& args, Terminal& terminal) {
     if (args.is_on("wait")) return wait_until_drained(args, terminal);
     return show(args, terminal, answer->as_sent,
                 fmt::format("{0} gives its shards away: `hamster status` shows how far it is. Once "
-                            "it is drained: hamster remove {0} -data-dir {1}",
-                            answer->node, args.at("data-dir")));
+                            "it is drained: hamster remove {0} {1}",
+                            answer->node, flags_of_node(args)));
 }
 
 int run_undrain(const Args& args, Terminal& terminal) {
@@ -148,8 +147,12 @@ int run_remove(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kRemoveFlags[] = {
-    kDataDir,
-    {"lost", "", "the node never comes back: give up the data that only it has (asks first)", ""},
+    kAskedNode,
+    {.name = "lost",
+     .value = "",
+     .help = "the node never comes back: give up the data that only it has (asks first)",
+     .fallback = "",
+     .needs_socket = true},
     {"force", "", "with -lost: do not ask", ""},
     kJson};
 constexpr std::string_view kRemoveLesson =
@@ -161,7 +164,7 @@ constexpr std::string_view kRemoveLesson =
     "have too few\nshards for some objects, the drain waits for the node. Use -lost when it will "
     "never come back.\n";
 constexpr Flag kDrainFlags[] = {
-    kDataDir,
+    kAskedNode,
     {"reencode", "", "answer yes to the question about the profile, for scripts", ""},
     {"wait", "", "wait until the node is empty. You can interrupt and repeat this", ""},
     kJson};
@@ -175,7 +178,7 @@ constexpr std::string_view kDrainLesson =
     "  hamster drain n3 -data-dir D -wait && hamster remove n3 -data-dir D\n";
 constexpr std::string_view kUndrainLesson =
     "The node keeps its shards, gets back those that it gave away, and takes new ones.\n";
-constexpr Flag kOptimizeFlags[] = {kDataDir,
+constexpr Flag kOptimizeFlags[] = {kAskedNode,
                                    {"no-wait", "", "start it and return at once", ""},
                                    {"stop", "", "stop the work; what is done stays done", ""},
                                    kJson};

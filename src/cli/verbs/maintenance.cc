@@ -83,13 +83,13 @@ int run_transfer_leadership(const Args& args, Terminal& terminal) {
                         [](const admin::NewLeader& now) { return now.leader + " leads now."; });
 }
 
-constexpr Flag kCanStopFlags[] = {kDataDir,
+constexpr Flag kCanStopFlags[] = {kAskedNode,
                                   {"node", "NAME", "the node that you want to stop", ""},
                                   {"host", "NAME", "or a host: all its nodes at once", ""},
                                   {"zone", "NAME", "or a zone: all its nodes at once", ""},
                                   kJson};
 constexpr Flag kTransferFlags[] = {
-    kDataDir,
+    kAskedNode,
     {"to", "NAME", "the voter that becomes the leader; else the leader chooses", ""},
     kJson};
 constexpr std::string_view kCanStopLesson =

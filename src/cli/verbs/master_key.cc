@@ -154,9 +154,13 @@ int run_kms_list(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kRotateKeyFlags[] = {
-    kDataDir,
+    kAskedNode,
     {"no-wait", "", "start it and return at once", ""},
-    {"lost", "", "the old master key is lost for good: go on without it, and delete nothing", ""},
+    {.name = "lost",
+     .value = "",
+     .help = "the old master key is lost for good: go on without it, and delete nothing",
+     .fallback = "",
+     .needs_socket = true},
     kJson};
 constexpr std::string_view kRotateLesson =
     "Every encrypted object has a key of its own, which a master key protects. This command makes "

@@ -92,7 +92,7 @@ int run_metrics(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kMetricsFlags[] = {
-    kDataDir,
+    kAskedNode,
     {"all", "", "list all metrics instead of the summary", ""},
     {"name", "TEXT", "list those with this in their names; several are separated by commas", ""},
     {"node", "NAME", "list only the values of this node", ""},

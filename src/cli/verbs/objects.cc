@@ -81,7 +81,7 @@ int run_objects(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kObjectsFlags[] = {
-    kDataDir,
+    kAskedNode,
     {"at-risk", "", "only those that can be read, but survive no further failure", ""},
     {"lost", "", "only those that cannot be read", ""},
     kJson};

@@ -226,7 +226,8 @@ int run_accept_time(const Args& args, Terminal& terminal) {
                 fmt::format("Locks count all time until {}.", time));
 }
 
-constexpr Flag kReportFlags[] = {kDataDir, {"csv", "", "print CSV, for a spreadsheet", ""}, kJson};
+constexpr Flag kReportFlags[] = {
+    kAskedNode, {"csv", "", "print CSV, for a spreadsheet", ""}, kJson};
 constexpr std::string_view kReportLesson =
     "Lists every version of the bucket that has or had a retention or a legal hold: whether it is "
     "locked now, how,\nuntil when, and since when. Then it lists the users who bypassed governance "

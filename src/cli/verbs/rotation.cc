@@ -27,7 +27,7 @@ constexpr RotationWords kSecretWords{
     admin::rotate_secret, "secret",
     "The cluster gets a new secret. `hamster status` shows it if a node is missing.\n",
     "The new cluster secret is in use, and the old one opens nothing any more.\n"
-    "Now replace your safe copy of cluster.secret with the file in this data directory.\n"};
+    "Now replace your safe copy of cluster.secret with the file in a node's data directory.\n"};
 constexpr RotationWords kCaWords{
     admin::rotate_ca, "ca",
     "The nodes get new certificates. `hamster status` shows it if a node is missing.\n",
@@ -68,7 +68,7 @@ int run_rotate_ca(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kRotateFlags[] = {
-    kDataDir, {"no-wait", "", "start it and return at once", ""}, kJson};
+    kAskedNode, {"no-wait", "", "start it and return at once", ""}, kJson};
 constexpr std::string_view kRotateSecretLesson =
     "The file cluster.secret is the key to the keys: with it, the metadata keeps the master keys "
     "of "

@@ -1,4 +1,4 @@
-// scrub: the node that runs on the data directory reads and verifies all its shards.
+// scrub: the node that is asked reads and verifies all its shards.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -58,7 +58,7 @@ int run_scrub(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kScrubFlags[] = {
-    kDataDir, {"no-wait", "", "start it and return at once", ""}, kJson};
+    kAskedNode, {"no-wait", "", "start it and return at once", ""}, kJson};
 constexpr std::string_view kScrubLesson =
     "Reads and verifies every shard of this node. Damaged shards are restored from the other "
     "nodes. Each node\ndoes this by itself once a week. Use this command when you do not trust a "

@@ -15,6 +15,7 @@
 #include "admin/alarms/cluster_alarms.h"
 #include "base/units.h"
 #include "cli/control_client.h"
+#include "cli/remote/guarded_output.h"
 #include "cli/text/alarm_text.h"
 #include "cli/text/durability_text.h"
 #include "cli/text/layout_text.h"
@@ -172,7 +173,7 @@ int run_status(const Args& args, Terminal& terminal) {
     for (;;) {
         auto answer = ask(args, admin::get_status);
         if (!answer && !args.is_on("watch")) return report_failure(terminal, answer.error());
-        if (args.is_on("watch")) terminal.out << "\x1b[H\x1b[2J";
+        if (args.is_on("watch")) unguarded(terminal.out) << "\x1b[H\x1b[2J";
         if (!answer) {
             terminal.out << fmt::format("hamster: {}\n", answer.error().context);
         } else if (args.is_on("json")) {
@@ -190,7 +191,7 @@ int run_status(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kStatusFlags[] = {
-    kDataDir,
+    kAskedNode,
     {"check", "", "print only the first sentence, and tell it by the exit code", ""},
     {"quiet", "", "with -check: print nothing if the exit code is 0", ""},
     {"watch", "", "show it again every two seconds", ""},

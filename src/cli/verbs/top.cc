@@ -86,12 +86,14 @@ std::string time_of_look(const TopLook& look) {
     return shown_text(time.substr(std::min(time.find('T') + 1, time.size()), 8)) + " UTC";
 }
 
-std::string failure_of_look(const Error& failure) {
-    return failure.code == Code::kUnavailable ? "the node is not running"
-                                              : shown_text(failure.context);
+std::string failure_of_look(const Args& args, const Error& failure) {
+    // From afar, the network may be at fault as well: the error says what is known.
+    const bool is_stopped = failure.code == Code::kUnavailable && args.endpoint == nullptr;
+    return is_stopped ? "the node is not running" : shown_text(failure.context);
 }
 
-std::vector<FrameLine> frame_of_look(const TopLook& look, Canvas canvas, std::string_view keys) {
+std::vector<FrameLine> frame_of_look(const Args& args, const TopLook& look, Canvas canvas,
+                                     std::string_view keys) {
     --canvas.height;
     std::vector<FrameLine> frame =
         frame_of(look.overview, look.history ? &*look.history : nullptr, canvas);
@@ -99,7 +101,7 @@ std::vector<FrameLine> frame_of_look(const TopLook& look, Canvas canvas, std::st
                    FrameLine::Tone::kHead};
     if (look.failure) {
         head = {fmt::format("No answer since {}: {}. Trying again{}", time_of_look(look),
-                            failure_of_look(*look.failure), keys),
+                            failure_of_look(args, *look.failure), keys),
                 FrameLine::Tone::kBad};
     }
     frame.insert(frame.begin(), std::move(head));
@@ -108,13 +110,14 @@ std::vector<FrameLine> frame_of_look(const TopLook& look, Canvas canvas, std::st
 
 void print_look(const Args& args, Terminal& terminal, const TopLook& look) {
     if (look.failure) {
-        const std::string why = failure_of_look(*look.failure);
+        const std::string why = failure_of_look(args, *look.failure);
         show(args, terminal, boost::json::object{{"error", why}}, "No answer: " + why + "\n");
     } else {
         Canvas canvas = canvas_of(terminal);
         canvas.height = std::string::npos;
         std::string text;
-        for (const FrameLine& line : frame_of_look(look, canvas, "")) text += line.text + "\n";
+        for (const FrameLine& line : frame_of_look(args, look, canvas, ""))
+            text += line.text + "\n";
         show(args, terminal, admin::to_json(look.overview), text);
     }
     terminal.out.flush();
@@ -143,7 +146,7 @@ int fill_screen(const Args& args, Terminal& terminal, const TopOptions& options,
             event = Screen::Event::kRedraw;
         }
         if (event == Screen::Event::kRedraw) {
-            screen.draw(frame_of_look(look, canvas_of(terminal), "   (q quits)"));
+            screen.draw(frame_of_look(args, look, canvas_of(terminal), "   (q quits)"));
         }
         const TopClock::time_point now = TopClock::now();
         if (!next.valid() && now >= due) {
@@ -174,7 +177,7 @@ int run_top(const Args& args, Terminal& terminal) {
     return fill_screen(args, terminal, *options, std::move(first));
 }
 
-constexpr Flag kTopFlags[] = {kDataDir,
+constexpr Flag kTopFlags[] = {kAskedNode,
                               {"interval", "TIME", "between two frames", "2s"},
                               {"frames", "N", "print so many frames as plain text, and end", ""},
                               kJson};

@@ -154,7 +154,7 @@ int run_quota_clear_user(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kUsageFlags[] = {
-    kDataDir,
+    kAskedNode,
     {"bucket", "NAME", "only this bucket", ""},
     {"owner", "NAME", "only this user, or root, and the buckets of that owner", ""},
     kJson};
@@ -170,9 +170,9 @@ constexpr std::string_view kUsageLesson =
 
 constexpr Flag kQuotaBytes{"bytes", "SIZE", "of all versions and uploaded parts, or none", ""};
 constexpr Flag kQuotaObjects{"objects", "N", "each old version counts as one; or none", ""};
-constexpr Flag kBucketQuotaFlags[] = {kDataDir, kQuotaBytes, kQuotaObjects, kJson};
+constexpr Flag kBucketQuotaFlags[] = {kAskedNode, kQuotaBytes, kQuotaObjects, kJson};
 constexpr Flag kUserQuotaFlags[] = {
-    kDataDir,
+    kAskedNode,
     kQuotaBytes,
     kQuotaObjects,
     {"requests-per-second", "N", "of all keys of the user, on each node by itself; or none", ""},

@@ -89,7 +89,7 @@ int run_key_revoke(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kKeyFlags[] = {
-    kDataDir,
+    kAskedNode,
     {"policy", "FILE", "the key may do only what both this policy and its user allow", ""},
     {"expires", "DATE", "the key stops working then: YYYY-MM-DD, or YYYY-MM-DDThh:mm:ssZ", ""},
     kJson};

@@ -1,0 +1,28 @@
+// Says why a request to an endpoint has failed, and what to do. Whatever listens there may be no
+// node at all, so little of what it sends is quoted, and none of it can steer a terminal. Pure.
+//
+// kUnavailable: no node was reached. kDenied: asking again will not help.
+#pragma once
+
+#include <cstdint>
+
+#include "admin/control.h"
+#include "admin/operation.h"
+#include "base/result.h"
+#include "cli/remote/endpoint.h"
+#include "http/client.h"
+
+namespace hamster::cli {
+
+// `error` is that of http::Client.
+Error why_no_answer(const Endpoint& endpoint, const admin::Operation& operation,
+                    const Error& error);
+
+// The answer is not the JSON of a node.
+Error why_no_node(const Endpoint& endpoint, const http::Answer& answer);
+
+// A node has answered 401 or 403. `unix_ms` is the time of this machine.
+Error why_denied(const Endpoint& endpoint, const http::Head& head, const admin::Failure& failure,
+                 std::uint64_t unix_ms);
+
+}  // namespace hamster::cli

@@ -1,0 +1,27 @@
+// A stream on which no text can steer a terminal. A verb prints through it when its answers come
+// over the network, where they may be forged: so no verb can forget a field.
+#pragma once
+
+#include <ostream>
+#include <streambuf>
+
+namespace hamster::cli {
+
+// Passes all on to `target`, as without_controls() writes it. It keeps nothing back.
+class GuardedOutput final : private std::streambuf, public std::ostream {
+  public:
+    explicit GuardedOutput(std::ostream* target) : std::ostream(this), target_(target) {}
+    [[nodiscard]] std::ostream& target() const { return *target_; }
+
+  private:
+    std::streamsize xsputn(const char* text, std::streamsize size) override;
+    std::streambuf::int_type overflow(std::streambuf::int_type letter) override;
+    int sync() override;
+
+    std::ostream* target_;
+};
+
+// For the control sequences of the verb itself: `stream`, without its guard if it has one.
+std::ostream& unguarded(std::ostream& stream);
+
+}  // namespace hamster::cli
