@@ -235,6 +235,7 @@ void add_traits(const Operation& operation, JsonObject* described) {
     JsonArray tags;
     tags.emplace_back(subject.substr(0, subject.find('/')));
     (*described)["tags"] = std::move(tags);
+    (*described)["summary"] = operation.summary;
     (*described)["description"] = fmt::format(
         "{} {}",
         operation.has(kSocketOnly) ? "Only the control socket may ask for it."

@@ -70,6 +70,7 @@ struct Operation {
                                                            Caller caller, std::string body);
 
     std::string_view name;
+    std::string_view summary;  // one line for people, in the OpenAPI document
     std::string_view method;
     std::string_view path;
     std::string_view permission;  // an action, as policies write it

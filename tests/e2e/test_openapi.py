@@ -82,6 +82,9 @@ def test_a_node_serves_it_to_anybody_and_it_leads_to_the_operations(node):
     with urllib.request.urlopen(url) as answer:
         document = json.load(answer)
     assert document == printed()
+    drain = document["paths"]["/v1/cluster/drain"]["post"]
+    assert (drain["x-permission"], drain["x-socket-only"]) == ("admin:DrainNode", False)
+    assert "shards off a node" in drain["summary"]
     server = urllib.parse.urljoin("https://example.com/a/api/v1/x", document["servers"][0]["url"])
     assert server == "https://example.com/a/api"
 
