@@ -58,7 +58,8 @@ LayoutStatus layout_status(const proto::LayoutStatus& status) {
 }
 
 Task<Result<Drain>> drain_node(Backend* node, DrainRequest request) {
-    CO_TRY_ASSIGN(const base::NodeId id, member_named(*node->cluster, request.node));
+    auto found = co_await find_member(node, request.node);
+    CO_TRY_ASSIGN(const base::NodeId id, found);
     Drain answer{.node = node->cluster->roster().name_of(id), .node_id = id.hex()};
     auto drained = co_await node->cluster->keeper().layout().drain(id, request.agreed);
     CO_TRY_ASSIGN(const cluster::DrainPlan plan, drained);
@@ -73,7 +74,8 @@ Task<Result<Drain>> drain_node(Backend* node, DrainRequest request) {
 }
 
 Task<Result<Undrain>> undrain_node(Backend* node, NodeRequest request) {
-    CO_TRY_ASSIGN(const base::NodeId id, member_named(*node->cluster, request.node));
+    auto found = co_await find_member(node, request.node);
+    CO_TRY_ASSIGN(const base::NodeId id, found);
     Undrain answer{.node = node->cluster->roster().name_of(id), .node_id = id.hex()};
     auto done = co_await node->cluster->keeper().layout().undrain(id);
     CO_TRY(done);

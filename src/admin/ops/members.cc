@@ -16,6 +16,9 @@ namespace hamster::admin {
 
 using runtime::Task;
 
+namespace {
+
+// As far as this node has applied the log.
 Result<base::NodeId> member_named(const cluster::Cluster& cluster, const std::string& name) {
     if (const proto::Node* node = cluster.roster().find_by_name(name)) {
         return *base::NodeId::from_bytes(node->node_id());
@@ -28,6 +31,14 @@ Result<base::NodeId> member_named(const cluster::Cluster& cluster, const std::st
     std::string names;
     for (const auto& [known, node] : cluster.roster().nodes()) names += " " + node.name();
     return fail(Code::kNotFound, fmt::format("no member is called {}; there are:{}", name, names));
+}
+
+}  // namespace
+
+Task<Result<base::NodeId>> find_member(Backend* node, std::string name) {
+    const auto confirmed = co_await node->metadata->view();
+    CO_TRY(confirmed);
+    co_return member_named(*node->cluster, name);
 }
 
 Releases releases_in(const cluster::Cluster& cluster, const proto::ClusterStatus& status) {
@@ -61,7 +72,10 @@ Task<Result<StopVerdict>> can_stop_node(Backend* node, StopRequest request) {
                        R"(send a JSON object with one of "node", "host" and "zone")");
     }
     if (request.node) {
-        CO_TRY_ASSIGN(const base::NodeId id, member_named(*node->cluster, *request.node));
+        // A known member gets its answer without a quorum, too.
+        auto found = member_named(*node->cluster, *request.node);
+        if (!found) found = co_await find_member(node, *request.node);
+        CO_TRY_ASSIGN(const base::NodeId id, found);
         asked.set_node_id(std::string(id.view()));
     }
     auto judged = co_await node->cluster->keeper().can_stop(std::move(asked));
@@ -77,7 +91,8 @@ Task<Result<StopVerdict>> can_stop_node(Backend* node, StopRequest request) {
 Task<Result<NewLeader>> transfer_leadership(Backend* node, NodeRequest request) {
     base::NodeId id;
     if (!request.node.empty()) {
-        CO_TRY_ASSIGN(id, member_named(*node->cluster, request.node));
+        auto found = co_await find_member(node, request.node);
+        CO_TRY_ASSIGN(id, found);
     }
     auto moved = co_await node->cluster->keeper().transfer(id);
     CO_TRY(moved);
@@ -85,7 +100,8 @@ Task<Result<NewLeader>> transfer_leadership(Backend* node, NodeRequest request) 
 }
 
 Task<Result<Removal>> remove_node(Backend* node, RemoveRequest request) {
-    CO_TRY_ASSIGN(const base::NodeId id, member_named(*node->cluster, request.node));
+    auto found = co_await find_member(node, request.node);
+    CO_TRY_ASSIGN(const base::NodeId id, found);
     const std::string name = node->cluster->roster().name_of(id);
     if (!request.lost) {
         auto removed = co_await node->cluster->keeper().remove(id);

@@ -14,8 +14,9 @@
 
 namespace hamster::admin {
 
+// Knows of every join and removal that was acknowledged before the call, by whichever node.
 // kNotFound, with the names that there are.
-Result<base::NodeId> member_named(const cluster::Cluster& cluster, const std::string& name);
+runtime::Task<Result<base::NodeId>> find_member(Backend* node, std::string name);
 
 struct NodeRequest {
     std::string node{};
