@@ -59,7 +59,7 @@ class Console:
         return answer
 
     def call(self, route, /, **fields):
-        """An operation of the console, or one of the admin API that is a POST: "v1/users/create"."""
+        """An operation of the console, or a POST of the admin API, such as v1/users/create."""
         return self.send("POST", f"api/{route}", json.dumps(fields))
 
     def s3(self, method, bucket=None, key=None, query=(), body=None, headers=()):

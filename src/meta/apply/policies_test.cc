@@ -90,6 +90,29 @@ TEST_F(Policies, TemporaryKeysGoWhenTheyHaveEnded) {
     EXPECT_TRUE(replica_.view().credential("AAAA")->has_value());
 }
 
+TEST_F(Policies, ASignOutIsKeptWhileItsSessionCouldLast) {
+    const std::uint64_t start = replica_.now;
+    const auto end = [&](const std::string& id, std::uint64_t now, std::uint64_t until) {
+        Command command;
+        command.mutable_end_session()->set_session_id(id);
+        command.mutable_end_session()->set_now_ms(start + now);
+        command.mutable_end_session()->set_until_ms(start + until);
+        EXPECT_EQ(level_needed_by(command), kHasConsoleFrom);
+        return replica_.status(command);
+    };
+    const auto is_kept = [&](const std::string& id, std::uint64_t until) {
+        return replica_.view().rows().get(ended_session_row(start + until, id))->has_value();
+    };
+    EXPECT_EQ(end("short", 0, 5000), Answer::INVALID_REQUEST);
+    EXPECT_EQ(end(id16('S', 1), 0, 5000), Answer::OK);
+    EXPECT_EQ(end(id16('S', 2), 0, 60'000), Answer::OK);
+    EXPECT_TRUE(is_kept(id16('S', 1), 5000));
+    replica_.now += 100'000;  // cluster time is ahead of the clocks
+    EXPECT_EQ(end(id16('S', 3), 10'000, 90'000), Answer::OK);
+    EXPECT_FALSE(is_kept(id16('S', 1), 5000));
+    EXPECT_TRUE(is_kept(id16('S', 2), 60'000));
+}
+
 TEST_F(Policies, SessionsAreCountedUntilTheyEndOrGo) {
     const std::uint64_t start = replica_.now;
     const auto put = [&](const std::string& name, std::uint64_t issued, std::uint64_t ends) {
