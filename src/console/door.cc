@@ -22,7 +22,6 @@ namespace {
 
 constexpr std::string_view kApi = "/api/";
 constexpr std::string_view kAdminApi = "/api/v1/";
-constexpr std::size_t kMaxLargeBodies = 2;  // on one loop; each has some MiB
 
 constexpr iam::FaultCode kNoRoute{"NotFound", 404};
 constexpr iam::FaultCode kWrongMethod{"MethodNotAllowed", 405};
@@ -195,7 +194,7 @@ Door::Answered Door::route(Call* call) {
 
 Door::Answered Door::call_admin(Call* call) {
     const std::string path = call->head->raw_path.substr(kApi.size() - 1);
-    auto body = co_await read_admin_body(call, path);
+    auto body = co_await call->visit->read_body(admin::kMaxBodyBytes);
     CO_TRY(body);
     Outcome<s3::VerifiedQuery> query = iam::refuse(iam::kAccessDenied, "");
     if (call->session == nullptr) {
@@ -217,20 +216,6 @@ Door::Answered Door::call_admin(Call* call) {
     auto answer = co_await runtime::run_on(site_->control->executor,
                                            site_->api->call(&*query, path, std::move(*body), via));
     co_return reply_of(std::move(answer));
-}
-
-Task<Outcome<std::string>> Door::read_admin_body(Call* call, std::string_view path) {
-    const admin::Operation* const operation = admin::operation_at(path);
-    const std::size_t limit =
-        operation != nullptr ? operation->max_body_bytes : admin::kMaxBodyBytes;
-    const std::size_t large = limit > admin::kMaxBodyBytes ? 1 : 0;
-    if (large_bodies_ + large > kMaxLargeBodies)
-        co_return std::unexpected(s3::refuse(s3::ErrorCode::kSlowDown).error());
-    large_bodies_ += large;
-    auto body = co_await call->visit->read_body(limit);
-    large_bodies_ -= large;
-    CO_TRY(body);
-    co_return std::move(*body);
 }
 
 void Door::count(std::string_view path, int status) {

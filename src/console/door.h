@@ -3,7 +3,6 @@
 // docs/internals/console.md has the routes.
 #pragma once
 
-#include <cstddef>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,13 +30,11 @@ class Door final : public s3::Door {
     [[nodiscard]] std::optional<s3::Reply> file_for(const s3::RequestHead& head) const;
     Answered route(Call* call);
     Answered call_admin(Call* call);
-    runtime::Task<iam::Outcome<std::string>> read_admin_body(Call* call, std::string_view path);
     void count(std::string_view path, int status);
 
     const Site* site_;
     s3::Context* context_;
     std::vector<std::string> tags_;  // of the files
-    std::size_t large_bodies_ = 0;   // being read before their signature can be checked
 };
 
 }  // namespace hamster::console
