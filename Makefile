@@ -5,7 +5,7 @@ DATA ?= ./data
 SEED ?= 1
 export JOBS
 
-.PHONY: help tools setup build run check test test-full test-unit test-sim test-e2e test-compat test-asan test-tsan
+.PHONY: help tools setup build run check test test-full test-unit test-sim test-e2e test-console test-compat test-asan test-tsan
 .PHONY: bench lint lint-quick format reference fuzz sim dist clean
 
 help: ## this list
@@ -39,6 +39,8 @@ test-sim: tools ## the simulator: thousands of seeds
 	@scripts/test sim
 test-e2e: tools ## real processes: kill -9, full disk, upgrades
 	@scripts/test e2e
+test-console: tools ## the web console in a real browser
+	@scripts/test console
 test-compat: tools ## the real S3 clients at their defaults
 	@scripts/test compat
 test-asan: tools ## unit tests and seeds under ASan and UBSan, and a short run of every fuzzer
@@ -59,14 +61,16 @@ bench: setup ## measure everything and write the figures into docs/internals/per
 lint: tools ## format, rules and linters, clang-tidy among them
 	@scripts/lint
 
-lint-quick: tools ## the same without clang-tidy: seconds
+lint-quick: tools ## the same without clang-tidy and the console's types: seconds
 	@scripts/lint --quick
 
 reference: build ## write the reference of commands and metrics from the code
 	@scripts/reference
 
-format: tools ## clang-format everything
+format: tools ## clang-format and prettier on everything
 	@git ls-files -co --exclude-standard '*.cc' '*.h' '*.inl' | xargs clang-format-19 -i
+	@scripts/setup eslint
+	@build/eslint/node_modules/.bin/prettier --log-level warn --write src/console/web/src
 
 fuzz: tools ## run every fuzzer for FUZZ_SECONDS (default 60) each
 	@scripts/build asan fuzzers

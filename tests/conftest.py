@@ -11,6 +11,7 @@ from hamster_process import BINARY, MORE_ENVIRONMENT, Hamster  # noqa: E402
 # Else garbage stays for a minute, the reconciler rests for 5 s, and each new node writes 128 MiB.
 TIMERS = "garbage=6s,round=2s"
 MORE_ENVIRONMENT["HAMSTER_TEST_SETTINGS"] = f"{TIMERS},files=4MiB"
+BROWSERS = 3  # for the tests of the console, at most
 
 
 def pytest_configure():
@@ -31,7 +32,11 @@ def pytest_collection_modifyitems(config, items):
         return
     units = {}
     for item in items:
-        if shares_a_fixture(item):
+        if "browser" in item.fixturenames and item.path.parent.name == "console":
+            # Each worker that gets such a test starts a browser, and keeps it.
+            worker = zlib.crc32(item.path.stem.encode()) % BROWSERS
+            item.add_marker(pytest.mark.xdist_group(f"console-{worker}"))
+        elif shares_a_fixture(item):
             item.add_marker(pytest.mark.xdist_group(item.path.stem))
         group = item.get_closest_marker("xdist_group")
         units.setdefault(group.args[0] if group else item.nodeid, []).append(item)

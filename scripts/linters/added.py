@@ -13,6 +13,7 @@ import subprocess
 from collections.abc import Callable
 
 OLDER = "scripts/linters/older.txt"
+CONSOLE = "src/console/web/src/"  # has checks of its own: console.py
 PYTHON_TOOLS = "build/venv/bin"
 NODE_PACKAGES = "build/eslint"
 NODE_TOOLS = f"{NODE_PACKAGES}/node_modules/.bin"
@@ -24,7 +25,7 @@ def checks(changed: list[str]) -> list[tuple[str, Check, list[str]]]:
     """Name, check and what it looks at, as scripts/lint runs them."""
     with open(OLDER, encoding="utf-8") as lines:
         older = lines.read().splitlines()
-    added = [path for path in changed if path not in older]
+    added = [path for path in changed if path not in older and not path.startswith(CONSOLE)]
     python = [path for path in added if is_python(path)]
     typescript = [path for path in added if path.endswith((".ts", ".tsx"))]
     javascript = [path for path in added if path.endswith((".js", ".mjs"))]
@@ -87,13 +88,13 @@ def install_node_packages() -> list[str]:
     return output_of_failure(["scripts/setup", "eslint"])
 
 
-def check_eslint(paths: list[str]) -> list[str]:
+def check_eslint(paths: list[str], rules: str = "eslint.config.mjs") -> list[str]:
     if not paths:
         return []
     if problems := install_node_packages():
         return problems
     # Its imports are looked for beside it.
-    config = shutil.copy("scripts/linters/eslint.config.mjs", NODE_PACKAGES)
+    config = shutil.copy(f"scripts/linters/{rules}", NODE_PACKAGES)
     eslint = [f"{NODE_TOOLS}/eslint", "--config", config, "--format", "json", *paths]
     run = subprocess.run(eslint, capture_output=True, text=True, check=False)
     if run.returncode not in (0, 1):  # 1: it has findings

@@ -94,10 +94,14 @@ SIM = [
     simulation("fresh cluster seeds", f"--cluster {seeds(CLUSTER_SEEDS)}"),
 ]
 REAL = [
-    processes("real processes and clients", "-m 'not full and not tsan' tests/e2e tests/compat")
+    processes(
+        "real processes, clients and the console",
+        "-m 'not full and not tsan' tests/e2e tests/compat tests/console",
+    )
 ]
 E2E = [processes("end to end", "-m 'not tsan' tests/e2e")]
 COMPAT = [processes("clients", "tests/compat")]
+CONSOLE = [processes("console", "tests/console")]
 ASAN = [
     Step(ASAN_BINARIES, SANITIZERS, build("asan", "hamster-sim fuzzers")),
     Step("corpus of the fuzzers", SANITIZERS, "scripts/fuzz 0", (ASAN_BINARIES,), "tests"),
@@ -105,7 +109,9 @@ ASAN = [
     under_asan("cluster seeds under ASan", f"--cluster {seeds(ASAN_CLUSTER_SEEDS)}"),
 ]
 
-SLOW_REAL = [processes("long tests and older releases", "-m full tests/e2e tests/compat")]
+SLOW_REAL = [
+    processes("long tests and older releases", "-m full tests/e2e tests/compat tests/console")
+]
 SLOW_SIM = [
     simulation("more seeds", seeds(setting("MORE_SEEDS", 1700), after=SEEDS)),
     simulation(
@@ -154,7 +160,7 @@ SLOW_ASAN = [
 TIDY = [Step("clang-tidy on every unit", RELEASE, "scripts/lint --all")]
 
 # In the order in which they run, lane by lane.
-STEPS = [BUILD_BINARY, INSTALL_CLIENTS] + UNIT + SIM + REAL + E2E + COMPAT + ASAN
+STEPS = [BUILD_BINARY, INSTALL_CLIENTS] + UNIT + SIM + REAL + E2E + COMPAT + CONSOLE + ASAN
 STEPS += SLOW_REAL + TSAN + SLOW_SIM + SLOW_ASAN + TIDY
 
 LAYERS = {
@@ -164,6 +170,7 @@ LAYERS = {
     "sim": SIM + SLOW_SIM,
     "e2e": E2E,
     "compat": COMPAT,
+    "console": CONSOLE,
     "asan": ASAN + SLOW_ASAN,
     "tsan": TSAN,
 }

@@ -8,5 +8,4 @@ hamster_test(console
     SOURCES
         attempts_test.cc cookie_test.cc)
 
-add_library(hamster_console_files STATIC web_files.cc)
-target_include_directories(hamster_console_files PRIVATE ${HAMSTER_ROOT}/src)
+add_subdirectory(web)

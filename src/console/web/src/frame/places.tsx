@@ -1,0 +1,67 @@
+// The entries of the menu, and the screens behind them. An entry is hidden from who may not use it.
+import type { AdminAction } from "api-types";
+import type { ComponentChildren } from "preact";
+
+import { Access, MyKeys } from "../access";
+import { may } from "../api";
+import { Browser, BucketList } from "../browse";
+import { Encryption, Health, Nodes } from "../operator";
+import { BucketSettings } from "../owner";
+import { t } from "../texts";
+import { type IconName, NotFound } from "../ui";
+
+interface Place {
+  /** The first segment of its URLs. */
+  name: string;
+  label: string;
+  icon: IconName;
+  /** The user needs one of these. */
+  needs?: AdminAction[];
+  /** Gets the segments after the first. */
+  screen: (path: readonly string[]) => ComponentChildren;
+}
+
+function bucketScreen([bucket, part, ...rest]: readonly string[]) {
+  if (bucket === undefined) return <BucketList />;
+  if (part === undefined) return <Browser key={bucket} bucket={bucket} />;
+  if (part === "settings") return <BucketSettings key={bucket} bucket={bucket} path={rest} />;
+  return <NotFound />;
+}
+
+/** The first one that a user may use is where they begin. */
+export const PLACES: Place[] = [
+  {
+    name: "health",
+    label: t.frame.health,
+    icon: "health",
+    needs: ["admin:GetStatus"],
+    screen: (path) => <Health path={path} />,
+  },
+  { name: "buckets", label: t.frame.buckets, icon: "bucket", screen: bucketScreen },
+  {
+    name: "nodes",
+    label: t.frame.nodes,
+    icon: "server",
+    needs: ["admin:GetStatus"],
+    screen: (path) => <Nodes path={path} />,
+  },
+  {
+    name: "access",
+    label: t.frame.access,
+    icon: "group",
+    needs: ["admin:ListUsers", "admin:ListGroups", "admin:ListPolicies", "admin:ListProviders"],
+    screen: (path) => <Access path={path} />,
+  },
+  {
+    name: "encryption",
+    label: t.frame.encryption,
+    icon: "lock",
+    needs: ["admin:ListMasterKeys"],
+    screen: (path) => <Encryption path={path} />,
+  },
+  { name: "keys", label: t.frame.myKeys, icon: "key", screen: (path) => <MyKeys path={path} /> },
+];
+
+export function placesOfUser(): Place[] {
+  return PLACES.filter((place) => !place.needs || may(...place.needs));
+}

@@ -1,0 +1,102 @@
+"""A browser for each worker, a profile for each test, and nginx in front of a node."""
+
+import contextlib
+import os
+import shutil
+import subprocess
+
+import boto3
+import pytest
+from botocore.config import Config
+from console_client import Console
+from console_page import FAR_HOST, ConsolePage
+from hamster_process import ACCESS_KEY, SECRET_KEY
+from playwright.sync_api import sync_playwright
+from ports import free_port, port_is_free
+
+from cluster import wait_for
+
+FLAGS = [
+    "--disable-gpu",
+    "--disable-quic",
+    "--disable-sync",
+    "--no-first-run",
+    "--no-proxy-server",
+    "--disable-background-networking",
+    "--disable-component-update",
+    f"--host-resolver-rules=MAP {FAR_HOST} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+]
+
+
+@pytest.fixture(scope="session")
+def browser(tmp_path_factory):
+    """It knows no host but this one."""
+    program = shutil.which("chromium")
+    assert program, "chromium is missing: run `make setup`"
+    environment = {**os.environ, "HOME": str(tmp_path_factory.mktemp("browser"))}
+    with sync_playwright() as playwright:
+        chromium = playwright.chromium.launch(executable_path=program, args=FLAGS, env=environment)
+        yield chromium
+        chromium.close()
+
+
+@pytest.fixture
+def open_console(browser):
+    """`open_console(url)` is a new browser profile for the console at this URL. The test fails if
+    one has faults at its end. Name this fixture after those of the nodes, so that it ends first."""
+    with contextlib.ExitStack() as opened:
+        yield lambda url, **options: opened.enter_context(
+            contextlib.closing(ConsolePage(browser, url, **options))
+        )
+
+
+@pytest.fixture
+def console(hamster, open_console):
+    """At the node that the tests of a file share. Nobody is signed in yet."""
+    return open_console(hamster.admin)
+
+
+@pytest.fixture(scope="module")
+def s3(hamster):
+    """boto3 as root, to prepare and to check."""
+    return boto3.client(
+        "s3",
+        endpoint_url=hamster.endpoint,
+        region_name="us-east-1",
+        aws_access_key_id=ACCESS_KEY,
+        aws_secret_access_key=SECRET_KEY,
+        config=Config(proxies={}),
+    )
+
+
+@pytest.fixture(scope="module")
+def root(hamster):
+    """The routes of the console as root, without a browser."""
+    return Console(hamster.admin).sign_in()
+
+
+@pytest.fixture
+def behind_nginx(tmp_path_factory):
+    """`behind_nginx(node)` is the URL of its console under a sub-path, through a proxy that
+    refuses requests of more than 100 MB."""
+    proxies = []
+
+    def start(node):
+        home, port = tmp_path_factory.mktemp("nginx"), free_port()
+        kinds = ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+        folders = "".join(f"{kind}_temp_path {home}/{kind};" for kind in kinds)
+        (home / "nginx.conf").write_text(
+            f"daemon off; master_process off; pid {home}/pid; events {{}} http {{ access_log off;"
+            f"{folders} server {{ listen 127.0.0.1:{port}; client_max_body_size 100000000;"
+            f" location /tools/storage/ {{ proxy_pass http://127.0.0.1:{node.admin_port}/;"
+            " proxy_http_version 1.1; proxy_set_header Host $http_host; } } }"
+        )
+        command = ["/usr/sbin/nginx", "-p", home, "-c", "nginx.conf", "-e", home / "error.log"]
+        proxies.append(subprocess.Popen(command))
+        wait_for("nginx listens", lambda: not port_is_free(port))
+        return f"http://127.0.0.1:{port}/tools/storage/"
+
+    yield start
+    for proxy in proxies:
+        proxy.kill()
+        proxy.wait()
