@@ -136,5 +136,49 @@ export const t = {
   access: {
     myKeys: "My keys",
     title: "Access",
+
+    // A new key pair, and the settings for tools.
+    accessKey: "Access key",
+    command: "Command",
+    connect: "Connect a tool",
+    done: "Done",
+    guessedUrl: (url: string) =>
+      `The address ${url} is a guess. If your tool reaches Hamster at another one, use that. An operator sets it with “serve -public-url”.`,
+    hideSecret: "Hide the secret",
+    loopbackUrl: (url: string) =>
+      `The address ${url} works only on the machine where Hamster runs. Elsewhere, use the address by which you reach that machine. An operator sets it with “serve -public-url”.`,
+    noUrl:
+      "This node serves no S3. Put the address of another node in place of S3-ADDRESS. An operator sets it with “serve -public-url”.",
+    secretKey: "Secret key",
+    sessionToken: "Session token",
+    showSecret: "Show the secret",
+    tool: "Tool",
+    toolSettings: "Settings",
+    tools: {
+      aws: {
+        name: "AWS CLI",
+        where: "Add this to the file ~/.aws/config:",
+        then: "Then try it:",
+        note: "Older releases of the CLI ignore endpoint_url and go to Amazon. Give them --endpoint-url in each command.",
+      },
+      environment: {
+        name: "Environment",
+        where: "Run this in a shell. The AWS CLI and most SDKs read these variables:",
+        then: "Then try it:",
+        note: "Older programs ignore AWS_ENDPOINT_URL and go to Amazon. Give them the address in their own settings.",
+      },
+      rclone: {
+        name: "rclone",
+        where: "Add this to the file that “rclone config file” names:",
+        then: "Then try it:",
+        note: "With no_check_bucket, rclone works without the right to create buckets, and creates none.",
+      },
+      restic: {
+        name: "restic",
+        where: "Run this in a shell:",
+        then: "Then create the repository, once. restic asks you for a password that encrypts it:",
+        note: "restic must read, write and delete. Older releases need a key for the whole bucket to create a repository.",
+      },
+    },
   },
 };

@@ -58,15 +58,17 @@ interface CodeProps {
   label: string;
   /** Shows the label above the block. */
   titled?: boolean;
+  /** On the screen in place of `text`, for example with a secret hidden. */
+  shown?: string;
 }
 
 /** Long lines wrap; what is copied is exact. */
-export function Code({ text, label, titled }: CodeProps) {
+export function Code({ text, label, titled, shown = text }: CodeProps) {
   return (
     <div class="field" role="group" aria-label={label}>
       {titled && <div class="field-label">{label}</div>}
       <div class="code">
-        <pre dir="ltr">{text}</pre>
+        <pre dir="ltr">{shown}</pre>
         <CopyButton text={text} label={t.ui.copyThis(label)} />
       </div>
     </div>
@@ -74,7 +76,7 @@ export function Code({ text, label, titled }: CodeProps) {
 }
 
 /** A secret that the server tells only once. */
-export function Secret({ text, label }: Omit<CodeProps, "titled">) {
+export function Secret({ text, label }: Pick<CodeProps, "text" | "label">) {
   const [isShown, setShown] = useState(false);
   return (
     <div class="stack">
