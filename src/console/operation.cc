@@ -5,7 +5,11 @@
 #include <boost/json/serialize.hpp>
 #include <utility>
 
+#include "console/ops/browse.h"
+#include "console/ops/buckets.h"
 #include "console/ops/session.h"
+#include "console/ops/share.h"
+#include "console/ops/zip.h"
 #include "console/replies.h"
 
 namespace hamster::console {
@@ -40,7 +44,7 @@ Operation row(std::string_view name, Callers callers, std::optional<limit::Class
             perform_json<Request, Answer>};
 }
 
-[[maybe_unused]] Operation download(std::string_view name, limit::Class queue, Download handler) {
+Operation download(std::string_view name, limit::Class queue, Download handler) {
     const Operation::Perform perform = [](const Operation* self, Call* call, std::string /*body*/) {
         return reinterpret_cast<Download>(self->handler)(call);
     };
@@ -59,15 +63,19 @@ constexpr std::nullopt_t kAtOnce = std::nullopt;
 
 const Operation kOperations[] = {
     // Sessions
-    row("welcome", kAnybody, kAtOnce, welcome),
-    row("sign-in", kAnybody, kAtOnce, sign_in),
-    row("session", kSignedIn, kAtOnce, describe_session),
-    row("renew", kSignedIn, kAtOnce, renew),
+    row("welcome", kAnybody, kAtOnce, welcome), row("sign-in", kAnybody, kAtOnce, sign_in),
+    row("session", kSignedIn, kAtOnce, describe_session), row("renew", kSignedIn, kAtOnce, renew),
     row("sign-out", kSignedIn, kAtOnce, sign_out),
 
     // Single sign-on
 
     // Buckets and files
+    row("buckets", kSignedIn, limit::Class::kListing, list_buckets),
+    row("bucket", kSignedIn, limit::Class::kControl, describe_bucket),
+    row("browse", kSignedIn, limit::Class::kListing, browse),
+    row("zip-check", kSignedIn, limit::Class::kListing, check_zip),
+    download("zip", limit::Class::kLargeRead, download_zip),
+    row("share", kSignedIn, limit::Class::kControl, share),
 
     // The caller's own keys, and policies
 };

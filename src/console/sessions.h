@@ -28,14 +28,16 @@ struct SessionRecord {
     std::uint64_t latest_ms = 0;  // no renewal goes beyond it
     std::string origin;           // of the page that signed in
     std::string access_key_id;
-    std::string mark;  // as in s3::SessionClaim, in hex
+    std::string mark;         // as in s3::SessionClaim, in hex
+    bool is_sign_on = false;  // KeyIs::kOfSession
     admin::Fields fields() {
         return {{"id", &id},
                 {"ends_ms", &ends_ms},
                 {"latest_ms", &latest_ms},
                 {"origin", &origin},
                 {"access_key_id", &access_key_id},
-                {"mark", &mark}};
+                {"mark", &mark},
+                {"is_sign_on", &is_sign_on}};
     }
 };
 

@@ -2,6 +2,9 @@
 // outlive every door.
 #pragma once
 
+#include <atomic>
+#include <cstdint>
+#include <memory>
 #include <string>
 
 #include "admin/api.h"
@@ -21,6 +24,9 @@ struct Site {
     iam::KeyMaker keys = {};
     iam::Fetch fetch = {};  // asks OpenID providers
     Attempts* attempts = nullptr;
+    // Bytes that the ZIP downloads under way keep.
+    std::shared_ptr<std::atomic<std::uint64_t>> zip_memory =
+        std::make_shared<std::atomic<std::uint64_t>>(0);
 
     // These two run on the control loop.
     runtime::World* control = nullptr;

@@ -39,18 +39,6 @@ Outcome<std::uint64_t> trace(const Call& call, const s3::Rights& who, proto::Key
     return who.expires_ms;
 }
 
-Outcome<> check_room(const Call& call, std::string_view caller) {
-    TRY_ASSIGN(const std::uint64_t own, call.view->sessions_of(caller, call.now_ms));
-    TRY_ASSIGN(const std::uint64_t all, call.view->sessions_of("", call.now_ms));
-    if (own < kMaxSessionsOfCaller && all < kMaxSessions) return {};
-    const bool is_own = own >= kMaxSessionsOfCaller;
-    return refuse(kThrottling,
-                  fmt::format("Rate exceeded: {} {} temporary keys that have not ended. Use each "
-                              "one until it ends, or ask for shorter ones.",
-                              is_own ? "you have" : "there are",
-                              is_own ? kMaxSessionsOfCaller : kMaxSessions));
-}
-
 // Nodes of older releases do not know these.
 void forget_trace(proto::KeySession* session) {
     session->clear_asked_by();
@@ -61,12 +49,24 @@ void forget_trace(proto::KeySession* session) {
 
 }  // namespace
 
+Outcome<> check_room(const meta::View& view, std::string_view caller, std::uint64_t now_ms) {
+    TRY_ASSIGN(const std::uint64_t own, view.sessions_of(caller, now_ms));
+    TRY_ASSIGN(const std::uint64_t all, view.sessions_of("", now_ms));
+    if (own < kMaxSessionsOfCaller && all < kMaxSessions) return {};
+    const bool is_own = own >= kMaxSessionsOfCaller;
+    return refuse(kThrottling,
+                  fmt::format("Rate exceeded: {} {} temporary keys that have not ended. Use each "
+                              "one until it ends, or ask for shorter ones.",
+                              is_own ? "you have" : "there are",
+                              is_own ? kMaxSessionsOfCaller : kMaxSessions));
+}
+
 Outcome<> issue(Call& call, const s3::Rights& who, proto::KeySession session,
                 std::uint64_t seconds) {
     std::uint64_t expires_ms = (call.now_ms / 1000 + seconds) * 1000;
     TRY_ASSIGN(const std::uint64_t latest_ms, trace(call, who, &session));
     if (latest_ms != 0) expires_ms = std::min(expires_ms, latest_ms);
-    TRY(check_room(call, session.caller()));
+    TRY(check_room(*call.view, session.caller(), call.now_ms));
     const KeyPair pair = call.keys->temporary_pair(expires_ms);
     if (who.person.is_zero() && !session.parent_key().empty()) {
         // The secret that the request was verified with: root may have another one by now.

@@ -16,6 +16,9 @@ inline constexpr std::uint64_t kMaxSessionsOfCaller = 200'000;
 // About 1 GB of metadata. One caller can take only a tenth of it.
 inline constexpr std::uint64_t kMaxSessions = 10 * kMaxSessionsOfCaller;
 
+// Throttling: there is no room for one more temporary key of this caller.
+Outcome<> check_room(const meta::View& view, std::string_view caller, std::uint64_t now_ms);
+
 // Plans the key and writes its Credentials. `who` asks for it, and the key ends with theirs. After
 // a web token, `session` names the provider and the caller. Throttling: there are too many.
 Outcome<> issue(Call& call, const s3::Rights& who, proto::KeySession session,

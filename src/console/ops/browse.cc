@@ -1,0 +1,78 @@
+#include "console/ops/browse.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "console/ops/deputy.h"
+#include "console/ops/folder_scan.h"
+#include "meta/schema/limits.h"
+
+namespace hamster::console {
+
+using iam::Outcome;
+using runtime::Task;
+
+namespace {
+
+// Then the answer has a cursor, even if nothing was found.
+constexpr int kMostStepsOfRequest = 50;
+
+Outcome<> check_browse(const BrowseRequest& request) {
+    if (request.limit == 0 || request.limit > kMostEntriesOfPage) {
+        return iam::refuse(iam::kValidationError,
+                           fmt::format("The limit is from 1 to {}.", kMostEntriesOfPage));
+    }
+    if (request.prefix.size() > meta::kMaxKeyBytes || request.filter.size() > meta::kMaxKeyBytes) {
+        return iam::refuse(iam::kValidationError,
+                           fmt::format("No key has more than {} bytes.", meta::kMaxKeyBytes));
+    }
+    return {};
+}
+
+}  // namespace
+
+Task<Outcome<FolderPage>> read_folder(Deputy* deputy, BrowseRequest request) {
+    CO_TRY(check_browse(request));
+    auto viewed = co_await deputy->context()->metadata->view();
+    CO_TRY_ASSIGN(const meta::View view, viewed);
+    const Listing listing{.bucket = request.bucket,
+                          .prefix = request.prefix,
+                          .is_recursive = request.recursive,
+                          .of_versions = request.deleted || request.at_ms,
+                          .max_keys = request.limit};
+    CO_TRY_ASSIGN(const proto::Bucket bucket, deputy->authorize(view, listing.request()));
+
+    const auto may_list_versions = [&](const std::string& prefix, bool is_recursive) {
+        const Listing versions{listing.bucket, prefix, is_recursive, true, listing.max_keys};
+        return deputy->may(view, versions.request());
+    };
+    const bool may_enter_all = listing.of_versions && may_list_versions(listing.prefix, true);
+    FolderScan scan(&view, id_of(bucket), std::move(request), [&](const std::string& folder) {
+        return may_enter_all || may_list_versions(folder, true);
+    });
+    for (int step = 0; step < kMostStepsOfRequest && !scan.is_done(); ++step) {
+        if (step > 0) co_await runtime::yield();
+        const auto stepped = scan.step(kRowsOfStep);
+        if (!stepped && stepped.error().code == Code::kInvalid)
+            co_return iam::refuse(iam::kValidationError, stepped.error().context);
+        CO_TRY(stepped);
+    }
+    FolderPage page = scan.take_page();
+    const bool shows_versions =
+        listing.of_versions || (bucket.versioning() != proto::VERSIONING_NEVER &&
+                                may_list_versions(listing.prefix, listing.is_recursive));
+    if (!shows_versions) {
+        for (FileEntry& file : page.files) file.version.reset();
+    }
+    CO_TRY(deputy->status());
+    co_return page;
+}
+
+Task<Outcome<FolderPage>> browse(Call* call, BrowseRequest request) {
+    Deputy deputy(*call);
+    auto page = co_await read_folder(&deputy, std::move(request));
+    co_return page;
+}
+
+}  // namespace hamster::console

@@ -1,0 +1,265 @@
+#include "console/ops/bucket_cards.h"
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <set>
+#include <utility>
+
+#include "meta/view/usage.h"
+#include "s3/auth/acl.h"
+#include "s3/auth/authorize.h"
+
+namespace hamster::console {
+
+namespace {
+
+constexpr std::array<std::string_view, 4> kFileActions{"s3:GetObject", "s3:ListBucket",
+                                                       "s3:ListBucketVersions", "s3:PutObject"};
+// Questions about files and buckets that do not exist need some name.
+constexpr std::string_view kAnyFile = "a";
+constexpr std::string_view kAnyBucket = "any-name";
+constexpr std::string_view kAnyVersion = "00000000000000000000000000000001";
+
+std::vector<NamedPlace> places_of_all(const s3::PolicyList& policies, const s3::Rights& who,
+                                      std::span<const std::string_view> actions) {
+    std::vector<NamedPlace> places;
+    for (const access::Attached& one : policies.all())
+        std::ranges::move(places_in(*one.policy, who, actions), std::back_inserter(places));
+    return places;
+}
+
+bool is_in_folder(const std::string& prefix, const std::vector<std::string>& folders) {
+    return std::ranges::any_of(folders, [&prefix](const std::string& folder) {
+        return (folder.empty() || folder.ends_with('/')) && prefix.starts_with(folder);
+    });
+}
+
+std::string versioning_of(const proto::Bucket& bucket) {
+    if (bucket.versioning() == proto::VERSIONING_NEVER) return "never";
+    return bucket.versioning() == proto::VERSIONING_ENABLED ? "enabled" : "suspended";
+}
+
+std::optional<DefaultRetention> retention_of(const proto::ObjectLock& lock) {
+    if (lock.mode() == proto::RETENTION_NONE) return std::nullopt;
+    DefaultRetention retention{lock.mode() == proto::RETENTION_GOVERNANCE ? "GOVERNANCE"
+                                                                          : "COMPLIANCE"};
+    if (lock.days() != 0) retention.days = lock.days();
+    if (lock.years() != 0) retention.years = lock.years();
+    return retention;
+}
+
+}  // namespace
+
+BucketCards::BucketCards(Deputy* deputy, const meta::View* view)
+    : deputy_(deputy),
+      view_(view),
+      rights_(&s3::rights_of(deputy->who())),
+      lists_buckets_(deputy->may_of_service(*view, {})),
+      places_(places_of_all(rights_->of_identity, *rights_, kFileActions)),
+      leads_(places_) {
+    for (const s3::PolicyList* narrower : {&rights_->of_session, &rights_->of_key}) {
+        for (NamedPlace& place : places_of_all(*narrower, *rights_, kFileActions)) {
+            if (place.is_one_bucket() || rights_->has_all) leads_.push_back(place);
+            places_.push_back(std::move(place));
+        }
+    }
+}
+
+bool BucketCards::may(const S3Request& request) {
+    ++questions_;
+    return deputy_->may(*view_, request);
+}
+
+bool BucketCards::may_read(const proto::Bucket& bucket, std::string_view setting) {
+    return may(S3Request{.bucket = bucket.name()}.about(setting));
+}
+
+bool BucketCards::is_listed(const proto::Bucket& bucket) const {
+    return sees_all() || (lists_buckets_ && bucket.owner() == deputy_->who().user.view());
+}
+
+bool BucketCards::may_create() {
+    constexpr std::array<std::string_view, 1> kCreate{"s3:CreateBucket"};
+    std::set<std::string> names{std::string(kAnyBucket)};
+    for (const auto* policies : {&rights_->of_identity, &rights_->of_session, &rights_->of_key}) {
+        for (const NamedPlace& place : places_of_all(*policies, *rights_, kCreate)) {
+            std::string name;
+            for (const char c : place.bucket)
+                name += c == '*' ? "aaa" : std::string(1, c == '?' ? 'a' : c);
+            if (names.size() < kMostPrefixesTried) names.insert(std::move(name));
+        }
+    }
+    return std::ranges::any_of(names, [this](const std::string& name) {
+        return deputy_->may_of_service(*view_, {.method = "PUT", .bucket = name}).has_value();
+    });
+}
+
+Result<std::vector<NamedPlace>> BucketCards::granted_in(const proto::Bucket& bucket) const {
+    std::vector<NamedPlace> none;
+    if (!bucket.has_policy()) return none;
+    TRY_ASSIGN(const auto setting, view_->setting(id_of(bucket), proto::BucketSetting::kPolicy));
+    if (!setting || !may_name(setting->policy().document(), *rights_)) return none;
+    const auto parsed = deputy_->context()->policies.find(setting->policy().document(),
+                                                          access::PolicyKind::kBucket);
+    return parsed ? places_in(parsed->policy, *rights_, kFileActions) : none;
+}
+
+Result<bool> BucketCards::names_caller(const proto::Bucket& bucket) const {
+    TRY_ASSIGN(const std::vector<NamedPlace> granted, granted_in(bucket));
+    if (!granted.empty() || !bucket.has_acls()) return !granted.empty();
+    TRY_ASSIGN(const auto setting, view_->setting(id_of(bucket), proto::BucketSetting::kAcl));
+    const auto is_callers = [this](const proto::Acl::Grant& grant) {
+        return grant.grantee() == proto::Acl::USER && grant.user() == deputy_->who().user.view();
+    };
+    return setting && std::ranges::any_of(setting->acl().grants(), is_callers);
+}
+
+std::vector<std::string> BucketCards::listable(const std::string& bucket, const std::string& prefix,
+                                               const std::vector<NamedPlace>& places) {
+    std::set<std::string> named;
+    for (const NamedPlace& place : places) {
+        named.insert(place.lists.begin(), place.lists.end());
+        named.insert(place.key_start);
+    }
+    std::vector<std::string> found;
+    std::size_t tried = 0;
+    for (const std::string& one : named) {
+        if (one == prefix || !one.starts_with(prefix) || is_in_folder(one, found)) continue;
+        if (++tried > kMostPrefixesTried) break;
+        // Policies often name a folder with and without its slash.
+        if (named.contains(one + "/") && may(Listing{bucket, one + "/"}.request())) continue;
+        if (may(Listing{bucket, one}.request())) found.push_back(one);
+    }
+    return found;
+}
+
+Result<BucketCard> BucketCards::places_of(const proto::Bucket& bucket, const std::string& prefix) {
+    BucketCard card;
+    card.name = bucket.name();
+    card.may_list = may(Listing{card.name, prefix}.request());
+    if (card.may_list) return card;
+    TRY_ASSIGN(std::vector<NamedPlace> places, granted_in(bucket));
+    std::ranges::copy_if(places_, std::back_inserter(places),
+                         [&card](const NamedPlace& place) { return place.is_in(card.name); });
+    card.prefixes = listable(card.name, prefix, places);
+
+    std::set<std::pair<std::string, std::string>> files{{prefix, prefix + std::string(kAnyFile)}};
+    for (const NamedPlace& place : places) {
+        if (!place.any_key.empty() && place.key_start.starts_with(prefix) &&
+            files.size() < kMostPrefixesTried) {
+            files.emplace(place.key_start, place.any_key);
+        }
+    }
+    std::vector<std::string>& unlisted = card.unlisted_prefixes;
+    for (const auto& [start, key] : files) {
+        if (is_in_folder(start, card.prefixes) || is_in_folder(start, unlisted) ||
+            std::ranges::binary_search(card.prefixes, start) ||
+            std::ranges::binary_search(unlisted, start)) {
+            continue;
+        }
+        if (may(S3Request::of_object("PUT", card.name, key)) ||
+            may(S3Request::of_object("GET", card.name, key))) {
+            unlisted.push_back(start);
+        }
+    }
+    return card;
+}
+
+Result<std::optional<BucketStock>> BucketCards::stock_in(const proto::Bucket& bucket) {
+    Listing all{.bucket = bucket.name(), .is_recursive = true};
+    if (!may(all.request())) return std::nullopt;
+    TRY_ASSIGN(const proto::BucketCounters counters, view_->counters(id_of(bucket)));
+    const proto::Usage usage = meta::usage_of(counters);
+    BucketStock stock{.objects = usage.objects()};
+    all.of_versions = true;
+    if (!may(all.request())) return stock;
+    stock.bytes = usage.bytes();
+    if (may_read(bucket, "uploads")) stock.uploads = usage.uploads();
+    if (usage.uncounted_buckets() == 0) {
+        stock.versions = meta::stock_of(usage).objects;
+        stock.markers = usage.markers();
+        if (bucket.has_lock() && may_read(bucket, "object-lock"))
+            stock.locked_bytes = usage.locked_bytes();
+    }
+    if (!usage.has_quota()) return stock;
+    TRY_ASSIGN(const proto::Quota quota, meta::quota_of(*view_, id_of(bucket)));
+    if (quota.has_bytes()) stock.quota_bytes = quota.bytes();
+    if (quota.has_objects()) stock.quota_objects = quota.objects();
+    return stock;
+}
+
+// Whether Block Public Access holds a policy or an ACL back, anybody can find out by trying.
+Result<std::optional<bool>> BucketCards::is_public(const proto::Bucket& bucket) {
+    if (!may_read(bucket, "policyStatus")) return std::nullopt;
+    const auto rules =
+        s3::rules_of(&deputy_->context()->policies, *view_, bucket, s3::Identity::anonymous());
+    if (!rules) return fail(Code::kIo, "the settings of a bucket cannot be read");
+    if (rules->policy && rules->policy->is_public && rules->refusal.empty()) return true;
+    if (!bucket.has_acls()) return false;
+    if (!may_read(bucket, "acl")) return std::nullopt;
+    TRY_ASSIGN(const auto setting, view_->setting(id_of(bucket), proto::BucketSetting::kAcl));
+    return setting && !rules->ignores_public_acls && s3::is_public(setting->acl());
+}
+
+Result<void> BucketCards::add_facts(const proto::Bucket& bucket, BucketCard* card) {
+    if (is_listed(bucket)) card->created_ms = bucket.created_ms();
+    if (may_read(bucket, "versioning")) card->versioning = versioning_of(bucket);
+    if (may_read(bucket, "object-lock")) card->has_lock = bucket.has_lock();
+    TRY_ASSIGN(card->is_public, is_public(bucket));
+    TRY_ASSIGN(card->usage, stock_in(bucket));
+    return {};
+}
+
+Hints BucketCards::hints_at(const proto::Bucket& bucket, const std::string& prefix) {
+    const std::string& name = bucket.name();
+    const auto file = [&](std::string_view method, std::string_view version = {}) {
+        return S3Request::of_object(method, name, prefix + std::string(kAnyFile), version);
+    };
+    const auto of_file = [&](std::string_view what) {
+        return SettingHint{may(file("GET").about(what)), may(file("PUT").about(what))};
+    };
+    const auto of_bucket = [&](std::string_view what) {
+        const S3Request put{.method = "PUT", .bucket = name};
+        return SettingHint{may_read(bucket, what), may(put.about(what))};
+    };
+    const S3Request uploads{.bucket = name, .query = {{"prefix", prefix, true}}};
+    S3Request bypass = file("DELETE", kAnyVersion);
+    bypass.headers.push_back({"x-amz-bypass-governance-retention", "true"});
+    return {.list = may(Listing{name, prefix}.request()),
+            .list_versions = may(Listing{name, prefix, false, true}.request()),
+            .list_uploads = may(uploads.about("uploads")),
+            .read = may(file("GET")),
+            .read_versions = may(file("GET", kAnyVersion)),
+            .write = may(file("PUT")),
+            .remove = may(file("DELETE")),
+            .remove_versions = may(file("DELETE", kAnyVersion)),
+            .bypass_governance = bucket.has_lock() && may(bypass),
+            .remove_bucket = may({.method = "DELETE", .bucket = name}),
+            .file_tags = of_file("tagging"),
+            .retention = of_file("retention"),
+            .legal_hold = of_file("legal-hold"),
+            .versioning = of_bucket("versioning"),
+            .lock = of_bucket("object-lock"),
+            .lifecycle = of_bucket("lifecycle"),
+            .encryption = of_bucket("encryption"),
+            .cors = of_bucket("cors"),
+            .tags = of_bucket("tagging"),
+            .policy = of_bucket("policy"),
+            .public_access = of_bucket("publicAccessBlock")};
+}
+
+Result<BucketDetails> BucketCards::details_of(const proto::Bucket& bucket,
+                                              const std::string& prefix) {
+    BucketDetails details;
+    TRY_ASSIGN(details.card, places_of(bucket, prefix));
+    TRY(add_facts(bucket, &details.card));
+    if (may_read(bucket, "acl")) {
+        TRY_ASSIGN(details.owner, meta::name_of_owner(*view_, s3::owner_of(bucket)));
+    }
+    details.may = hints_at(bucket, prefix);
+    if (details.may.lock.read) details.default_retention = retention_of(bucket.lock());
+    return details;
+}
+
+}  // namespace hamster::console

@@ -1,0 +1,155 @@
+// The buckets that a caller can use, also without the right to list all buckets, and what the
+// caller may know about one. A fact that S3 would not tell this caller is left out.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "admin/fields.h"
+#include "iam/fault.h"
+#include "runtime/task.h"
+
+namespace hamster::console {
+
+struct Call;
+
+// For who may list the whole bucket. All but `objects` needs the right to list its versions, too.
+struct BucketStock {
+    std::uint64_t objects = 0;
+    std::optional<std::uint64_t> bytes = {};  // of all versions and uploaded parts
+    std::optional<std::uint64_t> versions = {};
+    std::optional<std::uint64_t> markers = {};
+    std::optional<std::uint64_t> uploads = {};
+    std::optional<std::uint64_t> locked_bytes = {};
+    std::optional<std::uint64_t> quota_bytes = {};
+    std::optional<std::uint64_t> quota_objects = {};
+    admin::Fields fields() {
+        return {{"objects", &objects},         {"bytes", &bytes},
+                {"versions", &versions},       {"markers", &markers},
+                {"uploads", &uploads},         {"locked_bytes", &locked_bytes},
+                {"quota_bytes", &quota_bytes}, {"quota_objects", &quota_objects}};
+    }
+};
+
+struct BucketCard {
+    std::string name;
+    bool may_list = false;  // the prefix that was asked for; in a list of buckets the empty one
+    // Without `may_list`: the prefixes below that the caller can list, and those where the caller
+    // can only read or write.
+    std::vector<std::string> prefixes;
+    std::vector<std::string> unlisted_prefixes;
+    std::optional<std::uint64_t> created_ms;
+    std::optional<std::string> versioning;  // never, enabled or suspended
+    std::optional<bool> has_lock;
+    std::optional<bool> is_public;  // some of it is open to everybody
+    std::optional<BucketStock> usage;
+    admin::Fields fields() {
+        return {{"name", &name},
+                {"may_list", &may_list},
+                {"prefixes", &prefixes},
+                {"unlisted_prefixes", &unlisted_prefixes},
+                {"created_ms", &created_ms},
+                {"versioning", &versioning},
+                {"has_lock", &has_lock},
+                {"is_public", &is_public},
+                {"usage", &usage}};
+    }
+};
+
+inline constexpr std::uint32_t kMostBucketsOfPage = 200;
+
+struct BucketsRequest {
+    std::string filter;  // a part of the name, in any case
+    std::string cursor;
+    std::uint32_t limit = 100;
+    admin::Fields fields() { return {{"filter", &filter}, {"cursor", &cursor}, {"limit", &limit}}; }
+};
+struct BucketsPage {
+    std::vector<BucketCard> buckets;
+    std::optional<std::string> cursor;  // there may be more, also after an empty page
+    bool sees_all = false;
+    bool may_create = false;
+    admin::Fields fields() {
+        return {{"buckets", &buckets},
+                {"cursor", &cursor},
+                {"sees_all", &sees_all},
+                {"may_create", &may_create}};
+    }
+};
+runtime::Task<iam::Outcome<BucketsPage>> list_buckets(Call* call, BucketsRequest request);
+
+struct SettingHint {
+    bool read = false;
+    bool write = false;
+    admin::Fields fields() { return {{"read", &read}, {"write", &write}}; }
+};
+// What the authorizer says about a plain request for a file directly below the prefix. A policy may
+// judge a real name or header otherwise.
+struct Hints {
+    bool list = false;
+    bool list_versions = false;
+    bool list_uploads = false;
+    bool read = false;
+    bool read_versions = false;
+    bool write = false;
+    bool remove = false;
+    bool remove_versions = false;
+    bool bypass_governance = false;
+    bool remove_bucket = false;
+    SettingHint file_tags, retention, legal_hold;
+    SettingHint versioning, lock, lifecycle, encryption, cors, tags, policy, public_access;
+    admin::Fields fields() {
+        return {{"list", &list},
+                {"list_versions", &list_versions},
+                {"list_uploads", &list_uploads},
+                {"read", &read},
+                {"read_versions", &read_versions},
+                {"write", &write},
+                {"delete", &remove},
+                {"delete_versions", &remove_versions},
+                {"bypass_governance", &bypass_governance},
+                {"delete_bucket", &remove_bucket},
+                {"file_tags", &file_tags},
+                {"retention", &retention},
+                {"legal_hold", &legal_hold},
+                {"versioning", &versioning},
+                {"lock", &lock},
+                {"lifecycle", &lifecycle},
+                {"encryption", &encryption},
+                {"cors", &cors},
+                {"tags", &tags},
+                {"policy", &policy},
+                {"public_access", &public_access}};
+    }
+};
+
+struct DefaultRetention {
+    std::string mode;  // GOVERNANCE or COMPLIANCE
+    std::optional<std::uint32_t> days = {};
+    std::optional<std::uint32_t> years = {};
+    admin::Fields fields() { return {{"mode", &mode}, {"days", &days}, {"years", &years}}; }
+};
+
+struct BucketRequest {
+    std::string bucket;
+    std::string prefix;
+    admin::Fields fields() { return {{"bucket", &bucket, admin::kRequired}, {"prefix", &prefix}}; }
+};
+struct BucketDetails {
+    BucketCard card;
+    std::optional<std::string> owner;
+    std::optional<DefaultRetention> default_retention;
+    Hints may;
+    admin::Fields fields() {
+        return {admin::flattened(&card),
+                {"owner", &owner},
+                {"default_retention", &default_retention},
+                {"may", &may}};
+    }
+};
+// NoSuchBucket. A caller without any right is not refused, and learns only that the bucket exists.
+runtime::Task<iam::Outcome<BucketDetails>> describe_bucket(Call* call, BucketRequest request);
+
+}  // namespace hamster::console

@@ -1,0 +1,36 @@
+// The buckets and prefixes that policies name for one caller. They are only where it is worth
+// asking the authorizer: Deny and most conditions are not looked at. Pure.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "access/policy.h"
+#include "s3/auth/rights.h"
+
+namespace hamster::console {
+
+// One resource of a statement that allows something. Its variables have been replaced.
+struct NamedPlace {
+    std::string bucket;              // with the wildcards * and ?
+    std::vector<std::string> lists;  // how the values of s3:prefix begin
+    std::string key_start;           // how its keys begin
+    std::string any_key;             // one of its keys; empty: it names only the bucket
+
+    [[nodiscard]] bool is_in(std::string_view name) const;
+    // How the names of its buckets begin.
+    [[nodiscard]] std::string_view bucket_start() const;
+    [[nodiscard]] bool is_one_bucket() const { return bucket_start().size() == bucket.size(); }
+};
+
+// Of the statements that allow one of `actions`. In a bucket policy only those count that name the
+// caller: what is open to everybody is not for everybody to discover.
+std::vector<NamedPlace> places_in(const access::Policy& policy, const s3::Rights& who,
+                                  std::span<const std::string_view> actions);
+
+// False: this bucket policy cannot name the caller. Much faster than parsing it.
+bool may_name(std::string_view document, const s3::Rights& who);
+
+}  // namespace hamster::console

@@ -1,0 +1,203 @@
+#include "console/ops/share.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/json/serialize.hpp>
+#include <boost/json/value.hpp>
+#include <utility>
+
+#include "base/encoding.h"
+#include "console/ops/deputy.h"
+#include "console/replies.h"
+#include "iam/change.h"
+#include "iam/sessions.h"
+
+namespace hamster::console {
+
+using iam::Outcome;
+using runtime::Task;
+
+namespace {
+
+constexpr iam::FaultCode kNoPublicUrl{"NoPublicUrl", 409};
+// Keys are counted by their ends. Whole hours keep that count short.
+constexpr std::uint64_t kLinkKeyUnitMs = 60ULL * 60 * 1000;
+
+struct LinkOrigin {
+    std::string scheme;  // with ://
+    std::string host;    // as browsers send it: in lower case, and without the usual port
+
+    static LinkOrigin of(std::string_view url) {
+        const std::size_t end = url.contains("://") ? url.find("://") + 3 : 0;
+        LinkOrigin origin{s3::lower_case(url.substr(0, end)), s3::lower_case(url.substr(end))};
+        const std::string_view usual = origin.scheme == "https://" ? ":443" : ":80";
+        if (origin.host.ends_with(usual)) origin.host.resize(origin.host.size() - usual.size());
+        return origin;
+    }
+    bool operator==(const LinkOrigin&) const = default;
+};
+
+// Links have the bucket in their path. Under a name below -domain, S3 would look for it in the
+// host.
+Outcome<LinkOrigin> origin_of_links(const Call& call) {
+    const std::string url = call.s3_url();
+    if (url.empty()) {
+        return iam::refuse(kNoPublicUrl,
+                           "This node serves no S3. Start it with -public-url, the address where "
+                           "clients reach S3.");
+    }
+    LinkOrigin origin = LinkOrigin::of(url);
+    s3::RequestHead head;
+    head.raw_path = "/";
+    head.headers.push_back({"host", origin.host});
+    const auto address = s3::parse_address(head, call.context->settings->domain);
+    if (address && !address->is_in_host) return origin;
+    const std::size_t port = std::min(origin.host.find(':'), origin.host.size());
+    const bool is_local = origin.host.substr(0, port).ends_with(".localhost");
+    origin.host.replace(0, port, is_local ? "localhost" : call.context->settings->domain);
+    return origin;
+}
+
+// Browsers and proxies would change a path with `..` or `//` in it, but not with %2F.
+std::string path_of_link(const ShareRequest& request) {
+    const std::string whole = "/" + request.key + "/";
+    const bool is_plain =
+        !whole.contains("//") && !whole.contains("/./") && !whole.contains("/../");
+    return "/" + request.bucket + "/" + base::uri_encode(request.key, is_plain);
+}
+
+std::string policy_of_link(const ShareRequest& request) {
+    std::string arn = "arn:aws:s3:::" + request.bucket + "/";
+    for (const char c : request.key)
+        arn += std::string_view("*?$").contains(c) ? fmt::format("${{{}}}", c) : std::string(1, c);
+    boost::json::object statement{
+        {"Effect", "Allow"}, {"Action", "s3:GetObject"}, {"Resource", arn}};
+    if (!request.version.empty()) {
+        statement["Action"] = "s3:GetObjectVersion";
+        statement["Condition"].emplace_object()["StringEquals"].emplace_object()["s3:versionid"] =
+            s3::lower_case(request.version);
+    }
+    return boost::json::serialize(
+        boost::json::object{{"Version", "2012-10-17"}, {"Statement", std::move(statement)}});
+}
+
+// The key of single sign-on ends with its session. So the link gets one beside it: of the same
+// role, provider and person, that can only read this object. Its secret is used once, and shown to
+// nobody.
+Task<Outcome<s3::Credential>> key_for_link(const Call* call, std::string policy,
+                                           std::uint64_t ends_ms) {
+    const std::uint64_t expires_ms = base::round_up(ends_ms, kLinkKeyUnitMs);
+    const iam::KeyPair pair = call->site->keys.temporary_pair(expires_ms);
+    iam::Plan plan = [&](const meta::View& view, proto::Command* command) -> Outcome<> {
+        TRY_ASSIGN(const auto own, view.credential(call->who().access_key_id));
+        if (!own || !own->has_session() || !own->policy().empty())
+            return iam::refuse(kNotSignedIn, "Your session has ended. Sign in again.");
+        TRY(iam::check_room(view, own->session().caller(), call->now_ms()));
+        proto::Credential& key = *command->mutable_put_session()->mutable_credential();
+        key = call->site->keys.sealed(pair, own->user_id());
+        key.set_expires_ms(expires_ms);
+        key.set_policy(policy);
+        *key.mutable_session() = own->session();
+        key.mutable_session()->set_issued_ms(call->now_ms());
+        return {};
+    };
+    auto stored = co_await iam::change(call->context->metadata, nullptr, std::move(plan));
+    CO_TRY(stored);
+    s3::Credential key;
+    key.secret = pair.secret_access_key;
+    key.identity.access_key_id = pair.access_key_id;
+    key.token = iam::session_token(pair.secret_access_key);
+    co_return key;
+}
+
+// Only the first byte is read. An empty object has none.
+s3::Header first_byte() { return {"range", "bytes=0-0"}; }
+Outcome<> check_read(const s3::S3Result<s3::Reply>& reply) {
+    if (reply || reply.error().code == s3::ErrorCode::kInvalidRange) return {};
+    return std::unexpected(reply.error());
+}
+
+Outcome<> check_share(const ShareRequest& request) {
+    if (request.seconds == 0 || request.seconds > s3::kMaxPresignSeconds)
+        return iam::refuse(iam::kValidationError, "A link lasts from one second to seven days.");
+    if (request.key.empty() || request.key == "." || request.key == "..")
+        return iam::refuse(iam::kValidationError, "No link can lead to a file with this name.");
+    return {};
+}
+
+// `key_id`: of the key that signs.
+Task<Outcome<SharedLink>> make_link(const Call* call, const ShareRequest* request,
+                                    std::string* key_id) {
+    CO_TRY(check_share(*request));
+    CO_TRY_ASSIGN(const LinkOrigin origin, origin_of_links(*call));
+    Deputy deputy(*call);
+    S3Request read = S3Request::of_object("GET", request->bucket, request->key, request->version);
+    s3::RequestHead head;
+    head.method = "GET";
+    head.raw_path = path_of_link(*request);
+    head.query = read.query;
+    head.headers.push_back({"host", origin.host});
+    read.headers.push_back(first_byte());
+    auto as_caller = co_await deputy.perform(std::move(read));
+    CO_TRY(check_read(as_caller));
+
+    const std::uint64_t now_s = call->now_ms() / 1000;
+    SharedLink link{.url = {}, .ends_ms = (now_s + request->seconds) * 1000};
+    s3::Credential key = call->session->caller.key();
+    const std::uint64_t key_ends_ms = s3::rights_of(call->who()).expires_ms;
+    if (call->session->record.is_sign_on) {
+        auto made = co_await key_for_link(call, policy_of_link(*request), link.ends_ms);
+        CO_TRY_ASSIGN(key, made);
+    } else if (key_ends_ms != 0 && key_ends_ms < link.ends_ms) {
+        link.ends_ms = std::max(key_ends_ms / 1000, now_s + 1) * 1000;
+        link.is_shortened = true;
+    }
+    *key_id = key.identity.access_key_id;
+
+    // A page from the origin of the console could act as whoever is signed in there.
+    const bool is_at_console = origin == LinkOrigin::of(call->session->record.origin);
+    link.is_download = request->download || is_at_console;
+    const auto add = [&head](std::string name, std::string value) {
+        head.query.push_back({std::move(name), std::move(value), true});
+    };
+    if (link.is_download) {
+        add("response-content-disposition",
+            attachment(std::string_view(request->key).substr(request->key.rfind('/') + 1)));
+    }
+    if (is_at_console) add("response-content-type", "application/octet-stream");
+    if (!key.token.empty()) add("X-Amz-Security-Token", key.token);
+    s3::presign_request(head, {*key_id, key.secret, call->context->settings->region}, now_s * 1000,
+                        link.ends_ms / 1000 - now_s);
+    link.url = origin.scheme + origin.host + s3::target_of(head);
+
+    // A policy may allow the object, but forbid links. A very short link may have ended already.
+    const s3::RequestHead& own = deputy.bare_head();
+    head.client = own.client;
+    head.secure = origin.scheme == "https://";
+    head.headers.insert(head.headers.end(), own.headers.begin(), own.headers.end());
+    head.headers.push_back(first_byte());
+    auto as_link = co_await deputy.perform_signed(std::move(head));
+    Outcome<> works = check_read(as_link);
+    if (works || call->now_ms() >= link.ends_ms) co_return link;
+    works.error().message = "You may read this file, but not by a link: " + works.error().message;
+    co_return std::unexpected(works.error());
+}
+
+}  // namespace
+
+Task<Outcome<SharedLink>> share(Call* call, ShareRequest request) {
+    std::string key_id;
+    auto link = co_await make_link(call, &request, &key_id);
+    if (auto record =
+            call->change_record("ShareObject", link ? "" : link.error().code.name, call->who())) {
+        record->text("bucket", request.bucket).text("target", request.key);
+        record->text("version_id", request.version);
+        if (link) record->text("expires", base::iso8601(link->ends_ms));
+        if (key_id != call->who().access_key_id) record->text("new_access_key", key_id);
+        record->write();
+    }
+    co_return link;
+}
+
+}  // namespace hamster::console

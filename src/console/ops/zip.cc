@@ -1,0 +1,143 @@
+#include "console/ops/zip.h"
+
+#include <fmt/format.h>
+
+#include <memory>
+#include <utility>
+
+#include "base/encoding.h"
+#include "console/ops/zip_stream.h"
+#include "console/replies.h"
+
+namespace hamster::console {
+
+using iam::Outcome;
+using runtime::Task;
+
+namespace {
+
+constexpr std::uint64_t kMostZipEntries = 250'000;
+// What an entry keeps in memory besides its name, with room for its share of folders.
+constexpr std::uint64_t kMemoryOfZipEntry = 140;
+// Of the count before a download: keys that are looked at, and files that are asked about.
+constexpr std::uint64_t kMostKeysCounted = 500'000;
+constexpr std::uint64_t kMostFilesAsked = 2000;
+
+constexpr iam::FaultCode kTooManyFiles{"TooManyFiles", 400};
+
+class ZipCount {
+  public:
+    // `deputy` outlives it.
+    ZipCount(Deputy* deputy, ZipSelection selection)
+        : deputy_(deputy), selection_(std::move(selection)) {}
+
+    Task<Outcome<ZipEstimate>> run() {
+        while (!selection_.is_done() && selection_.examined() < kMostKeysCounted) {
+            auto objects = co_await selection_.next(deputy_);
+            CO_TRY(objects);
+            for (ZipObject& object : *objects) {
+                auto added = co_await add(std::move(object));
+                CO_TRY(added);
+            }
+            if (entries_ > kMostZipEntries || memory_ > kMostZipMemory) {
+                co_return iam::refuse(
+                    kTooManyFiles,
+                    fmt::format("One ZIP file holds at most {} files, and fewer if their names are "
+                                "long. Download smaller folders, or use a program such as rclone.",
+                                kMostZipEntries));
+            }
+            co_await runtime::yield();
+        }
+        CO_TRY(deputy_->status());
+        estimate_.is_complete = selection_.is_done();
+        estimate_.file_name = selection_.file_name();
+        if (estimate_.is_complete && entries_ == 0)
+            co_return iam::refuse({"NoSuchKey", 404}, "There is nothing to download here.");
+        if (estimate_.is_complete && estimate_.denied == estimate_.files && estimate_.denied > 0)
+            co_return iam::refuse(iam::kAccessDenied, "You may read none of these files.");
+        co_return estimate_;
+    }
+    [[nodiscard]] std::uint64_t memory() const { return memory_; }
+
+  private:
+    Task<Outcome<>> add(ZipObject object) {
+        bool is_denied = false;
+        if (!object.is_listed) {
+            auto head = co_await deputy_->perform(selection_.request_for("HEAD", object));
+            const s3::ErrorCode code = head ? s3::ErrorCode::kInvalidRequest : head.error().code;
+            if (code == s3::ErrorCode::kNoSuchKey) co_return Outcome<>{};
+            is_denied = code == s3::ErrorCode::kAccessDenied;
+            // InvalidRequest: it needs a key of the client.
+            if (!is_denied && code != s3::ErrorCode::kInvalidRequest)
+                co_return std::unexpected(head.error());
+            object.size = head ? head->head_length : 0;
+        } else if (!object.is_folder() && estimate_.files < kMostFilesAsked) {
+            if (estimate_.files % 100 == 99) co_await runtime::yield();
+            is_denied = !deputy_->may(deputy_->context()->metadata->here(),
+                                      selection_.request_for("GET", object));
+        }
+        ++entries_;
+        memory_ += kMemoryOfZipEntry + selection_.path_of(object).size();
+        estimate_.files += object.is_folder() ? 0U : 1U;
+        estimate_.bytes += object.size;
+        estimate_.denied += is_denied ? 1U : 0U;
+        co_return Outcome<>{};
+    }
+
+    Deputy* deputy_;
+    ZipSelection selection_;
+    ZipEstimate estimate_;
+    std::uint64_t entries_ = 0;
+    std::uint64_t memory_ = 0;
+};
+
+Task<Outcome<ZipEstimate>> estimate_zip(const Call* call, ZipSelection selection) {
+    Deputy deputy(*call);
+    ZipCount count(&deputy, std::move(selection));
+    auto estimate = co_await count.run();
+    if (estimate && *call->site->zip_memory + count.memory() > kMostZipMemoryOfNode) {
+        co_return iam::refuse({"SlowDown", 503},
+                              "This node makes too many large ZIP files now. Try again later.");
+    }
+    co_return estimate;
+}
+
+Outcome<ZipRequest> zip_request_in(const s3::RequestHead& head) {
+    ZipRequest request;
+    request.bucket = head.param("bucket").value_or("");
+    request.prefix = head.param("prefix").value_or("");
+    for (const s3::QueryParam& param : head.query) {
+        if (param.name == "name") request.names.push_back(param.value);
+    }
+    if (const auto at_ms = head.param("at_ms")) {
+        request.at_ms = base::parse_u64(*at_ms);
+        if (!request.at_ms)
+            return iam::refuse(iam::kValidationError,
+                               "at_ms must be a whole number of milliseconds");
+    }
+    return request;
+}
+
+}  // namespace
+
+Task<Outcome<ZipEstimate>> check_zip(Call* call, ZipRequest request) {
+    CO_TRY_ASSIGN(ZipSelection selection, ZipSelection::of(std::move(request)));
+    auto estimate = co_await estimate_zip(call, std::move(selection));
+    co_return estimate;
+}
+
+Task<Outcome<s3::Reply>> download_zip(Call* call) {
+    CO_TRY_ASSIGN(ZipRequest request, zip_request_in(*call->head));
+    CO_TRY_ASSIGN(ZipSelection selection, ZipSelection::of(std::move(request)));
+    auto estimate = co_await estimate_zip(call, selection);
+    CO_TRY(estimate);
+    s3::Reply reply;
+    reply.header("Content-Type", "application/zip");
+    reply.header("Content-Disposition", attachment(estimate->file_name));
+    reply.stream = std::make_unique<ZipStream>(Deputy(*call), std::move(selection),
+                                               call->site->zip_memory.get());
+    reply.stream_length = s3::kUnknownLength;
+    co_return reply;
+}
+
+}  // namespace hamster::console

@@ -1,0 +1,52 @@
+// A folder, or some of what is in it, as one ZIP file that is made while it is sent. Each object is
+// read by GetObject as the caller. What cannot be read is named in a last entry.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "admin/fields.h"
+#include "iam/fault.h"
+#include "runtime/task.h"
+#include "s3/wire/reply.h"
+
+namespace hamster::console {
+
+struct Call;
+
+struct ZipRequest {
+    std::string bucket;
+    std::string prefix;
+    // Only these. Each follows the prefix; that of a folder ends with a slash. None: everything.
+    std::vector<std::string> names;
+    std::optional<std::uint64_t> at_ms;
+    admin::Fields fields() {
+        return {{"bucket", &bucket, admin::kRequired},
+                {"prefix", &prefix},
+                {"names", &names},
+                {"at_ms", &at_ms, admin::kPlain, "at_ms must be a whole number of milliseconds"}};
+    }
+};
+struct ZipEstimate {
+    std::string file_name;
+    std::uint64_t files = 0;
+    std::uint64_t bytes = 0;
+    std::uint64_t denied = 0;  // of these files: the caller may not read them
+    bool is_complete = false;  // else there is more than was counted
+    admin::Fields fields() {
+        return {{"file_name", &file_name},
+                {"files", &files},
+                {"bytes", &bytes},
+                {"denied", &denied},
+                {"is_complete", &is_complete}};
+    }
+};
+// A link cannot show an error, so the page asks this first. It fails as the download would.
+runtime::Task<iam::Outcome<ZipEstimate>> check_zip(Call* call, ZipRequest request);
+
+// The parameters are `bucket`, `prefix`, `name` any number of times, and `at_ms`.
+runtime::Task<iam::Outcome<s3::Reply>> download_zip(Call* call);
+
+}  // namespace hamster::console

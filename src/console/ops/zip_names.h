@@ -1,0 +1,39 @@
+// Turns keys into the names of one archive. Whatever the keys are, each name stays inside the
+// folder where it is unpacked, and no file replaces another or has the name of a folder. Pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+
+namespace hamster::console {
+
+// One name between slashes, with _ for what is dangerous in it.
+std::string harmless_name(std::string_view name);
+
+class ZipNames {
+  public:
+    // A name that is taken gets a number: "a (2).txt".
+    std::string of_file(std::string_view path);
+    // `path` and the answer end with a slash. Empty: the archive has this folder already.
+    std::string of_folder(std::string_view path);
+
+    // About what it keeps in memory.
+    [[nodiscard]] std::uint64_t bytes() const { return taken_.size() * 64; }
+
+  private:
+    struct Taken {
+        bool is_folder = false;
+        std::uint32_t number = 2;  // the first that may be free
+    };
+    // Both answer the whole path.
+    std::string add(const std::string& folder, const std::string& name, bool is_folder);
+    std::string add_folders(std::string_view path);
+
+    // By a hash of the path. Two paths with the same hash only cost a needless number.
+    std::map<std::uint64_t, Taken> taken_;
+};
+
+}  // namespace hamster::console

@@ -1,0 +1,53 @@
+// The objects that a ZIP file is to have, page by page, as the caller may list them. A file that is
+// asked for by its name needs no right to list.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "console/ops/deputy.h"
+#include "console/ops/zip.h"
+
+namespace hamster::console {
+
+inline constexpr std::size_t kMostZipNames = 1000;
+
+struct ZipObject {
+    std::string key;
+    std::string version = {};  // empty: the newest
+    bool is_listed = false;    // else it was asked for by its name, and the rest is not known
+    std::uint64_t size = 0;
+    std::uint64_t modified_ms = 0;
+
+    [[nodiscard]] bool is_folder() const { return is_listed && size == 0 && key.ends_with('/'); }
+};
+
+class ZipSelection {
+  public:
+    // ValidationError.
+    static iam::Outcome<ZipSelection> of(ZipRequest request);
+
+    // Some more; it may be none. After an error it can be asked again. `deputy` outlives the task.
+    runtime::Task<iam::Outcome<std::vector<ZipObject>>> next(Deputy* deputy);
+    [[nodiscard]] bool is_done() const { return at_ == request_.names.size(); }
+    // Keys that were looked at so far.
+    [[nodiscard]] std::uint64_t examined() const { return examined_; }
+
+    // What follows the folder in which the selection was made.
+    [[nodiscard]] std::string_view path_of(const ZipObject& object) const;
+    [[nodiscard]] S3Request request_for(std::string_view method, const ZipObject& object) const;
+    [[nodiscard]] std::string file_name() const;
+
+  private:
+    explicit ZipSelection(ZipRequest request) : request_(std::move(request)) {}
+
+    ZipRequest request_;  // its names are sorted, and none is in another; "": everything
+    std::size_t at_ = 0;  // in the names
+    std::string cursor_;
+    std::uint64_t examined_ = 0;
+};
+
+}  // namespace hamster::console

@@ -1,0 +1,166 @@
+#include "console/ops/zip_stream.h"
+
+#include <fmt/format.h>
+
+#include <boost/json/serialize.hpp>
+#include <boost/json/string.hpp>
+#include <chrono>
+#include <utility>
+
+#include "base/dates.h"
+#include "crypto/crc.h"
+
+namespace hamster::console {
+
+using iam::Outcome;
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kGatheredBytes = 64 * 1024;
+constexpr auto kCheckKeyEvery = std::chrono::seconds(1);
+// A download of hours must get over the election of a leader.
+constexpr int kTriesWhileUnavailable = 10;
+constexpr auto kPauseWhileUnavailable = std::chrono::seconds(1);
+
+constexpr iam::FaultCode kZipBroken{"InternalError", 500};
+constexpr std::string_view kNameOfMissing = "MISSING FILES.txt";
+constexpr std::string_view kStartOfMissing =
+    "These files could not be read, and are not in this archive:\n\n";
+
+std::uint64_t modified_ms_of(const s3::Reply& reply) {
+    for (const auto& [name, value] : reply.headers) {
+        if (name == "Last-Modified") return base::parse_date(value).value_or(0);
+    }
+    return 0;
+}
+
+}  // namespace
+
+ZipStream::ZipStream(Deputy deputy, ZipSelection selection,
+                     std::atomic<std::uint64_t>* memory_of_node)
+    : deputy_(std::move(deputy)),
+      selection_(std::move(selection)),
+      memory_of_node_(memory_of_node),
+      key_checked_(deputy_.context()->world->clock.now()) {}
+
+Task<Result<base::Buffer>> ZipStream::next() {
+    while (gathered_.size() < kGatheredBytes && large_.empty() && !is_complete_) {
+        auto advanced = co_await advance();
+        if (!advanced) co_return fail(advanced.error().as_error(), "a ZIP download");
+    }
+    if (gathered_.empty()) co_return std::exchange(large_, {});
+    co_return base::Buffer::copy_of(base::as_bytes(std::exchange(gathered_, {})));
+}
+
+Task<Outcome<>> ZipStream::advance() {
+    auto checked = co_await check_key();
+    CO_TRY(checked);
+    if (body_ != nullptr) {
+        auto piece = co_await body_->next();
+        CO_TRY(piece);
+        co_return add_data(std::move(*piece));
+    }
+    if (next_object_ == objects_.size() && selection_.is_done()) {
+        add_ending();
+        co_return Outcome<>{};
+    }
+    co_await runtime::yield();
+    for (int tries = 1;; ++tries) {
+        auto taken = co_await take_next_object();
+        if (taken) co_return count_memory();
+        if (taken.error().code.status != 503 || tries == kTriesWhileUnavailable) co_return taken;
+        co_await deputy_.context()->world->clock.sleep(kPauseWhileUnavailable);
+    }
+}
+
+Task<Outcome<>> ZipStream::check_key() {
+    const runtime::Time now = deputy_.context()->world->clock.now();
+    if (now - key_checked_ < kCheckKeyEvery) co_return Outcome<>{};
+    key_checked_ = now;
+    auto refreshed = co_await deputy_.refresh();
+    CO_TRY(refreshed);
+    co_return Outcome<>{};
+}
+
+Task<Outcome<>> ZipStream::take_next_object() {
+    if (next_object_ == objects_.size()) {
+        auto more = co_await selection_.next(&deputy_);
+        CO_TRY_ASSIGN(objects_, more);
+        next_object_ = 0;
+        co_return Outcome<>{};
+    }
+    auto opened = co_await open(objects_[next_object_]);
+    if (opened) ++next_object_;
+    co_return opened;
+}
+
+// After an error nothing has been added.
+Task<Outcome<>> ZipStream::open(ZipObject object) {
+    const std::string_view path = selection_.path_of(object);
+    if (object.is_folder()) {
+        std::string name = names_.of_folder(path);
+        if (name.empty()) co_return Outcome<>{};
+        gathered_ += writer_.begin({std::move(name), 0, object.modified_ms});
+        gathered_ += writer_.end(0);
+        co_return Outcome<>{};
+    }
+    auto reply = co_await deputy_.perform(selection_.request_for("GET", object));
+    Result<base::Buffer> first;
+    if (reply && reply->stream) first = co_await reply->stream->next();
+    if (!first) reply = std::unexpected(s3::from_error(first.error()));
+    if (!reply) {
+        const iam::Fault fault(reply.error());
+        if (fault.code.status == 503 || reply.error().code == s3::ErrorCode::kInvalidAccessKeyId)
+            co_return std::unexpected(fault);
+        missing_ +=
+            fmt::format("{}\t{}: {}\n", boost::json::serialize(boost::json::string(object.key)),
+                        fault.code.name, fault.message);
+        co_return Outcome<>{};
+    }
+    body_ = std::move(reply->stream);
+    bytes_left_ = reply->stream_length;
+    crc_ = 0;
+    gathered_ += writer_.begin({names_.of_file(path), bytes_left_, modified_ms_of(*reply)});
+    co_return add_data(std::move(*first));
+}
+
+Outcome<> ZipStream::add_data(base::Buffer piece) {
+    if (piece.size() > bytes_left_ || (piece.empty() && bytes_left_ > 0))
+        return iam::refuse(kZipBroken, "a stored body does not have its length");
+    bytes_left_ -= piece.size();
+    crc_ = crypto::crc32(crc_, piece.bytes());
+    if (piece.size() >= kGatheredBytes) {
+        large_ = std::move(piece);
+        return {};  // the empty piece at its end closes the entry
+    }
+    gathered_ += base::as_text(piece.bytes());
+    if (bytes_left_ > 0) return {};
+    body_.reset();
+    gathered_ += writer_.end(crc_);
+    return {};
+}
+
+void ZipStream::add_ending() {
+    if (!missing_.empty()) {
+        const std::string text = std::string(kStartOfMissing) + std::exchange(missing_, {});
+        const std::uint64_t now_ms = deputy_.context()->metadata->clocks_now();
+        gathered_ += writer_.begin({names_.of_file(kNameOfMissing), text.size(), now_ms});
+        gathered_ += text;
+        gathered_ += writer_.end(crypto::crc32(0, base::as_bytes(text)));
+    }
+    const std::string piece = writer_.finish();
+    gathered_ += piece;
+    is_complete_ = piece.empty();
+}
+
+Outcome<> ZipStream::count_memory() {
+    const std::uint64_t now = writer_.directory_bytes() + names_.bytes() + missing_.size();
+    const std::uint64_t of_node = *memory_of_node_ += now - std::exchange(memory_, now);
+    if (now <= kMostZipMemory && of_node <= kMostZipMemoryOfNode) return {};
+    return iam::refuse(kZipBroken, now > kMostZipMemory
+                                       ? "it has too many files: download smaller folders"
+                                       : "too many large archives are made at once: try later");
+}
+
+}  // namespace hamster::console

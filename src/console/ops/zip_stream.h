@@ -1,0 +1,64 @@
+// The body of a ZIP download. It holds one object open at a time. Each object is in the archive
+// whole, or is named in its last entry; else the stream fails, and the archive has no directory.
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "console/ops/zip_format.h"
+#include "console/ops/zip_names.h"
+#include "console/ops/zip_selection.h"
+#include "objects/service.h"
+
+namespace hamster::console {
+
+// The names of an archive stay in memory until its end. Bytes: of one, and of all on a node.
+inline constexpr std::uint64_t kMostZipMemory = 64ULL << 20U;
+inline constexpr std::uint64_t kMostZipMemoryOfNode = 4 * kMostZipMemory;
+
+class ZipStream final : public objects::BodyReader {
+  public:
+    // `memory_of_node` counts for all streams, and outlives them.
+    ZipStream(Deputy deputy, ZipSelection selection, std::atomic<std::uint64_t>* memory_of_node);
+    ZipStream(const ZipStream&) = delete;
+    ZipStream& operator=(const ZipStream&) = delete;
+    ~ZipStream() override { *memory_of_node_ -= memory_; }
+
+    runtime::Task<Result<base::Buffer>> next() override;
+
+  private:
+    runtime::Task<iam::Outcome<>> advance();
+    runtime::Task<iam::Outcome<>> check_key();
+    runtime::Task<iam::Outcome<>> take_next_object();
+    runtime::Task<iam::Outcome<>> open(ZipObject object);
+    iam::Outcome<> add_data(base::Buffer piece);
+    void add_ending();
+    iam::Outcome<> count_memory();
+
+    Deputy deputy_;
+    ZipSelection selection_;
+    std::atomic<std::uint64_t>* memory_of_node_;
+    std::uint64_t memory_ = 0;
+    runtime::Time key_checked_;
+
+    std::vector<ZipObject> objects_;
+    std::size_t next_object_ = 0;
+    std::unique_ptr<objects::BodyReader> body_;  // of the entry under way
+    std::uint64_t bytes_left_ = 0;
+    std::uint32_t crc_ = 0;
+
+    ZipWriter writer_;
+    ZipNames names_;
+    std::string missing_;  // a line for each object that could not be read
+    // What goes out next, in this order. Small pieces are gathered in the first.
+    std::string gathered_;
+    base::Buffer large_;
+    bool is_complete_ = false;
+};
+
+}  // namespace hamster::console
