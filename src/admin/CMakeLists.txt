@@ -10,7 +10,7 @@ hamster_room(admin
         alarms/own_health.cc
         ops/access.cc ops/backup.cc ops/cluster_status.cc ops/disk.cc ops/durability.cc
         ops/encryption.cc ops/layout.cc ops/locks.cc
-        ops/losses.cc ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/status.cc
+        ops/losses.cc ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/sign_on.cc ops/status.cc
         ops/unsafe_objects.cc ops/usage.cc ops/users.cc
         ops/metrics.cc metrics/activity.cc metrics/disk_trend.cc metrics/history.cc metrics/recorder.cc
         metrics/status_gauges.cc metrics/totals.cc metrics/vitals.cc

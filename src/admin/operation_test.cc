@@ -132,10 +132,11 @@ TEST(Operations, NoOtherBuiltInPolicyHasAnAdminAction) {
 }
 
 TEST(Operations, SecretsAreMarked) {
-    EXPECT_EQ(fields_with(kSecret),
-              (Names{"BeginPutBack.sse_c_key", "CreateJoinToken.token",
-                     "CreateKey.secret_access_key", "CreateLimitedKey.secret_access_key",
-                     "CreateUser.secret_access_key", "PutProvider.keys"}));
+    EXPECT_EQ(
+        fields_with(kSecret),
+        (Names{"BeginPutBack.sse_c_key", "CreateJoinToken.token", "CreateKey.secret_access_key",
+               "CreateLimitedKey.secret_access_key", "CreateUser.secret_access_key",
+               "PutProvider.client_secret", "PutProvider.keys"}));
 }
 
 // A line of a list that was copied and not finished.

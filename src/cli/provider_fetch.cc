@@ -1,7 +1,5 @@
 #include "cli/provider_fetch.h"
 
-#include <fmt/format.h>
-
 #include <functional>
 #include <utility>
 
@@ -17,19 +15,27 @@ namespace {
 constexpr runtime::Micros kProviderPatience = std::chrono::seconds(10);
 constexpr std::size_t kMaxProviderAnswer = 256U << 10U;  // a hundred keys with their certificates
 
-// Each I/O loop asks twice in five minutes: no connection is worth keeping.
-Task<Result<std::string>> fetch_from_provider(http::ClientOptions options, runtime::World* world,
-                                              std::string url) {
+// A provider is asked seldom: no connection is worth keeping.
+Task<Result<iam::ProviderAnswer>> fetch_from_provider(http::ClientOptions options,
+                                                      runtime::World* world,
+                                                      iam::ProviderQuestion question) {
     http::Request request;
-    CO_TRY_ASSIGN(request.url, http::parse_url(url));
+    CO_TRY_ASSIGN(request.url, http::parse_url(question.url));
     request.headers = {{"Accept", "application/json, */*"}};
-    request.redirects = http::Redirects::kPublic;
+    if (question.form.empty()) {
+        request.redirects = http::Redirects::kPublic;
+    } else {
+        request.method = "POST";
+        request.body = std::move(question.form);
+        request.headers.emplace_back("Content-Type", "application/x-www-form-urlencoded");
+        if (!question.authorization.empty())
+            request.headers.emplace_back("Authorization", std::move(question.authorization));
+    }
     request.deadline = world->clock.now() + kProviderPatience;
     http::Client client(world, std::move(options));
     auto answer = co_await client.ask(std::move(request), kMaxProviderAnswer);
-    if (!answer) co_return fail(std::move(answer).error(), url);
-    if (answer->head.status == 200) co_return std::move(answer->body);
-    co_return fail(Code::kUnavailable, fmt::format("{} answers {}", url, answer->head.status));
+    if (!answer) co_return fail(std::move(answer).error(), question.url);
+    co_return iam::ProviderAnswer{static_cast<int>(answer->head.status), std::move(answer->body)};
 }
 
 }  // namespace

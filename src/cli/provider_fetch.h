@@ -1,5 +1,4 @@
-// Fetches the keys of OpenID providers for a node, with -oidc-ca and the proxies of the
-// environment.
+// Asks OpenID providers for a node, with -oidc-ca and the proxies of the environment.
 #pragma once
 
 #include "cli/args.h"

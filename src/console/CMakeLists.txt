@@ -5,11 +5,13 @@ hamster_room(console
         ops/bucket_cards.cc ops/buckets.cc ops/named_places.cc
         ops/browse.cc ops/deputy.cc ops/folder_scan.cc ops/name_filter.cc ops/share.cc
         ops/zip.cc ops/zip_format.cc ops/zip_names.cc ops/zip_selection.cc ops/zip_stream.cc
+        app_policy.cc openid.cc policy_review.cc sign_ons.cc
+        ops/my_keys.cc ops/policies.cc ops/sign_on.cc
         ops/session.cc
     DEPS hamster_admin)
 hamster_test(console
     SOURCES
         ops/folder_scan_test.cc ops/named_places_test.cc ops/zip_test.cc
-        attempts_test.cc cookie_test.cc)
+        attempts_test.cc cookie_test.cc openid_test.cc)
 
 add_subdirectory(web)

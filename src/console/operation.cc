@@ -7,8 +7,11 @@
 
 #include "console/ops/browse.h"
 #include "console/ops/buckets.h"
+#include "console/ops/my_keys.h"
+#include "console/ops/policies.h"
 #include "console/ops/session.h"
 #include "console/ops/share.h"
+#include "console/ops/sign_on.h"
 #include "console/ops/zip.h"
 #include "console/replies.h"
 
@@ -63,11 +66,15 @@ constexpr std::nullopt_t kAtOnce = std::nullopt;
 
 const Operation kOperations[] = {
     // Sessions
-    row("welcome", kAnybody, kAtOnce, welcome), row("sign-in", kAnybody, kAtOnce, sign_in),
-    row("session", kSignedIn, kAtOnce, describe_session), row("renew", kSignedIn, kAtOnce, renew),
+    row("welcome", kAnybody, kAtOnce, welcome),
+    row("sign-in", kAnybody, kAtOnce, sign_in),
+    row("session", kSignedIn, kAtOnce, describe_session),
+    row("renew", kSignedIn, kAtOnce, renew),
     row("sign-out", kSignedIn, kAtOnce, sign_out),
 
     // Single sign-on
+    row("sign-on-begin", kAnybody, kAtOnce, begin_sign_on),
+    row("sign-on-finish", kAnybody, kAtOnce, finish_sign_on),
 
     // Buckets and files
     row("buckets", kSignedIn, limit::Class::kListing, list_buckets),
@@ -78,6 +85,13 @@ const Operation kOperations[] = {
     row("share", kSignedIn, limit::Class::kControl, share),
 
     // The caller's own keys, and policies
+    row("my-keys", kSignedIn, limit::Class::kListing, list_my_keys),
+    row("create-my-key", kSignedIn, limit::Class::kControl, create_my_key),
+    row("revoke-my-key", kSignedIn, limit::Class::kControl, revoke_my_key),
+    row("app-policy", kSignedIn, kAtOnce, app_policy),
+    row("check-policy", kSignedIn, limit::Class::kControl, check_policy),
+    row("explain-policy", kSignedIn, limit::Class::kControl, explain_policy),
+    row("policy-actions", kSignedIn, kAtOnce, policy_actions),
 };
 
 }  // namespace

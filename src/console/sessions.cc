@@ -110,7 +110,7 @@ Outcome<> count_attempt(const Call& call, std::string_view key) {
                                                 (wait_ms + 999) / 1000));
 }
 
-Task<Outcome<Entry>> begin_session(Call* call, s3::SessionClaim claim) {
+Task<Outcome<Entry>> begin_session(Call* call, s3::SessionClaim claim, KeyIs key) {
     auto found = co_await key_of(call, claim);
     CO_TRY_ASSIGN(const s3::VerifiedSession caller, found);
     const std::uint64_t now_ms = call->now_ms();
@@ -124,6 +124,7 @@ Task<Outcome<Entry>> begin_session(Call* call, s3::SessionClaim claim) {
     record.origin = call->head->header("origin").value_or("");
     record.access_key_id = std::move(claim.access_key_id);
     record.mark = base::hex_encode(base::as_bytes(claim.mark));
+    record.is_sign_on = key == KeyIs::kOfSession;
     store(call, record);
     call->log_change("SignIn", caller.identity());
     co_return Entry{proof_of(record, "token"), proof_of(record, "ticket")};
@@ -177,6 +178,12 @@ Task<Outcome<bool>> end_session(Call* call) {
     command.mutable_end_session()->set_now_ms(call->now_ms());
     auto answer = co_await metadata->propose(std::move(command));
     CO_TRY(answer);
+    if (call->session->record.is_sign_on) {
+        proto::Command erase;
+        erase.mutable_delete_credential()->set_access_key_id(call->who().access_key_id);
+        auto erased = co_await metadata->propose(std::move(erase));
+        CO_TRY(erased);
+    }
     call->log_change("SignOut", call->who());
     co_return answer->status() == proto::Answer::OK;
 }

@@ -58,8 +58,13 @@ iam::Outcome<> check_own_page(const s3::RequestHead& head);
 // Counts an attempt to sign in. `key`: empty if there is none. TooManyAttempts.
 iam::Outcome<> count_attempt(const Call& call, std::string_view key);
 
+enum class KeyIs : std::uint8_t {
+    kOfUser,
+    kOfSession,  // a temporary one that was made for it, and is erased when it signs out
+};
 // Sets the cookie, and writes a line to the log of changes.
-runtime::Task<iam::Outcome<Entry>> begin_session(Call* call, s3::SessionClaim claim);
+runtime::Task<iam::Outcome<Entry>> begin_session(Call* call, s3::SessionClaim claim,
+                                                 KeyIs key = KeyIs::kOfUser);
 // The session that the request is part of. NotSignedIn, ForeignPage.
 runtime::Task<iam::Outcome<Session>> find_session(const Call* call);
 // Answers its new end.

@@ -11,6 +11,7 @@
 #include "admin/backend.h"
 #include "console/attempts.h"
 #include "console/options.h"
+#include "console/sign_ons.h"
 #include "iam/keys.h"
 #include "iam/provider_keys.h"
 
@@ -24,6 +25,7 @@ struct Site {
     iam::KeyMaker keys = {};
     iam::Fetch fetch = {};  // asks OpenID providers
     Attempts* attempts = nullptr;
+    SignOns* sign_ons = nullptr;
     // Bytes that the ZIP downloads under way keep.
     std::shared_ptr<std::atomic<std::uint64_t>> zip_memory =
         std::make_shared<std::atomic<std::uint64_t>>(0);

@@ -17,6 +17,9 @@ inline std::string for_credential(std::string_view access_key_id, std::string_vi
 inline std::string for_master_key(std::string_view name, std::uint32_t version) {
     return fmt::format("master key {} {}", version, name);
 }
+inline std::string for_client_secret(std::string_view issuer, std::string_view client_id) {
+    return fmt::format("client secret\n{}\n{}", issuer, client_id);
+}
 inline std::string for_ca_key(std::string_view cluster_id) {
     return fmt::format("cluster ca {}", cluster_id);
 }

@@ -1,5 +1,7 @@
 #include "iam/provider_keys.h"
 
+#include <fmt/format.h>
+
 #include <utility>
 
 #include "base/log.h"
@@ -19,6 +21,20 @@ constexpr runtime::Micros kAskAgainAfter = std::chrono::seconds(2);
 constexpr std::size_t kMaxWaiting = 32;
 
 }  // namespace
+
+Task<Result<std::string>> fetch_document(const Fetch* fetch, runtime::World* world,
+                                         std::string url) {
+    if (!*fetch) co_return fail(Code::kUnavailable, "this node sends no requests");
+    ProviderQuestion question{.url = url};
+    auto answer = co_await (*fetch)(world, std::move(question));
+    CO_TRY(answer);
+    if (answer->status == 200) co_return std::move(answer->body);
+    co_return fail(Code::kUnavailable, fmt::format("{} answers {}", url, answer->status));
+}
+
+std::string configuration_url(const std::string& issuer) {
+    return issuer + (issuer.ends_with('/') ? "" : "/") + ".well-known/openid-configuration";
+}
 
 Outcome<Entity> provider_of(const meta::View& view, const WebToken& token) {
     Entity named;
@@ -76,15 +92,11 @@ Task<void> ProviderKeys::refresh(Known* known, std::string issuer) {
     --known->waiting;
 }
 
-// OpenID Connect Discovery 1.0, section 4.
 Task<Result<std::vector<crypto::WebKey>>> ProviderKeys::ask(std::string issuer) {
-    if (!fetch_) co_return fail(Code::kUnavailable, "this node sends no requests");
-    std::string url =
-        issuer + (issuer.ends_with('/') ? "" : "/") + ".well-known/openid-configuration";
-    auto configuration = co_await fetch_(world_, url);
+    auto configuration = co_await fetch_document(&fetch_, world_, configuration_url(issuer));
     CO_TRY(configuration);
-    CO_TRY_ASSIGN(url, key_set_url(*configuration, issuer));
-    auto set = co_await fetch_(world_, url);
+    CO_TRY_ASSIGN(const std::string url, key_set_url(*configuration, issuer));
+    auto set = co_await fetch_document(&fetch_, world_, url);
     CO_TRY(set);
     co_return parse_key_set(*set);
 }

@@ -15,15 +15,30 @@
 
 namespace hamster::iam {
 
-// The body of a GET that was answered with 200. Ends in bounded time.
-using Fetch = std::function<runtime::Task<Result<std::string>>(runtime::World*, std::string url)>;
+struct ProviderQuestion {
+    std::string url;
+    std::string form = {};           // not empty: it is a POST, and follows no redirect
+    std::string authorization = {};  // the value of this header, with a form
+};
+struct ProviderAnswer {
+    int status = 0;
+    std::string body;
+};
+// Ends in bounded time. It may be empty: nobody can be asked.
+using Fetch =
+    std::function<runtime::Task<Result<ProviderAnswer>>(runtime::World*, ProviderQuestion)>;
+
+// The body of a GET that was answered with 200. `fetch` outlives the task.
+runtime::Task<Result<std::string>> fetch_document(const Fetch* fetch, runtime::World* world,
+                                                  std::string url);
+// OpenID Connect Discovery 1.0, section 4.
+std::string configuration_url(const std::string& issuer);
 
 // That has issued the token, if it says the truth. InvalidIdentityToken.
 Outcome<Entity> provider_of(const meta::View& view, const WebToken& token);
 
 class ProviderKeys {
   public:
-    // `fetch` may be empty: nobody can be asked.
     ProviderKeys(runtime::World* world, Fetch fetch) : world_(world), fetch_(std::move(fetch)) {}
     // InvalidIdentityToken, IDPCommunicationError.
     runtime::Task<Outcome<>> verify(const WebToken* token, Entity provider);

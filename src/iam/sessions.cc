@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "crypto/digest.h"
+#include "crypto/sealed_for.h"
 #include "meta/schema/level.h"
 
 namespace hamster::iam {
@@ -86,6 +87,14 @@ Outcome<> issue(Call& call, const s3::Rights& who, proto::KeySession session,
     call.xml.element("Expiration", s3::xml_time(expires_ms));
     call.xml.close();
     return {};
+}
+
+Outcome<KeyPair> issued_pair(const Call& call) {
+    const proto::Credential& key = call.command->put_session().credential();
+    const std::string context = crypto::for_credential(key.access_key_id(), key.user_id());
+    TRY_ASSIGN(std::string secret, call.keys->secrets->open(base::as_bytes(key.sealed_secret()),
+                                                            base::as_bytes(context)));
+    return KeyPair{key.access_key_id(), std::move(secret)};
 }
 
 std::string caller_of_token(const Entity& provider, std::string_view subject) {

@@ -24,6 +24,9 @@ Outcome<> check_room(const meta::View& view, std::string_view caller, std::uint6
 Outcome<> issue(Call& call, const s3::Rights& who, proto::KeySession session,
                 std::uint64_t seconds);
 
+// The pair that issue() has planned.
+Outcome<KeyPair> issued_pair(const Call& call);
+
 // For proto::KeySession: each subject of a provider has a limit of its own.
 std::string caller_of_token(const Entity& provider, std::string_view subject);
 

@@ -145,7 +145,9 @@ Outcome<std::string> check_claims(const WebToken& token, const proto::Entity& pr
     if (now_s + kClockSkewS < token.not_before_s)
         return refuse(kInvalidIdentityToken, "The token is not valid yet.");
     for (const std::string& audience : token.audiences) {
-        if (has(provider.audiences(), audience)) return audience;
+        const bool is_console =
+            provider.has_sign_in() && provider.sign_in().client_id() == audience;
+        if (is_console || has(provider.audiences(), audience)) return audience;
     }
     return refuse(kInvalidIdentityToken, "Incorrect token audience");
 }

@@ -26,6 +26,7 @@ Task<Result<void>> ConsoleSite::open(std::vector<runtime::World*> io, MakeFront 
              .keys = node_->identities->key_maker(),
              .fetch = std::move(fetch),
              .attempts = &attempts_,
+             .sign_ons = &sign_ons_,
              .control = node_->control,
              .api = &api_,
              .endpoints = has_listener ? nullptr : &endpoints_};

@@ -39,6 +39,7 @@ class ConsoleSite final : public admin::HttpHandler {
     admin::Endpoints endpoints_;
     admin::Api api_;
     console::Attempts attempts_;
+    console::SignOns sign_ons_;
     console::Site site_;
     std::vector<std::unique_ptr<Front>> fronts_;
     bool is_open_ = false;

@@ -5,69 +5,21 @@ import json
 import os
 import pathlib
 import re
-import ssl
-import subprocess
 import sys
 import time
-import urllib.request
 
 import pytest
 from accounts import ACCOUNT, allowing, client, key_from, refused, verb
 from botocore.exceptions import ClientError
 from hamster_process import BINARY, ROOT, Hamster
-from ports import free_port
-from test_js_sdk import BUILT
-
-SCRIPT = pathlib.Path(__file__).parent / "js" / "provider.mjs"
-
-
-class Provider:
-    def __init__(self, home):
-        self.port = free_port()
-        self.name = f"localhost:{self.port}"
-        self.url = f"https://{self.name}"
-        self.ca, self.key = home / "ca.pem", home / "key.pem"
-        self.process = None
-
-    def start(self, algorithm):
-        words = ["node", "--input-type=module", "-", str(self.port), algorithm, self.ca, self.key]
-        with SCRIPT.open() as script:
-            self.process = subprocess.Popen(words, cwd=BUILT, stdin=script, stdout=subprocess.PIPE)
-        assert b"ready\n" in self.process.stdout
-
-    def stop(self):
-        self.process.kill()
-        self.process.wait()
-
-    def ask(self, path, form=None, headers=()):
-        request = urllib.request.Request(self.url + path, form, dict(headers))
-        with urllib.request.urlopen(
-            request, context=ssl.create_default_context(cafile=self.ca)
-        ) as answer:
-            return json.load(answer)
-
-    def token(self, name="builder"):
-        login = {"Authorization": b"Basic " + base64.b64encode(f"{name}:secret".encode())}
-        return self.ask("/token", b"grant_type=client_credentials", login)["access_token"]
+from openid_provider import Provider
 
 
 @pytest.fixture
-def provider(run, tmp_path):
-    made = Provider(tmp_path)
-    words = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost"
-    run(
-        "openssl",
-        *words.split(),
-        "-addext",
-        "subjectAltName=DNS:localhost",
-        "-out",
-        made.ca,
-        "-keyout",
-        made.key,
-    )
-    made.start("RS256")
-    yield made
-    made.stop()
+def provider(tmp_path):
+    with Provider(tmp_path) as made:
+        made.start("RS256")
+        yield made
 
 
 @pytest.fixture

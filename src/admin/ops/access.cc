@@ -243,7 +243,8 @@ Outcome<ProviderList> providers_in(const meta::View& view) {
                                  .arn = s3::arn_of(one),
                                  .audiences = {one.audiences().begin(), one.audiences().end()},
                                  .approved = one.is_approved(),
-                                 .keys = one.keys().empty() ? "fetched" : "given"});
+                                 .keys = one.keys().empty() ? "fetched" : "given",
+                                 .sign_on = sign_on_of(one)});
     }
     return out;
 }
@@ -258,7 +259,9 @@ Outcome<> plan_provider(AccessChange& change, const ProviderRequest& request) {
     for (const std::string& audience : request.audiences) {
         TRY(iam::add_audience(&provider, audience));
     }
-    provider.set_keys(request.keys);
+    TRY_ASSIGN(const std::string more,
+               change_sign_on(*change.view, *change.keys, request.sign_on, &provider));
+    if (request.keep_keys != true) provider.set_keys(request.keys);
     if (!provider.keys().empty()) {
         const auto keys = iam::parse_key_set(provider.keys());
         if (!keys) return iam::refuse(iam::kInvalidInput, "-keys: " + keys.error().context);
@@ -269,6 +272,7 @@ Outcome<> plan_provider(AccessChange& change, const ProviderRequest& request) {
                              ? "Trust policies name it as " + s3::arn_of(provider)
                              : "It is not in use until root approves it: root must run `hamster "
                                "oidc add` for it once.";
+    if (!more.empty()) change.answer.note = change.answer.note.value_or("") + "\n" + more.substr(1);
     return change.put(std::move(provider));
 }
 

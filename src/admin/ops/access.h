@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "admin/operation.h"
+#include "admin/ops/sign_on.h"
 
 namespace hamster::admin {
 
@@ -107,12 +108,10 @@ struct ProviderInfo {
     std::vector<std::string> audiences{};
     bool approved = false;
     std::string keys{};  // fetched or given
+    std::optional<SignOnInfo> sign_on{};
     Fields fields() {
-        return {{"name", &name},
-                {"arn", &arn},
-                {"audiences", &audiences},
-                {"approved", &approved},
-                {"keys", &keys}};
+        return {{"name", &name},         {"arn", &arn},   {"audiences", &audiences},
+                {"approved", &approved}, {"keys", &keys}, {"sign_on", &sign_on}};
     }
 };
 struct ProviderList {
@@ -124,11 +123,17 @@ runtime::Task<Result<ProviderList>> list_providers(Backend* node, Nothing reques
 struct ProviderRequest {
     std::string name{};  // its URL
     std::vector<std::string> audiences{};
-    std::string keys{};  // a JWK set; empty: nodes fetch it
+    std::string keys{};               // a JWK set; empty: nodes fetch it
+    std::optional<bool> keep_keys{};  // `keys` does not count
+    SignOnChange sign_on{};
     Caller caller = nullptr;
     // By mistake, `keys` may have private keys beside the public ones.
     Fields fields() {
-        return {{"name", &name}, {"audiences", &audiences}, {"keys", &keys, kSecret}};
+        return {{"name", &name},
+                {"audiences", &audiences},
+                {"keys", &keys, kSecret},
+                {"keep_keys", &keep_keys},
+                flattened(&sign_on)};
     }
 };
 runtime::Task<Result<Noted>> put_provider(Backend* node, ProviderRequest request);

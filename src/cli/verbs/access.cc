@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <optional>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -54,10 +56,17 @@ std::string groups_text(const admin::GroupList& list) {
     });
 }
 
+std::string sign_on_text(const std::optional<admin::SignOnInfo>& sign_on) {
+    if (!sign_on) return "";
+    return column("console client", {sign_on->client_id}) + column("roles", sign_on->roles) +
+           fmt::format("  client secret: {}", sign_on->has_client_secret);
+}
+
 std::string providers_text(const admin::ProviderList& list) {
     return list_text("providers", list.providers, [](const admin::ProviderInfo& one) {
         return column("audiences", one.audiences) +
-               fmt::format("  approved: {}  keys: {}", one.approved, one.keys);
+               fmt::format("  approved: {}  keys: {}", one.approved, one.keys) +
+               sign_on_text(one.sign_on);
     });
 }
 
@@ -167,14 +176,49 @@ int run_oidc_list(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::list_providers, {}, providers_text);
 }
 
+Result<admin::SignOnChange> sign_on_change(const Args& args) {
+    const auto given = [&args](const char* flag) {
+        return args.was_given(flag) ? std::optional(args.at(flag)) : std::nullopt;
+    };
+    admin::SignOnChange change{
+        .client_id = given("client-id"), .scopes = given("scopes"), .label = given("label")};
+    if (args.was_given("roles")) change.roles = between_commas(args.at("roles"));
+    if (args.was_given("client-secret")) {
+        TRY_ASSIGN(std::string secret, read_document(args.at("client-secret")));
+        secret.erase(secret.find_last_not_of("\r\n") + 1);
+        change.client_secret = std::move(secret);
+    }
+    if (!args.is_on("no-sign-on")) return change;
+    if (change.is_empty()) return admin::SignOnChange{.client_id = ""};
+    return fail(Code::kInvalid, "-no-sign-on goes with no other flag of single sign-on");
+}
+
+// A node of an older release ignores the settings of single sign-on.
+bool has_ignored_sign_on(const Args& args, const admin::SignOnChange& change) {
+    if (change.is_empty() || change.client_id == "") return false;
+    const auto list = ask(args, admin::list_providers);
+    return list && std::ranges::none_of(list->providers, [](const admin::ProviderInfo& one) {
+               return one.sign_on.has_value();
+           });
+}
+
 int run_oidc_add(const Args& args, Terminal& terminal) {
     const auto keys = args.was_given("keys") ? read_document(args.at("keys")) : std::string();
     if (!keys) return report_failure(terminal, keys.error());
-    return ask_and_show(args, terminal, admin::put_provider,
-                        {.name = args.operands()[0],
-                         .audiences = between_commas(args.at("audience")),
-                         .keys = *keys},
-                        noted_text);
+    const auto sign_on = sign_on_change(args);
+    if (!sign_on) return report_failure(terminal, sign_on.error());
+    const auto answer = ask(args, admin::put_provider,
+                            {.name = args.operands()[0],
+                             .audiences = between_commas(args.at("audience")),
+                             .keys = *keys,
+                             .sign_on = *sign_on});
+    if (!answer) return report_failure(terminal, answer.error());
+    if (has_ignored_sign_on(args, *sign_on)) {
+        return report_failure(
+            terminal, {Code::kInvalid,
+                       "the provider is added, but this node has no single sign-on: upgrade it"});
+    }
+    return show(args, terminal, answer->as_sent, noted_text(*answer));
 }
 
 int run_oidc_remove(const Args& args, Terminal& terminal) {
@@ -202,11 +246,20 @@ constexpr Flag kOidcFlags[] = {
     kAskedNode,
     {"audience", "ID,...", "the client ids whose tokens are accepted", "", true},
     {"keys", "FILE", "its public keys, a JWK set; without it, nodes fetch them from URL", ""},
+    {"client-id", "ID", "single sign-on: the client that the console is at the provider", ""},
+    {"client-secret", "FILE", "has the secret of this client; a public client needs none", ""},
+    {"roles", "NAME,...", "a person gets the first of these roles that trusts them", ""},
+    {"scopes", "WORDS", "what the console asks for; at first \"openid profile email\"", ""},
+    {"label", "TEXT", "what the sign-in page calls the provider; at first its host", ""},
+    {"no-sign-on", "", "switch single sign-on off, and forget its settings", ""},
     kJson};
 constexpr std::string_view kOidcLesson =
     "hamster oidc add https://login.example.com/realms/main -audience hamster\n\n"
     "URL is the claim `iss` of the tokens, letter for letter. A token can assume the roles that\n"
-    "trust the provider: make them with `aws iam create-role`.\n";
+    "trust the provider: make them with `aws iam create-role`.\n\n"
+    "With -client-id and -roles, people also sign in to the console there. Register the URL of\n"
+    "the console as a redirect URI of this client. Settings of single sign-on that you leave out\n"
+    "stay as they are; -audience and -keys are replaced.\n";
 
 constexpr Verb kAccessVerbs[] = {
     {"policy list", "", "List the policies for users, and who has them", kClientFlags,

@@ -32,7 +32,22 @@ std::unexpected<iam::Fault> wrong_key(const Call& call) {
 
 }  // namespace
 
-Task<Outcome<Welcome>> welcome(Call* /*call*/, admin::Nothing /*request*/) { co_return Welcome{}; }
+// From what this node knows: root must be able to sign in without a quorum.
+Task<Outcome<Welcome>> welcome(Call* call, admin::Nothing /*request*/) {
+    SignOns* const sign_ons = call->site->sign_ons;
+    const meta::View view = call->context->metadata->here();
+    auto offers = sign_ons->known(view);
+    if (!offers) {
+        auto read = [&] { return sign_ons->read(view); };
+        auto found = co_await runtime::run_blocking(&call->context->world->pool, read,
+                                                    runtime::WorkKind::kComputes);
+        CO_TRY_ASSIGN(offers, found);
+    }
+    Welcome answer;
+    for (SignOns::Offer& one : *offers)
+        answer.sign_ons.push_back({std::move(one.provider), std::move(one.label)});
+    co_return answer;
+}
 
 Task<Outcome<Entry>> sign_in(Call* call, SignInRequest request) {
     CO_TRY(count_attempt(*call, request.access_key_id));

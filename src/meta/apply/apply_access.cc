@@ -53,6 +53,16 @@ Answered put_entity(Txn& txn, const proto::Entity& entity) {
     TRY_ASSIGN(const auto old_row, row_of_entity(txn, entity.id()));
     TRY_ASSIGN(const bool is_taken, txn.exists(row));
     if (is_taken && old_row != row) return refuse(Answer::INVALID_REQUEST, "the name is taken");
+    if (const proto::SignIn& sign_in = entity.sign_in(); !sign_in.sealed_secret().empty()) {
+        if (entity.kind() != proto::Entity::PROVIDER)
+            return refuse(Answer::INVALID_REQUEST, "malformed entity");
+        // One under the secret before may stay as long as the rotation has not passed its row.
+        TRY_ASSIGN(const std::uint32_t secret, present_secret(txn));
+        TRY_ASSIGN(const auto old, txn.load<proto::Entity>(row));
+        const bool stays = old && old->sign_in().sealed_secret() == sign_in.sealed_secret() &&
+                           old->sign_in().secret() == sign_in.secret();
+        if (sign_in.secret() != secret && !stays) return refuse_secret();
+    }
     if (old_row) txn.erase(*old_row);
     txn.put(row, entity);
     txn.put(entity_id_row(entity.id()), row);

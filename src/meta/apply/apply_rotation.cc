@@ -1,7 +1,6 @@
 // Applies the steps that replace the cluster secret or the CA. The next one is used only after
 // every member knows it (docs/adr/0026).
 #include <algorithm>
-#include <array>
 #include <map>
 
 #include "base/planted.h"
@@ -11,6 +10,7 @@
 #include "meta/apply/apply_parts.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
+#include "meta/schema/secret_rows.h"
 
 namespace hamster::meta {
 
@@ -18,9 +18,6 @@ namespace {
 
 using Answer = proto::Answer;
 using proto::Rotation;
-
-// In the order of their rows. The last one is `trust`.
-constexpr std::array kSecretTables{Table::kMasterKey, Table::kCredential};
 
 Result<std::optional<Rotation>> load_rotation(const Txn& txn) {
     return txn.load<Rotation>(system_row("rotation"));
@@ -133,6 +130,14 @@ class Resealing {
                 txn.put(row, *key);
                 return true;
             }
+            case Table::kEntity: {
+                TRY_ASSIGN(auto provider, txn.load<proto::Entity>(row));
+                if (!provider || provider->sign_in().sealed_secret().empty()) return true;
+                proto::SignIn& sign_in = *provider->mutable_sign_in();
+                if (!renew(sign_in, sign_in.mutable_sealed_secret())) return false;
+                txn.put(row, *provider);
+                return true;
+            }
             case Table::kCredential: {
                 TRY_ASSIGN(auto credential, txn.load<proto::Credential>(row));
                 if (!renew(*credential, credential->mutable_sealed_secret())) return false;
@@ -157,8 +162,10 @@ class Resealing {
 // Goes on behind `rotation.resealed_to`. False: not to the end yet.
 Result<bool> reseal(Txn& txn, Resealing& resealing, Rotation& rotation) {
     std::size_t left = kMaxResealedRows;
-    for (const Table table : kSecretTables) {
-        const std::string all = table_prefix(table);
+    // Replicas of older releases do not look at the level here.
+    const auto level = load_level(txn);
+    if (!level && level.error().code != Code::kContradiction) return std::unexpected(level.error());
+    for (const std::string& all : secret_row_prefixes(level.value_or(kFirstLevel))) {
         const std::string from = std::max(all, rotation.resealed_to() + '\0');
         if (from >= after_prefix(all)) continue;
         TRY_ASSIGN(const auto rows, txn.scan(from, after_prefix(all), left));

@@ -79,6 +79,28 @@ TEST_F(Rotations, OfTheSecretEndWhenNothingIsLeftUnderTheOldOne) {
     EXPECT_EQ(replica_.status(begin_secret(2, 3)), Answer::OK);
 }
 
+TEST_F(Rotations, PassTheSecretsOfProviders) {
+    const auto put = [this](const std::string& sealed, std::uint32_t secret) {
+        Command command = put_entity(proto::Entity::PROVIDER, id16('P', 1), "login");
+        proto::ChangeAccess& change = *command.mutable_change_access();
+        change.set_revision(*replica_.view().access_revision());
+        change.mutable_put()->mutable_sign_in()->set_sealed_secret(sealed);
+        change.mutable_put()->mutable_sign_in()->set_secret(secret);
+        return replica_.status(command);
+    };
+    ASSERT_EQ(replica_.status(raise_level(kHasConsoleFrom, {1, 2})), Answer::OK);
+    ASSERT_EQ(put("p", 0), Answer::OK);
+    ASSERT_EQ(replica_.status(begin_secret(1, 2)), Answer::OK);
+    ASSERT_EQ(replica_.status(advance_rotation(secret_mark(2), {1, 2})), Answer::OK);
+    EXPECT_EQ(put("other", 0), Answer::SECRET_CHANGED);
+    EXPECT_EQ(put("p", 0), Answer::OK);  // something else about it has changed
+    EXPECT_EQ(left(), "sealed p a b sealed");
+    ASSERT_EQ(replica_.status(reseal_secrets({{"sealed", "SEALED"}, {"p", "P"}})), Answer::OK);
+    EXPECT_EQ(left(), "a b sealed");
+    EXPECT_EQ(put("p", 0), Answer::SECRET_CHANGED);  // it was planned before its row was passed
+    EXPECT_EQ(put("P", 1), Answer::OK);
+}
+
 TEST_F(Rotations, GetAnotherSecretWhenNobodyHasTheNextOne) {
     ASSERT_EQ(replica_.status(begin_secret(1, 2)), Answer::OK);
     EXPECT_EQ(replica_.status(begin_secret(1, 3, 4)), Answer::ROTATION_CHANGED);

@@ -103,6 +103,12 @@ class RowRules {
                 secrets_.emplace(credential_row(row),
                                  parse<proto::Credential>(value, "credential").secret());
                 return;
+            case Table::kEntity: {
+                const proto::SignIn sign_in = parse<proto::Entity>(value, "entity").sign_in();
+                if (!sign_in.sealed_secret().empty())
+                    secrets_.emplace(table_prefix(Table::kEntity) + row, sign_in.secret());
+                return;
+            }
             case Table::kDegraded:
                 degraded_.insert(row.substr(2));
                 return;

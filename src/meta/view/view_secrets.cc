@@ -4,6 +4,7 @@
 
 #include "crypto/sealed_for.h"
 #include "meta/schema/limits.h"
+#include "meta/schema/secret_rows.h"
 #include "meta/view/view.h"
 #include "meta/view/view_rows.h"
 
@@ -32,6 +33,14 @@ void add_old(Table table, std::string_view value, std::uint32_t secret, OldSecre
             {one.sealed_secret(), crypto::for_credential(one.access_key_id(), one.user_id())});
         return;
     }
+    if (table == Table::kEntity) {
+        const auto provider = read_secret_row<proto::Entity>(value);
+        const proto::SignIn& one = provider.sign_in();
+        if (one.secret() == secret || one.sealed_secret().empty()) return;
+        out->push_back(
+            {one.sealed_secret(), crypto::for_client_secret(provider.issuer(), one.client_id())});
+        return;
+    }
     const auto key = read_secret_row<proto::MasterKey>(value);
     for (const auto& version : key.versions()) {
         if (version.secret() == secret || !version.outside().empty()) continue;
@@ -54,8 +63,9 @@ Result<OldSecrets> View::old_secrets(const proto::Rotation& rotation) const {
     TRY_ASSIGN(const proto::ClusterSecret secret, cluster_secret());
     OldSecrets out;
     std::size_t rows = 0;
-    for (const Table table : {Table::kMasterKey, Table::kCredential}) {
-        const std::string all = table_prefix(table);
+    TRY_ASSIGN(const proto::Level level, this->level());
+    for (const std::string& all : secret_row_prefixes(level.level())) {
+        const auto table = static_cast<Table>(all.front());
         const auto it = snapshot_->iterate_below(after_prefix(all));
         for (it->seek(std::max(all, rotation.resealed_to() + '\0')); it->valid(); it->next()) {
             if (out.size() >= kEnoughSecrets || ++rows > kMaxResealedRows) return out;

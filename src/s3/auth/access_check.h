@@ -36,6 +36,7 @@ class AccessCheck {
     [[nodiscard]] bool denies(std::string_view permission, std::string_view resource);
     // Of the last answer, in a sentence.
     [[nodiscard]] std::string reason() const { return access::explain(asked_, decision_); }
+    [[nodiscard]] const access::Decision& decision() const { return decision_; }
 
   private:
     void ask(std::string_view permission, std::string_view resource);

@@ -147,7 +147,7 @@ S3Result<> authorize_query(Context* context, const VerifiedQuery& query, const R
     RequestFacts::About about = facts_about(*context, query.head(), who);
     about.given = &question.facts;
     const RequestFacts facts(about);
-    AccessCheck check(&who, &facts, {.policy = question.trust});
+    AccessCheck check(&who, &facts, {.policy = question.trust, .is_owner = question.is_own});
     if (check.allows(question.permission, question.resource)) return {};
     return deny(*context, query.request_id(), check.reason());
 }

@@ -46,6 +46,8 @@ struct QueryQuestion {
     std::string resource;
     SentFacts facts = {};
     const access::Policy* trust = nullptr;  // of the role that is to be assumed
+    bool is_own =
+        false;  // it needs no Allow; a Deny holds, and so do the limits of key and session
 };
 // `who`: from confirm_key(), or whom a token of a provider names. AccessDenied.
 S3Result<> authorize_query(Context* context, const VerifiedQuery& query, const Rights& who,

@@ -31,6 +31,54 @@ Result<std::optional<Identity>> identity_of_user(PolicyCache* cache, const meta:
     return identity_of_key(cache, view, any_key);
 }
 
+// Only what policies of buckets can name it by.
+Result<std::optional<Identity>> bare_identity(const meta::View& view, const std::string& name) {
+    TRY_ASSIGN(const auto user, view.entity(proto::Entity::USER, name));
+    if (!user) return fail(Code::kNotFound, fmt::format("there is no user `{}`", name));
+    Identity who{base::UserId::from_bytes(user->id()).value_or(base::UserId{}), user->name(), {}};
+    auto rights = std::make_shared<Rights>();
+    rights->kind = access::Caller::Kind::kUser;
+    rights->arn = arn_of(*user);
+    rights->name = user->name();
+    rights->id = unique_id_of(*user);
+    rights->canonical_id = who.user.hex();
+    who.rights = std::move(rights);
+    return who;
+}
+
+Result<std::optional<Identity>> identity_asked_about(PolicyCache* cache, const meta::View& view,
+                                                     const AccessQuestion& question) {
+    if (question.is_anonymous) return Identity::anonymous();
+    if (question.hides_user) return bare_identity(view, question.user);
+    return identity_of_user(cache, view, question.user);
+}
+
+// As rules_of() would make them if the draft were stored.
+Result<void> put_draft(PolicyCache* cache, const meta::View& view, const Identity& who,
+                       const AccessQuestion& question, BucketRules* rules) {
+    const std::string draft = question.draft.value_or("");
+    rules->refusal = {};
+    rules->policy = cache->find(draft, access::PolicyKind::kBucket);
+    if (!rules->policy && !draft.empty()) return fail(Code::kInvalid, "the draft is no policy");
+    if (!rules->policy || !rules->policy->is_public || !who.is_anonymous()) return {};
+    TRY_ASSIGN(const auto bucket,
+               view.bucket(question.resource.substr(0, question.resource.find('/'))));
+    const auto id = base::BucketId::from_bytes(bucket ? bucket->bucket_id() : "");
+    const auto blocked = public_access_of(view, id.value_or(base::BucketId{}));
+    if (!blocked)
+        return fail(Code::kUnavailable, std::string(row_of(blocked.error().code).message));
+    if (blocked->restricts_bucket()) rules->refusal = "Block Public Access restricts the bucket";
+    return {};
+}
+
+void note_statement(const access::Decision& decision, const access::Policy& policy,
+                    AccessAnswer* answer) {
+    if (decision.statement < 0) return;
+    const auto place = static_cast<std::uint32_t>(decision.statement);
+    answer->statement = place + 1;
+    answer->line = policy.statements[place].actions.front().line().number;
+}
+
 Result<BucketRules> rules_about(PolicyCache* cache, const meta::View& view, const Identity& who,
                                 std::string_view action, std::string_view resource) {
     BucketRules none;
@@ -50,21 +98,27 @@ Result<BucketRules> rules_about(PolicyCache* cache, const meta::View& view, cons
     return std::move(*rules);
 }
 
-// What the question says, and what a plain request of this kind would have besides.
-Result<SentFacts> facts_for(const meta::View& view, const AccessQuestion& question,
-                            std::string_view resource) {
+SentFacts facts_given(const AccessQuestion& question) {
     SentFacts facts;
     for (const auto& [key, text] : question.facts) {
         for (std::string& value : access::spellings_of(key, text)) {
             facts.emplace_back(key, std::move(value));
         }
     }
+    return facts;
+}
+
+// What the question says, and what a plain request of this kind would have besides.
+Result<SentFacts> facts_for(const meta::View& view, const AccessQuestion& question,
+                            std::string_view resource) {
+    SentFacts facts = facts_given(question);
     SentFacts usual;
     const auto action = access::find_action(question.action);
     const access::KeyGroups keys = action ? access::known_actions()[*action].keys : 0;
     if ((keys & access::keys::kWriting) != 0) usual = {{"s3:objectcreationoperation", "true"}};
     const std::size_t slash = resource.find('/');
-    if ((keys & access::keys::kStoredTags) != 0 && slash != std::string_view::npos) {
+    if (!question.hides_tags && (keys & access::keys::kStoredTags) != 0 &&
+        slash != std::string_view::npos) {
         TRY_ASSIGN(const auto bucket, view.bucket(resource.substr(0, slash).substr(kArn.size())));
         const auto id = base::BucketId::from_bytes(bucket ? bucket->bucket_id() : "");
         TRY_ASSIGN(const auto version, view.newest(id.value_or(base::BucketId{}),
@@ -126,13 +180,16 @@ Result<AccessAnswer> explain_access(const meta::View& view, const AccessQuestion
                     fmt::format("`{}` is no action: write it as s3:GetObject", question.action));
     }
     PolicyCache cache;
-    TRY_ASSIGN(const auto who, identity_of_user(&cache, view, question.user));
+    TRY_ASSIGN(const auto who, identity_asked_about(&cache, view, question));
     if (!who) return AccessAnswer{false, "the user is disabled"};
     std::string resource = question.resource;
     if (is_of_key) resource = access::respell_kms_key(resource);
     if (resource.starts_with("s3://")) resource.erase(0, 5);
     if (!resource.starts_with("arn:")) resource.insert(0, kArn);
-    TRY_ASSIGN(const BucketRules rules, rules_about(&cache, view, *who, question.action, resource));
+    TRY_ASSIGN(BucketRules rules, rules_about(&cache, view, *who, question.action, resource));
+    if (question.draft) {
+        TRY(put_draft(&cache, view, *who, question, &rules));
+    }
     if (!rules.refusal.empty()) return AccessAnswer{false, std::string(rules.refusal)};
     const Rights& rights = rights_of(*who);
     const RequestHead head;
@@ -144,7 +201,42 @@ Result<AccessAnswer> explain_access(const meta::View& view, const AccessQuestion
         return AccessAnswer{true, with_absent("No statement denies the use of this key.", facts)};
     }
     const bool allowed = !is_of_key && check.allows(question.action, resource);
-    return AccessAnswer{allowed, with_absent(check.reason(), facts)};
+    AccessAnswer answer{allowed, with_absent(check.reason(), facts)};
+    if (rules.policy && check.decision().by == access::Decision::By::kResource) {
+        note_statement(check.decision(), rules.policy->policy, &answer);
+    } else if (question.hides_user) {
+        answer.is_undecided = true;
+        answer.why = with_absent(
+            "No statement of the bucket policy decides it. The user's own policies do.", facts);
+    }
+    return answer;
+}
+
+Result<AccessAnswer> explain_draft_alone(const AccessQuestion& question, std::uint64_t now_ms) {
+    const bool is_of_admin = access::find_admin_action(question.action).has_value();
+    if (!is_of_admin && !access::find_action(question.action)) {
+        return fail(Code::kInvalid,
+                    fmt::format("`{}` is no action: write it as s3:GetObject", question.action));
+    }
+    PolicyCache cache;
+    const auto draft = cache.find(question.draft.value_or(""), access::PolicyKind::kIdentity);
+    if (!draft) return fail(Code::kInvalid, "the draft is no policy");
+    Rights rights;
+    rights.kind = access::Caller::Kind::kUser;
+    rights.name = question.user.empty() ? "somebody" : question.user;
+    rights.arn = access::user_arn(kAccount, "/", rights.name);
+    rights.of_identity.add("draft", draft);
+    std::string resource = is_of_admin || question.resource.empty() ? "*" : question.resource;
+    if (!resource.starts_with("arn:")) resource.insert(0, kArn);
+    const RequestHead head;
+    const Settings settings;
+    const SentFacts given = facts_given(question);
+    const RequestFacts facts({&head, &rights, &settings, now_ms, &given});
+    AccessCheck check(&rights, &facts, {});
+    const bool allowed = check.allows(question.action, resource);
+    AccessAnswer answer{allowed, with_absent(check.reason(), facts)};
+    note_statement(check.decision(), draft->policy, &answer);
+    return answer;
 }
 
 }  // namespace hamster::s3

@@ -1,33 +1,65 @@
-// An OpenID provider (the package oidc-provider) with a new key. Each client gets tokens that name it.
-// usage: node provider.mjs PORT ALGORITHM CERTIFICATE KEY
+// An OpenID provider (the package oidc-provider) with a new key. Programs get tokens that name them.
+// People sign in by their name alone, on a page that needs no other host.
+// usage: node provider.mjs PORT ALGORITHM CERTIFICATE KEY [REDIRECT_URI...]
 import { generateKeyPairSync } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:https";
+import { text } from "node:stream/consumers";
 import Provider from "oidc-provider";
 
-const [port, alg, certificate, key] = process.argv.slice(2);
+const [port, alg, certificate, key, ...redirects] = process.argv.slice(2);
 const { privateKey } =
   alg === "ES256"
     ? generateKeyPairSync("ec", { namedCurve: "P-256" })
     : generateKeyPairSync("rsa", { modulusLength: 2048 });
+const programs = ["builder", "visitor", "stranger", "hasty"].map((name) => ({
+  client_id: name,
+  client_secret: "secret",
+  grant_types: ["client_credentials"],
+  redirect_uris: [],
+  response_types: [],
+  id_token_signed_response_alg: alg,
+}));
+const consoles = [
+  { client_id: "console", token_endpoint_auth_method: "none" },
+  { client_id: "console:secret", client_secret: "s3cret +%/:&" },
+].map((client) => ({ ...client, redirect_uris: redirects, id_token_signed_response_alg: alg }));
+const groups = { ada: ["staff", "admins"], bob: ["staff"], eve: ["guests"] };
+const page = (body) =>
+  `<!doctype html><html lang="en"><title>Provider</title><link rel="icon" href="data:,">
+   <main><h1>Provider</h1>${body}</main></html>`;
+
 const provider = new Provider(`https://localhost:${port}`, {
   jwks: { keys: [privateKey.export({ format: "jwk" })] },
-  clients: ["builder", "visitor", "stranger", "hasty"].map((name) => ({
-    client_id: name,
-    client_secret: "secret",
-    grant_types: ["client_credentials"],
-    redirect_uris: [],
-    response_types: [],
-    id_token_signed_response_alg: alg,
-  })),
-  ttl: { ClientCredentials: (context, token, client) => (client.clientId === "hasty" ? 1 : 3600) },
+  clients: [...programs, ...(redirects.length > 0 ? consoles : [])],
+  cookies: { keys: ["of the tests"] },
+  pkce: { required: () => true },
+  claims: { openid: ["sub"], email: ["email"], profile: ["groups"] },
+  conformIdTokenClaims: false,
+  findAccount: (context, sub) => ({
+    accountId: sub,
+    claims: () => ({ sub, email: `${sub}@example.com`, groups: groups[sub] }),
+  }),
+  renderError: (context, out) => {
+    context.type = "html";
+    context.body = page(`<p>${out.error}</p>`);
+  },
+  ttl: {
+    ClientCredentials: (context, token, client) => (client.clientId === "hasty" ? 1 : 3600),
+    AccessToken: 3600,
+    Grant: 3600,
+    IdToken: 3600,
+    Interaction: 3600,
+    Session: 3600,
+  },
   extraTokenClaims: (context, token) => ({
     groups: token.clientId === "builder" ? ["developers", "staff"] : ["developers", "guests"],
   }),
   features: {
+    devInteractions: { enabled: false },
     clientCredentials: { enabled: true },
     resourceIndicators: {
-      defaultResource: () => "urn:storage",
+      defaultResource: (context, client) => (client.redirectUris.length > 0 ? undefined : "urn:storage"),
       getResourceServerInfo: (context, resource, client) => ({
         scope: "",
         audience: client.clientId === "stranger" ? "another" : "hamster",
@@ -37,5 +69,27 @@ const provider = new Provider(`https://localhost:${port}`, {
     },
   },
 });
+
+// Who is not known is refused.
+async function logIn(request, response) {
+  if (request.method === "GET") {
+    response.setHeader("Content-Type", "text/html");
+    const form = `<label>Name <input name="name"></label> <button>Log in</button>`;
+    return response.end(page(`<form method="post">${form}</form>`));
+  }
+  const accountId = new URLSearchParams(await text(request)).get("name");
+  if (!Object.hasOwn(groups, accountId)) {
+    return provider.interactionFinished(request, response, { error: "access_denied" });
+  }
+  const { params } = await provider.interactionDetails(request, response);
+  const grant = new provider.Grant({ accountId, clientId: params.client_id });
+  grant.addOIDCScope(params.scope);
+  const result = { login: { accountId }, consent: { grantId: await grant.save() } };
+  return provider.interactionFinished(request, response, result);
+}
+
+const rest = provider.callback();
 const tls = { cert: readFileSync(certificate), key: readFileSync(key) };
-createServer(tls, provider.callback()).listen(port, "127.0.0.1", () => console.log("ready"));
+createServer(tls, (request, response) =>
+  (request.url.startsWith("/interaction/") ? logIn : rest)(request, response),
+).listen(port, "127.0.0.1", () => console.log("ready"));

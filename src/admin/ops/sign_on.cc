@@ -1,0 +1,113 @@
+#include "admin/ops/sign_on.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/encoding.h"
+#include "crypto/sealed_for.h"
+#include "meta/schema/level.h"
+
+namespace hamster::admin {
+
+namespace {
+
+constexpr std::size_t kMaxSignOnRoles = 20;
+constexpr std::size_t kMaxClientIdBytes = 255;  // that of an audience
+constexpr std::size_t kMaxSignOnTextBytes = 1024;
+constexpr std::size_t kMaxLabelBytes = 100;
+constexpr std::string_view kUsualScopes = "openid profile email";
+
+iam::Outcome<> check_one_line(std::string_view what, std::string_view text, std::size_t most) {
+    const auto is_control = [](unsigned char c) { return c < ' ' || c == 0x7F; };
+    if (text.size() <= most && base::is_valid_utf8(text) && std::ranges::none_of(text, is_control))
+        return {};
+    return iam::refuse(iam::kInvalidInput,
+                       fmt::format("{} must be one line of at most {} bytes", what, most));
+}
+
+iam::Outcome<> set_roles(const std::vector<std::string>& roles, proto::SignIn* sign_in) {
+    if (roles.size() > kMaxSignOnRoles) {
+        return iam::refuse(iam::kInvalidInput,
+                           fmt::format("name at most {} roles", kMaxSignOnRoles));
+    }
+    sign_in->clear_roles();
+    for (const std::string& role : roles) {
+        TRY(iam::check_name("RoleName", role, 64));
+        sign_in->add_roles(role);
+    }
+    return {};
+}
+
+iam::Outcome<> set_texts(const SignOnChange& change, const std::string& provider,
+                         proto::SignIn* sign_in) {
+    std::string scopes = change.scopes.value_or(sign_in->scopes());
+    TRY(check_one_line("the scopes", scopes, kMaxSignOnTextBytes));
+    if (scopes.empty()) scopes = kUsualScopes;
+    if (!(" " + scopes + " ").contains(" openid ")) scopes.insert(0, "openid ");
+    sign_in->set_scopes(std::move(scopes));
+    const std::string label = change.label.value_or(sign_in->label());
+    TRY(check_one_line("the label", label, kMaxLabelBytes));
+    sign_in->set_label(
+        label.empty() ? provider.substr(0, std::min(provider.find('/'), kMaxLabelBytes)) : label);
+    return {};
+}
+
+}  // namespace
+
+std::optional<SignOnInfo> sign_on_of(const proto::Entity& provider) {
+    if (!provider.has_sign_in()) return std::nullopt;
+    const proto::SignIn& sign_in = provider.sign_in();
+    return SignOnInfo{.client_id = sign_in.client_id(),
+                      .has_client_secret = !sign_in.sealed_secret().empty(),
+                      .roles = {sign_in.roles().begin(), sign_in.roles().end()},
+                      .scopes = sign_in.scopes(),
+                      .label = sign_in.label()};
+}
+
+iam::Outcome<std::string> change_sign_on(const meta::View& view, const iam::KeyMaker& keys,
+                                         const SignOnChange& change, proto::Entity* provider) {
+    if (change.client_id == "") provider->clear_sign_in();
+    if (change.client_id == "" || change.is_empty()) return "";
+    TRY_ASSIGN(const proto::Level level, view.level());
+    if (level.level() < meta::kHasConsoleFrom) {
+        return iam::refuse(
+            iam::kInvalidInput,
+            fmt::format("single sign-on needs level {}: upgrade all nodes to {} or later first",
+                        meta::kHasConsoleFrom, meta::release_of(meta::kHasConsoleFrom)));
+    }
+    proto::SignIn& sign_in = *provider->mutable_sign_in();
+    const std::string client_id = change.client_id.value_or(sign_in.client_id());
+    TRY(check_one_line("the client id", client_id, kMaxClientIdBytes));
+    if (change.roles) {
+        TRY(set_roles(*change.roles, &sign_in));
+    }
+    if (client_id.empty() || sign_in.roles().empty())
+        return iam::refuse(iam::kInvalidInput, "single sign-on needs a client id and a role");
+    TRY(set_texts(change, provider->name(), &sign_in));
+
+    std::string note;
+    if (change.client_secret || client_id != sign_in.client_id()) {
+        if (!change.client_secret && !sign_in.sealed_secret().empty())
+            note = " The secret of the client before is forgotten.";
+        sign_in.clear_sealed_secret();
+        sign_in.clear_secret();
+    }
+    sign_in.set_client_id(client_id);
+    if (const std::string secret = change.client_secret.value_or(""); !secret.empty()) {
+        TRY(check_one_line("the client secret", secret, kMaxSignOnTextBytes));
+        const std::string context = crypto::for_client_secret(provider->issuer(), client_id);
+        auto sealed =
+            keys.secrets->seal(keys.random, base::as_bytes(secret), base::as_bytes(context));
+        sign_in.set_sealed_secret(std::move(sealed.bytes));
+        sign_in.set_secret(sealed.secret);
+    }
+    for (const std::string& name : sign_in.roles()) {
+        TRY_ASSIGN(const auto role, view.entity(proto::Entity::ROLE, name));
+        if (!role) note += fmt::format(" There is no role {} yet.", name);
+    }
+    return note;
+}
+
+}  // namespace hamster::admin

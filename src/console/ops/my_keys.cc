@@ -1,0 +1,285 @@
+#include "console/ops/my_keys.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+#include "base/encoding.h"
+#include "console/call.h"
+#include "iam/change.h"
+#include "iam/sessions.h"
+#include "s3/auth/principals.h"
+
+namespace hamster::console {
+
+using iam::Outcome;
+using runtime::Task;
+
+namespace {
+
+constexpr std::uint64_t kLatestKeyEndMs = 253'402'300'799'999;  // dates have four digits
+
+// What the caller may do with keys, as of one view. An empty reason: it may.
+struct KeyStanding {
+    std::string kind;
+    proto::Credential key;  // of the session; empty for root
+    bool is_limited = false;
+    std::string why_not_list;
+    std::string why_not_create;
+    std::string why_not_revoke;
+
+    [[nodiscard]] std::string why_not_revoke_this(const proto::Credential& other) const {
+        if (!why_not_revoke.empty() || other.access_key_id() == key.access_key_id())
+            return why_not_revoke;
+        if (!is_limited && key.expires_ms() == 0) return {};
+        return "You have signed in with a key that has a limit or an end: it revokes only itself.";
+    }
+};
+
+KeyStanding without_keys(std::string kind, const std::string& why) {
+    return {std::move(kind), {}, false, why, why, why};
+}
+
+// Sets the subject of the call, too.
+Outcome<KeyStanding> standing_of(iam::Call& call) {
+    if (call.who->rights == nullptr) {
+        return without_keys("root",
+                            "Root has no stored keys: its key pairs are given to `hamster serve`. "
+                            "Make a user for each person or application.");
+    }
+    const s3::Rights& who = s3::rights_of(*call.who);
+    TRY_ASSIGN(auto key, call.view->credential(call.who->access_key_id));
+    if (!key) return iam::refuse(kNotSignedIn, "The key of this session has been revoked.");
+    if (who.is_temporary && key->session().provider_id().empty()) {
+        return without_keys("temporary",
+                            "You have signed in with a temporary key. It cannot manage keys.");
+    }
+    TRY_ASSIGN(auto subject, who.is_temporary ? call.view->entity_by_id(key->session().role_id())
+                                              : call.view->entity(proto::Entity::USER, who.name));
+    if (!subject) return iam::refuse(kNotSignedIn, "The user or role of this session is gone.");
+    call.subject = std::move(*subject);
+    const bool is_limited = !who.of_key.all().empty() || !who.of_session.all().empty();
+    const auto why_not = [&](const char* action) -> std::string {
+        s3::QueryQuestion question{
+            .permission = action, .resource = s3::arn_of(call.subject), .is_own = true};
+        if (call.authorize(who, std::move(question), call.subject)) return {};
+        return is_limited ? fmt::format(
+                                "The key that you have signed in with has a limit, and {} "
+                                "is not allowed to it.",
+                                action)
+                          : fmt::format("A policy denies you {}.", action);
+    };
+    if (!who.is_temporary) {
+        return KeyStanding{"user",
+                           std::move(*key),
+                           is_limited,
+                           why_not("iam:ListAccessKeys"),
+                           why_not("iam:CreateAccessKey"),
+                           why_not("iam:DeleteAccessKey")};
+    }
+    const std::string why =
+        "After single sign-on your keys are temporary. They are not listed, and end when you sign "
+        "out at the latest.";
+    return KeyStanding{"sign-on", std::move(*key), is_limited, why, why_not("iam:CreateAccessKey"),
+                       why};
+}
+
+// It may run more than once, and on the pool: to find the keys of a user is to read those of all.
+using KeyPlan = std::function<Outcome<>(iam::Call& call, const KeyStanding& standing)>;
+
+Task<Outcome<>> plan_own_keys(const Call* call, KeyPlan work) {
+    CO_TRY_ASSIGN(const s3::VerifiedQuery query,
+                  s3::Authenticator::verify_query_in(call->session->caller, *call->head, "",
+                                                     call->visit->request_id()));
+    const s3::Context& loop = *call->context;
+    // Without the policies that the loop remembers.
+    s3::Context apart{.world = loop.world,
+                      .metadata = loop.metadata,
+                      .objects = loop.objects,
+                      .settings = loop.settings,
+                      .metrics = loop.metrics,
+                      .generation = loop.generation};
+    iam::Plan plan = [&](const meta::View& view, proto::Command* command) -> Outcome<> {
+        s3::Identity fresh;
+        TRY_ASSIGN(const auto* who, s3::confirm_key(&apart, view, query.identity(), &fresh));
+        iam::Call own{&apart, &query, who, &view, &call->site->keys, command, call->now_ms()};
+        TRY_ASSIGN(const KeyStanding standing, standing_of(own));
+        return work(own, standing);
+    };
+    auto changed =
+        co_await iam::change(loop.metadata, &loop.world->pool, std::move(plan), &query.identity());
+    co_return changed;
+}
+
+std::string too_many_keys() {
+    return fmt::format("You have {} keys or more. Revoke one first.", kMaxOwnKeys);
+}
+
+Outcome<MyKeys> describe_keys(const iam::Call& call, const KeyStanding& standing) {
+    MyKeys answer;
+    answer.kind = standing.kind;
+    answer.can_list = standing.why_not_list.empty();
+    answer.latest_ms = standing.key.expires_ms();
+    std::vector<proto::Credential> keys;
+    if (answer.can_list) {
+        TRY_ASSIGN(keys, call.keys_of_subject());
+    }
+    std::ranges::sort(keys, {}, [](const proto::Credential& key) {
+        return std::pair(key.created_ms(), std::string_view(key.access_key_id()));
+    });
+    answer.note = keys.size() >= kMaxOwnKeys ? too_many_keys() : standing.why_not_create;
+    answer.can_create = answer.note.empty();
+    answer.can_limit = answer.can_create && !standing.is_limited;
+    if (answer.note.empty()) answer.note = standing.why_not_list;
+    answer.keys.reserve(keys.size());
+    for (const proto::Credential& key : keys) {
+        const std::string why_not = standing.why_not_revoke_this(key);
+        if (answer.note.empty()) answer.note = why_not;
+        answer.keys.push_back(
+            {.access_key_id = key.access_key_id(),
+             .created_ms = key.created_ms(),
+             .expires_ms = key.expires_ms(),
+             .policy = key.policy(),
+             .is_active = !key.is_inactive(),
+             .has_ended = key.expires_ms() != 0 && key.expires_ms() <= call.now_ms,
+             .is_current = key.access_key_id() == standing.key.access_key_id(),
+             .can_revoke = why_not.empty()});
+    }
+    return answer;
+}
+
+Outcome<std::string> limit_in(const MyKeyRequest& request) {
+    if (request.policy && request.access)
+        return iam::refuse(iam::kValidationError, "Send policy or access, not both.");
+    return request.access ? policy_for(*request.access) : request.policy.value_or("");
+}
+
+// `wanted` has the end and the limit.
+Outcome<MyNewKey> plan_lasting_key(iam::Call& call, MyNewKey wanted) {
+    TRY_ASSIGN(const auto keys, call.keys_of_subject());
+    if (keys.size() >= kMaxOwnKeys) return iam::refuse(iam::kLimitExceeded, too_many_keys());
+    const iam::KeyPair pair = call.keys->lasting_pair();
+    proto::Credential key = call.keys->sealed(pair, call.subject.id());
+    key.set_expires_ms(wanted.expires_ms);
+    key.set_policy(wanted.policy);
+    *call.change().mutable_put_key()->mutable_credential() = std::move(key);
+    wanted.access_key_id = pair.access_key_id;
+    wanted.secret_access_key = pair.secret_access_key;
+    return wanted;
+}
+
+// The same session of the role once more. It names the key that asks, and so ends with it.
+Outcome<MyNewKey> plan_temporary_key(iam::Call& call, const proto::KeySession& asking,
+                                     MyNewKey wanted) {
+    proto::KeySession session = asking;
+    if (!wanted.policy.empty()) session.set_policy(wanted.policy);
+    const std::uint64_t seconds = wanted.expires_ms / 1000 - call.now_ms / 1000;
+    TRY(iam::issue(call, s3::rights_of(*call.who), std::move(session), seconds));
+    proto::Credential& key = *call.command->mutable_put_session()->mutable_credential();
+    // Or it would escape a Deny of all that was issued before some time.
+    key.mutable_session()->set_issued_ms(asking.issued_ms());
+    TRY_ASSIGN(const iam::KeyPair pair, iam::issued_pair(call));
+    return MyNewKey{pair.access_key_id, pair.secret_access_key,
+                    iam::session_token(pair.secret_access_key), key.expires_ms(),
+                    key.session().policy()};
+}
+
+Outcome<MyNewKey> plan_new_key(iam::Call& call, const KeyStanding& standing,
+                               const MyKeyRequest& request) {
+    if (!standing.why_not_create.empty())
+        return iam::refuse(iam::kAccessDenied, standing.why_not_create);
+    const proto::Credential& own = standing.key;
+    MyNewKey wanted;
+    wanted.expires_ms = request.expires_ms == 0 ? own.expires_ms() : request.expires_ms;
+    if (wanted.expires_ms != 0 && wanted.expires_ms / 1000 <= call.now_ms / 1000)
+        return iam::refuse(iam::kValidationError, "The end of the key must be in the future.");
+    if (own.expires_ms() != 0 && wanted.expires_ms > own.expires_ms()) {
+        return iam::refuse(iam::kAccessDenied,
+                           fmt::format("The key of this session ends at {}. A new key cannot last "
+                                       "longer.",
+                                       base::iso8601(own.expires_ms())));
+    }
+    if (wanted.expires_ms > kLatestKeyEndMs)
+        return iam::refuse(iam::kValidationError, "The key must end before the year 10000.");
+    TRY_ASSIGN(wanted.policy, limit_in(request));
+    if (wanted.policy.empty()) {
+        wanted.policy = own.policy();
+    } else if (standing.is_limited) {
+        return iam::refuse(iam::kAccessDenied,
+                           "The key of this session has a limit. A new key gets the same one.");
+    } else {
+        TRY(iam::check_document(
+            wanted.policy, access::PolicyKind::kIdentity,
+            own.has_session() ? access::kMostOfSessionPolicy : access::kMostOfManagedPolicy));
+    }
+    if (own.has_session()) return plan_temporary_key(call, own.session(), std::move(wanted));
+    return plan_lasting_key(call, std::move(wanted));
+}
+
+Outcome<> plan_revoking(const iam::Call& call, const KeyStanding& standing, const std::string& id) {
+    if (!standing.why_not_revoke.empty())
+        return iam::refuse(iam::kAccessDenied, standing.why_not_revoke);
+    TRY_ASSIGN(const auto key, call.view->credential(id));
+    if (!key || key->has_session() || key->user_id() != call.subject.id())
+        return iam::refuse(iam::kNoSuchEntity, "You have no such key.");
+    if (std::string why_not = standing.why_not_revoke_this(*key); !why_not.empty())
+        return iam::refuse(iam::kAccessDenied, std::move(why_not));
+    call.change().mutable_erase_key()->set_access_key_id(id);
+    return {};
+}
+
+}  // namespace
+
+Task<Outcome<MyKeys>> list_my_keys(Call* call, admin::Nothing /*request*/) {
+    MyKeys answer;
+    KeyPlan plan = [&answer](iam::Call& own, const KeyStanding& standing) -> Outcome<> {
+        TRY_ASSIGN(answer, describe_keys(own, standing));
+        return {};
+    };
+    auto done = co_await plan_own_keys(call, std::move(plan));
+    CO_TRY(done);
+    co_return answer;
+}
+
+Task<Outcome<MyNewKey>> create_my_key(Call* call, MyKeyRequest request) {
+    MyNewKey answer;
+    KeyPlan plan = [&](iam::Call& own, const KeyStanding& standing) -> Outcome<> {
+        TRY_ASSIGN(answer, plan_new_key(own, standing, request));
+        return {};
+    };
+    auto done = co_await plan_own_keys(call, std::move(plan));
+    const std::string_view error_code = done ? "" : done.error().code.name;
+    if (auto record = call->change_record("CreateMyKey", error_code, call->who())) {
+        if (done) {
+            record->text("new_access_key", answer.access_key_id)
+                .text("expires", answer.expires_ms == 0 ? "" : base::iso8601(answer.expires_ms))
+                .text("document", answer.policy);
+        }
+        record->write();
+    }
+    CO_TRY(done);
+    co_return answer;
+}
+
+Task<Outcome<admin::Nothing>> revoke_my_key(Call* call, MyKeyName request) {
+    KeyPlan plan = [&request](iam::Call& own, const KeyStanding& standing) {
+        return plan_revoking(own, standing, request.access_key_id);
+    };
+    auto done = co_await plan_own_keys(call, std::move(plan));
+    const std::string_view error_code = done ? "" : done.error().code.name;
+    if (auto record = call->change_record("RevokeMyKey", error_code, call->who())) {
+        if (done) record->text("target", request.access_key_id);
+        record->write();
+    }
+    CO_TRY(done);
+    co_return admin::Nothing{};
+}
+
+Task<Outcome<AppPolicy>> app_policy(Call* /*call*/, AppAccess request) {
+    CO_TRY_ASSIGN(std::string policy, policy_for(request));
+    co_return AppPolicy{std::move(policy)};
+}
+
+}  // namespace hamster::console

@@ -1,0 +1,95 @@
+// The caller's own access keys. They need no Allow, but a Deny of iam:ListAccessKeys,
+// iam:CreateAccessKey or iam:DeleteAccessKey holds, and so does the limit of the session's key. No
+// key that is made here may do more than that key, or lasts longer.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "admin/fields.h"
+#include "console/app_policy.h"
+#include "runtime/task.h"
+
+namespace hamster::console {
+
+struct Call;
+
+inline constexpr std::size_t kMaxOwnKeys = 100;  // of a user; an administrator can make more
+
+struct MyKey {
+    std::string access_key_id;
+    std::uint64_t created_ms = 0;
+    std::uint64_t expires_ms = 0;  // 0: never
+    std::string policy;            // its limit; empty: none
+    bool is_active = false;
+    bool has_ended = false;
+    bool is_current = false;  // this session stands on it
+    bool can_revoke = false;
+    admin::Fields fields() {
+        return {{"access_key_id", &access_key_id}, {"created_ms", &created_ms},
+                {"expires_ms", &expires_ms},       {"policy", &policy},
+                {"is_active", &is_active},         {"has_ended", &has_ended},
+                {"is_current", &is_current},       {"can_revoke", &can_revoke}};
+    }
+};
+struct MyKeys {
+    std::string kind;  // user, root, sign-on or temporary; only a user has keys to list
+    std::vector<MyKey> keys;
+    bool can_list = false;
+    bool can_create = false;
+    bool can_limit = false;       // else a new key gets the limit of the session's key
+    std::uint64_t latest_ms = 0;  // a new key ends then at the latest; 0: it need not end
+    std::uint64_t most_keys = kMaxOwnKeys;
+    std::string note;  // why something is not possible
+    admin::Fields fields() {
+        return {{"kind", &kind},           {"keys", &keys},
+                {"can_list", &can_list},   {"can_create", &can_create},
+                {"can_limit", &can_limit}, {"latest_ms", &latest_ms},
+                {"most_keys", &most_keys}, {"note", &note}};
+    }
+};
+runtime::Task<iam::Outcome<MyKeys>> list_my_keys(Call* call, admin::Nothing request);
+
+// A limit that cannot be read is refused: to ignore it would give more than was asked for.
+struct MyKeyRequest {
+    std::uint64_t expires_ms = 0;  // 0: as late as it may
+    std::optional<std::string> policy;
+    std::optional<AppAccess> access;  // in place of `policy`
+    admin::Fields fields() {
+        return {{"expires_ms", &expires_ms, admin::kPlain, "expires_ms is a whole number"},
+                {"policy", &policy, admin::kDocument, "policy is a text"},
+                {"access", &access, admin::kPlain, "access has bucket, prefix and access"}};
+    }
+};
+struct MyNewKey {
+    std::string access_key_id;
+    std::string secret_access_key;
+    std::string session_token;  // of a temporary key
+    std::uint64_t expires_ms = 0;
+    std::string policy;
+    admin::Fields fields() {
+        return {{"access_key_id", &access_key_id},
+                {"secret_access_key", &secret_access_key, admin::kSecret},
+                {"session_token", &session_token, admin::kSecret},
+                {"expires_ms", &expires_ms},
+                {"policy", &policy}};
+    }
+};
+runtime::Task<iam::Outcome<MyNewKey>> create_my_key(Call* call, MyKeyRequest request);
+
+struct MyKeyName {
+    std::string access_key_id;
+    admin::Fields fields() { return {{"access_key_id", &access_key_id, admin::kRequired}}; }
+};
+// NoSuchEntity, also if it is somebody else's.
+runtime::Task<iam::Outcome<admin::Nothing>> revoke_my_key(Call* call, MyKeyName request);
+
+struct AppPolicy {
+    std::string policy;
+    admin::Fields fields() { return {{"policy", &policy}}; }
+};
+runtime::Task<iam::Outcome<AppPolicy>> app_policy(Call* call, AppAccess request);
+
+}  // namespace hamster::console

@@ -1,0 +1,282 @@
+#include "console/ops/sign_on.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+#include <optional>
+#include <utility>
+
+#include "base/encoding.h"
+#include "base/log.h"
+#include "console/call.h"
+#include "console/openid.h"
+#include "crypto/digest.h"
+#include "crypto/sealed_for.h"
+#include "iam/change.h"
+#include "iam/sessions.h"
+#include "iam/sts.h"
+#include "s3/auth/principals.h"
+
+namespace hamster::console {
+
+using iam::Outcome;
+using runtime::Task;
+
+namespace {
+
+constexpr std::string_view kFlowCookie = "sign-on";
+constexpr std::uint64_t kLongestFlowMs =
+    15ULL * 60 * 1000;  // to find a password and a second factor
+constexpr std::size_t kMaxCodeBytes = 8192;
+
+constexpr iam::FaultCode kNoSuchProvider{"NoSuchProvider", 404};
+constexpr iam::FaultCode kSignOnExpired{"SignOnExpired", 400};
+constexpr iam::FaultCode kNoRoleForYou{"NoRoleForYou", 403};
+
+// What the cookie holds.
+struct FlowRecord {
+    std::string issuer;
+    CodeFlow flow;
+    std::string proof;
+    std::uint64_t ends_ms = 0;
+    admin::Fields fields() {
+        return {{"issuer", &issuer},
+                {"client_id", &flow.client_id},
+                {"redirect_uri", &flow.redirect_uri},
+                {"state", &flow.state},
+                {"nonce", &flow.nonce},
+                {"verifier", &flow.verifier},
+                {"proof", &proof},
+                {"ends_ms", &ends_ms}};
+    }
+};
+
+// 256 bits in 43 characters.
+std::string unguessable(const iam::KeyMaker& keys) {
+    const std::string bytes = keys.new_id() + keys.new_id();
+    return base::base64url_encode(base::as_bytes(bytes));
+}
+
+// It counts as a request that waits for a provider while it lives.
+class Asking {
+  public:
+    explicit Asking(SignOns* sign_ons) : sign_ons_(sign_ons), may_ask_(sign_ons->begin_asking()) {}
+    Asking(const Asking&) = delete;
+    Asking& operator=(const Asking&) = delete;
+    ~Asking() {
+        if (may_ask_) sign_ons_->end_asking();
+    }
+    [[nodiscard]] Outcome<> check() const {
+        if (may_ask_) return {};
+        return iam::refuse(kTooManyAttempts, "Many others wait for the provider. Try again soon.");
+    }
+
+  private:
+    SignOns* sign_ons_;
+    bool may_ask_;
+};
+
+Task<Outcome<proto::Entity>> provider_named(const Call* call, std::string name) {
+    auto view = co_await call->context->metadata->view();
+    CO_TRY(view);
+    CO_TRY_ASSIGN(auto provider, view->entity(proto::Entity::PROVIDER, name));
+    if (provider && provider->is_approved() && provider->has_sign_in())
+        co_return std::move(*provider);
+    co_return iam::refuse(kNoSuchProvider,
+                          "This provider signs nobody in here any more. Load the page again.");
+}
+
+// The reason may name addresses of the operator's network: it is for the log only.
+std::unexpected<iam::Fault> unreachable(std::string_view issuer, std::string_view reason) {
+    LOG_WARN("console", "cannot ask the provider {}: {}", issuer, reason);
+    return iam::refuse(
+        kProviderFailed,
+        fmt::format("This node gets no answer from {}. Its log says why. The operator may have to "
+                    "check the URL, name a CA with `serve -oidc-ca`, or set HTTPS_PROXY.",
+                    issuer));
+}
+
+Task<Outcome<Endpoints>> discover(const Call* call, std::string issuer) {
+    auto configuration = co_await iam::fetch_document(&call->site->fetch, call->context->world,
+                                                      iam::configuration_url(issuer));
+    if (!configuration) co_return unreachable(issuer, configuration.error().context);
+    co_return endpoints_in(*configuration, issuer);
+}
+
+bool is_same_secret(std::string_view a, std::string_view b) {
+    return crypto::equal_constant_time(base::as_bytes(a), base::as_bytes(b));
+}
+
+// A flow is finished once, whatever comes of it.
+Outcome<FlowRecord> take_flow(Call* call, const SignOnFinishRequest& request) {
+    for (const std::string& content : call->cookies(kFlowCookie)) {
+        boost::system::error_code ignored;
+        auto record = admin::from_json<FlowRecord>(boost::json::parse(content, ignored));
+        if (!record || call->now_ms() >= record->ends_ms ||
+            !is_same_secret(record->proof, request.proof) ||
+            !is_same_secret(record->flow.state, request.state) ||
+            !check_redirect(record->flow.redirect_uri, call->head->header("origin").value_or(""))) {
+            continue;
+        }
+        call->set_cookie(kFlowCookie, "");
+        return std::move(*record);
+    }
+    return iam::refuse(kSignOnExpired,
+                       "This sign-in has taken too long, or was not begun in this tab. Try again.");
+}
+
+Task<Outcome<std::string>> exchange_code(const Call* call, const proto::Entity* provider,
+                                         const CodeFlow* flow, std::string code) {
+    std::string secret;
+    if (const std::string& sealed = provider->sign_in().sealed_secret(); !sealed.empty()) {
+        const std::string context = crypto::for_client_secret(provider->issuer(), flow->client_id);
+        CO_TRY_ASSIGN(secret, call->site->keys.secrets->open(base::as_bytes(sealed),
+                                                             base::as_bytes(context)));
+    }
+    auto endpoints = co_await discover(call, provider->issuer());
+    CO_TRY(endpoints);
+    iam::ProviderQuestion question = code_exchange(*endpoints, *flow, code, secret);
+    auto answer = co_await call->site->fetch(call->context->world, std::move(question));
+    if (!answer) co_return unreachable(provider->issuer(), answer.error().context);
+    co_return id_token_in(*answer, *flow);
+}
+
+Task<Outcome<iam::WebToken>> verify_id_token(const Call* call, const proto::Entity* provider,
+                                             const CodeFlow* flow, std::string text) {
+    auto token = iam::parse_web_token(text);
+    if (!token) co_return iam::refuse(kSignOnRefused, token.error().message);
+    if (token->issuer != provider->issuer())
+        co_return iam::refuse(kSignOnRefused, "The ID token names another issuer.");
+    // People sign in seldom: the keys are fetched each time.
+    iam::ProviderKeys keys(call->context->world, call->site->fetch);
+    auto verified = co_await keys.verify(&*token, *provider);
+    if (!verified) {
+        const bool is_silent = verified.error().code.name == iam::kIdpCommunicationError.name;
+        co_return iam::refuse(is_silent ? kProviderFailed : kSignOnRefused,
+                              verified.error().message);
+    }
+    CO_TRY(check_made_for(*token, *flow));
+    // Its audience is good, so only its times can be wrong.
+    if (const auto valid = iam::check_claims(*token, *provider, call->now_ms()); !valid) {
+        co_return iam::refuse(
+            kSignOnRefused,
+            fmt::format("{} The provider has just made it, so its clock or that of this cluster "
+                        "({}) is wrong. The operator must set it.",
+                        valid.error().message, base::iso8601(call->now_ms())));
+    }
+    co_return std::move(*token);
+}
+
+// As AssumeRoleWithWebIdentity does it. AccessDenied: the role does not trust the person.
+Task<Outcome<iam::KeyPair>> assume_for(const Call* call, const iam::WebToken* token,
+                                       proto::Entity role) {
+    s3::RequestHead head = *call->head;
+    head.query.clear();
+    // A proxy may have asked for a password of its own.
+    std::erase_if(head.headers, [](const s3::Header& one) { return one.name == "authorization"; });
+    std::string form =
+        fmt::format("RoleArn={}&RoleSessionName={}&DurationSeconds={}",
+                    base::uri_encode(s3::arn_of(role), false),
+                    base::uri_encode(session_name_of(*token), false), role.max_session_s());
+    auto query = co_await call->visit->authenticator().verify_query(
+        std::move(head), std::move(form), call->visit->request_id());
+    CO_TRY(query);
+    iam::KeyPair pair;
+    iam::Plan plan = [&](const meta::View& view, proto::Command* command) -> Outcome<> {
+        iam::Call sts{call->context,     &*query, &query->identity(), &view,
+                      &call->site->keys, command, call->now_ms(),     token};
+        TRY(iam::assume_role_with_web_identity(sts));
+        TRY_ASSIGN(pair, iam::issued_pair(sts));
+        return {};
+    };
+    auto changed = co_await iam::change(call->context->metadata, nullptr, std::move(plan));
+    CO_TRY(changed);
+    co_return pair;
+}
+
+Task<Outcome<iam::KeyPair>> assume_first_role(const Call* call, const proto::Entity* provider,
+                                              const iam::WebToken* token) {
+    std::vector<std::string> tried;
+    for (const std::string& name : provider->sign_in().roles()) {
+        CO_TRY_ASSIGN(auto role, call->context->metadata->here().entity(proto::Entity::ROLE, name));
+        tried.push_back(role ? name : name + " (there is no such role)");
+        if (!role) continue;
+        auto pair = co_await assume_for(call, token, std::move(*role));
+        if (pair || pair.error().code.name != iam::kAccessDenied.name) co_return pair;
+    }
+    s3::Identity person;
+    person.name = session_name_of(*token);
+    person.access_key_id = "-";
+    if (auto record = call->change_record("SignIn", kNoRoleForYou.name, person))
+        record->text("provider", provider->name()).text("claims", claims_seen(*token)).write();
+    co_return iam::refuse(
+        kNoRoleForYou,
+        fmt::format("The provider knows you, but no role trusts you. Ask the operator to change "
+                    "the trust policy of one of these: {}. Conditions see the claims of the ID "
+                    "token as {}:NAME. Yours are: {}",
+                    fmt::join(tried, ", "), provider->name(), claims_seen(*token)));
+}
+
+}  // namespace
+
+Task<Outcome<SignOnBegun>> begin_sign_on(Call* call, SignOnBeginRequest request) {
+    CO_TRY(count_attempt(*call, ""));
+    CO_TRY(check_redirect(request.redirect_uri, call->head->header("origin").value_or("")));
+    auto provider = co_await provider_named(call, request.provider);
+    CO_TRY(provider);
+    const Asking asking(call->site->sign_ons);
+    CO_TRY(asking.check());
+    auto endpoints = co_await discover(call, provider->issuer());
+    CO_TRY(endpoints);
+    const iam::KeyMaker& keys = call->site->keys;
+    const FlowRecord record{.issuer = provider->issuer(),
+                            .flow = {.client_id = provider->sign_in().client_id(),
+                                     .redirect_uri = std::move(request.redirect_uri),
+                                     .state = unguessable(keys),
+                                     .nonce = unguessable(keys),
+                                     .verifier = unguessable(keys)},
+                            .proof = unguessable(keys),
+                            .ends_ms = call->now_ms() + kLongestFlowMs};
+    call->set_cookie(kFlowCookie, boost::json::serialize(admin::to_json(record)));
+    co_return SignOnBegun{authorization_url(*endpoints, record.flow, provider->sign_in().scopes()),
+                          record.proof};
+}
+
+Task<Outcome<Entry>> finish_sign_on(Call* call, SignOnFinishRequest request) {
+    CO_TRY(count_attempt(*call, ""));
+    CO_TRY_ASSIGN(const FlowRecord record, take_flow(call, request));
+    // RFC 9207: the code of one provider must not be sent to another.
+    if (!request.iss.empty() && request.iss != record.issuer)
+        co_return iam::refuse(kSignOnRefused, "Another provider has answered than was asked.");
+    if (!request.error.empty()) {
+        co_return std::unexpected(
+            refusal_of_provider(request.error, request.error_description, record.flow));
+    }
+    if (request.code.empty() || request.code.size() > kMaxCodeBytes)
+        co_return iam::refuse(kSignOnRefused, "The provider has sent no code that can be used.");
+    proto::Entity named;
+    CO_TRY(iam::set_issuer(&named, record.issuer));
+    auto provider = co_await provider_named(call, named.name());
+    CO_TRY(provider);
+    if (provider->issuer() != record.issuer ||
+        provider->sign_in().client_id() != record.flow.client_id) {
+        co_return iam::refuse(kSignOnExpired, "The provider was changed meanwhile. Try again.");
+    }
+    const Asking asking(call->site->sign_ons);
+    CO_TRY(asking.check());
+    auto text = co_await exchange_code(call, &*provider, &record.flow, std::move(request.code));
+    CO_TRY(text);
+    auto token = co_await verify_id_token(call, &*provider, &record.flow, std::move(*text));
+    CO_TRY(token);
+    auto pair = co_await assume_first_role(call, &*provider, &*token);
+    CO_TRY(pair);
+    auto claim = co_await call->visit->authenticator().verify_secret(
+        pair->access_key_id, pair->secret_access_key, iam::session_token(pair->secret_access_key));
+    CO_TRY(claim);
+    auto entry = co_await begin_session(call, std::move(*claim), KeyIs::kOfSession);
+    co_return entry;
+}
+
+}  // namespace hamster::console

@@ -1,0 +1,233 @@
+#include "console/policy_review.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/json/stream_parser.hpp>
+#include <numeric>
+#include <utility>
+
+#include "access/admin_actions.h"
+#include "access/letters.h"
+#include "access/no_facts.h"
+#include "access/public.h"
+#include "base/encoding.h"
+#include "base/result.h"
+
+namespace hamster::console {
+
+namespace {
+
+using access::Pattern;
+using access::PolicyKind;
+using access::Statement;
+
+constexpr std::size_t kMaxTypos = 3;
+constexpr std::string_view kS3ArnHead = "arn:aws:s3:::";
+
+// Levenshtein's distance.
+std::size_t typos_between(std::string_view a, std::string_view b) {
+    std::vector<std::size_t> row(b.size() + 1);
+    std::iota(row.begin(), row.end(), 0);
+    for (const char letter : a) {
+        std::size_t diagonal = row[0]++;
+        for (std::size_t j = 1; j <= b.size(); ++j) {
+            const std::size_t differs = access::lower(letter) == access::lower(b[j - 1]) ? 0 : 1;
+            diagonal =
+                std::exchange(row[j], std::min({row[j] + 1, row[j - 1] + 1, diagonal + differs}));
+        }
+    }
+    return row.back();
+}
+
+// A sentence with a space before it, or nothing.
+std::string nearest_action(std::string_view typed) {
+    std::string_view nearest;
+    std::size_t least = kMaxTypos + 1;
+    const auto compare = [&](std::string_view name) {
+        if (typed.size() > name.size() + kMaxTypos) return;
+        const std::size_t typos = typos_between(typed, name);
+        if (typos < least) nearest = name;
+        least = std::min(least, typos);
+    };
+    for (const access::Action& action : access::known_actions()) compare(action.name);
+    for (const std::string_view name : access::admin_actions()) compare(name);
+    return nearest.empty() || least == 0 ? "" : fmt::format(" Did you mean {}?", nearest);
+}
+
+// 0: it is JSON, or ends too early.
+std::uint32_t column_of_bad_json(std::string_view document) {
+    boost::json::stream_parser parser;
+    boost::json::error_code error;
+    const std::size_t read = parser.write(document.data(), document.size(), error);
+    if (!error) return 0;
+    const std::string_view before = document.substr(0, read);
+    const auto characters = std::ranges::count_if(before.substr(before.rfind('\n') + 1),
+                                                  [](char c) { return (c & 0xC0) != 0x80; });
+    return static_cast<std::uint32_t>(characters) + 1;
+}
+
+bool matches_an_action(const Pattern& action) {
+    const auto matches = [&action](std::string_view name) {
+        return action.matches(name, Pattern::Reading::kIgnoringCase, access::NoFacts()) == true;
+    };
+    return access::actions_like(action).any() ||
+           std::ranges::any_of(access::admin_actions(), matches) || matches("kms:Decrypt") ||
+           matches("kms:GenerateDataKey");
+}
+
+// False only where it is sure.
+bool can_be_about(const Pattern& resource, access::Needs needs) {
+    const std::string_view text = resource.text();
+    if (!text.starts_with(kS3ArnHead)) return true;
+    const std::string_view path = text.substr(kS3ArnHead.size());
+    if (needs == access::Needs::kBucket) return !path.substr(0, path.find('$')).contains('/');
+    return path.find_first_of("/*?$") != std::string_view::npos;
+}
+
+class PolicyWarnings {
+  public:
+    explicit PolicyWarnings(const access::Policy* policy) : policy_(policy) {}
+
+    void look_at(const Statement& statement) {
+        for (const Pattern& action : statement.actions) {
+            if (policy_->kind == PolicyKind::kIdentity && found_.size() < kMaxPolicyWarnings)
+                look_at_action(statement, action);
+        }
+        for (const Pattern& resource : statement.resources) look_for_variable(resource);
+        for (const access::Condition& condition : statement.conditions) {
+            for (const access::ConditionValue& value : condition.values)
+                look_for_variable(value.text);
+        }
+        if (statement.effect == access::Effect::kAllow) look_at_principals(statement);
+    }
+    std::vector<PolicyWarning> take() { return std::move(found_); }
+
+  private:
+    void add(std::string code, std::string message, std::uint32_t line) {
+        if (found_.size() < kMaxPolicyWarnings)
+            found_.push_back({std::move(code), std::move(message), line});
+    }
+
+    // In the other kinds of policies the parser refuses both.
+    void look_at_action(const Statement& statement, const Pattern& action) {
+        if (!matches_an_action(action)) {
+            add("unknown-action",
+                fmt::format("Hamster knows no action {}.{}", action.text(),
+                            nearest_action(action.text())),
+                action.line().number);
+        }
+        const auto place = access::find_action(action.text());
+        if (!place || statement.not_action || statement.not_resource) return;
+        const access::Needs needs = access::known_actions()[*place].needs;
+        const auto fits = [needs](const Pattern& one) { return can_be_about(one, needs); };
+        if (needs == access::Needs::kNothing || std::ranges::any_of(statement.resources, fits))
+            return;
+        const bool is_of_bucket = needs == access::Needs::kBucket;
+        add("never-matches",
+            fmt::format("{} never applies here: it is about {}, so it needs a resource like {}{}.",
+                        action.text(), is_of_bucket ? "a bucket" : "objects", kS3ArnHead,
+                        is_of_bucket ? "bucket" : "bucket/*"),
+            action.line().number);
+    }
+
+    void look_for_variable(const Pattern& pattern) {
+        if (policy_->has_variables || !pattern.text().contains("${")) return;
+        add("no-variables",
+            R"(Without "Version": "2012-10-17", ${...} is no variable but plain text.)",
+            pattern.line().number);
+    }
+
+    void look_at_principals(const Statement& statement) {
+        if (policy_->kind == PolicyKind::kBucket) {
+            access::Policy alone;
+            alone.statements.push_back(statement);
+            if (!access::is_public(alone)) return;
+            add("public", "This statement makes the bucket public: it needs no key.",
+                line_of(statement));
+            return;
+        }
+        const auto is_open = [](const access::Principal& one) {
+            return one.kind == access::Principal::Kind::kEveryone ||
+                   one.kind == access::Principal::Kind::kFederated;
+        };
+        if (!statement.conditions.empty() || std::ranges::none_of(statement.principals, is_open))
+            return;
+        add("no-condition",
+            "Without a condition, everybody whom this principal covers can assume the role: of a "
+            "provider, all who have an account there.",
+            line_of(statement));
+    }
+
+    const access::Policy* policy_;
+    std::vector<PolicyWarning> found_;
+};
+
+PolicyStatement statement_as_shown(const Statement& statement) {
+    PolicyStatement shown;
+    shown.sid = statement.sid;
+    shown.line = line_of(statement);
+    shown.effect = statement.effect == access::Effect::kAllow ? "Allow" : "Deny";
+    shown.not_principal = statement.not_principal;
+    shown.not_action = statement.not_action;
+    shown.not_resource = statement.not_resource;
+    for (const access::Principal& one : statement.principals)
+        shown.principals.push_back(one.kind == access::Principal::Kind::kEveryone ? "*" : one.text);
+    for (const Pattern& one : statement.actions) shown.actions.push_back(one.text());
+    for (const Pattern& one : statement.resources) shown.resources.push_back(one.text());
+    for (const access::Condition& one : statement.conditions) {
+        shown.conditions.push_back({access::to_string(one.op), one.key, {}});
+        for (const access::ConditionValue& value : one.values)
+            shown.conditions.back().values.push_back(value.text.text());
+    }
+    return shown;
+}
+
+}  // namespace
+
+access::PolicyResult<access::Policy> read_draft(std::string_view document, PolicyKind kind,
+                                                std::string_view bucket) {
+    const std::size_t most = kind == PolicyKind::kBucket  ? access::kMostOfBucketPolicy
+                             : kind == PolicyKind::kTrust ? access::kMostOfTrustPolicy
+                                                          : access::kMostOfManagedPolicy;
+    TRY(access::check_size(document, kind, most));
+    TRY_ASSIGN(access::Policy policy, access::parse_policy(document, kind));
+    if (kind == PolicyKind::kBucket) {
+        TRY(access::check_bucket(policy, bucket));
+    }
+    return policy;
+}
+
+PolicyReview review_of(std::string_view document, const access::PolicyError& error) {
+    std::string message = error.what;
+    if (error.line != 0) message.erase(0, message.find(": ") + 2);
+    const bool is_no_json = message.starts_with("not JSON");
+    if (const std::size_t end = message.find("' is no action"); end != std::string::npos) {
+        const std::string hint = nearest_action(message.substr(1, end - 1));
+        if (!hint.empty()) message += "." + hint;
+    }
+    PolicyReview review;
+    review.problem = {base::as_valid_utf8(message), error.line,
+                      is_no_json ? column_of_bad_json(document) : 0};
+    return review;
+}
+
+PolicyReview review_of(const access::Policy& policy) {
+    PolicyReview review;
+    review.ok = true;
+    review.is_public = policy.kind == PolicyKind::kBucket && access::is_public(policy);
+    PolicyWarnings warnings(&policy);
+    review.statements.reserve(policy.statements.size());
+    for (const Statement& statement : policy.statements) {
+        warnings.look_at(statement);
+        review.statements.push_back(statement_as_shown(statement));
+    }
+    review.warnings = warnings.take();
+    return review;
+}
+
+std::uint32_t line_of(const Statement& statement) {
+    return statement.actions.front().line().number;
+}
+
+}  // namespace hamster::console
