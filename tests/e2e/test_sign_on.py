@@ -132,6 +132,35 @@ def test_keys_for_tools_end_with_the_session_and_links_do_not(site):
         assert shared.read() == b"x"
 
 
+def test_a_link_has_a_key_of_its_own_that_ends_with_the_role(site):
+    site.iam(
+        "CreateRole", RoleName="gone", AssumeRolePolicyDocument=site.provider.trusting("guests")
+    )
+    policy = {"RoleName": "gone", "PolicyArn": "arn:aws:iam::aws:policy/readwrite"}
+    site.iam("AttachRolePolicy", **policy)
+    eve = site.page()
+    eve.enter(site.sign_on(eve, "eve"))
+    key = 'a*?${aws:userid}"$'
+    assert eve.s3("PUT", "of-eve").status == 200
+    assert eve.s3("PUT", "of-eve", key, body=b"x").status == 200
+    week = {"bucket": "of-eve", "key": key, "seconds": 7 * 86400}
+    links = [eve.call("share", **week, version=version).ok() for version in ("", "null")]
+    facts = eve.call("session").ok()
+    eve.call("sign-out").ok()
+    for link in links:
+        assert link["ends_ms"] > facts["latest_ms"] + 24 * HOUR_MS and not link["is_shortened"]
+        assert facts["access_key_id"] not in link["url"]
+        with urllib.request.urlopen(link["url"]) as shared:
+            assert shared.read() == b"x"
+    site.iam("DetachRolePolicy", **policy)
+    with pytest.raises(OSError, match="403"):
+        urllib.request.urlopen(links[0]["url"])
+    site.iam("DeleteRole", RoleName="gone")
+    with pytest.raises(OSError, match="403") as ended:
+        urllib.request.urlopen(links[0]["url"])
+    assert b"InvalidAccessKeyId" in ended.value.read()
+
+
 def test_only_the_page_that_began_can_finish(site):
     page = site.page()
     fails(site.begin(page, "http://127.0.0.1:1/"), "ValidationError")
