@@ -1,0 +1,109 @@
+// The dialog that makes a bucket.
+import { useState } from "preact/hooks";
+
+import { call, hasCode, s3, session, xml } from "../api";
+import { go, links } from "../router";
+import { t } from "../texts";
+import { Checkbox, Dialog, Field, Input, toastError } from "../ui";
+import { setVersioning } from "./stored";
+
+const RESERVED = /^(xn--|sthree-|amzn-s3-demo-)|(-s3alias|--ol-s3|\.mrap|--x-s3|--table-s3)$/;
+
+/** The rules of src/s3/front/bucket_name.cc that typing on cannot mend. */
+function brokenRule(name: string): string | false {
+  if (/[A-Z]/.test(name)) return t.owner.nameUpperCase;
+  if (/[^a-z\d.-]/.test(name)) return t.owner.nameLetters;
+  if (/^[.-]/.test(name)) return t.owner.nameEnds;
+  if (/\.\.|\.-|-\./.test(name)) return t.owner.nameDots;
+  return name.length > 63 && t.owner.nameLong;
+}
+
+/** Those that a name may break while it is typed. */
+function unmetRule(name: string): string | false {
+  const reserved = RESERVED.exec(name)?.[0];
+  if (reserved) return t.owner.nameReserved(reserved);
+  if (name.length < 3) return t.owner.nameShort;
+  if (/[.-]$/.test(name)) return t.owner.nameEnds;
+  return /^\d+(\.\d+){3}$/.test(name) && t.owner.nameAddress;
+}
+
+async function isListed(name: string): Promise<boolean> {
+  let cursor: string | undefined;
+  do {
+    const page = await call("buckets", { filter: name, cursor });
+    if (page.buckets.some((bucket) => bucket.name === name)) return true;
+    cursor = page.cursor;
+  } while (cursor);
+  return false;
+}
+
+/** False if the name is taken. */
+async function create(bucket: string, hasLock: boolean): Promise<boolean> {
+  // S3 answers "done" to an owner who makes a bucket again.
+  if (await isListed(bucket)) return false;
+  const { region } = session();
+  const place = xml("CreateBucketConfiguration", [xml("LocationConstraint", region)]);
+  const query = { "x-amz-bucket-object-lock-enabled": hasLock ? "true" : undefined };
+  try {
+    await s3({ method: "PUT", bucket, query, body: region === "us-east-1" ? undefined : place });
+    return true;
+  } catch (error) {
+    if (hasCode(error, "BucketAlreadyExists", "BucketAlreadyOwnedByYou")) return false;
+    throw error;
+  }
+}
+
+interface NewBucketProps {
+  onClose: () => void;
+  /** Without it, the console goes to the new bucket. */
+  onCreated?: (bucket: string) => void;
+}
+
+export function NewBucket({ onClose, onCreated }: NewBucketProps) {
+  const [name, setName] = useState("");
+  const [keepsVersions, setKeepsVersions] = useState(false);
+  const [hasLock, setLock] = useState(false);
+  const [refused, setRefused] = useState<{ name: string; why: string } | undefined>(undefined);
+  const submit = async () => {
+    const why = unmetRule(name) || (!(await create(name, hasLock)) && t.owner.nameTaken);
+    if (why) {
+      setRefused({ name, why });
+      return false;
+    }
+    if (keepsVersions && !hasLock) {
+      await setVersioning(name, "Enabled").catch((error: unknown) =>
+        toastError(t.owner.madeWithoutVersions, error),
+      );
+    }
+    if (onCreated) onCreated(name);
+    else go(links.bucket(name));
+    return true;
+  };
+  const error = brokenRule(name) || (refused?.name === name && refused.why);
+  const hint = (name !== "" && unmetRule(name)) || t.owner.nameHint;
+  return (
+    <Dialog
+      title={t.owner.newBucket}
+      submit={t.owner.createBucket}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <Field label={t.ui.name} error={error} hint={!error && hint}>
+        <Input required value={name} onChange={setName} />
+      </Field>
+      <Checkbox
+        label={t.owner.keepVersions}
+        hint={t.owner.keepVersionsHint}
+        checked={keepsVersions || hasLock}
+        disabled={hasLock}
+        onChange={setKeepsVersions}
+      />
+      <Checkbox
+        label={t.owner.objectLock}
+        hint={t.owner.objectLockHint}
+        checked={hasLock}
+        onChange={setLock}
+      />
+    </Dialog>
+  );
+}
