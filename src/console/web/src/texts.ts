@@ -119,9 +119,263 @@ export const t = {
     buckets: "Buckets",
   },
 
-  // Uploads, downloads, previews, links, and jobs that copy, move or delete.
+  // Uploads, previews, links, and jobs that copy, move, delete or restore.
   transfer: {
     title: "Transfers",
+
+    // Words that several of its parts use.
+    amount: (files: number, folders: number) =>
+      files === 0 && folders > 0
+        ? count(folders, "folder", "folders")
+        : count(files, "file", "files"),
+    moreThan: (amount: string) => `more than ${amount}`,
+    notCounted: "The files could not be counted",
+    oldContent: {
+      enabled: "The old content is kept as an earlier version.",
+      never: "The old content is lost for good: this bucket keeps no versions.",
+      suspended:
+        "Versioning is suspended. Content that was written while it was off is lost for good.",
+      unknown: "The old content is lost for good, unless this bucket keeps versions.",
+    },
+    quoted: (name: string) => `“${name}”`,
+    things: (files: number, folders: number) =>
+      [
+        folders > 0 && count(folders, "folder", "folders"),
+        files > 0 && count(files, "file", "files"),
+      ]
+        .filter(Boolean)
+        .join(" and "),
+    withSize: (amount: string, size: string) => `${amount} (${size})`,
+
+    // What each kind of job calls itself.
+    copyWords: {
+      doing: (what: string) => `Copying ${what}`,
+      did: (what: string) => `Copied ${what}`,
+      failed: (what: string) => `${what} could not be copied`,
+    },
+    deleteBucketWords: (bucket: string) => ({
+      doing: () => `Deleting the bucket ${bucket}`,
+      did: () => `Deleted the bucket ${bucket}`,
+      failed: (what: string) => `The bucket stays: ${what} could not be deleted`,
+    }),
+    deleteWords: {
+      doing: (what: string) => `Deleting ${what}`,
+      did: (what: string) => `Deleted ${what}`,
+      failed: (what: string) => `${what} could not be deleted`,
+    },
+    emptyWords: (bucket: string) => ({
+      doing: () => `Emptying the bucket ${bucket}`,
+      did: () => `Emptied the bucket ${bucket}`,
+      failed: (what: string) => `The bucket is not empty: ${what} could not be deleted`,
+    }),
+    moveWords: {
+      doing: (what: string) => `Moving ${what}`,
+      did: (what: string) => `Moved ${what}`,
+      failed: (what: string) => `${what} could not be moved`,
+    },
+    renameWords: {
+      doing: (what: string) => `Renaming ${what}`,
+      did: (what: string) => `Renamed ${what}`,
+      failed: (what: string) => `${what} could not be renamed`,
+    },
+    restoreWords: {
+      doing: (what: string) => `Restoring ${what}`,
+      did: (what: string) => `Restored ${what}`,
+      failed: (what: string) => `${what} could not be restored`,
+    },
+    undeleteWords: {
+      doing: (what: string) => `Undeleting ${what}`,
+      did: (what: string) => `Undeleted ${what}`,
+      failed: (what: string) => `${what} could not be undeleted`,
+    },
+    uploadWords: {
+      doing: (what: string) => `Uploading ${what}`,
+      did: (what: string) => `Uploaded ${what}`,
+      failed: (what: string) => `${what} could not be uploaded`,
+    },
+
+    // The tray.
+    andMore: (more: number) => `And ${count(more, "more", "more")}.`,
+    andSkipped: (did: string, skipped: number) =>
+      `${did}, skipped ${skipped.toLocaleString(language)}`,
+    bytesOf: (bytes: string, total: string) => `${bytes} of ${total}`,
+    cancelled: (doing: string) => `Cancelled: ${doing}`,
+    cancelling: "Cancelling…",
+    copiedOf: (share: string) => `Copying a large file: ${share}`,
+    failedSoFar: (failed: number) => count(failed, "has failed", "have failed"),
+    failures: "Failures",
+    filesOf: (files: number, total: number) =>
+      `${files.toLocaleString(language)} of ${count(total, "file", "files")}`,
+    firstFailure: (name: string, reason: string) => `${name}: ${reason}`,
+    fold: "Hide transfers",
+    left: (duration: string) => `${duration} left`,
+    needAttention: (jobs: number) => count(jobs, "needs attention", "need attention"),
+    news: (complete: number, others: number) =>
+      `Transfers that are complete: ${complete}. That have ended early or with failures: ${others}.`,
+    pause: "Pause",
+    paused: "Paused",
+    resume: "Continue",
+    running: (jobs: number) => `${jobs} running`,
+    showFailures: "Show what failed",
+    speed: (bytes: string) => `${bytes}/s`,
+    stopped: (doing: string) => `Stopped before the end: ${doing}`,
+    undo: "Undo",
+    unfold: "Show transfers",
+    waiting: (reason: string) => `${reason} This will continue by itself.`,
+    wentThrough: (files: number) => `${count(files, "file", "files")} went through.`,
+
+    // Why the work on a file has failed.
+    amongSources:
+      "Its new place is inside of what you selected. Use another folder as a step between.",
+    changed: "Somebody has changed the file meanwhile. Nothing was written.",
+    changedSince: "Somebody has changed it meanwhile.",
+    clientKey:
+      "The file is encrypted with a key that only its client has. Use an S3 tool with that key.",
+    copiedOnly: (reason: string) => `It was copied, but the original stays. ${reason}`,
+    damaged:
+      "The file has changed during the upload, or was damaged on the way. Nothing was stored.",
+    gone: "The file is no longer there.",
+    keepsBreaking:
+      "The connection breaks each time, although Hamster answers. A proxy may limit the size or the time of requests.",
+    locked: "It is locked by a retention or a legal hold.",
+    notThereThen: "The file did not exist at that time.",
+    nothingToUndelete: "It is not deleted, or no version of it is left.",
+    proxyLimit: (megabytes: number) =>
+      `A proxy in front of Hamster refuses requests of this size. Its operator must allow ${megabytes} MB; in nginx: client_max_body_size ${megabytes}m;`,
+    tooLong: "The name is too long: with its folders it may have 1,024 bytes.",
+    unreadable: "It cannot be read, or has changed since you chose it. Choose it again.",
+    uploadLost:
+      "The upload was discarded, or somebody else has written this file meanwhile. To try again starts it anew.",
+
+    // Uploads.
+    chooseFile: "Choose the file",
+    chooseThis: (name: string) => `Choose “${name}” to continue its upload.`,
+    discard: "Discard",
+    dropHere: "Drop to upload to",
+    existsIn: (folder: string) => `A file with this name is already in ${folder}`,
+    fileThere: (size: string, time: string) => `It has ${size} and was written on ${time}.`,
+    forAll: "Do this for all",
+    gathering: (files: number) => `Looking for files: ${files.toLocaleString(language)}`,
+    notDiscarded: "The upload could not be discarded",
+    otherFile: "This is another file",
+    reading: (name: string, share: string) => `Checking “${name}”: ${share}`,
+    replace: "Replace",
+    replaceTitle: (name: string) => `Replace “${name}”?`,
+    skip: "Skip",
+    unfinished: (what: string) => `Unfinished upload: ${what}`,
+    unfinishedBatch: "Some files may be missing. Upload the same again, and skip those that exist.",
+    unfinishedFile: (sent: string, size: string) =>
+      `${sent} of ${size} have arrived. Choose or drop the same file again to send the rest.`,
+
+    // Copy, move and rename.
+    bucketsNotListed: "The other buckets could not be listed",
+    copy: "Copy",
+    copyHint: "Copies keep their metadata, tags and encryption.",
+    copyTitle: (what: string) => `Copy ${what}`,
+    foldersNotListed: "The folders could not be listed",
+    intoItself: "A folder cannot go into itself.",
+    moreFolders: "There may be more folders. Type the path to reach them.",
+    move: "Move",
+    moveHint: "Each file is copied, and then deleted here. Earlier versions stay here.",
+    moveTitle: (what: string) => `Move ${what}`,
+    nameOfCopy: "Name of the copy",
+    nameOfDots: "Most tools cannot use this name.",
+    nameWithSlash: "A name cannot have a slash.",
+    newName: "New name",
+    noFolders: "No folders in here.",
+    rename: "Rename",
+    renameFolderHint:
+      "Each file in it is moved to the new name. Links to them stop working, and earlier versions keep the old name.",
+    renameHint: "Links to it stop working, and earlier versions keep the old name.",
+    renameTitle: (what: string) => `Rename ${what}`,
+    samePlace: "It is there already. Choose another place.",
+    subfolders: "Folders in it",
+    toBucket: "To bucket",
+    toFolder: "To folder",
+    toFolderHint: "Choose one below, or type a path. It need not exist yet.",
+    topOfBucket: "The top of the bucket",
+    up: "One level up",
+
+    // Delete, undelete and restore.
+    bypass: "Also if it has a retention in governance mode",
+    bypassHint: "Nobody can bypass compliance mode or a legal hold.",
+    canUndelete: "This bucket keeps versions, so you can undelete later.",
+    delete: "Delete",
+    deleteIsFinal: {
+      never: "This cannot be undone: this bucket keeps no versions.",
+      suspended:
+        "Versioning is suspended. Content that was written while it was off is lost for good; only other versions stay.",
+      unknown: "This cannot be undone, unless this bucket keeps versions.",
+    },
+    deleteTitle: (what: string) => `Delete ${what}?`,
+    deleteVersion: "Delete for good",
+    deleteVersionHint:
+      "This cannot be undone. If it is the current version, the one before it takes its place.",
+    deleteVersionTitle: (name: string) => `Delete this version of “${name}” for good?`,
+    deleteWord: "delete",
+    markerRemoved: "Removed the delete marker",
+    noneDeleted: "There are no deleted files in here that could come back.",
+    nothingThen: "There were no files in here at that time.",
+    nothingThere: "There is nothing to delete in here.",
+    othersCanUndelete: "This bucket keeps versions, so an administrator can undelete later.",
+    removeMarker: "Remove marker",
+    removeMarkerHint:
+      "No content is lost. If it is the newest entry, the version before it comes back.",
+    removeMarkerTitle: (name: string) => `Remove this delete marker of “${name}”?`,
+    restore: "Restore",
+    restoreKeeps: "Nothing is lost: the present content is kept as an earlier version.",
+    restoreNeedsVersioning:
+      "Versioning is not on, so restoring could destroy content. Turn it on in the settings of the bucket first.",
+    restoreTitle: (what: string) => `Restore ${what}?`,
+    restoreVersionTitle: (what: string) => `Restore this version of ${what}?`,
+    undelete: "Undelete",
+    undeleteTitle: (what: string) => `Undelete ${what}?`,
+    versionDeleted: "Deleted the version",
+    willDelete: (amount: string) => `This deletes ${amount}.`,
+    willRestore: (amount: string, time: string) =>
+      `This brings back ${amount} as of ${time}. Files that have not changed since are skipped, and newer files stay.`,
+    willRestoreVersion: "A copy of this version becomes the current one.",
+    willUndelete: (amount: string) =>
+      `This brings back ${amount}: all that were deleted in here, however long ago.`,
+
+    // Previews.
+    browserCannotShow: "Your browser cannot show this file. Download it to open it.",
+    emptyFile: "This file is empty.",
+    enlarge: "Enlarge",
+    firstBytes: (size: string) => `The first ${size}`,
+    largeFile: "This file is large, so it is loaded only if you ask.",
+    lastBytes: (size: string) => `The last ${size}`,
+    noPdfViewer: "Your browser cannot show a PDF here. Download it to open it.",
+    noPreview: "There is no preview for this kind of file.",
+    notPreviewed: "The preview could not be loaded",
+    pdfIsInert: "Shown without scripts and outside links.",
+    pdfNotUnderstood:
+      "This PDF is encrypted, damaged or too complex to be shown safely. Download it to open it.",
+    previewOf: (name: string) => `Preview of ${name}`,
+    showEnd: "Show the end",
+    showPreview: "Show preview",
+    showStart: "Show the start",
+    tooLargeToShow: "This file is too large for a preview. Download it to open it.",
+
+    // Links.
+    asDownload: "Always download",
+    asDownloadHint: "Otherwise the browser shows the file, if it can.",
+    createLink: "Create link",
+    link: "Link",
+    linkEnds: (time: string) => `The link works until ${time}.`,
+    linkEndsEarlier:
+      "It ends earlier if the key, user or role that you signed in with is removed, disabled, or may no longer read the file. Signing out does not end it.",
+    linkIsGuessed:
+      "Hamster has guessed the host of this link, so others may not reach it. Its operator can set the right one with “serve -public-url”.",
+    linkIsLocal:
+      "This link works only on the machine on which Hamster runs. Its operator can set a public address with “serve -public-url”.",
+    linkIsShortened:
+      "That is sooner than you asked, because the key that you signed in with ends then.",
+    shareHint:
+      "Anybody with the link can read this file without signing in, also after it has changed.",
+    shareTitle: (name: string) => `Share “${name}”`,
+    shareVersionHint: "Anybody with the link can read this version of the file without signing in.",
+    validFor: "Valid for",
   },
 
   // New buckets, the settings of a bucket, and the policy editor.

@@ -1,17 +1,29 @@
 // The CRC-32 of S3's checksums and of ZIP.
 
-const TABLE = Int32Array.from({ length: 256 }, (_, byte) => {
-  let sum = byte;
-  for (let bit = 0; bit < 8; bit++) sum = sum & 1 ? 0xedb88320 ^ (sum >>> 1) : sum >>> 1;
+// Row n of 256 entries says what a byte adds to the sum if n more bytes follow it.
+const TABLE = Int32Array.from({ length: 4 * 256 }, (_, at) => {
+  let sum = at & 0xff;
+  for (let bits = 8 * (1 + (at >> 8)); bits > 0; bits--) {
+    sum = sum & 1 ? 0xedb88320 ^ (sum >>> 1) : sum >>> 1;
+  }
   return sum;
 });
 
 /** `before` is the sum of the bytes that came before these. */
 export function crc32(bytes: Uint8Array, before = 0): number {
+  const { length } = bytes;
+  const view = new DataView(bytes.buffer, bytes.byteOffset, length);
   let sum = ~before;
-  for (let at = 0; at < bytes.length; at++) {
-    sum = (TABLE[(sum ^ (bytes[at] ?? 0)) & 0xff] ?? 0) ^ (sum >>> 8);
+  let at = 0;
+  for (; at + 4 <= length; at += 4) {
+    sum ^= view.getInt32(at, true);
+    sum =
+      (TABLE[768 + (sum & 0xff)] ?? 0) ^
+      (TABLE[512 + ((sum >>> 8) & 0xff)] ?? 0) ^
+      (TABLE[256 + ((sum >>> 16) & 0xff)] ?? 0) ^
+      (TABLE[sum >>> 24] ?? 0);
   }
+  for (; at < length; at++) sum = (TABLE[(sum ^ view.getUint8(at)) & 0xff] ?? 0) ^ (sum >>> 8);
   return ~sum >>> 0;
 }
 

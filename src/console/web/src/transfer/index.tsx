@@ -1,9 +1,14 @@
-// Uploads, downloads, previews, links, and jobs that copy, move or delete.
+// Uploads, previews, links, and jobs that copy, move, delete or restore.
 import "./transfer.css";
 
-import { t } from "../texts";
-
-/** The frame shows it in its lower corner, on every screen. */
-export function Tray() {
-  return <section hidden aria-label={t.transfer.title} />;
-}
+export { announceChange, useChanges } from "./changes";
+export { askCopy, askMove, askRename } from "./copy_dialogs";
+export { askDelete, askDeleteVersion, undelete } from "./delete_dialogs";
+export { type Head, type Metadata, headObject, replaceMetadata } from "./objects";
+export type { FileVersion, Folder, Picked } from "./places";
+export { Preview } from "./preview";
+export { emptyBucket } from "./removal";
+export { askRestore, askRestoreVersion } from "./restoring";
+export { askShare } from "./share";
+export { Tray } from "./tray";
+export { DropZone, createFolder, pickFiles, pickFolder } from "./uploads";

@@ -1,0 +1,184 @@
+// The questions before files are deleted or undeleted. They say how many there are, and what can
+// be undone.
+import { useState } from "preact/hooks";
+
+import { call, hasCode, s3 } from "../api";
+import { t } from "../texts";
+import {
+  Checkbox,
+  Dialog,
+  Field,
+  Input,
+  Loaded,
+  Notice,
+  formatBytes,
+  toast,
+  useLoad,
+  visible,
+} from "../ui";
+import { type AskProps, ask } from "./ask";
+import { announceChange } from "./changes";
+import { type Measure, filesOf, measure, once, totalOf } from "./listing";
+import { type FileVersion, type Picked, nameOf, parentOf, titleOf } from "./places";
+import { reasonOf } from "./reasons";
+import { deletedAmong, startDelete, startUndelete } from "./removal";
+import { versioningOf } from "./versioning";
+
+/** To delete more for good, the user must type a word. */
+const MANY_FILES = 100;
+
+/** "3 files (12 KiB)" */
+export function amountOf({ files, folders, bytes, isComplete }: Measure): string {
+  const amount = t.transfer.amount(files, folders);
+  if (!isComplete) return t.transfer.moreThan(amount);
+  return bytes > 0 ? t.transfer.withSize(amount, formatBytes(bytes)) : amount;
+}
+
+export function isNothing({ files, folders }: Measure): boolean {
+  return files + folders === 0;
+}
+
+function DeleteDialog({ picked, onStart, onClose }: AskProps & { picked: Picked }) {
+  const [typed, setTyped] = useState("");
+  const load = useLoad(
+    async (signal) => {
+      const counting = measure(filesOf(once(signal), picked));
+      const [found, facts] = await Promise.all([counting, versioningOf(picked, signal)]);
+      return { found, ...facts };
+    },
+    [picked],
+  );
+  const { data } = load;
+  const mustType = data && data.versioning !== "enabled" && data.found.files > MANY_FILES;
+  const isTyped = typed.trim().toLowerCase() === t.transfer.deleteWord;
+  const start = () => {
+    if (!data) return;
+    startDelete(picked, totalOf(data.found), data.versioning === "enabled" && data.mayUndelete);
+    onStart();
+  };
+  return (
+    <Dialog
+      danger
+      title={t.transfer.deleteTitle(titleOf(picked))}
+      submit={t.transfer.delete}
+      disabled={!data || isNothing(data.found) || (mustType && !isTyped)}
+      onSubmit={start}
+      onClose={onClose}
+    >
+      <Loaded load={load} failed={t.transfer.notCounted}>
+        {({ found, versioning, mayUndelete }) =>
+          isNothing(found) ? (
+            <p>{t.transfer.nothingThere}</p>
+          ) : (
+            <>
+              <p>{t.transfer.willDelete(amountOf(found))}</p>
+              {versioning === "enabled" ? (
+                <Notice>
+                  {mayUndelete ? t.transfer.canUndelete : t.transfer.othersCanUndelete}
+                </Notice>
+              ) : (
+                <Notice tone="warning">{t.transfer.deleteIsFinal[versioning]}</Notice>
+              )}
+            </>
+          )
+        }
+      </Loaded>
+      {mustType && (
+        <Field label={t.ui.typeToConfirm(t.transfer.deleteWord)}>
+          <Input value={typed} onChange={setTyped} />
+        </Field>
+      )}
+    </Dialog>
+  );
+}
+
+function UndeleteDialog({ picked, onStart, onClose }: AskProps & { picked: Picked }) {
+  const load = useLoad((signal) => measure(deletedAmong(once(signal), picked)), [picked]);
+  const start = () => {
+    startUndelete(picked, load.data && totalOf(load.data));
+    onStart();
+  };
+  return (
+    <Dialog
+      title={t.transfer.undeleteTitle(titleOf(picked))}
+      submit={t.transfer.undelete}
+      disabled={!load.data || isNothing(load.data)}
+      onSubmit={start}
+      onClose={onClose}
+    >
+      <Loaded load={load} failed={t.transfer.notCounted}>
+        {(found) => (
+          <p>
+            {isNothing(found) ? t.transfer.noneDeleted : t.transfer.willUndelete(amountOf(found))}
+          </p>
+        )}
+      </Loaded>
+    </Dialog>
+  );
+}
+
+type Version = FileVersion & { version: string };
+
+function DeleteVersionDialog(props: AskProps & { file: Version; isMarker: boolean }) {
+  const { file, isMarker } = props;
+  const { bucket, key, version } = file;
+  const [bypasses, setBypasses] = useState(false);
+  const { data: mayBypass } = useLoad(
+    async (signal) => {
+      if (isMarker) return false;
+      const facts = await call("bucket", { bucket, prefix: parentOf(key) }, signal);
+      return facts.has_lock === true && facts.may.bypass_governance;
+    },
+    [bucket, key, isMarker],
+  );
+  const remove = async () => {
+    const query = {
+      versionId: version,
+      // Where versioning is suspended, a new file takes over the version id of a marker.
+      "x-amz-if-match-size": isMarker ? 0 : undefined,
+      "x-amz-bypass-governance-retention": bypasses || undefined,
+    };
+    await s3({ method: "DELETE", bucket, key, query }).catch((error: unknown) => {
+      throw new Error(hasCode(error, "PreconditionFailed") ? t.transfer.changed : reasonOf(error));
+    });
+    announceChange(bucket, key);
+    toast(isMarker ? t.transfer.markerRemoved : t.transfer.versionDeleted);
+    props.onStart();
+  };
+  const name = visible(nameOf(key));
+  return (
+    <Dialog
+      danger={!isMarker}
+      title={(isMarker ? t.transfer.removeMarkerTitle : t.transfer.deleteVersionTitle)(name)}
+      description={isMarker ? t.transfer.removeMarkerHint : t.transfer.deleteVersionHint}
+      submit={isMarker ? t.transfer.removeMarker : t.transfer.deleteVersion}
+      onSubmit={remove}
+      onClose={props.onClose}
+    >
+      {mayBypass && (
+        <Checkbox
+          label={t.transfer.bypass}
+          hint={t.transfer.bypassHint}
+          checked={bypasses}
+          onChange={setBypasses}
+        />
+      )}
+    </Dialog>
+  );
+}
+
+export function askDeleteVersion(file: Version, isMarker = false): Promise<boolean> {
+  return ask((props) => <DeleteVersionDialog {...props} file={file} isMarker={isMarker} />);
+}
+
+export function askDelete(picked: Picked): Promise<boolean> {
+  return ask((props) => <DeleteDialog {...props} picked={picked} />);
+}
+
+/** It asks only if there are folders, which may hold more than the user thinks. */
+export async function undelete(picked: Picked): Promise<boolean> {
+  if (picked.folders.length > 0)
+    return ask((props) => <UndeleteDialog {...props} picked={picked} />);
+  startUndelete(picked, picked.files.length);
+  return true;
+}

@@ -1,0 +1,133 @@
+// Uploads of files and folders, from the browser's pickers and from a drop.
+import { useEffect, useState } from "preact/hooks";
+
+import { s3, unless } from "../api";
+import { t } from "../texts";
+import { Icon, Name, toastError, visible } from "../ui";
+import { announceChange, noteChange } from "./changes";
+import { Job } from "./job";
+import { IF_ABSENT } from "./multipart";
+import type { Many } from "./parallel";
+import { type Folder, checkLength, isFolderKey, nameOf, parentOf, pathOf, titleOf } from "./places";
+import { FileUpload } from "./send_file";
+import { type Source, choose, dropped, sourceOf } from "./sources";
+import { type UnfinishedFile, forget, remember, whileRunning } from "./unfinished";
+
+async function gather(job: Job, sources: Many<Source>) {
+  const all = [];
+  let files = 0;
+  for await (const { path, file } of sources) {
+    job.signal.throwIfAborted();
+    all.push({ key: job.plan.place.prefix + path, file });
+    if (!isFolderKey(path)) files++;
+    if (file instanceof File) job.totalBytes += file.size;
+    if (files % 100 === 1) job.note = t.transfer.gathering(files);
+  }
+  job.note = undefined;
+  job.total = files;
+  return all;
+}
+
+async function sendAll(job: Job, sources: Many<Source>): Promise<void> {
+  const { bucket } = job.plan.place;
+  const uploads = (await gather(job, sources)).map(({ key, file }) => ({
+    key,
+    upload: file instanceof File ? new FileUpload(job, bucket, key, file) : file,
+  }));
+  await job.each(uploads, async ({ key, upload }) => {
+    if ("error" in upload) throw new Error(t.transfer.unreadable, { cause: upload.error });
+    const outcome = await upload.run();
+    if (outcome === "done") noteChange(bucket, key);
+    return outcome;
+  });
+}
+
+function upload({ bucket, prefix }: Folder, tops: string[], sources: Many<Source>): void {
+  if (tops.length === 0) return;
+  const folders = tops.filter(isFolderKey);
+  const files = tops.filter((top) => !isFolderKey(top)).map((key) => ({ key }));
+  const what = titleOf({ bucket, prefix, folders, files });
+  const job = new Job({
+    words: t.transfer.uploadWords,
+    what,
+    place: { bucket, prefix },
+    stays: true,
+  });
+  if (folders.length === 0 && files.length === 1) return void job.run(() => sendAll(job, sources));
+  // The same choice gets the same id, so that it takes the place of one that was cut off.
+  const id = JSON.stringify([bucket, prefix, what, tops[0]]);
+  void job.run(() =>
+    whileRunning(id, async () => {
+      remember({ is: "batch", id, bucket, prefix, what });
+      await sendAll(job, sources).finally(() => forget(id));
+    }),
+  );
+}
+
+function uploadChosen(to: Folder, files: File[]): void {
+  const sources = files.map(sourceOf);
+  const tops = new Set(sources.map(({ path }) => path.replace(/\/.*/s, "/")));
+  upload(to, [...tops], sources);
+}
+
+export function pickFiles(to: Folder): void {
+  choose("files", (files) => uploadChosen(to, files));
+}
+
+export function pickFolder(to: Folder): void {
+  choose("folder", (files) => uploadChosen(to, files));
+}
+
+/** It is no error if the folder exists. */
+export async function createFolder({ bucket, prefix }: Folder, name: string): Promise<void> {
+  const key = `${prefix}${name}/`;
+  checkLength(key);
+  await unless(s3({ method: "PUT", bucket, key, query: IF_ABSENT }), "PreconditionFailed");
+  announceChange(bucket, key);
+}
+
+export function resume({ bucket, key }: UnfinishedFile): void {
+  choose("file", (files) => {
+    const name = nameOf(key);
+    if (files[0]?.name === name) uploadChosen({ bucket, prefix: parentOf(key) }, files);
+    else toastError(t.transfer.otherFile, t.transfer.chooseThis(visible(name)));
+  });
+}
+
+/** The whole window takes drops while it is rendered. Without `to` it refuses them. */
+export function DropZone({ to }: { to: Folder | undefined }) {
+  const [isOver, setOver] = useState(false);
+  const { bucket, prefix = "" } = to ?? {};
+  useEffect(() => {
+    let depth = 0;
+    let isOurs = false; // a picture of this page counts as a file, too
+    const handle = (event: DragEvent) => {
+      const { type, dataTransfer: data } = event;
+      if (type === "dragstart" || type === "dragend") isOurs = type === "dragstart";
+      if (isOurs || !data?.types.includes("Files")) return;
+      event.preventDefault(); // the browser would leave the page to show the file
+      const takes = bucket !== undefined && !document.querySelector("dialog[open]");
+      if (type === "dragover") data.dropEffect = takes ? "copy" : "none";
+      else
+        depth =
+          type === "dragenter" ? depth + 1 : type === "dragleave" ? Math.max(0, depth - 1) : 0;
+      setOver(takes && depth > 0);
+      if (type !== "drop" || !takes) return;
+      const { tops, sources } = dropped(data);
+      upload({ bucket, prefix }, tops, sources);
+    };
+    const events = ["dragstart", "dragend", "dragenter", "dragover", "dragleave", "drop"] as const;
+    for (const name of events) addEventListener(name, handle);
+    return () => events.forEach((name) => removeEventListener(name, handle));
+  }, [bucket, prefix]);
+  if (!isOver || !to) return null;
+  return (
+    <div class="transfer-drop">
+      <div>
+        <Icon name="upload" />
+        <strong>{t.transfer.dropHere}</strong>
+        <Name text={pathOf(to)} />
+      </div>
+    </div>
+  );
+}
