@@ -16,6 +16,7 @@ from ports import free_port, port_is_free
 
 from cluster import wait_for
 
+KNOWN_HOSTS = f"MAP {FAR_HOST} 127.0.0.1, MAP localhost 127.0.0.1"
 FLAGS = [
     "--disable-gpu",
     "--disable-quic",
@@ -24,7 +25,7 @@ FLAGS = [
     "--no-proxy-server",
     "--disable-background-networking",
     "--disable-component-update",
-    f"--host-resolver-rules=MAP {FAR_HOST} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+    f"--host-resolver-rules={KNOWN_HOSTS}, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
 ]
 
 

@@ -609,6 +609,498 @@ export const t = {
     myKeys: "My keys",
     title: "Access",
 
+    // Lists, questions and errors.
+    andMore: (more: string) => `${more} more`,
+    badName: "Use only the letters A to Z, digits and + = , . @ _ -",
+    create: "Create",
+    endsMySession: "You are signed in with this. Your session ends at once.",
+    leftOver: (name: string, why: string) =>
+      `“${name}” was created but is not complete, and could not be deleted again: ${why}`,
+    noMatch: "Nothing matches",
+    noRights: "You may not manage access",
+    noRightsHint:
+      "An administrator can allow it: with the policy auditor you can look, and with IAMFullAccess you can change users, groups and roles.",
+    notChanged: "The change has failed",
+    notThere: (name: string) => `“${name}” does not exist. It may have been deleted.`,
+    nothingToChoose: "There is nothing to choose from.",
+    ownRights:
+      "Your own session has its rights from this. You may lose them at once, and be unable to undo it.",
+    save: "Save",
+    search: "Search",
+    searchForMore: (more: string) => `Search to find ${more} more.`,
+    showMore: "Show more",
+    shownOf: (shown: string, all: string) => `${shown} of ${all}`,
+    typeInstead: "The list could not be loaded. Type the whole name instead",
+
+    // Keys.
+    bucket: "Bucket",
+    connectAbout:
+      "Put a key pair that you have in place of YOUR-ACCESS-KEY and YOUR-SECRET-KEY. When you create a key, you get these settings filled in.",
+    createKey: "Create a key",
+    created: "Created",
+    dayPast: "This day is over.",
+    ended: "Ended",
+    ends: "Ends",
+    endsAt: (time: string) => `It stops working on ${time}.`,
+    endsAtSignOut: "It also ends when you sign out.",
+    endsIn: (time: string) => `In ${time}`,
+    endsLatest: (time: string) => `As late as it can: ${time}`,
+    endsOnDay: "After a day that I choose",
+    folder: "Folder",
+    inactive: "Inactive",
+    keyMade: "The key is ready",
+    keys: "Keys",
+    keysFailed: "The keys could not be listed",
+    lastDay: "Last day",
+    lastKey: "It is the last key that works: only an administrator can then make a new one.",
+    level: "Allowed there",
+    limit: "Limit",
+    limitHint: "The key may do only what both this limit and its owner's policies allow.",
+    limited: "Limited",
+    myKeyAbout: "It may do what you may do, unless you limit it.",
+    myKeysAbout:
+      "Give each tool a key of its own. Then you can revoke one, and the others go on working.",
+    never: "Never",
+    noKeys: "No keys",
+    noKeysHint: "Without a key, a user can neither sign in nor use a tool.",
+    noSuchBucket: "There is no bucket of this name yet.",
+    none: "None",
+    revoke: "Revoke",
+    revokeBody:
+      "Tools that use it stop working at once, and so do the links and temporary keys that were made with it. This cannot be undone.",
+    revokeThis: (key: string) => `Revoke ${key}`,
+    revokeTitle: (key: string) => `Revoke ${key}?`,
+    rootKeys: "Root's key is not kept here",
+    rootKeysHint:
+      "Each node reads it from its own settings, and it may do everything. Give each person and application a user: their keys can be limited and revoked.",
+    sameLimit: "It gets the limit of the key that you have signed in with.",
+    signOnKeys: "Your keys are temporary",
+    signOnKeysHint: (time: string) =>
+      `You have signed in through a provider. A key that you create for a tool is not listed here. It works until ${time} at the latest, and ends when you sign out.`,
+    thisSession: "This session",
+    toAccess: "Manage users and roles, if your IAM policies allow it",
+    whatMayTheyDo: "What may they do?",
+
+    // Users.
+    action: "Action",
+    actionHint:
+      "For example s3:PutObjectRetention or admin:DrainNode. For an action of IAM, give an ARN above.",
+    actionsFor: (name: string) => `Actions for ${name}`,
+    activate: "Activate",
+    add: "Add",
+    addFact: "Add a value",
+    addToGroups: "Add to groups",
+    allowed: "Allowed",
+    atMost: (most: string) => `At most ${most}`,
+    check: "Check",
+    createUser: "Create a user",
+    deactivate: "Deactivate",
+    deactivateBody:
+      "It is refused until somebody activates it again, and so are the links and temporary keys that were made with it.",
+    deactivateTitle: (key: string) => `Deactivate ${key}?`,
+    deleteUserBody:
+      "The user and all their keys are gone for good. A user who owns a bucket cannot be deleted. Take the name out of the policies of buckets and roles: a new user of this name would get that access.",
+    deleteUserInIamBody:
+      "First the keys, groups and policies of the user are taken away for good, then the user is deleted, unless they own a bucket. Take the name out of the policies of buckets and roles: a new user of this name would get that access.",
+    disable: "Disable",
+    disableBody:
+      "All keys and links of this user are refused until you enable the user again. Buckets and keys stay.",
+    disableTitle: (name: string) => `Disable “${name}”?`,
+    disabled: "Disabled",
+    disabledHint: "All keys of this user are refused.",
+    enable: "Enable",
+    enabled: "The user is enabled",
+    facts: "Values for conditions, such as aws:SourceIp",
+    inNoGroup: "In no group",
+    joinTitle: (name: string) => `Add “${name}” to groups`,
+    keyActive: "The key works again",
+    leaveThis: (group: string) => `Remove from ${group}`,
+    moreTrial: "Another action, or conditions",
+    newUserAbout: "For a person or an application. You get a key pair to pass on.",
+    noLimit: "No limit",
+    noUsers: "No users yet",
+    noUsersHint:
+      "Root may do everything. Give each person and application a user, who may do only what is needed.",
+    place: "Bucket, folder or file",
+    placeHint:
+      "For example photos, photos/2026/ or photos/2026/cat.jpg. Leave it empty for what concerns no bucket.",
+    quota: "Usage and limits",
+    quotaAbout:
+      "Space and objects count in the buckets that this user owns, with old versions. All keys of the user share the rates.",
+    quotaDialogAbout:
+      "Leave a field empty for no limit. A quota below what is stored deletes nothing, but refuses writes that add more.",
+    quotaTitle: (name: string) => `Limits of “${name}”`,
+    refused: "Refused",
+    searchUsers: "Search by name or access key",
+    setLimits: "Set limits",
+    trial: "What may this user do?",
+    trialAbout:
+      "Judged by the policies of the user, their groups and the bucket. ACLs and the limits of keys are left out. Nothing is changed.",
+    trialFailed: "This could not be checked",
+    userKeyAbout: (name: string) => `A new key pair for “${name}”. The other keys go on working.`,
+    userMade: (name: string) => `“${name}” is ready`,
+    userMadeHint: "This key pair works in S3 tools, and signs in to this console.",
+    userSince: (time: string) => `A user since ${time}`,
+    usersAbout: "People and applications with keys of their own.",
+    usersFailed: "The users could not be listed",
+    verdict: "Answer",
+    verdicts: "Answers",
+    why: "Why",
+    you: "You",
+
+    // Groups and policies.
+    addMembers: "Add members",
+    addMembersTitle: (group: string) => `Add members to “${group}”`,
+    attach: "Attach",
+    attachPolicies: "Attach policies",
+    attachThis: (name: string) => `Attach “${name}”`,
+    attachTitle: (holder: string) => `Attach policies to “${holder}”`,
+    attachTo: "Attach to",
+    builtIn: "Built in",
+    copyPolicy: "Make a copy",
+    createGroup: "Create a group",
+    createPolicy: "Create a policy",
+    delete: "Delete",
+    deleteGroupBody:
+      "Its members are removed from it, and lose what it gave them. The users stay. This cannot be undone.",
+    deleteHeldBody: (holders: string) =>
+      `It is first detached from ${holders}. Its text is gone for good.`,
+    deleteInlineBody:
+      "Its text is gone for good. What only this policy allows is refused from now on, and what it denies is no longer denied.",
+    deletePolicyBody: "Nobody has it. Its text is gone for good.",
+    deleteThis: (name: string) => `Delete ${name}`,
+    deleteTitle: (name: string) => `Delete “${name}”?`,
+    detach: "Detach",
+    detachBody:
+      "What only this policy allows is refused from now on, and what it denies is no longer denied. The policy itself stays.",
+    detachFrom: (name: string) => `Detach from ${name}`,
+    detachThis: (name: string) => `Detach ${name}`,
+    detachTitle: (policy: string, holder: string) => `Detach “${policy}” from “${holder}”?`,
+    edit: "Edit",
+    editPolicyAbout: "A change counts at once for all who have this policy.",
+    editThis: (name: string) => `Edit “${name}”`,
+    groupsAbout: "A group gives its policies to all its members.",
+    groupsFailed: "The groups could not be listed",
+    holders: "Who has it",
+    inlineAbout: (holder: string) => `Only “${holder}” has this policy. A change counts at once.`,
+    inlineFailed: "The inline policies could not be listed",
+    inlineHidden: "You may not see inline policies. There may be some.",
+    inlinePolicy: "An inline policy: nobody else has it.",
+    kind: "Kind",
+    meaning: "What it is",
+    members: "Members",
+    nameTaken: (name: string) => `The name “${name}” is in use. Choose another one.`,
+    newGroupAbout: "You add its members in the next step.",
+    newPolicyAbout: "It counts once you attach it to a user, a group or a role.",
+    noGroups: "No groups yet",
+    noGroupsHint: "When several users need the same rights, give them to a group once.",
+    noHolders: "Nobody has this policy",
+    noMembers: "No members",
+    noPolicies: "No policies",
+    ownBucketsHidden: "You cannot see here whether the user may also have buckets of their own.",
+    policiesAbout:
+      "A policy says what its holders may do. The policy of a bucket is in the settings of that bucket.",
+    policiesFailed: "The policies could not be listed",
+    remove: "Remove",
+    removeBody: "The policies of the group no longer count for this user.",
+    removeThis: (name: string) => `Remove ${name}`,
+    removeTitle: (user: string, group: string) => `Remove “${user}” from “${group}”?`,
+    statements: "What it says",
+    storedPolicy: "Written by an administrator.",
+    writeInline: "Write an inline policy",
+
+    // Roles.
+    arn: "ARN",
+    assume: "These users get a temporary key with",
+    claim: "Claim",
+    claimCase: "Only claims with names in lower case can be used.",
+    claimHint:
+      "Its name in the ID token, such as sub or roles. Use only a claim that people cannot set themselves.",
+    createRole: "Create a role",
+    deleteOwnRoleBody:
+      "Its policies are taken away first. As they are your own, you will probably be unable to finish, and the role stays without rights. It is better to ask another administrator.",
+    deleteRoleBody:
+      "Its policies are detached and its inline policies deleted. All sessions, temporary keys and links of the role end at once. This cannot be undone.",
+    description: "Description",
+    editRoleAbout: "Sessions that have begun go on until their end.",
+    everybodyWarning:
+      "Everybody with an account at this provider gets the role. At a public provider, that is everybody in the world.",
+    longestSession: "Longest session",
+    noRoles: "No roles yet",
+    noRolesHint:
+      "You need roles for single sign-on, and for programs that should have no lasting key.",
+    noValue: "Give at least one.",
+    notOffered: "Not used. Add the role on the page of its provider to let people sign in with it.",
+    offerRole: "Use it for signing in to this console",
+    offerRoleHint:
+      "It is tried after the provider's other roles. You can change the order on the provider's page.",
+    ownTrust: "Whom its trust policy names",
+    ownTrustWarning:
+      "You are signed in with this role. If it no longer trusts you, you cannot sign in with it again.",
+    provider: "Provider",
+    rolesAbout: "A role has policies but no keys. People and programs take it for some hours.",
+    rolesFailed: "The roles could not be listed",
+    sessionHint: "After this time people sign in again, and temporary keys end.",
+    takers: "Who may take it",
+    trustPolicy: "Trust policy",
+    trusted: "Trusts",
+    trustsAll: (provider: string) => `Everybody who can sign in at ${provider}`,
+    trustsClaim: (provider: string, claim: string, values: string) =>
+      `People of ${provider}, by ${claim}: ${values}`,
+    trustsUsers: (users: string) => `Users: ${users}`,
+    whichPeople: "Which people?",
+    whoMayTake: "Who may take this role?",
+
+    // Providers and single sign-on.
+    addForPrograms: "Add one for programs",
+    addProvider: "Add a provider",
+    addRoles: "Add roles",
+    addRolesAbout: "A role must also trust this provider.",
+    approve: "Approve",
+    approveBody: (url: string) =>
+      `Nodes will send requests to ${url}, and believe what it says about people and programs. Approve it only if you know this address.`,
+    approveTitle: "Approve this provider?",
+    audienceList: "Audiences",
+    audiencesHint: "The client IDs that tokens may be made for, one on each line.",
+    buttonHint: "People see “Sign in with” and this name.",
+    buttonLabel: "Name on the button",
+    change: "Change",
+    changeSignOn: "Change single sign-on",
+    clientId: "Client ID",
+    clientSecret: "Client secret",
+    deleteProviderBody:
+      "All sessions, temporary keys and links that came from this provider end at once. Adding it again does not bring them back. Its roles stay.",
+    dropSecret: "Forget the stored secret: the client has none",
+    earlier: "Try it earlier",
+    giveKeys: "I give its public keys myself",
+    giveKeysHint: "You must then give them again whenever the provider changes them.",
+    guideAbout:
+      "Your team signs in with the accounts that they have. They need no user and no key here.",
+    issuer: "Issuer URL",
+    issuerHint:
+      "Letter for letter as the provider names it, also a slash at the end. For example https://login.example.com/realms/staff",
+    keySet: "Public keys, as a JWK set",
+    keysFetched: "Nodes fetch them",
+    keysGiven: "Given by hand",
+    keysKept: "Leave it empty to keep those that are stored.",
+    later: "Try it later",
+    noProviders: "No providers yet",
+    noProvidersHint:
+      "With single sign-on, your team uses the accounts that they have. Programs such as CI jobs can use their tokens in place of keys.",
+    notApproved: "Not approved",
+    notSetUp: "Single sign-on was not set up",
+    off: "Off",
+    offeredRoles: "Roles for signing in",
+    offeredRolesAbout:
+      "A person gets the first role in this list that trusts them. Put the role with the most rights first.",
+    providerThere: "This provider is in the list already. Change it on its page.",
+    providersAbout: "OpenID Connect services whose people and programs can take a role.",
+    providersFailed: "The providers could not be listed",
+    publicKeys: "Public keys",
+    redirectUri: "Redirect URI",
+    reordered: "The order is changed",
+    roleGone: "Nobody: there is no such role",
+    roleName: "Name of the role",
+    savingApproves:
+      "Somebody else has added this provider. When you save, you approve it: nodes then send requests to its URL.",
+    scopes: "Scopes",
+    scopesHint: "Some providers send groups only if you add the scope groups.",
+    secretHint: "It is stored encrypted, and never shown again.",
+    secretKept: "Leave it empty to keep the one that is stored.",
+    setUpSignOn: "Set up single sign-on",
+    signOn: "Single sign-on",
+    signOnHidden:
+      "To see and change its single sign-on, you need admin:ListProviders and admin:PutProvider.",
+    signOnOff: "Off. People cannot sign in to the console through this provider.",
+    signOnThere:
+      "This provider signs people in already. Change its settings and roles on its page.",
+    step1: "1. Create a client at your provider",
+    step1About:
+      "Any OpenID Connect provider will do. Choose the authorization code flow, and register this redirect URI. If people open the console at other addresses too, register each of them.",
+    step2: "2. Tell Hamster about it",
+    step2About: "All nodes must reach the provider.",
+    step3: "3. Say who may sign in, and what they may do",
+    step3About: "This becomes a role. You can add roles for other people later.",
+    stored: "Stored",
+    switchOff: "Switch off",
+    switchOffBody:
+      "Nobody can sign in through this provider any more, and its client secret is forgotten. The roles stay, and sessions that have begun go on.",
+    switchOffTitle: "Switch off single sign-on?",
+    switchOn: "Switch on single sign-on",
+    test: "Test the connection",
+    testFailed: "People cannot sign in through this provider",
+    testPassed: "This node reaches the provider",
+    testPassedHint:
+      "To try the client and the roles too, open the console in a private window and sign in there.",
+    tokens: "Tokens of programs",
+    tokensAbout:
+      "A program gives a token of this provider, and gets a temporary key of a role that trusts it.",
+    unofferBody:
+      "People get the next role that trusts them, or are refused. The role stays, and sessions that have begun go on.",
+    unofferTitle: (role: string) => `Stop signing in with “${role}”?`,
+    unreachable: "If the nodes cannot reach the provider",
+    waitsForRoot: "It is not in use until root approves it",
+    waitsForRootHint:
+      "Nodes send requests to a provider, and only root may choose such an address. Root can approve it on this page.",
+    wellKnown: "Leave out the part from /.well-known on.",
+
+    // The settings of the cluster.
+    allow: "Allow",
+    block: "Block",
+    blockAbout:
+      "While this is on, nothing is public, whatever the settings of a bucket say. While it is off, each bucket decides for itself.",
+    blockBody:
+      "Public folders and files stop answering at once, in all buckets. Keys and shared links go on working.",
+    blockPublic: "Block all public access",
+    blockTitle: "Block all public access?",
+    longerDefaults: (count: string, buckets: string) =>
+      `Buckets with a longer default retention: ${count}. New versions get only this limit in ${buckets}.`,
+    maxRetention: "Longest lock",
+    maxRetentionAbout:
+      "No file can get a longer retention than this. As it can shorten the locks of new versions, it is set only on a node. Give days (90d), years (10y) or off:",
+    newBuckets: "In new buckets",
+    on: "On",
+    ownership: "ACLs in new buckets",
+    ownershipAbout:
+      "ACLs are an older way to give access. Switch them on only for applications that need them: policies can do more.",
+    ownershipDialogAbout: "Buckets that exist stay as they are.",
+    settingsAbout: "These hold for the whole cluster.",
+    unblockBody: "What the settings of a bucket make public can be read by everybody at once.",
+    unblockTitle: "Allow public access again?",
+
+    // Choices, and the words for values of the server.
+    audiences: {
+      groups: "The members of some groups",
+      email: "Those with some email addresses",
+      claim: "Those with a value of another claim",
+      everybody: "Everybody who can sign in there",
+    },
+    builtIns: {
+      ownbuckets: "May create buckets, and do everything with those.",
+      readonly: "May list and read all buckets.",
+      writeonly: "May upload into all buckets, but not list, read or delete.",
+      readwrite: "May do everything with all buckets, also delete them.",
+      operator:
+        "May see the health, drain and remove nodes, set quotas and rotate keys. May not read files, change users or add nodes.",
+      auditor:
+        "May see the health, users, policies, roles and settings. May not change anything, nor list or read files.",
+      consoleAdmin: "May do everything with all buckets, users and roles, but not run the cluster.",
+      AdministratorAccess: "The same as consoleAdmin, under the name of AWS.",
+      AmazonS3FullAccess: "The same as readwrite, under the name of AWS.",
+      AmazonS3ReadOnlyAccess: "The same as readonly, under the name of AWS.",
+      IAMFullAccess: "May change users, groups, policies and roles, and so can reach all files.",
+      IAMReadOnlyAccess: "May see users, groups, policies and roles.",
+    } as Partial<Record<string, string>>,
+    claimValues: {
+      groups: {
+        label: "Groups",
+        hint: "One on each line, exactly as they stand in the claim “groups” of the ID token.",
+      },
+      email: {
+        label: "Email addresses",
+        hint: "One on each line. The ID token must also say that the address is verified.",
+      },
+      claim: { label: "Values", hint: "One on each line. One that matches is enough." },
+    },
+    days: (days: number) => count(days, "day", "days"),
+    deeds: {
+      "s3:ListBucket": "List the files",
+      "s3:GetObject": "Read a file",
+      "s3:PutObject": "Upload a file",
+      "s3:DeleteObject": "Delete a file",
+      "s3:DeleteObjectVersion": "Delete an old version",
+      "s3:PutBucketPolicy": "Change who has access",
+      "s3:CreateBucket": "Create a bucket",
+      "iam:CreateUser": "Create users through IAM",
+      "admin:GetStatus": "See the health of the cluster",
+    } as Partial<Record<string, string>>,
+    grants: {
+      ownbuckets: {
+        label: "Have buckets of their own",
+        hint: "They can create buckets and do everything with those. They see no others.",
+      },
+      bucket: { label: "Use one bucket or folder", hint: "They see nothing else." },
+      readonly: {
+        label: "Read all buckets",
+        hint: "They can list and download everything, and change nothing.",
+      },
+      readwrite: {
+        label: "Do everything with all buckets",
+        hint: "They can also delete buckets, and change who has access to them.",
+      },
+      operator: {
+        label: "Run the cluster",
+        hint: "Health, nodes, quotas and key rotation. They cannot read files, change users or add nodes.",
+      },
+      auditor: {
+        label: "Audit the cluster",
+        hint: "They see health, users, policies and settings. They cannot change anything or read files.",
+      },
+      administrator: {
+        label: "Administer everything",
+        hint: "All files, all users and the cluster. Choose this only for those whom you would give root's key.",
+      },
+      groups: {
+        label: "What their groups may do",
+        hint: "They get the policies of the groups that you choose.",
+      },
+      policies: {
+        label: "What some policies allow",
+        hint: "Choose among the built-in policies and your own.",
+      },
+      nothing: { label: "Nothing yet", hint: "You can attach policies later." },
+    },
+    kinds: {
+      User: { one: "User", many: "Users" },
+      Group: { one: "Group", many: "Groups" },
+      Role: { one: "Role", many: "Roles" },
+    },
+    levels: {
+      "read-write": "Read, write and delete",
+      read: "Only list and read",
+      write: "Only upload",
+    },
+    limits: { none: "No limit", bucket: "One bucket or folder", policy: "A policy that I write" },
+    ownerships: {
+      BucketOwnerEnforced: {
+        label: "No ACLs",
+        hint: "Recommended. The owner of the bucket owns all files, and public access is blocked at first.",
+      },
+      BucketOwnerPreferred: {
+        label: "ACLs, the bucket's owner preferred",
+        hint: "A file belongs to the owner of the bucket if its writer asks for that. Public access is not blocked at first.",
+      },
+      ObjectWriter: {
+        label: "ACLs, the writer owns a file",
+        hint: "As older applications expect it. Public access is not blocked at first.",
+      },
+    },
+    parts: {
+      users: "Users",
+      groups: "Groups",
+      policies: "Policies",
+      roles: "Roles",
+      providers: "Providers",
+      settings: "Settings",
+    },
+    quotas: {
+      bytes: "Space",
+      objects: "Objects",
+      requests_per_second: "Requests per second",
+      bytes_per_second: "Data per second",
+    },
+    trusts: {
+      provider: "People who sign in through a provider",
+      users: "Some users",
+      text: "Whom a trust policy names",
+    },
+    withoutPolicies: {
+      User: "The user may do only what their groups and the policies of buckets allow.",
+      Group: "The group gives its members nothing.",
+      Role: "Who takes the role may do only what the policies of buckets allow it.",
+    },
+    years: (years: number) => count(years, "year", "years"),
+
     // A new key pair, and the settings for tools.
     accessKey: "Access key",
     command: "Command",
@@ -629,7 +1121,7 @@ export const t = {
     tools: {
       aws: {
         name: "AWS CLI",
-        where: "Add this to the file ~/.aws/config:",
+        where: "Put this into ~/.aws/config, in place of a profile of the same name:",
         then: "Then try it:",
         note: "Older releases of the CLI ignore endpoint_url and go to Amazon. Give them --endpoint-url in each command.",
       },
@@ -641,7 +1133,8 @@ export const t = {
       },
       rclone: {
         name: "rclone",
-        where: "Add this to the file that “rclone config file” names:",
+        where:
+          "Put this into the file that “rclone config file” names, in place of a remote of the same name:",
         then: "Then try it:",
         note: "With no_check_bucket, rclone works without the right to create buckets, and creates none.",
       },

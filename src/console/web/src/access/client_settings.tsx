@@ -53,6 +53,7 @@ export function ClientSettings({
   const doubt = doubtAboutUrl();
   return (
     <div class="stack">
+      {doubt && <Notice tone="warning">{doubt}</Notice>}
       <div class="row spread">
         <div class="row" role="group" aria-label={t.access.tool}>
           {TOOLS.map((one) => (
@@ -74,7 +75,6 @@ export function ClientSettings({
         <Code label={t.access.command} text={command} shown={readable(command)} />
         <p class="muted small">{t.access.tools[tool].note}</p>
       </div>
-      {doubt && <Notice tone="warning">{doubt}</Notice>}
     </div>
   );
 }

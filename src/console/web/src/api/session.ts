@@ -105,10 +105,14 @@ export async function signIn(key: string, secret: string, token: string): Promis
   await enter(await call("sign-in", { ...pair, session_token: token.replace(/\s/g, "") }));
 }
 
+/** Where a provider sends people back to: this page. */
+export function redirectUri(): string {
+  return location.origin + location.pathname;
+}
+
 /** Leaves for the provider, which sends the user back with a query. */
 export async function beginSignOn(provider: string): Promise<void> {
-  const page = location.origin + location.pathname;
-  const { url, proof } = await call("sign-on-begin", { provider, redirect_uri: page });
+  const { url, proof } = await call("sign-on-begin", { provider, redirect_uri: redirectUri() });
   if (!/^https?:\/\//i.test(url)) throw new Error(t.errors.notUnderstood);
   signingOn.set({ proof, fragment: location.hash });
   location.assign(url);
@@ -151,6 +155,10 @@ export function watchSession(): void {
     sessionState.set({ is: "out", hasEnded: true });
   });
   credentials.onChangeInOtherTab(() => void checkSession());
+  // Back after single sign-on can bring up this page as it was before it left for the provider.
+  addEventListener("pageshow", ({ persisted }) => {
+    if (persisted) void checkSession();
+  });
   for (const event of ["pointerdown", "keydown", "wheel"]) {
     addEventListener(event, renewIfDue, { capture: true, passive: true });
   }

@@ -2,7 +2,7 @@
 import type { AdminAction } from "api-types";
 import type { ComponentChildren } from "preact";
 
-import { Access, MyKeys } from "../access";
+import { Access, MyKeys, isAccessInMenu } from "../access";
 import { may } from "../api";
 import { Browser, BucketList } from "../browse";
 import { Encryption, Health, Nodes } from "../operator";
@@ -17,6 +17,8 @@ interface Place {
   icon: IconName;
   /** The user needs one of these. */
   needs?: AdminAction[];
+  /** In place of `needs`. */
+  isShown?: () => boolean;
   /** Gets the segments after the first. */
   screen: (path: readonly string[]) => ComponentChildren;
 }
@@ -49,7 +51,7 @@ export const PLACES: Place[] = [
     name: "access",
     label: t.frame.access,
     icon: "group",
-    needs: ["admin:ListUsers", "admin:ListGroups", "admin:ListPolicies", "admin:ListProviders"],
+    isShown: isAccessInMenu,
     screen: (path) => <Access path={path} />,
   },
   {
@@ -63,5 +65,5 @@ export const PLACES: Place[] = [
 ];
 
 export function placesOfUser(): Place[] {
-  return PLACES.filter((place) => !place.needs || may(...place.needs));
+  return PLACES.filter((place) => place.isShown?.() ?? (!place.needs || may(...place.needs)));
 }

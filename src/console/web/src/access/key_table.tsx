@@ -1,0 +1,93 @@
+// The keys of one user, with the limit of one of them in a side panel.
+import type { ComponentChildren } from "preact";
+
+import { session } from "../api";
+import { PolicySummary } from "../owner";
+import { go, useRoute, withQuery } from "../router";
+import { t } from "../texts";
+import { Badge, Empty, Name, SidePanel, Table, When, visible } from "../ui";
+import { ask } from "./changes";
+import type { Key } from "./directory";
+
+function hasEnded({ ends }: Key): boolean {
+  return !!ends && new Date(ends).getTime() <= Date.now();
+}
+
+export function isCurrent(key: Key): boolean {
+  return key.id === session().access_key_id;
+}
+
+/** `keys` are all of this user. */
+export function askToRevoke(key: Key, keys: readonly Key[], run: () => Promise<unknown>): void {
+  const working = keys.filter((one) => one.isActive && !hasEnded(one));
+  const isLast = working.length === 1 && working[0] === key;
+  const body = t.access.revokeBody;
+  ask({
+    title: t.access.revokeTitle(visible(key.id)),
+    body: isLast ? `${body} ${t.access.lastKey}` : body,
+    action: t.access.revoke,
+    endsMySession: isCurrent(key),
+    run,
+  });
+}
+
+function KeyName({ of: key }: { of: Key }) {
+  return (
+    <div class="row">
+      <Name mono wrap text={key.id} />
+      {isCurrent(key) && <Badge tone="info">{t.access.thisSession}</Badge>}
+      {!key.isActive && <Badge tone="warning">{t.access.inactive}</Badge>}
+      {hasEnded(key) && <Badge tone="warning">{t.access.ended}</Badge>}
+    </div>
+  );
+}
+
+export function KeyTable({
+  keys,
+  actions,
+}: {
+  keys: readonly Key[];
+  actions?: (key: Key) => ComponentChildren;
+}) {
+  const { query } = useRoute();
+  const opened = keys.find(({ id }) => id === query.key);
+  const knowsLimits = keys.some(({ ends }) => ends !== undefined);
+  return (
+    <>
+      <Table
+        label={t.access.keys}
+        rows={keys}
+        rowKey={({ id }) => id}
+        current={opened?.id}
+        columns={[
+          { title: t.access.accessKey, cell: (key) => <KeyName of={key} /> },
+          knowsLimits && {
+            title: t.access.limit,
+            width: "18%",
+            cell: ({ id, policy }) =>
+              policy ? <a href={withQuery({ key: id })}>{t.access.limited}</a> : t.access.none,
+          },
+          knowsLimits && {
+            title: t.access.ends,
+            width: "18%",
+            cell: ({ ends }) => (ends ? <When time={ends} /> : t.access.never),
+          },
+          keys.some(({ created }) => created) && {
+            title: t.access.created,
+            width: "18%",
+            cell: ({ created }) =>
+              !!created && new Date(created).getTime() > 0 && <When time={created} />,
+          },
+        ]}
+        actions={actions}
+        empty={<Empty title={t.access.noKeys}>{t.access.noKeysHint}</Empty>}
+      />
+      {opened?.policy && (
+        <SidePanel title={opened.id} onClose={() => go(withQuery({ key: undefined }))}>
+          <p class="muted">{t.access.limitHint}</p>
+          <PolicySummary kind="key" document={opened.policy} />
+        </SidePanel>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,152 @@
+// The keys of whoever is signed in, and the settings for their tools.
+import { type CallAnswer, call } from "../api";
+import { go, href, links, useRoute, withQuery } from "../router";
+import { t } from "../texts";
+import {
+  Button,
+  Card,
+  Empty,
+  LinkButton,
+  Loaded,
+  NotFound,
+  Notice,
+  Page,
+  Tabs,
+  formatTime,
+  sentenceOf,
+  useLoad,
+  visible,
+} from "../ui";
+import { BucketField } from "./bucket_fields";
+import { useChanges } from "./changes";
+import { ClientSettings } from "./client_settings";
+import type { Key } from "./directory";
+import { KeyDialog } from "./key_dialog";
+import { KeyTable, askToRevoke } from "./key_table";
+import { CreateLink, WhenCreating } from "./listing";
+import { isAccessInMenu, myUser } from "./rights";
+
+type Mine = CallAnswer<"my-keys">;
+
+function KeyList({ mine }: { mine: Mine }) {
+  const keys = mine.keys.map((key) => ({
+    id: key.access_key_id,
+    isActive: key.is_active,
+    created: key.created_ms,
+    ends: key.expires_ms || null,
+    policy: key.policy,
+  }));
+  const revoker = (key: Key) =>
+    mine.keys.some((one) => one.access_key_id === key.id && one.can_revoke) && (
+      <Button
+        icon="trash"
+        label={t.access.revokeThis(visible(key.id))}
+        onClick={() =>
+          askToRevoke(key, keys, () => call("revoke-my-key", { access_key_id: key.id }))
+        }
+      />
+    );
+  return <KeyTable keys={keys} actions={revoker} />;
+}
+
+function Keys({ mine }: { mine: Mine }) {
+  if (mine.kind === "root") {
+    const create = (
+      <LinkButton kind="primary" icon="plus" href={href(["access", "users"], { new: "1" })}>
+        {t.access.createUser}
+      </LinkButton>
+    );
+    return (
+      <Empty icon="key" title={t.access.rootKeys} actions={create}>
+        {t.access.rootKeysHint}
+      </Empty>
+    );
+  }
+  const isSignOn = mine.kind === "sign-on";
+  const create = mine.can_create && <CreateLink>{t.access.createKey}</CreateLink>;
+  const about = mine.can_limit ? t.access.myKeyAbout : t.access.sameLimit;
+  return (
+    <>
+      {isSignOn && mine.can_create ? (
+        <Empty icon="key" title={t.access.signOnKeys} actions={create}>
+          {t.access.signOnKeysHint(formatTime(mine.latest_ms))}
+        </Empty>
+      ) : (
+        <>
+          {mine.can_list && (
+            <div class="section-head">
+              <p class="muted">{t.access.myKeysAbout}</p>
+              {create}
+            </div>
+          )}
+          {mine.note && <Notice actions={!mine.can_list && create}>{sentenceOf(mine.note)}</Notice>}
+          {mine.can_list && <KeyList mine={mine} />}
+        </>
+      )}
+      {mine.can_create && (
+        <WhenCreating>
+          {(close) => (
+            <KeyDialog
+              description={about}
+              mayEnd
+              mayLimit={mine.can_limit}
+              latestMs={mine.latest_ms}
+              user={myUser()}
+              make={(wish) => call("create-my-key", wish)}
+              afterwards={isSignOn ? t.access.endsAtSignOut : undefined}
+              onClose={close}
+            />
+          )}
+        </WhenCreating>
+      )}
+      {!isAccessInMenu() && (
+        <p class="muted small">
+          <a class="muted" href={links.access()}>
+            {t.access.toAccess}
+          </a>
+        </p>
+      )}
+    </>
+  );
+}
+
+function LoadedKeys() {
+  const load = useLoad((signal) => call("my-keys", {}, signal), [], useChanges());
+  return (
+    <Loaded load={load} failed={t.access.keysFailed}>
+      {(mine) => <Keys mine={mine} />}
+    </Loaded>
+  );
+}
+
+function Connect() {
+  const { bucket = "" } = useRoute().query;
+  return (
+    <Card class="access-column">
+      <div class="stack">
+        <p class="muted">{t.access.connectAbout}</p>
+        <BucketField
+          optional
+          value={bucket}
+          onChange={(next) => go(withQuery({ bucket: next }), { replace: true })}
+        />
+        <ClientSettings bucket={bucket} />
+      </div>
+    </Card>
+  );
+}
+
+export function MyKeys({ path }: { path: readonly string[] }) {
+  const isConnect = path.join("/") === "connect";
+  if (path.length > 0 && !isConnect) return <NotFound />;
+  const tabs = [
+    { label: t.access.keys, href: links.myKeys(), current: !isConnect },
+    { label: t.access.connect, href: links.myKeys("connect"), current: isConnect },
+  ];
+  return (
+    <Page title={t.access.myKeys}>
+      <Tabs label={t.access.myKeys} tabs={tabs} />
+      {isConnect ? <Connect /> : <LoadedKeys />}
+    </Page>
+  );
+}

@@ -1,0 +1,47 @@
+// Writing a policy, stored or inline.
+import { useState } from "preact/hooks";
+
+import { PolicyEditor, confirmPolicy, formatPolicy } from "../owner";
+import { t } from "../texts";
+import { Dialog, useLoad } from "../ui";
+import { OwnRightsWarning, change, concernsMe } from "./changes";
+import type { Holder } from "./entities";
+import { NameField } from "./listing";
+
+interface PolicyDialogProps {
+  title: string;
+  description: string;
+  /** Else it is a new one, and a name is asked for. */
+  old?: { name: string; document: string };
+  /** Who has it. */
+  holders: Holder[];
+  save: (name: string, document: string) => Promise<unknown>;
+  /** The text that a new one begins with. */
+  draft?: string;
+  onClose: () => void;
+}
+
+export function PolicyDialog({ old, holders, save, draft = "", ...dialog }: PolicyDialogProps) {
+  const [name, setName] = useState(old?.name ?? "");
+  const [document, setDocument] = useState(() => formatPolicy(old?.document ?? draft));
+  const [first] = useState(holders);
+  const isMine = useLoad(() => concernsMe(...first), [first]).data;
+  const submit = async () => {
+    if (!(await confirmPolicy({ kind: "identity", document }))) return false;
+    await change(() => save(name, document));
+    return true;
+  };
+  const user = holders.find(({ kind }) => kind === "User")?.name;
+  return (
+    <Dialog
+      {...dialog}
+      size="wide"
+      submit={old ? t.access.save : t.access.create}
+      onSubmit={submit}
+    >
+      {isMine && <OwnRightsWarning />}
+      {!old && <NameField value={name} onChange={setName} />}
+      <PolicyEditor kind="identity" value={document} onChange={setDocument} user={user} />
+    </Dialog>
+  );
+}

@@ -1,0 +1,147 @@
+"""One's own keys, and the settings for tools."""
+
+import functools
+import os
+import subprocess
+import sys
+
+from access_steps import SIGN_IN, block, client, fill, new_pair, refusal, submit, user_with
+from hamster_process import START_LIMIT_S, Hamster
+from playwright.sync_api import expect
+
+from cluster import wait_for
+
+FOLDER = "it's $HOME `id` 50%#?<b>שלום🐹/"
+
+
+def copied(console, tool):
+    """The settings and the command for the tool, as the buttons copy them."""
+    console.button(tool).click()
+    expect(console.button(tool)).to_have_attribute("aria-pressed", "true")
+    clipboard = functools.partial(console.page.evaluate, "navigator.clipboard.readText()")
+    texts = []
+    for label in "Settings", "Command":
+        console.page.evaluate("navigator.clipboard.writeText('')")
+        console.button(f"Copy: {label}").click()
+        wait_for("the text is copied", clipboard)
+        texts.append(clipboard())
+    return texts
+
+
+def shell(home, script):
+    """Knows nothing but what the script says. None of the tools looks for updates by itself."""
+    path = os.pathsep.join([os.path.dirname(sys.executable), os.environ["PATH"]])
+    env = {"PATH": path, "HOME": str(home), "LANG": "C.UTF-8", "RESTIC_PASSWORD": "of the test"}
+    env["AWS_EC2_METADATA_DISABLED"] = "true"
+    done = subprocess.run(
+        ["sh", "-ec", script],
+        env=env,
+        cwd=home,
+        capture_output=True,
+        check=False,
+        timeout=START_LIMIT_S,
+    )
+    assert done.returncode == 0, (script, done.stderr.decode())
+    return done.stdout.decode()
+
+
+def test_the_settings_work_in_the_real_tools(hamster, root, s3, open_console, tmp_path):
+    s3.create_bucket(Bucket="tools")
+    s3.put_object(Bucket="tools", Key=f"{FOLDER}there.txt", Body=b"there")
+    console = open_console(hamster.admin, permissions=["clipboard-read", "clipboard-write"])
+    console.sign_in(*user_with(root, "tom", "readwrite"), at="keys")
+    console.link("Create a key").click()
+    limit = {"Limit": "One bucket or folder", "Bucket": "tools", "Folder": FOLDER[:-1]}
+    fill(console.dialog, {"Ends": "In 30 days", **limit})
+    console.look("key-form")
+    console.button("Create").click()
+    expect(console.dialog).to_contain_text("works only on the machine where Hamster runs")
+    expect(console.dialog).to_contain_text("It stops working on")
+    console.look("key-made")
+    before = console.dialog.inner_text()
+    pair = new_pair(console)
+    assert pair[1] not in before
+
+    def settings_for(tool):
+        settings, command = copied(console, tool)
+        # Or the tool would look elsewhere for a store or a key.
+        assert all(part in settings for part in (hamster.endpoint, *pair))
+        return settings, command
+
+    settings, command = settings_for("AWS CLI")
+    (tmp_path / ".aws").mkdir()
+    (tmp_path / ".aws" / "config").write_text(settings)
+    assert "there.txt" in shell(tmp_path, command)
+    settings, command = settings_for("Environment")
+    stale = "export AWS_SESSION_TOKEN=stale"
+    assert "there.txt" in shell(tmp_path, f"{stale}\n{settings}\n{command}")
+    settings, command = settings_for("rclone")
+    (tmp_path / ".rclone.conf").write_text(settings)
+    upload = command.replace("lsf", "copy .rclone.conf", 1)
+    assert shell(tmp_path, f"{upload}\n{command}").split() == [".rclone.conf", "there.txt"]
+    limited = client(hamster, "s3", *pair)
+    assert refusal(limited.put_object, Bucket="tools", Key="outside") == "AccessDenied"
+
+    # This restic asks for the whole bucket when it makes a repository.
+    settings, command = settings_for("restic")
+    whole = user_with(root, "backup", "readwrite")
+    first = settings.replace(pair[0], whole[0]).replace(pair[1], whole[1])
+    shell(tmp_path, f"{first}\n{command}\n{settings}\nrestic backup .aws")
+    assert s3.list_objects_v2(Bucket="tools", Prefix=f"{FOLDER}snapshots/")["KeyCount"] == 1
+
+    submit(console, "Done")
+    assert console.place == "keys"
+    console.link("Limited").click()
+    expect(console.page.locator(".side-panel")).to_contain_text("tools")
+    console.look("key-limit")
+    assert pair[1] not in console.page.content() + str(console.context.storage_state())
+
+
+def test_a_user_revokes_keys_and_the_session_ends_with_its_own(hamster, root, console):
+    first = user_with(root, "ann", "readonly")
+    console.sign_in(*first, at="keys?new=1")
+    fill(console.dialog, {"Ends": "After a day that I choose", "Last day": "2001-01-01"})
+    expect(console.dialog).to_contain_text("This day is over")
+    fill(console.dialog, {"Last day": "2999-01-01"})
+    console.button("Create").click()
+    second = new_pair(console)
+    submit(console, "Done")
+    expect(console.row(second[0])).to_contain_text("Jan 1, 2999")
+    console.look("my-keys")
+    tool = client(hamster, "s3", *second)
+    tool.list_buckets()
+
+    console.button(f"Revoke {second[0]}").click()
+    expect(console.dialog).not_to_contain_text("Your session ends")
+    submit(console, "Revoke")
+    expect(console.row(second[0])).to_have_count(0)
+    assert refusal(tool.list_buckets) == "InvalidAccessKeyId"
+
+    console.provokes(403)
+    console.link("Manage users and roles, if your IAM policies allow it").click()
+    expect(console.page.get_by_text("You may not manage access")).to_be_visible()
+    console.page.go_back()
+
+    console.provokes(401)
+    console.button(f"Revoke {first[0]}").click()
+    expect(console.dialog).to_contain_text("Your session ends at once")
+    expect(console.dialog).to_contain_text("It is the last key")
+    console.look("key-revoke")
+    console.button("Revoke").click()
+    expect(console.title).to_have_text(SIGN_IN)
+
+
+def test_root_is_led_to_users_and_gets_settings_with_the_public_address(open_console):
+    with Hamster(extra=["-public-url", "https://s3.example.test"]) as node:
+        console = open_console(node.admin).sign_in(at="keys")
+        expect(console.link("Create a user")).to_be_visible()
+        console.look("my-keys-root")
+        console.link("Connect a tool").click()
+        fill(console.page, {"Bucket": "photos"})
+        console.button("restic").click()
+        settings = block(console.page, "Settings")
+        expect(settings).to_contain_text("RESTIC_REPOSITORY=s3:https://s3.example.test/photos")
+        expect(settings).to_contain_text("YOUR-SECRET-KEY")
+        expect(console.page.get_by_text("-public-url")).to_have_count(0)
+        console.look("connect")
+        console.page.close()
