@@ -1,7 +1,7 @@
 // A table that never overflows. Where it is narrow, each row shows its first cell as a title and
 // the others below it.
 import type { ComponentChildren } from "preact";
-import { useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 
 import { language, t } from "../texts";
 import { classes } from "./classes";
@@ -54,6 +54,11 @@ interface TableProps<Row> {
   onRowClick?: (row: Row) => void;
   /** The last cell: a `Menu`, or one button with an icon. */
   actions?: (row: Row) => ComponentChildren;
+  /**
+   * For thousands of rows: only those near the screen are drawn, and they are sorted again only
+   * when `rows` is another array or the order changes.
+   */
+  lazy?: boolean;
 }
 
 const collator = new Intl.Collator(language, { numeric: true });
@@ -124,15 +129,51 @@ function isOnRowItself(event: MouseEvent): boolean {
   return !control && !getSelection()?.toString();
 }
 
+// Up to so many rows a lazy table draws all, so that the browser's own search finds them.
+const MOST_ROWS_DRAWN = 250;
+const ROWS_OF_BATCH = 25;
+const USUAL_ROW_PX = 45;
+
+interface BatchProps {
+  size: number;
+  isAlwaysDrawn: boolean;
+  draw: () => ComponentChildren;
+}
+
+/** Far from the screen, and without the focus, it is a gap of the height that its rows had. */
+function Batch({ size, isAlwaysDrawn, draw }: BatchProps) {
+  const ref = useRef<HTMLTableSectionElement>(null);
+  const [gapOfRow, setGapOfRow] = useState<number | undefined>(USUAL_ROW_PX);
+  useEffect(() => {
+    const body = ref.current;
+    if (!body) return;
+    const look = (entries: IntersectionObserverEntry[]) => {
+      const isNear = entries.at(-1)?.isIntersecting || body.contains(document.activeElement);
+      setGapOfRow((gap) => (isNear ? undefined : (gap ?? body.offsetHeight / body.rows.length)));
+    };
+    const observer = new IntersectionObserver(look, { rootMargin: "100% 0px" });
+    observer.observe(body);
+    return () => observer.disconnect();
+  }, []);
+  const isGap = !isAlwaysDrawn && gapOfRow !== undefined;
+  return (
+    <tbody ref={ref}>
+      {isGap ? <tr aria-hidden="true" style={{ height: size * gapOfRow }} /> : draw()}
+    </tbody>
+  );
+}
+
 export function Table<Row>(props: TableProps<Row>) {
   const { rowKey, rowName = rowKey, selection, onRowClick, actions } = props;
   const [ownSort, setOwnSort] = useState(props.sort);
   const lastPicked = useRef<string | undefined>(undefined);
-  if (props.rows.length === 0 && props.empty) return <>{props.empty}</>;
-
   const sort = props.onSort ? props.sort : ownSort;
+  const order = [props.lazy ? props.rows : props, sort?.by, sort?.descending];
+  // eslint-disable-next-line react-hooks/exhaustive-deps -- see `lazy`
+  const rows = useMemo(() => sorted(props, sort), order);
+  if (rows.length === 0 && props.empty) return <>{props.empty}</>;
+
   const columns = props.columns.filter((column) => !!column);
-  const rows = sorted(props, sort);
   const keys = rows.map(rowKey);
   const picked = keys.filter((key) => selection?.keys.has(key)).length;
 
@@ -159,6 +200,7 @@ export function Table<Row>(props: TableProps<Row>) {
         key={key}
         class={classes(isPicked && "picked", onRowClick && "clickable", props.rowClass?.(row))}
         aria-current={key === props.current || undefined}
+        aria-rowindex={props.lazy ? at + 2 : undefined}
         onClick={onRowClick && ((event) => isOnRowItself(event) && onRowClick(row))}
       >
         {selection && (
@@ -184,9 +226,22 @@ export function Table<Row>(props: TableProps<Row>) {
     );
   };
 
+  const batch = (_: unknown, number: number) => {
+    const from = number * ROWS_OF_BATCH;
+    const some = rows.slice(from, from + ROWS_OF_BATCH);
+    return (
+      <Batch
+        key={number}
+        size={some.length}
+        isAlwaysDrawn={number === 0 || rows.length <= MOST_ROWS_DRAWN}
+        draw={() => some.map((row, at) => line(row, from + at))}
+      />
+    );
+  };
+
   return (
     <div class={classes("table", selection && "with-pick", actions && "with-actions")}>
-      <table aria-label={props.label}>
+      <table aria-label={props.label} aria-rowcount={props.lazy ? rows.length + 1 : undefined}>
         <thead>
           <tr>
             {selection && (
@@ -209,7 +264,11 @@ export function Table<Row>(props: TableProps<Row>) {
             )}
           </tr>
         </thead>
-        <tbody>{rows.map(line)}</tbody>
+        {props.lazy ? (
+          Array.from({ length: Math.ceil(rows.length / ROWS_OF_BATCH) }, batch)
+        ) : (
+          <tbody>{rows.map(line)}</tbody>
+        )}
       </table>
     </div>
   );
