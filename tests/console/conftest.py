@@ -17,7 +17,16 @@ from ports import free_port, port_is_free
 from cluster import wait_for
 
 KNOWN_HOSTS = f"MAP {FAR_HOST} 127.0.0.1, MAP localhost 127.0.0.1"
+# This list replaces that of Playwright. The first ones draw the browser's own bars, which costs
+# more for each profile than most tests do. The others ask other hosts, or disturb automation.
+UNWANTED = (
+    "InitialWebUI,PreloadTopChromeWebUI,WebUIOmniboxPopup,WebUIOmniboxAimPopup,"
+    "WebUIOmniboxFullPopup,WebUIReloadButton,AimEnabled,LensOverlay,MediaRouter,OptimizationHints,"
+    "NetworkTimeServiceQuerying,PreconnectToSearch,HttpsUpgrades,HttpsFirstBalancedModeAutoEnable,"
+    "AvoidUnnecessaryBeforeUnloadCheckSync,DestroyProfileOnBrowserClose,PaintHolding"
+)
 FLAGS = [
+    f"--disable-features={UNWANTED}",
     "--disable-gpu",
     "--disable-quic",
     "--disable-sync",
