@@ -68,6 +68,16 @@ std::string bash(std::span<const Verb> verbs) {
     return text;
 }
 
+// For the inside of single quotes.
+std::string fish_text(std::string_view text) {
+    std::string escaped;
+    for (const char c : text) {
+        if (c == '\'' || c == '\\') escaped += '\\';
+        escaped += c;
+    }
+    return escaped;
+}
+
 std::string fish(std::span<const Verb> verbs) {
     std::string text = "complete -c hamster -f\n";
     for (const auto& [before, next] : tree(verbs)) {
@@ -94,7 +104,7 @@ std::string fish(std::span<const Verb> verbs) {
         for (const Flag& flag : verb.flags) {
             text += fmt::format(
                 "complete -c hamster -n '__fish_seen_subcommand_from {}' -o {} -d '{}'{}\n", first,
-                flag.name, flag.help, flag.value.empty() ? "" : " -r -F");
+                flag.name, fish_text(flag.help), flag.value.empty() ? "" : " -r -F");
         }
     }
     return text;

@@ -65,6 +65,12 @@ TEST(Run, MistakesExitWithTwoAndSayWhatToDo) {
     EXPECT_NE(forced.err.find("-force goes with -lost"), std::string::npos);
 }
 
+TEST(Run, AnApostropheEndsNoQuoteOfFish) {
+    const std::string script = type({"completion", "fish"}).out;
+    EXPECT_TRUE(script.contains("node\\'s data directory"));
+    EXPECT_FALSE(script.contains("node's"));
+}
+
 TEST(Run, CompletionCoversEveryVerb) {
     for (const char* shell : {"bash", "zsh", "fish"}) {
         const Outcome script = type({"completion", shell});
