@@ -251,6 +251,8 @@ def test_a_stored_policy_keeps_its_name(fresh):
     assert listed["operator"]["users"] == [user] and listed[OPERATOR]["built_in"]
     site.call(ROOT_KEY, "policies/attach", user=user, name=OPERATOR).ok()
     assert site.has_status(key)
+    unclear = site.call(ROOT_KEY, "policies/detach", user=user, name="operator")
+    assert unclear.status == 400 and OPERATOR in unclear.json()["message"]
 
 
 def test_conditions_and_a_join_token(site):
@@ -489,6 +491,17 @@ def test_only_root_makes_nodes_ask_a_provider(site):
         site.call(key, "providers/put", name=url, audiences=["a"]).ok()
         listed = site.send(ROOT_KEY, "GET /v1/providers").ok()["providers"]
         assert [one["approved"] for one in listed if one["name"] == url] == [approved]
+
+
+def test_root_approves_no_client_unseen(site):
+    url = f"https://{new_name()}.invalid"
+    planted = {"client_id": "planted", "roles": ["ops"]}
+    site.call(
+        Manager(site, allow("admin:*")).key, "providers/put", name=url, audiences=[], **planted
+    ).ok()
+    site.call(ROOT_KEY, "providers/put", name=url, audiences=["a"]).ok()
+    listed = site.send(ROOT_KEY, "GET /v1/providers").ok()["providers"]
+    assert [one.get("sign_on") for one in listed if one["name"] == url] == [None]
 
 
 def test_the_log_names_the_caller(fresh):

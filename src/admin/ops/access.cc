@@ -140,10 +140,14 @@ Outcome<PolicyList> policies_in(const meta::View& view) {
     return out;
 }
 
+Outcome<> refuse_built_in(const std::string& name) {
+    return iam::refuse(iam::kInvalidInput, name + " is built in, and cannot be changed");
+}
+
 Outcome<> check_changeable(const std::string& name) {
     const Entity* const built_in = built_in_named(name);
     if (name != kOwnBuckets && (built_in == nullptr || yields_its_name(*built_in))) return {};
-    return iam::refuse(iam::kInvalidInput, name + " is built in, and cannot be changed");
+    return refuse_built_in(name);
 }
 
 Outcome<> plan_policy(AccessChange& change, const PolicyRequest& request) {
@@ -190,8 +194,15 @@ Outcome<> plan_attaching(AccessChange& change, const AttachRequest& request, boo
         return change.put(std::move(holder));
     }
     TRY_ASSIGN(const Entity policy, policy_named(*change.view, request.name));
+    const Entity* const built_in = built_in_named(request.name);
+    if (!is_attached && built_in != nullptr && !s3::is_built_in(policy) &&
+        std::ranges::find(holder.attached(), s3::arn_of(*built_in)) != holder.attached().end()) {
+        return iam::refuse(iam::kInvalidInput, "two policies have this name: say " +
+                                                   s3::arn_of(policy) + " or " +
+                                                   s3::arn_of(*built_in));
+    }
     if (is_attached) change.end_own_buckets(&holder);
-    if (is_attached && !s3::is_built_in(policy) && built_in_named(request.name) != nullptr) {
+    if (is_attached && !s3::is_built_in(policy) && built_in != nullptr) {
         change.answer.note = "This is the stored policy of that name, not the built-in one." +
                              (change.answer.note ? " " + *change.answer.note : "");
     }
@@ -255,6 +266,9 @@ Outcome<> plan_provider(AccessChange& change, const ProviderRequest& request) {
     TRY_ASSIGN(const auto old, change.view->entity(Entity::PROVIDER, provider.name()));
     if (old && old->issuer() == provider.issuer()) provider = *old;
     TRY(iam::check_place(*change.view, provider));
+    // Who approves a provider approves no client that somebody else has put there unseen.
+    const bool approves = iam::is_root_or_socket(request.caller);
+    if (approves && !provider.is_approved() && !request.sign_on.client_id) provider.clear_sign_in();
     provider.clear_audiences();
     for (const std::string& audience : request.audiences) {
         TRY(iam::add_audience(&provider, audience));
@@ -267,7 +281,7 @@ Outcome<> plan_provider(AccessChange& change, const ProviderRequest& request) {
         if (!keys) return iam::refuse(iam::kInvalidInput, "-keys: " + keys.error().context);
     }
     // Nodes send requests to an approved provider. Any name may lead into their own network.
-    if (iam::is_root_or_socket(request.caller)) provider.set_is_approved(true);
+    if (approves) provider.set_is_approved(true);
     change.answer.note = provider.is_approved()
                              ? "Trust policies name it as " + s3::arn_of(provider)
                              : "It is not in use until root approves it: root must run `hamster "
@@ -289,6 +303,9 @@ Task<Result<Noted>> put_policy(Backend* node, PolicyRequest request) {
 
 Task<Result<Noted>> delete_policy(Backend* node, EntityRequest request) {
     return change_access(node, request.caller, [=](AccessChange& change) -> Outcome<> {
+        TRY_ASSIGN(const auto stored, change.view->entity(Entity::POLICY, request.name));
+        if (!stored && built_in_named(request.name) != nullptr)
+            return refuse_built_in(request.name);
         TRY(check_changeable(request.name));
         return change.erase(Entity::POLICY, request.name);
     });

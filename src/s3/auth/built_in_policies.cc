@@ -39,7 +39,8 @@ access::Policy of_everything(std::string_view effect) {
     return std::move(*parsed);
 }
 
-// Nothing that leads to objects, or to more rights: no users, settings or join tokens.
+// Nothing that leads to objects, or to more rights: no users, settings or join tokens. And no new
+// cluster secret: only somebody with a shell on a node can make its safe copy.
 constexpr std::string_view kOfOperator = R"(
     "admin:GetStatus", "admin:GetMetrics", "admin:GetSettings", "admin:StartScrub",
     "admin:AcceptDisk", "admin:CanStopNode", "admin:TransferLeadership", "admin:DrainNode",
@@ -47,7 +48,7 @@ constexpr std::string_view kOfOperator = R"(
     "admin:ListUnsafeObjects", "admin:ListLosses", "admin:GetRetentionReport",
     "admin:GetBucketHold", "admin:ListUsage", "admin:ListQuotas", "admin:SetQuota",
     "admin:ClearQuota", "admin:ListMasterKeys", "admin:CreateMasterKey", "admin:RotateMasterKey",
-    "admin:RotateSecret", "admin:RotateCa", "admin:GetRotation")";
+    "admin:RotateCa", "admin:GetRotation")";
 constexpr std::string_view kOfAuditor = R"(
     "admin:Get*", "admin:List*", "admin:CanStopNode", "admin:TestPolicies",
     "iam:Get*", "iam:List*", "s3:ListAllMyBuckets", "s3:GetBucket*",

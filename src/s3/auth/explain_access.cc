@@ -148,7 +148,7 @@ Result<AccessAnswer> explain_admin_action(const meta::View& view, const AccessQu
                                           std::uint64_t now_ms) {
     if (!access::find_admin_action(question.action)) {
         return fail(Code::kInvalid,
-                    fmt::format("`{}` is no action that a policy can give: write it as "
+                    fmt::format("`{}` is no action that a policy can give. An example of one: "
                                 "admin:GetStatus",
                                 question.action));
     }
