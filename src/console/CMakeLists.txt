@@ -1,6 +1,6 @@
 hamster_room(console
     SOURCES
-        attempts.cc call.cc cookie.cc door.cc lent_stream.cc operation.cc replies.cc s3_route.cc
+        attempts.cc call.cc cookie.cc door.cc operation.cc replies.cc s3_route.cc
         sessions.cc
         ops/bucket_cards.cc ops/buckets.cc ops/named_places.cc
         ops/browse.cc ops/deputy.cc ops/folder_scan.cc ops/name_filter.cc ops/share.cc

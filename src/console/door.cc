@@ -131,6 +131,7 @@ Task<s3::Reply> Door::answer(s3::RequestHead head, s3::Visit* visit) {
     Call call{.site = site_, .context = context_, .visit = visit, .head = &head};
     auto routed = co_await route(&call);
     s3::Reply reply = routed ? std::move(*routed) : reply_of(routed.error());
+    keep_quiet(reply, head);
     for (std::string& cookie : call.new_cookies) reply.header("Set-Cookie", std::move(cookie));
     make_inert(reply);
     count(head.raw_path, reply.status);
@@ -221,7 +222,7 @@ Door::Answered Door::call_admin(Call* call) {
 void Door::count(std::string_view path, int status) {
     context_->metrics
         ->counter("hamster_console_requests_total", "Requests to the console and the admin API",
-                  {{"route", std::string(kind_of_route(path))}, {"status", std::to_string(status)}})
+                  {{"route", std::string(kind_of_route(path))}, {"code", std::to_string(status)}})
         .add(1);
 }
 

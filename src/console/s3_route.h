@@ -16,4 +16,9 @@ s3::S3Result<s3::Address> take_address(s3::RequestHead& head);
 // played. The headers that were stored with them get x-hamster- before their names.
 void disarm(s3::Reply& reply, std::string_view key);
 
+// Browsers log every 404 and 412 as an error, but for the page they are ordinary answers: a setting
+// is not set, a name is taken. If it asks with X-Hamster-Quiet, they come as 200, with the real
+// status in x-hamster-status.
+void keep_quiet(s3::Reply& reply, const s3::RequestHead& head);
+
 }  // namespace hamster::console

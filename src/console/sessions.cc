@@ -151,13 +151,18 @@ Task<Outcome<Session>> find_session(const Call* call) {
     CO_TRY(before);
     auto viewed = co_await view_for(call->context, before->identity().rights == nullptr);
     CO_TRY_ASSIGN(const meta::View view, viewed);
-    CO_TRY_ASSIGN(const auto ended,
-                  view.rows().get(meta::ended_session_row(record->latest_ms, id_bytes(*record))));
-    if (ended) co_return not_signed_in();
+    CO_TRY_ASSIGN(const bool is_ended, is_signed_out(view, *record));
+    if (is_ended) co_return not_signed_in();
     // Only now does this node know of all keys that were revoked elsewhere.
     auto caller = co_await key_of(call, claim);
     CO_TRY(caller);
     co_return Session{std::move(*record), std::move(*caller)};
+}
+
+Result<bool> is_signed_out(const meta::View& view, const SessionRecord& record) {
+    TRY_ASSIGN(const auto row,
+               view.rows().get(meta::ended_session_row(record.latest_ms, id_bytes(record))));
+    return row.has_value();
 }
 
 std::uint64_t renew_session(Call* call) {
@@ -173,17 +178,15 @@ Task<Outcome<bool>> end_session(Call* call) {
     CO_TRY_ASSIGN(const proto::Level level, metadata->here().level());
     if (level.level() < meta::kHasConsoleFrom) co_return false;
     proto::Command command;
-    command.mutable_end_session()->set_session_id(id_bytes(call->session->record));
-    command.mutable_end_session()->set_until_ms(call->session->record.latest_ms);
-    command.mutable_end_session()->set_now_ms(call->now_ms());
+    if (call->session->record.is_sign_on) {  // the session ends with its key
+        command.mutable_delete_credential()->set_access_key_id(call->who().access_key_id);
+    } else {
+        command.mutable_end_session()->set_session_id(id_bytes(call->session->record));
+        command.mutable_end_session()->set_until_ms(call->session->record.latest_ms);
+        command.mutable_end_session()->set_now_ms(call->now_ms());
+    }
     auto answer = co_await metadata->propose(std::move(command));
     CO_TRY(answer);
-    if (call->session->record.is_sign_on) {
-        proto::Command erase;
-        erase.mutable_delete_credential()->set_access_key_id(call->who().access_key_id);
-        auto erased = co_await metadata->propose(std::move(erase));
-        CO_TRY(erased);
-    }
     call->log_change("SignOut", call->who());
     co_return answer->status() == proto::Answer::OK;
 }

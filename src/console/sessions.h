@@ -8,6 +8,7 @@
 
 #include "admin/fields.h"
 #include "iam/fault.h"
+#include "meta/view/view.h"
 #include "s3/auth/authenticator.h"
 
 namespace hamster::console {
@@ -67,6 +68,7 @@ runtime::Task<iam::Outcome<Entry>> begin_session(Call* call, s3::SessionClaim cl
                                                  KeyIs key = KeyIs::kOfUser);
 // The session that the request is part of. NotSignedIn, ForeignPage.
 runtime::Task<iam::Outcome<Session>> find_session(const Call* call);
+Result<bool> is_signed_out(const meta::View& view, const SessionRecord& record);
 // Answers its new end.
 std::uint64_t renew_session(Call* call);
 // Deletes the cookie, even if it fails. Answers whether copies of the cookie are worthless too.

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "console/door.h"
-#include "console/lent_stream.h"
+#include "runtime/lent_stream.h"
 
 namespace hamster::node {
 
@@ -82,7 +82,7 @@ bool ConsoleSite::passes_on(std::string_view path) const {
 
 Task<void> ConsoleSite::take_over(runtime::Stream* stream, std::string received) {
     Front& front = *fronts_[taken_over_++ % fronts_.size()];
-    auto lent = std::make_unique<console::LentStream>(node_->control->executor, stream,
+    auto lent = std::make_unique<runtime::LentStream>(node_->control->executor, stream,
                                                       std::move(received));
     co_await front.serve_to_end(std::move(lent));
 }

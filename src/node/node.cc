@@ -90,7 +90,7 @@ class NodeImpl final : public Node {
     void open_control();
     Task<Result<void>> open_fronts();
     Task<Result<void>> open_console();
-    s3::ServerOptions server_options(std::int64_t connections);
+    s3::ServerOptions server_options(bool is_of_console);
     std::unique_ptr<Front> make_front(runtime::World* world, const s3::ServerOptions& server,
                                       const console::Site* site);
 
@@ -418,7 +418,7 @@ Task<Result<void>> NodeImpl::open_fronts() {
     constexpr std::string_view kWhere = "the S3 address (-s3) cannot be used";
     auto free = control_->network.check_free(options_.s3_address);
     if (!free) co_return fail(std::move(free).error(), kWhere);
-    const s3::ServerOptions server = server_options(options_.max_connections);
+    const s3::ServerOptions server = server_options(false);
     for (runtime::World* world : io_) {
         auto front = make_front(world, server, nullptr);
         auto opened = co_await front->open(options_.s3_address, tls_.get());
@@ -433,20 +433,22 @@ Task<Result<void>> NodeImpl::open_fronts() {
 // It has places of its own: clients of S3 cannot keep an operator out.
 Task<Result<void>> NodeImpl::open_console() {
     if (!options_.console.is_on) co_return Result<void>{};
-    ConsoleSite::MakeFront make = [this, server = server_options(options_.console_connections)](
-                                      runtime::World* world, const console::Site* site) {
+    ConsoleSite::MakeFront make = [this, server = server_options(true)](runtime::World* world,
+                                                                        const console::Site* site) {
         return make_front(world, server, site);
     };
     auto opened = co_await console_->open(io_, std::move(make), tls_.get(), options_.fetch);
     co_return opened;
 }
 
-s3::ServerOptions NodeImpl::server_options(std::int64_t connections) {
+s3::ServerOptions NodeImpl::server_options(bool is_of_console) {
     if (!traffic_) traffic_ = std::make_unique<s3::BucketTraffic>(&metrics_, &control_->clock);
     s3::ServerOptions server;
     server.limits = limits_;
     server.shed_status = options_.shed_status;
-    server.places = std::make_shared<s3::Places>(connections, &metrics_);
+    server.places = std::make_shared<s3::Places>(
+        is_of_console ? options_.console_connections : options_.max_connections, &metrics_,
+        is_of_console);
     server.traffic = traffic_.get();
     return server;
 }

@@ -35,6 +35,15 @@ def error_of(answer):
     return answer.status, answer.json()["error"]
 
 
+def wait_answered(node, operation, code):
+    labels = f'operation="{operation}"', f'code="{code}"'
+
+    def is_counted():
+        return any(all(label in line for label in labels) for line in node.metrics().splitlines())
+
+    wait_for(f"{operation} is answered with {code}", is_counted)
+
+
 def new_user(root, name):
     made = root.call("v1/users/create", name=name).ok()
     return made["access_key_id"], made["secret_access_key"]
@@ -135,6 +144,13 @@ def test_keys_arrive_as_they_are(hamster, root, key):
     assert (status, body, headers["x-amz-meta-a_b"]) == (200, key.encode(), "one")
 
 
+def test_the_page_can_ask_for_a_quiet_404(hamster, root):
+    quiet = root.s3("GET", "files", query={"cors": ""}, headers={"X-Hamster-Quiet": "1"})
+    assert (quiet.status, quiet.headers["x-hamster-status"]) == (200, "404")
+    assert b"NoSuchCORSConfiguration" in quiet.body
+    wait_answered(hamster, "GetBucketCors", 404)
+
+
 def test_an_empty_key_is_not_the_bucket(root):
     assert root.s3("PUT", "empty").status == 200
     assert root.s3("DELETE", "empty", "").status == 400
@@ -187,6 +203,30 @@ def test_a_user_has_only_their_own_rights(hamster, root):
     for action in ("ListUsers", "GetSessionToken"):
         assert user.send("POST", "api/iam", f"Action={action}").status == 403
     assert b"plain" in root.send("POST", "api/iam", "Action=ListUsers").body
+
+
+def test_a_request_that_was_given_up_while_it_waited_does_nothing(hamster, root):
+    user = at(hamster).sign_in(*new_user(root, "slow"))
+    assert user.s3("PUT", "slow").status == user.s3("PUT", "slow", "key").status == 200
+    run = hamster.cli(
+        "quota", "set", "user", "slow", "-requests-per-second", "1", "-data-dir", hamster.data_dir
+    )
+    assert run.returncode == 0, run
+
+    def begin(method):
+        connection = http.client.HTTPConnection("127.0.0.1", hamster.admin_port)
+        cookie = "=".join(*user.cookies.items())
+        headers = {"Cookie": cookie, "X-Hamster-Token": user.token, "Origin": user.origin}
+        connection.request(method, "/api/s3?x-bucket=slow&x-key=key", headers=headers)
+        return connection
+
+    ahead = [begin("HEAD") for _ in range(8)]
+    wait_for("they wait", lambda: hamster.metric("hamster_console_requests_in_flight") >= 4)
+    begin("DELETE").close()
+    wait_answered(hamster, "DeleteObject", 503)
+    assert root.s3("HEAD", "slow", "key").status == 200
+    for connection in ahead:
+        connection.close()
 
 
 def test_sessions_hold_on_every_node_and_end_on_all(tmp_path):
@@ -264,6 +304,9 @@ def test_open_consoles_hold_up_neither_probes_nor_the_stop(fresh):
         assert held[-1].recv(12) == b"HTTP/1.1 200"
     assert at(fresh).send("GET", "readyz").status == 200
     at(fresh).sign_in()
+    assert fresh.metric("hamster_console_connections_turned_away_total") > 0
+    assert fresh.metric("hamster_s3_connections_turned_away_total") == 0
+    assert fresh.metric("hamster_s3_connections") == 0
     assert fresh.stop() == 0
     for one in held:
         one.close()

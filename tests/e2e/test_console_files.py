@@ -342,7 +342,7 @@ def test_a_zip_has_every_byte_under_a_harmless_name(store, tmp_path):
         "nothing": b"",
     }
     size = sum(map(len, files.values()))
-    assert (check["files"], check["bytes"], check["is_complete"]) == (7, size, True)
+    assert (check["files"], check["bytes"]) == (7, size)
     made = store.s3.head_object(Bucket=bucket, Key="d/large")["LastModified"]
     written = zipfile.ZipFile(io.BytesIO(answer.body)).getinfo("large").date_time
     assert written == (*made.timetuple()[:5], made.second // 2 * 2)
@@ -373,14 +373,18 @@ def test_a_zip_names_what_it_lacks(store):
     assert b'"gone"\tNoSuchKey' in files["MISSING FILES.txt"]
 
 
-def test_a_zip_breaks_off_when_its_key_is_revoked(store):
+@pytest.mark.parametrize("how", ["revoked", "signed out"])
+def test_a_zip_breaks_off_with_its_session(store, how):
     bucket = store.bucket()
     store.put(bucket, "a", bytes(4 << 20))
     for i in range(20):  # more than the buffers of a connection hold
         store.s3.copy_object(Bucket=bucket, Key=str(i), CopySource=f"{bucket}/a")
     user = store.user(allow("s3:*", f"{ARN}{bucket}*"))
     with begin_download(user, bucket, "HTTP/1.1") as answer:
-        store.iam.delete_access_key(UserName=user.name, AccessKeyId=user.key[0])
+        if how == "revoked":
+            store.iam.delete_access_key(UserName=user.name, AccessKeyId=user.key[0])
+        else:
+            user.call("sign-out").ok()
         with pytest.raises((http.client.IncompleteRead, ConnectionResetError)):
             answer.read()
 

@@ -20,6 +20,8 @@ constexpr std::string_view kSharesOfNodes[] = {
     "hamster_alarm",
     "hamster_body_memory_bytes",
     "hamster_build_info",
+    "hamster_console_connections",
+    "hamster_console_requests_in_flight",
     "hamster_disk_degraded",
     "hamster_disk_free_bytes",
     "hamster_disk_total_bytes",

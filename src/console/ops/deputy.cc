@@ -62,6 +62,7 @@ Deputy::Deputy(const Call& call)
       session_(call.session->caller),
       claim_{call.session->record.access_key_id,
              base::hex_decode(call.session->record.mark).value_or("")},
+      record_(call.session->record),
       request_id_(call.visit->request_id()) {
     head_.secure = call.head->secure;
     head_.client = call.head->client;
@@ -155,6 +156,8 @@ Task<S3Result<s3::Reply>> Deputy::perform_signed(s3::RequestHead head) {
 }
 
 Task<S3Result<>> Deputy::refresh() {
+    if (is_signed_out(context_->metadata->here(), record_).value_or(true))
+        co_return s3::refuse(s3::ErrorCode::kInvalidAccessKeyId);
     auto session = co_await authenticator_->verify_session(claim_);
     CO_TRY_ASSIGN(session_, session);
     co_return S3Result<>{};

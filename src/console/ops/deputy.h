@@ -63,7 +63,8 @@ class Deputy {
     runtime::Task<s3::S3Result<s3::Reply>> perform(S3Request request);
     // The same for a request with a signature of its own.
     runtime::Task<s3::S3Result<s3::Reply>> perform_signed(s3::RequestHead head);
-    // Reads the key of the session again. InvalidAccessKeyId: it has gone or ended.
+    // Reads the key of the session again. InvalidAccessKeyId: it has gone or ended, or the user has
+    // signed out. Work that has begun does not end with the session's time.
     runtime::Task<s3::S3Result<>> refresh();
 
   private:
@@ -77,6 +78,7 @@ class Deputy {
     s3::Authenticator* authenticator_;
     s3::VerifiedSession session_;
     s3::SessionClaim claim_;
+    SessionRecord record_;
     s3::RequestHead head_;
     std::string request_id_;
     s3::S3Result<> status_;

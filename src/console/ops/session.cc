@@ -1,8 +1,12 @@
 #include "console/ops/session.h"
 
+#include <fmt/format.h>
+
 #include <utility>
 
 #include "console/call.h"
+#include "s3/auth/authorize.h"
+#include "s3/auth/principals.h"
 #include "s3/auth/rights.h"
 
 namespace hamster::console {
@@ -19,6 +23,20 @@ std::string kind_of(const s3::Rights& rights) {
     if (rights.kind == Kind::kRoot) return "root";
     if (rights.kind == Kind::kUser) return "user";
     return rights.kind == Kind::kRoleSession ? "role" : "federated";
+}
+
+IamRights iam_rights_of(s3::Context* context, const s3::VerifiedQuery& query) {
+    const s3::Rights& who = s3::rights_of(query.identity());
+    if (who.is_temporary && who.kind != access::Caller::Kind::kRoleSession) return {};
+    const auto may = [&](std::string action, std::string_view name) {
+        const std::string resource = fmt::format("arn:aws:iam::{}:{}", s3::kAccount, name);
+        return s3::authorize_query(context, query, who, {std::move(action), resource}).has_value();
+    };
+    return {.reads = may("iam:ListUsers", "user/"),
+            .reads_roles = may("iam:ListRoles", "role/"),
+            .changes = may("iam:CreateUser", "user/a") || may("iam:CreateRole", "role/a") ||
+                       may("iam:AttachUserPolicy", "user/a") ||
+                       may("iam:CreateAccessKey", "user/a")};
 }
 
 // The line does not say what was typed: people paste a secret into the wrong field.
@@ -81,6 +99,7 @@ Task<Outcome<SessionFacts>> describe_session(Call* call, admin::Nothing /*reques
                            .ends_ms = call->session->record.ends_ms,
                            .latest_ms = call->session->record.latest_ms,
                            .actions = std::move(*actions),
+                           .iam = iam_rights_of(call->context, query),
                            .s3_url = call->s3_url(),
                            .has_public_url = !site.options->public_url.empty(),
                            .region = call->context->settings->region,

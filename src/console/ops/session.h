@@ -35,6 +35,15 @@ struct SignInRequest {
 // WrongKey (403), TooManyAttempts.
 runtime::Task<iam::Outcome<Entry>> sign_in(Call* call, SignInRequest request);
 
+// What the caller may do in IAM, as far as it decides what the page shows.
+struct IamRights {
+    bool reads = false;  // users, groups and policies
+    bool reads_roles = false;
+    bool changes = false;
+    admin::Fields fields() {
+        return {{"reads", &reads}, {"reads_roles", &reads_roles}, {"changes", &changes}};
+    }
+};
 struct SessionFacts {
     std::string name;
     std::string arn;
@@ -45,8 +54,9 @@ struct SessionFacts {
     std::uint64_t ends_ms = 0;         // unless it is renewed
     std::uint64_t latest_ms = 0;       // whatever happens
     std::vector<std::string> actions;  // the admin actions that the caller has
-    std::string s3_url;                // empty: this node serves no S3
-    bool has_public_url = false;       // else `s3_url` is a guess
+    IamRights iam;
+    std::string s3_url;           // empty: this node serves no S3
+    bool has_public_url = false;  // else `s3_url` is a guess
     std::string region;
     std::string cluster_id;
     std::string node;
@@ -61,6 +71,7 @@ struct SessionFacts {
                 {"ends_ms", &ends_ms},
                 {"latest_ms", &latest_ms},
                 {"actions", &actions},
+                {"iam", &iam},
                 {"s3_url", &s3_url},
                 {"has_public_url", &has_public_url},
                 {"region", &region},

@@ -98,8 +98,7 @@ Task<Outcome<s3::Credential>> key_for_link(const Call* call, std::string policy,
         key = call->site->keys.sealed(pair, own->user_id());
         key.set_expires_ms(expires_ms);
         key.set_policy(policy);
-        *key.mutable_session() = own->session();
-        key.mutable_session()->set_issued_ms(call->now_ms());
+        *key.mutable_session() = own->session();  // and its time of issue, which a Deny may name
         return {};
     };
     auto stored = co_await iam::change(call->context->metadata, nullptr, std::move(plan));

@@ -49,11 +49,17 @@ class ZipCount {
             co_await runtime::yield();
         }
         CO_TRY(deputy_->status());
-        estimate_.is_complete = selection_.is_done();
+        // Else a download could search for long, and not notice that its client has gone.
+        if (!selection_.is_done()) {
+            co_return iam::refuse(kTooManyFiles,
+                                  fmt::format("This folder has more than {} keys. Download smaller "
+                                              "folders, or use a program such as rclone.",
+                                              kMostKeysCounted));
+        }
         estimate_.file_name = selection_.file_name();
-        if (estimate_.is_complete && entries_ == 0)
+        if (entries_ == 0)
             co_return iam::refuse({"NoSuchKey", 404}, "There is nothing to download here.");
-        if (estimate_.is_complete && estimate_.denied == estimate_.files && estimate_.denied > 0)
+        if (estimate_.denied == estimate_.files && estimate_.denied > 0)
             co_return iam::refuse(iam::kAccessDenied, "You may read none of these files.");
         co_return estimate_;
     }

@@ -34,13 +34,9 @@ struct ZipEstimate {
     std::uint64_t files = 0;
     std::uint64_t bytes = 0;
     std::uint64_t denied = 0;  // of these files: the caller may not read them
-    bool is_complete = false;  // else there is more than was counted
     admin::Fields fields() {
-        return {{"file_name", &file_name},
-                {"files", &files},
-                {"bytes", &bytes},
-                {"denied", &denied},
-                {"is_complete", &is_complete}};
+        return {
+            {"file_name", &file_name}, {"files", &files}, {"bytes", &bytes}, {"denied", &denied}};
     }
 };
 // A link cannot show an error, so the page asks this first. It fails as the download would.

@@ -76,7 +76,7 @@ Task<Outcome<>> ZipStream::advance() {
 
 Task<Outcome<>> ZipStream::check_key() {
     const runtime::Time now = deputy_.context()->world->clock.now();
-    if (now - key_checked_ < kCheckKeyEvery) co_return Outcome<>{};
+    if (body_ != nullptr && now - key_checked_ < kCheckKeyEvery) co_return Outcome<>{};
     key_checked_ = now;
     auto refreshed = co_await deputy_.refresh();
     CO_TRY(refreshed);

@@ -4,6 +4,7 @@
 
 #include "base/hash.h"
 #include "meta/view/usage.h"
+#include "runtime/lent_stream.h"
 #include "s3/auth/rights.h"
 #include "s3/front/operations.h"
 
@@ -149,8 +150,9 @@ runtime::Task<S3Result<>> Admission::wait() {
     }
     auto entered = co_await wait_to_be_let_in();
     // Its client may have repeated it at another node, and gone on. To write now would undo that.
-    if (room_->world().clock.now().us - began >= kShortestClientTimeout && client_->has_ended()) {
-        co_return refuse(ErrorCode::kSlowDown);
+    if (room_->world().clock.now().us - began >= kShortestClientTimeout) {
+        const bool is_gone = co_await runtime::has_ended(client_);
+        if (is_gone) co_return refuse(ErrorCode::kSlowDown);
     }
     co_return entered;
 }

@@ -10,22 +10,23 @@ namespace {
 // Spare connections of one holder that are compared: of these, the longest idle one goes.
 constexpr int kEvictionSample = 16;
 
-base::Counter& turned_away(base::Metrics* metrics, const char* reason) {
+base::Counter& turned_away(base::Metrics* metrics, bool is_of_console, const char* reason) {
     return metrics->counter(
-        "hamster_s3_connections_turned_away_total",
+        is_of_console ? "hamster_console_connections_turned_away_total"
+                      : "hamster_s3_connections_turned_away_total",
         "Connections closed, and requests refused, for lack of places for connections",
         {{"reason", reason}});
 }
 
 }  // namespace
 
-Places::Places(std::int64_t count, base::Metrics* metrics)
+Places::Places(std::int64_t count, base::Metrics* metrics, bool is_of_console)
     : count_(count),
       reserve_(count / 8),
-      evicted_(turned_away(metrics, "evicted")),
-      not_kept_alive_(turned_away(metrics, "over_share")),
-      refused_requests_(turned_away(metrics, "request_refused")),
-      refused_connections_(turned_away(metrics, "no_place")) {}
+      evicted_(turned_away(metrics, is_of_console, "evicted")),
+      not_kept_alive_(turned_away(metrics, is_of_console, "over_share")),
+      refused_requests_(turned_away(metrics, is_of_console, "request_refused")),
+      refused_connections_(turned_away(metrics, is_of_console, "no_place")) {}
 
 std::shared_ptr<Place> Places::enter(runtime::World* world, runtime::Stream* stream) {
     auto place = std::make_shared<Place>(this, world, stream);

@@ -36,7 +36,7 @@ inline constexpr std::int64_t kMostConnections = 10'000;
 // Any loop.
 class Places : public std::enable_shared_from_this<Places> {
   public:
-    Places(std::int64_t count, base::Metrics* metrics);
+    Places(std::int64_t count, base::Metrics* metrics, bool is_of_console = false);
 
     // For a new connection of the loop of `world`. The stream must live until the place is left.
     // Null: every connection works.

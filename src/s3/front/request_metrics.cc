@@ -22,10 +22,16 @@ BucketIs bucket_after(const Operation* operation, const Ending& ending) {
 
 }  // namespace
 
-RequestMetrics::RequestMetrics(base::Metrics* metrics, BucketTraffic* traffic)
+RequestMetrics::RequestMetrics(base::Metrics* metrics, BucketTraffic* traffic, bool is_of_console)
     : metrics_(metrics),
-      in_flight_(metrics->gauge("hamster_s3_requests_in_flight", "Requests being executed.")),
-      connections_(metrics->gauge("hamster_s3_connections", "Open client connections.")),
+      in_flight_(is_of_console
+                     ? metrics->gauge("hamster_console_requests_in_flight",
+                                      "Requests to the console and the admin API being executed.")
+                     : metrics->gauge("hamster_s3_requests_in_flight", "Requests being executed.")),
+      connections_(is_of_console
+                       ? metrics->gauge("hamster_console_connections",
+                                        "Open connections to the console and the admin API.")
+                       : metrics->gauge("hamster_s3_connections", "Open client connections.")),
       bytes_in_(
           metrics->counter("hamster_s3_received_bytes_total", "Bytes of request bodies received.")),
       bytes_out_(metrics->counter("hamster_s3_sent_bytes_total",

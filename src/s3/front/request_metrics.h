@@ -29,7 +29,7 @@ struct Ending {
 class RequestMetrics {
   public:
     // `traffic` null: nothing is counted by bucket.
-    RequestMetrics(base::Metrics* metrics, BucketTraffic* traffic);
+    RequestMetrics(base::Metrics* metrics, BucketTraffic* traffic, bool is_of_console = false);
 
     // `operation` null: refused before it had one. `bucket` empty: it names none.
     void finished(const Operation* operation, const std::string& bucket, runtime::Time now,

@@ -19,7 +19,7 @@ Server::Server(Context* context, CredentialSource* credentials, Handler handler,
                ServerOptions options)
     : context_(context),
       authenticator_(context->world, context->settings, credentials),
-      metrics_(context->metrics, options.traffic),
+      metrics_(context->metrics, options.traffic, options.door != nullptr),
       places_(options.places ? options.places
                              : std::make_shared<Places>(kMostConnections, context->metrics)),
       limits_(options.limits ? options.limits

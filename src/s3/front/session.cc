@@ -382,14 +382,18 @@ runtime::Task<bool> Session::send(Exchange* exchange, Reply reply, bool close) {
     co_return sent;
 }
 
+runtime::Task<bool> Session::send_instead(Exchange* exchange, Error error, bool close) {
+    Reply reply = error_reply(from_error(error), exchange->resource, exchange->request_id, false);
+    exchange->note(reply);
+    const bool sent = co_await send(exchange, std::move(reply), close);
+    co_return sent;
+}
+
 // An error after the head has gone out can only be told by closing the connection early.
 runtime::Task<bool> Session::send_stream(Exchange* exchange, Reply* reply, bool close) {
     auto piece = co_await reply->stream->next();
     if (!piece) {
-        Reply error =
-            error_reply(from_error(piece.error()), exchange->resource, exchange->request_id, false);
-        exchange->note(error);
-        const bool sent = co_await send(exchange, std::move(error), close);
+        const bool sent = co_await send_instead(exchange, piece.error(), close);
         co_return sent;
     }
     const std::string head = head_of(*exchange, *reply, close);
@@ -428,8 +432,12 @@ runtime::Task<bool> Session::send_chunks(Exchange* exchange, Reply* reply, bool 
     const bool has_chunks = !exchange->ends_by_close;
     Admission* const pace = exchange->admission;
     std::string before = head_of(*exchange, *reply, close);
-    while (true) {
+    for (bool is_first = true;; is_first = false) {
         auto piece = co_await reply->stream->next();
+        if (!piece && is_first) {
+            const bool sent = co_await send_instead(exchange, piece.error(), close);
+            co_return sent;
+        }
         if (!piece) {
             LOG_WARN("s3", "a reply ends early: {}", piece.error().context);
             co_return false;

@@ -81,6 +81,8 @@ class Session {
     [[nodiscard]] bool is_crowded() const;
     // False when the client is gone or the body could not be sent whole.
     runtime::Task<bool> send(Exchange* exchange, Reply reply, bool close);
+    // In place of a reply whose body has failed before its first byte.
+    runtime::Task<bool> send_instead(Exchange* exchange, Error error, bool close);
     runtime::Task<bool> send_stream(Exchange* exchange, Reply* reply, bool close);
     runtime::Task<bool> send_chunks(Exchange* exchange, Reply* reply, bool close);
     runtime::Task<bool> write(Exchange* exchange, base::Bytes first, base::Bytes second);

@@ -36,6 +36,7 @@ inline constexpr std::uint64_t kUnknownLength = UINT64_MAX;
 
 struct Reply {
     int status = 200;
+    bool looks_good = false;  // the status line says 200, whatever logs and metrics say
     std::vector<std::pair<std::string, std::string>> headers;  // names as sent
     std::string body;
     // When set, streams `stream_length` bytes instead of `body`.

@@ -52,7 +52,7 @@ std::string ReplyHead::write(const Reply& reply, const ReplyFraming& framing) {
     }
     std::string out;
     out.reserve(512);
-    append_status_line(out, reply.status);
+    append_status_line(out, reply.looks_good ? 200 : reply.status);
     append_header(out, "Server", "Hamster");
     append_header(out, "Date", date_);
     append_header(out, "x-amz-request-id", framing.request_id);

@@ -239,8 +239,8 @@ export const t = {
     share: "Share",
     undelete: "Undelete",
     undeleteInside: "Undelete files in it",
-    zipAmount: (files: number, size: string, isAll: boolean) =>
-      `It has ${isAll ? "" : "more than "}${count(files, "file", "files")} (${size}).`,
+    zipAmount: (files: number, size: string) =>
+      `It has ${count(files, "file", "files")} (${size}).`,
     zipBegun: (name: string) => `Downloading ${name}.`,
     zipCounting: "Counting the files for the ZIP…",
     zipDenied: (files: number) =>
@@ -962,7 +962,6 @@ export const t = {
     signOnKeysHint: (time: string) =>
       `You have signed in through a provider. A key that you create for a tool is not listed here. It works until ${time} at the latest, and ends when you sign out.`,
     thisSession: "This session",
-    toAccess: "Manage users and roles, if your IAM policies allow it",
     whatMayTheyDo: "What may they do?",
 
     // Users.

@@ -3,16 +3,14 @@ import "./access.css";
 
 import { useLayoutEffect } from "preact/hooks";
 
-import { session } from "../api";
 import { go, links } from "../router";
 import { t } from "../texts";
-import { Empty, Loaded, NotFound, Page, useLoad } from "../ui";
+import { Empty, NotFound, Page } from "../ui";
 import { GroupPage, Groups } from "./groups";
 import { partsOfUser } from "./listing";
 import { Policies, PolicyPage } from "./policies";
 import { ProviderPage } from "./provider_page";
 import { Providers } from "./providers";
-import { findRights } from "./rights";
 import { RolePage, Roles } from "./roles";
 import { ClusterSettings } from "./settings";
 import { SignOnGuide } from "./sign_on_guide";
@@ -39,7 +37,7 @@ function FirstPart() {
   );
 }
 
-function Screen({ path: [part, ...rest] }: { path: readonly string[] }) {
+export function Access({ path: [part, ...rest] }: { path: readonly string[] }) {
   const name = rest.join("/");
   switch (part) {
     case undefined:
@@ -61,14 +59,4 @@ function Screen({ path: [part, ...rest] }: { path: readonly string[] }) {
     default:
       return <NotFound />;
   }
-}
-
-export function Access({ path }: { path: readonly string[] }) {
-  const rights = useLoad((signal) => findRights(signal), [], { refresh: session().actions.join() });
-  if (rights.hasData) return <Screen path={path} />;
-  return (
-    <Page title={t.access.title}>
-      <Loaded load={rights}>{() => null}</Loaded>
-    </Page>
-  );
 }

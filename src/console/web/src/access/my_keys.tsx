@@ -24,7 +24,7 @@ import type { Key } from "./directory";
 import { KeyDialog } from "./key_dialog";
 import { KeyTable, askToRevoke } from "./key_table";
 import { CreateLink, WhenCreating } from "./listing";
-import { isAccessInMenu, myUser } from "./rights";
+import { myUser } from "./rights";
 
 type Mine = CallAnswer<"my-keys">;
 
@@ -98,13 +98,6 @@ function Keys({ mine }: { mine: Mine }) {
             />
           )}
         </WhenCreating>
-      )}
-      {!isAccessInMenu() && (
-        <p class="muted small">
-          <a class="muted" href={links.access()}>
-            {t.access.toAccess}
-          </a>
-        </p>
       )}
     </>
   );

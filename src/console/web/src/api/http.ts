@@ -73,8 +73,7 @@ function errorInJson(status: number, text: string): RequestError | undefined {
   }
 }
 
-async function errorOf(response: Response): Promise<RequestError> {
-  const { status } = response;
+async function errorOf(response: Response, status: number): Promise<RequestError> {
   const text = await response.text().catch(() => "");
   return (
     errorInJson(status, text) ??
@@ -122,7 +121,11 @@ function upload({ method, url, headers = {}, body, signal, onProgress }: HttpReq
 async function sendOnce(request: HttpRequest): Promise<Response> {
   const { method, url, body, signal } = request;
   const token = credentials.get()?.token;
-  const headers = { ...request.headers, "X-Hamster-Token": token ?? "none" };
+  const headers = {
+    ...request.headers,
+    "X-Hamster-Token": token ?? "none",
+    "X-Hamster-Quiet": "1",
+  };
   // "no-store" sends a Cache-Control header, which a PUT would store with the object.
   const cache = method === "GET" || method === "HEAD" ? "no-store" : "default";
   const response = await overNetwork(
@@ -131,9 +134,11 @@ async function sendOnce(request: HttpRequest): Promise<Response> {
       : fetch(url, { method, headers, body, signal, cache }),
     signal,
   );
-  if (response.ok) return response;
-  if (response.status === 401) refusedToken.set(token);
-  throw await errorOf(response);
+  // "Not there" is an ordinary answer. It comes as 200, or the browser would log it as an error.
+  const status = Number(response.headers.get("x-hamster-status") ?? response.status);
+  if (status >= 200 && status < 300) return response;
+  if (status === 401) refusedToken.set(token);
+  throw await errorOf(response, status);
 }
 
 /** A good answer, with its body unread. Only SlowDown is repeated: such a request did nothing. */

@@ -45,8 +45,8 @@ export async function downloadZip(place: Place, keys: readonly string[] = []): P
       clearTimeout(waiting),
     );
     const name = visible(found.file_name);
-    const amount = t.browse.zipAmount(found.files, formatBytes(found.bytes), found.is_complete);
-    if (found.denied > 0 || !found.is_complete || found.bytes > BYTES_WORTH_A_QUESTION) {
+    const amount = t.browse.zipAmount(found.files, formatBytes(found.bytes));
+    if (found.denied > 0 || found.bytes > BYTES_WORTH_A_QUESTION) {
       const note = found.denied > 0 ? t.browse.zipDenied(found.denied) : t.browse.zipLarge;
       const question = { title: t.browse.zipQuestion(name), body: `${amount} ${note}` };
       if (!(await confirm({ ...question, action: t.browse.download }))) return;

@@ -8,28 +8,32 @@
 
 #include "runtime/world.h"
 
-namespace hamster::console {
+namespace hamster::runtime {
 
-class LentStream final : public runtime::Stream {
+class LentStream final : public Stream {
   public:
     // On the loop `home`. `stream` must live until that loop has run all that was posted to it
     // while this one lived. `received` has been read from it already, and is read here first.
-    LentStream(runtime::Executor home, runtime::Stream* stream, std::string received);
+    LentStream(Executor home, Stream* stream, std::string received);
 
-    runtime::Task<Result<std::size_t>> read_some(base::MutableBytes out) override;
-    runtime::Task<Result<void>> write(std::vector<base::Bytes> pieces) override;
+    Task<Result<std::size_t>> read_some(base::MutableBytes out) override;
+    Task<Result<void>> write(std::vector<base::Bytes> pieces) override;
     // For the operations that begin from here on.
-    void set_deadline(runtime::Time deadline) override { deadline_ = deadline; }
-    runtime::Task<void> shutdown() override;
+    void set_deadline(Time deadline) override { deadline_ = deadline; }
+    Task<void> shutdown() override;
     void close() override;
     [[nodiscard]] std::string peer() const override { return peer_; }
 
   private:
-    runtime::Executor home_;
-    runtime::Stream* stream_;
+    friend Task<bool> has_ended(const Stream* stream);
+    Executor home_;
+    Stream* stream_;
     std::string received_;
     std::string peer_;
-    runtime::Time deadline_{};
+    Time deadline_{};
 };
 
-}  // namespace hamster::console
+// Stream::has_ended(), also of a lent one, which must ask its own loop.
+Task<bool> has_ended(const Stream* stream);
+
+}  // namespace hamster::runtime
