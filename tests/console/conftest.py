@@ -2,15 +2,17 @@
 
 import contextlib
 import os
+import re
 import shutil
 import subprocess
+from pathlib import Path
 
 import boto3
 import pytest
 from botocore.config import Config
 from console_client import Console
 from console_page import FAR_HOST, ConsolePage
-from hamster_process import ACCESS_KEY, SECRET_KEY
+from hamster_process import ACCESS_KEY, ROOT, SECRET_KEY
 from playwright.sync_api import sync_playwright
 from ports import free_port, port_is_free
 
@@ -87,19 +89,20 @@ def root(hamster):
 
 @pytest.fixture
 def behind_nginx(tmp_path_factory):
-    """`behind_nginx(node)` is the URL of its console under a sub-path, through a proxy that
-    refuses requests of more than 100 MB."""
+    """`behind_nginx(node)` is the URL of its console under a sub-path, as the manual sets it up:
+    it refuses requests of more than 100 MB."""
     proxies = []
 
     def start(node):
         home, port = tmp_path_factory.mktemp("nginx"), free_port()
+        manual = Path(ROOT, "docs", "guides", "console.md").read_text(encoding="utf-8")
+        location = re.search(r"```nginx\n(.*?)```", manual, re.DOTALL)[1]
+        location = location.replace(":10000/", f":{node.admin_port}/")
         kinds = ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
         folders = "".join(f"{kind}_temp_path {home}/{kind};" for kind in kinds)
         (home / "nginx.conf").write_text(
             f"daemon off; master_process off; pid {home}/pid; events {{}} http {{ access_log off;"
-            f"{folders} server {{ listen 127.0.0.1:{port}; client_max_body_size 100000000;"
-            f" location /tools/storage/ {{ proxy_pass http://127.0.0.1:{node.admin_port}/;"
-            " proxy_http_version 1.1; proxy_set_header Host $http_host; } } }"
+            f"{folders} server {{ listen 127.0.0.1:{port}; {location} }} }}"
         )
         command = ["/usr/sbin/nginx", "-p", home, "-c", "nginx.conf", "-e", home / "error.log"]
         proxies.append(subprocess.Popen(command))

@@ -175,10 +175,8 @@ def test_with_only_the_rights_of_iam(hamster, root, s3, iam, console):
     page = console.page
     s3.create_bucket(Bucket="logs")
     console.sign_in(*user_with(root, "ivy", "consoleAdmin"), at="keys")
-    console.link("Manage users and roles, if your IAM policies allow it").click()
+    page.get_by_role("navigation", name="Main").get_by_text("Access").click()
     expect(tabs(console)).to_have_text(["Users", "Groups", "Policies", "Roles", "Providers"])
-    page.reload()
-    expect(page.get_by_role("navigation", name="Main").get_by_text("Access")).to_be_visible()
 
     console.provokes(403, 409)
     console.link("Create a user").click()
