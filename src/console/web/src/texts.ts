@@ -687,11 +687,11 @@ export const t = {
 
     // Policies in words
     actionWords: {
-      "*": "do everything in S3, IAM and STS",
+      "*": "do anything in S3, IAM and STS",
       "admin:*": "run the cluster",
       "admin:createjointoken": "add nodes",
       "iam:*": "manage users and policies",
-      "s3:*": "do everything in S3",
+      "s3:*": "do anything in S3",
       "s3:abortmultipartupload": "cancel uploads",
       "s3:bypassgovernanceretention": "bypass governance locks",
       "s3:createbucket": "make buckets",
@@ -725,9 +725,9 @@ export const t = {
     everybodyBut: (who: string) => `everybody but ${who}`,
     everything: "everything",
     filesBeginning: (prefix: string) => `files whose paths begin with ${prefix}`,
-    filesIn: (files: string, bucket: string) => `${files} in ${bucket}`,
+    filesIn: (files: string, bucket: string) => `${files} in “${bucket}”`,
     filesUnder: (folder: string) => `files under ${folder}`,
-    holder: "who has this policy",
+    holder: "whoever has this policy",
     inWords: "What the policy says",
     matching: (pattern: string) => `what matches ${pattern}`,
     may: (who: string, what: string) => capitalized(`${who} may ${what}.`),
@@ -752,11 +752,11 @@ export const t = {
     policyJson: "The policy as JSON",
     showJson: "Show as JSON",
     theAccount: "the account (root and its users)",
-    theBucket: (bucket: string) => `the bucket ${bucket}`,
+    theBucket: (bucket: string) => `the bucket “${bucket}”`,
     theRole: (name: string) => `the role ${name}`,
     theUser: (name: string) => `the user ${name}`,
     useAction: (action: string) => `use ${action}`,
-    usersOf: (provider: string) => `who logs in at ${provider}`,
+    usersOf: (provider: string) => `whoever logs in at ${provider}`,
 
     // The policy editor
     action: "Action",
@@ -769,8 +769,8 @@ export const t = {
       "If this policy is yours too, you may not be able to change it back. Root always can.",
     closesBucket:
       "What a policy forbids also holds for you, the owner and root, in the console too. Root, and an owner with the policy ownbuckets, can still change the policy.",
-    decidedBy: (statement: number, line: number) =>
-      `Statement ${statement} of this policy decides (line ${line}).`,
+    decidedBy: (line: number) =>
+      `The statement that decides is marked in the editor, at line ${line}.`,
     denied: "Denied",
     file: "File",
     fileHint: "Its whole path. It need not exist.",
@@ -782,7 +782,8 @@ export const t = {
     notChecked: "The policy could not be checked",
     opensBucket:
       "This makes the bucket public. Anybody who can reach the server gets these rights:",
-    opensRole: "Nothing limits who of these gets the role, and all its rights:",
+    opensRole:
+      "No condition limits these statements. Everybody they name gets the role, with all its rights:",
     partialVerdict: "The user’s own policies were not looked at: you may not test them.",
     policy: "Policy",
     policyPlaceholder: "Paste a policy, or add one from a template.",
@@ -813,7 +814,7 @@ export const t = {
     accessChanged:
       "Somebody has changed the access to this bucket meanwhile. Nothing was saved. Read again what will happen.",
     anybodyReads: (files: string, bucket: string) =>
-      `Anybody who can reach the server will be able to read ${files} in ${bucket}, without a key.`,
+      `Anybody who can reach the server will be able to read ${files} in “${bucket}”, without a key.`,
     askPrivate: "Make this folder private?",
     blockReturns:
       "Nothing else in the policy is public, so the bucket will block public policies again.",
@@ -877,8 +878,363 @@ export const t = {
     writeOnly: "Upload only",
     writeOnlyHint: "Add and replace files, but not list, read or delete them.",
 
+    // The list of applications
+    applications: "Applications",
+    applicationsMean:
+      "Users and keys that were made for this bucket, as far as you may see them. Policies can give access to others, too.",
+    askRevoke: (name: string) => `Revoke the access of ${name}?`,
+    keyOf: (user: string) => `a key of ${user}`,
+    noApplications: "None yet.",
+    ownPolicy: "It has a policy of its own",
+    policyUnknown: "Its policy is gone, or you may not read it.",
+    revoke: "Revoke",
+    revoked: (name: string) => `Revoked the access of ${name}`,
+    revokeKeyMeans: "The key stops working at once, in every bucket and for good. Files stay.",
+    revokesSession: "You are signed in with this key, so your session ends.",
+    revokeThis: (name: string) => `Revoke ${name}`,
+    revokeUserMeans:
+      "Its user is deleted, and its keys stop working at once and for good. Files stay.",
+
+    // Public access and ACLs
+    acls: "ACLs",
+    aclsMean:
+      "ACLs are an older way to give access. Switch them on only for an application that needs them.",
+    block: "Block of public access",
+    blockHints: {
+      BlockPublicPolicy: "A public policy cannot be saved. (BlockPublicPolicy)",
+      RestrictPublicBuckets: "Nobody without a key gets in by the policy. (RestrictPublicBuckets)",
+      BlockPublicAcls: "A public ACL cannot be set. (BlockPublicAcls)",
+      IgnorePublicAcls: "Public ACLs that exist do not count. (IgnorePublicAcls)",
+    },
+    blockMeans:
+      "Keeps the bucket from becoming public by mistake, whatever its policy and ACLs say.",
+    blocks: {
+      BlockPublicPolicy: "Refuse public policies",
+      RestrictPublicBuckets: "Ignore a public policy",
+      BlockPublicAcls: "Refuse public ACLs",
+      IgnorePublicAcls: "Ignore public ACLs",
+    },
+    closesPolicy: "What the policy makes public will stop being public at once.",
+    copyUrl: (folder: string) => `Copy the public URL of ${folder}`,
+    granteeEverybody: "Everybody, without a key",
+    granteeUsers: "Every user",
+    isPublic: "Public",
+    makeThisPrivate: (folder: string) => `Make private: ${folder}`,
+    nothingPublic:
+      "This bucket is private: neither its policy nor its ACL lets anybody in without a key.",
+    ownership: "ACLs and who owns files",
+    ownershipHints: {
+      BucketOwnerEnforced:
+        "Only policies give access, and all files belong to the owner of the bucket.",
+      BucketOwnerPreferred:
+        "ACLs count, so single files may be shared or public. A file belongs to whoever writes it, unless they hand it over with bucket-owner-full-control.",
+      ObjectWriter:
+        "ACLs count, so single files may be shared or public. A file belongs to whoever writes it.",
+    },
+    ownerships: {
+      BucketOwnerEnforced: "Off",
+      BucketOwnerPreferred: "On, and writers can hand files over",
+      ObjectWriter: "On",
+    },
+    partly: "In part",
+    permissions: {
+      FULL_CONTROL: "may list and write files, and change the ACL",
+      READ: "may list files",
+      READ_ACP: "may read the ACL",
+      WRITE: "may write files",
+      WRITE_ACP: "may change the ACL",
+    },
+    publicAccess: "Public access",
+    publicByAcl: "This bucket is public because of its ACL.",
+    publicByPolicy: "The policy of this bucket opens the following to anybody, without a key.",
+    publicHeldBack:
+      "This bucket is private. Its policy would open the following to anybody, but the block of public access prevents that.",
+    publicParts: "What the policy makes public",
+    seePolicy: "See the policy",
+    wakesPolicy:
+      "The policy of this bucket is public. What it opens will be open to anybody at once.",
+    wholeBucket: "The whole bucket",
+
+    // The policy of a bucket
+    askRemovePolicy: "Remove the policy?",
+    bucketPolicy: "Bucket policy",
+    bucketPolicyMeans:
+      "Gives others access to this bucket, or forbids something to everybody. The owner needs no policy.",
+    dropDraft: "Discard changes",
+    noPolicy: "This bucket has no policy.",
+    policyNotSaved: "The policy was not saved",
+    policyRemoved: "The policy was removed",
+    removePolicy: "Remove policy",
+    removePolicyMeans:
+      "Whoever has access only by this policy loses it, and what it forbids is allowed again. Its text is not kept.",
+    savePolicy: "Save policy",
+
     // The settings of a bucket
+    access: "Access",
+    actionsFor: (rule: string) => `Actions for ${rule}`,
+    change: "Change",
+    changedMeanwhile: "Somebody else has changed this meanwhile",
+    changedTo: "If you save, their change is lost. This is what is stored now:",
+    changeThis: (setting: string) => `Change: ${setting}`,
+    cors: "CORS",
+    createdOn: (day: string) => `Created on ${day}`,
+    edit: "Edit",
+    general: "General",
+    isOff: "Off",
+    isOn: "On",
+    lifecycle: "Lifecycle",
+    more: "More",
+    none: "None",
+    notYours: "You may not see these settings",
+    overwrite: "Overwrite",
+    ownedBy: (owner: string) => `Owned by ${owner}`,
+    protection: "Protection",
+    save: "Save",
+    saved: (setting: string) => `Saved: ${setting}`,
     settings: "Settings",
+    switchOn: "Switch on",
+
+    // Usage, quota, unfinished uploads and tags
+    addTag: "Add a tag",
+    askDiscard: (uploads: number) =>
+      `Discard ${count(uploads, "unfinished upload", "unfinished uploads")}?`,
+    begun: "Started",
+    bucketTags: "Tags of the bucket",
+    discard: "Discard",
+    discardByRule: "Discard by a rule",
+    discardChosen: "Discard selected",
+    discarded: (uploads: number) => `Discarded ${count(uploads, "upload", "uploads")}`,
+    discardMeans:
+      "The parts that were sent are deleted for good. An upload that is still running fails. Finished files stay.",
+    fileCount: (files: number) => count(files, "file", "files"),
+    files: "Files",
+    filesQuota: "Used of the quota of files",
+    firstPage: "First page",
+    locked: "Locked",
+    lockedMeans: "Under a retention or a legal hold",
+    markers: (markers: number) => count(markers, "delete marker", "delete markers"),
+    mostFiles: "File limit",
+    mostFilesHint: "Each old version counts as a file",
+    mostSize: "Size limit",
+    nextPage: "Next page",
+    noMoreUploads: "No more unfinished uploads",
+    noUploads: "No unfinished uploads",
+    ofFilesQuota: (limit: string) => `Quota: ${limit}, with old versions`,
+    ofQuota: (limit: string) => `Quota: ${limit}`,
+    oldVersionCount: (versions: number) => count(versions, "old version", "old versions"),
+    oldVersions: "Old versions",
+    quota: "Quota",
+    quotaBelow: "The bucket holds more than this. Nothing is deleted, but nothing can be added.",
+    quotaByOperator: "Only an operator can set it.",
+    quotaEmpty: "Leave a field empty for no limit.",
+    quotaMeans:
+      "Uploads beyond it are refused; reading and deleting always work. A quota of the owner counts, too.",
+    showUploads: "Show uploads",
+    size: "Size",
+    sizeMeans: "With old versions and unfinished uploads",
+    sizeQuota: "Used of the quota of size",
+    tags: "Tags",
+    tagsMean: "Your own labels, such as a team or a project. Files do not inherit them.",
+    uploads: "Unfinished uploads",
+    uploadsMean:
+      "Uploads in parts that are running or were broken off. They are not files yet, but use space.",
+
+    // Deleting a bucket
+    applicationsStay: (applications: number) =>
+      `The keys of ${count(applications, "application", "applications")} stay valid, and would open a new bucket with this name. Revoke them under Access first.`,
+    askDeleteBucket: (bucket: string) => `Delete ${bucket}?`,
+    bucketDeleted: (bucket: string) => `Deleted the bucket ${bucket}`,
+    bucketHolds: (content: string) => `It holds ${content}. Only an empty bucket can be deleted.`,
+    bypassGovernance: "Also delete versions that are locked in governance mode",
+    deleteBucket: "Delete bucket",
+    deleteBucketMeans: "The bucket and its settings go for good. Others can then take its name.",
+    deleteThisBucket: "Delete this bucket",
+    emptyFirst: "Delete everything in it first",
+    emptyHint: "With all old versions, for good. Keep this tab open until it is done.",
+    emptyUnlocked: "Delete everything in it that is not locked",
+    lockedBytes: (size: string) => `${size} in it are locked`,
+    locksForbid:
+      "The bucket cannot be deleted while one version is locked. Nobody can end a lock in compliance mode early; a legal hold must be lifted on its file.",
+    mayNotEmpty: "You may not delete all its versions.",
+    uploadsGo: (uploads: number) =>
+      `${count(uploads, "unfinished upload", "unfinished uploads")} will be discarded.`,
+
+    // Versioning and object lock
+    askCompliance: (period: string) => `Lock every new version for ${period}, with no way back?`,
+    askLock: "Switch on object lock for good?",
+    askSuspend: "Suspend versioning?",
+    askVersions: "Keep versions from now on?",
+    compliance: "Compliance",
+    complianceFor: (period: string) =>
+      `Each new version is locked for ${period}. Nobody can delete it before, not even root.`,
+    complianceHint: "Nobody can delete a locked version or shorten its lock, not even root.",
+    complianceMeans: (day: string) =>
+      `A file that is written today cannot be deleted before ${day}: not by you, not by root, not if it was a mistake. Until then its space cannot be freed, and the bucket cannot be deleted. Changing this setting later unlocks nothing.`,
+    dayCount: (days: number) => count(days, "day", "days"),
+    days: "days",
+    governance: "Governance",
+    governanceFor: (period: string) =>
+      `Each new version is locked for ${period}. The owner and root can bypass the lock.`,
+    governanceHint:
+      "Guards against mistakes. The owner, root and users with that permission can still bypass the lock.",
+    lockedFor: "Locked for",
+    lockForGood: "Lock new versions",
+    lockIsOn:
+      "Versions can be locked until a date, or put on legal hold. This cannot be switched off.",
+    lockMeans:
+      "The bucket will keep versions, and neither that nor object lock can ever be switched off. No file is locked yet; but whoever may set locks can then make files undeletable, for root too.",
+    mode: "Mode",
+    neverAgain: "You can suspend this later, but the bucket never goes back to having no versions.",
+    noRetentionMeans: "New versions are locked only if the upload asks for it.",
+    oldVersionsEnd: "A lifecycle rule deletes old versions",
+    oldVersionsStay: "No rule deletes old versions, so they pile up.",
+    retention: "Default retention",
+    retentionScope: "It counts for new versions. Those that exist keep the lock that they have.",
+    suspend: "Suspend",
+    suspended: "Suspended",
+    suspendMeans:
+      "The versions that exist stay, and go on using space. What is written from now on is gone for good when it is replaced or deleted. So is a file from before versioning.",
+    versioning: "Versioning",
+    versionsOff: "A file that is replaced or deleted is gone for good.",
+    versionsOfLock: "Object lock needs this, so it stays on.",
+    versionsSuspended:
+      "The old versions stay, but what is written now is gone for good when it is replaced or deleted.",
+    yearCount: (years: number) => count(years, "year", "years"),
+    years: "years",
+
+    // Encryption
+    chooseKey: "Choose a key",
+    clusterKey: "The key of the cluster",
+    clusterKeyHint: "Clients need no change. (SSE-S3)",
+    encryption: "Encryption",
+    encryptionScope:
+      "It counts for new files; those that exist stay as they are. Names, metadata and tags are not encrypted.",
+    encryptsAll: "The cluster encrypts all new files, in every bucket.",
+    encryptsCluster: "New files are encrypted on disk with the key of the cluster.",
+    encryptsNamed: (key: string) => `New files are encrypted on disk with the key “${key}”.`,
+    encryptsUnknown:
+      "Do not count on new files being encrypted on disk. Another tool may have switched it on, but S3 does not tell. To be sure, set it here.",
+    encryptWith: "Encrypt new files with",
+    keyName: "Name of the key",
+    keyNameHint: "An operator makes these keys.",
+    keyUnusable: (key: string) =>
+      `The key “${key}” does not exist or is disabled, so every upload would fail. Nothing was saved.`,
+    namedKey: "A named key",
+    namedKeyHint:
+      "An operator can disable it to make its files unreadable. They cannot be public. (SSE-KMS)",
+    noEncryption: "Nothing",
+    noEncryptionHint: "Unless an upload asks for it, or the cluster encrypts everything.",
+    noNamedKeys: "There is none yet. Make one under Encryption in the main menu.",
+    notSetHere: "Not set here",
+
+    // Lifecycle rules
+    addRule: "Add a rule",
+    allTheseTags: "With all of these tags",
+    applyRule: "Apply rule",
+    askRemoveRule: "Remove this rule?",
+    askRule: "Let this rule delete?",
+    byTagsOrSize: "Only files with certain tags or sizes",
+    conditionsClash:
+      "Unfinished uploads and delete markers have no tags or size. Give them a rule of their own.",
+    currentFiles: "Current files",
+    daysAfterBegin: "Days after they began",
+    daysAfterReplace: "Days after they were replaced",
+    daysAfterWrite: "Days after they were written",
+    deleteOld: "Delete old versions",
+    discardUploads: "Discard unfinished uploads",
+    due: (files: number, size: string) =>
+      `${count(files, "file", "files")} (${size}) will be deleted right away.`,
+    dueAmong: (files: number) =>
+      `There may be many more: this is only of the first ${count(files, "file", "files")}.`,
+    dueIfTagged: (files: number, size: string) =>
+      `Up to ${count(files, "file", "files")} (${size}) will be deleted right away: those with these tags.`,
+    dueNotCounted: "The files that are old enough could not be counted",
+    editRule: "Edit the rule",
+    endings: {
+      never: "Keep them",
+      days: "Delete them after some days",
+      date: "Delete them from a date on",
+      markers: "Keep them, and tidy up delete markers",
+    },
+    fromDate: "From (midnight UTC)",
+    keepNewest: "Always keep the newest",
+    larger: "Larger than",
+    largerThan: (size: string) => `is larger than ${size}`,
+    lifecycleMeans: "They delete what is old enough, by themselves. Days end at midnight UTC.",
+    lifecycleRules: "Lifecycle rules",
+    newLifecycleRule: "New lifecycle rule",
+    noLifecycleMeans: "Everything stays until somebody deletes it.",
+    noneDue: "No current file is old enough yet.",
+    noneDueAmong: (files: number) =>
+      `None of the first ${count(files, "file", "files")} is old enough yet. The others were not looked at.`,
+    noOldYet: "This bucket keeps no versions, so it has no old ones.",
+    noRules: "No rules",
+    pathBegins: "Paths that begin with",
+    pathBeginsHint: "Such as logs/. Empty: the whole bucket.",
+    pause: "Pause",
+    paused: "Paused",
+    removeRule: "Remove",
+    resume: "Resume",
+    ruleChanged:
+      "Somebody else has changed or removed this rule meanwhile. Nothing was saved. Look at the list again.",
+    ruleConditions: (conditions: string) => `Only what ${conditions}.`,
+    ruleCountsNow: "The rule also counts for what is there already.",
+    ruleDate: (files: string, day: string) =>
+      `Delete ${files} on ${day}, and every night after that.`,
+    ruleDays: (files: string, days: number) =>
+      `Delete ${files} ${count(days, "day", "days")} after they were written.`,
+    ruleDestroys: "The files that it deletes cannot be brought back.",
+    ruleDestroysOld: "Old versions that it deletes cannot be brought back.",
+    ruleHides: "The files that it deletes stay as old versions, until a rule deletes those.",
+    ruleIdle: "This rule does nothing. Choose what it deletes.",
+    ruleKept: (kept: number) =>
+      `Always keep the newest ${count(kept, "old version", "old versions")} of each file.`,
+    ruleMarkers: (files: string) =>
+      `Remove the delete markers of ${files} once no version is left below them.`,
+    ruleName: "Name of the rule",
+    ruleNotSaved: "The rule was not saved",
+    ruleOld: (files: string, days: number) =>
+      `Delete old versions of ${files} ${count(days, "day", "days")} after they were replaced or deleted.`,
+    ruleOnlyKept: (files: string, kept: number) =>
+      `Delete old versions of ${files}, except the newest ${kept} of each file.`,
+    ruleOther: (parts: string) =>
+      `The rule also has ${parts}, which the console keeps but cannot show.`,
+    ruleRemoved: "The rule was removed",
+    ruleSaved: "The rule was saved",
+    ruleSparesLocked: "What is locked stays until its lock ends.",
+    ruleUploads: (files: string, days: number) =>
+      `Discard unfinished uploads of ${files} ${count(days, "day", "days")} after they began.`,
+    sizesClash: "No file fits these sizes: “Smaller than” must be above “Larger than”.",
+    smaller: "Smaller than",
+    smallerThan: (size: string) => `is smaller than ${size}`,
+    withTag: (key: string, value: string) => `has the tag ${key} = “${value}”`,
+
+    // CORS
+    anyPageMay: (methods: string) => `Pages of any site may use ${methods}.`,
+    corsMeans:
+      "They say which web pages may use this bucket from a browser. They give no access: a page still needs a key, a signed link or a public folder.",
+    corsRules: "CORS rules",
+    corsUses: { uploads: "It uploads and reads", reads: "It only reads", custom: "Something else" },
+    exposedHeaders: "Headers that it may see",
+    exposedHeadersHint: "Uploads in parts need ETag.",
+    maxAge: "Seconds that browsers remember this",
+    methods: "Methods",
+    newCorsRule: "New CORS rule",
+    noCorsMeans:
+      "Scripts of other sites cannot use this bucket. Links and pictures work without a rule.",
+    noMethod: "Choose at least one method.",
+    noOrigin: (origin: string) =>
+      `“${origin}” is not the address of a site. Begin with https:// or http://, give no path, and use at most one *.`,
+    origins: "Sites",
+    originsHint: "One a line, such as https://app.example.com. * stands for anything.",
+    pageDoes: "What the web page does",
+    pagesMay: (origins: string, methods: string) => `Pages of ${origins} may use ${methods}.`,
+    remembers: (time: string) => `Browsers remember this for ${time}.`,
+    sees: (headers: string) => `They see ${headers}.`,
+    sends: (headers: string) => `They may send ${headers}.`,
+    sendsAny: "They may send any header.",
+    sentHeaders: "Headers that it may send",
+    sentHeadersHint: "With commas between them, or * for all.",
   },
 
   // Health, nodes and encryption.

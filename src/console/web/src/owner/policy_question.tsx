@@ -48,7 +48,7 @@ export async function confirmPolicy(policy: Policy, owner = ""): Promise<boolean
 
   const opens = kind === "trust" ? t.owner.opensRole : t.owner.opensBucket;
   const body = (
-    <div class="stack">
+    <div class="stack owner-question">
       {opening.length > 0 && (
         <>
           <p>{opens}</p>

@@ -38,7 +38,7 @@ function Outcome({ verdict, isOfKey }: { verdict: Verdict; isOfKey: boolean }) {
   return (
     <Notice tone={tone} title={title}>
       <p>{sentenceOf(verdict.why)}</p>
-      {verdict.statement > 0 && <p>{t.owner.decidedBy(verdict.statement, verdict.line)}</p>}
+      {verdict.line > 0 && <p>{t.owner.decidedBy(verdict.line)}</p>}
       {verdict.is_partial && <p>{t.owner.partialVerdict}</p>}
       {isOfKey && verdict.verdict === "allowed" && <p>{t.owner.keyVerdict}</p>}
     </Notice>

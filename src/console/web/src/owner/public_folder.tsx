@@ -61,7 +61,7 @@ function Address({ bucket, folder }: { bucket: string; folder: string }) {
   const { s3_url, has_public_url } = session();
   return (
     <>
-      <Notice tone="warning" icon="globe">
+      <Notice alert tone="warning" icon="globe">
         {t.owner.isPublicNow(filesWords(folder))}
       </Notice>
       {s3_url && <Code titled label={t.owner.publicUrl} text={publicUrl(bucket, folder)} />}

@@ -1,0 +1,267 @@
+// The CORS rules of a bucket: which web pages a browser lets use it.
+import { useState } from "preact/hooks";
+
+import { type Xml, xml } from "../api";
+import { t } from "../texts";
+import {
+  Button,
+  Checkbox,
+  Dialog,
+  Disclosure,
+  Empty,
+  Field,
+  Input,
+  Loaded,
+  Menu,
+  RadioCards,
+  Section,
+  TextArea,
+  confirm,
+  formatDuration,
+  formatList,
+  openDialog,
+  toast,
+  visible,
+} from "../ui";
+import { NumberInput } from "./number_input";
+import { type Scope, changeRule, unknownIn, useStored } from "./scope";
+import { readPart } from "./stored";
+
+const METHODS = ["GET", "HEAD", "PUT", "POST", "DELETE"];
+const PARTS = [
+  "ID",
+  "AllowedOrigin",
+  "AllowedMethod",
+  "AllowedHeader",
+  "ExposeHeader",
+  "MaxAgeSeconds",
+];
+// An upload in parts needs to read the ETag of each, and DELETE to give up.
+const PRESETS = {
+  uploads: { methods: METHODS, headers: "*", exposed: "ETag" },
+  reads: { methods: ["GET", "HEAD"], headers: "*", exposed: "" },
+};
+type Use = keyof typeof PRESETS | "custom";
+
+async function read(bucket: string, signal?: AbortSignal): Promise<Xml[]> {
+  return (await readPart(bucket, "cors", signal))?.all("CORSRule") ?? [];
+}
+
+function valuesOf(rule: Xml | undefined, name: string): string[] {
+  return rule?.all(name).map(({ value }) => value) ?? [];
+}
+
+function wordsIn(text: string): string[] {
+  return text.split(/[\s,]+/).filter(Boolean);
+}
+
+/** A browser sends only scheme, host and port, so anything else would never match. */
+function isOrigin(text: string): boolean {
+  return (
+    /^(null|\*[^/*]*|[a-z*][\w+.*-]*:\/\/[^/?#]+)\/?$/i.test(text) && text.split("*").length <= 2
+  );
+}
+
+function CorsDialog({
+  scope,
+  before,
+  onClose,
+}: {
+  scope: Scope;
+  before?: Xml;
+  onClose: () => void;
+}) {
+  const stored = {
+    methods: valuesOf(before, "AllowedMethod"),
+    headers: valuesOf(before, "AllowedHeader").join(", "),
+    exposed: valuesOf(before, "ExposeHeader").join(", "),
+  };
+  const storedOrigins = valuesOf(before, "AllowedOrigin");
+  const [use, setUse] = useState<Use>(before ? "custom" : "uploads");
+  const [allowed, setAllowed] = useState(before ? stored : PRESETS.uploads);
+  const [origins, setOrigins] = useState(storedOrigins.join("\n"));
+  const [id, setId] = useState(before?.text("ID") ?? "");
+  const [seconds, setSeconds] = useState(before ? before.number("MaxAgeSeconds") : 3600);
+  const [isSent, setSent] = useState(false);
+
+  const choose = (next: Use) => {
+    setUse(next);
+    if (next !== "custom") setAllowed(PRESETS[next]);
+  };
+  const tick = (method: string, isOn: boolean) => {
+    const methods = METHODS.filter((one) =>
+      one === method ? isOn : allowed.methods.includes(one),
+    );
+    setAllowed({ ...allowed, methods });
+  };
+  const wrong = wordsIn(origins).find((one) => !isOrigin(one) && !storedOrigins.includes(one));
+  const submit = async () => {
+    setSent(true);
+    if (wrong !== undefined) return false;
+    if (allowed.methods.length === 0) throw new Error(t.owner.noMethod);
+    const each = (name: string, values: string[]) => values.map((value) => xml(name, value));
+    const after = xml("CORSRule", [
+      id !== "" && xml("ID", id),
+      ...each("AllowedOrigin", wordsIn(origins)),
+      ...each("AllowedMethod", allowed.methods),
+      ...each("AllowedHeader", wordsIn(allowed.headers)),
+      ...each("ExposeHeader", wordsIn(allowed.exposed)),
+      seconds !== undefined && xml("MaxAgeSeconds", seconds),
+      ...unknownIn(before, PARTS),
+    ]);
+    await changeRule(scope, "cors", { before, after });
+    toast(t.owner.ruleSaved);
+    return true;
+  };
+  return (
+    <Dialog
+      title={before ? t.owner.editRule : t.owner.newCorsRule}
+      submit={t.owner.save}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <Field
+        label={t.owner.origins}
+        hint={t.owner.originsHint}
+        error={isSent && wrong !== undefined && t.owner.noOrigin(visible(wrong))}
+      >
+        <TextArea required rows={2} value={origins} onChange={setOrigins} />
+      </Field>
+      {!before && (
+        <RadioCards
+          label={t.owner.pageDoes}
+          value={use}
+          onChange={choose}
+          options={(["uploads", "reads", "custom"] as const).map((value) => ({
+            value,
+            label: t.owner.corsUses[value],
+          }))}
+        />
+      )}
+      {use === "custom" && (
+        <>
+          <fieldset class="field">
+            <legend>{t.owner.methods}</legend>
+            <div class="row owner-choices">
+              {METHODS.map((method) => (
+                <Checkbox
+                  key={method}
+                  label={method}
+                  checked={allowed.methods.includes(method)}
+                  onChange={(isOn) => tick(method, isOn)}
+                />
+              ))}
+            </div>
+          </fieldset>
+          <Field optional label={t.owner.sentHeaders} hint={t.owner.sentHeadersHint}>
+            <Input
+              value={allowed.headers}
+              onChange={(headers) => setAllowed({ ...allowed, headers })}
+            />
+          </Field>
+          <Field optional label={t.owner.exposedHeaders} hint={t.owner.exposedHeadersHint}>
+            <Input
+              value={allowed.exposed}
+              onChange={(exposed) => setAllowed({ ...allowed, exposed })}
+            />
+          </Field>
+        </>
+      )}
+      <Disclosure title={t.owner.more}>
+        <Field optional label={t.owner.ruleName}>
+          <Input dir="auto" maxLength={255} value={id} onChange={setId} />
+        </Field>
+        <Field optional label={t.owner.maxAge}>
+          <NumberInput min={0} value={seconds} onChange={setSeconds} />
+        </Field>
+      </Disclosure>
+    </Dialog>
+  );
+}
+
+function sentenceOfRule(rule: Xml): string {
+  const origins = valuesOf(rule, "AllowedOrigin");
+  const methods = formatList(
+    METHODS.filter((one) => valuesOf(rule, "AllowedMethod").includes(one)),
+  );
+  return origins.includes("*")
+    ? t.owner.anyPageMay(methods)
+    : t.owner.pagesMay(formatList(origins.map(visible)), methods);
+}
+
+function CorsRow({ scope, rule }: { scope: Scope; rule: Xml }) {
+  const sentence = sentenceOfRule(rule);
+  const [headers = "", exposed = ""] = ["AllowedHeader", "ExposeHeader"].map((name) =>
+    valuesOf(rule, name).map(visible).join(", "),
+  );
+  const seconds = rule.number("MaxAgeSeconds");
+  const edit = () =>
+    openDialog((close) => <CorsDialog scope={scope} before={rule} onClose={close} />);
+  const run = async () => {
+    await changeRule(scope, "cors", { before: rule });
+    toast(t.owner.ruleRemoved);
+  };
+  const remove = () =>
+    confirm({
+      title: t.owner.askRemoveRule,
+      body: sentence,
+      action: t.owner.removeRule,
+      danger: true,
+      run,
+    });
+  return (
+    <li class="setting owner-row">
+      <div class="grow">
+        {rule.text("ID") && <strong>{visible(rule.text("ID"))}</strong>}
+        <p>{sentence}</p>
+        <p class="muted small">
+          {headers && (headers === "*" ? t.owner.sendsAny : t.owner.sends(headers))}{" "}
+          {exposed && t.owner.sees(exposed)}{" "}
+          {!!seconds && t.owner.remembers(formatDuration(seconds))}
+        </p>
+      </div>
+      {scope.info.may.cors.write && (
+        <Menu
+          label={t.owner.actionsFor(visible(rule.text("ID") || rule.text("AllowedOrigin")))}
+          items={[
+            { label: t.owner.edit, icon: "edit", onSelect: () => void edit() },
+            {
+              label: t.owner.removeRule,
+              icon: "trash",
+              danger: true,
+              onSelect: () => void remove(),
+            },
+          ]}
+        />
+      )}
+    </li>
+  );
+}
+
+export function Cors({ scope }: { scope: Scope }) {
+  const open = () => void openDialog((close) => <CorsDialog scope={scope} onClose={close} />);
+  const add = scope.info.may.cors.write && (
+    <Button kind="primary" icon="plus" onClick={open}>
+      {t.owner.addRule}
+    </Button>
+  );
+  return (
+    <Section title={t.owner.corsRules} description={t.owner.corsMeans} actions={add}>
+      <Loaded load={useStored(scope, read)}>
+        {(rules) =>
+          rules.length === 0 ? (
+            <Empty icon="globe" title={t.owner.noRules}>
+              {t.owner.noCorsMeans}
+            </Empty>
+          ) : (
+            <ul class="settings owner-rows" aria-label={t.owner.corsRules}>
+              {rules.map((rule) => (
+                <CorsRow scope={scope} rule={rule} />
+              ))}
+            </ul>
+          )
+        }
+      </Loaded>
+    </Section>
+  );
+}

@@ -1,0 +1,106 @@
+// The lifecycle rules of a bucket, as sentences.
+import type { Xml } from "../api";
+import { t } from "../texts";
+import {
+  Badge,
+  Button,
+  Empty,
+  Loaded,
+  Menu,
+  Name,
+  Section,
+  confirm,
+  toast,
+  toastError,
+  visible,
+} from "../ui";
+import { RuleWords, addRule, editRule, saveRule } from "./lifecycle_form";
+import { readRules, ruleOf, sentencesOf } from "./lifecycle_rule";
+import { type Scope, changeRule, useStored } from "./scope";
+
+/** The server names a rule that has no name. */
+const GIVEN_NAME = /^[\da-f]{32}$/;
+
+function RuleRow({ scope, element }: { scope: Scope; element: Xml }) {
+  const rule = ruleOf(element);
+  const name = GIVEN_NAME.test(rule.id) ? "" : rule.id;
+  const toggle = () =>
+    saveRule(scope, element, { ...rule, isEnabled: !rule.isEnabled }).catch((error: unknown) =>
+      toastError(t.owner.ruleNotSaved, error),
+    );
+  const run = async () => {
+    await changeRule(scope, "lifecycle", { before: element });
+    toast(t.owner.ruleRemoved);
+  };
+  const remove = () =>
+    confirm({
+      title: t.owner.askRemoveRule,
+      body: <RuleWords rule={rule} />,
+      action: t.owner.removeRule,
+      danger: true,
+      run,
+    });
+  return (
+    <li class="setting owner-row">
+      <div class="grow">
+        {(name || !rule.isEnabled) && (
+          <div class="row nowrap">
+            {name && (
+              <strong class="owner-title">
+                <Name text={name} />
+              </strong>
+            )}
+            {!rule.isEnabled && <Badge icon="pause">{t.owner.paused}</Badge>}
+          </div>
+        )}
+        <RuleWords rule={rule} />
+      </div>
+      {scope.info.may.lifecycle.write && (
+        <Menu
+          label={t.owner.actionsFor(visible(name) || (sentencesOf(rule)[0] ?? rule.id))}
+          items={[
+            { label: t.owner.edit, icon: "edit", onSelect: () => void editRule(scope, element) },
+            {
+              label: rule.isEnabled ? t.owner.pause : t.owner.resume,
+              icon: rule.isEnabled ? "pause" : "play",
+              onSelect: () => void toggle(),
+            },
+            {
+              label: t.owner.removeRule,
+              icon: "trash",
+              danger: true,
+              onSelect: () => void remove(),
+            },
+          ]}
+        />
+      )}
+    </li>
+  );
+}
+
+export function Lifecycle({ scope }: { scope: Scope }) {
+  const add = scope.info.may.lifecycle.write && (
+    <Button kind="primary" icon="plus" onClick={() => void addRule(scope, { days: 30 })}>
+      {t.owner.addRule}
+    </Button>
+  );
+  return (
+    <Section title={t.owner.lifecycleRules} description={t.owner.lifecycleMeans} actions={add}>
+      <Loaded load={useStored(scope, readRules)}>
+        {(rules) =>
+          rules.length === 0 ? (
+            <Empty icon="clock" title={t.owner.noRules}>
+              {t.owner.noLifecycleMeans}
+            </Empty>
+          ) : (
+            <ul class="settings owner-rows" aria-label={t.owner.lifecycleRules}>
+              {rules.map((element) => (
+                <RuleRow key={element.text("ID")} scope={scope} element={element} />
+              ))}
+            </ul>
+          )
+        }
+      </Loaded>
+    </Section>
+  );
+}

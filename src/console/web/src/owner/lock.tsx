@@ -1,0 +1,181 @@
+// Object lock, and the retention that new versions get. What nobody can undo needs a typed name.
+import { useState } from "preact/hooks";
+
+import { call, xml } from "../api";
+import { t } from "../texts";
+import {
+  Badge,
+  Button,
+  Dialog,
+  Field,
+  RadioCards,
+  Select,
+  Setting,
+  confirm,
+  formatTime,
+  openDialog,
+  toast,
+} from "../ui";
+import { NumberInput } from "./number_input";
+import { ChangeButton, OnOff, type Scope, replace } from "./scope";
+import { setVersioning, writePart } from "./stored";
+
+type Retention = Scope["info"]["default_retention"];
+
+const MOST = { days: 36500, years: 100 };
+
+async function read(bucket: string): Promise<Retention> {
+  return (await call("bucket", { bucket })).default_retention;
+}
+
+function writeLock(bucket: string, retention: Retention): Promise<void> {
+  const rule =
+    retention &&
+    xml("Rule", [
+      xml("DefaultRetention", [
+        xml("Mode", retention.mode),
+        retention.years ? xml("Years", retention.years) : xml("Days", retention.days ?? 0),
+      ]),
+    ]);
+  return writePart(
+    bucket,
+    "object-lock",
+    xml("ObjectLockConfiguration", [xml("ObjectLockEnabled", "Enabled"), rule]),
+  );
+}
+
+function periodOf({ days = 0, years }: NonNullable<Retention>): string {
+  return years ? t.owner.yearCount(years) : t.owner.dayCount(days);
+}
+
+function show(retention: Retention): string {
+  if (!retention) return t.owner.noRetentionMeans;
+  return (retention.mode === "COMPLIANCE" ? t.owner.complianceFor : t.owner.governanceFor)(
+    periodOf(retention),
+  );
+}
+
+function askCompliance(bucket: string, retention: NonNullable<Retention>): Promise<boolean> {
+  const end = new Date();
+  end.setUTCFullYear(
+    end.getUTCFullYear() + (retention.years ?? 0),
+    end.getUTCMonth(),
+    end.getUTCDate() + (retention.days ?? 0),
+  );
+  const title = t.owner.askCompliance(periodOf(retention));
+  return confirm({
+    title,
+    body: t.owner.complianceMeans(formatTime(end, "day")),
+    action: t.owner.lockForGood,
+    typeName: bucket,
+  });
+}
+
+function RetentionDialog({ scope, onClose }: { scope: Scope; onClose: () => void }) {
+  const seen = scope.info.default_retention;
+  const [mode, setMode] = useState(seen?.mode ?? "");
+  const [unit, setUnit] = useState<keyof typeof MOST>(seen?.years ? "years" : "days");
+  const [amount, setAmount] = useState<number | undefined>(seen?.years ?? seen?.days ?? 30);
+  const submit = async () => {
+    const wanted = mode ? { mode, [unit]: amount } : undefined;
+    if (wanted?.mode === "COMPLIANCE" && !(await askCompliance(scope.bucket, wanted))) return false;
+    const write = async () => {
+      await writeLock(scope.bucket, wanted);
+      toast(t.owner.saved(t.owner.retention));
+    };
+    return replace(scope, { seen, read, show, write });
+  };
+  return (
+    <Dialog
+      title={t.owner.retention}
+      description={t.owner.retentionScope}
+      submit={t.owner.save}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <RadioCards
+        label={t.owner.mode}
+        value={mode}
+        onChange={setMode}
+        options={[
+          { value: "", label: t.owner.none, hint: t.owner.noRetentionMeans },
+          { value: "GOVERNANCE", label: t.owner.governance, hint: t.owner.governanceHint },
+          { value: "COMPLIANCE", label: t.owner.compliance, hint: t.owner.complianceHint },
+        ]}
+      />
+      {mode && (
+        <Field label={t.owner.lockedFor}>
+          <div class="row nowrap">
+            <NumberInput required max={MOST[unit]} value={amount} onChange={setAmount} />
+            <Select
+              label={t.ui.unit}
+              value={unit}
+              onChange={setUnit}
+              options={[
+                { value: "days", label: t.owner.days },
+                { value: "years", label: t.owner.years },
+              ]}
+            />
+          </div>
+        </Field>
+      )}
+    </Dialog>
+  );
+}
+
+function askLock({ bucket, changed }: Scope): Promise<boolean> {
+  const run = async () => {
+    try {
+      const now = await call("bucket", { bucket });
+      // Somebody else was faster, and may have set a default that would be lost.
+      if (now.has_lock) return;
+      if (now.versioning !== "enabled") await setVersioning(bucket, "Enabled");
+      await writeLock(bucket, undefined);
+      toast(t.owner.saved(t.owner.objectLock));
+    } finally {
+      changed();
+    }
+  };
+  return confirm({
+    title: t.owner.askLock,
+    body: t.owner.lockMeans,
+    action: t.owner.switchOn,
+    typeName: bucket,
+    run,
+  });
+}
+
+export function LockSettings({ scope }: { scope: Scope }) {
+  const { has_lock = false, default_retention: retention, may } = scope.info;
+  const edit = () => openDialog((close) => <RetentionDialog scope={scope} onClose={close} />);
+  const mode = retention?.mode === "COMPLIANCE" ? t.owner.compliance : t.owner.governance;
+  return (
+    <>
+      <Setting
+        title={t.owner.objectLock}
+        state={<OnOff isOn={has_lock} />}
+        explanation={has_lock ? t.owner.lockIsOn : t.owner.objectLockHint}
+        control={
+          !has_lock &&
+          may.lock.write && <Button onClick={() => void askLock(scope)}>{t.owner.switchOn}</Button>
+        }
+      />
+      {has_lock && (
+        <Setting
+          title={t.owner.retention}
+          explanation={show(retention)}
+          state={
+            retention ? (
+              <Badge tone="ok" icon="lock">
+                {mode}
+              </Badge>
+            ) : (
+              <Badge>{t.owner.none}</Badge>
+            )
+          }
+          control={may.lock.write && <ChangeButton what={t.owner.retention} onClick={edit} />}
+        />
+      )}
+    </>
+  );
+}

@@ -1,0 +1,125 @@
+// What the settings of one bucket share, and how they are saved. S3 cannot write a setting on a
+// condition, so each is read again just before it is written.
+import type { ComponentChildren } from "preact";
+
+import { type CallAnswer, type Xml, xml } from "../api";
+import { t } from "../texts";
+import { Badge, Button, type Load, Loaded, Setting, confirm, useLoad } from "../ui";
+import { type Part, fetchPart, writePart } from "./stored";
+
+export interface Scope {
+  bucket: string;
+  info: CallAnswer<"bucket">;
+  /** Grows with each `changed()`. */
+  round: number;
+  /** Loads everything on the screen again. */
+  changed: () => void;
+}
+
+/** `read` must be the same function in every render. */
+export function useStored<T>(
+  { bucket, round }: Scope,
+  read: (bucket: string, signal: AbortSignal) => Promise<T>,
+): Load<T> {
+  return useLoad((signal) => read(bucket, signal), [read, bucket], { refresh: round });
+}
+
+interface Replacement<T> {
+  /** What the user saw when they began to edit. */
+  seen: T;
+  read: (bucket: string) => Promise<T>;
+  show: (now: T) => ComponentChildren;
+  write: () => Promise<unknown>;
+}
+
+/** Whether it was written. If somebody else has changed the setting, the user decides. */
+export async function replace<T>(
+  scope: Scope,
+  { seen, read, show, write }: Replacement<T>,
+): Promise<boolean> {
+  try {
+    const now = await read(scope.bucket);
+    if (JSON.stringify(now) !== JSON.stringify(seen)) {
+      const body = (
+        <div class="stack owner-question">
+          <p>{t.owner.changedTo}</p>
+          <div class="card">{show(now)}</div>
+        </div>
+      );
+      const question = { title: t.owner.changedMeanwhile, body, action: t.owner.overwrite };
+      if (!(await confirm({ ...question, danger: true }))) return false;
+    }
+    await write();
+    return true;
+  } finally {
+    scope.changed();
+  }
+}
+
+const LISTS = { lifecycle: "LifecycleConfiguration", cors: "CORSConfiguration" } satisfies Partial<
+  Record<Part, string>
+>;
+const KEPT_HEADER = "x-amz-transition-default-minimum-object-size";
+
+interface RuleChange {
+  /** Undefined adds a rule. */
+  before?: Xml;
+  /** Undefined removes it. */
+  after?: Xml;
+  /** Applied to all rules before they are written. */
+  tidy?: (rule: Xml) => Xml;
+}
+
+/** Changes one rule in the list as it is stored now, so the rules of others stay. */
+export async function changeRule(
+  scope: Scope,
+  part: keyof typeof LISTS,
+  { before, after, tidy }: RuleChange,
+): Promise<void> {
+  try {
+    const stored = await fetchPart(scope.bucket, part);
+    const rules = stored?.xml.children ?? [];
+    const at = before ? rules.map(String).indexOf(String(before)) : rules.length;
+    if (at < 0) throw new Error(t.owner.ruleChanged);
+    rules.splice(at, 1, ...(after ? [after] : []));
+    const body = rules.length > 0 ? xml(LISTS[part], tidy ? rules.map(tidy) : rules) : undefined;
+    const kept = stored?.headers.get(KEPT_HEADER);
+    await writePart(scope.bucket, part, body, kept ? { [KEPT_HEADER]: kept } : undefined);
+  } finally {
+    scope.changed();
+  }
+}
+
+/** The children of a stored element that a form has no field for. */
+export function unknownIn(element: Xml | undefined, known: readonly string[]): Xml[] {
+  return element?.children.filter(({ name }) => !known.includes(name)) ?? [];
+}
+
+interface StoredSettingProps<T> {
+  title: string;
+  load: Load<T>;
+  children: (data: T) => Omit<Parameters<typeof Setting>[0], "title">;
+}
+
+/** A `Setting` that waits for its data, and shows in its own place why that is missing. */
+export function StoredSetting<T>({ title, load, children }: StoredSettingProps<T>) {
+  if (load.hasData && load.error === undefined)
+    return <Setting title={title} {...children(load.data as T)} />;
+  return (
+    <Setting title={title} explanation="">
+      <Loaded load={{ ...load, hasData: false }}>{() => null}</Loaded>
+    </Setting>
+  );
+}
+
+export function OnOff({ isOn }: { isOn: boolean }) {
+  return <Badge tone={isOn ? "ok" : "neutral"}>{isOn ? t.owner.isOn : t.owner.isOff}</Badge>;
+}
+
+export function ChangeButton({ what, onClick }: { what: string; onClick: () => unknown }) {
+  return (
+    <Button label={t.owner.changeThis(what)} onClick={() => void onClick()}>
+      {t.owner.change}
+    </Button>
+  );
+}
