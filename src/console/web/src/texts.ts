@@ -1239,9 +1239,568 @@ export const t = {
 
   // Health, nodes and encryption.
   operator: {
-    encryption: "Encryption",
+    // The status
+    askAnother: "This page keeps asking. You can also open the console of another node.",
+    manual: (page: string) => `Manual: ${page}`,
+    noAnswer: (node: string) => `${node} does not answer`,
+    noStatus: (node: string) => `${node} cannot tell the status`,
+    onlyRoot: "While too few voters are up, only root can see the status. This page keeps asking.",
+    statusOf: (time: string) => `What you see is from ${time}, and may be out of date.`,
+
+    // The verdict, and what the data survives
+    allSurvive: (borne: string, fatal: string) =>
+      `Every object survives the loss of ${borne}${fatal && `, but not all survive that of ${fatal}`}.`,
+    alone: "This is the only node: objects do not survive the loss of its disk.",
+    aloneAdvice:
+      "Losing it stops everything. Put the data directory on redundant storage, keep backups, or add two more nodes.",
+    amount: (objects: number, size: string) => `${count(objects, "object", "objects")} (${size})`,
+    any: {
+      nodes: (n: number) => (n === 1 ? "any node" : `any ${n} nodes`),
+      hosts: (n: number) => (n === 1 ? "any host" : `any ${n} hosts`),
+      zones: (n: number) => (n === 1 ? "any zone" : `any ${n} zones`),
+    },
+    atRisk: (amount: string) => `${amount} would not survive the loss of one more node.`,
+    countsHint:
+      "Each version and each part of an upload counts as an object here. “Planned” is what new objects survive while all nodes are up.",
+    countsTitle: "What survives how many more losses",
+    lastKnown: (text: string) => `Last known: ${text}`,
+    maybeMoreAlarms: (why: string) => `There may be more alarms: ${why}.`,
+    moreLosses: ["No more", "1 more", "2 or more"],
+    newSurvive: (borne: string, fatal: string) =>
+      `New objects survive the loss of ${borne}${fatal && `, but not that of ${fatal}`}.`,
+    newSurviveNothing: "New objects would not survive the loss of one more node.",
+    noCounts: (why: string, nodes: number) =>
+      `What survives is not known${why && `: ${why}`}. Objects of the present profile survive the loss of ${count(nodes, "more node", "more nodes")}.`,
+    noCountsWithoutLeader: "What the data survives is not known while no leader answers.",
+    planned: "Planned",
+    plannedAre: (n: number) => `${n} planned`,
+    safe: (borne: string) => `Your data is safe: every object survives the loss of ${borne}.`,
+    survivesLossOf: "Survives the loss of",
+    unit: {
+      nodes: (n: number): string => (n === 1 ? "node" : "nodes"),
+      hosts: (n: number): string => (n === 1 ? "host" : "hosts"),
+      zones: (n: number): string => (n === 1 ? "zone" : "zones"),
+    },
+    unreadable: (amount: string) => `${amount} cannot be read now.`,
+    upTo: (amount: string) => `Up to ${amount}`,
+    verdict: "State of the data",
+    verdictCritical: "Act now: there is a critical alarm.",
+    verdictInfo: "Nothing needs to be done.",
+    verdictOld: "The present state is not known.",
+    verdictUnknown: "The node cannot tell right now.",
+    verdictWarning: "Something needs your attention.",
+    whole: { nodes: "a node", hosts: "a host", zones: "a zone" },
+    worstCase:
+      "This is the worst case: shards that are moving or being restored may be there already.",
+
+    // Alarms
+    alarms: "Alarms",
+    listObjects: "List the objects",
+    means: "What it means",
+    openNode: (node: string) => `Open ${node}`,
+    severities: { critical: "Critical", warning: "Warning", info: "Info" } as Partial<
+      Record<string, string>
+    >,
+    toHealth: "See the alarms",
+    toNodes: "See the nodes",
+    toUsage: "See usage and quotas",
+    whatToDo: "What to do",
+
+    // The figures of the first screen
+    freeSpace: "Free space",
     health: "Health",
+    leads: (node: string) => `${node} is the leader`,
+    nodesUp: "Nodes up",
+    objectsIn: (objects: number, buckets: number) =>
+      `${count(objects, "object", "objects")} in ${count(buckets, "bucket", "buckets")}`,
+    ofDisk: (used: string, size: string, node: string) => `${used} of ${size} on ${node} is in use`,
+    ofDisks: (used: string, size: string) => `${used} of ${size} is in use`,
+    overview: "Overview",
+    soManyOf: (part: string, whole: string) => `${part} of ${whole}`,
+    stored: "Stored",
+    usable: (percent: number) => `${percent}% of the capacity is usable`,
+    usedSpace: "Space in use",
+
+    // Work under way
+    addingRedundancy: (profile: string) =>
+      `Objects without redundancy are being stored anew as ${profile}`,
+    bytesLeft: (percent: string, size: string) => `${percent}, ${size} left`,
+    counting: "Counting…",
+    draining: (node: string) => `${node} gives its shards away`,
+    droppingOld: "Old shards are being dropped",
+    encrypting: "Older objects are being encrypted",
+    moving: "Shards are being moved",
+    nextLevel: (level: number, next: number, why: string) =>
+      `The cluster is at level ${level}. It goes to level ${next} by itself${why ? ` and waits for this: ${why}` : " now"}. Until then each node can go back to the release it ran before; afterwards it cannot.`,
+    repairing: "Nodes fetch or rebuild the shards that they lack",
+    shardsLeft: (shards: number, size: string) => `${count(shards, "shard", "shards")}, ${size}`,
+    slotsLeft: (slots: number) => `${count(slots, "slot", "slots")} to complete`,
+    storingAndEncrypting: (profile: string) =>
+      `Objects are being stored anew as ${profile} and encrypted`,
+    storingAnew: (profile: string) => `Objects are being stored anew as ${profile}`,
+    timeLeft: (time: string) => `about ${time}`,
+    upgrade: "An upgrade is under way",
+    upgradeAdvice: "Upgrade one node at a time. Before each, ask whether you can stop it.",
+    votersChange: "A change of the voters is under way.",
+    waiting: (why: string) => `Waiting: ${why}`,
+    work: "Under way",
+
+    // Graphs
+    activity: "Activity",
+    answered: "Answered",
+    errorsAndRefusals: "Errors and refusals",
+    failed: "Failed",
+    historyFailed: "The graphs could not be loaded",
+    historyLacks: (nodes: string) => `Not included, for lack of an answer: ${nodes}.`,
+    lastDay: "Last 24 hours",
+    lastHour: "Last hour",
+    lastQuarter: "Last 15 minutes",
+    latency: "Latency of the slowest node",
+    leftToDo: "Left to do",
+    lineSummary: (line: string, least: string, most: string) =>
+      `${line}: between ${least} and ${most}.`,
+    median: "Median",
+    milliseconds: (n: string) => `${n} ms`,
+    noHistory: "There is no history yet. The first values come in a few seconds.",
+    noValue: "no value",
+    noValues: (line: string) => `${line}: no values.`,
+    p99: "99%",
+    perSecond: (amount: string) => `${amount}/s`,
+    range: "Time range",
+    received: "In",
+    refused: "Refused",
+    remembered: (some: number, all: number) => `Only ${some} of ${all} nodes`,
+    repairAndMoves: "Repair and moves",
+    requests: "Requests",
+    seconds: (n: string) => `${n} s`,
+    sent: "Out",
+    shaded: "Shaded: not all nodes remember that time.",
+    throughput: "Throughput",
+    withParity: "Shards, with parity",
+    youngHistory: (time: string) =>
+      `The history goes back only ${time}: a node forgets it when it restarts.`,
+
+    // Usage and quotas
+    bucket: "Bucket",
+    bucketCount: (n: number) => count(n, "bucket", "buckets"),
+    byBucket: "By bucket",
+    byOwner: "By owner",
+    byteRate: "Bytes a second",
+    clearQuota: "Remove quota",
+    firstRows: (n: number) => `Only the first ${count(n, "row is", "rows are")} shown.`,
+    lockedBytes: (size: string) => `${size} locked`,
+    markerCount: (n: number) => count(n, "delete marker", "delete markers"),
+    noBuckets: "There are no buckets",
+    noQuota: "None",
+    objectCount: (n: number) => count(n, "object", "objects"),
+    objects: "Objects",
+    objectsHint: "Old versions count; delete markers do not.",
+    onlyOwner: (owner: string) => `Only of ${owner}`,
+    overQuota:
+      "It holds more than that already. Nothing is deleted; writes that add more are refused.",
+    owner: "Owner",
+    quota: "Quota",
+    quotaCleared: (name: string) => `${name} has no quota now.`,
+    quotaHint: "A write beyond a limit is refused. An empty field is no limit.",
+    quotaOf: (name: string) => `Quota of ${name}`,
+    quotaSaved: (name: string) => `The quota of ${name} is saved.`,
+    rateHint: "It holds on each node by itself.",
+    requestRate: "Requests a second",
+    requestsASecond: (n: number) => `${count(n, "request", "requests")}/s`,
+    save: "Save",
+    showMore: "Show more",
+    size: "Size",
+    sizeHint: "All versions and unfinished uploads count.",
+    uploadCount: (n: number) => count(n, "unfinished upload", "unfinished uploads"),
+    usage: "Usage",
+    usageBy: "Show usage",
+    usageCounting:
+      "What was stored before the upgrade is still being counted. Rows with * are not complete: locked bytes are missing, delete markers count as versions, and an owner may lack buckets.",
+    usageFailed: "Usage could not be listed",
+    usageHint: "Sizes are counted as clients sent them, with all versions. Parity comes on top.",
+    usageWaits:
+      "Owners, delete markers and locked bytes are counted once all nodes run 0.8.0 or later. Until then, rows with * show no locked bytes, and delete markers as versions.",
+    user: "User",
+    userQuota: "Set a user’s quota",
+    userQuotaHint:
+      "Size and objects count all buckets that the user owns, whoever writes to them. An empty field is no limit.",
+    versionCount: (n: number) => count(n, "version", "versions"),
+
+    // Objects at risk, and losses
+    acceptLoss: "If you have no copy: end its alarm. It asks first, and removes nothing",
+    lossAccepted: "Its loss was accepted.",
+    losses: "What was done about lost versions",
+    lossesFailed: "What was done about lost versions could not be listed",
+    lostHint: "These commands work only in a shell on a node, as the user of the service.",
+    lostTitle: "This version is lost",
+    noneUnsafe: "There are none",
+    object: "Object",
+    putBack: "If you have a copy in FILE: put it back",
+    remediesFor: (key: string) => `What to do about ${key}`,
+    risks: {
+      "at-risk": { text: "At risk", meaning: "It survives no further failure." },
+      unavailable: { text: "Unavailable", meaning: "It needs nodes that are down." },
+      "no-key": { text: "No key", meaning: "Its master key cannot be opened." },
+      lost: { text: "Lost", meaning: "Too little of it is left." },
+    } as Partial<Record<string, { text: string; meaning: string }>>,
+    show: "Show",
+    showAll: "At risk or unreadable",
+    showAtRisk: "Only at risk",
+    showLost: "Only unreadable",
+    state: "State",
+    unknownDamage: "Damage that no read and no scrub has found yet is not known.",
+    unsafeFailed: "The objects could not be listed",
+    unsafeHint:
+      "A node that is down counts as failed. With only one node, all objects are at risk. The list looks at every object: with millions of them this takes minutes.",
+    unsafeObjects: "Objects at risk",
+    version: (id: string) => `Version ${id}`,
+    whatWasDone: "What was done",
+    when: "When",
+
+    // The retention report
+    bypassed: (user: string, times: number) =>
+      `${user} bypassed governance mode ${count(times, "time", "times")}`,
+    bypassTimes: (first: string, last: string, action: string, version: string, key: string) =>
+      `First at ${first}. The last time, at ${last}, ${action} ${version} of ${key}.`,
+    chooseBucket: "Name a bucket",
+    held: "The bucket is held.",
+    isFree: "Free",
+    isLocked: "Locked",
+    legalHold: "Legal hold",
+    legalHoldOff: "Legal hold is off",
+    lock: "Lock",
+    lockCounts: (locked: number, free: number) =>
+      `${count(locked, "version is", "versions are")} locked; ${free} more had a lock.`,
+    lockedLater: "The bucket got object lock later.",
+    locks: "Locks",
+    neverBypassed: "Nobody has ever bypassed governance mode here.",
+    noBypassRecorded: "No bypass of governance mode is recorded here.",
+    noLocks: "No version has or had a lock",
+    releaseBucket: "When the locks are set again, release the bucket in a shell on a node",
+    released: (time: string) => `The operator released the bucket at ${time}.`,
+    reportFailed: "The report could not be made",
+    reportGoesOn: "The report is not complete yet. Who bypassed a lock is told at its end.",
+    reportHint: "The report lists its versions that have or had a lock, and who got past one.",
+    retainedUntil: (mode: string, time: string) => `${mode} until ${time}`,
+    rollback: (time: string, to: string, source: string, node: string) =>
+      `At ${time} the metadata went back to its state of ${to} (from a ${source} of node ${node}). Locks that were set in between may be missing.`,
+    showReport: "Show report",
+    since: (time: string) => `since ${time}`,
+    wholeReport: "The whole report as CSV, in a shell on a node",
+
+    // Nodes
+    allNodes: "Cluster",
+    behind: (entries: number) => `${count(entries, "entry", "entries")} behind`,
+    beyondRepair: (shards: number) => `${count(shards, "shard", "shards")} beyond repair`,
+    blobsToCopy: (blobs: number) => `${count(blobs, "blob", "blobs")} left to copy`,
+    corruptSlices: (slices: number) =>
+      `Found ${count(slices, "corrupt slice", "corrupt slices")} since its start`,
+    diskFull: "Disk full",
+    filterNodes: "Filter by name, place or state",
+    freeOf: (free: string, total: string) => `${free} free of ${total}`,
+    hostNamed: (host: string) => `Host ${host}`,
+    isEmpty: "Empty: it can be removed",
+    keepsSlots: (slots: number) =>
+      `Keeps ${count(slots, "slot", "slots")} until others can take them`,
+    keyLocked: "Cannot open a master key",
+    nodeCount: (n: number) => count(n, "node", "nodes"),
     nodes: "Nodes",
+    noLeader: "The nodes cannot be shown",
+    noLeaderHint:
+      "No leader answers. If this lasts, start the voters that are down, or repair the network between them.",
+    noMetadata: "Takes no part in the metadata",
+    noNodeMatches: "No node matches",
+    notHeard: "Not heard yet",
+    noZone: "No zone",
+    restores: (shards: number, size: string) =>
+      `Restores ${count(shards, "shard", "shards")}, ${size}`,
+    roles: { leader: "Leader", voter: "Voter", learner: "Learner", joining: "Joining" } as Partial<
+      Record<string, string>
+    >,
+    silentFor: (time: string) => `Silent for ${time}`,
+    slotsToCopy: (slots: number) => `${count(slots, "slot", "slots")} left to copy`,
+    spaceIsComing: "Disk full; space is coming: shards move to other nodes",
+    states: {
+      up: "Up",
+      down: "Down",
+      degraded: "Degraded",
+      draining: "Draining",
+      drained: "Drained",
+    } as Partial<Record<string, string>>,
+    takesPlaceOf: (node: string) => `Takes the place of ${node}`,
+
+    // One node
+    acceptDisk: "Accept the disk",
+    acceptDiskHint:
+      "The node forgets the errors of its disk, and learns anew how fast it is. Do this if you have moved its data to a slower disk on purpose, or have repaired the cause. Do not do it for a disk that is dying: replace the node.",
+    acceptDiskTitle: (node: string) => `Take the disk of ${node} as healthy?`,
+    afterwards: "Then",
+    arrivingAdvice:
+      "It was admitted, but has not answered yet. Start it, and check that the nodes reach its address.",
+    capacity: "Counts as",
+    clusterAddress: "Cluster address",
+    disk: "Disk",
+    diskAccepted: (node: string, wasDegraded: boolean) =>
+      wasDegraded ? `${node} is not degraded any more.` : `${node} was not degraded.`,
+    drain: "Drain",
+    drainAnyway: (profile: string) => `Drain and use ${profile}`,
+    drainHint:
+      "It gives its shards to the other nodes and takes no new ones. Meanwhile it serves clients, and objects stay as safe as before. When it is empty, you can remove it. You can cancel the drain.",
+    drainTitle: (node: string) => `Drain ${node}?`,
+    fullIn: "Full in",
+    giveUp: "Give it up, in a shell on a running node. It asks first",
+    giveUpHint:
+      "The others may have too few shards to restore what it held. If its disk can be saved, or its process started, do that. If you give it up, those objects are lost for good.",
+    handOver: "Hand over leadership",
+    holdsLevel: "It keeps the level from rising",
+    host: "Host",
+    id: "Id",
+    isReplaced: (successor: string, node: string) =>
+      `${successor} takes the place of ${node}. When it has all shards, ${node} leaves the cluster by itself.`,
+    leadsNow: (node: string) => `${node} leads now.`,
+    level: "Level",
+    makeLeader: "Make it the leader",
+    moreFor: (name: string) => `Actions for ${name}`,
+    nodesLeft: (node: string, nodes: number) =>
+      `Without ${node}, objects have ${count(nodes, "node", "nodes")}.`,
+    noProgress: "If it makes no progress",
+    noSuchNode: (name: string) => `No member is called ${name}.`,
+    now: "Now",
+    onHost: (host: string) => `On ${host}`,
+    onItsMachine: "On its machine, unless a new node runs there",
+    onlyHere: (here: string, node: string) =>
+      `This console can scrub or accept only the disk of ${here}, which serves it. Open the console of ${node}, or use a shell there.`,
+    release: "Release",
+    remove: "Remove",
+    removed: (node: string) =>
+      `${node} is no member any more. Stop it, if it runs; its data directory is of no more use.`,
+    removeHint:
+      "It is empty, so no data is lost. This cannot be undone: to use the machine again, it must join with an empty data directory and a new token.",
+    removesConsole:
+      "This node serves the page that you see. Afterwards, open the console of another node.",
+    removeTitle: (node: string) => `Remove ${node} for good?`,
+    replace: "Replace",
+    replaceAdvice:
+      "If its disk is lost, replace it: a new node takes exactly its shards. To go on with one node less, drain it and then remove it.",
+    s3Address: "S3 address",
+    scrub: "Scrub",
+    scrubAt: (percent: string, passes: number) =>
+      `At ${percent}; ${count(passes, "whole pass", "whole passes")} since its start`,
+    scrubbed: (found: number, waiting: number, lost: number) =>
+      `Everything was read. Damaged shards found since the node started: ${found}.${waiting > 0 ? ` To be restored now: ${waiting}.` : ""}${lost > 0 ? ` Beyond repair: ${lost}.` : ""}`,
+    scrubHint:
+      "A node reads and verifies all its shards once a week. Scrub now if you do not trust its disk.",
+    scrubNow: "Scrub now",
+    servesPage: "Serves this page",
+    slots: "Slots",
+    smallerProfile: "This needs a smaller profile",
+    space: "Space",
+    startAdvice:
+      "If its disk is good, start it: it fetches what it missed. No data is moved while it is down.",
+    stays: (node: string) => `${node} stays, and takes shards.`,
+    storedAnewFirst: (size: string, node: string) =>
+      `${size} are stored anew for that before ${node} gives its shards away.`,
+    undrain: "Cancel the drain",
+    uptime: "Running for",
+    zone: "Zone",
+
+    // Stopping
+    cannotStop: "No, do not stop it",
+    canStop: (nodes: string) => `Yes: the others keep serving without ${nodes}`,
+    canStopAny: "Can I stop…?",
+    canStopFailed: "There is no answer, so do not stop it",
+    canStopHint:
+      "The leader asks all nodes whether clients could go on. Nothing is stopped from here.",
+    canStopIt: "Can I stop it?",
+    canStopMeans: "This does not mean that the cluster survives another failure meanwhile.",
+    choose: "Choose…",
+    stoppable: {
+      node: (name: string) => `Node ${name}`,
+      host: (name: string) => `Host ${name}`,
+      zone: (name: string) => `Zone ${name}`,
+    },
+    whatToStop: "Node, host or zone",
+
+    // Adding and replacing
+    addHint: "Describe the new node, and you get the command that makes it join.",
+    addNode: "Add a node",
+    address: "Address",
+    addressHint: "Where the other nodes reach it.",
+    addTwo: "If you have one node, add two. A cluster of two nodes works only while both are up.",
+    admitted: (node: string) => `${node} was admitted. Waiting for it to start…`,
+    asService: "As the installed service",
+    asServiceHint: "With systemd, on a machine of its own.",
+    back: "Back",
+    badAddress: "Give an IP address of the new machine and a port.",
+    badLabel: "Use up to 63 letters, digits, dots, dashes or underscores.",
+    command: "Command",
+    directory: "Data directory",
+    inTerminal: "In a terminal",
+    inTerminalHint: "To try it out, also on the same machine.",
+    joined: (node: string) => `${node} has joined`,
+    joinedHint:
+      "The rest happens by itself: it copies the metadata and gets its share of the shards.",
+    loopback: (node: string, address: string) =>
+      `Other machines cannot reach ${node} at ${address}`,
+    loopbackAdvice:
+      "Only a node on the same machine can join now. For another machine, first restart the nodes with `-listen` and an address that it reaches.",
+    nameHint: "A new one, unique in the cluster.",
+    nameTaken: "A member has this name.",
+    onNewMachine: "On the machine of the new node:",
+    replaceHint: "A new node with a new name takes exactly its shards. Nothing else is moved.",
+    replaceTitle: (node: string) => `Replace ${node}`,
+    showCommand: "Show the command",
+    stepBinary: (release: string) => `Put Hamster ${release} on the \`PATH\`.`,
+    stepCopySettings:
+      "Copy `/etc/hamster/hamster.env` from another node: all nodes need the same key pair of root, and the same master key if they have one. In `HAMSTER_FLAGS`, put in the addresses and the zone of this machine.",
+    stepInstall: (release: string) => `Install Hamster ${release}. Do not run \`init\`.`,
+    stepNewDisk:
+      "On the old machine with a new disk, do this instead: stop the service, mount the empty disk at `/var/lib/hamster`, and run `chown hamster: /var/lib/hamster`.",
+    stepPort: (address: string) => `Let the other nodes reach \`${address}\`.`,
+    stepRootKey:
+      "Set `HAMSTER_ACCESS_KEY_ID` and `HAMSTER_SECRET_ACCESS_KEY` to the key pair of root, as on the other nodes. If they have a master key, add the same flag for it to the command.",
+    stepRun: "Run this command, and leave it running:",
+    stepRunAsRoot: "Run this command as root:",
+    tokenHint: (time: string) => `Keep it secret: its token lets one node join, until ${time}.`,
+    waitingFor: (node: string) => `Waiting for ${node} to join…`,
+    way: "How will it run?",
+    zoneHint: "Its rack, room or site.",
+    zoneNeeded: "Name one on all nodes, or on none.",
+
+    // The profile
+    allStoredAs: (profile: string) => `All objects are stored as ${profile}.`,
+    automatic: "Automatic",
+    automaticHint: "The largest profile that the number of nodes allows.",
+    changeProfile: "Change profile",
+    changeProfileHint:
+      "It is for new objects. A profile that you choose stays when nodes are added, and a node that it needs cannot be drained.",
+    chosen: "Chosen",
+    olderObjects: (list: string) => `Older objects: ${list}. Optimizing stores them anew.`,
+    optimize: "Optimize",
+    optimizeHint:
+      "Each object of another profile is read and written again; clients go first. Objects keep their version ids, ETags and dates. You can stop it, and what is done stays done.",
+    optimizeStopped: "No more objects are stored anew.",
+    optimizeTitle: (profile: string) => `Store older objects as ${profile}?`,
+    outdatesBackups:
+      "An older backup of the metadata cannot restore objects that are stored anew. When this is done, run `hamster backup-metadata FILE` again.",
+    profile: "Storage profile",
+    profileHint: (nodes: number, percent: number, losses: number) =>
+      `Needs ${nodes} nodes. ${percent}% usable; survives the loss of ${count(losses, "node", "nodes")}.`,
+    profileMeans: (profile: string, percent: number, losses: string) =>
+      `${profile}: ${percent}% of the capacity is usable; objects of this profile survive the loss of ${losses}.`,
+    profileSet: (profile: string) =>
+      `New objects are stored as ${profile}. Older ones stay as they are until you optimize.`,
+    shards: (data: number, parity: number) =>
+      `${data} data and ${count(parity, "parity shard", "parity shards")}`,
+    stopOptimizing: "Stop optimizing",
+    storedAs: (size: string, profile: string) => `${size} as ${profile}`,
+
+    // Encryption
+    allEncrypted: "No stored object is unencrypted.",
+    countNow: "Count",
+    encrypted: "Encrypted",
+    encryptingStopped: "No more older objects are encrypted. Those that are stay so.",
+    encryption: "Encryption",
+    encryptionHint:
+      "It protects the content of objects on the disks. Names, metadata and tags are not encrypted.",
+    encryptOlder: "Encrypt all",
+    encryptOlderHint:
+      "New objects are encrypted from now on. Each older one is read and stored again, encrypted; clients go first. The readable copies stay on the disks until their space is used again.",
+    encryptOlderTitle: "Encrypt all objects?",
+    keepTheKey:
+      "Keep a safe copy of `cluster.secret`, and of the master key if the nodes have one. Without them, encrypted objects are lost.",
+    mayNotCount: "Only somebody who may change encryption can count those that are not encrypted.",
+    newEncrypted: "All new objects are encrypted. Clients need no key and no change.",
+    newObjects: "New objects",
+    newOnRequest: "They are encrypted only if a client or a bucket asks for it.",
+    notCounted:
+      "Those that are not encrypted have not been counted. Counting looks at every object.",
+    notEncrypted: (amount: string) => `Not encrypted: ${amount}.`,
+    olderUnderWay: "The cluster goes on with this when you leave the page.",
+    onRequest: "On request",
+    stopEncrypting: "Stop encrypting",
+    storedObjects: "Stored objects",
+    turnOff: "Turn off",
+    turnOffHint:
+      "New objects are then encrypted only if a client or a bucket asks for it. Encrypted ones stay so.",
+    turnOffTitle: "Stop encrypting all new objects?",
+    turnOn: "Turn on",
+    turnOnHint:
+      "Clients need no key and no change; uploads that run at this moment must be repeated. Older objects stay as they are.",
+    turnOnTitle: "Encrypt all new objects?",
+
+    // Master keys
+    create: "Create",
+    disable: "Disable",
+    disableHint: (bodies: number) =>
+      `Objects that are encrypted with it cannot be read or written until you enable it again. It encrypts ${count(bodies, "stored body", "stored bodies")}.`,
+    disableTitle: (key: string) => `Disable ${key}?`,
+    enable: "Enable",
+    enableHint: "Objects that are encrypted with it can be read and written again.",
+    enableTitle: (key: string) => `Enable ${key}?`,
+    keptBy: (what: string) => `Protected by ${what}`,
+    keyCreated: (key: string) => `The key ${key} is ready.`,
+    keyDisabled: "Disabled",
+    keyNameHint:
+      "Letters, digits and :/_.- Clients name it with `--sse aws:kms --sse-kms-key-id NAME`.",
+    keyReady: "Ready",
+    keyRotating: (done: string, all: string) => `Rotating: ${done} of ${all} use the new key`,
+    keysFailed: "The master keys could not be listed",
+    keyVersion: "Version",
+    lockedFor: (key: string, bodies: number) =>
+      `${key} is locked for ${count(bodies, "stored body", "stored bodies")}`,
+    masterKeys: "Master keys",
+    masterKeysHint: "Each encrypted object has a key of its own, which a master key protects.",
+    needsOldKey: "Needs `-old-master-key`",
+    newKey: "Create a key",
+    newKeyHint:
+      "With a key for each team or project, you can disable one of them. A key cannot be deleted.",
+    newKeyInUse: "The new key is in use.",
+    noKeys: "There are no keys yet",
+    noKeysHint: "The cluster makes its own when it first needs one.",
+    ownKey: "Key of the cluster",
+    rotate: "Rotate",
+    rotateKeyHint:
+      "A new key protects the keys of all its objects; the objects themselves are not read or written. When nothing needs the old key any more, it is deleted. Clients notice nothing.",
+    rotateKeyTitle: (key: string) => `Rotate “${key}”?`,
+    storedBodies: "Stored bodies",
+
+    // Rotations
+    caRotation: {
+      about:
+        "The nodes know each other by certificates of the cluster’s own CA. They renew them by themselves.",
+      action: "Rotate the CA",
+      afterwards: "Tokens for new nodes that were made before are refused, too.",
+      done: "All nodes have new certificates, and the old ones are refused",
+      how: "All nodes get certificates of a new CA, while clients are served. A node that is down delays the end: it gets its certificate when it is back.",
+      question: "Give all nodes new certificates?",
+      running: "The nodes get new certificates",
+      seen: "Dismiss",
+      title: "Certificates of the nodes",
+      warning:
+        "Afterwards the old certificates are refused, and so are tokens for new nodes that were made before.",
+    },
+    resealed: (n: number) => `${count(n, "secret is", "secrets are")} encrypted anew`,
+    rotationFailed: "The state of rotations could not be read",
+    secretRotation: {
+      about:
+        "The file `cluster.secret` protects the master keys, the secret keys of users, and the key of the CA.",
+      action: "Rotate the secret",
+      afterwards:
+        "Now replace your safe copy of `cluster.secret` with the file in a node’s data directory.",
+      done: "The new cluster secret is in use, and the old one opens nothing any more",
+      how: "It is replaced on all nodes, while clients are served. All nodes must be up: one that is down delays the end.",
+      question: "Replace the cluster secret?",
+      running: "The cluster gets a new secret",
+      seen: "I have replaced it",
+      title: "Cluster secret",
+      warning:
+        "Afterwards your safe copy of `cluster.secret` opens nothing. You must replace it with the new file.",
+    },
+    secrets: "Secrets of the cluster",
+    secretsHint:
+      "If somebody may have a disk or a backup of a node, rotate the secret, then the master keys, then the CA, and give the users new keys.",
+    waitsFor: (what: string) => `Waiting for ${what}`,
   },
 
   // Users, groups, policies, roles, providers, and one's own keys.

@@ -1,17 +1,7 @@
-// Health, nodes and encryption.
+// Health, nodes and encryption. They say what `hamster status` and the other verbs say, and ask
+// the same questions.
 import "./operator.css";
 
-import { t } from "../texts";
-import { NotFound, Page } from "../ui";
-
-export function Health({ path }: { path: readonly string[] }) {
-  return path.length > 0 ? <NotFound /> : <Page title={t.operator.health} />;
-}
-
-export function Nodes({ path }: { path: readonly string[] }) {
-  return path.length > 0 ? <NotFound /> : <Page title={t.operator.nodes} />;
-}
-
-export function Encryption({ path }: { path: readonly string[] }) {
-  return path.length > 0 ? <NotFound /> : <Page title={t.operator.encryption} />;
-}
+export { Encryption } from "./encryption";
+export { Health } from "./health";
+export { Nodes } from "./nodes";

@@ -1,0 +1,105 @@
+// The alarms in the server's words and order. Those of one kind share their advice.
+import type { Alarm, Status } from "api-types";
+
+import { may } from "../api";
+import { href, links } from "../router";
+import { t } from "../texts";
+import { Badge, Facts, LinkButton, Name, Section, type Tone } from "../ui";
+import { membersOf } from "./facts";
+import { Manual, Prose } from "./words";
+
+const MOST_LINKS = 6;
+
+interface Step {
+  label: string;
+  href: string;
+}
+
+/** The screen that does what the alarm advises. */
+function screenFor({ name }: Alarm): Step | false {
+  const objects = (show: string) =>
+    may("admin:ListUnsafeObjects") && {
+      label: t.operator.listObjects,
+      href: href(["health", "objects"], { show }),
+    };
+  switch (name) {
+    case "objects_at_risk":
+      return objects("at-risk");
+    case "objects_unreadable":
+    case "shards_beyond_repair":
+      return objects("lost");
+    case "quota_nearly_full":
+      return may("admin:ListUsage") && { label: t.operator.toUsage, href: links.health("usage") };
+    case "layout_stuck":
+      return { label: t.operator.toNodes, href: links.nodes() };
+    default:
+      return false;
+  }
+}
+
+function stepsFor(alarms: readonly Alarm[], status: Status): Step[] {
+  const nodes = membersOf(status).map((member) => member.node);
+  const [first] = alarms;
+  const screen = first && screenFor(first);
+  if (screen) return [screen];
+  return alarms
+    .filter(({ name, subject }) => name !== "quota_nearly_full" && nodes.includes(subject))
+    .slice(0, MOST_LINKS)
+    .map(({ subject }) => ({ label: t.operator.openNode(subject), href: links.nodes(subject) }));
+}
+
+function AlarmCard({ alarms, steps }: { alarms: readonly Alarm[]; steps: readonly Step[] }) {
+  const [first] = alarms;
+  if (!first) return null;
+  const tones: Partial<Record<string, Tone>> = { critical: "danger", warning: "warning" };
+  const tone = tones[first.severity] ?? "info";
+  return (
+    <li class={`card stack operator-alarm tone-${tone}`}>
+      <div class="operator-alarm-head">
+        <Badge tone={tone}>{t.operator.severities[first.severity] ?? first.severity}</Badge>
+        <div>
+          {alarms.map((alarm) => (
+            <h3 key={alarm.subject}>
+              <Name wrap text={alarm.text} />
+            </h3>
+          ))}
+        </div>
+      </div>
+      <Facts
+        facts={[
+          [t.operator.means, <Prose text={first.meaning} />],
+          [t.operator.whatToDo, <Prose text={first.action} />],
+        ]}
+      />
+      <div class="row">
+        {steps.map((step) => (
+          <LinkButton key={step.href} small href={step.href}>
+            {step.label}
+          </LinkButton>
+        ))}
+        <code>{first.name}</code>
+        <Manual page={first.manual} />
+      </div>
+    </li>
+  );
+}
+
+/** With `node`, only those about it, for its panel. */
+export function Alarms({ status, node }: { status: Status; node?: string }) {
+  const isShown = ({ name, subject }: Alarm) =>
+    node === undefined || (subject === node && !["node_down", "quota_nearly_full"].includes(name));
+  const alarms = (status.alarms ?? []).filter(isShown);
+  const kinds = [...new Set(alarms.map((alarm) => alarm.name))];
+  if (kinds.length === 0) return null;
+  return (
+    <Section title={t.operator.alarms} level={node === undefined ? 2 : 3}>
+      <ul class="stack operator-list">
+        {kinds.map((kind) => {
+          const ofKind = alarms.filter((alarm) => alarm.name === kind);
+          const steps = node === undefined ? stepsFor(ofKind, status) : [];
+          return <AlarmCard key={kind} alarms={ofKind} steps={steps} />;
+        })}
+      </ul>
+    </Section>
+  );
+}

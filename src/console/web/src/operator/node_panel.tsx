@@ -1,0 +1,288 @@
+// One node: how it is, and the next step that fits its state.
+import type { MemberStatus, Status } from "api-types";
+import { useRef, useState } from "preact/hooks";
+
+import { may } from "../api";
+import { go, href, useRoute, withQuery } from "../router";
+import { t } from "../texts";
+import {
+  Badge,
+  Button,
+  Code,
+  Disclosure,
+  ErrorBox,
+  Facts,
+  LinkButton,
+  Menu,
+  Meter,
+  Name,
+  Notice,
+  Section,
+  SidePanel,
+  formatBytes,
+  formatCount,
+  formatDuration,
+  formatPercent,
+  useAction,
+  visible,
+} from "../ui";
+import { Alarms } from "./alarms";
+import {
+  diskOf,
+  isArriving,
+  isDown,
+  isEmpty,
+  leavingText,
+  membersOf,
+  problemOf,
+  roleOf,
+  stateOf,
+  toneOfDisk,
+} from "./facts";
+import { acceptDisk, drain, handOver, remove, undrain } from "./node_questions";
+import { change } from "./status";
+import { Manual, NodeCommand } from "./words";
+import { Draining } from "./work";
+
+interface NodeProps {
+  status: Status;
+  member: MemberStatus;
+}
+
+function successorOf({ status, member }: NodeProps): MemberStatus | undefined {
+  return membersOf(status).find((other) => other.replaces === member.node);
+}
+
+function DownAdvice({ member }: { member: MemberStatus }) {
+  return (
+    <Section level={3} title={t.operator.whatToDo}>
+      <p>{isArriving(member) ? t.operator.arrivingAdvice : t.operator.startAdvice}</p>
+      <Code titled label={t.operator.onHost(visible(member.host))} text="systemctl start hamster" />
+      {!isArriving(member) && <p>{t.operator.replaceAdvice}</p>}
+      <Manual page="docs/guides/recover-node.md#one-node-is-down-or-lost" />
+    </Section>
+  );
+}
+
+function Leaving(props: NodeProps) {
+  const { member } = props;
+  const successor = successorOf(props);
+  return (
+    <div class="stack">
+      {successor && <Notice>{t.operator.isReplaced(successor.node, member.node)}</Notice>}
+      {member.leaving && !isEmpty(member) && <Draining member={member} />}
+      {isDown(member) && !isEmpty(member) && (
+        <Disclosure title={t.operator.noProgress}>
+          <p>{t.operator.giveUpHint}</p>
+          <NodeCommand label={t.operator.giveUp} words={["remove", member.node, "-lost"]} />
+          <Manual page="docs/guides/recover-cluster.md#too-many-nodes-are-lost-for-the-profile" />
+        </Disclosure>
+      )}
+    </div>
+  );
+}
+
+function Actions(props: NodeProps) {
+  const { status, member } = props;
+  const { run, busy, error } = useAction((work: () => Promise<void>) => work());
+  const hasOthers = membersOf(status).length > 1;
+  const stays = !member.leaving && !successorOf(props);
+  const isGone = isEmpty(member) && (member.leaving || isDown(member));
+  const replace =
+    hasOthers &&
+    stays &&
+    !isArriving(member) &&
+    may("admin:CreateJoinToken") &&
+    withQuery({ replace: member.node });
+  const leads = hasOthers && !isDown(member) && may("admin:TransferLeadership");
+  const more = [
+    leads &&
+      member.role === "voter" && {
+        label: t.operator.makeLeader,
+        onSelect: () => run(() => handOver(member)),
+      },
+    leads && member.leader && { label: t.operator.handOver, onSelect: () => run(handOver) },
+    !!replace && !isDown(member) && { label: t.operator.replace, href: replace },
+  ];
+  return (
+    <div class="stack operator-actions">
+      <div class="row">
+        {replace && isDown(member) && (
+          <LinkButton kind="primary" href={replace}>
+            {t.operator.replace}
+          </LinkButton>
+        )}
+        {hasOthers && isGone && may("admin:RemoveNode") && (
+          <Button
+            kind="danger"
+            onClick={() => void remove(member, member.node_id === status.node_id)}
+          >
+            {t.operator.remove}
+          </Button>
+        )}
+        {!isDown(member) && may("admin:CanStopNode") && (
+          <LinkButton href={withQuery({ stop: `node:${member.node}` })}>
+            {t.operator.canStopIt}
+          </LinkButton>
+        )}
+        {hasOthers && stays && !isGone && may("admin:DrainNode") && (
+          <Button onClick={() => void drain(member)}>{t.operator.drain}</Button>
+        )}
+        {member.leaving && !successorOf(props) && may("admin:UndrainNode") && (
+          <Button busy={busy} onClick={() => run(() => undrain(member))}>
+            {t.operator.undrain}
+          </Button>
+        )}
+        {more.some(Boolean) && <Menu label={t.operator.moreFor(member.node)} items={more} />}
+      </div>
+      <ErrorBox error={error} />
+    </div>
+  );
+}
+
+/** Only the node that is asked can be told to scrub. A restart forgets what was asked for. */
+function Scrub({ status, member }: NodeProps) {
+  const [asked, setAsked] = useState<{ passes: number; uptime: number } | undefined>(undefined);
+  const start = useAction(async () => {
+    const { scrub_passes: passes } = await change("POST /v1/scrub", {});
+    setAsked({ passes, uptime: status.uptime_seconds });
+  });
+  const isAsked = asked !== undefined && status.uptime_seconds >= asked.uptime;
+  const isDone = isAsked && status.scrub_passes >= asked.passes;
+  const lost = status.shards_beyond_repair ?? 0;
+  const waiting = Math.max(0, status.repair_damaged_shards - lost);
+  return (
+    <>
+      {isDone && (
+        <Notice alert tone={lost > 0 ? "danger" : waiting > 0 ? "warning" : "ok"}>
+          {t.operator.scrubbed(status.scrub_damaged_shards, waiting, lost)}
+        </Notice>
+      )}
+      <div class="row">
+        {may("admin:StartScrub") && (
+          <Button busy={start.busy || (isAsked && !isDone)} onClick={() => start.run()}>
+            {t.operator.scrubNow}
+          </Button>
+        )}
+        {may("admin:AcceptDisk") && member.vitals?.disk_degraded && (
+          <Button onClick={() => void acceptDisk(member)}>{t.operator.acceptDisk}</Button>
+        )}
+      </div>
+      <ErrorBox error={start.error} />
+    </>
+  );
+}
+
+function DiskSection({ status, member }: NodeProps) {
+  const disk = diskOf(member);
+  if (!disk) return null;
+  const { repair, vitals } = member;
+  const fullIn = vitals?.disk_full_in_seconds;
+  const mayCare = may("admin:StartScrub", "admin:AcceptDisk");
+  return (
+    <Section level={3} title={t.operator.disk}>
+      <Meter
+        label={t.operator.usedSpace}
+        value={disk.total - disk.free}
+        max={disk.total}
+        tone={toneOfDisk(disk)}
+      />
+      <Facts
+        facts={[
+          [t.operator.space, t.operator.freeOf(formatBytes(disk.free), formatBytes(disk.total))],
+          !!fullIn && [t.operator.fullIn, formatDuration(fullIn)],
+          [t.operator.capacity, formatBytes(member.capacity_bytes)],
+          !!repair && [
+            t.operator.scrub,
+            t.operator.scrubAt(formatPercent(repair.scrub_percent / 100), repair.scrub_passes),
+          ],
+        ]}
+      />
+      {mayCare && member.node_id === status.node_id && (
+        <>
+          <p class="muted small">{t.operator.scrubHint}</p>
+          <Scrub status={status} member={member} />
+        </>
+      )}
+      {mayCare && member.node_id !== status.node_id && (
+        <>
+          <p class="muted small">{t.operator.onlyHere(status.node, member.node)}</p>
+          <NodeCommand label={t.operator.scrubNow} words={["scrub"]} />
+          {vitals?.disk_degraded && (
+            <NodeCommand label={t.operator.acceptDisk} words={["accept-disk"]} />
+          )}
+        </>
+      )}
+    </Section>
+  );
+}
+
+function Details({ status, member }: NodeProps) {
+  const { text, tone } = stateOf(member);
+  const problem = problemOf(member);
+  const isLeaving = member.leaving || successorOf({ status, member }) !== undefined;
+  const showsProgress = problem === leavingText(member) && !isEmpty(member);
+  const uptime = isDown(member) ? null : member.uptime_seconds;
+  return (
+    <>
+      <div class="stack tight">
+        <div class="row">
+          <Badge tone={tone}>{text}</Badge>
+          <Badge>{roleOf(member)}</Badge>
+          {member.node_id === status.node_id && (
+            <Badge tone="accent">{t.operator.servesPage}</Badge>
+          )}
+        </div>
+        {problem && !showsProgress && <p>{visible(problem)}</p>}
+      </div>
+      {isLeaving ? (
+        <Leaving status={status} member={member} />
+      ) : (
+        isDown(member) && <DownAdvice member={member} />
+      )}
+      <Actions status={status} member={member} />
+      <Alarms status={status} node={member.node} />
+      <Facts
+        facts={[
+          [t.operator.host, <Name wrap text={member.host} />],
+          !!member.zone && [t.operator.zone, member.zone],
+          [t.operator.clusterAddress, <Name wrap mono text={member.address} />],
+          !!member.s3 && [t.operator.s3Address, <Name wrap mono text={member.s3} />],
+          !!member.version && [t.operator.release, <Name wrap text={member.version} />],
+          uptime !== null && [t.operator.uptime, formatDuration(uptime)],
+          member.holds_level && [t.operator.level, t.operator.holdsLevel],
+          [t.operator.slots, formatCount(member.slots)],
+          [t.operator.id, <Name wrap mono text={member.node_id} />],
+        ]}
+      />
+      <DiskSection status={status} member={member} />
+    </>
+  );
+}
+
+function Absent({ name, wasMember }: { name: string; wasMember: boolean }) {
+  if (!wasMember) return <Notice tone="neutral">{t.operator.noSuchNode(visible(name))}</Notice>;
+  return (
+    <>
+      <Notice alert tone="ok">
+        {t.operator.removed(name)}
+      </Notice>
+      <Code titled label={t.operator.onItsMachine} text="systemctl disable --now hamster" />
+    </>
+  );
+}
+
+export function NodePanel({ status, name }: { status: Status; name: string }) {
+  const { filter } = useRoute().query;
+  const members = membersOf(status);
+  const member = members.find(({ node }) => node === name);
+  const wasMember = useRef(false);
+  wasMember.current ||= member !== undefined;
+  return (
+    <SidePanel title={name} onClose={() => go(href(["nodes"], { filter }))}>
+      {member && <Details status={status} member={member} />}
+      {!member && members.length > 0 && <Absent name={name} wasMember={wasMember.current} />}
+      {members.length === 0 && <Notice tone="warning">{t.operator.noLeaderHint}</Notice>}
+    </SidePanel>
+  );
+}

@@ -1,0 +1,95 @@
+// What can be done to one node, each with its question.
+import type { Drain, DrainQuestion, MemberStatus, ProfileInfo } from "api-types";
+
+import { t } from "../texts";
+import { Facts, Notice, confirm, formatBytes, toast } from "../ui";
+import { change } from "./status";
+import { Prose } from "./words";
+
+export function OutdatesBackups() {
+  return (
+    <Notice tone="warning">
+      <Prose text={t.operator.outdatesBackups} />
+    </Notice>
+  );
+}
+
+function describe({ profile, usable_percent = 0, survives = "?" }: ProfileInfo): string {
+  return t.operator.profileMeans(profile, usable_percent, survives);
+}
+
+function SmallerProfile({ drain, question }: { drain: Drain; question: DrainQuestion }) {
+  const bytes = question.bytes_to_store_anew;
+  return (
+    <div class="stack">
+      <p>{t.operator.nodesLeft(drain.node, drain.nodes_left)}</p>
+      <Facts
+        facts={[
+          [t.operator.now, describe(question.now)],
+          [t.operator.afterwards, describe(question.then)],
+        ]}
+      />
+      {bytes > 0 && <p>{t.operator.storedAnewFirst(formatBytes(bytes), drain.node)}</p>}
+      {bytes > 0 && <OutdatesBackups />}
+    </div>
+  );
+}
+
+export async function drain({ node, node_id }: MemberStatus): Promise<void> {
+  const answers: Drain[] = [];
+  await confirm({
+    title: t.operator.drainTitle(node),
+    body: t.operator.drainHint,
+    action: t.operator.drain,
+    run: async () => answers.push(await change("POST /v1/cluster/drain", { node: node_id })),
+  });
+  const [answer] = answers;
+  if (!answer?.question) return;
+  await confirm({
+    title: t.operator.smallerProfile,
+    body: <SmallerProfile drain={answer} question={answer.question} />,
+    action: t.operator.drainAnyway(answer.question.then.profile),
+    danger: true,
+    run: () => change("POST /v1/cluster/drain", { node: node_id, agreed: true }),
+  });
+}
+
+export async function undrain({ node, node_id }: MemberStatus): Promise<void> {
+  await change("POST /v1/cluster/undrain", { node: node_id });
+  toast(t.operator.stays(node));
+}
+
+/** `isHere`: it serves this page. */
+export async function remove({ node, node_id }: MemberStatus, isHere: boolean): Promise<void> {
+  await confirm({
+    title: t.operator.removeTitle(node),
+    body: (
+      <div class="stack">
+        <p>{t.operator.removeHint}</p>
+        {isHere && <Notice tone="warning">{t.operator.removesConsole}</Notice>}
+      </div>
+    ),
+    action: t.operator.remove,
+    danger: true,
+    run: () => change("POST /v1/cluster/remove", { node: node_id }),
+  });
+}
+
+/** Without a successor, the leader chooses. */
+export async function handOver(successor?: MemberStatus): Promise<void> {
+  const { leader } = await change("POST /v1/cluster/transfer", { node: successor?.node_id ?? "" });
+  toast(t.operator.leadsNow(leader));
+}
+
+export async function acceptDisk({ node }: MemberStatus): Promise<void> {
+  await confirm({
+    title: t.operator.acceptDiskTitle(node),
+    body: t.operator.acceptDiskHint,
+    action: t.operator.acceptDisk,
+    run: async () => {
+      // Behind a load balancer, another node may have been asked.
+      const answer = await change("POST /v1/disk/accept", {});
+      toast(t.operator.diskAccepted(answer.node, answer.was_degraded !== ""));
+    },
+  });
+}

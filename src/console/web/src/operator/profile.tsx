@@ -1,0 +1,128 @@
+// The profile of new objects, and storing older ones in it: `set-profile` and `optimize`.
+import type { LayoutStatus, Status } from "api-types";
+import { useState } from "preact/hooks";
+
+import { may } from "../api";
+import { t } from "../texts";
+import {
+  Badge,
+  Button,
+  Card,
+  Dialog,
+  ErrorBox,
+  RadioCards,
+  confirm,
+  formatList,
+  openDialog,
+  toast,
+  useAction,
+} from "../ui";
+import { membersOf, olderObjectsOf, shardsOf } from "./facts";
+import { OutdatesBackups } from "./node_questions";
+import { change } from "./status";
+
+// One without parity can be chosen only on a node.
+const PROFILES = ["1+1", "2+1", "3+2", "4+2"];
+
+function ProfileDialog(props: { layout: LayoutStatus; nodes: number; onClose: () => void }) {
+  const { layout, nodes, onClose } = props;
+  const before = layout.pinned || "auto";
+  const [profile, setProfile] = useState(before);
+  const options = [...new Set([...PROFILES, layout.pinned])].filter(Boolean).map((value) => {
+    const [data, parity] = shardsOf(value);
+    const usable = Math.round((100 * data) / (data + parity));
+    const hint = t.operator.profileHint(data + parity, usable, parity);
+    return { value, label: value, hint, disabled: data + parity > nodes };
+  });
+  const save = async () => {
+    const now = await change("POST /v1/cluster/profile", { profile });
+    toast(t.operator.profileSet(now.profile));
+  };
+  return (
+    <Dialog
+      title={t.operator.changeProfile}
+      description={t.operator.changeProfileHint}
+      submit={t.operator.save}
+      disabled={profile === before}
+      onSubmit={save}
+      onClose={onClose}
+    >
+      <RadioCards
+        label={t.operator.profile}
+        value={profile}
+        onChange={setProfile}
+        options={[
+          { value: "auto", label: t.operator.automatic, hint: t.operator.automaticHint },
+          ...options,
+        ]}
+      />
+    </Dialog>
+  );
+}
+
+function optimize({ profile }: LayoutStatus) {
+  return confirm({
+    title: t.operator.optimizeTitle(profile),
+    body: (
+      <div class="stack">
+        <p>{t.operator.optimizeHint}</p>
+        <OutdatesBackups />
+      </div>
+    ),
+    action: t.operator.optimize,
+    run: async () => {
+      const now = await change("POST /v1/cluster/optimize", { do: "start" });
+      toast(now.running ? t.operator.storingAnew(profile) : t.operator.allStoredAs(profile));
+    },
+  });
+}
+
+export function Profile({ status }: { status: Status }) {
+  const stop = useAction(async () => {
+    await change("POST /v1/cluster/optimize", { do: "stop" });
+    toast(t.operator.optimizeStopped);
+  });
+  const layout = status.cluster?.layout;
+  if (!layout) return null;
+  const members = membersOf(status);
+  const nodes = members.filter((member) => !member.leaving).length;
+  const [data, parity] = shardsOf(layout.profile);
+  const older = olderObjectsOf(layout);
+  const choose = () =>
+    void openDialog((close) => <ProfileDialog layout={layout} nodes={nodes} onClose={close} />);
+  const actions = members.length > 1 && (
+    <>
+      {may("admin:SetProfile") && <Button onClick={choose}>{t.operator.changeProfile}</Button>}
+      {may("admin:Optimize") && !layout.reencode && (
+        <Button onClick={() => void optimize(layout)}>{t.operator.optimize}</Button>
+      )}
+      {may("admin:Optimize") && layout.reencode?.only_without_redundancy === false && (
+        <Button busy={stop.busy} onClick={() => stop.run()}>
+          {t.operator.stopOptimizing}
+        </Button>
+      )}
+    </>
+  );
+  return (
+    <Card title={t.operator.profile} actions={actions}>
+      <div class="row">
+        <div class="operator-shards" aria-hidden="true">
+          {Array.from({ length: data + parity }, (_, at) => (
+            <span class={at < data ? "tone-accent" : "tone-info"} />
+          ))}
+        </div>
+        <span>{t.operator.shards(data, parity)}</span>
+        <Badge>{layout.pinned ? t.operator.chosen : t.operator.automatic}</Badge>
+      </div>
+      <p class="muted">
+        {t.operator.profileMeans(
+          layout.profile,
+          layout.usable_percent ?? 0,
+          layout.survives ?? "?",
+        )}
+      </p>
+      {older.length > 0 && !layout.reencode && <p>{t.operator.olderObjects(formatList(older))}</p>}
+      <ErrorBox error={stop.error} />
+    </Card>
+  );
+}
