@@ -126,7 +126,7 @@ def test_versions_locks_and_encryption(s3, root, console):
     root.call("v1/master-keys/create", name="legal").ok()
     console.provokes(404)
     console.sign_in(at="buckets/records/settings/protection")
-    expect(setting(console, "Encryption")).to_contain_text("Not set here")
+    expect(setting(console, "Encryption")).to_contain_text("stored as they come")
     console.look("settings-protection-off")
     for button, question, status in [
         ("Switch on", "Keep versions", "Enabled"),

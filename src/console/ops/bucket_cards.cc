@@ -259,6 +259,13 @@ Result<BucketDetails> BucketCards::details_of(const proto::Bucket& bucket,
     }
     details.may = hints_at(bucket, prefix);
     if (details.may.lock.read) details.default_retention = retention_of(bucket.lock());
+    if (details.may.encryption.read) {
+        TRY_ASSIGN(const auto own,
+                   view_->setting(id_of(bucket), proto::BucketSetting::kEncryption));
+        TRY_ASSIGN(const auto all, view_->encryption());
+        const char* const other = all && all->is_on() ? "cluster" : "nobody";
+        details.encrypted_by = own ? "bucket" : other;
+    }
     return details;
 }
 

@@ -141,11 +141,14 @@ struct BucketDetails {
     BucketCard card;
     std::optional<std::string> owner;
     std::optional<DefaultRetention> default_retention;
+    // Who has new files encrypted: bucket, cluster or nobody. S3 says AES256 in all three cases.
+    std::optional<std::string> encrypted_by;
     Hints may;
     admin::Fields fields() {
         return {admin::flattened(&card),
                 {"owner", &owner},
                 {"default_retention", &default_retention},
+                {"encrypted_by", &encrypted_by},
                 {"may", &may}};
     }
 };

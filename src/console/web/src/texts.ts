@@ -1112,8 +1112,7 @@ export const t = {
     encryptsAll: "The cluster encrypts all new files, in every bucket.",
     encryptsCluster: "New files are encrypted on disk with the key of the cluster.",
     encryptsNamed: (key: string) => `New files are encrypted on disk with the key “${key}”.`,
-    encryptsUnknown:
-      "Do not count on new files being encrypted on disk. Another tool may have switched it on, but S3 does not tell. To be sure, set it here.",
+    encryptsNothing: "New files are stored as they come, unless their upload asks for encryption.",
     encryptWith: "Encrypt new files with",
     keyName: "Name of the key",
     keyNameHint: "An operator makes these keys.",
@@ -1125,7 +1124,6 @@ export const t = {
     noEncryption: "Nothing",
     noEncryptionHint: "Unless an upload asks for it, or the cluster encrypts everything.",
     noNamedKeys: "There is none yet. Make one under Encryption in the main menu.",
-    notSetHere: "Not set here",
 
     // Lifecycle rules
     addRule: "Add a rule",

@@ -33,6 +33,7 @@ export async function applicationUsers(
   bucket: string,
   signal?: AbortSignal,
 ): Promise<Xml[] | undefined> {
+  if (!session().iam.reads) return undefined;
   try {
     return await iamList("ListUsers", "Users", { PathPrefix: pathOf(bucket) }, signal);
   } catch (error) {

@@ -1,13 +1,9 @@
 // How a bucket encrypts new files.
-//
-// S3 answers AES256 also for a bucket that has no setting and encrypts nothing. So the console sets
-// BucketKeyEnabled, which changes nothing else, and says "on" only where it finds that mark.
 import { useState } from "preact/hooks";
 
-import { admin, hasCode, isDenied, may, s3, xml } from "../api";
+import { admin, call, hasCode, isDenied, may, s3, xml } from "../api";
 import { t } from "../texts";
 import {
-  Badge,
   Dialog,
   Field,
   Input,
@@ -25,22 +21,30 @@ import { readPart, writePart } from "./stored";
 const CLUSTER_KEY = "aws/s3";
 
 interface Encryption {
-  /** "": nothing shows that it is set. */
+  /** "": the bucket has no setting. */
   kind: "" | "cluster" | "named";
   key: string;
+  /** Without a setting: the cluster encrypts everything. */
+  byCluster: boolean;
 }
 
 async function read(bucket: string, signal?: AbortSignal): Promise<Encryption> {
-  const rule = (await readPart(bucket, "encryption", signal))?.child("Rule");
-  const wanted = rule?.child("ApplyServerSideEncryptionByDefault");
-  const key = wanted?.text("KMSMasterKeyID") ?? "";
-  const isSet = wanted?.text("SSEAlgorithm") === "aws:kms" || rule?.flag("BucketKeyEnabled");
-  return { kind: key ? "named" : isSet ? "cluster" : "", key };
+  const [stored, { encrypted_by: by }] = await Promise.all([
+    readPart(bucket, "encryption", signal),
+    call("bucket", { bucket }, signal),
+  ]);
+  const key = stored?.text("Rule", "ApplyServerSideEncryptionByDefault", "KMSMasterKeyID") ?? "";
+  return {
+    kind: key ? "named" : by === "bucket" ? "cluster" : "",
+    key,
+    byCluster: by === "cluster",
+  };
 }
 
-function show({ kind, key }: Encryption): string {
+function show({ kind, key, byCluster }: Encryption): string {
+  if (byCluster) return t.owner.encryptsAll;
   if (kind === "named") return t.owner.encryptsNamed(visible(key));
-  return kind === "cluster" ? t.owner.encryptsCluster : t.owner.encryptsUnknown;
+  return kind === "cluster" ? t.owner.encryptsCluster : t.owner.encryptsNothing;
 }
 
 /** S3 stores any name, and then refuses every upload. An upload that is begun and dropped tells. */
@@ -103,10 +107,7 @@ function EncryptionDialog({
       xml("SSEAlgorithm", isNamed ? "aws:kms" : "AES256"),
       isNamed && xml("KMSMasterKeyID", key.trim()),
     ];
-    const rule = xml("Rule", [
-      xml("ApplyServerSideEncryptionByDefault", wanted),
-      xml("BucketKeyEnabled", true),
-    ]);
+    const rule = xml("Rule", [xml("ApplyServerSideEncryptionByDefault", wanted)]);
     await writePart(
       scope.bucket,
       "encryption",
@@ -145,22 +146,14 @@ function EncryptionDialog({
   );
 }
 
-async function readWithCluster(bucket: string, signal: AbortSignal) {
-  const [own, status] = await Promise.all([
-    read(bucket, signal),
-    may("admin:GetStatus") ? admin("GET /v1/status", {}, signal) : undefined,
-  ]);
-  return { own, byCluster: !own.kind && !!status?.encrypts_all };
-}
-
 export function EncryptionSetting({ scope }: { scope: Scope }) {
   const edit = (seen: Encryption) =>
     openDialog((close) => <EncryptionDialog scope={scope} seen={seen} onClose={close} />);
   return (
-    <StoredSetting title={t.owner.encryption} load={useStored(scope, readWithCluster)}>
-      {({ own, byCluster }) => ({
-        state: own.kind || byCluster ? <OnOff isOn /> : <Badge>{t.owner.notSetHere}</Badge>,
-        explanation: byCluster ? t.owner.encryptsAll : show(own),
+    <StoredSetting title={t.owner.encryption} load={useStored(scope, read)}>
+      {(own) => ({
+        state: <OnOff isOn={own.kind !== "" || own.byCluster} />,
+        explanation: show(own),
         control: scope.info.may.encryption.write && (
           <ChangeButton what={t.owner.encryption} onClick={() => edit(own)} />
         ),
