@@ -187,7 +187,10 @@ def test_a_folder_of_thousands(hamster, root, console):
     expect(text(console, "only for the 2,000 rows")).to_be_visible()
     expect(console.link("0000001999")).to_have_count(0)
     page.keyboard.press("End")
-    expect(console.link("0000001999")).to_be_visible()
+    console.link("0000001999").click()
+    expect(page.get_by_role("region", name="0000001999")).to_be_visible()
+    expect(console.link("0000001999")).to_be_in_viewport()
+    page.go_back()
 
     held = []
     page.route("**/api/browse", lambda request: held.append(request), times=1)
@@ -280,6 +283,7 @@ def test_odd_keys_stay_text_and_can_be_reached(root, s3, console):
     console.link("odd").click()
     page.get_by_label("Select twin", exact=True).click()
     page.get_by_label("Select ../").click()
+    console.title.scroll_into_view_if_needed()
     console.look("selection")
     console.button("Delete").click()
     console.dialog.get_by_role("button", name="Delete").click()

@@ -306,7 +306,6 @@ export const t = {
     // Its versions.
     current: "Current",
     deleteForGood: "Delete for good",
-    deleteMarker: "Deleted",
     noVersions: "There are no versions",
     olderVersion: "This is an older version.",
     olderVersions: "Load older versions",

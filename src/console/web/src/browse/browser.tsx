@@ -127,16 +127,22 @@ function HeadActions({
   return (
     <>
       {settings.some((setting) => setting.read) && (
-        <LinkButton kind="quiet" icon="settings" href={links.bucketSettings(bucket)}>
-          {t.browse.settings}
+        <LinkButton
+          kind="quiet"
+          icon="settings"
+          title={t.browse.settings}
+          href={links.bucketSettings(bucket)}
+        >
+          <span class="browse-word">{t.browse.settings}</span>
         </LinkButton>
       )}
       {uploadTo && may_list && (
         <Button
           icon="newFolder"
+          title={t.browse.newFolder}
           onClick={() => void openDialog((close) => <NewFolder place={place} onClose={close} />)}
         >
-          {t.browse.newFolder}
+          <span class="browse-word">{t.browse.newFolder}</span>
         </Button>
       )}
       {uploadTo && (
@@ -159,13 +165,18 @@ function HeadActions({
 function Toolbar({ place, details }: Here) {
   const change = (changes: Partial<Place>) => linkTo({ ...withoutPanel(place), ...changes });
   return (
-    <div class="row">
+    <div class="browse-toolbar row">
       <Filter
         key={place.prefix}
         label={t.browse.filterFiles}
         value={place.filter}
         linkWith={(filter) => change({ filter, deep: filter !== undefined && place.deep })}
       />
+      <Button
+        icon="refresh"
+        label={t.browse.refresh}
+        onClick={() => announceChange(place.bucket, place.prefix)}
+      />{" "}
       {place.filter !== undefined && (
         <Checkbox
           label={t.browse.inSubfolders}
@@ -178,11 +189,6 @@ function Toolbar({ place, details }: Here) {
           {t.browse.goTo}
         </Button>
         <PastButtons place={place} details={details} />
-        <Button
-          icon="refresh"
-          label={t.browse.refresh}
-          onClick={() => announceChange(place.bucket, place.prefix)}
-        />
       </div>
     </div>
   );

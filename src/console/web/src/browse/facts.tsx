@@ -20,7 +20,7 @@ import { uriOf } from "./place";
 function Copyable({ text, what }: { text: string; what: string }) {
   return (
     <div class="browse-copyable">
-      <Name wrap mono text={text} />
+      <Name mono text={text} />
       <CopyButton text={text} label={t.ui.copyThis(what)} />
     </div>
   );

@@ -1,6 +1,6 @@
 // The rows of one folder or search, and the selection among them. It always says whether there is
 // more than is loaded.
-import { useCallback, useMemo, useState } from "preact/hooks";
+import { useCallback, useLayoutEffect, useMemo, useState } from "preact/hooks";
 
 import { go } from "../router";
 import { t } from "../texts";
@@ -27,6 +27,7 @@ import {
 } from "../ui";
 import { accessActions, actionsOn, copyUri } from "./actions";
 import { ENTRIES_OF_PAGE, type Entry, idOfFile, readEntries } from "./entries";
+import { useLast } from "./last";
 import { type Pages, usePages } from "./pages";
 import { type BucketDetails, type Place, folderOf, hasHistory, inFolder, linkTo } from "./place";
 
@@ -46,7 +47,7 @@ function linkOf(place: Place, { key, isFolder, version }: Entry): string {
 function columnsAt(place: Place): Column<Entry>[] {
   const name = (entry: Entry) => (
     <div class="row nowrap">
-      <a class="row nowrap" href={linkOf(place, entry)}>
+      <a class="row nowrap" href={linkOf(place, entry)} data-entry={entry.id}>
         {entry.isFolder ? (
           <Icon class="browse-folder" name="folder" />
         ) : (
@@ -206,6 +207,22 @@ function Nothing({ place, details, uploadTo }: ListingProps) {
   );
 }
 
+function topOfFile(key: string | undefined): number | undefined {
+  const links = [...document.querySelectorAll<HTMLElement>("[data-entry]")];
+  const link = links.find(({ dataset }) => key !== undefined && dataset.entry === idOfFile(key));
+  return link?.getBoundingClientRect().top;
+}
+
+/** Rows are higher beside the panel. That of its file stays in place when it opens or closes. */
+function useSteadyRow(file: string | undefined): void {
+  const key = useLast(file);
+  const before = useMemo(() => ({ file, top: topOfFile(key) }), [file, key]);
+  useLayoutEffect(() => {
+    const top = topOfFile(key);
+    if (top !== undefined && before.top !== undefined) scrollBy(0, top - before.top);
+  }, [before, key]);
+}
+
 export function Listing(props: ListingProps) {
   const { place } = props;
   const { bucket, prefix, filter, deep, deleted, at } = place;
@@ -218,6 +235,7 @@ export function Listing(props: ListingProps) {
   const { rows, pages, isComplete, busy } = list;
   const [ids, setIds] = useState<ReadonlySet<string>>(new Set());
   const picked = useMemo(() => rows.filter((entry) => ids.has(entry.id)), [rows, ids]);
+  useSteadyRow(place.file);
   const isSearch = filter !== undefined;
   // A long folder stays in the server's order, so that more rows come at the end.
   const sort = place.sort ?? (isComplete && pages.length === 1 ? { by: "name" } : undefined);

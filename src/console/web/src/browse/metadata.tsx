@@ -97,18 +97,18 @@ function EditMetadata({
     >
       {unreadable > 0 && <Notice tone="warning">{t.browse.metadataUnreadable(unreadable)}</Notice>}
       {USUAL_HEADERS.map(field)}
-      <Disclosure
-        title={t.browse.moreHeaders}
-        open={RARE_HEADERS.some((name) => name in head.metadata.headers) || undefined}
-      >
-        {RARE_HEADERS.map(field)}
-      </Disclosure>
       <PairsEditor
         label={t.browse.ownMetadata}
         add={t.browse.addMetadata}
         pairs={pairs}
         onChange={setPairs}
       />
+      <Disclosure
+        title={t.browse.moreHeaders}
+        open={RARE_HEADERS.some((name) => name in head.metadata.headers) || undefined}
+      >
+        {RARE_HEADERS.map(field)}
+      </Disclosure>
     </Dialog>
   );
 }

@@ -36,17 +36,15 @@ export function Versions({ file, place, details, changes }: Subject) {
   const linkOf = ({ id, isNewest }: Version) =>
     linkTo({ ...place, version: isNewest && isNow ? undefined : id, tab: undefined });
 
-  const when = (row: Version) => (
+  const when = (row: Version) => {
+    const time = <When exact time={row.modified} />;
+    return row.isMarker ? time : <a href={linkOf(row)}>{time}</a>;
+  };
+  const what = ({ size, isNewest, isMarker }: Version) => (
     <div class="row">
-      {row.isMarker ? (
-        <When exact time={row.modified} />
-      ) : (
-        <a href={linkOf(row)}>
-          <When exact time={row.modified} />
-        </a>
-      )}
-      {row.isNewest && !row.isMarker && <Badge tone="ok">{t.browse.current}</Badge>}
-      {row.isMarker && <Badge tone="danger">{t.browse.deleteMarker}</Badge>}
+      {size !== undefined && formatBytes(size)}
+      {isNewest && !isMarker && <Badge tone="ok">{t.browse.current}</Badge>}
+      {isMarker && <Badge tone="danger">{t.browse.deleted}</Badge>}
     </div>
   );
   const menu = (row: Version) => {
@@ -99,13 +97,7 @@ export function Versions({ file, place, details, changes }: Subject) {
           empty={<Empty icon="history" title={t.browse.noVersions} />}
           columns={[
             { title: t.browse.modified, cell: when },
-            {
-              title: t.browse.size,
-              width: "7rem",
-              align: "end",
-              narrow: "bare",
-              cell: ({ size }) => size !== undefined && formatBytes(size),
-            },
+            { title: t.browse.size, width: "12rem", narrow: "bare", cell: what },
           ]}
           actions={menu}
         />

@@ -1,11 +1,12 @@
 // A table that never overflows. Where it is narrow, each row shows its first cell as a title and
 // the others below it.
 import type { ComponentChildren } from "preact";
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useMemo, useRef, useState } from "preact/hooks";
 
 import { language, t } from "../texts";
 import { classes } from "./classes";
 import { Icon } from "./icon";
+import { LazyRows } from "./lazy_rows";
 import { visible } from "./name";
 
 export interface Column<Row> {
@@ -129,40 +130,6 @@ function isOnRowItself(event: MouseEvent): boolean {
   return !control && !getSelection()?.toString();
 }
 
-// Up to so many rows a lazy table draws all, so that the browser's own search finds them.
-const MOST_ROWS_DRAWN = 250;
-const ROWS_OF_BATCH = 25;
-const USUAL_ROW_PX = 45;
-
-interface BatchProps {
-  size: number;
-  isAlwaysDrawn: boolean;
-  draw: () => ComponentChildren;
-}
-
-/** Far from the screen, and without the focus, it is a gap of the height that its rows had. */
-function Batch({ size, isAlwaysDrawn, draw }: BatchProps) {
-  const ref = useRef<HTMLTableSectionElement>(null);
-  const [gapOfRow, setGapOfRow] = useState<number | undefined>(USUAL_ROW_PX);
-  useEffect(() => {
-    const body = ref.current;
-    if (!body) return;
-    const look = (entries: IntersectionObserverEntry[]) => {
-      const isNear = entries.at(-1)?.isIntersecting || body.contains(document.activeElement);
-      setGapOfRow((gap) => (isNear ? undefined : (gap ?? body.offsetHeight / body.rows.length)));
-    };
-    const observer = new IntersectionObserver(look, { rootMargin: "100% 0px" });
-    observer.observe(body);
-    return () => observer.disconnect();
-  }, []);
-  const isGap = !isAlwaysDrawn && gapOfRow !== undefined;
-  return (
-    <tbody ref={ref}>
-      {isGap ? <tr aria-hidden="true" style={{ height: size * gapOfRow }} /> : draw()}
-    </tbody>
-  );
-}
-
 export function Table<Row>(props: TableProps<Row>) {
   const { rowKey, rowName = rowKey, selection, onRowClick, actions } = props;
   const [ownSort, setOwnSort] = useState(props.sort);
@@ -226,19 +193,6 @@ export function Table<Row>(props: TableProps<Row>) {
     );
   };
 
-  const batch = (_: unknown, number: number) => {
-    const from = number * ROWS_OF_BATCH;
-    const some = rows.slice(from, from + ROWS_OF_BATCH);
-    return (
-      <Batch
-        key={number}
-        size={some.length}
-        isAlwaysDrawn={number === 0 || rows.length <= MOST_ROWS_DRAWN}
-        draw={() => some.map((row, at) => line(row, from + at))}
-      />
-    );
-  };
-
   return (
     <div class={classes("table", selection && "with-pick", actions && "with-actions")}>
       <table aria-label={props.label} aria-rowcount={props.lazy ? rows.length + 1 : undefined}>
@@ -265,7 +219,10 @@ export function Table<Row>(props: TableProps<Row>) {
           </tr>
         </thead>
         {props.lazy ? (
-          Array.from({ length: Math.ceil(rows.length / ROWS_OF_BATCH) }, batch)
+          <LazyRows
+            count={rows.length}
+            draw={(from, to) => rows.slice(from, to).map((row, at) => line(row, from + at))}
+          />
         ) : (
           <tbody>{rows.map(line)}</tbody>
         )}
