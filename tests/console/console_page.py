@@ -148,6 +148,8 @@ class ConsolePage:
             is_covered = self.page.locator("dialog[open], .side-panel, .menu").count() > 0
             is_long = self.page.evaluate("document.documentElement.scrollHeight") > 4000
             whole = not is_covered and not is_long
+            if whole:
+                self.page.evaluate("scrollTo(0, 0)")
             # Hiding the caret would add a style, which the page's policy forbids.
             self.page.screenshot(path=f"{PICTURES}/{name}.png", full_page=whole, caret="initial")
         if with_axe:

@@ -76,6 +76,8 @@ def test_it_opens_whole(archive, tmp_path, own_ports):
             contents.check_shared(cluster.nodes[-1])
         if archive.split("-")[0] not in contents.WITHOUT_QUOTAS:
             contents.check_limits(cluster.nodes[-1])
+        if archive.split("-")[0] not in contents.WITHOUT_SIGN_ON:
+            contents.check_sign_on(cluster.nodes[-1])
         for node in cluster.nodes:
             assert node.client().request("PUT", f"/{contents.BUCKET}/by-{node.name}", body=b"new")[0] == 200
             assert node.status()["contradictions"]["count"] == 0

@@ -2,6 +2,7 @@
 import base64
 import hashlib
 import json
+import tempfile
 
 MIB = 1 << 20
 BUCKET = "kept"
@@ -12,6 +13,7 @@ WITHOUT_ENCRYPTION = WITHOUT_VERSIONS | {"096eacf"}
 SHARED = "shared"  # with a policy; the group of the user ann may read it
 WITHOUT_POLICIES = WITHOUT_ENCRYPTION | {"d7ea70a"}
 WITHOUT_QUOTAS = WITHOUT_POLICIES | {"0a1c35a", "8df72bf"}
+WITHOUT_SIGN_ON = WITHOUT_QUOTAS | {"310e4e0"}
 KMS_KEY = "documents"  # of `hamster kms key create`
 CUSTOMER_KEY = b"k" * 32
 SEALED_SIZE = 5000  # it does not compress
@@ -191,3 +193,19 @@ def check_limits(node):
     status, _, body = node.client(60).request("PUT", f"/{SHARED}/third")
     assert status == 403 and b"QuotaExceeded" in body
     assert "100y" in node.verb("settings", "show").stdout
+
+
+def fill_sign_on(node):
+    """A provider that signs people in, with a sealed secret; and an operator."""
+    with tempfile.NamedTemporaryFile("w") as secret:
+        print("the secret of the client", file=secret, flush=True)
+        add = "oidc add https://login.invalid -audience a -client-id console -roles staff"
+        for verb in (f"{add} -client-secret {secret.name}", "user create olga", "policy attach olga operator"):
+            run = node.verb(*verb.split())
+            assert run.returncode == 0, (verb, run.stderr)
+
+
+def check_sign_on(node):
+    (provider,) = node.json("oidc", "list")["providers"]
+    assert provider["sign_on"]["has_client_secret"] and provider["sign_on"]["roles"] == ["staff"]
+    assert node.verb("policy", "test", "-user", "olga", "-action", "admin:DrainNode").returncode == 0

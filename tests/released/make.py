@@ -59,6 +59,7 @@ def make(size: int, archive: str) -> None:
             contents.fill_sealed(cluster.nodes[0].client(60))
             contents.fill_shared(cluster.nodes[0])
             contents.fill_limits(cluster.nodes[0])
+            contents.fill_sign_on(cluster.nodes[0])
             headers = {"content-disposition": contents.LATIN1}
             status, _, _ = cluster.nodes[0].client(60).request(
                 "PUT", f"/{contents.BUCKET}/latin1", headers=headers, body=b"x")

@@ -11,9 +11,14 @@ namespace {
 constexpr int kEvictionSample = 16;
 
 base::Counter& turned_away(base::Metrics* metrics, bool is_of_console, const char* reason) {
+    if (is_of_console) {
+        return metrics->counter("hamster_console_connections_turned_away_total",
+                                "Connections to the console and the admin API closed, and requests "
+                                "refused, for lack of places",
+                                {{"reason", reason}});
+    }
     return metrics->counter(
-        is_of_console ? "hamster_console_connections_turned_away_total"
-                      : "hamster_s3_connections_turned_away_total",
+        "hamster_s3_connections_turned_away_total",
         "Connections closed, and requests refused, for lack of places for connections",
         {{"reason", reason}});
 }

@@ -23,7 +23,9 @@ const shown = new Store<readonly News[]>([]);
 let nextKey = 0;
 
 function show(news: Omit<News, "key">): void {
-  shown.set([...shown.get(), { ...news, key: nextKey++ }].slice(-MOST_SHOWN));
+  // Plain good news makes room, so that they do not pile up over the screen.
+  const kept = shown.get().filter((old) => old.reason !== undefined || old.action !== undefined);
+  shown.set([...kept, { ...news, key: nextKey++ }].slice(-MOST_SHOWN));
 }
 
 function dismiss(news: News): void {
