@@ -90,14 +90,16 @@ def root(hamster):
 @pytest.fixture
 def behind_nginx(tmp_path_factory):
     """`behind_nginx(node)` is the URL of its console under a sub-path, as the manual sets it up:
-    it refuses requests of more than 100 MB."""
+    it refuses requests of more than 100 MB, or than `most_bytes`."""
     proxies = []
 
-    def start(node):
+    def start(node, most_bytes=None):
         home, port = tmp_path_factory.mktemp("nginx"), free_port()
         manual = Path(ROOT, "docs", "guides", "console.md").read_text(encoding="utf-8")
         location = re.search(r"```nginx\n(.*?)```", manual, re.DOTALL)[1]
         location = location.replace(":10000/", f":{node.admin_port}/")
+        if most_bytes:
+            location = re.sub(r"(?<=client_max_body_size )\w+", str(most_bytes), location)
         kinds = ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
         folders = "".join(f"{kind}_temp_path {home}/{kind};" for kind in kinds)
         (home / "nginx.conf").write_text(

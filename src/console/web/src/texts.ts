@@ -489,7 +489,6 @@ export const t = {
     failures: "Failures",
     filesOf: (files: number, total: number) =>
       `${files.toLocaleString(language)} of ${count(total, "file", "files")}`,
-    firstFailure: (name: string, reason: string) => `${name}: ${reason}`,
     fold: "Hide transfers",
     left: (duration: string) => `${duration} left`,
     needAttention: (jobs: number) => count(jobs, "needs attention", "need attention"),
@@ -548,7 +547,7 @@ export const t = {
     unfinished: (what: string) => `Unfinished upload: ${what}`,
     unfinishedBatch: "Some files may be missing. Upload the same again, and skip those that exist.",
     unfinishedFile: (sent: string, size: string) =>
-      `${sent} of ${size} have arrived. Choose or drop the same file again to send the rest.`,
+      `${sent} of ${size} has arrived. Choose or drop the same file again to send the rest.`,
 
     // Copy, move and rename.
     bucketsNotListed: "The other buckets could not be listed",
@@ -559,7 +558,7 @@ export const t = {
     intoItself: "A folder cannot go into itself.",
     moreFolders: "There may be more folders. Type the path to reach them.",
     move: "Move",
-    moveHint: "Each file is copied, and then deleted here. Earlier versions stay here.",
+    moveHint: "Each file is copied, then deleted here. Its earlier versions stay behind.",
     moveTitle: (what: string) => `Move ${what}`,
     nameOfCopy: "Name of the copy",
     nameOfDots: "Most tools cannot use this name.",
@@ -643,6 +642,7 @@ export const t = {
     // Links.
     asDownload: "Always download",
     asDownloadHint: "Otherwise the browser shows the file, if it can.",
+    copyLink: "Copy link",
     createLink: "Create link",
     link: "Link",
     linkEnds: (time: string) => `The link works until ${time}.`,

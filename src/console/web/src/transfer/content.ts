@@ -15,7 +15,7 @@ export interface Previewed extends FileVersion {
 }
 
 export type Content =
-  | { is: "text"; text: string; isPart: boolean }
+  | { is: "text"; text: string; isPart: boolean; isEnd?: boolean }
   | { is: "image" | "audio" | "video"; url: string }
   | { is: "pdf"; blob: Blob }
   | { is: "large" } // it is shown if the user asks
@@ -160,5 +160,5 @@ export async function contentOf(
   }
   const end = await fetchBytes(shown, size - TEXT_BYTES, TEXT_BYTES, signal);
   const text = new TextDecoder(encoding).decode(end.bytes);
-  return { is: "text", text: text.replace(/^[^\n]{0,1000}\n/, ""), isPart };
+  return { is: "text", text: text.replace(/^[^\n]{0,1000}\n/, ""), isPart, isEnd: true };
 }

@@ -42,22 +42,13 @@ export function isKnownToExist(asker: Asker, bucket: string, key: string): Promi
   );
 }
 
-/** The same keys, each named once: a search can show a file beside the folder that holds it. */
-export function withoutDoubles(picked: Picked): Picked {
-  const folders = [...new Set(picked.folders)].filter(
-    (prefix) => !picked.folders.some((other) => other !== prefix && prefix.startsWith(other)),
-  );
-  const files = picked.files.filter(({ key }) => !folders.some((prefix) => key.startsWith(prefix)));
-  return { ...picked, folders, files };
-}
-
 /** With the objects that stand for folders. */
 export async function* filesOf(
   asker: Asker,
   picked: Picked,
   at_ms?: number,
 ): AsyncGenerator<{ key: string; size?: number; version?: Listed["version"] }> {
-  const { bucket, folders, files } = withoutDoubles(picked);
+  const { bucket, folders, files } = picked;
   for (const { key, size } of files) yield { key, size };
   for (const prefix of folders) yield* filesBelow(asker, bucket, prefix, at_ms);
 }

@@ -8,7 +8,10 @@ export interface Folder {
   prefix: string;
 }
 
-/** `prefix` is the folder that is shown. Paths at a destination begin below it. */
+/**
+ * `prefix` is the folder that is shown. Paths at a destination begin below it. Nothing that is
+ * picked lies in a folder that is picked, too.
+ */
 export interface Picked extends Folder {
   /** Whole prefixes. Each stands for all keys below it. */
   folders: readonly string[];

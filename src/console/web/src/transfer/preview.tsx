@@ -1,6 +1,6 @@
 // Shows the content of a file. Nothing in it runs, and nothing in it reaches another host: see
 // content.ts for what it can become.
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 
 import { t } from "../texts";
 import { Button, Dialog, Loaded, classes, formatBytes, openDialog, useLoad, visible } from "../ui";
@@ -10,10 +10,14 @@ import { nameOf } from "./places";
 // Control characters but for tabs and line ends, and those that reorder the text around them.
 const HIDDEN = /[^\P{Cc}\t\n\r]|[\u202A-\u202E\u2066-\u2069]/gu;
 
-function Text({ text, label }: { text: string; label: string }) {
+function Text({ text, isEnd, label }: { text: string; isEnd?: boolean; label: string }) {
+  const ref = useRef<HTMLPreElement>(null);
+  useEffect(() => {
+    if (isEnd) ref.current?.scrollTo({ top: ref.current.scrollHeight });
+  }, [isEnd]);
   const shown = useMemo(() => text.replace(HIDDEN, visible), [text]);
   return (
-    <pre dir="ltr" role="group" tabIndex={0} aria-label={label} data-scrolls>
+    <pre ref={ref} dir="ltr" role="group" tabIndex={0} aria-label={label} data-scrolls>
       {shown}
     </pre>
   );
@@ -32,7 +36,7 @@ function Body({ content, label }: { content: Content; label: string }) {
   if (hasFailed) return <p class="muted">{t.transfer.browserCannotShow}</p>;
   switch (content.is) {
     case "text":
-      return <Text text={content.text} label={label} />;
+      return <Text text={content.text} isEnd={content.isEnd} label={label} />;
     case "image":
       return <img src={content.url} alt={label} onError={onError} />;
     case "audio":

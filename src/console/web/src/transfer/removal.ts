@@ -3,7 +3,7 @@ import { RequestError, isDenied, s3, unless, xml } from "../api";
 import { t } from "../texts";
 import { noteChange } from "./changes";
 import { Job, type Outcome } from "./job";
-import { type Asker, filesOf, uploadsIn, versionsBelow, withoutDoubles } from "./listing";
+import { type Asker, filesOf, uploadsIn, versionsBelow } from "./listing";
 import { abortUpload } from "./multipart";
 import { type Many, inParallel } from "./parallel";
 import { type Picked, titleOf } from "./places";
@@ -109,7 +109,7 @@ class Remover {
 
 /** The deleted files that have a version to come back to, with the markers above it. */
 export async function* deletedAmong(asker: Asker, picked: Picked, only?: ReadonlySet<string>) {
-  const { bucket, files, folders } = withoutDoubles(picked);
+  const { bucket, files, folders } = picked;
   const places = [
     ...files.map(({ key }) => ({ prefix: key, isFile: true })),
     ...folders.map((prefix) => ({ prefix, isFile: false })),

@@ -6,6 +6,7 @@ import { t } from "../texts";
 import {
   Checkbox,
   Code,
+  CopyButton,
   Dialog,
   Field,
   Notice,
@@ -39,6 +40,11 @@ function ShareDialog({ file, onClose }: { file: FileVersion; onClose: () => void
     return (
       <Dialog
         key="link"
+        footer={
+          <CopyButton kind="primary" text={link.url}>
+            {t.transfer.copyLink}
+          </CopyButton>
+        }
         title={title}
         description={t.transfer.linkEnds(formatTime(link.ends_ms, "second"))}
         onClose={onClose}

@@ -160,8 +160,9 @@ function Ended({ job }: { job: Job }) {
     >
       {error !== undefined && <div class="lines">{reasonOf(error)}</div>}
       {first && (
-        <div class="lines">
-          {t.transfer.firstFailure(visible(nameOf(first.key)), reasonOf(first.error))}
+        <div>
+          <Name text={nameOf(first.key)} />
+          <div class="muted lines">{reasonOf(first.error)}</div>
         </div>
       )}
       {!hasSucceeded && job.files > 0 && (
@@ -220,7 +221,10 @@ function CutOff({ upload }: { upload: Unfinished }) {
       place={{ bucket, prefix: parentOf(upload.key) }}
     >
       <div class="muted">
-        {t.transfer.unfinishedFile(formatBytes(upload.sent), formatBytes(upload.size))}
+        {t.transfer.unfinishedFile(
+          formatPercent(upload.sent / upload.size),
+          formatBytes(upload.size),
+        )}
       </div>
       <div class="row">
         <Button small onClick={() => resume(upload)}>

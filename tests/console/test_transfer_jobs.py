@@ -1,0 +1,222 @@
+"""Copying, moving, renaming, deleting and restoring, with keys that are hard to carry."""
+
+import random
+import re
+
+from playwright.sync_api import expect
+from transfer_steps import MIB, contents, ends_with, tray
+
+ODD = [
+    "",
+    "a+b %2F?versionId=1&#",
+    "../up",
+    "two//slashes",
+    " ",
+    "nul\0bell\a",
+    "cr\r\n",
+    "שלום/🐹",
+    "<b>]]>",
+]
+FILES = {key: key.encode() for key in ODD}
+DESCRIBED = {
+    "ContentType": "text/x-odd",
+    "CacheControl": "max-age=5",
+    "Metadata": {"under_score": "=?UTF-8?B?w7w=?="},
+    "StorageClass": "STANDARD_IA",
+    "ServerSideEncryption": "AES256",
+}
+
+
+def fill(s3, bucket, files, prefix="", versioning=None):
+    s3.create_bucket(Bucket=bucket)
+    if versioning:
+        set_versioning(s3, bucket, versioning)
+    for key, body in files.items():
+        s3.put_object(Bucket=bucket, Key=prefix + key, Body=body)
+
+
+def set_versioning(s3, bucket, status):
+    s3.put_bucket_versioning(Bucket=bucket, VersioningConfiguration={"Status": status})
+
+
+def assert_described(s3, bucket, key):
+    head = s3.head_object(Bucket=bucket, Key=key)
+    assert {name: head.get(name) for name in DESCRIBED} == DESCRIBED
+    tags = s3.get_object_tagging(Bucket=bucket, Key=key)["TagSet"]
+    assert tags == [{"Key": "a b", "Value": "c+d"}]
+
+
+def send(console, name, verb, folder, bucket=None):
+    console.choose(f"Actions for {name}", verb)
+    if bucket:
+        console.dialog.get_by_label("To bucket").select_option(bucket)
+    console.dialog.get_by_label("To folder").fill(folder)
+    console.button(verb).click()
+
+
+def test_a_folder_is_copied_moved_renamed_and_deleted(s3, console):
+    fill(s3, "here", FILES, "odd/")
+    s3.put_object(Bucket="here", Key="odd/rich", Body=b"rich", Tagging="a%20b=c%2Bd", **DESCRIBED)
+    files = FILES | {"rich": b"rich"}
+    fill(
+        s3, "there", {"kept/odd/ ": b"in the way", "a long name " * 9 + "/x": b"", "<i>ملف/x": b""}
+    )
+    console.provokes(412)
+    console.sign_in(at="buckets/here")
+
+    console.choose("Actions for odd/", "Move")
+    expect(console.button("Move")).to_be_disabled()
+    console.dialog.get_by_role("button", name="odd").click()
+    expect(console.dialog).to_contain_text("A folder cannot go into itself")
+    expect(console.button("Move")).to_be_disabled()
+    console.dialog.get_by_label("To bucket").select_option("there")
+    expect(console.button("kept")).to_be_visible()
+    console.look("transfer-move")
+    console.button("kept").click()
+    console.button("Move").click()
+    console.page.get_by_role("button", name="Skip", exact=True).click()
+    ends_with(console, "Moved 8 files, skipped 1")
+    assert contents(s3, "here") == {"odd/ ": b" "}
+    assert contents(s3, "there", "kept/odd/") == files | {" ": b"in the way"}
+
+    console.go("buckets/there?prefix=kept/")
+    send(console, "odd/", "Copy", "", "here")
+    console.page.get_by_role("button", name="Replace").click()
+    ends_with(console, "Copied 9 files")
+    files[" "] = b"in the way"
+    console.go("buckets/here")
+    console.choose("Actions for odd/", "Rename")
+    console.dialog.get_by_label("New name").fill("odd 🐹+")
+    console.look("transfer-rename")
+    console.button("Rename").click()
+    ends_with(console, "Renamed 9 files")
+    assert contents(s3, "here") == {f"odd 🐹+/{key}": body for key, body in files.items()}
+    assert_described(s3, "here", "odd 🐹+/rich")
+
+    console.choose("Actions for odd 🐹+/", "Delete")
+    expect(console.dialog).to_contain_text("This deletes 9 files")
+    expect(console.dialog).to_contain_text("This cannot be undone")
+    console.look("transfer-delete")
+    console.button("Delete").click()
+    ends_with(console, "Deleted 9 files")
+    assert contents(s3, "here") == {}
+    assert contents(s3, "there", "kept/odd/") == files
+
+
+def test_a_move_never_loses_a_file(s3, console):
+    nested = {"a/a/x": b"outer", "a/a/a/x": b"inner"}
+    fill(s3, "moves", nested | {"busy": b"old", "mute": b"mute"})
+    console.provokes(412)
+    console.sign_in(at="buckets/moves")
+
+    def write_first(route):
+        if route.request.method == "DELETE":
+            s3.put_object(Bucket="moves", Key="busy", Body=b"new")
+        route.continue_()
+
+    console.page.route(re.compile("x-key=busy"), write_first)
+    send(console, "busy", "Move", "to")
+    expect(tray(console)).to_contain_text("It was copied, but the original stays")
+    ends_with(console, "1 file could not be moved")
+
+    # A proxy may end an answer after its status.
+    copy = re.compile("x-key=to%2Fmute")
+    console.page.route(copy, lambda route: route.fulfill(status=200), times=1)
+    send(console, "mute", "Move", "to")
+    ends_with(console, "Moved 1 file")
+
+    # One level up, the inner file would land on the outer one.
+    console.go("buckets/moves?prefix=a/")
+    send(console, "a/", "Move", "")
+    ends_with(console, "1 file could not be moved")
+    moved = {"a/x": b"outer", "a/a/a/x": b"inner"}
+    assert contents(s3, "moves") == moved | {"busy": b"new", "to/busy": b"old", "to/mute": b"mute"}
+
+
+def test_a_file_that_is_too_large_for_one_copy(s3, console):
+    def shrink_limits(route):
+        script = route.fetch().text()
+        for limit in (5 * 1024 * MIB, 256 * MIB):  # of one copy, and of a part
+            script, count = re.subn(rf"\b{limit}\b", str(5 * MIB), script)
+            assert count >= 1
+        route.fulfill(body=script, content_type="text/javascript")
+
+    body = random.Random(3).randbytes(5 * MIB + 1)
+    s3.create_bucket(Bucket="huge")
+    s3.put_object(Bucket="huge", Key="disk", Body=body, Tagging="a%20b=c%2Bd", **DESCRIBED)
+    console.page.route("**/console.js", shrink_limits)
+    console.sign_in(at="buckets/huge")
+    send(console, "disk", "Move", "old")
+    ends_with(console, "Moved 1 file")
+    assert contents(s3, "huge") == {"old/disk": body}
+    assert s3.head_object(Bucket="huge", Key="old/disk")["ETag"].endswith('-2"')
+    assert_described(s3, "huge", "old/disk")
+
+
+def test_deleting_is_undone_and_the_past_is_restored(s3, root, console):
+    fill(s3, "past", FILES | {"long gone": b"gone"}, "odd/", versioning="Enabled")
+    for _ in range(2):
+        s3.delete_object(Bucket="past", Key="odd/long gone")
+
+    def versions():
+        listed = s3.list_object_versions(Bucket="past")
+        return {(version["Key"], version["VersionId"]) for version in listed["Versions"]}
+
+    before = versions()
+    console.sign_in(at="buckets/past")
+    console.choose("Actions for odd/", "Delete")
+    expect(console.dialog).to_contain_text("you can undelete later")
+    console.button("Delete").click()
+    console.page.get_by_role("button", name="Undo").click()
+    ends_with(console, "Undeleted 8 files")
+    assert contents(s3, "past", "odd/") == FILES
+
+    console.go("buckets/past?deleted=1")
+    console.choose("Actions for odd/", "Undelete files in it")
+    expect(console.dialog).to_contain_text("This brings back 1 file")
+    console.button("Undelete").click()
+    ends_with(console, "Undeleted 1 file")
+    files = FILES | {"long gone": b"gone"}
+    assert contents(s3, "past", "odd/") == files
+    assert versions() == before
+
+    listed = root.call("browse", bucket="past", recursive=True).ok()["files"]
+    at = max(file["modified_ms"] for file in listed)
+    s3.put_object(Bucket="past", Key=f"odd/{ODD[1]}", Body=b"spoilt")
+    s3.put_object(Bucket="past", Key="odd/newer", Body=b"newer")
+    s3.delete_object(Bucket="past", Key=f"odd/{ODD[5]}")
+    before = versions()
+    console.go(f"buckets/past?at={at}")
+    console.choose("Actions for odd/", "Restore")
+    expect(console.dialog).to_contain_text("Nothing is lost")
+    console.look("transfer-restore")
+    console.button("Restore").click()
+    ends_with(console, "Restored 2 files, skipped 7")
+    assert contents(s3, "past", "odd/") == files | {"newer": b"newer"}
+    assert versions() > before
+
+    set_versioning(s3, "past", "Suspended")
+    console.choose("Actions for odd/", "Restore")
+    expect(console.dialog).to_contain_text("restoring could destroy content")
+    expect(console.button("Restore")).to_be_disabled()
+
+
+def test_undelete_spares_a_file_that_took_the_place_of_the_marker(s3, console):
+    fill(s3, "paused", {"note": b"old", "a+b %": b"deep"}, versioning="Enabled")
+    for _ in range(21):  # more than one page of a file's versions
+        s3.delete_object(Bucket="paused", Key="a+b %")
+    set_versioning(s3, "paused", "Suspended")
+    s3.delete_object(Bucket="paused", Key="note")
+
+    def write_first(route):
+        s3.put_object(Bucket="paused", Key="note", Body=b"new")  # has the id "null", too
+        route.continue_()
+
+    console.provokes(412)
+    console.sign_in(at="buckets/paused?deleted=1")
+    console.choose("Actions for a+b %", "Undelete")
+    ends_with(console, "Undeleted 1 file")
+    console.page.route(re.compile("&delete="), write_first)
+    console.choose("Actions for note", "Undelete")
+    ends_with(console, "1 file could not be undeleted")
+    assert contents(s3, "paused") == {"note": b"new", "a+b %": b"deep"}

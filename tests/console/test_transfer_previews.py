@@ -1,0 +1,214 @@
+"""Previews and links: each kind is shown, and nothing in a file runs."""
+
+import base64
+import io
+import struct
+import urllib.request
+import wave
+import zlib
+
+from playwright.sync_api import expect
+from transfer_steps import open_file
+
+from cluster import wait_for
+
+RECORD_VIDEO = """async () => {
+    const canvas = Object.assign(document.createElement("canvas"), {width: 64, height: 36});
+    const recorder = new MediaRecorder(canvas.captureStream(), {mimeType: "video/webm;codecs=vp8"});
+    const chunks = [];
+    const paint = setInterval(() => canvas.getContext("2d").fillRect(0, 0, 64, 36), 30);
+    recorder.ondataavailable = ({data}) => {
+        chunks.push(data);
+        if (data.size > 30 && recorder.state === "recording") recorder.stop();
+    };
+    recorder.start(100);
+    await new Promise((resolve) => (recorder.onstop = resolve));
+    clearInterval(paint);
+    return [...new Uint8Array(await new Blob(chunks).arrayBuffer())];
+}"""
+
+IS_RED_IN_THE_MIDDLE = """async (png) => {
+    const bytes = Uint8Array.from(atob(png), (letter) => letter.charCodeAt(0));
+    const picture = await createImageBitmap(new Blob([bytes]));
+    const canvas = new OffscreenCanvas(1, 1).getContext("2d");
+    canvas.drawImage(picture, -picture.width >> 1, -picture.height >> 1);
+    const [red, green] = canvas.getImageData(0, 0, 1, 1).data;
+    return red > 200 && green < 50;
+}"""
+
+SHOW_AS_IT_IS = """([bytes, type]) => {
+    const frame = document.createElement("iframe");
+    frame.src = URL.createObjectURL(new Blob([new Uint8Array(bytes)], {type}));
+    document.body.prepend(frame);
+}"""
+
+
+def png(width, height):
+    def chunk(data):
+        return struct.pack(">I", len(data) - 4) + data + struct.pack(">I", zlib.crc32(data))
+
+    head = struct.pack(">IIBBBBB", width, height, 8, 0, 0, 0, 0)
+    rows = (b"\0" + bytes(x % 256 for x in range(width))) * height
+    chunks = [b"IHDR" + head, b"IDAT" + zlib.compress(rows), b"IEND"]
+    return b"\x89PNG\r\n\x1a\n" + b"".join(map(chunk, chunks))
+
+
+def silence(seconds):
+    sound = io.BytesIO()
+    with wave.open(sound, "wb") as writer:
+        writer.setparams((1, 2, 8000, 0, "NONE", ""))
+        writer.writeframes(bytes(16000 * seconds))
+    return sound.getvalue()
+
+
+def stream(entries, data):
+    return b"<<%s/Length %d>>\nstream\n%s\nendstream" % (entries, len(data), data)
+
+
+def red_pdf(in_catalog=b"", in_page=b"", in_trailer=b""):
+    """One red page. The catalog and the page lie compressed in an object stream."""
+    packed = [
+        b"<</Type/Catalog/Pages 2 0 R%s>> " % in_catalog,
+        b"<</Type/Pages/Kids[3 0 R]/Count 1>> ",
+        b"<</Type/Page/Parent 2 0 R/MediaBox[0 0 200 300]/Contents 4 0 R%s>> " % in_page,
+    ]
+    index = b"".join(b"%d %d " % (n + 1, len(b"".join(packed[:n]))) for n in range(3))
+    of_pack = b"/Type/ObjStm/N 3/First %d/Filter/FlateDecode" % len(index)
+    body = b"%PDF-1.7\n"
+    table = struct.pack(">BHB", 0, 0, 0) + b"".join(struct.pack(">BHB", 2, 5, n) for n in range(3))
+    for number, content in (
+        (4, stream(b"/Filter/FlateDecode", zlib.compress(b"1 0 0 rg 0 0 200 300 re f"))),
+        (5, stream(of_pack, zlib.compress(index + b"".join(packed)))),
+    ):
+        table += struct.pack(">BHB", 1, len(body), 0)
+        body += b"%d 0 obj\n%s\nendobj\n" % (number, content)
+    last = stream(b"/Type/XRef/Size 6/W[1 2 1]/Root 1 0 R" + in_trailer, table)
+    return body + b"6 0 obj\n%s\nendobj\nstartxref\n%d\n%%%%EOF\n" % (last, len(body))
+
+
+def show(console, s3, key, body, **headers):
+    s3.create_bucket(Bucket="shown")
+    s3.put_object(Bucket="shown", Key=key, Body=body, **headers)
+    open_file(console, "shown", key)
+    name = f"Preview of {key}"
+    page = console.page
+    return page.get_by_label(name).or_(page.get_by_alt_text(name)).or_(page.get_by_title(name))
+
+
+def wait_until_red(console, frame):
+    def is_red():
+        picture = console.page.screenshot(clip=frame.bounding_box(), caret="initial")
+        return console.page.evaluate(IS_RED_IN_THE_MIDDLE, base64.b64encode(picture).decode())
+
+    wait_for("the viewer shows the page", is_red)
+
+
+def test_each_kind_is_shown(s3, console):
+    page = console.page
+    console.sign_in()
+    expect(show(console, s3, "ramp.png", png(600, 400))).to_have_js_property("naturalWidth", 600)
+    console.look("transfer-picture")
+    for key, encoding in (("a.csv", "utf-8"), ("b.json", "utf-16"), ("c", "cp1252")):
+        expect(show(console, s3, key, "grüße;5 €\n".encode(encoding))).to_have_text("grüße;5 €")
+    code = show(console, s3, "a.ts", "let a\u202e;".encode(), ContentType="video/mp2t")
+    expect(code).to_have_text("let a[U+202E];")
+
+    log = show(
+        console, s3, "long.log", b"".join(b"%d %s\n" % (n, b"word " * 40) for n in range(2000))
+    )
+    expect(log).to_contain_text("0 word")
+    expect(log).not_to_contain_text("1999 word")
+    console.button("Show the end").click()
+    expect(log).to_contain_text("1999 word")
+    console.look("transfer-text")
+
+    sound = show(console, s3, "quiet.wav", silence(60))
+    expect(sound).to_have_js_property("duration", 60)
+    sound.evaluate(
+        "(player) => new Promise((ok) => { player.onseeked = ok; player.currentTime = 55; })"
+    )
+    expect(sound).to_have_js_property("currentTime", 55)
+    film = show(console, s3, "film.webm", bytes(page.evaluate(RECORD_VIDEO)))
+    expect(film).to_have_js_property("videoWidth", 64)
+
+    for key, body, said in (
+        ("data.bin", bytes(range(256)), "There is no preview"),
+        ("empty.txt", b"", "This file is empty"),
+        ("broken.jpg", b"\0\1\2", "Your browser cannot show this file"),
+        ("secret.pdf", red_pdf(in_trailer=b"/Encrypt<</Filter/Standard>>"), "encrypted, damaged"),
+        ("half.pdf", red_pdf()[:200], "encrypted, damaged"),
+    ):
+        show(console, s3, key, body)
+        expect(page.get_by_text(said)).to_be_visible()
+        console.go("buckets")
+        expect(console.title).to_have_text("Buckets")
+    page.evaluate("Object.defineProperty(navigator, 'pdfViewerEnabled', {value: false})")
+    show(console, s3, "phone.pdf", red_pdf())
+    expect(page.get_by_text("Your browser cannot show a PDF here")).to_be_visible()
+
+
+def test_nothing_in_a_file_runs(hamster, s3, console):
+    page = console.page
+    alerts = []
+    console.context.on("dialog", lambda alert: (alerts.append(alert.message), alert.dismiss()))
+    console.sign_in()
+    elsewhere = f"{hamster.endpoint}/shown/elsewhere"  # a request to it fails the test
+    markup = f'<script>alert("ran")</script><image href="{elsewhere}" src="{elsewhere}"/>'
+    svg = f'<svg xmlns="http://www.w3.org/2000/svg" width="9" height="9">{markup}</svg>'
+    picture = show(console, s3, "a.svg", svg, ContentType="image/svg+xml")
+    expect(picture).to_have_js_property("naturalWidth", 9)
+    console.provokes(403, 404)  # what the other tabs ask for by themselves
+    tab = console.context.new_page()
+    tab.goto(f"{console.url}icon.svg")
+    with tab.expect_download():  # "Open image in new tab"
+        tab.evaluate("(url) => { location = url; }", picture.evaluate("(img) => img.src"))
+    tab.close()
+    expect(show(console, s3, "a.html", markup, ContentType="text/html")).to_have_text(markup)
+    show(console, s3, "html.pdf", markup)
+    expect(page.get_by_text("encrypted, damaged")).to_be_visible()
+    playlist = f"#EXTM3U\n#EXT-X-TARGETDURATION:1\n#EXTINF:1,\n{elsewhere}\n#EXT-X-ENDLIST\n"
+    expect(show(console, s3, "list.mp4", playlist)).to_contain_text("#EXTM3U")
+
+    action = b"<</S/Java#53cript/#4aS(app.alert\\('ran'\\))>>"
+    link = b"/Annots[<</Subtype/Link/Rect[0 0 200 300]/A<</S/URI/URI(%s)>>>>]" % elsewhere.encode()
+    at_opening = b"/Open#41ction%s/Names<</JavaScript<</Names[(a)%s]>>>>" % (action, action)
+    pdf = red_pdf(at_opening, b"/AA<</O%s>>%s" % (action, link))
+    frame = show(console, s3, "active.pdf", pdf)
+    wait_until_red(console, frame)
+    frame.click()
+    console.button("Enlarge").click()
+    wait_until_red(console, console.dialog.locator("iframe"))
+    console.look("transfer-pdf")
+    console.button("Close").click()
+    assert alerts == []
+    assert page.url.startswith(console.url)
+
+    # The same files do run where nothing stops them.
+    with page.expect_event("dialog"):
+        page.evaluate(SHOW_AS_IT_IS, [list(pdf), "application/pdf"])
+    console.visits(elsewhere)
+    tab = console.context.new_page()
+    for key in ("a.svg", "a.html"):
+        with tab.expect_event("dialog"):
+            tab.goto(s3.generate_presigned_url("get_object", {"Bucket": "shown", "Key": key}))
+    assert set(alerts) == {"ran"}
+
+
+def test_a_link_works_after_signing_out(s3, console):
+    key = "plan +1 ü?.txt"
+    s3.create_bucket(Bucket="shared")
+    s3.put_object(Bucket="shared", Key=key, Body=b"the plan")
+    console.sign_in(at="buckets/shared")
+    console.choose(f"Actions for {key}", "Share")
+    console.dialog.get_by_label("Valid for").select_option(label="7 days")
+    console.look("transfer-share")
+    console.button("Create link").click()
+    expect(console.dialog).to_contain_text("works only on the machine")
+    expect(console.dialog).to_contain_text("The link works until")
+    console.look("transfer-link")
+    url = console.dialog.locator("pre").inner_text()
+    console.button("Close").click()
+    console.choose("Account: root", "Sign out")
+    expect(console.title).to_have_text("Sign in to Hamster")
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url) as answer:
+        assert answer.read() == b"the plan"
