@@ -6,7 +6,7 @@ SEED ?= 1
 export JOBS
 
 .PHONY: help tools setup build run check test test-full test-unit test-sim test-e2e test-console test-compat test-asan test-tsan
-.PHONY: bench lint lint-quick format reference fuzz sim dist clean
+.PHONY: bench lint lint-quick format reference pictures fuzz sim dist clean
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -66,6 +66,9 @@ lint-quick: tools ## the same without clang-tidy and the console's types: second
 
 reference: build ## write the reference of commands and metrics from the code
 	@scripts/reference
+
+pictures: setup build ## take the pictures of the console for the manual
+	@scripts/pictures
 
 format: tools ## clang-format and prettier on everything
 	@git ls-files -co --exclude-standard '*.cc' '*.h' '*.inl' | xargs clang-format-19 -i
