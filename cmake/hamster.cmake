@@ -117,7 +117,7 @@ endfunction()
 
 # The counters that guide a fuzzer make code slower to compile and to run. Rooms that judge no input
 # of a fuzzer have none.
-set(HAMSTER_UNFUZZED "^hamster_(limit|raft|cluster|admin|node|bench|cli|scripts)$")
+set(HAMSTER_UNFUZZED "^hamster_(limit|raft|cluster|admin|console|node|bench|cli|scripts)$")
 function(hamster_unfuzzed target)
     if(HAMSTER_FUZZ)  # not -fno-sanitize: the precompiled header would not fit
         target_compile_options(${target} PRIVATE

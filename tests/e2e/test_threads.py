@@ -4,6 +4,7 @@ $HAMSTER must name such a binary. A node has one I/O loop for each core of the m
 """
 
 import collections
+import http.client
 import os
 import re
 import signal
@@ -16,8 +17,9 @@ from pathlib import Path
 
 import pytest
 from bodies import MIB, content
+from console_client import Console
 from every_kind import ask
-from hamster_process import BINARY
+from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY
 from stand_ins import certificate
 from steady_load import PatientClient, SteadyClient
 from test_encryption import own_key
@@ -88,7 +90,7 @@ class Repeat(threading.Thread):
 
 
 class Load:
-    """Clients with small objects, one with large ones, an operator, and a monitor."""
+    """Clients with small objects, one with large ones, an operator, a monitor, a console."""
 
     def __init__(self, nodes: list[Node]) -> None:
         self.nodes = nodes
@@ -96,6 +98,7 @@ class Load:
         self.large_client = PatientClient(nodes, 0)
         self.clients = [SteadyClient(nodes, "load", number) for number in range(CLIENTS)]
         self.others = [Repeat(self.large, 0.1), Repeat(self.verb, 0.3), Repeat(self.monitor, 0.1)]
+        self.others.append(Repeat(self.console, 0.3))
         self.threads: list[SteadyClient | Repeat] = [*self.clients, *self.others]
 
     def large(self, turn: int) -> None:
@@ -124,6 +127,25 @@ class Load:
                     self.answered[path] += 1
             except OSError:  # it is down, or not ready
                 pass
+
+    def console(self, turn: int) -> None:
+        """Its connections belong to the control loop, and are served by an I/O loop."""
+        page = Console(f"http://127.0.0.1:{self.nodes[turn % len(self.nodes)].admin_port}")
+        try:
+            entry = page.call("sign-in", access_key_id=ACCESS_KEY, secret_access_key=SECRET_KEY)
+            if entry.status != 200:
+                return
+            answers = [
+                page.enter(entry).call("session"),
+                page.s3("PUT", "load", "console/file", body=content("console", MIB)),
+                page.call("browse", bucket="load", filter="con"),
+                page.send("GET", "api/zip?bucket=load&prefix=console/"),
+                page.send("GET", "api/v1/status"),
+                page.call("sign-out"),
+            ]
+        except (OSError, http.client.HTTPException):  # it is down
+            return
+        self.answered["console"] += all(answer.status == 200 for answer in answers)
 
     def progress(self) -> list[int]:
         return [c.client.requests // REQUESTS for c in self.clients] + [o.done for o in self.others]
@@ -213,7 +235,9 @@ def test_no_thread_races_with_another(cluster: Cluster) -> None:
             thread.stopping.set()
     for thread in load.threads:
         thread.finish()
-    assert all(load.answered[kind] for kind in ("verb", "/metrics", "/readyz", "/healthz"))
+    assert all(
+        load.answered[kind] for kind in ("verb", "console", "/metrics", "/readyz", "/healthz")
+    )
 
     cluster.wait_redundant(LIMIT_S)
     for client in load.clients:
