@@ -1,10 +1,11 @@
 """Copying, moving, renaming, deleting and restoring, with keys that are hard to carry."""
 
+import json
 import random
 import re
 
 from playwright.sync_api import expect
-from transfer_steps import MIB, contents, ends_with, tray
+from transfer_steps import MIB, contents, ends_with, open_file, tray, upload
 
 ODD = [
     "",
@@ -220,3 +221,97 @@ def test_undelete_spares_a_file_that_took_the_place_of_the_marker(s3, console):
     console.choose("Actions for note", "Undelete")
     ends_with(console, "1 file could not be undeleted")
     assert contents(s3, "paused") == {"note": b"new", "a+b %": b"deep"}
+
+
+def test_suspended_versioning_destroys_nothing_unasked(s3, console, tmp_path):
+    fill(s3, "halted", {"gone": b"first", "live": b"first", "reused": b"one"})
+    set_versioning(s3, "halted", "Enabled")
+    s3.put_object(Bucket="halted", Key="live", Body=b"second")
+    s3.put_object(Bucket="halted", Key="from/gone", Body=b"copy")
+    s3.delete_object(Bucket="halted", Key="gone")
+    set_versioning(s3, "halted", "Suspended")
+    rules = {"Rules": [{"ObjectOwnership": "ObjectWriter"}]}
+    s3.put_bucket_ownership_controls(Bucket="halted", OwnershipControls=rules)
+    warning = "this deletes that version for good"
+
+    def null_version(key):
+        return s3.get_object(Bucket="halted", Key=key, VersionId="null")["Body"].read()
+
+    def warns():
+        expect(console.dialog).to_contain_text(warning)
+        expect(console.dialog).to_contain_text("it loses its ACL")
+        console.button("Cancel").click()
+
+    console.provokes(412)
+    console.sign_in(at="buckets/halted")
+    for verb in ("Move", "Rename"):
+        console.choose("Actions for live", verb)
+        warns()
+    open_file(console, "halted", "live")
+    console.link("Metadata").click()
+    console.button("Edit metadata").click()
+    warns()
+
+    console.go("buckets/halted?prefix=from/")
+    send(console, "gone", "Copy", "")
+    expect(console.dialog).to_contain_text(warning)
+    console.look("transfer-old-version")
+    console.button("Skip").click()
+    ends_with(console, "Copied 0 files, skipped 1")
+    console.go("buckets/halted")
+    expect(console.row("live")).to_be_visible()
+    (tmp_path / "gone").write_bytes(b"upload")
+    upload(console, tmp_path / "gone")
+    expect(console.dialog).to_contain_text(warning)
+    assert null_version("gone") == b"first"
+    console.button("Write").click()
+    ends_with(console, "Uploaded 1 file")
+    assert null_version("gone") == b"upload"
+
+    console.choose("Actions for reused", "Versions")
+    console.page.locator(".side-panel").get_by_role("row").get_by_role("button").click()
+    console.page.get_by_role("menuitem", name="Delete for good").click()
+    s3.put_object(Bucket="halted", Key="reused", Body=b"another")
+    console.button("Delete for good").click()
+    expect(console.dialog).to_contain_text("so it was kept")
+    assert null_version("reused") == b"another"
+
+
+def test_a_repeated_delete_spares_what_is_newer(s3, root, console):
+    files = {f"{folder}/{name}": b"old" for folder in ("open", "shut") for name in "ab"}
+    fill(s3, "again", files, versioning="Enabled")
+    made = root.call("v1/users/create", name="sweeper").ok()
+    rights = {"s3:ListBucket": "", "s3:DeleteObject": "/*", "s3:GetObject": "/open/*"}
+    sweeper = {"Effect": "Allow", "Principal": {"AWS": "arn:aws:iam::000000000000:user/sweeper"}}
+    statements = [
+        sweeper | {"Action": action, "Resource": f"arn:aws:s3:::again{path}"}
+        for action, path in rights.items()
+    ]
+    policy = {"Version": "2012-10-17", "Statement": statements}
+    s3.put_bucket_policy(Bucket="again", Policy=json.dumps(policy))
+    console.provokes(403, 412, "ERR_CONNECTION_RESET")
+    console.sign_in(made["access_key_id"], made["secret_access_key"], at="buckets/again")
+
+    # Only the ETag tells the first one from the old content; it is of no use without reading.
+    for folder, newer in (("open/", b"new"), ("shut/", b"newer")):
+
+        def lose_answer(route, _request, folder=folder, newer=newer):
+            for name in "ab":
+                s3.delete_object(Bucket="again", Key=folder + name)
+            s3.put_object(Bucket="again", Key=f"{folder}a", Body=newer)
+            route.abort("connectionreset")
+
+        console.page.route(re.compile("&delete="), lose_answer, times=1)
+        console.choose(f"Actions for {folder}", "Delete")
+        expect(console.dialog).to_contain_text("This deletes 2 files")
+        console.button("Delete").click()
+        expect(tray(console)).to_contain_text("so it was kept")
+        ends_with(console, "1 file could not be deleted")
+        assert contents(s3, "again", folder) == {"a": newer}
+        assert len(s3.list_object_versions(Bucket="again", Prefix=folder)["DeleteMarkers"]) == 2
+
+    console.choose("Actions for shut/", "Delete")
+    expect(console.dialog).to_contain_text("This deletes 1 file")
+    console.button("Delete").click()
+    ends_with(console, "Deleted 1 file")
+    assert contents(s3, "again") == {"open/a": b"new"}

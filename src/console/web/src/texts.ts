@@ -338,8 +338,10 @@ export const t = {
     },
     headers: "Headers",
     metadata: "Metadata",
-    metadataMakesVersion:
-      "Saving makes a new version with the same content, tags, encryption and lock.",
+    metadataMakesVersion: (withLock: boolean) =>
+      `Saving makes a new version with the same content, ${withLock ? "tags, encryption and lock" : "tags and encryption"}.`,
+    metadataMissesLock:
+      "You may not read all locks. If this version has a retention or a legal hold, it keeps that, but the new version may not get it.",
     metadataNameTwice: (name: string) =>
       `“${name}” is there twice. Capital and small letters count as the same.`,
     metadataRewrites: "Saving gives the file a new date. Its content, tags and encryption stay.",
@@ -407,18 +409,28 @@ export const t = {
     title: "Transfers",
 
     // Words that several of its parts use.
+    aclGoes: {
+      on: "This bucket uses ACLs. The file is written anew: it loses its ACL, and may get another owner.",
+      unknown: "If this bucket uses ACLs, the file loses its ACL, and may get another owner.",
+    },
     amount: (files: number, folders: number) =>
       files === 0 && folders > 0
         ? count(folders, "folder", "folders")
         : count(files, "file", "files"),
     moreThan: (amount: string) => `more than ${amount}`,
     notCounted: "The files could not be counted",
+    nullGoes: {
+      suspended:
+        "Versioning is suspended. If a file has an old version that was written while versioning was off, this deletes that version for good.",
+      unknown:
+        "If versioning is suspended here, this deletes for good an old version that was written while versioning was off.",
+    },
     oldContent: {
       enabled: "The old content is kept as an earlier version.",
       never: "The old content is lost for good: this bucket keeps no versions.",
       suspended:
-        "Versioning is suspended. Content that was written while it was off is lost for good.",
-      unknown: "The old content is lost for good, unless this bucket keeps versions.",
+        "Versioning is suspended. What was written to this name while versioning was off is lost for good, also if it is an old version by now.",
+      unknown: "Old content may be lost for good, unless versioning is on in this bucket.",
     },
     quoted: (name: string) => `“${name}”`,
     things: (files: number, folders: number) =>
@@ -517,6 +529,7 @@ export const t = {
     damaged:
       "The file has changed during the upload, or was damaged on the way. Nothing was stored.",
     gone: "The file is no longer there.",
+    kept: "Somebody has changed it meanwhile, so it was kept.",
     keepsBreaking:
       "The connection breaks each time, although Hamster answers. A proxy may limit the size or the time of requests.",
     locked: "It is locked by a retention or a legal hold.",
@@ -534,15 +547,25 @@ export const t = {
     chooseThis: (name: string) => `Choose “${name}” to continue its upload.`,
     discard: "Discard",
     dropHere: "Drop to upload to",
-    existsIn: (folder: string) => `A file with this name is already in ${folder}`,
     fileThere: (size: string, time: string) => `It has ${size} and was written on ${time}.`,
     forAll: "Do this for all",
     gathering: (files: number) => `Looking for files: ${files.toLocaleString(language)}`,
     notDiscarded: "The upload could not be discarded",
     otherFile: "This is another file",
+    questions: {
+      file: {
+        title: (name: string) => `Replace “${name}”?`,
+        description: (folder: string) => `A file with this name is already in ${folder}`,
+        submit: "Replace",
+      },
+      version: {
+        title: (name: string) => `Write “${name}”?`,
+        description: (folder: string) =>
+          `An old version with this name may still be kept in ${folder}`,
+        submit: "Write",
+      },
+    },
     reading: (name: string, share: string) => `Checking “${name}”: ${share}`,
-    replace: "Replace",
-    replaceTitle: (name: string) => `Replace “${name}”?`,
     skip: "Skip",
     unfinished: (what: string) => `Unfinished upload: ${what}`,
     unfinishedBatch: "Some files may be missing. Upload the same again, and skip those that exist.",
@@ -558,7 +581,7 @@ export const t = {
     intoItself: "A folder cannot go into itself.",
     moreFolders: "There may be more folders. Type the path to reach them.",
     move: "Move",
-    moveHint: "Each file is copied, then deleted here. Its earlier versions stay behind.",
+    moveHint: "Each file is copied, then deleted here. Earlier versions do not move with it.",
     moveTitle: (what: string) => `Move ${what}`,
     nameOfCopy: "Name of the copy",
     nameOfDots: "Most tools cannot use this name.",
@@ -567,8 +590,8 @@ export const t = {
     noFolders: "No folders in here.",
     rename: "Rename",
     renameFolderHint:
-      "Each file in it is moved to the new name. Links to them stop working, and earlier versions keep the old name.",
-    renameHint: "Links to it stop working, and earlier versions keep the old name.",
+      "Each file in it is moved to the new name. Links to them stop working, and earlier versions do not get the new name.",
+    renameHint: "Links to it stop working, and earlier versions do not get the new name.",
     renameTitle: (what: string) => `Rename ${what}`,
     samePlace: "It is there already. Choose another place.",
     subfolders: "Folders in it",
@@ -586,8 +609,8 @@ export const t = {
     deleteIsFinal: {
       never: "This cannot be undone: this bucket keeps no versions.",
       suspended:
-        "Versioning is suspended. Content that was written while it was off is lost for good; only other versions stay.",
-      unknown: "This cannot be undone, unless this bucket keeps versions.",
+        "Versioning is suspended. What was written while versioning was off is lost for good, also if it is an old version by now. Only other versions stay.",
+      unknown: "This cannot be undone, unless versioning is on in this bucket.",
     },
     deleteTitle: (what: string) => `Delete ${what}?`,
     deleteVersion: "Delete for good",
@@ -615,7 +638,7 @@ export const t = {
     versionDeleted: "Deleted the version",
     willDelete: (amount: string) => `This deletes ${amount}.`,
     willRestore: (amount: string, time: string) =>
-      `This brings back ${amount} as of ${time}. Files that have not changed since are skipped, and newer files stay.`,
+      `This brings back ${amount} as of ${time}. Files that were changed since get their old content back. Files that were added since stay.`,
     willRestoreVersion: "A copy of this version becomes the current one.",
     willUndelete: (amount: string) =>
       `This brings back ${amount}: all that were deleted in here, however long ago.`,
@@ -856,15 +879,16 @@ export const t = {
       "The application gets a new key of yours, limited to what you choose here. It can never do more than you.",
     createKey: "Create key",
     giveAccess: "Give an application access",
-    givenRead: (files: string) => `It may list and read ${files}.`,
-    givenReadWrite: (files: string) => `It may list, read, write and delete ${files}.`,
+    givenRead: (files: string) => `It may list and read ${files}, and their old versions.`,
+    givenReadWrite: (files: string) =>
+      `It may list, read, write and delete ${files}. It may read their old versions.`,
     givenWrite: (files: string) => `It may write ${files}, but not read them.`,
     keyEnds: (time: string) => `This key stops working on ${time}.`,
     keyEndsWithSession: (time: string) =>
       `This key stops working when you sign out, and on ${time} at the latest. For a key that lasts, ask an administrator.`,
     noWayToKey: "You can make neither a user nor a limited key",
     readOnly: "Read only",
-    readOnlyHint: "List and download files.",
+    readOnlyHint: "List and download files, and their old versions.",
     readWrite: "Read and write",
     readWriteHint: "Also delete files, but not their old versions. Backup tools need this.",
     userDenied:
@@ -898,6 +922,7 @@ export const t = {
     acls: "ACLs",
     aclsMean:
       "ACLs are an older way to give access. Switch them on only for an application that needs them.",
+    aclsReturn: "ACLs that files have from an earlier time count again at once.",
     block: "Block of public access",
     blockHints: {
       BlockPublicPolicy: "A public policy cannot be saved. (BlockPublicPolicy)",
@@ -920,7 +945,7 @@ export const t = {
     isPublic: "Public",
     makeThisPrivate: (folder: string) => `Make private: ${folder}`,
     nothingPublic:
-      "This bucket is private: neither its policy nor its ACL lets anybody in without a key.",
+      "This bucket is private: neither its policy nor its ACL lets anybody in without a key. Where ACLs are on, single files can still be public.",
     ownership: "ACLs and who owns files",
     ownershipHints: {
       BucketOwnerEnforced:
@@ -950,6 +975,7 @@ export const t = {
       "This bucket is private. Its policy would open the following to anybody, but the block of public access prevents that.",
     publicParts: "What the policy makes public",
     seePolicy: "See the policy",
+    wakesAcls: "If ACLs are on, files that have a public ACL will be open to anybody at once.",
     wakesPolicy:
       "The policy of this bucket is public. What it opens will be open to anybody at once.",
     wholeBucket: "The whole bucket",

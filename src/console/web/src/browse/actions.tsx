@@ -26,8 +26,8 @@ function pickedOf({ bucket, prefix }: Place, entries: readonly Entry[]): Picked 
     bucket,
     prefix: folderOf(prefix),
     folders: outer.filter((entry) => entry.isFolder).map((entry) => entry.key),
-    files: outer.flatMap(({ isFolder, key, size, etag }) =>
-      isFolder ? [] : [{ key, size, etag }],
+    files: outer.flatMap(({ isFolder, key, size, etag, modified }) =>
+      isFolder ? [] : [{ key, size, etag, modified_ms: modified }],
     ),
   };
 }

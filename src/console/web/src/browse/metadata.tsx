@@ -4,7 +4,14 @@ import { useState } from "preact/hooks";
 
 import { hasCode } from "../api";
 import { t } from "../texts";
-import { type Head, announceChange, headObject, replaceMetadata } from "../transfer";
+import {
+  type Head,
+  Losses,
+  announceChange,
+  headObject,
+  replaceMetadata,
+  useRisks,
+} from "../transfer";
 import {
   Button,
   Dialog,
@@ -20,6 +27,7 @@ import {
   visible,
 } from "../ui";
 import type { Subject } from "./panel";
+import { folderOf } from "./place";
 import { Pairs } from "./tags";
 
 const USUAL_HEADERS = ["content-type", "cache-control"] as const;
@@ -84,17 +92,29 @@ function EditMetadata({
       />
     </Field>
   );
+  const risks = useRisks({ bucket, prefix: folderOf(key) });
+  const isNull = (head.version ?? "null") === "null";
+  const versioning = risks.data?.versioning ?? details.versioning;
+  // The server leaves out of a HEAD the locks that the user may not read.
+  const { retention, legal_hold } = details.may;
+  const mayMissLock = (details.has_lock ?? !isNull) && !(retention.read && legal_hold.read);
   const unreadable = Number(head.raw.get("x-amz-missing-meta"));
   return (
     <Dialog
       title={t.browse.editMetadata}
       description={
-        details.versioning === "enabled" ? t.browse.metadataMakesVersion : t.browse.metadataRewrites
+        versioning === "enabled"
+          ? t.browse.metadataMakesVersion(!mayMissLock)
+          : t.browse.metadataRewrites
       }
       submit={t.browse.save}
+      disabled={!risks.data}
+      danger={versioning === "suspended" && !isNull}
       onSubmit={save}
       onClose={onClose}
     >
+      <Losses load={risks} sparesVersions={isNull} />
+      {mayMissLock && <Notice tone="warning">{t.browse.metadataMissesLock}</Notice>}
       {unreadable > 0 && <Notice tone="warning">{t.browse.metadataUnreadable(unreadable)}</Notice>}
       {USUAL_HEADERS.map(field)}
       <PairsEditor

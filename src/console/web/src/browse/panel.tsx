@@ -100,6 +100,7 @@ function FileButtons({
     isDeleted: false,
     size: head?.size,
     etag: head?.etag,
+    modified: Date.parse(head?.raw.get("last-modified") ?? "") || undefined,
     version,
   };
   // The server has just let the user read it, whatever the rights are for other names.

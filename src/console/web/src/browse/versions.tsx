@@ -74,7 +74,11 @@ export function Versions({ file, place, details, changes }: Subject) {
           label: row.isMarker ? t.browse.removeMarker : t.browse.deleteForGood,
           icon: "trash" as const,
           danger: true,
-          onSelect: () => void askDeleteVersion(one, row.isMarker),
+          onSelect: () =>
+            void askDeleteVersion(
+              { ...one, modified: row.modified, size: row.size ?? 0 },
+              row.isMarker,
+            ),
         },
     ];
     return (

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 
 import { type Xml, unless, xml } from "../api";
 import { t } from "../texts";
-import { Badge, Dialog, Facts, RadioCards, openDialog, toast, visible } from "../ui";
+import { Badge, Dialog, Facts, Notice, RadioCards, openDialog, toast, visible } from "../ui";
 import { ChangeButton, type Scope, StoredSetting, replace, useStored } from "./scope";
 import { readPart, writePart } from "./stored";
 
@@ -71,6 +71,9 @@ function AclDialog({
           hint: show(value),
         }))}
       />
+      {seen === "BucketOwnerEnforced" && ownership !== seen && (
+        <Notice tone="warning">{t.owner.aclsReturn}</Notice>
+      )}
     </Dialog>
   );
 }

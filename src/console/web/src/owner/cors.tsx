@@ -99,7 +99,12 @@ function CorsDialog({
     setSent(true);
     if (wrong !== undefined) return false;
     if (allowed.methods.length === 0) throw new Error(t.owner.noMethod);
-    const each = (name: string, values: string[]) => values.map((value) => xml(name, value));
+    // A stored value may have a space or a comma. Cut there, it would allow more.
+    const each = (name: string, values: string[]) => {
+      const old = valuesOf(before, name);
+      const isUnchanged = wordsIn(old.join()).join() === values.join();
+      return (isUnchanged ? old : values).map((value) => xml(name, value));
+    };
     const after = xml("CORSRule", [
       id !== "" && xml("ID", id),
       ...each("AllowedOrigin", wordsIn(origins)),

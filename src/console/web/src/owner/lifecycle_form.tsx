@@ -97,6 +97,7 @@ export async function saveRule(
         {endsFiles && (info.versioning === "enabled" ? t.owner.ruleHides : t.owner.ruleDestroys)}{" "}
         {endsVersions && t.owner.ruleDestroysOld} {info.has_lock && t.owner.ruleSparesLocked}
       </p>
+      {endsFiles && info.versioning === "suspended" && <p>{t.transfer.nullGoes.suspended}</p>}
       {endsFiles && <DueFiles bucket={bucket} rule={rule} />}
     </div>
   );

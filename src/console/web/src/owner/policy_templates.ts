@@ -9,7 +9,9 @@ interface Template {
 
 const READ = ["s3:ListBucket", "s3:GetObject"];
 const WRITE = ["s3:PutObject", "s3:AbortMultipartUpload", "s3:ListMultipartUploadParts"];
-const READ_WRITE = [...READ, ...WRITE, "s3:DeleteObject"];
+// A copy or a move takes the tags along.
+const CHANGE = [...WRITE, "s3:DeleteObject", "s3:GetObjectTagging", "s3:PutObjectTagging"];
+const READ_WRITE = [...READ, ...CHANGE];
 const A_USER = { AWS: `${IAM_ARN}user/NAME` };
 
 function template(label: string, Effect: string, ...statements: object[]): Template {
@@ -57,7 +59,7 @@ function ofHolder(arn: string): Template[] {
     template(
       t.owner.templateOwnFolder,
       "Allow",
-      { Action: ["s3:GetObject", ...WRITE, "s3:DeleteObject"], Resource: `${arn}/${own}` },
+      { Action: ["s3:GetObject", ...CHANGE], Resource: `${arn}/${own}` },
       { Action: "s3:ListBucket", Resource: arn, Condition: { StringLike: { "s3:prefix": own } } },
     ),
   ];

@@ -51,6 +51,7 @@ function BlockDialog({
   };
   const isPublicPolicy = now.folders.length + now.others.length > 0;
   const wakes = isPublicPolicy && seen.RestrictPublicBuckets && !block.RestrictPublicBuckets;
+  const wakesAcls = seen.IgnorePublicAcls && !block.IgnorePublicAcls;
   const closes = isPublicPolicy && !seen.RestrictPublicBuckets && block.RestrictPublicBuckets;
   return (
     <Dialog
@@ -75,6 +76,7 @@ function BlockDialog({
           {t.owner.wakesPolicy}
         </Notice>
       )}
+      {wakesAcls && <Notice tone="warning">{t.owner.wakesAcls}</Notice>}
       {closes && (
         <Notice alert tone="warning">
           {t.owner.closesPolicy}

@@ -17,6 +17,7 @@ import {
 } from "../ui";
 import { type AskProps, ask } from "./ask";
 import { type Destination, objection, startCopy } from "./copying";
+import { Losses, useRisks } from "./losses";
 import { type Folder, type Picked, isFolderKey, keysOf, nameOf, parentOf, titleOf } from "./places";
 
 const MOST_BUCKETS = 2000;
@@ -93,6 +94,7 @@ function CopyDialog({
   const [name, setName] = useState(nameOf(first));
   const [isTouched, setTouched] = useState(false);
   const buckets = useLoad(bucketNames, []);
+  const risks = useRisks(picked);
   const prefix = typed === "" || typed.endsWith("/") ? typed : `${typed}/`;
   const listed = useDebounced(prefix);
   const base = picked.prefix.slice(0, picked.prefix.lastIndexOf("/") + 1);
@@ -114,7 +116,8 @@ function CopyDialog({
       title={(moves ? t.transfer.moveTitle : t.transfer.copyTitle)(titleOf(picked))}
       description={moves ? t.transfer.moveHint : t.transfer.copyHint}
       submit={moves ? t.transfer.move : t.transfer.copy}
-      disabled={problem !== undefined}
+      disabled={problem !== undefined || (moves && !risks.data)}
+      danger={moves && risks.data?.versioning === "suspended"}
       onSubmit={start}
       onClose={onClose}
     >
@@ -142,6 +145,7 @@ function CopyDialog({
           <Input required value={name} onChange={setName} />
         </Field>
       )}
+      {moves && <Losses load={risks} />}
     </Dialog>
   );
 }
@@ -150,6 +154,7 @@ function RenameDialog({ picked, onStart, onClose }: AskProps & { picked: Picked 
   const [key = ""] = keysOf(picked);
   const [name, setName] = useState(nameOf(key));
   const to = renamed(key, picked, name);
+  const risks = useRisks(picked);
   const start = () => {
     startCopy(picked, to, t.transfer.renameWords, true);
     onStart();
@@ -163,7 +168,8 @@ function RenameDialog({ picked, onStart, onClose }: AskProps & { picked: Picked 
       title={t.transfer.renameTitle(titleOf(picked))}
       description={isFolderKey(key) ? t.transfer.renameFolderHint : t.transfer.renameHint}
       submit={t.transfer.rename}
-      disabled={objection(picked, to) !== undefined}
+      disabled={objection(picked, to) !== undefined || !risks.data}
+      danger={risks.data?.versioning === "suspended"}
       onSubmit={start}
       onClose={onClose}
     >
@@ -175,6 +181,7 @@ function RenameDialog({ picked, onStart, onClose }: AskProps & { picked: Picked 
           onFocus={name === nameOf(key) ? selectStem : undefined}
         />
       </Field>
+      <Losses load={risks} />
     </Dialog>
   );
 }

@@ -69,7 +69,7 @@ async function copyFile(job: Job, from: FileVersion, head: Head, to: FileVersion
     }
   };
   const isFolder = isFolderKey(to.key) && head.size === 0;
-  if (job.replacesAll !== true || isFolder) {
+  if (job.answers.file !== true || isFolder) {
     const isTaken = head.size > LARGE_BYTES && (await isKnownToExist(job, to.bucket, to.key));
     if ((!isTaken && (await copy(IF_ABSENT))) || isFolder) return true;
     // What is in the way may be this very copy, whose answer was lost.
@@ -106,6 +106,7 @@ export function startCopy(picked: Picked, to: Destination, words: Words, moves: 
     const target = { bucket: to.bucket, key: to.keyFor(key) };
     checkLength(target.key);
     if (isPicked(target.key)) throw new Error(t.transfer.amongSources);
+    if (!(await job.mayWrite(target.key))) return "skipped";
     const head = await headOfSource(job, from);
     if (!(await copyFile(job, from, head, target))) return "skipped";
     noteChange(target.bucket, target.key);

@@ -2,7 +2,7 @@
 // be undone.
 import { useState } from "preact/hooks";
 
-import { call, hasCode, s3 } from "../api";
+import { call } from "../api";
 import { t } from "../texts";
 import {
   Checkbox,
@@ -21,7 +21,7 @@ import { announceChange } from "./changes";
 import { type Measure, filesOf, measure, once, totalOf } from "./listing";
 import { type FileVersion, type Picked, nameOf, parentOf, titleOf } from "./places";
 import { reasonOf } from "./reasons";
-import { deletedAmong, startDelete, startUndelete } from "./removal";
+import { deletedAmong, removeIfSame, startDelete, startUndelete } from "./removal";
 import { versioningOf } from "./versioning";
 
 /** To delete more for good, the user must type a word. */
@@ -117,11 +117,12 @@ function UndeleteDialog({ picked, onStart, onClose }: AskProps & { picked: Picke
   );
 }
 
-type Version = FileVersion & { version: string };
+/** The id is not enough: where versioning is suspended, each write takes over the id "null". */
+type Version = FileVersion & { version: string; modified: string; size: number };
 
 function DeleteVersionDialog(props: AskProps & { file: Version; isMarker: boolean }) {
   const { file, isMarker } = props;
-  const { bucket, key, version } = file;
+  const { bucket, key } = file;
   const [bypasses, setBypasses] = useState(false);
   const { data: mayBypass } = useLoad(
     async (signal) => {
@@ -132,16 +133,14 @@ function DeleteVersionDialog(props: AskProps & { file: Version; isMarker: boolea
     [bucket, key, isMarker],
   );
   const remove = async () => {
-    const query = {
-      versionId: version,
-      // Where versioning is suspended, a new file takes over the version id of a marker.
-      "x-amz-if-match-size": isMarker ? 0 : undefined,
-      "x-amz-bypass-governance-retention": bypasses || undefined,
-    };
-    await s3({ method: "DELETE", bucket, key, query }).catch((error: unknown) => {
-      throw new Error(hasCode(error, "PreconditionFailed") ? t.transfer.changed : reasonOf(error));
-    });
-    announceChange(bucket, key);
+    const bypass = bypasses ? { "x-amz-bypass-governance-retention": "true" } : undefined;
+    try {
+      await removeIfSame(file, file, bypass);
+    } catch (error) {
+      throw new Error(reasonOf(error), { cause: error });
+    } finally {
+      announceChange(bucket, key);
+    }
     toast(isMarker ? t.transfer.markerRemoved : t.transfer.versionDeleted);
     props.onStart();
   };

@@ -4,6 +4,7 @@ import "./transfer.css";
 export { announceChange, useChanges } from "./changes";
 export { askCopy, askMove, askRename } from "./copy_dialogs";
 export { askDelete, askDeleteVersion, undelete } from "./delete_dialogs";
+export { Losses, useRisks } from "./losses";
 export { type Head, type Metadata, headObject, replaceMetadata } from "./objects";
 export type { FileVersion, Folder, Picked } from "./places";
 export { Preview } from "./preview";

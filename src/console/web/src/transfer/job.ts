@@ -16,6 +16,7 @@ import { toast } from "../ui";
 import { tellChanges } from "./changes";
 import { type Many, Turns, inParallel } from "./parallel";
 import { type Folder, isFolderKey } from "./places";
+import { type VersioningFacts, endangersDeleted, versioningOf } from "./versioning";
 
 /** What a job calls itself. `what` is "3 files". */
 export type Words = Record<"doing" | "did" | "failed", (what: string) => string>;
@@ -28,8 +29,9 @@ export interface Failure {
   again: () => Promise<Outcome>;
 }
 
-/** Whether a file that exists may be replaced. */
+/** Whether a write may replace a file that exists, or destroy a version of a deleted one. */
 export interface Question {
+  about: "file" | "version";
   bucket: string;
   key: string;
   answer: (replaces: boolean, isForAll: boolean) => void;
@@ -92,11 +94,12 @@ export class Job {
   /** What has stopped the whole job. */
   error: unknown;
   question?: Question;
-  /** The user's answer for all files that exist. */
-  replacesAll?: boolean;
+  /** What the user has answered for all. */
+  readonly answers: Partial<Record<Question["about"], boolean>> = {};
   undo?: () => void;
   startedAt = 0;
 
+  private versioning?: Promise<VersioningFacts>;
   private troubles = new Set<{ error: unknown }>();
   private stopper = new AbortController();
   private pauser = new AbortController();
@@ -145,6 +148,7 @@ export class Job {
   /** Resolves at the end, with whether all has succeeded. */
   async run(body: () => Promise<void>): Promise<boolean> {
     this.isRunning = true;
+    this.versioning = undefined;
     this.startedAt = performance.now();
     const surplus = jobs
       .get()
@@ -231,18 +235,28 @@ export class Job {
     }
   }
 
+  /** Comes before each write to the job's place. It asks only if an old version is at stake. */
+  async mayWrite(key: string): Promise<boolean> {
+    const { place } = this.plan;
+    this.versioning ??= this.persist(() => versioningOf(place, this.signal));
+    const isAtStake = await endangersDeleted(this, await this.versioning, place.bucket, key);
+    return !isAtStake || this.mayReplace(place.bucket, key, "version");
+  }
+
   /** Asks the user, one file at a time, unless there is an answer for all. */
-  mayReplace(bucket: string, key: string): Promise<boolean> {
+  mayReplace(bucket: string, key: string, about: Question["about"] = "file"): Promise<boolean> {
     return this.asking.take(async () => {
       this.signal.throwIfAborted();
-      if (this.replacesAll !== undefined) return this.replacesAll;
+      const forAll = this.answers[about];
+      if (forAll !== undefined) return forAll;
       const replaces = await new Promise<boolean>((resolve) => {
         const question: Question = {
+          about,
           bucket,
           key,
           answer: (yes, isForAll) => {
             if (this.question !== question) return;
-            if (isForAll) this.replacesAll = yes;
+            if (isForAll) this.answers[about] = yes;
             this.question = undefined;
             resolve(yes);
             redraw();

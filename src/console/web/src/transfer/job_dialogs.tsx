@@ -22,7 +22,8 @@ import { versioningOf } from "./versioning";
 const MOST_LISTED = 200;
 
 export function ReplaceDialog({ job, question }: { job: Job; question: Question }) {
-  const { bucket, key, answer } = question;
+  const { about, bucket, key, answer } = question;
+  const words = t.transfer.questions[about];
   const [isForAll, setForAll] = useState(false);
   const folder = { bucket, prefix: parentOf(key) };
   const { data } = useLoad(
@@ -38,9 +39,9 @@ export function ReplaceDialog({ job, question }: { job: Job; question: Question 
   );
   return (
     <Dialog
-      title={t.transfer.replaceTitle(visible(nameOf(key)))}
-      description={t.transfer.existsIn(visible(pathOf(folder)))}
-      submit={t.transfer.replace}
+      title={words.title(visible(nameOf(key)))}
+      description={words.description(visible(pathOf(folder)))}
+      submit={words.submit}
       dismiss={t.transfer.skip}
       disabled={!data}
       danger={data && data.versioning !== "enabled"}
@@ -59,7 +60,9 @@ export function ReplaceDialog({ job, question }: { job: Job; question: Question 
       )}
       {data ? (
         <Notice tone={data.versioning === "enabled" ? "info" : "warning"}>
-          {t.transfer.oldContent[data.versioning]}
+          {about === "file"
+            ? t.transfer.oldContent[data.versioning]
+            : t.transfer.nullGoes[data.versioning === "suspended" ? "suspended" : "unknown"]}
         </Notice>
       ) : (
         <Loading />

@@ -1,6 +1,6 @@
 // Walks through keys and versions page by page, so that their number does not matter.
 import { type CallAnswer, type Xml, call, isDenied, s3 } from "../api";
-import { type Picked, isFolderKey } from "./places";
+import { type Picked, type Seen, isFolderKey } from "./places";
 
 export type Listed = CallAnswer<"browse">["files"][number];
 
@@ -47,9 +47,9 @@ export async function* filesOf(
   asker: Asker,
   picked: Picked,
   at_ms?: number,
-): AsyncGenerator<{ key: string; size?: number; version?: Listed["version"] }> {
+): AsyncGenerator<Seen & { version?: Listed["version"] }> {
   const { bucket, folders, files } = picked;
-  for (const { key, size } of files) yield { key, size };
+  yield* files;
   for (const prefix of folders) yield* filesBelow(asker, bucket, prefix, at_ms);
 }
 

@@ -153,8 +153,8 @@ function sourceHeaders({ from, head }: Copy): Record<string, string> {
   };
 }
 
-async function tagsOf({ from: { bucket, key, version }, head }: Copy): Promise<string | undefined> {
-  if (!head.raw.has("x-amz-tagging-count")) return undefined;
+/** It always asks: a HEAD does not count the tags for who may not read them. */
+async function tagsOf({ from: { bucket, key, version } }: Copy): Promise<string> {
   const query = { tagging: "", versionId: version };
   const tags = (await s3({ method: "GET", bucket, key, query })).xml.all("TagSet", "Tag");
   return tags

@@ -118,9 +118,14 @@ class Writer {
       case "array":
         return `[${value.items.map((item) => this.text(item)).join(" ")}]`;
       case "dictionary": {
-        // An action of a kind that is never written goes as a whole.
-        if (!isAllowed(nameIn(resolved(this.pdf, value.entries.get("S"))) ?? "")) return "null";
-        const entries = [...value.entries].filter(([key]) => isAllowed(key));
+        // An action of a kind that is never written goes as a whole. Viewers take a string for a
+        // kind, too. In an action, F names another file.
+        const kind = resolved(this.pdf, value.entries.get("S"));
+        if (kind?.is === "string" || kind?.is === "reference") return "null";
+        if (!isAllowed(nameIn(kind) ?? "")) return "null";
+        const entries = [...value.entries].filter(
+          ([key]) => isAllowed(key) && !(key === "F" && kind?.is === "name"),
+        );
         return `<<${entries.map(([key, item]) => `${nameText(key)} ${this.text(item)}`).join(" ")}>>`;
       }
     }

@@ -2,6 +2,14 @@
 import { t } from "../texts";
 import { visible } from "../ui";
 
+/** A file as the user has seen it. */
+export interface Seen {
+  key: string;
+  size?: number;
+  etag?: string;
+  modified_ms?: number;
+}
+
 export interface Folder {
   bucket: string;
   /** Empty, or it ends in a slash. */
@@ -15,7 +23,7 @@ export interface Folder {
 export interface Picked extends Folder {
   /** Whole prefixes. Each stands for all keys below it. */
   folders: readonly string[];
-  files: readonly { key: string; size?: number; etag?: string }[];
+  files: readonly Seen[];
 }
 
 export interface FileVersion {

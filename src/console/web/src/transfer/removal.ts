@@ -1,17 +1,21 @@
 // Jobs that remove: files, the delete markers above deleted files, or all that a bucket holds.
-import { RequestError, isDenied, s3, unless, xml } from "../api";
+// Each delete names what was seen, so a late or repeated one removes nothing that is newer.
+import { RequestError, type Xml, hasCode, isDenied, s3, unless, xml } from "../api";
 import { t } from "../texts";
 import { noteChange } from "./changes";
 import { Job, type Outcome } from "./job";
-import { type Asker, filesOf, uploadsIn, versionsBelow } from "./listing";
+import { type Asker, fileAt, filesOf, uploadsIn, versionsBelow } from "./listing";
 import { abortUpload } from "./multipart";
 import { type Many, inParallel } from "./parallel";
 import { type Picked, titleOf } from "./places";
 
 interface Target {
   version?: string;
-  /** Of a delete marker: when it was made. */
-  markerTime?: string;
+  modified?: string;
+  /** A delete marker has 0. */
+  size?: number;
+  /** Only who may read the file may compare this. The others go by time and size. */
+  etag?: string;
 }
 
 /** It counts as one, and is done when all its targets are gone. */
@@ -23,6 +27,28 @@ interface Removal {
 const BATCH = 250;
 const MOST_UNDONE = 200_000;
 const BEYOND_XML = /[\p{Cc}\uFFFE\uFFFF]/u;
+
+/** It is no error if it is gone already. `more` are further parameters. */
+export async function removeIfSame(
+  { bucket, key }: { bucket: string; key: string },
+  target: Target,
+  more: Record<string, string> = {},
+): Promise<void> {
+  const query = {
+    ...more,
+    versionId: target.version,
+    "If-Match": target.etag,
+    "x-amz-if-match-last-modified-time": target.modified,
+    "x-amz-if-match-size": target.size,
+  };
+  try {
+    await unless(s3({ method: "DELETE", bucket, key, query }), "NoSuchKey");
+  } catch (error) {
+    if (hasCode(error, "PreconditionFailed")) throw new Error(t.transfer.kept, { cause: error });
+    if (!isDenied(error) || target.etag === undefined) throw error;
+    await removeIfSame({ bucket, key }, { ...target, etag: undefined }, more);
+  }
+}
 
 class Remover {
   constructor(
@@ -58,17 +84,10 @@ class Remover {
     return "done";
   }
 
-  // A marker is removed only while it has its time and no size: where versioning is suspended, a
-  // new file takes over the version id of the marker.
   private async removeOne({ key, targets }: Removal): Promise<Outcome> {
     const { bucket, headers } = this;
-    for (const { version, markerTime } of targets) {
-      const query = {
-        versionId: version,
-        "x-amz-if-match-last-modified-time": markerTime,
-        "x-amz-if-match-size": markerTime && 0,
-      };
-      await this.job.persist(() => s3({ method: "DELETE", bucket, key, query, headers }));
+    for (const target of targets) {
+      await this.job.persist(() => removeIfSame({ bucket, key }, target, headers));
     }
     return this.removed(key);
   }
@@ -76,12 +95,13 @@ class Remover {
   private async removeBatch(batch: readonly Removal[]): Promise<void> {
     const { job, bucket, headers } = this;
     const objects = batch.flatMap(({ key, targets }) =>
-      targets.map(({ version, markerTime }) =>
+      targets.map(({ version, modified, size, etag }) =>
         xml("Object", [
           xml("Key", key),
           version !== undefined && xml("VersionId", version),
-          markerTime !== undefined && xml("LastModifiedTime", markerTime),
-          markerTime !== undefined && xml("Size", 0),
+          etag !== undefined && xml("ETag", etag),
+          modified !== undefined && xml("LastModifiedTime", modified),
+          size !== undefined && xml("Size", size),
         ]),
       ),
     );
@@ -91,18 +111,27 @@ class Remover {
     const answers = new Map(
       result.children.map((entry) => [idOf(entry.text("Key"), entry.text("VersionId")), entry]),
     );
+    const isGone = (entry?: Xml) =>
+      entry?.name === "Deleted" || entry?.text("Code") === "NoSuchKey";
     const unsettled = [];
+    const unreadable = [];
     for (const removal of batch) {
       const { key } = removal;
       const found = removal.targets.map(({ version }) => answers.get(idOf(key, version)));
       const denial = found.find((entry) => entry?.text("Code") === "AccessDenied");
-      if (found.every((entry) => entry?.name === "Deleted")) job.count(key, this.removed(key));
+      if (found.every(isGone)) job.count(key, this.removed(key));
       else if (!denial) unsettled.push(removal);
-      else {
+      else if (removal.targets.some(({ etag }) => etag !== undefined)) {
+        unreadable.push({
+          key,
+          targets: removal.targets.map((one) => ({ ...one, etag: undefined })),
+        });
+      } else {
         const error = new RequestError(403, "AccessDenied", denial.text("Message"));
         job.fail({ key, error, again: () => this.removeOne(removal) });
       }
     }
+    if (unreadable.length > 0) await this.removeBatch(unreadable);
     await job.each(unsettled, (removal) => this.removeOne(removal));
   }
 }
@@ -122,7 +151,7 @@ export async function* deletedAmong(asker: Asker, picked: Picked, only?: Readonl
       if (entry.isLatest)
         above = isMarker && only?.has(key) !== false ? { key, targets: [] } : undefined;
       if (above?.key === key && isMarker)
-        above.targets.push({ version, markerTime: entry.modified });
+        above.targets.push({ version, modified: entry.modified, size: 0 });
       if (isMarker) continue;
       if (above?.key === key) yield { ...above, size: entry.size };
       above = undefined;
@@ -161,7 +190,16 @@ export function startDelete(picked: Picked, total: number | undefined, canUndo: 
     job.undo = deleted.size < MOST_UNDONE ? undo : undefined;
   };
   async function* removals() {
-    for await (const { key } of filesOf(job, picked)) yield { key, targets: [{}] };
+    for await (const file of filesOf(job, picked)) {
+      const { key } = file;
+      // The panel knows nothing of a file that is encrypted with its client's key.
+      const listed = file.etag
+        ? file
+        : await unless(fileAt(job, picked.bucket, key), "AccessDenied");
+      const { etag = "*", size, modified_ms } = listed ?? file;
+      const modified = modified_ms === undefined ? undefined : new Date(modified_ms).toISOString();
+      yield { key, targets: [{ etag, size, modified }] };
+    }
   }
   void job.run(() => new Remover(job, {}, canUndo ? keep : undefined).removeAll(removals()));
 }
@@ -175,8 +213,8 @@ export function emptyBucket(
   const words = thenDelete ? t.transfer.deleteBucketWords(what) : t.transfer.emptyWords(what);
   const job = new Job({ words, what, place: { bucket, prefix: "" }, isWhole: true });
   async function* removals() {
-    for await (const { key, version } of versionsBelow(job, bucket, "")) {
-      yield { key, targets: [{ version }] };
+    for await (const { key, version, modified, size = 0 } of versionsBelow(job, bucket, "")) {
+      yield { key, targets: [{ version, modified, size }] };
     }
   }
   return job.run(async () => {

@@ -7,6 +7,7 @@ import { noteChange } from "./changes";
 import { amountOf, isNothing } from "./delete_dialogs";
 import { Job, type Outcome } from "./job";
 import { fileAt, filesOf, measure, once, totalOf } from "./listing";
+import { Losses, useRisks } from "./losses";
 import { copyObject, headOfSource } from "./objects";
 import { type FileVersion, type Picked, parentOf, titleOf } from "./places";
 import { versioningOf } from "./versioning";
@@ -56,6 +57,7 @@ function RestoreDialog({
     [picked, atMs],
   );
   const { data } = load;
+  const risks = useRisks(picked);
   const start = () => {
     startRestore(picked, past, data && totalOf(data.found));
     onStart();
@@ -66,7 +68,7 @@ function RestoreDialog({
         titleOf(picked),
       )}
       submit={t.transfer.restore}
-      disabled={!data?.isSafe || isNothing(data.found)}
+      disabled={!data?.isSafe || isNothing(data.found) || !risks.data}
       onSubmit={start}
       onClose={onClose}
     >
@@ -84,6 +86,7 @@ function RestoreDialog({
               <Notice tone={versioning === "enabled" ? "info" : "warning"}>
                 {versioning === "enabled" ? t.transfer.restoreKeeps : t.transfer.oldContent.unknown}
               </Notice>
+              <Losses sparesVersions load={risks} />
             </>
           );
         }}

@@ -80,10 +80,11 @@ export class FileUpload {
     this.save(-this.counted);
     try {
       checkLength(key);
-      this.replaces = job.replacesAll === true && !isFolderKey(key);
+      if (!(await job.mayWrite(key))) return "skipped";
+      this.replaces = job.answers.file === true && !isFolderKey(key);
       const isLarge = file.size > PART_BYTES;
       // This only spares sending in vain. What protects a file is the condition of the write.
-      const looks = !this.replaces && (isLarge || job.replacesAll === false);
+      const looks = !this.replaces && (isLarge || job.answers.file === false);
       if (looks && (await isKnownToExist(job, bucket, key)) && !(await this.ask())) {
         return "skipped";
       }
