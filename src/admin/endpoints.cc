@@ -21,7 +21,12 @@ HttpAnswer text(int status, std::string body) {
 Task<HttpAnswer> Endpoints::handle(HttpRequest request) {
     const bool is_known =
         request.path == "/metrics" || request.path == "/healthz" || request.path == "/readyz";
-    if (!is_known) co_return text(404, "there are /metrics, /healthz and /readyz");
+    if (!is_known) {
+        co_return text(
+            404,
+            "there are /metrics, /healthz and /readyz. If the console is here, it is at /, and a "
+            "proxy must take its sub-path off: in nginx, end proxy_pass with a slash");
+    }
     if (request.method != "GET" && request.method != "HEAD") {
         HttpAnswer answer = text(405, "GET only");
         answer.headers.emplace_back("Allow", "GET, HEAD");

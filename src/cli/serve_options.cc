@@ -75,9 +75,23 @@ Result<console::Options> console_options(const Args& args) {
                              .allows_http = args.is_on("console-allow-http"),
                              .files = console::built_files()};
     if (options.is_on) options.address = address;
-    TRY(check_address(options.address, "-console"));
+    TRY(check_address(options.address, "-console is an address, or none"));
     TRY_ASSIGN(options.public_url, public_url(args.value("public-url").value_or("")));
     return options;
+}
+
+Result<void> check_console_port(const node::Options& options) {
+    const std::string_view own = options.console.address;
+    if (own.empty()) return {};
+    const bool is_any = own.starts_with("0.0.0.0:") || own.starts_with("[::]:");
+    for (const std::string& other : {options.s3_address, options.admin_address}) {
+        if (other == own || (is_any && other.ends_with(own.substr(own.rfind(':'))))) {
+            return fail(Code::kInvalid, fmt::format("-console needs a port of its own: this node "
+                                                    "uses {} for S3, or as its admin address",
+                                                    other));
+        }
+    }
+    return {};
 }
 
 Result<std::uint64_t> lifecycle_day(const std::string& text) {
@@ -176,10 +190,7 @@ Result<node::Options> serve_options(const Args& args, const Terminal& terminal) 
     TRY_ASSIGN(options.admin_address, admin_address(args, options.s3_address));
     TRY(check_address(options.admin_address, "-admin"));
     TRY_ASSIGN(options.console, console_options(args));
-    if (!options.console.address.empty() && options.console.address == options.admin_address) {
-        return fail(Code::kInvalid,
-                    "-console is the admin address: leave it out, or choose another port");
-    }
+    TRY(check_console_port(options));
     options.control_address = control_address(args.at("data-dir"));
     options.tls_cert = args.value("tls-cert").value_or("");
     options.tls_key = args.value("tls-key").value_or("");

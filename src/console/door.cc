@@ -101,7 +101,7 @@ std::string_view kind_of_route(std::string_view path) {
 }  // namespace
 
 bool is_console_path(const Options& options, std::string_view path) {
-    return path == "/" || path.starts_with(kApi) ||
+    return path == "/" || path == s3::kReadyPath || path.starts_with(kApi) ||
            std::ranges::find(options.files, path, &WebFile::path) != options.files.end();
 }
 
@@ -121,6 +121,12 @@ Task<s3::Reply> Door::answer(s3::RequestHead head, s3::Visit* visit) {
         auto answer = co_await runtime::run_on(site_->control->executor,
                                                site_->endpoints->handle(std::move(request)));
         s3::Reply reply = reply_of(std::move(answer));
+        make_inert(reply);
+        co_return reply;
+    }
+    if (head.raw_path == s3::kReadyPath) {  // as on the port of S3
+        s3::Reply reply;
+        reply.status = !context_->is_ready || context_->is_ready() ? 200 : 503;
         make_inert(reply);
         co_return reply;
     }

@@ -47,6 +47,17 @@ def test_signing_in_and_out(console):
     assert console.context.cookies() == []
 
 
+def test_signing_out_does_not_wait_for_the_server(console):
+    console.sign_in()
+    console.page.route("**/api/sign-out", lambda _: None)  # it is never answered
+    console.choose(ACCOUNT, "Sign out")
+    expect(console.page.locator(".frame")).to_have_count(0)
+    console.page.close()
+    next_visitor = console.context.new_page()
+    next_visitor.goto(console.url)
+    expect(next_visitor.get_by_role("heading", level=1)).to_have_text(SIGN_IN)
+
+
 def test_a_session_that_ends_returns_to_the_same_place(root, console):
     pair = new_user(root, "ann")
     console.page.clock.install()

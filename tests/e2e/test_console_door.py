@@ -63,7 +63,12 @@ def test_the_page_is_confined_and_the_probes_are_as_before(hamster):
     assert page.status == 200 and page.headers["Content-Type"].startswith("text/html")
     assert "frame-ancestors 'none'" in policy and "unsafe" not in policy and "*" not in policy
     assert visitor.send("GET", "", headers={"If-None-Match": page.headers["ETag"]}).status == 304
-    assert visitor.send("GET", "nothing").status == 404
+    astray = visitor.send("GET", "tools/storage/")
+    assert astray.status == 404 and b"sub-path" in astray.body
+    assert (
+        b"console"
+        in Console(hamster.endpoint).send("GET", "", headers={"Accept": "text/html"}).body
+    )
     # A proxy asks for all of them on one connection.
     connection = http.client.HTTPConnection("127.0.0.1", hamster.admin_port)
     for path in ("/", "/readyz", "/metrics", "/console.js", "/healthz"):
@@ -289,6 +294,7 @@ def test_a_listener_of_its_own_has_tls_and_no_metrics(tmp_path):
         assert console.sign_in().call("session").ok()["s3_url"] == "https://s3.test"
         assert console.call("renew").headers["Set-Cookie"].endswith("; Secure")
         assert console.send("GET", "metrics").status == 404
+        assert console.send("GET", "-/ready").status == 200
         moved = at(node).send("GET", "")
         assert moved.status == 404 and b"-console" in moved.body
         assert node.metric("hamster_console_requests_total") >= 4
@@ -353,3 +359,16 @@ def test_beyond_loopback_it_needs_more_than_plain_http(tmp_path, flags, statuses
 def test_a_wrong_public_url_is_refused(hamster, url):
     run = hamster.cli("serve", "-data-dir", hamster.data_dir, "-public-url", url)
     assert run.returncode == 2 and "https://s3.example.com" in run.stderr, run
+
+
+def test_the_console_needs_a_port_of_its_own(hamster):
+    flags = [
+        "-s3",
+        f"127.0.0.1:{hamster.port}",
+        "-admin",
+        "none",
+        "-console",
+        f"127.0.0.1:{hamster.port}",
+    ]
+    run = hamster.cli("serve", "-data-dir", hamster.data_dir, *flags)
+    assert run.returncode == 2 and "a port of its own" in run.stderr, run

@@ -91,6 +91,10 @@ Error why_no_node(const Endpoint& endpoint, const http::Answer& answer) {
     if (answer.head.find("x-amz-request-id") && answer.body.contains("<Error>")) {
         return {Code::kDenied, fmt::format("{} serves S3. Give {}", url, kWhichAddress)};
     }
+    if (status == 404 && answer.body.contains("(-console none)")) {
+        return {Code::kDenied,
+                fmt::format("the node at {} has its admin API switched off: -console none", url)};
+    }
     if (status == 404 && answer.body.starts_with("there are /metrics")) {
         return {Code::kDenied,
                 fmt::format("{} is the admin address of a node, but has no admin API. {}If the "

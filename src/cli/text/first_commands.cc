@@ -50,7 +50,9 @@ std::string console_line(const node::Options& options) {
     if (!console.is_on || address.empty()) return {};
     const bool has_tls = !console.address.empty() && !options.tls_cert.empty();
     if (has_tls || console.allows_http || console::is_loopback(address)) {
-        return fmt::format("console: {}/\n", url_of(options, address, has_tls));
+        const bool is_open = !has_tls && !console::is_loopback(address);
+        return fmt::format("console: {}/{}\n", url_of(options, address, has_tls),
+                           is_open ? " (without TLS: keys cross the network in clear)" : "");
     }
     if (!options.s3.proxies.empty()) {
         return fmt::format("console: at {}, only through the trusted proxies\n", address);

@@ -215,7 +215,15 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead 
         auto reply = co_await perform_form(exchange, std::move(head), std::move(address), http);
         co_return reply;
     }
+    const bool is_a_visitor = address.level == Level::kService && head.query.empty() &&
+                              !head.header("authorization") &&
+                              head.header("accept").value_or("").starts_with("text/html");
     auto reply = co_await perform_signed(exchange, std::move(head), std::move(address), http);
+    if (is_a_visitor && !reply && reply.error().code == ErrorCode::kAccessDenied) {
+        reply.error().message =
+            "Access Denied. This address is for S3 programs. The console has another one, which "
+            "`hamster serve` prints.";
+    }
     co_return reply;
 }
 

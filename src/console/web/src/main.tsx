@@ -12,5 +12,6 @@ document.documentElement.lang = language;
 applyTheme();
 watchSession();
 addEventListener("DOMContentLoaded", () => {
+  document.getElementById("not-loaded")?.remove();
   render(<App />, document.getElementById("app") ?? document.body);
 });

@@ -139,10 +139,11 @@ async function finishSignOn(query: URLSearchParams, state: string): Promise<void
 
 /** Also when the server cannot be reached: without its token, the cookie opens nothing. */
 export async function signOut(): Promise<void> {
-  await call("sign-out", {}, AbortSignal.timeout(10_000)).catch(() => undefined);
-  credentials.set(undefined);
+  const told = call("sign-out", {}, AbortSignal.timeout(5000)).catch(() => undefined);
+  credentials.set(undefined); // at once: the tab may be closed before the server answers
   history.replaceState(null, "", location.pathname);
   sessionState.set({ is: "opening" });
+  await told;
   location.reload(); // drops what the page holds in memory
   setTimeout(() => sessionState.set({ is: "out" }), 2000); // the user may have stopped that
 }
