@@ -187,7 +187,10 @@ def test_with_only_the_rights_of_iam(hamster, root, s3, iam, console):
     console.look("user-form-refused")
     assert refusal(iam.get_user, UserName="app") == "NoSuchEntity"
     place = {MAY_DO: "Use one bucket or folder", "Bucket": "logs", "Folder": "app"}
+    fill(console.dialog, place | {"Bucket": "log"})
+    expect(console.dialog).to_contain_text("bucket “log”. Buckets that exist include logs.")
     pair = create_user(console, "app", place)
+    expect(console.row("bucket-access")).to_contain_text("delete: files under app/ in “logs”")
     app = client(hamster, "s3", *pair)
     app.put_object(Bucket="logs", Key="app/1")
     assert refusal(app.put_object, Bucket="logs", Key="other") == "AccessDenied"

@@ -214,3 +214,11 @@ def test_retention_and_hold(s3, console):
     until.fill("2060-01-01T00:00")
     expect(console.dialog).to_contain_text("You can only make that longer")
     expect(console.page.get_by_text("Bypass the present lock")).to_have_count(0)
+    console.button("Cancel").click()
+
+    console.go("buckets/vault?file=deed.txt&tab=versions")
+    panel.get_by_role("button", name="Actions for").click()
+    page.get_by_role("menuitem", name="Delete for good").click()
+    expect(console.dialog).to_contain_text("Locked until Jan 1, 2070")
+    expect(console.button("Delete for good")).to_be_disabled()
+    expect(console.dialog.get_by_role("checkbox")).to_have_count(0)

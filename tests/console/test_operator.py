@@ -300,8 +300,14 @@ def test_a_node_is_added_and_drained_under_a_sub_path(
 
     wait_for("n3 is empty", lambda: alone.members()["n3"]["state"] == "drained", limit_s=180)
     panel(console).get_by_role("button", name="Remove").click()
+    expect(console.dialog).to_contain_text("still holds the metadata, the cluster secret")
     answer(console, "Remove")
     expect(panel(console)).to_contain_text("n3 is no member any more")
+    expect(panel(console)).to_contain_text("Erase its disk")
+    expect(panel(console)).to_contain_text("also runs n1 and n2")
+    expect(panel(console)).not_to_contain_text("systemctl")
+    console.link("Add a node").click()
+    expect(page.get_by_label("Name", exact=True)).to_have_value("n4")
     assert sorted(cluster.members(alone)) == ["n1", "n2"]
     all_there(alone, stored)
 

@@ -64,7 +64,7 @@ def test_new_buckets(s3, console):
     field(console, "Name").fill("sealed")
     field(console, "Object lock").check()
     console.button("Create bucket").click()
-    expect(console.title).to_have_text("sealed")
+    expect(setting(console, "Default retention")).to_contain_text("None")
     lock = s3.get_object_lock_configuration(Bucket="sealed")["ObjectLockConfiguration"]
     assert lock == {"ObjectLockEnabled": "Enabled"}
 
@@ -207,6 +207,12 @@ def test_lifecycle_rules(s3, console):
     console.look("settings-lifecycle-empty")
 
     console.button("Add a rule").click()
+    field(console, "Paths that begin with").fill("log/")
+    console.button("Save").click()
+    question = console.page.get_by_role("dialog", name="Let this rule delete?")
+    expect(question).to_contain_text("No file begins with “log/”")
+    question.get_by_role("button", name="Cancel").click()
+    expect(question).to_have_count(0)
     field(console, "Paths that begin with").fill("logs/")
     field(console, "Name of the rule").fill("logs")
     expect(console.dialog).to_contain_text(

@@ -122,7 +122,7 @@ export const t = {
     bucketsFailed: "The buckets could not be listed",
     created: "Created",
     filterBuckets: "Filter buckets",
-    isPublic: "Public",
+    isPublic: "Has public access",
     moreBuckets: (shown: number) =>
       `${count(shown, "bucket", "buckets")} so far. There may be more.`,
     newBucket: "New bucket",
@@ -377,7 +377,7 @@ export const t = {
     lockedUntil: (time: string) => `Locked until ${time}`,
     lockForGood: "Lock for good",
     lockIsOfVersion:
-      "A lock keeps this version. The file can still be overwritten or marked as deleted; the locked version then stays under “Versions”.",
+      "A lock keeps this version, also if the file is overwritten. A plain delete still hides the file; “Show deleted” brings it back.",
     mode: "Mode",
     modeHints: {
       COMPLIANCE: "Nobody can delete it or shorten the time, not even an administrator.",
@@ -585,6 +585,8 @@ export const t = {
     moveTitle: (what: string) => `Move ${what}`,
     nameOfCopy: "Name of the copy",
     nameOfDots: "Most tools cannot use this name.",
+    nameTaken:
+      "A file with this name is here already. Choose another name, or delete that file first.",
     nameWithSlash: "A name cannot have a slash.",
     newName: "New name",
     noFolders: "No folders in here.",
@@ -618,6 +620,7 @@ export const t = {
       "This cannot be undone. If it is the current version, the one before it takes its place.",
     deleteVersionTitle: (name: string) => `Delete this version of “${name}” for good?`,
     deleteWord: "delete",
+    isHeld: "Locked until its legal hold is released",
     markerRemoved: "Removed the delete marker",
     noneDeleted: "There are no deleted files in here that could come back.",
     nothingThen: "There were no files in here at that time.",
@@ -671,10 +674,6 @@ export const t = {
     linkEnds: (time: string) => `The link works until ${time}.`,
     linkEndsEarlier:
       "It ends earlier if the key, user or role that you signed in with is removed, disabled, or may no longer read the file. Signing out does not end it.",
-    linkIsGuessed:
-      "Hamster has guessed the host of this link, so others may not reach it. Its operator can set the right one with “serve -public-url”.",
-    linkIsLocal:
-      "This link works only on the machine on which Hamster runs. Its operator can set a public address with “serve -public-url”.",
     linkIsShortened:
       "That is sooner than you asked, because the key that you signed in with ends then.",
     shareHint:
@@ -703,6 +702,8 @@ export const t = {
     nameTaken: "A bucket with this name exists already.",
     nameUpperCase: "A name cannot have capital letters.",
     newBucket: "New bucket",
+    nothingLockedYet:
+      "Nothing is locked until you set a default retention, or lock single files. You can set it on the next page.",
     objectLock: "Object lock",
     objectLockHint:
       "Lets you protect versions from deletion for a time. It keeps versions, and cannot be switched off later.",
@@ -857,6 +858,7 @@ export const t = {
     makeFolderPublic: "Make a folder public",
     makePrivate: "Make private",
     makePublic: "Make public",
+    noneBegins: (prefix: string) => `No file begins with “${prefix}”.`,
     oldPolicy:
       'The name of this folder has *, ? or $. To write that, the policy of the bucket needs "Version": "2012-10-17". Set it under Policy in the settings first.',
     parentPublic: (files: string) => `This folder is public in any case, as long as ${files} are.`,
@@ -867,7 +869,7 @@ export const t = {
     publicUrl: "Public URL",
     publicUrlHint:
       "Add the name of a file to it. Files that are encrypted with a named key still need a key.",
-    urlGuessed: "The host is a guess: the node has no -public-url.",
+    someFolders: (folders: string) => `Folders that exist include ${folders}.`,
     wakesOthers: "The block has held back more of the policy. This becomes public, too:",
 
     // Applications
@@ -942,7 +944,6 @@ export const t = {
     copyUrl: (folder: string) => `Copy the public URL of ${folder}`,
     granteeEverybody: "Everybody, without a key",
     granteeUsers: "Every user",
-    isPublic: "Public",
     makeThisPrivate: (folder: string) => `Make private: ${folder}`,
     nothingPublic:
       "This bucket is private: neither its policy nor its ACL lets anybody in without a key. Where ACLs are on, single files can still be public.",
@@ -1105,7 +1106,7 @@ export const t = {
     lockedFor: "Locked for",
     lockForGood: "Lock new versions",
     lockIsOn:
-      "Versions can be locked until a date, or put on legal hold. This cannot be switched off.",
+      "Versions can be locked until a date, or put on legal hold. A plain delete still hides a locked file; “Show deleted” brings it back. Object lock cannot be switched off.",
     lockMeans:
       "The bucket will keep versions, and neither that nor object lock can ever be switched off. No file is locked yet; but whoever may set locks can then make files undeletable, for root too.",
     mode: "Mode",
@@ -1339,6 +1340,7 @@ export const t = {
     ofDisk: (used: string, size: string, node: string) => `${used} of ${size} on ${node} is in use`,
     ofDisks: (used: string, size: string) => `${used} of ${size} is in use`,
     overview: "Overview",
+    sharedDisks: "Some nodes share a host. A disk that they share is counted once for each.",
     soManyOf: (part: string, whole: string) => `${part} of ${whole}`,
     stored: "Stored",
     usable: (percent: number) => `${percent}% of the capacity is usable`,
@@ -1357,7 +1359,7 @@ export const t = {
       `The cluster is at level ${level}. It goes to level ${next} by itself${why ? ` and waits for this: ${why}` : " now"}. Until then each node can go back to the release it ran before; afterwards it cannot.`,
     repairing: "Nodes fetch or rebuild the shards that they lack",
     shardsLeft: (shards: number, size: string) => `${count(shards, "shard", "shards")}, ${size}`,
-    slotsLeft: (slots: number) => `${count(slots, "slot", "slots")} to complete`,
+    leftToMove: (size: string) => `${size} left to move in the cluster`,
     storingAndEncrypting: (profile: string) =>
       `Objects are being stored anew as ${profile} and encrypted`,
     storingAnew: (profile: string) => `Objects are being stored anew as ${profile}`,
@@ -1515,7 +1517,7 @@ export const t = {
     allNodes: "Cluster",
     behind: (entries: number) => `${count(entries, "entry", "entries")} behind`,
     beyondRepair: (shards: number) => `${count(shards, "shard", "shards")} beyond repair`,
-    blobsToCopy: (blobs: number) => `${count(blobs, "blob", "blobs")} left to copy`,
+    beingCopied: "Its data is being copied to the others",
     corruptSlices: (slices: number) =>
       `Found ${count(slices, "corrupt slice", "corrupt slices")} since its start`,
     diskFull: "Disk full",
@@ -1523,8 +1525,7 @@ export const t = {
     freeOf: (free: string, total: string) => `${free} free of ${total}`,
     hostNamed: (host: string) => `Host ${host}`,
     isEmpty: "Empty: it can be removed",
-    keepsSlots: (slots: number) =>
-      `Keeps ${count(slots, "slot", "slots")} until others can take them`,
+    movesSoon: "Its data moves as soon as the others can take it",
     keyLocked: "Cannot open a master key",
     nodeCount: (n: number) => count(n, "node", "nodes"),
     nodes: "Nodes",
@@ -1541,7 +1542,6 @@ export const t = {
       Record<string, string>
     >,
     silentFor: (time: string) => `Silent for ${time}`,
-    slotsToCopy: (slots: number) => `${count(slots, "slot", "slots")} left to copy`,
     spaceIsComing: "Disk full; space is coming: shards move to other nodes",
     states: {
       up: "Up",
@@ -1560,7 +1560,8 @@ export const t = {
     afterwards: "Then",
     arrivingAdvice:
       "It was admitted, but has not answered yet. Start it, and check that the nodes reach its address.",
-    capacity: "Counts as",
+    capacity: "Weight",
+    capacityMeans: (size: string) => `${size}. Its share of the data follows this size.`,
     clusterAddress: "Cluster address",
     disk: "Disk",
     diskAccepted: (node: string, wasDegraded: boolean) =>
@@ -1570,6 +1571,9 @@ export const t = {
     drainHint:
       "It gives its shards to the other nodes and takes no new ones. Meanwhile it serves clients, and objects stay as safe as before. When it is empty, you can remove it. You can cancel the drain.",
     drainTitle: (node: string) => `Drain ${node}?`,
+    eraseDisk: "Erase its disk before it leaves your hands",
+    eraseDiskHint:
+      "It still holds the metadata, the cluster secret and maybe remains of objects. If you cannot erase it, change the keys as after a theft.",
     fullIn: "Full in",
     giveUp: "Give it up, in a shell on a running node. It asks first",
     giveUpHint:
@@ -1595,16 +1599,21 @@ export const t = {
       `This console can scrub or accept only the disk of ${here}, which serves it. Open the console of ${node}, or use a shell there.`,
     release: "Release",
     remove: "Remove",
-    removed: (node: string) =>
-      `${node} is no member any more. Stop it, if it runs; its data directory is of no more use.`,
+    removed: (node: string) => `${node} is no member any more. Stop it, if it runs.`,
     removeHint:
-      "It is empty, so no data is lost. This cannot be undone: to use the machine again, it must join with an empty data directory and a new token.",
+      "The other nodes have all its objects, so no data is lost. This cannot be undone: to use the machine again, it must join with an empty data directory and a new token.",
     removesConsole:
       "This node serves the page that you see. Afterwards, open the console of another node.",
     removeTitle: (node: string) => `Remove ${node} for good?`,
     replace: "Replace",
     replaceAdvice:
       "If its disk is lost, replace it: a new node takes exactly its shards. To go on with one node less, drain it and then remove it.",
+    role: "Role",
+    roleHints: {
+      leader: "The voter that puts all changes in order.",
+      voter: "It confirms changes. More than half of the voters must be up.",
+      learner: "It stores and serves like the others, but does not confirm changes.",
+    } as Partial<Record<string, string>>,
     s3Address: "S3 address",
     scrub: "Scrub",
     scrubAt: (percent: string, passes: number) =>
@@ -1615,7 +1624,8 @@ export const t = {
       "A node reads and verifies all its shards once a week. Scrub now if you do not trust its disk.",
     scrubNow: "Scrub now",
     servesPage: "Serves this page",
-    slots: "Slots",
+    sharesMachine: (host: string, nodes: string) =>
+      `Its host ${host} also runs ${nodes}. Stop only this node’s process, and erase only its data directory until the disk is free.`,
     smallerProfile: "This needs a smaller profile",
     space: "Space",
     startAdvice:
@@ -1637,6 +1647,8 @@ export const t = {
     canStopIt: "Can I stop it?",
     canStopMeans: "This does not mean that the cluster survives another failure meanwhile.",
     choose: "Choose…",
+    hostRunsMore: (host: string, nodes: string) =>
+      `Its host also runs ${nodes}. Before you stop the whole machine, ask for “Host ${host}”.`,
     stoppable: {
       node: (name: string) => `Node ${name}`,
       host: (name: string) => `Host ${name}`,
@@ -1650,6 +1662,7 @@ export const t = {
     address: "Address",
     addressHint: "Where the other nodes reach it.",
     addTwo: "If you have one node, add two. A cluster of two nodes works only while both are up.",
+    adminPort: "The node also opens its admin port: this port + 1000, on 127.0.0.1.",
     admitted: (node: string) => `${node} was admitted. Waiting for it to start…`,
     asService: "As the installed service",
     asServiceHint: "With systemd, on a machine of its own.",
@@ -1868,7 +1881,6 @@ export const t = {
     endsIn: (time: string) => `In ${time}`,
     endsLatest: (time: string) => `As late as it can: ${time}`,
     endsOnDay: "After a day that I choose",
-    folder: "Folder",
     inactive: "Inactive",
     keyMade: "The key is ready",
     keys: "Keys",
@@ -1885,7 +1897,8 @@ export const t = {
     never: "Never",
     noKeys: "No keys",
     noKeysHint: "Without a key, a user can neither sign in nor use a tool.",
-    noSuchBucket: "There is no bucket of this name yet.",
+    noSeenBucket: (name: string) => `You see no bucket “${name}”.`,
+    noSuchBucket: (name: string) => `There is no bucket “${name}”.`,
     none: "None",
     revoke: "Revoke",
     revokeBody:
@@ -1899,6 +1912,7 @@ export const t = {
     signOnKeys: "Your keys are temporary",
     signOnKeysHint: (time: string) =>
       `You have signed in through a provider. A key that you create for a tool is not listed here. It works until ${time} at the latest, and ends when you sign out.`,
+    someBuckets: (names: string) => `Buckets that exist include ${names}.`,
     thisSession: "This session",
     whatMayTheyDo: "What may they do?",
 
@@ -2005,6 +2019,7 @@ export const t = {
     holders: "Who has it",
     inlineAbout: (holder: string) => `Only “${holder}” has this policy. A change counts at once.`,
     inlineFailed: "The inline policies could not be listed",
+    inlineGives: (level: string, files: string) => `${level}: ${files}.`,
     inlineHidden: "You may not see inline policies. There may be some.",
     inlinePolicy: "An inline policy: nobody else has it.",
     kind: "Kind",
@@ -2327,16 +2342,13 @@ export const t = {
     command: "Command",
     connect: "Connect a tool",
     done: "Done",
-    guessedUrl: (url: string) =>
-      `The address ${url} is a guess. If your tool reaches Hamster at another one, use that. An operator sets it with “serve -public-url”.`,
-    hideSecret: "Hide the secret",
+    guessedUrl: (url: string) => `The address ${url} is a guess, so others may not reach it.`,
     loopbackUrl: (url: string) =>
-      `The address ${url} works only on the machine where Hamster runs. Elsewhere, use the address by which you reach that machine. An operator sets it with “serve -public-url”.`,
-    noUrl:
-      "This node serves no S3. Put the address of another node in place of S3-ADDRESS. An operator sets it with “serve -public-url”.",
+      `The address ${url} works only on the machine where Hamster runs.`,
+    noUrl: "This node serves no S3, so the address of S3 is not known here.",
     secretKey: "Secret key",
     sessionToken: "Session token",
-    showSecret: "Show the secret",
+    setPublicUrl: "To set the address for others, start the nodes with the flag `-public-url`.",
     tool: "Tool",
     toolSettings: "Settings",
     tools: {

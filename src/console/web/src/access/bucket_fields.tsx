@@ -2,10 +2,12 @@
 import { useId } from "preact/hooks";
 
 import { call } from "../api";
+import { FolderField } from "../owner";
 import { t } from "../texts";
-import { Field, Input, Select, useDebounced, useLoad } from "../ui";
+import { Field, Input, Select, formatList, useDebounced, useLoad, visible } from "../ui";
 import type { Target } from "./client_settings";
 
+const MOST_NAMED = 5;
 const LEVELS = ["read-write", "read", "write"] as const;
 
 export interface BucketAccess {
@@ -20,6 +22,16 @@ export function targetOf({ bucket, prefix }: BucketAccess): Target {
   return { bucket, prefix: prefix === "" || prefix.endsWith("/") ? prefix : `${prefix}/` };
 }
 
+/** If no name has `filter` in it: the first of all. */
+async function bucketsLike(filter: string, signal: AbortSignal) {
+  const found = await call("buckets", { filter, limit: 20 }, signal);
+  const isMissing =
+    filter !== "" && !found.cursor && !found.buckets.some(({ name }) => name === filter);
+  const offered =
+    isMissing && found.buckets.length === 0 ? await call("buckets", { limit: 20 }, signal) : found;
+  return { isMissing, seesAll: found.sees_all, names: offered.buckets.map(({ name }) => name) };
+}
+
 interface BucketFieldProps {
   value: string;
   onChange: (bucket: string) => void;
@@ -30,11 +42,16 @@ interface BucketFieldProps {
 export function BucketField({ value, onChange, optional }: BucketFieldProps) {
   const id = useId();
   const filter = useDebounced(value);
-  const { data } = useLoad((signal) => call("buckets", { filter, limit: 20 }, signal), [filter]);
-  const isUnknown =
-    filter === value && data?.sees_all && !data.cursor && data.buckets.length === 0 && value !== "";
+  const { data } = useLoad((signal) => bucketsLike(filter, signal), [filter]);
+  const named = data?.names.slice(0, MOST_NAMED) ?? [];
+  const warning = data?.isMissing && filter === value && (
+    <span class="toned tone-warning">
+      {(data.seesAll ? t.access.noSuchBucket : t.access.noSeenBucket)(visible(value))}{" "}
+      {named.length > 0 && t.access.someBuckets(formatList(named))}
+    </span>
+  );
   return (
-    <Field label={t.access.bucket} optional={optional} hint={isUnknown && t.access.noSuchBucket}>
+    <Field label={t.access.bucket} optional={optional} hint={warning}>
       <Input
         required={!optional}
         list={id}
@@ -42,7 +59,7 @@ export function BucketField({ value, onChange, optional }: BucketFieldProps) {
         onChange={(text) => onChange(text.trim())}
       />
       <datalist id={id}>
-        {data?.buckets.map(({ name }) => (
+        {data?.names.map((name) => (
           <option key={name} value={name} />
         ))}
       </datalist>
@@ -61,13 +78,11 @@ export function BucketFields({
     <>
       <div class="grid">
         <BucketField value={value.bucket} onChange={(bucket) => onChange({ ...value, bucket })} />
-        <Field optional label={t.access.folder}>
-          <Input
-            dir="auto"
-            value={value.prefix}
-            onChange={(prefix) => onChange({ ...value, prefix })}
-          />
-        </Field>
+        <FolderField
+          bucket={value.bucket}
+          value={value.prefix}
+          onChange={(prefix) => onChange({ ...value, prefix })}
+        />
       </div>
       <Field label={t.access.level}>
         <Select

@@ -3,8 +3,9 @@ import { useState } from "preact/hooks";
 
 import { session } from "../api";
 import { t } from "../texts";
-import { Button, Code, Notice, visible } from "../ui";
+import { Button, Code, visible } from "../ui";
 import { type KeyPair, TOOLS, type Tool, setUp } from "./tools";
+import { UrlDoubt } from "./url_doubt";
 
 export interface Target {
   bucket?: string;
@@ -17,15 +18,6 @@ const NO_PAIR = { access_key_id: "YOUR-ACCESS-KEY", secret_access_key: "YOUR-SEC
 const NO_URL = "https://S3-ADDRESS";
 const DOTS = "•".repeat(24);
 
-function doubtAboutUrl(): string | undefined {
-  const { s3_url: url, has_public_url } = session();
-  if (url === "") return t.access.noUrl;
-  if (/^\w+:\/\/(localhost|127(\.\d+){3}|\[::1\])(:|\/|$)/i.test(url)) {
-    return t.access.loopbackUrl(url);
-  }
-  return has_public_url ? undefined : t.access.guessedUrl(url);
-}
-
 function readable(text: string): string {
   return text.split("\n").map(visible).join("\n");
 }
@@ -36,9 +28,9 @@ export function ClientSettings({
   bucket,
   prefix,
   name = "hamster",
-}: Target & { pair?: KeyPair }) {
+  isShown,
+}: Target & { pair?: KeyPair; isShown?: boolean }) {
   const [tool, setTool] = useState<Tool>("aws");
-  const [isShown, setShown] = useState(false);
   const url = session().s3_url.replace(/\/$/, "") || NO_URL;
   const region = session().region || "us-east-1";
   const connection = { url, region, name, bucket, prefix, pair: pair ?? NO_PAIR };
@@ -50,27 +42,19 @@ export function ClientSettings({
   };
   const shown =
     masked && !isShown ? setUp(tool, { ...connection, pair: masked }).settings : settings;
-  const doubt = doubtAboutUrl();
   return (
     <div class="stack">
-      {doubt && <Notice tone="warning">{doubt}</Notice>}
-      <div class="row spread">
-        <div class="row" role="group" aria-label={t.access.tool}>
-          {TOOLS.map((one) => (
-            <Button key={one} small aria-pressed={one === tool} onClick={() => setTool(one)}>
-              {t.access.tools[one].name}
-            </Button>
-          ))}
-        </div>
-        {pair && (
-          <Button small kind="quiet" onClick={() => setShown(!isShown)}>
-            {isShown ? t.access.hideSecret : t.access.showSecret}
+      <div class="row" role="group" aria-label={t.access.tool}>
+        {TOOLS.map((one) => (
+          <Button key={one} small aria-pressed={one === tool} onClick={() => setTool(one)}>
+            {t.access.tools[one].name}
           </Button>
-        )}
+        ))}
       </div>
       <div class="stack tight">
         <p>{t.access.tools[tool].where}</p>
         <Code label={t.access.toolSettings} text={settings} shown={shown} />
+        <UrlDoubt />
         <p>{t.access.tools[tool].then}</p>
         <Code label={t.access.command} text={command} shown={readable(command)} />
         <p class="muted small">{t.access.tools[tool].note}</p>

@@ -1,5 +1,6 @@
 // What a new user, group or role may do, chosen in plain words.
 import { call, may } from "../api";
+import { POLICY_NAME } from "../owner";
 import { t } from "../texts";
 import { Field, Select } from "../ui";
 import { type BucketAccess, BucketFields, NO_BUCKET } from "./bucket_fields";
@@ -59,7 +60,7 @@ export async function give(holder: Holder, { choice, place, names }: Grant): Pro
     case "nothing":
       return;
     case "bucket":
-      return putInline(holder, "bucket-access", (await call("app-policy", place)).policy);
+      return putInline(holder, POLICY_NAME, (await call("app-policy", place)).policy);
     case "administrator":
       return putInline(holder, "administrator", JSON.stringify(EVERYTHING, null, 2));
     case "groups":

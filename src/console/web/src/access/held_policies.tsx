@@ -1,6 +1,6 @@
 // The policies of one user, group or role: attached ones, and inline ones, which only it has.
 import { may } from "../api";
-import { PolicySummary } from "../owner";
+import { POLICY_NAME, PolicySummary, filesWords, simpleFormOf } from "../owner";
 import { go, useRoute, withQuery } from "../router";
 import { t } from "../texts";
 import {
@@ -114,6 +114,20 @@ function InlinePanel({ holder, name }: { holder: Holder; name: string }) {
   );
 }
 
+function InlineMeaning({ holder, name }: { holder: Holder; name: string }) {
+  const { data } = useLoad(
+    async (signal) =>
+      name === POLICY_NAME
+        ? simpleFormOf(await readInline(holder, name, signal), signal)
+        : undefined,
+    [holder, name],
+    useChanges(),
+  );
+  if (!data) return t.access.inlinePolicy;
+  const files = t.owner.filesIn(filesWords(data.prefix), data.bucket);
+  return t.access.inlineGives(t.access.levels[data.access], files);
+}
+
 interface Held {
   name: string;
   /** Else it is inline. */
@@ -155,8 +169,12 @@ function HeldTable({ holder, rows }: { holder: Holder; rows: Held[] }) {
         {
           title: t.access.meaning,
           narrow: "bare",
-          cell: ({ policy }) =>
-            policy ? (meaningOf(policy) ?? t.access.storedPolicy) : t.access.inlinePolicy,
+          cell: ({ name, policy }) =>
+            policy ? (
+              (meaningOf(policy) ?? t.access.storedPolicy)
+            ) : (
+              <InlineMeaning holder={holder} name={name} />
+            ),
         },
       ]}
       actions={mayAttach(holder.kind, false) ? actions : undefined}

@@ -246,10 +246,15 @@ function Unlisted({ place, details, uploadTo }: Here & { uploadTo?: Folder }) {
 export function Browser({ bucket }: { bucket: string }) {
   const place = usePlace(bucket);
   const { prefix, file } = place;
-  const load = useLoad((signal) => call("bucket", { bucket, prefix }, signal), [bucket, prefix]);
+  const load = useLoad(
+    async (signal) => ({ ...(await call("bucket", { bucket, prefix }, signal)), prefix }),
+    [bucket, prefix],
+  );
   // The rights in one folder are mostly those in the next, so its rows need not wait for them.
+  // Upwards that holds only for who may list the whole bucket, and so is told its usage.
   const last = useLast(load.data);
-  const details = load.data ?? (load.error === undefined && last?.may_list ? last : undefined);
+  const isLikeLast = last?.may_list && (prefix.startsWith(last.prefix) || last.usage !== undefined);
+  const details = load.data ?? (load.error === undefined && isLikeLast ? last : undefined);
   const mayUpload = details?.may.write && place.at === undefined;
   // Who cannot see the folder may have the right to write only behind the beginning of a name.
   const uploadTo = mayUpload

@@ -2,7 +2,7 @@
 // more than is loaded.
 import { useCallback, useLayoutEffect, useMemo, useState } from "preact/hooks";
 
-import { go } from "../router";
+import { go, route } from "../router";
 import { t } from "../texts";
 import { type Folder, pickFiles, useChanges } from "../transfer";
 import {
@@ -223,6 +223,23 @@ function useSteadyRow(file: string | undefined): void {
   }, [before, key]);
 }
 
+/** How far each folder was scrolled when the user went into one below it. */
+const scrolled = new Map<string, number>();
+
+function useKeptScroll({ bucket, prefix }: Place, hasRows: boolean): void {
+  useLayoutEffect(() => {
+    if (!hasRows) return;
+    const folder = `${bucket}/${prefix}`;
+    const top = scrolled.get(folder);
+    if (top !== undefined) scrollTo(0, top);
+    scrolled.delete(folder);
+    return () => {
+      const next = route.get().query.prefix ?? "";
+      if (next !== prefix && next.startsWith(prefix)) scrolled.set(folder, scrollY);
+    };
+  }, [bucket, prefix, hasRows]);
+}
+
 export function Listing(props: ListingProps) {
   const { place } = props;
   const { bucket, prefix, filter, deep, deleted, at } = place;
@@ -236,6 +253,7 @@ export function Listing(props: ListingProps) {
   const [ids, setIds] = useState<ReadonlySet<string>>(new Set());
   const picked = useMemo(() => rows.filter((entry) => ids.has(entry.id)), [rows, ids]);
   useSteadyRow(place.file);
+  useKeptScroll(place, rows.length > 0 && filter === undefined);
   const isSearch = filter !== undefined;
   // A long folder stays in the server's order, so that more rows come at the end.
   const sort = place.sort ?? (isComplete && pages.length === 1 ? { by: "name" } : undefined);

@@ -6,6 +6,7 @@ import { useId, useState } from "preact/hooks";
 import { t } from "../texts";
 import { Button, Code, Dialog, Field, Input, Notice, RadioCards, formatTime, visible } from "../ui";
 import { isDown, membersOf } from "./facts";
+import { removedMembers } from "./node_questions";
 import { change } from "./status";
 import { DATA_DIR, Manual, Prose, commandLine } from "./words";
 
@@ -148,7 +149,7 @@ function PlanForm({ members, plan, onChange }: PlanFormProps) {
           <Field label={t.operator.directory}>
             <Input placeholder={`./${plan.name}`} {...input("directory")} />
           </Field>
-          <Field label={t.operator.s3Address}>
+          <Field label={t.operator.s3Address} hint={t.operator.adminPort}>
             <Input required {...input("s3")} />
           </Field>
         </div>
@@ -215,7 +216,7 @@ interface AddNodeProps {
 
 export function AddNode({ status, replaces, onClose }: AddNodeProps) {
   const members = membersOf(status);
-  const [plan, setPlan] = useState(() => firstPlan(members, replaces));
+  const [plan, setPlan] = useState(() => firstPlan([...members, ...removedMembers], replaces));
   const [token, setToken] = useState<JoinToken | undefined>(undefined);
   const [isPlanned, setPlanned] = useState(false);
   const title = replaces ? t.operator.replaceTitle(visible(replaces)) : t.operator.addNode;

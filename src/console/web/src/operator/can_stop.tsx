@@ -16,6 +16,7 @@ import {
   useLoad,
   visible,
 } from "../ui";
+import { neighboursOf } from "./facts";
 import { Prose } from "./words";
 
 const KINDS = ["node", "host", "zone"] as const;
@@ -61,6 +62,8 @@ export function CanStop({ members, what, onClose }: CanStopProps) {
     })),
   );
   const chosen = choices.find(({ value }) => value === what);
+  const member = members.find(({ node }) => `node:${node}` === what);
+  const others = member ? neighboursOf(member, members) : [];
   return (
     <Dialog title={t.operator.canStopIt} description={t.operator.canStopHint} onClose={onClose}>
       <Field label={t.operator.whatToStop}>
@@ -71,6 +74,9 @@ export function CanStop({ members, what, onClose }: CanStopProps) {
         />
       </Field>
       {chosen && <Answer kind={chosen.kind} name={chosen.name} />}
+      {member && others.length > 0 && (
+        <Notice>{t.operator.hostRunsMore(visible(member.host), formatList(others))}</Notice>
+      )}
       {members.length === 0 && (
         <Notice tone="danger" title={t.operator.cannotStop}>
           {t.operator.noLeaderHint}

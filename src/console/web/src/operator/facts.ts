@@ -12,6 +12,13 @@ export function membersOf(status: Status): MemberStatus[] {
   return status.cluster?.members ?? [];
 }
 
+/** The names of the other members on its host. */
+export function neighboursOf(member: MemberStatus, members: readonly MemberStatus[]): string[] {
+  return members
+    .filter(({ host, node }) => host !== "" && host === member.host && node !== member.node)
+    .map(({ node }) => node);
+}
+
 export function isDown(member: MemberStatus): boolean {
   return member.state === "down";
 }
@@ -81,10 +88,8 @@ export function repairText(member: MemberStatus): string {
 
 export function leavingText(member: MemberStatus): string {
   if (!member.leaving) return "";
-  if (member.slots > 0) return t.operator.keepsSlots(member.slots);
-  if (member.slots_owed > 0) return t.operator.slotsToCopy(member.slots_owed);
-  if (member.blobs > 0) return t.operator.blobsToCopy(member.blobs);
-  return t.operator.isEmpty;
+  if (member.slots > 0) return t.operator.movesSoon;
+  return isEmpty(member) ? t.operator.isEmpty : t.operator.beingCopied;
 }
 
 function fullText({ repair, slots_owed }: MemberStatus): string {

@@ -8,7 +8,16 @@ import { links } from "../router";
 import { t } from "../texts";
 import { Meter, NotFound, Page, Stat, Tabs, formatBytes, formatCount, formatPercent } from "../ui";
 import { Alarms } from "./alarms";
-import { type Disk, diskOf, isDown, membersOf, stateOf, sum, toneOfDisk } from "./facts";
+import {
+  type Disk,
+  diskOf,
+  isDown,
+  membersOf,
+  neighboursOf,
+  stateOf,
+  sum,
+  toneOfDisk,
+} from "./facts";
 import { Graphs } from "./graphs";
 import { Retention } from "./retention";
 import { WithStatus } from "./status";
@@ -33,6 +42,9 @@ function Space({ status }: { status: Status }) {
       {known.length > 1 || members.length === 1
         ? t.operator.ofDisks(used, formatBytes(total))
         : t.operator.ofDisk(used, formatBytes(total), members.find(diskOf)?.node ?? status.node)}
+      {members.some((member) => neighboursOf(member, members).length > 0) && (
+        <div>{t.operator.sharedDisks}</div>
+      )}
     </Stat>
   );
 }

@@ -1,8 +1,9 @@
 // One node: how it is, and the next step that fits its state.
 import type { MemberStatus, Status } from "api-types";
-import { useRef, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 
 import { may } from "../api";
+import { useLast } from "../browse/last";
 import { go, href, useRoute, withQuery } from "../router";
 import { t } from "../texts";
 import {
@@ -20,8 +21,8 @@ import {
   Section,
   SidePanel,
   formatBytes,
-  formatCount,
   formatDuration,
+  formatList,
   formatPercent,
   useAction,
   visible,
@@ -34,12 +35,13 @@ import {
   isEmpty,
   leavingText,
   membersOf,
+  neighboursOf,
   problemOf,
   roleOf,
   stateOf,
   toneOfDisk,
 } from "./facts";
-import { acceptDisk, drain, handOver, remove, undrain } from "./node_questions";
+import { EraseDisk, acceptDisk, drain, handOver, remove, undrain } from "./node_questions";
 import { change } from "./status";
 import { Manual, NodeCommand } from "./words";
 import { Draining } from "./work";
@@ -70,7 +72,7 @@ function Leaving(props: NodeProps) {
   return (
     <div class="stack">
       {successor && <Notice>{t.operator.isReplaced(successor.node, member.node)}</Notice>}
-      {member.leaving && !isEmpty(member) && <Draining member={member} />}
+      {member.leaving && !isEmpty(member) && <Draining status={props.status} member={member} />}
       {isDown(member) && !isEmpty(member) && (
         <Disclosure title={t.operator.noProgress}>
           <p>{t.operator.giveUpHint}</p>
@@ -191,7 +193,7 @@ function DiskSection({ status, member }: NodeProps) {
         facts={[
           [t.operator.space, t.operator.freeOf(formatBytes(disk.free), formatBytes(disk.total))],
           !!fullIn && [t.operator.fullIn, formatDuration(fullIn)],
-          [t.operator.capacity, formatBytes(member.capacity_bytes)],
+          [t.operator.capacity, t.operator.capacityMeans(formatBytes(member.capacity_bytes))],
           !!repair && [
             t.operator.scrub,
             t.operator.scrubAt(formatPercent(repair.scrub_percent / 100), repair.scrub_passes),
@@ -222,6 +224,7 @@ function Details({ status, member }: NodeProps) {
   const problem = problemOf(member);
   const isLeaving = member.leaving || successorOf({ status, member }) !== undefined;
   const showsProgress = problem === leavingText(member) && !isEmpty(member);
+  const duty = t.operator.roleHints[member.role];
   const uptime = isDown(member) ? null : member.uptime_seconds;
   return (
     <>
@@ -244,6 +247,7 @@ function Details({ status, member }: NodeProps) {
       <Alarms status={status} node={member.node} />
       <Facts
         facts={[
+          !!duty && [t.operator.role, duty],
           [t.operator.host, <Name wrap text={member.host} />],
           !!member.zone && [t.operator.zone, member.zone],
           [t.operator.clusterAddress, <Name wrap mono text={member.address} />],
@@ -251,7 +255,6 @@ function Details({ status, member }: NodeProps) {
           !!member.version && [t.operator.release, <Name wrap text={member.version} />],
           uptime !== null && [t.operator.uptime, formatDuration(uptime)],
           member.holds_level && [t.operator.level, t.operator.holdsLevel],
-          [t.operator.slots, formatCount(member.slots)],
           [t.operator.id, <Name wrap mono text={member.node_id} />],
         ]}
       />
@@ -260,14 +263,19 @@ function Details({ status, member }: NodeProps) {
   );
 }
 
-function Absent({ name, wasMember }: { name: string; wasMember: boolean }) {
-  if (!wasMember) return <Notice tone="neutral">{t.operator.noSuchNode(visible(name))}</Notice>;
+function Removed({ status, member }: NodeProps) {
+  const others = neighboursOf(member, membersOf(status));
   return (
     <>
       <Notice alert tone="ok">
-        {t.operator.removed(name)}
+        {t.operator.removed(member.node)}
       </Notice>
-      <Code titled label={t.operator.onItsMachine} text="systemctl disable --now hamster" />
+      {others.length > 0 ? (
+        <p>{t.operator.sharesMachine(visible(member.host), formatList(others))}</p>
+      ) : (
+        <Code titled label={t.operator.onItsMachine} text="systemctl disable --now hamster" />
+      )}
+      <EraseDisk />
     </>
   );
 }
@@ -276,12 +284,17 @@ export function NodePanel({ status, name }: { status: Status; name: string }) {
   const { filter } = useRoute().query;
   const members = membersOf(status);
   const member = members.find(({ node }) => node === name);
-  const wasMember = useRef(false);
-  wasMember.current ||= member !== undefined;
+  const last = useLast(member);
   return (
     <SidePanel title={name} onClose={() => go(href(["nodes"], { filter }))}>
       {member && <Details status={status} member={member} />}
-      {!member && members.length > 0 && <Absent name={name} wasMember={wasMember.current} />}
+      {!member &&
+        members.length > 0 &&
+        (last ? (
+          <Removed status={status} member={last} />
+        ) : (
+          <Notice tone="neutral">{t.operator.noSuchNode(visible(name))}</Notice>
+        ))}
       {members.length === 0 && <Notice tone="warning">{t.operator.noLeaderHint}</Notice>}
     </SidePanel>
   );

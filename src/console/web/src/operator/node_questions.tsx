@@ -4,7 +4,7 @@ import type { Drain, DrainQuestion, MemberStatus, ProfileInfo } from "api-types"
 import { t } from "../texts";
 import { Facts, Notice, confirm, formatBytes, toast } from "../ui";
 import { change } from "./status";
-import { Prose } from "./words";
+import { Manual, Prose } from "./words";
 
 export function OutdatesBackups() {
   return (
@@ -59,19 +59,36 @@ export async function undrain({ node, node_id }: MemberStatus): Promise<void> {
   toast(t.operator.stays(node));
 }
 
+export function EraseDisk() {
+  return (
+    <Notice tone="warning" title={t.operator.eraseDisk}>
+      <p>{t.operator.eraseDiskHint}</p>
+      <Manual page="docs/guides/encryption.md#after-a-theft" />
+    </Notice>
+  );
+}
+
+/** Those that this page has removed. They may still run, and their directories are not empty. */
+export const removedMembers: MemberStatus[] = [];
+
 /** `isHere`: it serves this page. */
-export async function remove({ node, node_id }: MemberStatus, isHere: boolean): Promise<void> {
+export async function remove(member: MemberStatus, isHere: boolean): Promise<void> {
+  const { node, node_id } = member;
   await confirm({
     title: t.operator.removeTitle(node),
     body: (
       <div class="stack">
         <p>{t.operator.removeHint}</p>
+        <EraseDisk />
         {isHere && <Notice tone="warning">{t.operator.removesConsole}</Notice>}
       </div>
     ),
     action: t.operator.remove,
     danger: true,
-    run: () => change("POST /v1/cluster/remove", { node: node_id }),
+    run: async () => {
+      await change("POST /v1/cluster/remove", { node: node_id });
+      removedMembers.push(member);
+    },
   });
 }
 

@@ -68,9 +68,9 @@ interface WithStatusProps {
 }
 
 export function WithStatus({ children }: WithStatusProps) {
-  const { data, error, isLate, reload } = useStatus();
+  const { data, error, isLate } = useStatus();
   const isOld = error !== undefined || isLate;
-  if (isDenied(error)) return <ErrorBox error={error} retry={reload} />;
+  if (isDenied(error)) return <ErrorBox error={error} />;
   return (
     <>
       {isOld && <Silence error={error} since={data?.at} />}

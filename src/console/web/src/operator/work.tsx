@@ -60,9 +60,16 @@ export function Reencoding({ reencode }: { reencode: ReencodeStatus }) {
   return <Job title={title} detail={detail} left={left} atStart={atStart} />;
 }
 
-export function Draining({ member }: { member: MemberStatus }) {
+/** "" while no node has counted any. */
+function leftToMove(status: Status): string {
+  const bytes = sum(membersOf(status).map((member) => member.repair?.moving.bytes ?? 0));
+  return bytes > 0 ? t.operator.leftToMove(formatBytes(bytes)) : "";
+}
+
+export function Draining({ status, member }: { status: Status; member: MemberStatus }) {
   const left = member.slots + member.slots_owed || member.blobs;
-  return <Job title={t.operator.draining(member.node)} detail={leavingText(member)} left={left} />;
+  const detail = (member.slots === 0 && leftToMove(status)) || leavingText(member);
+  return <Job title={t.operator.draining(member.node)} detail={detail} left={left} />;
 }
 
 function Repair({ members }: { members: readonly MemberStatus[] }) {
@@ -87,14 +94,9 @@ export function Work({ status }: { status: Status }) {
   const parts = [
     ...members
       .filter((member) => member.leaving && !isEmpty(member))
-      .map((member) => <Draining key={member.node_id} member={member} />),
+      .map((member) => <Draining key={member.node_id} status={status} member={member} />),
     moving > 0 && (
-      <Job
-        key="moves"
-        title={t.operator.moving}
-        detail={t.operator.slotsLeft(moving)}
-        left={moving}
-      />
+      <Job key="moves" title={t.operator.moving} detail={leftToMove(status)} left={moving} />
     ),
     repairs && <Repair key="repair" members={members} />,
     layout.reencode && <Reencoding key={layout.reencode.since} reencode={layout.reencode} />,

@@ -7,6 +7,7 @@ import { call, hasCode, isDenied } from "../api";
 import { t } from "../texts";
 import { Dialog, Field, Input, Loaded, Notice, RadioCards, formatTime, useLoad } from "../ui";
 import { type Access, type Wanted, applicationUsers, createUser } from "./applications";
+import { FolderField } from "./folder_field";
 import { asFolder } from "./policy_text";
 import { filesWords } from "./policy_words";
 
@@ -120,9 +121,7 @@ export function AppAccess({ bucket, prefix = "", onClose }: AppAccessProps) {
                   { value: "write", label: t.owner.writeOnly, hint: t.owner.writeOnlyHint },
                 ]}
               />
-              <Field optional label={t.owner.folder} hint={t.owner.folderHint}>
-                <Input dir="auto" value={folder} onChange={setFolder} />
-              </Field>
+              <FolderField bucket={bucket} value={folder} onChange={setFolder} />
             </>
           ) : (
             <Notice icon="lock" title={t.owner.noWayToKey}>

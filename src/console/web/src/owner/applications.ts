@@ -16,7 +16,7 @@ import type { KeyPair } from "../access/tools";
 import { t } from "../texts";
 import { S3_ARN, formatPolicy, listOf, prefixOf, statementsOf } from "./policy_text";
 
-const POLICY_NAME = "bucket-access";
+export const POLICY_NAME = "bucket-access";
 
 export type Access = "read-write" | "read" | "write";
 
@@ -105,6 +105,15 @@ async function givenBy(
   const wanted: Wanted = { bucket, prefix, access };
   const usual = await unless(call("app-policy", wanted, signal), "ValidationError");
   return usual && formatPolicy(usual.policy) === formatPolicy(policy) ? wanted : undefined;
+}
+
+/** Undefined if the policy is not one that the console writes for a bucket or folder. */
+export async function simpleFormOf(
+  policy: string,
+  signal: AbortSignal,
+): Promise<Wanted | undefined> {
+  const bucket = /^arn:aws:s3:::([a-z\d.-]+)\//.exec(resourcesIn(policy).at(-1) ?? "")?.[1];
+  return bucket === undefined ? undefined : givenBy(bucket, policy, signal);
 }
 
 async function withUsers(bucket: string, signal?: AbortSignal): Promise<Application[]> {

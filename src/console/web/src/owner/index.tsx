@@ -2,10 +2,12 @@
 import "./owner.css";
 
 export { AppAccess } from "./app_access";
+export { POLICY_NAME, simpleFormOf } from "./applications";
+export { FolderField } from "./folder_field";
 export { NewBucket } from "./new_bucket";
 export { PolicyEditor } from "./policy_editor";
 export { confirmPolicy } from "./policy_question";
 export { formatPolicy } from "./policy_text";
-export { PolicySummary } from "./policy_words";
+export { PolicySummary, filesWords } from "./policy_words";
 export { PublicFolder } from "./public_folder";
 export { BucketSettings } from "./settings";

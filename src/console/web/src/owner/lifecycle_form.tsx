@@ -20,7 +20,9 @@ import {
   openDialog,
   toast,
   useLoad,
+  visible,
 } from "../ui";
+import { FolderField } from "./folder_field";
 import {
   type Rule,
   elementOf,
@@ -56,6 +58,8 @@ function DueFiles({ bucket, rule }: { bucket: string; rule: Rule }) {
   return (
     <Loaded load={load} failed={t.owner.dueNotCounted}>
       {({ files, cursor }) => {
+        if (prefix !== "" && files.length === 0 && !cursor)
+          return <Notice tone="warning">{t.owner.noneBegins(visible(prefix))}</Notice>;
         const due = files.filter((file) => isDue(rule, file));
         if (due.length === 0)
           return <p>{cursor ? t.owner.noneDueAmong(files.length) : t.owner.noneDue}</p>;
@@ -172,9 +176,7 @@ function RuleDialog({ scope, before, start, onClose }: RuleDialogProps) {
       onClose={onClose}
     >
       <div class="owner-fields">
-        <Field optional label={t.owner.pathBegins} hint={t.owner.pathBeginsHint}>
-          <Input dir="auto" {...field("prefix")} />
-        </Field>
+        <FolderField isBeginning bucket={scope.bucket} {...field("prefix")} />
         <Field optional label={t.owner.ruleName}>
           <Input dir="auto" maxLength={255} {...field("id")} />
         </Field>

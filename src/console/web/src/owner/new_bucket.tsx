@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { call, hasCode, s3, session, xml } from "../api";
 import { go, links } from "../router";
 import { t } from "../texts";
-import { Checkbox, Dialog, Field, Input, toastError } from "../ui";
+import { Checkbox, Dialog, Field, Input, Notice, toastError } from "../ui";
 import { setVersioning } from "./stored";
 
 const RESERVED = /^(xn--|sthree-|amzn-s3-demo-)|(-s3alias|--ol-s3|\.mrap|--x-s3|--table-s3)$/;
@@ -76,7 +76,7 @@ export function NewBucket({ onClose, onCreated }: NewBucketProps) {
       );
     }
     if (onCreated) onCreated(name);
-    else go(links.bucket(name));
+    else go(hasLock ? links.bucketSettings(name, "protection") : links.bucket(name));
     return true;
   };
   const error = brokenRule(name) || (refused?.name === name && refused.why);
@@ -104,6 +104,7 @@ export function NewBucket({ onClose, onCreated }: NewBucketProps) {
         checked={hasLock}
         onChange={setLock}
       />
+      {hasLock && <Notice>{t.owner.nothingLockedYet}</Notice>}
     </Dialog>
   );
 }

@@ -2,14 +2,14 @@
 // becomes public that the dialog has not named.
 import { useState } from "preact/hooks";
 
+import { UrlDoubt } from "../access/url_doubt";
 import { session } from "../api";
 import { t } from "../texts";
 import {
   Button,
+  Checkbox,
   Code,
   Dialog,
-  Field,
-  Input,
   Loaded,
   Notice,
   confirm,
@@ -18,6 +18,7 @@ import {
   useLoad,
   visible,
 } from "../ui";
+import { FolderField } from "./folder_field";
 import { asFolder } from "./policy_text";
 import { Sentences, filesWords } from "./policy_words";
 import {
@@ -58,16 +59,15 @@ export async function askPrivate(bucket: string, folder: string, now: Publicity)
 }
 
 function Address({ bucket, folder }: { bucket: string; folder: string }) {
-  const { s3_url, has_public_url } = session();
+  const { s3_url } = session();
   return (
     <>
       <Notice alert tone="warning" icon="globe">
         {t.owner.isPublicNow(filesWords(folder))}
       </Notice>
       {s3_url && <Code titled label={t.owner.publicUrl} text={publicUrl(bucket, folder)} />}
-      <p class="muted small">
-        {t.owner.publicUrlHint} {!has_public_url && t.owner.urlGuessed}
-      </p>
+      <UrlDoubt />
+      <p class="muted small">{t.owner.publicUrlHint}</p>
     </>
   );
 }
@@ -112,12 +112,15 @@ interface PublicFolderProps {
 }
 
 export function PublicFolder({ bucket, prefix, onClose, onChanged }: PublicFolderProps) {
-  const [typed, setTyped] = useState(prefix ?? "public/");
+  const [typed, setTyped] = useState(prefix ?? "");
+  // An empty field must not open the whole bucket.
+  const [isWhole, setWhole] = useState(prefix === "");
+  const isChosen = isWhole || typed !== "";
   const [isMade, setMade] = useState(false);
   const load = useLoad((signal) => readPublicity(bucket, signal), [bucket]);
   const shown = load.data;
-  const folder = asFolder(typed);
-  const isPublic = isMade || (!!shown?.folders.includes(folder) && !isHeldBack(shown));
+  const folder = isWhole ? "" : asFolder(typed);
+  const isPublic = isMade || (isChosen && !!shown?.folders.includes(folder) && !isHeldBack(shown));
 
   const submit = async () => {
     const now = await readPublicity(bucket);
@@ -148,18 +151,21 @@ export function PublicFolder({ bucket, prefix, onClose, onChanged }: PublicFolde
           </Button>
         )
       }
+      disabled={!isChosen}
       onSubmit={submit}
       onClose={onClose}
     >
       {prefix === undefined && !isMade && !shown?.obstacle && (
-        <Field label={t.owner.folder} hint={t.owner.folderHint}>
-          <Input dir="auto" value={typed} onChange={setTyped} />
-        </Field>
+        <>
+          {!isWhole && <FolderField required bucket={bucket} value={typed} onChange={setTyped} />}
+          <Checkbox label={t.owner.wholeBucket} checked={isWhole} onChange={setWhole} />
+        </>
       )}
       <Loaded load={load}>
         {(now) => {
           if (isPublic) return <Address bucket={bucket} folder={folder} />;
-          if (!now.obstacle) return <Consequences bucket={bucket} folder={folder} now={now} />;
+          if (!now.obstacle)
+            return isChosen && <Consequences bucket={bucket} folder={folder} now={now} />;
           return (
             <Notice icon="lock">
               {now.obstacle === "cluster" ? t.owner.clusterBlocks : t.owner.bucketBlocks}

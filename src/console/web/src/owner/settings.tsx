@@ -155,7 +155,7 @@ export function BucketSettings({ bucket, path }: { bucket: string; path: readonl
       badges={
         is_public && (
           <Badge tone="warning" icon="globe">
-            {t.owner.isPublic}
+            {t.browse.isPublic}
           </Badge>
         )
       }

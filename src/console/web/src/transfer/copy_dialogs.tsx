@@ -17,6 +17,7 @@ import {
 } from "../ui";
 import { type AskProps, ask } from "./ask";
 import { type Destination, objection, startCopy } from "./copying";
+import { isKnownToExist, once } from "./listing";
 import { Losses, useRisks } from "./losses";
 import { type Folder, type Picked, isFolderKey, keysOf, nameOf, parentOf, titleOf } from "./places";
 
@@ -155,9 +156,16 @@ function RenameDialog({ picked, onStart, onClose }: AskProps & { picked: Picked 
   const [name, setName] = useState(nameOf(key));
   const to = renamed(key, picked, name);
   const risks = useRisks(picked);
-  const start = () => {
+  const [takenName, setTaken] = useState<string | undefined>(undefined);
+  const start = async () => {
+    const asker = once(new AbortController().signal);
+    if (!isFolderKey(key) && (await isKnownToExist(asker, picked.bucket, to.keyFor(key)))) {
+      setTaken(name);
+      return false;
+    }
     startCopy(picked, to, t.transfer.renameWords, true);
     onStart();
+    return true;
   };
   const selectStem = ({ currentTarget: input }: { currentTarget: HTMLInputElement }) => {
     const dot = isFolderKey(key) ? -1 : input.value.lastIndexOf(".");
@@ -173,7 +181,10 @@ function RenameDialog({ picked, onStart, onClose }: AskProps & { picked: Picked 
       onSubmit={start}
       onClose={onClose}
     >
-      <Field label={t.transfer.newName} error={nameError(name)}>
+      <Field
+        label={t.transfer.newName}
+        error={nameError(name) || (name === takenName && t.transfer.nameTaken)}
+      >
         <Input
           required
           value={name}

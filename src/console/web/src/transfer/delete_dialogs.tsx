@@ -2,7 +2,7 @@
 // be undone.
 import { useState } from "preact/hooks";
 
-import { call } from "../api";
+import { call, unless } from "../api";
 import { t } from "../texts";
 import {
   Checkbox,
@@ -12,6 +12,7 @@ import {
   Loaded,
   Notice,
   formatBytes,
+  formatTime,
   toast,
   useLoad,
   visible,
@@ -19,6 +20,7 @@ import {
 import { type AskProps, ask } from "./ask";
 import { announceChange } from "./changes";
 import { type Measure, filesOf, measure, once, totalOf } from "./listing";
+import { headObject } from "./objects";
 import { type FileVersion, type Picked, nameOf, parentOf, titleOf } from "./places";
 import { reasonOf } from "./reasons";
 import { deletedAmong, removeIfSame, startDelete, startUndelete } from "./removal";
@@ -120,18 +122,40 @@ function UndeleteDialog({ picked, onStart, onClose }: AskProps & { picked: Picke
 /** The id is not enough: where versioning is suspended, each write takes over the id "null". */
 type Version = FileVersion & { version: string; modified: string; size: number };
 
+/** What keeps a version. Where the user may not read that, only the attempt tells. */
+async function readLock(
+  file: Version,
+  signal: AbortSignal,
+): Promise<{ reason?: string; mayBypass: boolean }> {
+  const { has_lock, may } = await call(
+    "bucket",
+    { bucket: file.bucket, prefix: parentOf(file.key) },
+    signal,
+  );
+  if (!has_lock) return { mayBypass: false };
+  const isReadable = may.read_versions && may.retention.read;
+  // A file that is encrypted with the key of its client answers 400.
+  const head = isReadable
+    ? await unless(headObject(file, signal), "Http400", "Http403")
+    : undefined;
+  if (!head) return { mayBypass: may.bypass_governance };
+  const told = (name: string) => head.raw.get(`x-amz-object-lock-${name}`) ?? "";
+  if (told("legal-hold") === "ON") return { reason: t.transfer.isHeld, mayBypass: false };
+  const until = Date.parse(told("retain-until-date"));
+  if (!(until > Date.now())) return { mayBypass: false };
+  const mayBypass = may.bypass_governance && told("mode") === "GOVERNANCE";
+  return { reason: t.browse.lockedUntil(formatTime(until)), mayBypass };
+}
+
 function DeleteVersionDialog(props: AskProps & { file: Version; isMarker: boolean }) {
   const { file, isMarker } = props;
   const { bucket, key } = file;
   const [bypasses, setBypasses] = useState(false);
-  const { data: mayBypass } = useLoad(
-    async (signal) => {
-      if (isMarker) return false;
-      const facts = await call("bucket", { bucket, prefix: parentOf(key) }, signal);
-      return facts.has_lock === true && facts.may.bypass_governance;
-    },
-    [bucket, key, isMarker],
+  const { data: lock } = useLoad(
+    async (signal) => (isMarker ? undefined : readLock(file, signal)),
+    [file, isMarker],
   );
+  const isKept = lock?.reason !== undefined && !(lock.mayBypass && bypasses);
   const remove = async () => {
     const bypass = bypasses ? { "x-amz-bypass-governance-retention": "true" } : undefined;
     try {
@@ -151,10 +175,12 @@ function DeleteVersionDialog(props: AskProps & { file: Version; isMarker: boolea
       title={(isMarker ? t.transfer.removeMarkerTitle : t.transfer.deleteVersionTitle)(name)}
       description={isMarker ? t.transfer.removeMarkerHint : t.transfer.deleteVersionHint}
       submit={isMarker ? t.transfer.removeMarker : t.transfer.deleteVersion}
+      disabled={isKept}
       onSubmit={remove}
       onClose={props.onClose}
     >
-      {mayBypass && (
+      {lock?.reason && <Notice alert icon="lock" tone="warning" title={lock.reason} />}
+      {lock?.mayBypass && (
         <Checkbox
           label={t.transfer.bypass}
           hint={t.transfer.bypassHint}

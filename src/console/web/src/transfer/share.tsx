@@ -1,7 +1,8 @@
 // The dialog that makes a link to one file, for people without a key.
 import { useState } from "preact/hooks";
 
-import { type CallAnswer, call, session } from "../api";
+import { UrlDoubt } from "../access/url_doubt";
+import { type CallAnswer, call } from "../api";
 import { t } from "../texts";
 import {
   Checkbox,
@@ -21,14 +22,6 @@ import { type FileVersion, nameOf } from "./places";
 const HOUR_S = 3600;
 const DAY_S = 24 * HOUR_S;
 const DURATIONS_S = [HOUR_S / 4, HOUR_S, 6 * HOUR_S, DAY_S, 3 * DAY_S, 7 * DAY_S];
-const LOOPBACK = /^https?:\/\/(127\.[\d.]+|\[::1?\]|0\.0\.0\.0|([^/:]+\.)?localhost)(:\d+)?(\/|$)/i;
-
-function Reach({ url }: { url: string }) {
-  if (LOOPBACK.test(url)) return <Notice tone="warning">{t.transfer.linkIsLocal}</Notice>;
-  return session().has_public_url ? null : (
-    <Notice tone="warning">{t.transfer.linkIsGuessed}</Notice>
-  );
-}
 
 function ShareDialog({ file, onClose }: { file: FileVersion; onClose: () => void }) {
   const { bucket, key, version } = file;
@@ -51,7 +44,7 @@ function ShareDialog({ file, onClose }: { file: FileVersion; onClose: () => void
       >
         <Code label={t.transfer.link} text={link.url} />
         {link.is_shortened && <Notice tone="warning">{t.transfer.linkIsShortened}</Notice>}
-        <Reach url={link.url} />
+        <UrlDoubt />
         <p class="muted">{t.transfer.linkEndsEarlier}</p>
       </Dialog>
     );
@@ -84,6 +77,7 @@ function ShareDialog({ file, onClose }: { file: FileVersion; onClose: () => void
         checked={download}
         onChange={setDownload}
       />
+      <UrlDoubt />
     </Dialog>
   );
 }

@@ -146,14 +146,15 @@ function Ended({ job }: { job: Job }) {
   const { plan, failed, error, hasSucceeded } = job;
   const [first] = job.failures;
   const isBad = failed > 0 || error !== undefined;
+  const isGood = hasSucceeded && (job.skipped === 0 || job.files > 0);
   let title = job.summary;
   if (job.signal.aborted) title = t.transfer.cancelled(plan.words.doing(plan.what));
   else if (error !== undefined) title = t.transfer.stopped(plan.words.doing(plan.what));
   else if (failed > 0) title = plan.words.failed(t.transfer.amount(failed, 0));
   return (
     <Entry
-      icon={isBad ? "error" : hasSucceeded ? "ok" : "info"}
-      tone={isBad ? "danger" : hasSucceeded ? "ok" : "neutral"}
+      icon={isBad ? "error" : isGood ? "ok" : "info"}
+      tone={isBad ? "danger" : isGood ? "ok" : "neutral"}
       title={title}
       place={plan.isWhole && hasSucceeded ? undefined : plan.place}
       controls={<Button small icon="close" label={t.ui.dismiss} onClick={() => job.dismiss()} />}

@@ -3,7 +3,6 @@ import { useEffect, useState } from "preact/hooks";
 
 import { t } from "../texts";
 import { Button, type ButtonLook } from "./button";
-import { Notice } from "./status";
 
 /** The older way, and the only one over plain HTTP. */
 function copyByCommand(text: string): boolean {
@@ -75,22 +74,24 @@ export function Code({ text, label, titled, shown = text }: CodeProps) {
   );
 }
 
+interface SecretProps extends Pick<CodeProps, "text" | "label"> {
+  isShown: boolean;
+  onShow: (isShown: boolean) => void;
+}
+
 /** A secret that the server tells only once. */
-export function Secret({ text, label }: Pick<CodeProps, "text" | "label">) {
-  const [isShown, setShown] = useState(false);
+export function Secret({ text, label, isShown, onShow }: SecretProps) {
   return (
-    <div class="stack">
-      <div class="field" role="group" aria-label={label}>
-        <div class="field-label">{label}</div>
-        <div class="code">
-          <pre dir="ltr">{isShown ? text : <span aria-hidden="true">{"•".repeat(24)}</span>}</pre>
-          <Button small kind="quiet" onClick={() => setShown(!isShown)}>
-            {isShown ? t.ui.hide : t.ui.show}
-          </Button>
-          <CopyButton text={text} label={t.ui.copyThis(label)} />
-        </div>
+    <div class="field" role="group" aria-label={label}>
+      <div class="field-label">{label}</div>
+      <div class="code">
+        <pre dir="ltr">{isShown ? text : <span aria-hidden="true">{"•".repeat(24)}</span>}</pre>
+        <Button small kind="quiet" onClick={() => onShow(!isShown)}>
+          {isShown ? t.ui.hide : t.ui.show}
+        </Button>
+        <CopyButton text={text} label={t.ui.copyThis(label)} />
       </div>
-      <Notice tone="warning">{t.ui.shownOnce}</Notice>
+      <strong class="small toned tone-warning">{t.ui.shownOnce}</strong>
     </div>
   );
 }

@@ -76,7 +76,7 @@ export function ErrorBox({ error, title, retry }: ErrorBoxProps) {
   if (error === undefined) return null;
   const said = sentenceOf(error);
   const denied = isDenied(error);
-  const actions = retry && (
+  const actions = retry && !denied && (
     <Button small onClick={retry}>
       {t.ui.retry}
     </Button>
