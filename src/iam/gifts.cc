@@ -98,7 +98,8 @@ class HeldPolicies {
         auto found = known.find(document);
         if (found == known.end()) {
             auto read = access::parse_policy(document, kind);
-            Parsed parsed{read ? std::move(*read) : s3::deny_all(), {}};
+            if (!read) read = s3::deny_all();
+            Parsed parsed{std::move(*read), {}};
             parsed.at_most = access::admin_actions_at_most(parsed.policy);
             found = known.emplace(document, std::move(parsed)).first;
         }

@@ -139,7 +139,7 @@ int run_remove(const Args& args, Terminal& terminal) {
     if (!answer) return report_failure(terminal, answer.error());
     const std::string_view then =
         is_lost ? "It cannot start again with its data directory."
-                : "Stop it, if it runs; its data directory is of no more use.";
+                : "Stop it, if it runs, and erase its disk: it still holds secrets.";
     // Both forms of the answer have "removed", so both are read as the shorter one.
     const std::string removed = answer->empty ? answer->empty->removed : wanted.node;
     return show(args, terminal, answer->as_sent,

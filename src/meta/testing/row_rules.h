@@ -103,12 +103,8 @@ class RowRules {
                 secrets_.emplace(credential_row(row),
                                  parse<proto::Credential>(value, "credential").secret());
                 return;
-            case Table::kEntity: {
-                const proto::SignIn sign_in = parse<proto::Entity>(value, "entity").sign_in();
-                if (!sign_in.sealed_secret().empty())
-                    secrets_.emplace(table_prefix(Table::kEntity) + row, sign_in.secret());
-                return;
-            }
+            case Table::kEntity:
+                return take_sign_in(row, parse<proto::Entity>(value, "entity").sign_in());
             case Table::kDegraded:
                 degraded_.insert(row.substr(2));
                 return;
@@ -135,16 +131,21 @@ class RowRules {
                 removed_.insert(row);
                 return;
             case Table::kSystem:
-                if (row == "layout") layout_ = parse<proto::Layout>(value, "layout");
-                if (row == "counted")
-                    counted_ = parse<proto::CountedBlobs>(value, "counted").last();
-                if (row == "trust") trust_ = parse<proto::Trust>(value, "trust");
-                if (row == "secret") secret_ = parse<proto::ClusterSecret>(value, "secret");
-                if (row == "rotation") rotation_ = parse<proto::Rotation>(value, "rotation");
-                return;
+                return take_system(row, value);
             default:
                 return;
         }
+    }
+    void take_sign_in(const std::string& row, const proto::SignIn& sign_in) {
+        if (sign_in.sealed_secret().empty()) return;
+        secrets_.emplace(table_prefix(Table::kEntity) + row, sign_in.secret());
+    }
+    void take_system(const std::string& row, const std::string& value) {
+        if (row == "layout") layout_ = parse<proto::Layout>(value, "layout");
+        if (row == "counted") counted_ = parse<proto::CountedBlobs>(value, "counted").last();
+        if (row == "trust") trust_ = parse<proto::Trust>(value, "trust");
+        if (row == "secret") secret_ = parse<proto::ClusterSecret>(value, "secret");
+        if (row == "rotation") rotation_ = parse<proto::Rotation>(value, "rotation");
     }
     // Rows are newest first, but for the null version, whose place its order says.
     void take_version(const std::string& row, const proto::Version& version) {
