@@ -117,8 +117,7 @@ def test_a_user_revokes_keys_and_the_session_ends_with_its_own(hamster, root, co
     expect(console.row(second[0])).to_have_count(0)
     assert refusal(tool.list_buckets) == "InvalidAccessKeyId"
 
-    console.provokes(403)
-    console.link("Manage users and roles, if your IAM policies allow it").click()
+    console.go("access")
     expect(console.page.get_by_text("You may not manage access")).to_be_visible()
     console.page.go_back()
 

@@ -427,7 +427,8 @@ def test_an_operator_acts_and_an_auditor_only_looks(alone, open_console):
     assert here.isprintable()
     subprocess.run(["bash", "-c", f"{BINARY} {here} -force"], check=True, env=environment())
     console.go("encryption")
-    expect(console.button("Rotate the secret")).to_be_visible()
+    expect(console.button("Rotate the CA")).to_be_visible()
+    expect(console.button("Rotate the secret")).to_have_count(0)
     expect(console.button("Turn on")).to_have_count(0)
 
     console = sign_in_with("auditor", alone, open_console)

@@ -60,7 +60,10 @@ class OwnMachine:
         return os.path.join(self.home, "hamster")
 
     def environment(self):
-        return {"PATH": PATH, "HOME": self.home, "TERM": "dumb", "LANG": "C.UTF-8"}
+        """It has no network, so it needs the packages that are downloaded already."""
+        cache = os.path.dirname(os.readlink(os.path.join(ROOT, "build", "console-packages")))
+        usual = {"PATH": PATH, "HOME": self.home, "TERM": "dumb", "LANG": "C.UTF-8"}
+        return usual | {"HAMSTER_BUILD_CACHE": cache}
 
     def run(self, text, limit_s=600):
         """Runs lines in a shell of their own, which ends at the first one that fails."""

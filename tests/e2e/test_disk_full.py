@@ -3,6 +3,7 @@ space used. In a cluster the other nodes take what a full one does not."""
 import collections
 import contextlib
 import os
+import shutil
 import subprocess
 import time
 
@@ -147,6 +148,7 @@ def test_new_nodes_relieve_a_full_one(small_disk, tmp_path):
         data, count, status, _ = fill(client, 8 * MIB)
         assert status == 507 and count > 10
         stored = {f"/full/{8 * MIB}/{number}": data for number in range(count)}
+        free = shutil.disk_usage(small_disk).free
         cluster.grow()
         cluster.grow()
         cluster.wait_voters(3)
@@ -158,6 +160,8 @@ def test_new_nodes_relieve_a_full_one(small_disk, tmp_path):
 
         wait_for("all objects have redundancy", has_no_bare_objects, limit_s=300)
         cluster.wait_redundant(limit_s=300)
+        # The old copies go only some seconds after the new ones are there.
+        wait_for("space comes back", lambda: shutil.disk_usage(small_disk).free > free + 64 * MIB, limit_s=300)
         assert client.request("PUT", "/full/again", body=data)[0] == 200
         founder.kill()
         all_there(cluster.any(), stored | {"/full/again": data})
