@@ -177,11 +177,13 @@ void Model::end(OpId op, Told told, const Saw& saw) {
     } else if (what.intent.change == Change::kPut) {
         reg.last_put = std::max(reg.last_put, op);
     }
+    if (reg.is_given_up) return forget(reg, op);
     std::set<World> seen;
     std::set<World> out;
     for (const World& world : reg.worlds) explain(reg, world, op, told, saw, seen, out);
     if (seen.size() > kMaxWorlds) {
         report_->reached("model.too-many-worlds");
+        reg.is_given_up = true;
     } else if (out.empty()) {
         std::string states;
         for (const World& world : reg.worlds) {
@@ -228,6 +230,7 @@ void Model::refused(OpId op) {
     Register& reg = registers_.at(key);
     note(key, fmt::format("#{} was refused", op));
     reg.changes.erase(op);
+    if (reg.is_given_up) return forget(reg, op);
     // Explanations that needed it are wrong.
     std::set<World> worlds;
     for (const World& world : reg.worlds) {
@@ -287,7 +290,7 @@ void Model::incarnation_ended() {
     for (auto& [key, reg] : registers_) {
         if (reg.pending.empty()) continue;
         note(key, "the node's incarnation ended");
-        expand(reg);
+        if (!reg.is_given_up) expand(reg);
         const std::set<OpId> pending = reg.pending;
         for (const OpId op : pending) {
             ops_.at(op).ended = true;

@@ -125,6 +125,8 @@ class Model {
         std::vector<std::string> events;
         std::set<OpId> changes;  // puts and deletes, but for those that were refused
         OpId last_put = 0;       // of those that were acknowledged, the one that began last
+        // `worlds` lacks the effect of an operation, so the order of later ones cannot be judged.
+        bool is_given_up = false;
     };
 
     // Whether the operation's conditions may hold, may fail, in a state.
