@@ -23,7 +23,11 @@ add_compile_definitions(
     BOOST_ASIO_NO_DEPRECATED
     BOOST_ASIO_SEPARATE_COMPILATION
     BOOST_BEAST_SEPARATE_COMPILATION
-    BOOST_ASIO_DISABLE_BOOST_DATE_TIME)
+    BOOST_ASIO_DISABLE_BOOST_DATE_TIME
+    # Frames and handlers come from operator new. jemalloc has them at hand faster than Asio's own
+    # cache and aligned_alloc(), and a sanitizer sees when one is used after its end.
+    BOOST_ASIO_DISABLE_AWAITABLE_FRAME_RECYCLING
+    BOOST_ASIO_DISABLE_STD_ALIGNED_ALLOC)
 add_compile_options(-fno-omit-frame-pointer -ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
 
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL aarch64)
@@ -47,8 +51,6 @@ if(HAMSTER_SANITIZE)
     endif()
     # The library's own checks: an optional that is read while it is empty, an index out of range.
     add_compile_definitions(_GLIBCXX_ASSERTIONS)
-    # Recycled coroutine frames would hide use-after-free from the sanitizer.
-    add_compile_definitions(BOOST_ASIO_DISABLE_AWAITABLE_FRAME_RECYCLING)
 endif()
 if(HAMSTER_FUZZ)
     add_compile_options(-fsanitize=fuzzer-no-link)

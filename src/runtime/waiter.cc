@@ -58,24 +58,42 @@ void WaiterRegistry::abandon_all() {
     abandoning() = before;
 }
 
+Task<void> WaiterList::wait() {
+    return asio::async_initiate<const asio::use_awaitable_t<>, void()>(
+        [this](auto handler) {
+            using Handler = decltype(handler);
+            push(std::make_unique<Waiter>(
+                std::make_unique<SuspendedHandler<Handler>>(std::move(handler))));
+        },
+        asio::use_awaitable);
+}
+
+void WaiterList::push(std::unique_ptr<Waiter> waiter) {
+    std::unique_ptr<Waiter>& end = last_ == nullptr ? first_ : last_->later_;
+    end = std::move(waiter);
+    last_ = end.get();
+}
+
+std::unique_ptr<Waiter> WaiterList::pop() {
+    std::unique_ptr<Waiter> waiter = std::move(first_);
+    first_ = std::move(waiter->later_);
+    if (first_ == nullptr) last_ = nullptr;
+    return waiter;
+}
+
 void WaiterList::wake_one() {
-    while (!waiters_.empty()) {
-        auto waiter = std::move(waiters_.front());
-        waiters_.pop_front();
-        auto suspended = waiter->take();
+    while (!empty()) {
+        const auto suspended = pop()->take();
         if (suspended == nullptr) continue;
         suspended->resume();
         return;
     }
 }
 
+// In a crash a waiter is destroyed instead of resumed, and this list may go with it.
 void WaiterList::wake_all() {
-    if (waiters_.empty()) return;  // an empty deque costs memory, too
-    if (waiters_.size() == 1) return wake_one();
-    auto waiters = std::exchange(waiters_, {});
-    for (auto& waiter : waiters) {
-        waiter->resume();
-    }
+    WaiterList waking(std::move(*this));
+    while (!waking.empty()) waking.pop()->resume();
 }
 
 }  // namespace hamster::runtime

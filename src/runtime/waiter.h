@@ -6,7 +6,6 @@
 #include <boost/asio/associated_executor.hpp>
 #include <boost/asio/async_result.hpp>
 #include <boost/asio/post.hpp>
-#include <deque>
 #include <memory>
 #include <utility>
 
@@ -48,7 +47,9 @@ class Waiter {
 
   private:
     friend class WaiterRegistry;
+    friend class WaiterList;
     std::unique_ptr<Suspended> suspended_;
+    std::unique_ptr<Waiter> later_;  // the next one of its list
     WaiterRegistry* registry_ = nullptr;
     Waiter* previous_ = nullptr;
     Waiter* next_ = nullptr;
@@ -75,24 +76,32 @@ class WaiterRegistry {
     Waiter* head_ = nullptr;
 };
 
-// First in, first out. One loop.
+// First in, first out. One loop. An empty list has no memory of its own: most are never waited on.
 class WaiterList {
   public:
-    Task<void> wait() {
-        return asio::async_initiate<const asio::use_awaitable_t<>, void()>(
-            [this](auto handler) {
-                using Handler = decltype(handler);
-                waiters_.push_back(std::make_unique<Waiter>(
-                    std::make_unique<SuspendedHandler<Handler>>(std::move(handler))));
-            },
-            asio::use_awaitable);
+    WaiterList() = default;
+    WaiterList(WaiterList&& other) noexcept
+        : first_(std::move(other.first_)), last_(std::exchange(other.last_, nullptr)) {}
+    WaiterList& operator=(WaiterList&& other) noexcept {
+        std::swap(first_, other.first_);
+        std::swap(last_, other.last_);
+        return *this;
     }
+    ~WaiterList() {
+        while (!empty()) pop();
+    }
+
+    Task<void> wait();
     void wake_one();
     void wake_all();
-    [[nodiscard]] bool empty() const { return waiters_.empty(); }
+    [[nodiscard]] bool empty() const { return first_ == nullptr; }
 
   private:
-    std::deque<std::unique_ptr<Waiter>> waiters_;
+    void push(std::unique_ptr<Waiter> waiter);
+    std::unique_ptr<Waiter> pop();
+
+    std::unique_ptr<Waiter> first_;
+    Waiter* last_ = nullptr;
 };
 
 }  // namespace hamster::runtime

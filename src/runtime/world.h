@@ -168,6 +168,9 @@ class Stream {
     // DER, the peer's own first, once the handshake is done: it has proved to hold that one's key,
     // and nothing else about them is checked. Empty when it showed none.
     virtual std::vector<std::string> peer_certificates() const { return {}; }
+    // For a stream with nothing pending that goes on on another loop. It forgets its deadline.
+    // Until Network::adopt() there it can only be destroyed, by any loop.
+    virtual void leave_loop() {}
 };
 
 // What a node shows to other nodes: DER. Without `certificate` (a newcomer): nothing.
@@ -231,6 +234,8 @@ class Network {
     virtual Task<Result<std::unique_ptr<Stream>>> connect_node(std::string address,
                                                                std::shared_ptr<const NodeTls> tls,
                                                                Time deadline);
+    // Makes a stream one of this loop, after Stream::leave_loop(). If that fails, it is closed.
+    virtual void adopt(Stream* /*stream*/) {}
     // PEM files; TLS 1.2 and later.
     virtual Result<std::unique_ptr<TlsServer>> load_tls(std::string cert_path,
                                                         std::string key_path) = 0;
