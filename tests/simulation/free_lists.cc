@@ -1,6 +1,6 @@
 // A seed allocates millions of small handlers, frames and messages, all on one thread. The linker
-// (--wrap) puts a free list per size in front of operator new, and of aligned_alloc(), which Asio
-// uses. What is large, or finds the arena used up, goes to jemalloc.
+// (--wrap) puts a free list per size in front of operator new.
+// What is large, or finds the arena used up, goes to jemalloc.
 #include <sys/mman.h>
 
 #include <array>
@@ -10,7 +10,6 @@
 
 extern "C" {
 void* __real__Znwm(std::size_t bytes);
-void* __real_aligned_alloc(std::size_t alignment, std::size_t bytes);
 void __real_free(void* memory);
 
 // The next seed needs the same pages again: jemalloc keeps them.
@@ -78,9 +77,5 @@ void* __wrap__Znwm(std::size_t bytes) {
 void __wrap__ZdlPv(void* memory) { give_back(memory); }
 void __wrap__ZdlPvm(void* memory, std::size_t /*bytes*/) { give_back(memory); }
 
-void* __wrap_aligned_alloc(std::size_t alignment, std::size_t bytes) {
-    void* const block = alignment <= kGrainBytes ? take(bytes) : nullptr;
-    return block != nullptr ? block : __real_aligned_alloc(alignment, bytes);
-}
 void __wrap_free(void* memory) { give_back(memory); }
 }

@@ -135,15 +135,16 @@ Task<Result<std::unique_ptr<Stream>>> RealListener::accept_on(std::shared_ptr<St
         if (error == asio::error::connection_aborted) continue;  // it left while it queued
         if (error) co_return os_error(error.value(), "accept");
         prepare(socket);
-        auto connection = std::make_shared<Connection>(std::move(socket), on->ticker);
         const bool is_ip = peer.data()->sa_family == AF_INET || peer.data()->sa_family == AF_INET6;
+        if (is_ip) fit_to_peer(socket, unmapped(peer));
+        auto connection = std::make_shared<Connection>(std::move(socket), on->ticker);
         connection->peer = is_ip ? to_text(unmapped(peer)) : kUnixPeer;
         if (on->new_tls == nullptr) co_return make_plain_stream(std::move(connection));
         co_return make_tls_stream(std::move(connection), on->new_tls());
     }
 }
 
-Socket adopt(LoopExecutor loop, Fd fd) {
+Socket socket_of(LoopExecutor loop, Fd fd) {
     Socket socket(loop);
     socket.assign(tcp::v4(), fd.release());
     prepare(socket);
@@ -176,8 +177,8 @@ Task<Result<std::unique_ptr<Stream>>> connect_plain(LoopExecutor loop,
                                                     std::string address, Time deadline) {
     if (const auto path = unix_path(address)) {
         CO_TRY_ASSIGN(Fd connected_fd, connect_unix(*path));
-        co_return make_plain_stream(
-            std::make_shared<Connection>(adopt(loop, std::move(connected_fd)), std::move(ticker)));
+        co_return make_plain_stream(std::make_shared<Connection>(
+            socket_of(loop, std::move(connected_fd)), std::move(ticker)));
     }
     auto connected = co_await connect_socket(loop, std::move(ticker), std::move(address), deadline);
     CO_TRY_ASSIGN(auto connection, std::move(connected));
@@ -213,6 +214,11 @@ class RealNetwork final : public Network {
     Task<Result<std::unique_ptr<Stream>>> connect_node(std::string address,
                                                        std::shared_ptr<const NodeTls> tls,
                                                        Time deadline) override;
+    void adopt(Stream* stream) override {
+        auto* const ours = dynamic_cast<SocketStream*>(stream);
+        HAMSTER_ASSERT(ours != nullptr);
+        ours->connection().join(loop_, ticker_);
+    }
     Result<std::unique_ptr<TlsServer>> load_tls(std::string cert_path,
                                                 std::string key_path) override {
         return RealTlsServer::load(std::move(cert_path), std::move(key_path));
@@ -354,6 +360,8 @@ Task<Result<std::unique_ptr<Stream>>> RealNetwork::connect_node(std::string addr
         if (tried || i == 0) connected = std::move(tried);  // the first error says most
     }
     CO_TRY(connected);
+    ErrorCode gone;  // the handshake will say so
+    fit_to_peer((*connected)->socket, (*connected)->socket.remote_endpoint(gone));
     auto stream = co_await secure_connection(std::move(*connected), std::move(ssl), deadline);
     co_return stream;
 }

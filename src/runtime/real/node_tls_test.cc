@@ -119,6 +119,57 @@ Task<void> expect_sent(Stream* from, Stream* to, std::string text) {
     EXPECT_EQ(chunk.substr(0, n ? *n : 0), text);
 }
 
+Task<void> send_and_end(StreamPtr stream, std::string text, bool says_goodbye) {
+    const Bytes all = base::as_bytes(text);
+    std::vector<Bytes> pieces{all.first(10), all.subspan(10, 1'000'000), all.subspan(1'000'010)};
+    auto written = co_await stream->write(std::move(pieces));
+    expect_ok(written);
+    if (says_goodbye) co_await stream->shutdown();
+}
+
+// True: the end was an orderly one.
+Task<bool> receive_on(World* loop, StreamPtr stream, std::string expected) {
+    loop->network.adopt(stream.get());
+    stream->set_deadline(loop->clock.now() + seconds(60));
+    std::string got;
+    Result<std::size_t> n = 1;
+    for (std::size_t room = 1; n && *n > 0; room = room * 7 % 100'003) {
+        std::string chunk(room, '\0');
+        n = co_await stream->read_some(into(&chunk));
+        got.append(chunk, 0, n.value_or(0));
+    }
+    EXPECT_TRUE(got == expected) << got.size();
+    co_return n.has_value();
+}
+
+Task<void> go_on_elsewhere(Scene* scene, World* other) {
+    std::string text(6'000'000, '\0');  // more than a socket takes
+    for (std::size_t i = 0; i < text.size(); ++i) text[i] = static_cast<char>(i % 251);
+    for (const bool says_goodbye : {true, false}) {
+        Accepted accepted;
+        Gate greeting;
+        scene->accept(&greeting, &accepted, scene->soon());
+        auto stream =
+            co_await scene->world->network.connect_node(scene->address, scene->tls, scene->soon());
+        expect_ok(stream);
+        co_await greeting.close();
+        Gate sending;
+        spawn(scene->world->executor, sending, "send",
+              send_and_end(std::move(*stream), text, says_goodbye));
+        accepted.stream->leave_loop();
+        const bool is_orderly =
+            co_await run_on(other->executor, receive_on(other, std::move(accepted.stream), text));
+        EXPECT_EQ(is_orderly, says_goodbye);
+        co_await sending.close();
+    }
+}
+
+TEST(NodeTls, AStreamGoesOnOnAnotherLoopAndGivesEveryByteBeforeItsEnd) {
+    auto loops = make_loops("");
+    auto scene = std::make_unique<Scene>(&loops->control());
+    run_main(*loops, go_on_elsewhere(scene.get(), loops->io().front()));
+}
+
 Task<void> meet_as(Scene* scene, TlsPtr client, std::vector<std::string> expected) {
     Accepted accepted;
     Gate gate;

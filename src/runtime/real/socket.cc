@@ -1,5 +1,6 @@
 #include "runtime/real/socket.h"
 
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
@@ -31,6 +32,34 @@ void prepare(Socket& socket) {
     socket.native_non_blocking(true, ignored);
 }
 
+// Inside of one machine nothing is congested. BBR, where it is the default, would still space the
+// packets out with timers, for a fifth of the processor time. Reno is always allowed.
+void fit_to_peer(Socket& socket, const tcp::endpoint& peer) {
+    constexpr std::string_view kUnpaced = "reno";
+    if (!peer.address().is_loopback()) return;
+    (void)::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_CONGESTION, kUnpaced.data(),
+                       kUnpaced.size());
+}
+
+void Connection::leave_loop() {
+    set_deadline(Time::never());
+    ticker_ = nullptr;
+    ErrorCode ignored;  // it is closed, and stays so
+    between_loops_ = Fd(socket.release(ignored));
+}
+
+// Asio needs the family only to open a socket.
+void Connection::join(const LoopExecutor& loop, std::shared_ptr<Ticker> ticker) {
+    ticker_ = std::move(ticker);
+    socket = Socket(loop);
+    Fd fd = std::move(between_loops_);
+    ErrorCode error;
+    socket.assign(tcp::v4(), fd.get(), error);
+    if (error) return;
+    (void)fd.release();
+    socket.native_non_blocking(true, error);
+}
+
 void Connection::set_deadline(Time deadline) {
     deadline_ = deadline;
     timed_out_ = false;
@@ -45,6 +74,7 @@ void Connection::set_deadline(Time deadline) {
 }
 
 void Connection::unlink() {
+    if (ticker_ == nullptr) return;
     if (previous_ != nullptr) {
         previous_->next_ = next_;
     } else if (ticker_->head_ == this) {
@@ -142,16 +172,26 @@ ErrorCode to_code(int error) { return {error, boost::system::system_category()};
 Task<Result<std::size_t>> read_plain(ConnectionPtr on, MutableBytes out) {
     if (on->must_yield()) co_await runtime::yield();
     if (!on->is_usable()) co_return std::unexpected(on->explain({}, "read"));
-    const ssize_t n = retry(
-        [&] { return ::recv(on->socket.native_handle(), out.data(), out.size(), MSG_DONTWAIT); });
-    if (n >= 0) co_return static_cast<std::size_t>(n);
-    const int error = errno;
-    if (!would_block(error)) co_return std::unexpected(on->explain(to_code(error), "read"));
-    const auto buffer = asio::buffer(out.data(), out.size());
-    const auto [code, received] = co_await on->socket.async_read_some(buffer, kAwait);
-    if (code == asio::error::eof) co_return std::size_t{0};
-    if (code) co_return std::unexpected(on->explain(code, "read"));
-    co_return received;
+    // Asio tries once by itself before it waits.
+    ssize_t n = -1;
+    if (!on->is_drained) {
+        n = retry([&] {
+            return ::recv(on->socket.native_handle(), out.data(), out.size(), MSG_DONTWAIT);
+        });
+        const int error = errno;
+        if (n < 0 && !would_block(error)) {
+            co_return std::unexpected(on->explain(to_code(error), "read"));
+        }
+    }
+    if (n < 0) {
+        const auto buffer = asio::buffer(out.data(), out.size());
+        const auto [code, received] = co_await on->socket.async_read_some(buffer, kAwait);
+        if (code == asio::error::eof) co_return std::size_t{0};
+        if (code) co_return std::unexpected(on->explain(code, "read"));
+        n = static_cast<ssize_t>(received);
+    }
+    on->is_drained = static_cast<std::size_t>(n) < out.size();
+    co_return static_cast<std::size_t>(n);
 }
 
 Task<Result<void>> write_plain(ConnectionPtr on, std::vector<Bytes> pieces) {
@@ -181,7 +221,7 @@ Task<void> shut_down_plain(ConnectionPtr on) {
     co_return;
 }
 
-class PlainStream final : public Stream {
+class PlainStream final : public SocketStream {
   public:
     explicit PlainStream(ConnectionPtr connection) : connection_(std::move(connection)) {}
     PlainStream(const PlainStream&) = delete;
@@ -197,11 +237,8 @@ class PlainStream final : public Stream {
     Task<Result<void>> write(std::vector<Bytes> pieces) override {
         return write_plain(connection_, std::move(pieces));
     }
-    void set_deadline(Time deadline) override { connection_->set_deadline(deadline); }
     Task<void> shutdown() override { return shut_down_plain(connection_); }
-    void close() override { connection_->close(); }
-    bool has_ended() const override { return connection_->has_ended(); }
-    std::string peer() const override { return connection_->peer; }
+    Connection& connection() const override { return *connection_; }
     std::optional<LocalProcess> local_peer() const override {
         if (connection_->peer != kUnixPeer) return std::nullopt;
         ucred who{};

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "runtime/real/os.h"
 #include "runtime/world.h"
 
 namespace hamster::runtime::real {
@@ -45,6 +46,9 @@ class Connection {
 
     void set_deadline(Time deadline);
     void close();
+    // As Stream::leave_loop() and Network::adopt().
+    void leave_loop();
+    void join(const LoopExecutor& loop, std::shared_ptr<Ticker> ticker);
     [[nodiscard]] bool is_open() const { return socket.is_open(); }
     [[nodiscard]] bool has_ended();  // as Stream's
     // What a failed operation means: a deadline, a close of ours, or the other side.
@@ -55,13 +59,15 @@ class Connection {
     [[nodiscard]] bool must_yield() { return ++inline_operations_ % kInlineOperations == 0; }
 
     Socket socket;
-    std::string peer;  // address:port
+    std::string peer;         // address:port
+    bool is_drained = false;  // the last read took all that had arrived
 
   private:
     friend class Ticker;
     void unlink();
 
     std::shared_ptr<Ticker> ticker_;
+    Fd between_loops_;
     Time deadline_ = Time::never();
     bool timed_out_ = false;
     unsigned inline_operations_ = 0;
@@ -93,6 +99,19 @@ Time steady_now();
 std::string to_text(const tcp::endpoint& endpoint);
 // Common settings of every connection: TCP_NODELAY, non-blocking.
 void prepare(Socket& socket);
+// For a TCP connection whose other end is known.
+void fit_to_peer(Socket& socket, const tcp::endpoint& peer);
+
+// A stream of this machine's network, with TLS or without.
+class SocketStream : public Stream {
+  public:
+    [[nodiscard]] virtual Connection& connection() const = 0;
+    void set_deadline(Time deadline) final { connection().set_deadline(deadline); }
+    void close() final { connection().close(); }
+    [[nodiscard]] bool has_ended() const final { return connection().has_ended(); }
+    [[nodiscard]] std::string peer() const final { return connection().peer; }
+    void leave_loop() final { connection().leave_loop(); }
+};
 
 std::unique_ptr<Stream> make_plain_stream(ConnectionPtr connection);
 // Ends what make_plain_stream() gave, and leaves its connection open.

@@ -1,10 +1,12 @@
 #include "runtime/real/tls.h"
 
+#include <netinet/tcp.h>
 #include <openssl/err.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <optional>
 #include <utility>
 
 #include "base/assert.h"
@@ -23,7 +25,8 @@ struct TlsConnection {
 
     ConnectionPtr connection;
     SslPtr ssl;
-    bool failed = false;  // OpenSSL forbids further calls after a fatal error
+    bool failed = false;       // OpenSSL forbids further calls after a fatal error
+    std::string failure = {};  // one that no caller has been told yet
     base::Buffer gathered;
 };
 using TlsPtr = std::shared_ptr<TlsConnection>;
@@ -91,7 +94,9 @@ template <class Call>
 Task<Result<bool>> drive(TlsPtr on, Call call) {
     if (on->connection->must_yield()) co_await runtime::yield();
     for (;;) {
-        if (!is_usable(*on)) co_return std::unexpected(explain(*on, "failed before"));
+        if (!is_usable(*on))
+            co_return std::unexpected(
+                explain(*on, on->failure.empty() ? "failed before" : on->failure));
         const Step step = ssl_step(*on, call);
         if (step.outcome == Outcome::kDone) co_return true;
         if (step.outcome == Outcome::kEnd) co_return false;
@@ -101,31 +106,69 @@ Task<Result<bool>> drive(TlsPtr on, Call call) {
     }
 }
 
+// One call of OpenSSL gives one record. While they come full, more are taken without waiting. What
+// ends that is met again by the next read.
+std::size_t read_on(TlsConnection& on, MutableBytes out, std::size_t last) {
+    std::size_t filled = 0;
+    auto call = [&](SSL* ssl) {
+        int result = 1;
+        while (result == 1 && filled < out.size() &&
+               (last == kTlsRecord || SSL_has_pending(ssl) == 1)) {
+            result = SSL_read_ex(ssl, out.data() + filled, out.size() - filled, &last);
+            if (result == 1) filled += last;
+        }
+        return result;
+    };
+    on.failure = ssl_step(on, call).error;
+    return filled;
+}
+
 Task<Result<std::size_t>> read_tls(TlsPtr on, MutableBytes out) {
     if (out.empty()) co_return std::size_t{0};
     std::size_t n = 0;
     auto call = [&n, out](SSL* ssl) { return SSL_read_ex(ssl, out.data(), out.size(), &n); };
     auto done = co_await drive(on, call);
     CO_TRY_ASSIGN(const bool more, std::move(done));
-    co_return more ? n : 0;
+    if (!more) co_return std::size_t{0};
+    const bool has_more = n == kTlsRecord || SSL_has_pending(on->ssl.get()) == 1;
+    if (has_more && n < out.size()) n += read_on(*on, out.subspan(n), n);
+    co_return n;
 }
 
 Task<Result<void>> write_piece(TlsPtr on, Bytes piece) {
-    while (!piece.empty()) {
-        std::size_t n = 0;
-        auto call = [&n, piece](SSL* ssl) {
-            return SSL_write_ex(ssl, piece.data(), piece.size(), &n);
-        };
-        auto done = co_await drive(on, call);
-        CO_TRY_ASSIGN(const bool open, std::move(done));
-        if (!open) co_return fail(Code::kClosed, "TLS: the peer has closed");
-        piece = piece.subspan(n);
-    }
+    if (piece.empty()) co_return Result<void>();
+    std::size_t n = 0;
+    auto call = [&n, piece](SSL* ssl) { return SSL_write_ex(ssl, piece.data(), piece.size(), &n); };
+    auto done = co_await drive(on, call);
+    CO_TRY_ASSIGN(const bool open, std::move(done));
+    if (!open) co_return fail(Code::kClosed, "TLS: the peer has closed");
+    HAMSTER_ASSERT(n == piece.size(), n, piece.size());
     co_return Result<void>();
 }
 
+// OpenSSL gives the kernel each record on its own. While this lives the kernel joins them, and
+// sends, and wakes the other side, a quarter as often.
+class Cork {
+  public:
+    explicit Cork(ConnectionPtr on) : on_(std::move(on)) { set(1); }
+    Cork(const Cork&) = delete;
+    Cork& operator=(const Cork&) = delete;
+    ~Cork() { set(0); }
+
+  private:
+    void set(int is_in) {
+        if (!on_->is_open()) return;
+        (void)::setsockopt(on_->socket.native_handle(), IPPROTO_TCP, TCP_CORK, &is_in,
+                           sizeof is_in);
+    }
+    ConnectionPtr on_;
+};
+
 // Small neighbours share a record; large pieces go as they are.
 Task<Result<void>> write_tls(TlsPtr on, std::vector<Bytes> pieces) {
+    std::optional<Cork> cork;
+    const auto is_long = [](Bytes piece) { return piece.size() >= kTlsRecord; };
+    if (std::ranges::any_of(pieces, is_long)) cork.emplace(on->connection);
     std::size_t at = 0;
     while (at < pieces.size()) {
         if (pieces[at].size() >= kTlsRecord || at + 1 == pieces.size()) {
@@ -167,7 +210,7 @@ Task<void> shut_down_tls(TlsPtr on) {
     if (on->connection->is_open()) on->connection->socket.shutdown(Socket::shutdown_send, ignored);
 }
 
-class TlsStream final : public Stream {
+class TlsStream final : public SocketStream {
   public:
     explicit TlsStream(TlsPtr connection) : connection_(std::move(connection)) {}
     TlsStream(const TlsStream&) = delete;
@@ -180,11 +223,8 @@ class TlsStream final : public Stream {
     Task<Result<void>> write(std::vector<Bytes> pieces) override {
         return write_tls(connection_, std::move(pieces));
     }
-    void set_deadline(Time deadline) override { connection_->connection->set_deadline(deadline); }
     Task<void> shutdown() override { return shut_down_tls(connection_); }
-    void close() override { connection_->connection->close(); }
-    bool has_ended() const override { return connection_->connection->has_ended(); }
-    std::string peer() const override { return connection_->connection->peer; }
+    Connection& connection() const override { return *connection_->connection; }
     bool is_tls() const override { return true; }
     Task<Result<void>> handshake() override { return shake_hands(connection_); }
     std::vector<std::string> peer_certificates() const override {
