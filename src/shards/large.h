@@ -29,6 +29,8 @@ class LargeLane {
     // segment is pinned for the caller. kNoSpace, kIo.
     runtime::Task<Result<Room>> reserve(std::uint64_t least, std::uint64_t want);
 
+    std::size_t writes_in_flight = 0;  // of all shards
+
   private:
     runtime::Task<Result<Room>> reserve_in_turn(std::uint64_t least, std::uint64_t want);
     runtime::Task<Result<void>> open_segment();
@@ -44,7 +46,7 @@ class LargeLane {
 class LargeWrite : public std::enable_shared_from_this<LargeWrite> {
   public:
     // Bytes of one durable write; writes of one shard in flight.
-    static constexpr std::size_t kWriteBytes = 1 << 20;
+    static constexpr std::size_t kWriteBytes = 4 * std::size_t{kMaxSpan};
     static constexpr std::size_t kInFlight = 2;
     // The most one shard reserves at a time, so that many slow uploads do not fill a disk.
     static constexpr std::uint64_t kMaxReserve = 64 << 20;
@@ -81,6 +83,7 @@ class LargeWrite : public std::enable_shared_from_this<LargeWrite> {
     };
     runtime::Task<Result<void>> find_room(std::uint32_t span);
     void place(Piece piece);
+    [[nodiscard]] bool should_write() const;
     void pump();
     static runtime::Task<void> write(std::shared_ptr<LargeWrite> self, std::vector<Piece> pieces);
     runtime::Task<Result<void>> write_pieces(const std::vector<Piece>* pieces);

@@ -116,11 +116,17 @@ void LargeWrite::place(Piece piece) {
     queue_.push_back(std::move(piece));
 }
 
+// Slices gather while the disk is busy anyway: each write costs a sync. Those of a slow client may
+// then lie here for long, so they never hold more than half of the budget.
+bool LargeWrite::should_write() const {
+    if (draining_ || queued_bytes_ >= kWriteBytes) return true;
+    if (in_flight_ > 0) return false;
+    return lane_->writes_in_flight == 0 || core_->write_budget.available() < kWriteBudget / 2;
+}
+
 void LargeWrite::pump() {
     while (!queue_.empty() && in_flight_ < kInFlight && !error_) {
-        // The first slice goes at once; while something is in flight the next ones gather.
-        const bool enough = in_flight_ == 0 || draining_ || queued_bytes_ >= kWriteBytes;
-        if (!enough || !core_->gate.is_open()) break;
+        if (!should_write() || !core_->gate.is_open()) break;
         std::vector<Piece> pieces;
         std::uint64_t bytes = 0;
         while (!queue_.empty()) {
@@ -136,6 +142,7 @@ void LargeWrite::pump() {
         }
         queued_bytes_ -= bytes;
         ++in_flight_;
+        ++lane_->writes_in_flight;
         runtime::spawn(core_->world->executor, core_->gate, "shards large write",
                        write(shared_from_this(), std::move(pieces)));
     }
@@ -178,6 +185,7 @@ runtime::Task<void> LargeWrite::write(std::shared_ptr<LargeWrite> self, std::vec
     if (!written && !self->error_) self->error_ = written.error();
     HAMSTER_ASSERT(self->in_flight_ > 0);
     --self->in_flight_;
+    --self->lane_->writes_in_flight;
     self->pump();
     self->changed_.notify_all();
 }
