@@ -40,7 +40,7 @@ hamster_test(s3
         auth/fact_sources_test.cc auth/sigv2_test.cc auth/sigv4_test.cc
         front/access_log_test.cc front/admission_test.cc front/bucket_traffic_test.cc
         front/forwarded_test.cc front/md5_lane_test.cc front/operations_test.cc front/route_test.cc
-        front/places_test.cc front/session_flow_test.cc front/session_test.cc
+        front/places_test.cc front/spread_test.cc front/session_flow_test.cc front/session_test.cc
         ops/commit_test.cc ops/end_to_end_test.cc ops/reading_test.cc ops/writing_test.cc
         ops/listing/listing_test.cc
         wire/form_reader_test.cc wire/http_parser_test.cc wire/xml_test.cc

@@ -13,6 +13,7 @@
 #include "s3/front/places.h"
 #include "s3/front/request_metrics.h"
 #include "s3/front/slow_readers.h"
+#include "s3/front/spread.h"
 #include "s3/wire/http_body.h"
 #include "s3/wire/reply_head.h"
 
@@ -24,6 +25,7 @@ struct ServerOptions {
     // Of the whole node. Null: the server has its own, with the defaults.
     std::shared_ptr<Places> places;
     std::shared_ptr<NodeLimits> limits;
+    std::shared_ptr<Spread> spread;
     int shed_status = 503;  // of SlowDown; or 429
 
     runtime::Micros idle = std::chrono::seconds(30);  // for the next request to begin

@@ -25,6 +25,8 @@ Server::Server(Context* context, CredentialSource* credentials, Handler handler,
       limits_(options.limits ? options.limits
                              : std::make_shared<NodeLimits>(limit::Options{}, context->metrics,
                                                             &context->world->clock)),
+      spread_(options.spread ? options.spread : std::make_shared<Spread>()),
+      seat_(spread_->add(this)),
       waiting_room_(context, limits_.get()),
       frontend_{context,      &authenticator_, handler,        &metrics_,
                 &reply_head_, &slow_readers_,  &waiting_room_, std::move(options)} {}
@@ -44,8 +46,14 @@ runtime::Task<void> Server::accept_loop(Server* server) {
             continue;
         }
         auto stream = co_await server->listener_->accept();
-        if (stream) {
-            server->serve(std::move(*stream));
+        if (stream && !server->draining_) {
+            Server* const chosen = server->spread_->choose(server->seat_)->server;
+            if (chosen == server) {
+                server->begin_session(std::move(*stream));
+            } else {
+                runtime::spawn(server->context_->world->executor, server->gate_, "s3 pass on",
+                               pass_on(chosen, std::move(*stream)));
+            }
             continue;
         }
         if (server->draining_ || stream.error().code == Code::kClosed) co_return;
@@ -54,10 +62,22 @@ runtime::Task<void> Server::accept_loop(Server* server) {
     }
 }
 
+runtime::Task<void> Server::pass_on(Server* to, std::unique_ptr<runtime::Stream> stream) {
+    stream->leave_loop();
+    co_await runtime::run_on(to->context_->world->executor, take_over(to, std::move(stream)));
+}
+
+runtime::Task<void> Server::take_over(Server* server, std::unique_ptr<runtime::Stream> stream) {
+    server->context_->world->network.adopt(stream.get());
+    server->begin_session(std::move(stream));
+    co_return;
+}
+
 std::shared_ptr<Place> Server::place_for(runtime::Stream* stream) {
     auto place = draining_ ? nullptr : places_->enter(context_->world, stream);
     if (place == nullptr) {
         stream->close();
+        --seat_->connections;
     } else {
         metrics_.connections().add(1);
     }
@@ -65,6 +85,11 @@ std::shared_ptr<Place> Server::place_for(runtime::Stream* stream) {
 }
 
 void Server::serve(std::unique_ptr<runtime::Stream> stream) {
+    ++seat_->connections;
+    begin_session(std::move(stream));
+}
+
+void Server::begin_session(std::unique_ptr<runtime::Stream> stream) {
     auto place = place_for(stream.get());
     if (place == nullptr) return;
     runtime::spawn(context_->world->executor, gate_, "s3 session",
@@ -72,6 +97,7 @@ void Server::serve(std::unique_ptr<runtime::Stream> stream) {
 }
 
 runtime::Task<void> Server::serve_to_end(std::unique_ptr<runtime::Stream> stream) {
+    ++seat_->connections;
     auto place = place_for(stream.get());
     if (place == nullptr) co_return;
     gate_.enter();
@@ -88,6 +114,7 @@ runtime::Task<void> Server::run_session(Server* server, std::unique_ptr<runtime:
     co_await session.run();
     place->leave();
     server->sessions_.erase(id);
+    --server->seat_->connections;
     server->metrics_.connections().add(-1);
 }
 

@@ -22,7 +22,8 @@ class Server {
     Server& operator=(const Server&) = delete;
     ~Server();
 
-    // Begins to accept. Call once, on the loop of the context.
+    // Begins to accept. Call once, on the loop of the context, when all servers of its Spread are
+    // made. None of them may be destroyed before all are drained.
     void start(std::unique_ptr<runtime::Listener> listener);
     // Serves one connection that came another way (tests).
     void serve(std::unique_ptr<runtime::Stream> stream);
@@ -37,6 +38,10 @@ class Server {
     // Null: there is none, and the stream is closed.
     std::shared_ptr<Place> place_for(runtime::Stream* stream);
     static runtime::Task<void> accept_loop(Server* server);
+    static runtime::Task<void> pass_on(Server* to, std::unique_ptr<runtime::Stream> stream);
+    static runtime::Task<void> take_over(Server* server, std::unique_ptr<runtime::Stream> stream);
+    // Of a connection that the seat counts already.
+    void begin_session(std::unique_ptr<runtime::Stream> stream);
     static runtime::Task<void> run_session(Server* server, std::unique_ptr<runtime::Stream> stream,
                                            std::shared_ptr<Place> place);
 
@@ -47,6 +52,8 @@ class Server {
     SlowReaders slow_readers_;
     std::shared_ptr<Places> places_;
     std::shared_ptr<NodeLimits> limits_;
+    std::shared_ptr<Spread> spread_;
+    Spread::Seat* seat_;
     WaitingRoom waiting_room_;
     Frontend frontend_;
     std::unique_ptr<runtime::Listener> listener_;
