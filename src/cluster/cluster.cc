@@ -34,8 +34,9 @@ proto::Acquaintances acquainted(proto::Acquaintances before, const Roster& roste
 
 }  // namespace
 
-Cluster::Cluster(runtime::World* control, crypto::KeySource* keys, Secrets* secrets, NodeId self,
-                 Credentials credentials, proto::Acquaintances acquaintances, proto::Epoch epoch)
+Cluster::Cluster(runtime::World* control, const Links::Loops& loops, crypto::KeySource* keys,
+                 Secrets* secrets, NodeId self, Credentials credentials,
+                 proto::Acquaintances acquaintances, proto::Epoch epoch)
     : control_(control),
       keys_(keys),
       secrets_(secrets),
@@ -43,7 +44,7 @@ Cluster::Cluster(runtime::World* control, crypto::KeySource* keys, Secrets* secr
       acquaintances_(std::move(acquaintances)),
       founder_(NodeId::from_bytes(acquaintances_.founder()).value_or(NodeId{})),
       homecoming_(control, std::move(epoch)),
-      links_(control, self, std::move(credentials), &roster_, &homecoming_) {
+      links_(control, loops, self, std::move(credentials), &roster_, &homecoming_) {
     roster_.know(acquaintances_);
     links_.on_meeting([this](NodeId node, const rpc::Epoch& theirs) {
         homecoming_.meet(node, roster_.name_of(node), theirs);

@@ -22,8 +22,9 @@ namespace hamster::cluster {
 class Cluster {
   public:
     // Pointers outlive this.
-    Cluster(runtime::World* control, crypto::KeySource* keys, Secrets* secrets, NodeId self,
-            Credentials credentials, proto::Acquaintances acquaintances, proto::Epoch epoch);
+    Cluster(runtime::World* control, const Links::Loops& loops, crypto::KeySource* keys,
+            Secrets* secrets, NodeId self, Credentials credentials,
+            proto::Acquaintances acquaintances, proto::Epoch epoch);
 
     // For the group and the shard server, which must be attached before open().
     [[nodiscard]] meta::Wire* wire() { return &links_; }

@@ -245,9 +245,13 @@ Task<Result<void>> NodeImpl::open_metadata() {
     CO_TRY(known);
     auto loaded = co_await cluster::load_credentials(&control_->disk);
     CO_TRY(loaded);
-    cluster_ = std::make_unique<cluster::Cluster>(control_, keys_, secrets_.get(), identity_.node,
-                                                  std::move(*loaded), std::move(*acquaintances),
-                                                  std::move(*epoch));
+    const cluster::Links::Loops loops{io_, options_.body_links};
+    cluster_ = std::make_unique<cluster::Cluster>(control_, loops, keys_, secrets_.get(),
+                                                  identity_.node, std::move(*loaded),
+                                                  std::move(*acquaintances), std::move(*epoch));
+    metrics_.gauge_fn("hamster_body_connections",
+                      "Connections of the I/O loops with other nodes, for slices",
+                      [this] { return static_cast<double>(cluster_->links().body_connections()); });
     options_.meta.wire = cluster_->wire();
     auto group = co_await meta::open_group(control_, std::string(kMetaDir), options_.meta, nullptr,
                                            &metrics_);
@@ -469,6 +473,7 @@ s3::ServerOptions NodeImpl::server_options(bool is_of_console) {
     server.places = std::make_shared<s3::Places>(
         is_of_console ? options_.console_connections : options_.max_connections, &metrics_,
         is_of_console);
+    if (!is_of_console) server.spread = std::make_shared<s3::Spread>();
     server.traffic = traffic_.get();
     server.may_stop = [this] { return stop_check_.may_stop(); };
     return server;

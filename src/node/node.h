@@ -74,7 +74,8 @@ struct Options {
     std::uint64_t reserve_file_bytes = 0;              // reserve.h
     std::int64_t max_connections = 10'000;             // of S3 clients
     std::int64_t console_connections = 256;
-    std::uint64_t descriptor_limit = 0;                // of the process; 0: not known
+    std::size_t body_links = 4096;       // connections of the I/O loops with other nodes, each way
+    std::uint64_t descriptor_limit = 0;  // of the process; 0: not known
     std::uint64_t (*count_descriptors)() = nullptr;    // that it has open; may block
     runtime::Micros drain = std::chrono::seconds(30);  // for requests under way at stop()
     // Called once when the node learns that it was removed from its cluster: it had better stop.

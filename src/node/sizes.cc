@@ -41,6 +41,7 @@ void fit_to_descriptors(Options* options, std::uint64_t most) {
         static_cast<std::int64_t>(std::clamp<std::uint64_t>(most / 8 * 3, 8, 10'000));
     options->console_connections =
         static_cast<std::int64_t>(std::clamp<std::uint64_t>(most / 32, 8, 256));
+    options->body_links = std::min<std::uint64_t>(most / 32, 4096);
 }
 
 }  // namespace hamster::node

@@ -74,13 +74,12 @@ Task<Result<void>> BodyWrite::make_room() {
     co_return Result<void>{};
 }
 
-// For another node the slice is copied into the request; this one gets the slice itself.
-BodyWrite::Item BodyWrite::item_for(std::size_t slot, base::Buffer* slice, bool is_last) const {
-    if (lanes_[slot].shard) return {std::move(*slice), {}, is_last};
+BodyWrite::Item BodyWrite::item_for(std::size_t slot, base::Buffer slice, bool is_last) const {
+    if (lanes_[slot].shard) return {{.body = std::move(slice)}, is_last};
     const base::Slot number{static_cast<std::uint8_t>(slot)};
     SliceWrite write{{{target_.blob, number}, next_stripe_}, 0, is_last};
     if (next_stripe_ == 0) write.shard_bytes = shard_bytes_;
-    return {{}, encode_write(write, slice->bytes()), is_last};
+    return {encode_write(write, std::move(slice)), is_last};
 }
 
 void BodyWrite::add(std::vector<base::Buffer> data, bool is_last) {
@@ -88,14 +87,14 @@ void BodyWrite::add(std::vector<base::Buffer> data, bool is_last) {
     if (codec_) data = erasure::with_parity(*codec_, std::move(data));
     if (codec_ && base::planted(base::Bug::kParityWrong)) *data.back().data() ^= std::byte{1};
     const bool are_copies = target_.profile.k == 1;
-    for (const bool is_here : {false, true}) {  // this node last: it takes what others copied
-        for (std::size_t slot = 0; slot < lanes_.size(); ++slot) {
-            const Lane& lane = lanes_[slot];
-            if (!lane.is_live() || (lane.shard != nullptr) != is_here) continue;
-            base::Buffer& slice = data[are_copies ? 0 : slot];
-            push(slot, item_for(slot, &slice, is_last));
-            if (!are_copies) slice = base::Buffer();
-        }
+    std::uint32_t left = live_lanes();
+    for (std::size_t slot = 0; slot < lanes_.size(); ++slot) {
+        if (!lanes_[slot].is_live()) continue;
+        base::Buffer& slice = data[are_copies ? 0 : slot];
+        const bool is_needed_again = are_copies && --left > 0;
+        base::Buffer own =
+            is_needed_again ? base::Buffer::copy_of(slice.bytes()) : std::move(slice);
+        push(slot, item_for(slot, std::move(own), is_last));
     }
     ++next_stripe_;
 }
@@ -103,8 +102,7 @@ void BodyWrite::add(std::vector<base::Buffer> data, bool is_last) {
 void BodyWrite::add_end() {
     HAMSTER_ASSERT(next_stripe_ > 0);
     for (std::size_t slot = 0; slot < lanes_.size(); ++slot) {
-        base::Buffer nothing;
-        if (lanes_[slot].is_live()) push(slot, item_for(slot, &nothing, true));
+        if (lanes_[slot].is_live()) push(slot, item_for(slot, base::Buffer(), true));
     }
 }
 
@@ -158,15 +156,9 @@ Task<void> BodyWrite::work(std::shared_ptr<BodyWrite> self, std::size_t slot) {
 
 Task<Result<void>> BodyWrite::send(std::size_t slot, Item item) {
     Lane& lane = lanes_[slot];
-    if (lane.shard) {
-        auto added = co_await lane.shard->add(std::move(item.slice), item.is_last);
-        co_return added;
-    }
-    const std::size_t weight = item.payload.size();
-    auto answer = co_await context_->client->ask(target_.nodes[slot], RemoteMethod::kPutSlice,
-                                                 std::move(item.payload), weight, lane.is_dropped);
-    CO_TRY(answer);
-    co_return Result<void>{};
+    if (lane.shard) return lane.shard->add(std::move(item.parcel.body), item.is_last);
+    return context_->client->write_remote(target_.nodes[slot], std::move(item.parcel),
+                                          lane.is_dropped);
 }
 
 void BodyWrite::drop(std::size_t slot, Error error) {

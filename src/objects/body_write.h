@@ -86,8 +86,7 @@ class BodyWrite final : public Watched, public std::enable_shared_from_this<Body
 
   private:
     struct Item {
-        base::Buffer slice;   // of a lane to this node
-        std::string payload;  // of a lane to another one
+        base::Parcel parcel;  // the slice; for another node with the head of the request
         bool is_last = false;
     };
     struct Lane {
@@ -106,7 +105,7 @@ class BodyWrite final : public Watched, public std::enable_shared_from_this<Body
         [[nodiscard]] bool is_idle() const { return queue.empty() && in_flight == 0; }
     };
 
-    [[nodiscard]] Item item_for(std::size_t slot, base::Buffer* slice, bool is_last) const;
+    [[nodiscard]] Item item_for(std::size_t slot, base::Buffer slice, bool is_last) const;
     void push(std::size_t slot, Item item);
     void pump(std::size_t slot);
     static runtime::Task<void> work(std::shared_ptr<BodyWrite> self, std::size_t slot);

@@ -23,7 +23,7 @@ DataPath::DataPath(runtime::World* control, meta::Group* metadata, shards::Store
       layout_(&node_),
       local_(&node_),
       health_(&node_, &layout_),
-      client_(&node_, &local_, metrics),
+      client_(&node_, &local_, &loops_, metrics),
       server_(&node_, &local_, &health_, &overload_, &memory_, metrics),
       keep_sender_(&node_),
       writer_({.node = &node_,

@@ -4,15 +4,20 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <utility>
 
+#include "objects/peers/remote.h"
 #include "objects/watch.h"
 #include "runtime/sync.h"
 #include "runtime/world.h"
 
 namespace hamster::objects {
+
+// Bytes that may still be sent to a node, or asked of it, by requests of one kind.
+using Windows = std::map<std::pair<base::NodeId, RemoteMethod>, runtime::Semaphore>;
 
 // Used on its own loop only.
 class LoopState {
@@ -22,6 +27,7 @@ class LoopState {
 
     const runtime::Executor executor;
     runtime::Gate gate;
+    Windows windows;
 
     // `watched` gets on_tick() while the Watch lives.
     std::unique_ptr<Watch> watch(Watched* watched);

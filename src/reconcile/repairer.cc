@@ -302,9 +302,9 @@ Task<Result<base::Buffer>> Repairer::read_remote(NodeId node, objects::SliceAddr
         node, objects::RemoteMethod::kReadSlice, objects::encode_read(address));
     window.release(length);
     CO_TRY(answer);
-    CO_TRY_ASSIGN(const base::Bytes slice, objects::verify_slice(address, *answer));
+    CO_TRY_ASSIGN(base::Buffer slice, objects::verify_slice(address, {.head = std::move(*answer)}));
     if (slice.size() != length) co_return wrong_length();
-    co_return base::Buffer::copy_of(slice);
+    co_return slice;
 }
 
 // At most one at a time restores a shard: whoever comes second looks at what the first one made.

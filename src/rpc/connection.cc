@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <type_traits>
 
 #include "base/assert.h"
 
@@ -20,16 +21,31 @@ constexpr std::size_t kUrgentBytes = 2UL * 1024 * 1024;
 
 struct Connection::Pending {
     runtime::Time deadline;
-    std::optional<Result<std::string>> answer;
+    std::optional<Result<base::Parcel>> answer;
     runtime::Event answered;
 };
 
 Connection::Connection(const Endpoint* endpoint, Lane lane, std::optional<base::NodeId> expected,
-                       std::function<void(Connection*)> on_end)
-    : endpoint_(endpoint), lane_(lane), expected_(expected), on_end_(std::move(on_end)) {
+                       std::function<void(Connection*)> on_end, BodyTaker taker)
+    : endpoint_(endpoint),
+      lane_(lane),
+      expected_(expected),
+      on_end_(std::move(on_end)),
+      taker_(std::move(taker)) {
     HAMSTER_ASSERT(endpoint->world != nullptr && endpoint->handler != nullptr);
     HAMSTER_ASSERT(endpoint->verify != nullptr);
     if (expected) peer_ = *expected;
+}
+
+Connection::Connection(const Endpoint* endpoint, Greeted greeted)
+    : endpoint_(endpoint),
+      lane_(Lane::kBodies),
+      state_(State::kOpen),
+      peer_(greeted.peer),
+      stream_(std::move(greeted.stream)),
+      reader_(std::move(greeted.reader)) {
+    if (!greeted.is_accepted) expected_ = peer_;
+    opened_at_ = heard_ = pinged_ = called_ = clock().now();
 }
 
 Connection::~Connection() {
@@ -56,19 +72,39 @@ runtime::Task<void> Connection::run(runtime::Task<Result<StreamPtr>> stream) {
         auto greeted = co_await greet();
         if (!greeted) {
             end(std::move(greeted.error()));
+        } else if (!has_ended() && lane_ == Lane::kBodies) {
+            taker_.take({std::move(stream_), std::move(reader_), peer_, is_accepted()});
+            end(Error{Code::kClosed, "it goes on on another loop"});
         } else if (!has_ended()) {
             state_ = State::kOpen;
             opened_at_ = heard_ = pinged_ = clock().now();
-            start("rpc write", write_loop());
-            endpoint_->handler->on_met(peer_);
-            co_await read_loop();
+            co_await serve_open();
         }
     }
+    co_await wind_up();
+}
+
+runtime::Task<void> Connection::go_on() {
+    HAMSTER_ASSERT(!running_ && lane_ == Lane::kBodies);
+    running_ = true;
+    if (!has_ended()) {
+        start("rpc watch", watch());
+        co_await serve_open();
+    }
+    co_await wind_up();
+}
+
+runtime::Task<void> Connection::serve_open() {
+    start("rpc write", write_loop());
+    endpoint_->handler->on_met(peer_);
+    return read_loop();
+}
+
+runtime::Task<void> Connection::wind_up() {
     HAMSTER_ASSERT(has_ended());
     co_await gate_.close();
     stream_.reset();  // whoever still holds this holds no buffers
     reader_ = FrameReader();
-    finished_.set();
 }
 
 void Connection::end(Error why) {
@@ -88,15 +124,16 @@ void Connection::end(Error why) {
     if (on_end_) on_end_(this);
 }
 
-runtime::Task<void> Connection::stop() {
-    end(Error{Code::kUnavailable, "this node is stopping"});
-    if (running_) co_await finished_.wait();
-}
-
-runtime::Task<Result<std::string>> Connection::wait_for(std::shared_ptr<Pending> pending) {
+template <class Answer>
+runtime::Task<Result<Answer>> Connection::wait_for(std::shared_ptr<Pending> pending) {
     co_await pending->answered.wait();
     HAMSTER_ASSERT(pending->answer.has_value());
-    co_return std::move(*pending->answer);
+    CO_TRY_ASSIGN(base::Parcel parcel, std::move(*pending->answer));
+    if constexpr (std::is_same_v<Answer, base::Parcel>) {
+        co_return parcel;
+    } else {
+        co_return std::move(parcel.head);
+    }
 }
 
 // Why a call cannot be made, if it cannot.
@@ -116,20 +153,33 @@ std::optional<Error> Connection::obstacle(std::size_t bytes, runtime::Time deadl
 
 runtime::Task<Result<std::string>> Connection::call(Method method, std::string payload,
                                                     runtime::Time deadline) {
+    HAMSTER_ASSERT(lane_ != Lane::kBodies);
+    return wait_for<std::string>(begin_call(method, {.head = std::move(payload)}, deadline));
+}
+
+runtime::Task<Result<base::Parcel>> Connection::call_with_body(Method method, base::Parcel parcel,
+                                                               runtime::Time deadline) {
+    HAMSTER_ASSERT(lane_ == Lane::kBodies);
+    called_ = clock().now();
+    return wait_for<base::Parcel>(begin_call(method, std::move(parcel), deadline));
+}
+
+std::shared_ptr<Connection::Pending> Connection::begin_call(Method method, base::Parcel parcel,
+                                                            runtime::Time deadline) {
     auto pending = std::make_shared<Pending>();
     pending->deadline = deadline;
-    std::optional<Error> error = obstacle(payload.size(), deadline);
+    std::optional<Error> error = obstacle(parcel.size(), deadline);
     if (!error && !enqueue({.kind = FrameKind::kRequest,
                             .method = method,
                             .call = next_call_,
-                            .payload = std::move(payload)},
-                           Urgency::kNormal)) {
+                            .payload = std::move(parcel.head)},
+                           Urgency::kNormal, std::move(parcel.body))) {
         error = Error{Code::kUnavailable, "too many bytes queued to this node"};
     }
     if (error) {
         pending->answer = std::unexpected(std::move(*error));
         pending->answered.set();
-        return wait_for(std::move(pending));
+        return pending;
     }
     const std::uint64_t id = next_call_++;
     calls_.emplace(id, pending);
@@ -138,7 +188,7 @@ runtime::Task<Result<std::string>> Connection::call(Method method, std::string p
         alarm_ = deadline;
         start("rpc deadline", wake_at(deadline));
     }
-    return wait_for(std::move(pending));
+    return pending;
 }
 
 bool Connection::post(Method method, std::string payload) {
@@ -148,7 +198,7 @@ bool Connection::post(Method method, std::string payload) {
 }
 
 // A call that is not known any more was answered by its deadline.
-void Connection::settle(std::uint64_t call, Result<std::string> answer) {
+void Connection::settle(std::uint64_t call, Result<base::Parcel> answer) {
     const auto at = calls_.find(call);
     if (at == calls_.end()) return;
     const std::shared_ptr<Pending> pending = std::move(at->second);
@@ -174,7 +224,12 @@ void Connection::keep_alive() {
         end(Error{Code::kTimeout, "the peer did not greet in time"});
     }
     if (state_ != State::kOpen) return;
-    if (now >= heard_ + limits.dead_after) {
+    const bool is_retired = retire_at_ != runtime::Time::never();
+    const bool is_unused = lane_ == Lane::kBodies && !is_accepted() && calls_.empty() &&
+                           (is_retired || now >= called_ + limits.unused_after);
+    if (is_unused || now >= retire_at_) {
+        end(Error{Code::kUnavailable, "the connection is not used any more"});
+    } else if (now >= heard_ + limits.dead_after) {
         end(Error{Code::kTimeout, "nothing was heard of the peer for too long"});
     } else if (now >= std::max(heard_, pinged_) + limits.ping_after) {
         pinged_ = now;
@@ -206,14 +261,22 @@ runtime::Task<void> Connection::wake_at(runtime::Time time) {
     }
 }
 
-bool Connection::enqueue(Frame frame, Urgency urgency) {
+bool Connection::has_body(const Frame& frame) const {
+    return lane_ == Lane::kBodies &&
+           (frame.kind == FrameKind::kRequest || frame.kind == FrameKind::kAnswer);
+}
+
+bool Connection::enqueue(Frame frame, Urgency urgency, base::Buffer body) {
     HAMSTER_ASSERT(!has_ended());
+    HAMSTER_ASSERT(body.empty() || has_body(frame));
+    if (has_body(frame)) add_body_length(&frame.payload, body.size());
     const std::size_t limit =
         endpoint_->limits.max_queued_bytes + (urgency == Urgency::kUrgent ? kUrgentBytes : 0);
-    if (queued_bytes_ + frame.bytes() > limit) return false;
-    queued_bytes_ += frame.bytes();
+    const std::size_t bytes = frame.bytes() + body.size();
+    if (queued_bytes_ + bytes > limit) return false;
+    queued_bytes_ += bytes;
     const FrameHeaderBytes header = encode_header(frame);
-    outgoing_.push_back({header, std::move(frame)});
+    outgoing_.push_back({header, std::move(frame), std::move(body)});
     if (state_ == State::kOpen) filled_.notify_all();
     return true;
 }

@@ -11,9 +11,12 @@
 // - Nothing is queued without bound: what finds no room is refused at once.
 // - Damaged bytes, an unknown frame, or a peer that is silent for too long end the connection. An
 //   ended connection stays so.
+// - On the lane for bodies, requests and answers are parcels. Such a connection is greeted by one
+//   Connection, which hands it over, and served by another.
 // All of it runs on one loop. Created as a shared_ptr; whoever runs it keeps it until run() ends.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -49,6 +52,21 @@ struct ConnectionLimits {
     // After so much silence of the peer a ping is sent, and again; after so much the peer is gone.
     runtime::Micros ping_after = std::chrono::seconds(1);
     runtime::Micros dead_after = std::chrono::seconds(5);
+    // Who has dialled a connection for bodies ends it after so long without a call.
+    runtime::Micros unused_after = std::chrono::seconds(60);
+};
+
+// A connection for bodies, after the greeting.
+struct Greeted {
+    StreamPtr stream;
+    FrameReader reader;
+    base::NodeId peer;
+    bool is_accepted = false;
+};
+// Who gets it. Without room it is refused in the greeting, before a request can be lost on it.
+struct BodyTaker {
+    std::function<bool()> has_room{};
+    std::function<void(Greeted)> take{};
 };
 
 // Whose end this is; shared by all connections of a node and outlives them.
@@ -72,7 +90,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
     // `expected`: the node we dialled; nothing for a connection that was accepted, whose lane is
     // what the peer says. `on_end` is called once, when the connection ends.
     Connection(const Endpoint* endpoint, Lane lane, std::optional<base::NodeId> expected,
-               std::function<void(Connection*)> on_end);
+               std::function<void(Connection*)> on_end, BodyTaker taker = {});
+    // Open from the start; go_on() is its life.
+    Connection(const Endpoint* endpoint, Greeted greeted);
     Connection(const Connection&) = delete;
     Connection& operator=(const Connection&) = delete;
     ~Connection();
@@ -80,15 +100,20 @@ class Connection : public std::enable_shared_from_this<Connection> {
     // The life of the connection: waits for the stream, greets, serves until the connection ends
     // and everything it started has finished. Call once.
     runtime::Task<void> run(runtime::Task<Result<StreamPtr>> stream);
+    runtime::Task<void> go_on();
     // Ends the connection at once, with `why`; run() then ends as soon as the handlers have.
     void end(Error why);
-    // end(), then waits for run().
-    runtime::Task<void> stop();
+    // Of one for bodies that gets no more calls: it ends then, or, if we have dialled it, when
+    // all calls are answered.
+    void retire(runtime::Time latest) { retire_at_ = std::min(retire_at_, latest); }
 
     // The request is queued when call() returns, also before the greeting; the task waits for the
     // answer and does not refer to the connection.
     runtime::Task<Result<std::string>> call(Method method, std::string payload,
                                             runtime::Time deadline);
+    // The same on the lane for bodies.
+    runtime::Task<Result<base::Parcel>> call_with_body(Method method, base::Parcel parcel,
+                                                       runtime::Time deadline);
     // One-way. False when there is no room, or the connection has ended: dropped.
     bool post(Method method, std::string payload);
 
@@ -116,19 +141,26 @@ class Connection : public std::enable_shared_from_this<Connection> {
     struct Outgoing {
         FrameHeaderBytes header;
         Frame frame;
+        base::Buffer body;
+        [[nodiscard]] std::size_t bytes() const { return frame.bytes() + body.size(); }
     };
 
     // connection.cc: the life, the clock and our calls.
     [[nodiscard]] runtime::Clock& clock() const { return endpoint_->world->clock; }
     void start(const char* name, runtime::Task<void> task);
-    static runtime::Task<Result<std::string>> wait_for(std::shared_ptr<Pending> pending);
+    runtime::Task<void> serve_open();
+    runtime::Task<void> wind_up();
+    std::shared_ptr<Pending> begin_call(Method method, base::Parcel parcel, runtime::Time deadline);
+    template <class Answer>
+    static runtime::Task<Result<Answer>> wait_for(std::shared_ptr<Pending> pending);
     [[nodiscard]] std::optional<Error> obstacle(std::size_t bytes, runtime::Time deadline) const;
-    void settle(std::uint64_t call, Result<std::string> answer);
+    void settle(std::uint64_t call, Result<base::Parcel> answer);
     void expire_calls();
     void keep_alive();
     runtime::Task<void> watch();
     runtime::Task<void> wake_at(runtime::Time time);
-    bool enqueue(Frame frame, Urgency urgency);
+    bool enqueue(Frame frame, Urgency urgency, base::Buffer body = {});
+    [[nodiscard]] bool has_body(const Frame& frame) const;
 
     // connection_serve.cc: what goes over the stream.
     runtime::Task<Result<void>> greet();
@@ -137,20 +169,22 @@ class Connection : public std::enable_shared_from_this<Connection> {
     runtime::Task<Result<void>> write_frame(Frame frame);
     runtime::Task<void> refuse(Error why);
     runtime::Task<Result<Frame>> read_frame();
+    runtime::Task<Result<base::Buffer>> read_body(Frame* frame);
     runtime::Task<void> read_loop();
     runtime::Task<void> write_loop();
     std::vector<Outgoing> take_batch();
-    Result<void> handle(Frame frame);
-    Result<void> handle_answer(Frame frame);
-    Result<void> handle_request(Frame frame);
-    runtime::Task<void> serve(Frame request);
-    void answer(std::uint64_t call, Result<std::string> result);
+    Result<void> handle(Frame frame, base::Buffer body);
+    Result<void> handle_answer(Frame frame, base::Buffer body);
+    Result<void> handle_request(Frame frame, base::Buffer body);
+    runtime::Task<void> serve(Frame request, base::Buffer body);
+    void answer(std::uint64_t call, Result<base::Parcel> result);
     void answer_error(std::uint64_t call, const Error& error);
 
     const Endpoint* endpoint_;
     Lane lane_;
     std::optional<base::NodeId> expected_;
     std::function<void(Connection*)> on_end_;
+    BodyTaker taker_;
     State state_ = State::kDialling;
     Error reason_{Code::kUnavailable, ""};
     base::NodeId peer_;
@@ -175,10 +209,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
     runtime::Time opened_at_{};
     runtime::Time heard_{};   // when the last byte arrived
     runtime::Time pinged_{};  // when the last ping was queued
+    runtime::Time called_{};  // when our last call began
+    runtime::Time retire_at_ = runtime::Time::never();
 
     runtime::Gate gate_;
     bool running_ = false;
-    runtime::Event finished_;
 };
 
 }  // namespace hamster::rpc

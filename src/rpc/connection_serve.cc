@@ -1,6 +1,7 @@
 // The part of a connection that reads and writes its stream.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/assert.h"
@@ -15,6 +16,8 @@ namespace {
 // One write gathers frames up to this many bytes, or one longer frame; and up to so many frames.
 constexpr std::size_t kBatchBytes = 256UL * 1024;
 constexpr std::size_t kBatchFrames = 64;
+// One read between bodies takes no more: what it gets of the next body has to be copied.
+constexpr std::size_t kReadBetweenBodies = 1024;
 // How long, and for how many reads, one waits for a refused peer to read the reason and close.
 constexpr runtime::Micros kLinger = std::chrono::seconds(1);
 constexpr int kLingerReads = 16;
@@ -93,6 +96,9 @@ Result<void> Connection::check(const Frame& frame) {
         return fail(Code::kDenied,
                     fmt::format("node {} is not admitted to the cluster", verified.hex()));
     }
+    if (hello.lane == Lane::kBodies && !(taker_.has_room && taker_.has_room())) {
+        return fail(Code::kUnavailable, "no more connections for bodies are taken");
+    }
     peer_ = verified;
     lane_ = hello.lane;
     return {};
@@ -126,7 +132,9 @@ runtime::Task<Result<Frame>> Connection::read_frame() {
     while (!has_ended()) {
         CO_TRY_ASSIGN(std::optional<Frame> frame, reader_.next());
         if (frame) co_return std::move(*frame);
-        auto n = co_await stream_->read_some(reader_.spare());
+        base::MutableBytes room = reader_.spare();
+        if (lane_ == Lane::kBodies) room = room.first(std::min(room.size(), kReadBetweenBodies));
+        auto n = co_await stream_->read_some(room);
         CO_TRY(n);
         if (*n == 0) co_return fail(Code::kClosed, "the peer closed the connection");
         reader_.received(*n);
@@ -135,14 +143,34 @@ runtime::Task<Result<Frame>> Connection::read_frame() {
     co_return std::unexpected(reason_);
 }
 
+// Straight into the memory in which it stays.
+runtime::Task<Result<base::Buffer>> Connection::read_body(Frame* frame) {
+    CO_TRY_ASSIGN(const std::size_t length, take_body_length(&frame->payload));
+    base::Buffer body(length);
+    body.resize(length);
+    base::MutableBytes missing = body.writable().subspan(reader_.take(body.writable()));
+    while (!missing.empty()) {
+        auto n = co_await stream_->read_some(missing);
+        CO_TRY(n);
+        if (*n == 0) co_return fail(Code::kClosed, "the peer closed the connection");
+        missing = missing.subspan(*n);
+        heard_ = clock().now();
+    }
+    co_return body;
+}
+
 runtime::Task<void> Connection::read_loop() {
     while (!has_ended()) {
         auto frame = co_await read_frame();
+        Result<base::Buffer> body;
+        if (frame && has_body(*frame)) body = co_await read_body(&*frame);
         Result<void> handled;
         if (!frame) {
             handled = std::unexpected(std::move(frame.error()));
+        } else if (!body) {
+            handled = std::unexpected(std::move(body.error()));
         } else if (!has_ended()) {
-            handled = handle(std::move(*frame));
+            handled = handle(std::move(*frame), std::move(*body));
         }
         if (!handled) end(std::move(handled.error()));
     }
@@ -153,7 +181,7 @@ std::vector<Connection::Outgoing> Connection::take_batch() {
     std::size_t bytes = 0;
     while (!outgoing_.empty() && batch.size() < kBatchFrames) {
         Outgoing& next = outgoing_.front();
-        const std::size_t size = next.frame.bytes();
+        const std::size_t size = next.bytes();
         const bool expired =
             next.frame.kind == FrameKind::kRequest && !calls_.contains(next.frame.call);
         if (expired) {  // nobody waits for its answer any more
@@ -179,9 +207,10 @@ runtime::Task<void> Connection::write_loop() {
         std::size_t bytes = 0;
         std::vector<base::Bytes> pieces;
         for (const Outgoing& out : batch) {
-            bytes += out.frame.bytes();
+            bytes += out.bytes();
             pieces.emplace_back(out.header);
             if (!out.frame.payload.empty()) pieces.push_back(base::as_bytes(out.frame.payload));
+            if (!out.body.empty()) pieces.push_back(out.body.bytes());
         }
         auto written = co_await stream_->write(std::move(pieces));
         queued_bytes_ -= bytes;
@@ -190,13 +219,13 @@ runtime::Task<void> Connection::write_loop() {
 }
 
 // An error ends the connection.
-Result<void> Connection::handle(Frame frame) {
+Result<void> Connection::handle(Frame frame, base::Buffer body) {
     switch (frame.kind) {
         case FrameKind::kRequest:
-            return handle_request(std::move(frame));
+            return handle_request(std::move(frame), std::move(body));
         case FrameKind::kAnswer:
         case FrameKind::kError:
-            return handle_answer(std::move(frame));
+            return handle_answer(std::move(frame), std::move(body));
         case FrameKind::kPost:
             if (!endpoint_->handler->admits(peer_)) break;
             endpoint_->handler->on_post(peer_, frame.method, std::move(frame.payload));
@@ -218,12 +247,12 @@ Result<void> Connection::handle(Frame frame) {
     return fail(Code::kDenied, fmt::format("node {} is no longer admitted", peer_.hex()));
 }
 
-Result<void> Connection::handle_answer(Frame frame) {
+Result<void> Connection::handle_answer(Frame frame, base::Buffer body) {
     if (frame.call == 0 || frame.call >= next_call_) {
         return fail(Code::kCorrupt, "an answer to a call that was never made");
     }
     if (frame.kind == FrameKind::kAnswer) {
-        settle(frame.call, std::move(frame.payload));
+        settle(frame.call, base::Parcel{std::move(frame.payload), std::move(body)});
         return {};
     }
     TRY_ASSIGN(Error error, decode_error(frame.payload));
@@ -231,32 +260,39 @@ Result<void> Connection::handle_answer(Frame frame) {
     return {};
 }
 
-Result<void> Connection::handle_request(Frame frame) {
+Result<void> Connection::handle_request(Frame frame, base::Buffer body) {
     const ConnectionLimits& limits = endpoint_->limits;
     if (!endpoint_->handler->admits(peer_)) {
         return fail(Code::kDenied, fmt::format("node {} is no longer admitted", peer_.hex()));
     }
-    const std::size_t bytes = frame.payload.size();
+    const std::size_t bytes = frame.payload.size() + body.size();
     if (served_ >= limits.max_served || served_bytes_ + bytes > limits.max_served_bytes) {
         answer_error(frame.call, {Code::kUnavailable, "too many requests are being served"});
         return {};
     }
     ++served_;
     served_bytes_ += bytes;
-    start("rpc serve", serve(std::move(frame)));
+    start("rpc serve", serve(std::move(frame), std::move(body)));
     return {};
 }
 
-runtime::Task<void> Connection::serve(Frame request) {
-    const std::size_t bytes = request.payload.size();
-    auto result =
-        co_await endpoint_->handler->on_call(peer_, request.method, std::move(request.payload));
+runtime::Task<void> Connection::serve(Frame request, base::Buffer body) {
+    const std::size_t bytes = request.payload.size() + body.size();
+    Handler* const handler = endpoint_->handler;
+    Result<base::Parcel> result;
+    if (lane_ == Lane::kBodies) {
+        base::Parcel parcel{std::move(request.payload), std::move(body)};
+        result = co_await handler->on_parcel(peer_, request.method, std::move(parcel));
+    } else {
+        auto text = co_await handler->on_call(peer_, request.method, std::move(request.payload));
+        result = base::as_parcel(std::move(text));
+    }
     --served_;
     served_bytes_ -= bytes;
     if (!has_ended()) answer(request.call, std::move(result));
 }
 
-void Connection::answer(std::uint64_t call, Result<std::string> result) {
+void Connection::answer(std::uint64_t call, Result<base::Parcel> result) {
     if (!result) {
         answer_error(call, result.error());
         return;
@@ -267,8 +303,8 @@ void Connection::answer(std::uint64_t call, Result<std::string> result) {
         return;
     }
     const bool queued =
-        enqueue({.kind = FrameKind::kAnswer, .call = call, .payload = std::move(*result)},
-                Urgency::kNormal);
+        enqueue({.kind = FrameKind::kAnswer, .call = call, .payload = std::move(result->head)},
+                Urgency::kNormal, std::move(result->body));
     if (!queued) answer_error(call, {Code::kUnavailable, "the answer found no room"});
 }
 

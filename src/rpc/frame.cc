@@ -92,6 +92,31 @@ std::string encode_frame(const Frame& frame) {
     return std::string(base::as_text(header)) + frame.payload;
 }
 
+void add_body_length(std::string* payload, std::size_t length) {
+    HAMSTER_ASSERT(length <= kMaxBody, length);
+    std::array<std::byte, kBodyLengthBytes> bytes{};
+    base::store_le32(bytes.data(), static_cast<std::uint32_t>(length));
+    payload->append(base::as_text(bytes));
+}
+
+Result<std::size_t> take_body_length(std::string* payload) {
+    if (payload->size() < kBodyLengthBytes) {
+        return fail(Code::kCorrupt, "a frame does not say how long its body is");
+    }
+    const std::size_t at = payload->size() - kBodyLengthBytes;
+    const std::size_t length = base::load_le32(base::as_bytes(*payload).data() + at);
+    if (length > kMaxBody) return fail(Code::kTooLarge, fmt::format("a body of {} bytes", length));
+    payload->resize(at);
+    return length;
+}
+
+std::size_t FrameReader::take(base::MutableBytes out) {
+    const std::size_t n = std::min(out.size(), end_ - begin_);
+    std::ranges::copy(base::Bytes(buffer_).subspan(begin_, n), out.begin());
+    begin_ += n;
+    return n;
+}
+
 base::MutableBytes FrameReader::spare() {
     if (begin_ == end_ && buffer_.size() > kKeepBytes) buffer_ = {};
     if (begin_ > 0) {

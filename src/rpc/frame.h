@@ -20,6 +20,10 @@ inline constexpr std::size_t kFrameHeaderBytes = 32;
 // the log is not: the longest one fits (wal/wal.h), though none is made any more that needs it.
 inline constexpr std::size_t kMaxControlFrame = 10 * 1024 * 1024;
 inline constexpr std::size_t kMaxPayload = kMaxControlFrame - kFrameHeaderBytes;
+// On the lane for bodies, the payload of a request or answer ends with the length of a body, which
+// follows the frame. No checksum of the frame covers a body: the head must have its own.
+inline constexpr std::size_t kBodyLengthBytes = 4;
+inline constexpr std::size_t kMaxBody = 1024 * 1024;
 
 enum class FrameKind : std::uint8_t {
     kHello = 1,    // who I am: the first frame each way
@@ -48,6 +52,9 @@ using FrameHeaderBytes = std::array<std::byte, kFrameHeaderBytes>;
 FrameHeaderBytes encode_header(const Frame& frame);
 // Header and payload in one piece.
 std::string encode_frame(const Frame& frame);
+void add_body_length(std::string* payload, std::size_t length);
+// Takes it off the payload. kCorrupt, kTooLarge.
+Result<std::size_t> take_body_length(std::string* payload);
 
 // Cuts received bytes into frames. Usage: read into spare(), tell received(), take next() until it
 // has none. Holds at most twice the largest frame.
@@ -60,6 +67,8 @@ class FrameReader {
     // than a frame may be; kUnsupported: a frame version or kind that is not known here. After an
     // error nothing more can be read.
     Result<std::optional<Frame>> next();
+    // Moves what was received behind the last frame into `out`, as far as it goes. How much.
+    std::size_t take(base::MutableBytes out);
 
   private:
     std::vector<std::byte> buffer_;  // begin_..end_ was received and not yet taken

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "base/ids.h"
+#include "base/parcel.h"
 #include "base/result.h"
 #include "runtime/task.h"
 
@@ -13,8 +14,10 @@ namespace hamster::rpc {
 // What a request asks for. The rooms above give the numbers their names; a number is never reused.
 enum class Method : std::uint16_t {};
 
-// Two connections to each peer, so that a bulky answer never delays a heartbeat.
-enum class Lane : std::uint8_t { kControl = 1, kBulk = 2 };
+// Two connections to each peer, so that a bulky answer never delays a heartbeat. Slices go by
+// further ones, where both sides speak kBodiesVersion: body_links.h.
+enum class Lane : std::uint8_t { kControl = 1, kBulk = 2, kBodies = 3 };
+inline constexpr std::uint16_t kBodiesVersion = 2;
 
 struct Hello;
 
@@ -27,6 +30,11 @@ class Handler {
     // stop() waits for it.
     virtual runtime::Task<Result<std::string>> on_call(base::NodeId from, Method method,
                                                        std::string payload) = 0;
+    // The same on the lane for bodies. A body is at most kMaxBody.
+    virtual runtime::Task<Result<base::Parcel>> on_parcel(base::NodeId /*from*/, Method /*method*/,
+                                                          base::Parcel /*parcel*/) {
+        co_return fail(Code::kUnsupported, "no bodies are taken here");
+    }
     // A one-way message; may have been lost or, between two connections, overtaken. Must not wait.
     virtual void on_post(base::NodeId from, Method method, std::string payload) = 0;
     // May this node talk to us now? Asked at the beginning of each connection, for every request

@@ -123,7 +123,7 @@ Result<Hello> decode_hello(std::string_view payload) {
     if (hello.versions.min > hello.versions.max) {
         return fail(Code::kCorrupt, "a hello with an empty range of versions");
     }
-    if (hello.lane != Lane::kControl && hello.lane != Lane::kBulk) {
+    if (hello.lane < Lane::kControl || hello.lane > Lane::kBodies) {
         return fail(Code::kUnsupported, "a lane that is not known here");
     }
     hello.sought = decode_sought(payload.substr(kHelloBytes));

@@ -71,6 +71,17 @@ Result<Peers::ConnectionPtr> Peers::reach(base::NodeId to, Lane lane) {
     return connection;
 }
 
+void Peers::dial_bodies(base::NodeId to, BodyTaker taker) {
+    const auto knows_the_lane = [to](const auto& entry) {
+        const Connection& other = *entry.second;
+        return other.is_open() && other.peer() == to && other.version() >= kBodiesVersion;
+    };
+    if (stopping_ || !endpoint_.handler->admits(to)) return;
+    if (std::ranges::none_of(live_, knows_the_lane)) return;
+    run(std::make_shared<Connection>(&endpoint_, Lane::kBodies, to, nullptr, std::move(taker)),
+        dial_(to, Lane::kBodies));
+}
+
 // The newest: an older one may be half dead.
 Peers::ConnectionPtr Peers::accepted_from(base::NodeId node, Lane lane) const {
     for (auto at = live_.rbegin(); at != live_.rend(); ++at) {
@@ -105,6 +116,7 @@ runtime::Task<void> Peers::drive(Peers* peers, std::uint64_t serial, ConnectionP
 
 // From within Connection::end(), which may have been called from anywhere.
 void Peers::ended(Connection* connection) {
+    if (connection->lane() == Lane::kBodies) return;
     const Error& reason = connection->reason();
     const auto at = links_.find({connection->peer(), connection->lane()});
     if (at == links_.end() || at->second.connection.get() != connection) {
@@ -150,7 +162,12 @@ void Peers::forget(base::NodeId node) {
 
 void Peers::replace_all() {
     const runtime::Time until = now() + kReplaceWithin;
-    for (const auto& [serial, connection] : live_) replaced_.push_back({connection, until});
+    for (const auto& [serial, connection] : live_) {
+        if (connection->lane() == Lane::kBodies) {  // once handed over, it would be forgotten
+            connection->end(Error{Code::kUnavailable, "the connection was replaced"});
+        }
+        replaced_.push_back({connection, until});
+    }
     for (auto& [address, link] : links_) link.connection.reset();
 }
 
@@ -180,7 +197,8 @@ void Peers::serve(StreamPtr stream) {
     }
     ++accepted_;
     const ConnectionPtr connection = std::make_shared<Connection>(
-        &endpoint_, Lane::kControl, std::nullopt, [this](Connection* over) { ended(over); });
+        &endpoint_, Lane::kControl, std::nullopt, [this](Connection* over) { ended(over); },
+        body_taker_);
     run(connection, ready(std::move(stream)));
 }
 

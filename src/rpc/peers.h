@@ -58,6 +58,11 @@ class Peers {
     static constexpr runtime::Micros kReplaceWithin = std::chrono::seconds(90);
     // Takes over a connection that was accepted.
     void serve(StreamPtr stream);
+    // Who gets the accepted connections for bodies. Until then they are refused.
+    void accept_bodies(BodyTaker taker) { body_taker_ = std::move(taker); }
+    // Tries once to open a connection for bodies, if another connection shows that the node knows
+    // that lane.
+    void dial_bodies(base::NodeId to, BodyTaker taker);
     // Ends all connections and waits for everything under way: dials and handlers too. Once;
     // nothing is called or served after it.
     runtime::Task<void> stop();
@@ -68,6 +73,7 @@ class Peers {
     [[nodiscard]] bool is_connected(base::NodeId node, Lane lane) const;
     // Incoming and outgoing, also those that end.
     [[nodiscard]] std::size_t connections() const { return live_.size(); }
+    [[nodiscard]] const ConnectionLimits& limits() const { return endpoint_.limits; }
 
   private:
     using Address = std::pair<base::NodeId, Lane>;
@@ -98,6 +104,7 @@ class Peers {
 
     Endpoint endpoint_;
     Dial dial_;
+    BodyTaker body_taker_;
     std::map<Address, Link> links_;
     std::map<std::uint64_t, ConnectionPtr> live_;  // by age: all whose run() has not ended
     struct Replaced {

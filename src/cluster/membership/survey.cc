@@ -26,7 +26,8 @@ Task<std::vector<Surveyed>> survey(runtime::World* control, NodeId self, Credent
     Roster roster;
     roster.know(known);
     const Homecoming homecoming(control, std::move(epoch));
-    Links links(control, self, std::move(credentials), &roster, &homecoming);
+    const Links::Loops no_bodies{{control}, 0};
+    Links links(control, no_bodies, self, std::move(credentials), &roster, &homecoming);
     std::set<NodeId> gone_on;
     links.on_meeting([&](NodeId node, const rpc::Epoch& theirs) {
         const rpc::Epoch ours = steps_of(homecoming.epoch());

@@ -47,8 +47,8 @@ std::optional<objects::RemoteMethod> remote_method_of(rpc::Method method) {
 
 }  // namespace
 
-Links::Links(runtime::World* control, NodeId self, Credentials credentials, const Roster* roster,
-             const Homecoming* homecoming)
+Links::Links(runtime::World* control, const Loops& loops, NodeId self, Credentials credentials,
+             const Roster* roster, const Homecoming* homecoming)
     : control_(control),
       self_(self),
       credentials_(std::move(credentials)),
@@ -60,11 +60,17 @@ Links::Links(runtime::World* control, NodeId self, Credentials credentials, cons
     endpoint.handler = this;
     endpoint.cluster = credentials_.ca.cluster();
     endpoint.node = self;
+    endpoint.versions.max = rpc::kBodiesVersion;
     endpoint.verify = [this](runtime::Stream& stream, const rpc::Hello&) { return verify(stream); };
     endpoint.describe = [this](const NodeId& node) { return describe(node); };
     endpoint.epoch = [this] { return steps_of(homecoming_->epoch()); };
     peers_ = std::make_unique<rpc::Peers>(std::move(endpoint),
                                           [this](NodeId to, rpc::Lane) { return dial(to); });
+    bodies_ = std::make_unique<rpc::BodyLinks>(
+        control, peers_.get(), loops.io, loops.most_links,
+        [this](NodeId from, rpc::Method method, base::Parcel request) {
+            return serve_body(from, method, std::move(request));
+        });
 }
 
 void Links::answer(rpc::Method method, Answerer answerer) {
@@ -98,7 +104,10 @@ void Links::renew(Credentials next) {
     credentials_ = std::move(next);
     tls_ = to_tls(credentials_);
     if (!base::planted(base::Bug::kOldCaTrusted)) vouched_.clear();
-    if (loses_one) peers_->replace_all();
+    if (loses_one) {
+        peers_->replace_all();
+        bodies_->replace_all();
+    }
     if (on_renewed_) on_renewed_();
 }
 
@@ -198,6 +207,32 @@ Task<Result<std::string>> Links::call_objects(NodeId to, rpc::Method method, std
     co_return answer;
 }
 
+std::optional<Task<Result<base::Parcel>>> Links::call_directly(const runtime::Executor& loop,
+                                                               NodeId holder,
+                                                               objects::RemoteMethod what,
+                                                               base::Parcel* request) {
+    const std::shared_ptr<rpc::Connection> link = bodies_->find(loop, holder);
+    if (link == nullptr) return std::nullopt;
+    const Time deadline = control_->clock.now() + kSliceWithin;
+    return await_body(link, link->call_with_body(method_of(what), std::move(*request), deadline));
+}
+
+// Judged as in call_objects().
+Task<Result<base::Parcel>> Links::await_body(std::shared_ptr<rpc::Connection> link,
+                                             Task<Result<base::Parcel>> call) {
+    auto answer = co_await std::move(call);
+    note_up(link->peer(), answer || (answer.error().code != Code::kTimeout && link->is_open()));
+    co_return answer;
+}
+
+Task<Result<base::Parcel>> Links::serve_body(NodeId from, rpc::Method method,
+                                             base::Parcel request) {
+    const auto what = remote_method_of(method);
+    if (!what) co_return fail(Code::kUnsupported, "this version does not know the request");
+    if (shard_server_ == nullptr) co_return std::unexpected(kNotReady);
+    co_return co_await shard_server_->serve_slice(from, *what, std::move(request));
+}
+
 void Links::note_up(NodeId node, bool is_up) {
     const std::lock_guard lock(down_mutex_);
     if (is_up) {
@@ -239,7 +274,15 @@ std::string Links::trouble_with(NodeId node) const {
     return error ? error->context : std::string();
 }
 
-Task<void> Links::stop() { return peers_->stop(); }
+void Links::forget(NodeId node) {
+    peers_->forget(node);
+    bodies_->forget(node);
+}
+
+Task<void> Links::stop() {
+    co_await peers_->stop();
+    co_await bodies_->stop();
+}
 
 Task<Result<std::string>> Links::on_call(NodeId from, rpc::Method method, std::string payload) {
     if (method == kPropose || method == kSnapshot) {

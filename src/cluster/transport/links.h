@@ -21,6 +21,7 @@
 #include "cluster/trust/trust.h"
 #include "meta/replica/replica.h"
 #include "objects/peers/remote.h"
+#include "rpc/body_links.h"
 #include "rpc/peers.h"
 #include "runtime/world.h"
 
@@ -52,9 +53,15 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
   public:
     using Answerer = std::function<runtime::Task<Result<std::string>>(NodeId, std::string)>;
 
+    // The I/O loops, and how many connections for bodies they may have in each direction.
+    struct Loops {
+        std::vector<runtime::World*> io;
+        std::size_t most_links = 0;
+    };
+
     // `roster` and `homecoming` outlive this.
-    Links(runtime::World* control, NodeId self, Credentials credentials, const Roster* roster,
-          const Homecoming* homecoming);
+    Links(runtime::World* control, const Loops& loops, NodeId self, Credentials credentials,
+          const Roster* roster, const Homecoming* homecoming);
 
     // Who answers; until then requests are refused. They must live until stop() has returned.
     void attach(meta::Replica* replica) { replica_ = replica; }
@@ -74,13 +81,18 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     [[nodiscard]] bool is_up(NodeId node) const override;
     runtime::Task<Result<std::string>> call(NodeId holder, objects::RemoteMethod what,
                                             std::string payload) override;
+    std::optional<runtime::Task<Result<base::Parcel>>> call_directly(
+        const runtime::Executor& loop, NodeId holder, objects::RemoteMethod what,
+        base::Parcel* request) override;
+    [[nodiscard]] std::size_t direct_loops() const override { return bodies_->loops(); }
+    [[nodiscard]] std::size_t body_connections() const { return bodies_->connections(); }
     // What this room asks of others.
     runtime::Task<Result<std::string>> call(NodeId to, rpc::Method method, std::string payload,
                                             runtime::Micros within);
     // A connection that was accepted, its handshake done and a certificate shown.
     void serve(rpc::StreamPtr stream) { peers_->serve(std::move(stream)); }
     // Cuts off a node that was removed, in both directions.
-    void forget(NodeId node) { peers_->forget(node); }
+    void forget(NodeId node);
     runtime::Task<void> stop();
 
     [[nodiscard]] const std::shared_ptr<const runtime::NodeTls>& tls() const { return tls_; }
@@ -125,6 +137,10 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
                                                  std::string payload, runtime::Time deadline);
     runtime::Task<Result<std::string>> call_objects(NodeId to, rpc::Method method,
                                                     std::string payload, runtime::Time deadline);
+    runtime::Task<Result<base::Parcel>> await_body(std::shared_ptr<rpc::Connection> link,
+                                                   runtime::Task<Result<base::Parcel>> call);
+    runtime::Task<Result<base::Parcel>> serve_body(NodeId from, rpc::Method method,
+                                                   base::Parcel request);
     void note_up(NodeId node, bool is_up);
     [[nodiscard]] std::optional<rpc::Sought> describe(const NodeId& node) const;
 
@@ -145,9 +161,10 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     mutable std::mutex down_mutex_;  // any loop asks; held for a moment
     std::set<NodeId> down_;
     meta::Replica* replica_ = nullptr;
-    objects::ShardServer* shard_server_ = nullptr;
+    objects::ShardServer* shard_server_ = nullptr;  // set before there is any connection
     std::map<rpc::Method, Answerer> answerers_;
     std::unique_ptr<rpc::Peers> peers_;
+    std::unique_ptr<rpc::BodyLinks> bodies_;
 };
 
 }  // namespace hamster::cluster

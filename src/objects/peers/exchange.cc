@@ -31,6 +31,17 @@ std::array<std::byte, kAnswerHeadBytes> head_of(const SliceAddress& address, bas
     return head;
 }
 
+// What stands before the bytes of a slice as field 8 of a WriteSlice; nothing if it is empty.
+std::string slice_field_head(std::size_t bytes) {
+    std::string head;
+    if (bytes == 0) return head;
+    head.push_back(char{proto::WriteSlice::kSliceFieldNumber << 3 | 2});  // length-delimited
+    for (std::size_t left = bytes; left > 0; left >>= 7) {
+        head.push_back(static_cast<char>((left & 0x7F) | (left > 0x7F ? 0x80U : 0U)));
+    }
+    return head;
+}
+
 template <class Message>
 Result<Message> parse(std::string_view payload, std::size_t most = kMaxRequestBytes) {
     if (payload.size() > most) {
@@ -129,11 +140,11 @@ bool says_overloaded(std::string_view payload) {
 }
 
 // The slice goes behind the message as its field 8, which is where the encoding has it anyway, so
-// that it is copied once.
-std::string encode_write(const SliceWrite& write, base::Bytes slice) {
+// that it is not copied.
+base::Parcel encode_write(const SliceWrite& write, base::Buffer slice) {
     HAMSTER_ASSERT(slice.size() <= shards::kSliceBytes && (write.is_last || !slice.empty()),
                    slice.size());
-    const base::Hash128 hash = hash_of(write.address, slice);
+    const base::Hash128 hash = hash_of(write.address, slice.bytes());
     proto::WriteSlice request;
     request.set_blob_id(std::string(write.address.shard.blob.view()));
     request.set_slot(write.address.shard.slot.value);
@@ -142,31 +153,30 @@ std::string encode_write(const SliceWrite& write, base::Bytes slice) {
     request.set_is_last(write.is_last);
     request.set_hash_low(hash.low);
     request.set_hash_high(hash.high);
-    std::string payload;
-    payload.reserve(request.ByteSizeLong() + slice.size() + 8);
-    request.AppendToString(&payload);
-    if (slice.empty()) return payload;
-    payload.push_back(char{proto::WriteSlice::kSliceFieldNumber << 3 | 2});  // length-delimited
-    for (std::size_t left = slice.size(); left > 0; left >>= 7) {
-        payload.push_back(static_cast<char>((left & 0x7F) | (left > 0x7F ? 0x80U : 0U)));
-    }
-    payload.append(base::as_text(slice));
-    return payload;
+    std::string head = request.SerializeAsString() + slice_field_head(slice.size());
+    return {std::move(head), std::move(slice)};
 }
 
-Result<VerifiedWrite> decode_write(std::string_view payload) {
-    TRY_ASSIGN(auto request, parse<proto::WriteSlice>(payload, kMaxWriteBytes));
-    TRY_ASSIGN(const shards::ShardId shard, shard_of(request));
-    VerifiedWrite out{{{shard, request.stripe()}, request.shard_bytes(), request.is_last()},
-                      std::move(*request.mutable_slice())};
+Result<VerifiedWrite> decode_write(base::Parcel request) {
+    std::string_view fields = request.head;
+    const std::string before_body = slice_field_head(request.body.size());
+    if (!fields.ends_with(before_body)) {
+        return fail(Code::kInvalid, "a slice that is written has another length than it says");
+    }
+    fields.remove_suffix(before_body.size());
+    TRY_ASSIGN(const auto message, parse<proto::WriteSlice>(fields, kMaxWriteBytes));
+    TRY_ASSIGN(const shards::ShardId shard, shard_of(message));
+    VerifiedWrite out{{{shard, message.stripe()}, message.shard_bytes(), message.is_last()},
+                      std::move(request.body)};
+    if (out.slice.empty()) out.slice = base::Buffer::copy_of(base::as_bytes(message.slice()));
     if (out.slice.size() > shards::kSliceBytes) {
         return fail(Code::kTooLarge, "a slice that is written is too long");
     }
     if (out.slice.empty() && !out.write.is_last) {
         return fail(Code::kInvalid, "a slice that is written is empty");
     }
-    const base::Hash128 sent{request.hash_low(), request.hash_high()};
-    if (hash_of(out.write.address, base::as_bytes(out.slice)) != sent) {
+    const base::Hash128 sent{message.hash_low(), message.hash_high()};
+    if (hash_of(out.write.address, out.slice.bytes()) != sent) {
         return fail(Code::kCorrupt, "a slice that is written was damaged on its way");
     }
     return out;
@@ -296,25 +306,25 @@ Result<std::vector<Holding>> decode_holdings(std::string_view answer, std::size_
     return holdings;
 }
 
-std::string encode_slice(const SliceAddress& address, base::Bytes slice) {
+base::Parcel encode_slice(const SliceAddress& address, base::Buffer slice) {
     HAMSTER_ASSERT(!slice.empty() && slice.size() <= shards::kSliceBytes, slice.size());
-    std::string answer;
-    answer.reserve(kAnswerHeadBytes + slice.size());
-    answer.append(base::as_text(head_of(address, slice)));
-    answer.append(base::as_text(slice));
-    return answer;
+    std::string head(base::as_text(head_of(address, slice.bytes())));
+    return {std::move(head), std::move(slice)};
 }
 
-Result<base::Bytes> verify_slice(const SliceAddress& address, std::string_view answer) {
+Result<base::Buffer> verify_slice(const SliceAddress& address, base::Parcel answer) {
     if (answer.size() <= kAnswerHeadBytes ||
         answer.size() > kAnswerHeadBytes + shards::kSliceBytes) {
         return fail(Code::kCorrupt, "an answer has a length that no slice has");
     }
-    const base::Bytes slice = base::as_bytes(answer).subspan(kAnswerHeadBytes);
-    if (base::as_text(head_of(address, slice)) != answer.substr(0, kAnswerHeadBytes)) {
+    if (answer.body.empty()) {
+        answer.body = base::Buffer::copy_of(base::as_bytes(answer.head).subspan(kAnswerHeadBytes));
+        answer.head.resize(kAnswerHeadBytes);
+    }
+    if (base::as_text(head_of(address, answer.body.bytes())) != answer.head) {
         return fail(Code::kCorrupt, "an answer is damaged, or is not the slice asked for");
     }
-    return slice;
+    return std::move(answer.body);
 }
 
 }  // namespace hamster::objects

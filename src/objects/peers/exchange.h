@@ -11,6 +11,7 @@
 
 #include "base/bytes.h"
 #include "base/ids.h"
+#include "base/parcel.h"
 #include "base/result.h"
 #include "disks/vitals.h"
 #include "meta/schema/limits.h"
@@ -58,13 +59,13 @@ struct SliceWrite {
     bool is_last = false;
 };
 // At most kSliceBytes; empty only if `is_last`.
-std::string encode_write(const SliceWrite& write, base::Bytes slice);
+base::Parcel encode_write(const SliceWrite& write, base::Buffer slice);
 struct VerifiedWrite {
     SliceWrite write;
-    std::string slice;
+    base::Buffer slice;
 };
 // kInvalid, kTooLarge; kCorrupt unless the slice is undamaged and for this address.
-Result<VerifiedWrite> decode_write(std::string_view payload);
+Result<VerifiedWrite> decode_write(base::Parcel request);
 
 // The answer to a keep request: whether the node takes new shards.
 struct Intake {
@@ -119,8 +120,8 @@ std::string encode_holdings(const std::vector<Holding>& holdings);
 // `count` of them; what a later release may say besides counts as nothing. kInvalid, kTooLarge.
 Result<std::vector<Holding>> decode_holdings(std::string_view answer, std::size_t count);
 
-std::string encode_slice(const SliceAddress& address, base::Bytes slice);
+base::Parcel encode_slice(const SliceAddress& address, base::Buffer slice);
 // The slice inside an answer. kCorrupt unless it is whole, undamaged and the one asked for.
-Result<base::Bytes> verify_slice(const SliceAddress& address, std::string_view answer);
+Result<base::Buffer> verify_slice(const SliceAddress& address, base::Parcel answer);
 
 }  // namespace hamster::objects

@@ -1,5 +1,6 @@
 // Requests and answers of other nodes from arbitrary bytes: never crashes, and what is accepted
 // says the same when it is sent again.
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -14,11 +15,20 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (read) HAMSTER_ASSERT(decode_read(encode_read(*read)) == read);
     const auto blobs = decode_keep(payload);
     if (blobs) HAMSTER_ASSERT(decode_keep(encode_keep(*blobs)) == blobs);
-    const auto write = decode_write(payload);
+    // The first byte says how much of the end comes as a body.
+    const auto parcel = [payload] {
+        const std::size_t body = payload.empty() ? 0 : static_cast<unsigned char>(payload[0]) % 16;
+        const std::size_t head = payload.size() - std::min(body, payload.size());
+        return hamster::base::Parcel{
+            std::string(payload.substr(0, head)),
+            hamster::base::Buffer::copy_of(hamster::base::as_bytes(payload.substr(head)))};
+    };
+    (void)decode_write(parcel());
+    const auto write = decode_write({.head = std::string(payload)});
     if (write) {
-        const std::string again = encode_write(write->write, hamster::base::as_bytes(write->slice));
-        const auto same = decode_write(again);
-        HAMSTER_ASSERT(same.has_value() && same->slice == write->slice);
+        const auto same = decode_write(
+            encode_write(write->write, hamster::base::Buffer::copy_of(write->slice.bytes())));
+        HAMSTER_ASSERT(same && std::ranges::equal(same->slice.bytes(), write->slice.bytes()));
         HAMSTER_ASSERT(same->write.address == write->write.address);
     }
     const auto abandon = decode_abandon(payload);
@@ -36,7 +46,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const auto holdings = decode_holdings(payload, 3);
     if (holdings) HAMSTER_ASSERT(decode_holdings(encode_holdings(*holdings), 3) == holdings);
     const SliceAddress address = read.value_or(SliceAddress{});
-    const auto slice = verify_slice(address, payload);
-    if (slice) HAMSTER_ASSERT(encode_slice(address, *slice) == payload);
+    (void)verify_slice(address, parcel());
+    auto slice = verify_slice(address, {.head = std::string(payload)});
+    if (slice) HAMSTER_ASSERT(joined(encode_slice(address, std::move(*slice))) == payload);
     return 0;
 }

@@ -16,6 +16,41 @@ SliceAddress address_of(int blob, std::uint32_t stripe) {
     return address;
 }
 
+// In one piece, as on the bulk lane.
+std::string slice_as_sent(const SliceAddress& address, base::Bytes slice) {
+    return base::joined(encode_slice(address, base::Buffer::copy_of(slice)));
+}
+std::string write_as_sent(const SliceWrite& write, base::Bytes slice) {
+    return base::joined(encode_write(write, base::Buffer::copy_of(slice)));
+}
+Result<VerifiedWrite> write_in(std::string sent) { return decode_write({.head = std::move(sent)}); }
+Result<base::Buffer> slice_in(const SliceAddress& address, std::string sent) {
+    return verify_slice(address, {.head = std::move(sent)});
+}
+
+// No frame covers a body: this is its only check.
+TEST(Exchange, ABodyIsVerifiedAndNotCopied) {
+    const SliceAddress address = address_of(7, 3);
+    const auto slice = [] { return base::Buffer::copy_of(base::as_bytes("some bytes")); };
+    base::Parcel answer = encode_slice(address, slice());
+    const std::byte* memory = answer.body.data();
+    EXPECT_EQ(verify_slice(address, std::move(answer)).value().data(), memory);
+    base::Parcel write = encode_write({address, 0, false}, slice());
+    memory = write.body.data();
+    EXPECT_EQ(decode_write(std::move(write)).value().slice.data(), memory);
+    const std::size_t size = slice().size();
+    for (std::size_t at = 0; at < 2 * size; ++at) {
+        answer = encode_slice(address, slice());
+        write = encode_write({address, 0, false}, slice());
+        for (base::Buffer* body : {&answer.body, &write.body}) {
+            if (at < size) body->data()[at] ^= std::byte{1};
+            if (at >= size) body->resize(at - size);
+        }
+        EXPECT_EQ(verify_slice(address, std::move(answer)).error().code, Code::kCorrupt) << at;
+        EXPECT_FALSE(decode_write(std::move(write)).has_value()) << at;
+    }
+}
+
 // The bytes as they are sent: a change here is a change of the format.
 TEST(Exchange, GoldenBytes) {
     const SliceAddress address = address_of(0x10, 300);
@@ -26,7 +61,7 @@ TEST(Exchange, GoldenBytes) {
     EXPECT_EQ(base::hex_encode(base::as_bytes(keep)),
               "0a10101112131415161718191a1b1c1d1e1f"
               "0a10202122232425262728292a2b2c2d2e2f");
-    const std::string slice = encode_slice(address, base::as_bytes("hamster"));
+    const std::string slice = slice_as_sent(address, base::as_bytes("hamster"));
     EXPECT_EQ(base::hex_encode(base::as_bytes(slice)),
               "3aaf87f8f397a0b86642102dec729ece68616d73746572");
 }
@@ -105,11 +140,11 @@ PullOrder pull_order() {
 
 TEST(Exchange, GoldenBytesOfWrites) {
     const SliceWrite first{address_of(0x10, 0), 524'288, false};
-    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_write(first, base::as_bytes("hamster")))),
+    EXPECT_EQ(base::hex_encode(base::as_bytes(write_as_sent(first, base::as_bytes("hamster")))),
               "0a10101112131415161718191a1b1c1d1e1f10022080802031c40350b59434ae"
               "6c39c03ca09b5552ce1e420768616d73746572");
     const SliceWrite end{address_of(0x10, 3), 0, true};
-    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_write(end, {}))),
+    EXPECT_EQ(base::hex_encode(base::as_bytes(write_as_sent(end, {}))),
               "0a10101112131415161718191a1b1c1d1e1f10021803280131650b7bafc2e9b2"
               "c839b1aae5adaf5c0f2b");
     EXPECT_EQ(base::hex_encode(base::as_bytes(encode_abandon(end.address.shard))),
@@ -159,11 +194,11 @@ TEST(Exchange, WritesComeBackAsTheyWere) {
     for (const std::size_t size : {0UL, 1UL, 127UL, 128UL, 16'383UL, 16'384UL, 262'144UL}) {
         const std::string bytes(size, 'h');
         const SliceWrite write{address_of(9, 77), 1ULL << 40U, true};
-        const std::string sent = encode_write(write, base::as_bytes(bytes));
+        const std::string sent = write_as_sent(write, base::as_bytes(bytes));
         EXPECT_LE(sent.size(), kMaxWriteBytes);
-        const auto got = decode_write(sent);
+        const auto got = write_in(sent);
         ASSERT_TRUE(got.has_value());
-        EXPECT_EQ(got->slice, bytes);
+        EXPECT_EQ(base::as_text(got->slice.bytes()), bytes);
         EXPECT_EQ(got->write.address, write.address);
         EXPECT_EQ(got->write.shard_bytes, write.shard_bytes);
         EXPECT_TRUE(got->write.is_last);
@@ -175,23 +210,23 @@ TEST(Exchange, WritesComeBackAsTheyWere) {
 
 TEST(Exchange, DamagedWritesAreRefused) {
     const SliceWrite write{address_of(9, 77), 0, false};
-    const std::string sent = encode_write(write, base::as_bytes("some bytes of a slice"));
+    const std::string sent = write_as_sent(write, base::as_bytes("some bytes of a slice"));
     for (std::size_t bit = 0; bit < sent.size() * 8; ++bit) {
         std::string damaged = sent;
         damaged[bit / 8] = static_cast<char>(damaged[bit / 8] ^ (1 << (bit % 8)));
-        const auto got = decode_write(damaged);
+        const auto got = write_in(damaged);
         // What the hash does not cover is the length of the shard, which is a hint, and the end.
-        if (got) EXPECT_TRUE(got->slice == "some bytes of a slice") << bit;
+        if (got) EXPECT_TRUE(base::as_text(got->slice.bytes()) == "some bytes of a slice") << bit;
         if (got) EXPECT_TRUE(got->write.address == write.address) << bit;
     }
     proto::WriteSlice empty;
     empty.set_blob_id(std::string(16, 'b'));
-    EXPECT_EQ(decode_write(empty.SerializeAsString()).error().code, Code::kInvalid);
+    EXPECT_EQ(write_in(empty.SerializeAsString()).error().code, Code::kInvalid);
     empty.set_is_last(true);
-    EXPECT_EQ(decode_write(empty.SerializeAsString()).error().code, Code::kCorrupt);
+    EXPECT_EQ(write_in(empty.SerializeAsString()).error().code, Code::kCorrupt);
     empty.set_slice(std::string(shards::kSliceBytes + 1, 'x'));
-    EXPECT_EQ(decode_write(empty.SerializeAsString()).error().code, Code::kTooLarge);
-    EXPECT_EQ(decode_write(std::string(kMaxWriteBytes + 1, '\0')).error().code, Code::kTooLarge);
+    EXPECT_EQ(write_in(empty.SerializeAsString()).error().code, Code::kTooLarge);
+    EXPECT_EQ(write_in(std::string(kMaxWriteBytes + 1, '\0')).error().code, Code::kTooLarge);
 }
 
 TEST(Exchange, OrdersComeBackAndBadOnesAreRefused) {
@@ -223,26 +258,26 @@ TEST(Exchange, OrdersComeBackAndBadOnesAreRefused) {
 TEST(Exchange, AnswersAreVerified) {
     const SliceAddress address = address_of(7, 3);
     const std::string bytes = "some bytes of a slice";
-    const std::string answer = encode_slice(address, base::as_bytes(bytes));
-    const auto slice = verify_slice(address, answer);
+    const std::string answer = slice_as_sent(address, base::as_bytes(bytes));
+    const auto slice = slice_in(address, answer);
     ASSERT_TRUE(slice.has_value());
-    EXPECT_EQ(base::as_text(*slice), bytes);
+    EXPECT_EQ(base::as_text(slice->bytes()), bytes);
     for (std::size_t bit = 0; bit < answer.size() * 8; ++bit) {
         std::string damaged = answer;
         damaged[bit / 8] = static_cast<char>(damaged[bit / 8] ^ (1 << (bit % 8)));
-        ASSERT_EQ(verify_slice(address, damaged).error().code, Code::kCorrupt) << bit;
+        ASSERT_EQ(slice_in(address, damaged).error().code, Code::kCorrupt) << bit;
     }
     for (std::size_t size = 0; size < answer.size(); ++size) {
-        ASSERT_EQ(verify_slice(address, answer.substr(0, size)).error().code, Code::kCorrupt);
+        ASSERT_EQ(slice_in(address, answer.substr(0, size)).error().code, Code::kCorrupt);
     }
-    EXPECT_EQ(verify_slice(address, answer + "x").error().code, Code::kCorrupt);
+    EXPECT_EQ(slice_in(address, answer + "x").error().code, Code::kCorrupt);
     const std::string endless(kAnswerHeadBytes + shards::kSliceBytes + 1, 'x');
-    EXPECT_EQ(verify_slice(address, endless).error().code, Code::kCorrupt);
+    EXPECT_EQ(slice_in(address, endless).error().code, Code::kCorrupt);
     // The answer to another question.
     SliceAddress other_slot = address;
     other_slot.shard.slot = base::Slot{1};
     for (const SliceAddress& other : {address_of(8, 3), address_of(7, 2), other_slot}) {
-        EXPECT_EQ(verify_slice(other, answer).error().code, Code::kCorrupt);
+        EXPECT_EQ(slice_in(other, answer).error().code, Code::kCorrupt);
     }
 }
 

@@ -55,9 +55,7 @@ Task<Result<void>> IncomingWrites::put(base::NodeId from, VerifiedWrite put) {
     write->is_busy = true;
     const std::size_t bytes = put.slice.size();
     co_await room_.acquire(bytes);
-    base::Buffer slice = base::Buffer::copy_of(base::as_bytes(put.slice));
-    put.slice = std::string();
-    auto added = co_await write->shard.add(std::move(slice), put.write.is_last);
+    auto added = co_await write->shard.add(std::move(put.slice), put.write.is_last);
     room_.release(bytes);
     write->is_busy = false;
     ++write->next;

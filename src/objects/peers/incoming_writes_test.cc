@@ -28,7 +28,8 @@ std::string slice_of(std::uint32_t stripe, std::size_t size = 200'000) {
 }
 
 VerifiedWrite write_of(int shard, std::uint32_t stripe, bool is_last, std::size_t size = 200'000) {
-    return {{{shard_id(shard), stripe}, 0, is_last}, slice_of(stripe, size)};
+    return {{{shard_id(shard), stripe}, 0, is_last},
+            base::Buffer::copy_of(base::as_bytes(slice_of(stripe, size)))};
 }
 
 struct Scene {
@@ -101,7 +102,7 @@ Task<void> in_order(Scene* scene) {
     const Code first = co_await scene->put(write_of(3, 0, false));
     EXPECT_EQ(first, kTaken);
     EXPECT_EQ(scene->incoming->size(), 1U);
-    VerifiedWrite end{{{shard_id(3), 1}, 0, true}, ""};
+    VerifiedWrite end{{{shard_id(3), 1}, 0, true}, {}};
     const Code ended = co_await scene->put(std::move(end));
     EXPECT_EQ(ended, kTaken);
     EXPECT_EQ(scene->incoming->size(), 0U);
@@ -223,7 +224,8 @@ TEST(Incoming, NobodyWaitsForASliceWhenTheNodeStops) { run(stopped); }
 Task<void> bounded(Scene* scene) {
     const std::string bytes = slice_of(0, 10);
     for (std::size_t i = 0; i < IncomingWrites::kMaxWrites; ++i) {
-        VerifiedWrite write{{{shard_id(1), 0}, 0, false}, bytes};
+        VerifiedWrite write{{{shard_id(1), 0}, 0, false},
+                            base::Buffer::copy_of(base::as_bytes(bytes))};
         base::store_le64(write.write.address.shard.blob.raw.data(), i);
         const Code code = co_await scene->put(std::move(write));
         EXPECT_EQ(code, kTaken);

@@ -2,11 +2,14 @@
 // cluster room implements it. The bytes that are sent: exchange.h.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/ids.h"
+#include "base/parcel.h"
 #include "base/result.h"
 #include "runtime/task.h"
 
@@ -38,6 +41,15 @@ class Remote {
     // caller's. Must end in bounded time: kUnavailable or kTimeout when the holder is out of reach.
     virtual runtime::Task<Result<std::string>> call(base::NodeId holder, RemoteMethod what,
                                                     std::string payload) = 0;
+    // The same for kReadSlice and kPutSlice, without copies, over a connection of the caller's own
+    // `loop`. Nullopt: it has none to that node now, and `request` is as it was.
+    virtual std::optional<runtime::Task<Result<base::Parcel>>> call_directly(
+        const runtime::Executor& /*loop*/, base::NodeId /*holder*/, RemoteMethod /*what*/,
+        base::Parcel* /*request*/) {
+        return std::nullopt;
+    }
+    // How many loops may have such connections. Any loop.
+    [[nodiscard]] virtual std::size_t direct_loops() const { return 1; }
 };
 
 }  // namespace hamster::objects

@@ -26,34 +26,53 @@ std::unexpected<Error> explain(const base::NodeId& holder, Error error) {
     }
 }
 
+std::unexpected<Error> unwanted() {
+    return fail(Code::kUnavailable, "nobody waits for it any more");
+}
+
 }  // namespace
 
-ShardClient::ShardClient(const LocalNode* node, LocalShards* local, base::Metrics* metrics)
+ShardClient::ShardClient(const LocalNode* node, LocalShards* local, LoopStates* loops,
+                         base::Metrics* metrics)
     : node_(node),
       local_(local),
+      loops_(loops),
       remote_slices_(
           metrics->counter("hamster_remote_slices_total", "Slices fetched from other nodes")),
       remote_failures_(metrics->counter("hamster_remote_slice_failures_total",
                                         "Slices that could not be fetched from other nodes")) {}
 
-Task<Result<std::string>> ShardClient::ask(base::NodeId node, RemoteMethod what,
-                                           std::string payload, std::size_t weight,
-                                           Cancelled cancelled) {
-    auto task = ask_here(node, what, std::move(payload), weight, std::move(cancelled));
-    return runtime::run_on(node_->control->executor, std::move(task));
+// First come, first served. Requests of one body overtake each other only when their way changes.
+Task<Result<base::Parcel>> ShardClient::ask(base::NodeId node, RemoteMethod what,
+                                            base::Parcel request, std::size_t weight,
+                                            Cancelled cancelled) {
+    Remote* const remote = node_->options.remote;
+    if (remote == nullptr) co_return fail(Code::kUnavailable, "this node reaches no others");
+    LoopState* const loop = loops_->of(co_await runtime::asio::this_coro::executor);
+    const std::size_t share = std::max(kLeastWindowBytes, kWindowBytes / remote->direct_loops());
+    runtime::Semaphore& window = loop->windows.try_emplace({node, what}, share).first->second;
+    weight = std::clamp(weight, kLeastRequest, share);
+    co_await window.acquire(weight);
+    Result<base::Parcel> answer;
+    if (cancelled && cancelled->load()) {
+        answer = unwanted();
+    } else if (auto direct = remote->call_directly(loop->executor, node, what, &request)) {
+        answer = co_await std::move(*direct);
+    } else {
+        auto task = ask_here(node, what, base::joined(std::move(request)), weight, cancelled);
+        auto whole = co_await runtime::run_on(node_->control->executor, std::move(task));
+        answer = base::as_parcel(std::move(whole));
+    }
+    window.release(weight);
+    co_return answer;
 }
 
-// First come, first served: requests of one body reach the other node in the order they were made.
 Task<Result<std::string>> ShardClient::ask_here(base::NodeId node, RemoteMethod what,
                                                 std::string payload, std::size_t weight,
                                                 Cancelled cancelled) {
-    if (node_->options.remote == nullptr) {
-        co_return fail(Code::kUnavailable, "this node reaches no others");
-    }
     runtime::Semaphore& window = windows_.try_emplace({node, what}, kWindowBytes).first->second;
-    weight = std::clamp(weight, kLeastRequest, kWindowBytes);
     co_await window.acquire(weight);
-    Result<std::string> answer = fail(Code::kUnavailable, "nobody waits for it any more");
+    Result<std::string> answer = unwanted();
     if (!cancelled || !cancelled->load()) {
         answer = co_await node_->options.remote->call(node, what, std::move(payload));
     }
@@ -61,15 +80,24 @@ Task<Result<std::string>> ShardClient::ask_here(base::NodeId node, RemoteMethod 
     co_return answer;
 }
 
+Task<Result<void>> ShardClient::write_remote(base::NodeId node, base::Parcel request,
+                                             Cancelled cancelled) {
+    const std::size_t weight = request.size();
+    auto answer = co_await ask(node, RemoteMethod::kPutSlice, std::move(request), weight,
+                               std::move(cancelled));
+    CO_TRY(answer);
+    co_return Result<void>{};
+}
+
 Task<Result<base::Buffer>> ShardClient::read_remote(base::NodeId node, SliceAddress address,
                                                     std::uint32_t length) {
-    auto answer =
-        co_await ask(node, RemoteMethod::kReadSlice, encode_read(address), length, nullptr);
+    base::Parcel request{.head = encode_read(address)};
+    auto answer = co_await ask(node, RemoteMethod::kReadSlice, std::move(request), length, nullptr);
     if (!answer) {
         remote_failures_.add();
         co_return explain(node, std::move(answer).error());
     }
-    Result<base::Bytes> slice = verify_slice(address, *answer);
+    Result<base::Buffer> slice = verify_slice(address, std::move(*answer));
     if (slice && slice->size() != length) {
         slice = fail(Code::kCorrupt, "a slice does not have the length its blob says");
     }
@@ -80,7 +108,7 @@ Task<Result<base::Buffer>> ShardClient::read_remote(base::NodeId node, SliceAddr
         co_return explain(node, slice.error());
     }
     remote_slices_.add();
-    co_return base::Buffer::copy_of(*slice);
+    co_return slice;
 }
 
 Task<void> ShardClient::abandon_at(base::NodeId node, shards::ShardId shard) {

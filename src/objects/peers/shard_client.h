@@ -6,7 +6,6 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -15,6 +14,7 @@
 #include "base/metrics.h"
 #include "objects/local_node.h"
 #include "objects/local_shards.h"
+#include "objects/loop_state.h"
 #include "objects/peers/exchange.h"
 #include "runtime/sync.h"
 
@@ -23,6 +23,8 @@ namespace hamster::objects {
 // What is on its way to one other node, or was asked of it, by requests of one kind: far below what
 // a connection queues, so that nothing is refused for lack of room there. Bytes.
 inline constexpr std::size_t kWindowBytes = 8UL << 20;
+// Each loop has its share of it, and at least so much.
+inline constexpr std::size_t kLeastWindowBytes = 2UL << 20;
 // A request counts for so much at least, so that they do not become too many either.
 inline constexpr std::size_t kLeastRequest = 16UL << 10;
 
@@ -30,13 +32,13 @@ using Cancelled = std::shared_ptr<const std::atomic<bool>>;
 
 class ShardClient {
   public:
-    ShardClient(const LocalNode* node, LocalShards* local, base::Metrics* metrics);
+    ShardClient(const LocalNode* node, LocalShards* local, LoopStates* loops,
+                base::Metrics* metrics);
 
-    // Remote::call(), within the window of that node and kind. `weight`: bytes sent or asked for.
-    // `cancelled` is looked at when its turn comes; may be null.
-    runtime::Task<Result<std::string>> ask(base::NodeId node, RemoteMethod what,
-                                           std::string payload, std::size_t weight,
-                                           Cancelled cancelled);
+    // Writes a slice there; `request` is of encode_write(). `cancelled` is looked at when its turn
+    // comes.
+    runtime::Task<Result<void>> write_remote(base::NodeId node, base::Parcel request,
+                                             Cancelled cancelled);
     // A whole slice of `length` bytes. kNotFound: the node says that it has none; kUnavailable;
     // kCorrupt, kIo.
     runtime::Task<Result<base::Buffer>> read_remote(base::NodeId node, SliceAddress address,
@@ -52,13 +54,18 @@ class ShardClient {
                                                    std::vector<shards::ShardId> shards);
 
   private:
+    // `weight`: bytes sent or asked for. `cancelled` may be null.
+    runtime::Task<Result<base::Parcel>> ask(base::NodeId node, RemoteMethod what,
+                                            base::Parcel request, std::size_t weight,
+                                            Cancelled cancelled);
     runtime::Task<Result<std::string>> ask_here(base::NodeId node, RemoteMethod what,
                                                 std::string payload, std::size_t weight,
                                                 Cancelled cancelled);  // control loop
 
     const LocalNode* node_;
     LocalShards* local_;
-    std::map<std::pair<base::NodeId, RemoteMethod>, runtime::Semaphore> windows_;  // control loop
+    LoopStates* loops_;
+    Windows windows_;  // of the connections of the control loop, and used there
     base::Counter& remote_slices_;
     base::Counter& remote_failures_;
 };

@@ -13,7 +13,10 @@ using runtime::Task;
 
 namespace {
 
-Task<Result<std::string>> refuse(Error error) { co_return std::unexpected(std::move(error)); }
+template <class Answer = std::string>
+Task<Result<Answer>> refuse(Error error) {
+    co_return std::unexpected(std::move(error));
+}
 
 }  // namespace
 
@@ -35,11 +38,10 @@ Task<Result<std::string>> ShardServer::serve(base::NodeId from, RemoteMethod wha
     if (node_->is_stopping()) return refuse({Code::kUnavailable, "the node is stopping"});
     switch (what) {
         case RemoteMethod::kReadSlice:
-            return serve_slice(std::move(payload));
+        case RemoteMethod::kPutSlice:
+            return serve_in_one_piece(from, what, std::move(payload));
         case RemoteMethod::kKeep:
             return serve_keep(from, std::move(payload));
-        case RemoteMethod::kPutSlice:
-            return serve_put(from, std::move(payload));
         case RemoteMethod::kAbandon:
             return serve_abandon(from, std::move(payload));
         case RemoteMethod::kPull:
@@ -54,14 +56,31 @@ Task<Result<std::string>> ShardServer::serve(base::NodeId from, RemoteMethod wha
     return refuse({Code::kUnsupported, "this node does not know what was asked of it"});
 }
 
-Task<Result<std::string>> ShardServer::serve_slice(std::string payload) {
+Task<Result<base::Parcel>> ShardServer::serve_slice(base::NodeId from, RemoteMethod what,
+                                                    base::Parcel request) {
+    if (node_->is_stopping()) {
+        return refuse<base::Parcel>({Code::kUnavailable, "the node is stopping"});
+    }
+    if (what == RemoteMethod::kReadSlice) return serve_read(base::joined(std::move(request)));
+    if (what == RemoteMethod::kPutSlice) return serve_put(from, std::move(request));
+    return refuse<base::Parcel>({Code::kUnsupported, "this is no request for a slice"});
+}
+
+Task<Result<std::string>> ShardServer::serve_in_one_piece(base::NodeId from, RemoteMethod what,
+                                                          std::string payload) {
+    base::Parcel request{.head = std::move(payload)};
+    auto answer = co_await serve_slice(from, what, std::move(request));
+    CO_TRY(answer);
+    co_return base::joined(std::move(*answer));
+}
+
+Task<Result<base::Parcel>> ShardServer::serve_read(std::string payload) {
     CO_TRY_ASSIGN(const SliceAddress address, decode_read(payload));
     std::vector<base::BlobId> blobs;
     blobs.push_back(address.shard.blob);
     kept_.keep(blobs, node_->control->clock.now());
     Lease lease(memory_->served());
-    auto room =
-        co_await memory_->grow(&lease, 2ULL * shards::kSliceBytes);  // as read, and as answered
+    auto room = co_await memory_->grow(&lease, shards::kSliceBytes);
     CO_TRY(room);
     auto read = co_await node_->shards->read(address.shard, address.stripe);
     for (std::uint8_t i = 0; i < meta::kMaxSlots && !read; ++i) {
@@ -70,9 +89,9 @@ Task<Result<std::string>> ShardServer::serve_slice(std::string payload) {
         read = co_await node_->shards->read(other, address.stripe);
     }
     if (!read) local_->repair().note_suspect(address.shard);
-    CO_TRY_ASSIGN(const base::Buffer slice, read);
+    CO_TRY_ASSIGN(base::Buffer slice, read);
     served_slices_.add();
-    co_return encode_slice(address, slice.bytes());
+    co_return encode_slice(address, std::move(slice));
 }
 
 Task<Result<std::string>> ShardServer::serve_keep(base::NodeId from, std::string payload) {
@@ -82,14 +101,13 @@ Task<Result<std::string>> ShardServer::serve_keep(base::NodeId from, std::string
     co_return encode_intake(health_->intake());
 }
 
-Task<Result<std::string>> ShardServer::serve_put(base::NodeId from, std::string payload) {
-    CO_TRY_ASSIGN(VerifiedWrite put, decode_write(payload));
-    payload = std::string();
+Task<Result<base::Parcel>> ShardServer::serve_put(base::NodeId from, base::Parcel request) {
+    CO_TRY_ASSIGN(VerifiedWrite put, decode_write(std::move(request)));
     auto taken =
         co_await runtime::run_on(node_->control->executor, incoming_.put(from, std::move(put)));
     if (!taken) health_->note_failure(node_->options.self, taken.error().code);
     CO_TRY(taken);
-    co_return std::string();
+    co_return base::Parcel();
 }
 
 Task<Result<std::string>> ShardServer::serve_abandon(base::NodeId from, std::string payload) {

@@ -26,6 +26,10 @@ class ShardServer {
     // kUnsupported: of the request; kUnavailable.
     runtime::Task<Result<std::string>> serve(base::NodeId from, RemoteMethod what,
                                              std::string payload);
+    // The same for kReadSlice and kPutSlice, without copies: the far end of
+    // Remote::call_directly().
+    runtime::Task<Result<base::Parcel>> serve_slice(base::NodeId from, RemoteMethod what,
+                                                    base::Parcel request);
     // Whether another node has said lately that it reads the blob. Any loop.
     [[nodiscard]] bool is_kept(const base::BlobId& blob) {
         return kept_.is_kept(blob, node_->now());
@@ -36,9 +40,11 @@ class ShardServer {
     void give_up_all_writes() { incoming_.stop(); }
 
   private:
-    runtime::Task<Result<std::string>> serve_slice(std::string payload);
+    runtime::Task<Result<std::string>> serve_in_one_piece(base::NodeId from, RemoteMethod what,
+                                                          std::string payload);
+    runtime::Task<Result<base::Parcel>> serve_read(std::string payload);
     runtime::Task<Result<std::string>> serve_keep(base::NodeId from, std::string payload);
-    runtime::Task<Result<std::string>> serve_put(base::NodeId from, std::string payload);
+    runtime::Task<Result<base::Parcel>> serve_put(base::NodeId from, base::Parcel request);
     runtime::Task<Result<std::string>> serve_abandon(base::NodeId from, std::string payload);
     runtime::Task<Result<std::string>> serve_keep_writing(base::NodeId from, std::string payload);
     runtime::Task<Result<std::string>> serve_look_up(std::string payload);

@@ -1,0 +1,216 @@
+#include "rpc/body_links.h"
+
+#include <algorithm>
+#include <deque>
+#include <mutex>
+#include <utility>
+
+#include "base/assert.h"
+#include "base/log.h"
+
+namespace hamster::rpc {
+
+using runtime::Task;
+
+namespace {
+// The pause doubles while no connection comes of it.
+constexpr runtime::Micros kLongestDialPause = std::chrono::seconds(16);
+}  // namespace
+
+// Work for one loop, done there in the order in which it was given. Any loop.
+class BodyLinks::Inbox : public std::enable_shared_from_this<Inbox> {
+  public:
+    explicit Inbox(runtime::Executor loop) : loop_(std::move(loop)) {}
+
+    void put(std::move_only_function<void()> work) {
+        {
+            const std::lock_guard lock(mutex_);
+            waiting_.push_back(std::move(work));
+        }
+        runtime::asio::post(loop_, [self = shared_from_this()] { self->work_off(); });
+    }
+    // On that loop.
+    void work_off() {
+        std::unique_lock lock(mutex_);
+        auto taken = std::exchange(waiting_, {});
+        lock.unlock();
+        for (auto& work : taken) work();
+    }
+
+  private:
+    const runtime::Executor loop_;
+    std::mutex mutex_;
+    std::deque<std::move_only_function<void()>> waiting_;
+};
+
+// All of it runs on its own loop. The control loop reaches it through its inbox.
+class BodyLinks::Loop final : public Handler {
+  public:
+    Loop(BodyLinks* links, runtime::World* world)
+        : links_(links), world_(world), inbox_(std::make_shared<Inbox>(world->executor)) {
+        endpoint_.world = world;
+        endpoint_.handler = this;
+        endpoint_.limits = links->peers_->limits();
+    }
+
+    [[nodiscard]] const runtime::Executor& executor() const { return world_->executor; }
+    Inbox& inbox() { return *inbox_; }
+
+    std::shared_ptr<Connection> find(base::NodeId node) {
+        Way& way = ways_[node];
+        if (way.connection && way.connection->is_open()) return way.connection;
+        const runtime::Time now = world_->clock.now();
+        if (!gate_.is_open() || now < way.dial_at) return nullptr;
+        way.dial_at = now + way.pause;
+        way.pause = std::min(2 * way.pause, kLongestDialPause);
+        links_->inbox_->put([this, node] { links_->dial(this, node); });
+        return nullptr;
+    }
+
+    void take(Greeted greeted) {
+        HAMSTER_ASSERT(gate_.is_open());
+        world_->network.adopt(greeted.stream.get());
+        const auto connection = std::make_shared<Connection>(&endpoint_, std::move(greeted));
+        if (!connection->is_accepted()) {
+            Way& way = ways_[connection->peer()];
+            way.pause = kDialEvery;
+            // A slow dial may have been overtaken.
+            const auto old = std::exchange(way.connection, connection);
+            if (old) old->retire(world_->clock.now() + Peers::kReplaceWithin);
+        }
+        live_.emplace(next_serial_, connection);
+        runtime::spawn(executor(), gate_, "rpc bodies", drive(next_serial_++, connection));
+    }
+
+    void forget(base::NodeId node) {
+        ways_.erase(node);
+        for (const auto& [serial, connection] : live_) {
+            if (connection->peer() != node) continue;
+            connection->end(Error{Code::kUnavailable, "the node was removed"});
+        }
+    }
+
+    void replace_all() {
+        ways_.clear();
+        for (const auto& [serial, connection] : live_) {
+            connection->retire(world_->clock.now() + Peers::kReplaceWithin);
+        }
+    }
+
+    Task<bool> stop() {
+        inbox_->work_off();
+        for (const auto& [serial, connection] : live_) {
+            connection->end(Error{Code::kUnavailable, "this node is stopping"});
+        }
+        co_await gate_.close();
+        co_return true;
+    }
+
+    Task<Result<base::Parcel>> on_parcel(base::NodeId from, Method method,
+                                         base::Parcel parcel) override {
+        return links_->answerer_(from, method, std::move(parcel));
+    }
+    Task<Result<std::string>> on_call(base::NodeId, Method, std::string) override {
+        co_return fail(Code::kUnsupported, "this connection is for bodies");
+    }
+    void on_post(base::NodeId, Method, std::string) override {}
+    // Who is removed has no connection any more.
+    bool admits(base::NodeId) override { return true; }
+
+  private:
+    struct Way {
+        std::shared_ptr<Connection> connection;  // dialled by us
+        runtime::Time dial_at{};
+        runtime::Micros pause = kDialEvery;  // after the next dial
+    };
+
+    Task<void> drive(std::uint64_t serial, std::shared_ptr<Connection> connection) {
+        co_await connection->go_on();
+        LOG_DEBUG("rpc", "a connection for bodies with node {} ended: {}", connection->peer().hex(),
+                  connection->reason().context);
+        live_.erase(serial);
+        --(connection->is_accepted() ? links_->accepted_ : links_->dialled_);
+    }
+
+    BodyLinks* links_;
+    runtime::World* world_;
+    std::shared_ptr<Inbox> inbox_;
+    Endpoint endpoint_;
+    std::map<base::NodeId, Way> ways_;
+    std::map<std::uint64_t, std::shared_ptr<Connection>> live_;  // by age
+    std::uint64_t next_serial_ = 0;
+    runtime::Gate gate_;
+};
+
+BodyLinks::BodyLinks(runtime::World* control, Peers* peers, const std::vector<runtime::World*>& io,
+                     std::size_t most, Answerer answerer)
+    : inbox_(std::make_shared<Inbox>(control->executor)),
+      peers_(peers),
+      most_(most),
+      answerer_(std::move(answerer)) {
+    HAMSTER_ASSERT(!io.empty());
+    loops_.reserve(io.size());
+    for (runtime::World* world : io) loops_.push_back(std::make_unique<Loop>(this, world));
+    peers->accept_bodies({.has_room = [this] { return accepted_.load() < most_; },
+                          .take = [this](Greeted greeted) { take_accepted(std::move(greeted)); }});
+}
+
+BodyLinks::~BodyLinks() = default;
+
+std::shared_ptr<Connection> BodyLinks::find(const runtime::Executor& loop, base::NodeId node) {
+    for (const auto& one : loops_) {
+        if (one->executor() == loop) return one->find(node);
+    }
+    return nullptr;
+}
+
+void BodyLinks::dial(Loop* loop, base::NodeId node) {
+    const auto has_room = [this] { return dialled_.load() < most_; };
+    if (!has_room()) return;
+    peers_->dial_bodies(node, {.has_room = has_room, .take = [this, loop](Greeted greeted) {
+                                   ++dialled_;
+                                   hand_to(loop, std::move(greeted));
+                               }});
+}
+
+// The connections of each node are spread over all loops.
+void BodyLinks::take_accepted(Greeted greeted) {
+    const auto [turn, is_new] = turns_.try_emplace(greeted.peer, first_turn_);
+    if (is_new) ++first_turn_;
+    ++accepted_;
+    hand_to(loops_[turn->second++ % loops_.size()].get(), std::move(greeted));
+}
+
+void BodyLinks::hand_to(Loop* loop, Greeted greeted) {
+    greeted.stream->leave_loop();
+    loop->inbox().put(
+        [loop, greeted = std::move(greeted)]() mutable { loop->take(std::move(greeted)); });
+}
+
+void BodyLinks::forget(base::NodeId node) {
+    if (is_stopping_) return;
+    turns_.erase(node);
+    for (const auto& loop : loops_) {
+        loop->inbox().put([on = loop.get(), node] { on->forget(node); });
+    }
+}
+
+void BodyLinks::replace_all() {
+    if (is_stopping_) return;
+    for (const auto& loop : loops_) {
+        loop->inbox().put([on = loop.get()] { on->replace_all(); });
+    }
+}
+
+Task<void> BodyLinks::stop() {
+    is_stopping_ = true;
+    std::vector<Task<bool>> stops;
+    stops.reserve(loops_.size());
+    for (const auto& loop : loops_) {
+        stops.push_back(runtime::run_on(loop->executor(), loop->stop()));
+    }
+    (void)co_await runtime::when_all(std::move(stops));
+    inbox_->work_off();
+}
+
+}  // namespace hamster::rpc
