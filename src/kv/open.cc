@@ -1,10 +1,15 @@
 #include <utility>
 
+#include "kv/cached_store.h"
 #include "kv/memory_store.h"
 #include "kv/rocksdb_store.h"
 
 namespace hamster::kv {
 namespace {
+
+constexpr std::uint64_t kRowCacheShare = 8;  // of Options::cache_bytes; blocks get the rest
+// So small that the simulator also meets rows that are put out, or too large.
+constexpr std::uint64_t kSimulatedRowCacheBytes = 512 << 10;
 
 runtime::Task<Result<std::unique_ptr<Store>>> open_memory(runtime::World* world, std::string dir,
                                                           Options options) {
@@ -20,7 +25,9 @@ runtime::Task<Result<std::unique_ptr<Store>>> open_memory(runtime::World* world,
     } else if (content.error().code != Code::kNotFound) {
         co_return std::unexpected(std::move(content).error());
     }
-    co_return std::unique_ptr<Store>(std::move(store));
+    // Who counts the rows that are read must see every read.
+    if (options.rows_read != nullptr) co_return std::unique_ptr<Store>(std::move(store));
+    co_return cached_store(std::move(store), kSimulatedRowCacheBytes);
 }
 
 }  // namespace
@@ -37,8 +44,12 @@ runtime::Task<Result<std::unique_ptr<Store>>> open(runtime::World* world, std::s
     if (path.empty()) {
         co_return co_await open_memory(world, std::move(dir), options);
     }
+    const std::uint64_t row_bytes = options.cache_bytes / kRowCacheShare;
+    options.cache_bytes -= row_bytes;
     auto work = [world, path, options] { return open_rocksdb(world, path, options, nullptr); };
-    co_return co_await runtime::run_blocking(&world->pool, std::move(work));
+    auto opened = co_await runtime::run_blocking(&world->pool, std::move(work));
+    CO_TRY_ASSIGN(std::unique_ptr<Store> store, opened);
+    co_return cached_store(std::move(store), row_bytes);
 }
 
 }  // namespace hamster::kv

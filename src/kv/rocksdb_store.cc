@@ -417,6 +417,12 @@ rocksdb::Options tuned(const Options& options, rocksdb::Env* env) {
     out.avoid_flush_during_shutdown = true;  // a destructor does no I/O; flush() does
     out.max_bgerror_resume_count = 0;        // see HealthListener
     out.level_compaction_dynamic_level_bytes = true;
+    // Each memtable has keys from everywhere, so every fourth flush rewrites the whole first level.
+    // RocksDB's own size for it, 256 MiB, would make a write dearer with each object.
+    out.max_bytes_for_level_base = 2 * options.write_buffer_bytes;
+    // Small tables above, so that a compaction takes little with it; few in the largest level.
+    out.target_file_size_base = options.write_buffer_bytes;
+    out.target_file_size_multiplier = 2;
     out.compression = rocksdb::kLZ4Compression;
     out.bottommost_compression = rocksdb::kZSTD;
     out.bytes_per_sync = 1 << 20;  // spreads the write-back of large tables

@@ -82,7 +82,7 @@ struct Stalls {
 };
 
 struct Options {
-    std::uint64_t cache_bytes = 64ULL << 20;         // block cache
+    std::uint64_t cache_bytes = 64ULL << 20;         // of rows and of blocks, together
     std::uint64_t write_buffer_bytes = 16ULL << 20;  // memtable; flushed when full
     int open_tables = 512;                           // table files kept open
     Stalls* stalls = nullptr;  // grows with each stall, and outlives the store; may be null

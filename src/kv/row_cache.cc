@@ -1,0 +1,75 @@
+#include "kv/row_cache.h"
+
+#include <utility>
+
+#include "base/assert.h"
+#include "base/bytes.h"
+#include "base/hash.h"
+
+namespace hamster::kv {
+namespace {
+
+constexpr std::uint64_t kRowOverheadBytes = 192;  // a place in a half-empty map, and rounding
+constexpr std::uint64_t kFewestRowsInPart = 4;    // a larger row is not kept
+
+}  // namespace
+
+RowCache::Key::Key(std::string_view key) : bytes(key), hash(base::xxh3_64(base::as_bytes(key))) {}
+
+bool RowCache::find(const Key& key, std::uint64_t state, Value* value) {
+    Part& part = part_of(key.hash);
+    const std::lock_guard lock(part.mutex);
+    const auto found = part.rows.find(key.hash);
+    if (found == part.rows.end()) return false;
+    const Row& row = found->second;
+    const std::string_view bytes = row.bytes;
+    if (bytes.substr(0, row.key_size) != key.bytes || row.since > state) return false;
+    if (row.since < table_forgotten_[first_byte_of(key.bytes)].load()) return false;
+    *value = row.is_present ? Value(bytes.substr(row.key_size)) : std::nullopt;
+    return true;
+}
+
+void RowCache::keep(const Key& key, std::uint64_t state, const Value& value) {
+    const std::size_t size = key.bytes.size() + (value ? value->size() : 0);
+    const std::uint64_t cost = kRowOverheadBytes + size;
+    if (cost > part_bytes_ / kFewestRowsInPart) return;
+    if (state < table_forgotten_[first_byte_of(key.bytes)].load()) return;
+    Part& part = part_of(key.hash);
+    const std::lock_guard lock(part.mutex);
+    const auto mark = static_cast<std::uint16_t>(key.hash >> 48U);
+    if (std::exchange(part.offered[key.hash / kParts % kOffered], mark) != mark) return;
+    if (state < part.last_write) return;
+    part.drop(key.hash);
+    // No order of use is kept: the rows that matter are back after two reads.
+    if (part.bytes + cost > part_bytes_) {
+        part.rows = decltype(part.rows)();  // clear() would keep its memory
+        part.bytes = 0;
+    }
+    Row row{{}, state, static_cast<std::uint32_t>(key.bytes.size()), value.has_value()};
+    row.bytes.reserve(size);
+    row.bytes += key.bytes;
+    if (value) row.bytes += *value;
+    part.rows.emplace(key.hash, std::move(row));
+    part.bytes += cost;
+}
+
+void RowCache::forget(std::uint64_t hash, std::uint64_t write) {
+    Part& part = part_of(hash);
+    const std::lock_guard lock(part.mutex);
+    HAMSTER_ASSERT(write >= part.last_write, write, part.last_write);
+    part.last_write = write;
+    part.drop(hash);
+}
+
+void RowCache::forget_table(std::uint8_t first_byte, std::uint64_t write) {
+    table_forgotten_[first_byte].store(write);
+}
+
+void RowCache::Part::drop(std::uint64_t hash) {
+    const auto found = rows.find(hash);
+    if (found == rows.end()) return;
+    bytes -= kRowOverheadBytes + found->second.bytes.size();
+    rows.erase(found);
+}
+
+}  // namespace hamster::kv

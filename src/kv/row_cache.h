@@ -1,0 +1,76 @@
+// Remembers rows that are read again and again, and also that a row is absent. Private to the room.
+//
+// The writes of a store are numbered from 1, and state N is what the store holds after write N.
+// Invariant: a row that is kept since state N is the same in N and in every later state that a
+// reader can have. For that, a write calls forget() before it changes the store, and keep() refuses
+// what was read in a state before such a write. Any thread; one writer at a time.
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <boost/unordered/unordered_flat_map.hpp>
+#include <cstdint>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace hamster::kv {
+
+class RowCache {
+  public:
+    using Value = std::optional<std::string>;  // nullopt: the row is absent
+
+    struct Key {
+        explicit Key(std::string_view key);
+        std::string_view bytes;
+        std::uint64_t hash;
+    };
+
+    // It takes memory only for the rows that it has, and at most `most_bytes`.
+    explicit RowCache(std::uint64_t most_bytes) : part_bytes_(most_bytes / kParts) {}
+
+    // False: it does not know the row in this state.
+    [[nodiscard]] bool find(const Key& key, std::uint64_t state, Value* value);
+    // `value` was read in `state`. A row is kept when it is offered for the second time: most rows
+    // are read only once.
+    void keep(const Key& key, std::uint64_t state, const Value& value);
+
+    // The write with this number will change the row whose key has this hash.
+    void forget(std::uint64_t hash, std::uint64_t write);
+    // The same of all rows whose keys begin with this byte. An empty key counts as byte 0.
+    void forget_table(std::uint8_t first_byte, std::uint64_t write);
+
+  private:
+    static constexpr std::size_t kParts = 256;   // each has a lock of its own
+    static constexpr std::size_t kOffered = 64;  // keys that a part has seen once
+
+    struct Row {
+        std::string bytes;        // the key, then the value: one miss of the processor's cache
+        std::uint64_t since = 0;  // state
+        std::uint32_t key_size = 0;
+        bool is_present = false;
+    };
+    struct alignas(64) Part {
+        std::mutex mutex;
+        boost::unordered_flat_map<std::uint64_t, Row> rows;  // by the hash of the key
+        std::uint64_t bytes = 0;
+        std::uint64_t last_write = 0;                   // of a key of this part
+        std::array<std::uint16_t, kOffered> offered{};  // 16 bits of each hash
+
+        void drop(std::uint64_t hash);
+    };
+
+    Part& part_of(std::uint64_t hash) { return parts_[hash % kParts]; }
+
+    const std::uint64_t part_bytes_;
+    std::array<Part, kParts> parts_;
+    std::array<std::atomic<std::uint64_t>, 256> table_forgotten_{};  // by this write
+};
+
+// What forget_table() calls the table of this key.
+inline std::uint8_t first_byte_of(std::string_view key) {
+    return key.empty() ? 0 : static_cast<std::uint8_t>(key.front());
+}
+
+}  // namespace hamster::kv

@@ -1,0 +1,326 @@
+#!/usr/bin/env python3
+"""Measures one node with 1,000,000 and with 10,000,000 objects of one byte.
+
+usage: tests/bench/size.py BINARY [FOLDER]
+
+It writes its figures into docs/guides/sizing.md. Filling takes most of the time. In FOLDER the
+filled nodes are kept, and a later run goes on with them: `big` grows by a million at a time, the
+file `doneN` says that it has the prefix `mN/`, and `one-million` is its copy after the first one.
+BENCH_QUICK=1 makes a million 2,000 objects, and changes no page.
+"""
+
+import hashlib
+import json
+import os
+import random
+import re
+import select
+import shutil
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterable
+from dataclasses import dataclass
+from pathlib import Path
+
+import page
+
+sys.path.insert(0, os.path.join(page.ROOT, "tests"))
+
+from hamster_process import environment
+from ports import free_port
+from s3_client import Client
+
+MILLION = 2_000 if page.QUICK else 1_000_000
+MILLIONS = 10
+REQUESTS = MILLION // 10  # of each kind: enough writes for flushes and compactions
+LISTINGS = MILLION // 500
+CLIENTS = 64
+IDLE_S = 1 if page.QUICK else 20
+QUIET_CORES = 0.2  # more than the scans of an idle node take, and less than a compaction
+BUCKET = "size"
+MIB = 1 << 20
+SIZING = os.path.join(page.ROOT, "docs", "guides", "sizing.md")
+ENV = environment()
+CONTENT_LENGTH = re.compile(rb"\r\ncontent-length: (\d+)", re.IGNORECASE)
+
+
+def say(text: str) -> None:
+    print(f"{time.strftime('%H:%M:%S')} {text}", file=sys.stderr, flush=True)
+
+
+class Server:
+    """Ready when it is made; stopped at the end of `with`."""
+
+    def __init__(self, binary: str, folder: Path) -> None:
+        self.port = free_port()
+        words = [binary, "serve", "-data-dir", str(folder), "-s3", f"127.0.0.1:{self.port}"]
+        words += ["-listen", f"127.0.0.1:{free_port()}", "-admin", "none", "-console", "none"]
+        log = folder.with_suffix(".log")
+        begun = time.monotonic()
+        with log.open("w") as out:
+            self.process = subprocess.Popen(words, env=ENV, stdout=out, stderr=out)
+        while " ready: " not in log.read_text():
+            if self.process.poll() is not None:
+                raise RuntimeError(log.read_text())
+            time.sleep(0.01)
+        self.start_s = time.monotonic() - begun
+
+    def __enter__(self) -> "Server":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.process.terminate()
+        self.process.wait()
+
+    def cpu_s(self) -> float:
+        fields = Path(f"/proc/{self.process.pid}/stat").read_text().rsplit(")")[-1].split()
+        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+    def memory(self, field: str) -> int:
+        status = Path(f"/proc/{self.process.pid}/status").read_text()
+        return 1024 * int(status.split(f"{field}:")[1].split()[0])
+
+    def cores_during(self, seconds: float) -> float:
+        before = self.cpu_s()
+        time.sleep(seconds)
+        return (self.cpu_s() - before) / seconds
+
+    def cpu_s_when_quiet(self) -> float:
+        """Waits for the work that requests, or the start, have left behind."""
+        while True:
+            used = self.cpu_s()
+            if self.cores_during(0.5) < QUIET_CORES:
+                return used
+
+
+def fill(binary: str, root: Path) -> None:
+    big = root / "big"
+    if not big.exists():
+        init = [binary, "init", "-data-dir", str(big), "-node", "n1"]
+        subprocess.run(init, env=ENV, check=True, stdout=subprocess.DEVNULL)
+    for million in range(MILLIONS):
+        done = root / f"done{million}"
+        if done.exists():
+            continue
+        with Server(binary, big) as server:
+            words = [binary, "bench", "put", "-endpoint", f"http://127.0.0.1:{server.port}"]
+            words += ["-bucket", BUCKET, "-prefix", f"m{million}/", "-size", "1", "-keep", "-json"]
+            words += ["-requests", str(MILLION), "-objects", str(MILLION), "-clients", "256"]
+            words += ["-threads", "1", "-server-pid", str(server.process.pid)]
+            report = json.loads(subprocess.check_output(words, env=ENV))
+        say(f"m{million}/ is filled: {report['server_cpu_us_per_request']:.0f} us for each PUT")
+        if million == 0:
+            subprocess.run(["cp", "-aT", big, root / "one-million"], check=True)
+        done.touch()
+
+
+def signed(port: int, method: str, key: str, query: dict[str, str] | None = None) -> bytes:
+    body = b"x" if method == "PUT" else b""
+    target, headers = Client(port).sign(
+        method, f"/{BUCKET}/{key}", query or {}, {}, hashlib.sha256(body).hexdigest()
+    )
+    lines = [f"{method} {target} HTTP/1.1", f"content-length: {len(body)}"]
+    lines += [f"{name}: {value}" for name, value in headers.items()]
+    return "\r\n".join([*lines, "", ""]).encode() + body
+
+
+def is_whole(answer: bytearray, has_body: bool) -> bool:
+    head_end = answer.find(b"\r\n\r\n")
+    if head_end < 0:
+        return False
+    if not answer.startswith(b"HTTP/1.1 2"):
+        raise RuntimeError(answer.decode(errors="replace"))
+    length = CONTENT_LENGTH.search(answer, 0, head_end) if has_body else None
+    return len(answer) == head_end + 4 + (int(length[1]) if length else 0)
+
+
+def send_all(port: int, requests: list[bytes]) -> None:
+    """`hamster bench` cannot do this: it knows one prefix, and writes its keys in order."""
+    has_body = not requests[0].startswith(b"HEAD")
+    waiting = iter(requests)
+    busy: dict[int, tuple[socket.socket, bytearray]] = {}
+    with select.epoll() as poll:
+        for _, request in zip(range(CLIENTS), waiting):
+            connection = socket.create_connection(("127.0.0.1", port))
+            connection.sendall(request)
+            poll.register(connection, select.EPOLLIN)
+            busy[connection.fileno()] = (connection, bytearray())
+        while busy:
+            for number, _ in poll.poll():
+                connection, answer = busy[number]
+                piece = connection.recv(1 << 16)
+                if not piece:
+                    raise RuntimeError("the node has closed a connection")
+                answer += piece
+                if not is_whole(answer, has_body):
+                    continue
+                answer.clear()
+                if request := next(waiting, b""):
+                    connection.sendall(request)
+                else:
+                    busy.pop(number)[0].close()
+
+
+@dataclass(frozen=True)
+class Cost:
+    per_second: float
+    cpu_us: float  # of the server, for one request
+
+
+def cost_of(server: Server, requests: list[bytes]) -> Cost:
+    before = server.cpu_s()
+    begun = time.monotonic()
+    send_all(server.port, requests)
+    took = time.monotonic() - begun
+    used = server.cpu_s_when_quiet() - before
+    return Cost(len(requests) / took, used * 1e6 / len(requests))
+
+
+def keys_among(millions: int, count: int, parity: int) -> list[str]:
+    """Reads take the even keys and writes the odd ones: a run that was cut short harms no other."""
+    numbers = random.sample(range(parity, millions * MILLION, 2), count)
+    return [f"m{number // MILLION}/{number % MILLION:010}" for number in numbers]
+
+
+def measure_requests(server: Server, millions: int) -> dict[str, Cost]:
+    """Leaves the keys that it has found."""
+    costs: dict[str, Cost] = {}
+
+    def each(method: str, keys: Iterable[str]) -> list[bytes]:
+        return [signed(server.port, method, key) for key in keys]
+
+    def note(name: str, requests: list[bytes]) -> None:
+        costs[name] = cost_of(server, requests)
+        say(f"{name}: {costs[name].per_second:,.0f}/s, {costs[name].cpu_us:.0f} us")
+
+    note("GET", each("GET", keys_among(millions, REQUESTS, 0)))
+    note("HEAD", each("HEAD", keys_among(millions, REQUESTS, 0)))
+    pages = [{"list-type": "2", "start-after": key} for key in keys_among(millions, LISTINGS, 0)]
+    note("list 1,000 keys", [signed(server.port, "GET", "", query) for query in pages])
+    in_order = [f"new/{number:010}" for number in range(REQUESTS)]
+    note("PUT, keys in order", each("PUT", in_order))
+    between = [key + "b" for key in keys_among(millions, REQUESTS, 1)]
+    note("PUT, keys anywhere", each("PUT", between))
+    old = keys_among(millions, REQUESTS, 1)
+    note("DELETE", each("DELETE", old))
+    send_all(server.port, each("DELETE", in_order + between))
+    send_all(server.port, each("PUT", old))
+    return costs
+
+
+def bytes_in(folder: Path, pattern: str) -> int:
+    return sum(file.stat().st_blocks * 512 for file in folder.glob(pattern))
+
+
+@dataclass(frozen=True)
+class Figures:
+    costs: dict[str, Cost]
+    start_s: float
+    start_after_kill_s: float
+    idle_cores: float
+    idle_memory: int
+    most_memory: int
+    rows: int  # this and the following: bytes on the disk
+    index: int
+    checkpoint: int
+    log: int
+
+
+def measure(binary: str, folder: Path, millions: int) -> Figures:
+    say(f"measuring {folder}")
+    with Server(binary, folder) as server:  # the last run may have left work
+        server.cpu_s_when_quiet()
+    checkpoints = [file.stat().st_size for file in folder.glob("checkpoints/*.checkpoint")]
+    rows, index = bytes_in(folder, "meta/store*/*"), bytes_in(folder, "shards/index/*")
+    log = bytes_in(folder, "meta/log/*")
+    with Server(binary, folder) as server:
+        server.cpu_s_when_quiet()
+        idle_cores = server.cores_during(IDLE_S)
+        idle_memory = server.memory("VmRSS")
+        costs = measure_requests(server, millions)
+        most_memory = server.memory("VmHWM")
+        server.process.kill()
+    with Server(binary, folder) as after_kill:
+        return Figures(
+            costs=costs,
+            start_s=server.start_s,
+            start_after_kill_s=after_kill.start_s,
+            idle_cores=idle_cores,
+            idle_memory=idle_memory,
+            most_memory=most_memory,
+            rows=rows,
+            index=index,
+            checkpoint=max(checkpoints, default=0),
+            log=log,
+        )
+
+
+def section(small: Figures, large: Figures) -> str:
+    lines = [page.measured_with(), ""]
+    lines += ["| request | CPU time with 1 million | with 10 million | ratio | requests/s |"]
+    lines += ["|---|---|---|---|---|"]
+    for name, few in small.costs.items():
+        many = large.costs[name]
+        lines += [
+            f"| {name} | {few.cpu_us:,.0f} us | {many.cpu_us:,.0f} us "
+            f"| {many.cpu_us / max(few.cpu_us, 1):.2f} "
+            f"| {few.per_second:,.0f}; {many.per_second:,.0f} |"
+        ]
+    lines += ["", "| the node | with 1 million | with 10 million |", "|---|---|---|"]
+    for name, form, field, unit in [
+        ("start", "{:.1f} s", "start_s", 1),
+        ("start after `kill -9` under writes", "{:.1f} s", "start_after_kill_s", 1),
+        ("CPU without clients, during a scan", "{:.1f} % of a core", "idle_cores", 0.01),
+        ("memory without clients", "{:,.0f} MiB", "idle_memory", MIB),
+        ("most memory under these requests", "{:,.0f} MiB", "most_memory", MIB),
+        ("the log on the disk", "{:,.0f} MiB", "log", MIB),
+    ]:
+        cells = [form.format(getattr(figures, field) / unit) for figures in (small, large)]
+        lines += [f"| {name} | {' | '.join(cells)} |"]
+    lines += ["", "| on the disk | with 10 million | for each million | a billion, extrapolated |"]
+    lines += ["|---|---|---|---|"]
+    for name, size in [
+        ("the metadata store", large.rows),
+        ("the index of shards", large.index),
+        ("the newest checkpoint", large.checkpoint),
+    ]:
+        each = size / MILLIONS / MIB
+        lines += [
+            f"| {name} | {size / MIB:,.0f} MiB | {each:,.0f} MiB | {each * 1000 / 1024:,.0f} GiB |"
+        ]
+    return "\n".join(lines)
+
+
+def run(binary: str, root: Path) -> None:
+    fill(binary, root)
+    small = measure(binary, root / "one-million", 1)
+    large = measure(binary, root / "big", MILLIONS)
+    text = section(small, large)
+    print(text)
+    if page.QUICK:
+        return
+    page.write_section("size.py", text, SIZING)
+    for name, few in small.costs.items():
+        is_met = large.costs[name].cpu_us < 2 * few.cpu_us
+        page.print_aim(name, "less than twice the cost with ten times the objects", is_met)
+
+
+def main() -> None:
+    if len(sys.argv) not in (2, 3):
+        sys.exit(__doc__)
+    binary = os.path.abspath(sys.argv[1])
+    is_kept = len(sys.argv) == 3
+    root = Path(sys.argv[2] if is_kept else tempfile.mkdtemp(dir=os.path.join(page.ROOT, "build")))
+    root.mkdir(parents=True, exist_ok=True)
+    try:
+        run(binary, root.resolve())
+    finally:
+        if not is_kept:
+            shutil.rmtree(root)
+
+
+if __name__ == "__main__":
+    main()
