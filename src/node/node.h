@@ -98,6 +98,9 @@ void fit_to_disk(Options* options, std::uint64_t total_bytes);
 // another's. Pure.
 void fit_to_descriptors(Options* options, std::uint64_t most);
 
+// Caches that suit a process which may use so much memory. Pure.
+void fit_to_memory(Options* options, std::uint64_t memory_bytes);
+
 // Makes a data directory a node of a new cluster: identity, cluster secret, empty stores. May be
 // repeated after an interruption. `keys` is the operating system's, or the simulator's.
 runtime::Task<Result<Identity>> init_data_dir(runtime::World* control, crypto::KeySource* keys,

@@ -535,6 +535,18 @@ TEST(NodeInit, CrashesAtEveryBoundary) {
     }
 }
 
+TEST(Sizes, CachesFollowTheMemory) {
+    const auto caches_mib = [](std::uint64_t memory_mib) {
+        Options options;
+        fit_to_memory(&options, memory_mib << 20U);
+        return (options.meta.store.cache_bytes + options.shards.index_cache_bytes) >> 20U;
+    };
+    EXPECT_EQ(caches_mib(0), 16U);
+    EXPECT_EQ(caches_mib(512), 64U);
+    EXPECT_EQ(caches_mib(2048), 96U);
+    EXPECT_EQ(caches_mib(65'536), 2048U);
+}
+
 TEST(Sizes, NoPartTakesTheDescriptorsOfAnother) {
     for (std::uint64_t most = 256; most <= (1U << 20U); most += most / 3) {
         Options options;

@@ -44,4 +44,13 @@ void fit_to_descriptors(Options* options, std::uint64_t most) {
     options->body_links = std::min<std::uint64_t>(most / 32, 4096);
 }
 
+// A small share: a machine may run a node for each of its disks, and what is not in these caches is
+// in the system's page cache. They take memory only for rows that were read.
+void fit_to_memory(Options* options, std::uint64_t memory_bytes) {
+    const std::uint64_t least = std::clamp(memory_bytes / 8, 16 * kMiB, 96 * kMiB);
+    const std::uint64_t caches = std::max(memory_bytes / 32, least);
+    options->shards.index_cache_bytes = caches / 4;
+    options->meta.store.cache_bytes = caches - options->shards.index_cache_bytes;
+}
+
 }  // namespace hamster::node

@@ -114,9 +114,8 @@ runtime::Task<Result<void>> Recovery::attempt() {
 }
 
 runtime::Task<Result<void>> Recovery::open_index() {
-    // Rows are small and mostly read once: the system's page cache does well for what is not here.
     kv::Options options;
-    options.cache_bytes = 24ULL << 20;
+    options.cache_bytes = core_->options.index_cache_bytes;
     options.write_buffer_bytes = 8ULL << 20;
     options.open_tables = core_->options.open_tables;
     options.stalls = core_->options.index_stalls;

@@ -42,7 +42,8 @@ struct Options {
     std::uint64_t small_segment_bytes = 64ULL << 20;  // packed small shards, pre-written
     std::size_t open_segments = 256;  // segment files open at a time: two descriptors each
     int open_tables = 512;            // files that the index keeps open
-    double compact_below = 0.5;       // live share under which a sealed segment is rewritten
+    std::uint64_t index_cache_bytes = 24ULL << 20;
+    double compact_below = 0.5;  // live share under which a sealed segment is rewritten
     double compact_when_short_below =
         0.5;                          // the same for small shards on a disk that is nearly full
     std::uint64_t reserve_bytes = 0;  // free space kept for metadata and deletes; see kNoSpace

@@ -17,6 +17,7 @@
 #include "cli/config/root_keys.h"
 #include "cli/config/warnings.h"
 #include "cli/file_watch.h"
+#include "cli/memory_limit.h"
 #include "cli/ownership.h"
 #include "cli/serve_options.h"
 #include "cli/text/first_commands.h"
@@ -116,6 +117,8 @@ void forbid_cores() {
 }
 
 void fit_to_process(node::Options* options) {
+    const auto machine_bytes = ::sysconf(_SC_PHYS_PAGES) * ::sysconf(_SC_PAGESIZE);
+    node::fit_to_memory(options, memory_limit(static_cast<std::uint64_t>(machine_bytes)));
     const std::int64_t usual = options->max_connections;
     const std::uint64_t most = runtime::real::raise_descriptor_limit();
     node::fit_to_descriptors(options, most);
