@@ -6,7 +6,7 @@ SEED ?= 1
 export JOBS PREFIX DESTDIR
 
 .PHONY: help tools setup build run check test test-full test-unit test-sim test-e2e test-console test-compat test-asan test-tsan test-arm64
-.PHONY: bench lint lint-quick format reference pictures fuzz sim dist install uninstall clean
+.PHONY: bench bench-size lint lint-quick format reference pictures fuzz sim dist install uninstall clean
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -59,6 +59,10 @@ bench: setup ## measure everything and write the figures into docs/internals/per
 	@python3 tests/bench/encryption.py build/release/hamster
 	@python3 tests/bench/access.py build/release/hamster
 	@python3 tests/bench/overload.py build/release/hamster
+
+bench-size: setup ## one node with ten million objects, for docs/guides/sizing.md: half an hour
+	@scripts/build release hamster
+	@python3 tests/bench/size.py build/release/hamster
 
 lint: tools ## format, rules and linters, clang-tidy among them
 	@scripts/lint

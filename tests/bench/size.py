@@ -10,6 +10,7 @@ BENCH_QUICK=1 makes a million 2,000 objects, and changes no page.
 """
 
 import hashlib
+import itertools
 import json
 import os
 import random
@@ -24,6 +25,7 @@ import time
 from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Self
 
 import page
 
@@ -39,7 +41,7 @@ REQUESTS = MILLION // 10  # of each kind: enough writes for flushes and compacti
 LISTINGS = MILLION // 500
 CLIENTS = 64
 IDLE_S = 1 if page.QUICK else 20
-QUIET_CORES = 0.2  # more than the scans of an idle node take, and less than a compaction
+QUIET_CORES = 0.3  # more than the scans of an idle node take, and less than a compaction
 BUCKET = "size"
 MIB = 1 << 20
 SIZING = os.path.join(page.ROOT, "docs", "guides", "sizing.md")
@@ -68,7 +70,7 @@ class Server:
             time.sleep(0.01)
         self.start_s = time.monotonic() - begun
 
-    def __enter__(self) -> "Server":
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -96,27 +98,6 @@ class Server:
                 return used
 
 
-def fill(binary: str, root: Path) -> None:
-    big = root / "big"
-    if not big.exists():
-        init = [binary, "init", "-data-dir", str(big), "-node", "n1"]
-        subprocess.run(init, env=ENV, check=True, stdout=subprocess.DEVNULL)
-    for million in range(MILLIONS):
-        done = root / f"done{million}"
-        if done.exists():
-            continue
-        with Server(binary, big) as server:
-            words = [binary, "bench", "put", "-endpoint", f"http://127.0.0.1:{server.port}"]
-            words += ["-bucket", BUCKET, "-prefix", f"m{million}/", "-size", "1", "-keep", "-json"]
-            words += ["-requests", str(MILLION), "-objects", str(MILLION), "-clients", "256"]
-            words += ["-threads", "1", "-server-pid", str(server.process.pid)]
-            report = json.loads(subprocess.check_output(words, env=ENV))
-        say(f"m{million}/ is filled: {report['server_cpu_us_per_request']:.0f} us for each PUT")
-        if million == 0:
-            subprocess.run(["cp", "-aT", big, root / "one-million"], check=True)
-        done.touch()
-
-
 def signed(port: int, method: str, key: str, query: dict[str, str] | None = None) -> bytes:
     body = b"x" if method == "PUT" else b""
     target, headers = Client(port).sign(
@@ -131,37 +112,97 @@ def is_whole(answer: bytearray, has_body: bool) -> bool:
     head_end = answer.find(b"\r\n\r\n")
     if head_end < 0:
         return False
-    if not answer.startswith(b"HTTP/1.1 2"):
-        raise RuntimeError(answer.decode(errors="replace"))
     length = CONTENT_LENGTH.search(answer, 0, head_end) if has_body else None
     return len(answer) == head_end + 4 + (int(length[1]) if length else 0)
 
 
 def send_all(port: int, requests: list[bytes]) -> None:
     """`hamster bench` cannot do this: it knows one prefix, and writes its keys in order."""
-    has_body = not requests[0].startswith(b"HEAD")
     waiting = iter(requests)
-    busy: dict[int, tuple[socket.socket, bytearray]] = {}
-    with select.epoll() as poll:
-        for _, request in zip(range(CLIENTS), waiting):
+    busy: dict[int, tuple[socket.socket, bytes, bytearray]] = {}
+
+    def send(request: bytes, connection: socket.socket | None = None) -> None:
+        if connection is None:
             connection = socket.create_connection(("127.0.0.1", port))
-            connection.sendall(request)
             poll.register(connection, select.EPOLLIN)
-            busy[connection.fileno()] = (connection, bytearray())
+        connection.sendall(request)
+        busy[connection.fileno()] = (connection, request, bytearray())
+
+    with select.epoll() as poll:
+        for request in itertools.islice(waiting, CLIENTS):
+            send(request)
         while busy:
             for number, _ in poll.poll():
-                connection, answer = busy[number]
+                connection, request, answer = busy[number]
                 piece = connection.recv(1 << 16)
                 if not piece:
                     raise RuntimeError("the node has closed a connection")
                 answer += piece
-                if not is_whole(answer, has_body):
+                if not is_whole(answer, has_body=not request.startswith(b"HEAD")):
                     continue
-                answer.clear()
-                if request := next(waiting, b""):
-                    connection.sendall(request)
+                del busy[number]
+                if answer.startswith(b"HTTP/1.1 503"):  # SlowDown
+                    connection.close()
+                    send(request)
+                elif not answer.startswith(b"HTTP/1.1 2"):
+                    raise RuntimeError(answer.decode(errors="replace"))
+                elif request := next(waiting, b""):
+                    send(request, connection)
                 else:
-                    busy.pop(number)[0].close()
+                    connection.close()
+
+
+def key_of(number: int) -> str:
+    return f"m{number // MILLION}/{number % MILLION:010}"
+
+
+def missing_of(port: int, million: int) -> list[str]:
+    client = Client(port)
+    there: set[str] = set()
+    query = {"list-type": "2", "prefix": f"m{million}/"}
+    while True:
+        status, _, body = client.request("GET", f"/{BUCKET}", query)
+        if status not in (200, 404):
+            raise RuntimeError(body)
+        keys = re.findall(r"<Key>([^<]+)</Key>", body.decode())
+        if not keys:
+            break
+        there.update(keys)
+        query["start-after"] = keys[-1]
+    client.close()
+    wanted = map(key_of, range(million * MILLION, (million + 1) * MILLION))
+    return [key for key in wanted if key not in there]
+
+
+def fill_million(binary: str, server: Server, million: int) -> None:
+    if len(missing_of(server.port, million)) == MILLION:
+        words = [binary, "bench", "put", "-endpoint", f"http://127.0.0.1:{server.port}"]
+        words += ["-bucket", BUCKET, "-prefix", f"m{million}/", "-size", "1", "-keep", "-json"]
+        words += ["-requests", str(MILLION), "-objects", str(MILLION), "-clients", "256"]
+        words += ["-threads", "1", "-server-pid", str(server.process.pid)]
+        bench = subprocess.run(words, env=ENV, stdout=subprocess.PIPE, check=False)
+        cpu_us = json.loads(bench.stdout)["server_cpu_us_per_request"]
+        say(f"filling m{million}/ took {cpu_us:.0f} us of CPU time for each PUT")
+    missing = missing_of(server.port, million)  # refused, or a run was cut short
+    for first in range(0, len(missing), REQUESTS):
+        keys = missing[first : first + REQUESTS]
+        send_all(server.port, [signed(server.port, "PUT", key) for key in keys])
+
+
+def fill(binary: str, root: Path) -> None:
+    big = root / "big"
+    if not big.exists():
+        init = [binary, "init", "-data-dir", str(big), "-node", "n1"]
+        subprocess.run(init, env=ENV, check=True, capture_output=True)
+    for million in range(MILLIONS):
+        done = root / f"done{million}"
+        if done.exists():
+            continue
+        with Server(binary, big) as server:
+            fill_million(binary, server, million)
+        if million == 0:
+            subprocess.run(["cp", "-aT", big, root / "one-million"], check=True)
+        done.touch()
 
 
 @dataclass(frozen=True)
@@ -182,7 +223,7 @@ def cost_of(server: Server, requests: list[bytes]) -> Cost:
 def keys_among(millions: int, count: int, parity: int) -> list[str]:
     """Reads take the even keys and writes the odd ones: a run that was cut short harms no other."""
     numbers = random.sample(range(parity, millions * MILLION, 2), count)
-    return [f"m{number // MILLION}/{number % MILLION:010}" for number in numbers]
+    return [key_of(number) for number in numbers]
 
 
 def measure_requests(server: Server, millions: int) -> dict[str, Cost]:
@@ -264,11 +305,10 @@ def section(small: Figures, large: Figures) -> str:
     lines += ["|---|---|---|---|---|"]
     for name, few in small.costs.items():
         many = large.costs[name]
-        lines += [
-            f"| {name} | {few.cpu_us:,.0f} us | {many.cpu_us:,.0f} us "
-            f"| {many.cpu_us / max(few.cpu_us, 1):.2f} "
-            f"| {few.per_second:,.0f}; {many.per_second:,.0f} |"
-        ]
+        cells = [name, f"{few.cpu_us:,.0f} us", f"{many.cpu_us:,.0f} us"]
+        cells += [f"{many.cpu_us / max(few.cpu_us, 1):.2f}"]
+        cells += [f"{few.per_second:,.0f}; {many.per_second:,.0f}"]
+        lines += [f"| {' | '.join(cells)} |"]
     lines += ["", "| the node | with 1 million | with 10 million |", "|---|---|---|"]
     for name, form, field, unit in [
         ("start", "{:.1f} s", "start_s", 1),
