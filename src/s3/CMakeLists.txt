@@ -6,7 +6,8 @@ hamster_room(s3
         auth/rights.cc auth/signature_checks.cc auth/sigv2.cc auth/sigv4.cc auth/stored_acls.cc
         front/access_log.cc front/address.cc front/admission.cc front/node_limits.cc front/amz_headers.cc
         front/body_verifier.cc front/bucket_name.cc front/bucket_traffic.cc front/change_log.cc front/cors.cc
-        front/cross_origin.cc front/forwarded.cc front/md5_lane.cc front/operations.cc front/query.cc
+        front/cross_origin.cc front/digest_lane.cc front/forwarded.cc front/operations.cc
+        front/query.cc
         front/query_headers.cc front/request.cc front/request_metrics.cc front/route.cc front/server.cc
         front/places.cc front/session.cc front/session_visit.cc
         minio/advice.cc minio/routes.cc
@@ -39,7 +40,7 @@ hamster_test(s3
     SOURCES
         auth/fact_sources_test.cc auth/sigv2_test.cc auth/sigv4_test.cc
         front/access_log_test.cc front/admission_test.cc front/bucket_traffic_test.cc
-        front/forwarded_test.cc front/md5_lane_test.cc front/operations_test.cc front/route_test.cc
+        front/digest_lane_test.cc front/forwarded_test.cc front/operations_test.cc front/route_test.cc
         front/places_test.cc front/spread_test.cc front/session_flow_test.cc front/session_test.cc
         ops/commit_test.cc ops/end_to_end_test.cc ops/reading_test.cc ops/writing_test.cc
         ops/listing/listing_test.cc

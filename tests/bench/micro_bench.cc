@@ -2,13 +2,16 @@
 //   ninja -C build/release hamster-micro-bench && build/release/hamster-micro-bench
 #include <benchmark/benchmark.h>
 
+#include <algorithm>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "base/encoding.h"
 #include "base/hash.h"
 #include "crypto/crc.h"
 #include "crypto/digest.h"
+#include "crypto/lanes.h"
 #include "proto/commands.pb.h"
 #include "runtime/prng.h"
 #include "s3/auth/auth_header.h"
@@ -69,6 +72,21 @@ BENCHMARK(crc32c)->Arg(kMiB);
 BENCHMARK(crc64nvme)->Arg(kPage)->Arg(kMiB);
 BENCHMARK(xxh3_64)->Arg(kPage)->Arg(kMiB);
 BENCHMARK(xxh3_128)->Arg(kMiB);
+
+// Several bodies at once, with the kernel that a node would choose. The bytes are those of all.
+void md5_lanes(benchmark::State& state) {
+    const crypto::LaneKernel& kernel = crypto::lane_kernel(state.range(0) == 1);
+    const std::size_t count = std::min(static_cast<std::size_t>(state.range(1)), kernel.lanes);
+    constexpr std::size_t kEach = 256 << 10;
+    const std::string text = random_text(count * kEach);
+    std::vector<crypto::LaneState> states(count);
+    std::vector<crypto::Lane> lanes(count);
+    for (std::size_t i = 0; i < count; ++i) lanes[i] = {&states[i], &text[i * kEach]};
+    for (auto _ : state) kernel.advance(lanes.data(), count, kEach / crypto::kLaneBlock);
+    state.SetBytesProcessed(state.iterations() * static_cast<std::int64_t>(text.size()));
+    state.SetLabel(std::string(kernel.name));
+}
+BENCHMARK(md5_lanes)->ArgNames({"sha256", "bodies"})->ArgsProduct({{0, 1}, {1, 2, 4, 8}});
 
 void hmac_sha256(benchmark::State& state) {
     const std::string key = random_text(32);

@@ -136,9 +136,8 @@ std::optional<bool> Deputy::may_of_service(const meta::View& view, const S3Reque
 Task<S3Result<s3::Reply>> Deputy::run(S3Result<s3::Authenticated> verified) {
     CO_TRY(verified);
     NoBytes nothing;
-    s3::BodyVerifier body(context_->world, &nothing, nullptr, {});
+    s3::BodyVerifier body(context_->world, nullptr, &nothing, nullptr, {});
     auto reply = co_await s3::run_operation(context_, &verified->request, &body);
-    co_await body.stop();
     co_return reply;
 }
 

@@ -100,9 +100,14 @@ S3Result<BodyExpectations> expectations_of(const RequestHead& head, const Operat
     return out;
 }
 
-BodyVerifier::BodyVerifier(runtime::World* world, ByteSource* source,
-                           const AwsChunkedSource* chunked, BodyExpectations expected)
-    : source_(source), chunked_(chunked), expected_(std::move(expected)), lane_(world) {}
+BodyVerifier::BodyVerifier(runtime::World* world, const DigestBatchers* batchers,
+                           ByteSource* source, const AwsChunkedSource* chunked,
+                           BodyExpectations expected)
+    : world_(world),
+      batchers_(batchers),
+      source_(source),
+      chunked_(chunked),
+      expected_(std::move(expected)) {}
 
 void BodyVerifier::want_checksum(proto::ChecksumAlgorithm algorithm) {
     HAMSTER_ASSERT(!started_);
@@ -120,8 +125,30 @@ void BodyVerifier::want(crypto::DigestKind kind) {
     if (!present) digests_.emplace_back(kind);
 }
 
+// Chooses the digests, and where each is computed.
+void BodyVerifier::start() {
+    started_ = true;
+    const bool needs_md5 = wants_md5_ || !expected_.content_md5.empty();
+    bool needs_sha256 = !expected_.sha256_hex.empty();
+    for (const ChecksumAlgorithm algorithm : {announced(), wanted_}) {
+        needs_sha256 = needs_sha256 || algorithm == proto::CHECKSUM_SHA256;
+        if (algorithm == proto::CHECKSUM_NONE || algorithm == proto::CHECKSUM_SHA256) continue;
+        want(digest_kind(algorithm));
+    }
+    const bool is_large = expected_.length.value_or(UINT64_MAX) >= kMinPoolBytes;
+    if (needs_md5 && is_large && batchers_ != nullptr) {
+        const bool does_both = needs_sha256 && batchers_->with_sha256->does_sha256();
+        lane_.emplace(world_, does_both ? batchers_->with_sha256 : batchers_->md5);
+        if (does_both) return;
+    } else if (needs_md5) {
+        want(crypto::DigestKind::kMd5);
+    }
+    if (needs_sha256) want(crypto::DigestKind::kSha256);
+}
+
 std::unexpected<Error> BodyVerifier::fail_with(S3Error error) {
     failure_ = std::move(error);
+    lane_.reset();
     return fail(Code::kInvalid, std::string(row_of(failure_->code).name));
 }
 
@@ -150,19 +177,11 @@ runtime::Task<S3Result<std::size_t>> BodyVerifier::fill(base::MutableBytes out) 
 runtime::Task<Result<std::size_t>> BodyVerifier::read(base::MutableBytes out) {
     if (failure_) co_return fail(Code::kInvalid, "the body has failed before");
     if (verified_ || out.empty()) co_return std::size_t{0};
-    if (!started_) {
-        started_ = true;
-        const bool needs_md5 = wants_md5_ || !expected_.content_md5.empty();
-        md5_on_pool_ = needs_md5 && expected_.length.value_or(UINT64_MAX) >= kMinPoolBytes;
-        if (needs_md5 && !md5_on_pool_) want(crypto::DigestKind::kMd5);
-        if (!expected_.sha256_hex.empty()) want(crypto::DigestKind::kSha256);
-        if (announced() != proto::CHECKSUM_NONE) want(digest_kind(announced()));
-        if (wanted_ != proto::CHECKSUM_NONE) want(digest_kind(wanted_));
-    }
+    if (!started_) start();
     auto filled = co_await fill(out);
     if (!filled) co_return fail_with(std::move(filled).error());
     if (*filled > 0) {
-        if (md5_on_pool_) co_await lane_.update(out.first(*filled));
+        if (lane_) co_await lane_->update(out.first(*filled));
         co_return *filled;
     }
     auto right = co_await verify();
@@ -185,8 +204,13 @@ runtime::Task<S3Result<>> BodyVerifier::verify() {
     }
     if (bytes_ < expected_.min_bytes) co_return refuse(ErrorCode::kEntityTooSmall);
     for (crypto::Digest& digest : digests_) values_.emplace_back(digest.kind(), digest.finish());
-    if (md5_on_pool_) {
-        md5_ = co_await lane_.finish();
+    if (lane_) {
+        crypto::LaneDigests both = co_await lane_->finish();
+        lane_.reset();
+        md5_ = std::move(both.md5);
+        if (!both.sha256.empty()) {
+            values_.emplace_back(crypto::DigestKind::kSha256, std::move(both.sha256));
+        }
     } else if (wants_md5_ || !expected_.content_md5.empty()) {
         md5_ = value_of(crypto::DigestKind::kMd5);
     }

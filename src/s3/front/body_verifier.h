@@ -12,7 +12,7 @@
 #include "runtime/world.h"
 #include "s3/auth/payload.h"
 #include "s3/front/body.h"
-#include "s3/front/md5_lane.h"
+#include "s3/front/digest_lane.h"
 #include "s3/front/request.h"
 #include "s3/wire/aws_chunked_source.h"
 #include "s3/wire/byte_source.h"
@@ -38,9 +38,10 @@ S3Result<BodyExpectations> expectations_of(const RequestHead& head, const Operat
 
 class BodyVerifier final : public RequestBody {
   public:
-    // `source` (and `chunked`, the same or null, which has the trailers) must outlive it.
-    BodyVerifier(runtime::World* world, ByteSource* source, const AwsChunkedSource* chunked,
-                 BodyExpectations expected);
+    // `source` (and `chunked`, the same or null, which has the trailers) must outlive it, and
+    // `batchers` too. Without them, all digests are computed on the loop.
+    BodyVerifier(runtime::World* world, const DigestBatchers* batchers, ByteSource* source,
+                 const AwsChunkedSource* chunked, BodyExpectations expected);
 
     runtime::Task<Result<std::size_t>> read(base::MutableBytes out) override;
     [[nodiscard]] std::optional<std::uint64_t> length() const override { return expected_.length; }
@@ -56,26 +57,26 @@ class BodyVerifier final : public RequestBody {
 
     void set_pace(Pace* pace) { pace_ = pace; }
     [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
-    // Must be awaited before destruction.
-    runtime::Task<void> stop() { return lane_.stop(); }
 
   private:
     std::unexpected<Error> fail_with(S3Error error);
     void want(crypto::DigestKind kind);
+    void start();
     runtime::Task<S3Result<std::size_t>> fill(base::MutableBytes out);
     runtime::Task<S3Result<>> verify();
     S3Result<> check_checksum() const;
     [[nodiscard]] const std::string& value_of(crypto::DigestKind kind) const;
 
+    runtime::World* world_;
+    const DigestBatchers* batchers_;
     ByteSource* source_;
     const AwsChunkedSource* chunked_;
     BodyExpectations expected_;
     Pace* pace_ = nullptr;
     proto::ChecksumAlgorithm wanted_ = proto::CHECKSUM_NONE;
     bool wants_md5_ = false;
-    bool md5_on_pool_ = false;
-    Md5Lane lane_;
-    std::vector<crypto::Digest> digests_;                             // each kind once
+    std::optional<DigestLane> lane_;       // of a large body, until its end
+    std::vector<crypto::Digest> digests_;  // the others; each kind once
     std::vector<std::pair<crypto::DigestKind, std::string>> values_;  // after the end
     std::string md5_;
     std::uint64_t bytes_ = 0;

@@ -10,6 +10,7 @@
 #include "s3/auth/authenticator.h"
 #include "s3/front/admission.h"
 #include "s3/front/context.h"
+#include "s3/front/digest_lane.h"
 #include "s3/front/places.h"
 #include "s3/front/request_metrics.h"
 #include "s3/front/slow_readers.h"
@@ -26,7 +27,8 @@ struct ServerOptions {
     std::shared_ptr<Places> places;
     std::shared_ptr<NodeLimits> limits;
     std::shared_ptr<Spread> spread;
-    int shed_status = 503;  // of SlowDown; or 429
+    int shed_status = 503;    // of SlowDown; or 429
+    DigestBatchers batchers;  // copies of these options share them: the loops of a node
 
     runtime::Micros idle = std::chrono::seconds(30);  // for the next request to begin
     runtime::Micros head = std::chrono::seconds(10);  // for its head to be complete, once begun

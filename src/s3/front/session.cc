@@ -266,9 +266,9 @@ runtime::Task<S3Result<Reply>> Session::perform_verified(Exchange* exchange,
     if (is_streaming(verified->payload.mode)) {
         source = &chunked.emplace(http, verified->payload);
     }
-    BodyVerifier body(&world(), source, chunked ? &*chunked : nullptr, std::move(*expected));
+    BodyVerifier body(&world(), &frontend_->options.batchers, source, chunked ? &*chunked : nullptr,
+                      std::move(*expected));
     auto reply = co_await run_handler(exchange, &request, &body);
-    co_await body.stop();
     co_return reply;
 }
 
@@ -290,9 +290,8 @@ runtime::Task<S3Result<Reply>> Session::perform_form(Exchange* exchange, Request
     CO_TRY(expected);
     expected->min_bytes = verified->min_bytes;
     expected->max_bytes = verified->max_bytes;
-    BodyVerifier body(&world(), &form, nullptr, std::move(*expected));
+    BodyVerifier body(&world(), &frontend_->options.batchers, &form, nullptr, std::move(*expected));
     auto reply = co_await run_handler(exchange, &verified->request, &body);
-    co_await body.stop();
     co_return reply;
 }
 

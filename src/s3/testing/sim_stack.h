@@ -142,12 +142,12 @@ inline Task<S3Result<Reply>> perform(Stack* stack, std::string user, RequestHead
     plan.length = body.size();
     CO_TRY_ASSIGN(auto expected, expectations_of(head, *operation, plan));
     StringSource source(std::move(body));
-    BodyVerifier verifier(stack->world, &source, nullptr, std::move(expected));
+    const DigestBatchers batchers;
+    BodyVerifier verifier(stack->world, &batchers, &source, nullptr, std::move(expected));
     const VerifiedRequest request =
         TrustedRequest::make(std::move(head), operation, identity_of(user), std::move(address));
     Context context = stack->context();
     auto reply = co_await run_operation(&context, &request, &verifier);
-    co_await verifier.stop();
     co_return reply;
 }
 
