@@ -51,6 +51,7 @@ class BodyLinks::Loop final : public Handler {
         endpoint_.world = world;
         endpoint_.handler = this;
         endpoint_.limits = links->peers_->limits();
+        endpoint_.limits.max_served_bytes = endpoint_.limits.max_queued_bytes;  // there are many
     }
 
     [[nodiscard]] const runtime::Executor& executor() const { return world_->executor; }
@@ -164,13 +165,29 @@ std::shared_ptr<Connection> BodyLinks::find(const runtime::Executor& loop, base:
     return nullptr;
 }
 
+// One at a time to each node: its port greets only so many at once, and the other lanes need it.
 void BodyLinks::dial(Loop* loop, base::NodeId node) {
+    std::deque<Loop*>& waiting = dials_[node];
+    if (std::ranges::count(waiting, loop) > 0) return;
+    waiting.push_back(loop);
+    if (waiting.size() == 1) dial_next(node);
+}
+
+// After a failure all who waited ask again by themselves.
+void BodyLinks::dial_next(base::NodeId node) {
     const auto has_room = [this] { return dialled_.load() < most_; };
-    if (!has_room()) return;
-    peers_->dial_bodies(node, {.has_room = has_room, .take = [this, loop](Greeted greeted) {
-                                   ++dialled_;
-                                   hand_to(loop, std::move(greeted));
-                               }});
+    const auto is_taken = std::make_shared<bool>(false);
+    const auto take = [this, node, is_taken](Greeted greeted) {
+        *is_taken = true;
+        ++dialled_;
+        hand_to(dials_.at(node).front(), std::move(greeted));
+        dials_.at(node).pop_front();
+    };
+    const auto on_end = [this, node, is_taken](Connection*) {
+        if (*is_taken && !dials_.at(node).empty()) return dial_next(node);
+        dials_.erase(node);
+    };
+    if (!has_room() || !peers_->dial_bodies(node, {has_room, take}, on_end)) dials_.erase(node);
 }
 
 // The connections of each node are spread over all loops.

@@ -10,6 +10,7 @@
 
 #include <atomic>
 #include <cstddef>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -52,6 +53,7 @@ class BodyLinks {
     class Inbox;
     class Loop;
     void dial(Loop* loop, base::NodeId node);
+    void dial_next(base::NodeId node);
     void take_accepted(Greeted greeted);
     void hand_to(Loop* loop, Greeted greeted);
 
@@ -61,6 +63,7 @@ class BodyLinks {
     const Answerer answerer_;
     std::vector<std::unique_ptr<Loop>> loops_;
     std::map<base::NodeId, std::size_t> turns_;  // the loop for the next one that a node dials
+    std::map<base::NodeId, std::deque<Loop*>> dials_;  // the first one is under way
     std::size_t first_turn_ = 0;
     bool is_stopping_ = false;
     std::atomic<std::size_t> dialled_{0};

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <type_traits>
 
 #include "base/assert.h"
 
@@ -18,12 +17,6 @@ constexpr runtime::Micros kWatch = std::chrono::milliseconds(100);
 constexpr std::size_t kUrgentBytes = 2UL * 1024 * 1024;
 
 }  // namespace
-
-struct Connection::Pending {
-    runtime::Time deadline;
-    std::optional<Result<base::Parcel>> answer;
-    runtime::Event answered;
-};
 
 Connection::Connection(const Endpoint* endpoint, Lane lane, std::optional<base::NodeId> expected,
                        std::function<void(Connection*)> on_end, BodyTaker taker)
@@ -49,7 +42,7 @@ Connection::Connection(const Endpoint* endpoint, Greeted greeted)
 }
 
 Connection::~Connection() {
-    HAMSTER_ASSERT(calls_.empty() || runtime::WaiterRegistry::abandoning(), calls_.size());
+    HAMSTER_ASSERT(calls_.size() == 0 || runtime::WaiterRegistry::abandoning(), calls_.size());
 }
 
 void Connection::start(const char* name, runtime::Task<void> task) {
@@ -114,26 +107,8 @@ void Connection::end(Error why) {
     if (stream_) stream_->close();
     outgoing_.clear();
     filled_.notify_all();
-    const auto lost = std::exchange(calls_, {});
-    deadlines_.clear();
-    for (const auto& [id, pending] : lost) {
-        pending->answer =
-            fail(Code::kUnavailable, fmt::format("node {}: {}", peer_.hex(), reason_.context));
-        pending->answered.set();
-    }
+    calls_.fail_all({Code::kUnavailable, fmt::format("node {}: {}", peer_.hex(), reason_.context)});
     if (on_end_) on_end_(this);
-}
-
-template <class Answer>
-runtime::Task<Result<Answer>> Connection::wait_for(std::shared_ptr<Pending> pending) {
-    co_await pending->answered.wait();
-    HAMSTER_ASSERT(pending->answer.has_value());
-    CO_TRY_ASSIGN(base::Parcel parcel, std::move(*pending->answer));
-    if constexpr (std::is_same_v<Answer, base::Parcel>) {
-        co_return parcel;
-    } else {
-        co_return std::move(parcel.head);
-    }
 }
 
 // Why a call cannot be made, if it cannot.
@@ -154,36 +129,28 @@ std::optional<Error> Connection::obstacle(std::size_t bytes, runtime::Time deadl
 runtime::Task<Result<std::string>> Connection::call(Method method, std::string payload,
                                                     runtime::Time deadline) {
     HAMSTER_ASSERT(lane_ != Lane::kBodies);
-    return wait_for<std::string>(begin_call(method, {.head = std::move(payload)}, deadline));
+    return Calls::wait_for_head(begin_call(method, {.head = std::move(payload)}, deadline));
 }
 
 runtime::Task<Result<base::Parcel>> Connection::call_with_body(Method method, base::Parcel parcel,
                                                                runtime::Time deadline) {
     HAMSTER_ASSERT(lane_ == Lane::kBodies);
     called_ = clock().now();
-    return wait_for<base::Parcel>(begin_call(method, std::move(parcel), deadline));
+    return Calls::wait_for(begin_call(method, std::move(parcel), deadline));
 }
 
-std::shared_ptr<Connection::Pending> Connection::begin_call(Method method, base::Parcel parcel,
-                                                            runtime::Time deadline) {
-    auto pending = std::make_shared<Pending>();
-    pending->deadline = deadline;
+Calls::PendingPtr Connection::begin_call(Method method, base::Parcel parcel,
+                                         runtime::Time deadline) {
     std::optional<Error> error = obstacle(parcel.size(), deadline);
     if (!error && !enqueue({.kind = FrameKind::kRequest,
                             .method = method,
-                            .call = next_call_,
+                            .call = calls_.next_id(),
                             .payload = std::move(parcel.head)},
                            Urgency::kNormal, std::move(parcel.body))) {
         error = Error{Code::kUnavailable, "too many bytes queued to this node"};
     }
-    if (error) {
-        pending->answer = std::unexpected(std::move(*error));
-        pending->answered.set();
-        return pending;
-    }
-    const std::uint64_t id = next_call_++;
-    calls_.emplace(id, pending);
-    deadlines_.emplace(deadline, id);
+    if (error) return Calls::refused(std::move(*error));
+    Calls::PendingPtr pending = calls_.add(deadline);
     if (deadline < alarm_) {
         alarm_ = deadline;
         start("rpc deadline", wake_at(deadline));
@@ -197,26 +164,6 @@ bool Connection::post(Method method, std::string payload) {
                    Urgency::kNormal);
 }
 
-// A call that is not known any more was answered by its deadline.
-void Connection::settle(std::uint64_t call, Result<base::Parcel> answer) {
-    const auto at = calls_.find(call);
-    if (at == calls_.end()) return;
-    const std::shared_ptr<Pending> pending = std::move(at->second);
-    calls_.erase(at);
-    deadlines_.erase({pending->deadline, call});
-    HAMSTER_ASSERT(!pending->answer.has_value(), call);
-    pending->answer = std::move(answer);
-    pending->answered.set();
-}
-
-void Connection::expire_calls() {
-    const runtime::Time now = clock().now();
-    while (!deadlines_.empty() && deadlines_.begin()->first <= now) {
-        settle(deadlines_.begin()->second,
-               fail(Code::kTimeout, fmt::format("no answer of node {} in time", peer_.hex())));
-    }
-}
-
 void Connection::keep_alive() {
     const runtime::Time now = clock().now();
     const ConnectionLimits& limits = endpoint_->limits;
@@ -225,7 +172,7 @@ void Connection::keep_alive() {
     }
     if (state_ != State::kOpen) return;
     const bool is_retired = retire_at_ != runtime::Time::never();
-    const bool is_unused = lane_ == Lane::kBodies && !is_accepted() && calls_.empty() &&
+    const bool is_unused = lane_ == Lane::kBodies && !is_accepted() && calls_.size() == 0 &&
                            (is_retired || now >= called_ + limits.unused_after);
     if (is_unused || now >= retire_at_) {
         end(Error{Code::kUnavailable, "the connection is not used any more"});
@@ -239,12 +186,11 @@ void Connection::keep_alive() {
 
 runtime::Task<void> Connection::watch() {
     while (!has_ended()) {
-        expire_calls();
+        calls_.expire(clock().now(), peer_);
         keep_alive();
         if (has_ended()) break;
         const runtime::Time now = clock().now();
-        watch_at_ = now + kWatch;
-        if (!deadlines_.empty()) watch_at_ = std::min(watch_at_, deadlines_.begin()->first);
+        watch_at_ = std::min(now + kWatch, calls_.first_deadline());
         alarm_ = watch_at_;
         co_await clock().sleep(watch_at_ - now);
     }
@@ -254,22 +200,17 @@ runtime::Task<void> Connection::watch() {
 runtime::Task<void> Connection::wake_at(runtime::Time time) {
     for (;;) {
         co_await clock().sleep(time - clock().now());
-        expire_calls();
+        calls_.expire(clock().now(), peer_);
         alarm_ = watch_at_;
-        if (deadlines_.empty() || deadlines_.begin()->first >= watch_at_) co_return;
-        time = alarm_ = deadlines_.begin()->first;
+        if (calls_.first_deadline() >= watch_at_) co_return;
+        time = alarm_ = calls_.first_deadline();
     }
-}
-
-bool Connection::has_body(const Frame& frame) const {
-    return lane_ == Lane::kBodies &&
-           (frame.kind == FrameKind::kRequest || frame.kind == FrameKind::kAnswer);
 }
 
 bool Connection::enqueue(Frame frame, Urgency urgency, base::Buffer body) {
     HAMSTER_ASSERT(!has_ended());
-    HAMSTER_ASSERT(body.empty() || has_body(frame));
-    if (has_body(frame)) add_body_length(&frame.payload, body.size());
+    HAMSTER_ASSERT(body.empty() || has_body(lane_, frame));
+    if (has_body(lane_, frame)) add_body_length(&frame.payload, body.size());
     const std::size_t limit =
         endpoint_->limits.max_queued_bytes + (urgency == Urgency::kUrgent ? kUrgentBytes : 0);
     const std::size_t bytes = frame.bytes() + body.size();

@@ -20,14 +20,13 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "rpc/calls.h"
 #include "rpc/frame.h"
 #include "rpc/handler.h"
 #include "rpc/hello.h"
@@ -85,6 +84,11 @@ struct Endpoint {
     std::function<Epoch()> epoch{};  // of this node; empty: the first
 };
 
+inline bool has_body(Lane lane, const Frame& frame) {
+    return lane == Lane::kBodies &&
+           (frame.kind == FrameKind::kRequest || frame.kind == FrameKind::kAnswer);
+}
+
 class Connection : public std::enable_shared_from_this<Connection> {
   public:
     // `expected`: the node we dialled; nothing for a connection that was accepted, whose lane is
@@ -137,7 +141,6 @@ class Connection : public std::enable_shared_from_this<Connection> {
   private:
     enum class State : std::uint8_t { kDialling, kGreeting, kOpen, kEnded };
     enum class Urgency : std::uint8_t { kNormal, kUrgent };
-    struct Pending;  // one call of ours
     struct Outgoing {
         FrameHeaderBytes header;
         Frame frame;
@@ -150,23 +153,16 @@ class Connection : public std::enable_shared_from_this<Connection> {
     void start(const char* name, runtime::Task<void> task);
     runtime::Task<void> serve_open();
     runtime::Task<void> wind_up();
-    std::shared_ptr<Pending> begin_call(Method method, base::Parcel parcel, runtime::Time deadline);
-    template <class Answer>
-    static runtime::Task<Result<Answer>> wait_for(std::shared_ptr<Pending> pending);
+    Calls::PendingPtr begin_call(Method method, base::Parcel parcel, runtime::Time deadline);
     [[nodiscard]] std::optional<Error> obstacle(std::size_t bytes, runtime::Time deadline) const;
-    void settle(std::uint64_t call, Result<base::Parcel> answer);
-    void expire_calls();
     void keep_alive();
     runtime::Task<void> watch();
     runtime::Task<void> wake_at(runtime::Time time);
     bool enqueue(Frame frame, Urgency urgency, base::Buffer body = {});
-    [[nodiscard]] bool has_body(const Frame& frame) const;
 
     // connection_serve.cc: what goes over the stream.
     runtime::Task<Result<void>> greet();
-    [[nodiscard]] Hello our_hello() const;
     Result<void> check(const Frame& frame);
-    runtime::Task<Result<void>> write_frame(Frame frame);
     runtime::Task<void> refuse(Error why);
     runtime::Task<Result<Frame>> read_frame();
     runtime::Task<Result<base::Buffer>> read_body(Frame* frame);
@@ -193,11 +189,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
     StreamPtr stream_;
     FrameReader reader_;
 
-    std::uint64_t next_call_ = 1;
-    std::map<std::uint64_t, std::shared_ptr<Pending>> calls_;
-    std::set<std::pair<runtime::Time, std::uint64_t>> deadlines_;  // of calls_
+    Calls calls_;
     runtime::Time watch_at_{};  // when the watch looks next; it starts with run()
-    runtime::Time alarm_{};     // when expire_calls() runs next, not after watch_at_
+    runtime::Time alarm_{};     // when calls expire next, not after watch_at_
 
     std::deque<Outgoing> outgoing_;
     std::size_t queued_bytes_ = 0;  // of outgoing_ and of what is being written

@@ -22,21 +22,31 @@ constexpr std::size_t kReadBetweenBodies = 1024;
 constexpr runtime::Micros kLinger = std::chrono::seconds(1);
 constexpr int kLingerReads = 16;
 
-}  // namespace
-
-Hello Connection::our_hello() const {
-    Hello hello{endpoint_->versions, endpoint_->cluster, endpoint_->node, lane_};
-    if (expected_ && endpoint_->describe) hello.sought = endpoint_->describe(*expected_);
-    if (endpoint_->epoch) hello.epoch = endpoint_->epoch();
+// `sought`: the node that was dialled.
+Hello hello_of(const Endpoint& endpoint, Lane lane, const std::optional<base::NodeId>& sought) {
+    Hello hello{endpoint.versions, endpoint.cluster, endpoint.node, lane};
+    if (sought && endpoint.describe) hello.sought = endpoint.describe(*sought);
+    if (endpoint.epoch) hello.epoch = endpoint.epoch();
     return hello;
 }
+
+// During the greeting only: later the write loop alone writes.
+runtime::Task<Result<void>> write_frame(runtime::Stream* stream, Frame frame) {
+    const FrameHeaderBytes header = encode_header(frame);
+    std::vector<base::Bytes> pieces{header, base::as_bytes(frame.payload)};
+    auto written = co_await stream->write(std::move(pieces));
+    co_return written;
+}
+
+}  // namespace
 
 // Who dialled speaks first.
 runtime::Task<Result<void>> Connection::greet() {
     const bool dialled = expected_.has_value();
     if (dialled) {
-        Frame hello{.kind = FrameKind::kHello, .payload = encode_hello(our_hello())};
-        auto written = co_await write_frame(std::move(hello));
+        Frame hello{.kind = FrameKind::kHello,
+                    .payload = encode_hello(hello_of(*endpoint_, lane_, expected_))};
+        auto written = co_await write_frame(stream_.get(), std::move(hello));
         CO_TRY(written);
     }
     auto frame = co_await read_frame();
@@ -56,8 +66,9 @@ runtime::Task<Result<void>> Connection::greet() {
     }
     // Of two epochs, each side has to learn the other one's.
     if (!dialled && (checked || is_other_epoch_)) {
-        Frame hello{.kind = FrameKind::kHello, .payload = encode_hello(our_hello())};
-        auto written = co_await write_frame(std::move(hello));
+        Frame hello{.kind = FrameKind::kHello,
+                    .payload = encode_hello(hello_of(*endpoint_, lane_, expected_))};
+        auto written = co_await write_frame(stream_.get(), std::move(hello));
         CO_TRY(written);
     }
     if (!checked) co_await refuse(checked.error());
@@ -69,7 +80,8 @@ Result<void> Connection::check(const Frame& frame) {
     if (frame.kind != FrameKind::kHello) return fail(Code::kCorrupt, "the peer does not greet");
     TRY_ASSIGN(const Hello hello, decode_hello(frame.payload));
     if (!expected_ && hello.cluster != endpoint_->cluster) endpoint_->handler->on_stranger(hello);
-    TRY_ASSIGN(version_, agree(our_hello(), hello));
+    const Hello ours = hello_of(*endpoint_, lane_, expected_);
+    TRY_ASSIGN(version_, agree(ours, hello));
     TRY_ASSIGN(const base::NodeId verified, endpoint_->verify(*stream_, hello));
     if (verified != hello.node) {
         return fail(Code::kDenied,
@@ -85,8 +97,8 @@ Result<void> Connection::check(const Frame& frame) {
     // The epoch first: who was removed in another one need not be in this one.
     const bool is_admitted = endpoint_->handler->admits(verified);
     if (is_admitted) endpoint_->handler->on_greeting(hello);
-    is_other_epoch_ = !is_same_epoch(our_hello().epoch, hello.epoch) &&
-                      !base::planted(base::Bug::kOldEpochAdmitted);
+    is_other_epoch_ =
+        !is_same_epoch(ours.epoch, hello.epoch) && !base::planted(base::Bug::kOldEpochAdmitted);
     if (is_other_epoch_) {
         return fail(Code::kDenied,
                     "one of the two nodes has been through a `hamster recover`, and the other one "
@@ -104,21 +116,13 @@ Result<void> Connection::check(const Frame& frame) {
     return {};
 }
 
-// During the greeting only: later the write loop alone writes.
-runtime::Task<Result<void>> Connection::write_frame(Frame frame) {
-    const FrameHeaderBytes header = encode_header(frame);
-    std::vector<base::Bytes> pieces{header, base::as_bytes(frame.payload)};
-    auto written = co_await stream_->write(std::move(pieces));
-    co_return written;
-}
-
 // Says why, and waits until the peer has had time to read it: to close a stream with unread bytes
 // can take away from the peer what it was sent.
 runtime::Task<void> Connection::refuse(Error why) {
     LOG_WARN("rpc", "refusing a connection with {}: {}", stream_->peer(), why.context);
     stream_->set_deadline(clock().now() + kLinger);
     Frame frame{.kind = FrameKind::kRefuse, .payload = encode_error(why)};
-    auto written = co_await write_frame(std::move(frame));
+    auto written = co_await write_frame(stream_.get(), std::move(frame));
     if (!written || has_ended()) co_return;
     co_await stream_->shutdown();
     for (int i = 0; i < kLingerReads && !has_ended(); ++i) {
@@ -163,7 +167,7 @@ runtime::Task<void> Connection::read_loop() {
     while (!has_ended()) {
         auto frame = co_await read_frame();
         Result<base::Buffer> body;
-        if (frame && has_body(*frame)) body = co_await read_body(&*frame);
+        if (frame && has_body(lane_, *frame)) body = co_await read_body(&*frame);
         Result<void> handled;
         if (!frame) {
             handled = std::unexpected(std::move(frame.error()));
@@ -248,15 +252,15 @@ Result<void> Connection::handle(Frame frame, base::Buffer body) {
 }
 
 Result<void> Connection::handle_answer(Frame frame, base::Buffer body) {
-    if (frame.call == 0 || frame.call >= next_call_) {
+    if (frame.call == 0 || frame.call >= calls_.next_id()) {
         return fail(Code::kCorrupt, "an answer to a call that was never made");
     }
     if (frame.kind == FrameKind::kAnswer) {
-        settle(frame.call, base::Parcel{std::move(frame.payload), std::move(body)});
+        calls_.settle(frame.call, base::Parcel{std::move(frame.payload), std::move(body)});
         return {};
     }
     TRY_ASSIGN(Error error, decode_error(frame.payload));
-    settle(frame.call, std::unexpected(std::move(error)));
+    calls_.settle(frame.call, std::unexpected(std::move(error)));
     return {};
 }
 

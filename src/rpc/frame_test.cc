@@ -171,7 +171,7 @@ TEST(RpcHello, WhatIsRefused) {
     bad[0] = 9;  // min above max
     EXPECT_EQ(decode_hello(bad).error().code, Code::kCorrupt);
     bad = good;
-    bad[36] = 3;
+    bad[36] = 4;
     EXPECT_EQ(decode_hello(bad).error().code, Code::kUnsupported);
 }
 

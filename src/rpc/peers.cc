@@ -71,15 +71,18 @@ Result<Peers::ConnectionPtr> Peers::reach(base::NodeId to, Lane lane) {
     return connection;
 }
 
-void Peers::dial_bodies(base::NodeId to, BodyTaker taker) {
+bool Peers::dial_bodies(base::NodeId to, BodyTaker taker, std::function<void(Connection*)> on_end) {
     const auto knows_the_lane = [to](const auto& entry) {
         const Connection& other = *entry.second;
-        return other.is_open() && other.peer() == to && other.version() >= kBodiesVersion;
+        return other.is_open() && other.peer() == to && other.lane() == Lane::kBulk &&
+               other.version() >= kBodiesVersion;
     };
-    if (stopping_ || !endpoint_.handler->admits(to)) return;
-    if (std::ranges::none_of(live_, knows_the_lane)) return;
-    run(std::make_shared<Connection>(&endpoint_, Lane::kBodies, to, nullptr, std::move(taker)),
+    if (stopping_ || !endpoint_.handler->admits(to)) return false;
+    if (std::ranges::none_of(live_, knows_the_lane)) return false;
+    run(std::make_shared<Connection>(&endpoint_, Lane::kBodies, to, std::move(on_end),
+                                     std::move(taker)),
         dial_(to, Lane::kBodies));
+    return true;
 }
 
 // The newest: an older one may be half dead.

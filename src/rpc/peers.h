@@ -60,9 +60,9 @@ class Peers {
     void serve(StreamPtr stream);
     // Who gets the accepted connections for bodies. Until then they are refused.
     void accept_bodies(BodyTaker taker) { body_taker_ = std::move(taker); }
-    // Tries once to open a connection for bodies, if another connection shows that the node knows
-    // that lane.
-    void dial_bodies(base::NodeId to, BodyTaker taker);
+    // Tries once to open a connection for bodies, and calls `on_end` after the taker or instead.
+    // False, and nothing is called: no bulk connection shows that the node knows that lane.
+    bool dial_bodies(base::NodeId to, BodyTaker taker, std::function<void(Connection*)> on_end);
     // Ends all connections and waits for everything under way: dials and handlers too. Once;
     // nothing is called or served after it.
     runtime::Task<void> stop();

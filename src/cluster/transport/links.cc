@@ -217,11 +217,12 @@ std::optional<Task<Result<base::Parcel>>> Links::call_directly(const runtime::Ex
     return await_body(link, link->call_with_body(method_of(what), std::move(*request), deadline));
 }
 
-// Judged as in call_objects().
+// That one of these connections has ended says little about the node: on_cut() hears of a death.
 Task<Result<base::Parcel>> Links::await_body(std::shared_ptr<rpc::Connection> link,
                                              Task<Result<base::Parcel>> call) {
     auto answer = co_await std::move(call);
-    note_up(link->peer(), answer || (answer.error().code != Code::kTimeout && link->is_open()));
+    const bool is_silent = !answer && answer.error().code == Code::kTimeout;
+    if (is_silent || link->is_open()) note_up(link->peer(), !is_silent);
     co_return answer;
 }
 

@@ -128,7 +128,7 @@ TEST(Incoming, SlicesThatOvertakeEachOtherArePutInOrder) { run(overtaking); }
 Task<void> conflicts(Scene* scene) {
     const Code unknown = co_await scene->put(write_of(1, 1, false));
     EXPECT_EQ(unknown, Code::kConflict) << "nothing was begun";
-    const Code nothing = co_await scene->put({{{shard_id(1), 0}, 0, true}, ""});
+    const Code nothing = co_await scene->put({{{shard_id(1), 0}, 0, true}, {}});
     EXPECT_EQ(nothing, Code::kInvalid);
     const Code begun = co_await scene->put(write_of(1, 0, false));
     EXPECT_EQ(begun, kTaken);

@@ -24,7 +24,7 @@ namespace hamster::objects {
 // a connection queues, so that nothing is refused for lack of room there. Bytes.
 inline constexpr std::size_t kWindowBytes = 8UL << 20;
 // Each loop has its share of it, and at least so much.
-inline constexpr std::size_t kLeastWindowBytes = 2UL << 20;
+inline constexpr std::size_t kLeastWindowBytes = 1UL << 20;
 // A request counts for so much at least, so that they do not become too many either.
 inline constexpr std::size_t kLeastRequest = 16UL << 10;
 

@@ -106,16 +106,16 @@ Task<Result<bool>> drive(TlsPtr on, Call call) {
     }
 }
 
-// One call of OpenSSL gives one record. While they come full, more are taken without waiting. What
-// ends that is met again by the next read.
-std::size_t read_on(TlsConnection& on, MutableBytes out, std::size_t last) {
+// One call of OpenSSL gives one record. More are taken, without waiting, while the next one has
+// begun to arrive. What ends that is met again by the next read.
+std::size_t read_on(TlsConnection& on, MutableBytes out) {
     std::size_t filled = 0;
-    auto call = [&](SSL* ssl) {
+    auto call = [&filled, out](SSL* ssl) {
         int result = 1;
-        while (result == 1 && filled < out.size() &&
-               (last == kTlsRecord || SSL_has_pending(ssl) == 1)) {
-            result = SSL_read_ex(ssl, out.data() + filled, out.size() - filled, &last);
-            if (result == 1) filled += last;
+        while (result == 1 && filled < out.size() && SSL_has_pending(ssl) == 1) {
+            std::size_t n = 0;
+            result = SSL_read_ex(ssl, out.data() + filled, out.size() - filled, &n);
+            if (result == 1) filled += n;
         }
         return result;
     };
@@ -130,8 +130,7 @@ Task<Result<std::size_t>> read_tls(TlsPtr on, MutableBytes out) {
     auto done = co_await drive(on, call);
     CO_TRY_ASSIGN(const bool more, std::move(done));
     if (!more) co_return std::size_t{0};
-    const bool has_more = n == kTlsRecord || SSL_has_pending(on->ssl.get()) == 1;
-    if (has_more && n < out.size()) n += read_on(*on, out.subspan(n), n);
+    if (SSL_has_pending(on->ssl.get()) == 1) n += read_on(*on, out.subspan(n));
     co_return n;
 }
 
