@@ -91,6 +91,7 @@ Task<Result<void>> Driver::start(Applied applied) {
     messenger_.begin(core_.get());
     runtime::spawn(world_->executor, gate_, "raft ticks", tick_loop());
     runtime::spawn(world_->executor, gate_, "raft writes", write_loop());
+    runtime::spawn(world_->executor, gate_, "raft pump", next_pump_.run());
     // By the log: `recover` may have made this node the only voter.
     const bool is_lone = core_->members().is_lone_voter(options_.core.self);
     if (applied.is_distrusted && !is_lone) fitness_.distrust();
@@ -104,6 +105,7 @@ Task<void> Driver::stop() {
     stopping_ = true;
     writes_done_.notify_all();
     write_queued_.notify_all();
+    next_pump_.stop();
     writers_.let_in(false);
     proposals_.give_up({Code::kUnknownOutcome, "the node stops"});
     reads_.give_up({Code::kUnavailable, "the node stops"});
@@ -288,6 +290,7 @@ Task<void> Driver::send_backlog(Send send) {
 }
 
 void Driver::receive(const proto::RaftMessage& message) {
+    next_pump_.hurry();  // a new leader's message may cut off entries that are to be sent
     if (failed_ || stopping_ || installing_ || core_ == nullptr) return;
     if (message.has_timeout_now()) fitness_.note_asked_to_lead(core_.get());
     // What is not applied stays in memory. The leader keeps the rest until the new state is here.

@@ -16,6 +16,7 @@
 #include "raft/driver/change_watch.h"
 #include "raft/driver/entry_cache.h"
 #include "raft/driver/fitness.h"
+#include "raft/driver/later_call.h"
 #include "raft/driver/messenger.h"
 #include "raft/driver/waiters.h"
 #include "raft/driver/write_queue.h"
@@ -51,6 +52,10 @@ struct DriverOptions {
     // empty.
     std::function<void()> on_change;
 };
+
+// A leader applies so many entries in one turn of the loop: about as long as a write to a fast disk
+// takes. Then their answers leave, and the disk gets its next work.
+inline constexpr std::size_t kEntriesPerTurn = 12;
 
 // Ticks that a read waits for its confirmation.
 inline std::uint64_t read_patience(const Options& core) {
@@ -204,6 +209,7 @@ class Driver {
     bool installing_ = false;  // deaf and dumb meanwhile
     runtime::Signal writes_done_;
     runtime::Gate gate_;
+    LaterCall next_pump_{[this] { pump(); }};
 };
 
 }  // namespace hamster::raft

@@ -49,10 +49,21 @@ std::string reason_for(const Unconfirmed& read, const Driver& driver, const Node
                        read.is_late ? "did not answer" : "does not lead any more");
 }
 
+// Only a leader, and before a command of its own term: all of earlier terms is applied then. A lone
+// voter reads without a barrier (is_alone()), so no other node may learn of a commit that it has
+// not applied.
+bool may_pause_before(const Entry& entry, const Core& core) {
+    const Members& members = core.members();
+    return core.role() == Role::kLeader && entry.term() == core.term().value &&
+           entry.kind() == Entry::COMMAND && !core.has_pending_membership() &&
+           (members.voters.size() > 1 || members.learners.empty());
+}
+
 }  // namespace
 
 void Driver::apply_committed() {
-    while (!failed_ && !fitness_.is_distrusted() && applied_ < core_->can_apply()) {
+    bool pauses = false;
+    while (!pauses && !failed_ && !fitness_.is_distrusted() && applied_ < core_->can_apply()) {
         if (is_to_be_told({applied_.value + 1})) {
             if (!std::exchange(is_telling_, true)) {
                 runtime::spawn(world_->executor, gate_, "raft commit",
@@ -68,6 +79,8 @@ void Driver::apply_committed() {
             const LogIndex at{applied_.value + entries.size() + 1};
             if (is_to_be_told(at)) break;
             const Entry& entry = cache_.at(at);
+            pauses = entries.size() >= kEntriesPerTurn && may_pause_before(entry, *core_);
+            if (pauses) break;
             wanted.push_back(proposals_.is_awaited(entry));
             entries.push_back(entry);
             bytes += cost_of(entry);
@@ -82,6 +95,7 @@ void Driver::apply_committed() {
         proposals_.answer(entries);
         cache_.trim(applied_);
     }
+    if (pauses) next_pump_.ask();
     reads_.answer(applied_);
 }
 
@@ -132,8 +146,8 @@ Task<Result<Tail>> Driver::wait_for(Position at) {
     mine.term = at.term;
     proposals_.add(at.index, &mine);
     led_term_ = at.term;
-    pump();
-    if (!mine.outcome) co_await mine.done.wait();
+    next_pump_.ask();  // proposals come in bursts, and share their messages
+    co_await mine.done.wait();
     CO_TRY(*mine.outcome);
     co_return Tail{at.index, at.term, 0};
 }

@@ -854,6 +854,77 @@ TEST(Driver, OfTwoVotersEachGetsADamagedLogBackFromTheOther) {
     }
 }
 
+constexpr std::size_t kBurst = 4 * kEntriesPerTurn;
+
+void propose_burst(Member& leader) {
+    for (std::size_t i = 0; i < kBurst; ++i) {
+        runtime::spawn(leader.machine->world().executor, *leader.gate, "propose",
+                       propose(&leader, std::to_string(++leader.cluster->proposed)));
+    }
+}
+
+// Whether the leader let its loop go on while it had committed more than it had applied.
+bool pauses_in_burst(Cluster& cluster) {
+    Member& leader = *cluster.leader();
+    const std::size_t wanted = cluster.acknowledged.size() + kBurst;
+    bool has_paused = false;
+    propose_burst(leader);
+    const auto is_answered = [&] {
+        has_paused |= leader.driver->applied() < leader.driver->core().can_apply();
+        return cluster.acknowledged.size() == wanted;
+    };
+    EXPECT_TRUE(cluster.sim.run_until(is_answered, Micros(5'000'000)));
+    EXPECT_EQ(cluster.broken, "");
+    return has_paused;
+}
+
+TEST(Driver, AnswersTheFirstOfManyProposalsBeforeItAppliesTheLast) {
+    for (const std::size_t voters : {1U, 3U}) {
+        Cluster cluster(1, voters, 0, {.cache_bytes = 1 << 20, .message_bytes = 1 << 20});
+        ASSERT_TRUE(work_until(cluster, [&] { return cluster.acknowledged.size() >= 3; }));
+        cluster.sim.run_for(Micros(1'000'000));
+        EXPECT_TRUE(pauses_in_burst(cluster)) << voters;
+    }
+}
+
+// Else a client could read something at the learner, and then miss it at the voter.
+TEST(Driver, ALoneVoterWithALearnerAppliesAllThatItCommitsAtOnce) {
+    Cluster cluster(1, 1, 1, {.cache_bytes = 1 << 20, .message_bytes = 1 << 20});
+    Member& voter = cluster.members[0];
+    ASSERT_TRUE(work_until(cluster, [&] { return cluster.acknowledged.size() >= 3; }));
+    std::optional<Result<void>> changed;
+    runtime::spawn(voter.machine->world().executor, *voter.gate, "change",
+                   change(&voter, Members{{node_id(0)}, {node_id(1)}}, &changed));
+    cluster.sim.run_for(Micros(2'000'000));
+    ASSERT_TRUE(changed && *changed && voter.driver->is_alone());
+    EXPECT_FALSE(pauses_in_burst(cluster));
+}
+
+TEST(Driver, ALoneVoterHasAppliedItsWholeLogWhenItReadsAlone) {
+    Cluster cluster(1, 1);
+    Member& member = cluster.members[0];
+    ASSERT_TRUE(work_until(cluster, [&] { return cluster.acknowledged.size() > kBurst; }));
+    const std::size_t before = member.applied.size();
+    cluster.crash(member);
+    cluster.boot(member);
+    const auto is_alone = [&] { return member.driver && member.driver->is_alone(); };
+    ASSERT_TRUE(cluster.sim.run_until(is_alone, Micros(5'000'000)));
+    EXPECT_GT(member.applied.size(), before);
+}
+
+TEST(Driver, ProposalsThatComeTogetherShareTheirMessages) {
+    Cluster cluster(1, 3, 0, {.cache_bytes = 1 << 20, .message_bytes = 1 << 20});
+    ASSERT_TRUE(work_until(cluster, [&] { return cluster.acknowledged.size() >= 3; }));
+    cluster.sim.run_for(Micros(1'000'000));
+    std::size_t appends = 0;
+    cluster.holds_back = [&appends](const proto::RaftMessage& message) {
+        if (message.append().entries_size() > 0) ++appends;
+        return false;
+    };
+    (void)pauses_in_burst(cluster);
+    EXPECT_LE(appends, 4U);  // to each follower the first entry, and then the rest
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, DriverTest, ::testing::Range<std::uint64_t>(0, campaign_tens()));
 
 }  // namespace

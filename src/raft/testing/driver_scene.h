@@ -65,6 +65,7 @@ struct Member final : Transport, StateMachine {
     bool is_in_doubt = false;
     bool is_damaged = false;            // the next apply gives the state up
     bool is_receiving = false;          // a state for one that is in doubt
+    bool is_installing = false;         // `received`, which nothing replaces meanwhile
     std::vector<std::string> received;  // a snapshot, whole
     Tail received_at;
     std::size_t snapshots_installed = 0;
@@ -204,14 +205,23 @@ inline void report_to(const Attempt& attempt, bool installed, Micros delay = Mic
                    report(there, attempt, installed, delay));
 }
 
+// One at a time, as a replica takes them. False: not now.
+inline Task<bool> install_state(Member* to, std::vector<std::string> state, Tail at) {
+    if (to->is_installing) co_return false;
+    to->is_installing = true;
+    to->received = std::move(state);
+    to->received_at = at;
+    auto done = co_await to->driver->install(at, to->cluster->first);
+    to->is_installing = false;
+    co_return done.has_value();
+}
+
 inline Task<void> receive_snapshot(runtime::World* world, Attempt attempt, Member* to,
                                    std::vector<std::string> state, Tail at) {
     co_await world->clock.sleep(to->cluster->options.snapshot_takes);
     if (!to->driver) co_return;
-    to->received = std::move(state);
-    to->received_at = at;
-    auto done = co_await to->driver->install(at, to->cluster->first);
-    report_to(attempt, done.has_value());
+    const bool is_taken = co_await install_state(to, std::move(state), at);
+    report_to(attempt, is_taken);
 }
 
 inline void Member::send_snapshot(const NodeId& to) {
@@ -268,6 +278,7 @@ inline void Cluster::boot(Member& member) {
     member.machine->set_faults({});
     member.machine->boot();
     member.is_receiving = false;
+    member.is_installing = false;
     member.gate = std::make_unique<runtime::Gate>();
     std::optional<Error> error;
     if (!sim.run_on(*member.machine, open(&member, &error))) return;
@@ -288,10 +299,8 @@ inline Task<void> receive_state(runtime::World* world, Member* to, std::vector<s
                                 Tail at) {
     to->is_receiving = true;
     co_await world->clock.sleep(Micros(50'000));
-    to->received = std::move(state);
-    to->received_at = at;
-    auto done = co_await to->driver->install(at, to->cluster->first);
-    (void)done;  // else the next one
+    const bool is_taken = co_await install_state(to, std::move(state), at);
+    (void)is_taken;  // else the next one
     to->is_receiving = false;
 }
 
