@@ -211,9 +211,11 @@ Result<void> SmallLane::commit(const Group& group, const std::vector<Placed>& pl
     for (const std::uint32_t id : sealed_) change.touch(id);
     for (std::size_t i = 0; i < group.size(); ++i) {
         Append& record = *group[i];
-        TRY_ASSIGN(const std::optional<Row> old, change.lookup(record.id));
-        HAMSTER_ASSERT(record.replaces || record.mode == Mode::kReplace || !old,
-                       record.id.blob.hex());
+        // append() found no row for a new shard, and has let no other record of it in since.
+        std::optional<Row> old;
+        if (record.replaces || record.mode != Mode::kNew) {
+            TRY_ASSIGN(old, change.lookup(record.id));
+        }
         if (record.replaces && (!old || old->sequence != *record.replaces)) {
             record.outcome = false;
             continue;

@@ -87,8 +87,13 @@ runtime::Task<Result<T>> StoreImpl::on_control(runtime::Task<Result<T>> task) {
 
 runtime::Task<Result<void>> StoreImpl::put(ShardId id, base::Buffer slice, Mode mode) {
     if (slice.size() > kSliceBytes) co_return fail(Code::kInvalid, "slice size");
-    const std::uint64_t hash = hash_payload(slice.bytes());  // on the caller's loop
-    auto done = co_await on_control(put_here(id, std::move(slice), hash, mode));
+    // Hashed on the caller's loop, and freed on it: that loop needs such memory again at once.
+    const auto record = std::make_shared<Append>();
+    record->id = id;
+    record->payload_hash = hash_payload(slice.bytes());
+    record->payload = std::move(slice);
+    record->mode = mode;
+    auto done = co_await on_control(put_here(record));
     co_return done;
 }
 
@@ -150,15 +155,9 @@ Result<void> StoreImpl::check_space(std::size_t bytes) {
     return fail(Code::kNoSpace, "the disk is full");
 }
 
-runtime::Task<Result<void>> StoreImpl::put_here(ShardId id, base::Buffer slice, std::uint64_t hash,
-                                                Mode mode) {
-    CO_TRY(check_space(slice.size()));
-    auto record = std::make_shared<Append>();
-    record->id = id;
-    record->payload = std::move(slice);
-    record->payload_hash = hash;
+runtime::Task<Result<void>> StoreImpl::put_here(std::shared_ptr<Append> record) {
+    CO_TRY(check_space(record->payload.size()));
     record->sealed_ms = core_.world->clock.unix_ms();
-    record->mode = mode;
     core_.hang_watch.begin_wait(core_.world->clock.now());
     auto done = co_await small_.append(std::move(record));
     core_.hang_watch.end_wait();

@@ -45,8 +45,7 @@ class StoreImpl final : public Store {
 
   private:
     // The same on the control loop, inside the gate.
-    runtime::Task<Result<void>> put_here(ShardId id, base::Buffer slice, std::uint64_t hash,
-                                         Mode mode);
+    runtime::Task<Result<void>> put_here(std::shared_ptr<Append> record);
     runtime::Task<Result<std::unique_ptr<Writer>>> create_here(ShardId id,
                                                                std::uint64_t expected_bytes,
                                                                Mode mode);
