@@ -15,7 +15,7 @@ hamster_room(meta
         replica/active_store.cc replica/applier.cc replica/blob_census.cc
         replica/checkpointer.cc replica/confirmed_reader.cc
         replica/damage_handler.cc replica/flusher.cc replica/log_anchor.cc replica/open_group.cc
-        replica/proposer.cc replica/replica_clock.cc replica/replica_impl.cc replica/sealed_proposal.cc
+        replica/proposal.cc replica/proposer.cc replica/replica_clock.cc replica/replica_impl.cc replica/sealed_proposal.cc
         replica/snapshot.cc replica/snapshot_receiver.cc replica/snapshot_sender.cc replica/stamp_clock.cc
         replica/state_sum.cc replica/store_dirs.cc replica/store_state.cc replica/sum_audit.cc
         replica/time_note.cc
@@ -35,7 +35,7 @@ hamster_test(meta
         apply/rotation_test.cc apply/total_test.cc apply/upload_test.cc apply/versions_test.cc
         recovery/backup_state_test.cc recovery/checkpoint_test.cc recovery/damage_test.cc
         recovery/rebuild_store_test.cc recovery/sole_voter_test.cc
-        replica/blob_census_test.cc replica/replica_test.cc
+        replica/blob_census_test.cc replica/proposal_test.cc replica/replica_test.cc
         replica/stamp_clock_test.cc replica/store_state_test.cc
         replica/time_note_test.cc
         schema/held_buckets_test.cc schema/keyspace_test.cc schema/layout_test.cc schema/level_test.cc

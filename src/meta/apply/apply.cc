@@ -223,9 +223,7 @@ std::uint64_t lock_time_after(const proto::Applied& state, const Command& comman
     return std::max(before, std::min(command.steady_ms(), stamp_ms));
 }
 
-template <class Source>  // a store, or what is staged over one
-Result<proto::Applied> read_applied(const Source& source) {
-    TRY_ASSIGN(const auto bytes, source.get(system_row("applied")));
+Result<proto::Applied> parse_applied(const RowValue& bytes) {
     proto::Applied state;
     if (bytes && !state.ParseFromString(*bytes)) {
         return fail(
@@ -272,7 +270,7 @@ Result<void> commit(Txn& txn, const EntryMark& mark, proto::Applied state) {
 }
 
 Result<Answer> apply_nothing(Staging& staging, const EntryMark& mark) {
-    TRY_ASSIGN(auto state, read_applied(staging));
+    TRY_ASSIGN(auto state, applied(staging));
     Txn txn(staging, mark.index, state.stamp_ms(), state.lock_ms());
     TRY(commit(txn, mark, std::move(state)));
     return Answer{};
@@ -280,7 +278,7 @@ Result<Answer> apply_nothing(Staging& staging, const EntryMark& mark) {
 
 // Every replica has the same bytes and cannot read them.
 Result<Answer> apply_unreadable(Staging& staging, const EntryMark& mark) {
-    TRY_ASSIGN(auto state, read_applied(staging));
+    TRY_ASSIGN(auto state, applied(staging));
     Txn txn(staging, mark.index, state.stamp_ms(), state.lock_ms());
     const std::string what = "log entry " + std::to_string(mark.index.value) + " cannot be read";
     txn.note({Code::kContradiction, what});
@@ -296,7 +294,7 @@ Result<Answer> apply_membership(Staging& staging, const EntryMark& mark,
     if (!members.ParseFromString(entry.payload()) || !raft::members_from(members)) {
         return apply_unreadable(staging, mark);
     }
-    TRY_ASSIGN(auto state, read_applied(staging));
+    TRY_ASSIGN(auto state, applied(staging));
     Txn txn(staging, mark.index, state.stamp_ms(), state.lock_ms());
     for (const std::string& id : members.lost()) {
         proto::RemoveNode lost;
@@ -328,7 +326,8 @@ Result<void> check_known(const Staging& staging, const Command& command, const E
     if (needed <= staging.level() && !has_unknown_body) return {};
     std::string release = command.raise_level().release();
     if (release.empty()) {
-        TRY_ASSIGN(const auto row, staging.get(system_row("level")));
+        TRY_ASSIGN(const RowValue* const found, staging.find(system_row("level")));
+        const RowValue& row = *found;
         proto::Level level;
         if (row && level.ParseFromString(*row)) release = level.release();
     }
@@ -352,7 +351,7 @@ proto::Answer refuse(Answer::Status status, std::string detail) {
 }
 
 Result<Answer> apply(Staging& staging, const EntryMark& mark, const Command& command) {
-    TRY_ASSIGN(auto state, read_applied(staging));
+    TRY_ASSIGN(auto state, applied(staging));
     // Cluster time never goes back, whatever a command says.
     const std::uint64_t stamp = command.stamp_ms() > kMaxStampMs
                                     ? state.stamp_ms()
@@ -398,8 +397,15 @@ Result<Answer> apply_entry(Staging& staging, const proto::Entry& entry,
     return apply(staging, mark, *command);
 }
 
-Result<proto::Applied> applied(const kv::Store& store) { return read_applied(store); }
-Result<proto::Applied> applied(const Staging& staging) { return read_applied(staging); }
+Result<proto::Applied> applied(const kv::Store& store) {
+    TRY_ASSIGN(const RowValue bytes, store.get(system_row("applied")));
+    return parse_applied(bytes);
+}
+
+Result<proto::Applied> applied(const Staging& staging) {
+    TRY_ASSIGN(const RowValue* const bytes, staging.find(system_row("applied")));
+    return parse_applied(*bytes);
+}
 
 Result<base::LogIndex> applied_index(const kv::Store& store) {
     TRY_ASSIGN(const auto state, applied(store));

@@ -127,6 +127,26 @@ TEST(ApplyCost, AWriteReadsNoMoreRowsBesideMoreUploadsOfItsKey) {
     EXPECT_EQ(reads_of_write_beside(1), reads_of_write_beside(100));
 }
 
+TEST(ApplyCost, ABatchReadsEachRowOnceAndSeesItsOwnChanges) {
+    BareReplica replica;
+    std::uint64_t reads = 0;
+    CountingStore store(&replica.store(), &reads);
+    Staging staging(store);
+    const auto value_of = [&staging] { return *staging.find("row").value(); };
+    EXPECT_EQ(value_of(), std::nullopt);
+    EXPECT_EQ(value_of(), std::nullopt);
+    staging.take({{"row", "one"}});
+    EXPECT_EQ(value_of(), "one");
+    EXPECT_EQ(staging.snapshot().value()->get("row").value(), "one");
+    EXPECT_EQ(value_of(), "one");
+    EXPECT_EQ(reads, 2U);  // one is that of the snapshot
+    ASSERT_TRUE(staging.write());
+    const auto batch = store.batch();
+    batch->put("row", "two");
+    ASSERT_TRUE(store.write(*batch));
+    EXPECT_EQ(value_of(), "two");
+}
+
 // Of the rise to level 8, a step of its count, a user's quota, and a write under that quota.
 std::vector<std::uint64_t> reads_of_quota(std::uint64_t buckets) {
     BareReplica replica;

@@ -19,22 +19,26 @@ constexpr std::size_t kMostRemembered = 8192;
 constexpr std::size_t kMostScansRemembered = 16;  // each changed row is compared with all of them
 }  // namespace
 
-Result<std::optional<std::string>> Txn::get(const std::string& row) const {
+Result<const RowValue*> Txn::find(const std::string& row) const {
     HAMSTER_ASSERT(!row.empty());
-    if (const auto change = changes_.find(row); change != changes_.end()) {
-        return change->second;
-    }
-    if (whole_ != nullptr) return whole_->get(row);
-    const auto known = read_.find(row);
-    if (known != read_.end()) return known->second;
-    TRY_ASSIGN(auto value, staging_.get(row));
-    read_.emplace(row, value);
-    return value;
+    if (const auto change = changes_.find(row); change != changes_.end()) return &change->second;
+    return whole_ != nullptr ? whole_->find(row) : find_before(row);
+}
+
+Result<const RowValue*> Txn::find_before(const std::string& row) const {
+    static const RowValue kNoRow;
+    if (const auto known = read_.find(row); known != read_.end()) return &known->second;
+    return was_scanned(row) ? &kNoRow : staging_.find(row);
+}
+
+Result<std::optional<std::string>> Txn::get(const std::string& row) const {
+    TRY_ASSIGN(const RowValue* const value, find(row));
+    return *value;
 }
 
 Result<bool> Txn::exists(const std::string& row) const {
-    TRY_ASSIGN(const auto value, get(row));
-    return value.has_value();
+    TRY_ASSIGN(const RowValue* const value, find(row));
+    return value->has_value();
 }
 
 void Txn::put(std::string row, const google::protobuf::MessageLite& message) {
@@ -49,10 +53,7 @@ void Txn::erase_range(std::string from, std::string to) {
     ranges_.push_back({std::move(from), std::move(to)});
 }
 
-Result<std::shared_ptr<const kv::Snapshot>> Txn::rows_before() const {
-    TRY(staging_.write());
-    return staging_.store().snapshot();
-}
+Result<std::shared_ptr<const kv::Snapshot>> Txn::rows_before() const { return staging_.snapshot(); }
 
 Result<std::vector<Txn::Row>> Txn::scan(std::string_view from, std::string_view to,
                                         std::size_t limit) const {
@@ -82,12 +83,8 @@ Result<std::uint64_t> Txn::change_of_sum() const {
     std::uint64_t change = 0;
     for (const auto& [row, value] : changes_) {
         if (!is_counted(row)) continue;
-        const auto known = read_.find(row);
-        std::optional<std::string> looked_up;
-        if (known == read_.end() && !was_scanned(row)) {
-            TRY_ASSIGN(looked_up, staging_.get(row));
-        }
-        const auto& before = known == read_.end() ? looked_up : known->second;
+        TRY_ASSIGN(const RowValue* const found, find_before(row));
+        const RowValue& before = *found;
         if (before) change -= sum_of_row(row, *before);
         if (value) change += sum_of_row(row, *value);
     }
@@ -118,12 +115,8 @@ Result<void> Txn::tell_census() const {
     auto change = changes_.lower_bound(std::string_view(&kTable, 1));
     for (; change != changes_.end() && change->first.front() == kTable; ++change) {
         const auto& [row, after] = *change;
-        if (const auto known = read_.find(row); known != read_.end()) {
-            census->note_change(row, known->second, after);
-            continue;
-        }
-        TRY_ASSIGN(const auto before, staging_.get(row));
-        census->note_change(row, before, after);
+        TRY_ASSIGN(const RowValue* const before, find_before(row));
+        census->note_change(row, *before, after);
     }
     return {};
 }

@@ -43,7 +43,8 @@ class Txn {
     // kContradiction when the row does not parse.
     template <class Message>
     [[nodiscard]] Result<std::optional<Message>> load(const std::string& row) const {
-        TRY_ASSIGN(auto bytes, get(row));
+        TRY_ASSIGN(const RowValue* const found, find(row));
+        const RowValue& bytes = *found;
         if (!bytes) return std::nullopt;
         Message message;
         if (!message.ParseFromString(*bytes)) return contradiction(row);
@@ -115,6 +116,10 @@ class Txn {
           lock_ms_(whole->lock_ms_),
           whole_(whole) {}
     void join();
+    // Never null; valid until the next change or scan.
+    [[nodiscard]] Result<const RowValue*> find(const std::string& row) const;
+    // The same as it was before this command.
+    [[nodiscard]] Result<const RowValue*> find_before(const std::string& row) const;
     Result<void> tell_census() const;
     [[nodiscard]] bool was_scanned(std::string_view row) const;
 
@@ -128,7 +133,7 @@ class Txn {
     std::uint64_t lock_ms_;
     Txn* whole_ = nullptr;
     Changes changes_;
-    mutable Changes read_;                // of the rows as they were, for the sum
+    mutable Changes read_;                // by scans: they need not be looked up again
     mutable std::vector<Range> scanned_;  // what read_ lacks of these was not there
     std::vector<Range> ranges_;
     Noted noted_;

@@ -42,18 +42,23 @@ Proposer::Proposer(ReplicaContext* context, Parts parts, base::Metrics* metrics)
       queue_(metrics->gauge("hamster_meta_apply_queue", "Proposals not answered yet.")),
       slots_(kMaxProposalsInFlight) {}
 
+// The caller's loop makes the bytes: there are many of those, and only one control loop.
 Task<Result<Answer>> Proposer::propose(Command command) {
+    Proposal proposal(std::move(command));
+    if (!base::planted(base::Bug::kUnreadString) && !proposal.is_readable()) {
+        co_return fail(Code::kInvalid, "the command cannot be read back");
+    }
     co_return co_await runtime::run_on(context_->control->executor,
-                                       propose_counted(std::move(command)));
+                                       propose_counted(std::move(proposal)));
 }
 
-Task<Result<Answer>> Proposer::propose_counted(Command command) {
+Task<Result<Answer>> Proposer::propose_counted(Proposal proposal) {
     if (!context_->gate.is_open()) co_return std::unexpected(kStopping);
     context_->gate.enter();
     queue_.add(1);
     const runtime::Time start = context_->now();
     co_await slots_.acquire(1);
-    auto answer = co_await propose_until_known(std::move(command));
+    auto answer = co_await propose_until_known(&proposal);
     const bool is_full = !answer && answer.error().code == Code::kNoSpace;
     if (is_full) co_await parts_.checkpointer->make_room();
     slots_.release(1);
@@ -70,8 +75,8 @@ std::optional<Error> Proposer::obstacle() const {
     return Error{Code::kIo, "the metadata takes no writes: " + failure->context};
 }
 
-std::optional<Error> Proposer::obstacle_in(const Command& command) const {
-    const std::uint32_t needed = level_needed_by(command);
+std::optional<Error> Proposer::obstacle_in(const Proposal& proposal) const {
+    const std::uint32_t needed = proposal.level();
     if (needed <= parts_.applier->level() || base::planted(base::Bug::kLevelTooEarly)) {
         return std::nullopt;
     }
@@ -83,18 +88,18 @@ std::optional<Error> Proposer::obstacle_in(const Command& command) const {
 }
 
 // Retried under one request id, so that it happens once however often it is asked for.
-Task<Result<Answer>> Proposer::propose_until_known(Command command) {
-    if (command.request_id().empty()) {
+Task<Result<Answer>> Proposer::propose_until_known(Proposal* proposal) {
+    if (!proposal->has_request_id()) {
         const auto id = mint_request_id(parts_.clock->stamp_now(),
                                         context_->control->random.id<base::RequestId>());
-        command.set_request_id(std::string(id.view()));
+        proposal->set_request_id(std::string(id.view()));
     }
     const runtime::Time deadline = context_->now() + kProposeFor;
     bool may_have_happened = false;
     bool may_make_room = context_->options.make_room != nullptr;
     Micros pause{0};
     for (;;) {
-        auto answer = co_await attempt(&command);
+        auto answer = co_await attempt(proposal);
         if (answer) co_return answer;
         const Error error = answer.error();
         if (error.code == Code::kNoSpace && std::exchange(may_make_room, false)) {
@@ -113,48 +118,36 @@ Task<Result<Answer>> Proposer::propose_until_known(Command command) {
     }
 }
 
-// `command` lives in the frame that awaits this.
-Task<Result<Answer>> Proposer::attempt(Command* command) {
+// `proposal` lives in the frame that awaits this.
+Task<Result<Answer>> Proposer::attempt(const Proposal* proposal) {
     if (auto error = obstacle()) co_return std::unexpected(*error);
-    if (auto error = obstacle_in(*command)) co_return std::unexpected(*error);
+    if (auto error = obstacle_in(*proposal)) co_return std::unexpected(*error);
     const raft::Core& core = context_->driver->core();
     if (core.role() == raft::Role::kLeader) {
-        auto answer = co_await propose_as_leader(command);
+        auto answer = co_await propose_as_leader(proposal);
         co_return answer;
     }
     const base::NodeId leader = core.leader();
     if (leader.is_zero()) co_return fail(Code::kUnavailable, context_->driver->why_no_leader());
-    auto answer = co_await propose_elsewhere(leader, command->SerializeAsString());
+    auto answer = co_await propose_elsewhere(leader, proposal->unstamped());
     co_return answer;
 }
 
-Task<Result<Answer>> Proposer::propose_as_leader(Command* command) {
+Task<Result<Answer>> Proposer::propose_as_leader(const Proposal* proposal) {
     // Before it is stamped: stamps are in the order of the log.
-    auto admitted = co_await context_->driver->wait_for_followers(command->ByteSizeLong());
+    auto admitted = co_await context_->driver->wait_for_followers(proposal->body_bytes());
     CO_TRY(admitted);
     // A new leader has only its own clock until it has heard a majority.
     if (!context_->driver->knows_cluster_time()) {
         co_return fail(Code::kUnavailable, "the leader does not know the time yet");
     }
-    command->set_stamp_ms(parts_.clock->next_stamp());
-    if (parts_.applier->level() >= kCountsLockTimeFrom) {
-        command->set_steady_ms(parts_.clock->steady_now());
-    }
-    const std::uint32_t needed = level_needed_by(*command);
-    command->set_level(needed == kFirstLevel ? 0 : needed);
-    std::string payload = command->SerializeAsString();
-    // The next attempt may go to another leader, who sets these.
-    command->clear_stamp_ms();
-    command->clear_steady_ms();
-    command->clear_level();
+    const std::uint64_t stamp_ms = parts_.clock->next_stamp();
+    const bool counts_lock_time = parts_.applier->level() >= kCountsLockTimeFrom;
+    std::string payload =
+        proposal->stamped(stamp_ms, counts_lock_time ? parts_.clock->steady_now() : 0);
     if (payload.size() > kMaxCommandBytes) {
         co_return fail(Code::kTooLarge,
                        "a change of the metadata of " + std::to_string(payload.size()) + " bytes");
-    }
-    // What is committed must be applied by everybody: nothing enters the log that cannot be read.
-    const bool is_checked = !base::planted(base::Bug::kUnreadString);
-    if (is_checked && !decode_command(base::as_bytes(payload))) {
-        co_return fail(Code::kInvalid, "the command cannot be read back");
     }
     auto placed = co_await context_->driver->propose(std::move(payload));
     CO_TRY_ASSIGN(const raft::Tail at, placed);
@@ -209,16 +202,15 @@ void Proposer::note_leader() {
 
 Task<Result<std::string>> Proposer::serve(std::string payload) {
     auto command = decode_command(base::as_bytes(payload));
-    if (command && !is_known(*command)) {
-        command = fail(Code::kInvalid, "a command of a later release");
-    }
+    std::optional<Proposal> proposal;
+    if (command && is_known(*command)) proposal.emplace(std::move(*command));
     Result<Answer> answer = fail(Code::kInvalid, "a command that cannot be read");
     if (auto error = obstacle()) {
         answer = fail(Code::kUnavailable, error->context);  // another node may lead soon
-    } else if (auto odd = command ? obstacle_in(*command) : std::nullopt) {
+    } else if (auto odd = proposal ? obstacle_in(*proposal) : std::nullopt) {
         answer = std::unexpected(*odd);
-    } else if (command) {
-        answer = co_await propose_as_leader(&*command);
+    } else if (proposal) {
+        answer = co_await propose_as_leader(&*proposal);
     }
     CO_TRY(answer);
     co_return answer->SerializeAsString();

@@ -11,6 +11,7 @@
 
 #include "base/metrics.h"
 #include "meta/replica/applier.h"
+#include "meta/replica/proposal.h"
 
 namespace hamster::meta {
 
@@ -40,16 +41,16 @@ class Proposer {
         runtime::Event done;
     };
 
-    runtime::Task<Result<proto::Answer>> propose_counted(proto::Command command);
-    runtime::Task<Result<proto::Answer>> propose_until_known(proto::Command command);
-    runtime::Task<Result<proto::Answer>> attempt(proto::Command* command);
-    runtime::Task<Result<proto::Answer>> propose_as_leader(proto::Command* command);
+    runtime::Task<Result<proto::Answer>> propose_counted(Proposal proposal);
+    runtime::Task<Result<proto::Answer>> propose_until_known(Proposal* proposal);
+    runtime::Task<Result<proto::Answer>> attempt(const Proposal* proposal);
+    runtime::Task<Result<proto::Answer>> propose_as_leader(const Proposal* proposal);
     runtime::Task<Result<proto::Answer>> propose_elsewhere(base::NodeId leader, std::string bytes);
     runtime::Task<void> forward(std::shared_ptr<Forwarded> forwarded, std::string bytes);
     // Why this node takes no command at all.
     [[nodiscard]] std::optional<Error> obstacle() const;
     // Why not all members could apply this one.
-    [[nodiscard]] std::optional<Error> obstacle_in(const proto::Command& command) const;
+    [[nodiscard]] std::optional<Error> obstacle_in(const Proposal& proposal) const;
 
     ReplicaContext* context_;
     Parts parts_;

@@ -193,13 +193,29 @@ std::uint32_t level_by_rules(const google::protobuf::Message& message,
     return needed;
 }
 
+// By Command::body_case(): the rules of that body and of the fields that all commands have.
+std::map<int, std::vector<LevelRule>> rules_by_body() {
+    const Descriptor& command = *proto::Command::descriptor();
+    const std::vector<LevelRule> all =
+        LevelRuleMaker().rules_of(command, {".Command", kFirstLevel, std::nullopt});
+    std::map<int, std::vector<LevelRule>> by_body;
+    by_body[proto::Command::BODY_NOT_SET] = {};
+    for (int i = 0; i < command.field_count(); ++i) by_body[command.field(i)->number()] = {};
+    for (auto& [body, rules] : by_body) {
+        for (const LevelRule& rule : all) {
+            const bool is_body = rule.field->real_containing_oneof() != nullptr;
+            if (!is_body || rule.field->number() == body) rules.push_back(rule);
+        }
+    }
+    return by_body;
+}
+
 }  // namespace
 
 std::uint32_t level_needed_by(const proto::Command& command) {
     if (command.has_raise_level()) return kFirstLevel;  // it ends the level that it is made in
-    static const std::vector<LevelRule> kRules = LevelRuleMaker().rules_of(
-        *proto::Command::descriptor(), {".Command", kFirstLevel, std::nullopt});
-    return level_by_rules(command, kRules);
+    static const std::map<int, std::vector<LevelRule>> kRules = rules_by_body();
+    return level_by_rules(command, kRules.at(command.body_case()));
 }
 
 }  // namespace hamster::meta
