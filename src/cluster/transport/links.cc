@@ -45,6 +45,14 @@ std::optional<objects::RemoteMethod> remote_method_of(rpc::Method method) {
     return static_cast<objects::RemoteMethod>(number - kRemoteBase);
 }
 
+Task<Result<base::Parcel>> serve_body(objects::ShardServer* server, NodeId from, rpc::Method method,
+                                      base::Parcel request) {
+    const auto what = remote_method_of(method);
+    if (!what) co_return fail(Code::kUnsupported, "this version does not know the request");
+    if (server == nullptr) co_return std::unexpected(kNotReady);
+    co_return co_await server->serve_slice(from, *what, std::move(request));
+}
+
 }  // namespace
 
 Links::Links(runtime::World* control, const Loops& loops, NodeId self, Credentials credentials,
@@ -69,7 +77,7 @@ Links::Links(runtime::World* control, const Loops& loops, NodeId self, Credentia
     bodies_ = std::make_unique<rpc::BodyLinks>(
         control, peers_.get(), loops.io, loops.most_links,
         [this](NodeId from, rpc::Method method, base::Parcel request) {
-            return serve_body(from, method, std::move(request));
+            return serve_body(shard_server_, from, method, std::move(request));
         });
 }
 
@@ -224,14 +232,6 @@ Task<Result<base::Parcel>> Links::await_body(std::shared_ptr<rpc::Connection> li
     const bool is_silent = !answer && answer.error().code == Code::kTimeout;
     if (is_silent || link->is_open()) note_up(link->peer(), !is_silent);
     co_return answer;
-}
-
-Task<Result<base::Parcel>> Links::serve_body(NodeId from, rpc::Method method,
-                                             base::Parcel request) {
-    const auto what = remote_method_of(method);
-    if (!what) co_return fail(Code::kUnsupported, "this version does not know the request");
-    if (shard_server_ == nullptr) co_return std::unexpected(kNotReady);
-    co_return co_await shard_server_->serve_slice(from, *what, std::move(request));
 }
 
 void Links::note_up(NodeId node, bool is_up) {

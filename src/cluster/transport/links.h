@@ -139,8 +139,6 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
                                                     std::string payload, runtime::Time deadline);
     runtime::Task<Result<base::Parcel>> await_body(std::shared_ptr<rpc::Connection> link,
                                                    runtime::Task<Result<base::Parcel>> call);
-    runtime::Task<Result<base::Parcel>> serve_body(NodeId from, rpc::Method method,
-                                                   base::Parcel request);
     void note_up(NodeId node, bool is_up);
     [[nodiscard]] std::optional<rpc::Sought> describe(const NodeId& node) const;
 
