@@ -6,7 +6,7 @@ SEED ?= 1
 export JOBS PREFIX DESTDIR
 
 .PHONY: help tools setup build run check test test-full test-unit test-sim test-e2e test-console test-compat test-asan test-tsan test-arm64
-.PHONY: bench bench-size lint lint-quick format reference pictures fuzz sim dist install uninstall clean
+.PHONY: bench bench-all bench-size lint lint-quick format reference pictures fuzz sim dist install uninstall clean
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -50,10 +50,13 @@ test-tsan: tools ## threaded code and a real cluster under TSan
 test-arm64: tools ## the cross build for arm64, under qemu
 	@scripts/test arm64
 
-bench: setup ## measure everything and write the figures into docs/internals/performance.md
-	@scripts/build release hamster hamster-erasure-bench hamster-micro-bench
-	@python3 tests/bench/run.py build/release/hamster
-	@python3 tests/bench/cluster.py build/release/hamster
+bench: build ## one table: this build, the release, MinIO, Garage, SeaweedFS; options: BENCH=--help
+	@scripts/setup bench
+	@python3 tests/bench/compare.py $(BENCH)
+
+bench-all: setup bench ## also joins, erasure coding, the costs of features, and overload
+	@scripts/build release hamster-erasure-bench hamster-micro-bench
+	@python3 tests/bench/join.py build/release/hamster
 	@python3 tests/bench/erasure.py build/release/hamster
 	@python3 tests/bench/versions.py
 	@python3 tests/bench/encryption.py build/release/hamster

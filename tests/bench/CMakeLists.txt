@@ -9,7 +9,7 @@ target_compile_options(hamster-micro-bench PRIVATE ${HAMSTER_WARNINGS})
 target_link_libraries(hamster-micro-bench PRIVATE hamster_access hamster_s3 benchmark::benchmark ext_malloc)
 set_target_properties(hamster-micro-bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 
-# The erasure code beside ISA-L; tests/bench/run.py runs it.
+# The erasure code beside ISA-L; tests/bench/erasure.py runs it.
 add_executable(hamster-erasure-bench EXCLUDE_FROM_ALL erasure_bench.cc)
 target_compile_options(hamster-erasure-bench PRIVATE ${HAMSTER_WARNINGS})
 target_link_libraries(hamster-erasure-bench PRIVATE hamster_erasure benchmark::benchmark ext_isal

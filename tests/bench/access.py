@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures what policies cost on one node: judging alone, and small GETs with and without them.
 
-usage: tests/bench/access.py BINARY        (part of make bench)
+usage: tests/bench/access.py BINARY        (part of make bench-all)
 Prints the table and writes its section of docs/internals/performance.md.
   BENCH_QUICK=1     a short run, to see that everything works; the document stays as it is
 Exit code 0 when everything could be measured; a promise that is missed is no failure.

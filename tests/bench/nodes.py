@@ -7,7 +7,6 @@ import os
 import shutil
 import signal
 import socket
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -113,10 +112,6 @@ class Cluster:
                 raise RuntimeError(f"{count} members expected: {members}")
             time.sleep(0.1)
 
-    def leader(self):
-        name = next(m["node"] for m in self.nodes[0].members() if m["leader"])
-        return next(n for n in self.nodes if n.name == name)
-
     def __exit__(self, *_):
         for node in reversed(self.nodes):
             node.stop()
@@ -124,18 +119,8 @@ class Cluster:
             shutil.rmtree(self.root)
 
 
-def bench_words(node, mode, flags):
-    return [BINARY, "bench", mode, "-json", "-endpoint", f"http://{node.s3}", *map(str, flags)]
-
-
-def begin_bench(node, mode, *flags):
-    """A load to be ended by whoever began it."""
-    return subprocess.Popen(bench_words(node, mode, flags), env=ENV, stdout=subprocess.PIPE,
-                            stderr=subprocess.STDOUT, text=True)
-
-
 def bench(node, mode, *flags):
-    words = bench_words(node, mode, flags)
+    words = [BINARY, "bench", mode, "-json", "-endpoint", f"http://{node.s3}", *map(str, flags)]
     run = subprocess.run(words, env=ENV, capture_output=True, text=True, check=False)
     if run.returncode != 0:
         raise RuntimeError(f"{' '.join(words[1:])}: {run.stderr.strip()} {run.stdout[-500:]}")
@@ -147,16 +132,8 @@ def say(text):
     print(f"{time.strftime('%H:%M:%S')} {text}", file=sys.stderr, flush=True)
 
 
-def rate(report):
-    return report["requests_per_second"]
-
-
 def latency(report):
     return {name: us / 1000 for name, us in report["latency_us"].items()}
-
-
-def median_of(values):
-    return statistics.median(values)
 
 
 def write_section(program, text):

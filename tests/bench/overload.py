@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures one node under more load than it can take. Part of make bench.
+"""Measures one node under more load than it can take. Part of make bench-all.
 
 Each part prints its figures and keeps them in build/bench/overload/. The parts:
   flood         1 MiB PUTs of one user from 1,500 connections, beside small requests of another

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures a key with many versions, and many objects of which some expire, on one node.
 
-usage: tests/bench/versions.py      (part of make bench; needs a release build)
+usage: tests/bench/versions.py      (part of make bench-all; needs a release build)
 Prints the tables and writes its section of docs/internals/performance.md.
   BENCH_QUICK=1     a short run, to see that everything works; the document stays as it is
 Exit code 0 when everything could be measured.

@@ -1,0 +1,104 @@
+"""The table and the chart of `make bench`, from made-up results."""
+
+import os
+import sys
+from xml.etree import ElementTree
+
+import pytest
+from hamster_process import ROOT
+
+sys.path.append(os.path.join(ROOT, "tests", "bench"))
+
+import compare
+import compare_chart
+import compare_rows as rows
+import compare_table as table
+
+
+def turns(*rates, cpu_us=100):
+    return {"turns": [{"rate": rate, "cpu_us": cpu_us, "refused": 0} for rate in rates]}
+
+
+@pytest.fixture
+def results():
+    """Hamster is twice as fast as everything else."""
+
+    def cell(row, speed):
+        if row.mode == rows.MEMORY:
+            return {"bytes": 600 * rows.MIB // speed}
+        if row.mode == rows.REPAIR:
+            return {"mib_per_s": 50 * speed, "p99_before_ms": 10, "p99_during_ms": 40 / speed}
+        return turns(*[100 * speed] * 3)
+
+    made = {
+        row.key: {store: cell(row, 2 if store == rows.TODAY else 1) for store in row.stores}
+        for row in rows.ROWS
+    }
+    return made | {key: {rows.MACHINE: {"rate": 50}} for key in rows.LIMITS}
+
+
+def line(results, work):
+    return next(line for line in table.lines(results) if line.work == work)
+
+
+def drawn(results):
+    return [element.text for element in ElementTree.fromstring(compare_chart.draw(results))]
+
+
+def test_ratios_are_taken_turn_by_turn(results):
+    results["one-get-4KiB"] |= {
+        "hamster": turns(1000, 3000, 4000, cpu_us=50),
+        "release": turns(500, 3000, 2000, cpu_us=150),
+    }
+    shown = line(results, "GET 4 KiB").texts(with_aim=False)
+    assert shown[1:6] == ["3,000/s", "2,000/s", "2.00x", "50.0 us", "3.00x"]
+
+
+def test_each_kind_of_row_has_its_figures_and_its_aim(results):
+    results["one-put-64MiB"] |= {"hamster": turns(5, cpu_us=100_000), "release": turns(5)}
+    assert line(results, "PUT 64 MiB").aim == "1.6x: missed"
+    results["one-put-64MiB"]["release"] = turns(5, cpu_us=200_000)
+    for work, today, release, aim in [
+        ("PUT 64 MiB", "320 MiB/s", "320 MiB/s", "1.6x: met in CPU time"),
+        ("the same, compared with one node", "2.00x", "1.00x", "0.85x: met"),
+        ("memory, 256 PUTs of 1 GiB", "300 MiB", "600 MiB", "512 MiB: met"),
+        ("repair of a lost node", "100 MiB/s", "50.0 MiB/s", "3x: missed"),
+        ("p99 of clients, compared with before", "2.00x", "4.00x", "1.5x: missed"),
+        ("disk: durable writes of 8 MiB", "400 MiB/s", "", ""),
+    ]:
+        found = line(results, work)
+        assert (found.today, found.release, found.aim) == (today, release, aim)
+
+
+def test_the_page_has_one_table_and_says_who_does_not_sync(results):
+    lines = [text for text in compare.section(results).splitlines() if text.startswith("|")]
+    assert len({text.count("|") for text in lines}) == 1
+    assert lines[0].endswith("| MinIO | Garage (no sync) | SeaweedFS (no sync) |")
+    assert drawn(results).count("does not sync") == 2
+
+
+def test_the_chart_shows_where_hamster_loses(results):
+    assert not [text for text in drawn(results) if text and text.startswith("▼")]
+    results["six-get-64MiB"]["minio"] = turns(400)
+    results["one-put-1MiB"]["garage"] = turns(200.1)
+    assert {"▼ 0.50×", "25,600 MiB/s", "▼ 0.99×"} <= set(drawn(results))
+
+
+def test_what_failed_or_is_missing_is_not_left_out(results):
+    results["one-put-4KiB"] |= {"hamster": {"failed": "no <disk>"}, "garage": {"failed": "500"}}
+    assert table.is_complete(results)
+    del results["one-put-4KiB"]["minio"]
+    assert not table.is_complete(results)
+    found = line(results, "PUT 4 KiB")
+    assert (found.today, found.ratio) == ("failed", "")
+    assert found.others == ("not measured", "failed", "100/s")
+    assert "`one-put-4KiB`, hamster: failed: `no <disk>`" in compare.section(results)
+    assert drawn(results).count("failed") == 2
+    assert "not measured" in table.table({}, is_for_terminal=True)
+    assert "not measured" in drawn({})
+
+
+def test_no_row_is_measured_behind_one_that_writes():
+    batches = list(compare.batches(rows.ROWS))
+    assert sorted(row.key for batch in batches for row in batch) == sorted(r.key for r in rows.ROWS)
+    assert all(row.only_reads for batch in batches for row in batch[:-1])
