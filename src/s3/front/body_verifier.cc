@@ -206,7 +206,6 @@ runtime::Task<S3Result<>> BodyVerifier::verify() {
     for (crypto::Digest& digest : digests_) values_.emplace_back(digest.kind(), digest.finish());
     if (lane_) {
         crypto::LaneDigests both = co_await lane_->finish();
-        lane_.reset();
         md5_ = std::move(both.md5);
         if (!both.sha256.empty()) {
             values_.emplace_back(crypto::DigestKind::kSha256, std::move(both.sha256));

@@ -16,6 +16,7 @@ namespace {
 constexpr std::size_t kBatchBytes = 128 * 1024;
 // Then a job queues again: others wait for the same threads.
 constexpr int kBatchesPerJob = 16;
+constexpr runtime::Micros kLingerStep = std::chrono::milliseconds(3);
 
 }  // namespace
 
@@ -34,6 +35,7 @@ struct DigestBatcher::Body {
     std::list<std::shared_ptr<Body>>::iterator place;  // in bodies_, while it has pieces
     Wait wait = Wait::kNothing;
     bool is_taken = false;  // by a batch, which reads the first piece
+    bool is_hashed = false;
     bool is_closed = false;
 };
 
@@ -67,9 +69,21 @@ void DigestBatcher::add(const std::shared_ptr<Body>& body, base::Buffer piece) {
     start_job_if_needed(std::move(lock), body->pool);
 }
 
+bool DigestBatcher::may_linger(const Body& body) {
+    const std::lock_guard lock(mutex_);
+    return !body.pieces.empty() && hashed_ >= kDiskQueue && bodies_.size() < kernel_->lanes;
+}
+
+void DigestBatcher::note_hashed(Body& body) {
+    const std::lock_guard lock(mutex_);
+    body.is_hashed = true;
+    --open_;
+    ++hashed_;
+}
+
 void DigestBatcher::close(const std::shared_ptr<Body>& body) {
     const std::lock_guard lock(mutex_);
-    --open_;
+    --(body->is_hashed ? hashed_ : open_);
     body->is_closed = true;
     body->wait = Wait::kNothing;
     while (!body->is_taken && !body->pieces.empty()) drop_piece(*body);
@@ -81,8 +95,8 @@ bool DigestBatcher::has_come(const Body& body, Wait wait) const {
 }
 
 bool DigestBatcher::is_due(const Body& body) const {
-    return body.wait != Wait::kNothing || body.memory_bytes >= kDueBytes || open_ == 1 ||
-           memory_bytes_ >= kSharedBytes;
+    return body.wait != Wait::kNothing || body.memory_bytes >= kDueBytes ||
+           (open_ == 1 && hashed_ < kDiskQueue) || memory_bytes_ >= kSharedBytes;
 }
 
 // As few as have a lane for each body that is due.
@@ -179,7 +193,7 @@ void DigestBatcher::give_back(const Batch& batch, std::size_t hashed_bytes) {
 }
 
 DigestLane::DigestLane(runtime::World* world, std::shared_ptr<DigestBatcher> batcher)
-    : batcher_(std::move(batcher)), body_(batcher_->open(world)) {}
+    : clock_(&world->clock), batcher_(std::move(batcher)), body_(batcher_->open(world)) {}
 
 DigestLane::~DigestLane() { batcher_->close(body_); }
 
@@ -202,9 +216,15 @@ runtime::Task<void> DigestLane::update(base::Bytes bytes) {
 }
 
 runtime::Task<crypto::LaneDigests> DigestLane::finish() {
+    for (runtime::Micros waited{0};
+         waited < DigestBatcher::kLongestLinger && batcher_->may_linger(*body_);
+         waited += kLingerStep) {
+        co_await clock_->sleep(kLingerStep);
+    }
     while (batcher_->must_wait(*body_, DigestBatcher::Wait::kEnd)) {
         co_await body_->has_come.wait();
     }
+    batcher_->note_hashed(*body_);
     co_return crypto::finish_lane(*batcher_->kernel_, body_->state, base::as_bytes(tail_), length_);
 }
 

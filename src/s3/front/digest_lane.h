@@ -2,10 +2,11 @@
 // SHA-256, where that comes with it. Several bodies at once cost little more than one
 // (crypto/lanes.h), so the bodies of all loops are hashed in batches.
 //
-// Bytes wait for company, but a reader never does. A body is *due* when its reader waits, when it
-// has much waiting, or when it is the only one. Then a batch runs at once, and fills its other
-// lanes with what other bodies have waiting. So there is no timer, and a slow client holds up
-// nobody. The bytes of a body are hashed in order, by one batch at a time.
+// Bytes wait for company. A body is *due* when its reader waits, when it has much waiting, or when
+// it is the only one. Then a batch runs at once, and fills its other lanes with what other bodies
+// have waiting. So a slow client holds up nobody. A reader waits for company only at the end of its
+// body, briefly, and only while it would otherwise queue for the disk. The bytes of a body are
+// hashed in order, by one batch at a time.
 #pragma once
 
 #include <cstddef>
@@ -34,6 +35,9 @@ class DigestBatcher : public std::enable_shared_from_this<DigestBatcher> {
     // With so much waiting, a body is due. Bodies are read in bursts, as the disk takes them, and
     // this must be more than a burst for them to meet.
     static constexpr std::size_t kDueBytes = 8 * kPieceBytes;
+    // With so many bodies hashed and not yet stored, the next one is in no hurry.
+    static constexpr std::size_t kDiskQueue = 8;
+    static constexpr runtime::Micros kLongestLinger = std::chrono::milliseconds(12);
 
     explicit DigestBatcher(const crypto::LaneKernel* kernel) : kernel_(kernel) {}
 
@@ -51,6 +55,8 @@ class DigestBatcher : public std::enable_shared_from_this<DigestBatcher> {
     // True: the reader gets a signal when that has come.
     bool must_wait(Body& body, Wait wait);
     void add(const std::shared_ptr<Body>& body, base::Buffer piece);
+    bool may_linger(const Body& body);
+    void note_hashed(Body& body);
     void close(const std::shared_ptr<Body>& body);
 
     void start_job_if_needed(std::unique_lock<std::mutex> lock, runtime::BlockingPool* pool);
@@ -69,6 +75,7 @@ class DigestBatcher : public std::enable_shared_from_this<DigestBatcher> {
     std::mutex mutex_;
     std::list<std::shared_ptr<Body>> bodies_;  // those with pieces; first who has waited longest
     std::size_t open_ = 0;                     // bodies, with pieces or without
+    std::size_t hashed_ = 0;  // bodies that are open no more, and whose lane still lives
     std::size_t memory_bytes_ = 0;
     std::size_t jobs_ = 0;  // on the pool, running or not
 };
@@ -92,10 +99,11 @@ class DigestLane {
 
     // Waits only while this body has no room for another piece.
     runtime::Task<void> update(base::Bytes bytes);
-    // Of all that was given. The last call.
+    // Of all that was given. The last call. The lane should live until the body is stored.
     runtime::Task<crypto::LaneDigests> finish();
 
   private:
+    runtime::Clock* clock_;
     std::shared_ptr<DigestBatcher> batcher_;
     std::shared_ptr<DigestBatcher::Body> body_;
     std::string tail_;  // less than a block: pieces hold whole ones

@@ -132,6 +132,34 @@ TEST(DigestLane, BytesWaitForCompany) {
     EXPECT_LE(passed, 30 * kPiece);  // 96 without company
 }
 
+// Short bodies end 2 ms apart, while so many others are being stored and never get done.
+Task<void> end_behind(World* world, Batcher batcher, std::size_t stored, std::size_t ending) {
+    std::vector<std::unique_ptr<DigestLane>> lanes;
+    lanes.reserve(stored);
+    for (std::size_t i = 0; i < stored; ++i) {
+        lanes.push_back(std::make_unique<DigestLane>(world, batcher));
+        (void)co_await lanes.back()->finish();
+    }
+    std::vector<Upload> uploads(ending);
+    for (std::size_t i = 0; i < ending; ++i) {
+        uploads[i] = {.bytes = content(kPiece, i), .pause = runtime::Micros(1 + 2000 * i)};
+    }
+    co_await upload_all(world, batcher, uploads);
+}
+
+TEST(DigestLane, AnEndWaitsForCompanyOnlyBehindAQueueAndNotForEver) {
+    const auto passed = [](std::size_t stored, std::size_t ending) {
+        runtime::sim::Simulator sim(1);
+        std::size_t sum = 0;
+        in_batch = [&sum](std::size_t /*lanes*/, std::size_t bytes) { sum += bytes; };
+        sim.run(end_behind(&sim.harness(), watched_batcher(), stored, ending));
+        return sum;
+    };
+    EXPECT_EQ(passed(DigestBatcher::kDiskQueue, 4), kPiece);
+    EXPECT_GT(passed(0, 4), kPiece);
+    EXPECT_EQ(passed(DigestBatcher::kDiskQueue, 1), kPiece);
+}
+
 Task<void> give(DigestLane* lane, base::Bytes bytes) { co_await lane->update(bytes); }
 
 TEST(DigestLane, TheOnlyBodyIsHashedWhileItComes) {
