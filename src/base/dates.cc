@@ -1,8 +1,6 @@
 // Also the date formats of encoding.h. Calendar arithmetic only; nothing here reads a clock.
 #include "base/dates.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -196,37 +194,54 @@ std::optional<std::int64_t> scan_date(std::string_view text) {
     return std::nullopt;
 }
 
+// Over the two places of `out` that begin at `at`. By hand: every request prints dates, and a
+// listing prints one for every key.
+void put_two_digits(std::string& out, std::size_t at, unsigned value) {
+    out[at] = static_cast<char>('0' + value / 10);
+    out[at + 1] = static_cast<char>('0' + value % 10);
+}
+
+// The same for three numbers; each begins `step` places after the one before.
+void put_three(std::string& out, std::size_t at, std::size_t step,
+               const std::array<unsigned, 3>& values) {
+    for (const unsigned value : values) {
+        put_two_digits(out, at, value);
+        at += step;
+    }
+}
+
 }  // namespace
 
-// By hand: a listing prints one for every key.
 std::string iso8601(std::uint64_t unix_ms) {
     const Civil c = civil_of(unix_ms);
     std::string out = "0000-00-00T00:00:00.000Z";
-    const auto put = [&out](std::size_t at, std::size_t digits, std::uint64_t value) {
-        for (std::size_t i = digits; i-- > 0; value /= 10) {
-            out[at + i] = static_cast<char>('0' + value % 10);
-        }
-    };
-    put(0, 4, static_cast<std::uint64_t>(c.year));
-    put(5, 2, static_cast<std::uint64_t>(c.month));
-    put(8, 2, static_cast<std::uint64_t>(c.day));
-    put(11, 2, static_cast<std::uint64_t>(c.hour));
-    put(14, 2, static_cast<std::uint64_t>(c.minute));
-    put(17, 2, static_cast<std::uint64_t>(c.second));
-    put(20, 3, static_cast<std::uint64_t>(c.millis));
+    put_two_digits(out, 0, c.year / 100);
+    put_three(out, 2, 3, {c.year % 100, c.month, c.day});
+    put_three(out, 11, 3, {c.hour, c.minute, c.second});
+    put_two_digits(out, 20, c.millis / 10);
+    out[22] = static_cast<char>('0' + c.millis % 10);
     return out;
 }
 
 std::string http_date(std::uint64_t unix_ms) {
     const Civil c = civil_of(unix_ms);
-    return fmt::format("{}, {:02} {} {:04} {:02}:{:02}:{:02} GMT", kDays[c.weekday], c.day,
-                       kMonths[c.month - 1], c.year, c.hour, c.minute, c.second);
+    std::string out = "Day, 00 Mon 0000 00:00:00 GMT";
+    std::copy_n(kDays[c.weekday].begin(), 3, out.begin());
+    put_two_digits(out, 5, c.day);
+    std::copy_n(kMonths[c.month - 1].begin(), 3, out.begin() + 8);
+    put_two_digits(out, 12, c.year / 100);
+    put_two_digits(out, 14, c.year % 100);
+    put_three(out, 17, 3, {c.hour, c.minute, c.second});
+    return out;
 }
 
 std::string amz_date(std::uint64_t unix_ms) {
     const Civil c = civil_of(unix_ms);
-    return fmt::format("{:04}{:02}{:02}T{:02}{:02}{:02}Z", c.year, c.month, c.day, c.hour, c.minute,
-                       c.second);
+    std::string out = "00000000T000000Z";
+    put_two_digits(out, 0, c.year / 100);
+    put_three(out, 2, 2, {c.year % 100, c.month, c.day});
+    put_three(out, 9, 2, {c.hour, c.minute, c.second});
+    return out;
 }
 
 std::optional<std::uint64_t> parse_date(std::string_view text) {

@@ -1,5 +1,6 @@
 #include "base/encoding.h"
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <cstring>
@@ -86,10 +87,8 @@ std::optional<std::string> base64_value(std::string_view digits,
     return out;
 }
 
-bool is_unreserved(char c) {
-    return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' ||
-           c == '.' || c == '_' || c == '~';
-}
+constexpr std::array<std::uint8_t, 256> kUnreserved =
+    digit_table("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~");
 
 template <class T>
 void put_big_endian(std::string& out, T v) {
@@ -183,10 +182,13 @@ std::optional<std::string> base64url_decode(std::string_view text) {
 }
 
 std::string uri_encode(std::string_view text, bool keep_slash) {
-    std::string out;
-    out.reserve(text.size() + text.size() / 4);
-    for (const char c : text) {
-        if (is_unreserved(c) || (keep_slash && c == '/')) {
+    const auto stays = [keep_slash](char c) {
+        return kUnreserved[static_cast<unsigned char>(c)] != kNoDigit || (keep_slash && c == '/');
+    };
+    // Most texts have nothing to escape.
+    std::string out(text.begin(), std::ranges::find_if_not(text, stays));
+    for (const char c : text.substr(out.size())) {
+        if (stays(c)) {
             out.push_back(c);
             continue;
         }
@@ -199,9 +201,8 @@ std::string uri_encode(std::string_view text, bool keep_slash) {
 }
 
 std::optional<std::string> uri_decode(std::string_view text, bool plus_is_space) {
-    std::string out;
-    out.reserve(text.size());
-    for (std::size_t i = 0; i < text.size(); ++i) {
+    std::string out(text.substr(0, plus_is_space ? text.find_first_of("%+") : text.find('%')));
+    for (std::size_t i = out.size(); i < text.size(); ++i) {
         if (text[i] == '%') {
             if (text.size() - i < 3) return std::nullopt;
             const int value = hex_pair(text[i + 1], text[i + 2]);
@@ -216,6 +217,7 @@ std::optional<std::string> uri_decode(std::string_view text, bool plus_is_space)
 }
 
 bool is_valid_utf8(std::string_view text) {
+    while (!text.empty() && static_cast<unsigned char>(text.front()) < 0x80) text.remove_prefix(1);
     while (!text.empty()) {
         const std::size_t length = utf8_sequence(text);
         if (length == 0) return false;

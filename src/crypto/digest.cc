@@ -195,7 +195,6 @@ std::string digest_of(DigestKind kind, Bytes bytes) {
 
 std::string md5(Bytes bytes) { return digest_of(DigestKind::kMd5, bytes); }
 std::string sha1(Bytes bytes) { return digest_of(DigestKind::kSha1, bytes); }
-std::string sha256(Bytes bytes) { return digest_of(DigestKind::kSha256, bytes); }
 
 std::string combine_crc(DigestKind kind, Bytes crc_a, Bytes crc_b, std::uint64_t length_b) {
     HAMSTER_ASSERT(is_crc(kind), static_cast<int>(kind));

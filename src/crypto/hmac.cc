@@ -77,6 +77,12 @@ std::string hmac(Bytes key, Bytes bytes) {
 
 }  // namespace
 
+std::string sha256(Bytes bytes) {
+    std::string value(PlainSha256::kSize, '\0');
+    PlainSha256().end_with(bytes, std::as_writable_bytes(std::span(value)));
+    return value;
+}
+
 std::string hmac_sha1(Bytes key, Bytes bytes) { return hmac<PlainSha1>(key, bytes); }
 std::string hmac_sha256(Bytes key, Bytes bytes) { return hmac<PlainSha256>(key, bytes); }
 
