@@ -97,8 +97,17 @@ Task<Result<void>> Connection::attempt(const Request* request, Outcome* outcome)
     answered_ = http_->was_answered();
     if (!answer) co_return std::unexpected(sent ? answer.error() : sent.error());
     outcome->status = http_->head().status;
-    auto read = co_await read_body(request, outcome);
-    CO_TRY(read);
+    kept_.clear();
+    const bool is_object = request->op == Op::kGet && is_success(outcome->status);
+    while (!http_->is_answer_done()) {
+        auto piece = co_await http_->read_body();
+        CO_TRY(piece);
+        CO_TRY(take(*request, *piece, is_object, outcome));
+    }
+    const bool checks_length = is_object && (options_->path.empty() || options_->size > 0);
+    if (checks_length && outcome->bytes != options_->size) {
+        co_return fail(Code::kCorrupt, fmt::format("wrong length: {} bytes", outcome->bytes));
+    }
     const bool is_whole = sent && *sent;
     if (is_whole && is_success(outcome->status)) outcome->bytes += request->sends_object;
     if (!is_whole || !http_->is_reusable()) http_.reset();
@@ -108,10 +117,10 @@ Task<Result<void>> Connection::attempt(const Request* request, Outcome* outcome)
 Task<Result<bool>> Connection::send(const Request* request) {
     const bool has_object = request->sends_object > 0;
     head_.clear();
-    const std::string own_hash =
-        request->body.empty() ? std::string(s3::kEmptySha256) : s3::sha256_hex(request->body);
+    const std::string own_hash = request->body.empty() ? "" : s3::sha256_hex(request->body);
+    const std::string_view body_hash = own_hash.empty() ? s3::kEmptySha256 : own_hash;
     signer_->append_head(&head_, *request,
-                         has_object ? content_->sha256(request->object) : own_hash,
+                         has_object ? content_->sha256(request->object) : body_hash,
                          world_->clock.unix_ms());
     std::vector<base::Bytes> pieces = {base::as_bytes(head_)};
     if (!request->body.empty()) pieces.push_back(base::as_bytes(request->body));
@@ -136,21 +145,6 @@ Task<Result<bool>> Connection::send(const Request* request) {
         if (has_object) http_->stream().set_deadline(world_->clock.now() + kPatience);
     } while (offset < request->sends_object);
     co_return true;
-}
-
-Task<Result<void>> Connection::read_body(const Request* request, Outcome* outcome) {
-    kept_.clear();
-    const bool is_object = request->op == Op::kGet && is_success(outcome->status);
-    while (!http_->is_answer_done()) {
-        auto piece = co_await http_->read_body();
-        CO_TRY(piece);
-        CO_TRY(take(*request, *piece, is_object, outcome));
-    }
-    const bool checks_length = is_object && (options_->path.empty() || options_->size > 0);
-    if (checks_length && outcome->bytes != options_->size) {
-        co_return fail(Code::kCorrupt, fmt::format("wrong length: {} bytes", outcome->bytes));
-    }
-    co_return Result<void>{};
 }
 
 Result<void> Connection::take(const Request& request, base::Bytes content, bool is_object,

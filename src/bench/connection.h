@@ -41,7 +41,6 @@ class Connection {
     runtime::Task<Result<void>> attempt(const Request* request, Outcome* outcome);
     // False: the server has answered instead of asking for the body.
     runtime::Task<Result<bool>> send(const Request* request);
-    runtime::Task<Result<void>> read_body(const Request* request, Outcome* outcome);
     Result<void> take(const Request& request, base::Bytes content, bool is_object,
                       Outcome* outcome);
 

@@ -8,6 +8,7 @@
 #include "base/encoding.h"
 #include "bench/xml.h"
 #include "crypto/digest.h"
+#include "s3/front/request.h"
 #include "s3/wire/xml.h"
 
 namespace hamster::bench {
@@ -28,7 +29,12 @@ std::uint64_t tickets_of(const Options& options, Phase phase, std::uint64_t obje
 }  // namespace
 
 std::string key_of(const Options& options, std::uint64_t object) {
-    return fmt::format("{}{:010}", options.prefix, object);
+    constexpr std::string_view kZeros = "0000000000";
+    const std::string digits = std::to_string(object);
+    std::string key;
+    s3::append_all(key,
+                   {options.prefix, kZeros.substr(std::min(digits.size(), kZeros.size())), digits});
+    return key;
 }
 
 Plan::Plan(const Options* options, Phase phase, std::uint64_t first, std::uint64_t end)
@@ -91,8 +97,8 @@ Request Plan::on_object(Op op, std::uint64_t object) const {
     if (!options_->path.empty()) {
         request.path = options_->path;
     } else {
-        request.path =
-            "/" + options_->bucket + "/" + base::uri_encode(key_of(*options_, object), true);
+        s3::append_all(request.path, {"/", options_->bucket, "/",
+                                      base::uri_encode(key_of(*options_, object), true)});
     }
     return request;
 }

@@ -61,23 +61,18 @@ Signer::Signer(const Options& options)
       host_(options.endpoint.host_header()) {}
 
 void Signer::tell_time(std::uint64_t unix_ms) {
-    if (unix_ms / 1000 == second_) return;
+    if (key_ && unix_ms / 1000 == second_) return;
     second_ = unix_ms / 1000;
     date_ = base::amz_date(unix_ms);
     scope_ = {date_.substr(0, 8), identity_.region};
+    credential_ = identity_.access_key_id + "/" + scope_.text();
+    key_.emplace(identity_.secret, scope_);
 }
 
 void Signer::append_head(std::string* out, const Request& request, std::string_view payload_hash,
                          std::uint64_t unix_ms) {
-    *out += request.method;
-    *out += ' ';
-    *out += request.path;
-    if (!request.query.empty()) {
-        *out += '?';
-        *out += request.query;
-    }
-    *out += " HTTP/1.1\r\nhost: ";
-    *out += host_;
+    s3::append_all(*out, {request.method, " ", request.path, request.query.empty() ? "" : "?",
+                          request.query, " HTTP/1.1\r\nhost: ", host_});
     const std::uint64_t length = request.sends_object + request.body.size();
     if (length > 0 || request.method == "PUT" || request.method == "POST") {
         *out += "\r\ncontent-length: ";
@@ -100,42 +95,15 @@ void Signer::append_signature(std::string* out, const Request& request,
     const bool has_md5 = !request.content_md5.empty();
     const std::string_view names = has_md5 ? kSignedWithMd5 : kSignedHeaders;
     canonical_.clear();
-    canonical_ += request.method;
-    canonical_ += '\n';
-    canonical_ += request.path;
-    canonical_ += '\n';
-    canonical_ += request.query;
-    canonical_ += '\n';
-    if (has_md5) {
-        canonical_ += "content-md5:";
-        canonical_ += request.content_md5;
-        canonical_ += '\n';
-    }
-    canonical_ += "host:";
-    canonical_ += host_;
-    canonical_ += "\nx-amz-content-sha256:";
-    canonical_ += payload_hash;
-    canonical_ += "\nx-amz-date:";
-    canonical_ += date_;
-    canonical_ += "\n\n";
-    canonical_ += names;
-    canonical_ += '\n';
-    canonical_ += payload_hash;
-    const std::string& key = keys_.get(identity_.access_key_id, identity_.secret, scope_);
-    *out += "\r\nx-amz-content-sha256: ";
-    *out += payload_hash;
-    *out += "\r\nx-amz-date: ";
-    *out += date_;
-    *out += "\r\nauthorization: ";
-    *out += s3::kAlgorithm;
-    *out += " Credential=";
-    *out += identity_.access_key_id;
-    *out += '/';
-    *out += scope_.text();
-    *out += ", SignedHeaders=";
-    *out += names;
-    *out += ", Signature=";
-    *out += s3::sign(key, s3::string_to_sign(date_, scope_, canonical_));
+    s3::append_all(canonical_, {request.method, "\n", request.path, "\n", request.query});
+    if (has_md5) s3::append_all(canonical_, {"\ncontent-md5:", request.content_md5});
+    s3::append_all(canonical_, {"\nhost:", host_, "\nx-amz-content-sha256:", payload_hash,
+                                "\nx-amz-date:", date_, "\n\n", names, "\n", payload_hash});
+    HAMSTER_ASSERT(key_.has_value());
+    const std::string signature = key_->sign(s3::string_to_sign(date_, scope_, canonical_));
+    s3::append_all(*out, {"\r\nx-amz-content-sha256: ", payload_hash, "\r\nx-amz-date: ", date_,
+                          "\r\nauthorization: ", s3::kAlgorithm, " Credential=", credential_,
+                          ", SignedHeaders=", names, ", Signature=", signature});
 }
 
 }  // namespace hamster::bench

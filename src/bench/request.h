@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -66,11 +67,13 @@ class Signer {
     void tell_time(std::uint64_t unix_ms);
 
     s3::SigningIdentity identity_;
-    s3::SigningKeyCache keys_;
     std::string host_;
     std::uint64_t second_ = 0;
+    // These four follow from it.
     std::string date_;
     s3::Scope scope_;
+    std::string credential_;
+    std::optional<s3::SigningKey> key_;
     std::string canonical_;
 };
 

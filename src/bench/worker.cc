@@ -90,7 +90,7 @@ Task<void> Worker::serve(Member* member, Plan* plan) {
         const bool tries_again =
             !plan->measures() && outcome.is_refusal() && member->refusals < kMostTries;
         if (!tries_again) {
-            count(plan, member, *request, outcome, world_->clock.now() - start);
+            count(plan, member, *request, outcome, start);
             request.reset();
         }
         if (pause.count() > 0) co_await wait_until(world_->clock.now() + pause);
@@ -106,7 +106,7 @@ runtime::Micros Worker::pause_after(Member* member, const Plan& plan, const Outc
 }
 
 void Worker::count(Plan* plan, Member* member, const Request& request, const Outcome& outcome,
-                   runtime::Micros took) {
+                   runtime::Time start) {
     const runtime::Time now = world_->clock.now();
     const bool is_early = now < span_.counts_from;
     if (is_early && outcome.is_refusal()) return;
@@ -133,7 +133,7 @@ void Worker::count(Plan* plan, Member* member, const Request& request, const Out
         return;
     }
     tally_.latency_us[static_cast<std::size_t>(request.op)].record(
-        static_cast<std::uint64_t>(std::max<std::int64_t>(0, took.count())));
+        static_cast<std::uint64_t>(std::max<std::int64_t>(0, (now - start).count())));
     if (span_.counts_from > span_.start && now > span_.end) {
         ++tally_.late;
         return;

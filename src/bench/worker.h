@@ -65,7 +65,7 @@ class Worker {
     // The pause that a client makes after this outcome.
     runtime::Micros pause_after(Member* member, const Plan& plan, const Outcome& outcome);
     void count(Plan* plan, Member* member, const Request& request, const Outcome& outcome,
-               runtime::Micros took);
+               runtime::Time start);
 
     runtime::World* world_;
     Shared* shared_;

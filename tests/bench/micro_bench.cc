@@ -126,15 +126,13 @@ void sigv4_verify(benchmark::State& state) {
     s3::SigningKeyCache cache;
     for (auto _ : state) {
         auto claim = s3::parse_authorization(*head.header("authorization"));
-        const std::vector<std::string_view> names(claim->signed_headers.begin(),
-                                                  claim->signed_headers.end());
-        const std::string canonical = s3::canonical_request(head, names, s3::kEmptySha256);
+        const std::string canonical =
+            s3::canonical_request(head, claim->signed_headers, s3::kEmptySha256);
         const std::string text =
             s3::string_to_sign(*head.header("x-amz-date"), claim->scope, canonical);
-        const std::string key = is_cached
-                                    ? cache.get("hamster", "keep-this-one-secret", claim->scope)
-                                    : s3::signing_key("keep-this-one-secret", claim->scope);
-        const std::string signature = s3::sign(key, text);
+        const std::string signature =
+            is_cached ? cache.get("hamster", "keep-this-one-secret", claim->scope).sign(text)
+                      : s3::sign(s3::signing_key("keep-this-one-secret", claim->scope), text);
         if (!crypto::equal_constant_time(base::as_bytes(signature),
                                          base::as_bytes(claim->signature))) {
             state.SkipWithError("the signature is wrong");

@@ -148,9 +148,9 @@ Task<S3Result<s3::Reply>> Deputy::perform(S3Request request) {
 
 Task<S3Result<s3::Reply>> Deputy::perform_signed(s3::RequestHead head) {
     CO_TRY_ASSIGN(s3::Address address, s3::parse_address(head, context_->settings->domain));
-    auto verified =
-        co_await authenticator_->verify(std::move(head), std::move(address), request_id_);
-    auto reply = co_await run(std::move(verified));
+    auto verified = co_await authenticator_->verify(&head, &address, request_id_);
+    CO_TRY(verified);
+    auto reply = co_await run(std::move(**verified));
     co_return reply;
 }
 

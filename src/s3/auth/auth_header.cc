@@ -11,19 +11,14 @@ namespace hamster::s3 {
 
 namespace {
 
-bool is_hex_signature(std::string_view text) {
-    return text.size() == 64 && std::ranges::all_of(text, [](char c) {
-               return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
-           });
-}
-
 bool is_date(std::string_view text) {
     return text.size() == 8 &&
            std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; });
 }
 
 // a;b;c: lower case, sorted, each once.
-bool parse_signed_headers(std::string_view text, std::vector<std::string>& out) {
+bool parse_signed_headers(std::string_view text, std::vector<std::string_view>& out) {
+    out.reserve(16);
     while (true) {
         const std::size_t end = text.find(';');
         const std::string_view name = text.substr(0, end);
@@ -78,7 +73,9 @@ bool parse_credential(std::string_view text, Claim& claim) {
     if (region->size() > kMaxRegionBytes) return false;
     if (text.empty() || text.size() > kMaxAccessKeyBytes) return false;
     claim.access_key_id = text;
-    claim.scope = {std::string(*date), std::string(*region), std::string(*service)};
+    claim.scope.date = *date;
+    claim.scope.region = *region;
+    claim.scope.service = *service;
     return true;
 }
 
@@ -125,7 +122,7 @@ S3Result<Claim> parse_authorization(std::string_view value) {
             "The authorization header is malformed; the SignedHeaders are "
             "mal-formed.");
     }
-    if (!signature || !is_hex_signature(*signature)) {
+    if (!signature || !is_sha256_hex(*signature)) {
         return malformed("The authorization header is malformed; the Signature is mal-formed.");
     }
     claim.signature = *signature;
@@ -193,7 +190,7 @@ S3Result<Claim> parse_presigned(const RequestHead& head) {
     if (!parse_signed_headers(*headers, claim.signed_headers)) {
         return bad_query("X-Amz-SignedHeaders is mal-formed");
     }
-    if (!is_hex_signature(*signature)) return bad_query("X-Amz-Signature is mal-formed");
+    if (!is_sha256_hex(*signature)) return bad_query("X-Amz-Signature is mal-formed");
     claim.amz_date = *date;
     claim.expires_seconds = *seconds;
     claim.signature = *signature;

@@ -13,14 +13,15 @@
 
 namespace hamster::s3 {
 
-// One SigV4 signature and what it claims.
+// One SigV4 signature and what it claims. Its views lie in the text that was parsed.
 struct Claim {
-    std::string access_key_id;
+    std::string_view access_key_id;
     Scope scope;
-    std::vector<std::string> signed_headers;  // sorted, unique, lower case
-    std::string signature;                    // 64 hex digits
-    std::string amz_date;                     // presigned and forms: X-Amz-Date; else filled later
-    std::uint64_t expires_seconds = 0;        // presigned only
+    std::vector<std::string_view> signed_headers;  // sorted, unique, lower case
+    std::string_view signature;                    // 64 hex digits
+    std::string amz_date;               // presigned and forms: X-Amz-Date; else filled later
+    std::uint64_t signed_ms = 0;        // the same as a time; filled by checked_claim_v4()
+    std::uint64_t expires_seconds = 0;  // presigned only
     bool presigned = false;
 };
 

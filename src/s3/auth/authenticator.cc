@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.h"
 #include "base/dates.h"
 #include "base/encoding.h"
 #include "crypto/digest.h"
@@ -36,23 +37,50 @@ WantedScope scope_of_s3(const Settings& settings) {
     return {true, settings.region};
 }
 
+// An unknown key has an empty secret and no credential: it is judged like any other, so that timing
+// tells no more than the answer does.
+struct KeyInUse {
+    Credential* credential = nullptr;
+    std::string_view id = {};
+    std::string_view secret = {};
+};
+
+// `found`: what CredentialSource::find() said of `id`; the result points into both. `token`:
+// x-amz-security-token.
+S3Result<KeyInUse> key_in_use(Result<std::optional<Credential>>& found, std::string_view id,
+                              std::optional<std::string_view> token) {
+    if (!found) return std::unexpected(from_error(found.error()));
+    std::optional<Credential>& key = *found;
+    if (!key) return KeyInUse{};
+    if (key->has_ended) return refuse(ErrorCode::kExpiredToken);
+    // As in AWS, a temporary key without its token is no key.
+    if (!token && !key->token.empty()) return KeyInUse{};
+    if (token && !same_signature(*token, key->token)) return refuse(ErrorCode::kInvalidToken);
+    return KeyInUse{&*key, id, key->secret};
+}
+
 // The one place that says whether a signature is somebody's.
-S3Result<Identity> identity_if_signed(std::optional<Identity> signer, bool matches,
-                                      const std::string& access_key_id) {
-    if (signer && matches) return std::move(*signer);
-    const ErrorCode code =
-        signer ? ErrorCode::kSignatureDoesNotMatch : ErrorCode::kInvalidAccessKeyId;
-    return std::unexpected(S3Error{code, {}, {{"AWSAccessKeyId", access_key_id}}, {}});
+S3Result<Identity> identity_if_signed(const KeyInUse& key, bool matches,
+                                      std::string_view access_key_id) {
+    if (key.credential != nullptr && matches) [[likely]]
+        return std::move(key.credential->identity);
+    const ErrorCode code = key.credential != nullptr ? ErrorCode::kSignatureDoesNotMatch
+                                                     : ErrorCode::kInvalidAccessKeyId;
+    return std::unexpected(S3Error{code, {}, {{"AWSAccessKeyId", std::string(access_key_id)}}, {}});
+}
+
+Signing::Place place_of(bool presigned) {
+    return presigned ? Signing::Place::kQuery : Signing::Place::kHeader;
 }
 
 // The payload line of the canonical request.
-S3Result<std::string> payload_line(const RequestHead& head, bool presigned) {
-    if (const auto header = head.header("x-amz-content-sha256")) return std::string(*header);
+S3Result<std::string_view> payload_line(const RequestHead& head, bool presigned) {
+    if (const auto header = head.header("x-amz-content-sha256")) return *header;
     if (!presigned) {
         return refuse(ErrorCode::kInvalidRequest,
                       "Missing required header for this request: x-amz-content-sha256");
     }
-    return std::string(head.param("X-Amz-Content-Sha256").value_or(kUnsignedPayload));
+    return head.param("X-Amz-Content-Sha256").value_or(kUnsignedPayload);
 }
 
 S3Result<> check_payload(const RequestHead& head, const PayloadPlan& plan,
@@ -84,14 +112,13 @@ S3Result<> check_payload(const RequestHead& head, const PayloadPlan& plan,
     return {};
 }
 
-S3Result<PayloadPlan> plan_request(const RequestHead& head, std::string_view line, bool presigned,
-                                   const Operation& operation) {
+S3Result<> plan_request(const RequestHead& head, const Signing& signing, const Operation& operation,
+                        PayloadPlan& plan) {
     // A form's signature is inside its body: verify_form() is the way in.
     if (operation == kPostObject) return refuse(ErrorCode::kAccessDenied);
     TRY(check_headers(head, operation));
-    TRY_ASSIGN(PayloadPlan plan, plan_payload(head, line));
-    TRY(check_payload(head, plan, operation, !presigned));
-    return plan;
+    TRY_ASSIGN(plan, plan_payload(head, signing.payload));
+    return check_payload(head, plan, operation, signing.place != Signing::Place::kQuery);
 }
 
 Signing signing_of(const FormClaim& claim) {
@@ -113,7 +140,8 @@ S3Result<std::string> key_of_form(const FormFields& fields) {
 }  // namespace
 
 // Nobody signed: what such a request may do is up to the bucket.
-S3Result<Authenticator::Proof> Authenticator::accept_anonymous(const RequestHead& head) {
+S3Result<> Authenticator::accept_anonymous(RequestHead& head, Proof& proof) {
+    TRY(hoist_params(head, nullptr));
     const bool overrides = std::ranges::any_of(
         head.query, [](const QueryParam& param) { return param.name.starts_with("response-"); });
     if (overrides) {
@@ -121,48 +149,38 @@ S3Result<Authenticator::Proof> Authenticator::accept_anonymous(const RequestHead
             ErrorCode::kInvalidRequest,
             "Request specific response headers cannot be used for anonymous GET requests.");
     }
-    std::string line(head.header("x-amz-content-sha256").value_or(kUnsignedPayload));
-    return Proof{Identity::anonymous(), std::move(line), {}, false};
+    proof.identity = Identity::anonymous();
+    proof.signing.payload = head.header("x-amz-content-sha256").value_or(kUnsignedPayload);
+    return {};
 }
 
-runtime::Task<S3Result<Authenticator::Signer>> Authenticator::signer_of(std::string access_key_id,
-                                                                        Token token) {
-    auto found = co_await credentials_->find(std::move(access_key_id));
-    if (!found) co_return std::unexpected(from_error(found.error()));
-    if (!found->has_value()) co_return Signer{};
-    if ((*found)->has_ended) co_return refuse(ErrorCode::kExpiredToken);
-    // As in AWS, a temporary key without its token is no key.
-    if (!token && !(*found)->token.empty()) co_return Signer{};
-    if (token && !same_signature(*token, (*found)->token))
-        co_return refuse(ErrorCode::kInvalidToken);
-    co_return Signer{std::move((*found)->identity), std::move((*found)->secret)};
-}
-
-runtime::Task<S3Result<Authenticator::Proof>> Authenticator::prove_v4(
-    RequestHead* head, const std::string* query_body) {
+runtime::Task<S3Result<>> Authenticator::prove_v4(RequestHead* head, Proof* proof,
+                                                  const std::string* query_body) {
     const WantedScope wanted = query_body == nullptr ? scope_of_s3(*settings_) : WantedScope{};
-    auto checked = checked_claim_v4(*head, wanted, world_->clock.unix_ms());
-    CO_TRY_ASSIGN(const Claim claim, checked);
-    CO_TRY_ASSIGN(std::string line, query_body == nullptr ? payload_line(*head, claim.presigned)
-                                                          : sha256_hex(*query_body));
-    auto signer = co_await signer_of(claim.access_key_id, head->header(kTokenHeader));
-    CO_TRY(signer);
-    const std::string& key =
-        keys_.get(signer->identity ? claim.access_key_id : "", signer->secret, claim.scope);
-    const std::vector<std::string_view> names(claim.signed_headers.begin(),
-                                              claim.signed_headers.end());
-    const std::string expected = sign(
-        key, string_to_sign(claim.amz_date, claim.scope, canonical_request(*head, names, line)));
+    CO_TRY_ASSIGN(Claim && claim, checked_claim_v4(*head, wanted, world_->clock.unix_ms()));
+    std::string& line = proof->signing.payload;
+    if (query_body == nullptr) {
+        CO_TRY_ASSIGN(line, payload_line(*head, claim.presigned));
+    } else {
+        line = sha256_hex(*query_body);
+    }
+    auto found = co_await credentials_->find(std::string(claim.access_key_id));
+    CO_TRY_ASSIGN(const KeyInUse used,
+                  key_in_use(found, claim.access_key_id, head->header(kTokenHeader)));
+    const SigningKey& key = keys_.get(used.id, used.secret, claim.scope);
+    const std::string canonical = canonical_request(*head, claim.signed_headers, line);
+    const std::string expected = key.sign(string_to_sign(claim.amz_date, claim.scope, canonical));
     const bool matches = same_signature(expected, claim.signature);
-    CO_TRY_ASSIGN(Identity identity,
-                  identity_if_signed(std::move(signer->identity), matches, claim.access_key_id));
-    ChunkSeed seed{claim.signature, key, claim.amz_date, claim.scope};
-    co_return Proof{std::move(identity), std::move(line), std::move(seed), claim.presigned,
-                    base::parse_date(claim.amz_date)};
+    CO_TRY_ASSIGN(proof->identity, identity_if_signed(used, matches, claim.access_key_id));
+    proof->signing.place = place_of(claim.presigned);
+    proof->signing.signed_ms = claim.signed_ms;
+    if (line.starts_with("STREAMING-")) proof->seed = {expected, key.raw(), claim.amz_date, {}};
+    proof->seed.scope = std::move(claim.scope);
+    co_return S3Result<>();
 }
 
-runtime::Task<S3Result<Authenticator::Proof>> Authenticator::prove_v2(RequestHead* head,
-                                                                      const Address* address) {
+runtime::Task<S3Result<>> Authenticator::prove_v2(RequestHead* head, const Address* address,
+                                                  Proof* proof) {
     if (!settings_->signature_v2) co_return refuse_v2();
     auto checked = checked_claim_v2(*head, world_->clock.unix_ms());
     CO_TRY_ASSIGN(const ClaimV2 claim, checked);
@@ -172,64 +190,62 @@ runtime::Task<S3Result<Authenticator::Proof>> Authenticator::prove_v2(RequestHea
                          "Signature version 2 does not cover this operation. Please use "
                          "AWS4-HMAC-SHA256.");
     }
-    auto signer = co_await signer_of(claim.access_key_id, head->header(kTokenHeader));
-    CO_TRY(signer);
+    auto found = co_await credentials_->find(claim.access_key_id);
+    CO_TRY_ASSIGN(const KeyInUse used,
+                  key_in_use(found, claim.access_key_id, head->header(kTokenHeader)));
     const std::string_view host_bucket =
         address->is_in_host ? std::string_view(address->bucket) : std::string_view();
     bool matches = false;
     for (const std::string& text : strings_to_sign_v2(*head, claim, host_bucket)) {
-        matches |= same_signature(sign_v2(signer->secret, text), claim.signature);
+        matches |= same_signature(sign_v2(used.secret, text), claim.signature);
     }
-    CO_TRY_ASSIGN(Identity identity,
-                  identity_if_signed(std::move(signer->identity), matches, claim.access_key_id));
+    CO_TRY_ASSIGN(proof->identity, identity_if_signed(used, matches, claim.access_key_id));
+    proof->signing.place = place_of(claim.presigned);
+    proof->signing.is_version_2 = true;
+    if (!claim.presigned) proof->signing.signed_ms = claim.signed_ms;
     // The body is not signed; x-amz-content-sha256 is held against it when it is there.
-    std::string line(head->header("x-amz-content-sha256").value_or(kUnsignedPayload));
-    const auto signed_ms = claim.presigned ? std::nullopt : std::optional(claim.signed_ms);
-    co_return Proof{std::move(identity), std::move(line), {}, claim.presigned, signed_ms};
+    proof->signing.payload = head->header("x-amz-content-sha256").value_or(kUnsignedPayload);
+    co_return S3Result<>();
 }
 
-runtime::Task<S3Result<Authenticated>> Authenticator::verify(RequestHead head, Address address,
-                                                             std::string request_id) {
-    CO_TRY_ASSIGN(const bool is_signed, has_signature(head));
-    S3Result<Proof> proved = refuse(ErrorCode::kAccessDenied);
-    const bool is_v2 = is_version_2(head);
-    if (!is_signed) {
-        CO_TRY(hoist_params(head, nullptr));
-        proved = accept_anonymous(head);
-    } else if (is_v2) {
-        proved = co_await prove_v2(&head, &address);
+runtime::Task<S3Result<std::unique_ptr<Authenticated>>> Authenticator::verify(
+    RequestHead* head, Address* address, std::string_view request_id) {
+    CO_TRY_ASSIGN(const bool is_signed, has_signature(*head));
+    Proof proof;
+    if (is_signed) {
+        auto proving =
+            is_version_2(*head) ? prove_v2(head, address, &proof) : prove_v4(head, &proof);
+        auto proved = co_await std::move(proving);
+        CO_TRY(proved);
     } else {
-        proved = co_await prove_v4(&head);
+        CO_TRY(accept_anonymous(*head, proof));
     }
-    CO_TRY_ASSIGN(Proof proof, proved);
-    const auto place = proof.presigned ? Signing::Place::kQuery : Signing::Place::kHeader;
-    Signing signing{is_signed ? place : Signing::Place::kNowhere, is_v2, proof.signed_ms};
-    co_return complete(std::move(head), std::move(address), std::move(request_id), std::move(proof),
-                       std::move(signing));
+    // Large, so it is made in the place where it stays. make_unique() may not make one.
+    std::unique_ptr<Authenticated> verified(new Authenticated{VerifiedRequest(), {}});
+    CO_TRY(complete(*head, *address, proof, request_id, *verified));
+    co_return verified;
 }
 
-S3Result<Authenticated> Authenticator::complete(RequestHead head, Address address,
-                                                std::string request_id, Proof proof,
-                                                Signing signing) {
-    VerifiedRequest request;
+S3Result<> Authenticator::complete(RequestHead& head, Address& address, Proof& proof,
+                                   std::string_view request_id, Authenticated& out) {
+    VerifiedRequest& request = out.request;
     request.signed_region_ = proof.seed.scope.region;
     TRY_ASSIGN(request.operation_, route(head, address.level));
-    auto plan = plan_request(head, proof.payload_line, proof.presigned, request.operation());
-    TRY(plan);
-    if (has_signed_chunks(plan->mode)) {
-        if (signing.is_version_2 || signing.place == Signing::Place::kNowhere) {
+    TRY(plan_request(head, proof.signing, request.operation(), out.payload));
+    if (has_signed_chunks(out.payload.mode)) {
+        if (proof.signing.is_version_2 || proof.signing.place == Signing::Place::kNowhere) {
             return refuse(ErrorCode::kInvalidRequest, "Signed chunks need signature version 4.");
         }
-        plan->seed = std::move(proof.seed);
+        HAMSTER_ASSERT(!proof.seed.key.empty());
+        out.payload.seed = std::move(proof.seed);
     }
-    signing.payload = std::move(proof.payload_line);
-    request.signing_ = std::move(signing);
+    request.signing_ = std::move(proof.signing);
     request.head_ = std::move(head);
     request.identity_ = std::move(proof.identity);
     request.bucket_ = std::move(address.bucket);
     request.key_ = std::move(address.key);
-    request.request_id_ = std::move(request_id);
-    return Authenticated{std::move(request), std::move(*plan)};
+    request.request_id_ = request_id;
+    return {};
 }
 
 runtime::Task<S3Result<VerifiedQuery>> Authenticator::verify_call(RequestHead head,
@@ -238,11 +254,12 @@ runtime::Task<S3Result<VerifiedQuery>> Authenticator::verify_call(RequestHead he
     CO_TRY_ASSIGN(const bool is_signed, has_signature(head));
     if (!is_signed) co_return refuse(ErrorCode::kAccessDenied);
     if (is_version_2(head)) co_return refuse_v2();
-    auto proved = co_await prove_v4(&head, &body);
+    Proof proof;
+    auto proved = co_await prove_v4(&head, &proof, &body);
     CO_TRY(proved);
     VerifiedQuery query;
-    query.identity_ = std::move(proved->identity);
-    query.service_ = proved->seed.scope.service;
+    query.identity_ = std::move(proof.identity);
+    query.service_ = proof.seed.scope.service;
     query.head_ = std::move(head);
     query.request_id_ = std::move(request_id);
     co_return query;
@@ -251,13 +268,17 @@ runtime::Task<S3Result<VerifiedQuery>> Authenticator::verify_call(RequestHead he
 runtime::Task<S3Result<SessionClaim>> Authenticator::verify_secret(std::string access_key_id,
                                                                    std::string secret,
                                                                    std::string token) {
-    auto signer = co_await signer_of(access_key_id, token.empty() ? Token() : Token(token));
-    if (!signer && signer.error().code != ErrorCode::kInvalidToken) {
-        co_return std::unexpected(signer.error());
+    auto found = co_await credentials_->find(access_key_id);
+    const auto used =
+        key_in_use(found, access_key_id,
+                   token.empty() ? std::nullopt : std::optional<std::string_view>(token));
+    if (!used && used.error().code != ErrorCode::kInvalidToken) {
+        co_return std::unexpected(used.error());
     }
+    const KeyInUse key = used.value_or(KeyInUse{});
     std::string mark = mark_of_secret(secret);
-    const bool matches = same_signature(mark, mark_of_secret(signer ? signer->secret : ""));
-    if (!matches || !signer || !signer->identity) co_return refuse(ErrorCode::kInvalidAccessKeyId);
+    const bool matches = same_signature(mark, mark_of_secret(key.secret));
+    if (!matches || key.credential == nullptr) co_return refuse(ErrorCode::kInvalidAccessKeyId);
     co_return SessionClaim{std::move(access_key_id), std::move(mark)};
 }
 
@@ -272,12 +293,13 @@ runtime::Task<S3Result<VerifiedSession>> Authenticator::verify_session(SessionCl
 }
 
 S3Result<Authenticated> Authenticator::verify_in(const VerifiedSession& session, RequestHead head,
-                                                 Address address, std::string request_id) const {
+                                                 Address address,
+                                                 std::string_view request_id) const {
     TRY(hoist_params(head, nullptr));
-    Proof proof{session.identity(), std::string(kUnsignedPayload), {}, false};
-    Signing signing{Signing::Place::kHeader, false, world_->clock.unix_ms()};
-    return complete(std::move(head), std::move(address), std::move(request_id), std::move(proof),
-                    std::move(signing));
+    Proof proof{session.identity(), {Signing::Place::kHeader, false, world_->clock.unix_ms()}};
+    Authenticated verified{VerifiedRequest(), {}};
+    TRY(complete(head, address, proof, request_id, verified));
+    return verified;
 }
 
 S3Result<VerifiedQuery> Authenticator::verify_query_in(const VerifiedSession& session,
@@ -300,10 +322,11 @@ runtime::Task<S3Result<VerifiedQuery>> Authenticator::verify_query(RequestHead h
     VerifiedQuery query;
     query.identity_ = Identity::anonymous();
     if (is_signed) {
-        auto proved = co_await prove_v4(&head, &body);
+        Proof proof;
+        auto proved = co_await prove_v4(&head, &proof, &body);
         CO_TRY(proved);
-        query.identity_ = std::move(proved->identity);
-        query.service_ = proved->seed.scope.service;
+        query.identity_ = std::move(proof.identity);
+        query.service_ = proof.seed.scope.service;
     }
     CO_TRY(parse_params(body, &head.query));
     query.head_ = std::move(head);
@@ -312,29 +335,28 @@ runtime::Task<S3Result<VerifiedQuery>> Authenticator::verify_query(RequestHead h
 }
 
 runtime::Task<S3Result<Identity>> Authenticator::prove_form(const FormClaim* claim,
-                                                            std::string policy, Token token) {
+                                                            std::string policy,
+                                                            std::optional<std::string_view> token) {
     if (const auto* old = std::get_if<ClaimV2>(claim)) {
         if (!settings_->signature_v2) co_return refuse_v2();
-        auto signer = co_await signer_of(old->access_key_id, token);
-        CO_TRY(signer);
-        const bool matches = same_signature(sign_v2(signer->secret, policy), old->signature);
-        co_return identity_if_signed(std::move(signer->identity), matches, old->access_key_id);
+        auto found = co_await credentials_->find(old->access_key_id);
+        CO_TRY_ASSIGN(const KeyInUse used, key_in_use(found, old->access_key_id, token));
+        const bool matches = same_signature(sign_v2(used.secret, policy), old->signature);
+        co_return identity_if_signed(used, matches, old->access_key_id);
     }
     const Claim& signed_by = std::get<Claim>(*claim);
     CO_TRY(check_scope(signed_by, scope_of_s3(*settings_)));
-    auto signer = co_await signer_of(signed_by.access_key_id, token);
-    CO_TRY(signer);
-    const std::string& key =
-        keys_.get(signer->identity ? signed_by.access_key_id : "", signer->secret, signed_by.scope);
-    const bool matches = same_signature(sign(key, policy), signed_by.signature);
-    co_return identity_if_signed(std::move(signer->identity), matches, signed_by.access_key_id);
+    auto found = co_await credentials_->find(std::string(signed_by.access_key_id));
+    CO_TRY_ASSIGN(const KeyInUse used, key_in_use(found, signed_by.access_key_id, token));
+    const SigningKey& key = keys_.get(used.id, used.secret, signed_by.scope);
+    const bool matches = same_signature(key.sign(policy), signed_by.signature);
+    co_return identity_if_signed(used, matches, signed_by.access_key_id);
 }
 
-runtime::Task<S3Result<AuthenticatedForm>> Authenticator::verify_form(RequestHead head,
-                                                                      Address address,
-                                                                      FormFields fields,
-                                                                      std::string file_name,
-                                                                      std::string request_id) {
+runtime::Task<S3Result<Authenticated>> Authenticator::verify_form(RequestHead head, Address address,
+                                                                  FormFields fields,
+                                                                  std::string file_name,
+                                                                  std::string request_id) {
     CO_TRY(route(head, address.level));
     if (!field_of(fields, "key")) co_return missing_field("key");
     CO_TRY_ASSIGN(const std::optional<FormClaim> claim, claim_of_form(head, fields));
@@ -362,8 +384,10 @@ runtime::Task<S3Result<AuthenticatedForm>> Authenticator::verify_form(RequestHea
     request.identity_ = std::move(identity);
     request.bucket_ = std::move(address.bucket);
     request.request_id_ = std::move(request_id);
-    const std::uint64_t max_bytes = std::min(limits->max_bytes, meta::kMaxObjectPutBytes);
-    co_return AuthenticatedForm{std::move(request), limits->min_bytes, max_bytes};
+    PayloadPlan payload;
+    payload.min_bytes = limits->min_bytes;
+    payload.max_bytes = std::min(limits->max_bytes, meta::kMaxObjectPutBytes);
+    co_return Authenticated{std::move(request), std::move(payload)};
 }
 
 }  // namespace hamster::s3

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -43,12 +44,6 @@ struct Authenticated {
     PayloadPlan payload;
 };
 
-struct AuthenticatedForm {
-    VerifiedRequest request;  // fields appear as headers, so PutObject's code reads them
-    std::uint64_t min_bytes = 0;
-    std::uint64_t max_bytes = UINT64_MAX;
-};
-
 // The key that a session of the console stands for. It must come back unchanged: sealed.
 struct SessionClaim {
     std::string access_key_id;
@@ -75,14 +70,15 @@ class Authenticator {
         : world_(world), settings_(settings), credentials_(credentials) {}
 
     // Signature, route and headers, in this order. `address` is what parse_address() made of the
-    // head.
-    runtime::Task<S3Result<Authenticated>> verify(RequestHead head, Address address,
-                                                  std::string request_id);
+    // head. What both hold is moved into the result; all three must outlive the task.
+    runtime::Task<S3Result<std::unique_ptr<Authenticated>>> verify(RequestHead* head,
+                                                                   Address* address,
+                                                                   std::string_view request_id);
     // A form upload: signature and policy over `fields`; the file has not been read. The head must
-    // have no other authentication.
-    runtime::Task<S3Result<AuthenticatedForm>> verify_form(RequestHead head, Address address,
-                                                           FormFields fields, std::string file_name,
-                                                           std::string request_id);
+    // have no other authentication. The fields appear as headers, so PutObject's code reads them.
+    runtime::Task<S3Result<Authenticated>> verify_form(RequestHead head, Address address,
+                                                       FormFields fields, std::string file_name,
+                                                       std::string request_id);
     // A request to IAM or STS, whose whole body has been read.
     runtime::Task<S3Result<VerifiedQuery>> verify_query(RequestHead head, std::string body,
                                                         std::string request_id);
@@ -99,36 +95,28 @@ class Authenticator {
     // As verify() and verify_query(), for a request of a session. It needs no signature.
     [[nodiscard]] S3Result<Authenticated> verify_in(const VerifiedSession& session,
                                                     RequestHead head, Address address,
-                                                    std::string request_id) const;
+                                                    std::string_view request_id) const;
     static S3Result<VerifiedQuery> verify_query_in(const VerifiedSession& session, RequestHead head,
                                                    std::string_view form, std::string request_id);
 
   private:
-    using Token = std::optional<std::string_view>;  // x-amz-security-token; it outlives the task
     // Who signed, and how the payload is to be verified.
     struct Proof {
-        Identity identity;
-        std::string payload_line;
-        ChunkSeed seed;  // version 4 only
-        bool presigned = false;
-        std::optional<std::uint64_t> signed_ms = {};
+        Identity identity = {};
+        Signing signing = {};
+        ChunkSeed seed = {};  // version 4 only; more than its scope only for a body in chunks
     };
-    static S3Result<Authenticated> complete(RequestHead head, Address address,
-                                            std::string request_id, Proof proof, Signing signing);
-    static S3Result<Proof> accept_anonymous(const RequestHead& head);
-    // `query_body`: of a request to IAM or STS.
-    runtime::Task<S3Result<Proof>> prove_v4(RequestHead* head,
-                                            const std::string* query_body = nullptr);
-    runtime::Task<S3Result<Proof>> prove_v2(RequestHead* head, const Address* address);
+    // Moves what the first three hold into `out`.
+    static S3Result<> complete(RequestHead& head, Address& address, Proof& proof,
+                               std::string_view request_id, Authenticated& out);
+    // These three fill `proof`. `query_body`: of a request to IAM or STS.
+    static S3Result<> accept_anonymous(RequestHead& head, Proof& proof);
+    runtime::Task<S3Result<>> prove_v4(RequestHead* head, Proof* proof,
+                                       const std::string* query_body = nullptr);
+    runtime::Task<S3Result<>> prove_v2(RequestHead* head, const Address* address, Proof* proof);
+    // `token`: x-amz-security-token; it outlives the task.
     runtime::Task<S3Result<Identity>> prove_form(const FormClaim* claim, std::string policy,
-                                                 Token token);
-    // An unknown key has an empty secret and nobody's identity: it is judged like any other, so
-    // that timing tells no more than the answer does.
-    struct Signer {
-        std::optional<Identity> identity;
-        std::string secret;
-    };
-    runtime::Task<S3Result<Signer>> signer_of(std::string access_key_id, Token token);
+                                                 std::optional<std::string_view> token);
 
     runtime::World* world_;
     const Settings* settings_;

@@ -236,22 +236,22 @@ S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
         error.details.emplace_back("BucketName", std::string(question.bucket));
         return std::unexpected(std::move(error));
     }
-    proto::Bucket bucket = std::move(**found);
+    proto::Bucket& bucket = **found;
     TRY(check_anonymous(*who, *question.operation));
     const Rights& rights = rights_of(*who);
-    TRY_ASSIGN(const BucketRules rules, rules_of(&context->policies, view, bucket, *who));
+    TRY_ASSIGN(const BucketRules& rules, rules_of(&context->policies, view, bucket, *who));
     const bool owns = rights.has_all || rules.is_owner;
     const bool has_policies = rights.has_policies() || bucket.has_policy();
-    if (owns && !has_policies) return bucket;
+    if (owns && !has_policies) return std::move(bucket);
     // Each key is a question of its own.
-    if (*question.operation == kDeleteObjects) return bucket;
+    if (*question.operation == kDeleteObjects) return std::move(bucket);
     if (!has_policies && !bucket.has_acls()) {
         return deny(*context, request.request_id(), "the bucket is somebody else's");
     }
     const bool owner_manages_policy = owns && is_about_policy(question.operation->permissions.name);
     if (!rules.refusal.empty() && !owner_manages_policy)
         return deny(*context, request.request_id(), rules.refusal);
-    if (question.is_precheck) return bucket;
+    if (question.is_precheck) return std::move(bucket);
 
     RequestFacts::About about = facts_about(*context, request.head(), rights);
     about.request = &request;
@@ -270,7 +270,7 @@ S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
     if (facts.failure()) return std::unexpected(from_error(*facts.failure()));
     if (!allowed && question.is_optional) return refuse(ErrorCode::kAccessDenied);
     if (!allowed) return deny(*context, request.request_id(), check.reason());
-    if (!compares_etag(facts, *question.operation)) return bucket;
+    if (!compares_etag(facts, *question.operation)) return std::move(bucket);
     return authorize(context, view, request,
                      {&kGetObject, question.bucket, question.key, question.version});
 }

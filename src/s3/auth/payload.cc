@@ -8,8 +8,6 @@ namespace hamster::s3 {
 
 namespace {
 
-bool is_lower_hex(char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'); }
-
 constexpr std::size_t kMaxTrailers = 8;  // one checksum is all S3 knows
 
 S3Result<std::vector<std::string>> parse_trailer_names(std::string_view text) {
@@ -38,7 +36,7 @@ S3Result<PayloadMode> parse_payload_mode(std::string_view value) {
     if (value == "STREAMING-AWS4-HMAC-SHA256-PAYLOAD") return PayloadMode::kSigned;
     if (value == "STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER") return PayloadMode::kSignedTrailer;
     if (value == "STREAMING-UNSIGNED-PAYLOAD-TRAILER") return PayloadMode::kUnsignedTrailer;
-    if (value.size() == 64 && std::ranges::all_of(value, is_lower_hex)) return PayloadMode::kHash;
+    if (is_sha256_hex(value)) return PayloadMode::kHash;
     return refuse(ErrorCode::kInvalidArgument,
                   "x-amz-content-sha256 must be UNSIGNED-PAYLOAD, "
                   "STREAMING-UNSIGNED-PAYLOAD-TRAILER, STREAMING-AWS4-HMAC-SHA256-PAYLOAD, "

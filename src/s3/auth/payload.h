@@ -43,6 +43,8 @@ struct PayloadPlan {
     ChunkSeed seed;                       // signed chunks
     std::vector<std::string> trailers;    // lower-case names announced by x-amz-trailer
     std::optional<std::uint64_t> length;  // of the decoded body
+    std::uint64_t min_bytes = 0;          // forms: content-length-range
+    std::uint64_t max_bytes = UINT64_MAX;
 };
 
 // InvalidArgument when the value of x-amz-content-sha256 is none of S3's.

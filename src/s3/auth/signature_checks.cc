@@ -11,27 +11,32 @@ namespace hamster::s3 {
 
 namespace {
 
-std::unexpected<S3Error> with_detail(ErrorCode code, std::string message, std::string name,
-                                     std::string value) {
+[[gnu::cold]] std::unexpected<S3Error> with_detail(ErrorCode code, std::string message,
+                                                   std::string name, std::string value) {
     return std::unexpected(
         S3Error{code, std::move(message), {{std::move(name), std::move(value)}}, {}});
 }
 
-// The x-amz-date of a header signature, or the Date header when there is none, in the form in which
-// it is signed.
-S3Result<std::string> date_of(const RequestHead& head) {
-    const auto amz_date = head.header("x-amz-date");
-    const auto date = amz_date ? amz_date : head.header("date");
-    if (const auto ms = base::parse_date(date.value_or(""))) return base::amz_date(*ms);
-    return refuse(ErrorCode::kAccessDenied,
-                  "AWS authentication requires a valid Date or x-amz-date header");
+// Gives a claim its time. That of a header signature is x-amz-date, or the Date header when there
+// is none; it is signed in one form, however it was sent.
+S3Result<> set_time(const RequestHead& head, Claim& claim) {
+    auto date = claim.presigned ? std::string_view(claim.amz_date) : head.header("x-amz-date");
+    if (!date) date = head.header("date");
+    const auto ms = base::parse_date(date.value_or(""));
+    if (!ms) {
+        return refuse(ErrorCode::kAccessDenied,
+                      "AWS authentication requires a valid Date or x-amz-date header");
+    }
+    claim.signed_ms = *ms / 1000 * 1000;
+    claim.amz_date = base::amz_date(*ms);
+    return {};
 }
 
-S3Result<> check_skew(std::uint64_t signed_at, std::string shown, std::uint64_t now_ms) {
+S3Result<> check_skew(std::uint64_t signed_at, std::string_view shown, std::uint64_t now_ms) {
     const std::uint64_t skew = signed_at > now_ms ? signed_at - now_ms : now_ms - signed_at;
     if (skew <= kMaxSkewMs) return {};
     S3Error error{ErrorCode::kRequestTimeTooSkewed, {}, {}, {}};
-    error.details.emplace_back("RequestTime", std::move(shown));
+    error.details.emplace_back("RequestTime", shown);
     error.details.emplace_back("ServerTime", base::iso8601(now_ms));
     error.details.emplace_back("MaxAllowedSkewMilliseconds", std::to_string(kMaxSkewMs));
     return std::unexpected(std::move(error));
@@ -45,20 +50,18 @@ S3Error expired(std::uint64_t expires_ms, std::uint64_t now_ms) {
 }
 
 S3Result<> check_times(const Claim& claim, std::uint64_t now_ms) {
-    const auto signed_at = base::parse_date(claim.amz_date);
-    if (!signed_at) return refuse(ErrorCode::kAccessDenied);
-    if (!claim.presigned) return check_skew(*signed_at, claim.amz_date, now_ms);
-    if (*signed_at > now_ms + kMaxSkewMs) {
+    if (!claim.presigned) return check_skew(claim.signed_ms, claim.amz_date, now_ms);
+    if (claim.signed_ms > now_ms + kMaxSkewMs) {
         return refuse(ErrorCode::kAccessDenied, "Request is not valid yet");
     }
-    const std::uint64_t expires_ms = *signed_at + claim.expires_seconds * 1000;
+    const std::uint64_t expires_ms = claim.signed_ms + claim.expires_seconds * 1000;
     if (now_ms <= expires_ms) return {};
     S3Error error = expired(expires_ms, now_ms);
     error.details.emplace_back("X-Amz-Expires", std::to_string(claim.expires_seconds));
     return std::unexpected(std::move(error));
 }
 
-std::unexpected<S3Error> not_signed(const std::string& header) {
+[[gnu::cold]] std::unexpected<S3Error> not_signed(const std::string& header) {
     return with_detail(ErrorCode::kAccessDenied,
                        "There were headers present in the request which were not signed",
                        "HeadersNotSigned", header);
@@ -81,6 +84,18 @@ S3Result<> check_coverage(const RequestHead& head, const Claim& claim) {
     return {};
 }
 
+S3Result<> check_claim(RequestHead& head, Claim& claim, const WantedScope& wanted,
+                       std::uint64_t now_ms) {
+    TRY(set_time(head, claim));
+    TRY(check_scope(claim, wanted));
+    TRY(check_coverage(head, claim));
+    TRY(hoist_params(head, &claim.signed_headers));
+    for (const std::string_view name : claim.signed_headers) {
+        if (!head.header(name)) return refuse(ErrorCode::kSignatureDoesNotMatch);
+    }
+    return check_times(claim, now_ms);
+}
+
 }  // namespace
 
 S3Result<bool> has_signature(const RequestHead& head) {
@@ -100,21 +115,21 @@ bool is_version_2(const RequestHead& head) {
 S3Result<> check_scope(const Claim& claim, const WantedScope& wanted) {
     const ErrorCode code = claim.presigned ? ErrorCode::kAuthorizationQueryParametersError
                                            : ErrorCode::kAuthorizationHeaderMalformed;
-    const std::string where = claim.presigned ? "Error parsing the X-Amz-Credential parameter; "
+    const char* const where = claim.presigned ? "Error parsing the X-Amz-Credential parameter; "
                                               : "The authorization header is malformed; ";
     if (wanted.is_s3 && claim.scope.service != "s3") {
-        return refuse(code, where + "incorrect service \"" + claim.scope.service +
+        return refuse(code, std::string(where) + "incorrect service \"" + claim.scope.service +
                                 "\". This endpoint belongs to \"s3\".");
     }
     if (wanted.region && claim.scope.region != *wanted.region) {
         const std::string ours(*wanted.region);
-        return with_detail(
-            code,
-            where + "the region '" + claim.scope.region + "' is wrong; expecting '" + ours + "'",
-            "Region", ours);
+        return with_detail(code,
+                           std::string(where) + "the region '" + claim.scope.region +
+                               "' is wrong; expecting '" + ours + "'",
+                           "Region", ours);
     }
     if (!claim.amz_date.starts_with(claim.scope.date)) {
-        return refuse(code, where + "Invalid credential date \"" + claim.scope.date +
+        return refuse(code, std::string(where) + "Invalid credential date \"" + claim.scope.date +
                                 "\". This date is not the same as X-Amz-Date: \"" +
                                 claim.amz_date.substr(0, 8) + "\".");
     }
@@ -123,20 +138,15 @@ S3Result<> check_scope(const Claim& claim, const WantedScope& wanted) {
 
 S3Result<Claim> checked_claim_v4(RequestHead& head, const WantedScope& wanted,
                                  std::uint64_t now_ms) {
+    // The claim points into a header, which must stay where it is when parameters become headers.
+    head.headers.reserve(head.headers.size() + head.query.size());
     auto claim = is_presigned(head)
                      ? parse_presigned(head)
                      : parse_authorization(head.header("authorization").value_or(""));
-    if (!claim) return claim;
-    if (!claim->presigned) {
-        TRY_ASSIGN(claim->amz_date, date_of(head));
+    if (claim) {
+        auto checked = check_claim(head, *claim, wanted, now_ms);
+        if (!checked) claim = std::unexpected(std::move(checked).error());
     }
-    TRY(check_scope(*claim, wanted));
-    TRY(check_coverage(head, *claim));
-    TRY(hoist_params(head, &claim->signed_headers));
-    for (const std::string& name : claim->signed_headers) {
-        if (!head.header(name)) return refuse(ErrorCode::kSignatureDoesNotMatch);
-    }
-    TRY(check_times(*claim, now_ms));
     return claim;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "base/assert.h"
 #include "base/encoding.h"
 #include "crypto/digest.h"
 
@@ -14,10 +15,34 @@ std::string hmac(std::string_view key, std::string_view text) {
     return crypto::hmac_sha256(base::as_bytes(key), base::as_bytes(text));
 }
 
+crypto::Key256 as_key256(std::string_view raw) {
+    const auto key = crypto::Key256::from_bytes(base::as_bytes(raw));
+    HAMSTER_ASSERT(key.has_value(), raw.size());
+    return *key;
+}
+
 }  // namespace
 
 std::string sha256_hex(std::string_view text) {
     return base::hex_encode(base::as_bytes(crypto::sha256(base::as_bytes(text))));
+}
+
+// Without a branch for each digit: nobody can predict them.
+bool is_sha256_hex(std::string_view text) {
+    if (text.size() != kEmptySha256.size()) return false;
+    std::uint8_t others = 0;
+    for (const char c : text) {
+        const bool is_digit = static_cast<std::uint8_t>(c - '0') < 10;
+        const bool is_letter = static_cast<std::uint8_t>(c - 'a') < 6;
+        others = static_cast<std::uint8_t>(others + (is_digit == is_letter ? 1 : 0));
+    }
+    return others == 0;
+}
+
+std::string Scope::text() const {
+    std::string out;
+    append_all(out, {date, "/", region, "/", service, "/aws4_request"});
+    return out;
 }
 
 std::string signing_key(std::string_view secret, const Scope& scope) {
@@ -25,8 +50,15 @@ std::string signing_key(std::string_view secret, const Scope& scope) {
     return hmac(hmac(hmac(date, scope.region), scope.service), "aws4_request");
 }
 
-const std::string& SigningKeyCache::get(std::string_view access_key_id, std::string_view secret,
-                                        const Scope& scope) {
+SigningKey::SigningKey(std::string_view secret, const Scope& scope)
+    : raw_(signing_key(secret, scope)), hmac_(as_key256(raw_)) {}
+
+std::string SigningKey::sign(std::string_view text) const {
+    return base::hex_encode(hmac_.derive(base::as_bytes(text)).bytes());
+}
+
+const SigningKey& SigningKeyCache::get(std::string_view access_key_id, std::string_view secret,
+                                       const Scope& scope) {
     auto& set = sets_[std::hash<std::string_view>{}(access_key_id) % kSets];
     for (auto entry = set.begin(); entry != set.end(); ++entry) {
         if (entry->access_key_id == access_key_id && entry->secret == secret &&
@@ -36,12 +68,13 @@ const std::string& SigningKeyCache::get(std::string_view access_key_id, std::str
         }
     }
     set.push_front(
-        {std::string(access_key_id), std::string(secret), scope, signing_key(secret, scope)});
+        {std::string(access_key_id), std::string(secret), scope, SigningKey(secret, scope)});
     if (set.size() > std::max<std::size_t>(1, limit_ / kSets)) set.pop_back();
     return set.front().key;
 }
 
 std::string canonical_path(std::string_view raw_path) {
+    if (!raw_path.contains('%')) return base::uri_encode(raw_path, true);
     std::string out;
     out.reserve(raw_path.size());
     std::size_t start = 0;
@@ -80,21 +113,17 @@ std::string canonical_query(const std::vector<QueryParam>& query) {
 namespace {
 
 // Runs of spaces become one.
-void append_folded(std::string& out, std::string_view value) {
-    bool space = false;
-    for (const char c : value) {
-        if (c == ' ' && space) continue;
-        space = c == ' ';
-        out += c;
-    }
+std::string folded(std::string_view value) {
+    std::string out(value);
+    const auto rest = std::ranges::unique(out, [](char a, char b) { return a == ' ' && b == ' '; });
+    out.erase(rest.begin(), rest.end());
+    return out;
 }
 
 std::string joined(const std::vector<std::string_view>& names) {
     std::string out;
-    for (const std::string_view name : names) {
-        if (!out.empty()) out += ';';
-        out += name;
-    }
+    out.reserve(128);
+    for (const std::string_view name : names) append_all(out, {out.empty() ? "" : ";", name});
     return out;
 }
 
@@ -105,34 +134,20 @@ std::string canonical_request(const RequestHead& head,
                               std::string_view payload_hash) {
     std::string out;
     out.reserve(512);
-    out += head.method;
-    out += '\n';
-    out += canonical_path(head.raw_path);
-    out += '\n';
-    out += canonical_query(head.query);
-    out += '\n';
+    append_all(out, {head.method, "\n", canonical_path(head.raw_path), "\n",
+                     head.query.empty() ? std::string() : canonical_query(head.query), "\n"});
     for (const std::string_view name : signed_headers) {
-        out += name;
-        out += ':';
-        append_folded(out, head.header(name).value_or(""));
-        out += '\n';
+        const std::string_view value = head.header(name).value_or("");
+        append_all(out, {name, ":", value.contains("  ") ? folded(value) : value, "\n"});
     }
-    out += '\n';
-    out += joined(signed_headers);
-    out += '\n';
-    out += payload_hash;
+    append_all(out, {"\n", joined(signed_headers), "\n", payload_hash});
     return out;
 }
 
 std::string string_to_sign(std::string_view amz_date, const Scope& scope,
                            std::string_view canonical) {
-    std::string out(kAlgorithm);
-    out += '\n';
-    out += amz_date;
-    out += '\n';
-    out += scope.text();
-    out += '\n';
-    out += sha256_hex(canonical);
+    std::string out;
+    append_all(out, {kAlgorithm, "\n", amz_date, "\n", scope.text(), "\n", sha256_hex(canonical)});
     return out;
 }
 

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/bytes.h"
+#include "crypto/hmac.h"
 #include "s3/front/request.h"
 
 namespace hamster::s3 {
@@ -22,35 +23,47 @@ inline constexpr std::string_view kEmptySha256 =
     "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
 
 std::string sha256_hex(std::string_view text);
+// 64 hex digits in lower case: the form of such a hash, and of a signature.
+bool is_sha256_hex(std::string_view text);
 
 // date/region/service/aws4_request
 struct Scope {
     std::string date;  // yyyymmdd
     std::string region;
     std::string service = "s3";  // or iam, sts
-    [[nodiscard]] std::string text() const {
-        return date + "/" + region + "/" + service + "/aws4_request";
-    }
+    [[nodiscard]] std::string text() const;
     bool operator==(const Scope&) const = default;
 };
 
 // 32 bytes.
 std::string signing_key(std::string_view secret, const Scope& scope);
 
+// For many signatures: each costs half of what sign() does.
+class SigningKey {
+  public:
+    SigningKey(std::string_view secret, const Scope& scope);
+    [[nodiscard]] const std::string& raw() const { return raw_; }  // as signing_key()
+    [[nodiscard]] std::string sign(std::string_view text) const;   // hex
+
+  private:
+    std::string raw_;
+    crypto::HmacKey hmac_;
+};
+
 // Keys last used, bounded; deriving one costs four HMACs.
 class SigningKeyCache {
   public:
     explicit SigningKeyCache(std::size_t limit = 1024) : limit_(limit) {}
     // The reference holds until the next call.
-    const std::string& get(std::string_view access_key_id, std::string_view secret,
-                           const Scope& scope);
+    const SigningKey& get(std::string_view access_key_id, std::string_view secret,
+                          const Scope& scope);
 
   private:
     struct Entry {
         std::string access_key_id;
         std::string secret;
         Scope scope;
-        std::string key;
+        SigningKey key;
     };
     static constexpr std::size_t kSets = 64;
     std::size_t limit_;

@@ -6,6 +6,7 @@
 #include "base/dates.h"
 #include "base/encoding.h"
 #include "s3/auth/auth_header.h"
+#include "s3/auth/signature_checks.h"
 
 namespace hamster::s3 {
 namespace {
@@ -23,7 +24,7 @@ RequestHead example(std::string method, std::string path) {
 }
 
 std::string signature_of(const RequestHead& head) {
-    return parse_authorization(*head.header("authorization")).value().signature;
+    return std::string(parse_authorization(*head.header("authorization")).value().signature);
 }
 
 TEST(SigV4, SignsGetObject) {
@@ -109,12 +110,59 @@ TEST(SigV4, CanonicalQuerySortsRepeatedKeysByValue) {
 TEST(SigV4, SigningKeyCacheKnowsSecretAndDate) {
     SigningKeyCache cache(64);
     const Scope today{"20130524", "us-east-1"};
-    const std::string first = cache.get("AK", "one", today);
+    const std::string first = cache.get("AK", "one", today).raw();
     EXPECT_EQ(first, signing_key("one", today));
-    EXPECT_EQ(cache.get("AK", "two", today), signing_key("two", today));
+    EXPECT_EQ(cache.get("AK", "two", today).raw(), signing_key("two", today));
     const Scope tomorrow{"20130525", "us-east-1"};
-    EXPECT_EQ(cache.get("AK", "one", tomorrow), signing_key("one", tomorrow));
-    EXPECT_EQ(cache.get("AK", "one", today), first);
+    EXPECT_EQ(cache.get("AK", "one", tomorrow).raw(), signing_key("one", tomorrow));
+    EXPECT_EQ(cache.get("AK", "one", today).raw(), first);
+}
+
+TEST(SigV4, AKeyThatIsKeptSignsAsOneThatIsNot) {
+    const Scope scope{"20130524", "us-east-1"};
+    const SigningKey key("secret", scope);
+    for (std::string text; text.size() < 200; text += 'x') {
+        ASSERT_EQ(key.sign(text), sign(signing_key("secret", scope), text)) << text.size();
+    }
+}
+
+TEST(SigV4, KnowsTheDigitsOfAHash) {
+    for (int byte = 0; byte < 256; ++byte) {
+        for (std::size_t at = 0; at < kEmptySha256.size(); ++at) {
+            std::string text(kEmptySha256);
+            text[at] = static_cast<char>(byte);
+            ASSERT_EQ(is_sha256_hex(text), std::string_view("0123456789abcdef").contains(text[at]));
+        }
+    }
+    EXPECT_FALSE(is_sha256_hex(kEmptySha256.substr(1)));
+    EXPECT_FALSE(is_sha256_hex(std::string(65, 'a')));
+}
+
+TEST(SigV4, RunsOfSpacesAreSignedAsOne) {
+    RequestHead head;
+    head.method = "GET";
+    head.raw_path = "/a b+";
+    head.headers = {{"a", "1   2 3  4\t\t5"}, {"b", "1 2"}};
+    EXPECT_EQ(canonical_request(head, {"a", "b"}, "hash"),
+              "GET\n/a%20b%2B\n\na:1 2 3 4\t\t5\nb:1 2\n\na;b\nhash");
+}
+
+TEST(AuthHeader, AClaimStaysValidWhenParametersBecomeHeaders) {
+    constexpr std::uint64_t kNowMs = 1'369'353'600'000;
+    RequestHead head;
+    head.method = "GET";
+    head.raw_path = "/";
+    head.headers = {{"host", "h"}};
+    for (int i = 0; i < 40; ++i)
+        head.query.push_back({"x-amz-meta-" + std::to_string(i), "v", true});
+    sign_request(head, {"AK", "secret"}, kNowMs, kEmptySha256);
+    const auto claim = checked_claim_v4(head, {}, kNowMs);
+    ASSERT_TRUE(claim.has_value());
+    EXPECT_EQ(head.headers.size(), 44U);
+    EXPECT_EQ(claim->access_key_id, "AK");
+    EXPECT_EQ(claim->signed_ms, kNowMs);
+    const std::string_view sent = head.header("authorization").value_or("");
+    EXPECT_EQ(claim->signature.end(), sent.end());
 }
 
 TEST(AuthHeader, RefusesWhatIsNotExactlyV4) {
@@ -125,7 +173,7 @@ TEST(AuthHeader, RefusesWhatIsNotExactlyV4) {
     const auto claim = parse_authorization(good);
     ASSERT_TRUE(claim.has_value());
     EXPECT_EQ(claim->access_key_id, "AK");
-    EXPECT_EQ(claim->signed_headers, (std::vector<std::string>{"host", "x-amz-date"}));
+    EXPECT_EQ(claim->signed_headers, (std::vector<std::string_view>{"host", "x-amz-date"}));
 
     const auto code_of = [](const std::string& value) {
         return parse_authorization(value).error().code;

@@ -31,22 +31,23 @@ std::string bucket_of_host(const RequestHead& head, std::string_view domain) {
     return std::string(label_under(host, "localhost"));
 }
 
-S3Result<std::string> decode_key(std::string_view raw) {
+S3Result<> decode_key(std::string_view raw, Address& out) {
     auto key = base::uri_decode(raw);
     if (!key || !base::is_valid_utf8(*key)) return refuse(ErrorCode::kInvalidUri);
-    if (auto checked = check_key(*key); !checked) return std::unexpected(checked.error());
-    return std::move(*key);
+    out.key = std::move(*key);
+    return check_key(out.key);
 }
 
-S3Result<std::string> decode_bucket(std::string_view raw) {
+S3Result<> decode_bucket(std::string_view raw, Address& out) {
     auto name = base::uri_decode(raw);
     if (!name) return refuse(ErrorCode::kInvalidUri);
-    if (!is_valid_bucket_name(*name)) {
+    if (!is_valid_bucket_name(*name)) [[unlikely]] {
         S3Error error{ErrorCode::kInvalidBucketName, {}, {}, {}};
         if (base::is_valid_utf8(*name)) error.details.emplace_back("BucketName", *name);
         return std::unexpected(std::move(error));
     }
-    return std::move(*name);
+    out.bucket = std::move(*name);
+    return {};
 }
 
 }  // namespace
@@ -93,15 +94,11 @@ S3Result<Address> parse_address(const RequestHead& head, std::string_view domain
         raw_bucket = rest.substr(0, slash);
         rest = slash == std::string_view::npos ? std::string_view() : rest.substr(slash + 1);
     }
-    auto bucket = decode_bucket(raw_bucket);
-    if (!bucket) return std::unexpected(bucket.error());
-    address.bucket = std::move(*bucket);
+    TRY(decode_bucket(raw_bucket, address));
     address.level = Level::kBucket;
     if (rest.empty()) return address;
 
-    auto key = decode_key(rest);
-    if (!key) return std::unexpected(key.error());
-    address.key = std::move(*key);
+    TRY(decode_key(rest, address));
     address.level = Level::kObject;
     return address;
 }

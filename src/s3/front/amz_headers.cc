@@ -26,8 +26,10 @@ struct Row {
     std::string_view value = {};  // the one value that asks for nothing
 };
 
-// The first row that fits counts.
+// The first row that fits counts. What every request has comes first.
 constexpr std::array kRows = {
+    Row{"x-amz-content-sha256", Rule::kUsed},
+    Row{"x-amz-date", Rule::kUsed},
     Row{"x-amz-meta-*", Rule::kUsed},
     Row{"x-amz-acl", Rule::kAcl},
     Row{"x-amz-grant-*", Rule::kGrant},
@@ -36,14 +38,12 @@ constexpr std::array kRows = {
     Row{"x-amz-checksum-type", Rule::kUsed},
     Row{"x-amz-checksum-*", Rule::kUsed},  // an algorithm nobody knows is refused with the body's
     Row{"x-amz-sdk-checksum-algorithm", Rule::kUsed},
-    Row{"x-amz-content-sha256", Rule::kUsed},
     Row{"x-amz-copy-source", Rule::kUsed},
     Row{"x-amz-copy-source-if-match", Rule::kUsed},
     Row{"x-amz-copy-source-if-modified-since", Rule::kUsed},
     Row{"x-amz-copy-source-if-none-match", Rule::kUsed},
     Row{"x-amz-copy-source-if-unmodified-since", Rule::kUsed},
     Row{"x-amz-copy-source-range", Rule::kUsed},
-    Row{"x-amz-date", Rule::kUsed},
     Row{"x-amz-decoded-content-length", Rule::kUsed},
     Row{"x-amz-expected-bucket-owner", Rule::kUsed},
     Row{"x-amz-source-expected-bucket-owner", Rule::kUsed},

@@ -43,6 +43,8 @@ S3Result<> check_checksum_names(const RequestHead& head) {
 }
 
 S3Result<> find_checksum(const RequestHead& head, const PayloadPlan& plan, BodyExpectations& out) {
+    const auto is_checksum = [](const Header& h) { return h.name.starts_with("x-amz-checksum-"); };
+    if (plan.trailers.empty() && std::ranges::none_of(head.headers, is_checksum)) return {};
     std::size_t found = 0;
     for (const ChecksumAlgorithm algorithm : kChecksumAlgorithms) {
         const std::string_view name = checksum_header(algorithm);
@@ -87,6 +89,8 @@ S3Result<BodyExpectations> expectations_of(const RequestHead& head, const Operat
                                            const PayloadPlan& plan) {
     BodyExpectations out;
     out.length = plan.length;
+    out.min_bytes = plan.min_bytes;
+    out.max_bytes = plan.max_bytes;
     out.sha256_hex = plan.sha256_hex;
     if (const auto text = head.header("content-md5")) {
         auto raw = base::base64_decode(*text);

@@ -35,7 +35,7 @@ bool is_condition_param(std::string_view name) {
            lower == "if-unmodified-since";
 }
 
-S3Result<> hoist_params(RequestHead& head, const std::vector<std::string>* signed_headers) {
+S3Result<> hoist_params(RequestHead& head, const std::vector<std::string_view>* signed_headers) {
     for (const QueryParam& param : head.query) {
         if (is_signature_param(param.name)) continue;
         if (!is_amz_param(param.name) && !is_condition_param(param.name)) continue;
@@ -45,7 +45,7 @@ S3Result<> hoist_params(RequestHead& head, const std::vector<std::string>* signe
                           "A query parameter cannot be the header that it stands for.");
         }
         if (signed_headers != nullptr && is_about_body(name) &&
-            !std::ranges::binary_search(*signed_headers, name)) {
+            !std::ranges::binary_search(*signed_headers, std::string_view(name))) {
             continue;
         }
         if (const auto present = head.header(name)) {

@@ -17,6 +17,6 @@ bool is_condition_param(std::string_view name);
 
 // Adds the conditions and the x-amz- parameters to the headers of `head`. A header of the same name
 // must have the same value. `signed_headers`: of version 4, sorted; else null.
-S3Result<> hoist_params(RequestHead& head, const std::vector<std::string>* signed_headers);
+S3Result<> hoist_params(RequestHead& head, const std::vector<std::string_view>* signed_headers);
 
 }  // namespace hamster::s3

@@ -1,23 +1,38 @@
 #include "s3/front/request.h"
 
+#include <algorithm>
+
 namespace hamster::s3 {
 
-std::string lower_case(std::string_view text) {
+// A request calls the next four functions about a hundred times. One copy of each stays in the
+// processor's cache; a copy in each caller would have to be fetched each time.
+
+[[gnu::noinline]] std::string lower_case(std::string_view text) {
     std::string out(text);
-    for (char& c : out) {
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
+    for (char& c : out) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
     return out;
 }
 
-std::optional<std::string_view> RequestHead::header(std::string_view name) const {
+[[gnu::noinline]] void append_all(std::string& out,
+                                  std::initializer_list<std::string_view> pieces) {
+    const std::size_t before = out.size();
+    std::size_t after = before;
+    for (const std::string_view piece : pieces) after += piece.size();
+    out.resize_and_overwrite(after, [=](char* at, std::size_t) {
+        at += before;
+        for (const std::string_view piece : pieces) at = std::copy(piece.begin(), piece.end(), at);
+        return after;
+    });
+}
+
+[[gnu::noinline]] std::optional<std::string_view> RequestHead::header(std::string_view name) const {
     for (const Header& h : headers) {
         if (h.name == name) return h.value;
     }
     return std::nullopt;
 }
 
-std::optional<std::string_view> RequestHead::param(std::string_view name) const {
+[[gnu::noinline]] std::optional<std::string_view> RequestHead::param(std::string_view name) const {
     for (const QueryParam& p : query) {
         if (p.name == name) return p.value;
     }

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <memory>
 #include <optional>
 #include <string>
@@ -17,6 +18,8 @@ namespace hamster::s3 {
 
 // A to Z become a to z.
 std::string lower_case(std::string_view text);
+// One after the other, with one growth of `out` at most. None of them may lie in `out`.
+void append_all(std::string& out, std::initializer_list<std::string_view> pieces);
 
 struct Header {
     std::string name;   // lower case

@@ -15,8 +15,36 @@
 
 namespace hamster::s3 {
 
+namespace {
+
+std::string request_id_of(std::uint64_t number) {
+    std::string id(16, '0');
+    for (std::size_t i = id.size(); i-- > 0; number >>= 4U)
+        id[i] = "0123456789ABCDEF"[number & 0xFU];
+    return id;
+}
+
+// A person who has typed the address into a browser.
+bool is_a_visitor(const RequestHead& head, const Address& address) {
+    return address.level == Level::kService && head.query.empty() &&
+           !head.header("authorization") &&
+           head.header("accept").value_or("").starts_with("text/html");
+}
+
+void tell_visitor(S3Error& error) {
+    if (error.code != ErrorCode::kAccessDenied) return;
+    error.message =
+        "Access Denied. This address is for S3 programs. The console has another one, which "
+        "`hamster serve` prints.";
+}
+
+}  // namespace
+
 Session::Session(Frontend* frontend, std::unique_ptr<runtime::Stream> stream, Place* place)
-    : frontend_(frontend), stream_(std::move(stream)), place_(place) {}
+    : frontend_(frontend),
+      stream_(std::move(stream)),
+      place_(place),
+      client_(without_port(stream_->peer())) {}
 
 void Session::stop() {
     stopping_ = true;
@@ -28,7 +56,7 @@ runtime::Task<void> Session::run() {
         auto head = co_await read_head();
         if (!head) break;
         idle_ = false;
-        const bool usable = co_await serve(std::move(*head));
+        const bool usable = co_await serve(head.get());
         if (!usable) break;
         idle_ = received_.empty();
         received_.shrink();
@@ -36,8 +64,8 @@ runtime::Task<void> Session::run() {
     stream_->close();
 }
 
-// nullopt: the connection is over (closed, idle too long, or refused).
-runtime::Task<std::optional<RequestHead>> Session::read_head() {
+// Null: the connection is over (closed, idle too long, or refused).
+runtime::Task<std::unique_ptr<RequestHead>> Session::read_head() {
     bool begun = !received_.empty();
     stream_->set_deadline(world().clock.now() +
                           (begun ? frontend_->options.head : frontend_->options.idle));
@@ -48,11 +76,11 @@ runtime::Task<std::optional<RequestHead>> Session::read_head() {
             auto parsed = parse_head(received_.view());
             if (!parsed) {
                 co_await refuse_head(parsed.error());
-                co_return std::nullopt;
+                co_return nullptr;
             }
             if (*parsed) {
                 received_.consume((*parsed)->bytes);
-                co_return std::move((*parsed)->head);
+                co_return std::make_unique<RequestHead>(std::move((*parsed)->head));
             }
         }
         auto n = co_await stream_->read_some(received_.spare(kMaxHeadBytes));
@@ -60,7 +88,7 @@ runtime::Task<std::optional<RequestHead>> Session::read_head() {
             if (begun && !n && n.error().code == Code::kTimeout) {
                 co_await refuse_head(S3Error{ErrorCode::kRequestTimeout, {}, {}, {}});
             }
-            co_return std::nullopt;
+            co_return nullptr;
         }
         received_.received(*n);
         if (!begun) {
@@ -74,7 +102,7 @@ runtime::Task<std::optional<RequestHead>> Session::read_head() {
 Session::Exchange Session::begin_exchange() {
     Exchange exchange;
     exchange.began = world().clock.now();
-    exchange.request_id = fmt::format("{:016X}", world().random.next());
+    exchange.request_id = request_id_of(world().random.next());
     if (frontend_->context->settings->access_log) {
         exchange.log = std::make_unique<AccessEntry>(stream_->peer(), exchange.request_id);
     }
@@ -92,23 +120,23 @@ runtime::Task<void> Session::refuse_head(S3Error error) {
     exchange.ends_by_close = true;  // its client may hold a body back: see serve()
     Reply reply = error_reply(error, "", exchange.request_id, false);
     exchange.note(reply);
-    const bool sent = co_await send(&exchange, std::move(reply), true);
+    const bool sent = co_await send(&exchange, &reply, true);
     account(exchange, sent, 0);
     if (sent) co_await linger();
 }
 
-runtime::Task<bool> Session::serve(RequestHead head) {
+runtime::Task<bool> Session::serve(RequestHead* head) {
     Exchange exchange = begin_exchange();
-    exchange.method = head.method;
-    exchange.resource = head.raw_path;
-    exchange.http_minor = head.http_minor;
-    exchange.keep_alive = head.keep_alive;
-    head.secure = stream_->is_tls();
-    head.client = without_port(stream_->peer());
-    if (exchange.log) exchange.log->note_head(head, frontend_->context->settings->proxies);
+    exchange.method = head->method;
+    exchange.resource = head->raw_path;
+    exchange.http_minor = head->http_minor;
+    exchange.keep_alive = head->keep_alive;
+    head->secure = stream_->is_tls();
+    head->client = client_;
+    if (exchange.log) exchange.log->note_head(*head, frontend_->context->settings->proxies);
     Admission admission(frontend_->waiting_room, stream_.get());
     exchange.admission = &admission;
-    HttpBody http(&world(), stream_.get(), &received_, head, frontend_->options.body, &admission);
+    HttpBody http(&world(), stream_.get(), &received_, *head, frontend_->options.body, &admission);
 
     base::Gauge& in_flight = frontend_->metrics->in_flight();
     in_flight.add(1);
@@ -116,7 +144,7 @@ runtime::Task<bool> Session::serve(RequestHead head) {
     if (is_crowded()) {
         frontend_->slow_readers->cut_one(exchange.began, frontend_->options.crowded_write);
     }
-    S3Result<Reply> result = co_await perform(&exchange, std::move(head), &http);
+    S3Result<Reply> result = co_await perform(&exchange, head, &http);
     const bool is_there = result || result.error().code != ErrorCode::kNoSuchBucket;
     if (!is_there && !exchange.bucket_host.empty()) {
         result.error().message =
@@ -125,7 +153,8 @@ runtime::Task<bool> Session::serve(RequestHead head) {
             "-domain " +
             domain_of(exchange.bucket_host) + ".";
     }
-    Reply reply = result ? std::move(*result) : reply_to(exchange, result.error());
+    if (!result) result = reply_to(exchange, result.error());
+    Reply& reply = *result;
     if (is_there) add_bucket_headers(exchange, reply);
     exchange.note(reply);
     // An unread body can be skipped when it is short; one that the client still holds back, or
@@ -150,7 +179,10 @@ runtime::Task<bool> Session::serve(RequestHead head) {
         const auto interim = co_await http.send_continue();
         usable = interim.has_value();
     }
-    if (usable) usable = co_await send(&exchange, std::move(reply), close);
+    if (usable) {
+        Reply leaving = std::move(reply);  // its memory is free before anything else is waited for
+        usable = co_await send(&exchange, &leaving, close);
+    }
     admission.leave();
     place_->end_work(world().clock.now());
     in_flight.add(-1);
@@ -164,7 +196,7 @@ runtime::Task<bool> Session::serve(RequestHead head) {
         }
         co_return false;
     }
-    usable = co_await drain(&http);
+    if (!http.is_done()) usable = co_await drain(&http);
     co_return usable;
 }
 
@@ -186,15 +218,15 @@ Reply Session::answer_ready_check() const {
     return reply;
 }
 
-runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead head,
+runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead* head,
                                                 HttpBody* http) {
     if (frontend_->options.door != nullptr) {
-        auto reply = co_await perform_at_door(exchange, std::move(head), http);
+        auto reply = co_await perform_at_door(exchange, std::move(*head), http);
         co_return reply;
     }
-    if (is_ready_check(head, frontend_->context->settings->domain)) co_return answer_ready_check();
-    if (may_be_for_minio(head)) {
-        auto reply = co_await answer_for_minio(frontend_, &head);
+    if (is_ready_check(*head, frontend_->context->settings->domain)) co_return answer_ready_check();
+    if (may_be_for_minio(*head)) {
+        auto reply = co_await answer_for_minio(frontend_, head);
         if (reply) co_return std::move(*reply);
     }
     if (frontend_->context->is_closed && frontend_->context->is_closed()) {
@@ -202,33 +234,30 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead 
                          "Another cluster looks for a node of its own at this address: `hamster "
                          "status` there says more.");
     }
-    CO_TRY_ASSIGN(Address address, parse_address(head, frontend_->context->settings->domain));
+    CO_TRY_ASSIGN(Address && address, parse_address(*head, frontend_->context->settings->domain));
     exchange->bucket = address.bucket;
     if (exchange->log) exchange->log->note_address(address);
-    if (address.is_in_host) exchange->bucket_host = head.header("host").value_or("");
-    exchange->cors = cors_question(head);
-    if (head.method == "OPTIONS" && !address.bucket.empty()) {
+    if (address.is_in_host) exchange->bucket_host = head->header("host").value_or("");
+    exchange->cors = cors_question(*head);
+    if (head->method == "OPTIONS" && !address.bucket.empty()) {
         auto reply = co_await answer_preflight(frontend_->context, address, exchange->cors);
         co_return reply;
     }
     if (address.level == Level::kService && frontend_->context->queries != nullptr &&
-        is_query(head)) {
-        auto reply = co_await perform_query(exchange, std::move(head), http);
+        is_query(*head)) {
+        auto reply = co_await perform_query(exchange, std::move(*head), http);
         co_return reply;
     }
-    if (is_form_upload(head, address.level)) {
-        auto reply = co_await perform_form(exchange, std::move(head), std::move(address), http);
+    if (is_form_upload(*head, address.level)) {
+        auto reply = co_await perform_form(exchange, std::move(*head), std::move(address), http);
         co_return reply;
     }
-    const bool is_a_visitor = address.level == Level::kService && head.query.empty() &&
-                              !head.header("authorization") &&
-                              head.header("accept").value_or("").starts_with("text/html");
-    auto reply = co_await perform_signed(exchange, std::move(head), std::move(address), http);
-    if (is_a_visitor && !reply && reply.error().code == ErrorCode::kAccessDenied) {
-        reply.error().message =
-            "Access Denied. This address is for S3 programs. The console has another one, which "
-            "`hamster serve` prints.";
-    }
+    const bool is_visit = is_a_visitor(*head, address);
+    auto verified = co_await frontend_->authenticator->verify(head, &address, exchange->request_id);
+    if (is_visit && !verified) tell_visitor(verified.error());
+    CO_TRY(verified);
+    auto reply = co_await run_handler(exchange, verified->get(), http);
+    if (is_visit && !reply) tell_visitor(reply.error());
     co_return reply;
 }
 
@@ -246,32 +275,6 @@ bool Session::is_crowded() const {
            (objects != nullptr && objects->memory_used() > 0.75);
 }
 
-runtime::Task<S3Result<Reply>> Session::perform_signed(Exchange* exchange, RequestHead head,
-                                                       Address address, HttpBody* http) {
-    auto verified = co_await frontend_->authenticator->verify(std::move(head), std::move(address),
-                                                              exchange->request_id);
-    CO_TRY(verified);
-    auto reply = co_await perform_verified(exchange, &*verified, http);
-    co_return reply;
-}
-
-runtime::Task<S3Result<Reply>> Session::perform_verified(Exchange* exchange,
-                                                         Authenticated* verified, HttpBody* http) {
-    const VerifiedRequest& request = verified->request;
-    auto expected = expectations_of(request.head(), request.operation(), verified->payload);
-    CO_TRY(expected);
-
-    std::optional<AwsChunkedSource> chunked;
-    ByteSource* source = http;
-    if (is_streaming(verified->payload.mode)) {
-        source = &chunked.emplace(http, verified->payload);
-    }
-    BodyVerifier body(&world(), &frontend_->options.batchers, source, chunked ? &*chunked : nullptr,
-                      std::move(*expected));
-    auto reply = co_await run_handler(exchange, &request, &body);
-    co_return reply;
-}
-
 runtime::Task<S3Result<Reply>> Session::perform_form(Exchange* exchange, RequestHead head,
                                                      Address address, HttpBody* http) {
     exchange->operation = &kPostObject;
@@ -286,12 +289,7 @@ runtime::Task<S3Result<Reply>> Session::perform_form(Exchange* exchange, Request
     auto verified = co_await frontend_->authenticator->verify_form(
         std::move(head), std::move(address), form.fields(), form.file_name(), exchange->request_id);
     CO_TRY(verified);
-    auto expected = expectations_of(verified->request.head(), kPostObject, PayloadPlan());
-    CO_TRY(expected);
-    expected->min_bytes = verified->min_bytes;
-    expected->max_bytes = verified->max_bytes;
-    BodyVerifier body(&world(), &frontend_->options.batchers, &form, nullptr, std::move(*expected));
-    auto reply = co_await run_handler(exchange, &verified->request, &body);
+    auto reply = co_await run_handler(exchange, &*verified, &form);
     co_return reply;
 }
 
@@ -331,8 +329,11 @@ runtime::Task<Reply> Session::answer_query(Exchange* exchange, const VerifiedQue
 }
 
 runtime::Task<S3Result<Reply>> Session::run_handler(Exchange* exchange,
-                                                    const VerifiedRequest* request,
-                                                    BodyVerifier* body) {
+                                                    const Authenticated* verified,
+                                                    ByteSource* source) {
+    const VerifiedRequest* const request = &verified->request;
+    auto expected = expectations_of(request->head(), request->operation(), verified->payload);
+    CO_TRY(expected);
     exchange->operation = &request->operation();
     if (exchange->log) exchange->log->note_request(*request);
     CO_TRY(place_->begin_work(request->identity()));
@@ -341,10 +342,16 @@ runtime::Task<S3Result<Reply>> Session::run_handler(Exchange* exchange,
         auto entered = co_await exchange->admission->wait();
         CO_TRY(entered);
     }
-    body->set_pace(exchange->admission);
-    auto reply = co_await frontend_->handler(frontend_->context, request, body);
+
+    std::optional<AwsChunkedSource> chunked;
+    if (is_streaming(verified->payload.mode)) source = &chunked.emplace(source, verified->payload);
+    BodyVerifier body(&world(), &frontend_->options.batchers, source, chunked ? &*chunked : nullptr,
+                      std::move(*expected));
+    body.set_pace(exchange->admission);
+    auto reply = co_await frontend_->handler(frontend_->context, request, &body);
     // Whatever the handler made of it: what went wrong with the body is the answer.
-    if (!reply && body->failure()) co_return std::unexpected(*body->failure());
+    if (const auto& failure = body.failure(); !reply && failure)
+        co_return std::unexpected(*failure);
     if (reply && exchange->is_head()) reply->is_head = true;
     co_return reply;
 }
@@ -380,24 +387,21 @@ runtime::Task<bool> Session::write(Exchange* exchange, base::Bytes first, base::
     co_return true;
 }
 
-runtime::Task<bool> Session::send(Exchange* exchange, Reply reply, bool close) {
-    if (reply.stream && !reply.is_head && !is_bodyless(reply.status)) {
-        auto sending = reply.stream_length == kUnknownLength ? send_chunks(exchange, &reply, close)
-                                                             : send_stream(exchange, &reply, close);
-        const bool sent = co_await std::move(sending);
-        co_return sent;
+runtime::Task<bool> Session::send(Exchange* exchange, Reply* reply, bool close) {
+    const bool with_body = !reply->is_head && !is_bodyless(reply->status);
+    if (with_body && reply->stream) {
+        return reply->stream_length == kUnknownLength ? send_chunks(exchange, reply, close)
+                                                      : send_stream(exchange, reply, close);
     }
-    const std::string head = head_of(*exchange, reply, close);
-    const bool with_body = !reply.is_head && !is_bodyless(reply.status);
-    const base::Bytes body = with_body ? base::as_bytes(reply.body) : base::Bytes();
-    const bool sent = co_await write(exchange, base::as_bytes(head), body);
-    co_return sent;
+    exchange->reply_head = head_of(*exchange, *reply, close);
+    const base::Bytes body = with_body ? base::as_bytes(reply->body) : base::Bytes();
+    return write(exchange, base::as_bytes(exchange->reply_head), body);
 }
 
 runtime::Task<bool> Session::send_instead(Exchange* exchange, Error error, bool close) {
     Reply reply = error_reply(from_error(error), exchange->resource, exchange->request_id, false);
     exchange->note(reply);
-    const bool sent = co_await send(exchange, std::move(reply), close);
+    const bool sent = co_await send(exchange, &reply, close);
     co_return sent;
 }
 

@@ -5,7 +5,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <string>
 
 #include "runtime/world.h"
@@ -48,6 +47,7 @@ class Session {
         CorsQuestion cors;
         std::string query;        // its name, if it is one of IAM or STS
         bool is_of_door = false;  // a door has answered by itself: it is no request to S3
+        std::string reply_head;   // of a reply that is no stream, while it is sent
         Ending ending;
         std::unique_ptr<AccessEntry> log;  // null while the access log is off
         Admission* admission = nullptr;    // null: the head was refused
@@ -56,31 +56,28 @@ class Session {
     };
 
     Exchange begin_exchange();
-    runtime::Task<std::optional<RequestHead>> read_head();
+    runtime::Task<std::unique_ptr<RequestHead>> read_head();
     runtime::Task<void> refuse_head(S3Error error);
-    // False when the connection cannot be used further.
-    runtime::Task<bool> serve(RequestHead head);
-    runtime::Task<S3Result<Reply>> perform(Exchange* exchange, RequestHead head, HttpBody* http);
+    // False when the connection cannot be used further. Both may take what `head` holds.
+    runtime::Task<bool> serve(RequestHead* head);
+    runtime::Task<S3Result<Reply>> perform(Exchange* exchange, RequestHead* head, HttpBody* http);
     [[nodiscard]] Reply answer_ready_check() const;
-    runtime::Task<S3Result<Reply>> perform_signed(Exchange* exchange, RequestHead head,
-                                                  Address address, HttpBody* http);
-    runtime::Task<S3Result<Reply>> perform_verified(Exchange* exchange, Authenticated* verified,
-                                                    HttpBody* http);
     runtime::Task<Reply> perform_at_door(Exchange* exchange, RequestHead head, HttpBody* http);
     runtime::Task<S3Result<Reply>> perform_form(Exchange* exchange, RequestHead head,
                                                 Address address, HttpBody* http);
     runtime::Task<Reply> perform_query(Exchange* exchange, RequestHead head, HttpBody* http);
     runtime::Task<Reply> answer_query(Exchange* exchange, const VerifiedQuery* query);
     Reply refusal_of_query(const Exchange& exchange, const S3Error& error);
-    runtime::Task<S3Result<Reply>> run_handler(Exchange* exchange, const VerifiedRequest* request,
-                                               BodyVerifier* body);
+    // Lets the request in, and gives its handler what comes from `source` as a verified body.
+    runtime::Task<S3Result<Reply>> run_handler(Exchange* exchange, const Authenticated* verified,
+                                               ByteSource* source);
     Reply reply_to(const Exchange& exchange, const S3Error& error);
     // What every answer about a bucket says, whatever became of the request.
     void add_bucket_headers(const Exchange& exchange, Reply& reply);
     // Others need what slow readers hold.
     [[nodiscard]] bool is_crowded() const;
     // False when the client is gone or the body could not be sent whole.
-    runtime::Task<bool> send(Exchange* exchange, Reply reply, bool close);
+    runtime::Task<bool> send(Exchange* exchange, Reply* reply, bool close);
     // In place of a reply whose body has failed before its first byte.
     runtime::Task<bool> send_instead(Exchange* exchange, Error error, bool close);
     runtime::Task<bool> send_stream(Exchange* exchange, Reply* reply, bool close);
@@ -97,6 +94,7 @@ class Session {
     Frontend* frontend_;
     std::unique_ptr<runtime::Stream> stream_;
     Place* place_;
+    std::string client_;  // its address, without the port
     Received received_;
     bool idle_ = true;  // between requests
     bool stopping_ = false;

@@ -26,7 +26,7 @@ class Session::Visitor final : public Visit {
         exchange_->resource = request.head().raw_path;
         if (exchange_->log)
             exchange_->log->note_address({.bucket = request.bucket(), .key = request.key()});
-        auto reply = co_await session_->perform_verified(exchange_, &*verified, http_);
+        auto reply = co_await session_->run_handler(exchange_, &*verified, http_);
         if (reply || reply.error().code != ErrorCode::kNoSuchBucket)
             exchange_->bucket = request.bucket();
         co_return reply ? std::move(*reply) : session_->reply_to(*exchange_, reply.error());

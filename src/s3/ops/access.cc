@@ -70,7 +70,7 @@ runtime::Task<S3Result<BucketAccess>> open_named_bucket(Context* context,
     meta::Group* group = context->metadata;
     auto view = co_await group->view();
     if (!view) co_return std::unexpected(from_error(view.error()));
-    CO_TRY_ASSIGN(proto::Bucket bucket, authorize(context, *view, *request, question));
+    CO_TRY_ASSIGN(proto::Bucket && bucket, authorize(context, *view, *request, question));
     CO_TRY(check_expected_owner(request->head(), owner_header, bucket));
     const auto id = base::BucketId::from_bytes(bucket.bucket_id());
     if (!id) co_return refuse(ErrorCode::kInternalError);

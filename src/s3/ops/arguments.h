@@ -13,8 +13,9 @@
 namespace hamster::s3::ops {
 
 // InvalidArgument with ArgumentName and ArgumentValue, as AWS details it.
-std::unexpected<S3Error> invalid_argument(std::string_view name, std::string_view value,
-                                          std::string message = {});
+[[gnu::cold]] std::unexpected<S3Error> invalid_argument(std::string_view name,
+                                                        std::string_view value,
+                                                        std::string message = {});
 
 // max-keys and its like: absent or empty gives `cap`; larger than `cap` is cut to it. What is not
 // an integer in 0..2^31-1 is refused.

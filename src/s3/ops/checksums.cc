@@ -68,8 +68,7 @@ S3Result<std::string> parse_checksum_value(ChecksumAlgorithm algorithm, std::str
 
 void add_checksum_headers(Reply& reply, const proto::Checksum& checksum, std::size_t parts) {
     if (checksum.algorithm() == proto::CHECKSUM_NONE) return;
-    reply.header(std::string(checksum_header(checksum.algorithm())),
-                 checksum_text(checksum, parts));
+    reply.header(checksum_header(checksum.algorithm()), checksum_text(checksum, parts));
     reply.header("x-amz-checksum-type", std::string(type_name(checksum.type())));
 }
 

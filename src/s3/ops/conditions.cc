@@ -66,6 +66,12 @@ Verdict judge(const ReadConditions& conditions, std::string_view etag, std::uint
     return Verdict::kProceed;
 }
 
+std::string quoted_etag(std::string_view etag) {
+    std::string out;
+    append_all(out, {"\"", etag, "\""});
+    return out;
+}
+
 std::string_view unquoted(std::string_view etag) {
     etag = trimmed(etag);
     if (etag.size() >= 2 && etag.front() == '"' && etag.back() == '"') {

@@ -39,6 +39,8 @@ Verdict judge(const ReadConditions& conditions, std::string_view etag, std::uint
 bool etag_matches(std::string_view header, std::string_view etag, bool weak);
 // One entity tag without its quotes.
 std::string_view unquoted(std::string_view etag);
+// With them, as a header has it.
+std::string quoted_etag(std::string_view etag);
 // What a command holds an ETag against, without quotes. One that is longer than any is cut: it
 // matches nothing either way, and the command stays short.
 std::string wanted_etag(std::string_view etag);

@@ -271,7 +271,7 @@ S3Result<> check_key_use(const BucketAccess& access, std::string_view key,
 
 Task<S3Result<NewEncryption>> new_encryption(Context* context, const RequestHead* head,
                                              const BucketAccess* access) {
-    CO_TRY_ASSIGN(proto::Encryption wanted, requested(*head));
+    CO_TRY_ASSIGN(proto::Encryption && wanted, requested(*head));
     if (head->header(kObjectHeaders.key) && wanted.kind() != proto::Encryption::NONE) {
         co_return invalid_argument(kMethod, head->header(kMethod).value_or(""),
                                    "Server Side Encryption with Customer provided key is "
@@ -424,19 +424,19 @@ void add_encryption_headers(Reply& reply, const RequestHead& head,
                             const proto::Encryption& encryption, std::string_view region) {
     switch (encryption.kind()) {
         case proto::Encryption::AES256:
-            reply.header(std::string(kMethod), std::string(kAes256));
+            reply.header(kMethod, std::string(kAes256));
             return;
         case proto::Encryption::KMS: {
-            reply.header(std::string(kMethod), std::string(kKms));
-            reply.header(std::string(kKeyId), key_arn(encryption.key_id(), region));
+            reply.header(kMethod, std::string(kKms));
+            reply.header(kKeyId, key_arn(encryption.key_id(), region));
             if (const auto context = head.header(kKmsContext)) {
-                reply.header(std::string(kKmsContext), std::string(*context));
+                reply.header(kKmsContext, std::string(*context));
             }
-            if (encryption.has_bucket_key()) reply.header(std::string(kBucketKey), "true");
+            if (encryption.has_bucket_key()) reply.header(kBucketKey, "true");
             return;
         }
         case proto::Encryption::CLIENT: {
-            reply.header(std::string(kObjectHeaders.algorithm), std::string(kAes256));
+            reply.header(kObjectHeaders.algorithm, std::string(kAes256));
             const auto md5 = head.header(kObjectHeaders.md5);
             if (md5) {
                 reply.header("x-amz-server-side-encryption-customer-key-MD5", std::string(*md5));

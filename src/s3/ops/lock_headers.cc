@@ -89,12 +89,12 @@ bool asks_to_bypass(const RequestHead& head) {
 
 void add_lock_headers(Reply& reply, const proto::Version& version) {
     if (version.has_retention()) {
-        reply.header(std::string(kMode), std::string(name_of(version.retention().mode())));
-        reply.header(std::string(kUntil), base::iso8601(version.retention().until_ms()));
+        reply.header(kMode, std::string(name_of(version.retention().mode())));
+        reply.header(kUntil, base::iso8601(version.retention().until_ms()));
     }
     if (version.legal_hold() == proto::LEGAL_HOLD_NEVER) return;
     const bool is_off = version.legal_hold() == proto::LEGAL_HOLD_OFF;
-    reply.header(std::string(kHold), is_off ? "OFF" : "ON");
+    reply.header(kHold, is_off ? "OFF" : "ON");
 }
 
 }  // namespace hamster::s3::ops

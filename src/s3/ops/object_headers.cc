@@ -69,20 +69,22 @@ S3Result<std::map<std::string, std::string>> collect_user_metadata(const Request
     return out;
 }
 
-S3Result<> copy_header(const RequestHead& head, std::string_view name, std::string* out) {
+// `field` is asked for only if the header is there: to ask for a string of a message makes one.
+S3Result<> copy_header(const RequestHead& head, std::string_view name,
+                       std::string* (proto::ObjectHeaders::*field)(), proto::ObjectHeaders& out) {
     const auto value = head.header(name);
     if (!value) return {};
     if (has_control_characters(*value)) {
         return invalid_argument(name, "", "Header values must not hold control characters");
     }
-    out->assign(*value);
+    (out.*field)()->assign(*value);
     return {};
 }
 
 S3Result<> copy_website_redirect(const RequestHead& head, proto::ObjectHeaders& out) {
     constexpr std::string_view kName = "x-amz-website-redirect-location";
     constexpr std::size_t kMaxBytes = 2048;
-    TRY(copy_header(head, kName, out.mutable_website_redirect()));
+    TRY(copy_header(head, kName, &proto::ObjectHeaders::mutable_website_redirect, out));
     const std::string& target = out.website_redirect();
     if (target.empty()) return {};
     const bool good =
@@ -138,16 +140,21 @@ std::string_view storage_class_of(const proto::ObjectHeaders& headers) {
 
 S3Result<proto::ObjectHeaders> parse_object_headers(const RequestHead& head) {
     proto::ObjectHeaders out;
-    TRY(copy_header(head, "content-type", out.mutable_content_type()));
-    TRY(copy_header(head, "cache-control", out.mutable_cache_control()));
-    TRY(copy_header(head, "content-disposition", out.mutable_content_disposition()));
-    TRY(copy_header(head, "content-encoding", out.mutable_content_encoding()));
-    TRY(copy_header(head, "content-language", out.mutable_content_language()));
-    TRY(copy_header(head, "expires", out.mutable_expires()));
-    out.set_content_encoding(without_aws_chunked(out.content_encoding()));
+    TRY(copy_header(head, "content-type", &proto::ObjectHeaders::mutable_content_type, out));
+    TRY(copy_header(head, "cache-control", &proto::ObjectHeaders::mutable_cache_control, out));
+    TRY(copy_header(head, "content-disposition", &proto::ObjectHeaders::mutable_content_disposition,
+                    out));
+    TRY(copy_header(head, "content-encoding", &proto::ObjectHeaders::mutable_content_encoding,
+                    out));
+    TRY(copy_header(head, "content-language", &proto::ObjectHeaders::mutable_content_language,
+                    out));
+    TRY(copy_header(head, "expires", &proto::ObjectHeaders::mutable_expires, out));
+    if (!out.content_encoding().empty()) {
+        out.set_content_encoding(without_aws_chunked(out.content_encoding()));
+    }
     TRY(copy_website_redirect(head, out));
     TRY(copy_storage_class(head, out));
-    TRY_ASSIGN(auto metadata, collect_user_metadata(head));
+    TRY_ASSIGN(auto&& metadata, collect_user_metadata(head));
     for (auto& [name, value] : metadata) {
         proto::Pair* pair = out.add_user_metadata();
         pair->set_name(name);
@@ -183,7 +190,8 @@ S3Result<ResponseOverrides> response_overrides(const RequestHead& head) {
 
 void add_object_headers(Reply& reply, const proto::ObjectHeaders& headers,
                         const ResponseOverrides& overrides) {
-    const auto add = [&reply](const char* name, const std::optional<std::string_view>& override,
+    const auto add = [&reply](std::string_view name,
+                              const std::optional<std::string_view>& override,
                               std::string_view stored) {
         const std::string_view value = override.value_or(stored);
         if (!value.empty()) reply.header(name, std::string(value));

@@ -191,6 +191,10 @@ const ErrorRow& row_of(ErrorCode code) {
     return kTable[index];
 }
 
+std::unexpected<S3Error> refuse(ErrorCode code, std::string message) {
+    return std::unexpected<S3Error>(S3Error{code, std::move(message), {}, {}});
+}
+
 S3Error from_error(const Error& error) {
     const auto plain = [](ErrorCode code) { return S3Error{code, {}, {}, {}}; };
     switch (error.code) {

@@ -123,12 +123,11 @@ struct S3Error {
 template <class T = void>
 using S3Result = std::expected<T, S3Error>;
 
-inline std::unexpected<S3Error> refuse(ErrorCode code, std::string message = {}) {
-    return std::unexpected<S3Error>(S3Error{code, std::move(message), {}, {}});
-}
+// Cold: the compiler puts the code that leads here aside, and the rest lies closer together.
+[[gnu::cold]] std::unexpected<S3Error> refuse(ErrorCode code, std::string message = {});
 // Our own failures as S3 sees them: kNoSpace -> InsufficientStorage, kUnavailable -> SlowDown or
 // ServiceUnavailable, kTimeout/kClosed -> RequestTimeout/IncompleteBody, the rest InternalError
 // (logged with its context, which never reaches the client).
-S3Error from_error(const Error& error);
+[[gnu::cold]] S3Error from_error(const Error& error);
 
 }  // namespace hamster::s3

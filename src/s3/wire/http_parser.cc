@@ -51,15 +51,19 @@ class HeadParser final : public http::basic_parser<true> {
     RequestHead* head_;
 };
 
-bool is_control(char c) {
-    const auto u = static_cast<unsigned char>(c);
-    return (u < 0x20 && c != '\t') || u == 0x7F;
+// Without a branch, so that the compiler looks at many bytes at once.
+std::size_t count_controls(std::string_view text) {
+    static_assert(kMaxHeadBytes <= UINT16_MAX);
+    std::uint16_t count = 0;
+    for (const char c : text) {
+        const auto u = static_cast<unsigned char>(c);
+        count = static_cast<std::uint16_t>(count + ((u < 0x20 && c != '\t') || u == 0x7F ? 1 : 0));
+    }
+    return count;
 }
 
-// One line without its CRLF, first line or header.
-bool is_strict_line(std::string_view line, bool first) {
-    if (std::ranges::any_of(line, is_control)) return false;
-    if (first) return true;
+// The line of a header, without its CRLF.
+bool is_strict_field(std::string_view line) {
     if (line.front() == ' ' || line.front() == '\t') return false;  // obs-fold
     const std::size_t colon = line.find(':');
     if (colon == 0 || colon == std::string_view::npos) return false;
@@ -68,13 +72,18 @@ bool is_strict_line(std::string_view line, bool first) {
 
 // The rules Beast is lenient about. `text` ends with the empty line.
 S3Result<> check_lines(std::string_view text) {
+    std::string_view rest = text;
     std::size_t lines = 0;
-    while (text != "\r\n") {
-        const std::size_t end = text.find("\r\n");
-        if (++lines > kMaxHeaders + 1) return refuse(ErrorCode::kRequestHeaderSectionTooLarge);
-        if (!is_strict_line(text.substr(0, end), lines == 1)) return refuse(ErrorCode::kBadRequest);
-        text.remove_prefix(end + 2);
+    for (; rest != "\r\n" && lines <= kMaxHeaders; ++lines) {
+        const std::size_t end = rest.find("\r\n");
+        if (lines > 0 && !is_strict_field(rest.substr(0, end)))
+            return refuse(ErrorCode::kBadRequest);
+        rest.remove_prefix(end + 2);
     }
+    // The CR and LF that end these lines must be their only control characters.
+    text.remove_suffix(rest.size());
+    if (count_controls(text) != 2 * lines) return refuse(ErrorCode::kBadRequest);
+    if (rest != "\r\n") return refuse(ErrorCode::kRequestHeaderSectionTooLarge);
     return {};
 }
 
@@ -148,25 +157,50 @@ S3Result<> parse_length(RequestHead& head) {
     return {};
 }
 
+// In any case.
+bool says(const RequestHead& head, std::string_view header, std::string_view word) {
+    const auto value = head.header(header);
+    return value && lower_case(*value).contains(word);
+}
+
 S3Result<> parse_connection(RequestHead& head) {
-    const std::string connection = lower_case(head.header("connection").value_or(""));
-    head.keep_alive = head.http_minor == 1 ? connection.find("close") == std::string::npos
-                                           : connection.find("keep-alive") != std::string::npos;
+    head.keep_alive = head.http_minor == 1 ? !says(head, "connection", "close")
+                                           : says(head, "connection", "keep-alive");
     if (head.http_minor == 1 && !head.header("host")) {
         return refuse(ErrorCode::kBadRequest, "The Host header is missing.");
     }
     // Other expectations are ignored, as in AWS.
-    const std::string expect = lower_case(head.header("expect").value_or(""));
-    head.expect_continue = head.http_minor == 1 && expect.contains("100-continue");
+    head.expect_continue = head.http_minor == 1 && says(head, "expect", "100-continue");
     return {};
 }
 
-S3Result<> interpret(RequestHead& head) {
-    if (auto r = join_repeated(head.headers); !r) return r;
-    if (auto r = split_target(head); !r) return r;
-    if (auto r = parse_params(head.raw_query, &head.query); !r) return r;
-    if (auto r = parse_length(head); !r) return r;
+// `text` ends with the empty line.
+S3Result<> fill_head(std::string_view text, RequestHead& head) {
+    TRY(check_lines(text));
+    head.headers.reserve(16);
+    HeadParser parser(&head);
+    boost::beast::error_code error;
+    parser.put(boost::asio::buffer(text.data(), text.size()), error);
+    // With a body announced Beast may ask for more: only the head was of interest.
+    if ((error && error != http::error::need_more) || !parser.is_header_done()) {
+        return refuse(ErrorCode::kBadRequest);
+    }
+    TRY(join_repeated(head.headers));
+    TRY(split_target(head));
+    TRY(parse_params(head.raw_query, &head.query));
+    TRY(parse_length(head));
     return parse_connection(head);
+}
+
+// The head is made where the caller gets it, so it is not moved.
+S3Result<std::optional<ParsedHead>> parse_whole_head(std::string_view text) {
+    S3Result<std::optional<ParsedHead>> result;
+    ParsedHead& parsed = result->emplace();
+    parsed.bytes = text.size();
+    if (auto filled = fill_head(text, parsed.head); !filled) {
+        result = std::unexpected(std::move(filled).error());
+    }
+    return result;
 }
 
 }  // namespace
@@ -202,20 +236,7 @@ S3Result<std::optional<ParsedHead>> parse_head(std::string_view buffered) {
         }
         return std::optional<ParsedHead>();
     }
-    const std::string_view text = buffered.substr(0, end + 4);
-    if (auto checked = check_lines(text); !checked) return std::unexpected(checked.error());
-
-    ParsedHead parsed;
-    parsed.bytes = text.size();
-    parsed.head.headers.reserve(16);
-    HeadParser parser(&parsed.head);
-    boost::beast::error_code error;
-    parser.put(boost::asio::buffer(text.data(), text.size()), error);
-    // With a body announced Beast may ask for more: only the head was of interest.
-    if (error == http::error::need_more) error = {};
-    if (error || !parser.is_header_done()) return refuse(ErrorCode::kBadRequest);
-    if (auto r = interpret(parsed.head); !r) return std::unexpected(r.error());
-    return std::optional<ParsedHead>(std::move(parsed));
+    return parse_whole_head(buffered.substr(0, end + 4));
 }
 
 }  // namespace hamster::s3

@@ -105,6 +105,30 @@ TEST(HttpParser, BoundsTheHead) {
     EXPECT_EQ(error_of(many + "\r\n"), ErrorCode::kRequestHeaderSectionTooLarge);
 }
 
+TEST(HttpParser, RefusesEveryControlCharacterButTheTab) {
+    for (int byte = 0; byte < 256; ++byte) {
+        for (std::size_t at = 1; at < 40; ++at) {
+            std::string value(41, 'v');
+            value[at] = static_cast<char>(byte);
+            const bool is_control = (byte < 0x20 && byte != '\t') || byte == 0x7F;
+            const std::string text = "GET / HTTP/1.1\r\nHost: h\r\nA: " + value + "\r\n\r\n";
+            ASSERT_EQ(parse(text).has_value(), !is_control) << byte << " at " << at;
+        }
+    }
+}
+
+TEST(HttpParser, TheFirstFaultOfALongHeadCounts) {
+    const auto head = [](std::size_t lines, std::size_t faulty) {
+        std::string text = "GET / HTTP/1.0\r\n";
+        for (std::size_t i = 1; i <= lines; ++i) text += i == faulty ? "a: \x01\r\n" : "a: b\r\n";
+        return text + "\r\n";
+    };
+    EXPECT_TRUE(parse(head(kMaxHeaders, 0)).has_value());
+    EXPECT_EQ(error_of(head(kMaxHeaders + 1, kMaxHeaders)), ErrorCode::kBadRequest);
+    EXPECT_EQ(error_of(head(kMaxHeaders + 1, kMaxHeaders + 1)),
+              ErrorCode::kRequestHeaderSectionTooLarge);
+}
+
 TEST(HttpParser, OldClientsCloseByDefault) {
     const auto old = parse("GET / HTTP/1.0\r\n\r\n");
     ASSERT_TRUE(old && *old);

@@ -5,6 +5,14 @@
 
 namespace hamster::s3 {
 
+// One copy for all callers, as RequestHead::header().
+[[gnu::noinline]] Reply& Reply::header(std::string_view name, std::string value) {
+    constexpr std::size_t kUsualHeaders = 8;
+    if (headers.empty()) headers.reserve(kUsualHeaders);
+    headers.emplace_back(name, std::move(value));
+    return *this;
+}
+
 Reply xml_reply(std::string xml, int status) {
     Reply reply;
     reply.status = status;

@@ -52,15 +52,12 @@ struct Reply {
         if (!notes) notes = std::make_unique<ReplyNotes>();
         return *notes;
     }
-    Reply& header(std::string name, std::string value) {
-        headers.emplace_back(std::move(name), std::move(value));
-        return *this;
-    }
+    Reply& header(std::string_view name, std::string value);
 };
 
 Reply xml_reply(std::string xml, int status = 200);
 // The error document (empty body for HEAD and 304). `resource` is the path as sent.
-Reply error_reply(const S3Error& error, std::string_view resource, std::string_view request_id,
-                  bool is_head);
+[[gnu::cold]] Reply error_reply(const S3Error& error, std::string_view resource,
+                                std::string_view request_id, bool is_head);
 
 }  // namespace hamster::s3

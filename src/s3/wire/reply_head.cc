@@ -7,24 +7,19 @@
 #include <span>
 
 #include "base/encoding.h"
+#include "s3/front/request.h"
 
 namespace hamster::s3 {
 
 namespace {
 
-void append_value(std::string& out, std::string_view value) {
-    out += value;
-    for (char& c : std::span(out).last(value.size())) {
+void append_header(std::string& out, std::string_view name, std::string_view value) {
+    const std::size_t start = out.size();
+    append_all(out, {name, ": ", value, "\r\n"});
+    for (char& c : std::span(out).subspan(start, name.size() + 2 + value.size())) {
         const auto u = static_cast<unsigned char>(c);
         c = (u < 0x20 && c != '\t') || u == 0x7F ? ' ' : c;
     }
-}
-
-void append_header(std::string& out, std::string_view name, std::string_view value) {
-    append_value(out, name);
-    out += ": ";
-    append_value(out, value);
-    out += "\r\n";
 }
 
 void append_status_line(std::string& out, int status) {
@@ -53,19 +48,17 @@ std::string ReplyHead::write(const Reply& reply, const ReplyFraming& framing) {
     std::string out;
     out.reserve(512);
     append_status_line(out, reply.looks_good ? 200 : reply.status);
-    append_header(out, "Server", "Hamster");
-    append_header(out, "Date", date_);
-    append_header(out, "x-amz-request-id", framing.request_id);
-    append_header(out, "x-amz-id-2", framing.request_id);
-    // A browser must not guess a type that would let stored bytes run as a script.
-    append_header(out, "X-Content-Type-Options", "nosniff");
+    // nosniff: a browser must not guess a type that would let stored bytes run as a script.
+    append_all(out,
+               {"Server: Hamster\r\nDate: ", date_, "\r\nx-amz-request-id: ", framing.request_id,
+                "\r\nx-amz-id-2: ", framing.request_id, "\r\nX-Content-Type-Options: nosniff\r\n"});
     for (const auto& [name, value] : reply.headers) append_header(out, name, value);
     if (!is_bodyless(reply.status) && !framing.ends_by_close) {
         const std::uint64_t length = length_of(reply);
         if (length == kUnknownLength) {
             append_header(out, "Transfer-Encoding", "chunked");
         } else {
-            append_header(out, "Content-Length", std::to_string(length));
+            append_all(out, {"Content-Length: ", std::to_string(length), "\r\n"});
         }
     }
     if (framing.close) {

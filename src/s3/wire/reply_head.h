@@ -12,7 +12,7 @@ namespace hamster::s3 {
 
 struct ReplyFraming {
     std::uint64_t now_ms = 0;
-    std::string_view request_id;
+    std::string_view request_id;  // our own: it is written as it is
     bool close = false;           // Connection: close
     bool ends_by_close = false;   // with `close`: no Content-Length
     bool keep_alive_1_0 = false;  // HTTP/1.0 client that asked to keep the connection

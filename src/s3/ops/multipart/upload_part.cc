@@ -29,12 +29,12 @@ void add_part_checksum(Reply& reply, const RequestHead& head, const proto::Check
     for (const ChecksumAlgorithm algorithm : kChecksumAlgorithms) {
         const std::string_view name = checksum_header(algorithm);
         if (const auto sent = head.header(name)) {
-            reply.header(std::string(name), std::string(*sent));
+            reply.header(name, std::string(*sent));
             return;
         }
     }
     if (computed.algorithm() == proto::CHECKSUM_NONE) return;
-    reply.header(std::string(checksum_header(computed.algorithm())), checksum_text(computed, 0));
+    reply.header(checksum_header(computed.algorithm()), checksum_text(computed, 0));
 }
 
 }  // namespace

@@ -25,10 +25,10 @@ runtime::Task<S3Result<Reply>> get_object(Context* context, const VerifiedReques
                                           RequestBody* body) {
     CO_TRY_ASSIGN(const auto wanted, requested_version(request->head()));
     auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
-    CO_TRY_ASSIGN(proto::Version version, find_version(access, request->key(), wanted));
+    CO_TRY_ASSIGN(const BucketAccess& access, opened);
+    CO_TRY_ASSIGN(proto::Version && version, find_version(access, request->key(), wanted));
     CO_TRY(check_unsigned_read(*request, version));
-    CO_TRY_ASSIGN(const ReadPlan plan,
+    CO_TRY_ASSIGN(const ReadPlan& plan,
                   plan_read(request->head(), version, context->world->clock.unix_ms()));
     if (Pace* const pace = body->pace(); pace != nullptr && !pace->may_read(plan.range.length)) {
         // The blobs of this view may be collected while it waits, so it begins anew.
@@ -38,10 +38,10 @@ runtime::Task<S3Result<Reply>> get_object(Context* context, const VerifiedReques
         co_return again;
     }
     CO_TRY(check_key_use(access, request->key(), version.encryption(), KeyUse::kDecrypt));
-    CO_TRY_ASSIGN(const auto key, reading_key(*context, request->head(), version.encryption()));
+    CO_TRY_ASSIGN(const auto& key, reading_key(*context, request->head(), version.encryption()));
     Reply reply = read_reply(plan, version, access.bucket);
     hide_unpermitted(context, access, *request, reply);
-    CO_TRY_ASSIGN(const auto encryption, encryption_of(access.view, version));
+    CO_TRY_ASSIGN(const auto& encryption, encryption_of(access.view, version));
     add_encryption_headers(reply, request->head(), encryption, access.bucket.region());
     if (!wanted) add_expiration_header(reply, expiration_of(access, request->key(), version));
     if (plan.range.length == 0) co_return reply;

@@ -12,9 +12,9 @@ runtime::Task<S3Result<Reply>> head_object(Context* context, const VerifiedReque
                                            RequestBody*) {
     CO_TRY_ASSIGN(const auto wanted, requested_version(request->head()));
     auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
-    CO_TRY_ASSIGN(const proto::Version version, find_version(access, request->key(), wanted));
-    CO_TRY_ASSIGN(const ReadPlan plan,
+    CO_TRY_ASSIGN(const BucketAccess& access, opened);
+    CO_TRY_ASSIGN(const proto::Version& version, find_version(access, request->key(), wanted));
+    CO_TRY_ASSIGN(const ReadPlan& plan,
                   plan_read(request->head(), version, context->world->clock.unix_ms()));
     if (plan.with_checksum) {  // AWS keeps checksums encrypted
         CO_TRY(authorize_key_use(access, request->key(), version.encryption(), KeyUse::kDecrypt));
@@ -22,7 +22,7 @@ runtime::Task<S3Result<Reply>> head_object(Context* context, const VerifiedReque
     CO_TRY(reading_key(*context, request->head(), version.encryption()));
     Reply reply = read_reply(plan, version, access.bucket);
     hide_unpermitted(context, access, *request, reply);
-    CO_TRY_ASSIGN(const auto encryption, encryption_of(access.view, version));
+    CO_TRY_ASSIGN(const auto& encryption, encryption_of(access.view, version));
     add_encryption_headers(reply, request->head(), encryption, access.bucket.region());
     if (!wanted) add_expiration_header(reply, expiration_of(access, request->key(), version));
     reply.is_head = true;

@@ -1,6 +1,7 @@
 #include "s3/ops/object/put_object.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "base/planted.h"
@@ -71,14 +72,14 @@ proto::Command plan_put(const proto::Bucket& bucket, const std::string& key,
 runtime::Task<S3Result<PutOutcome>> write_object(Context* context, const VerifiedRequest* request,
                                                  RequestBody* body) {
     const RequestHead& head = request->head();
-    CO_TRY_ASSIGN(proto::ObjectHeaders headers, parse_object_headers(head));
-    CO_TRY_ASSIGN(proto::Precondition precondition, write_precondition(head));
+    CO_TRY_ASSIGN(proto::ObjectHeaders && headers, parse_object_headers(head));
+    CO_TRY_ASSIGN(proto::Precondition && precondition, write_precondition(head));
     auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
-    CO_TRY_ASSIGN(const NewAcl acl, acl_of_new(access, *request));
-    CO_TRY_ASSIGN(const WantedLock lock, wanted_lock(head, access));
+    CO_TRY_ASSIGN(const BucketAccess& access, opened);
+    CO_TRY_ASSIGN(const NewAcl& acl, acl_of_new(access, *request));
+    CO_TRY_ASSIGN(const WantedLock& lock, wanted_lock(head, access));
     auto encrypted = co_await new_encryption(context, &head, &access);
-    CO_TRY_ASSIGN(const NewEncryption encryption, encrypted);
+    CO_TRY_ASSIGN(const NewEncryption& encryption, encrypted);
     CO_TRY(check_early(access, request->key(), precondition));
     CO_TRY(check_room_for_object(access, request->key(), body->length().value_or(0)));
     if (base::planted(base::Bug::kPreconditionTooEarly)) precondition.Clear();
@@ -87,7 +88,7 @@ runtime::Task<S3Result<PutOutcome>> write_object(Context* context, const Verifie
     const bool announced = body->announced() != proto::CHECKSUM_NONE;
     auto read = co_await store_request_body(
         context, body, announced ? proto::CHECKSUM_NONE : kDefaultChecksum, encryption.sealer);
-    CO_TRY_ASSIGN(Stored stored, read);
+    CO_TRY_ASSIGN(Stored && stored, read);
     auto fits = check_put_size(stored.body.size);
     if (!fits) {
         co_await context->objects->discard(std::move(stored.body));
@@ -98,20 +99,20 @@ runtime::Task<S3Result<PutOutcome>> write_object(Context* context, const Verifie
     lock.put_into(*command.mutable_put_object()->mutable_version());
     acl.put_into(*command.mutable_put_object()->mutable_version());
     encryption.put_into(*command.mutable_put_object()->mutable_version());
-    proto::Version written;
+    std::optional<proto::Version> written;  // only if it can expire
     if (access.bucket.has_lifecycle()) written = command.put_object().version();
     auto committed = co_await commit_body(context, access.group, std::move(command), &stored.body);
-    CO_TRY_ASSIGN(const Committed outcome, committed);
+    CO_TRY_ASSIGN(const Committed& outcome, committed);
     if (!outcome.ok()) {
         co_await context->objects->discard(std::move(stored.body));
         co_return std::unexpected(error_of(outcome.answer));
     }
-    written.set_modified_ms(outcome.answer.modified_ms());
+    if (written) written->set_modified_ms(outcome.answer.modified_ms());
     co_return PutOutcome{etag_of(stored),
                          std::move(stored.checksum),
                          outcome.answer.version_id(),
                          encryption.record,
-                         expiration_of(access, request->key(), written),
+                         written ? expiration_of(access, request->key(), *written) : std::string(),
                          access.bucket.region()};
 }
 
@@ -121,9 +122,9 @@ runtime::Task<S3Result<Reply>> put_object(Context* context, const VerifiedReques
     CO_TRY(check_put_size(*body->length()));
     CO_TRY(check_digest(request->head(), *body));
     auto written = co_await write_object(context, request, body);
-    CO_TRY_ASSIGN(PutOutcome outcome, written);
+    CO_TRY_ASSIGN(PutOutcome && outcome, written);
     Reply reply;
-    reply.header("ETag", '"' + outcome.etag + '"');
+    reply.header("ETag", quoted_etag(outcome.etag));
     add_checksum_headers(reply, outcome.checksum, 0);
     add_version_header(reply, outcome.version_id);
     add_encryption_headers(reply, request->head(), outcome.encryption, outcome.region);

@@ -22,12 +22,10 @@ S3Error delete_marker(ErrorCode code, const proto::Version& version) {
     return error;
 }
 
-std::string quoted(const std::string& etag) { return '"' + etag + '"'; }
-
 S3Error not_modified(const proto::Version& version) {
     S3Error error{ErrorCode::kNotModified, {}, {}, {}};
     error.headers.emplace_back("Last-Modified", base::http_date(version.modified_ms()));
-    error.headers.emplace_back("ETag", quoted(version.etag()));
+    error.headers.emplace_back("ETag", quoted_etag(version.etag()));
     if (!version.headers().cache_control().empty()) {
         error.headers.emplace_back("Cache-Control", version.headers().cache_control());
     }
@@ -173,9 +171,8 @@ S3Result<> check_unsigned_read(const VerifiedRequest& request, const proto::Vers
 Reply read_reply(const ReadPlan& plan, const proto::Version& version, const proto::Bucket& bucket) {
     Reply reply;
     reply.status = plan.status;
-    reply.headers.reserve(12);
     reply.header("Last-Modified", base::http_date(version.modified_ms()));
-    reply.header("ETag", quoted(version.etag()));
+    reply.header("ETag", quoted_etag(version.etag()));
     if (plan.with_checksum) add_checksum(reply, plan, version);
     if (plan.with_parts_count) {
         reply.header("x-amz-mp-parts-count", std::to_string(version.parts_size()));
