@@ -271,7 +271,7 @@ inline Chunked signed_chunks(runtime::World& world, std::vector<std::string> dat
     const Scope scope{date.substr(0, 8), region};
     const std::string key = signing_key(kAlice.secret, scope);
     Chunked out;
-    std::string before = parse_authorization(*head.header("authorization")).value().signature;
+    std::string before(parse_authorization(*head.header("authorization")).value().signature);
     for (const std::string& d : data) {
         before = sign(key, chunk_string_to_sign(date, scope, before, sha256_hex(d)));
         out.chunks.push_back(fmt::format("{:x};chunk-signature={}\r\n", d.size(), before));
