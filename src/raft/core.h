@@ -230,6 +230,7 @@ class Core {
     void send_entries(const NodeId& to, Progress& peer);
     void send_to_all();
     void heartbeat_to_all();
+    void heartbeat_to(const NodeId& to, Progress& peer, LogIndex commit);
     void follow_members();
     void start_read_round();
     void confirm_reads();
@@ -253,6 +254,7 @@ class Core {
         std::uint64_t round = 0;
         LogIndex index;
     };
+    [[nodiscard]] bool is_confirmed(const PendingRead& read) const;
 
     const Options options_;
     runtime::Prng random_;

@@ -147,19 +147,22 @@ void Core::tell_commit() {
     if (role_ == Role::kLeader) heartbeat_to_all();
 }
 
+void Core::heartbeat_to_all() {
+    for (auto& [id, peer] : progress_) heartbeat_to(id, peer, std::min(commit_, peer.match));
+}
+
 // Always fits: it builds on what the follower is known to have. Without entries it is answered at
 // once, whatever its disk does.
-void Core::heartbeat_to_all() {
-    for (auto& [id, peer] : progress_) {
-        const auto term = log_.term_at(peer.match);
-        RaftMessage message = message_to(id);
-        auto& append = *message.mutable_append();
-        append.set_previous_index(term ? peer.match.value : 0);
-        append.set_previous_term(term ? term->value : 0);
-        append.set_commit(std::min(commit_, peer.match).value);
-        append.set_round(round_);
-        send(std::move(message));
-    }
+void Core::heartbeat_to(const NodeId& to, Progress& peer, LogIndex commit) {
+    const auto term = log_.term_at(peer.match);
+    RaftMessage message = message_to(to);
+    auto& append = *message.mutable_append();
+    append.set_previous_index(term ? peer.match.value : 0);
+    append.set_previous_term(term ? term->value : 0);
+    append.set_commit(commit.value);
+    append.set_round(round_);
+    peer.commit_told = std::min(commit, LogIndex{peer.next.value - 1});
+    send(std::move(message));
 }
 
 void Core::on_append_reply(const NodeId& from, const RaftMessage::AppendReply& reply) {
@@ -302,29 +305,48 @@ void Core::on_read_index(const NodeId& from, std::uint64_t id) {
     }
 }
 
-// All reads that wait share one round of heartbeats. Before the first commit of its term a leader
-// does not know what is committed.
+// A read is confirmed by a majority of voters that were each in this term at some moment after the
+// read began: then no later leader had been elected before it. This node is one of them. So is the
+// node that asks, since its question has this term and was sent after the read began. Where these
+// two are too few, the other voters are asked, with one round of heartbeats for all reads that
+// wait. Before the first commit of its term a leader does not know what is committed.
 void Core::start_read_round() {
     if (role_ != Role::kLeader || new_reads_.empty() || commit_ < term_start_) return;
     ++round_;
+    std::set<NodeId> asked;
     for (PendingRead& read : new_reads_) {
         read.round = round_;
         read.index = commit_;
+        // The node that asks has to apply so much, and must not wait for the next heartbeat to hear
+        // that it may. It believes a commit only as far as it has the entries of this leader.
+        const auto asker = progress_.find(read.from);
+        if (asker != progress_.end() && asker->second.commit_told < commit_) {
+            heartbeat_to(read.from, asker->second, commit_);
+        }
+        if (is_confirmed(read)) {
+            answer_read(read.from, read.id, true, read.index);
+            continue;
+        }
         reads_.push_back(read);
+        for (const NodeId& id : members().voters) {
+            if (id != options_.self && id != read.from) asked.insert(id);
+        }
     }
     new_reads_.clear();
-    heartbeat_to_all();
-    confirm_reads();
+    for (const NodeId& id : asked) heartbeat_to(id, progress_.at(id), commit_);
+}
+
+bool Core::is_confirmed(const PendingRead& read) const {
+    std::set<NodeId> in_term{options_.self, read.from};
+    for (const auto& [id, peer] : progress_) {
+        if (peer.round >= read.round) in_term.insert(id);
+    }
+    return is_majority(in_term) || base::planted(base::Bug::kRaftStaleReads);
 }
 
 void Core::confirm_reads() {
-    while (role_ == Role::kLeader && !reads_.empty()) {
+    while (role_ == Role::kLeader && !reads_.empty() && is_confirmed(reads_.front())) {
         const PendingRead read = reads_.front();
-        std::set<NodeId> confirmed{options_.self};
-        for (const auto& [id, peer] : progress_) {
-            if (peer.round >= read.round) confirmed.insert(id);
-        }
-        if (!is_majority(confirmed) && !base::planted(base::Bug::kRaftStaleReads)) return;
         reads_.pop_front();
         answer_read(read.from, read.id, true, read.index);
     }

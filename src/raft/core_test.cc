@@ -450,6 +450,95 @@ TEST(Core, ALateVoteCountsUnlessAnotherOneLed) {
     }
 }
 
+// Node 1 leads, and all know all that is committed. The last node is a learner.
+Scene led_scene(std::uint8_t voters) {
+    const auto learner = static_cast<std::uint8_t>(voters + 1);
+    Scene scene(1, voters, learner);
+    std::set<std::uint8_t> all;
+    for (const auto& [n, node] : scene.nodes()) all.insert(n);
+    elect(scene, 1, all);
+    calm(scene, 5);
+    Members next = scene.core(1).members();
+    next.learners.insert(node_id(learner));
+    EXPECT_TRUE(scene.core(1).propose_membership(next));
+    calm(scene, 10);
+    return scene;
+}
+
+// Delivers what is on its way now. To whom the leader sends heartbeats because of it.
+std::set<int> pass_on(Scene& scene) {
+    for (const RaftMessage& message : std::exchange(scene.network(), {})) scene.hand_over(message);
+    std::set<int> heartbeats;
+    for (const RaftMessage& message : scene.network()) {
+        if (message.has_append()) heartbeats.insert(message.to().back());
+    }
+    return heartbeats;
+}
+
+TEST(Core, AVoterThatAsksCountsForItsOwnRead) {
+    Scene three = led_scene(3);
+    three.read(2);
+    EXPECT_EQ(pass_on(three), std::set<int>{});
+    pass_on(three);
+    EXPECT_EQ(three.reads_confirmed, 1U);
+
+    Scene five = led_scene(5);
+    five.read(2);
+    EXPECT_EQ(pass_on(five), (std::set<int>{3, 4, 5}));
+    ASSERT_EQ(five.network().size(), 3U) << "no answer yet";
+    five.network().resize(1);
+    for (int i = 0; i < 3; ++i) pass_on(five);
+    EXPECT_EQ(five.reads_confirmed, 1U);
+}
+
+TEST(Core, OnlyVotersConfirmARead) {
+    Scene scene = led_scene(3);
+    scene.read(4);
+    EXPECT_EQ(pass_on(scene), (std::set<int>{2, 3}));
+    ASSERT_EQ(scene.network().size(), 2U) << "no answer yet";
+    // Nor does one count whose removal is only proposed.
+    Members next = scene.core(1).members();
+    next.voters.erase(node_id(2));
+    ASSERT_TRUE(scene.core(1).propose_membership(next));
+    scene.settle(1);
+    scene.network().clear();
+    scene.read(2);
+    EXPECT_EQ(pass_on(scene), std::set<int>{3});
+    EXPECT_EQ(scene.network().size(), 1U) << "no answer yet";
+}
+
+// Two of five voters know nothing of the next term.
+TEST(Core, ADeposedLeaderAndItsFollowerConfirmNothing) {
+    Scene scene = led_scene(5);
+    for (int i = 0; i < 30; ++i) {
+        for (std::uint8_t n = 3; n <= 5; ++n) scene.tick(n);
+    }
+    elect(scene, 5, {3, 4, 5});
+    ASSERT_EQ(scene.core(5).role(), Role::kLeader);
+    ASSERT_EQ(scene.core(1).role(), Role::kLeader);
+    scene.read(2);
+    for (int i = 0; i < 5; ++i) pass_on(scene);
+    EXPECT_EQ(scene.reads_confirmed, 0U);
+    EXPECT_EQ(scene.core(1).role(), Role::kFollower);
+}
+
+TEST(Core, WhoAsksHearsOfTheCommitWithTheAnswer) {
+    Scene scene = led_scene(3);
+    scene.propose(1);
+    pass_on(scene);
+    for (const std::uint8_t n : std::set<std::uint8_t>{1, 3}) scene.finish_write(n);
+    pass_on(scene);
+    const LogIndex commit = scene.core(1).commit();
+    ASSERT_LT(scene.core(2).commit(), commit) << "committed without the disk of node 2";
+    scene.read(2);
+    EXPECT_EQ(pass_on(scene), std::set<int>{2});
+    pass_on(scene);
+    EXPECT_EQ(scene.reads_confirmed, 1U);
+    EXPECT_EQ(scene.core(2).commit(), commit);
+    scene.read(2);
+    EXPECT_EQ(pass_on(scene), std::set<int>{}) << "once is enough";
+}
+
 TEST(CoreDeathTest, CommittingEarlierTermsByCountingIsFound) {
     const auto hunt_here = [] {
         planted_bug = base::Bug::kRaftCommitOldTerm;

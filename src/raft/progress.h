@@ -26,6 +26,7 @@ struct Progress {
     std::deque<base::LogIndex> in_flight;  // last entries of appends under way
     // kReplicate: the tick at which a heartbeat's reply lacked what was sent.
     std::optional<std::uint64_t> lags_since;
+    base::LogIndex commit_told;  // by the last heartbeat, of the entries sent before it
 
     void probe_from(base::LogIndex index) {
         state = State::kProbe;

@@ -233,6 +233,7 @@ void Driver::give_up(const Error& error) {
 void Driver::pump() {
     if (failed_ || stopping_ || installing_) return;
     for (bool again = true; again;) {
+        if (reads_.is_question_due()) core_->read(reads_.begin_question(core_->leader()));
         Output output = core_->take();
         // A load from the cache is answered at once, and may make room for the next one.
         again = !output.sends.empty();
@@ -247,6 +248,7 @@ void Driver::pump() {
         }
         for (const NodeId& to : output.snapshots) transport_->send_snapshot(to);
         for (const Read& read : output.reads) reads_.note(read);
+        again = again || reads_.is_question_due();
     }
     apply_committed();
     const bool leads = core_->role() == Role::kLeader;

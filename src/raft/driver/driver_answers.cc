@@ -186,25 +186,23 @@ NodeId Driver::hand_over(const std::set<NodeId>& unfit) {
     return NodeId{};
 }
 
-Task<Result<void>> Driver::read_barrier() {
+Task<Result<void>> Driver::read_barrier(std::function<void()> before_asking) {
     if (stopping_) co_return fail(Code::kUnavailable, "the node stops");
     if (failed_) co_return fail(Code::kUnavailable, "the node failed: " + failed_->context);
     if (reads_.size() >= options_.max_waiting) {
         co_return fail(Code::kUnavailable, "too many reads of the metadata wait already");
     }
     ReadBarriers::Waiter mine;
-    const std::uint64_t id = reads_.add(&mine);
-    const NodeId self = options_.core.self;
-    const NodeId asked = core_->role() == Role::kLeader ? self : core_->leader();
-    core_->read(id);
+    mine.before_asking = std::move(before_asking);
+    reads_.add(&mine);
     pump();
     if (!mine.outcome) co_await mine.done.wait();
     if (*mine.outcome) co_return Result<void>{};
     const Error& error = mine.outcome->error();
     if (error != ReadBarriers::not_confirmed()) co_return *mine.outcome;
-    const Unconfirmed read{asked, mine.ticks > read_patience(options_.core), mine.index, applied_,
-                           fitness_.is_disk_full()};
-    co_return fail(error.code, error.context + ": " + reason_for(read, *this, self));
+    const Unconfirmed read{mine.asked, mine.ticks > read_patience(options_.core), mine.index,
+                           applied_, fitness_.is_disk_full()};
+    co_return fail(error.code, error.context + ": " + reason_for(read, *this, options_.core.self));
 }
 
 }  // namespace hamster::raft

@@ -828,6 +828,34 @@ TEST(Driver, AnAnswerToAnEarlierLifeConfirmsNoRead) {
     EXPECT_EQ(cluster.broken, "");
 }
 
+TEST(Driver, ReadsShareAQuestionThatIsAskedAfterTheyCame) {
+    Cluster cluster(6, 3);
+    ASSERT_TRUE(work_until(cluster, [&] { return cluster.acknowledged.size() >= 5; }));
+    Member& reader = cluster.members[(cluster.leader()->number + 1) % 3];
+    std::vector<proto::RaftMessage> answers;
+    cluster.holds_back = [&](const proto::RaftMessage& message) {
+        if (message.has_read_index_reply()) answers.push_back(message);
+        return message.has_read_index_reply();
+    };
+    const auto ask = [&](int readers) {
+        for (int i = 0; i < readers; ++i) {
+            runtime::spawn(reader.machine->world().executor, *reader.gate, "read", read(&reader));
+        }
+    };
+    ask(1);
+    cluster.sim.run_for(Micros(0));
+    ask(5);
+    cluster.sim.run_for(Micros(200'000));
+    ASSERT_EQ(answers.size(), 2U) << "a question without an answer holds nobody up for long";
+    reader.driver->receive(answers[0]);
+    cluster.sim.run_for(Micros(200'000));
+    EXPECT_EQ(cluster.reads, 1U);
+    reader.driver->receive(answers[1]);
+    cluster.sim.run_for(Micros(200'000));
+    EXPECT_EQ(cluster.reads, 6U);
+    EXPECT_EQ(cluster.broken, "");
+}
+
 // Neither of two voters commits without the other: who kept its log has everything.
 TEST(Driver, OfTwoVotersEachGetsADamagedLogBackFromTheOther) {
     for (std::uint64_t seed = 1; seed <= 10; ++seed) {

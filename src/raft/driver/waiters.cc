@@ -46,55 +46,57 @@ Error ReadBarriers::not_confirmed() {
     return {Code::kUnavailable, "no leader could confirm the read"};
 }
 
-std::uint64_t ReadBarriers::add(Waiter* waiter) {
-    waiters_.emplace(next_id_, waiter);
+std::uint64_t ReadBarriers::begin_question(const NodeId& leader) {
+    HAMSTER_ASSERT(is_question_due());
+    for (Waiter* const waiter : waiters_) {
+        if (waiter->question) continue;
+        if (waiter->before_asking) waiter->before_asking();
+        waiter->question = next_id_;
+        waiter->asked = leader;
+    }
+    under_way_ = next_id_;
     return next_id_++;
 }
 
+// Nobody may wait for it: they have given up, or a message came twice.
 void ReadBarriers::note(const Read& read) {
-    const auto found = waiters_.find(read.id);
-    if (found == waiters_.end()) return;  // given up, or a message came twice
-    if (read.confirmed) {
-        found->second->index = read.index;
-        return;
+    if (under_way_ == read.id) under_way_.reset();
+    for (Waiter* const waiter : waiters_) {
+        if (waiter->question != read.id) continue;
+        if (read.confirmed) {
+            waiter->index = read.index;
+        } else {
+            waiter->outcome = std::unexpected(not_confirmed());
+        }
     }
-    Waiter* const waiter = found->second;
-    waiters_.erase(found);
-    waiter->outcome = std::unexpected(not_confirmed());
-    waiter->done.set();
+    dismiss_answered();
 }
 
 void ReadBarriers::answer(LogIndex applied) {
-    for (auto it = waiters_.begin(); it != waiters_.end();) {
-        Waiter* const waiter = it->second;
-        if (!waiter->index || *waiter->index > applied) {
-            ++it;
-            continue;
-        }
-        it = waiters_.erase(it);
-        waiter->outcome = Result<void>{};
-        waiter->done.set();
+    for (Waiter* const waiter : waiters_) {
+        if (waiter->index && *waiter->index <= applied) waiter->outcome = Result<void>{};
     }
+    dismiss_answered();
 }
 
 void ReadBarriers::tick(std::uint64_t most_ticks) {
-    for (auto it = waiters_.begin(); it != waiters_.end();) {
-        Waiter* const waiter = it->second;
-        if (++waiter->ticks <= most_ticks) {
-            ++it;
-            continue;
-        }
-        it = waiters_.erase(it);
-        waiter->outcome = std::unexpected(not_confirmed());
-        waiter->done.set();
+    under_way_.reset();
+    for (Waiter* const waiter : waiters_) {
+        if (++waiter->ticks > most_ticks) waiter->outcome = std::unexpected(not_confirmed());
     }
+    dismiss_answered();
 }
 
 void ReadBarriers::give_up(const Error& error) {
-    for (auto& [id, waiter] : std::exchange(waiters_, {})) {
-        waiter->outcome = std::unexpected(error);
-        waiter->done.set();
+    for (Waiter* const waiter : waiters_) waiter->outcome = std::unexpected(error);
+    dismiss_answered();
+}
+
+void ReadBarriers::dismiss_answered() {
+    for (Waiter* const waiter : waiters_) {
+        if (waiter->outcome) waiter->done.set();
     }
+    std::erase_if(waiters_, [](const Waiter* waiter) { return waiter->outcome.has_value(); });
 }
 
 Task<Result<void>> WriterQueue::wait_for_turn(std::uint64_t bytes) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <vector>
@@ -36,11 +37,17 @@ class Proposals {
     std::map<LogIndex, Waiter*> waiters_;
 };
 
+// Reads share questions to the core. A question answers only for the reads that waited when it was
+// asked. Who comes while one is under way waits for the next, at most until the next tick: a
+// question may get lost.
 class ReadBarriers {
   public:
     struct Waiter {
-        std::optional<LogIndex> index;  // once confirmed
-        std::uint64_t ticks = 0;        // since it was asked
+        std::function<void()> before_asking;    // may be empty
+        std::optional<std::uint64_t> question;  // its id, once it is asked
+        NodeId asked;                           // who was to answer it; zero: nobody led
+        std::optional<LogIndex> index;          // once confirmed
+        std::uint64_t ticks = 0;                // since it came
         std::optional<Result<void>> outcome;
         runtime::Event done;
     };
@@ -51,10 +58,15 @@ class ReadBarriers {
     // this one.
     explicit ReadBarriers(std::uint64_t first_id) : next_id_(first_id) {}
 
-    // The id of the read.
-    std::uint64_t add(Waiter* waiter);
+    void add(Waiter* waiter) { waiters_.push_back(waiter); }
     [[nodiscard]] std::size_t size() const { return waiters_.size(); }
-    // What the core says about one of them.
+    // Whether reads wait for a question, and none is under way.
+    [[nodiscard]] bool is_question_due() const {
+        return !under_way_ && !waiters_.empty() && !waiters_.back()->question;
+    }
+    // The id of the question that is due. It is to be asked at once.
+    std::uint64_t begin_question(const NodeId& leader);
+    // What the core says about a question.
     void note(const Read& read);
     // Answers those that are confirmed and applied.
     void answer(LogIndex applied);
@@ -63,8 +75,11 @@ class ReadBarriers {
     void give_up(const Error& error);
 
   private:
-    std::map<std::uint64_t, Waiter*> waiters_;
+    void dismiss_answered();
+
+    std::vector<Waiter*> waiters_;  // in the order in which they came
     std::uint64_t next_id_;
+    std::optional<std::uint64_t> under_way_;  // the question that the next one waits for
 };
 
 // The error of a writer that is refused. It should ask again, but not at once.
