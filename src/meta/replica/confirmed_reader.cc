@@ -1,5 +1,6 @@
 #include "meta/replica/confirmed_reader.h"
 
+#include <optional>
 #include <utility>
 
 namespace hamster::meta {
@@ -17,22 +18,60 @@ constexpr Micros kPoll = std::chrono::milliseconds(1);
 
 }  // namespace
 
+// Belongs to its loop.
+struct ConfirmedReader::Trip {
+    explicit Trip(runtime::Executor executor) : loop(std::move(executor)) {}
+
+    const runtime::Executor loop;
+    std::optional<Result<View>> view;
+    runtime::Signal returned;
+};
+
 // A lone voter applies what it acknowledges before it does: its store has it all.
 Task<Result<View>> ConfirmedReader::view() {
     if (context_->is_alone.load()) co_return View(store_->snapshot());
-    auto rows = co_await runtime::run_on(context_->control->executor, confirmed_rows());
-    CO_TRY(rows);
-    co_return View(std::move(*rows));
+    const auto loop = co_await runtime::asio::this_coro::executor;
+    const auto [trip, is_new] = join_trip(loop);
+    if (is_new) co_await make_trip(trip.get());
+    while (!trip->view) co_await trip->returned.wait();
+    co_return *trip->view;
 }
 
-Task<Result<SharedRows>> ConfirmedReader::confirmed_rows() {
+std::pair<std::shared_ptr<ConfirmedReader::Trip>, bool> ConfirmedReader::join_trip(
+    const runtime::Executor& loop) {
+    const std::lock_guard lock(mutex_);
+    for (const std::shared_ptr<Trip>& trip : open_trips_) {
+        if (trip->loop == loop) return {trip, false};
+    }
+    return {open_trips_.emplace_back(std::make_shared<Trip>(loop)), true};
+}
+
+void ConfirmedReader::close_trip(const Trip* trip) {
+    const std::lock_guard lock(mutex_);
+    std::erase_if(open_trips_, [trip](const auto& open) { return open.get() == trip; });
+}
+
+Task<void> ConfirmedReader::make_trip(Trip* trip) {
+    co_await runtime::yield();  // requests that the loop has received already come along
+    auto confirming = confirmed_rows([this, trip] { close_trip(trip); });
+    auto rows = co_await runtime::run_on(context_->control->executor, std::move(confirming));
+    close_trip(trip);  // it may have failed before the leader was asked
+    if (rows) {
+        trip->view = View(std::move(*rows));
+    } else {
+        trip->view = std::unexpected(std::move(rows).error());
+    }
+    trip->returned.notify_all();
+}
+
+Task<Result<SharedRows>> ConfirmedReader::confirmed_rows(std::function<void()> before_asking) {
     raft::Driver& driver = *context_->driver;
     const runtime::Time deadline = context_->now() + kReadFor;
     for (;;) {
         if (!context_->gate.is_open()) co_return std::unexpected(kStopping);
         damage_->review_store();
         if (state_->is_in_doubt()) co_return std::unexpected(kInDoubt);
-        auto confirmed = co_await driver.read_barrier();
+        auto confirmed = co_await driver.read_barrier(before_asking);
         if (confirmed) break;
         const bool is_over = driver.failure() || context_->is_ending || context_->now() >= deadline;
         if (is_over) co_return std::unexpected(std::move(confirmed).error());

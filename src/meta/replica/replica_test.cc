@@ -1,4 +1,4 @@
-// A replica that does not lead, towards a leader who refuses what it asks.
+// A replica that does not lead, towards a leader whom the test plays.
 #include "meta/replica/replica.h"
 
 #include <gtest/gtest.h>
@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "meta/testing/scene.h"
 #include "runtime/sim/simulator.h"
@@ -18,7 +19,9 @@ namespace {
 class RefusingWire final : public Wire {
   public:
     explicit RefusingWire(std::string refusal) : refusal_(std::move(refusal)) {}
-    void send(proto::RaftMessage /*message*/) override {}
+    void send(proto::RaftMessage message) override {
+        if (message.has_read_index()) questions.push_back(message.read_index().id());
+    }
     runtime::Task<Result<std::string>> ask(base::NodeId /*to*/, Ask /*what*/,
                                            std::string /*payload*/,
                                            runtime::Time /*deadline*/) override {
@@ -26,6 +29,8 @@ class RefusingWire final : public Wire {
         co_return fail(Code::kUnavailable, refusal_);
     }
     [[nodiscard]] std::size_t times_asked() const { return times_asked_; }
+
+    std::vector<std::uint64_t> questions;  // of reads
 
   private:
     std::string refusal_;
@@ -47,44 +52,70 @@ runtime::Task<void> propose_in_vain(meta::Replica* replica, Refused* out) {
 
 runtime::Task<void> stop_follower(meta::Replica* replica) { co_await replica->stop(); }
 
+struct Follower {
+    explicit Follower(std::string refusal)
+        : machine(sim.machine("m")), world(&machine.boot()), wire(std::move(refusal)) {
+        leader.raw.back() = std::byte{1};
+        options.self.raw.back() = std::byte{2};
+        options.wal_file_bytes = 16 * base::kBlock;
+        options.is_newcomer = true;
+        options.wire = &wire;
+        EXPECT_TRUE(sim.run_on(machine, open_follower(world, options, &metrics, &replica)));
+        hear_heartbeat();
+    }
+    ~Follower() {
+        EXPECT_TRUE(sim.run_on(machine, stop_follower(replica.get())));
+        machine.crash([this] {
+            replica.reset();
+            gate.reset();
+        });
+    }
+
+    [[nodiscard]] proto::RaftMessage from_leader() const {
+        proto::RaftMessage message;
+        message.set_from(std::string(leader.view()));
+        message.set_to(std::string(options.self.view()));
+        message.set_term(1);
+        return message;
+    }
+    void hear_heartbeat() {
+        proto::RaftMessage message = from_leader();
+        message.set_clock_ms(world->clock.unix_ms());
+        message.mutable_append();
+        replica->receive(message);
+    }
+    void hear_answer(std::size_t question) {
+        proto::RaftMessage message = from_leader();
+        message.mutable_read_index_reply()->set_id(wire.questions.at(question));
+        message.mutable_read_index_reply()->set_confirmed(true);
+        replica->receive(message);
+        sim.run_for(runtime::Micros(1));
+    }
+
+    runtime::sim::Simulator sim{1};
+    runtime::sim::Machine& machine;
+    runtime::World* const world;
+    base::Metrics metrics;
+    RefusingWire wire;
+    std::unique_ptr<runtime::Gate> gate = std::make_unique<runtime::Gate>();
+    std::unique_ptr<meta::Replica> replica;
+    base::NodeId leader;
+    GroupOptions options;
+};
+
 // Until the proposer hears of it.
 std::size_t times_asked(std::string refusal) {
     constexpr runtime::Micros kHeartbeat{100'000};
-    runtime::sim::Simulator sim(1);
-    runtime::sim::Machine& machine = sim.machine("m");
-    runtime::World* const world = &machine.boot();
-    base::Metrics metrics;
-    RefusingWire wire(std::move(refusal));
-    auto gate = std::make_unique<runtime::Gate>();
-    std::unique_ptr<meta::Replica> replica;
-    base::NodeId leader;
-    leader.raw.back() = std::byte{1};
-    GroupOptions options;
-    options.self.raw.back() = std::byte{2};
-    options.wal_file_bytes = 16 * base::kBlock;
-    options.is_newcomer = true;
-    options.wire = &wire;
-    EXPECT_TRUE(sim.run_on(machine, open_follower(world, options, &metrics, &replica)));
-    proto::RaftMessage heartbeat;
-    heartbeat.set_from(std::string(leader.view()));
-    heartbeat.set_to(std::string(options.self.view()));
-    heartbeat.set_term(1);
-    heartbeat.set_clock_ms(world->clock.unix_ms());
-    heartbeat.mutable_append();
-    replica->receive(heartbeat);
     Refused answer;
-    runtime::spawn(world->executor, *gate, "propose", propose_in_vain(replica.get(), &answer));
+    Follower node(std::move(refusal));
+    runtime::spawn(node.world->executor, *node.gate, "propose",
+                   propose_in_vain(node.replica.get(), &answer));
     for (int i = 0; i < 200 && !answer; ++i) {
-        replica->receive(heartbeat);
-        sim.run_for(kHeartbeat);
+        node.hear_heartbeat();
+        node.sim.run_for(kHeartbeat);
     }
     EXPECT_TRUE(answer && !*answer);
-    EXPECT_TRUE(sim.run_on(machine, stop_follower(replica.get())));
-    machine.crash([&] {
-        replica.reset();
-        gate.reset();
-    });
-    return wire.times_asked();
+    return node.wire.times_asked();
 }
 
 // For 10 seconds either way. Who finds no leader is to find the next one soon.
@@ -93,6 +124,59 @@ TEST(Replica, WritersWhoHaveToWaitDoNotFloodTheLeader) {
     EXPECT_GT(waiting, 15U);
     EXPECT_LT(waiting, 30U);
     EXPECT_GT(times_asked("this node does not lead the metadata"), 300U);
+}
+
+struct Reads {
+    int viewed = 0;
+    int refused = 0;
+};
+
+runtime::Task<void> count_view(meta::Replica* replica, Reads* reads) {
+    const auto view = co_await replica->view();
+    ++(view ? reads->viewed : reads->refused);
+}
+
+void begin_reads(Follower& node, int readers, Reads* reads) {
+    node.sim.set_permute(false);  // so that they come within one turn of the loop
+    for (int i = 0; i < readers; ++i) {
+        runtime::spawn(node.world->executor, *node.gate, "read",
+                       count_view(node.replica.get(), reads));
+    }
+    node.sim.run_for(runtime::Micros(1));
+}
+
+// The leader may have acknowledged a write between its first answer and the later readers.
+TEST(Replica, AReaderJoinsNoRoundThatBeganBeforeItCame) {
+    Reads early;
+    Reads late;
+    Follower node("");
+    node.sim.run_for(runtime::Micros(125'000));  // until the term is durable
+    begin_reads(node, 3, &early);
+    ASSERT_EQ(node.wire.questions.size(), 1U);
+    begin_reads(node, 2, &late);
+    begin_reads(node, 2, &late);
+    EXPECT_EQ(node.wire.questions.size(), 1U) << "one is under way at a time";
+    node.hear_answer(0);
+    EXPECT_EQ(early.viewed, 3);
+    EXPECT_EQ(late.viewed, 0);
+    ASSERT_EQ(node.wire.questions.size(), 2U);
+    node.hear_answer(0);
+    EXPECT_EQ(late.viewed, 0) << "a message that comes twice";
+    node.hear_answer(1);
+    EXPECT_EQ(late.viewed, 4);
+    EXPECT_EQ(node.wire.questions.size(), 2U);
+}
+
+TEST(Replica, AllReadersOfARoundHearThatItFailed) {
+    Reads reads;
+    Follower node("");
+    begin_reads(node, 3, &reads);
+    node.sim.run_for(runtime::Micros(7'000'000));
+    EXPECT_EQ(reads.refused, 3);
+    node.hear_heartbeat();
+    begin_reads(node, 2, &reads);
+    node.hear_answer(node.wire.questions.size() - 1);
+    EXPECT_EQ(reads.viewed, 2) << "the error is not kept";
 }
 
 }  // namespace
