@@ -7,6 +7,16 @@
 
 namespace hamster::objects {
 
+Holders holders_by_slot(const proto::Blob& row, const meta::PartitionPlaces& places,
+                        const base::NodeId& founder) {
+    Holders holders(meta::width_of(row));
+    for (std::size_t slot = 0; slot < holders.size(); ++slot) {
+        const base::Slot number{static_cast<std::uint8_t>(slot)};
+        holders[slot] = meta::places_of(row, places, number, founder);
+    }
+    return holders;
+}
+
 Result<std::vector<Extent>> map_range(const std::vector<proto::Part>& parts, ByteRange range) {
     std::vector<Extent> extents;
     std::uint64_t part_start = 0;

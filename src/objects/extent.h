@@ -16,13 +16,20 @@
 
 namespace hamster::objects {
 
+// For each slot, whom to ask for its shard, in order; nobody if it is known to be missing.
+using Holders = std::vector<std::vector<base::NodeId>>;
+
 // What the metadata says about a blob that is read: how it is cut, and where its shards lie.
 struct BlobMap {
     base::BlobId id;  // that the shards bear; parts may call it by another
     Shape shape;
-    proto::Blob row;                                      // whole, for meta::places_of()
-    std::shared_ptr<const meta::PartitionPlaces> places;  // null: there are no other nodes
+    proto::Blob row;
+    Holders holders;  // empty: there are no other nodes
 };
+
+// `founder`: as in meta::places_of().
+Holders holders_by_slot(const proto::Blob& row, const meta::PartitionPlaces& places,
+                        const base::NodeId& founder);
 
 // Bytes [offset, offset + length) of one blob.
 struct Extent {
@@ -63,6 +70,7 @@ class StripeCursor {
     explicit StripeCursor(std::vector<Extent> extents) : extents_(std::move(extents)) {}
     std::optional<StripeRead> next();
     [[nodiscard]] bool is_at_end() const { return at_ == extents_.size(); }
+    [[nodiscard]] const std::vector<Extent>& extents() const { return extents_; }
 
   private:
     std::vector<Extent> extents_;

@@ -76,9 +76,11 @@ Task<Result<StoredBody>> LayoutFollower::follow_layout(StoredBody body) {
 // which are down: it is read where it lies.
 Task<Result<StoredBody>> LayoutFollower::store_anew(StoredBody body, base::BlobId blob,
                                                     Shape shape) {
-    const auto places = std::make_shared<meta::PartitionPlaces>();
-    places->nodes = body.nodes;
-    const auto map = std::make_shared<const BlobMap>(blob, shape, body.blob->geometry(), places);
+    meta::PartitionPlaces places;
+    places.nodes = body.nodes;
+    const proto::Blob& row = body.blob->geometry();
+    const auto map = std::make_shared<const BlobMap>(
+        blob, shape, row, holders_by_slot(row, places, node_->options.founder));
     const std::uint64_t size = body.blob->geometry().size();  // as it is stored
     std::vector<Extent> extents;
     extents.push_back({blob, 0, size, size, map});

@@ -2,8 +2,7 @@
 
 #include <algorithm>
 #include <deque>
-#include <map>
-#include <numeric>
+#include <functional>
 #include <optional>
 #include <utility>
 
@@ -24,12 +23,15 @@ constexpr std::size_t kLookUpsPerTurn = 256;
 // Stripes read ahead of the client, the one in hand not counted: of one slice, and of several.
 constexpr std::size_t kSlicesAhead = 3;
 constexpr std::size_t kStripesAhead = 2;
+// Stripes in a row that come without waiting, until none are read ahead any more. What comes from
+// the page cache gains nothing by it, and would leave the processor's cache before it is sent.
+constexpr std::size_t kAheadAfterWait = 16;
 
 // What a reader shares with its read-ahead tasks. Lives until the last of them has finished, so a
 // reader can be destroyed at any time without waiting; the pins go with it.
 struct ReadState {
-    ReadState(const StripeFetch::Context* c, LoopState* l, std::vector<Extent> extents, Lease m)
-        : context(c), loop(l), cursor(std::move(extents)), lease(std::move(m)) {}
+    ReadState(const StripeFetch::Context* c, LoopState* l, StripeCursor rest, Lease m)
+        : context(c), loop(l), cursor(std::move(rest)), lease(std::move(m)) {}
 
     struct Pending {
         std::uint64_t number = 0;
@@ -43,7 +45,8 @@ struct ReadState {
     std::unique_ptr<const AwayPins> away;
     std::uint64_t stripe_bytes = 0;  // of the largest stripe, what its data slices take
     std::size_t most_ahead = 0;
-    std::deque<Pending> ahead;  // in the order of the body
+    std::size_t since_wait = kAheadAfterWait;  // stripes that were read without waiting
+    std::deque<Pending> ahead;                 // in the order of the body
     std::uint64_t started = 0;
     runtime::Signal arrived;
     bool abandoned = false;  // the reader is gone: results are dropped
@@ -53,13 +56,13 @@ struct ReadState {
 // gather anything.
 bool is_all_here(const LocalNode& here, const BlobMap& blob) {
     if (blob.shape.width() > 1) return false;
-    if (blob.places == nullptr) return true;
-    const std::vector<base::NodeId> places = holders_of(here, blob, base::Slot{0});
-    return !places.empty() && here.is_self(places.front());
+    if (blob.holders.empty()) return true;
+    return !blob.holders.front().empty() && here.is_self(blob.holders.front().front());
 }
 
+// `before_waiting`: as in StripeFetch::run().
 Task<Result<Pieces>> read_stripe(const StripeFetch::Context* context, LoopState* loop,
-                                 StripeRead read) {
+                                 StripeRead read, std::function<void()> before_waiting = {}) {
     if (is_all_here(*context->node, *read.blob)) {
         const shards::ShardId shard{read.blob->id, base::Slot{0}};
         auto slice = co_await context->node->shards->read(shard, read.stripe);
@@ -70,12 +73,21 @@ Task<Result<Pieces>> read_stripe(const StripeFetch::Context* context, LoopState*
         }
     }  // else it is looked for again, and looked at more closely
     const auto fetch = std::make_shared<StripeFetch>(context, loop, std::move(read));
-    auto pieces = co_await fetch->run();
+    auto pieces = co_await fetch->run(std::move(before_waiting));
+    co_return pieces;
+}
+
+// A read has waited, for the disk or for another node, if the loop did other work meanwhile.
+Task<Result<Pieces>> read_and_note_wait(ReadState* state, StripeRead read) {
+    const auto has_waited = std::make_shared<bool>(false);
+    runtime::asio::post(state->loop->executor, [has_waited] { *has_waited = true; });
+    auto pieces = co_await read_stripe(state->context, state->loop, std::move(read));
+    state->since_wait = *has_waited ? 0 : state->since_wait + 1;
     co_return pieces;
 }
 
 Task<void> read_ahead(std::shared_ptr<ReadState> state, std::uint64_t number, StripeRead read) {
-    auto outcome = co_await read_stripe(state->context, state->loop, std::move(read));
+    auto outcome = co_await read_and_note_wait(state.get(), std::move(read));
     if (state->abandoned) co_return;
     for (ReadState::Pending& pending : state->ahead) {
         if (pending.number != number) continue;
@@ -88,6 +100,7 @@ Task<void> read_ahead(std::shared_ptr<ReadState> state, std::uint64_t number, St
 // Starts reads until enough stripes are under way, each only while the node has room for it beside
 // the stripe in hand, whose memory was leased when the reader was opened.
 void top_up(const std::shared_ptr<ReadState>& state) {
+    if (state->since_wait >= kAheadAfterWait) return;
     while (state->ahead.size() < state->most_ahead && state->loop->gate.is_open()) {
         const std::uint64_t wanted = (state->ahead.size() + 2) * state->stripe_bytes;
         if (state->cursor.is_at_end() || !state->lease.widen_to(wanted)) break;
@@ -99,11 +112,11 @@ void top_up(const std::shared_ptr<ReadState>& state) {
     }
 }
 
-class Reader final : public BodyReader {
+class LongReader final : public BodyReader {
   public:
-    Reader(std::shared_ptr<ReadState> state, Pieces first)
+    LongReader(std::shared_ptr<ReadState> state, Pieces first)
         : state_(std::move(state)), pieces_(std::move(first)) {}
-    ~Reader() override { state_->abandoned = true; }
+    ~LongReader() override { state_->abandoned = true; }
 
     Task<Result<base::Buffer>> next() override {
         if (failed_) co_return std::unexpected(*failed_);
@@ -132,11 +145,11 @@ class Reader final : public BodyReader {
         state_->ahead.pop_front();
         co_return outcome;
     }
-    // At the end of the body, or when memory is short.
+    // While reads do not wait, when memory is short, and at the end of the body.
     Task<Result<Pieces>> read_without_ahead() {
         std::optional<StripeRead> read = state_->cursor.next();
         if (!read) co_return Pieces();
-        auto outcome = co_await read_stripe(state_->context, state_->loop, std::move(*read));
+        auto outcome = co_await read_and_note_wait(state_.get(), std::move(*read));
         co_return outcome;
     }
 
@@ -144,6 +157,23 @@ class Reader final : public BodyReader {
     Pieces pieces_;          // of the stripe in hand
     std::size_t given_ = 0;  // of them
     std::optional<Error> failed_;
+};
+
+// Of a range within one stripe: it has all that it gives out.
+class ShortReader final : public BodyReader {
+  public:
+    ShortReader(Lease lease, Pieces pieces)
+        : lease_(std::move(lease)), pieces_(std::move(pieces)) {}
+
+    Task<Result<base::Buffer>> next() override {
+        if (given_ == pieces_.size()) co_return base::Buffer();
+        co_return std::move(pieces_[given_++]);
+    }
+
+  private:
+    Lease lease_;
+    Pieces pieces_;
+    std::size_t given_ = 0;  // of them
 };
 
 class EmptyReader final : public BodyReader {
@@ -159,61 +189,38 @@ std::vector<base::BlobId> blobs_of(const std::vector<Extent>& extents) {
 }
 
 // Every other node that may be asked for a shard.
-std::vector<AwayBlob> away_blobs_of(const LocalNode& here, const std::vector<Extent>& extents) {
-    std::vector<AwayBlob> blobs;
-    if (!here.is_shared()) return blobs;
-    for (const Extent& extent : extents) {
-        for (std::uint32_t i = 0; i < extent.blob->shape.width(); ++i) {
-            const base::Slot slot{static_cast<std::uint8_t>(i)};
-            for (const base::NodeId& node : holders_of(here, *extent.blob, slot)) {
-                if (!here.is_self(node)) blobs.push_back({node, extent.blob->id});
-            }
+void add_away_blobs(const LocalNode& here, const BlobMap& blob, std::vector<AwayBlob>* away) {
+    if (!here.is_shared()) return;
+    for (const std::vector<base::NodeId>& holders : blob.holders) {
+        for (const base::NodeId& node : holders) {
+            if (!here.is_self(node)) away->push_back({node, blob.id});
         }
     }
-    return blobs;
 }
 
-// What the rows say about the extents of one range.
-class LookUp {
-  public:
-    LookUp(const meta::View* view, bool has_others) : view_(view), has_others_(has_others) {}
-
-    // Refuses a row that contradicts the part.
-    Result<void> fill_in(Extent* extent) {
-        TRY_ASSIGN(auto found, view_->find_blob(extent->named));
-        if (!found || meta::body_length(found->blob) != extent->blob_size) {
-            LOG_ERROR("objects", "blob {} has no usable row", extent->named.hex());
-            return fail(Code::kCorrupt, "the blob of a part has no usable row");
-        }
-        TRY_ASSIGN(extent->blob, map_of(std::move(*found)));
-        return {};
+Result<std::shared_ptr<const BlobMap>> map_blob(const LocalNode& here, const meta::View& view,
+                                                meta::BlobEntry entry) {
+    auto blob = std::make_shared<BlobMap>();
+    blob->id = entry.id;
+    TRY_ASSIGN(blob->shape, shape_of(entry.blob));
+    if (here.is_shared()) {
+        TRY_ASSIGN(const auto places, view.places(base::partition_of(entry.id)));
+        blob->holders = holders_by_slot(entry.blob, places, here.options.founder);
     }
-    Result<std::shared_ptr<const BlobMap>> map_of(meta::BlobEntry entry) {
-        auto blob = std::make_shared<BlobMap>();
-        blob->id = entry.id;
-        TRY_ASSIGN(blob->shape, shape_of(entry.blob));
-        if (has_others_) {
-            TRY_ASSIGN(blob->places, places_of(base::partition_of(entry.id)));
-        }
-        blob->row = std::move(entry.blob);
-        return blob;
+    blob->row = std::move(entry.blob);
+    return blob;
+}
+
+// Refuses a row that contradicts the part.
+Result<void> look_up_blob(const LocalNode& here, const meta::View& view, Extent* extent) {
+    TRY_ASSIGN(auto found, view.find_blob(extent->named));
+    if (!found || meta::body_length(found->blob) != extent->blob_size) {
+        LOG_ERROR("objects", "blob {} has no usable row", extent->named.hex());
+        return fail(Code::kCorrupt, "the blob of a part has no usable row");
     }
-
-  private:
-    using PlacesPtr = std::shared_ptr<const meta::PartitionPlaces>;
-
-    Result<PlacesPtr> places_of(std::uint16_t partition) {
-        PlacesPtr& known = places_[partition];
-        if (known) return known;
-        TRY_ASSIGN(auto places, view_->places(partition));
-        known = std::make_shared<const meta::PartitionPlaces>(std::move(places));
-        return known;
-    }
-
-    const meta::View* view_;
-    const bool has_others_;
-    std::map<std::uint16_t, PlacesPtr> places_;
-};
+    TRY_ASSIGN(extent->blob, map_blob(here, view, std::move(*found)));
+    return {};
+}
 
 // Memory of the data slices that a read touches, whole.
 std::uint64_t memory_of(const StripeRead& read) {
@@ -249,22 +256,33 @@ Task<Result<std::unique_ptr<BodyReader>>> ReadPath::open(meta::View view,
     if (node_->is_stopping()) co_return fail(Code::kUnavailable, "the node is stopping");
     if (range.length == 0) co_return std::make_unique<EmptyReader>();
     CO_TRY_ASSIGN(std::vector<Extent> extents, map_range(parts, range));
-    LookUp look_up(&view, node_->is_shared());
-    std::vector<Opening> openings;
     bool has_sealed = false;
     for (std::size_t i = 0; i < extents.size(); ++i) {
-        CO_TRY(look_up.fill_in(&extents[i]));
+        CO_TRY(look_up_blob(*node_, view, &extents[i]));
+        has_sealed = has_sealed || extents[i].blob->row.has_seal();
+        if ((i + 1) % kLookUpsPerTurn == 0) co_await runtime::yield();
+    }
+    auto opening = has_sealed ? open_sealed(&view, std::move(extents), range.length, clients)
+                              : open_extents(std::move(extents));
+    auto opened = co_await std::move(opening);
+    co_return opened;
+}
+
+Task<ReadPath::Opened> ReadPath::open_sealed(const meta::View* view, std::vector<Extent> extents,
+                                             std::uint64_t length, const crypto::Key256* clients) {
+    std::vector<Opening> openings;
+    openings.reserve(extents.size());
+    for (std::size_t i = 0; i < extents.size(); ++i) {
         const proto::Blob& blob = extents[i].blob->row;
         if (blob.has_seal()) {
-            has_sealed = true;
             if (node_->options.keys == nullptr)
                 co_return fail(Code::kCorrupt, "a body is encrypted");
-            auto opened_key = node_->options.keys->open(view, blob.seal(), clients);
+            auto opened_key = node_->options.keys->open(*view, blob.seal(), clients);
             if (!opened_key && opened_key.error().code == Code::kUnavailable) {
                 const auto unlocked = co_await node_->options.keys->unlock(
-                    view, blob.seal().master(), blob.seal().version());
+                    *view, blob.seal().master(), blob.seal().version());
                 CO_TRY(unlocked);
-                opened_key = node_->options.keys->open(view, blob.seal(), clients);
+                opened_key = node_->options.keys->open(*view, blob.seal(), clients);
             }
             CO_TRY_ASSIGN(const crypto::Key256 key, opened_key);
             CO_TRY_ASSIGN(Opening opening, open_extent(&extents[i], blob, key));
@@ -273,18 +291,16 @@ Task<Result<std::unique_ptr<BodyReader>>> ReadPath::open(meta::View view,
         } else {
             openings.push_back({std::nullopt, 0, 0, 0, extents[i].length});
         }
-        if ((i + 1) % kLookUpsPerTurn == 0)
-            co_await node_->control->clock.sleep(runtime::Micros(0));
+        if ((i + 1) % kLookUpsPerTurn == 0) co_await runtime::yield();
     }
-    Opening* const only = has_sealed && openings.size() == 1 ? &openings.front() : nullptr;
+    Opening* const only = openings.size() == 1 ? &openings.front() : nullptr;
     auto opened = co_await open_extents(std::move(extents), only);
-    if (!opened || !has_sealed || (only != nullptr && only->stored == 0)) co_return opened;
+    if (!opened || (only != nullptr && only->stored == 0)) co_return opened;
     // A long body is decrypted on the pool while the loop sends, if the node has room for that:
     // for the buffers ahead, the reader's, and the ciphertext of one.
     const std::uint64_t job_bytes = kPiecesOnPool * crypto::kPieceBytes;
     Lease lease(memory_->bodies());
-    if (range.length <= kBuffersAhead * job_bytes ||
-        !lease.widen_to((kBuffersAhead + 2) * job_bytes)) {
+    if (length <= kBuffersAhead * job_bytes || !lease.widen_to((kBuffersAhead + 2) * job_bytes)) {
         co_return opening_reader(std::move(*opened), std::move(openings), nullptr);
     }
     LoopState* const loop = loops_->of(co_await runtime::asio::this_coro::executor);
@@ -297,40 +313,66 @@ Task<Result<std::unique_ptr<BodyReader>>> ReadPath::open_blob(meta::View view,
                                                               meta::BlobEntry blob) {
     if (node_->is_stopping()) co_return fail(Code::kUnavailable, "the node is stopping");
     const std::uint64_t size = blob.blob.size();
-    LookUp look_up(&view, node_->is_shared());
-    CO_TRY_ASSIGN(auto map, look_up.map_of(std::move(blob)));
+    CO_TRY_ASSIGN(auto map, map_blob(*node_, view, std::move(blob)));
     std::vector<Extent> extents;
     extents.push_back({map->id, 0, size, size, std::move(map)});
     auto opened = co_await open_extents(std::move(extents));
     co_return opened;
 }
 
+// Blobs are pinned before anything is read; the collector's grace covers the time since the view.
 Task<Result<std::unique_ptr<BodyReader>>> ReadPath::open_extents(std::vector<Extent> extents,
                                                                  Opening* only) {
-    const auto wanted = [](std::uint64_t sum, const Extent& extent) { return sum + extent.length; };
-    const std::uint64_t length =
-        std::accumulate(extents.begin(), extents.end(), std::uint64_t{0}, wanted);
-    auto executor = co_await runtime::asio::this_coro::executor;
-    auto state = std::make_shared<ReadState>(&context_, loops_->of(executor), extents,
-                                             Lease(memory_->bodies()));
-    // Pinned before anything is read; the collector's grace covers the time since the view.
-    state->pins = std::make_unique<const Pins>(pins_, blobs_of(extents));
-    std::vector<AwayBlob> away = away_blobs_of(*node_, extents);
-    if (!away.empty()) state->away = keep_sender_->pin(std::move(away));
-    state->stripe_bytes = largest_stripe(extents);
-    state->most_ahead = state->stripe_bytes <= shards::kSliceBytes ? kSlicesAhead : kStripesAhead;
-    std::optional<StripeRead> read = state->cursor.next();
-    HAMSTER_ASSERT(read.has_value());
-    const bool is_all = read->take == length;
-    auto room =
-        co_await memory_->grow(&state->lease, is_all ? memory_of(*read) : state->stripe_bytes);
-    CO_TRY(room);
-    auto first = co_await read_stripe(&context_, state->loop, std::move(*read));
-    CO_TRY_ASSIGN(Pieces pieces, first);
+    StripeCursor cursor(std::move(extents));
+    std::optional<StripeRead> first = cursor.next();
+    HAMSTER_ASSERT(first.has_value());
+    if (cursor.is_at_end()) return open_short(std::move(*first), only);
+    return open_long(std::move(*first), std::move(cursor));
+}
+
+// Pinned only until the stripe is in hand, and at other nodes only if it has to wait.
+Task<ReadPath::Opened> ReadPath::open_short(StripeRead read, Opening* only) {
+    const auto executor = co_await runtime::asio::this_coro::executor;
+    LoopState* const loop = loops_->of(executor);
+    const std::shared_ptr<const BlobMap> blob = read.blob;
+    const Pins pins(pins_, {blob->id});
+    std::unique_ptr<const AwayPins> away;
+    const auto pin_away = [this, &blob, &away] {
+        std::vector<AwayBlob> blobs;
+        add_away_blobs(*node_, *blob, &blobs);
+        if (!blobs.empty()) away = keep_sender_->pin(std::move(blobs));
+    };
+    Lease lease(memory_->bodies());
+    if (!lease.grow_to(memory_of(read))) {
+        pin_away();
+        auto room = co_await memory_->grow(&lease, memory_of(read));
+        CO_TRY(room);
+    }
+    auto reading = read_stripe(&context_, loop, std::move(read), std::cref(pin_away));
+    auto stripe = co_await std::move(reading);
+    CO_TRY_ASSIGN(Pieces pieces, stripe);
     if (only != nullptr && is_last_piece(*only, pieces.front())) {
         CO_TRY_ASSIGN(pieces.front(), open_last_piece(only, std::move(pieces.front())));
     }
-    co_return std::make_unique<Reader>(std::move(state), std::move(pieces));
+    co_return std::make_unique<ShortReader>(std::move(lease), std::move(pieces));
+}
+
+Task<ReadPath::Opened> ReadPath::open_long(StripeRead first, StripeCursor rest) {
+    const auto executor = co_await runtime::asio::this_coro::executor;
+    auto state = std::make_shared<ReadState>(&context_, loops_->of(executor), std::move(rest),
+                                             Lease(memory_->bodies()));
+    const std::vector<Extent>& extents = state->cursor.extents();
+    state->pins = std::make_unique<const Pins>(pins_, blobs_of(extents));
+    std::vector<AwayBlob> away;
+    for (const Extent& extent : extents) add_away_blobs(*node_, *extent.blob, &away);
+    if (!away.empty()) state->away = keep_sender_->pin(std::move(away));
+    state->stripe_bytes = largest_stripe(extents);
+    state->most_ahead = state->stripe_bytes <= shards::kSliceBytes ? kSlicesAhead : kStripesAhead;
+    auto room = co_await memory_->grow(&state->lease, state->stripe_bytes);
+    CO_TRY(room);
+    auto stripe = co_await read_and_note_wait(state.get(), std::move(first));
+    CO_TRY_ASSIGN(Pieces pieces, stripe);
+    co_return std::make_unique<LongReader>(std::move(state), std::move(pieces));
 }
 
 }  // namespace hamster::objects

@@ -1,6 +1,7 @@
 // Opens bodies for reading. A range is mapped to blobs (extent.h) and these to stripes; a
-// StripeFetch gets each stripe, and a few are read ahead. The first stripe is in hand before open()
-// returns. The blobs are pinned while a reader lives, so that no node collects them. Any loop.
+// StripeFetch gets each stripe. The first stripe is in hand before open() returns. Others are read
+// ahead, but only after a read had to wait. The blobs are pinned while a reader may still need
+// their shards, so that no node collects them. Any loop.
 #pragma once
 
 #include <memory>
@@ -37,10 +38,16 @@ class ReadPath {
     runtime::Task<Result<std::unique_ptr<BodyReader>>> open_extents(std::vector<Extent> extents,
                                                                     Opening* only = nullptr);
 
-    // Whether a reader of this node has the blob open.
+    // Whether a reader of this node may still need the blob.
     [[nodiscard]] bool is_pinned(const base::BlobId& blob) const { return pins_->is_pinned(blob); }
 
   private:
+    using Opened = Result<std::unique_ptr<BodyReader>>;
+    runtime::Task<Opened> open_sealed(const meta::View* view, std::vector<Extent> extents,
+                                      std::uint64_t length, const crypto::Key256* clients);
+    runtime::Task<Opened> open_short(StripeRead read, Opening* only);
+    runtime::Task<Opened> open_long(StripeRead first, StripeCursor rest);
+
     const StripeFetch::Context context_;
     const LocalNode* node_;
     BodyMemory* memory_;

@@ -23,12 +23,6 @@ bool is_about_the_slice(const Error& error) {
 
 }  // namespace
 
-std::vector<base::NodeId> holders_of(const LocalNode& node, const BlobMap& blob, base::Slot slot) {
-    if (blob.places) return meta::places_of(blob.row, *blob.places, slot, node.options.founder);
-    if (meta::is_missing(blob.row, slot)) return {};
-    return {node.options.self};
-}
-
 base::Buffer cut(base::Buffer slice, SlicePart part) {
     HAMSTER_ASSERT(std::size_t{part.skip} + part.take <= slice.size(), part.skip, part.take);
     const bool is_last = slice.size() < shards::kSliceBytes;
@@ -47,10 +41,17 @@ StripeFetch::StripeFetch(const Context* context, LoopState* loop, StripeRead rea
       parts_(read_.blob->shape.width()),
       scratch_(context->memory->rebuild()) {}
 
+std::span<const base::NodeId> StripeFetch::holders_of(std::uint32_t slot) const {
+    const BlobMap& blob = *read_.blob;
+    if (!blob.holders.empty()) return blob.holders[slot];
+    if (meta::is_missing(blob.row, base::Slot{static_cast<std::uint8_t>(slot)})) return {};
+    return {&context_->node->options.self, 1};
+}
+
 // Those that are up first, and of these the healthy ones.
 std::vector<base::NodeId> StripeFetch::places_of(std::uint32_t slot) const {
-    const base::Slot number{static_cast<std::uint8_t>(slot)};
-    std::vector<base::NodeId> all = holders_of(*context_->node, *read_.blob, number);
+    const std::span<const base::NodeId> holders = holders_of(slot);
+    std::vector<base::NodeId> all(holders.begin(), holders.end());
     for (const base::NodeId& node : searched_nodes_) {
         if (std::ranges::count(all, node) == 0) all.push_back(node);
     }
@@ -67,6 +68,10 @@ std::vector<base::NodeId> StripeFetch::places_of(std::uint32_t slot) const {
 
 // A slot that moves has several places, and the shard may be only at the degraded one.
 ReadRank StripeFetch::rank_of(std::uint32_t slot) const {
+    const std::span<const base::NodeId> holders = holders_of(slot);
+    if (holders.size() == 1 && searched_nodes_.empty()) {
+        return context_->health->read_rank(holders.front());
+    }
     const std::vector<base::NodeId> places = places_of(slot);
     if (places.empty()) return ReadRank::kDown;
     const auto is_degraded = [this](const base::NodeId& node) {
@@ -91,7 +96,7 @@ std::optional<std::uint32_t> StripeFetch::nearest() const {
 
 void StripeFetch::start() {
     for (std::uint32_t slot = 0; slot < parts_.size(); ++slot) {
-        if (!places_of(slot).empty()) continue;
+        if (!holders_of(slot).empty()) continue;
         parts_[slot].state = State::kFailed;
         parts_[slot].error = Error{Code::kNotFound, "the slot has no shard"};
     }
@@ -101,7 +106,6 @@ void StripeFetch::start() {
         for (const SlicePart& piece : pieces_) wanted_.push_back(piece.slot.value);
     }
     ask_wanted(read_.blob->shape.k() == 1 ? ReadRank::kDegraded : ReadRank::kUp);
-    watch_ = loop_->watch(this);
 }
 
 void StripeFetch::ask_wanted(ReadRank worst) {
@@ -223,7 +227,7 @@ void StripeFetch::on_tick(runtime::Time now) {
 }
 
 Task<Result<void>> StripeFetch::gather() {
-    start();
+    watch_ = loop_->watch(this);
     while (!is_complete()) {
         Result<void> room;
         if (needs_others()) {
@@ -297,9 +301,15 @@ std::vector<base::Buffer> StripeFetch::take_pieces() {
     return out;
 }
 
-Task<Result<std::vector<base::Buffer>>> StripeFetch::run() {
-    auto gathered = parts_.size() == 1 ? fetch_only() : gather();
-    auto done = co_await std::move(gathered);
+Task<Result<std::vector<base::Buffer>>> StripeFetch::run(std::function<void()> before_waiting) {
+    const bool is_only = parts_.size() == 1;
+    if (!is_only) start();
+    Result<void> done;
+    if (is_only || !is_complete()) {  // slices of this node come at once from the page cache
+        if (before_waiting) before_waiting();
+        auto gathered = is_only ? fetch_only() : gather();
+        done = co_await std::move(gathered);
+    }
     is_over_ = true;
     watch_.reset();
     CO_TRY(done);

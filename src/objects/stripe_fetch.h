@@ -8,8 +8,10 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "base/bytes.h"
@@ -27,9 +29,6 @@ namespace hamster::objects {
 
 // A slice that takes longer is asked for elsewhere as well, one way or another.
 inline constexpr runtime::Micros kHedgeAfter = std::chrono::milliseconds(150);
-
-// Whom to ask for a shard, in order; nobody if it is known to be missing.
-std::vector<base::NodeId> holders_of(const LocalNode& node, const BlobMap& blob, base::Slot slot);
 
 // The part of a slice, in place.
 base::Buffer cut(base::Buffer slice, SlicePart part);
@@ -52,8 +51,9 @@ class StripeFetch final : public Watched, public std::enable_shared_from_this<St
 
     // What was asked for, in pieces of at most one slice; the reader's lease covers the data slices
     // that it touches. Once. kUnavailable: too few slices can be had now, but more may be there;
-    // kCorrupt: too few are left. The context says why.
-    runtime::Task<Result<std::vector<base::Buffer>>> run();
+    // kCorrupt: too few are left. The context says why. `before_waiting`: called if the slices
+    // are not all at hand at once; may be empty.
+    runtime::Task<Result<std::vector<base::Buffer>>> run(std::function<void()> before_waiting);
 
     void on_tick(runtime::Time now) override;
 
@@ -66,6 +66,7 @@ class StripeFetch final : public Watched, public std::enable_shared_from_this<St
         runtime::Time asked_at{};
     };
 
+    [[nodiscard]] std::span<const base::NodeId> holders_of(std::uint32_t slot) const;
     [[nodiscard]] std::vector<base::NodeId> places_of(std::uint32_t slot) const;
     [[nodiscard]] ReadRank rank_of(std::uint32_t slot) const;
     [[nodiscard]] std::optional<std::uint32_t> nearest() const;

@@ -198,6 +198,64 @@ Task<void> one_copy(SimCluster* cluster) {
 }
 TEST(StripeFetch, ASmallBodyIsOneFetch) { run_scene({.nodes = 6, .seed = 4}, one_copy); }
 
+Task<void> slow_own_disk(SimCluster* cluster) {
+    co_await cluster->lay(2, 1, first(3));
+    auto put = co_await put_on(cluster->node(1), "key", 1, 4096);
+    EXPECT_TRUE(put.has_value());
+    for (std::uint64_t number = 1; number <= 3; ++number) {
+        cluster->machine(number)->set_faults({.extra_latency = std::chrono::seconds(3)});
+        const runtime::Time begun = cluster->node(1)->world->clock.now();
+        auto text = co_await get_on(cluster->node(number), "key");
+        EXPECT_TRUE(text == pattern_text(1, {0, 4096}));
+        EXPECT_LT(cluster->node(1)->world->clock.now() - begun, std::chrono::seconds(1));
+        cluster->machine(number)->set_faults({});
+    }
+}
+TEST(StripeFetch, TheCopyOnASlowDiskOfThisNodeIsNotWaitedFor) {
+    run_scene({.nodes = 3, .seed = 10}, slow_own_disk);
+}
+
+Task<void> pins_of_a_short_read(SimCluster* cluster) {
+    co_await cluster->lay(1, 1, {2, 3});
+    auto put = co_await put_on(cluster->node(1), "key", 1, 4096);
+    EXPECT_TRUE(put.has_value());
+    cluster->network.delay = [](const Traffic& traffic) {
+        const bool is_slice = traffic.what == RemoteMethod::kReadSlice;
+        return is_slice ? Micros(std::chrono::milliseconds(kReaderLeaseMs / 2)) : Micros(500);
+    };
+    auto opened = co_await cluster->node(1)->open_object("key", std::nullopt);
+    EXPECT_TRUE(opened.has_value());
+    if (!opened) co_return;
+    EXPECT_GE(cluster->network.keeps, 2) << "both holders hear of a read that waits";
+    co_await cluster->sleep_ms(1000);
+    cluster->network.keeps = 0;
+    co_await cluster->sleep_ms(kReaderLeaseMs);
+    EXPECT_EQ(cluster->network.keeps, 0);
+    EXPECT_EQ(cluster->metric("hamster_pinned_blobs"), 0U);
+    EXPECT_EQ(cluster->metric("hamster_body_memory_bytes"), 4096U);
+    auto all = co_await (*opened)->next();
+    EXPECT_TRUE(all && base::as_text(all->bytes()) == pattern_text(1, {0, 4096}));
+}
+TEST(StripeFetch, AShortReadIsPinnedUntilItsBytesAreInHand) {
+    run_scene({.nodes = 3, .seed = 11}, pins_of_a_short_read);
+}
+
+Task<void> reading_ahead(SimCluster* cluster) {
+    co_await cluster->lay(1, 0, {2});
+    auto put = co_await put_on(cluster->node(1), "key", 1, 8 * kOneSlice);
+    EXPECT_TRUE(put.has_value());
+    auto opened = co_await cluster->node(1)->open_object("key", std::nullopt);
+    EXPECT_TRUE(opened.has_value());
+    if (!opened) co_return;
+    auto piece = co_await (*opened)->next();
+    EXPECT_TRUE(piece.has_value());
+    co_await cluster->sleep_ms(1000);
+    EXPECT_EQ(cluster->network.calls[RemoteMethod::kReadSlice], 4);
+}
+TEST(StripeFetch, AfterAReadThatWaitedStripesAreReadAhead) {
+    run_scene({.nodes = 2, .seed = 12}, reading_ahead);
+}
+
 // Whatever a node answers: right bytes.
 Task<void> wrong_bytes(SimCluster* cluster) {
     co_await cluster->lay(2, 1, first(3));
