@@ -48,6 +48,7 @@ enum class Bug {
     kQuotaTooEarly,         // a quota is judged before the log only
     kRevokedKeyKept,        // a node believes what it remembers of a key, however far behind it is
     kBypassUnpermitted,     // whoever asks to bypass governance mode may
+    kReaderJoinsLate,       // a reader joins a round of confirmation that began before it came
     // Of consensus; found by the tests of raft/core.h.
     kRaftVoteLost,        // a vote is given before it is durable
     kRaftAckBeforeSync,   // a follower answers for entries that are not durable

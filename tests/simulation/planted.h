@@ -51,6 +51,7 @@ inline constexpr std::array kClusterBugs = {
     base::PlantedBug{base::Bug::kQuotaTooEarly, "quota-too-early"},
     base::PlantedBug{base::Bug::kOldEpochAdmitted, "old-epoch-admitted"},
     base::PlantedBug{base::Bug::kShardsUnsought, "shards-unsought"},
+    base::PlantedBug{base::Bug::kReaderJoinsLate, "reader-joins-late"},
 };
 
 // Those that nodes are to find that form a cluster by themselves.

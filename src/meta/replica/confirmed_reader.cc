@@ -3,6 +3,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/planted.h"
+
 namespace hamster::meta {
 
 using runtime::Micros;
@@ -53,7 +55,9 @@ void ConfirmedReader::close_trip(const Trip* trip) {
 
 Task<void> ConfirmedReader::make_trip(Trip* trip) {
     co_await runtime::yield();  // requests that the loop has received already come along
-    auto confirming = confirmed_rows([this, trip] { close_trip(trip); });
+    auto confirming = confirmed_rows([this, trip] {
+        if (!base::planted(base::Bug::kReaderJoinsLate)) close_trip(trip);
+    });
     auto rows = co_await runtime::run_on(context_->control->executor, std::move(confirming));
     close_trip(trip);  // it may have failed before the leader was asked
     if (rows) {
