@@ -318,8 +318,11 @@ Task<Result<void>> NodeImpl::open_stores() {
     options_.objects.remote = cluster_->remote();
     data_path_ = std::make_unique<objects::DataPath>(control_, group_.get(), shards_.get(),
                                                      options_.objects, &metrics_);
-    reconciler_ =
-        std::make_unique<reconcile::Reconciler>(data_path_.get(), options_.reconcile, &metrics_);
+    std::vector<runtime::Executor> loops;
+    loops.reserve(io_.size());
+    for (const runtime::World* world : io_) loops.push_back(world->executor);
+    reconciler_ = std::make_unique<reconcile::Reconciler>(data_path_.get(), options_.reconcile,
+                                                          &metrics_, std::move(loops));
     reconciler_->start();
     data_path_->start(reconciler_.get());
     cluster_->attach(&data_path_->server());

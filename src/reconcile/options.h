@@ -18,7 +18,7 @@ struct Options {
     std::uint64_t orphan_scan_interval_ms = 600'000;
     // Every blob is held against the index of shards this often, besides when there is a reason.
     std::uint64_t full_walk_interval_ms = 600'000;
-    // Of this node's repair, bytes of shards; a quarter of it while clients are served.
+    // The most of this node's repair, bytes of shards.
     std::uint64_t repair_bytes_per_s = 400'000'000;
     // All shards are read in this time, at the least rate or faster.
     std::uint64_t scrub_period_ms = 7ULL * 24 * 3600 * 1000;

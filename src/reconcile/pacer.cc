@@ -28,7 +28,7 @@ std::uint64_t whole_ms(runtime::Micros span) {
 
 Pacer::Pacer(const ReconcileContext* context, Work work, base::Metrics* metrics)
     : context_(context),
-      yields_(work != Work::kScrub),
+      yields_(work == Work::kReencode),
       held_back_(metrics->counter("hamster_background_held_back_total",
                                   "Steps of background work that waited for an overloaded node",
                                   {{"work", kWorkNames[static_cast<std::size_t>(work)]}})) {}

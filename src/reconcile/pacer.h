@@ -1,6 +1,5 @@
-// Limits background work to a rate in bytes per second: to less while clients are served, and to
-// much less while a node is overloaded, but never to nothing. Callers get their turns in the order
-// in which they came. Control loop.
+// Limits background work to a rate in bytes per second: to much less while a node is overloaded,
+// but never to nothing. Callers get their turns in the order in which they came. Control loop.
 #pragma once
 
 #include <cstdint>
@@ -14,8 +13,8 @@ namespace hamster::reconcile {
 
 class Pacer {
   public:
-    // While clients are served this share of the rate is left: one part in so many. The scrub is
-    // slow enough as it is.
+    // While clients are served, re-encoding has this share of the rate: one part in so many. The
+    // scrub is slow enough as it is, and repair has its window (fetch_window.h).
     static constexpr std::uint64_t kBusyShare = 4;
     // The same for work that is held back.
     static constexpr std::uint64_t kOverloadShare = 32;

@@ -45,10 +45,8 @@ bool has_hash(const proto::Blob& blob, const objects::Shape& shape,
 
 }  // namespace
 
-ParityCheck::ParityCheck(const ReconcileContext* context, Repairer* repairer,
-                         base::Metrics* metrics)
+ParityCheck::ParityCheck(const ReconcileContext* context, base::Metrics* metrics)
     : context_(context),
-      repairer_(repairer),
       compared_(metrics->counter("hamster_parity_checks_total",
                                  "Stripes whose parity was compared with their data")),
       contradictions_(metrics->counter("hamster_parity_contradictions_total",
@@ -68,7 +66,8 @@ Task<Result<base::Buffer>> ParityCheck::read(const objects::BlobPlace* blob, bas
     const std::uint32_t length = blob->shape.slice_length(stripe);
     const shards::ShardId shard{blob->blob, slot};
     if (!context_->is_self(place->node)) {
-        auto away = co_await repairer_->read_remote(place->node, {shard, stripe}, length);
+        auto away = co_await context_->data_path->client().read_remote(place->node, {shard, stripe},
+                                                                       length);
         co_return away;
     }
     auto here = co_await context_->shards->read(shard, stripe);

@@ -9,13 +9,12 @@
 #include "base/metrics.h"
 #include "reconcile/context.h"
 #include "reconcile/pacer.h"
-#include "reconcile/repairer.h"
 
 namespace hamster::reconcile {
 
 class ParityCheck {
   public:
-    ParityCheck(const ReconcileContext* context, Repairer* repairer, base::Metrics* metrics);
+    ParityCheck(const ReconcileContext* context, base::Metrics* metrics);
 
     // Each blob has its turn once in `count` turns. `before`: when this node was here last.
     struct Turns {
@@ -39,7 +38,6 @@ class ParityCheck {
                                              std::uint32_t stripe);
 
     const ReconcileContext* context_;
-    Repairer* repairer_;
     base::Counter& compared_;
     base::Counter& contradictions_;
 };

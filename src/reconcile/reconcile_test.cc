@@ -275,6 +275,56 @@ TEST(Reconcile, PagesThatEndEarlyLeaveNothingOut) {
                     a_move_of_many);
 }
 
+// A batch spans partitions, and a partition spans batches. The first shard of every other partition
+// cannot be fetched: exactly these partitions must not settle.
+Task<void> a_move_in_batches(SimCluster* cluster) {
+    co_await cluster->lay(1, 0, {1});
+    for (std::uint64_t i = 0; i < 400; ++i) {
+        auto put = co_await put_on(cluster->node(1), std::to_string(i), i, 10);
+        EXPECT_TRUE(put.has_value());
+    }
+    std::set<std::uint16_t> kept;
+    std::set<base::BlobId> refused;
+    for (const meta::BlobEntry& entry : blobs_of(view_of(cluster))) {
+        const std::uint16_t partition = base::partition_of(entry.id);
+        if (partition % 2 == 0 && kept.insert(partition).second) refused.insert(entry.id);
+    }
+    cluster->network.instead = [refused](const Traffic& traffic,
+                                         const std::string& payload) -> std::optional<Error> {
+        const bool is_read = traffic.what == objects::RemoteMethod::kReadSlice;
+        if (!is_read || !refused.contains(objects::decode_read(payload)->shard.blob)) return {};
+        return Error{Code::kUnavailable, "a bad moment"};
+    };
+    co_await cluster->lay(1, 0, {2});
+    co_await reconcile_on(cluster->node(2));
+    for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
+        const bool is_settled = view_of(cluster).places(partition)->sources.empty();
+        EXPECT_NE(is_settled, kept.contains(partition)) << partition;
+    }
+    EXPECT_EQ(reconciler_of(cluster->node(2)).report().moving.blobs, refused.size());
+    EXPECT_EQ(cluster->node(2)->shards->stats().shards, 400 - refused.size());
+    cluster->network.forget();
+    co_await collect_all(cluster, kGraceMs);
+    EXPECT_EQ(unsettled(cluster), 0U);
+    co_await expect_sound(cluster);
+}
+TEST(Reconcile, EachPartitionOfABatchSettlesForItself) {
+    run_reconciling({.nodes = 2, .seed = 8, .grace_ms = kGraceMs}, a_move_in_batches);
+}
+
+// Rounds are 100 s apart, and the first one is over.
+Task<void> a_move_between_rounds(SimCluster* cluster) {
+    co_await cluster->lay(1, 1, {1, 2});
+    co_await put_all(cluster, 1);
+    co_await cluster->sleep_ms(30'000);
+    co_await cluster->lay(1, 1, {1, 3});
+    co_await cluster->sleep_ms(30'000);
+    EXPECT_EQ(unsettled(cluster), 0U);
+}
+TEST(Reconcile, AMoveDoesNotWaitForTheNextRound) {
+    run_reconciling({.nodes = 3, .reconcile_interval_ms = 100'000}, a_move_between_rounds);
+}
+
 // While the nodes that had the shards do not answer, nothing settles: the others suffice to
 // rebuild, but not all of it can be.
 Task<void> a_move_without_sources(SimCluster* cluster) {

@@ -22,9 +22,19 @@ constexpr std::uint64_t kMostRetryMs = 60'000;
 // Looks whether something is due; one read if not.
 constexpr std::uint64_t kExpireEveryMs = 1'000;
 
+// Repair begins so soon after the start, or after a change of the layout.
+std::uint64_t soon_ms(const Options& options) { return options.reconcile_interval_ms / 5 + 1; }
+
+// 0: there is none, or it cannot be read.
+std::uint64_t layout_version(const ReconcileContext& context) {
+    const auto layout = context.metadata->here().layout();
+    return layout ? layout->version() : 0;
+}
+
 }  // namespace
 
-Reconciler::Reconciler(objects::DataPath* data_path, Options options, base::Metrics* m)
+Reconciler::Reconciler(objects::DataPath* data_path, Options options, base::Metrics* m,
+                       std::vector<runtime::Executor> loops)
     : options_(options),
       context_{.control = data_path->node().control,
                .metadata = data_path->node().metadata,
@@ -32,14 +42,14 @@ Reconciler::Reconciler(objects::DataPath* data_path, Options options, base::Metr
                .node = &data_path->node(),
                .data_path = data_path,
                .options = &options_},
-      repairer_(&context_, m),
+      repairer_(&context_, std::move(loops), m),
       reencoder_(&context_, m),
       walker_(&context_, &repairer_, &reencoder_, &turns_, m),
       collector_(&context_, m),
       expirer_(&context_, m),
       resealer_(&context_, m),
       orphans_(&context_, &turns_, m),
-      parity_(&context_, &repairer_, m),
+      parity_(&context_, m),
       scrubber_(&context_, &parity_,
                 {[this](const shards::ShardId& shard) { walker_.note_suspect(shard); },
                  [this](const base::BlobId& blob) { reencoder_.note_contradiction(blob); }},
@@ -83,7 +93,7 @@ std::uint64_t Reconciler::pause_after(runtime::Time begun, bool is_done) const {
 }
 
 Task<void> Reconciler::urgent_loop() {
-    std::uint64_t wait_ms = options_.reconcile_interval_ms;
+    std::uint64_t wait_ms = soon_ms(options_);
     while (true) {
         const bool go_on = co_await context_.pause(wait_ms);
         if (!go_on) co_return;
@@ -95,27 +105,37 @@ Task<void> Reconciler::urgent_loop() {
     }
 }
 
-// Overtakes an urgent round that overload holds back.
+// Overtakes an urgent round that has much to do, or that overload holds back.
 Task<void> Reconciler::pressing_loop() {
     while (true) {
         const bool go_on = co_await context_.pause(options_.reconcile_interval_ms);
         if (!go_on) co_return;
-        if (is_in_urgent_round_ && context_.overload().is_anywhere()) {
-            (void)co_await walker_.pressing();
-        }
+        if (is_in_urgent_round_) (void)co_await walker_.pressing();
     }
 }
 
 Task<void> Reconciler::repair_loop() {
     co_await walker_.take_sample(context_.metadata->here());
     std::uint64_t wait_ms = options_.reconcile_interval_ms;
+    std::uint64_t walked_layout = 0;
     while (true) {
-        const bool go_on = co_await context_.pause(wait_ms);
+        const bool go_on = co_await wait_for_walk(wait_ms, walked_layout);
         if (!go_on) co_return;
         const runtime::Time begun = context_.now();
+        walked_layout = layout_version(context_);
         const bool is_done = co_await walker_.round(false);
         wait_ms = pause_after(begun, is_done);
         (void)report();  // publishes the gauges
+    }
+}
+
+// As ReconcileContext::pause(), but another layout ends it.
+Task<bool> Reconciler::wait_for_walk(std::uint64_t ms, std::uint64_t walked_layout) {
+    while (true) {
+        const std::uint64_t nap = std::min(ms, soon_ms(options_));
+        const bool go_on = co_await context_.pause(nap);
+        ms -= nap;
+        if (!go_on || ms == 0 || layout_version(context_) != walked_layout) co_return go_on;
     }
 }
 

@@ -14,6 +14,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "base/metrics.h"
 #include "objects/repair.h"
@@ -34,8 +35,9 @@ namespace hamster::reconcile {
 
 class Reconciler final : public objects::Repair {
   public:
-    // The pointers outlive it.
-    Reconciler(objects::DataPath* data_path, Options options, base::Metrics* metrics);
+    // The pointers outlive it. `loops`: as for Repairer; they run until DataPath::stop() returns.
+    Reconciler(objects::DataPath* data_path, Options options, base::Metrics* metrics,
+               std::vector<runtime::Executor> loops = {});
     Reconciler(const Reconciler&) = delete;
     Reconciler& operator=(const Reconciler&) = delete;
 
@@ -70,6 +72,7 @@ class Reconciler final : public objects::Repair {
     runtime::Task<void> urgent_loop();
     runtime::Task<void> pressing_loop();
     runtime::Task<void> repair_loop();
+    runtime::Task<bool> wait_for_walk(std::uint64_t ms, std::uint64_t walked_layout);
     runtime::Task<void> collect_loop();
     runtime::Task<void> expire_loop();
     runtime::Task<void> reseal_loop();

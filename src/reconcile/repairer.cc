@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -25,14 +26,13 @@ std::unexpected<Error> wrong_length() {
     return fail(Code::kCorrupt, "a slice does not have the length its blob says");
 }
 
-// One shard that is being restored. Lives in the frame of who restores it.
+// Finds the slices of one shard. Made on the control loop, in the frame of who restores the shard;
+// all calls of stripe() run on one loop.
 class Rebuild {
   public:
     // `asks_all`: also nodes that are likely not to answer, which takes its time.
-    Rebuild(const ReconcileContext* context, Repairer* repairer, objects::BlobPlace blob, Slot slot,
-            bool asks_all)
+    Rebuild(const ReconcileContext* context, objects::BlobPlace blob, Slot slot, bool asks_all)
         : context_(context),
-          repairer_(repairer),
           blob_(std::move(blob)),
           slot_(slot),
           codec_(blob_.shape.geometry.profile) {
@@ -93,10 +93,10 @@ class Rebuild {
             is_any_away |= places_[i].is_away;
             if (places_[i].is_away) continue;
             const NodeId node = places_[i].node;
-            auto reading = context_->is_self(node)
-                               ? read_here(slot, stripe)
-                               : repairer_->read_remote(node, {{blob_.blob, slot}, stripe},
-                                                        blob_.shape.slice_length(stripe));
+            auto reading = context_->is_self(node) ? read_here(slot, stripe)
+                                                   : context_->data_path->client().read_remote(
+                                                         node, {{blob_.blob, slot}, stripe},
+                                                         blob_.shape.slice_length(stripe));
             auto read = co_await std::move(reading);
             if (read) co_return read;
             is_any_away |= note_failure(&places_[i], read.error(), stripe);
@@ -169,7 +169,6 @@ class Rebuild {
     }
 
     const ReconcileContext* context_;
-    Repairer* repairer_;
     const objects::BlobPlace blob_;
     const Slot slot_;
     const erasure::Codec codec_;
@@ -184,19 +183,6 @@ std::size_t memory_to_repair(const objects::Shape& shape) {
 static_assert(std::size_t{Repairer::kStripesAtOnce} * (erasure::kMaxSlots + 1) *
                   shards::kSliceBytes <=
               Repairer::kMemory);
-
-// The slices of stripes first .. end-1.
-Task<Result<Slices>> fetch(Rebuild* rebuild, std::uint32_t first, std::uint32_t end) {
-    std::vector<Task<Result<base::Buffer>>> fetches;
-    for (std::uint32_t i = first; i < end; ++i) fetches.push_back(rebuild->stripe(i));
-    auto fetched = co_await runtime::when_all(std::move(fetches));
-    Slices slices;
-    for (Result<base::Buffer>& slice : fetched) {
-        CO_TRY(slice);
-        slices.push_back(std::move(*slice));
-    }
-    co_return slices;
-}
 
 // Whether the blob lacks shards and can lose no other, as long as `wanted` is not restored here. A
 // slot whose old node is down does not count, wherever it is to go. Unknown: it can lose none.
@@ -215,59 +201,103 @@ bool has_none_to_spare(const ReconcileContext& context, const objects::BlobPlace
     return in_reach.size() <= blob.shape.k() && in_reach.size() < blob.shape.width();
 }
 
-// Background work within its rate.
+// What background work must wait for.
 struct Allowance {
-    Pacer* pacer = nullptr;  // null: no limit
-    std::uint64_t bytes_per_s = 0;
+    Pacer* pacer;
+    std::uint64_t bytes_per_s;
     Pacer::IsHeldBack is_held_back;
-    [[nodiscard]] Task<void> take(std::uint64_t bytes) const {
-        if (pacer != nullptr) co_await pacer->take(bytes, bytes_per_s, is_held_back);
-    }
+    FetchWindow* window;
+    FetchWindow::Rank rank;
 };
 
-Task<Result<void>> stream(Rebuild* rebuild, shards::Writer* writer, const Allowance* allowance) {
-    const std::uint32_t stripes = rebuild->shape().stripes();
-    for (std::uint32_t at = 0; at < stripes;) {
-        const std::uint32_t end = std::min(stripes, at + Repairer::kStripesAtOnce);
-        co_await allowance->take(std::uint64_t{end - at} * rebuild->shape().slice_length(at));
-        auto fetched = co_await fetch(rebuild, at, end);
-        CO_TRY_ASSIGN(Slices slices, fetched);
+// Writes one shard anew. It decides on the control loop, and hands the bytes to `loop`.
+struct ShardCopy {
+    const ReconcileContext* context;
+    Rebuild* rebuild;
+    runtime::Executor loop;
+    const Allowance* allowance;  // null: no limit
+
+    [[nodiscard]] Task<Result<void>> write(shards::ShardId id) const {
+        const objects::Shape& shape = rebuild->shape();
+        if (shape.stripes() == 1) {
+            co_await pace(shape.shard_bytes());
+            auto fetched = co_await fetch(0);
+            CO_TRY_ASSIGN(base::Buffer slice, fetched);
+            auto put = co_await context->shards->put(id, std::move(slice), shards::Mode::kReplace);
+            co_return put;
+        }
+        auto creating = context->shards->create(id, shape.shard_bytes(), shards::Mode::kReplace);
+        auto created = co_await runtime::run_on(loop, std::move(creating));
+        CO_TRY_ASSIGN(const std::unique_ptr<shards::Writer> writer, created);
+        for (std::uint32_t at = 0; at < shape.stripes(); at += Repairer::kStripesAtOnce) {
+            auto fetched =
+                co_await fetch_all(at, std::min(shape.stripes(), at + Repairer::kStripesAtOnce));
+            CO_TRY_ASSIGN(Slices slices, fetched);
+            auto appended = co_await runtime::run_on(loop, append(writer.get(), std::move(slices)));
+            CO_TRY(appended);
+        }
+        auto finished = co_await runtime::run_on(loop, writer->finish());
+        co_return finished;
+    }
+
+    [[nodiscard]] Task<void> pace(std::uint64_t bytes) const {
+        if (allowance == nullptr) co_return;
+        co_await allowance->pacer->take(bytes, allowance->bytes_per_s, allowance->is_held_back);
+    }
+
+    [[nodiscard]] Task<Result<base::Buffer>> fetch(std::uint32_t stripe) const {
+        std::optional<FetchWindow::Fetch> entered;
+        if (allowance != nullptr) {
+            entered = co_await allowance->window->enter(rebuild->shape().slice_length(stripe),
+                                                        allowance->rank);
+        }
+        Result<base::Buffer> slice = fail(Code::kUnavailable, "the node is stopping");
+        if (!context->is_stopping())
+            slice = co_await runtime::run_on(loop, rebuild->stripe(stripe));
+        if (entered) allowance->window->leave(*entered, slice.has_value());
+        co_return slice;
+    }
+
+    // The slices of stripes first .. end-1.
+    [[nodiscard]] Task<Result<Slices>> fetch_all(std::uint32_t first, std::uint32_t end) const {
+        co_await pace(std::uint64_t{end - first} * rebuild->shape().slice_length(first));
+        std::vector<Task<Result<base::Buffer>>> fetches;
+        fetches.reserve(end - first);
+        for (std::uint32_t i = first; i < end; ++i) fetches.push_back(fetch(i));
+        auto fetched = co_await runtime::when_all(std::move(fetches));
+        Slices slices;
+        slices.reserve(fetched.size());
+        for (Result<base::Buffer>& slice : fetched) {
+            CO_TRY(slice);
+            slices.push_back(std::move(*slice));
+        }
+        co_return slices;
+    }
+
+    static Task<Result<void>> append(shards::Writer* writer, Slices slices) {
         for (base::Buffer& slice : slices) {
             auto appended = co_await writer->append(std::move(slice));
             CO_TRY(appended);
         }
-        at = end;
+        co_return Result<void>{};
     }
-    auto finished = co_await writer->finish();
-    co_return finished;
-}
-
-Task<Result<void>> write_anew(const ReconcileContext* context, Rebuild* rebuild, shards::ShardId id,
-                              const Allowance* allowance) {
-    if (rebuild->shape().stripes() == 1) {
-        co_await allowance->take(rebuild->shape().shard_bytes());
-        auto fetched = co_await rebuild->stripe(0);
-        CO_TRY_ASSIGN(base::Buffer slice, fetched);
-        auto put = co_await context->shards->put(id, std::move(slice), shards::Mode::kReplace);
-        co_return put;
-    }
-    auto created = co_await context->shards->create(id, rebuild->shape().shard_bytes(),
-                                                    shards::Mode::kReplace);
-    CO_TRY_ASSIGN(const std::unique_ptr<shards::Writer> writer, created);
-    auto streamed = co_await stream(rebuild, writer.get(), allowance);
-    co_return streamed;
-}
+};
 
 }  // namespace
 
-Repairer::Repairer(const ReconcileContext* context, base::Metrics* metrics)
+Repairer::Repairer(const ReconcileContext* context, std::vector<runtime::Executor> loops,
+                   base::Metrics* metrics)
     : context_(context),
+      loops_(std::move(loops)),
       pacer_(context, Pacer::Work::kRepair, metrics),
+      window_(&context->control->clock),
       blobs_(metrics->counter("hamster_repaired_shards_total",
                               "Shards copied from other nodes, or rebuilt")),
       bytes_(metrics->counter("hamster_repaired_bytes_total", "Bytes of such shards")),
       failures_(metrics->counter("hamster_repair_failures_total",
-                                 "Attempts to restore a shard that failed")) {}
+                                 "Attempts to restore a shard that failed")) {
+    if (loops_.empty()) loops_.push_back(context->control->executor);
+}
 
 Result<bool> Repairer::is_present(const shards::ShardId& shard, const objects::Shape& shape) const {
     TRY_ASSIGN(const auto found, context_->shards->find(shard));
@@ -291,28 +321,12 @@ Task<bool> Repairer::is_whole(shards::ShardId shard, objects::Shape shape, Pace 
     co_return !context_->is_stopping();
 }
 
-Task<Result<base::Buffer>> Repairer::read_remote(NodeId node, objects::SliceAddress address,
-                                                 std::uint32_t length) {
-    if (context_->node->options.remote == nullptr) {
-        co_return fail(Code::kUnavailable, "this node reaches no others");
-    }
-    runtime::Semaphore& window = windows_.try_emplace(node, kWindow).first->second;
-    co_await window.acquire(length);
-    auto answer = co_await context_->node->options.remote->call(
-        node, objects::RemoteMethod::kReadSlice, objects::encode_read(address));
-    window.release(length);
-    CO_TRY(answer);
-    CO_TRY_ASSIGN(base::Buffer slice, objects::verify_slice(address, {.head = std::move(*answer)}));
-    if (slice.size() != length) co_return wrong_length();
-    co_return slice;
-}
-
 // At most one at a time restores a shard: whoever comes second looks at what the first one made.
 Task<Result<void>> Repairer::restore(objects::BlobPlace blob, Slot slot, Pace pace) {
     if (slot.value >= blob.shape.width()) co_return fail(Code::kInvalid, "no such slot");
     const shards::ShardId shard{blob.blob, slot};
     const bool is_pressing =
-        pace != Pace::kBackground ||
+        pace == Pace::kDamaged || pace == Pace::kUrgent ||
         (context_->overload().is_anywhere() && has_none_to_spare(*context_, blob, slot));
     pressing_ += is_pressing ? 1 : 0;
     bool has_waited = false;
@@ -338,16 +352,19 @@ Task<Result<void>> Repairer::restore_alone(objects::BlobPlace blob, Slot slot, P
     const shards::ShardId shard{blob.blob, slot};
     const std::uint64_t bytes = blob.shape.shard_bytes();
     const std::size_t memory = memory_to_repair(blob.shape);
-    Rebuild rebuild(context_, this, std::move(blob), slot, pace == Pace::kUrgent);
+    Rebuild rebuild(context_, std::move(blob), slot, pace == Pace::kUrgent);
     const auto is_held_back = [this, &rebuild, slot] {
         return pressing_ == 0 && context_->is_overload_at(rebuild.blob()) &&
                !has_none_to_spare(*context_, rebuild.blob(), slot);
     };
-    const Allowance allowance{pace == Pace::kUrgent ? nullptr : &pacer_,
-                              context_->options->repair_bytes_per_s, is_held_back};
+    const Allowance allowance{
+        &pacer_, context_->options->repair_bytes_per_s, is_held_back, &window_,
+        pace == Pace::kBackground ? FetchWindow::Rank::kSecond : FetchWindow::Rank::kFirst};
+    const ShardCopy copy{context_, &rebuild, loops_[next_loop_++ % loops_.size()],
+                         pace == Pace::kUrgent ? nullptr : &allowance};
     runtime::Semaphore& room = pace == Pace::kUrgent ? urgent_memory_ : memory_;
     co_await room.acquire(memory);
-    auto written = co_await write_anew(context_, &rebuild, shard, &allowance);
+    auto written = co_await copy.write(shard);
     room.release(memory);
     if (!written) {
         failures_.add();

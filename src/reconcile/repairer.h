@@ -6,6 +6,9 @@
 // The new shard is written beside the old one, and replaces it only when it is whole. Repair never
 // removes anything.
 //
+// What to fetch, and when, is decided on the control loop (fetch_window.h, pacer.h). The bytes of a
+// shard are fetched, verified and rebuilt on one of the I/O loops, which take turns.
+//
 // Overload never holds back what is pressing: a shard that a client waits for, one that was found
 // damaged, or one of a blob that can lose no other. While such a one is under way, no repair here
 // is held back, because it might have what the pressing one waits for. Control loop, except where
@@ -13,12 +16,13 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <set>
+#include <vector>
 
 #include "base/metrics.h"
 #include "objects/peers/exchange.h"
 #include "reconcile/context.h"
+#include "reconcile/fetch_window.h"
 #include "reconcile/pacer.h"
 #include "runtime/sync.h"
 
@@ -30,19 +34,19 @@ class Repairer {
     // clients wait for. A share of its own: who restores never holds memory that bodies of clients
     // wait for.
     static constexpr std::size_t kMemory = 64UL << 20;
-    // Asked of one other node at once, bytes: clients' reads of it have a window of their own, and
-    // both together stay below what a connection queues.
-    static constexpr std::size_t kWindow = 2UL << 20;
     // Stripes of one shard that are fetched at once.
     static constexpr std::uint32_t kStripesAtOnce = 4;
 
     enum class Pace : std::uint8_t {
         kBackground,  // within the rate that the options give; held back for overloaded nodes
-        kDamaged,     // within that rate: a reader or the scrub has met the damage
-        kUrgent,      // a client waits for it
+        kLeftOut,     // the same, but before those: a write had to leave the shard out
+        kDamaged,     // before them too, and never held back: a reader or the scrub has met it
+        kUrgent,      // a client waits for it: no rate, no window
     };
 
-    Repairer(const ReconcileContext* context, base::Metrics* metrics);
+    // `loops`: the I/O loops. None: the control loop does their work.
+    Repairer(const ReconcileContext* context, std::vector<runtime::Executor> loops,
+             base::Metrics* metrics);
 
     // kUnavailable: too few slices are within reach now; kCorrupt: fewer than k are left, the shard
     // cannot be restored; kNoSpace, kIo: of this node's disk.
@@ -60,20 +64,16 @@ class Repairer {
     };
     [[nodiscard]] Totals restored() const { return {blobs_.value(), bytes_.value()}; }
 
-    // The slice as another node has it. kNotFound, kCorrupt, kIo: it says so; else it gives none
-    // now.
-    runtime::Task<Result<base::Buffer>> read_remote(base::NodeId node,
-                                                    objects::SliceAddress address,
-                                                    std::uint32_t length);
-
   private:
     runtime::Task<Result<void>> restore_alone(objects::BlobPlace blob, base::Slot slot, Pace pace);
 
     const ReconcileContext* context_;
+    std::vector<runtime::Executor> loops_;  // at least one
+    std::size_t next_loop_ = 0;
     Pacer pacer_;
+    FetchWindow window_;
     runtime::Semaphore memory_{kMemory};         // of what goes on in the background
     runtime::Semaphore urgent_memory_{kMemory};  // of what a client waits for: it passes that
-    std::map<base::NodeId, runtime::Semaphore> windows_;
     std::set<shards::ShardId> under_way_;
     runtime::Signal ended_;
     std::size_t pressing_ = 0;  // calls of restore() that are

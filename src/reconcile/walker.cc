@@ -1,6 +1,9 @@
 #include "reconcile/walker.h"
 
 #include <algorithm>
+#include <iterator>
+#include <map>
+#include <tuple>
 #include <utility>
 
 #include "base/assert.h"
@@ -19,7 +22,7 @@ namespace {
 
 // Blobs and partitions looked at between two pauses.
 constexpr std::size_t kWalkPage = 256;
-// Blobs read without a look at the clock: a few rounds of restoring side by side.
+// Blobs read without a look at the clock.
 constexpr std::size_t kBlobsInOneGo = 64;
 // Slots settled by one command.
 constexpr std::size_t kSettled = 256;
@@ -65,15 +68,6 @@ void Walker::Tally::add(const Job& job) {
     backlog += {1, job.blob.shape.shard_bytes()};
     if (job.is_moving || job.is_to_fill) return;
     if (++lost <= kNamedLost) first_lost.push_back(job.shard());
-}
-
-void Walker::Tally::add(const Tally& other) {
-    missing += other.missing;
-    moving += other.moving;
-    given_up += other.given_up;
-    lost += other.lost;
-    first_lost.insert(first_lost.end(), other.first_lost.begin(), other.first_lost.end());
-    if (first_lost.size() > kNamedLost) first_lost.resize(kNamedLost);
 }
 
 Task<Result<meta::View>> Walker::view() {
@@ -286,13 +280,13 @@ void Walker::tell(const Troubles& troubles) {
              troubles.first->context);
 }
 
-// Lost shards before those that move; of each, where the most slots are out of reach.
+// Lost shards before those that move; of each, where the most slots are out of reach. Among equals
+// the last comes first: urgent() begins at the other end, and would restore the same shards.
 std::vector<std::uint16_t> Walker::partitions_to_restore(const meta::View& view) const {
     struct Due {
         bool is_moving = false;
         std::ptrdiff_t in_reach = 0;  // slots
         std::uint16_t partition = 0;
-        auto operator<=>(const Due&) const = default;
     };
     std::vector<Due> due;
     // A scan of all rows pays only when many are needed.
@@ -307,7 +301,9 @@ std::vector<std::uint16_t> Walker::partitions_to_restore(const meta::View& view)
         const std::ptrdiff_t in_reach = places ? slots_in_reach(*places) : 0;
         due.push_back({lacks.missing.blobs == 0, in_reach, partition});
     }
-    std::ranges::sort(due);
+    std::ranges::sort(due, {}, [](const Due& one) {
+        return std::tuple(one.is_moving, one.in_reach, -one.partition);
+    });
     std::vector<std::uint16_t> partitions;
     partitions.reserve(due.size());
     for (const Due& one : due) partitions.push_back(one.partition);
@@ -327,15 +323,21 @@ std::ptrdiff_t Walker::slots_in_reach(const meta::PartitionPlaces& places) const
 }
 
 Task<void> Walker::restore_partitions(Troubles* troubles) {
-    const std::vector<std::uint16_t> due = partitions_to_restore(context_->metadata->here());
+    Route route{.partitions = partitions_to_restore(context_->metadata->here())};
     const std::size_t nodes_up = context_->nodes_up();
-    for (const std::uint16_t partition : due) {
-        auto restored = co_await restore_partition(partition, troubles);
-        if (!restored) {
-            LOG_WARN("objects", "partition {}: {}", partition, restored.error().context);
+    std::map<std::uint16_t, Tally> lacks;  // what could not be restored
+    while (route.next < route.partitions.size()) {
+        auto batch = co_await next_batch(&route);
+        if (!batch) {
+            LOG_WARN("objects", "restoring partitions: {}", batch.error().context);
             co_return;
         }
+        const Jobs failed = co_await run(std::move(batch->jobs), troubles);
         if (context_->is_stopping()) co_return;
+        for (const Job& job : failed) lacks[base::partition_of(job.blob.blob)].add(job);
+        for (const auto& [partition, page] : batch->ended) {
+            end_partition(partition, page, lacks[partition]);
+        }
         co_await propose_settled_slots();
         if (!context_->overload().is_anywhere()) continue;
         // The rest may be held back for long. The next round puts first what is at risk by now.
@@ -345,32 +347,44 @@ Task<void> Walker::restore_partitions(Troubles* troubles) {
     }
 }
 
-Task<Result<void>> Walker::restore_partition(std::uint16_t partition, Troubles* troubles) {
-    std::optional<std::uint64_t> version;
-    std::optional<BlobId> after;
-    Tally lacks;
-    while (true) {
-        co_await turns_->acquire(1);
-        auto viewed = co_await view();
-        const TimeSlice time_slice(context_);
-        Result<Page> read = viewed ? read_page(*viewed, partition, after, kBlobsInOneGo)
-                                   : std::unexpected(viewed.error());
-        turns_->release(1);
-        CO_TRY_ASSIGN(Page page, read);
-        // It has changed: the next survey begins with it anew.
-        if (version && *version != page.version) co_return Result<void>{};
-        version = page.version;
-        const bool all_wait =
-            !page.jobs.empty() && std::ranges::all_of(page.jobs, &Job::is_waiting);
-        if (all_wait) (void)co_await context_->pause(time_slice.rest_ms());
-        const Tally failed = co_await run(std::move(page.jobs), troubles);
-        lacks.add(failed);
-        after = page.last;
-        if (context_->is_stopping()) co_return Result<void>{};
-        if (!page.is_last) continue;
-        end_partition(partition, page, lacks);
-        co_return Result<void>{};
+Task<Result<Walker::Batch>> Walker::next_batch(Route* route) {
+    co_await turns_->acquire(1);
+    auto viewed = co_await view();
+    const TimeSlice time_slice(context_);
+    Result<Batch> batch = viewed ? read_batch(*viewed, route) : std::unexpected(viewed.error());
+    turns_->release(1);
+    const bool all_wait =
+        batch && !batch->jobs.empty() && std::ranges::all_of(batch->jobs, &Job::is_waiting);
+    if (all_wait) (void)co_await context_->pause(time_slice.rest_ms());
+    co_return batch;
+}
+
+// Over as many partitions as it takes: one alone often has too few shards to share anything.
+Result<Walker::Batch> Walker::read_batch(const meta::View& view, Route* route) const {
+    const TimeSlice time_slice(context_);
+    Batch batch;
+    for (std::size_t rows = 0; rows < kWalkPage && route->next < route->partitions.size();) {
+        if (batch.jobs.size() == kBatch || (rows > 0 && time_slice.is_over())) break;
+        const std::uint16_t partition = route->partitions[route->next];
+        Result<Page> page = read_page(view, partition, route->after, kBatch - batch.jobs.size());
+        if (!page && page.error().code != Code::kCorrupt) return std::unexpected(page.error());
+        if (!page) {
+            LOG_WARN("objects", "partition {} is passed by: {}", partition, page.error().context);
+        }
+        rows += 1 + (page ? page->blobs : 0);
+        // If its row has changed, the next survey begins with it anew.
+        if (page && route->version.value_or(page->version) == page->version) {
+            std::ranges::move(std::exchange(page->jobs, {}), std::back_inserter(batch.jobs));
+            route->version = page->version;
+            route->after = page->last;
+            if (!page->is_last) continue;
+            batch.ended.emplace_back(partition, std::move(*page));
+        }
+        ++route->next;
+        route->version.reset();
+        route->after.reset();
     }
+    return batch;
 }
 
 Walker::Report Walker::report() const {

@@ -27,6 +27,7 @@
 #include <optional>
 #include <set>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "base/metrics.h"
@@ -54,7 +55,7 @@ class Walker {
     // What is urgent, beside it. False: the same.
     runtime::Task<bool> urgent();
     // The first part of that: damaged shards, and blobs that can lose no other. It may run beside
-    // the rest, which overload can hold back for long.
+    // the rest, which can take long.
     runtime::Task<bool> pressing();
     // A shard of this node was found damaged or missing. Any loop.
     void note_suspect(const shards::ShardId& shard);
@@ -79,6 +80,10 @@ class Walker {
     runtime::Task<void> take_sample(meta::View view);
 
   private:
+    // Shards that are restored together. They share a view, their syncs, and the command that
+    // reports them. Every node applies that command while clients wait, so it is kept short.
+    static constexpr std::size_t kBatch = 64;
+
     // What is the same for all blobs of a page, as far as it has been looked up.
     struct Common {
         const meta::View* view;
@@ -94,7 +99,7 @@ class Walker {
         bool is_moving = false;
         bool is_waiting = false;   // for parity, where it is
         bool is_given_up = false;  // its loss is accepted
-        bool is_suspect = false;
+        Repairer::Pace pace = Repairer::Pace::kBackground;
         [[nodiscard]] shards::ShardId shard() const { return {blob.blob, slot}; }
     };
     using Jobs = std::vector<Job>;
@@ -106,7 +111,6 @@ class Walker {
         std::uint64_t lost = 0;
         std::vector<shards::ShardId> first_lost;
         void add(const Job& job);
-        void add(const Tally& other);
         [[nodiscard]] bool is_empty() const { return missing.blobs + moving.blobs + given_up == 0; }
     };
     struct Partition {
@@ -136,6 +140,18 @@ class Walker {
         std::optional<base::BlobId> after;
         Tally tally;
     };
+    // The partitions that a round restores, and how far it has read them.
+    struct Route {
+        std::vector<std::uint16_t> partitions;
+        std::size_t next = 0;
+        std::optional<std::uint64_t> version = {};  // of that one's row, once it is begun
+        std::optional<base::BlobId> after = {};
+    };
+    struct Batch {
+        Jobs jobs;
+        // The partitions that have no jobs behind these; each with its last page, less the jobs.
+        std::vector<std::pair<std::uint16_t, Page>> ended;
+    };
 
     struct Sample {
         std::vector<shards::ShardId> lost;
@@ -154,7 +170,8 @@ class Walker {
     runtime::Task<void> restore_partitions(Troubles* troubles);
     [[nodiscard]] std::vector<std::uint16_t> partitions_to_restore(const meta::View& view) const;
     [[nodiscard]] std::ptrdiff_t slots_in_reach(const meta::PartitionPlaces& places) const;
-    runtime::Task<Result<void>> restore_partition(std::uint16_t partition, Troubles* troubles);
+    runtime::Task<Result<Batch>> next_batch(Route* route);
+    Result<Batch> read_batch(const meta::View& view, Route* route) const;
     static void tell(const Troubles& troubles);
     Result<Page> read_page(const meta::View& view, std::uint16_t partition,
                            std::optional<base::BlobId> after, std::size_t limit) const;
@@ -186,7 +203,7 @@ class Walker {
     // Nullopt: nobody expects this shard here.
     Result<std::optional<Job>> job_for(const meta::View& view, const shards::ShardId& shard) const;
     // Answers what could not be done.
-    runtime::Task<Tally> run(Jobs jobs, Troubles* troubles);
+    runtime::Task<Jobs> run(Jobs jobs, Troubles* troubles);
     enum class Restored : std::uint8_t {
         kWhole,
         kNotYet,

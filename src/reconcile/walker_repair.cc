@@ -15,8 +15,10 @@ using shards::ShardId;
 
 namespace {
 
-// Shards restored at once; what they may hold in memory is the repairer's.
-constexpr std::size_t kAtOnce = 16;
+constexpr std::size_t kSuspectsAtOnce = 16;
+// Bytes of the shards of a batch that are restored at once; a large one counts for a quarter. More
+// of them would only make the disks seek, and their queues long.
+constexpr std::uint64_t kBytesInWork = 4ULL << 20;
 constexpr std::size_t kDegradedPage = 256;  // rows
 constexpr std::size_t kPagesAtRisk = 512;   // looked through in a round
 constexpr std::size_t kPagesOfOthers = 16;
@@ -37,6 +39,15 @@ std::optional<objects::BlobPlace> on_all_nodes(const ReconcileContext* context,
         }
     }
     return blob;
+}
+
+// Begins the task when there is room for so many bytes.
+template <class T>
+Task<T> within(runtime::Semaphore* room, std::size_t bytes, Task<T> task) {
+    co_await room->acquire(bytes);
+    T result = co_await std::move(task);
+    room->release(bytes);
+    co_return result;
 }
 
 }  // namespace
@@ -98,15 +109,18 @@ Task<void> Walker::forget_deleted() {
     beyond_gauge_.set(static_cast<std::int64_t>(beyond_repair_.size()));
 }
 
-// Some pages of rows; the next round goes on. What is at risk is looked for in many more.
+// Some pages of rows; the next round goes on. What is at risk is looked for in many more. A page
+// of which all could be restored does not count: work does not wait for another round.
 Task<Result<void>> Walker::fill_degraded(Which which, Troubles* troubles) {
     const bool is_at_risk = which == Which::kAtRisk;
     Search& search = is_at_risk ? at_risk_ : others_;
     const std::size_t pages = is_at_risk ? kPagesAtRisk : kPagesOfOthers;
-    for (std::size_t i = 0; i < pages; ++i) {
+    for (std::size_t counted = 0; counted < pages;) {
         auto found = co_await look_for_degraded(which, search.after);
         CO_TRY(found);
-        (void)co_await run(std::move(found->jobs), troubles);
+        const bool has_jobs = !found->jobs.empty();
+        const Jobs failed = co_await run(std::move(found->jobs), troubles);
+        counted += has_jobs && failed.empty() ? 0 : 1;
         search.seen += found->rows;
         search.after = found->last;
         if (!found->last) {
@@ -151,7 +165,9 @@ Result<Walker::Jobs> Walker::fillings_of(const meta::View& view,
         auto read = job_of(&common, entry, places);
         if (!read && read.error().code == Code::kCorrupt) continue;  // a row that cannot be right
         TRY_ASSIGN(std::optional<Job> job, std::move(read));
-        if (job && job->is_to_fill) jobs.push_back(std::move(*job));
+        if (!job || !job->is_to_fill) continue;
+        job->pace = Repairer::Pace::kLeftOut;
+        jobs.push_back(std::move(*job));
     }
     return jobs;
 }
@@ -173,13 +189,13 @@ Task<Result<void>> Walker::look_into_suspects(Troubles* troubles) {
         auto viewed = co_await view();
         CO_TRY_ASSIGN(const meta::View now_view, viewed);
         Jobs jobs;
-        while (jobs.size() < kAtOnce) {
+        while (jobs.size() < kSuspectsAtOnce) {
             const auto shard = suspects_.next(after);
             if (!shard) break;
             after = shard;
             CO_TRY_ASSIGN(std::optional<Job> job, job_for(now_view, *shard));
             if (job && !job->is_to_fill) {
-                job->is_suspect = true;
+                job->pace = Repairer::Pace::kDamaged;
                 jobs.push_back(std::move(*job));
             } else {
                 suspects_.erase(*shard);
@@ -275,18 +291,23 @@ Task<bool> Walker::examine(const Job* job, Troubles* troubles) {
     co_return restored == Restored::kWhole;
 }
 
-Task<Walker::Tally> Walker::run(Jobs jobs, Troubles* troubles) {
-    Tally failed;
-    for (std::size_t at = 0; at < jobs.size(); at += kAtOnce) {
-        const std::size_t end = std::min(jobs.size(), at + kAtOnce);
+Task<Walker::Jobs> Walker::run(Jobs jobs, Troubles* troubles) {
+    Jobs failed;
+    runtime::Semaphore room(kBytesInWork);
+    for (std::size_t at = 0; at < jobs.size(); at += kBatch) {
+        const std::size_t end = std::min(jobs.size(), at + kBatch);
         std::vector<Task<Restored>> tasks;
-        for (std::size_t i = at; i < end; ++i) tasks.push_back(restore(&jobs[i], troubles));
+        tasks.reserve(end - at);
+        for (std::size_t i = at; i < end; ++i) {
+            const std::size_t bytes = std::min(jobs[i].blob.shape.shard_bytes(), kBytesInWork / 4);
+            tasks.push_back(within(&room, bytes, restore(&jobs[i], troubles)));
+        }
         const auto done = co_await runtime::when_all(std::move(tasks));
         std::vector<const Job*> to_fill;
         for (std::size_t i = at; i < end; ++i) {
             const Restored restored = done[i - at];
-            if (restored == Restored::kNotYet) failed.add(jobs[i]);
             if (restored == Restored::kWhole && jobs[i].is_to_fill) to_fill.push_back(&jobs[i]);
+            if (restored == Restored::kNotYet) failed.push_back(std::move(jobs[i]));
         }
         co_await fill(std::move(to_fill));
     }
@@ -298,7 +319,7 @@ Task<Walker::Tally> Walker::run(Jobs jobs, Troubles* troubles) {
 Task<Walker::Restored> Walker::restore(const Job* job, Troubles* troubles) {
     if (job->is_waiting) ++troubles->waiting;
     if (job->is_waiting || context_->is_stopping()) co_return Restored::kNotYet;
-    const auto pace = job->is_suspect ? Repairer::Pace::kDamaged : Repairer::Pace::kBackground;
+    const Repairer::Pace pace = job->pace;
     const bool is_whole = co_await repairer_->is_whole(job->shard(), job->blob.shape, pace);
     Result<void> restored;
     if (!is_whole) restored = co_await repairer_->restore(job->blob, job->slot, pace);
