@@ -299,6 +299,7 @@ Result<Position> Core::propose_membership(const Members& next) {
     memberships_.emplace_back(log_.last().index, next);
     review_only_peer();
     follow_members();
+    confirm_reads();  // who has left will not answer
     send_to_all();
     return log_.last();
 }

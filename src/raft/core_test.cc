@@ -507,6 +507,17 @@ TEST(Core, OnlyVotersConfirmARead) {
     EXPECT_EQ(scene.network().size(), 1U) << "no answer yet";
 }
 
+TEST(Core, AReadDoesNotWaitForAVoterThatHasLeft) {
+    Scene scene = led_scene(2);
+    scene.read(1);
+    EXPECT_EQ(scene.reads_confirmed, 0U);
+    Members next = scene.core(1).members();
+    next.voters.erase(node_id(2));
+    ASSERT_TRUE(scene.core(1).propose_membership(next));
+    scene.settle(1);
+    EXPECT_EQ(scene.reads_confirmed, 1U);
+}
+
 // Two of five voters know nothing of the next term.
 TEST(Core, ADeposedLeaderAndItsFollowerConfirmNothing) {
     Scene scene = led_scene(5);
