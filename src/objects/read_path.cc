@@ -23,9 +23,6 @@ constexpr std::size_t kLookUpsPerTurn = 256;
 // Stripes read ahead of the client, the one in hand not counted: of one slice, and of several.
 constexpr std::size_t kSlicesAhead = 3;
 constexpr std::size_t kStripesAhead = 2;
-// Stripes in a row that come without waiting, until none are read ahead any more. What comes from
-// the page cache gains nothing by it, and would leave the processor's cache before it is sent.
-constexpr std::size_t kAheadAfterWait = 16;
 
 // What a reader shares with its read-ahead tasks. Lives until the last of them has finished, so a
 // reader can be destroyed at any time without waiting; the pins go with it.
@@ -45,8 +42,7 @@ struct ReadState {
     std::unique_ptr<const AwayPins> away;
     std::uint64_t stripe_bytes = 0;  // of the largest stripe, what its data slices take
     std::size_t most_ahead = 0;
-    std::size_t since_wait = kAheadAfterWait;  // stripes that were read without waiting
-    std::deque<Pending> ahead;                 // in the order of the body
+    std::deque<Pending> ahead;  // in the order of the body
     std::uint64_t started = 0;
     runtime::Signal arrived;
     bool abandoned = false;  // the reader is gone: results are dropped
@@ -77,17 +73,8 @@ Task<Result<Pieces>> read_stripe(const StripeFetch::Context* context, LoopState*
     co_return pieces;
 }
 
-// A read has waited, for the disk or for another node, if the loop did other work meanwhile.
-Task<Result<Pieces>> read_and_note_wait(ReadState* state, StripeRead read) {
-    const auto has_waited = std::make_shared<bool>(false);
-    runtime::asio::post(state->loop->executor, [has_waited] { *has_waited = true; });
-    auto pieces = co_await read_stripe(state->context, state->loop, std::move(read));
-    state->since_wait = *has_waited ? 0 : state->since_wait + 1;
-    co_return pieces;
-}
-
 Task<void> read_ahead(std::shared_ptr<ReadState> state, std::uint64_t number, StripeRead read) {
-    auto outcome = co_await read_and_note_wait(state.get(), std::move(read));
+    auto outcome = co_await read_stripe(state->context, state->loop, std::move(read));
     if (state->abandoned) co_return;
     for (ReadState::Pending& pending : state->ahead) {
         if (pending.number != number) continue;
@@ -100,7 +87,6 @@ Task<void> read_ahead(std::shared_ptr<ReadState> state, std::uint64_t number, St
 // Starts reads until enough stripes are under way, each only while the node has room for it beside
 // the stripe in hand, whose memory was leased when the reader was opened.
 void top_up(const std::shared_ptr<ReadState>& state) {
-    if (state->since_wait >= kAheadAfterWait) return;
     while (state->ahead.size() < state->most_ahead && state->loop->gate.is_open()) {
         const std::uint64_t wanted = (state->ahead.size() + 2) * state->stripe_bytes;
         if (state->cursor.is_at_end() || !state->lease.widen_to(wanted)) break;
@@ -145,11 +131,11 @@ class LongReader final : public BodyReader {
         state_->ahead.pop_front();
         co_return outcome;
     }
-    // While reads do not wait, when memory is short, and at the end of the body.
+    // When memory is short, and at the end of the body.
     Task<Result<Pieces>> read_without_ahead() {
         std::optional<StripeRead> read = state_->cursor.next();
         if (!read) co_return Pieces();
-        auto outcome = co_await read_and_note_wait(state_.get(), std::move(*read));
+        auto outcome = co_await read_stripe(state_->context, state_->loop, std::move(*read));
         co_return outcome;
     }
 
@@ -370,7 +356,7 @@ Task<ReadPath::Opened> ReadPath::open_long(StripeRead first, StripeCursor rest) 
     state->most_ahead = state->stripe_bytes <= shards::kSliceBytes ? kSlicesAhead : kStripesAhead;
     auto room = co_await memory_->grow(&state->lease, state->stripe_bytes);
     CO_TRY(room);
-    auto stripe = co_await read_and_note_wait(state.get(), std::move(first));
+    auto stripe = co_await read_stripe(state->context, state->loop, std::move(first));
     CO_TRY_ASSIGN(Pieces pieces, stripe);
     co_return std::make_unique<LongReader>(std::move(state), std::move(pieces));
 }

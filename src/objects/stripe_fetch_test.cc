@@ -252,9 +252,7 @@ Task<void> reading_ahead(SimCluster* cluster) {
     co_await cluster->sleep_ms(1000);
     EXPECT_EQ(cluster->network.calls[RemoteMethod::kReadSlice], 4);
 }
-TEST(StripeFetch, AfterAReadThatWaitedStripesAreReadAhead) {
-    run_scene({.nodes = 2, .seed = 12}, reading_ahead);
-}
+TEST(StripeFetch, StripesAreReadAhead) { run_scene({.nodes = 2, .seed = 12}, reading_ahead); }
 
 // Whatever a node answers: right bytes.
 Task<void> wrong_bytes(SimCluster* cluster) {
