@@ -12,10 +12,8 @@ namespace hamster::runtime::real {
 
 namespace {
 
-// The suites of TLS 1.2 and of 1.3: forward secrecy and AEAD only, the fastest first.
-constexpr const char* kCiphers = "ECDHE+AES128+AESGCM:ECDHE+AESGCM:ECDHE+CHACHA20";
-constexpr const char* kSuites =
-    "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256";
+// TLS 1.2 suites; those of 1.3 are all fine. Forward secrecy and AEAD only.
+constexpr const char* kCiphers = "ECDHE+AESGCM:ECDHE+CHACHA20";
 // The one protocol we speak, as ALPN writes it: length, name.
 constexpr unsigned char kAlpn[] = {8, 'h', 't', 't', 'p', '/', '1', '.', '1'};
 
@@ -34,7 +32,6 @@ Result<SslContextPtr> make_tls_context(const SSL_METHOD* method) {
     if (context == nullptr) return fail(Code::kInvalid, "TLS: " + tls_error());
     HAMSTER_ASSERT(SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION) == 1);
     HAMSTER_ASSERT(SSL_CTX_set_cipher_list(context.get(), kCiphers) == 1);
-    HAMSTER_ASSERT(SSL_CTX_set_ciphersuites(context.get(), kSuites) == 1);
     SSL_CTX_set_options(context.get(), SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE);
     // Whole records per system call, several when they come fast.
     SSL_CTX_set_read_ahead(context.get(), 1);
