@@ -34,7 +34,7 @@ IN_TURNS = TINY if page.QUICK else Pace(0.5, 3, 1, 1.5, 640 * MIB)
 BY_ITSELF = TINY if page.QUICK else Pace(0.5, 1, 2, 3, 2 * GIB)
 MEMORY_S = 1 if page.QUICK else 6
 # How many objects are read, by their size. A turn of DELETE removes as many.
-OBJECTS = {4 * KIB: 3000, MIB: 100, 64 * MIB: 4}
+OBJECTS = {4 * KIB: 3000, MIB: 100, 64 * MIB: 8}
 if page.QUICK:
     OBJECTS = {4 * KIB: 100, MIB: 4, 64 * MIB: 1}
 MOST_BYTES_FOR_MEMORY = 8 * GIB
