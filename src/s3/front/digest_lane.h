@@ -37,7 +37,7 @@ class DigestBatcher : public std::enable_shared_from_this<DigestBatcher> {
     static constexpr std::size_t kDueBytes = 8 * kPieceBytes;
     // With so many bodies hashed and not yet stored, the next one is in no hurry.
     static constexpr std::size_t kDiskQueue = 8;
-    static constexpr runtime::Micros kLongestLinger = std::chrono::milliseconds(12);
+    static constexpr runtime::Micros kLongestLinger = std::chrono::milliseconds(30);
 
     explicit DigestBatcher(const crypto::LaneKernel* kernel) : kernel_(kernel) {}
 
