@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(hamster VERSION 0.10.0 LANGUAGES C CXX)
+project(hamster VERSION 0.10.1 LANGUAGES C CXX)
 
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
