@@ -5,12 +5,31 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/slice_memory.h"
 
 namespace hamster::base {
 
+namespace {
+
+// A sanitizer sees a use after the end only in what malloc() gave.
+bool is_slice_memory(std::size_t capacity) {
+    constexpr bool kIsSanitized = __has_feature(address_sanitizer) != 0;
+    return capacity == SliceMemory::kSliceBytes && !kIsSanitized;
+}
+
+// Never destroyed: a Buffer may outlive main().
+SliceMemory& slice_memory() {
+    static auto* const kMemory = new SliceMemory();
+    return *kMemory;
+}
+
+}  // namespace
+
 Buffer::Buffer(std::size_t capacity) : capacity_(round_up(capacity, kBlock)) {
     if (capacity_ == 0) return;
-    data_ = static_cast<std::byte*>(std::aligned_alloc(kBlock, capacity_));
+    data_ = is_slice_memory(capacity_)
+                ? slice_memory().take()
+                : static_cast<std::byte*>(std::aligned_alloc(kBlock, capacity_));
     HAMSTER_ASSERT(data_ != nullptr, capacity);
 }
 
@@ -32,7 +51,13 @@ Buffer& Buffer::operator=(Buffer&& other) noexcept {
     return *this;
 }
 
-Buffer::~Buffer() { std::free(data_); }
+Buffer::~Buffer() {
+    if (is_slice_memory(capacity_)) {
+        slice_memory().give_back(data_);
+    } else {
+        std::free(data_);
+    }
+}
 
 void Buffer::resize(std::size_t size) {
     HAMSTER_ASSERT(size <= capacity_, size, capacity_);

@@ -1,0 +1,33 @@
+#include "base/slice_memory.h"
+
+#include <gtest/gtest.h>
+
+#include <vector>
+
+namespace hamster::base {
+namespace {
+
+TEST(SliceMemory, SlicesDoNotOverlapAndPagesGoBack) {
+    constexpr std::size_t kSlices = 200;
+    constexpr std::size_t kBytes = SliceMemory::kSliceBytes;
+    SliceMemory memory;
+    std::vector<std::byte*> slices(kSlices);
+    for (int round = 0; round < 2; ++round) {
+        for (std::size_t i = 0; i < kSlices; ++i) {
+            slices[i] = memory.take();
+            ASSERT_EQ(reinterpret_cast<std::uintptr_t>(slices[i]) % kBytes, 0U);
+            slices[i][0] = slices[i][kBytes - 1] = static_cast<std::byte>(i);
+        }
+        EXPECT_EQ(memory.pages(), kSlices / 8);
+        for (std::size_t turn = 0; turn < kSlices; ++turn) {
+            const std::size_t i = turn * 37 % kSlices;
+            EXPECT_EQ(slices[i][0], static_cast<std::byte>(i));
+            EXPECT_EQ(slices[i][kBytes - 1], static_cast<std::byte>(i));
+            memory.give_back(slices[i]);
+        }
+        EXPECT_EQ(memory.pages(), SliceMemory::kSparePages);
+    }
+}
+
+}  // namespace
+}  // namespace hamster::base
