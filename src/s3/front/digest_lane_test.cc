@@ -151,7 +151,9 @@ TEST(DigestLane, AnEndWaitsForCompanyOnlyBehindAQueueAndNotForEver) {
     const auto passed = [](std::size_t stored, std::size_t ending) {
         runtime::sim::Simulator sim(1);
         std::size_t sum = 0;
-        in_batch = [&sum](std::size_t /*lanes*/, std::size_t bytes) { sum += bytes; };
+        in_batch = [&sum](std::size_t /*lanes*/, std::size_t bytes) {
+            if (bytes > crypto::kLaneBlock) sum += bytes;  // not the padding
+        };
         sim.run(end_behind(&sim.harness(), watched_batcher(), stored, ending));
         return sum;
     };
