@@ -18,25 +18,24 @@ base::Bug simulation::what_is_planted() { return planted_bug; }
 
 std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
     using base::Bug;
-    constexpr std::array<std::pair<Bug, std::uint64_t>, 10> kAlone{{
-        {Bug::kWalRetrySync, 224},
+    constexpr std::array<std::pair<Bug, std::uint64_t>, 9> kAlone{{
+        {Bug::kWalRetrySync, 107},
         {Bug::kWalTruncateOnDamage, 532},
         {Bug::kWalStaleRecord, 17},
-        {Bug::kShardNoAddress, 546},
+        {Bug::kShardNoAddress, 31},
         {Bug::kCollectPinned, 330},
-        {Bug::kOrphanInFlight, 220},
-        {Bug::kDropBeforeFlush, 7},
-        {Bug::kPreconditionTooEarly, 210},
+        {Bug::kOrphanInFlight, 126},
+        {Bug::kDropBeforeFlush, 84},
+        {Bug::kPreconditionTooEarly, 52},
         {Bug::kListSkipsAtBorder, 5},
-        {Bug::kDeleteForgotten, 5},
     }};
-    constexpr std::array<std::pair<Bug, std::uint64_t>, 29> kClusters{{
-        {Bug::kRaftVoteLost, 570},       {Bug::kRaftAckBeforeSync, 281},
-        {Bug::kRaftStaleReads, 7},       {Bug::kRaftKeepConflict, 62},
-        {Bug::kRaftVoteForShorter, 41},  {Bug::kPreconditionTooEarly, 22},
-        {Bug::kShardAckBeforeSync, 5},   {Bug::kAckBelowFloor, 40},
-        {Bug::kLayoutFenceIgnored, 230}, {Bug::kSettleUnfetched, 75},
-        {Bug::kRepairUnverified, 25},    {Bug::kReadWrongSlot, 31},
+    constexpr std::array<std::pair<Bug, std::uint64_t>, 30> kClusters{{
+        {Bug::kRaftVoteLost, 841},       {Bug::kRaftAckBeforeSync, 580},
+        {Bug::kRaftStaleReads, 942},     {Bug::kRaftKeepConflict, 31},
+        {Bug::kRaftVoteForShorter, 23},  {Bug::kPreconditionTooEarly, 11},
+        {Bug::kShardAckBeforeSync, 7},   {Bug::kAckBelowFloor, 103},
+        {Bug::kLayoutFenceIgnored, 230}, {Bug::kSettleUnfetched, 317},
+        {Bug::kRepairUnverified, 25},    {Bug::kReadWrongSlot, 29},
         {Bug::kReplaceBeforeSync, 7},    {Bug::kLevelTooEarly, 13},
         {Bug::kNullMixUp, 56},           {Bug::kBypassCompliance, 276},
         {Bug::kExpireLocked, 148},       {Bug::kStragglerLost, 33},
@@ -45,7 +44,7 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kLockUnread, 89},          {Bug::kMarkerLost, 40},
         {Bug::kRevokedKeyKept, 32},      {Bug::kBypassUnpermitted, 28},
         {Bug::kQuotaTooEarly, 9},        {Bug::kOldEpochAdmitted, 8},
-        {Bug::kShardsUnsought, 31},
+        {Bug::kShardsUnsought, 29},      {Bug::kReaderJoinsLate, 20},
     }};
     const auto seed_in = [bug](const auto& seeds) {
         const auto found =
