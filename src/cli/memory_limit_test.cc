@@ -10,8 +10,10 @@ namespace hamster::cli {
 namespace {
 
 class MemoryLimit : public ::testing::Test {
-  protected:
+  public:
     ~MemoryLimit() override { std::filesystem::remove_all(root_); }
+
+  protected:
     void write(const std::string& path, const std::string& text) const {
         std::filesystem::create_directories(std::filesystem::path(root_ + path).parent_path());
         std::ofstream(root_ + path) << text << "\n";

@@ -44,7 +44,7 @@ Task<Answer> in_one_piece(Task<Result<Parcel>> call) {
 }
 
 class RpcBodies : public Scene {
-  protected:
+  public:
     ~RpcBodies() override {
         for (auto& one : nodes) sim.run(Node::stop(one.get()), seconds(60));
         for (auto& one : links) sim.run(one->stop(), seconds(60));
@@ -52,6 +52,8 @@ class RpcBodies : public Scene {
         links.clear();
         nodes.clear();
     }
+
+  protected:
     // Node 1 has dialled node 2 on the bulk lane.
     void meet(const Node::Tweak& second = speak_bodies, std::size_t most_of_second = 8) {
         links.push_back(links_of(&node(1, speak_bodies), {&world}));
