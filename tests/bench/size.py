@@ -6,6 +6,7 @@ usage: tests/bench/size.py BINARY [FOLDER]
 It writes its figures into docs/guides/sizing.md. Filling takes most of the time. In FOLDER the
 filled nodes are kept, and a later run goes on with them: `big` grows by a million at a time, the
 file `doneN` says that it has the prefix `mN/`, and `one-million` is its copy after the first one.
+BENCH_MILLIONS=5 stops at five million.
 BENCH_QUICK=1 makes a million 2,000 objects, and changes no page.
 """
 
@@ -36,7 +37,7 @@ from ports import free_port
 from s3_client import Client
 
 MILLION = 2_000 if page.QUICK else 1_000_000
-MILLIONS = 10
+MILLIONS = int(os.environ.get("BENCH_MILLIONS", "10"))
 REQUESTS = MILLION // 10  # of each kind: enough writes for flushes and compactions
 LISTINGS = MILLION // 500
 CLIENTS = 64
@@ -301,7 +302,9 @@ def measure(binary: str, folder: Path, millions: int) -> Figures:
 
 def section(small: Figures, large: Figures) -> str:
     lines = [page.measured_with(), ""]
-    lines += ["| request | CPU time with 1 million | with 10 million | ratio | requests/s |"]
+    lines += [
+        f"| request | CPU time with 1 million | with {MILLIONS} million | ratio | requests/s |"
+    ]
     lines += ["|---|---|---|---|---|"]
     for name, few in small.costs.items():
         many = large.costs[name]
@@ -309,7 +312,7 @@ def section(small: Figures, large: Figures) -> str:
         cells += [f"{many.cpu_us / max(few.cpu_us, 1):.2f}"]
         cells += [f"{few.per_second:,.0f}; {many.per_second:,.0f}"]
         lines += [f"| {' | '.join(cells)} |"]
-    lines += ["", "| the node | with 1 million | with 10 million |", "|---|---|---|"]
+    lines += ["", f"| the node | with 1 million | with {MILLIONS} million |", "|---|---|---|"]
     for name, form, field, unit in [
         ("start", "{:.1f} s", "start_s", 1),
         ("start after `kill -9` under writes", "{:.1f} s", "start_after_kill_s", 1),
@@ -320,7 +323,10 @@ def section(small: Figures, large: Figures) -> str:
     ]:
         cells = [form.format(getattr(figures, field) / unit) for figures in (small, large)]
         lines += [f"| {name} | {' | '.join(cells)} |"]
-    lines += ["", "| on the disk | with 10 million | for each million | a billion, extrapolated |"]
+    lines += [
+        "",
+        f"| on the disk | with {MILLIONS} million | for each million | a billion, extrapolated |",
+    ]
     lines += ["|---|---|---|---|"]
     for name, size in [
         ("the metadata store", large.rows),
@@ -345,7 +351,7 @@ def run(binary: str, root: Path) -> None:
     page.write_section("size.py", text, SIZING)
     for name, few in small.costs.items():
         is_met = large.costs[name].cpu_us < 2 * few.cpu_us
-        page.print_aim(name, "less than twice the cost with ten times the objects", is_met)
+        page.print_aim(name, f"less than twice the cost with {MILLIONS} times the objects", is_met)
 
 
 def main() -> None:
