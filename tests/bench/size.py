@@ -41,8 +41,8 @@ MILLIONS = int(os.environ.get("BENCH_MILLIONS", "10"))
 REQUESTS = MILLION // 10  # of each kind: enough writes for flushes and compactions
 LISTINGS = MILLION // 500
 CLIENTS = 64
-IDLE_S = 1 if page.QUICK else 20
-QUIET_CORES = 0.3  # more than the scans of an idle node take, and less than a compaction
+IDLE_S = 1 if page.QUICK else 10
+QUIET_CORES = 0.08  # less than a scan of the shards takes, or a compaction
 BUCKET = "size"
 MIB = 1 << 20
 SIZING = os.path.join(page.ROOT, "docs", "guides", "sizing.md")
@@ -95,7 +95,7 @@ class Server:
         """Waits for the work that requests, or the start, have left behind."""
         while True:
             used = self.cpu_s()
-            if self.cores_during(0.5) < QUIET_CORES:
+            if self.cores_during(1) < QUIET_CORES:
                 return used
 
 
@@ -262,6 +262,8 @@ class Figures:
     costs: dict[str, Cost]
     start_s: float
     start_after_kill_s: float
+    scan_s: float
+    scan_cores: float
     idle_cores: float
     idle_memory: int
     most_memory: int
@@ -273,13 +275,16 @@ class Figures:
 
 def measure(binary: str, folder: Path, millions: int) -> Figures:
     say(f"measuring {folder}")
-    with Server(binary, folder) as server:  # the last run may have left work
-        server.cpu_s_when_quiet()
-    checkpoints = [file.stat().st_size for file in folder.glob("checkpoints/*.checkpoint")]
-    rows, index = bytes_in(folder, "meta/store*/*"), bytes_in(folder, "shards/index/*")
-    log = bytes_in(folder, "meta/log/*")
+    with Server(binary, folder):  # a stop in good order, whatever ended the last run
+        pass
     with Server(binary, folder) as server:
-        server.cpu_s_when_quiet()
+        # The requests come between two scans, whose CPU time would count as theirs.
+        begun, before = time.monotonic(), server.cpu_s()
+        scan_cpu_s = server.cpu_s_when_quiet() - before
+        scan_s = time.monotonic() - begun
+        checkpoints = [file.stat().st_size for file in folder.glob("checkpoints/*.checkpoint")]
+        rows, index = bytes_in(folder, "meta/store*/*"), bytes_in(folder, "shards/index/*")
+        log = bytes_in(folder, "meta/log/*")
         idle_cores = server.cores_during(IDLE_S)
         idle_memory = server.memory("VmRSS")
         costs = measure_requests(server, millions)
@@ -290,6 +295,8 @@ def measure(binary: str, folder: Path, millions: int) -> Figures:
             costs=costs,
             start_s=server.start_s,
             start_after_kill_s=after_kill.start_s,
+            scan_s=scan_s,
+            scan_cores=scan_cpu_s / scan_s,
             idle_cores=idle_cores,
             idle_memory=idle_memory,
             most_memory=most_memory,
@@ -316,7 +323,9 @@ def section(small: Figures, large: Figures) -> str:
     for name, form, field, unit in [
         ("start", "{:.1f} s", "start_s", 1),
         ("start after `kill -9` under writes", "{:.1f} s", "start_after_kill_s", 1),
-        ("CPU without clients, during a scan", "{:.1f} % of a core", "idle_cores", 0.01),
+        ("a scan takes", "{:,.0f} s", "scan_s", 1),
+        ("CPU without clients, during a scan", "{:.1f} % of a core", "scan_cores", 0.01),
+        ("CPU without clients, between scans", "{:.1f} % of a core", "idle_cores", 0.01),
         ("memory without clients", "{:,.0f} MiB", "idle_memory", MIB),
         ("most memory under these requests", "{:,.0f} MiB", "most_memory", MIB),
         ("the log on the disk", "{:,.0f} MiB", "log", MIB),
