@@ -10,6 +10,7 @@ BENCH_MILLIONS=5 stops at five million.
 BENCH_QUICK=1 makes a million 2,000 objects, and changes no page.
 """
 
+import contextlib
 import hashlib
 import itertools
 import json
@@ -23,7 +24,7 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Self
@@ -227,84 +228,88 @@ def keys_among(millions: int, count: int, parity: int) -> list[str]:
     return [key_of(number) for number in numbers]
 
 
-def measure_requests(server: Server, millions: int) -> dict[str, Cost]:
-    """Leaves the keys that it has found."""
-    costs: dict[str, Cost] = {}
+def loads(port: int, millions: int) -> Iterator[tuple[str, list[bytes]]]:
+    """Each kind of request. After the last one it leaves the keys as it has found them."""
 
     def each(method: str, keys: Iterable[str]) -> list[bytes]:
-        return [signed(server.port, method, key) for key in keys]
+        return [signed(port, method, key) for key in keys]
 
-    def note(name: str, requests: list[bytes]) -> None:
-        costs[name] = cost_of(server, requests)
-        say(f"{name}: {costs[name].per_second:,.0f}/s, {costs[name].cpu_us:.0f} us")
-
-    note("GET", each("GET", keys_among(millions, REQUESTS, 0)))
-    note("HEAD", each("HEAD", keys_among(millions, REQUESTS, 0)))
+    yield "GET", each("GET", keys_among(millions, REQUESTS, 0))
+    yield "HEAD", each("HEAD", keys_among(millions, REQUESTS, 0))
     pages = [{"list-type": "2", "start-after": key} for key in keys_among(millions, LISTINGS, 0)]
-    note("list 1,000 keys", [signed(server.port, "GET", "", query) for query in pages])
+    yield "list 1,000 keys", [signed(port, "GET", "", query) for query in pages]
     in_order = [f"new/{number:010}" for number in range(REQUESTS)]
-    note("PUT, keys in order", each("PUT", in_order))
+    yield "PUT, keys in order", each("PUT", in_order)
     between = [key + "b" for key in keys_among(millions, REQUESTS, 1)]
-    note("PUT, keys anywhere", each("PUT", between))
+    yield "PUT, keys anywhere", each("PUT", between)
     old = keys_among(millions, REQUESTS, 1)
-    note("DELETE", each("DELETE", old))
-    send_all(server.port, each("DELETE", in_order + between))
-    send_all(server.port, each("PUT", old))
-    return costs
+    yield "DELETE", each("DELETE", old)
+    send_all(port, each("DELETE", in_order + between))
+    send_all(port, each("PUT", old))
 
 
 def bytes_in(folder: Path, pattern: str) -> int:
     return sum(file.stat().st_blocks * 512 for file in folder.glob(pattern))
 
 
-@dataclass(frozen=True)
+@dataclass
 class Figures:
-    costs: dict[str, Cost]
     start_s: float
-    start_after_kill_s: float
     scan_s: float
     scan_cores: float
     idle_cores: float
     idle_memory: int
-    most_memory: int
-    rows: int  # this and the following: bytes on the disk
+    rows: int  # this and the next three: bytes on the disk
     index: int
     checkpoint: int
     log: int
+    costs: dict[str, Cost]
+    most_memory: int = 0
+    start_after_kill_s: float = 0
 
 
-def measure(binary: str, folder: Path, millions: int) -> Figures:
-    say(f"measuring {folder}")
-    with Server(binary, folder):  # a stop in good order, whatever ended the last run
-        pass
-    with Server(binary, folder) as server:
-        # The requests come between two scans, whose CPU time would count as theirs.
-        begun, before = time.monotonic(), server.cpu_s()
-        scan_cpu_s = server.cpu_s_when_quiet() - before
-        scan_s = time.monotonic() - begun
-        checkpoints = [file.stat().st_size for file in folder.glob("checkpoints/*.checkpoint")]
-        rows, index = bytes_in(folder, "meta/store*/*"), bytes_in(folder, "shards/index/*")
-        log = bytes_in(folder, "meta/log/*")
-        idle_cores = server.cores_during(IDLE_S)
-        idle_memory = server.memory("VmRSS")
-        costs = measure_requests(server, millions)
-        most_memory = server.memory("VmHWM")
-        server.process.kill()
-    with Server(binary, folder) as after_kill:
-        return Figures(
-            costs=costs,
-            start_s=server.start_s,
-            start_after_kill_s=after_kill.start_s,
-            scan_s=scan_s,
-            scan_cores=scan_cpu_s / scan_s,
-            idle_cores=idle_cores,
-            idle_memory=idle_memory,
-            most_memory=most_memory,
-            rows=rows,
-            index=index,
-            checkpoint=max(checkpoints, default=0),
-            log=log,
-        )
+def measure_idle(server: Server, folder: Path) -> Figures:
+    """Returns after the scan that follows a start: it would count as the work of requests."""
+    say(f"waiting for the scan of {folder}")
+    begun, before = time.monotonic(), server.cpu_s()
+    scan_cpu_s = server.cpu_s_when_quiet() - before
+    scan_s = time.monotonic() - begun
+    checkpoints = [file.stat().st_size for file in folder.glob("checkpoints/*.checkpoint")]
+    return Figures(
+        start_s=server.start_s,
+        scan_s=scan_s,
+        scan_cores=scan_cpu_s / scan_s,
+        idle_cores=server.cores_during(IDLE_S),
+        idle_memory=server.memory("VmRSS"),
+        rows=bytes_in(folder, "meta/store*/*"),
+        index=bytes_in(folder, "shards/index/*"),
+        checkpoint=max(checkpoints, default=0),
+        log=bytes_in(folder, "meta/log/*"),
+        costs={},
+    )
+
+
+def measure(binary: str, folders: list[tuple[Path, int]]) -> list[Figures]:
+    """Of each folder with so many millions. They take turns, as the speed of a machine drifts."""
+    with contextlib.ExitStack() as stack:
+        nodes: list[tuple[Server, Figures]] = []
+        for folder, _ in folders:
+            with Server(binary, folder):  # a stop in good order, whatever ended the last run
+                pass
+            server = stack.enter_context(Server(binary, folder))
+            nodes.append((server, measure_idle(server, folder)))
+        work = [loads(node[0].port, each[1]) for node, each in zip(nodes, folders, strict=True)]
+        for turn in itertools.zip_longest(*work):
+            for (server, figures), (name, requests) in zip(nodes, turn, strict=True):
+                cost = figures.costs[name] = cost_of(server, requests)
+                say(f"{name}: {cost.per_second:,.0f}/s, {cost.cpu_us:.0f} us")
+        for server, figures in nodes:
+            figures.most_memory = server.memory("VmHWM")
+            server.process.kill()
+    for (folder, _), (_, figures) in zip(folders, nodes, strict=True):
+        with Server(binary, folder) as after_kill:
+            figures.start_after_kill_s = after_kill.start_s
+    return [figures for _, figures in nodes]
 
 
 def section(small: Figures, large: Figures) -> str:
@@ -351,8 +356,8 @@ def section(small: Figures, large: Figures) -> str:
 
 def run(binary: str, root: Path) -> None:
     fill(binary, root)
-    small = measure(binary, root / "one-million", 1)
-    large = measure(binary, root / "big", MILLIONS)
+    # The long scan first: each node scans again ten minutes after its last scan.
+    large, small = measure(binary, [(root / "big", MILLIONS), (root / "one-million", 1)])
     text = section(small, large)
     print(text)
     if page.QUICK:
