@@ -1,11 +1,13 @@
 """Another program fills the disk to the last byte; a node joins a cluster whose disks are full."""
 
 import base64
+import concurrent.futures
 import contextlib
 import errno
 import hashlib
 import os
 import subprocess
+import threading
 
 import pytest
 from own_disk import can_make_disks, own_disk
@@ -98,6 +100,46 @@ def test_it_starts_reads_and_deletes_whenever_the_disk_is_filled(on_small_disk, 
     wait_for("it takes data", lambda: not node.status()["full"])
     assert node.client().request("PUT", "/records/new", body=bytes(300_000))[0] == 200
     all_there(node, stored)
+
+
+@contextlib.contextmanager
+def kept_full(node):
+    """Takes all that the reserve gives, too."""
+    is_over = threading.Event()
+
+    def fill():
+        while not is_over.wait(0.005):
+            take_every_byte(node)
+
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        filling = pool.submit(fill)
+        try:
+            yield
+        finally:
+            is_over.set()
+        filling.result()
+
+
+def test_deletes_go_on_after_a_flush_has_found_no_space(on_small_disk):
+    node = on_small_disk("n1")
+    stored = start_with_objects(node, 3)
+    first, second, _ = stored
+    node.kill()
+    node.start()
+    client = node.client()
+    with kept_full(node):
+        wait_for("the reserve has given what it may", lambda: reserve_of(node) <= 21 * MIB)
+        # The first change after a start leads to a flush, for the checkpoint.
+        assert client.request("DELETE", first)[0] == 204
+        wait_for("a flush fails", lambda: "the store was not flushed" in node.log())
+    os.unlink(filler_of(node))
+    assert client.request("DELETE", second)[0] == 204
+    assert "changes wait for space" in node.log()
+    del stored[first], stored[second]
+    node.kill()
+    node.start()
+    all_there(node, stored)
+    assert node.client().request("GET", second)[0] == 404
 
 
 def test_deletes_go_on_when_the_log_needs_a_new_file(on_small_disk):

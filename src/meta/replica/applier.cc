@@ -17,6 +17,10 @@ using proto::Entry;
 
 namespace {
 
+// On a disk that has just been filled, the node's reserve gives room within a moment. Not longer: a
+// leader that applies nothing holds up the whole cluster.
+constexpr runtime::Micros kWaitForSpace = std::chrono::seconds(5);
+
 bool changes_members(const Command& command) {
     return command.has_found_trust() || command.has_put_token() || command.has_admit_node() ||
            command.has_update_node() || command.has_readmit_node() || command.has_set_leaving() ||
@@ -82,16 +86,12 @@ Result<void> Applier::apply(const std::vector<Entry>& entries, const std::vector
             return std::unexpected(std::move(answer).error());
         }
         auto room = answer ? staging.write_if_large() : Result<void>{};
-        if (!answer || !room) {
-            parts_.damage->fail_store(answer ? room.error() : answer.error());
-            return std::unexpected(answer ? room.error() : answer.error());
-        }
+        if (!answer || !room) return wait_or_fail(answer ? room.error() : answer.error(), entries);
         if (wanted[i]) answers_[entries[i].index()] = std::move(*answer);
     }
-    if (auto written = staging.write(); !written) {
-        parts_.damage->fail_store(written.error());
-        return written;
-    }
+    if (auto written = staging.write(); !written) return wait_or_fail(written.error(), entries);
+    waits_since_.reset();
+    context_->lags_behind_learners = false;
     if (std::exchange(is_master_key_changed_, false)) ++master_key_changes_;
     for (const Entry& entry : entries) note_applied(entry);
     commits_.add(entries.size());
@@ -103,6 +103,27 @@ Result<void> Applier::apply(const std::vector<Entry>& entries, const std::vector
     if (std::exchange(is_changed_, false)) note_members();
     if (std::exchange(are_identities_changed_, false) && identities_changed_) identities_changed_();
     return {};
+}
+
+// A store whose flush has met a full disk refuses writes until a flush has succeeded. The entries
+// can be applied again if it has none of them.
+std::unexpected<Error> Applier::wait_or_fail(Error error, const std::vector<Entry>& entries) {
+    const runtime::Time since = waits_since_.value_or(context_->now());
+    const auto written = applied_index(*parts_.store->get());
+    const bool has_none = written && written->value < entries.front().index();
+    if (error.code != Code::kNoSpace || !has_none || context_->now() - since >= kWaitForSpace) {
+        parts_.damage->fail_store(error);
+        return std::unexpected(std::move(error));
+    }
+    if (!waits_since_) LOG_WARN("meta", "changes wait for space: {}", error.context);
+    waits_since_ = since;
+    for (const Entry& entry : entries) answers_.erase(entry.index());
+    census_.reset();  // it has heard of rows that were not written
+    if (!context_->driver->core().members().learners.empty()) {
+        context_->lags_behind_learners = true;
+        context_->is_alone = false;
+    }
+    return fail(Code::kConflict, std::move(error.context));
 }
 
 void Applier::note_applied(const Entry& entry) {
@@ -125,6 +146,7 @@ Answer Applier::take_answer(raft::LogIndex index) {
 }
 
 void Applier::note_new_rows() {
+    waits_since_.reset();
     census_.reset();
     if (identities_changed_) identities_changed_();
     ++master_key_changes_;

@@ -6,6 +6,7 @@
 #include <atomic>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -52,6 +53,7 @@ class Applier {
 
   private:
     Result<proto::Answer> apply_entry(Staging& staging, const proto::Entry& entry);
+    std::unexpected<Error> wait_or_fail(Error error, const std::vector<proto::Entry>& entries);
     void note_applied(const proto::Entry& entry);
     void checkpoint_or_flush(std::uint64_t stamp_ms);
     void tell_contradictions();
@@ -63,8 +65,9 @@ class Applier {
     BlobCensus census_;
     std::map<std::uint64_t, proto::Answer> answers_;  // by index: of proposals that wait
     std::uint32_t level_ = kFirstLevel;
-    std::uint64_t contradictions_ = 0;  // that were told of
-    std::string contradiction_;         // the last of them
+    std::uint64_t contradictions_ = 0;          // that were told of
+    std::string contradiction_;                 // the last of them
+    std::optional<runtime::Time> waits_since_;  // for space
 
     std::function<void()> changed_;
     std::function<void()> identities_changed_;

@@ -82,7 +82,7 @@ Task<Result<SharedRows>> ConfirmedReader::confirmed_rows(std::function<void()> b
         co_await context_->control->clock.sleep(kReadAgainAfter);
     }
     if (state_->is_in_doubt()) co_return std::unexpected(kInDoubt);
-    context_->is_alone = driver.is_alone();
+    context_->is_alone = driver.is_alone() && !context_->lags_behind_learners;
     co_return store_->snapshot();
 }
 
@@ -95,7 +95,7 @@ Task<Result<void>> ConfirmedReader::catch_up_alone() {
         if (caught_up) break;
         co_await context_->control->clock.sleep(kPoll);
     }
-    context_->is_alone = driver.is_alone();
+    context_->is_alone = driver.is_alone() && !context_->lags_behind_learners;
     co_return Result<void>{};
 }
 

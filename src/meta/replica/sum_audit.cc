@@ -62,7 +62,12 @@ Task<void> SumAudit::count_rows(std::shared_ptr<kv::Store> store, SharedRows row
     proto::Applied::Own& own = *state->mutable_own();
     own.set_sum(own.sum() + *counted);
     own.set_is_sum_partial(false);
-    if (auto written = put_applied(*store, *state); !written) damage_->fail_store(written.error());
+    const Result<void> written = put_applied(*store, *state);
+    if (!written && written.error().code == Code::kNoSpace) {
+        LOG_WARN("meta", "the next start counts the rows again: {}", written.error().context);
+        co_return;
+    }
+    if (!written) damage_->fail_store(written.error());
     sums_.note({state->index()}, own.sum());
 }
 
@@ -78,7 +83,8 @@ void SumAudit::note_agreed(LogIndex index) {
     if (state) state->mutable_own()->set_agreed_index(index.value);
     const Result<void> written =
         state ? put_applied(*store, *state) : std::unexpected(state.error());
-    if (!written) damage_->fail_store(written.error());
+    // Without space only a later start does not know of it.
+    if (!written && written.error().code != Code::kNoSpace) damage_->fail_store(written.error());
 }
 
 std::optional<Replica::Summed> SumAudit::sum() const {

@@ -31,7 +31,7 @@ class StateMachine {
     virtual ~StateMachine() = default;
     // Committed entries, contiguous, in order, each once. For those in `wanted` a proposer of this
     // node waits: it looks for its answer when it resumes. An error ends this node's part, unless
-    // the state was given up meanwhile (Driver::distrust_state).
+    // the state was given up (distrust_state), or it is kConflict: none is applied, ask again.
     virtual Result<void> apply(const std::vector<proto::Entry>& entries,
                                const std::vector<bool>& wanted) = 0;
     // Puts the snapshot that was received in place of the state, durably and at once: a crash

@@ -87,6 +87,10 @@ void Driver::apply_committed() {
         }
         auto done = machine_->apply(entries, wanted);
         if (!done && fitness_.is_distrusted()) return;
+        if (!done && done.error().code == Code::kConflict) {  // again, with the next tick or sooner
+            pauses = false;
+            break;
+        }
         if (!done) {
             give_up(done.error());
             return;
