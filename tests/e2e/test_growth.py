@@ -1,5 +1,6 @@
 """What a lone node has stored becomes as safe as new objects when others join, by itself."""
 
+import concurrent.futures
 import random
 
 from cluster import Cluster, all_there, wait_for
@@ -15,20 +16,23 @@ def test_old_objects_survive_any_dead_disk_after_growing(tmp_path):
             path = f"/bucket/{number}"
             stored[path] = random.Random(number).randbytes(size)
             assert client.request("PUT", path, body=stored[path])[0] == 200
-        while len(cluster.nodes) < 3:
-            cluster.grow()
         shown = []
 
         def has_no_bare_objects():
-            layout = cluster.layout()
+            shown.append(founder.verb("status").stdout)
+            layout = cluster.layout(founder)
             if layout is None or layout["profile"] != "2+1":
                 return False
-            shown.append(founder.verb("status").stdout)
             return not any(kind["profile"].endswith("+0") for kind in layout["stored"])
 
-        wait_for("all objects have redundancy", has_no_bare_objects)
+        # It looks from the start: the objects may have their parity before the last node is ready.
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            looks = pool.submit(wait_for, "all objects have redundancy", has_no_bare_objects)
+            while len(cluster.nodes) < 3:
+                cluster.grow()
+            looks.result()
         # Until then status says so first, and nobody is told that all is well.
-        assert any("on one disk only" in text for text in shown), shown[0]
+        assert any("on one disk only" in text for text in shown), shown[-1]
         assert "on one disk only" not in founder.verb("status").stdout
         cluster.wait_redundant()
         for node in cluster.nodes:
