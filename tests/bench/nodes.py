@@ -18,7 +18,8 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)
 BINARY = os.path.abspath(sys.argv[1])
 QUICK = page.QUICK
 OUT = os.path.join(ROOT, "build", "bench")
-ENV = dict(os.environ, HAMSTER_CONFIG="none",
+INHERITED = {k: v for k, v in os.environ.items() if not k.startswith(("AWS_", "HAMSTER_", "MINIO_"))}
+ENV = dict(INHERITED, HAMSTER_CONFIG="none",
            HAMSTER_ACCESS_KEY_ID="hamster", HAMSTER_SECRET_ACCESS_KEY="keep-this-one-secret")
 
 
@@ -52,7 +53,7 @@ class Node:
         before = log.tell()
         self.process = subprocess.Popen([BINARY, *words], env=ENV, stdout=log, stderr=log)
         deadline = time.monotonic() + 60
-        while "ready" not in self.said(before):
+        while " ready: " not in self.said(before):
             if self.process.poll() is not None or time.monotonic() > deadline:
                 raise RuntimeError(self.said(before))
             time.sleep(0.05)
@@ -90,9 +91,13 @@ class Cluster:
 
     def __enter__(self):
         verb("init", "-data-dir", self.nodes[0].dir, "-node", "n1", "-listen", self.nodes[0].listen)
-        self.nodes[0].start()
-        for node in self.nodes[1:]:
-            self.join(node)
+        try:
+            self.nodes[0].start()
+            for node in self.nodes[1:]:
+                self.join(node)
+        except BaseException:
+            self.__exit__()
+            raise
         return self
 
     def join(self, node):
