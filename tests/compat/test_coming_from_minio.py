@@ -301,8 +301,10 @@ def test_moving_the_data(machine, tool):
     if tool == "rclone":
         first = re.search(r"`(rclone sync .*?)`", PAGE).group(1)
         second = second.replace(second.splitlines()[0], first)
+    # Our dates have whole seconds: a copy in the second of its source would look older than it.
+    machine.run("sleep 1")
     machine.run(first)
-    machine.run("echo late | mc pipe old/archive/late")
+    machine.run("echo late | mc pipe old/archive/late; sleep 1")
     machine.run(second)
     assert machine.run(second.splitlines()[1]) == ""
     found = python_in(
