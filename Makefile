@@ -63,7 +63,7 @@ bench-all: setup bench ## also joins, erasure coding, the costs of features, and
 	@python3 tests/bench/access.py build/release/hamster
 	@python3 tests/bench/overload.py build/release/hamster
 
-bench-size: setup ## one node with ten million objects, for docs/guides/sizing.md: 40 minutes
+bench-size: setup ## one node with ten million objects, for docs/guides/sizing.md: about an hour
 	@scripts/build release hamster
 	@python3 tests/bench/size.py build/release/hamster
 

@@ -43,7 +43,7 @@ REQUESTS = MILLION // 10  # of each kind: enough writes for flushes and compacti
 LISTINGS = MILLION // 500
 CLIENTS = 64
 IDLE_S = 1 if page.QUICK else 10
-QUIET_CORES = 0.08  # less than a scan of the shards takes, or a compaction
+QUIET_CORES = 0.1  # less than a compaction takes, or a checkpoint
 BUCKET = "size"
 MIB = 1 << 20
 SIZING = os.path.join(page.ROOT, "docs", "guides", "sizing.md")
@@ -79,9 +79,12 @@ class Server:
         self.process.terminate()
         self.process.wait()
 
-    def cpu_s(self) -> float:
-        fields = Path(f"/proc/{self.process.pid}/stat").read_text().rsplit(")")[-1].split()
+    def cpu_s(self, thread: str = "") -> float:
+        fields = Path(f"/proc/{self.process.pid}/{thread}/stat").read_text().rsplit(")")[-1].split()
         return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+    def cpu_s_beside_control_loop(self) -> float:
+        return self.cpu_s() - self.cpu_s(f"task/{self.process.pid}")
 
     def memory(self, field: str) -> int:
         status = Path(f"/proc/{self.process.pid}/status").read_text()
@@ -92,12 +95,14 @@ class Server:
         time.sleep(seconds)
         return (self.cpu_s() - before) / seconds
 
-    def cpu_s_when_quiet(self) -> float:
-        """Waits for the work that requests, or the start, have left behind."""
+    def cpu_s_until_quiet(self) -> float:
+        """Of what requests have left behind: not the scan, which the control loop makes anyway."""
+        first = self.cpu_s_beside_control_loop()
         while True:
-            used = self.cpu_s()
-            if self.cores_during(1) < QUIET_CORES:
-                return used
+            used = self.cpu_s_beside_control_loop()
+            time.sleep(1)
+            if self.cpu_s_beside_control_loop() - used < QUIET_CORES:
+                return used - first
 
 
 def signed(port: int, method: str, key: str, query: dict[str, str] | None = None) -> bytes:
@@ -218,7 +223,8 @@ def cost_of(server: Server, requests: list[bytes]) -> Cost:
     begun = time.monotonic()
     send_all(server.port, requests)
     took = time.monotonic() - begun
-    used = server.cpu_s_when_quiet() - before
+    used = server.cpu_s() - before
+    used += server.cpu_s_until_quiet()
     return Cost(len(requests) / took, used * 1e6 / len(requests))
 
 
@@ -255,8 +261,6 @@ def bytes_in(folder: Path, pattern: str) -> int:
 @dataclass
 class Figures:
     start_s: float
-    scan_s: float
-    scan_cores: float
     idle_cores: float
     idle_memory: int
     rows: int  # this and the next three: bytes on the disk
@@ -269,16 +273,11 @@ class Figures:
 
 
 def measure_idle(server: Server, folder: Path) -> Figures:
-    """Returns after the scan that follows a start: it would count as the work of requests."""
-    say(f"waiting for the scan of {folder}")
-    begun, before = time.monotonic(), server.cpu_s()
-    scan_cpu_s = server.cpu_s_when_quiet() - before
-    scan_s = time.monotonic() - begun
+    say(f"measuring {folder}")
+    server.cpu_s_until_quiet()
     checkpoints = [file.stat().st_size for file in folder.glob("checkpoints/*.checkpoint")]
     return Figures(
         start_s=server.start_s,
-        scan_s=scan_s,
-        scan_cores=scan_cpu_s / scan_s,
         idle_cores=server.cores_during(IDLE_S),
         idle_memory=server.memory("VmRSS"),
         rows=bytes_in(folder, "meta/store*/*"),
@@ -328,9 +327,7 @@ def section(small: Figures, large: Figures) -> str:
     for name, form, field, unit in [
         ("start", "{:.1f} s", "start_s", 1),
         ("start after `kill -9` under writes", "{:.1f} s", "start_after_kill_s", 1),
-        ("a scan takes", "{:,.0f} s", "scan_s", 1),
-        ("CPU without clients, during a scan", "{:.1f} % of a core", "scan_cores", 0.01),
-        ("CPU without clients, between scans", "{:.1f} % of a core", "idle_cores", 0.01),
+        ("CPU without clients, during a scan", "{:.1f} % of a core", "idle_cores", 0.01),
         ("memory without clients", "{:,.0f} MiB", "idle_memory", MIB),
         ("most memory under these requests", "{:,.0f} MiB", "most_memory", MIB),
         ("the log on the disk", "{:,.0f} MiB", "log", MIB),
@@ -356,8 +353,7 @@ def section(small: Figures, large: Figures) -> str:
 
 def run(binary: str, root: Path) -> None:
     fill(binary, root)
-    # The long scan first: each node scans again ten minutes after its last scan.
-    large, small = measure(binary, [(root / "big", MILLIONS), (root / "one-million", 1)])
+    small, large = measure(binary, [(root / "one-million", 1), (root / "big", MILLIONS)])
     text = section(small, large)
     print(text)
     if page.QUICK:
