@@ -30,6 +30,10 @@
 #include "s3/front/node_limits.h"
 #include "shards/store.h"
 
+namespace hamster::feed {
+class Readers;
+}
+
 namespace hamster::admin {
 
 class AlarmWatch;
@@ -76,6 +80,7 @@ struct Backend {
     disks::Watch* disk_watch = nullptr;
     objects::DataPath* data_path = nullptr;
     reconcile::Reconciler* reconciler = nullptr;
+    feed::Readers* feed = nullptr;
     keys::KeyRing* key_ring = nullptr;
     Identities* identities = nullptr;
     const RootPairs* root = nullptr;

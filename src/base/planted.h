@@ -49,6 +49,8 @@ enum class Bug {
     kRevokedKeyKept,        // a node believes what it remembers of a key, however far behind it is
     kBypassUnpermitted,     // whoever asks to bypass governance mode may
     kReaderJoinsLate,       // a reader joins a round of confirmation that began before it came
+    kEventLostAtNewLeader,  // a new leader takes what the one before was sending as delivered
+    kCursorAhead,           // the cursor of a webhook moves before its events have arrived
     // Of consensus; found by the tests of raft/core.h.
     kRaftVoteLost,        // a vote is given before it is durable
     kRaftAckBeforeSync,   // a follower answers for entries that are not durable

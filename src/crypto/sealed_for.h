@@ -20,6 +20,9 @@ inline std::string for_master_key(std::string_view name, std::uint32_t version) 
 inline std::string for_client_secret(std::string_view issuer, std::string_view client_id) {
     return fmt::format("client secret\n{}\n{}", issuer, client_id);
 }
+inline std::string for_feed_target(std::string_view name) {
+    return fmt::format("feed target\n{}", name);
+}
 inline std::string for_ca_key(std::string_view cluster_id) {
     return fmt::format("cluster ca {}", cluster_id);
 }

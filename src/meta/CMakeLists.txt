@@ -9,6 +9,7 @@ hamster_room(meta
         apply/bypasses.cc apply/due.cc apply/key_versions.cc apply/layout_rows.cc apply/master_keys.cc
         apply/new_blob.cc apply/references.cc apply/session_counts.cc apply/staging.cc apply/txn.cc
         apply/upload_watch.cc
+        feed/append.cc feed/command_record.cc feed/targets.cc feed/trim.cc feed/values.cc
         recovery/backup_state.cc recovery/checkpoint_file.cc recovery/checkpoints.cc recovery/log_check.cc
         recovery/open_without_store.cc recovery/rebuild_store.cc recovery/restore_older.cc
         recovery/sole_voter.cc recovery/starting_points.cc
@@ -19,9 +20,10 @@ hamster_room(meta
         replica/snapshot.cc replica/snapshot_receiver.cc replica/snapshot_sender.cc replica/stamp_clock.cc
         replica/state_sum.cc replica/store_dirs.cc replica/store_state.cc replica/sum_audit.cc
         replica/time_note.cc
-        schema/command_level.cc schema/composite.cc schema/held_buckets.cc schema/keyspace.cc
+        schema/command_level.cc schema/composite.cc schema/feed.cc schema/held_buckets.cc schema/keyspace.cc
         schema/layout.cc schema/level.cc schema/level_table.cc schema/lifecycle.cc schema/node_rules.cc
         schema/object_lock.cc schema/quota.cc schema/retention_limit.cc schema/steady_time.cc
+        view/feed.cc view/feed_targets.cc
         view/version_walk.cc view/view.cc view/view_access.cc view/view_cluster.cc view/view_layout.cc
         view/past_walk.cc view/temporary_keys.cc view/usage.cc view/view_list.cc view/view_secrets.cc
     DEPS hamster_raft hamster_shards hamster_placement hamster_crypto)
@@ -33,6 +35,7 @@ hamster_test(meta
         apply/layout_model_test.cc apply/master_keys_test.cc apply/model_test.cc apply/policies_test.cc
         apply/quota_test.cc apply/usage_test.cc
         apply/rotation_test.cc apply/total_test.cc apply/upload_test.cc apply/versions_test.cc
+        feed/feed_test.cc feed/targets_test.cc
         recovery/backup_state_test.cc recovery/checkpoint_test.cc recovery/damage_test.cc
         recovery/rebuild_store_test.cc recovery/sole_voter_test.cc
         replica/blob_census_test.cc replica/proposal_test.cc replica/replica_test.cc

@@ -12,6 +12,7 @@
 #include "admin/ops/durability.h"
 #include "base/assert.h"
 #include "base/log.h"
+#include "feed/readers.h"
 #include "meta/recovery/rebuild_store.h"
 #include "meta/recovery/restore_older.h"
 #include "node/addresses.h"
@@ -95,6 +96,7 @@ class NodeImpl final : public Node {
     Task<void> open_disk_watch();
     Task<Result<void>> open_cluster();
     void complete_backend(std::string name);
+    void open_feed();
     void open_recorder();
     cluster::Host as_host();
     void open_control();
@@ -134,6 +136,7 @@ class NodeImpl final : public Node {
     std::unique_ptr<admin::KeyWatch> key_watch_;
     std::unique_ptr<objects::DataPath> data_path_;
     std::unique_ptr<reconcile::Reconciler> reconciler_;
+    std::unique_ptr<feed::Readers> feed_;
     std::unique_ptr<disks::Watch> disk_watch_;
     std::unique_ptr<admin::AlarmWatch> alarms_;
     std::unique_ptr<runtime::TlsServer> tls_;
@@ -169,6 +172,7 @@ Task<Result<void>> NodeImpl::start() {
     CO_TRY(fronts);
     auto console = co_await open_console();
     CO_TRY(console);
+    feed_->start();
     checks_->start();
     disk_watch_->start();
     alarms_->start();
@@ -347,6 +351,7 @@ Task<Result<void>> NodeImpl::open_cluster() {
     if (options_.host.empty()) options_.host = saved_flags_.host();
     CO_TRY_ASSIGN(proto::Node self, describe_self(control_, options_, identity_.node, &before));
     complete_backend(self.name());
+    open_feed();
     open_recorder();
     constexpr std::string_view kWhere = "the cluster address (-listen) cannot be used";
     const std::string listen = listen_address(options_, self.address());
@@ -392,6 +397,22 @@ void NodeImpl::complete_backend(std::string name) {
     backend_.backup = backup_.get();
     alarms_ = std::make_unique<admin::AlarmWatch>(&backend_);
     backend_.alarms = alarms_.get();
+}
+
+void NodeImpl::open_feed() {
+    feed_ = std::make_unique<feed::Readers>(feed::Context{.control = control_,
+                                                          .metadata = group_.get(),
+                                                          .objects = data_path_.get(),
+                                                          .key_ring = ring_.get(),
+                                                          .secrets = secrets_->ring(),
+                                                          .keys = keys_,
+                                                          .s3 = &options_.s3,
+                                                          .metrics = &metrics_,
+                                                          .cluster = identity_.cluster,
+                                                          .node = identity_.node,
+                                                          .node_name = backend_.facts.name,
+                                                          .options = options_.feed});
+    backend_.feed = feed_.get();
 }
 
 void NodeImpl::open_recorder() {
@@ -502,6 +523,7 @@ Task<void> NodeImpl::stop() {
     (void)drained;
     if (control_server_) co_await control_server_->stop();
     if (group_) group_->end_waiting();
+    if (feed_) co_await feed_->stop();
     if (first_buckets_) co_await first_buckets_->stop();
     if (checks_) co_await checks_->stop();
     if (alarms_) co_await alarms_->stop();

@@ -17,6 +17,7 @@
 #include "console/options.h"
 #include "crypto/key_wrapper.h"
 #include "crypto/random.h"
+#include "feed/options.h"
 #include "iam/provider_keys.h"
 #include "limit/limiter.h"
 #include "meta/replica/replica.h"
@@ -66,6 +67,7 @@ struct Options {
     int shed_status = 503;  // of SlowDown; or 429
     objects::Options objects;
     reconcile::Options reconcile;
+    feed::Options feed;
     shards::Options shards;
     meta::GroupOptions meta;
     std::uint64_t disk_probe_ms = 1000;  // between two probes of the disk

@@ -8,6 +8,9 @@
 #include "base/planted.h"
 #include "meta/apply/apply_parts.h"
 #include "meta/apply/txn.h"
+#include "meta/feed/append.h"
+#include "meta/feed/command_record.h"
+#include "meta/feed/targets.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
 #include "proto/raft.pb.h"
@@ -138,6 +141,16 @@ Answered dispatch(Txn& txn, const Command& command) {
         case Command::kAdvanceRotation:
         case Command::kResealSecrets:
             return apply_rotation(txn, command);
+        case Command::kNoteOperation:  // its record is all
+            return Answer{};
+        case Command::kTrimFeed:
+            return apply_trim_feed(txn);
+        case Command::kPutTarget:
+            return apply_put_target(txn, command.put_target());
+        case Command::kDeleteTarget:
+            return apply_delete_target(txn, command.delete_target());
+        case Command::kMoveCursor:
+            return apply_move_cursor(txn, command.move_cursor());
         case Command::BODY_NOT_SET:
             break;
     }
@@ -155,6 +168,7 @@ Answered dispatch_at_level(Txn& txn, const Command& command) {
                             " while the cluster is at " + std::to_string(level));
         }
     }
+    TRY(record_command(txn, command));  // first, while what it removes still has a name
     return dispatch(txn, command);
 }
 
@@ -203,6 +217,7 @@ Answered answer_of(Txn& txn, proto::Applied& state, const Command& command) {
         answer ? dispatch_at_level(txn, command) : Answered(std::unexpected(answer.error()));
     TRY_ASSIGN(auto known, refuse_contradiction(txn, std::move(judged)));
     if (known.status() != Answer::OK) txn.discard();
+    TRY(append_records(txn, command));
     txn.put(row, known);
     forget_requests(txn, state);
     return known;
@@ -310,6 +325,7 @@ Result<Answer> apply_membership(Staging& staging, const EntryMark& mark,
             return apply_recovery(part, members.recovery(), members.voters(0));
         }));
     }
+    TRY(append_records(txn, Command()));
     members.clear_lost();
     members.clear_recovery();
     txn.put(system_row("membership"), members);

@@ -1,6 +1,7 @@
 // Settings of buckets: one row each, while somebody has set it.
 #include "meta/apply/apply_parts.h"
 #include "meta/apply/due.h"
+#include "meta/feed/targets.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/limits.h"
@@ -92,6 +93,8 @@ Answered apply_put_bucket_setting(Txn& txn, const proto::PutBucketSetting& comma
         TRY_ASSIGN(auto known, follow_lifecycle(txn, *id, command));
         if (known.status() != Answer::OK) return known;
     }
+    TRY_ASSIGN(const auto refusal, judge_notifications(txn, command.setting().notifications()));
+    if (refusal) return *refusal;
     TRY_ASSIGN(auto followed, follow_access(txn, *id, command));
     if (followed.status() != Answer::OK) return followed;
     if (command.has_setting()) {
@@ -107,7 +110,7 @@ Answered put_first_settings(
     const google::protobuf::RepeatedPtrField<proto::BucketSetting>& settings) {
     for (const proto::BucketSetting& setting : settings) {
         if (setting.setting_case() == proto::BucketSetting::SETTING_NOT_SET ||
-            setting.has_lifecycle() || setting.has_policy()) {
+            setting.has_lifecycle() || setting.has_policy() || setting.has_notifications()) {
             return refuse(Answer::INVALID_REQUEST, "malformed setting of a bucket");
         }
         const auto kind = static_cast<std::uint32_t>(setting.setting_case());

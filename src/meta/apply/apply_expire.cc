@@ -59,6 +59,11 @@ Result<void> pass_by(Txn& txn, const Result<void>& step, VersionWalk& walk, std:
     return {};
 }
 
+// In the record of what has just ended. Among rows that do not fit each other, nothing may have.
+void name_rule(Txn& txn, const Expiry& expiry) {
+    if (txn.has_records()) txn.last_record().set_subject(expiry.rule->id());
+}
+
 class Expirer {
   public:
     Expirer(Txn* txn, std::shared_ptr<const kv::Snapshot> before, const proto::Expire& command)
@@ -262,6 +267,7 @@ Result<void> Expirer::end_noncurrent(Scene& scene, std::span<const proto::Versio
             continue;
         }
         TRY(versions.drop_noncurrent(version));
+        name_rule(scene.txn, *expiry);
         ++ended_;
     }
     if (!page.is_last) {
@@ -294,6 +300,7 @@ Result<void> Expirer::end_newest(const Scene& scene, std::span<const proto::Vers
     } else {
         TRY(versions.hide(newest.owner()));
     }
+    name_rule(scene.txn, *expiry);
     ++ended_;
     return {};
 }

@@ -1,6 +1,7 @@
 // Reads and raises the level of the cluster. It never goes down, and rises only when every member
 // has promised to stay at the new level.
 #include "meta/apply/apply_parts.h"
+#include "meta/feed/append.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
 
@@ -32,6 +33,9 @@ Answered apply_raise_level(Txn& txn, const proto::RaiseLevel& command) {
     next.set_level(command.level());
     next.set_release(command.release());
     txn.put(system_row("level"), next);
+    if (now < kHasFeedFrom && command.level() >= kHasFeedFrom) {
+        TRY(begin_feed(txn));
+    }
     if (now >= kCountsUsageFrom || command.level() < kCountsUsageFrom) return proto::Answer{};
     // The first step of the count: it is the only one for a new or small cluster.
     proto::CountUsage first;

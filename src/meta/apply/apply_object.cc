@@ -5,6 +5,7 @@
 #include "meta/apply/bypasses.h"
 #include "meta/apply/key_versions.h"
 #include "meta/apply/references.h"
+#include "meta/feed/values.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
@@ -133,24 +134,30 @@ Answered apply_put_tags(Txn& txn, const proto::PutTags& command) {
     if (static_cast<std::size_t>(command.tags_size()) > kMaxTags) {
         return refuse(Answer::INVALID_REQUEST, "too many tags");
     }
-    return change_version(
-        txn, version_named_by(command),
-        [&](const proto::BucketCounters&, proto::Version& version) -> std::optional<Answer> {
-            *version.mutable_headers()->mutable_tags() = command.tags();
-            return std::nullopt;
-        });
+    const auto change = [&](const proto::BucketCounters&, proto::Version& version) {
+        *version.mutable_headers()->mutable_tags() = command.tags();
+        return std::optional<Answer>();
+    };
+    TRY_ASSIGN(auto answer, change_version(txn, version_named_by(command),
+                                           proto::FeedRecord::OBJECT_TAGS, change));
+    if (answer.status() != Answer::OK) return answer;
+    txn.last_record().set_value(text_of(command.tags()));
+    txn.last_record().set_is_removed(command.tags().empty());
+    return answer;
 }
 
 Answered apply_put_object_acl(Txn& txn, const proto::PutObjectAcl& command) {
     if (static_cast<std::size_t>(command.acl().grants_size()) > kMaxGrants) {
         return refuse(Answer::INVALID_REQUEST, "too many grants");
     }
-    return change_version(
-        txn, version_named_by(command),
-        [&](const proto::BucketCounters&, proto::Version& version) -> std::optional<Answer> {
-            *version.mutable_acl() = command.acl();
-            return std::nullopt;
-        });
+    const auto change = [&](const proto::BucketCounters&, proto::Version& version) {
+        *version.mutable_acl() = command.acl();
+        return std::optional<Answer>();
+    };
+    TRY_ASSIGN(auto answer, change_version(txn, version_named_by(command),
+                                           proto::FeedRecord::OBJECT_ACL, change));
+    if (answer.status() == Answer::OK) txn.last_record().set_value(text_of(command.acl()));
+    return answer;
 }
 
 }  // namespace hamster::meta

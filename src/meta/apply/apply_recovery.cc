@@ -1,6 +1,7 @@
 // Records a recovery in the rows, and admits again a node that the recovered rows do not know
 // (docs/adr/0029).
 #include "meta/apply/apply_parts.h"
+#include "meta/feed/append.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"
@@ -17,6 +18,7 @@ Result<void> apply_recovery(Txn& txn, const proto::Recovery& recovery, std::stri
     // A start that was interrupted appends the entry again.
     if (!recoveries.all().empty() && recoveries.all().rbegin()->id() == recovery.id()) return {};
     *recoveries.add_all() = recovery;
+    TRY(continue_feed_after(txn, &*recoveries.mutable_all()->rbegin()));
     txn.put(system_row("recoveries"), recoveries);
 
     // No older release gets a connection in the new epoch, so nobody has to promise.

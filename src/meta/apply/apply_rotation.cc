@@ -144,6 +144,13 @@ class Resealing {
                 txn.put(row, *credential);
                 return true;
             }
+            case Table::kTarget: {
+                TRY_ASSIGN(auto target, txn.load<proto::FeedTarget>(row));
+                if (!target || target->sealed_secrets().empty()) return true;
+                if (!renew(*target, target->mutable_sealed_secrets())) return false;
+                txn.put(row, *target);
+                return true;
+            }
             default: {
                 TRY_ASSIGN(auto trust, txn.load<proto::Trust>(row));
                 if (!trust || base::planted(base::Bug::kSecretForgotten)) return true;

@@ -91,8 +91,10 @@ Answered apply_put_retention(Txn& txn, const proto::PutRetention& command) {
         note_lock(version, txn);
         return std::nullopt;
     };
-    TRY_ASSIGN(auto answer, change_version(txn, version_named_by(command), change));
+    TRY_ASSIGN(auto answer, change_version(txn, version_named_by(command),
+                                           proto::FeedRecord::RETENTION, change));
     if (is_bypass && answer.status() == Answer::OK) {
+        txn.last_record().set_bypassed_governance(true);
         const auto bucket = BucketId::from_bytes(command.bucket_id());
         TRY(note_bypass(txn, {*bucket, command.by(), command.key(), answer.version_id()}));
     }
@@ -101,7 +103,7 @@ Answered apply_put_retention(Txn& txn, const proto::PutRetention& command) {
 
 Answered apply_put_legal_hold(Txn& txn, const proto::PutLegalHold& command) {
     return change_version(
-        txn, version_named_by(command),
+        txn, version_named_by(command), proto::FeedRecord::LEGAL_HOLD,
         [&](const proto::BucketCounters& counters,
             proto::Version& version) -> std::optional<Answer> {
             if (!counters.has_lock()) return refuse(Answer::NO_OBJECT_LOCK);

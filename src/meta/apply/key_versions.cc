@@ -17,6 +17,7 @@ namespace hamster::meta {
 namespace {
 
 using Answer = proto::Answer;
+using proto::FeedRecord;
 
 // Besides the newest one there may be the one to be removed, and the null version, whose row is the
 // last.
@@ -45,6 +46,23 @@ proto::Version version_of(const proto::Current& current) {
     return version;
 }
 
+FeedRecord& record_version(Txn& txn, FeedRecord::Kind kind, const BucketId& bucket,
+                           const std::string& key, const VersionId& id,
+                           const proto::Version& version) {
+    FeedRecord& record = txn.record(kind);
+    record.set_bucket_id(std::string(bucket.view()));
+    record.set_key(key);
+    record.set_version_id(std::string(id.view()));
+    record.set_size(version.size());
+    record.set_etag(version.etag());
+    record.set_retention(version.retention().mode());
+    record.set_retain_until_ms(version.retention().until_ms());
+    record.set_legal_hold(version.legal_hold());
+    const bool is_new = kind == FeedRecord::OBJECT_PUT || kind == FeedRecord::MARKER_PUT;
+    if (!is_new) record.set_made_ms(version.modified_ms());
+    return record;
+}
+
 }  // namespace
 
 Result<void> KeyVersions::load() {
@@ -68,6 +86,15 @@ std::optional<VersionId> KeyVersions::present_id() const {
 }
 
 Result<void> KeyVersions::drop(const VersionId& id, const proto::Version& version, bool bypasses) {
+    TRY(erase(id, version, bypasses));
+    const auto kind =
+        version.delete_marker() ? FeedRecord::MARKER_DELETED : FeedRecord::OBJECT_DELETED;
+    record_version(*txn_, kind, bucket_, *key_, id, version)
+        .set_bypassed_governance(is_locked(version, txn_->lock_ms(), false));
+    return {};
+}
+
+Result<void> KeyVersions::erase(const VersionId& id, const proto::Version& version, bool bypasses) {
     // Whoever comes here has asked already, or knows that nothing is locked.
     if (is_locked(version, txn_->lock_ms(), bypasses)) return Txn::contradiction(row_of(id));
     if (!version.delete_marker()) {
@@ -116,6 +143,7 @@ Result<void> KeyVersions::put_newest(proto::Version* version) {
     version->clear_noncurrent();
     version->clear_order();
     VersionId id{};
+    std::uint64_t replaced_ms = 0;
     if (counters_->versioning() == proto::VERSIONING_ENABLED) {
         id = order;
         if (is_null_newest() && !base::planted(base::Bug::kNullMixUp)) {
@@ -123,7 +151,10 @@ Result<void> KeyVersions::put_newest(proto::Version* version) {
             txn_->put(row_of(VersionId{}), *null_);
         }
     } else {
-        TRY(drop_null());
+        if (const auto old = std::exchange(null_, std::nullopt)) {
+            TRY(erase(VersionId{}, *old, false));
+            replaced_ms = old->modified_ms();
+        }
         version->set_order(std::string(order.view()));
     }
     version->set_version_id(std::string(id.view()));
@@ -132,6 +163,8 @@ Result<void> KeyVersions::put_newest(proto::Version* version) {
     std::string row = row_of(id);
     TRY(count_change(*txn_, bucket_, *counters_, {.row = row, .come = share_of(*version)}));
     txn_->put(std::move(row), *version);
+    const auto kind = version->delete_marker() ? FeedRecord::MARKER_PUT : FeedRecord::OBJECT_PUT;
+    record_version(*txn_, kind, bucket_, *key_, id, *version).set_replaced_ms(replaced_ms);
     TRY(note(*version, counters_->versioning() != proto::VERSIONING_NEVER));
     if (was_present_ || !version->delete_marker()) {
         TRY(tell_uploads());
@@ -232,7 +265,8 @@ Answered KeyVersions::remove(const VersionId& id, const proto::Version& version,
     return answer;
 }
 
-Answered change_version(Txn& txn, const NamedVersion& named, const ChangeVersion& change) {
+Answered change_version(Txn& txn, const NamedVersion& named, FeedRecord::Kind kind,
+                        const ChangeVersion& change) {
     const auto bucket = BucketId::from_bytes(named.bucket_id);
     if (!bucket || named.key.empty() || named.key.size() > kMaxKeyBytes) {
         return refuse(Answer::INVALID_REQUEST, "malformed bucket id or key");
@@ -255,6 +289,7 @@ Answered change_version(Txn& txn, const NamedVersion& named, const ChangeVersion
     const VersionShare share = share_of(*version);
     if (auto refusal = change(*counters, *version)) return *refusal;
     txn.put(row, *version);
+    record_version(txn, kind, *bucket, named.key, *id, *version);
     if (counters->has_usage() && share != share_of(*version)) {
         TRY(count_change(txn, *bucket, *counters, {row, share, share_of(*version)}));
         TRY(put_counters(txn, *bucket, *counters));

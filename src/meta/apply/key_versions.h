@@ -1,6 +1,8 @@
 // Changes the versions of one key, and keeps the listing row of the newest version and the counters
 // of the bucket in step with them. Rows: docs/formats/keyspace.md. Private to apply.
 //
+// Every change of a version passes here, and so this makes their records for the feed.
+//
 // What happens to an old version depends on the bucket's versioning. Never enabled: the null
 // version is the only one, and is replaced. Enabled: each write makes a new version. Suspended: a
 // write replaces the null version, and the others stay.
@@ -50,6 +52,8 @@ class KeyVersions {
     Result<void> put_newest(proto::Version* version);
     Result<void> drop_null();
     Result<void> drop(const VersionId& id, const proto::Version& version, bool bypasses);
+    // The same without a record: that of the version which replaces it says so.
+    Result<void> erase(const VersionId& id, const proto::Version& version, bool bypasses);
     // The newest one that is left without `but`.
     Result<std::optional<proto::Version>> newest_without(const VersionId& but) const;
     Result<void> show(const std::optional<proto::Version>& newest);
@@ -84,7 +88,8 @@ NamedVersion version_named_by(const Command& command) {
 // Changes what a version says about itself, unless the change answers a refusal.
 using ChangeVersion =
     std::function<std::optional<proto::Answer>(const proto::BucketCounters&, proto::Version&)>;
-Answered change_version(Txn& txn, const NamedVersion& named, const ChangeVersion& change);
+Answered change_version(Txn& txn, const NamedVersion& named, proto::FeedRecord::Kind kind,
+                        const ChangeVersion& change);
 
 // Notes since when a version has the locks that it has, if that is not known.
 void note_lock(proto::Version& version, const Txn& txn);

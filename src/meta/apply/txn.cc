@@ -53,6 +53,17 @@ void Txn::erase_range(std::string from, std::string to) {
     ranges_.push_back({std::move(from), std::move(to)});
 }
 
+proto::FeedRecord& Txn::record(proto::FeedRecord::Kind kind) {
+    proto::FeedRecord& record = records_.emplace_back();
+    record.set_kind(kind);
+    return record;
+}
+
+proto::FeedRecord& Txn::last_record() {
+    HAMSTER_ASSERT(!records_.empty());
+    return records_.back();
+}
+
 Result<std::shared_ptr<const kv::Snapshot>> Txn::rows_before() const { return staging_.snapshot(); }
 
 Result<std::vector<Txn::Row>> Txn::scan(std::string_view from, std::string_view to,
@@ -94,6 +105,7 @@ Result<std::uint64_t> Txn::change_of_sum() const {
 void Txn::discard() {
     changes_.clear();
     ranges_.clear();
+    records_.clear();
 }
 
 void Txn::join() {
@@ -102,6 +114,7 @@ void Txn::join() {
         whole_->changes_.insert_or_assign(row, std::move(value));
     }
     changes_.clear();
+    std::ranges::move(take_records(), std::back_inserter(whole_->records_));
     if (noted_.count == 0) return;
     whole_->noted_.count += noted_.count;
     whole_->noted_.last = std::move(noted_.last);
@@ -122,7 +135,7 @@ Result<void> Txn::tell_census() const {
 }
 
 Result<void> Txn::commit() {
-    HAMSTER_ASSERT(whole_ == nullptr);
+    HAMSTER_ASSERT(whole_ == nullptr && records_.empty());  // no record is forgotten
     TRY(tell_census());
     if (ranges_.empty()) {
         staging_.take(std::move(changes_));

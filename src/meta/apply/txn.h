@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/ids.h"
@@ -59,6 +60,13 @@ class Txn {
     // Applies to the rows that were there before this command. Only of rows that are not counted in
     // the sum of the state.
     void erase_range(std::string from, std::string to);
+
+    // A record for the feed, to be filled in. It is kept or dropped with the other changes.
+    proto::FeedRecord& record(proto::FeedRecord::Kind kind);
+    [[nodiscard]] bool has_records() const { return !records_.empty(); }
+    // The one that was made last; there is one.
+    proto::FeedRecord& last_record();
+    std::vector<proto::FeedRecord> take_records() { return std::exchange(records_, {}); }
 
     // All rows as earlier commands (not this transaction) left them.
     [[nodiscard]] Result<std::shared_ptr<const kv::Snapshot>> rows_before() const;
@@ -136,6 +144,7 @@ class Txn {
     mutable Changes read_;                // by scans: they need not be looked up again
     mutable std::vector<Range> scanned_;  // what read_ lacks of these was not there
     std::vector<Range> ranges_;
+    std::vector<proto::FeedRecord> records_;
     Noted noted_;
 };
 

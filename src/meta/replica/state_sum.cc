@@ -8,8 +8,11 @@ namespace hamster::meta {
 bool is_counted(std::string_view row) {
     static const std::string kApplied = system_row("applied");
     static const std::string kContradiction = system_row("contradiction");
-    return !row.starts_with(static_cast<char>(Table::kRequest)) && row != kApplied &&
-           row != kContradiction;
+    // These go by ranges. The head of the feed is counted, and its chain stands for all records.
+    for (const Table table : {Table::kRequest, Table::kFeed, Table::kDelivery}) {
+        if (row.starts_with(static_cast<char>(table))) return false;
+    }
+    return row != kApplied && row != kContradiction;
 }
 
 std::uint64_t sum_of_row(std::string_view row, std::string_view value) {

@@ -95,6 +95,8 @@ class LevelRuleMaker {
         HAMSTER_ASSERT(at.path.size() < kLongestPath, at.path);
         std::vector<LevelRule> rules;
         for (int i = 0; i < message.field_count(); ++i) {
+            // It is sent at every level, and a replica of an older release ignores it.
+            if (message.field(i)->full_name() == "hamster.proto.Command.caller") continue;
             LevelRule rule = rule_of(*message.field(i), at);
             const auto raises = [&at](const auto& value) { return value.second > at.needed; };
             const bool matters = rule.level > at.needed || rule.is_unchecked_text ||

@@ -323,6 +323,21 @@ std::string node_name_row(std::string_view name) { return row(Table::kNodeByName
 std::string removed_node_row(const NodeId& node) { return row(Table::kRemovedNode, node.view()); }
 std::string blobs_held_row(const NodeId& node) { return row(Table::kBlobsHeld, node.view()); }
 std::string token_row(const TokenId& token) { return row(Table::kToken, token.view()); }
+std::string feed_row(std::uint64_t sequence) {
+    std::string out = table_prefix(Table::kFeed);
+    base::put_be64(out, sequence);
+    return out;
+}
+std::string target_row(std::string_view name) { return row(Table::kTarget, name); }
+std::string cursor_row(std::string_view target) { return row(Table::kCursor, target); }
+std::string deliveries_of(std::string_view webhook) {
+    return row(Table::kDelivery, webhook, std::string_view("\0", 1));
+}
+std::string delivery_row(std::string_view webhook, std::uint64_t sequence) {
+    std::string out = deliveries_of(webhook);
+    base::put_be64(out, sequence);
+    return out;
+}
 std::string system_row(std::string_view name) { return row(Table::kSystem, name); }
 std::string table_prefix(Table table) { return std::string(1, static_cast<char>(table)); }
 

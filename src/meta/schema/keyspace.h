@@ -66,6 +66,10 @@ enum class Table : unsigned char {
     kRemovedNode = 'R',     // node id -> RemovedNode; never a member again
     kBlobsHeld = 'h',       // node id -> BlobsHeld; it exists exactly while it is not 0
     kToken = 'j',           // token id -> JoinToken
+    kFeed = 'e',            // sequence (be64) -> FeedRow; since level 11, as the next three
+    kTarget = 't',          // name -> FeedTarget
+    kCursor = 'C',          // name of a target -> FeedCursor
+    kDelivery = 'q',        // name of a webhook | 0 | sequence (be64) -> Delivery
     kSystem = 's',          // "applied" -> Applied, "cluster" -> ClusterInfo,
                             // "finished" -> the kFinishedByTime row to go on from,
                             // "trust" -> Trust, "membership" -> Membership,
@@ -73,6 +77,7 @@ enum class Table : unsigned char {
                             // "secret" -> ClusterSecret, "rotation" -> Rotation, "access" -> the
                             // revision, "sessions" -> the kCredential row to go on from; level 6
                             // "usage" -> UsageProgress; level 8
+                            // "feed" -> FeedHead; level 11
 };
 
 // Order-preserving escape: 0x00 -> 0x00 0xFF, end -> 0x00 0x01, so that a key ends before any
@@ -192,6 +197,11 @@ std::string node_name_row(std::string_view name);
 std::string removed_node_row(const NodeId& node);
 std::string blobs_held_row(const NodeId& node);
 std::string token_row(const TokenId& token);
+std::string feed_row(std::uint64_t sequence);
+std::string target_row(std::string_view name);
+std::string cursor_row(std::string_view target);
+std::string delivery_row(std::string_view webhook, std::uint64_t sequence);
+std::string deliveries_of(std::string_view webhook);  // prefix
 std::string system_row(std::string_view name);
 std::string table_prefix(Table table);
 // The smallest row after every row that starts with `prefix`; empty when there is none.

@@ -13,7 +13,7 @@ namespace hamster::meta {
 inline constexpr std::uint32_t kFirstLevel = 1;
 // The highest one that this build knows. A new one needs its release in level.cc, and rows in
 // level_table.cc for what it brings.
-inline constexpr std::uint32_t kLevel = 10;
+inline constexpr std::uint32_t kLevel = 11;
 
 // From this level on, blobs without parity are re-encoded by themselves.
 inline constexpr std::uint32_t kAddsParityFrom = 3;
@@ -70,6 +70,9 @@ inline constexpr std::uint32_t kHasConsoleFrom = 9;
 
 // From this level on, the address of a member can be a host name.
 inline constexpr std::uint32_t kResolvesNamesFrom = 10;
+
+// From this level on, every change leaves a record in the feed.
+inline constexpr std::uint32_t kHasFeedFrom = 11;
 
 // The first release that knows the level, 1 to kLevel.
 std::string_view release_of(std::uint32_t level);

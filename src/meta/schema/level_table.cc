@@ -279,6 +279,46 @@ constexpr LevelRow kLevelRows[] = {
     {9, "Command.end_session", "session_id until_ms now_ms"},
     {9, "Entity", "sign_in"},
     {9, "SignIn", "client_id sealed_secret secret roles scopes label"},
+
+    // Level 11, release 0.11.0
+    {11, "Command", "caller"},
+    {11, "Command.delete_target", "name"},
+    {11, "Command.move_cursor", "name done_to error begun"},
+    {11, "Command.note_operation", "subject"},
+    {11, "Command.put_target", "target begins_anew instead_of"},
+    {11, "Command.trim_feed", ""},
+    {11, "Answer.Status", "NO_SUCH_TARGET"},
+    {11, "AuditExport", "is_off bucket prefix public_key access_key_id region"},
+    {11, "BucketSetting", "notifications"},
+    {11, "Caller", "cause operation via user user_id access_key client proxy request_id details"},
+    {11, "Cause", "CAUSE_CLUSTER CAUSE_REQUEST CAUSE_LIFECYCLE CAUSE_RESTORE CAUSE_EXPORT"},
+    {11, "ClusterSettings", "feed_bytes feed_age_ms"},
+    {11, "Delivery", "number type rule"},
+    {11, "EventType",
+     "EVENT_NONE EVENT_TEST EVENT_CREATED_PUT EVENT_CREATED_POST EVENT_CREATED_COPY "
+     "EVENT_CREATED_MULTIPART EVENT_REMOVED EVENT_REMOVED_MARKER_CREATED EVENT_EXPIRED "
+     "EVENT_EXPIRED_MARKER_CREATED EVENT_TAGS_PUT EVENT_TAGS_DELETED EVENT_ACL_PUT "
+     "EVENT_RETENTION_PUT EVENT_LEGAL_HOLD_PUT"},
+    {11, "FeedCursor", "done_to done_ms queued done lost lost_ms error failing_since_ms begun"},
+    {11, "FeedHead",
+     "next chain bytes_so_far first chain_before bytes_before trim_at_bytes trim_at_ms"},
+    {11, "FeedRecord",
+     "sequence time_ms kind cause operation via user user_id access_key client request_id bucket "
+     "key version_id bucket_id size etag retention retain_until_ms legal_hold made_ms replaced_ms "
+     "bypassed_governance restored_version_id subject value is_removed proxy details error count"},
+    {11, "FeedRecord.Kind",
+     "CLUSTER RECOVERED OBJECT_PUT OBJECT_DELETED MARKER_PUT MARKER_DELETED OBJECT_TAGS OBJECT_ACL "
+     "RETENTION LEGAL_HOLD BUCKET_CREATED BUCKET_DELETED BUCKET_SETTING USER KEY GROUP ROLE POLICY "
+     "PROVIDER SESSION RESTORE REFUSED SIGN_IN READ LEFT_OUT"},
+    {11, "FeedRow", "record chain bytes_so_far"},
+    {11, "FeedTarget", "name created_ms url ca sealed_secrets secret webhook audit_export"},
+    {11, "Notifications", "rules"},
+    {11, "Notifications.Rule", "id webhook types prefix suffix form arn events"},
+    {11, "Notifications.Rule.Form", "QUEUE TOPIC FUNCTION"},
+    {11, "Recovery", "feed_end feed_next"},
+    {11, "TargetSecrets", "url token signing_key secret_access_key"},
+    {11, "Webhook", "dialect has_token is_signed"},
+    {11, "Webhook.Dialect", "AWS MINIO"},
 };
 
 }  // namespace

@@ -20,7 +20,7 @@ namespace pb = google::protobuf;
 constexpr std::string_view kTable = "kLevelRows in src/meta/schema/level_table.cc";
 
 // How many names each released level has, from level 1 on. A release adds its number.
-constexpr std::array<std::size_t, 9> kReleasedNames{305, 18, 24, 46, 85, 143, 82, 37, 11};
+constexpr std::array<std::size_t, 10> kReleasedNames{305, 18, 24, 46, 85, 143, 82, 37, 11, 0};
 
 using Names = std::set<std::string>;
 
@@ -159,7 +159,11 @@ TEST(LevelTable, ReleasedCommandsKeepTheirLevels) {
     proto::Command command;
     set_each_field(command, [&] {
         const std::uint32_t level = level_needed_by(command);
-        if (level <= commands.size()) ++commands[level - 1];
+        if (command.has_caller()) {  // every release takes it
+            EXPECT_EQ(level, kFirstLevel);
+        } else if (level <= commands.size()) {
+            ++commands[level - 1];
+        }
     });
     EXPECT_EQ(commands, kCommands);
 }

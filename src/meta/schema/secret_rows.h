@@ -17,6 +17,7 @@ inline std::vector<std::string> secret_row_prefixes(std::uint32_t level) {
     std::vector<std::string> prefixes{table_prefix(Table::kMasterKey)};
     if (level >= kHasConsoleFrom) prefixes.push_back(entity_row(proto::Entity::PROVIDER, ""));
     prefixes.push_back(table_prefix(Table::kCredential));
+    if (level >= kHasFeedFrom) prefixes.push_back(table_prefix(Table::kTarget));
     return prefixes;
 }
 

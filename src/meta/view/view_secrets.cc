@@ -41,6 +41,12 @@ void add_old(Table table, std::string_view value, std::uint32_t secret, OldSecre
             {one.sealed_secret(), crypto::for_client_secret(provider.issuer(), one.client_id())});
         return;
     }
+    if (table == Table::kTarget) {
+        const auto one = read_secret_row<proto::FeedTarget>(value);
+        if (one.secret() == secret || one.sealed_secrets().empty()) return;
+        out->push_back({one.sealed_secrets(), crypto::for_feed_target(one.name())});
+        return;
+    }
     const auto key = read_secret_row<proto::MasterKey>(value);
     for (const auto& version : key.versions()) {
         if (version.secret() == secret || !version.outside().empty()) continue;

@@ -1,0 +1,38 @@
+#include "feed/readers.h"
+
+#include <utility>
+
+#include "base/log.h"
+#include "meta/view/feed.h"
+
+namespace hamster::feed {
+
+using runtime::Task;
+
+Readers::Readers(Context context) : context_(std::move(context)) { context_.gate = &gate_; }
+
+void Readers::start() {
+    runtime::spawn(context_.control->executor, gate_, "trim the feed", trim_loop());
+}
+
+Task<void> Readers::stop() {
+    context_.is_stopping = true;
+    co_await gate_.close();
+}
+
+Task<void> Readers::trim_loop() {
+    while (true) {
+        const bool go_on = co_await context_.pause(context_.options.look_every_ms);
+        if (!go_on) co_return;
+        if (!context_.leads()) continue;
+        const auto is_due =
+            meta::is_trim_due(context_.metadata->here(), context_.metadata->stamp_now());
+        if (!is_due.value_or(false)) continue;
+        proto::Command command;
+        command.mutable_trim_feed();
+        const auto trimmed = co_await context_.metadata->propose(std::move(command));
+        if (!trimmed) LOG_INFO("feed", "old records stay for now: {}", trimmed.error().context);
+    }
+}
+
+}  // namespace hamster::feed

@@ -1,0 +1,28 @@
+// The background work that follows from the feed. All that it has done is in the metadata, so a
+// crash or another leader loses nothing. Control loop.
+#pragma once
+
+#include "feed/context.h"
+
+namespace hamster::feed {
+
+class Readers {
+  public:
+    explicit Readers(Context context);
+    Readers(const Readers&) = delete;
+    Readers& operator=(const Readers&) = delete;
+
+    void start();
+    // Once, also without start(). It does not wait for a receiver.
+    runtime::Task<void> stop();
+    [[nodiscard]] const Context& context() const { return context_; }
+
+  private:
+    // An idle cluster drops its old records too.
+    runtime::Task<void> trim_loop();
+
+    runtime::Gate gate_;
+    Context context_;
+};
+
+}  // namespace hamster::feed

@@ -1,0 +1,151 @@
+#include "meta/feed/append.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/encoding.h"
+#include "meta/feed/targets.h"
+#include "meta/feed/trim.h"
+#include "meta/schema/feed.h"
+#include "meta/schema/keyspace.h"
+
+namespace hamster::meta {
+
+namespace {
+
+using proto::FeedHead;
+using proto::FeedRecord;
+
+// No feed makes a thousand records a millisecond. So none has passed this sequence by then.
+std::uint64_t sequence_beyond(std::uint64_t time_ms) {
+    constexpr std::uint64_t kLatestMs = std::uint64_t{1} << 42;  // in the year 2109
+    return std::min(time_ms, kLatestMs) * 1000;
+}
+
+FeedHead empty_feed(std::uint64_t first) {
+    FeedHead head;
+    head.set_first(first);
+    head.set_next(first);
+    head.set_chain(std::string(kChainBytes, '\0'));
+    head.set_chain_before(head.chain());
+    return head;
+}
+
+bool is_whole(const FeedHead& head) {
+    return head.first() != 0 && head.first() <= head.next() && head.next() < kSequenceEnd &&
+           head.chain().size() == kChainBytes && head.bytes_before() <= head.bytes_so_far();
+}
+
+// What it is called where no caller names an operation.
+const std::string& name_of_command(const proto::Command& command) {
+    return proto::Command::descriptor()
+        ->FindFieldByNumber(command.body_case())
+        ->message_type()
+        ->name();
+}
+
+Result<void> complete(const Txn& txn, const proto::Command& command, FeedRecord* record) {
+    record->set_time_ms(txn.stamp_ms());
+    if (command.has_caller()) name_caller(command.caller(), record);
+    if (command.has_expire()) record->set_cause(proto::CAUSE_LIFECYCLE);
+    if (record->operation().empty() && command.body_case() != proto::Command::BODY_NOT_SET) {
+        record->set_operation(name_of_command(command));
+    }
+    const auto bucket = BucketId::from_bytes(record->bucket_id());
+    if (bucket && record->bucket().empty()) {
+        TRY_ASSIGN(auto name, txn.get(bucket_id_row(*bucket)));
+        if (name) record->set_bucket(std::move(*name));
+    }
+    make_regular(record);
+    return {};
+}
+
+Result<void> append(Txn& txn, FeedHead& head, FeedRecord* record) {
+    record->set_sequence(head.next());
+    TRY_ASSIGN(const std::uint64_t queued_bytes, queue_deliveries(txn, *record));
+    std::string key = feed_row(head.next());
+    proto::FeedRow row;
+    row.set_record(record->SerializeAsString());
+    row.set_chain(chain_of(head.chain(), row.record()));
+    row.set_bytes_so_far(head.bytes_so_far() + key.size() + row.ByteSizeLong() + queued_bytes);
+    txn.put(std::move(key), row);
+    head.set_next(head.next() + 1);
+    head.set_chain(row.chain());
+    head.set_bytes_so_far(row.bytes_so_far());
+    return {};
+}
+
+}  // namespace
+
+Result<std::optional<FeedHead>> load_feed_head(Txn& txn) {
+    const std::string row = system_row("feed");
+    auto head = txn.load<FeedHead>(row);
+    if (!head && head.error().code != Code::kContradiction) return head;
+    if (head && (!*head || is_whole(**head))) return head;
+    // Writes must not stop for this. Readers are told of a gap.
+    txn.note(Txn::contradiction(row).error());
+    const FeedHead anew = empty_feed(sequence_beyond(txn.stamp_ms()) + 1);
+    txn.put(row, anew);
+    return anew;
+}
+
+Result<void> begin_feed(Txn& txn) {
+    const std::string row = system_row("recoveries");
+    TRY_ASSIGN(auto recoveries, load_or_note<proto::Recoveries>(txn, row));
+    std::uint64_t first = 1;
+    // The state that a recovery has given up may have had a feed already.
+    if (recoveries && !recoveries->all().empty()) {
+        proto::Recovery& last = *recoveries->mutable_all()->rbegin();
+        first = sequence_beyond(last.at_ms()) + 1;
+        last.set_feed_end(1);
+        last.set_feed_next(first);
+        txn.put(row, *recoveries);
+    }
+    txn.put(system_row("feed"), empty_feed(first));
+    return {};
+}
+
+Result<void> continue_feed_after(Txn& txn, proto::Recovery* recovery) {
+    constexpr std::uint64_t kLeastLeap = 1'000'000'000;  // if the clock is wrong
+    recovery->clear_feed_end();
+    recovery->clear_feed_next();
+    TRY_ASSIGN(auto head, load_feed_head(txn));
+    if (!head) return {};
+    recovery->set_feed_end(head->next());
+    head->set_next(std::max(head->next() + kLeastLeap, sequence_beyond(recovery->at_ms())));
+    recovery->set_feed_next(head->next());
+    txn.put(system_row("feed"), *head);
+    FeedRecord& record = txn.record(FeedRecord::RECOVERED);
+    record.set_cause(proto::CAUSE_REQUEST);
+    record.set_operation("Recover");
+    record.set_subject(recovery->node());
+    record.set_value(base::iso8601(std::min(recovery->state_ms(), txn.stamp_ms())));
+    return {};
+}
+
+Result<void> append_records(Txn& txn, const proto::Command& command) {
+    std::vector<FeedRecord> records = txn.take_records();
+    if (records.empty()) return {};
+    TRY_ASSIGN(auto head, load_feed_head(txn));
+    if (!head) return {};
+    // First, so that it deals only with rows that earlier commands have written.
+    if (command.has_set_cluster_settings() || is_time_to_trim(txn, *head)) {
+        TRY(trim_feed(txn, *head));
+    }
+    for (FeedRecord& record : records) {
+        TRY(complete(txn, command, &record));
+        TRY(append(txn, *head, &record));
+    }
+    txn.put(system_row("feed"), *head);
+    return {};
+}
+
+Answered apply_trim_feed(Txn& txn) {
+    TRY_ASSIGN(auto head, load_feed_head(txn));
+    if (!head) return refuse(proto::Answer::INVALID_REQUEST, "there is no feed yet");
+    TRY(trim_feed(txn, *head));
+    txn.put(system_row("feed"), *head);
+    return proto::Answer{};
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,305 @@
+#include "meta/feed/command_record.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "meta/feed/values.h"
+#include "meta/schema/keyspace.h"
+
+namespace hamster::meta {
+
+namespace {
+
+using Command = proto::Command;
+using proto::FeedRecord;
+
+// Empty if the row is not there or cannot be read: the command itself deals with that.
+template <class Message>
+Result<Message> row_or_empty(const Txn& txn, const std::string& row) {
+    auto loaded = txn.load<Message>(row);
+    if (!loaded && loaded.error().code != Code::kContradiction) {
+        return std::unexpected(std::move(loaded).error());
+    }
+    return loaded && *loaded ? **std::move(loaded) : Message();
+}
+
+Result<std::string> name_of_user(const Txn& txn, const std::string& user_id) {
+    const auto id = UserId::from_bytes(user_id);
+    if (!id) return std::string();
+    if (id->is_zero()) return "root";
+    TRY_ASSIGN(const auto user, row_or_empty<proto::User>(txn, user_row(*id)));
+    return user.name();
+}
+
+Result<void> record_of(Txn& txn, FeedRecord::Kind kind, std::string subject, std::string value = {},
+                       bool is_removed = false) {
+    FeedRecord& record = txn.record(kind);
+    record.set_subject(std::move(subject));
+    record.set_value(std::move(value));
+    record.set_is_removed(is_removed);
+    return {};
+}
+
+// The last record is about this bucket.
+Result<void> name_bucket(Txn& txn, const std::string& bucket_id) {
+    const auto id = BucketId::from_bytes(bucket_id);
+    if (!id) return {};
+    TRY_ASSIGN(const auto name, txn.get(bucket_id_row(*id)));
+    txn.last_record().set_bucket_id(bucket_id);
+    txn.last_record().set_bucket(name.value_or(""));
+    return {};
+}
+
+Result<void> record_setting(Txn& txn, const std::string& bucket_id, std::string name,
+                            std::string value, bool is_removed = false) {
+    TRY(record_of(txn, FeedRecord::BUCKET_SETTING, std::move(name), std::move(value), is_removed));
+    return name_bucket(txn, bucket_id);
+}
+
+Result<void> record_new_bucket(Txn& txn, const proto::CreateBucket& command) {
+    TRY_ASSIGN(std::string owner, name_of_user(txn, command.owner()));
+    TRY(record_of(txn, FeedRecord::BUCKET_CREATED, std::move(owner),
+                  command.object_lock() ? "object-lock" : ""));
+    txn.last_record().set_bucket(command.name());
+    txn.last_record().set_bucket_id(command.bucket_id());
+    return {};
+}
+
+Result<void> record_user(Txn& txn, const proto::User& user) {
+    return record_of(txn, FeedRecord::USER, user.name(), user.disabled() ? "disabled" : "");
+}
+
+Result<void> record_user_gone(Txn& txn, const std::string& user_id) {
+    TRY_ASSIGN(std::string name, name_of_user(txn, user_id));
+    return record_of(txn, FeedRecord::USER, std::move(name), {}, true);
+}
+
+// Its value is the name of its user.
+Result<void> record_key(Txn& txn, const std::string& access_key_id, const std::string& user_id,
+                        bool is_removed = false) {
+    TRY_ASSIGN(std::string user, name_of_user(txn, user_id));
+    return record_of(txn, FeedRecord::KEY, access_key_id, std::move(user), is_removed);
+}
+
+Result<void> record_stored_key(Txn& txn, const std::string& access_key_id, bool is_removed) {
+    TRY_ASSIGN(const auto key, row_or_empty<proto::Credential>(txn, credential_row(access_key_id)));
+    return record_key(txn, access_key_id, key.user_id(), is_removed);
+}
+
+FeedRecord::Kind kind_of_entity(const proto::Entity& entity) {
+    switch (entity.kind()) {
+        case proto::Entity::GROUP:
+            return FeedRecord::GROUP;
+        case proto::Entity::ROLE:
+            return FeedRecord::ROLE;
+        case proto::Entity::POLICY:
+            return FeedRecord::POLICY;
+        case proto::Entity::PROVIDER:
+            return FeedRecord::PROVIDER;
+        default:
+            return FeedRecord::USER;
+    }
+}
+
+// The value is the document that is in force: of a policy, or the trust policy of a role.
+Result<void> record_entity(Txn& txn, const proto::Entity& entity) {
+    std::string document = entity.trust_policy();
+    for (const auto& version : entity.versions()) {
+        if (version.number() == entity.default_version()) document = version.document();
+    }
+    return record_of(txn, kind_of_entity(entity), entity.name(), std::move(document));
+}
+
+Result<void> record_entity_gone(Txn& txn, const std::string& id) {
+    TRY_ASSIGN(const auto row, txn.get(entity_id_row(id)));
+    if (!row || row->empty()) return record_user_gone(txn, id);
+    TRY_ASSIGN(const auto entity, row_or_empty<proto::Entity>(txn, *row));
+    return record_of(txn, kind_of_entity(entity), entity.name(), {}, true);
+}
+
+Result<void> record_access(Txn& txn, const proto::ChangeAccess& command) {
+    switch (command.change_case()) {
+        case proto::ChangeAccess::kPut:
+            return record_entity(txn, command.put());
+        case proto::ChangeAccess::kErase:
+            return record_entity_gone(txn, command.erase());
+        case proto::ChangeAccess::kPutKey: {
+            const proto::Credential& key = command.put_key().credential();
+            return record_key(txn, key.access_key_id(), key.user_id());
+        }
+        case proto::ChangeAccess::kEraseKey:
+            return record_stored_key(txn, command.erase_key().access_key_id(), true);
+        case proto::ChangeAccess::kKeyStatus:
+            return record_stored_key(txn, command.key_status().access_key_id(), false);
+        case proto::ChangeAccess::kPutUser:
+            return record_user(txn, command.put_user().user());
+        case proto::ChangeAccess::kEraseUser:
+            return record_user_gone(txn, command.erase_user().user_id());
+        case proto::ChangeAccess::CHANGE_NOT_SET:
+            break;
+    }
+    return {};
+}
+
+Result<void> record_cluster(Txn& txn, std::string subject = {}, std::string value = {}) {
+    return record_of(txn, FeedRecord::CLUSTER, std::move(subject), std::move(value));
+}
+
+Result<void> record_member(Txn& txn, const std::string& node_id, std::string value) {
+    const auto id = NodeId::from_bytes(node_id);
+    if (!id) return {};  // it is refused
+    TRY_ASSIGN(const auto node, row_or_empty<proto::Node>(txn, node_row(*id)));
+    return record_cluster(txn, node.name(), std::move(value));
+}
+
+Result<void> record_quota(Txn& txn, const proto::SetQuota& command) {
+    TRY_ASSIGN(std::string user, name_of_user(txn, command.user_id()));
+    TRY(record_cluster(txn, std::move(user)));
+    return name_bucket(txn, command.bucket_id());
+}
+
+template <class Loss>
+Result<void> record_loss(Txn& txn, const Loss& command) {
+    TRY(record_cluster(txn));
+    txn.last_record().set_key(command.key());
+    txn.last_record().set_version_id(command.version_id());
+    return name_bucket(txn, command.bucket_id());
+}
+
+}  // namespace
+
+// One switch, so that the compiler names a command that nobody has thought about here.
+// NOLINTNEXTLINE(readability-function-size)
+Result<void> record_command(Txn& txn, const Command& command) {
+    switch (command.body_case()) {
+        case Command::kCreateBucket:
+            return record_new_bucket(txn, command.create_bucket());
+        case Command::kDeleteBucket:
+            txn.record(FeedRecord::BUCKET_DELETED);
+            return name_bucket(txn, command.delete_bucket().bucket_id());
+        case Command::kPutBucketSetting: {
+            const proto::PutBucketSetting& put = command.put_bucket_setting();
+            const proto::BucketSetting& setting = put.setting();
+            return record_setting(txn, put.bucket_id(), name_of_setting(put.kind()),
+                                  text_of(setting),
+                                  !put.has_setting() || setting.public_access().is_deleted() ||
+                                      setting.ownership().is_deleted());
+        }
+        case Command::kSetVersioning: {
+            const bool is_on = command.set_versioning().versioning() == proto::VERSIONING_ENABLED;
+            return record_setting(txn, command.set_versioning().bucket_id(), "versioning",
+                                  is_on ? "Enabled" : "Suspended");
+        }
+        case Command::kSetObjectLock:
+            return record_setting(txn, command.set_object_lock().bucket_id(), "object-lock",
+                                  text_of(command.set_object_lock().lock()));
+        case Command::kReleaseBucket:
+            txn.record(FeedRecord::CLUSTER);
+            return name_bucket(txn, command.release_bucket().bucket_id());
+
+        case Command::kPutUser:
+            return record_user(txn, command.put_user().user());
+        case Command::kDeleteUser:
+            return record_user_gone(txn, command.delete_user().user_id());
+        case Command::kPutCredential: {
+            const proto::Credential& key = command.put_credential().credential();
+            return record_key(txn, key.access_key_id(), key.user_id());
+        }
+        case Command::kDeleteCredential:
+            return record_stored_key(txn, command.delete_credential().access_key_id(), true);
+        case Command::kChangeAccess:
+            return record_access(txn, command.change_access());
+        case Command::kPutSession: {
+            const proto::Credential& key = command.put_session().credential();
+            return record_of(txn, FeedRecord::SESSION, key.access_key_id(), key.session().name());
+        }
+        case Command::kEndSession:
+            return record_of(txn, FeedRecord::SESSION, {}, {}, true);
+        case Command::kSetQuota:
+            return record_quota(txn, command.set_quota());
+
+        case Command::kFoundTrust:
+            return record_cluster(txn, command.found_trust().founder().name());
+        case Command::kAdmitNode:
+            return record_cluster(txn, command.admit_node().node().name());
+        case Command::kReadmitNode:
+            return record_cluster(txn, command.readmit_node().node().name());
+        case Command::kSetLeaving:
+            return record_member(txn, command.set_leaving().node_id(),
+                                 command.set_leaving().leaving() ? "leaving" : "staying");
+        case Command::kRemoveNode:
+            return record_member(txn, command.remove_node().node_id(),
+                                 command.remove_node().lost() ? "lost" : "");
+        case Command::kSetLayout:
+            return record_cluster(
+                txn, {}, fmt::format("{}+{}", command.set_layout().k(), command.set_layout().m()));
+        case Command::kSetProfile:
+            return record_cluster(txn, {}, command.set_profile().pinned());
+        case Command::kRaiseLevel:
+            return record_cluster(txn, {}, std::to_string(command.raise_level().level()));
+        case Command::kPutMasterKey:
+            return record_cluster(txn, command.put_master_key().name(),
+                                  std::to_string(command.put_master_key().number()));
+        case Command::kDisableMasterKey:
+            return record_cluster(txn, command.disable_master_key().name(),
+                                  command.disable_master_key().disabled() ? "disabled" : "enabled");
+        case Command::kSetEncryption:
+            return record_cluster(txn, {},
+                                  command.set_encryption().encryption().is_on() ? "on" : "off");
+        case Command::kBeginRotation:
+            return record_cluster(
+                txn, command.begin_rotation().what() == proto::Rotation::CA ? "ca" : "secret");
+        case Command::kAcceptLoss:
+            return record_loss(txn, command.accept_loss());
+        case Command::kPutBack:
+            return record_loss(txn, command.put_back());
+        case Command::kNoteOperation:
+            return record_cluster(txn, command.note_operation().subject());
+        case Command::kPutTarget:
+            return record_cluster(txn, command.put_target().target().name());
+        case Command::kDeleteTarget:
+            return record_of(txn, FeedRecord::CLUSTER, command.delete_target().name(), {}, true);
+        case Command::kFoundCluster:
+        case Command::kPutToken:
+        case Command::kSetReencode:
+        case Command::kAcceptTime:
+        case Command::kNoteBackup:
+        case Command::kSetClusterSettings:
+        case Command::kAdvanceRotation:
+            return record_cluster(txn);
+
+        // Versions get their own records.
+        case Command::kPutObject:
+        case Command::kDeleteObject:
+        case Command::kCompleteUpload:
+        case Command::kPutTags:
+        case Command::kPutObjectAcl:
+        case Command::kPutRetention:
+        case Command::kPutLegalHold:
+        case Command::kExpire:
+        // An upload is nothing until it is complete.
+        case Command::kCreateUpload:
+        case Command::kPutPart:
+        case Command::kAbortUpload:
+        // Upkeep, which changes nothing that anybody has set or stored.
+        case Command::kDropGarbage:
+        case Command::kUpdateNode:
+        case Command::kSettleSlots:
+        case Command::kFillSlots:
+        case Command::kReplaceBlob:
+        case Command::kFoundBlob:
+        case Command::kCountBlobs:
+        case Command::kCountUsage:
+        case Command::kReseal:
+        case Command::kDropMasterVersions:
+        case Command::kResealSecrets:
+        case Command::kTrimFeed:
+        case Command::kMoveCursor:
+        case Command::BODY_NOT_SET:
+            break;
+    }
+    return {};
+}
+
+}  // namespace hamster::meta

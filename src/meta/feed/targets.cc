@@ -1,0 +1,172 @@
+#include "meta/feed/targets.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "base/encoding.h"
+#include "meta/feed/append.h"
+#include "meta/feed/values.h"
+#include "meta/schema/feed.h"
+#include "meta/schema/keyspace.h"
+
+namespace hamster::meta {
+
+namespace {
+
+using Answer = proto::Answer;
+
+bool is_well_formed(const proto::FeedTarget& target) {
+    const bool has_its_name = target.has_audit_export()
+                                  ? target.name() == kAuditExport
+                                  : target.has_webhook() && is_webhook_name(target.name());
+    return has_its_name && !target.sealed_secrets().empty() &&
+           target.ByteSizeLong() <= kMaxTargetBytes;
+}
+
+Result<bool> has_room_for_webhook(const Txn& txn) {
+    const std::string all = table_prefix(Table::kCursor);
+    TRY_ASSIGN(const auto rows, txn.scan(all, after_prefix(all), kMaxWebhooks + 1));
+    const std::string of_export = cursor_row(kAuditExport);
+    const auto exports = std::ranges::count(rows, of_export, &Txn::Row::key);
+    return rows.size() - static_cast<std::size_t>(exports) < kMaxWebhooks;
+}
+
+// Both outlive it.
+struct Queued {
+    const proto::Notifications::Rule* rule;
+    proto::EventType type;
+};
+
+Result<std::uint64_t> queue_one(Txn& txn, std::uint64_t sequence, const Queued& queued) {
+    const std::string& webhook = queued.rule->webhook();
+    if (!is_webhook_name(webhook)) return 0;
+    const std::string row = cursor_row(webhook);
+    TRY_ASSIGN(auto cursor, load_or_note<proto::FeedCursor>(txn, row));
+    if (!cursor) return 0;  // it was deleted, and the rule has stayed
+    cursor->set_queued(cursor->queued() + 1);
+    txn.put(row, *cursor);
+    proto::Delivery delivery;
+    delivery.set_number(cursor->queued());
+    delivery.set_type(queued.type);
+    delivery.set_rule(queued.rule->id());
+    std::string key = delivery_row(webhook, sequence);
+    const std::uint64_t bytes = key.size() + delivery.ByteSizeLong();
+    txn.put(std::move(key), delivery);
+    return bytes;
+}
+
+// Whether the cursor of the target has moved to that record.
+Result<bool> move_to(const Txn& txn, const proto::MoveCursor& command, proto::FeedCursor& cursor) {
+    if (command.done_to() <= cursor.done_to()) return false;
+    if (command.name() == kAuditExport) return txn.exists(feed_row(command.done_to()));
+    TRY_ASSIGN(const auto delivery,
+               txn.load<proto::Delivery>(delivery_row(command.name(), command.done_to())));
+    if (!delivery) return false;
+    cursor.set_done(std::max(cursor.done(), delivery->number()));
+    return true;
+}
+
+}  // namespace
+
+Answered apply_put_target(Txn& txn, const proto::PutTarget& command) {
+    proto::FeedTarget target = command.target();
+    TRY_ASSIGN(const auto head, load_feed_head(txn));
+    if (!head || !is_well_formed(target)) {
+        return refuse(Answer::INVALID_REQUEST, "malformed target");
+    }
+    TRY_ASSIGN(const std::uint32_t secret, present_secret(txn));
+    if (target.secret() != secret) return refuse_secret();
+    TRY_ASSIGN(const auto old, txn.load<proto::FeedTarget>(target_row(target.name())));
+    if (command.instead_of() != (old ? old->sealed_secrets() : std::string())) {
+        return refuse(Answer::SETTING_CHANGED, "the target has just been changed");
+    }
+    if (!old && target.has_webhook()) {
+        TRY_ASSIGN(const bool has_room, has_room_for_webhook(txn));
+        if (!has_room) return refuse(Answer::INVALID_REQUEST, "there are too many webhooks");
+    }
+    target.set_created_ms(old ? old->created_ms() : txn.stamp_ms());
+    txn.put(target_row(target.name()), target);
+
+    TRY_ASSIGN(auto cursor, txn.load<proto::FeedCursor>(cursor_row(target.name())));
+    if (!cursor || (target.has_audit_export() && command.begins_anew())) {
+        cursor.emplace().set_begun(head->next());
+        cursor->set_done_to((target.has_webhook() ? head->next() : head->first()) - 1);
+    }
+    cursor->clear_error();  // it was about the old address
+    cursor->clear_failing_since_ms();
+    txn.put(cursor_row(target.name()), *cursor);
+    return Answer{};
+}
+
+Answered apply_delete_target(Txn& txn, const proto::DeleteTarget& command) {
+    // The export is switched off instead: its key stays.
+    if (!is_webhook_name(command.name())) return refuse(Answer::NO_SUCH_TARGET, command.name());
+    TRY_ASSIGN(const bool exists, txn.exists(target_row(command.name())));
+    if (!exists) return refuse(Answer::NO_SUCH_TARGET, command.name());
+    txn.erase(target_row(command.name()));
+    txn.erase(cursor_row(command.name()));
+    const std::string queue = deliveries_of(command.name());
+    txn.erase_range(queue, after_prefix(queue));
+    return Answer{};
+}
+
+Answered apply_move_cursor(Txn& txn, const proto::MoveCursor& command) {
+    const std::string row = cursor_row(command.name());
+    TRY_ASSIGN(auto cursor, txn.load<proto::FeedCursor>(row));
+    if (!cursor || cursor->begun() != command.begun()) {
+        return refuse(Answer::NO_SUCH_TARGET, command.name().substr(0, kMaxWebhookNameBytes));
+    }
+    TRY_ASSIGN(const bool has_moved, move_to(txn, command, *cursor));
+    if (has_moved) {
+        cursor->set_done_to(command.done_to());
+        cursor->set_done_ms(txn.stamp_ms());
+    }
+    if (command.error().empty()) {
+        cursor->clear_failing_since_ms();
+    } else if (cursor->error().empty()) {
+        cursor->set_failing_since_ms(txn.stamp_ms());
+    }
+    cursor->set_error(base::as_valid_utf8(command.error().substr(0, kMaxRecordNameBytes)));
+    txn.put(row, *cursor);
+    return Answer{};
+}
+
+Result<std::optional<Answer>> judge_notifications(const Txn& txn,
+                                                  const proto::Notifications& rules) {
+    if (rules.rules_size() > kMaxNotificationRules) {
+        return refuse(Answer::INVALID_REQUEST, "too many notification rules");
+    }
+    for (const proto::Notifications::Rule& rule : rules.rules()) {
+        if (rule.id().size() > kMaxRuleIdBytes || !is_webhook_name(rule.webhook())) {
+            return refuse(Answer::INVALID_REQUEST, "malformed notification rule");
+        }
+        TRY_ASSIGN(const bool exists, txn.exists(cursor_row(rule.webhook())));
+        if (!exists) return refuse(Answer::NO_SUCH_TARGET, rule.webhook());
+    }
+    return std::nullopt;
+}
+
+Result<std::uint64_t> queue_deliveries(Txn& txn, const proto::FeedRecord& record) {
+    constexpr auto kKind = proto::BucketSetting::kNotifications;
+    const bool is_test = record.kind() == proto::FeedRecord::BUCKET_SETTING &&
+                         record.subject() == name_of_setting(kKind);
+    const proto::EventType type = is_test ? proto::EVENT_TEST : event_type_of(record);
+    const auto bucket = BucketId::from_bytes(record.bucket_id());
+    if (type == proto::EVENT_NONE || !bucket) return 0;
+    TRY_ASSIGN(const auto setting,
+               load_or_note<proto::BucketSetting>(txn, bucket_setting_row(*bucket, kKind)));
+    if (!setting) return 0;
+    std::uint64_t bytes = 0;
+    std::vector<std::string_view> served;
+    for (const proto::Notifications::Rule& rule : setting->notifications().rules()) {
+        if (!is_test && !matches(rule, type, record.key())) continue;
+        if (std::ranges::find(served, rule.webhook()) != served.end()) continue;
+        served.emplace_back(rule.webhook());
+        TRY_ASSIGN(const std::uint64_t more, queue_one(txn, record.sequence(), {&rule, type}));
+        bytes += more;
+    }
+    return bytes;
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,69 @@
+#include "meta/feed/values.h"
+
+#include <fmt/format.h>
+
+#include "base/encoding.h"
+
+namespace hamster::meta {
+
+std::string name_of_setting(std::uint32_t kind) {
+    switch (kind) {
+        case proto::BucketSetting::kTags:
+            return "tags";
+        case proto::BucketSetting::kCors:
+            return "cors";
+        case proto::BucketSetting::kLifecycle:
+            return "lifecycle";
+        case proto::BucketSetting::kEncryption:
+            return "encryption";
+        case proto::BucketSetting::kPolicy:
+            return "policy";
+        case proto::BucketSetting::kPublicAccess:
+            return "public-access";
+        case proto::BucketSetting::kOwnership:
+            return "ownership";
+        case proto::BucketSetting::kAcl:
+            return "acl";
+        case proto::BucketSetting::kNotifications:
+            return "notifications";
+        default:
+            return std::to_string(kind);
+    }
+}
+
+std::string text_of(const proto::BucketSetting& setting) {
+    if (setting.has_tags()) return text_of(setting.tags().tags());
+    if (setting.has_acl()) return text_of(setting.acl());
+    return setting.policy().document();
+}
+
+std::string text_of(const google::protobuf::RepeatedPtrField<proto::Pair>& tags) {
+    std::string text;
+    for (const proto::Pair& tag : tags) {
+        if (!text.empty()) text += '&';
+        text += base::uri_encode(tag.name(), false) + '=' + base::uri_encode(tag.value(), false);
+    }
+    return text;
+}
+
+std::string text_of(const proto::Acl& acl) {
+    std::string text;
+    for (const proto::Acl::Grant& grant : acl.grants()) {
+        const std::string grantee = grant.grantee() == proto::Acl::USER
+                                        ? base::hex_encode(base::as_bytes(grant.user()))
+                                        : proto::Acl::Grantee_Name(grant.grantee());
+        if (!text.empty()) text += ' ';
+        text += grantee + ':' + proto::Acl::Permission_Name(grant.permission());
+    }
+    return text;
+}
+
+std::string text_of(const proto::ObjectLock& lock) {
+    if (lock.mode() == proto::RETENTION_NONE) return "no default retention";
+    const char* const mode =
+        lock.mode() == proto::RETENTION_GOVERNANCE ? "GOVERNANCE" : "COMPLIANCE";
+    return lock.years() > 0 ? fmt::format("{} {}y", mode, lock.years())
+                            : fmt::format("{} {}d", mode, lock.days());
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,61 @@
+// The rules of the feed that apply and its readers share: limits, the chain, and which webhook gets
+// which record. Apply uses them, so every release must answer the same. Pure.
+// Format: docs/formats/feed.md.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "proto/records.pb.h"
+
+namespace hamster::meta {
+
+inline constexpr std::size_t kChainBytes = 32;
+// No sequence reaches this, so programs that read JSON numbers as doubles get them right.
+inline constexpr std::uint64_t kSequenceEnd = std::uint64_t{1} << 53;
+
+// What a record keeps of a text, in bytes. The rest is cut off.
+inline constexpr std::size_t kMaxRecordNameBytes = 1024;    // an object's key is the longest name
+inline constexpr std::size_t kMaxRecordTextBytes = 32'768;  // `value` and `details`: a policy fits
+
+inline constexpr std::uint64_t kDefaultFeedBytes = 256ULL << 20;  // about a million records
+inline constexpr std::uint64_t kDefaultFeedAgeMs = 90ULL * 86'400'000;
+inline constexpr std::uint64_t kLeastFeedBytes = 16ULL << 10;
+inline constexpr std::uint64_t kMostFeedBytes = 1ULL << 40;
+inline constexpr std::uint64_t kLeastFeedAgeMs = 1000;
+inline constexpr std::uint64_t kMostFeedAgeMs = 100ULL * 365 * 86'400'000;
+struct FeedLimits {
+    std::uint64_t bytes = kDefaultFeedBytes;
+    std::uint64_t age_ms = kDefaultFeedAgeMs;
+};
+// Always within the bounds above.
+FeedLimits feed_limits(const proto::ClusterSettings& settings);
+
+// Each is looked at when old records go, and has a loop on the leader.
+inline constexpr std::size_t kMaxWebhooks = 100;
+inline constexpr std::size_t kMaxWebhookNameBytes = 64;
+inline constexpr std::size_t kMaxTargetBytes = 1UL << 20;  // its row: a bundle of CAs fits
+inline constexpr int kMaxNotificationRules = 100;          // S3
+inline constexpr std::size_t kMaxRuleIdBytes = 255;
+// The name of the one target that is the audit export. No webhook can have it.
+inline constexpr std::string_view kAuditExport = "(audit)";
+// Letters, digits, '-', '_' and '.'.
+bool is_webhook_name(std::string_view name);
+
+// The chain of a record, from that of the record before it and its own serialized bytes.
+std::string chain_of(std::string_view chain_before, std::string_view record);
+// Sets who caused it.
+void name_caller(const proto::Caller& caller, proto::FeedRecord* record);
+// Makes every field what proto::FeedRecord promises, and cuts texts to their limits.
+void make_regular(proto::FeedRecord* record);
+
+// EVENT_NONE: S3 has no notification for it. Never EVENT_TEST.
+proto::EventType event_type_of(const proto::FeedRecord& record);
+inline std::uint64_t bit_of(proto::EventType type) {
+    return std::uint64_t{1} << static_cast<unsigned>(type);
+}
+bool matches(const proto::Notifications::Rule& rule, proto::EventType type, std::string_view key);
+
+}  // namespace hamster::meta
