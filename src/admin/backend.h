@@ -23,6 +23,7 @@
 #include "cluster/cluster.h"
 #include "disks/watch.h"
 #include "keys/key_ring.h"
+#include "meta/replica/on_behalf.h"
 #include "meta/replica/replica.h"
 #include "objects/data_path.h"
 #include "reconcile/reconciler.h"
@@ -89,7 +90,14 @@ struct Backend {
     KeyAlarms* key_alarms = nullptr;
     KeyWatch* key_watch = nullptr;
     MetadataBackup* backup = nullptr;
+    // The handler of an operation with kChanges gets a copy of the node's Backend that has this.
+    // The copy ends with the handler.
+    meta::OnBehalf* asked = nullptr;
 
+    // Where a handler proposes its commands: so they name who asked.
+    [[nodiscard]] meta::Group* changes() const {
+        return asked != nullptr ? static_cast<meta::Group*>(asked) : metadata;
+    }
     // To follow the word "starting".
     [[nodiscard]] std::string why_starting() const {
         return state != State::kStarting || waits_for.empty() ? "" : ": " + waits_for;

@@ -8,6 +8,7 @@
 #include "base/metrics.h"
 #include "crypto/random.h"
 #include "crypto/secret_ring.h"
+#include "feed/node_stream.h"
 #include "feed/options.h"
 #include "keys/key_ring.h"
 #include "meta/replica/replica.h"
@@ -33,6 +34,7 @@ struct Context {
     Options options = {};
     // Set by Readers.
     runtime::Gate* gate = nullptr;  // for all that they spawn; only while it is open
+    NodeStream* node_stream = nullptr;
     bool is_stopping = false;
 
     // Waits, or until the node stops: false then.

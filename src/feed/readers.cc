@@ -9,7 +9,24 @@ namespace hamster::feed {
 
 using runtime::Task;
 
-Readers::Readers(Context context) : context_(std::move(context)) { context_.gate = &gate_; }
+namespace {
+
+NodeStream::Clocks clocks_of(const Context& context) {
+    return {.cluster_ms = [metadata = context.metadata] { return metadata->stamp_now(); },
+            .steady_ms =
+                [control = context.control] {
+                    return static_cast<std::uint64_t>(
+                        (control->clock.now() - runtime::Time()).count() / 1000);
+                }};
+}
+
+}  // namespace
+
+Readers::Readers(Context context)
+    : node_stream_(clocks_of(context), context.metrics), context_(std::move(context)) {
+    context_.gate = &gate_;
+    context_.node_stream = &node_stream_;
+}
 
 void Readers::start() {
     runtime::spawn(context_.control->executor, gate_, "trim the feed", trim_loop());

@@ -16,12 +16,15 @@ class Readers {
     // Once, also without start(). It does not wait for a receiver.
     runtime::Task<void> stop();
     [[nodiscard]] const Context& context() const { return context_; }
+    // For the entrances of the node.
+    [[nodiscard]] s3::AuditSink* audit_sink() { return &node_stream_; }
 
   private:
     // An idle cluster drops its old records too.
     runtime::Task<void> trim_loop();
 
     runtime::Gate gate_;
+    NodeStream node_stream_;
     Context context_;
 };
 

@@ -15,7 +15,7 @@ namespace hamster::admin {
 // If the metadata refuses the command, the error has the code `if_refused`.
 inline runtime::Task<Result<Nothing>> commit(Backend* node, proto::Command command,
                                              Code if_refused = Code::kConflict) {
-    auto proposed = co_await node->metadata->propose(std::move(command));
+    auto proposed = co_await node->changes()->propose(std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     if (answer.status() != proto::Answer::OK) co_return fail(if_refused, answer.detail());
     co_return Nothing{};
@@ -44,7 +44,7 @@ runtime::Task<Result<Answer>> plan_and_commit(
         return {};
     };
     auto changed =
-        co_await iam::change(node->metadata, &node->control->pool, std::move(keep), caller);
+        co_await iam::change(node->changes(), &node->control->pool, std::move(keep), caller);
     if (!changed) co_return std::unexpected(changed.error().as_error());
     co_return answer;
 }

@@ -1,0 +1,44 @@
+// The metadata as one request sees it: each command that is proposed here names who asked for it,
+// so its records in the feed do. One loop at a time.
+#pragma once
+
+#include <utility>
+
+#include "meta/group.h"
+
+namespace hamster::meta {
+
+class OnBehalf final : public Group {
+  public:
+    // `group` outlives it.
+    OnBehalf(Group* group, proto::Caller caller) : group_(group), caller_(std::move(caller)) {}
+
+    [[nodiscard]] const proto::Caller& caller() const { return caller_; }
+    // Whether a command that leaves a record has been carried out.
+    [[nodiscard]] bool has_recorded() const { return has_recorded_; }
+
+    // A command that names a caller keeps it.
+    runtime::Task<Result<proto::Answer>> propose(proto::Command command) override {
+        if (!command.has_caller()) *command.mutable_caller() = caller_;
+        const bool is_upkeep = command.has_move_cursor() || command.has_trim_feed();
+        auto answer = co_await group_->propose(std::move(command));
+        if (answer && answer->status() == proto::Answer::OK && !is_upkeep) has_recorded_ = true;
+        co_return answer;
+    }
+    runtime::Task<Result<View>> view() override { return group_->view(); }
+    [[nodiscard]] View here() override { return group_->here(); }
+    [[nodiscard]] std::uint64_t master_key_changes() const override {
+        return group_->master_key_changes();
+    }
+    std::uint64_t stamp_now() override { return group_->stamp_now(); }
+    std::uint64_t clocks_now() override { return group_->clocks_now(); }
+    // The group is not its own.
+    runtime::Task<void> stop() override { co_return; }
+
+  private:
+    Group* group_;
+    proto::Caller caller_;
+    bool has_recorded_ = false;
+};
+
+}  // namespace hamster::meta
