@@ -5,6 +5,7 @@
 #include <csignal>
 #include <cstdlib>
 
+#include "meta/testing/feed_replay.h"
 #include "meta/testing/odd_commands.h"
 #include "meta/testing/row_rules.h"
 #include "meta/testing/scene.h"
@@ -33,7 +34,7 @@ void tell_run(int /*signal*/) {
 }
 
 std::string some_row(const kv::Store& store, OddCommands& odd) {
-    constexpr std::string_view kTables = "bionvcuxpfFBgDAGLUwkKrNmRhjsHlQ";
+    constexpr std::string_view kTables = "bionvcuxpfFBgDAGLUwkKrNmRhjsHlQetCq";
     std::string from(1, kTables[odd.dice().below(kTables.size())]);
     if (odd.dice().one_in(2)) from += odd.odd_bytes();
     const auto snapshot = store.snapshot();
@@ -121,7 +122,31 @@ class Compliance {
     std::map<std::string, proto::Version> locked_;  // by row
 };
 
+// From the level of the feed on, its records say what becomes of buckets and versions.
+class Replayed {
+  public:
+    // How many records it has compared since the last call.
+    std::uint64_t check(const kv::Store& store) {
+        const View view(store.snapshot());
+        const auto head = feed_head(view).value();
+        if (!head) return 0;
+        const std::uint64_t from = std::exchange(next_, head->next());
+        if (!replay_ || from < head->first()) {
+            replay_.emplace(view);
+            return 0;
+        }
+        EXPECT_EQ(replay_->follow(view), "") << running;
+        return records_between(view.recoveries().value(), from, next_);
+    }
+    [[nodiscard]] std::uint64_t next() const { return next_; }
+
+  private:
+    std::optional<FeedReplay> replay_;
+    std::uint64_t next_ = 0;
+};
+
 struct Seen {
+    std::uint64_t records = 0;
     std::uint64_t locks = 0;
     std::uint64_t ok = 0;
     std::uint64_t refused = 0;
@@ -133,6 +158,7 @@ void run(std::uint64_t seed, Seen& seen) {
     OddCommands odd(seed);
     Twins twins;
     Compliance compliance;
+    Replayed replayed;
     const bool damages = odd.dice().one_in(2);
     for (std::string& payload : odd.first_payloads()) {
         const Answer answer = twins.apply(Entry::COMMAND, std::move(payload), true);
@@ -144,6 +170,10 @@ void run(std::uint64_t seed, Seen& seen) {
         if (seed % 3 == 0 && i >= seed % 500 && i % 20 == 0) {
             twins.apply(Entry::COMMAND, odd.next_usage_payload(), true);
         }
+        // A quarter get a feed.
+        if (seed % 4 == 1 && i >= seed % 100 && i % 20 == 0) {
+            twins.apply(Entry::COMMAND, odd.next_feed_payload(replayed.next()), true);
+        }
         const bool writes = odd.dice().one_in(8);
         Answer answer;
         if (odd.dice().one_in(100)) {
@@ -154,7 +184,9 @@ void run(std::uint64_t seed, Seen& seen) {
         ++(answer.status() == Answer::OK              ? seen.ok
            : answer.status() == Answer::CONTRADICTION ? seen.contradictions
                                                       : seen.refused);
-        if (!damages && i % 10 == 0) seen.locks += compliance.check(twins.store());
+        if (damages || i % 10 != 0) continue;
+        seen.locks += compliance.check(twins.store());
+        seen.records += replayed.check(twins.store());
     }
     twins.compare();
     read_everything(twins.store());
@@ -268,6 +300,7 @@ TEST(TotalApply, NothingStopsIt) {
     EXPECT_GT(seen.refused, runs * kEntriesPerRun / 10);
     EXPECT_GT(seen.contradictions, runs);
     if (runs >= 100) EXPECT_GT(seen.locks, runs);
+    if (runs >= 100) EXPECT_GT(seen.records, runs);
     std::printf("%llu entries: %llu done, %llu refused, %llu met a contradiction\n",
                 static_cast<unsigned long long>(runs * kEntriesPerRun),
                 static_cast<unsigned long long>(seen.ok),

@@ -15,7 +15,7 @@
 
 #include "meta/replica/stamp_clock.h"
 #include "meta/schema/quota.h"
-#include "meta/testing/scene.h"
+#include "meta/testing/feed_commands.h"
 
 namespace hamster::meta::testing {
 
@@ -72,6 +72,27 @@ class OddCommands {
         Command command = commands[usage_commands_++ == 0 ? 0 : usage_dice_.below(commands.size())];
         command.set_stamp_ms(now);
         const auto salt = as_id<base::RequestId>(id16('q', usage_commands_));
+        command.set_request_id(std::string(mint_request_id(now, salt).view()));
+        return command.SerializeAsString();
+    }
+    // The same about the feed. `done_to`: a sequence that cursors may be at.
+    std::string next_feed_payload(std::uint64_t done_to) {
+        const std::string name = usage_dice_.one_in(3) ? std::string(kAuditExport) : "a";
+        Command move;
+        move.mutable_move_cursor()->set_name(name);
+        move.mutable_move_cursor()->set_done_to(done_to - usage_dice_.below(5));
+        move.mutable_move_cursor()->set_begun(usage_dice_.below(8));
+        Command trim;
+        trim.mutable_trim_feed();
+        const std::array commands{raise_level(kHasFeedFrom, {1, 2, 3, 4, 5}),
+                                  put_target(name),
+                                  notify(id16('b', 1 + usage_dice_.below(2)), "a"),
+                                  limit_feed(kLeastFeedBytes, usage_dice_.below(2) * kHourMs),
+                                  move,
+                                  trim};
+        Command command = commands[feed_commands_++ == 0 ? 0 : usage_dice_.below(commands.size())];
+        command.set_stamp_ms(now);
+        const auto salt = as_id<base::RequestId>(id16('f', feed_commands_));
         command.set_request_id(std::string(mint_request_id(now, salt).view()));
         return command.SerializeAsString();
     }
@@ -379,6 +400,14 @@ class OddCommands {
                 return std::make_unique<proto::Bucket>();
             case Table::kBucketSetting:
                 return std::make_unique<proto::BucketSetting>();
+            case Table::kFeed:
+                return std::make_unique<proto::FeedRow>();
+            case Table::kTarget:
+                return std::make_unique<proto::FeedTarget>();
+            case Table::kCursor:
+                return std::make_unique<proto::FeedCursor>();
+            case Table::kDelivery:
+                return std::make_unique<proto::Delivery>();
             case Table::kBucketCounters:
                 return std::make_unique<proto::BucketCounters>();
             case Table::kOwnerUsage:
@@ -528,6 +557,7 @@ class OddCommands {
     Dice usage_dice_;  // apart, so that a seed keeps its other commands
     std::uint64_t requests_ = 0;
     std::uint64_t usage_commands_ = 0;
+    std::uint64_t feed_commands_ = 0;
     std::uint64_t blobs_ = 0;
     std::uint64_t last_upload_ = 0;
     std::deque<Upload> uploads_;

@@ -1,0 +1,148 @@
+// Follows the feed as a reader does, and builds buckets, versions and locks from its records alone.
+// They must be those of the store. For tests.
+#pragma once
+
+#include <fmt/format.h>
+
+#include <map>
+#include <string>
+
+#include "meta/feed/values.h"
+#include "meta/schema/feed.h"
+#include "meta/view/feed.h"
+
+namespace hamster::meta::testing {
+
+class FeedReplay {
+  public:
+    // It begins with what the store has now. The store has a feed, and no damaged rows.
+    explicit FeedReplay(const View& view) : state_(state_in(view)) {
+        const auto head = feed_head(view).value().value_or(proto::FeedHead());
+        next_ = head.next();
+        chain_ = head.chain();
+    }
+
+    // Takes the new records, none of which has left the feed. Empty: all fits. Else what does not.
+    std::string follow(const View& view) {
+        FeedWalk walk(view, next_);
+        while (const auto entry = walk.next().value()) {
+            chain_ = chain_of(chain_, entry->row.record());
+            if (chain_ != entry->row.chain()) return "wrong chain: " + entry->record.DebugString();
+            if (!take(entry->record)) return "impossible record: " + entry->record.DebugString();
+            next_ = entry->record.sequence() + 1;
+        }
+        const State stored = state_in(view);
+        if (stored.buckets != state_.buckets) return "the buckets differ";
+        return stored.versions == state_.versions ? "" : "the versions differ";
+    }
+
+  private:
+    using Record = proto::FeedRecord;
+    struct Bucket {
+        std::string name;
+        std::string versioning;
+        std::string lock;
+        bool operator==(const Bucket&) const = default;
+    };
+    struct State {
+        std::map<std::string, Bucket> buckets;        // by id
+        std::map<std::string, std::string> versions;  // by place_of()
+    };
+
+    // A record has only a regular form of odd texts.
+    static std::string place_of(const Record& record) {
+        return record.bucket_id() + record.version_id() + record.key();
+    }
+    static std::string facts_of(const Record& record, bool is_marker, std::uint64_t made_ms) {
+        return fmt::format("{} {} {} {} {} {} {}", is_marker, made_ms, record.size(), record.etag(),
+                           static_cast<int>(record.retention()), record.retain_until_ms(),
+                           static_cast<int>(record.legal_hold()));
+    }
+
+    static void add_version(std::string_view row, std::string_view value, State& state) {
+        proto::Version version;
+        version.ParseFromString(std::string(value));
+        Record record;
+        record.set_bucket_id(std::string(row.substr(1, 16)));
+        record.set_key(split_keyed_row(row).value_or(KeyedRow()).key);
+        record.set_version_id(version.version_id());
+        record.set_time_ms(version.modified_ms());
+        record.set_size(version.size());
+        record.set_etag(version.etag());
+        record.set_retention(version.retention().mode());
+        record.set_retain_until_ms(version.retention().until_ms());
+        record.set_legal_hold(version.legal_hold());
+        make_regular(&record);
+        state.versions[place_of(record)] =
+            facts_of(record, version.delete_marker(), record.time_ms());
+    }
+
+    static State state_in(const View& view) {
+        State state;
+        const auto buckets = view.buckets(std::nullopt, "", "", 100'000).value();
+        for (const proto::Bucket& bucket : buckets) {
+            Record record;
+            record.set_bucket(bucket.name());
+            make_regular(&record);
+            const bool is_enabled = bucket.versioning() == proto::VERSIONING_ENABLED;
+            Bucket& one = state.buckets[bucket.bucket_id()];
+            one.name = record.bucket();
+            if (bucket.versioning() != proto::VERSIONING_NEVER) {
+                one.versioning = is_enabled ? "Enabled" : "Suspended";
+            }
+            if (bucket.has_lock()) one.lock = text_of(bucket.lock());
+        }
+        const std::string all = table_prefix(Table::kVersion);
+        const auto it = view.rows().iterate_below(after_prefix(all));
+        for (it->seek(all); it->valid(); it->next()) add_version(it->key(), it->value(), state);
+        return state;
+    }
+
+    bool take_setting(const Record& record) {
+        const auto bucket = state_.buckets.find(record.bucket_id());
+        if (bucket == state_.buckets.end()) return false;
+        if (record.subject() == "versioning") bucket->second.versioning = record.value();
+        if (record.subject() == "object-lock") bucket->second.lock = record.value();
+        return true;
+    }
+
+    bool take(const Record& record) {
+        const std::string place = place_of(record);
+        switch (record.kind()) {
+            case Record::BUCKET_CREATED: {
+                Bucket bucket{record.bucket(), "", ""};
+                if (record.value() == "object-lock") {
+                    bucket = {record.bucket(), "Enabled", text_of(proto::ObjectLock())};
+                }
+                return state_.buckets.emplace(record.bucket_id(), bucket).second;
+            }
+            case Record::BUCKET_DELETED:
+                return state_.buckets.erase(record.bucket_id()) == 1;
+            case Record::BUCKET_SETTING:
+                return take_setting(record);
+            case Record::OBJECT_PUT:
+            case Record::MARKER_PUT: {
+                const bool is_marker = record.kind() == Record::MARKER_PUT;
+                const std::string facts = facts_of(record, is_marker, record.time_ms());
+                const bool is_new = state_.versions.insert_or_assign(place, facts).second;
+                return is_new == (record.replaced_ms() == 0);
+            }
+            case Record::OBJECT_DELETED:
+            case Record::MARKER_DELETED:
+                return state_.versions.erase(place) == 1;
+            case Record::RETENTION:
+            case Record::LEGAL_HOLD:
+                return !state_.versions
+                            .insert_or_assign(place, facts_of(record, false, record.made_ms()))
+                            .second;
+            default:
+                return true;
+        }
+    }
+
+    State state_;
+    std::uint64_t next_ = 0;
+    std::string chain_;
+};
+
+}  // namespace hamster::meta::testing
