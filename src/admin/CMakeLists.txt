@@ -12,6 +12,7 @@ hamster_room(admin
         ops/encryption.cc ops/layout.cc ops/locks.cc
         ops/losses.cc ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/sign_on.cc ops/status.cc
         ops/unsafe_objects.cc ops/usage.cc ops/users.cc
+        ops/target_status.cc ops/webhooks.cc
         ops/metrics.cc metrics/activity.cc metrics/disk_trend.cc metrics/history.cc metrics/recorder.cc
         metrics/status_gauges.cc metrics/totals.cc metrics/vitals.cc
     DEPS hamster_feed hamster_iam hamster_cluster hamster_reconcile ext_boost_json)

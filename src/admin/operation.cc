@@ -27,6 +27,7 @@
 #include "admin/ops/unsafe_objects.h"
 #include "admin/ops/usage.h"
 #include "admin/ops/users.h"
+#include "admin/ops/webhooks.h"
 #include "base/assert.h"
 #include "iam/fault.h"
 
@@ -215,6 +216,22 @@ const Operation kOperations[] = {
         "Set or remove limits. `of`: bucket or user"),
     row("ClearQuota", "POST /v1/quotas/clear", "admin:ClearQuota", kCluster, kChanges, clear_quota,
         "Take all limits of a bucket or a user away"),
+
+    // Webhooks
+    row("ListWebhooks", "GET /v1/webhooks", "admin:ListWebhooks", kCluster,
+        kReads | kAfterStart | kLongAnswer, list_webhooks,
+        "List the webhooks, what waits for them, and their buckets"),
+    row("AddWebhook", "POST /v1/webhooks/add", "admin:PutWebhook", kCluster, kChanges | kAfterStart,
+        add_webhook, "Name a receiver to which buckets can send their events"),
+    row("ChangeWebhook", "POST /v1/webhooks/change", "admin:PutWebhook", kCluster,
+        kChanges | kAfterStart, change_webhook,
+        "Change a webhook. What is not given stays, and so do the events that wait"),
+    row("TestWebhook", "POST /v1/webhooks/test", "admin:TestWebhook", kCluster,
+        kChanges | kAfterStart, test_webhook, "Send a test event, and say what came of it"),
+    row("SkipWebhookEvents", "POST /v1/webhooks/skip", "admin:SkipWebhookEvents", kCluster,
+        kChanges | kAfterStart, skip_webhook_events, "Give up events that wait for a webhook"),
+    row("DeleteWebhook", "POST /v1/webhooks/remove", "admin:DeleteWebhook", kCluster,
+        kChanges | kAfterStart, remove_webhook, "Remove a webhook"),
 
     // Policies, groups and OpenID providers
     row("ListPolicies", "GET /v1/policies", "admin:ListPolicies", kCluster, kReads | kLongAnswer,

@@ -281,6 +281,7 @@ Result<node::Options> whole_options(const Args& args, const Terminal& terminal,
     TRY_ASSIGN(node::Options options, serve_options(args, terminal));
     TRY(read_test_settings(terminal, &options));
     TRY_ASSIGN(options.key_wrappers, key_wrappers(args, terminal, random));
+    options.feed.proxies = http::Proxies::from(terminal.env);
     TRY_ASSIGN(options.fetch, provider_fetch(args, terminal));
     return options;
 }

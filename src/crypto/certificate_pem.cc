@@ -1,6 +1,8 @@
 #include "crypto/certificate_pem.h"
 
 #include <openssl/crypto.h>
+#include <openssl/err.h>
+#include <openssl/x509.h>
 
 #include <algorithm>
 #include <optional>
@@ -23,6 +25,15 @@ std::string_view trimmed(std::string_view text) {
     const std::size_t first = text.find_first_not_of(kSpace);
     if (first == std::string_view::npos) return {};
     return text.substr(first, text.find_last_not_of(kSpace) - first + 1);
+}
+
+bool is_certificate(const std::string& der) {
+    const auto* at = reinterpret_cast<const unsigned char*>(der.data());
+    X509* const read = d2i_X509(nullptr, &at, static_cast<long>(der.size()));
+    const bool is_read = read != nullptr;
+    X509_free(read);
+    ERR_clear_error();
+    return is_read;
 }
 
 }  // namespace
@@ -62,6 +73,26 @@ Result<std::string> pem_decode(std::string_view label, std::string_view text) {
         return fail(Code::kInvalid, "the " + what + " is damaged: it is not base 64");
     }
     return *std::move(der);
+}
+
+Result<std::string> only_certificates(std::string_view text) {
+    constexpr std::string_view kLabel = "CERTIFICATE";
+    const std::string begin = begin_of(kLabel);
+    const std::string end = end_of(kLabel);
+    std::string all;
+    for (std::size_t count = 1; text.contains(begin); ++count) {
+        text.remove_prefix(text.find(begin));
+        const std::string_view block =
+            text.substr(0, std::min(text.find(end), text.size()) + end.size());
+        const auto der = pem_decode(kLabel, block);
+        if (!der || !is_certificate(*der)) {
+            return fail(Code::kInvalid, "its certificate " + std::to_string(count) + " is damaged");
+        }
+        all += pem_encode(kLabel, base::as_bytes(*der));
+        text.remove_prefix(block.size());
+    }
+    if (all.empty()) return fail(Code::kInvalid, "it has no line " + begin);
+    return all;
 }
 
 }  // namespace hamster::crypto

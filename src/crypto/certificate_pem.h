@@ -13,5 +13,8 @@ namespace hamster::crypto {
 std::string pem_encode(std::string_view label, base::Bytes der);
 // kInvalid unless `text` is one block of that label, of at most kMaxPem bytes.
 Result<std::string> pem_decode(std::string_view label, std::string_view text);
+// The certificates in a file of CAs, as PEM, without whatever else is in it: that may be a key.
+// kInvalid: there is none, or one is damaged. The context begins with "it", and quotes nothing.
+Result<std::string> only_certificates(std::string_view text);
 
 }  // namespace hamster::crypto

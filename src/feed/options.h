@@ -9,7 +9,13 @@ namespace hamster::feed {
 
 struct Options {
     std::uint64_t look_every_ms = 1000;  // for targets, restores, and records that are too old
-    http::Proxies proxies;               // on the way to targets
+    // Of webhooks. The leader looks so often whether its metadata has changed, if there is one.
+    std::uint64_t webhook_poll_ms = 50;
+    std::uint64_t answer_within_ms = 30'000;  // a receiver, for each request
+    std::uint64_t first_retry_ms = 100;       // it doubles with each failure
+    std::uint64_t longest_retry_ms = 15'000;
+    std::uint64_t move_cursor_every_ms = 200;  // at most
+    http::Proxies proxies;                     // on the way to targets
 };
 
 }  // namespace hamster::feed

@@ -113,14 +113,14 @@ Task<Result<base::Bytes>> Response::read() {
 }
 
 Task<Result<Response>> Client::open(Request request) {
+    const bool is_ca_named = !options_.ca_path.empty() || !options_.ca_pem.empty();
     for (unsigned followed = 0; followed <= kMaxRedirects; ++followed) {
         auto response = co_await exchange(&request);
         if (!response && followed > 0) {
             co_return fail(response.error(), "redirected to " + request.url.origin.text());
         }
         CO_TRY(response);
-        CO_TRY_ASSIGN(std::optional<Url> next,
-                      redirect_of(request, response->head(), !options_.ca_path.empty()));
+        CO_TRY_ASSIGN(std::optional<Url> next, redirect_of(request, response->head(), is_ca_named));
         if (!next) co_return response;
         request.url = std::move(*next);
     }
@@ -143,6 +143,12 @@ Task<Result<Answer>> Client::ask(Request request, std::size_t max_body_bytes) {
     }
 }
 
+void Client::abort() {
+    HAMSTER_ASSERT(options_.can_abort);
+    breaker_.trip();
+    kept_.clear();
+}
+
 Task<Result<Response>> Client::exchange(const Request* request) {
     const Origin& origin = request->url.origin;
     CO_TRY_ASSIGN(const std::optional<Proxy> proxy, options_.proxies.choose(origin));
@@ -153,11 +159,13 @@ Task<Result<Response>> Client::exchange(const Request* request) {
     std::unique_ptr<Connection> connection;
     if (request->is_repeatable || request->only_reads()) connection = take_kept(origin);
     for (bool is_kept = connection != nullptr;; is_kept = false) {
+        if (breaker_.is_tripped()) co_return fail(Code::kClosed, "the request was given up");
         if (!is_kept) {
             auto connected = co_await connect(
                 origin, proxy, end_of_step(&world_->clock, request->deadline, request->patience));
             if (!connected) co_return fail(Code::kUnavailable, connected.error().context);
             connection = std::make_unique<Connection>(std::move(*connected));
+            if (options_.can_abort) connection->keep_watch(breaker_.watch(&connection->stream()));
         }
         Attempt attempt{&world_->clock, request, connection.get()};
         auto done = co_await attempt.run(head);
@@ -173,14 +181,15 @@ Task<Result<Response>> Client::exchange(const Request* request) {
 Task<Dialed> Client::connect(Origin origin, std::optional<Proxy> proxy, runtime::Time deadline) {
     Task<Dialed> dialing = !options_.address.empty()
                                ? world_->network.connect(options_.address, deadline)
-                           : !proxy     ? dial(world_, origin, deadline)
-                           : origin.tls ? dial_through(world_, *proxy, origin, deadline)
-                                        : dial(world_, proxy->origin, deadline);
+                           : !proxy     ? dial(world_, origin, deadline, breaker(), options_.guard)
+                           : origin.tls ? dial_through(world_, *proxy, origin, deadline, breaker())
+                                        : dial(world_, proxy->origin, deadline, breaker());
     auto plain = co_await std::move(dialing);
     if (!plain && proxy) co_return fail(plain.error(), "proxy " + proxy->origin.host_and_port());
     if (!plain || !origin.tls) co_return plain;
-    runtime::TlsTarget target{origin.host, true, options_.ca_path};
+    runtime::TlsTarget target{origin.host, true, options_.ca_path, options_.ca_pem};
     if (target.server_name.ends_with('.')) target.server_name.pop_back();
+    const Breaker::Watch watch = options_.can_abort ? breaker_.watch(plain->get()) : nullptr;
     auto secured =
         co_await world_->network.start_tls(std::move(*plain), std::move(target), deadline);
     co_return secured;
@@ -198,6 +207,7 @@ std::unique_ptr<Connection> Client::take_kept(const Origin& origin) {
 
 void Client::keep(const Origin& origin, std::unique_ptr<Connection> connection) {
     HAMSTER_ASSERT(connection->is_reusable());
+    if (breaker_.is_tripped()) return;
     connection->stream().set_deadline(runtime::Time::never());
     if (kept_.size() == kMaxKeptConnections) kept_.pop_front();
     kept_.push_back({origin, std::move(connection), world_->clock.now()});

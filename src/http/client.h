@@ -21,7 +21,10 @@ namespace hamster::http {
 struct ClientOptions {
     std::string ca_path;  // a PEM file; empty: the CAs of the system
     Proxies proxies;
-    std::string address;  // as unix:/path: connections go there, whatever a URL says
+    std::string address;      // as unix:/path: connections go there, whatever a URL says
+    std::string ca_pem = {};  // instead of `ca_path`: the text of such a file
+    AddressGuard guard = {};  // for the addresses of a server, not for those of a proxy
+    bool can_abort = false;
 };
 
 struct Answer {
@@ -63,6 +66,9 @@ class Client {
     // Returns with the head of the answer.
     runtime::Task<Result<Response>> open(Request request);
     runtime::Task<Result<Answer>> ask(Request request, std::size_t max_body_bytes);
+    // Needs ClientOptions::can_abort. All its requests fail, also later ones: at once, or within
+    // two seconds while they connect, or within five while no name server answers.
+    void abort();
 
   private:
     friend class Response;
@@ -76,12 +82,14 @@ class Client {
     runtime::Task<Result<Response>> exchange(const Request* request);
     runtime::Task<Dialed> connect(Origin origin, std::optional<Proxy> proxy,
                                   runtime::Time deadline);
+    Breaker* breaker() { return options_.can_abort ? &breaker_ : nullptr; }
     // Null: there is none.
     std::unique_ptr<Connection> take_kept(const Origin& origin);
     void keep(const Origin& origin, std::unique_ptr<Connection> connection);
 
     runtime::World* world_;
     ClientOptions options_;
+    Breaker breaker_;
     std::deque<Kept> kept_;  // the oldest first
 };
 

@@ -18,6 +18,8 @@ class Connection {
         : stream_(std::move(stream)), input_(input_bytes) {}
 
     [[nodiscard]] runtime::Stream& stream() const { return *stream_; }
+    // A Breaker::Watch of its stream. It is dropped before the stream.
+    void keep_watch(std::shared_ptr<void> watch) { watch_ = std::move(watch); }
 
     // Of the next answer, once the last one was read to its end. kClosed, kTimeout, and as
     // AnswerParser.
@@ -43,6 +45,7 @@ class Connection {
     runtime::Task<Result<std::size_t>> fill();
 
     std::unique_ptr<runtime::Stream> stream_;
+    std::shared_ptr<void> watch_;
     AnswerParser parser_;
     base::Buffer input_;
     std::size_t used_ = 0;  // of input_

@@ -28,10 +28,42 @@ void alternate_families(std::vector<std::string>* addresses) {
     }
 }
 
+// Longer than three name servers need, one after the other.
+constexpr runtime::Micros kBreakableLookup = std::chrono::seconds(5);
+
+Task<Dialed> connect_to(runtime::World* world, std::string address, runtime::Time deadline,
+                        Breaker* breaker) {
+    while (breaker == nullptr || !breaker->is_tripped()) {
+        const runtime::Time end = breaker == nullptr
+                                      ? deadline
+                                      : std::min(deadline, world->clock.now() + kTimePerAddress);
+        auto connected = co_await world->network.connect(address, end);
+        if (connected || connected.error().code != Code::kTimeout || end == deadline) {
+            co_return connected;
+        }
+    }
+    co_return fail(Code::kClosed, "the request was given up");
+}
+
 }  // namespace
 
+Breaker::Watch Breaker::watch(runtime::Stream* stream) {
+    std::erase_if(watches_, [](const Watch::weak_type& one) { return one.expired(); });
+    auto watch = std::make_shared<Watch::element_type>(stream->closer());
+    watches_.emplace_back(watch);
+    if (is_tripped_) stream->close();
+    return watch;
+}
+
+void Breaker::trip() {
+    is_tripped_ = true;
+    for (const Watch::weak_type& one : std::exchange(watches_, {})) {
+        if (const Watch close = one.lock()) (*close)();
+    }
+}
+
 Task<Dialed> connect_any(runtime::World* world, std::vector<std::string> addresses,
-                         runtime::Time deadline) {
+                         runtime::Time deadline, Breaker* breaker) {
     HAMSTER_ASSERT(!addresses.empty());
     alternate_families(&addresses);
     std::string reasons;
@@ -39,7 +71,7 @@ Task<Dialed> connect_any(runtime::World* world, std::vector<std::string> address
         const bool is_last = i + 1 == addresses.size();
         const runtime::Time end =
             is_last ? deadline : std::min(deadline, world->clock.now() + kTimePerAddress);
-        auto connected = co_await world->network.connect(addresses[i], end);
+        auto connected = co_await connect_to(world, addresses[i], end, breaker);
         if (connected) co_return connected;
         const Error& error = connected.error();
         reasons += reasons.empty() ? "" : "; ";
@@ -49,18 +81,27 @@ Task<Dialed> connect_any(runtime::World* world, std::vector<std::string> address
     co_return fail(Code::kUnavailable, reasons);
 }
 
-Task<Dialed> dial(runtime::World* world, Origin origin, runtime::Time deadline) {
-    auto addresses = co_await world->network.resolve(origin.host, origin.port, deadline);
+Task<Dialed> dial(runtime::World* world, Origin origin, runtime::Time deadline, Breaker* breaker,
+                  AddressGuard guard) {
+    const runtime::Time found_by =
+        breaker == nullptr ? deadline : std::min(deadline, world->clock.now() + kBreakableLookup);
+    auto addresses = co_await world->network.resolve(origin.host, origin.port, found_by);
     CO_TRY(addresses);
-    auto connected = co_await connect_any(world, std::move(*addresses), deadline);
+    if (guard) {
+        const Result<void> first = guard(addresses->front());
+        std::erase_if(*addresses, [&guard](const std::string& one) { return !guard(one); });
+        if (addresses->empty()) co_return std::unexpected(first.error());
+    }
+    auto connected = co_await connect_any(world, std::move(*addresses), deadline, breaker);
     co_return connected;
 }
 
-Task<Dialed> dial_through(runtime::World* world, Proxy proxy, Origin origin,
-                          runtime::Time deadline) {
-    auto connected = co_await dial(world, proxy.origin, deadline);
+Task<Dialed> dial_through(runtime::World* world, Proxy proxy, Origin origin, runtime::Time deadline,
+                          Breaker* breaker) {
+    auto connected = co_await dial(world, proxy.origin, deadline, breaker);
     CO_TRY(connected);
     Connection connection(std::move(*connected));
+    if (breaker != nullptr) connection.keep_watch(breaker->watch(&connection.stream()));
     connection.stream().set_deadline(deadline);
     const std::string head = fmt::format(
         "CONNECT {0} HTTP/1.1\r\nHost: {0}\r\nUser-Agent: hamster\r\n{1}\r\n",

@@ -157,6 +157,10 @@ class Stream {
     virtual Task<void> shutdown() = 0;
     // Fails everything pending. Idempotent.
     virtual void close() = 0;
+    // Does what close() does, also while Network::start_tls() has the stream. Not after its end.
+    virtual std::function<void()> closer() {
+        return [this] { close(); };
+    }
     virtual std::string peer() const = 0;  // address:port
     // Who has connected to a unix socket; nullopt for other streams. Reads two small files.
     virtual std::optional<LocalProcess> local_peer() const { return std::nullopt; }
@@ -206,6 +210,7 @@ struct TlsTarget {
     std::string server_name;  // for SNI, and checked against the certificate
     bool verify = true;       // false: any certificate is taken
     std::string ca_path;      // PEM bundle, read again when it changes; empty: the system's
+    std::string ca_pem = {};  // instead of `ca_path`: the text of such a file
 };
 
 class Network {

@@ -11,6 +11,7 @@
 #include "admin/operation.h"
 #include "admin/ops/backup.h"
 #include "admin/ops/cluster_status.h"
+#include "admin/ops/target_status.h"
 
 namespace hamster::admin {
 
@@ -92,6 +93,7 @@ struct NodeStatus {
     std::optional<BackupStatus> metadata_backup{};
     std::string s3{};
     std::string admin{};
+    std::vector<TargetStatus> targets{};
     Fields fields() {
         return {{"cluster_id", &cluster_id},
                 {"node_id", &node_id},
@@ -127,7 +129,8 @@ struct NodeStatus {
                 {"nearly_full_quotas", &nearly_full_quotas},
                 {"metadata_backup", &metadata_backup, kOrNull},
                 {"s3", &s3},
-                {"admin", &admin}};
+                {"admin", &admin},
+                {"targets", &targets}};
     }
 };
 // kOnlyForAlarms: the buckets are read only if some may be held, so their counts may be missing.

@@ -257,7 +257,12 @@ Result<void> record_command(Txn& txn, const Command& command) {
         case Command::kNoteOperation:
             return record_cluster(txn, command.note_operation().subject());
         case Command::kPutTarget:
-            return record_cluster(txn, command.put_target().target().name());
+            return record_of(txn, FeedRecord::CLUSTER, command.put_target().target().name(),
+                             command.put_target().target().url());
+        case Command::kMoveCursor:
+            if (!command.move_cursor().skips()) break;
+            return record_of(txn, FeedRecord::CLUSTER, command.move_cursor().name(),
+                             "skipped up to " + std::to_string(command.move_cursor().done_to()));
         case Command::kDeleteTarget:
             return record_of(txn, FeedRecord::CLUSTER, command.delete_target().name(), {}, true);
         case Command::kFoundCluster:
@@ -295,7 +300,6 @@ Result<void> record_command(Txn& txn, const Command& command) {
         case Command::kDropMasterVersions:
         case Command::kResealSecrets:
         case Command::kTrimFeed:
-        case Command::kMoveCursor:
         case Command::BODY_NOT_SET:
             break;
     }

@@ -63,7 +63,9 @@ Result<bool> move_to(const Txn& txn, const proto::MoveCursor& command, proto::Fe
     TRY_ASSIGN(const auto delivery,
                txn.load<proto::Delivery>(delivery_row(command.name(), command.done_to())));
     if (!delivery) return false;
-    cursor.set_done(std::max(cursor.done(), delivery->number()));
+    const std::uint64_t done = std::max(cursor.done(), delivery->number());
+    if (command.skips()) cursor.set_skipped(cursor.skipped() + done - cursor.done());
+    cursor.set_done(done);
     return true;
 }
 
@@ -120,7 +122,7 @@ Answered apply_move_cursor(Txn& txn, const proto::MoveCursor& command) {
     TRY_ASSIGN(const bool has_moved, move_to(txn, command, *cursor));
     if (has_moved) {
         cursor->set_done_to(command.done_to());
-        cursor->set_done_ms(txn.stamp_ms());
+        if (!command.skips()) cursor->set_done_ms(txn.stamp_ms());
     }
     if (command.error().empty()) {
         cursor->clear_failing_since_ms();

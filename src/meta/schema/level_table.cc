@@ -283,7 +283,7 @@ constexpr LevelRow kLevelRows[] = {
     // Level 11, release 0.11.0
     {11, "Command", "caller"},
     {11, "Command.delete_target", "name"},
-    {11, "Command.move_cursor", "name done_to error begun"},
+    {11, "Command.move_cursor", "name done_to error begun skips"},
     {11, "Command.note_operation", "subject"},
     {11, "Command.put_target", "target begins_anew instead_of"},
     {11, "Command.trim_feed", ""},
@@ -299,7 +299,8 @@ constexpr LevelRow kLevelRows[] = {
      "EVENT_CREATED_MULTIPART EVENT_REMOVED EVENT_REMOVED_MARKER_CREATED EVENT_EXPIRED "
      "EVENT_EXPIRED_MARKER_CREATED EVENT_TAGS_PUT EVENT_TAGS_DELETED EVENT_ACL_PUT "
      "EVENT_RETENTION_PUT EVENT_LEGAL_HOLD_PUT"},
-    {11, "FeedCursor", "done_to done_ms queued done lost lost_ms error failing_since_ms begun"},
+    {11, "FeedCursor",
+     "done_to done_ms queued done lost lost_ms error failing_since_ms begun skipped"},
     {11, "FeedHead",
      "next chain bytes_so_far first chain_before bytes_before trim_at_bytes trim_at_ms"},
     {11, "FeedRecord",
@@ -317,7 +318,7 @@ constexpr LevelRow kLevelRows[] = {
     {11, "Notifications.Rule.Form", "QUEUE TOPIC FUNCTION"},
     {11, "Recovery", "feed_end feed_next"},
     {11, "TargetSecrets", "url token signing_key secret_access_key"},
-    {11, "Webhook", "dialect has_token is_signed"},
+    {11, "Webhook", "dialect has_token is_signed is_named_on_node"},
     {11, "Webhook.Dialect", "AWS MINIO"},
 };
 

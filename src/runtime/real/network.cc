@@ -8,6 +8,7 @@
 #include <charconv>
 #include <functional>
 #include <map>
+#include <tuple>
 #include <utility>
 
 #include "base/address.h"
@@ -232,12 +233,12 @@ class RealNetwork final : public Network {
 
     LoopExecutor loop_;
     std::shared_ptr<Ticker> ticker_;
-    // A bundle is slow to read. By `verify` and `ca_path`, which only the operator names.
+    // A bundle is slow to read. By `verify`, `ca_path` and `ca_pem`.
     struct ClientContext {
         SslContextPtr context;
         std::string stamp;
     };
-    std::map<std::pair<bool, std::string>, ClientContext> client_contexts_;
+    std::map<std::tuple<bool, std::string, std::string>, ClientContext> client_contexts_;
     // Of the last connect_node().
     std::shared_ptr<const NodeTls> node_tls_;
     SslContextPtr node_context_;
@@ -297,11 +298,17 @@ Result<std::unique_ptr<Listener>> RealNetwork::listen_tcp(const std::string& add
 }
 
 Result<SSL_CTX*> RealNetwork::client_context(const TlsTarget& target) {
-    ClientContext& known = client_contexts_[{target.verify, target.ca_path}];
-    std::string stamp = stamp_of_cas(target.ca_path);
+    constexpr std::size_t kMostContexts = 256;  // a connection keeps its own alive
+    if (client_contexts_.size() >= kMostContexts) {
+        std::erase_if(client_contexts_,
+                      [](const auto& one) { return !std::get<2>(one.first).empty(); });
+    }
+    ClientContext& known = client_contexts_[{target.verify, target.ca_path, target.ca_pem}];
+    std::string stamp = target.ca_pem.empty() ? stamp_of_cas(target.ca_path) : "";
     // While the file is away, what it had stays in use.
     if (known.context == nullptr || (!stamp.empty() && known.stamp != stamp)) {
-        TRY_ASSIGN(known.context, make_client_context(target.verify, target.ca_path));
+        TRY_ASSIGN(known.context,
+                   make_client_context(target.verify, target.ca_path, target.ca_pem));
         known.stamp = std::move(stamp);
     }
     return known.context.get();

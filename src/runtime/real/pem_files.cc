@@ -58,8 +58,7 @@ Result<PemText> open_pem(const std::string& path) {
 }
 
 // At least one.
-Result<std::vector<PemCertificate>> read_certificates(const std::string& path) {
-    TRY_ASSIGN(const PemText pem, open_pem(path));
+Result<std::vector<PemCertificate>> certificates_in(const PemText& pem, const std::string& path) {
     ERR_clear_error();
     std::vector<PemCertificate> all;
     while (X509* const one = PEM_read_bio_X509_AUX(pem.get(), nullptr, nullptr, nullptr)) {
@@ -74,14 +73,19 @@ Result<std::vector<PemCertificate>> read_certificates(const std::string& path) {
     return all;
 }
 
-Result<void> trust_file(SSL_CTX* context, const std::string& path) {
-    TRY_ASSIGN(const auto all, read_certificates(path));
+Result<void> trust_all(SSL_CTX* context, const PemText& pem, const std::string& path) {
+    TRY_ASSIGN(const auto all, certificates_in(pem, path));
     for (const PemCertificate& one : all) {
         if (X509_STORE_add_cert(SSL_CTX_get_cert_store(context), one.get()) != 1) {
             return fail(Code::kInvalid, path + ": " + tls_error());
         }
     }
     return {};
+}
+
+Result<void> trust_file(SSL_CTX* context, const std::string& path) {
+    TRY_ASSIGN(const PemText pem, open_pem(path));
+    return trust_all(context, pem, path);
 }
 
 // Empty: there is none.
@@ -97,7 +101,8 @@ std::string system_bundle() {
 }  // namespace
 
 Result<void> use_chain_file(SSL_CTX* context, const std::string& path) {
-    TRY_ASSIGN(const auto chain, read_certificates(path));
+    TRY_ASSIGN(const PemText pem, open_pem(path));
+    TRY_ASSIGN(const auto chain, certificates_in(pem, path));
     bool is_taken = SSL_CTX_use_certificate(context, chain.front().get()) == 1;
     for (std::size_t i = 1; i < chain.size() && is_taken; ++i) {
         is_taken = SSL_CTX_add1_chain_cert(context, chain[i].get()) == 1;
@@ -116,11 +121,14 @@ Result<void> use_key_file(SSL_CTX* context, const std::string& path) {
     return {};
 }
 
-Result<void> trust_cas(SSL_CTX* context, const std::string& ca_path) {
-    if (!ca_path.empty()) {
+Result<void> trust_cas(SSL_CTX* context, const std::string& ca_path, const std::string& ca_pem) {
+    if (!ca_path.empty() || !ca_pem.empty()) {
         // Who names an intermediate CA means it, as with curl and Vault's own client.
         X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context), X509_V_FLAG_PARTIAL_CHAIN);
-        return trust_file(context, ca_path);
+        if (ca_pem.empty()) return trust_file(context, ca_path);
+        const PemText pem(BIO_new_mem_buf(ca_pem.data(), static_cast<int>(ca_pem.size())));
+        if (pem == nullptr) return fail(Code::kInvalid, "the CA: " + tls_error());
+        return trust_all(context, pem, "the CA");
     }
     if (const std::string bundle = system_bundle(); !bundle.empty()) {
         const auto trusted = trust_file(context, bundle);

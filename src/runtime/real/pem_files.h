@@ -14,8 +14,8 @@ namespace hamster::runtime::real {
 Result<void> use_chain_file(SSL_CTX* context, const std::string& path);
 Result<void> use_key_file(SSL_CTX* context, const std::string& path);
 
-// Makes a client trust the CAs in this file and no others; empty: those of the system.
-Result<void> trust_cas(SSL_CTX* context, const std::string& ca_path);
+// Makes a client trust the CAs in this file or this text, and no others; neither: the system's.
+Result<void> trust_cas(SSL_CTX* context, const std::string& ca_path, const std::string& ca_pem);
 // Changes when the file of these CAs is replaced.
 std::string stamp_of_cas(const std::string& ca_path);
 

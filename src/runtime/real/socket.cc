@@ -239,6 +239,11 @@ class PlainStream final : public SocketStream {
     }
     Task<void> shutdown() override { return shut_down_plain(connection_); }
     Connection& connection() const override { return *connection_; }
+    std::function<void()> closer() override {
+        return [weak = std::weak_ptr(connection_)] {
+            if (const ConnectionPtr connection = weak.lock()) connection->close();
+        };
+    }
     std::optional<LocalProcess> local_peer() const override {
         if (connection_->peer != kUnixPeer) return std::nullopt;
         ucred who{};

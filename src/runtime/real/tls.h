@@ -50,8 +50,9 @@ class RealTlsServer final : public TlsServer {
     SslContextPtr context_;  // guarded by mutex_
 };
 
-// Client settings, made once per (verify, ca_path).
-Result<SslContextPtr> make_client_context(bool verify, const std::string& ca_path);
+// Client settings, made once for each choice of CAs. As in TlsTarget.
+Result<SslContextPtr> make_client_context(bool verify, const std::string& ca_path,
+                                          const std::string& ca_pem = {});
 // For one connection to `server_name` (a DNS name or an address).
 Result<SslPtr> make_client(SSL_CTX* context, const std::string& server_name, bool verify);
 

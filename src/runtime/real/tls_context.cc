@@ -106,12 +106,13 @@ SslPtr RealTlsServer::accept() {
     return ssl;
 }
 
-Result<SslContextPtr> make_client_context(bool verify, const std::string& ca_path) {
+Result<SslContextPtr> make_client_context(bool verify, const std::string& ca_path,
+                                          const std::string& ca_pem) {
     ERR_clear_error();
     TRY_ASSIGN(SslContextPtr context, make_tls_context(TLS_client_method()));
     if (!verify) return context;
     SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, nullptr);
-    TRY(trust_cas(context.get(), ca_path));
+    TRY(trust_cas(context.get(), ca_path, ca_pem));
     return context;
 }
 

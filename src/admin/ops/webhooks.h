@@ -1,0 +1,135 @@
+// Admin operations on webhooks: the receivers to which buckets can send their events. No answer has
+// the whole URL, the token or the signing secret, except a secret that was just made.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "admin/operation.h"
+#include "admin/ops/target_status.h"
+
+namespace hamster::admin {
+
+// The buckets whose rules name a webhook.
+struct WebhookBuckets {
+    static constexpr std::size_t kMaxNames = 100;
+    std::uint64_t count = 0;
+    std::vector<std::string> first{};
+    Fields fields() { return {{"count", &count}, {"first", &first}}; }
+};
+
+struct WebhookInfo {
+    TargetStatus status{};
+    std::string arn{};
+    std::string dialect{};  // aws or minio
+    bool has_token = false;
+    bool is_signed = false;
+    bool has_ca = false;
+    std::string created{};
+    std::uint64_t delivered = 0;
+    std::optional<std::uint64_t> oldest_sequence{};  // of the first event that waits
+    WebhookBuckets buckets{};
+    Fields fields() {
+        return {flattened(&status),
+                {"arn", &arn},
+                {"dialect", &dialect},
+                {"has_token", &has_token},
+                {"is_signed", &is_signed},
+                {"has_ca", &has_ca},
+                {"created", &created},
+                {"delivered", &delivered},
+                {"oldest_sequence", &oldest_sequence, kOrNull},
+                {"buckets", &buckets}};
+    }
+};
+struct WebhookList {
+    std::vector<WebhookInfo> webhooks{};
+    Fields fields() { return {{"webhooks", &webhooks}}; }
+};
+runtime::Task<Result<WebhookList>> list_webhooks(Backend* node, Nothing request);
+
+// What is left out stays as it is; an empty text takes it away. A token does not follow the URL to
+// another server: it must be given again.
+struct WebhookRequest {
+    std::string name{};
+    std::optional<std::string> url{};             // a new webhook needs it
+    std::optional<std::string> dialect{};         // aws, as at first, or minio
+    std::optional<std::string> token{};           // for the header Authorization
+    std::optional<std::string> signing_secret{};  // whsec_ and base64
+    bool make_signing_secret = false;             // instead of that: the answer has a new one
+    std::optional<std::string> ca{};              // PEM; the wrong file may hold a key
+    Caller caller = nullptr;
+    Fields fields() {
+        return {{"name", &name, kRequired},
+                {"url", &url, kSecret, R"("url" is a text)"},
+                {"dialect", &dialect, kPlain, R"("dialect" is aws or minio)"},
+                {"token", &token, kSecret, R"("token" is a text)"},
+                {"signing_secret", &signing_secret, kSecret, R"("signing_secret" is a text)"},
+                {"make_signing_secret", &make_signing_secret},
+                {"ca", &ca, kSecret, R"("ca" is a text)"}};
+    }
+};
+struct SavedWebhook {
+    std::string name{};
+    std::string arn{};
+    std::string shown_url{};
+    std::optional<std::string> signing_secret{};  // if it was made now; it cannot be read again
+    Fields fields() {
+        return {{"name", &name},
+                {"arn", &arn},
+                {"shown_url", &shown_url},
+                {"signing_secret", &signing_secret, kSecret}};
+    }
+};
+runtime::Task<Result<SavedWebhook>> add_webhook(Backend* node, WebhookRequest request);
+runtime::Task<Result<SavedWebhook>> change_webhook(Backend* node, WebhookRequest request);
+
+struct WebhookName {
+    std::string name{};
+    Fields fields() { return {{"name", &name, kRequired}}; }
+};
+// A test that fails is an answer, too. After one that succeeds, what waits is sent at once.
+struct WebhookTest {
+    bool ok = false;
+    std::string node{};        // that has sent it
+    bool node_leads = false;   // events come from the leader
+    std::uint32_t status = 0;  // 0: no answer has come
+    std::string body{};        // the beginning of the answer; the receiver's text
+    std::string error{};       // empty if it is ok
+    std::uint64_t took_ms = 0;
+    Fields fields() {
+        return {{"ok", &ok},          {"node", &node},          {"node_leads", &node_leads},
+                {"status", &status},  {"body", &body, kSecret}, {"error", &error},
+                {"took_ms", &took_ms}};
+    }
+};
+runtime::Task<Result<WebhookTest>> test_webhook(Backend* node, WebhookName request);
+
+// One of the two.
+struct SkipRequest {
+    std::string name{};
+    std::optional<std::uint64_t> event{};  // its sequence; it must be the oldest one that waits
+    bool all = false;
+    Fields fields() {
+        return {{"name", &name, kRequired},
+                {"event", &event, kPlain, R"("event" is a number)"},
+                {"all", &all}};
+    }
+};
+struct SkippedEvents {
+    std::uint64_t skipped = 0;
+    std::uint64_t waiting = 0;  // afterwards
+    Fields fields() { return {{"skipped", &skipped}, {"waiting", &waiting}}; }
+};
+runtime::Task<Result<SkippedEvents>> skip_webhook_events(Backend* node, SkipRequest request);
+
+struct WebhookRemoval {
+    std::string name{};
+    bool force = false;  // although buckets name it, or events wait
+    Fields fields() { return {{"name", &name, kRequired}, {"force", &force}}; }
+};
+runtime::Task<Result<Nothing>> remove_webhook(Backend* node, WebhookRemoval request);
+
+}  // namespace hamster::admin
