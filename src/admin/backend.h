@@ -69,7 +69,8 @@ struct Backend {
     State state = State::kStarting;
     std::string waits_for;  // while it starts: for which other nodes, and why; empty: for none
     NodeFacts facts;
-    UsageSurvey usage;  // as node_status() has last found it
+    UsageSurvey usage;                // as node_status() has last found it
+    std::size_t waiting_readers = 0;  // calls of read_events() that wait for a record
     runtime::World* control = nullptr;
     base::Metrics* metrics = nullptr;
     const s3::NodeLimits* limits = nullptr;

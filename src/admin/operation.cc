@@ -15,6 +15,7 @@
 #include "admin/ops/chosen_pairs.h"
 #include "admin/ops/disk.h"
 #include "admin/ops/encryption.h"
+#include "admin/ops/events.h"
 #include "admin/ops/layout.h"
 #include "admin/ops/locks.h"
 #include "admin/ops/losses.h"
@@ -182,6 +183,14 @@ const Operation kOperations[] = {
         kChanges | kSocketOnly, release_bucket, "Let versions of a held bucket be deleted again"),
     row("AcceptTime", "POST /v1/time/accept", "admin:AcceptTime", kCluster, kChanges | kSocketOnly,
         accept_time, "Let locks count time that the clocks leapt over"),
+
+    // The feed
+    row("ReadEvents", "POST /v1/events", "admin:ReadEvents", kCluster,
+        kReads | kAfterStart | kLongAnswer, read_events,
+        "Read the records of all changes in their order, from a sequence on"),
+    row("SearchAudit", "POST /v1/audit", "admin:SearchAudit", kCluster,
+        kReads | kAfterStart | kLongAnswer, search_audit,
+        "Find out who changed what, and when; the newest first"),
 
     // Users and their keys
     row("ListUsers", "GET /v1/users", "admin:ListUsers", kCluster, kReads | kLongAnswer, list_users,

@@ -6,12 +6,12 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
 endif()
 hamster_room(base
     SOURCES address.cc assert.cc assignments.cc bytes.cc dates.cc encoding.cc hash.cc hash_baseline.cc ${hash_wide} ids.cc partitions.cc planted.cc
-            log.cc metrics.cc node_names.cc result.cc slice_memory.cc text.cc units.cc fmt_impl.cc)
+            log.cc metrics.cc moments.cc node_names.cc result.cc slice_memory.cc text.cc units.cc fmt_impl.cc)
 # What another binary may bring its own of comes alone: see partitions.h and planted.h.
 set_source_files_properties(partitions.cc planted.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 set_source_files_properties(fmt_impl.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 hamster_test(base
     SOURCES address_test.cc bytes_test.cc dates_test.cc encoding_test.cc hash_test.cc ids_test.cc log_test.cc
-            metrics_test.cc slice_memory_test.cc text_test.cc
+            metrics_test.cc moments_test.cc slice_memory_test.cc text_test.cc units_test.cc
     DEPS ext_rapidcheck)
 hamster_fuzz(base SOURCE encoding_fuzz.cc DEPS hamster_base)

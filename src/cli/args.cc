@@ -146,15 +146,23 @@ Result<Match> find_verb(std::span<const Verb> verbs, std::span<const std::string
     HAMSTER_ASSERT(!words.empty());
     std::size_t known = 0;  // words that some verbs begin with
     std::vector<std::string_view> next;
+    Match whole;
     for (const Verb& verb : verbs) {
         const std::vector<std::string_view> path = split_words(verb.path);
         const auto [end, typed] = std::ranges::mismatch(path, words);
         const auto common = static_cast<std::size_t>(end - path.begin());
-        if (end == path.end()) return Match{&verb, common};
+        if (end == path.end()) {
+            if (common > whole.words) whole = {&verb, common};
+            continue;
+        }
         if (common > known) next.clear();
         known = std::max(known, common);
         const bool is_new = std::ranges::find(next, *end) == next.end();
         if (common == known && is_new) next.push_back(*end);
+    }
+    const bool has_next_word = words.size() > known && !words[known].starts_with('-');
+    if (whole.words > known || (whole.verb != nullptr && whole.words == known && !has_next_word)) {
+        return whole;
     }
     const std::string guess =
         words.size() > known ? did_you_mean(words[known], next, "") : std::string();
@@ -162,8 +170,8 @@ Result<Match> find_verb(std::span<const Verb> verbs, std::span<const std::string
         return fail(Code::kInvalid, fmt::format("there is no `hamster {}`{}", words[0], guess));
     }
     return fail(Code::kInvalid,
-                fmt::format("`hamster {}` takes one of: {}{}", fmt::join(words.first(known), " "),
-                            fmt::join(next, " "), guess));
+                fmt::format("`hamster {}` takes {}one of: {}{}", fmt::join(words.first(known), " "),
+                            whole.words == known ? "flags, or " : "", fmt::join(next, " "), guess));
 }
 
 Result<Args> parse(const Verb& verb, std::span<const std::string> words) {

@@ -40,7 +40,7 @@ enum class Role : std::uint8_t {
 };
 
 struct Verb {
-    std::string_view path;      // "init", "user create"; none begins with another one
+    std::string_view path;  // "init", "user create". If others begin with it, it has no operands
     std::string_view operands;  // "NAME", space separated; all are required. "DIR...": or more
     std::string_view summary;   // one line
     std::span<const Flag> flags;
@@ -87,7 +87,7 @@ struct Match {
     std::size_t words = 0;  // of the command line, that named it
 };
 
-// The verb that `words` start with; the error says what was meant, if that can be guessed.
+// The longest verb that `words` start with; the error says what was meant, if that can be guessed.
 Result<Match> find_verb(std::span<const Verb> verbs, std::span<const std::string> words);
 
 // `words` are those after the verb. Errors are kInvalid and say what to type instead. A verb

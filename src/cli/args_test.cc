@@ -68,6 +68,23 @@ TEST(Args, MistakesAreNamedWithTheRemedy) {
     EXPECT_EQ(refusal(kVerbs[1], {"-data-dir", "a", "x", "y"}), "`y` is one word too many");
 }
 
+TEST(Args, AVerbMayHaveFlagsAndVerbsBelowIt) {
+    constexpr Verb kNested[] = {{"audit", "", "", kUserFlags, nullptr},
+                                {"audit verify", "DIR", "", kUserFlags, nullptr},
+                                {"audit export show", "", "", kUserFlags, nullptr}};
+    const auto found = [&kNested](const std::vector<std::string>& words) {
+        const auto match = find_verb(kNested, words);
+        return match ? std::string(match->verb->path) : match.error().context;
+    };
+    EXPECT_EQ(found({"audit"}), "audit");
+    EXPECT_EQ(found({"audit", "-key", "verify"}), "audit");
+    EXPECT_EQ(found({"audit", "verify", "files"}), "audit verify");
+    EXPECT_EQ(found({"audit", "export", "show"}), "audit export show");
+    EXPECT_EQ(found({"audit", "export", "-json"}), "`hamster audit export` takes one of: show");
+    EXPECT_EQ(found({"audit", "verfy"}),
+              "`hamster audit` takes flags, or one of: verify export: did you mean verify?");
+}
+
 TEST(Args, VerbsAreFoundByTheirWords) {
     auto match = find_verb(kVerbs, std::vector<std::string>{"user", "create", "bob"});
     ASSERT_TRUE(match.has_value());

@@ -54,10 +54,16 @@ std::string bash(std::span<const Verb> verbs) {
         "    esac\n"
         "    local words=\n"
         "    case \"${COMP_WORDS[*]:1:$((COMP_CWORD-1))}\" in\n";
-    for (const auto& [before, next] : tree(verbs)) {
+    for (auto [before, next] : tree(verbs)) {
+        const auto verb = std::ranges::find(verbs, before, &Verb::path);
+        if (verb != verbs.end()) next.push_back(join(dashed(*verb)));
         text += fmt::format("        '{}') words='{}' ;;\n", before, join(next));
     }
-    for (const Verb& verb : verbs) {
+    // The first pattern that fits counts, so a verb stands behind those below it.
+    std::vector<Verb> longest_first(verbs.begin(), verbs.end());
+    std::ranges::sort(longest_first, std::ranges::greater(),
+                      [](const Verb& verb) { return verb.path.size(); });
+    for (const Verb& verb : longest_first) {
         text +=
             fmt::format("        '{0}'|'{0} '*) words='{1}' ;;\n", verb.path, join(dashed(verb)));
     }

@@ -30,9 +30,24 @@ bool asks_for_help(std::span<const std::string> words) {
     return false;
 }
 
+// With the verbs below it, if it has some.
+std::string whole_help_of(const Verb& verb) {
+    std::string below;
+    for (const Verb& other : verbs()) {
+        if (!other.path.starts_with(fmt::format("{} ", verb.path))) continue;
+        below += fmt::format("  hamster {:<20} {}\n", other.path, other.summary);
+    }
+    return help_of(verb) + (below.empty() ? "" : "\nSee also:\n" + below);
+}
+
 int help(std::span<const std::string> words, Terminal& terminal) {
     if (words.empty() || words[0] == "help") {
         terminal.out << overview(verbs());
+        return kExitOk;
+    }
+    const auto match = find_verb(verbs(), words);
+    if (match) {
+        terminal.out << whole_help_of(*match->verb);
         return kExitOk;
     }
     // Of a group such as `user`: every verb in it.
@@ -44,11 +59,7 @@ int help(std::span<const std::string> words, Terminal& terminal) {
             is_group = true;
         }
     }
-    if (is_group) return kExitOk;
-    const auto match = find_verb(verbs(), words);
-    if (!match) return usage_error(terminal, match.error(), "hamster help");
-    terminal.out << help_of(*match->verb);
-    return kExitOk;
+    return is_group ? kExitOk : usage_error(terminal, match.error(), "hamster help");
 }
 
 // `server` has only the flags of MinIO, while our messages name those of `serve`.
@@ -123,7 +134,7 @@ int run(const std::vector<std::string>& words, Terminal& terminal) {
     if (!match) return usage_error(terminal, match.error(), "hamster help");
     const auto rest = all.subspan(match->words);
     if (asks_for_help(rest)) {
-        terminal.out << help_of(*match->verb);
+        terminal.out << whole_help_of(*match->verb);
         return kExitOk;
     }
     const Verb& verb = *match->verb;

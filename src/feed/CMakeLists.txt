@@ -1,4 +1,5 @@
 hamster_room(feed
     SOURCES
         context.cc node_stream.cc readers.cc target_secrets.cc
+        record_filter.cc record_json.cc record_names.cc search.cc
     DEPS hamster_s3 hamster_http ext_boost_json)

@@ -115,6 +115,8 @@ std::vector<Verb> all_verbs() {
         {"/v1/retention", R"({"bucket":"bucket7"})"},
         {"/v1/retention/hold", R"({"bucket":"bucket7"})"},
         {"/v1/retention/release", R"({"bucket":"bucket7","rollbacks":0})"},
+        {"/v1/events", R"({"bucket":"bucket7"})"},
+        {"/v1/audit", R"({"user":"u7","since":"1d"})"},
         {"/v1/time/accept", R"({"time":"2020-01-01T00:00:00Z"})"},
         {"/v1/objects/unsafe", R"({"at_risk":true})"},
         {"/v1/losses", "{}"},

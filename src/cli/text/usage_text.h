@@ -1,4 +1,4 @@
-// Usage and quotas as people read them, and the sizes that they type. Pure.
+// Usage and quotas as people read them. Pure.
 #pragma once
 
 #include <cstdint>
@@ -7,12 +7,8 @@
 #include <vector>
 
 #include "admin/ops/usage.h"
-#include "base/result.h"
 
 namespace hamster::cli {
-
-// 4096, 500GiB, 1.5T. K, M, G, T, P and KiB to PiB count by 1024; kB, MB, GB, TB and PB by 1000.
-Result<std::uint64_t> parse_bytes(std::string_view text);
 
 // `state`: as in admin::UsagePage.
 std::string usage_text(std::string_view state, const std::vector<admin::UsageRow>& buckets,

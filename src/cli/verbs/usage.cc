@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/encoding.h"
+#include "base/units.h"
 #include "cli/control_client.h"
 #include "cli/text/usage_text.h"
 #include "cli/verbs.h"
@@ -104,11 +105,12 @@ struct LimitFlag {
     Result<std::uint64_t> (*parse)(std::string_view);
 };
 constexpr LimitFlag kLimitFlags[] = {
-    {"bytes", "bytes", &admin::QuotaLimits::bytes, parse_bytes},
+    {"bytes", "bytes", &admin::QuotaLimits::bytes, base::parse_bytes},
     {"objects", "objects", &admin::QuotaLimits::objects, parse_quota_count},
     {"requests-per-second", "requests_per_second", &admin::QuotaLimits::requests_per_second,
      parse_quota_count},
-    {"bytes-per-second", "bytes_per_second", &admin::QuotaLimits::bytes_per_second, parse_bytes},
+    {"bytes-per-second", "bytes_per_second", &admin::QuotaLimits::bytes_per_second,
+     base::parse_bytes},
 };
 
 Result<admin::QuotaChange> quota_change(const Args& args, const char* of) {

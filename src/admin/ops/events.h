@@ -1,0 +1,218 @@
+// Admin operations that read the feed: in order for programs, and by a search for auditors. Both
+// are linearizable on any node, look at a bounded number of records, and say where to go on.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "admin/operation.h"
+
+namespace hamster::meta {
+class View;
+}
+namespace hamster::proto {
+class FeedHead;
+}
+
+namespace hamster::admin {
+
+// kPrecondition, with words for people, if the cluster is below the level of the feed.
+Result<proto::FeedHead> needs_feed(const meta::View& view);
+
+// The form of feed/record_json.h, and `chain`.
+struct Record {
+    using Text = std::optional<std::string>;
+    std::uint64_t sequence = 0;
+    std::string time{};
+    std::string kind{};
+    std::string cause{};
+    Text operation{};
+    Text via{};
+    Text user{};
+    Text user_id{};
+    Text access_key{};
+    Text client{};
+    Text request_id{};
+    Text bucket{};
+    Text key{};
+    Text version_id{};
+    Text bucket_id{};
+    std::optional<std::uint64_t> size{};
+    Text etag{};
+    Text retention{};
+    Text retain_until{};
+    Text legal_hold{};
+    Text made{};
+    Text replaced{};
+    std::optional<bool> bypassed_governance{};
+    Text restored_version_id{};
+    Text subject{};
+    Text value{};
+    std::optional<bool> is_removed{};
+    Text proxy{};
+    Text details{};
+    Text error{};
+    std::optional<std::uint64_t> count{};
+    std::string chain{};
+    Fields fields() {
+        return {{"sequence", &sequence},
+                {"time", &time},
+                {"kind", &kind},
+                {"cause", &cause},
+                {"operation", &operation},
+                {"via", &via},
+                {"user", &user},
+                {"user_id", &user_id},
+                {"access_key", &access_key},
+                {"client", &client},
+                {"request_id", &request_id},
+                {"bucket", &bucket},
+                {"key", &key},
+                {"version_id", &version_id},
+                {"bucket_id", &bucket_id},
+                {"size", &size},
+                {"etag", &etag},
+                {"retention", &retention},
+                {"retain_until", &retain_until},
+                {"legal_hold", &legal_hold},
+                {"made", &made},
+                {"replaced", &replaced},
+                {"bypassed_governance", &bypassed_governance},
+                {"restored_version_id", &restored_version_id},
+                {"subject", &subject},
+                {"value", &value},
+                {"is_removed", &is_removed},
+                {"proxy", &proxy},
+                {"details", &details},
+                {"error", &error},
+                {"count", &count},
+                {"chain", &chain}};
+    }
+};
+
+// What the feed holds.
+struct FeedExtent {
+    std::uint64_t records = 0;
+    std::uint64_t first_sequence = 0;  // these two are 0 if it is empty
+    std::uint64_t last_sequence = 0;
+    std::optional<std::string> oldest{};  // the time of the first record
+    bool has_dropped = false;             // there were older records
+    std::uint64_t bytes = 0;
+    std::uint64_t max_bytes = 0;
+    std::uint64_t max_age_seconds = 0;
+    Fields fields() {
+        return {{"records", &records},
+                {"first_sequence", &first_sequence},
+                {"last_sequence", &last_sequence},
+                {"oldest", &oldest, kOrNull},
+                {"has_dropped", &has_dropped},
+                {"bytes", &bytes},
+                {"max_bytes", &max_bytes},
+                {"max_age_seconds", &max_age_seconds}};
+    }
+};
+// A few reads. Errors as needs_feed().
+Result<FeedExtent> feed_extent(const meta::View& view);
+
+inline constexpr std::uint64_t kMaxRecordsInAnswer = 1000;
+inline constexpr std::uint64_t kMaxEventWaitSeconds = 20;  // below kConnectionDeadline
+
+// A value of the wrong type is refused in these requests: to ignore it would answer another
+// question.
+struct EventsRequest {
+    std::uint64_t from = 0;  // the first sequence that is wanted; 0: the oldest record
+    bool from_now = false;   // only what happens after this request
+    std::string bucket{};
+    std::uint64_t limit = kMaxRecordsInAnswer;
+    std::uint64_t wait_seconds = 0;  // for a record, if there is none yet
+    // Without it a break is an error, so that a program that knows of none cannot read past one.
+    bool report_breaks = false;
+    Fields fields() {
+        return {{"from", &from, kPlain, R"("from" is a number: the "next" of the last answer)"},
+                {"from_now", &from_now, kPlain, R"("from_now" is true or false)"},
+                {"bucket", &bucket, kPlain, R"("bucket" is a text)"},
+                {"limit", &limit, kPlain, R"("limit" is a number)"},
+                {"wait_seconds", &wait_seconds, kPlain, R"("wait_seconds" is a whole number)"},
+                {"report_breaks", &report_breaks, kPlain, R"("report_breaks" is true or false)"}};
+    }
+};
+// Why a reader cannot simply go on from its position.
+struct FeedBreak {
+    std::string reason{};      // gap, recovered, ahead or unreadable
+    std::uint64_t missed = 0;  // records that the reader does not get
+    // After a recovery: the records that it has seen from this sequence on were undone.
+    std::optional<std::uint64_t> undone_from{};
+    std::string message{};
+    Fields fields() {
+        return {{"reason", &reason},
+                {"missed", &missed},
+                {"undone_from", &undone_from},
+                {"message", &message}};
+    }
+};
+struct Events {
+    std::vector<Record> records{};      // oldest first
+    std::uint64_t next = 0;             // the `from` of the next request
+    bool more = false;                  // the feed goes on there already
+    std::optional<FeedBreak> broken{};  // then there are no records, and `next` is behind the break
+    Fields fields() {
+        return {{"records", &records}, {"next", &next}, {"more", &more}, {"break", &broken}};
+    }
+};
+runtime::Task<Result<Events>> read_events(Backend* node, EventsRequest request);
+
+// A record must fit all that is not empty.
+struct AuditRequest {
+    std::string user{};
+    std::string access_key{};
+    std::string bucket{};
+    std::string key{};
+    std::string prefix{};
+    std::string version_id{};
+    std::vector<std::string> kinds{};  // one of these kinds, or groups of kinds
+    std::string subject{};
+    std::string cause{};
+    std::string operation{};
+    std::string since{};  // these two as base::parse_moment() reads them
+    std::string until{};  // before this moment; a day without a time counts as a whole
+    std::uint64_t limit = 100;
+    std::optional<std::uint64_t> before{};  // the `next` of the last answer
+    Fields fields() {
+        return {{"user", &user, kPlain, R"("user" is a text)"},
+                {"access_key", &access_key, kPlain, R"("access_key" is a text)"},
+                {"bucket", &bucket, kPlain, R"("bucket" is a text)"},
+                {"key", &key, kPlain, R"("key" is a text)"},
+                {"prefix", &prefix, kPlain, R"("prefix" is a text)"},
+                {"version_id", &version_id, kPlain, R"("version_id" is a text)"},
+                {"kinds", &kinds, kPlain, R"("kinds" is a list of texts)"},
+                {"subject", &subject, kPlain, R"("subject" is a text)"},
+                {"cause", &cause, kPlain, R"("cause" is a text)"},
+                {"operation", &operation, kPlain, R"("operation" is a text)"},
+                {"since", &since, kPlain, R"("since" is a text)"},
+                {"until", &until, kPlain, R"("until" is a text)"},
+                {"limit", &limit, kPlain, R"("limit" is a number)"},
+                {"before", &before, kPlain, R"("before" is the "next" of the last answer)"}};
+    }
+};
+struct AuditPage {
+    std::vector<Record> records{};  // newest first
+    // Null: the search is at its end. A page without records may have one too.
+    std::optional<std::uint64_t> next{};
+    std::optional<std::string> reached{};  // with `next`: the time back to which it has looked
+    std::uint64_t unreadable = 0;          // damaged records that it has passed
+    // The moments that the request has named. Send these for the next page.
+    std::optional<std::string> since{};
+    std::optional<std::string> until{};
+    FeedExtent feed{};
+    Fields fields() {
+        return {{"records", &records}, {"next", &next, kOrNull},
+                {"reached", &reached}, {"unreadable", &unreadable},
+                {"since", &since},     {"until", &until},
+                {"feed", &feed}};
+    }
+};
+runtime::Task<Result<AuditPage>> search_audit(Backend* node, AuditRequest request);
+
+}  // namespace hamster::admin

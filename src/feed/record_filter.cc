@@ -1,0 +1,159 @@
+#include "feed/record_filter.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <boost/json/parse.hpp>
+#include <initializer_list>
+
+#include "access/letters.h"
+#include "feed/record_names.h"
+
+namespace hamster::feed {
+
+namespace {
+
+using proto::FeedRecord;
+
+bool is_of_kind(const FeedRecord& record, std::initializer_list<FeedRecord::Kind> kinds) {
+    return std::ranges::find(kinds, record.kind()) != kinds.end();
+}
+
+bool is_of_setting(const FeedRecord& record, std::initializer_list<std::string_view> names) {
+    return record.kind() == FeedRecord::BUCKET_SETTING &&
+           std::ranges::find(names, record.subject()) != names.end();
+}
+
+bool is_of_policy_holder(const FeedRecord& record) {
+    return is_of_kind(record, {FeedRecord::USER, FeedRecord::GROUP, FeedRecord::ROLE});
+}
+
+bool is_policy_operation(std::string_view operation) {
+    return operation.contains("Policy") || operation.contains("PermissionsBoundary");
+}
+
+// The `key` of a restore is a prefix.
+bool is_about_object(const FeedRecord& record) {
+    return !record.key().empty() && record.kind() != FeedRecord::RESTORE;
+}
+
+bool is_about_bucket(const FeedRecord& record) {
+    return !record.bucket().empty() && !is_about_object(record);
+}
+
+bool is_about_deleting(const FeedRecord& record) {
+    return is_of_kind(record, {FeedRecord::OBJECT_DELETED, FeedRecord::MARKER_PUT,
+                               FeedRecord::MARKER_DELETED, FeedRecord::BUCKET_DELETED});
+}
+
+bool is_about_lock(const FeedRecord& record) {
+    return is_of_kind(record, {FeedRecord::RETENTION, FeedRecord::LEGAL_HOLD}) ||
+           is_of_setting(record, {"object-lock"}) || record.bypassed_governance() ||
+           record.operation() == "ReleaseBucket" || record.operation() == "AcceptTime";
+}
+
+bool is_about_policy(const FeedRecord& record) {
+    return record.kind() == FeedRecord::POLICY || is_of_setting(record, {"policy"}) ||
+           (is_of_policy_holder(record) && is_policy_operation(record.operation()));
+}
+
+bool is_about_access(const FeedRecord& record) {
+    return is_of_policy_holder(record) ||
+           is_of_kind(record, {FeedRecord::KEY, FeedRecord::POLICY, FeedRecord::PROVIDER,
+                               FeedRecord::SESSION, FeedRecord::OBJECT_ACL}) ||
+           is_of_setting(record, {"policy", "acl", "public-access", "ownership"});
+}
+
+struct KindGroup {
+    std::string_view name;
+    bool (*has)(const FeedRecord&);
+};
+constexpr KindGroup kKindGroups[] = {
+    {"object", is_about_object}, {"delete", is_about_deleting}, {"lock", is_about_lock},
+    {"bucket", is_about_bucket}, {"policy", is_about_policy},   {"access", is_about_access},
+};
+
+bool fits_exactly(std::string_view wanted, std::string_view text) {
+    return wanted.empty() || wanted == text;
+}
+
+bool fits_in_any_case(std::string_view wanted, std::string_view text) {
+    return wanted.empty() || access::same_ignoring_case(wanted, text);
+}
+
+}  // namespace
+
+Result<KindChoice> KindChoice::of(std::span<const std::string> names) {
+    KindChoice choice;
+    for (const std::string& name : names) {
+        const auto* const group = std::ranges::find(kKindGroups, name, &KindGroup::name);
+        if (group != std::end(kKindGroups)) {
+            choice.groups_.push_back(group->has);
+            continue;
+        }
+        const auto kind = kind_named(name);
+        if (!kind) {
+            return fail(Code::kInvalid,
+                        fmt::format("there is no such kind. The groups are: {}. The kinds are: {}",
+                                    fmt::join(names_of_groups(), " "),
+                                    fmt::join(names_of_kinds_in_feed(), " ")));
+        }
+        if (!is_in_feed(*kind)) {
+            return fail(Code::kInvalid,
+                        "refused requests, sign-ins and reads change nothing, so they are not in "
+                        "the feed. They are in the files of `hamster audit export`");
+        }
+        choice.kinds_.push_back(*kind);
+    }
+    return choice;
+}
+
+std::vector<std::string_view> KindChoice::names_of_groups() {
+    std::vector<std::string_view> names;
+    names.reserve(std::size(kKindGroups));
+    for (const KindGroup& group : kKindGroups) names.push_back(group.name);
+    return names;
+}
+
+bool KindChoice::has(const FeedRecord& record) const {
+    if (kinds_.empty() && groups_.empty()) return true;
+    return std::ranges::find(kinds_, record.kind()) != kinds_.end() ||
+           std::ranges::any_of(groups_, [&record](const auto has) { return has(record); });
+}
+
+bool RecordFilter::passes(const FeedRecord& record) const {
+    const bool fits =
+        fits_exactly(bucket, record.bucket()) && fits_exactly(key, record.key()) &&
+        record.key().starts_with(prefix) && fits_exactly(version_id, record.version_id()) &&
+        fits_exactly(access_key, record.access_key()) && fits_in_any_case(user, record.user()) &&
+        fits_in_any_case(operation, record.operation()) && (!cause || *cause == record.cause()) &&
+        kinds.has(record);
+    if (!fits || fits_in_any_case(subject, record.subject())) return fits;
+    return is_of_policy_holder(record) &&
+           fits_in_any_case(subject, policy_in_details(record.operation(), record.details()));
+}
+
+std::string_view RecordFilter::telltale() const {
+    for (const std::string* text : {&key, &version_id, &access_key, &prefix}) {
+        if (!text->empty()) return *text;
+    }
+    return bucket;
+}
+
+std::string policy_in_details(std::string_view operation, std::string_view details) {
+    if (!is_policy_operation(operation)) return {};
+    boost::system::error_code ignored;
+    const boost::json::value json = boost::json::parse(details, ignored);
+    if (!json.is_object()) return {};
+    // The names of IAM's parameters, and that of the admin API.
+    for (const char* name : {"PolicyArn", "PermissionsBoundary", "PolicyName", "name"}) {
+        const boost::json::value* const given = json.get_object().if_contains(name);
+        if (given == nullptr || !given->is_string()) continue;
+        const std::string_view text = given->get_string();
+        return std::string(text.substr(text.rfind('/') + 1));
+    }
+    return {};
+}
+
+}  // namespace hamster::feed

@@ -1,0 +1,53 @@
+// Which records of the feed a reader wants. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "proto/records.pb.h"
+
+namespace hamster::feed {
+
+// Some kinds of records, and groups of them as auditors ask for them.
+class KindChoice {
+  public:
+    // kInvalid says which names there are. No names: all records.
+    static Result<KindChoice> of(std::span<const std::string> names);
+    static std::vector<std::string_view> names_of_groups();
+
+    [[nodiscard]] bool has(const proto::FeedRecord& record) const;
+
+  private:
+    std::vector<proto::FeedRecord::Kind> kinds_;
+    std::vector<bool (*)(const proto::FeedRecord&)> groups_;
+};
+
+// A record must fit all that is not empty.
+struct RecordFilter {
+    // These three in any case of letters, as names in IAM.
+    std::string user = {};
+    std::string subject = {};  // or the policy that the record gives or takes away
+    std::string operation = {};
+    std::string access_key = {};
+    std::string bucket = {};
+    std::string key = {};
+    std::string prefix = {};
+    std::string version_id = {};  // its 16 bytes
+    std::optional<proto::Cause> cause = {};
+    KindChoice kinds = {};
+
+    [[nodiscard]] bool passes(const proto::FeedRecord& record) const;
+    // Bytes that each record has which passes; may be empty.
+    [[nodiscard]] std::string_view telltale() const;
+};
+
+// The name of the policy that a user, a group or a role got or lost, from the `details` of its
+// record. Empty: the operation was about something else.
+std::string policy_in_details(std::string_view operation, std::string_view details);
+
+}  // namespace hamster::feed

@@ -1,0 +1,29 @@
+// The names that people and JSON use for the enums of a record, in both directions. A released name
+// never changes: exported files hold it. Pure.
+#pragma once
+
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "proto/records.pb.h"
+
+namespace hamster::feed {
+
+// Empty: the value means "none", or this release does not know it.
+std::string_view name_of(proto::FeedRecord::Kind kind);
+std::string_view name_of(proto::Cause cause);
+std::string_view name_of(proto::RetentionMode mode);
+std::string_view name_of(proto::LegalHold hold);
+
+std::optional<proto::FeedRecord::Kind> kind_named(std::string_view name);
+std::optional<proto::Cause> cause_named(std::string_view name);
+std::optional<proto::RetentionMode> retention_named(std::string_view name);
+std::optional<proto::LegalHold> hold_named(std::string_view name);
+
+// False: only the stream of a node has records of this kind.
+inline bool is_in_feed(proto::FeedRecord::Kind kind) { return kind < proto::FeedRecord::REFUSED; }
+std::vector<std::string_view> names_of_kinds_in_feed();
+std::vector<std::string_view> names_of_causes();
+
+}  // namespace hamster::feed
