@@ -9,6 +9,7 @@ hamster_room(cli
         verbs/config.cc verbs/health.cc text/man_page.cc
         metrics/chart.cc metrics/figures.cc metrics/metrics_text.cc metrics/overview.cc
         metrics/overview_text.cc metrics/screen.cc verbs/metrics.cc verbs/top.cc
+        pipe.cc text/record_text.cc verbs/audit.cc verbs/events.cc
         remote/diagnosis.cc remote/endpoint.cc remote/guarded_output.cc
         text/alarm_text.cc text/csv_text.cc text/durability_text.cc
         text/first_commands.cc text/layout_text.cc text/level_text.cc
@@ -28,5 +29,5 @@ hamster_test(cli
         remote/diagnosis_test.cc remote/endpoint_test.cc remote/guarded_output_test.cc
         text/alarm_text_test.cc text/csv_text_test.cc text/durability_text_test.cc
         text/first_commands_test.cc text/layout_text_test.cc text/level_text_test.cc
-        text/shown_text_test.cc text/usage_text_test.cc
+        text/record_text_test.cc text/shown_text_test.cc text/usage_text_test.cc
         verbs/bench_test.cc)

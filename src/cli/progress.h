@@ -34,6 +34,11 @@ class ProgressLine {
         }
         shown_ = text;
     }
+    // Makes room for other output.
+    void clear() {
+        if (is_terminal_ && !shown_.empty()) show("");
+    }
+    [[nodiscard]] bool is_on_terminal() const { return is_terminal_; }
     void end() {
         if (is_terminal_ && !shown_.empty()) terminal_->err << "\n";
     }

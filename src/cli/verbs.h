@@ -33,10 +33,12 @@ std::span<const Flag> serve_flags();
 
 std::span<const Verb> about_verbs();
 std::span<const Verb> access_verbs();
+std::span<const Verb> audit_verbs();
 std::span<const Verb> backup_verbs();
 std::span<const Verb> bench_verbs();
 std::span<const Verb> config_verbs();
 std::span<const Verb> encrypt_verbs();
+std::span<const Verb> events_verbs();
 std::span<const Verb> health_verbs();
 std::span<const Verb> kms_verbs();
 std::span<const Verb> layout_verbs();

@@ -3,3 +3,6 @@ hamster_room(feed
         context.cc node_stream.cc readers.cc target_secrets.cc
         record_filter.cc record_json.cc record_names.cc search.cc
     DEPS hamster_s3 hamster_http ext_boost_json)
+hamster_test(feed
+    SOURCES
+        record_json_test.cc search_test.cc)

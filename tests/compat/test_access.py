@@ -151,6 +151,8 @@ def test_what_holds_for_all_buckets(run, hamster, tmp_path):
         "default-object-ownership": "BucketOwnerEnforced",
         "block-public-access": "off",
         "max-retention": "off",
+        "feed-size": "256MiB",
+        "feed-age": "90d",
     }
     rc, said = run(
         os.path.abspath(BINARY),

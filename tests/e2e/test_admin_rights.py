@@ -205,6 +205,7 @@ def test_what_can_lose_data_is_refused_for_root(site, table):
         ("cluster/remove", '{"node": "gone", "lost": false, "l\\u006fst": true}'),
         ("master-keys/rotate", '{"name": "gone", "lost": true}'),
         ("settings/set", '{"name": "max-retention", "value": "1d"}'),
+        ("settings/set", '{"name": "feed-age", "value": "1d", "agreed": true}'),
         ("cluster/profile", '{"profile": "1+0"}'),
     ]:
         assert is_denied(site.send(ROOT_KEY, f"POST /v1/{route}", body), "-data-dir"), body

@@ -26,4 +26,5 @@ def test_settings_from_two_nodes_are_both_kept(tmp_path):
         for owner, block in [("ObjectWriter", "on"), ("BucketOwnerEnforced", "off")] * 5:
             wanted = {"default-object-ownership": owner, "block-public-access": block}
             assert list(pool.map(change, nodes, [start] * 2, wanted, wanted.values())) == [200] * 2
-            assert nodes[0].json("settings", "show") == wanted | {"max-retention": "off"}
+            others = {"max-retention": "off", "feed-size": "256MiB", "feed-age": "90d"}
+            assert nodes[0].json("settings", "show") == wanted | others

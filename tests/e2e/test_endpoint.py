@@ -52,6 +52,8 @@ SCRIPT = {
     "settings set block-public-access on": 0,
     "settings show": 0,
     "retention report records -csv": 0,
+    "audit -user nobody": 0,
+    "events -bucket absent": 0,
     "objects": 0,
     "token": 0,
     "can-stop -node n1": 1,

@@ -96,6 +96,9 @@ def test_names_wait_until_every_member_can_dial_them(tmp_path, own_ports):
         assert node.members()[name]["address"] == node.listen
         joined = newcomer.verb("join", "-listen", f"new.localhost:{newcomer.listen_port}", "-token", node.token())
         assert joined.returncode == 1 and "needs level 10" in joined.stderr
+        for words in (["events", "-follow"], ["audit"], ["settings", "set", "feed-age", "1y"]):
+            assert "not upgraded yet" in node.verb(*words).stderr, words
+        assert node.status()["feed"] is None
         assert node.verb("hold-level", "-off").returncode == 0
         wait_for("its name", lambda: node.members()[name]["address"] == f"old.localhost:{PORTS[0]}")
     finally:

@@ -2,6 +2,7 @@
 
 #include "admin/backend.h"
 #include "admin/ops/status.h"
+#include "base/dates.h"
 
 namespace hamster::admin {
 
@@ -24,6 +25,17 @@ struct StatusGauges::Gauges {
                               "Time that the clocks leapt over, and that locks do not count")),
           held(m.gauge("hamster_held_buckets",
                        "Buckets with object lock that wait for `hamster retention release`")),
+          feed_first(m.gauge("hamster_feed_first_sequence",
+                             "Sequence of the oldest record in the feed; 0: it is empty")),
+          feed_last(m.gauge("hamster_feed_last_sequence",
+                            "Sequence of the newest record in the feed; 0: it is empty")),
+          feed_records(m.gauge("hamster_feed_records", "Records in the feed")),
+          feed_bytes(m.gauge("hamster_feed_bytes", "Bytes of the feed")),
+          feed_max_bytes(m.gauge("hamster_feed_max_bytes",
+                                 "The setting feed-size: beyond it the oldest records go")),
+          feed_oldest(m.gauge(
+              "hamster_feed_oldest_seconds",
+              "Time of the oldest record in the feed, in seconds since 1970; 0: it is empty")),
           backup_time(m.gauge("hamster_metadata_backup_seconds",
                               "Time of the newest backup of the metadata, in seconds since 1970; "
                               "0: none is known")),
@@ -47,6 +59,12 @@ struct StatusGauges::Gauges {
     base::Gauge& contradictions;
     base::Gauge& lock_behind;
     base::Gauge& held;
+    base::Gauge& feed_first;
+    base::Gauge& feed_last;
+    base::Gauge& feed_records;
+    base::Gauge& feed_bytes;
+    base::Gauge& feed_max_bytes;
+    base::Gauge& feed_oldest;
     base::Gauge& backup_time;
     base::Gauge& backup_outdated;
     base::Gauge& certificate_end;
@@ -90,6 +108,14 @@ Task<void> StatusGauges::read_status() {
     gauges_->contradictions.set(as_gauge(status->contradictions.count));
     gauges_->lock_behind.set(as_gauge(status->lock_seconds_behind));
     gauges_->held.set(as_gauge(status->held_buckets.count));
+    const FeedExtent feed = status->feed.value_or(FeedExtent());
+    gauges_->feed_first.set(as_gauge(feed.first_sequence));
+    gauges_->feed_last.set(as_gauge(feed.last_sequence));
+    gauges_->feed_records.set(as_gauge(feed.records));
+    gauges_->feed_bytes.set(as_gauge(feed.bytes));
+    gauges_->feed_max_bytes.set(as_gauge(feed.max_bytes));
+    gauges_->feed_oldest.set(
+        as_gauge(base::parse_date(feed.oldest.value_or("")).value_or(0) / 1000));
     const meta::View view = node_->metadata->here();
     const proto::BackupState backup = view.backup_state().value_or(proto::BackupState());
     gauges_->backup_time.set(as_gauge(backup.newest().state_ms() / 1000));

@@ -35,11 +35,11 @@ Result<feed::SearchLimits> limits_for_records(std::uint64_t limit) {
     return feed::SearchLimits{.found = std::min(limit, kMaxRecordsInAnswer)};
 }
 
-Result<std::vector<Record>> records_in_answer(const feed::FoundRecords& found) {
-    std::vector<Record> records;
+Result<std::vector<AuditRecord>> records_in_answer(const feed::FoundRecords& found) {
+    std::vector<AuditRecord> records;
     records.reserve(found.entries.size());
     for (const meta::FeedEntry& entry : found.entries) {
-        TRY_ASSIGN(Record record, from_json<Record>(feed::record_json(entry.record)));
+        TRY_ASSIGN(AuditRecord record, from_json<AuditRecord>(feed::record_json(entry.record)));
         record.chain = base::hex_encode(base::as_bytes(entry.row.chain()));
         records.push_back(std::move(record));
     }
@@ -102,6 +102,10 @@ Result<Events> events_in(const meta::View& view, const EventsRequest& request) {
     Events events{.next = found.stopped_at.value_or(head.next()),
                   .more = found.stopped_at.has_value()};
     TRY_ASSIGN(events.records, records_in_answer(found));
+    if (!request.bucket.empty()) {
+        TRY_ASSIGN(const auto bucket, view.bucket(request.bucket));
+        events.bucket_exists = bucket.has_value();
+    }
     if (found.is_unreadable && found.entries.empty()) {
         events.broken = {.reason = "unreadable",
                          .missed = 1,
@@ -202,6 +206,11 @@ Result<AuditPage> audit_page_in(const meta::View& view, const AuditRequest& requ
         TRY_ASSIGN(page.reached, time_of_record_at(view, *found.stopped_at + 1));
     }
     TRY_ASSIGN(page.feed, feed_extent(view));
+    TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
+    for (const proto::Recovery& recovery : recoveries.all()) {
+        if (recovery.feed_next() < among.from) continue;
+        page.recoveries.push_back(base::iso8601(recovery.at_ms()));
+    }
     return page;
 }
 

@@ -22,7 +22,7 @@ namespace hamster::admin {
 Result<proto::FeedHead> needs_feed(const meta::View& view);
 
 // The form of feed/record_json.h, and `chain`.
-struct Record {
+struct AuditRecord {
     using Text = std::optional<std::string>;
     std::uint64_t sequence = 0;
     std::string time{};
@@ -153,12 +153,17 @@ struct FeedBreak {
     }
 };
 struct Events {
-    std::vector<Record> records{};      // oldest first
-    std::uint64_t next = 0;             // the `from` of the next request
-    bool more = false;                  // the feed goes on there already
+    std::vector<AuditRecord> records{};  // oldest first
+    std::uint64_t next = 0;              // the `from` of the next request
+    bool more = false;                   // the feed goes on there already
     std::optional<FeedBreak> broken{};  // then there are no records, and `next` is behind the break
+    std::optional<bool> bucket_exists{};  // if the request names one
     Fields fields() {
-        return {{"records", &records}, {"next", &next}, {"more", &more}, {"break", &broken}};
+        return {{"records", &records},
+                {"next", &next},
+                {"more", &more},
+                {"break", &broken},
+                {"bucket_exists", &bucket_exists}};
     }
 };
 runtime::Task<Result<Events>> read_events(Backend* node, EventsRequest request);
@@ -197,7 +202,7 @@ struct AuditRequest {
     }
 };
 struct AuditPage {
-    std::vector<Record> records{};  // newest first
+    std::vector<AuditRecord> records{};  // newest first
     // Null: the search is at its end. A page without records may have one too.
     std::optional<std::uint64_t> next{};
     std::optional<std::string> reached{};  // with `next`: the time back to which it has looked
@@ -206,11 +211,12 @@ struct AuditPage {
     std::optional<std::string> since{};
     std::optional<std::string> until{};
     FeedExtent feed{};
+    std::vector<std::string> recoveries{};  // their times: records just before them may be missing
     Fields fields() {
         return {{"records", &records}, {"next", &next, kOrNull},
                 {"reached", &reached}, {"unreadable", &unreadable},
                 {"since", &since},     {"until", &until},
-                {"feed", &feed}};
+                {"feed", &feed},       {"recoveries", &recoveries}};
     }
 };
 runtime::Task<Result<AuditPage>> search_audit(Backend* node, AuditRequest request);

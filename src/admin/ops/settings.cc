@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "admin/backend.h"
+#include "admin/ops/feed_settings.h"
 #include "meta/schema/retention_limit.h"
 #include "s3/ops/bucket/bucket_ownership.h"
 
@@ -34,7 +35,9 @@ Task<Result<Settings>> shown_settings(Backend* node, meta::View view,
     const bool has_limit = settings.has_max_retention();
     Settings shown{.ownership = std::string(s3::ops::name_of_ownership(settings.new_buckets())),
                    .block_public_access = settings.blocks_public_access() ? "on" : "off",
-                   .max_retention = has_limit ? meta::text_of(settings.max_retention()) : "off"};
+                   .max_retention = has_limit ? meta::text_of(settings.max_retention()) : "off",
+                   .feed_size = feed_size_text(settings),
+                   .feed_age = feed_age_text(settings)};
     if (!has_limit) co_return shown;
     const std::uint64_t now_ms = node->metadata->stamp_now();
     auto work = [&] { return longer_defaults(view, settings, now_ms); };
@@ -73,7 +76,8 @@ Result<void> change_setting(proto::ClusterSettings& settings, std::string_view n
         return {};
     }
     return fail(Code::kInvalid,
-                "the settings are default-object-ownership, block-public-access and max-retention");
+                "the settings are default-object-ownership, block-public-access, max-retention, "
+                "feed-size and feed-age");
 }
 
 }  // namespace
@@ -100,7 +104,10 @@ Task<Result<Settings>> set_setting(Backend* node, SettingRequest request) {
         proto::Command command;
         proto::SetClusterSettings& set = *command.mutable_set_cluster_settings();
         if (level.level() >= meta::kGuardsChangesFrom) *set.mutable_instead_of() = settings;
-        CO_TRY(change_setting(settings, request.name, request.value));
+        const bool is_of_feed = request.name == kFeedSizeSetting || request.name == kFeedAgeSetting;
+        CO_TRY(is_of_feed
+                   ? change_feed_setting(view, request, node->metadata->stamp_now(), &settings)
+                   : change_setting(settings, request.name, request.value));
         *set.mutable_settings() = settings;
         auto proposed = co_await node->metadata->propose(std::move(command));
         CO_TRY_ASSIGN(const proto::Answer answer, proposed);

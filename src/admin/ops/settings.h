@@ -15,6 +15,8 @@ namespace hamster::admin {
 inline constexpr std::string_view kOwnershipSetting = "default-object-ownership";
 inline constexpr std::string_view kBlockSetting = "block-public-access";
 inline constexpr std::string_view kRetentionSetting = "max-retention";
+inline constexpr std::string_view kFeedSizeSetting = "feed-size";
+inline constexpr std::string_view kFeedAgeSetting = "feed-age";
 
 // The buckets whose default retention is longer than the limit. New versions get the limit there.
 struct LongerDefaults {
@@ -28,12 +30,14 @@ struct Settings {
     std::string ownership;
     std::string block_public_access;  // on or off
     std::string max_retention;        // 90d, 10y or off
+    std::string feed_size{};          // 256MiB
+    std::string feed_age{};           // 90d
     std::optional<LongerDefaults> longer_defaults{};
     Fields fields() {
-        return {{kOwnershipSetting, &ownership},
-                {kBlockSetting, &block_public_access},
-                {kRetentionSetting, &max_retention},
-                {"longer_default_retention", &longer_defaults}};
+        return {
+            {kOwnershipSetting, &ownership},     {kBlockSetting, &block_public_access},
+            {kRetentionSetting, &max_retention}, {kFeedSizeSetting, &feed_size},
+            {kFeedAgeSetting, &feed_age},        {"longer_default_retention", &longer_defaults}};
     }
 };
 runtime::Task<Result<Settings>> get_settings(Backend* node, Nothing request);
@@ -41,8 +45,9 @@ runtime::Task<Result<Settings>> get_settings(Backend* node, Nothing request);
 struct SettingRequest {
     std::string name{};
     std::string value{};
+    bool agreed = false;  // records may leave the feed at once
     Caller caller = nullptr;
-    Fields fields() { return {{"name", &name}, {"value", &value}}; }
+    Fields fields() { return {{"name", &name}, {"value", &value}, {"agreed", &agreed}}; }
 };
 runtime::Task<Result<Settings>> set_setting(Backend* node, SettingRequest request);
 

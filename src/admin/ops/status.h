@@ -11,6 +11,7 @@
 #include "admin/operation.h"
 #include "admin/ops/backup.h"
 #include "admin/ops/cluster_status.h"
+#include "admin/ops/events.h"
 #include "admin/ops/target_status.h"
 
 namespace hamster::admin {
@@ -91,6 +92,7 @@ struct NodeStatus {
     HeldBuckets held_buckets{};
     std::vector<NearlyFullQuota> nearly_full_quotas{};  // the fullest, kSurveyKeeps at most
     std::optional<BackupStatus> metadata_backup{};
+    std::optional<FeedExtent> feed{};  // there is none below its level
     std::string s3{};
     std::string admin{};
     std::vector<TargetStatus> targets{};
@@ -128,6 +130,7 @@ struct NodeStatus {
                 {"held_buckets", &held_buckets},
                 {"nearly_full_quotas", &nearly_full_quotas},
                 {"metadata_backup", &metadata_backup, kOrNull},
+                {"feed", &feed, kOrNull},
                 {"s3", &s3},
                 {"admin", &admin},
                 {"targets", &targets}};

@@ -38,8 +38,10 @@ int run_settings_show(const Args& args, Terminal& terminal) {
 }
 
 int run_settings_set(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::set_setting,
-                        {.name = args.operands()[0], .value = args.operands()[1]}, settings_text);
+    return ask_and_show(
+        args, terminal, admin::set_setting,
+        {.name = args.operands()[0], .value = args.operands()[1], .agreed = args.is_on("force")},
+        settings_text);
 }
 
 constexpr std::string_view kSettingsLesson =
@@ -52,12 +54,20 @@ constexpr std::string_view kSettingsLesson =
     "    The longest retention that clients may set, counted from the moment at which they set "
     "it.\n"
     "    Locks that exist stay. Where a bucket has a longer default already, new versions get the\n"
-    "    limit instead; the command names these buckets.\n";
+    "    limit instead; the command names these buckets.\n\n"
+    "feed-size                  a size (2GiB) or default\n"
+    "feed-age                   a time (180d, 2y) or default\n"
+    "    How much `hamster audit` and `hamster events` can show. A record goes when it passes "
+    "either\n"
+    "    limit. Every node needs this space. To lower them works only with -data-dir.\n";
+
+constexpr Flag kSetSettingFlags[] = {
+    kAskedNode, {"force", "", "agree that records leave the feed at once", ""}, kJson};
 
 constexpr Verb kSettingsVerbs[] = {
     {"settings show", "", "Show what holds for the whole cluster", kClientFlags, run_settings_show,
      kSettingsLesson},
-    {"settings set", "NAME VALUE", "Change what holds for the whole cluster", kClientFlags,
+    {"settings set", "NAME VALUE", "Change what holds for the whole cluster", kSetSettingFlags,
      run_settings_set, kSettingsLesson},
 };
 

@@ -20,6 +20,7 @@
 #include "cli/text/durability_text.h"
 #include "cli/text/layout_text.h"
 #include "cli/text/level_text.h"
+#include "cli/text/record_text.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
 
@@ -117,6 +118,7 @@ void show_node(const admin::NodeStatus& s, Terminal& terminal) {
                              base::bytes_text(s.disk_total_bytes), base::bytes_text(s.disk_bytes)));
     line("garbage", fmt::format("{} blobs, {}, waiting to be collected", s.garbage_blobs,
                                 base::bytes_text(s.garbage_bytes)));
+    if (s.feed) line("feed", extent_text(*s.feed));
     if (const auto& backup = s.metadata_backup) {
         line("backup",
              fmt::format("of the metadata of {}, written by {}", backup->time, backup->node));

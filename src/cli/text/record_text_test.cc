@@ -1,0 +1,60 @@
+#include "cli/text/record_text.h"
+
+#include <gtest/gtest.h>
+
+#include "feed/record_json.h"
+#include "feed/record_names.h"
+#include "feed/testing/full_record.h"
+
+namespace hamster::cli::record_text_test {
+namespace {
+
+TEST(RecordText, TheApiHasEveryFieldOfARecord) {
+    boost::json::object json = feed::record_json(feed::testing::full_record());
+    json["chain"] = "00";
+    EXPECT_EQ(admin::to_json(admin::from_json<admin::AuditRecord>(json).value()), json);
+}
+
+TEST(RecordText, SaysWhoWhatWhenAndFromWhere) {
+    admin::AuditRecord record{.sequence = 7,
+                              .time = "T",
+                              .kind = "object-deleted",
+                              .cause = "request",
+                              .operation = "DeleteObject",
+                              .via = "s3",
+                              .user = "ada",
+                              .access_key = "K",
+                              .client = "192.0.2.7",
+                              .bucket = "b",
+                              .key = "x\" for good\n\x1b",
+                              .version_id = "null"};
+    EXPECT_EQ(record_line(record), R"(T  #7  ada deleted "b/x\" for good\n\x1b" for good )"
+                                   "(DeleteObject via s3 from 192.0.2.7 with key K)");
+    record = {.kind = "marker-put",
+              .cause = "lifecycle",
+              .bucket = "b",
+              .key = "k",
+              .version_id = "01",
+              .subject = "old"};
+    EXPECT_EQ(record_line(record),
+              R"(  #0  the lifecycle rule "old" deleted "b/k" with the delete marker 01)");
+}
+
+TEST(RecordText, NoFieldOfAnyKindCanSteerATerminal) {
+    admin::AuditRecord record;
+    for (const admin::Field& field : record.fields()) (void)field.type->read("\x1b\n", field.value);
+    std::vector<std::string_view> kinds = feed::names_of_kinds_in_feed();
+    kinds.emplace_back("of-a-later-release");
+    for (const std::string_view kind : kinds) {
+        record.kind = kind;
+        EXPECT_EQ(record_line(record).find_first_of("\x1b\n"), std::string::npos) << kind;
+    }
+}
+
+TEST(RecordText, CsvComputesNothing) {
+    EXPECT_TRUE(records_csv_head().starts_with("time,sequence,kind,cause,operation,user,"));
+    EXPECT_TRUE(record_csv({{"sequence", 7}, {"user", "=1,2"}}).starts_with(",7,,,,\"'=1,2\","));
+}
+
+}  // namespace
+}  // namespace hamster::cli::record_text_test

@@ -1,0 +1,90 @@
+#include "feed/search.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+
+#include "feed/record_names.h"
+#include "meta/testing/feed_scene.h"
+
+namespace hamster::feed::search_test {
+namespace {
+
+using Order = meta::FeedWalk::Order;
+using proto::FeedRecord;
+using Texts = std::vector<std::string>;
+
+class Search : public meta::testing::FeedScene {
+  public:
+    // The keys that calls in a row find.
+    Texts keys(const RecordFilter& filter, Order order, const SearchLimits& limits) {
+        Texts all;
+        for (Sequences among{head().first(), head().next()};;) {
+            const FoundRecords found = search(replica.view(), filter, among, order, limits).value();
+            EXPECT_LE(found.entries.size(), std::min(limits.found, limits.looked_at));
+            for (const auto& entry : found.entries) all.push_back(entry.record.key());
+            if (!found.stopped_at) return all;
+            if (order == Order::kOldestFirst) {
+                among.from = *found.stopped_at;
+            } else {
+                among.end = *found.stopped_at + 1;
+            }
+        }
+    }
+};
+
+TEST_F(Search, PagesOfAnySizeSkipNothingAndRepeatNothing) {
+    for (const char* key : {"a/1", "b", "b/a/", "a/2"}) put(key);
+    replica.note_recovery();  // the sequence leaps
+    for (const char* key : {"c", "a/3", "a/4", "d"}) put(key);
+    for (std::size_t n = 1; n < 12; ++n) {
+        for (const SearchLimits& limits : {SearchLimits{.found = n}, SearchLimits{.looked_at = n},
+                                           SearchLimits{.found_bytes = n * 50}}) {
+            EXPECT_EQ(keys({.prefix = "a/"}, Order::kOldestFirst, limits),
+                      (Texts{"a/1", "a/2", "a/3", "a/4"}));
+            EXPECT_EQ(keys({.prefix = "a/"}, Order::kNewestFirst, limits),
+                      (Texts{"a/4", "a/3", "a/2", "a/1"}));
+        }
+    }
+    EXPECT_EQ(keys({.key = "b"}, Order::kNewestFirst, {}), Texts{"b"});
+    EXPECT_EQ(keys({.bucket = "photo"}, Order::kNewestFirst, {}), Texts{});
+}
+
+FeedRecord record_of(FeedRecord::Kind kind, const std::string& operation,
+                     const std::string& subject, const std::string& details = "") {
+    FeedRecord record;
+    record.set_kind(kind);
+    record.set_operation(operation);
+    record.set_subject(subject);
+    record.set_details(details);
+    return record;
+}
+
+TEST(RecordFilter, APolicyIsFoundWhereItIsChangedAndWhereItIsGiven) {
+    const RecordFilter filter{.subject = "READERS",
+                              .kinds = KindChoice::of(Texts{"policy"}).value()};
+    const std::string arn = R"({"UserName":"ada","PolicyArn":"arn:aws:iam::1:policy/a/readers"})";
+    const std::string name = R"({"name":"readers","user":"ada"})";
+    EXPECT_TRUE(filter.passes(record_of(FeedRecord::POLICY, "CreatePolicyVersion", "readers")));
+    EXPECT_TRUE(filter.passes(record_of(FeedRecord::USER, "AttachUserPolicy", "ada", arn)));
+    EXPECT_TRUE(filter.passes(record_of(FeedRecord::GROUP, "DetachPolicy", "staff", name)));
+    EXPECT_FALSE(filter.passes(record_of(FeedRecord::POLICY, "PutPolicy", "readers2")));
+    EXPECT_FALSE(filter.passes(record_of(FeedRecord::USER, "AddToGroup", "ada", name)));
+    EXPECT_FALSE(filter.passes(record_of(FeedRecord::GROUP, "CreateGroup", "readers")));
+    EXPECT_FALSE(filter.passes(record_of(FeedRecord::USER, "AttachPolicy", "ada", "{\"name")));
+}
+
+TEST(RecordFilter, NamesOfKindsAndGroups) {
+    for (const std::string_view group : KindChoice::names_of_groups()) {
+        EXPECT_EQ(kind_named(group), std::nullopt) << group;
+    }
+    const KindChoice two = KindChoice::of(Texts{"lock", "user"}).value();
+    EXPECT_TRUE(two.has(record_of(FeedRecord::BUCKET_SETTING, "", "object-lock")));
+    EXPECT_TRUE(two.has(record_of(FeedRecord::USER, "", "")));
+    EXPECT_FALSE(two.has(record_of(FeedRecord::BUCKET_SETTING, "", "cors")));
+    EXPECT_TRUE(KindChoice::of(Texts{"deleted"}).error().context.contains("object-deleted"));
+    EXPECT_TRUE(KindChoice::of(Texts{"sign-in"}).error().context.contains("audit export"));
+}
+
+}  // namespace
+}  // namespace hamster::feed::search_test
