@@ -22,6 +22,7 @@
 #include "admin/ops/master_keys.h"
 #include "admin/ops/members.h"
 #include "admin/ops/metrics.h"
+#include "admin/ops/restore.h"
 #include "admin/ops/rotation.h"
 #include "admin/ops/settings.h"
 #include "admin/ops/status.h"
@@ -173,6 +174,17 @@ const Operation kOperations[] = {
     row("PutBackPiece", "POST /v1/losses/piece", "admin:PutBack", kNode,
         kChanges | kSocketOnly | kPiece | kAfterStart, put_back_piece,
         "Send the piece of the copy that the node wants next"),
+
+    // A bucket as it was
+    row("PreviewRestore", "POST /v1/restore/preview", "admin:RestoreBucket", kCluster,
+        kReads | kAfterStart | kLongAnswer, preview_restore,
+        "Say what a restore of a bucket to a past moment would change"),
+    row("BeginRestore", "POST /v1/restore/begin", "admin:RestoreBucket", kCluster,
+        kChanges | kAfterStart, begin_restore, "Begin to bring a bucket back to a past moment"),
+    row("GetRestore", "POST /v1/restore", "admin:RestoreBucket", kCluster, kReads | kAfterStart,
+        get_restore, "Say how far the restore of a bucket is, or how the last one ended"),
+    row("StopRestore", "POST /v1/restore/stop", "admin:RestoreBucket", kCluster,
+        kChanges | kAfterStart, stop_restore, "Stop a restore; what is restored stays so"),
 
     // Object lock
     row("GetRetentionReport", "POST /v1/retention", "admin:GetRetentionReport", kCluster,

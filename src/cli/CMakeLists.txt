@@ -19,6 +19,7 @@ hamster_room(cli
         verbs/minio_server.cc
         verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/accept_disk.cc
         verbs/serve.cc
+        verbs/restore.cc text/restore_text.cc
         verbs/settings.cc verbs/status.cc verbs/token.cc verbs/usage.cc verbs/users.cc
     DEPS hamster_bench hamster_console_files hamster_http hamster_node)
 hamster_test(cli
@@ -29,5 +30,5 @@ hamster_test(cli
         remote/diagnosis_test.cc remote/endpoint_test.cc remote/guarded_output_test.cc
         text/alarm_text_test.cc text/csv_text_test.cc text/durability_text_test.cc
         text/first_commands_test.cc text/layout_text_test.cc text/level_text_test.cc
-        text/record_text_test.cc text/shown_text_test.cc text/usage_text_test.cc
+        text/record_text_test.cc text/restore_text_test.cc text/shown_text_test.cc text/usage_text_test.cc
         verbs/bench_test.cc)

@@ -49,6 +49,7 @@ std::span<const Verb> minio_verbs();
 std::span<const Verb> node_verbs();
 std::span<const Verb> objects_verbs();
 std::span<const Verb> recover_verbs();
+std::span<const Verb> restore_verbs();
 std::span<const Verb> retention_verbs();
 std::span<const Verb> rotate_key_verbs();
 std::span<const Verb> rotation_verbs();

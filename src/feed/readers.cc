@@ -29,6 +29,7 @@ Readers::Readers(Context context)
 }
 
 void Readers::start() {
+    runtime::spawn(context_.control->executor, gate_, "restore buckets", restores_.run());
     runtime::spawn(context_.control->executor, gate_, "trim the feed", trim_loop());
 }
 

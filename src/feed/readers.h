@@ -3,6 +3,7 @@
 #pragma once
 
 #include "feed/context.h"
+#include "feed/restore/restores.h"
 
 namespace hamster::feed {
 
@@ -16,6 +17,7 @@ class Readers {
     // Once, also without start(). It does not wait for a receiver.
     runtime::Task<void> stop();
     [[nodiscard]] const Context& context() const { return context_; }
+    [[nodiscard]] Restores& restores() { return restores_; }
     // For the entrances of the node.
     [[nodiscard]] s3::AuditSink* audit_sink() { return &node_stream_; }
 
@@ -26,6 +28,7 @@ class Readers {
     runtime::Gate gate_;
     NodeStream node_stream_;
     Context context_;
+    Restores restores_{&context_};
 };
 
 }  // namespace hamster::feed

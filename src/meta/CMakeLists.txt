@@ -2,7 +2,7 @@ hamster_room(meta
     SOURCES
         apply/apply.cc apply/apply_access.cc apply/apply_bucket.cc apply/apply_bucket_setting.cc
         apply/apply_cluster.cc apply/apply_cluster_nodes.cc apply/apply_complete.cc apply/apply_expire.cc
-        apply/apply_count_usage.cc apply/apply_quota.cc apply/usage_counts.cc
+        apply/apply_count_usage.cc apply/apply_quota.cc apply/apply_restore.cc apply/usage_counts.cc
         apply/apply_identity.cc apply/apply_layout.cc apply/apply_level.cc apply/apply_loss.cc
         apply/apply_object.cc apply/apply_recovery.cc apply/apply_reencode.cc apply/apply_rotation.cc
         apply/apply_upload.cc apply/apply_versioning.cc apply/blob_counts.cc apply/blob_rows.cc
@@ -22,10 +22,10 @@ hamster_room(meta
         replica/time_note.cc
         schema/command_level.cc schema/composite.cc schema/feed.cc schema/held_buckets.cc schema/keyspace.cc
         schema/layout.cc schema/level.cc schema/level_table.cc schema/lifecycle.cc schema/node_rules.cc
-        schema/object_lock.cc schema/quota.cc schema/retention_limit.cc schema/steady_time.cc
+        schema/object_lock.cc schema/quota.cc schema/restore.cc schema/retention_limit.cc schema/steady_time.cc
         view/feed.cc view/feed_targets.cc
         view/version_walk.cc view/view.cc view/view_access.cc view/view_cluster.cc view/view_layout.cc
-        view/past_walk.cc view/temporary_keys.cc view/usage.cc view/view_list.cc view/view_secrets.cc
+        view/past_walk.cc view/restores.cc view/temporary_keys.cc view/usage.cc view/view_list.cc view/view_secrets.cc
     DEPS hamster_raft hamster_shards hamster_placement hamster_crypto)
 hamster_test(meta
     SOURCES
@@ -33,7 +33,7 @@ hamster_test(meta
         apply/apply_cluster_test.cc apply/apply_cost_test.cc apply/apply_layout_test.cc
         apply/apply_loss_test.cc apply/apply_reencode_test.cc apply/apply_test.cc apply/expire_test.cc
         apply/layout_model_test.cc apply/master_keys_test.cc apply/model_test.cc apply/policies_test.cc
-        apply/quota_test.cc apply/usage_test.cc
+        apply/quota_test.cc apply/restore_test.cc apply/usage_test.cc
         apply/rotation_test.cc apply/total_test.cc apply/upload_test.cc apply/versions_test.cc
         feed/feed_test.cc feed/targets_test.cc
         recovery/backup_state_test.cc recovery/checkpoint_test.cc recovery/damage_test.cc

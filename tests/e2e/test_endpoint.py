@@ -54,6 +54,8 @@ SCRIPT = {
     "retention report records -csv": 0,
     "audit -user nobody": 0,
     "events -bucket absent": 0,
+    "restore records -to now": 0,
+    "restore records -stop": 1,
     "objects": 0,
     "token": 0,
     "can-stop -node n1": 1,

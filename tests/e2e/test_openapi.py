@@ -26,6 +26,8 @@ CHANGES = {
     "CreateGroup": {"name": "staff"},
     "AddToGroup": {"name": "staff", "user": "ada"},
     "AttachPolicy": {"name": "read", "user": "ada"},
+    "BeginRestore": {"bucket": "records", "to": "now"},
+    "StopRestore": {"bucket": "records"},
     "SetQuota": {"of": "bucket", "name": "records", "bytes": 1000, "objects": None},
     "SetSetting": {"name": "block-public-access", "value": "on"},
     "CreateMasterKey": {"name": "k"},
@@ -42,6 +44,8 @@ ARGUMENTS_OF_READS = {
     "CanStopNode": {"node": "n1"},
     "ListUnsafeObjects": {"at_risk": True},
     "GetRetentionReport": {"bucket": "records"},
+    "PreviewRestore": {"bucket": "records", "to": "now"},
+    "GetRestore": {"bucket": "records"},
     "GetBucketHold": {"bucket": "records"},
     "TestPolicies": {"user": "ada", "action": "s3:GetObject", "resource": "records/a"},
 }

@@ -142,6 +142,7 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
     auto work = [view = node->metadata->here(), counting, &status, &usage]() -> Result<void> {
         if (auto feed = feed_extent(view)) status.feed = std::move(*feed);
         TRY(count_objects(view, counting, &status));
+        TRY_ASSIGN(status.restores, restores_for_status(view));
         TRY_ASSIGN(usage,
                    counting == Counting::kAll ? survey_usage(view) : survey_only_quotas(view));
         return {};

@@ -12,6 +12,7 @@
 #include "admin/ops/backup.h"
 #include "admin/ops/cluster_status.h"
 #include "admin/ops/events.h"
+#include "admin/ops/restore.h"
 #include "admin/ops/target_status.h"
 
 namespace hamster::admin {
@@ -89,6 +90,7 @@ struct NodeStatus {
     std::string time{};  // by the clocks of the cluster
     bool encrypts_all = false;
     std::uint64_t lock_seconds_behind = 0;  // time that passed by the clocks, but not for locks
+    std::vector<RunningRestore> restores{};
     HeldBuckets held_buckets{};
     std::vector<NearlyFullQuota> nearly_full_quotas{};  // the fullest, kSurveyKeeps at most
     std::optional<BackupStatus> metadata_backup{};
@@ -127,6 +129,7 @@ struct NodeStatus {
                 {"time", &time},
                 {"encrypts_all", &encrypts_all},
                 {"lock_seconds_behind", &lock_seconds_behind},
+                {"restores", &restores},
                 {"held_buckets", &held_buckets},
                 {"nearly_full_quotas", &nearly_full_quotas},
                 {"metadata_backup", &metadata_backup, kOrNull},

@@ -4,21 +4,11 @@
 
 #include <string_view>
 
+#include "cli/text/shown_text.h"
+
 namespace hamster::cli {
 
 namespace {
-
-// One word for a shell, whatever is in it.
-std::string shell_word(std::string_view text) {
-    constexpr std::string_view kPlain =
-        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789+-./:=@_";
-    if (!text.empty() && text.find_first_not_of(kPlain) == std::string_view::npos) {
-        return std::string(text);
-    }
-    std::string word = "'";
-    for (const char c : text) word += c == '\'' ? std::string("'\\''") : std::string(1, c);
-    return word + "'";
-}
 
 // Nobody can connect to "all addresses"; a certificate is for a name.
 std::string url_of(const node::Options& options, const std::string& address, bool has_tls) {

@@ -48,6 +48,24 @@ std::string shown_text(std::string_view text) {
     return out;
 }
 
+std::string shell_word(std::string_view text) {
+    constexpr std::string_view kPlain =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789+-./:=@_";
+    if (!text.empty() && text.find_first_not_of(kPlain) == std::string_view::npos) {
+        return std::string(text);
+    }
+    bool has_controls = false;
+    for (std::size_t i = 0; i < text.size() && !has_controls; ++i) {
+        has_controls = control_bytes(text.substr(i)) > 0;
+    }
+    std::string word = has_controls ? "$'" : "'";
+    const std::string quote = has_controls ? "\\'" : "'\\''";
+    for (const char c : has_controls ? shown_text(text) : std::string(text)) {
+        word += c == '\'' ? quote : std::string(1, c);
+    }
+    return word + "'";
+}
+
 std::string without_controls(std::string_view text) {
     std::string out;
     while (!text.empty()) {

@@ -11,6 +11,9 @@ namespace hamster::cli {
 // becomes two, so that every text can be told from every other one. `text` is UTF-8.
 std::string shown_text(std::string_view text);
 
+// One word for a shell, whatever is in it. With control characters it has the form $'...'.
+std::string shell_word(std::string_view text);
+
 // For text that is laid out already: lines, tabs, backslashes and the direction of writing stay.
 // Only what a terminal takes for a command becomes \xNN. What shown_text() wrote stays as it is.
 std::string without_controls(std::string_view text);

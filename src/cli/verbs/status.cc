@@ -21,6 +21,7 @@
 #include "cli/text/layout_text.h"
 #include "cli/text/level_text.h"
 #include "cli/text/record_text.h"
+#include "cli/text/restore_text.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
 
@@ -119,6 +120,10 @@ void show_node(const admin::NodeStatus& s, Terminal& terminal) {
     line("garbage", fmt::format("{} blobs, {}, waiting to be collected", s.garbage_blobs,
                                 base::bytes_text(s.garbage_bytes)));
     if (s.feed) line("feed", extent_text(*s.feed));
+    for (const admin::RunningRestore& restore : s.restores) {
+        line("restore", fmt::format("of bucket {} to {}: {}", restore.bucket, restore.to,
+                                    restore_progress_text(restore.keys, restore.expected_keys)));
+    }
     if (const auto& backup = s.metadata_backup) {
         line("backup",
              fmt::format("of the metadata of {}, written by {}", backup->time, backup->node));

@@ -141,6 +141,12 @@ Answered dispatch(Txn& txn, const Command& command) {
         case Command::kAdvanceRotation:
         case Command::kResealSecrets:
             return apply_rotation(txn, command);
+        case Command::kBeginRestore:
+            return apply_begin_restore(txn, command.begin_restore(), command.caller());
+        case Command::kStepRestore:
+            return apply_step_restore(txn, command.step_restore());
+        case Command::kStopRestore:
+            return apply_stop_restore(txn, command.stop_restore());
         case Command::kNoteOperation:  // its record is all
             return Answer{};
         case Command::kTrimFeed:
@@ -227,7 +233,7 @@ Answered answer_of(Txn& txn, proto::Applied& state, const Command& command) {
 bool changes_object(const Command& command) {
     return command.has_put_object() || command.has_complete_upload() ||
            command.has_delete_object() || command.has_put_retention() ||
-           command.has_put_legal_hold();
+           command.has_put_legal_hold() || command.has_step_restore();
 }
 
 // It never goes back, and begins where cluster time is.

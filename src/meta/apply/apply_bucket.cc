@@ -216,6 +216,9 @@ Answered apply_delete_bucket(Txn& txn, const proto::DeleteBucket& command) {
     if (counters->has_lock()) {
         TRY(forget_bypasses(txn, *id));
     }
+    if (counters->versioning() != proto::VERSIONING_NEVER) {
+        TRY(forget_restore(txn, *id));
+    }
     txn.erase(bucket_row(*name));
     txn.erase(bucket_id_row(*id));
     txn.erase(bucket_owner_row(*owner, *name));

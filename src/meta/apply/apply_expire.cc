@@ -36,12 +36,6 @@ constexpr int kPartsAtOnce = 10'000;          // of these, or of one version
 constexpr std::size_t kUploadsAtOnce = 16;
 constexpr std::uint64_t kNever = std::numeric_limits<std::uint64_t>::max();
 
-// Where a version stands among the others.
-const std::string& place_of(const proto::Version& version) {
-    const auto id = VersionId::from_bytes(version.version_id());
-    return id && !id->is_zero() ? version.version_id() : version.order();
-}
-
 // Behind every version that was made up to then.
 VersionId last_until(std::uint64_t ms) {
     std::string bytes;

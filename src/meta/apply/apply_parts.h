@@ -25,6 +25,14 @@ Answered apply_drop_garbage(Txn& txn, const proto::DropGarbage& command);
 // apply_expire.cc
 Answered apply_expire(Txn& txn, const proto::Expire& command);
 
+// apply_restore.cc
+Answered apply_begin_restore(Txn& txn, const proto::BeginRestore& command,
+                             const proto::Caller& caller);
+Answered apply_step_restore(Txn& txn, const proto::StepRestore& command);
+Answered apply_stop_restore(Txn& txn, const proto::StopRestore& command);
+// Its restore goes with the bucket.
+Result<void> forget_restore(Txn& txn, const base::BucketId& bucket);
+
 // apply_versioning.cc
 Answered apply_set_versioning(Txn& txn, const proto::SetVersioning& command);
 Answered apply_set_object_lock(Txn& txn, const proto::SetObjectLock& command);

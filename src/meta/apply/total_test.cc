@@ -34,7 +34,7 @@ void tell_run(int /*signal*/) {
 }
 
 std::string some_row(const kv::Store& store, OddCommands& odd) {
-    constexpr std::string_view kTables = "bionvcuxpfFBgDAGLUwkKrNmRhjsHlQetCq";
+    constexpr std::string_view kTables = "bionvcuxpfFBgDAGLUwkKrNmRhjsHlQetCqz";
     std::string from(1, kTables[odd.dice().below(kTables.size())]);
     if (odd.dice().one_in(2)) from += odd.odd_bytes();
     const auto snapshot = store.snapshot();
@@ -173,6 +173,10 @@ void run(std::uint64_t seed, Seen& seen) {
         // A quarter get a feed.
         if (seed % 4 == 1 && i >= seed % 100 && i % 20 == 0) {
             twins.apply(Entry::COMMAND, odd.next_feed_payload(replayed.next()), true);
+        }
+        if (seed % 4 == 1 && i >= seed % 100 && i % 10 == 5) {
+            const std::string payload = odd.next_restore_payload(View(twins.store().snapshot()));
+            twins.apply(Entry::COMMAND, payload, true);
         }
         const bool writes = odd.dice().one_in(8);
         Answer answer;

@@ -283,6 +283,10 @@ Result<void> record_command(Txn& txn, const Command& command) {
         case Command::kPutRetention:
         case Command::kPutLegalHold:
         case Command::kExpire:
+        // A restore makes its own, because only it knows when it ends.
+        case Command::kBeginRestore:
+        case Command::kStepRestore:
+        case Command::kStopRestore:
         // An upload is nothing until it is complete.
         case Command::kCreateUpload:
         case Command::kPutPart:

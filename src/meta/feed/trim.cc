@@ -89,6 +89,7 @@ Result<void> drop_records(Txn& txn, const View& before, const FeedEntry& last,
         TRY(count_losses(txn, before, first, std::move(follower)));
     }
     head.set_first(first);
+    head.set_last_gone_ms(last.record.time_ms());
     head.set_chain_before(last.row.chain());
     head.set_bytes_before(std::min(last.row.bytes_so_far(), head.bytes_so_far()));
     return {};

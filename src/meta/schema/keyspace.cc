@@ -328,6 +328,12 @@ std::string feed_row(std::uint64_t sequence) {
     base::put_be64(out, sequence);
     return out;
 }
+std::string restore_row(RestoreIs state, const BucketId& bucket) {
+    return table_prefix(Table::kRestore) + static_cast<char>(state) + std::string(bucket.view());
+}
+std::string restores_that_run() {
+    return table_prefix(Table::kRestore) + static_cast<char>(RestoreIs::kRunning);
+}
 std::string target_row(std::string_view name) { return row(Table::kTarget, name); }
 std::string cursor_row(std::string_view target) { return row(Table::kCursor, target); }
 std::string deliveries_of(std::string_view webhook) {

@@ -70,6 +70,7 @@ enum class Table : unsigned char {
     kTarget = 't',          // name -> FeedTarget
     kCursor = 'C',          // name of a target -> FeedCursor
     kDelivery = 'q',        // name of a webhook | 0 | sequence (be64) -> Delivery
+    kRestore = 'z',         // RestoreIs | bucket id -> Restore; since level 11
     kSystem = 's',          // "applied" -> Applied, "cluster" -> ClusterInfo,
                             // "finished" -> the kFinishedByTime row to go on from,
                             // "trust" -> Trust, "membership" -> Membership,
@@ -202,6 +203,10 @@ std::string target_row(std::string_view name);
 std::string cursor_row(std::string_view target);
 std::string delivery_row(std::string_view webhook, std::uint64_t sequence);
 std::string deliveries_of(std::string_view webhook);  // prefix
+// A bucket has one of the two rows at most.
+enum class RestoreIs : unsigned char { kEnded = 'e', kRunning = 'r' };
+std::string restore_row(RestoreIs state, const BucketId& bucket);
+std::string restores_that_run();  // prefix
 std::string system_row(std::string_view name);
 std::string table_prefix(Table table);
 // The smallest row after every row that starts with `prefix`; empty when there is none.

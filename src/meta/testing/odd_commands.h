@@ -16,6 +16,7 @@
 #include "meta/replica/stamp_clock.h"
 #include "meta/schema/quota.h"
 #include "meta/testing/feed_commands.h"
+#include "meta/testing/restore_commands.h"
 
 namespace hamster::meta::testing {
 
@@ -93,6 +94,31 @@ class OddCommands {
         Command command = commands[feed_commands_++ == 0 ? 0 : usage_dice_.below(commands.size())];
         command.set_stamp_ms(now);
         const auto salt = as_id<base::RequestId>(id16('f', feed_commands_));
+        command.set_request_id(std::string(mint_request_id(now, salt).view()));
+        return command.SerializeAsString();
+    }
+    // The same about restores. They must fit the rows to get anywhere.
+    std::string next_restore_payload(const View& view) {
+        const std::string in = id16('b', 1 + usage_dice_.below(2));
+        const proto::Restore restore = restore_in(view, in);
+        ListQuery rest;
+        rest.after = restore.done_to();
+        const auto listed = view.list_versions(as_id<BucketId>(in), rest, std::nullopt);
+        Command command = usage_dice_.one_in(3) ? set_versioning(in) : begin_restore(in, now);
+        if (restore.state() == proto::Restore::RUNNING && !restore.id().empty()) {
+            command = stop_restore(restore);
+            if (listed && !listed->entries.empty() && !usage_dice_.one_in(10)) {
+                const VersionEntry& old =
+                    listed->entries[usage_dice_.below(listed->entries.size())];
+                const bool hides = old.version.delete_marker();
+                command = step_restore(view, in, old.key, hides ? "" : old.version.version_id());
+                command.mutable_step_restore()->set_is_last(usage_dice_.one_in(3));
+            }
+        }
+        if (usage_dice_.one_in(5)) change(command);
+        now = std::min(now + 1, StampClock::kMaxMs);
+        command.set_stamp_ms(now);
+        const auto salt = as_id<base::RequestId>(id16('z', ++requests_));
         command.set_request_id(std::string(mint_request_id(now, salt).view()));
         return command.SerializeAsString();
     }
@@ -404,6 +430,8 @@ class OddCommands {
                 return std::make_unique<proto::FeedRow>();
             case Table::kTarget:
                 return std::make_unique<proto::FeedTarget>();
+            case Table::kRestore:
+                return std::make_unique<proto::Restore>();
             case Table::kCursor:
                 return std::make_unique<proto::FeedCursor>();
             case Table::kDelivery:

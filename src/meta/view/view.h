@@ -33,6 +33,11 @@ struct VersionEntry {
 // id. That of the null version says nothing about its place, so below other versions it is its
 // `order`.
 VersionId marker_of(const VersionEntry& entry);
+// Where a version stands among the others of its key: a later one has a larger place.
+inline const std::string& place_of(const proto::Version& version) {
+    const auto id = VersionId::from_bytes(version.version_id());
+    return id && !id->is_zero() ? version.version_id() : version.order();
+}
 struct UploadEntry {
     std::string key;
     proto::Upload upload;

@@ -1,0 +1,285 @@
+#include "admin/ops/restore.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "admin/backend.h"
+#include "admin/ops/events.h"
+#include "base/moments.h"
+#include "feed/readers.h"
+#include "meta/schema/lifecycle.h"
+#include "meta/schema/limits.h"
+#include "meta/schema/restore.h"
+#include "meta/view/restores.h"
+#include "meta/view/usage.h"
+
+namespace hamster::admin {
+
+using runtime::Task;
+
+namespace {
+
+struct BucketToRestore {
+    base::BucketId id;
+    proto::Bucket row;
+};
+
+Result<BucketToRestore> bucket_to_restore(const meta::View& view, const std::string& name) {
+    TRY(needs_feed(view));
+    TRY_ASSIGN(auto row, view.bucket(name));
+    const auto id = row ? base::BucketId::from_bytes(row->bucket_id()) : std::nullopt;
+    if (row && id) return BucketToRestore{*id, std::move(*row)};
+    const bool is_path = name.find('/') != std::string::npos;
+    return fail(Code::kNotFound,
+                "there is no bucket " + name +
+                    (is_path ? ": name only the bucket, and give a folder as the prefix" : ""));
+}
+
+template <class Request>
+Result<feed::BucketMoment> moment_to_restore(const BucketToRestore& bucket, const Request& request,
+                                             std::uint64_t now_ms) {
+    const std::string& name = bucket.row.name();
+    if (bucket.row.versioning() == proto::VERSIONING_NEVER) {
+        return fail(Code::kPrecondition,
+                    fmt::format("bucket {} never had versioning, so it has kept nothing to go "
+                                "back to. Enable versioning now, for the next time",
+                                name));
+    }
+    if (bucket.row.versioning() != proto::VERSIONING_ENABLED) {
+        return fail(Code::kPrecondition,
+                    fmt::format("the versioning of bucket {} is suspended, so a restore would "
+                                "destroy versions. Enable versioning first",
+                                name));
+    }
+    if (request.prefix.size() > meta::kMaxKeyBytes) {
+        return fail(Code::kInvalid, "the prefix is longer than any key can be");
+    }
+    const auto at_ms = base::parse_moment(request.to, now_ms);
+    if (!at_ms) {
+        return fail(Code::kInvalid,
+                    fmt::format("\"{}\" is no time: {}", request.to, base::kMomentForms));
+    }
+    if (*at_ms > now_ms) {
+        return fail(Code::kInvalid,
+                    fmt::format("{} is in the future: it is {} now. A time without a zone is in "
+                                "UTC; add yours, such as +02:00",
+                                base::iso8601(*at_ms), base::iso8601(now_ms)));
+    }
+    if (*at_ms < bucket.row.created_ms()) {
+        return fail(Code::kInvalid,
+                    fmt::format("bucket {} did not exist at {}: it was made at {}. Choose a later "
+                                "time. A time without a zone is in UTC",
+                                name, base::iso8601(*at_ms), base::iso8601(bucket.row.created_ms())));
+    }
+    return feed::BucketMoment{.bucket = bucket.id, .at_ms = *at_ms, .prefix = request.prefix};
+}
+
+RestoreCounts counts_of_restore(const proto::Restore::Counts& counts) {
+    return {.restored = counts.restored(),
+            .restored_bytes = counts.restored_bytes(),
+            .deleted = counts.deleted(),
+            .unchanged = counts.unchanged(),
+            .removed = counts.removed(),
+            .lost = counts.lost(),
+            .written = counts.written()};
+}
+
+RestoreJob job_of_restore(const std::string& bucket, const proto::Restore& restore) {
+    RestoreJob job{.id = base::hex_encode(base::as_bytes(restore.id())),
+                   .bucket = bucket,
+                   .prefix = restore.prefix(),
+                   .to = base::iso8601(restore.to_ms()),
+                   .asked = restore.asked(),
+                   .state = std::string(meta::word_for(restore.state())),
+                   .user = restore.caller().user(),
+                   .began = base::iso8601(restore.began_ms()),
+                   .ended = time_if_set(restore.ended_ms()),
+                   .counts = counts_of_restore(restore.counts()),
+                   .expected_keys = restore.expected_keys(),
+                   .unknown_before = time_if_set(restore.unknown_before_ms())};
+    job.left_out.reserve(static_cast<std::size_t>(restore.left_out_size()));
+    for (const auto& one : restore.left_out()) {
+        job.left_out.push_back(
+            {.key = one.key(), .outcome = std::string(meta::word_for(one.outcome()))});
+    }
+    job.exact = restore.state() == proto::Restore::DONE && job.counts.left_out() == 0 &&
+                !job.unknown_before;
+    return job;
+}
+
+RestoreKey key_of_preview(const feed::PlannedKey& planned) {
+    RestoreKey key{.key = planned.key, .outcome = std::string(meta::word_for(planned.outcome))};
+    if (planned.then) {
+        key.version_id = version_id_text(planned.then->version_id());
+        key.modified = base::iso8601(planned.then->modified_ms());
+        key.size = planned.then->size();
+    }
+    if (planned.removal) {
+        const feed::Removal& removal = *planned.removal;
+        key.version_id = version_id_text(removal.id.view());
+        key.modified = base::iso8601(removal.made_ms);
+        key.size = removal.size;
+        key.removed_at = base::iso8601(removal.removed_ms);
+        if (!removal.user.empty()) key.removed_by_user = removal.user;
+        key.removed_by_rule = removal.rule;
+    }
+    return key;
+}
+
+bool expires_soon(const proto::Lifecycle& rules, const feed::PlannedKey& planned,
+                  std::uint64_t now_ms) {
+    if (rules.rules().empty() || planned.outcome != proto::Restore::RESTORED || !planned.then) {
+        return false;
+    }
+    proto::Version restored = *planned.then;
+    restored.set_modified_ms(now_ms);
+    const auto expiry = meta::expiry_of(rules, planned.key, restored);
+    return expiry && expiry->at_ms < now_ms + meta::kDayMs;
+}
+
+// Not for a loop: each key is held against all lifecycle rules.
+Result<RestorePreview> preview_of(const meta::View& view, const BucketToRestore& bucket,
+                                  const feed::RestorePage& page, std::uint64_t now_ms) {
+    TRY_ASSIGN(const auto setting, view.setting(bucket.id, proto::BucketSetting::kLifecycle));
+    const proto::Lifecycle rules = setting ? setting->lifecycle() : proto::Lifecycle();
+    RestorePreview preview;
+    proto::Restore::Counts counts;
+    counts.set_unchanged(page.unchanged);
+    preview.keys.reserve(page.keys.size());
+    for (const feed::PlannedKey& planned : page.keys) {
+        meta::count_outcome(planned.outcome, planned.then ? planned.then->size() : 0, &counts);
+        preview.keys.push_back(key_of_preview(planned));
+        if (expires_soon(rules, planned, now_ms)) ++preview.expiring;
+        preview.expires_old_versions = preview.expires_old_versions ||
+                                       !meta::noncurrent_looks(rules, planned.key, now_ms).empty();
+    }
+    preview.counts = counts_of_restore(counts);
+    preview.unknown_before = time_if_set(page.unknown_before_ms);
+    preview.locks_new_versions = bucket.row.lock().mode() != proto::RETENTION_NONE;
+    const auto owner = base::UserId::from_bytes(bucket.row.owner()).value_or(base::UserId{});
+    TRY_ASSIGN(const proto::Quota own, meta::quota_of(view, bucket.id));
+    TRY_ASSIGN(const proto::Quota owners, meta::quota_of(view, owner));
+    preview.has_quota =
+        own.has_bytes() || own.has_objects() || owners.has_bytes() || owners.has_objects();
+    if (!page.is_last) preview.next = page.done_to;
+    return preview;
+}
+
+// No version is later than this.
+Result<std::uint64_t> now_for_restore(Backend* node, const meta::View& view) {
+    TRY_ASSIGN(const meta::View::Times times, view.times());
+    return std::max(node->metadata->stamp_now(), times.stamp_ms);
+}
+
+Result<std::optional<proto::Restore>> restore_asked_for(const meta::View& view,
+                                                        const RestoreRequest& request) {
+    const auto bucket = bucket_to_restore(view, request.bucket);
+    if (!bucket && bucket.error().code == Code::kNotFound && !request.id.empty()) {
+        return std::nullopt;
+    }
+    TRY(bucket);
+    TRY_ASSIGN(auto restore, meta::last_restore(view, bucket->id));
+    const bool is_another = restore && !request.id.empty() &&
+                            request.id != base::hex_encode(base::as_bytes(restore->id()));
+    if (is_another) return std::nullopt;
+    return restore;
+}
+
+}  // namespace
+
+Task<Result<RestorePreview>> preview_restore(Backend* node, RestorePreviewRequest request) {
+    auto viewed = co_await node->metadata->view();
+    CO_TRY(viewed);
+    CO_TRY_ASSIGN(const BucketToRestore bucket, bucket_to_restore(*viewed, request.bucket));
+    CO_TRY_ASSIGN(const std::uint64_t now_ms, now_for_restore(node, *viewed));
+    CO_TRY_ASSIGN(const feed::BucketMoment moment, moment_to_restore(bucket, request, now_ms));
+    const auto page = co_await node->feed->restores().preview(moment, request.after.value_or(""));
+    CO_TRY(page);
+    auto work = [&] { return preview_of(*viewed, bucket, *page, now_ms); };
+    auto preview =
+        co_await runtime::run_blocking(&node->control->pool, work, runtime::WorkKind::kBackground);
+    CO_TRY(preview);
+    preview->to = base::iso8601(moment.at_ms);
+    preview->seconds_ago = (now_ms - moment.at_ms) / 1000;
+    co_return preview;
+}
+
+Task<Result<RestoreJob>> begin_restore(Backend* node, BeginRestoreRequest request) {
+    auto viewed = co_await node->metadata->view();
+    CO_TRY(viewed);
+    CO_TRY_ASSIGN(const BucketToRestore bucket, bucket_to_restore(*viewed, request.bucket));
+    CO_TRY_ASSIGN(const std::uint64_t now_ms, now_for_restore(node, *viewed));
+    CO_TRY_ASSIGN(const feed::BucketMoment moment, moment_to_restore(bucket, request, now_ms));
+    const std::string& asked = request.asked.empty() ? request.to : request.asked;
+    proto::Command command;
+    proto::BeginRestore& begin = *command.mutable_begin_restore();
+    begin.set_bucket_id(bucket.row.bucket_id());
+    begin.set_to_ms(moment.at_ms);
+    begin.set_prefix(moment.prefix);
+    if (asked.size() <= meta::kMaxRestoreAskedBytes) begin.set_asked(asked);
+    begin.set_expected_keys(request.expected_keys);
+    auto proposed = co_await node->changes()->propose(std::move(command));
+    CO_TRY_ASSIGN(const proto::Answer answer, std::move(proposed));
+    const bool has_begun = answer.status() == proto::Answer::OK;
+
+    auto after = co_await node->metadata->view();
+    if (!after && has_begun) co_return fail(after.error(), "it has begun, but cannot be watched");
+    CO_TRY(after);
+    CO_TRY_ASSIGN(const auto restore, meta::last_restore(*after, bucket.id));
+    if (!restore) co_return fail(Code::kConflict, has_begun ? "the bucket is gone" : answer.detail());
+    const bool is_running = restore->state() == proto::Restore::RUNNING;
+    if ((has_begun || is_running) && feed::moment_of(*restore) == moment) {
+        co_return job_of_restore(request.bucket, *restore);
+    }
+    if (!is_running && !has_begun) co_return fail(Code::kConflict, answer.detail());
+    co_return fail(Code::kConflict,
+                   fmt::format("bucket {} is being restored to {} already: wait for that restore, "
+                               "or stop it",
+                               request.bucket, base::iso8601(restore->to_ms())));
+}
+
+Task<Result<LastRestore>> get_restore(Backend* node, RestoreRequest request) {
+    auto viewed = co_await node->metadata->view();
+    CO_TRY(viewed);
+    CO_TRY_ASSIGN(const auto restore, restore_asked_for(*viewed, request));
+    LastRestore last;
+    if (restore) last.restore = job_of_restore(request.bucket, *restore);
+    co_return last;
+}
+
+Task<Result<LastRestore>> stop_restore(Backend* node, RestoreRequest request) {
+    auto viewed = co_await node->metadata->view();
+    CO_TRY(viewed);
+    CO_TRY_ASSIGN(const auto restore, restore_asked_for(*viewed, request));
+    if (restore && restore->state() == proto::Restore::RUNNING) {
+        proto::Command command;
+        command.mutable_stop_restore()->set_bucket_id(restore->bucket_id());
+        command.mutable_stop_restore()->set_id(restore->id());
+        auto proposed = co_await node->changes()->propose(std::move(command));
+        CO_TRY_ASSIGN(const proto::Answer answer, std::move(proposed));
+        const bool has_ended = answer.status() == proto::Answer::OK ||
+                               answer.status() == proto::Answer::RESTORE_CHANGED;
+        if (!has_ended) co_return fail(Code::kConflict, answer.detail());
+    }
+    auto last = co_await get_restore(node, std::move(request));
+    co_return last;
+}
+
+Result<std::vector<RunningRestore>> restores_for_status(const meta::View& view) {
+    TRY_ASSIGN(const auto restores, meta::running_restores(view));
+    std::vector<RunningRestore> running;
+    running.reserve(restores.size());
+    for (const proto::Restore& restore : restores) {
+        TRY_ASSIGN(const auto name,
+                   view.rows().get(meta::bucket_id_row(feed::moment_of(restore).bucket)));
+        running.push_back({.bucket = name.value_or(""),
+                           .to = base::iso8601(restore.to_ms()),
+                           .keys = counts_of_restore(restore.counts()).keys(),
+                           .expected_keys = restore.expected_keys()});
+    }
+    return running;
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,184 @@
+// Admin operations that bring a bucket back to a past moment: see what would change, begin, watch
+// and stop. The leader does the work (feed/restore/); a bucket has one restore at a time.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "admin/operation.h"
+#include "admin/ops/wire_text.h"
+
+namespace hamster::meta {
+class View;
+}
+
+namespace hamster::admin {
+
+// Keys, by what happens to them. The last three are left as they are, and are not as they were.
+struct RestoreCounts {
+    std::uint64_t restored = 0;        // get their old version back, as a new one
+    std::uint64_t restored_bytes = 0;  // of these versions; they count as usage, but take no space
+    std::uint64_t deleted = 0;         // did not exist then, and get a delete marker
+    std::uint64_t unchanged = 0;       // are as they were already
+    std::uint64_t removed = 0;         // their version of that time was removed for good
+    std::uint64_t lost = 0;            // it cannot be read any more
+    std::uint64_t written = 0;         // changed after the restore began; 0 in a preview
+    Fields fields() {
+        return {{"restored", &restored}, {"restored_bytes", &restored_bytes},
+                {"deleted", &deleted},   {"unchanged", &unchanged},
+                {"removed", &removed},   {"lost", &lost},
+                {"written", &written}};
+    }
+    [[nodiscard]] std::uint64_t changed() const { return restored + deleted; }
+    [[nodiscard]] std::uint64_t left_out() const { return removed + lost + written; }
+    [[nodiscard]] std::uint64_t keys() const { return changed() + unchanged + left_out(); }
+};
+
+// A key that is not as it was.
+struct RestoreKey {
+    std::string key{};
+    std::string outcome{};  // restored, deleted, removed, lost or written: as in RestoreCounts
+    // These only in a preview. Of the version of that time, if there was one:
+    std::optional<std::string> version_id{};
+    std::optional<std::string> modified{};
+    std::optional<std::uint64_t> size{};
+    // If it was removed: when, and by which user or lifecycle rule, as far as that is known.
+    std::optional<std::string> removed_at{};
+    std::optional<std::string> removed_by_user{};
+    std::optional<std::string> removed_by_rule{};
+    Fields fields() {
+        return {{"key", &key},
+                {"outcome", &outcome},
+                {"version_id", &version_id},
+                {"modified", &modified},
+                {"size", &size},
+                {"removed_at", &removed_at},
+                {"removed_by_user", &removed_by_user},
+                {"removed_by_rule", &removed_by_rule}};
+    }
+};
+
+struct RestorePreviewRequest {
+    std::string bucket{};
+    // A date, or how long ago: 2h. For further pages, and to begin, send the `to` of the answer.
+    std::string to{};
+    std::string prefix{};
+    std::optional<std::string> after{};  // the `next` of the page before; it may be empty
+    Fields fields() {
+        return {{"bucket", &bucket, kRequired},
+                {"to", &to, kRequired},
+                {"prefix", &prefix},
+                {"after", &after, kPlain, kBadCursor}};
+    }
+};
+// One page; the counts of all pages add up. A page may be empty and still have a next one.
+struct RestorePreview {
+    std::string to{};  // in UTC
+    std::uint64_t seconds_ago = 0;
+    RestoreCounts counts{};
+    std::vector<RestoreKey> keys{};  // all of this page that are not unchanged
+    std::uint64_t expiring = 0;      // restored keys that a lifecycle rule will delete within a day
+    // The feed does not tell what was removed for good before this time. A key whose version was
+    // removed then gets an older one, or a delete marker. Null: the feed reaches back far enough.
+    std::optional<std::string> unknown_before{};
+    bool expires_old_versions = false;  // a lifecycle rule does: the time to undo it is limited
+    bool locks_new_versions = false;    // the bucket has a default retention
+    bool has_quota = false;             // it, or its owner. A restore may exceed it
+    std::optional<std::string> next{};
+    Fields fields() {
+        return {{"to", &to, kRequired},
+                {"seconds_ago", &seconds_ago},
+                {"counts", &counts},
+                {"keys", &keys},
+                {"expiring", &expiring},
+                {"unknown_before", &unknown_before, kOrNull},
+                {"expires_old_versions", &expires_old_versions},
+                {"locks_new_versions", &locks_new_versions},
+                {"has_quota", &has_quota},
+                {"next", &next, kOrNull}};
+    }
+};
+runtime::Task<Result<RestorePreview>> preview_restore(Backend* node, RestorePreviewRequest request);
+
+struct RestoreJob {
+    std::string id{};
+    std::string bucket{};
+    std::string prefix{};
+    std::string to{};
+    std::string asked{};  // `to` as it was typed
+    // running, done, stopped, or suspended: it ended because versioning was suspended.
+    std::string state{};
+    std::string user{};   // who began it
+    std::string began{};  // a restore to this time undoes it
+    std::optional<std::string> ended{};
+    RestoreCounts counts{};           // so far
+    std::uint64_t expected_keys = 0;  // of all outcomes together, by the preview; 0: not known
+    std::vector<RestoreKey> left_out{};           // the first ten
+    std::optional<std::string> unknown_before{};  // as in RestorePreview
+    bool exact = false;                           // done; no key is left out, and nothing unknown
+    Fields fields() {
+        return {{"id", &id},
+                {"bucket", &bucket},
+                {"prefix", &prefix},
+                {"to", &to},
+                {"asked", &asked},
+                {"state", &state},
+                {"user", &user},
+                {"began", &began},
+                {"ended", &ended, kOrNull},
+                {"counts", &counts},
+                {"expected_keys", &expected_keys},
+                {"left_out", &left_out},
+                {"unknown_before", &unknown_before, kOrNull},
+                {"exact", &exact}};
+    }
+    [[nodiscard]] bool is_running() const { return state == "running"; }
+};
+
+struct BeginRestoreRequest {
+    std::string bucket{};
+    std::string to{};
+    std::string prefix{};
+    std::string asked{};              // only kept; empty: `to`
+    std::uint64_t expected_keys = 0;  // only kept, to show progress
+    Fields fields() {
+        return {{"bucket", &bucket, kRequired},
+                {"to", &to, kRequired},
+                {"prefix", &prefix},
+                {"asked", &asked},
+                {"expected_keys", &expected_keys}};
+    }
+};
+// If the same restore is running already, it answers that one. kConflict if another one is.
+runtime::Task<Result<RestoreJob>> begin_restore(Backend* node, BeginRestoreRequest request);
+
+struct RestoreRequest {
+    std::string bucket{};
+    std::string id{};  // not empty: only this restore, and a bucket that has gone is no error
+    Fields fields() { return {{"bucket", &bucket, kRequired}, {"id", &id}}; }
+};
+// The one that is running, or else the last one.
+struct LastRestore {
+    std::optional<RestoreJob> restore{};
+    Fields fields() { return {{"restore", &restore, kOrNull}}; }
+};
+runtime::Task<Result<LastRestore>> get_restore(Backend* node, RestoreRequest request);
+// What is restored stays so. Nothing happens if none is running.
+runtime::Task<Result<LastRestore>> stop_restore(Backend* node, RestoreRequest request);
+
+// For the status, and so without prefixes and keys. Not for a loop.
+struct RunningRestore {
+    std::string bucket{};
+    std::string to{};
+    std::uint64_t keys = 0;  // so far
+    std::uint64_t expected_keys = 0;
+    Fields fields() {
+        return {
+            {"bucket", &bucket}, {"to", &to}, {"keys", &keys}, {"expected_keys", &expected_keys}};
+    }
+};
+Result<std::vector<RunningRestore>> restores_for_status(const meta::View& view);
+
+}  // namespace hamster::admin

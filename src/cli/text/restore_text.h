@@ -1,0 +1,24 @@
+// What `hamster restore` tells people: what would change, how far it is, and how it ended. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "admin/ops/restore.h"
+
+namespace hamster::cli {
+
+// Adds a page to the whole preview, which keeps only the first keys of each outcome.
+void add_preview_page(const admin::RestorePreview& page, admin::RestorePreview* whole);
+// Whether every key would be as it was, for certain.
+bool would_be_exact(const admin::RestorePreview& whole);
+
+// All but the last one end with a line feed.
+std::string restore_key_line(const admin::RestoreKey& key);
+std::string restore_preview_text(const std::string& bucket, const std::string& prefix,
+                                 const admin::RestorePreview& whole);
+// `node_flags`: as flags_of_node().
+std::string restore_outcome_text(const admin::RestoreJob& job, const std::string& node_flags);
+std::string restore_progress_text(std::uint64_t keys, std::uint64_t expected_keys);
+
+}  // namespace hamster::cli

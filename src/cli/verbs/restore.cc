@@ -1,0 +1,277 @@
+// restore: brings a bucket back to a past moment. It shows what would change, asks, begins the
+// restore and watches it. The cluster does the work, also when this command has ended.
+#include "admin/ops/restore.h"
+
+#include <fmt/format.h>
+
+#include <chrono>
+#include <optional>
+#include <ostream>
+#include <string>
+
+#include "base/encoding.h"
+#include "base/moments.h"
+#include "base/units.h"
+#include "cli/control_client.h"
+#include "cli/progress.h"
+#include "cli/question.h"
+#include "cli/text/restore_text.h"
+#include "cli/text/shown_text.h"
+#include "cli/verbs.h"
+
+namespace hamster::cli {
+
+namespace json = boost::json;
+
+namespace {
+
+constexpr int kExitNotExact = 4;
+
+Result<void> check_restore_flags(const Args& args) {
+    const bool looks = args.is_on("watch") || args.is_on("stop");
+    if (args.is_on("watch") && args.is_on("stop")) {
+        return fail(Code::kInvalid, "-watch and -stop do not go together");
+    }
+    for (const char* flag : {"to", "prefix", "dry-run", "all"}) {
+        if (!looks || !args.was_given(flag)) continue;
+        return fail(Code::kInvalid,
+                    fmt::format("-{} is about the restore that the bucket has: leave out -{}",
+                                args.is_on("stop") ? "stop" : "watch", flag));
+    }
+    if (looks) return {};
+    const std::string to = args.value("to").value_or("");
+    constexpr std::uint64_t kAnyNowMs = std::uint64_t{1} << 42;  // the node knows the time
+    if (!base::parse_moment(to, kAnyNowMs)) {
+        return fail(
+            Code::kInvalid,
+            fmt::format("-to needs the time to go back to{}: {}",
+                        to.empty() ? "" : ", not \"" + shown_text(to) + "\"", base::kMomentForms));
+    }
+    const std::string prefix = args.value("prefix").value_or("");
+    // An empty variable in a script must not mean the whole bucket.
+    if (args.was_given("prefix") && prefix.empty()) {
+        return fail(Code::kInvalid, "-prefix is empty: leave it out to restore the whole bucket");
+    }
+    if (!base::is_valid_utf8(prefix)) return fail(Code::kInvalid, "-prefix is not UTF-8");
+    return {};
+}
+
+// Its exit code is that of the restore.
+int show_restore(const Args& args, Terminal& terminal, const admin::RestoreJob& job) {
+    if (args.is_on("json")) {
+        terminal.out << json::serialize(admin::to_json(job)) << "\n";
+    } else {
+        terminal.out << restore_outcome_text(job, flags_of_node(args));
+    }
+    if (job.exact || job.is_running()) return kExitOk;
+    return job.state == "done" ? kExitNotExact : kExitFailed;
+}
+
+int follow_restore(const Args& args, Terminal& terminal, const admin::RestoreJob& begun) {
+    if (!begun.is_running()) return show_restore(args, terminal, begun);
+    terminal.err << fmt::format(
+        "The cluster goes on if you end this command. To watch the restore, or to stop it:\n"
+        "  hamster restore {0} -watch {1}\n  hamster restore {0} -stop {1}\n",
+        shell_word(begun.bucket), flags_of_node(args));
+    if (args.is_on("no-wait")) return show_restore(args, terminal, begun);
+    const auto ended =
+        watch<admin::LastRestore>(terminal, [&](ProgressLine& line) -> Look<admin::LastRestore> {
+            TRY_ASSIGN(const admin::LastRestore last,
+                       ask(args, admin::get_restore, {.bucket = begun.bucket, .id = begun.id}));
+            if (!last.restore || !last.restore->is_running()) return last;
+            line.show(restore_progress_text(last.restore->counts.keys(), begun.expected_keys));
+            return std::nullopt;
+        });
+    if (!ended) return report_failure(terminal, ended.error());
+    const std::optional<admin::RestoreJob>& job = ended->restore;
+    if (job) return show_restore(args, terminal, *job);
+    return report_error(terminal, {Code::kConflict,
+                                   "the restore has ended, and the bucket is gone or has another "
+                                   "one by now. `hamster audit -kind restore` says how it ended"});
+}
+
+// Writes every key of a preview as it comes, so that memory does not grow with their number.
+class PreviewList {
+  public:
+    PreviewList(const Args& args, Terminal* terminal)
+        : is_json_(args.is_on("json") && args.is_on("dry-run")),
+          is_on_(is_json_ || args.is_on("all")),
+          out_(args.is_on("dry-run") ? &terminal->out : &terminal->err) {}
+    [[nodiscard]] bool is_on() const { return is_on_; }
+
+    void add(const Reply<admin::RestorePreview>& page) {
+        if (!is_json_) {
+            if (!is_on_) return;
+            for (const admin::RestoreKey& key : page.keys) *out_ << restore_key_line(key);
+            return;
+        }
+        if (!has_begun_) *out_ << R"({"keys":[)";
+        has_begun_ = true;
+        for (const json::value& key : page.list_as_sent("keys")) {
+            *out_ << (count_++ == 0 ? "\n" : ",\n") << json::serialize(key);
+        }
+    }
+    void end(const admin::RestorePreviewRequest& request, admin::RestorePreview whole) {
+        if (is_on_) whole.keys.clear();
+        if (!is_json_) {
+            *out_ << restore_preview_text(request.bucket, request.prefix, whole);
+            return;
+        }
+        json::object rest = admin::to_json(whole).as_object();
+        rest.erase("keys");
+        rest.erase("next");
+        rest["bucket"] = request.bucket;
+        rest["prefix"] = request.prefix;
+        rest["exact"] = would_be_exact(whole);
+        *out_ << "],\n" << json::serialize(rest).substr(1) << "\n";
+    }
+
+  private:
+    const bool is_json_;
+    const bool is_on_;
+    std::ostream* out_;
+    bool has_begun_ = false;
+    std::uint64_t count_ = 0;
+};
+
+Result<admin::RestorePreview> show_preview(const Args& args, Terminal& terminal,
+                                           admin::RestorePreviewRequest request) {
+    PreviewList list(args, &terminal);
+    ProgressLine line(&terminal);
+    admin::RestorePreview whole;
+    auto show_at = std::chrono::steady_clock::now() + kLookEvery;
+    do {
+        const auto page = ask(args, admin::preview_restore, request);
+        if (!page) line.end();
+        TRY(page);
+        add_preview_page(*page, &whole);
+        request.to = page->to;
+        request.after = page->next;
+        if (!request.after && !request.prefix.empty() && whole.counts.keys() == 0) {
+            line.end();
+            return fail(Code::kNotFound,
+                        fmt::format("no key of bucket {} begins with \"{}\". A prefix is the "
+                                    "beginning of keys, without the bucket: reports/2026/",
+                                    request.bucket, shown_text(request.prefix)));
+        }
+        list.add(*page);
+        if (list.is_on() || std::chrono::steady_clock::now() < show_at) continue;
+        line.show("looking: " + base::count_text(whole.counts.keys(), "key"));
+        show_at = std::chrono::steady_clock::now() + kLookEvery;
+    } while (request.after);
+    line.end();
+    list.end(request, whole);
+    return whole;
+}
+
+// "2h" is another time whenever it is typed.
+int join_restore(const Args& args, Terminal& terminal, const admin::RestoreJob& running,
+                 const admin::RestorePreviewRequest& wanted) {
+    const bool is_same_time = wanted.to == running.asked ||
+                              base::parse_moment(wanted.to, 0) == base::parse_moment(running.to, 0);
+    if (is_same_time && wanted.prefix == running.prefix) {
+        terminal.err << fmt::format("This restore is running already, to {}.\n", running.to);
+        return follow_restore(args, terminal, running);
+    }
+    terminal.err << restore_outcome_text(running, flags_of_node(args));
+    return report_error(
+        terminal,
+        {Code::kConflict, fmt::format("a bucket has one restore at a time. Wait for this one, or "
+                                      "stop it: hamster restore {} -stop {}",
+                                      shell_word(running.bucket), flags_of_node(args))});
+}
+
+int preview_and_restore(const Args& args, Terminal& terminal,
+                        const admin::RestorePreviewRequest& wanted) {
+    const auto whole = show_preview(args, terminal, wanted);
+    if (!whole) return report_failure(terminal, whole.error());
+    const bool is_exact = would_be_exact(*whole);
+    if (args.is_on("dry-run")) {
+        if (!args.is_on("json")) terminal.out << "Nothing was changed: this is a dry run.\n";
+        return is_exact ? kExitOk : kExitNotExact;
+    }
+    if (whole->counts.changed() == 0) {
+        const admin::RestoreJob none{.bucket = wanted.bucket,
+                                     .prefix = wanted.prefix,
+                                     .to = whole->to,
+                                     .asked = wanted.to,
+                                     .state = "done",
+                                     .counts = whole->counts,
+                                     .left_out = whole->keys,
+                                     .unknown_before = whole->unknown_before,
+                                     .exact = is_exact};
+        show(args, terminal, admin::to_json(none),
+             is_exact ? "Nothing to do: all is as it was." : "Nothing more can be restored.");
+        return is_exact ? kExitOk : kExitNotExact;
+    }
+    const std::string question =
+        fmt::format("Change {}? No version is removed, so you can undo it. [y/N] ",
+                    base::count_text(whole->counts.changed(), "key"));
+    if (!args.is_on("force") && !agrees(question, "-force", terminal)) return kExitFailed;
+    const auto begun = ask(args, admin::begin_restore,
+                           {.bucket = wanted.bucket,
+                            .to = whole->to,
+                            .prefix = wanted.prefix,
+                            .asked = wanted.to,
+                            .expected_keys = whole->counts.keys()});
+    if (!begun) return report_failure(terminal, begun.error());
+    return follow_restore(args, terminal, *begun);
+}
+
+int run_restore(const Args& args, Terminal& terminal) {
+    if (const auto checked = check_restore_flags(args); !checked) {
+        return report_error(terminal, checked.error(), kExitUsage);
+    }
+    const std::string& bucket = args.operands()[0];
+    const auto last = ask(args, args.is_on("stop") ? admin::stop_restore : admin::get_restore,
+                          {.bucket = bucket});
+    if (!last) return report_failure(terminal, last.error());
+    const std::optional<admin::RestoreJob>& job = last->restore;
+    if (args.is_on("stop") || args.is_on("watch")) {
+        if (!job) {
+            return report_error(terminal,
+                                {Code::kNotFound, "bucket " + bucket + " has had no restore"});
+        }
+        const int code = follow_restore(args, terminal, *job);
+        return args.is_on("stop") ? kExitOk : code;
+    }
+    const admin::RestorePreviewRequest wanted{
+        .bucket = bucket, .to = args.at("to"), .prefix = args.value("prefix").value_or("")};
+    if (job && job->is_running() && !args.is_on("dry-run")) {
+        return join_restore(args, terminal, *job, wanted);
+    }
+    return preview_and_restore(args, terminal, wanted);
+}
+
+constexpr Flag kRestoreFlags[] = {
+    kAskedNode,
+    {"to", "TIME", "2026-11-22T14:30Z, or how long ago: 2h. Without a zone it is UTC", ""},
+    {"prefix", "TEXT", "only the keys that begin with it", ""},
+    {"dry-run", "", "only show what would change", ""},
+    {"all", "", "show every key that would change, not only the first ones", ""},
+    {"force", "", "do not ask", ""},
+    {"no-wait", "", "start it and return at once", ""},
+    {"watch", "", "show the restore that is running, or the last one", ""},
+    {"stop", "", "stop it; what is restored stays so", ""},
+    kJson};
+constexpr std::string_view kRestoreLesson =
+    "Brings a bucket with versioning back to a past moment, after ransomware or a wrong sync. "
+    "Each key gets the\nversion of that time as a new version, or a delete marker if it did not "
+    "exist then. No bytes are copied and no\nversion is removed, so a second restore undoes it. "
+    "Stop the program that did the damage first.\n\n"
+    "  hamster restore photos -to 2h -dry-run\n"
+    "  hamster restore photos -to 2026-11-22T14:30+01:00 -prefix 2026/\n\n"
+    "The cluster does the work, and goes on after Ctrl-C or a crash. The exit code is 4 if some "
+    "keys are not as they\nwere, or may not be: for example, because their old versions were "
+    "removed for good.\n";
+
+constexpr Verb kRestoreVerbs[] = {
+    {"restore", "BUCKET", "Bring a bucket with versioning back to a past moment", kRestoreFlags,
+     run_restore, kRestoreLesson},
+};
+
+}  // namespace
+
+std::span<const Verb> restore_verbs() { return kRestoreVerbs; }
+
+}  // namespace hamster::cli

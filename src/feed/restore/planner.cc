@@ -1,0 +1,180 @@
+#include "feed/restore/planner.h"
+
+#include <utility>
+
+#include "meta/schema/restore.h"
+
+namespace hamster::feed {
+
+namespace {
+
+using proto::Restore;
+
+// The same blobs, not only the same ETag: MD5 proves nothing.
+bool has_same_content(const proto::Version& a, const proto::Version& b) {
+    if (a.etag() != b.etag()) return false;
+    return meta::content_of(a).SerializeAsString() == meta::content_of(b).SerializeAsString();
+}
+
+// Whether the removed version was the newest at that time, or may have been. `left` is the newest
+// of the others.
+bool was_newer(const Removal& removal, const proto::Version& left) {
+    if (removal.made_ms != left.modified_ms()) return removal.made_ms > left.modified_ms();
+    return removal.id.is_zero() || removal.id.view() > meta::place_of(left);
+}
+
+Result<bool> is_version_lost(const meta::View& view, const proto::Version& version) {
+    for (const proto::Part& part : version.parts()) {
+        const auto id = base::BlobId::from_bytes(part.blob_id());
+        if (!id) continue;
+        TRY_ASSIGN(const auto found, view.find_blob(*id));
+        if (!found || found->blob.lost_ms() != 0) return true;
+    }
+    return false;
+}
+
+}  // namespace
+
+RestorePlanner::RestorePlanner(const BucketMoment& moment, RestoreLimits limits)
+    : moment_(moment), limits_(limits), removals_(moment, limits.removed_bytes) {}
+
+Result<std::optional<PlannedKey>> RestorePlanner::judge(const meta::View& view,
+                                                        meta::PastWalk* walk,
+                                                        const std::string& key,
+                                                        const Removal* removal) {
+    std::optional<proto::Version> newest;
+    std::optional<proto::Version> then;
+    if (walk != nullptr) {
+        TRY_ASSIGN(newest, view.newest(moment_.bucket, key));
+        if (newest) cost_ += 2 + static_cast<std::size_t>(newest->parts_size());
+        if (newest && newest->modified_ms() <= moment_.at_ms) {
+            walk->skip_key(key);
+            if (removal == nullptr) return std::nullopt;
+            then = newest;
+        } else {
+            TRY_ASSIGN(meta::KeyAtTime past, walk->take(key, moment_.at_ms, false));
+            then = past.marker ? std::move(past.marker) : std::move(past.data);
+        }
+    }
+    PlannedKey planned{.key = key, .newest = newest ? meta::place_of(*newest) : ""};
+    if (removal != nullptr && (!then || was_newer(*removal, *then))) {
+        const bool is_in_doubt = then && !then->delete_marker() && removal->id.is_zero() &&
+                                 removal->made_ms == then->modified_ms();
+        if (!removal->is_marker || is_in_doubt) {
+            planned.outcome = Restore::REMOVED;
+            planned.removal = *removal;
+            return planned;
+        }
+        then.reset();
+    }
+    const bool exists = newest && !newest->delete_marker();
+    if (!then || then->delete_marker()) {
+        if (!exists) return std::nullopt;
+        planned.outcome = Restore::DELETED;
+        return planned;
+    }
+    if (exists && has_same_content(*newest, *then)) return std::nullopt;
+    planned.outcome = Restore::RESTORED;
+    if (has_lost_blobs_) {
+        cost_ += static_cast<std::size_t>(then->parts_size());
+        TRY_ASSIGN(const bool is_lost, is_version_lost(view, *then));
+        if (is_lost) planned.outcome = Restore::LOST;
+    }
+    planned.then = std::move(then);
+    return planned;
+}
+
+// Goes through the keys that have versions and those that only had some, in one order.
+Result<RestorePage> RestorePlanner::plan_keys(const meta::View& view, const std::string& after,
+                                              const std::string& began) {
+    RestorePage page{.done_to = after};
+    meta::PastWalk walk(&view, moment_.bucket, moment_.prefix);
+    if (!after.empty()) walk.skip_key(after);
+    auto removed = removals_.by_key().upper_bound(after);
+    const std::optional<std::string>& known_before = removals_.before();
+    std::size_t parts = 0;
+    cost_ = 0;
+    while (page.keys.size() < limits_.keys && parts < limits_.parts &&
+           cost_ + walk.cost() < limits_.cost) {
+        TRY_ASSIGN(const std::optional<std::string> stored, walk.key());
+        const bool is_removed =
+            removed != removals_.by_key().end() && (!stored || removed->first <= *stored);
+        const std::string key = is_removed ? removed->first : stored.value_or("");
+        const bool is_at_end = !is_removed && !stored;
+        if (known_before && (is_at_end || key >= *known_before)) {
+            used_up_at_ = page.done_to;
+            break;
+        }
+        page.is_last = is_at_end;
+        if (is_at_end) break;
+        const Removal* const removal = is_removed ? &(removed++)->second : nullptr;
+        auto judged = judge(view, stored == key ? &walk : nullptr, key, removal);
+        if (!judged && judged.error().code == Code::kCorrupt) {  // the other keys go on
+            walk.skip_key(key);
+            judged = PlannedKey{.key = key, .outcome = Restore::LOST};
+        }
+        TRY_ASSIGN(std::optional<PlannedKey> planned, std::move(judged));
+        ++cost_;
+        page.done_to = key;
+        if (!planned) {
+            ++page.unchanged;
+            continue;
+        }
+        if (!began.empty() && planned->newest > began) planned->outcome = Restore::WRITTEN;
+        if (planned->then) {
+            parts += static_cast<std::size_t>(planned->then->parts_size());
+            proto::Version().mutable_parts()->Swap(planned->then->mutable_parts());
+        }
+        page.keys.push_back(std::move(*planned));
+    }
+    return page;
+}
+
+Result<RestorePage> RestorePlanner::plan(const meta::View& view, const std::string& after,
+                                         const std::string& began) {
+    if (after < removals_.behind() || (used_up_at_ && after >= *used_up_at_)) {
+        removals_.start_behind(after);
+        used_up_at_.reset();
+    }
+    TRY_ASSIGN(const bool has_read_all, removals_.read(view, limits_.records));
+    RestorePage page{.done_to = after};
+    if (has_read_all) {
+        TRY_ASSIGN(const auto lost, view.lost_blobs(std::nullopt, 1));
+        has_lost_blobs_ = !lost.empty();
+        TRY_ASSIGN(page, plan_keys(view, after, began));
+    }
+    page.unknown_before_ms = removals_.unknown_before_ms();
+    return page;
+}
+
+BucketMoment moment_of(const Restore& restore) {
+    return {.bucket = base::BucketId::from_bytes(restore.bucket_id()).value_or(base::BucketId{}),
+            .at_ms = restore.to_ms(),
+            .prefix = restore.prefix()};
+}
+
+proto::Command step_of(const Restore& restore, const RestorePage& page) {
+    proto::Command command;
+    *command.mutable_caller() = restore.caller();
+    proto::StepRestore& step = *command.mutable_step_restore();
+    step.set_bucket_id(restore.bucket_id());
+    step.set_id(restore.id());
+    step.set_after(restore.done_to());
+    step.set_done_to(page.done_to);
+    step.set_is_last(page.is_last);
+    step.set_unchanged(page.unchanged);
+    step.set_unknown_before_ms(page.unknown_before_ms);
+    for (const PlannedKey& planned : page.keys) {
+        proto::StepRestore::Key& key = *step.add_keys();
+        key.set_key(planned.key);
+        key.set_outcome(planned.outcome);
+        key.set_newest(planned.newest);
+        if (planned.then) {
+            const auto id = base::VersionId::from_bytes(planned.then->version_id());
+            key.set_version_id(std::string(id.value_or(base::VersionId{}).view()));
+        }
+    }
+    return command;
+}
+
+}  // namespace hamster::feed

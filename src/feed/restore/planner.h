@@ -1,0 +1,76 @@
+// Decides what a restore does with each key, a page of keys at a time. The preview and the restore
+// itself both follow it. It only reads. Any thread, one at a time; not for a loop.
+//
+// Where the feed tells that the version of that time has gone, the key stays as it is: it gets
+// neither an older version nor a delete marker.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "feed/restore/removals.h"
+#include "meta/view/past_walk.h"
+#include "proto/commands.pb.h"
+
+namespace hamster::feed {
+
+// Of one page.
+struct RestoreLimits {
+    std::size_t keys = 200;     // that are not unchanged: no other command applies meanwhile
+    std::size_t parts = 1000;   // of the versions that come back; one version may go beyond it
+    std::size_t cost = 20'000;  // about the rows that are read
+    std::size_t records = 50'000;          // of the feed
+    std::size_t removed_bytes = 16 << 20;  // of Removals, and for all pages: some 70,000 keys
+};
+
+// A key that is not as it was.
+struct PlannedKey {
+    std::string key = {};
+    proto::Restore::Outcome outcome = proto::Restore::LOST;
+    std::string newest = {};                  // its place_of()
+    std::optional<proto::Version> then = {};  // without its parts
+    std::optional<Removal> removal = {};
+};
+
+struct RestorePage {
+    std::vector<PlannedKey> keys = {};
+    std::uint32_t unchanged = 0;
+    // The last key of the page. If it is the one before the page, the feed is still being read.
+    std::string done_to = {};
+    bool is_last = false;
+    std::uint64_t unknown_before_ms = 0;  // as in Removals
+};
+
+class RestorePlanner {
+  public:
+    RestorePlanner(const BucketMoment& moment, RestoreLimits limits);
+    [[nodiscard]] const BucketMoment& moment() const { return moment_; }
+
+    // The keys behind `after`. Those that were written after `began`, the id of a restore, stay as
+    // they are; it is empty in a preview. Each view is at least as new as the one before.
+    Result<RestorePage> plan(const meta::View& view, const std::string& after,
+                             const std::string& began);
+
+  private:
+    // nullopt: it is as it was. `walk` is null if the key has no version any more.
+    Result<std::optional<PlannedKey>> judge(const meta::View& view, meta::PastWalk* walk,
+                                            const std::string& key, const Removal* removal);
+    Result<RestorePage> plan_keys(const meta::View& view, const std::string& after,
+                                  const std::string& began);
+
+    const BucketMoment moment_;
+    const RestoreLimits limits_;
+    Removals removals_;
+    std::optional<std::string> used_up_at_;  // `removals_` knows of no key behind this one
+    std::size_t cost_ = 0;                   // of this page, besides that of the walk
+    bool has_lost_blobs_ = false;
+};
+
+BucketMoment moment_of(const proto::Restore& restore);
+// The command that carries out a page which was planned for `restore` as it is.
+proto::Command step_of(const proto::Restore& restore, const RestorePage& page);
+
+}  // namespace hamster::feed

@@ -1,0 +1,123 @@
+#include "feed/restore/removals.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace hamster::feed {
+
+namespace {
+
+std::size_t bytes_of_removal(const std::string& key, const Removal& removal) {
+    constexpr std::size_t kNodeBytes = 96;  // of the map, with the key's string
+    return kNodeBytes + sizeof(Removal) + key.size() + removal.user.size() +
+           (removal.rule ? removal.rule->size() : 0);
+}
+
+Removal newer_removal(Removal a, Removal b) {
+    if (a.made_ms != b.made_ms) return a.made_ms > b.made_ms ? a : b;
+    if (!a.id.is_zero() && !b.id.is_zero()) return a.id.view() > b.id.view() ? a : b;
+    // A record does not say where in its millisecond the null version stood.
+    Removal null = a.id.is_zero() ? a : b;
+    null.is_marker = a.is_marker && b.is_marker;
+    return null;
+}
+
+}  // namespace
+
+Removals::Removals(BucketMoment moment, std::size_t most_bytes)
+    : moment_(std::move(moment)), most_bytes_(most_bytes) {}
+
+void Removals::start_behind(std::string key) {
+    behind_ = std::move(key);
+    before_.reset();
+    by_key_.clear();
+    bytes_ = 0;
+    next_ = 0;
+}
+
+void Removals::note_unknown_before(std::uint64_t ms) {
+    if (ms > moment_.at_ms) unknown_before_ms_ = std::max(unknown_before_ms_, ms);
+}
+
+Result<std::uint64_t> Removals::first_to_read(const meta::View& view, const proto::FeedHead& head) {
+    if (head.last_gone_ms() != 0) {
+        note_unknown_before(head.last_gone_ms());
+    } else {  // its first record is of the moment at which the feed began
+        TRY_ASSIGN(const meta::View::Times times, view.times());
+        const auto first = meta::FeedWalk(view, head.first()).next();
+        note_unknown_before(first && *first ? (*first)->record.time_ms() : times.stamp_ms);
+    }
+    // The changes between these two times were given up, with their records.
+    TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
+    for (const proto::Recovery& recovery : recoveries.all()) {
+        if (recovery.state_ms() < moment_.at_ms) note_unknown_before(recovery.at_ms());
+    }
+    return meta::first_sequence_since(view, head, moment_.at_ms + 1);
+}
+
+Result<bool> Removals::read(const meta::View& view, std::size_t most_records) {
+    TRY_ASSIGN(const auto head, meta::feed_head(view));
+    if (!head) return fail(Code::kPrecondition, "the cluster has no feed yet");
+    if (next_ == 0) {
+        TRY_ASSIGN(next_, first_to_read(view, *head));
+    }
+    if (next_ < head->first()) note_unknown_before(head->last_gone_ms());
+    meta::FeedWalk walk(view, next_);
+    for (std::size_t count = 0;; ++count) {
+        const auto at = walk.sequence();
+        if (!at && at.error().code != Code::kContradiction) return std::unexpected(at.error());
+        if (at && (!*at || count >= most_records)) {
+            next_ = at->value_or(head->next());
+            return !*at;
+        }
+        if (at && !walk.may_have(moment_.bucket.view())) {
+            walk.skip();
+            continue;
+        }
+        const auto entry = walk.next();
+        if (entry && *entry) take((*entry)->record);
+        if (entry) continue;
+        if (entry.error().code != Code::kContradiction) return std::unexpected(entry.error());
+        TRY_ASSIGN(const meta::View::Times times, view.times());
+        note_unknown_before(times.stamp_ms);  // it may have been a removal
+    }
+}
+
+void Removals::take(const proto::FeedRecord& record) {
+    using proto::FeedRecord;
+    const bool is_deleted =
+        record.kind() == FeedRecord::OBJECT_DELETED || record.kind() == FeedRecord::MARKER_DELETED;
+    if (!is_deleted && record.replaced_ms() == 0) return;
+    const std::uint64_t made_ms = is_deleted ? record.made_ms() : record.replaced_ms();
+    if (made_ms > moment_.at_ms || record.time_ms() <= moment_.at_ms) return;
+    const std::string& key = record.key();
+    if (record.bucket_id() != moment_.bucket.view() || !key.starts_with(moment_.prefix)) return;
+    if (key <= behind_ || (before_ && key >= *before_)) return;
+
+    Removal removal{.made_ms = made_ms,
+                    .is_marker = record.kind() == FeedRecord::MARKER_DELETED,
+                    .removed_ms = record.time_ms(),
+                    .user = record.user()};
+    if (is_deleted) {
+        removal.id = base::VersionId::from_bytes(record.version_id()).value_or(base::VersionId{});
+        removal.size = record.size();
+    }
+    if (record.cause() == proto::CAUSE_LIFECYCLE) removal.rule = record.subject();
+    keep(key, std::move(removal));
+}
+
+void Removals::keep(const std::string& key, Removal removal) {
+    if (auto known = by_key_.extract(key)) {
+        bytes_ -= bytes_of_removal(key, known.mapped());
+        removal = newer_removal(std::move(known.mapped()), std::move(removal));
+    }
+    bytes_ += bytes_of_removal(key, removal);
+    by_key_.emplace(key, std::move(removal));
+    while (bytes_ > most_bytes_ && by_key_.size() > 1) {
+        auto last = by_key_.extract(std::prev(by_key_.end()));
+        bytes_ -= bytes_of_removal(last.key(), last.mapped());
+        before_ = std::move(last.key());
+    }
+}
+
+}  // namespace hamster::feed

@@ -1,0 +1,71 @@
+// The versions of a bucket that existed at some moment and were removed for good since. They have
+// left no row, so only the feed knows them. Any thread, one at a time; not for a loop.
+//
+// Memory is bounded: if they are too many, it keeps those of the first keys, and the feed is read
+// again for the next ones.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "base/result.h"
+#include "meta/view/feed.h"
+
+namespace hamster::feed {
+
+// The keys of a bucket that begin with a prefix, at one time.
+struct BucketMoment {
+    base::BucketId bucket = {};
+    std::uint64_t at_ms = 0;
+    std::string prefix = {};
+    bool operator==(const BucketMoment&) const = default;
+};
+
+struct Removal {
+    base::VersionId id = {};  // zeros: the null version
+    std::uint64_t made_ms = 0;
+    bool is_marker = false;  // for certain
+    std::optional<std::uint64_t> size = {};
+    std::uint64_t removed_ms = 0;
+    std::string user = {};
+    std::optional<std::string> rule = {};
+};
+
+class Removals {
+  public:
+    Removals(BucketMoment moment, std::size_t most_bytes);
+
+    // Forgets what it has read, and keeps only the keys behind this one from now on.
+    void start_behind(std::string key);
+    // Reads on, so many records at most. True: it has all that are in `view`. Each view is at least
+    // as new as the one before.
+    Result<bool> read(const meta::View& view, std::size_t most_records);
+
+    // For each key, the newest of its removed versions.
+    [[nodiscard]] const std::map<std::string, Removal>& by_key() const { return by_key_; }
+    // It knows of the keys behind the first and before the second. nullopt: of all further ones.
+    [[nodiscard]] const std::string& behind() const { return behind_; }
+    [[nodiscard]] const std::optional<std::string>& before() const { return before_; }
+    // The feed does not tell what was removed until then. 0: it does, back to the moment.
+    [[nodiscard]] std::uint64_t unknown_before_ms() const { return unknown_before_ms_; }
+
+  private:
+    Result<std::uint64_t> first_to_read(const meta::View& view, const proto::FeedHead& head);
+    void note_unknown_before(std::uint64_t ms);
+    void take(const proto::FeedRecord& record);
+    void keep(const std::string& key, Removal removal);
+
+    const BucketMoment moment_;
+    const std::size_t most_bytes_;
+    std::string behind_;
+    std::optional<std::string> before_;
+    std::map<std::string, Removal> by_key_;
+    std::size_t bytes_ = 0;
+    std::uint64_t next_ = 0;  // of the feed; 0: it has not begun
+    std::uint64_t unknown_before_ms_ = 0;
+};
+
+}  // namespace hamster::feed

@@ -1,0 +1,27 @@
+// The rules of a restore that apply and the planner share (docs/adr/0051). Pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+
+#include "proto/records.pb.h"
+
+namespace hamster::meta {
+
+// These are part of what a command means: every release must do the same.
+inline constexpr std::size_t kMaxRunningRestores = 100;  // the status shows all of them
+inline constexpr int kMaxRestoreStepKeys = 1000;
+inline constexpr int kMaxRestoreStepParts = 20'000;  // more than the largest object has
+inline constexpr int kRestoreNamesKeys = 10;         // of those that are left out
+inline constexpr std::size_t kMaxRestoreAskedBytes = 100;
+
+// `bytes`: of the version that comes back.
+void count_outcome(proto::Restore::Outcome outcome, std::uint64_t bytes,
+                   proto::Restore::Counts* counts);
+// What a version passes on to the one that brings it back: all but its id, date and locks.
+proto::Version content_of(proto::Version version);
+std::string_view word_for(proto::Restore::State state);
+std::string_view word_for(proto::Restore::Outcome outcome);
+
+}  // namespace hamster::meta

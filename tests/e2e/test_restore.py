@@ -1,0 +1,245 @@
+"""`hamster restore` brings a bucket back to a past moment, says what it cannot bring back, and goes
+on after a crash."""
+
+import base64
+import concurrent.futures
+import hashlib
+import json
+import os
+import re
+import shlex
+import subprocess
+import time
+
+import pytest
+from hamster_process import BINARY, environment
+
+from cluster import Cluster, hamster, wait_for
+
+MANY = int(os.environ.get("RESTORE_OBJECTS", "100000"))
+LONG_S = 3600
+CUSTOMER_KEY = b"k" * 32
+SSE_C = {
+    "x-amz-server-side-encryption-customer-algorithm": "AES256",
+    "x-amz-server-side-encryption-customer-key": base64.b64encode(CUSTOMER_KEY).decode(),
+    "x-amz-server-side-encryption-customer-key-md5": base64.b64encode(
+        hashlib.md5(CUSTOMER_KEY).digest()
+    ).decode(),
+}
+
+
+class Bucket:
+    def __init__(self, node, name, versioning="Enabled"):
+        self.node = node
+        self.name = name
+        self.client = node.client(60)
+        self.ask("PUT", "")
+        if versioning:
+            self.set_versioning(versioning)
+
+    def ask(self, method, key, query=None, **more):
+        path = f"/{self.name}/{key}" if key else f"/{self.name}"
+        status, headers, body = self.client.request(method, path, query, **more)
+        assert status in (200, 204), body
+        return headers, body
+
+    def set_versioning(self, status):
+        body = f"<VersioningConfiguration><Status>{status}</Status></VersioningConfiguration>"
+        self.ask("PUT", "", {"versioning": ""}, body=body.encode())
+
+    def put(self, key, body, headers=None):
+        return self.ask("PUT", key, body=body, headers=headers)[0].get("x-amz-version-id")
+
+    def put_in_parts(self, key, parts):
+        begun = self.ask("POST", key, {"uploads": ""})[1].decode()
+        upload = {"uploadId": re.findall("<UploadId>(.*?)<", begun)[0]}
+        listed = ""
+        for number, part in enumerate(parts, 1):
+            etag = self.ask("PUT", key, upload | {"partNumber": str(number)}, body=part)[0]["etag"]
+            listed += f"<Part><PartNumber>{number}</PartNumber><ETag>{etag}</ETag></Part>"
+        body = f"<CompleteMultipartUpload>{listed}</CompleteMultipartUpload>"
+        self.ask("POST", key, upload, body=body.encode())
+
+    def put_many(self, count, word):
+        def some(first, step=16):
+            client = self.node.client(60)
+            for number in range(first, count, step):
+                path = f"/{self.name}/{number:07}"
+                assert client.request("PUT", path, body=body_of(word, number))[0] == 200
+
+        with concurrent.futures.ThreadPoolExecutor(16) as pool:
+            list(pool.map(some, range(16)))
+
+    def objects(self):
+        """The ETag of each key."""
+        found, query = {}, {"list-type": "2"}
+        while True:
+            page = self.ask("GET", "", query)[1].decode()
+            found.update(re.findall("<Key>(.*?)</Key>.*?<ETag>(.*?)</ETag>", page))
+            token = re.findall("<NextContinuationToken>(.*?)<", page)
+            if not token:
+                return found
+            query["continuation-token"] = token[0]
+
+    def moment(self):
+        """A time after all that has happened, and before all that will."""
+        then = self.node.json("status")["time"]
+        wait_for("the clock", lambda: self.node.json("status")["time"] > then, every_s=0.01)
+        return then
+
+    def restore(self, *flags, code=0):
+        run = self.node.verb("restore", self.name, *flags, limit_s=LONG_S)
+        assert run.returncode == code, run
+        return run
+
+
+def body_of(word, number):
+    return f"{word} {number}".encode().ljust(1024)
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    with Cluster(tmp_path_factory.mktemp("restore"), 1) as cluster:
+        yield cluster.any()
+
+
+def test_a_bucket_comes_back_and_the_printed_command_undoes_it(node):
+    bucket = Bucket(node, "photos", versioning=None)
+    bucket.put("from-before-versioning", b"null")
+    bucket.set_versioning("Enabled")
+    said = {"content-type": "image/png", "x-amz-meta-by": "ada", "x-amz-tagging": "a=b"}
+    bucket.put("described", b"good", said)
+    bucket.put("secret", b"good", SSE_C)
+    bucket.put_in_parts("parts", [b"1" * (5 << 20), b"2"])
+    for key in "deleted", "same":
+        bucket.put(key, b"good")
+    then, was = bucket.moment(), bucket.objects()
+    for key in "from-before-versioning", "described", "secret", "parts", "ransom-note":
+        bucket.put(key, b"bad")
+    bucket.ask("DELETE", "deleted")
+    damaged = bucket.objects()
+
+    preview = json.loads(bucket.restore("-to", then, "-dry-run", "-json").stdout)
+    outcomes = {key["key"]: key["outcome"] for key in preview["keys"]}
+    assert outcomes == dict.fromkeys(set(was) - {"same"}, "restored") | {"ransom-note": "deleted"}
+    assert (preview["to"], preview["exact"], preview["counts"]["unchanged"]) == (then, True, 1)
+    assert "say -force to agree" in bucket.restore("-to", then, code=1).stderr
+    assert bucket.objects() == damaged
+
+    told = bucket.restore("-to", then, "-force").stdout
+    assert bucket.objects() == was
+    headers, body = bucket.ask("GET", "described")
+    assert (headers["content-type"], headers["x-amz-meta-by"], body) == (
+        "image/png",
+        "ada",
+        b"good",
+    )
+    assert headers["x-amz-tagging-count"] == "1"
+    assert bucket.ask("GET", "secret", headers=SSE_C)[1] == b"good"
+    assert bucket.client.request("GET", "/photos/secret")[0] == 400
+    assert bucket.client.request("GET", "/photos/parts", {"partNumber": "2"})[2] == b"2"
+    assert "Nothing to do" in bucket.restore("-to", then).stdout
+    assert bucket.restore("-watch").stdout == told
+
+    undo = shlex.split(told.split("To undo it:")[1])
+    assert hamster(*undo[1:], "-force").returncode == 0
+    assert bucket.objects() == damaged
+
+
+def test_what_was_removed_for_good_is_named_and_stays_as_it_is(node):
+    bucket = Bucket(node, "removed")
+    bucket.put("in/older", b"too old")
+    gone = {key: bucket.put(key, b"good") for key in ("in/older", "in/only", "in/nothing-left")}
+    then = bucket.moment()
+    for key in "in/older", "in/only", "in/new", "outside":
+        bucket.put(key, b"bad")
+    for key, version in gone.items():
+        bucket.ask("DELETE", key, {"versionId": version})
+    flags = "-to", then, "-prefix", "in/"
+    preview = bucket.restore(*flags, "-dry-run", code=4).stdout
+    assert sorted(re.findall(r"(\S+)  \(removed at \S+ by root\)", preview)) == sorted(gone)
+    done = json.loads(bucket.restore(*flags, "-force", "-json", code=4).stdout)
+    assert sorted(key["key"] for key in done["left_out"]) == sorted(gone)
+    assert sorted(bucket.objects()) == ["in/older", "in/only", "outside"]
+    assert bucket.ask("GET", "in/older")[1] == b"bad"
+
+
+def test_mistakes_get_guidance(node):
+    bucket = Bucket(node, "mistakes", versioning=None)
+    assert "never had versioning" in bucket.restore("-to", "now", code=1).stderr
+    bucket.set_versioning("Suspended")
+    assert "Enable versioning first" in bucket.restore("-to", "now", code=1).stderr
+    bucket.set_versioning("Enabled")
+    for flags, code, words in [
+        ("", 2, "-to needs the time"),
+        ("-to soon", 2, "how long ago"),
+        ("-to 2099-01-01", 1, "in the future"),
+        ("-to 2h", 1, "it was made at"),
+        ("-to now -prefix /a", 1, "no key of bucket mistakes begins with"),
+        ("-to now -prefix=", 2, "-prefix"),
+        ("-to now -stop", 2, "leave out -to"),
+        ("-stop", 1, "has had no restore"),
+    ]:
+        assert words in bucket.restore(*flags.split(), code=code).stderr
+    assert "as the prefix" in node.verb("restore", "mistakes/a", "-to", "now").stderr
+
+
+def progress_of(node):
+    return [restore["keys"] for restore in node.json("status")["restores"]]
+
+
+def test_it_goes_on_when_the_leader_is_killed(tmp_path):
+    count = 2000
+    with Cluster(tmp_path, 3) as cluster:
+        cluster.wait_voters(3)
+        leader, other = cluster.leader(), cluster.followers()[0]
+        bucket = Bucket(other, "many")
+        then = bucket.moment()
+        bucket.put_many(count, "bad")
+        bucket.restore("-to", then, "-force", "-no-wait")
+        wait_for(
+            "the first step",
+            lambda: bucket.client.request("HEAD", "/many/0000000")[0] == 404,
+            every_s=0.001,
+        )
+        leader.kill()
+        watched = subprocess.run(
+            [BINARY, "restore", "many", "-watch", "-json", "-data-dir", other.data_dir],
+            env=environment(),
+            capture_output=True,
+            text=True,
+            timeout=LONG_S,
+            check=True,
+        )
+        counts = json.loads(watched.stdout)["counts"]
+        assert (counts["deleted"], counts["unchanged"]) == (count, 0)  # each key once
+        assert bucket.objects() == {}
+        assert progress_of(other) == []
+
+
+@pytest.mark.full
+def test_many_overwritten_objects_come_back_without_their_bytes(tmp_path):
+    with Cluster(tmp_path, 1) as cluster:
+        node = cluster.any()
+        bucket = Bucket(node, "many")
+        bucket.put_many(MANY, "good")
+        then, was = bucket.moment(), bucket.objects()
+        bucket.put_many(MANY, "bad")
+        assert len(was) == MANY
+        assert not set(was.values()) & set(bucket.objects().values())
+
+        def on_disk():
+            return int(subprocess.check_output(["du", "-sB1", node.data_dir]).split()[0])
+
+        shards, disk, begun = node.json("status")["stored_bytes"], on_disk(), time.monotonic()
+        done = json.loads(bucket.restore("-to", then, "-force", "-json").stdout)
+        took = time.monotonic() - begun
+        grown = node.json("status")["stored_bytes"] - shards
+        print(
+            f"\n{MANY} objects restored in {took:.1f} s, with the preview. Shards grew by {grown} "
+            f"bytes, the data directory by {(on_disk() - disk) / 2**20:.1f} MiB"
+        )
+        assert (done["exact"], done["counts"]["restored"], grown) == (True, MANY, 0)
+        assert bucket.objects() == was
+        for number in range(0, MANY, 97):
+            assert bucket.ask("GET", f"{number:07}")[1] == body_of("good", number)
