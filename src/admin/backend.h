@@ -95,10 +95,16 @@ struct Backend {
     // The copy ends with the handler.
     meta::OnBehalf* asked = nullptr;
 
-    // Where a handler proposes its commands: so they name who asked.
-    [[nodiscard]] meta::Group* changes() const {
-        return asked != nullptr ? static_cast<meta::Group*>(asked) : metadata;
+    // For a command that is proposed later, or elsewhere.
+    [[nodiscard]] proto::Caller caller() const {
+        return asked != nullptr ? asked->caller() : proto::Caller();
     }
+    // The operation has only asked a question back, or its command comes later.
+    void waive_record() const {
+        if (asked != nullptr) asked->waive_record();
+    }
+    // Where a handler proposes its commands: so they name who asked.
+    [[nodiscard]] meta::Group* changes() const { return meta::either(asked, metadata); }
     // To follow the word "starting".
     [[nodiscard]] std::string why_starting() const {
         return state != State::kStarting || waits_for.empty() ? "" : ": " + waits_for;

@@ -109,6 +109,41 @@ std::optional<base::LogRecord> Change::begin(std::string_view error_code) const 
     return line;
 }
 
+proto::Caller Change::caller(std::string_view answer) const {
+    boost::json::object details;
+    if (caller_) {
+        details["uid"] = caller_->user.uid;
+        if (const auto& login = caller_->login) {
+            details["login_user"] = login->name;
+            details["login_uid"] = login->uid;
+        }
+    }
+    // Documents come last, so that a long one leaves room for the rest.
+    for (const unsigned hidden : {kSecret | kDocument, kSecret}) {
+        const boost::json::value shown = loggable(*operation_->request, request_, hidden);
+        if (!shown.is_object()) continue;
+        for (const auto& one : shown.get_object()) details[one.key()] = one.value();
+    }
+    const boost::json::value answered =
+        loggable(*operation_->answer, json_or_null(answer), kSecret);
+    if (answered.is_object() && !answered.get_object().empty()) details["answer"] = answered;
+    if (changer_ != nullptr) {
+        return s3::caller_of(operation_->name, *changer_, *context_->settings, details);
+    }
+    proto::Caller local;
+    local.set_cause(proto::CAUSE_REQUEST);
+    local.set_operation(std::string(operation_->name));
+    local.set_via("socket");
+    if (caller_) local.set_user(caller_->user.name);
+    local.set_details(s3::details_text(details));
+    return local;
+}
+
+bool Change::is_no_change_by_itself() const {
+    return operation_->has(kPiece) ||
+           (operation_->has(kCanLook) && has_value(request_, "do", "look"));
+}
+
 std::optional<base::LogRecord> Change::record(const Result<std::string>& answer) const {
     if (operation_->has(kCanLook) && has_value(request_, "do", "look")) return std::nullopt;
     const boost::json::value answered = answer ? json_or_null(*answer) : boost::json::value();

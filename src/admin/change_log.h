@@ -1,5 +1,6 @@
-// The lines of the log of changes for admin operations: who asked, with what, and what came of it.
-// A line shows only fields that the operation's messages declare, and none that is kSecret.
+// What the log of changes and the feed say of an admin operation: who asked, with what, and what
+// came of it. They show only fields that the operation's messages declare, and none that is
+// kSecret.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -29,6 +30,11 @@ class Change {
     // Through the admin API. Lines of refusals are bounded by `context`. Both outlive it.
     Change(const Operation& operation, std::string_view body, const s3::Changer* changer,
            s3::Context* context);
+
+    // For the commands of the operation. `answer`: JSON, or empty while there is none.
+    [[nodiscard]] proto::Caller caller(std::string_view answer = {}) const;
+    // The call only watches a change, or is a step of one.
+    [[nodiscard]] bool is_no_change_by_itself() const;
 
     // `answer` is JSON. Nullopt: the call only watched a change, or was a step in the middle of
     // one, or one refusal too many.

@@ -7,6 +7,7 @@
 #include "admin/backend.h"
 #include "admin/control.h"
 #include "base/node_names.h"
+#include "feed/readers.h"
 #include "iam/fault.h"
 
 namespace hamster::admin {
@@ -53,6 +54,23 @@ HttpAnswer error_answer(const Error& error) {
                           {std::string(code_of(error)), base::with_node_names(error.context)});
 }
 
+// Its commands name who has asked. If it succeeds without one, it gets a record all the same.
+Task<Result<std::string>> perform_change(Backend* node, const Operation* operation, Caller caller,
+                                         const Change* change, std::string body) {
+    meta::OnBehalf asked(node->metadata, change->caller());
+    Backend for_caller = *node;
+    for_caller.asked = &asked;
+    auto performed = co_await operation->perform(operation, &for_caller, caller, std::move(body));
+    if (!performed) co_return performed;
+    node->feed->follow_export();
+    if (asked.lacks_record() && !change->is_no_change_by_itself()) {
+        std::string subject = operation->scope == Scope::kNode ? node->facts.name : "";
+        proto::Caller answered = change->caller(*performed);
+        co_await node->feed->operation_notes().note(std::move(answered), std::move(subject));
+    }
+    co_return performed;
+}
+
 }  // namespace
 
 Task<HttpAnswer> dispatch(Backend* node, Entrance* entrance, HttpRequest request) {
@@ -74,7 +92,10 @@ Task<HttpAnswer> dispatch(Backend* node, Entrance* entrance, HttpRequest request
     if (operation->has(kChanges)) change = entrance->change(*operation, request.body);
     const auto admitted = co_await entrance->admit(operation);
     Result<std::string> performed;
-    if (admitted) {
+    if (admitted && change) {
+        performed = co_await perform_change(node, operation, entrance->caller(), &*change,
+                                            std::move(request.body));
+    } else if (admitted) {
         performed = co_await operation->perform(operation, node, entrance->caller(),
                                                 std::move(request.body));
     } else {

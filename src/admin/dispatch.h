@@ -1,6 +1,6 @@
 // The one way from a request to the handler of an admin operation: find its row, admit the caller,
-// run it, log the change. The control socket and the admin API differ only in their Entrance.
-// Control loop.
+// run it, log the change, see to its record. The control socket and the admin API differ only in
+// their Entrance. Control loop.
 //
 // An error is {"error": CODE, "message": TEXT}, with status 400, 403, 404, 405, 409, 500, 503 or
 // 507.

@@ -73,15 +73,15 @@ iam::Outcome<proto::User> user_named(const meta::View& view, std::string_view na
     return std::move(*user);
 }
 
-Task<Result<void>> Identities::propose(proto::Command command) {
-    auto proposed = co_await metadata_->propose(std::move(command));
+Task<Result<void>> Identities::propose(proto::Command command, Giver giver) {
+    auto proposed = co_await group_of(giver)->propose(std::move(command));
     generation_.fetch_add(1);  // also after an unknown outcome: it may have happened
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     co_return to_result(answer);
 }
 
-Task<Result<void>> Identities::propose_sealed(std::function<proto::Command()> make) {
-    auto proposed = co_await meta::propose_sealed(metadata_, std::move(make));
+Task<Result<void>> Identities::propose_sealed(std::function<proto::Command()> make, Giver giver) {
+    auto proposed = co_await meta::propose_sealed(group_of(giver), std::move(make));
     generation_.fetch_add(1);
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     co_return to_result(answer);
@@ -103,7 +103,8 @@ Task<Result<void>> Identities::propose_checked(std::function<proto::Command()> m
         *change.mutable_put_user() = made.put_user();
         return {};
     };
-    const auto changed = co_await iam::change(metadata_, giver.pool, std::move(plan), giver.caller);
+    const auto changed =
+        co_await iam::change(group_of(giver), giver.pool, std::move(plan), giver.caller);
     if (!changed) co_return std::unexpected(changed.error().as_error());
     co_return Result<void>{};
 }
@@ -117,7 +118,7 @@ Task<Result<KeyPair>> Identities::create_user(std::string name, Giver giver,
     proto::Command command;
     *command.mutable_put_user()->mutable_user() = user;
     auto putting = iam::is_root_or_socket(giver.caller)
-                       ? propose(command)
+                       ? propose(command, giver)
                        : propose_checked([command] { return command; }, giver);
     auto put = co_await std::move(putting);
     CO_TRY(put);
@@ -160,16 +161,16 @@ Task<Result<KeyPair>> Identities::create_key_for(proto::User user, KeyLimits lim
     };
     // Unchecked, it would replace a key of the same user.
     const bool needs_no_check = !chosen && iam::is_root_or_socket(giver.caller);
-    auto putting = needs_no_check ? propose_sealed(make) : propose_checked(make, giver);
+    auto putting = needs_no_check ? propose_sealed(make, giver) : propose_checked(make, giver);
     auto put = co_await std::move(putting);
     CO_TRY(put);
     co_return pair;
 }
 
-Task<Result<void>> Identities::revoke_key(std::string access_key_id) {
+Task<Result<void>> Identities::revoke_key(std::string access_key_id, Giver giver) {
     proto::Command command;
     command.mutable_delete_credential()->set_access_key_id(access_key_id);
-    auto deleted = co_await propose(std::move(command));
+    auto deleted = co_await propose(std::move(command), giver);
     co_return deleted;
 }
 

@@ -36,11 +36,12 @@ struct KeyLimits {
 Result<KeyLimits> limits_of(const std::optional<std::string>& expires,
                             const std::optional<std::string>& policy);
 
-// Who asks for a user or a key, as for iam::change(). Empty: the node itself. Both outlive the
+// Who asks for a user or a key, as for iam::change(). Empty: the node itself. All outlive the
 // task.
 struct Giver {
     const s3::Identity* caller = nullptr;
     runtime::BlockingPool* pool = nullptr;
+    meta::Group* through = nullptr;  // as Backend::changes()
 };
 
 // kInvalid, saying which names are possible.
@@ -61,7 +62,7 @@ class Identities {
                                                std::optional<KeyPair> chosen = {});
     runtime::Task<Result<KeyPair>> create_key(std::string name, KeyLimits limits = {},
                                               Giver giver = {}, std::optional<KeyPair> chosen = {});
-    runtime::Task<Result<void>> revoke_key(std::string access_key_id);
+    runtime::Task<Result<void>> revoke_key(std::string access_key_id, Giver giver = {});
 
     // Opens the sealed secret of a credential. Any thread.
     [[nodiscard]] Result<std::string> secret_of(const proto::Credential& credential) const;
@@ -73,9 +74,12 @@ class Identities {
     void note_change() { generation_.fetch_add(1); }
 
   private:
-    runtime::Task<Result<void>> propose(proto::Command command);
+    [[nodiscard]] meta::Group* group_of(const Giver& giver) const {
+        return meta::either(giver.through, metadata_);
+    }
+    runtime::Task<Result<void>> propose(proto::Command command, Giver giver);
     // What holds something sealed: meta/replica/sealed_proposal.h.
-    runtime::Task<Result<void>> propose_sealed(std::function<proto::Command()> make);
+    runtime::Task<Result<void>> propose_sealed(std::function<proto::Command()> make, Giver giver);
     runtime::Task<Result<KeyPair>> create_key_for(proto::User user, KeyLimits limits, Giver giver,
                                                   std::optional<KeyPair> chosen);
     // A PutUser or PutCredential that holds only if the giver has every admin action that it gives,

@@ -11,6 +11,7 @@
 #include "admin/backend.h"
 #include "admin/http_server.h"
 #include "admin/ops/access.h"
+#include "admin/ops/audit_reads.h"
 #include "admin/ops/backup.h"
 #include "admin/ops/chosen_pairs.h"
 #include "admin/ops/disk.h"
@@ -203,6 +204,9 @@ const Operation kOperations[] = {
     row("SearchAudit", "POST /v1/audit", "admin:SearchAudit", kCluster,
         kReads | kAfterStart | kLongAnswer, search_audit,
         "Find out who changed what, and when; the newest first"),
+    row("SetAuditReads", "POST /v1/audit/reads", "admin:SetAuditReads", kCluster,
+        kChanges | kCanLook | kAfterStart, set_audit_reads,
+        "Record who reads a bucket, in the audit export. `do`: on, off or look"),
 
     // Users and their keys
     row("ListUsers", "GET /v1/users", "admin:ListUsers", kCluster, kReads | kLongAnswer, list_users,

@@ -37,7 +37,9 @@ enum class Scope : std::uint8_t {
 
 // The traits of an operation; combine them with |.
 inline constexpr unsigned kReads = 0;
-inline constexpr unsigned kChanges = 1U << 0U;  // each call gets a line in the log of changes
+// Each call gets a line in the log of changes, and each good one a record in the feed. Its handler
+// proposes through Backend::changes().
+inline constexpr unsigned kChanges = 1U << 0U;
 // No permission opens it to anybody but the control socket: it can lose data or shorten a lock, it
 // writes the bytes of a version, or it works through a file in the data directory.
 inline constexpr unsigned kSocketOnly = 1U << 1U;

@@ -53,6 +53,20 @@ std::vector<std::string> Call::cookies(std::string_view kind) const {
     return open_cookies(site->keys, cookie_name(*site, kind), *head);
 }
 
+proto::Caller Call::caller(std::string_view operation, const s3::Identity* by,
+                           const boost::json::object& details) const {
+    if (by != nullptr) {
+        return s3::caller_of(operation, {*head, *by, visit->request_id(), "console"},
+                             *context->settings, details);
+    }
+    proto::Caller stranger = s3::stranger_at(*head, visit->request_id(), *context->settings);
+    stranger.set_operation(std::string(operation));
+    stranger.set_via("console");
+    stranger.set_user(vouched_for);
+    stranger.set_details(s3::details_text(details));
+    return stranger;
+}
+
 std::optional<base::LogRecord> Call::change_record(std::string_view operation,
                                                    std::string_view error_code,
                                                    const s3::Identity& by) const {

@@ -10,6 +10,7 @@
 #include "base/log_record.h"
 #include "console/sessions.h"
 #include "console/site.h"
+#include "s3/audit/notes.h"
 #include "s3/front/door.h"
 
 namespace hamster::console {
@@ -22,6 +23,8 @@ struct Call {
     const s3::RequestHead* head = nullptr;
     const Session* session = nullptr;           // null in an operation that is open to anybody
     std::vector<std::string> new_cookies = {};  // they go out with an error, too
+    std::string vouched_for = {};  // whom a provider has just named, as PROVIDER:SUBJECT
+    std::string claimed_key = {};  // that exists, and was given with a wrong secret
 
     [[nodiscard]] const s3::Identity& who() const { return session->caller.identity(); }
     [[nodiscard]] std::uint64_t now_ms() const { return context->metadata->clocks_now(); }
@@ -34,6 +37,10 @@ struct Call {
     // As in cookie.h. `kind` tells the cookies of the console apart.
     void set_cookie(std::string_view kind, std::string_view content);
     [[nodiscard]] std::vector<std::string> cookies(std::string_view kind) const;
+
+    // For commands and records. `by`: null for somebody who is not signed in.
+    [[nodiscard]] proto::Caller caller(std::string_view operation, const s3::Identity* by,
+                                       const boost::json::object& details = {}) const;
 
     // The start of a line in the log of changes, as s3::change_record() makes it.
     [[nodiscard]] std::optional<base::LogRecord> change_record(std::string_view operation,

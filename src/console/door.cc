@@ -1,6 +1,7 @@
 #include "console/door.h"
 
 #include <algorithm>
+#include <boost/json/parse.hpp>
 #include <utility>
 
 #include "admin/openapi.h"
@@ -63,6 +64,29 @@ Task<Outcome<s3::Reply>> call_iam(Call* call) {
     co_return std::move(reply);
 }
 
+// Of one of the console's own operations. `body` is that of the request.
+void note_failure(const Call& call, const Operation& operation, std::string_view body,
+                  const iam::Fault& fault) {
+    if (operation.name == "sign-in" || operation.name == "sign-on-finish") {
+        // It says no more of what was typed: people paste a secret into the wrong field.
+        boost::json::object details;
+        if (!call.claimed_key.empty()) details["claimed_access_key"] = call.claimed_key;
+        s3::note_sign_in(*call.context, call.caller("SignIn", nullptr, details), fault.code.name);
+        return;
+    }
+    if (call.session == nullptr) return;
+    boost::system::error_code ignored;
+    const boost::json::value asked = boost::json::parse(body, ignored);
+    const auto text = [&](std::string_view name) -> std::string_view {
+        const auto* const value =
+            asked.is_object() ? asked.get_object().if_contains(name) : nullptr;
+        if (value != nullptr && value->is_string()) return value->get_string();
+        return call.head->param(name).value_or("");
+    };
+    s3::note_refusal(*call.context, call.caller(operation.name, &call.who()), fault.code.name,
+                     {text("bucket"), text("key").empty() ? text("prefix") : text("key")});
+}
+
 Task<Outcome<s3::Reply>> call_own(Call* call, const Operation* operation) {
     if (call->head->method != operation->method) co_return wrong_method(operation->method);
     if (call->session == nullptr) {
@@ -74,15 +98,23 @@ Task<Outcome<s3::Reply>> call_own(Call* call, const Operation* operation) {
     }
     auto body = co_await call->visit->read_body(s3::kMaxQueryBytes);
     CO_TRY(body);
-    auto reply = co_await operation->perform(operation, call, std::move(*body));
+    auto reply = co_await operation->perform(operation, call, *body);
+    if (!reply && s3::is_audited(*call->context))
+        note_failure(*call, *operation, *body, reply.error());
     co_return reply;
 }
 
-Task<Outcome<s3::VerifiedQuery>> verify_signed(const Call* call, std::string body) {
+// `name`: of the operation.
+Task<Outcome<s3::VerifiedQuery>> verify_signed(const Call* call, std::string_view name,
+                                               std::string body) {
     auto query = co_await call->visit->authenticator().verify_call(*call->head, std::move(body),
                                                                    call->visit->request_id());
+    proto::Caller stranger = call->caller(name, nullptr);
+    stranger.set_via("signature");
+    if (!query) s3::note_unverified(*call->context, stranger, query.error());
     CO_TRY(query);
     if (query->service() != "admin") {
+        s3::note_refusal(*call->context, stranger, iam::kSignatureDoesNotMatch.name);
         co_return iam::refuse(iam::kSignatureDoesNotMatch,
                               "Credential should be scoped to correct service: 'admin'.");
     }
@@ -187,6 +219,11 @@ Door::Answered Door::route(Call* call) {
     std::optional<Session> session;
     if (!is_signed && (own == nullptr || own->callers == Callers::kSignedIn)) {
         auto found = co_await find_session(call);
+        // Every page asks for its session first, to learn whether it must sign in.
+        if (!found && name != "session") {
+            s3::note_refusal(*context_, call->caller(kind_of_route(path), nullptr),
+                             found.error().code.name);
+        }
         CO_TRY_ASSIGN(session, found);
         call->session = &*session;
     }
@@ -203,9 +240,11 @@ Door::Answered Door::call_admin(Call* call) {
     const std::string path = call->head->raw_path.substr(kApi.size() - 1);
     auto body = co_await call->visit->read_body(admin::kMaxBodyBytes);
     CO_TRY(body);
+    const admin::Operation* const operation = admin::operation_at(path);
+    const std::string_view name = operation != nullptr ? operation->name : "Unknown";
     Outcome<s3::VerifiedQuery> query = iam::refuse(iam::kAccessDenied, "");
     if (call->session == nullptr) {
-        query = co_await verify_signed(call, *body);
+        query = co_await verify_signed(call, name, *body);
     } else if (call->head->header("x-hamster-token")) {  // a ticket is for files only
         CO_TRY_ASSIGN(query, s3::Authenticator::verify_query_in(call->session->caller, *call->head,
                                                                 "", call->visit->request_id()));
@@ -213,15 +252,18 @@ Door::Answered Door::call_admin(Call* call) {
         query = iam::refuse(kNotSignedIn, "The header X-Hamster-Token is missing.");
     }
     CO_TRY(query);
-    const admin::Operation* const operation = admin::operation_at(path);
     // It does not queue behind clients: an operator must get in when the node is overloaded.
-    s3::Visit::Work work{"admin:" +
-                         std::string(operation != nullptr ? operation->name : "Unknown")};
+    s3::Visit::Work work{"admin:" + std::string(name)};
     auto entered = co_await call->visit->enter(&query->identity(), call->head, std::move(work));
     CO_TRY(entered);
     const std::string_view via = call->session == nullptr ? "signature" : "console";
     auto answer = co_await runtime::run_on(site_->control->executor,
                                            site_->api->call(&*query, path, std::move(*body), via));
+    if (answer.status == iam::kAccessDenied.status) {
+        const s3::Changer by{query->head(), query->identity(), query->request_id(), via};
+        s3::note_refusal(*context_, s3::caller_of(name, by, *context_->settings),
+                         iam::kAccessDenied.name);
+    }
     co_return reply_of(std::move(answer));
 }
 

@@ -127,6 +127,7 @@ Task<Outcome<Entry>> begin_session(Call* call, s3::SessionClaim claim, KeyIs key
     record.is_sign_on = key == KeyIs::kOfSession;
     store(call, record);
     call->log_change("SignIn", caller.identity());
+    s3::note_sign_in(*call->context, call->caller("SignIn", &caller.identity()), "");
     co_return Entry{proof_of(record, "token"), proof_of(record, "ticket")};
 }
 
@@ -178,6 +179,7 @@ Task<Outcome<bool>> end_session(Call* call) {
     CO_TRY_ASSIGN(const proto::Level level, metadata->here().level());
     if (level.level() < meta::kHasConsoleFrom) co_return false;
     proto::Command command;
+    *command.mutable_caller() = call->caller("SignOut", &call->who());
     if (call->session->record.is_sign_on) {  // the session ends with its key
         command.mutable_delete_credential()->set_access_key_id(call->who().access_key_id);
     } else {

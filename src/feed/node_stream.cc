@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "feed/record_names.h"
 #include "meta/schema/feed.h"
 
 namespace hamster::feed {
@@ -17,7 +18,7 @@ constexpr std::uint64_t kLaneDayUs = 86'400'000'000;
 constexpr std::uint64_t kPartsOfLane = 4;
 // The names of the fields, the numbers and ids, and the chain.
 constexpr std::uint64_t kCostOfAnyRecord = 400;
-// A request's head has at most this of details; anything longer is dropped, not cut.
+// Two keys and a reason fit. Longer details are dropped: cut, they would be no JSON.
 constexpr std::size_t kMostStreamDetailsBytes = 4096;
 
 std::size_t lane_of(s3::Standing standing, const proto::FeedRecord& record) {
@@ -29,7 +30,12 @@ std::size_t lane_of(s3::Standing standing, const proto::FeedRecord& record) {
     return is_user ? 6 : 4;
 }
 
-// FNV-1a. Who can choose his name or address gets no more than the lane has.
+std::string_view sender_of(s3::Standing standing, const proto::FeedRecord& record) {
+    if (standing != s3::Standing::kUser) return record.client();
+    return record.user_id().empty() ? record.user() : record.user_id();
+}
+
+// FNV-1a. A sender with many names or addresses still gets no more than the lane has.
 std::uint64_t hash_of_sender(std::string_view sender) {
     std::uint64_t hash = 0xcbf29ce484222325;
     for (const char c : sender) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3;
@@ -73,8 +79,11 @@ NodeStream::NodeStream(Clocks clocks, base::Metrics* metrics) : clocks_(std::mov
     }
 }
 
-void NodeStream::set_on(bool is_on) {
+void NodeStream::follow(const proto::FeedTarget& target) {
+    const bool is_on = target.has_audit_export() && !target.audit_export().is_off();
     const std::lock_guard lock(mutex_);
+    export_bucket_ = target.url().empty() ? target.audit_export().bucket() : "";
+    export_prefix_ = target.audit_export().prefix();
     is_on_.store(is_on, std::memory_order_relaxed);
     if (is_on) return;
     held_ = std::vector<proto::FeedRecord>();
@@ -87,17 +96,24 @@ bool NodeStream::admit(std::size_t lane, std::size_t share, std::uint64_t cost) 
     const std::uint64_t now_us = clocks_.steady_ms() * 1000;
     const std::uint64_t price = time_for(cost, limits.bytes_per_day);
     const std::uint64_t latest = now_us + time_for(limits.bytes_at_once, limits.bytes_per_day);
-    const std::uint64_t of_all = std::max(account.all.paid_at_us, now_us) + price;
+    const std::uint64_t of_all = std::max(account.paid_at_us, now_us) + price;
     const std::uint64_t of_share =
-        std::max(account.shares[share].paid_at_us, now_us) + price * kPartsOfLane;
+        std::max(account.share_paid_at_us[share], now_us) + price * kPartsOfLane;
     if (account.held + cost > limits.bytes_held || of_all > latest) return false;
     if (limits.is_shared_out) {
         if (of_share > latest) return false;
-        account.shares[share].paid_at_us = of_share;
+        account.share_paid_at_us[share] = of_share;
     }
-    account.all.paid_at_us = of_all;
+    account.paid_at_us = of_all;
     account.held += cost;
     return true;
+}
+
+bool NodeStream::is_read_of_export(const proto::FeedRecord& record) const {
+    if (record.kind() != proto::FeedRecord::READ || record.bucket() != export_bucket_) return false;
+    // The key of a listing is its prefix.
+    return record.key().starts_with(export_prefix_) ||
+           (record.operation().starts_with("List") && export_prefix_.starts_with(record.key()));
 }
 
 void NodeStream::note(s3::Standing standing, proto::FeedRecord record) {
@@ -108,11 +124,10 @@ void NodeStream::note(s3::Standing standing, proto::FeedRecord record) {
     meta::make_regular(&record);
     const std::size_t lane = lane_of(standing, record);
     const std::uint64_t cost = cost_of(record);
-    const std::size_t share =
-        hash_of_sender(standing == s3::Standing::kUser ? record.user() : record.client()) % kShares;
+    const std::size_t share = hash_of_sender(sender_of(standing, record)) % kShares;
 
     const std::lock_guard lock(mutex_);
-    if (!is_on()) return;
+    if (!is_on() || is_read_of_export(record)) return;
     Account& account = accounts_[lane];
     if (admit(lane, share, cost)) {
         account.kept_total->add();
@@ -144,7 +159,7 @@ std::vector<proto::FeedRecord> NodeStream::take() {
         record.set_kind(proto::FeedRecord::LEFT_OUT);
         record.set_time_ms(now_ms);
         record.set_made_ms(account.left_out_since_ms);
-        record.set_subject(proto::FeedRecord::Kind_Name(kLanes[i].kind));
+        record.set_subject(std::string(name_of(kLanes[i].kind)));
         record.set_value(std::string(kLanes[i].name));
         record.set_count(std::exchange(account.left_out, 0));
         meta::make_regular(&record);

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <functional>
 #include <mutex>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -51,8 +52,10 @@ class NodeStream final : public s3::AuditSink {
     // `metrics` outlives it.
     NodeStream(Clocks clocks, base::Metrics* metrics);
 
-    // It is off at first. Switching it off drops what it holds.
-    void set_on(bool is_on);
+    // It is on while `target` is an export that is on. When it goes off, it drops what it holds.
+    // Reads of the export's files get no record, or a program that reads each new file would cause
+    // the next one.
+    void follow(const proto::FeedTarget& target);
     void note(s3::Standing standing, proto::FeedRecord record) override;
 
     // The cost of what take() would give; 0: nothing.
@@ -63,13 +66,10 @@ class NodeStream final : public s3::AuditSink {
 
   private:
     static constexpr std::size_t kShares = 64;  // users and addresses are hashed to these
-    // Pays for bytes with time.
-    struct Allowance {
-        std::uint64_t paid_at_us = 0;
-    };
     struct Account {
-        Allowance all;
-        std::array<Allowance, kShares> shares;
+        // Bytes are paid for with time: until when that is spent.
+        std::uint64_t paid_at_us = 0;
+        std::array<std::uint64_t, kShares> share_paid_at_us = {};
         std::uint64_t held = 0;
         std::uint64_t left_out = 0;
         std::uint64_t left_out_since_ms = 0;
@@ -77,11 +77,14 @@ class NodeStream final : public s3::AuditSink {
         base::Counter* left_out_total = nullptr;
     };
     bool admit(std::size_t lane, std::size_t share, std::uint64_t cost);
+    [[nodiscard]] bool is_read_of_export(const proto::FeedRecord& record) const;
 
     Clocks clocks_;
     mutable std::mutex mutex_;  // held for a moment
     std::array<Account, kLanes.size()> accounts_;
     std::vector<proto::FeedRecord> held_;
+    std::string export_bucket_;  // empty: it is not in this cluster
+    std::string export_prefix_;
 };
 
 }  // namespace hamster::feed

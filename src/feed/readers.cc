@@ -3,7 +3,9 @@
 #include <utility>
 
 #include "base/log.h"
+#include "meta/schema/feed.h"
 #include "meta/view/feed.h"
+#include "meta/view/feed_targets.h"
 
 namespace hamster::feed {
 
@@ -26,16 +28,30 @@ Readers::Readers(Context context)
     : node_stream_(clocks_of(context), context.metrics), context_(std::move(context)) {
     context_.gate = &gate_;
     context_.node_stream = &node_stream_;
+    follow_export();  // before the first request comes
 }
 
 void Readers::start() {
     runtime::spawn(context_.control->executor, gate_, "restore buckets", restores_.run());
+    runtime::spawn(context_.control->executor, gate_, "follow the export", follow_loop());
     runtime::spawn(context_.control->executor, gate_, "trim the feed", trim_loop());
 }
 
 Task<void> Readers::stop() {
     context_.is_stopping = true;
     co_await gate_.close();
+}
+
+void Readers::follow_export() {
+    const auto target = meta::feed_target(context_.metadata->here(), meta::kAuditExport);
+    if (target) node_stream_.follow(target->value_or(proto::FeedTarget()));
+}
+
+Task<void> Readers::follow_loop() {
+    for (bool goes_on = true; goes_on;) {
+        follow_export();
+        goes_on = co_await context_.pause(context_.options.look_every_ms);
+    }
 }
 
 Task<void> Readers::trim_loop() {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "feed/context.h"
+#include "feed/operation_notes.h"
 #include "feed/restore/restores.h"
 
 namespace hamster::feed {
@@ -20,15 +21,20 @@ class Readers {
     [[nodiscard]] Restores& restores() { return restores_; }
     // For the entrances of the node.
     [[nodiscard]] s3::AuditSink* audit_sink() { return &node_stream_; }
+    [[nodiscard]] OperationNotes& operation_notes() { return operation_notes_; }
+    // Tells the node's stream of the export, as this node knows it now.
+    void follow_export();
 
   private:
     // An idle cluster drops its old records too.
     runtime::Task<void> trim_loop();
+    runtime::Task<void> follow_loop();
 
     runtime::Gate gate_;
     NodeStream node_stream_;
     Context context_;
     Restores restores_{&context_};
+    OperationNotes operation_notes_{&context_};
 };
 
 }  // namespace hamster::feed

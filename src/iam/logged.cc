@@ -5,6 +5,7 @@
 #include <span>
 #include <string>
 
+#include "iam/rules.h"
 #include "s3/front/change_log.h"
 
 namespace hamster::iam {
@@ -24,7 +25,10 @@ constexpr std::string_view kLoggedParams[] = {"UserName",     "GroupName",
 constexpr std::string_view kLoggedLists[] = {"ClientIDList.member.", "ThumbprintList.member.",
                                              "Tags.member.", "TagKeys.member."};
 
-std::string arguments_of(const s3::RequestHead& head) {
+constexpr std::string_view kLoggedOfSts[] = {"RoleArn", "RoleSessionName", "Name",
+                                             "DurationSeconds"};
+
+boost::json::object arguments_of(const s3::RequestHead& head) {
     boost::json::object arguments;
     for (const std::string_view name : kLoggedParams) {
         if (const auto value = head.param(name)) arguments[name] = *value;
@@ -34,7 +38,19 @@ std::string arguments_of(const s3::RequestHead& head) {
             if (param.name.starts_with(list)) arguments.emplace(param.name, param.value);
         }
     }
-    return boost::json::serialize(arguments);
+    return arguments;
+}
+
+// Only one that the operation reads: nothing has checked any other.
+std::string_view document_in(const s3::RequestHead& head, const Operation& operation) {
+    const std::string_view name = operation.name;
+    if (name == "CreateRole") return head.param("AssumeRolePolicyDocument").value_or("");
+    if (name.starts_with("AssumeRole") || name == "GetFederationToken") {
+        return head.param("Policy").value_or("");
+    }
+    const bool takes_one = name.starts_with("CreatePolicy") || name == "UpdateAssumeRolePolicy" ||
+                           (name.starts_with("Put") && name.ends_with("Policy"));
+    return takes_one ? head.param("PolicyDocument").value_or("") : "";
 }
 
 // Reads the same parameter as the operation does, so that another one cannot mislead the log.
@@ -56,6 +72,35 @@ std::string target_of_query(const s3::VerifiedQuery& query, const Operation& ope
 
 }  // namespace
 
+std::string person_of(const WebToken& token) {
+    Entity provider;
+    const bool is_named = set_issuer(&provider, token.issuer).has_value();
+    return (is_named ? provider.name() : token.issuer) + ":" + token.subject;
+}
+
+proto::Caller caller_of_query(const s3::VerifiedQuery& query, const Operation& operation,
+                              const WebToken* token, const s3::Context& context, bool is_accepted) {
+    const s3::RequestHead& head = query.head();
+    boost::json::object details;
+    if (is_accepted && !operation.is_of_sts()) details = arguments_of(head);
+    if (is_accepted && operation.is_of_sts()) {
+        for (const std::string_view name : kLoggedOfSts) {
+            if (const auto value = head.param(name)) details[name] = *value;
+        }
+    }
+    const std::string_view document = is_accepted ? document_in(head, operation) : "";
+    if (!document.empty()) details["document"] = document;
+    const s3::Changer by{head, query.identity(), query.request_id(),
+                         context.via(operation.is_of_sts() ? "sts" : "iam")};
+    proto::Caller caller = s3::caller_of(operation.name, by, *context.settings, details);
+    if (token != nullptr) {  // whoever may have signed the request
+        caller.set_user(person_of(*token));
+        caller.clear_user_id();
+        caller.clear_access_key();
+    }
+    return caller;
+}
+
 s3::QueryName name_of_query(const s3::VerifiedQuery& query, const Operation* operation) {
     if (operation == nullptr) return {.operation = "iam:Unknown"};
     return {.operation = (operation->is_of_sts() ? "sts:" : "iam:") + std::string(operation->name),
@@ -71,14 +116,10 @@ std::optional<base::LogRecord> change_record(const s3::VerifiedQuery& query,
     auto record = s3::change_record(name.operation, error_code,
                                     {head, query.identity(), query.request_id(), "iam"}, context);
     if (!record) return record;
-    record->text("target", name.target).object("arguments", arguments_of(head));
+    record->text("target", name.target)
+        .object("arguments", boost::json::serialize(arguments_of(head)));
     // One that was refused may be the wrong file, with a secret in it.
-    if (error_code.empty()) {
-        const bool is_new_role = operation.name == "CreateRole";
-        const auto document =
-            head.param(is_new_role ? "AssumeRolePolicyDocument" : "PolicyDocument");
-        record->text("document", document.value_or(""));
-    }
+    if (error_code.empty()) record->text("document", document_in(head, operation));
     return record;
 }
 

@@ -4,6 +4,8 @@
 #include "iam/change.h"
 #include "iam/logged.h"
 #include "iam/operations.h"
+#include "meta/replica/on_behalf.h"
+#include "s3/audit/notes.h"
 
 namespace hamster::iam {
 
@@ -88,8 +90,16 @@ Task<s3::Reply> Service::answer(const s3::VerifiedQuery* query) {
         const Fault unknown(kInvalidAction, "Could not find operation " + name);
         co_return reply_to(unknown, query->service() == "sts", query->request_id());
     }
-    auto done = co_await run(query, operation);
+    std::optional<WebToken> token;
+    auto done = co_await run(query, operation, &token);
     const std::string_view error_code = done ? "" : done.error().code.name;
+    if (!done && s3::is_audited(*context_)) {
+        const std::string target = name_of_query(*query, operation).target;
+        s3::note_refusal(
+            *context_,
+            caller_of_query(*query, *operation, token ? &*token : nullptr, *context_, false),
+            error_code, {.subject = target});
+    }
     if (auto record = change_record(*query, *operation, error_code, context_)) {
         if (done) record->text("new_access_key", done->new_access_key);
         record->write();
@@ -101,8 +111,9 @@ Task<s3::Reply> Service::answer(const s3::VerifiedQuery* query) {
 }
 
 Task<Outcome<Service::Done>> Service::run(const s3::VerifiedQuery* query,
-                                          const Operation* operation) {
-    std::optional<WebToken> token;
+                                          const Operation* operation,
+                                          std::optional<WebToken>* token_out) {
+    std::optional<WebToken>& token = *token_out;
     if (operation->about == About::kToken) {
         auto verified = co_await verified_token(query);
         CO_TRY_ASSIGN(token, verified);
@@ -136,7 +147,9 @@ Task<Outcome<Service::Done>> Service::run(const s3::VerifiedQuery* query,
         done.new_access_key = new_key_in(*command);
         return {};
     };
-    auto changed = co_await change(group, pool, std::move(plan), &query->identity());
+    meta::OnBehalf asked(
+        group, caller_of_query(*query, *operation, token ? &*token : nullptr, *context_, true));
+    auto changed = co_await change(&asked, pool, std::move(plan), &query->identity());
     CO_TRY(changed);
     if (!operation->is_of_sts() || done.new_access_key.empty()) co_return done;
     // A key that was revoked meanwhile may be back under its id, with another secret. The temporary

@@ -29,7 +29,9 @@ class Service final : public s3::QueryService {
         std::string body;
         std::string new_access_key;  // only its id; empty: it made none
     };
-    runtime::Task<Outcome<Done>> run(const s3::VerifiedQuery* query, const Operation* operation);
+    // Sets `token_out` if the call has a web token whose signature is good.
+    runtime::Task<Outcome<Done>> run(const s3::VerifiedQuery* query, const Operation* operation,
+                                     std::optional<WebToken>* token_out);
     runtime::Task<Outcome<WebToken>> verified_token(const s3::VerifiedQuery* query);
 
     s3::Context* context_;

@@ -376,7 +376,8 @@ proto::PutMasterKey KeyRing::wrap_here(const crypto::Key256& key, std::string_vi
     return put;
 }
 
-Task<Result<proto::Answer>> KeyRing::add_version(std::string name, std::uint32_t number) {
+Task<Result<proto::Answer>> KeyRing::add_version(std::string name, std::uint32_t number,
+                                                 meta::Group* through) {
     const crypto::Key256 key = random_->key();
     std::optional<proto::PutMasterKey> outside;
     if (wrappers_.present != nullptr) {
@@ -391,7 +392,7 @@ Task<Result<proto::Answer>> KeyRing::add_version(std::string name, std::uint32_t
         put.set_number(number);
         return command;
     };
-    auto answer = co_await meta::propose_sealed(metadata_, std::move(make));
+    auto answer = co_await meta::propose_sealed(meta::either(through, metadata_), std::move(make));
     co_return answer;
 }
 
@@ -416,11 +417,11 @@ Task<Result<void>> KeyRing::prepare(meta::View view, std::string master) {
     co_return unlocked;
 }
 
-Task<Result<void>> KeyRing::create(std::string name) {
+Task<Result<void>> KeyRing::create(std::string name, meta::Group* through) {
     auto viewed = co_await metadata_->view();
     CO_TRY(viewed);
     CO_TRY(check_stays_outside(*viewed, "", wrappers_));
-    auto made = co_await add_version(name, 1);
+    auto made = co_await add_version(name, 1, through);
     CO_TRY_ASSIGN(const proto::Answer answer, made);
     if (answer.status() == proto::Answer::OK) co_return Result<void>{};
     if (answer.status() == proto::Answer::MASTER_KEY_CHANGED) {
@@ -429,7 +430,7 @@ Task<Result<void>> KeyRing::create(std::string name) {
     co_return fail(Code::kInvalid, answer.detail());
 }
 
-Task<Result<void>> KeyRing::rotate(std::string name, bool is_lost) {
+Task<Result<void>> KeyRing::rotate(std::string name, bool is_lost, meta::Group* through) {
     auto viewed = co_await metadata_->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY_ASSIGN(const proto::MasterKey key, find(view, name));
@@ -442,7 +443,8 @@ Task<Result<void>> KeyRing::rotate(std::string name, bool is_lost) {
                        fmt::format("{} stored bodies need {}. {}", version.bodies(),
                                    unlocked.error().context, advice_on_locked_key(name)));
     }
-    auto made = co_await add_version(std::move(name), key.versions().rbegin()->number() + 1);
+    auto made =
+        co_await add_version(std::move(name), key.versions().rbegin()->number() + 1, through);
     CO_TRY_ASSIGN(const proto::Answer answer, made);
     if (answer.status() == proto::Answer::OK) co_return Result<void>{};
     co_return fail(Code::kConflict, answer.detail());

@@ -98,10 +98,11 @@ class KeyRing {
     // if `view` has none.
     runtime::Task<Result<void>> prepare(meta::View view, std::string master = {});
     // kAlreadyExists, kNotFound.
-    runtime::Task<Result<void>> create(std::string name);
+    runtime::Task<Result<void>> create(std::string name, meta::Group* through = nullptr);
     // kPrecondition: bodies need a version that does not open here. `is_lost` goes on in spite of
     // that: such a version stays, and its bodies are sealed again if it ever opens.
-    runtime::Task<Result<void>> rotate(std::string name, bool is_lost = false);
+    runtime::Task<Result<void>> rotate(std::string name, bool is_lost = false,
+                                       meta::Group* through = nullptr);
 
   private:
     struct OpenVersion {
@@ -138,7 +139,8 @@ class KeyRing {
     // `key` sealed under the cluster secret.
     [[nodiscard]] proto::PutMasterKey wrap_here(const crypto::Key256& key, std::string_view name,
                                                 std::uint32_t number) const;
-    runtime::Task<Result<proto::Answer>> add_version(std::string name, std::uint32_t number);
+    runtime::Task<Result<proto::Answer>> add_version(std::string name, std::uint32_t number,
+                                                     meta::Group* through = nullptr);
 
     meta::Group* metadata_;
     crypto::KeySource* random_;

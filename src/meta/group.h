@@ -56,6 +56,10 @@ class Group {
     virtual runtime::Task<void> stop() = 0;
 };
 
+// Work that an operator can ask for takes a `through`: the group by which its commands name who has
+// asked (replica/on_behalf.h). Null: nobody has, and they go to the node's own.
+inline Group* either(Group* through, Group* own) { return through != nullptr ? through : own; }
+
 // Of the metadata of a node that votes alone: nobody else has it. meta/recovery/checkpoints.h
 struct CheckpointOptions {
     std::string_view dir;  // beside the group's, a literal; empty: none are made

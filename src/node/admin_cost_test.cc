@@ -1,6 +1,9 @@
 // What each route of the operator and each operation of IAM and STS costs, in rows that are read,
-// with 1,000 and with 10,000 users, keys and buckets. It prints the table.
+// with 1,000 and with 10,000 users, keys and buckets. It prints the table. And which records each
+// of them leaves in the feed.
 #include <iostream>
+#include <regex>
+#include <set>
 
 #include "admin/operation.h"
 #include "iam/operations.h"
@@ -113,6 +116,7 @@ std::vector<Verb> all_verbs() {
         {"/v1/master-keys", ""},
         {"/v1/encryption", R"({"do":"existing"})"},
         {"/v1/retention", R"({"bucket":"bucket7"})"},
+        {"/v1/audit/reads", R"({"bucket":"bucket7","do":"on"})"},
         {"/v1/retention/hold", R"({"bucket":"bucket7"})"},
         {"/v1/retention/release", R"({"bucket":"bucket7","rollbacks":0})"},
         {"/v1/events", R"({"bucket":"bucket7"})"},
@@ -179,6 +183,9 @@ struct Cost {
     std::string what;
     std::uint64_t all = 0;
     std::uint64_t on_loop = 0;
+    std::string request = {};
+    std::string answer = {};
+    std::vector<proto::FeedRecord> records = {};
 };
 
 class Meter {
@@ -249,13 +256,16 @@ class Meter {
     }
 
     void measure(const std::string& what, const Request& request, int status) {
+        (void)scene_.new_records();
         const Reads before = scene_.reads;
         const std::string answer = scene_.ask(request);
         EXPECT_EQ(status_of(answer), status) << what << ": " << answer.substr(0, 600);
         // It goes on after its answer.
         if (what == "/v1/metadata/backup") scene_.sim.run_for(std::chrono::seconds(5));
         const std::uint64_t all = scene_.reads.all - before.all;
-        costs_.push_back({what, all, all - (scene_.reads.on_pool - before.on_pool)});
+        costs_.push_back(
+            {what, all, all - (scene_.reads.on_pool - before.on_pool), request.text, answer});
+        costs_.back().records = scene_.new_records();
     }
 
     Scene scene_;
@@ -285,6 +295,54 @@ TEST(AdminCost, TenTimesAsMuchCostsTenTimesAtMostAndNoLoopAnyMore) {
         EXPECT_LE(many[i].on_loop, few[i].on_loop + kNoise) << few[i].what;
     }
     EXPECT_GT(many.front().all, 10'000U);  // the rows are counted at all
+}
+
+// Those that name no caller must be of work that the cluster does by itself.
+std::vector<proto::FeedRecord> asked_records(const Cost& cost) {
+    const std::set<std::string> by_itself{"AdvanceRotation"};
+    std::vector<proto::FeedRecord> asked;
+    for (const proto::FeedRecord& record : cost.records) {
+        if (record.cause() == proto::CAUSE_REQUEST) asked.push_back(record);
+        const bool is_own_key = record.operation() == "PutMasterKey" && record.subject().empty();
+        if (record.cause() == proto::CAUSE_CLUSTER && !is_own_key) {
+            EXPECT_TRUE(by_itself.contains(record.operation())) << record.operation();
+        }
+    }
+    return asked;
+}
+
+TEST(AdminRecords, EveryChangeLeavesOneThatNamesItsCallerAndNoSecret) {
+    const std::regex secret(
+        R"re((?:secret_access_key|secret|token)": ?"([^"]+)|(?:<SecretAccessKey>|<SessionToken>|Signature=)([^<\r]+))re");
+    std::string feed;
+    std::vector<std::string> secrets;
+    for (const Cost& cost : Meter(20).measure_all()) {
+        SCOPED_TRACE(cost.what);
+        for (const proto::FeedRecord& record : cost.records) feed += record.SerializeAsString();
+        const std::string said = cost.request + cost.answer;
+        for (std::sregex_iterator it(said.begin(), said.end(), secret), end; it != end; ++it) {
+            secrets.push_back(it->str(1) + it->str(2));
+        }
+        const admin::Operation* const of_admin = admin::operation_at(cost.what);
+        const iam::Operation* const of_iam = iam::find_operation(cost.what);
+        if (of_admin == nullptr && of_iam == nullptr) continue;
+        const std::string_view name = of_admin != nullptr ? of_admin->name : of_iam->name;
+        const bool changes = of_admin != nullptr   ? of_admin->has(admin::kChanges)
+                             : of_iam->is_of_sts() ? name != "GetCallerIdentity"
+                                                   : !of_iam->only_reads();
+        const std::vector<proto::FeedRecord> asked = asked_records(cost);
+        const bool has_key = of_admin != nullptr && name.starts_with("CreateUser");
+        EXPECT_EQ(asked.size(), !changes || status_of(cost.answer) != 200 ? 0U : has_key ? 2U : 1U);
+        for (const proto::FeedRecord& record : asked) {
+            EXPECT_EQ(record.operation(), name);
+            EXPECT_EQ(record.via(), of_admin != nullptr   ? "socket"
+                                    : of_iam->is_of_sts() ? "sts"
+                                                          : "iam");
+            if (of_iam != nullptr) EXPECT_EQ(record.user(), "root");
+        }
+    }
+    EXPECT_GT(secrets.size(), 70U);
+    for (const std::string& one : secrets) EXPECT_FALSE(feed.contains(one)) << one;
 }
 
 }  // namespace

@@ -38,6 +38,7 @@ Front::Front(runtime::World* world, objects::Service* objects, const s3::Setting
       door_(site != nullptr ? std::make_unique<console::Door>(site, &context_) : nullptr),
       server_(&context_, &credentials_, s3::run_operation, with_door(options, door_.get())) {
     context_.queries = &iam_;
+    context_.is_of_console = site != nullptr;
 }
 
 Task<Result<void>> Front::open(std::string address, runtime::TlsServer* tls) {

@@ -27,6 +27,9 @@ class Front {
           const admin::RootPairs* root, meta::Group* metadata, const admin::Identities* identities,
           iam::Fetch fetch, const s3::ServerOptions& options, const console::Site* site = nullptr);
 
+    // Before open(). `sink` outlives the front.
+    void audit_to(s3::AuditSink* sink) { context_.audit = sink; }
+
     // Binds the address. Connections wait until serve().
     runtime::Task<Result<void>> open(std::string address, runtime::TlsServer* tls);
     runtime::Task<void> serve();

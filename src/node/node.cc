@@ -505,9 +505,11 @@ s3::ServerOptions NodeImpl::server_options(bool is_of_console) {
 
 std::unique_ptr<Front> NodeImpl::make_front(runtime::World* world, const s3::ServerOptions& server,
                                             const console::Site* site) {
-    return std::make_unique<Front>(world, data_path_.get(), &options_.s3, &metrics_, ring_.get(),
-                                   checks_.get(), root_.pairs(), group_.get(), identities_.get(),
-                                   options_.fetch, server, site);
+    auto front = std::make_unique<Front>(world, data_path_.get(), &options_.s3, &metrics_,
+                                         ring_.get(), checks_.get(), root_.pairs(), group_.get(),
+                                         identities_.get(), options_.fetch, server, site);
+    front->audit_to(feed_->audit_sink());
+    return front;
 }
 
 Task<void> NodeImpl::stop() {

@@ -1,5 +1,6 @@
 hamster_room(s3
     SOURCES
+        audit/caller.cc audit/notes.cc
         auth/access_check.cc auth/acl.cc auth/auth_header.cc auth/authenticator.cc auth/authorize.cc
         auth/built_in_policies.cc auth/explain_access.cc auth/fact_sources.cc auth/payload.cc
         auth/permission.cc auth/policy_cache.cc auth/post_policy.cc auth/principals.cc auth/request_facts.cc
@@ -38,6 +39,7 @@ hamster_room(s3
     DEPS hamster_access hamster_limit hamster_objects hamster_crypto ext_pugixml ext_boost_json)
 hamster_test(s3
     SOURCES
+        audit/caller_test.cc
         auth/fact_sources_test.cc auth/sigv2_test.cc auth/sigv4_test.cc
         front/access_log_test.cc front/admission_test.cc front/bucket_traffic_test.cc
         front/digest_lane_test.cc front/forwarded_test.cc front/operations_test.cc front/route_test.cc

@@ -57,6 +57,7 @@ SCRIPT = {
     "restore records -to now": 0,
     "restore records -stop": 1,
     "objects": 0,
+    "audit reads records on": 0,
     "token": 0,
     "can-stop -node n1": 1,
     "transfer-leadership -to n2": 1,

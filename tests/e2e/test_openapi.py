@@ -35,6 +35,7 @@ CHANGES = {
     "Optimize": {"do": "look"},
     "SetProfile": {"profile": "auto"},
     "CreateJoinToken": {},
+    "SetAuditReads": {"bucket": "records", "do": "on"},
     "StartScrub": {},
     "AcceptDisk": {},
     "StartBackup": {},

@@ -90,6 +90,10 @@ def test_each_person_gets_the_first_role_that_trusts_them(site):
     assert facts["name"] == "admins/ada@example.com"
     assert HOUR_MS < facts["latest_ms"] - facts["now_ms"] <= 2 * HOUR_MS
     assert ada.s3("PUT", "of-ada").status == 200
+    (made,) = site.root.call("v1/audit", bucket="of-ada").ok()["records"]
+    (began,) = site.root.call("v1/audit", subject=facts["access_key_id"]).ok()["records"]
+    assert made["user"] == facts["name"]
+    assert json.loads(made["details"])["person"] == began["user"] == f"{site.provider.name}:ada"
 
     site.add("-client-id", PUBLIC_CLIENT)
     back = site.come_back(bob, "bob")

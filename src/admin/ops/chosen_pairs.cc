@@ -82,11 +82,16 @@ Task<Result<void>> clear_key_id(Backend* node, std::string id) {
     };
     auto found = co_await plan_to_read<Ids>(node, std::move(find));
     CO_TRY_ASSIGN(Ids left, found);
+    // Without the details: a policy among them has not been accepted yet.
+    proto::Caller caller = node->caller();
+    caller.clear_details();
+    meta::OnBehalf asked(node->metadata, std::move(caller));
+    const Giver giver{.through = &asked};
     while (!left.empty()) {
         std::vector<Task<Result<void>>> revokes;
         revokes.reserve(kRevokedAtOnce);
         for (; !left.empty() && revokes.size() < kRevokedAtOnce; left.pop_back()) {
-            revokes.push_back(node->identities->revoke_key(std::move(left.back())));
+            revokes.push_back(node->identities->revoke_key(std::move(left.back()), giver));
         }
         const auto revoked = co_await runtime::when_all(std::move(revokes));
         for (const Result<void>& one : revoked) {
@@ -103,7 +108,7 @@ Task<Result<ChosenKey>> create_user_with_pair(Backend* node, UserWithPair reques
     CO_TRY(check_chosen_pair(*node, pair));
     auto cleared = co_await clear_key_id(node, pair.access_key_id);
     CO_TRY(cleared);
-    const Giver giver{request.caller, &node->control->pool};
+    const Giver giver{request.caller, &node->control->pool, node->changes()};
     auto made = co_await node->identities->create_user(request.name, giver, std::move(pair));
     CO_TRY(made);
     co_return ChosenKey{request.name, request.access_key_id};
@@ -115,7 +120,7 @@ Task<Result<ChosenKey>> create_key_with_pair(Backend* node, KeyWithPair request)
     CO_TRY_ASSIGN(KeyLimits limits, limits_of(request.expires, request.policy));
     auto cleared = co_await clear_key_id(node, pair.access_key_id);
     CO_TRY(cleared);
-    const Giver giver{request.caller, &node->control->pool};
+    const Giver giver{request.caller, &node->control->pool, node->changes()};
     auto made = co_await node->identities->create_key(request.name, std::move(limits), giver,
                                                       std::move(pair));
     CO_TRY(made);

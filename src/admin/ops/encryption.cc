@@ -41,10 +41,10 @@ Task<Result<Encryption>> set_encryption(Backend* node, EncryptionRequest request
     }
     cluster::LayoutKeeper& layout = node->cluster->keeper().layout();
     if (what == "stop") {
-        auto stopped = co_await layout.stop_encrypting();
+        auto stopped = co_await layout.stop_encrypting(node->changes());
         CO_TRY(stopped);
     }
-    auto task = begins ? layout.encrypt_existing() : layout.look_at_encryption();
+    auto task = begins ? layout.encrypt_existing(node->changes()) : layout.look_at_encryption();
     auto looked = co_await std::move(task);
     CO_TRY_ASSIGN(const cluster::Reencoding now, looked);
     auto viewed = co_await node->metadata->view();

@@ -61,11 +61,13 @@ Task<Result<Drain>> drain_node(Backend* node, DrainRequest request) {
     auto found = co_await find_member(node, request.node);
     CO_TRY_ASSIGN(const base::NodeId id, found);
     Drain answer{.node = node->cluster->roster().name_of(id), .node_id = id.hex()};
-    auto drained = co_await node->cluster->keeper().layout().drain(id, request.agreed);
+    auto drained =
+        co_await node->cluster->keeper().layout().drain(id, request.agreed, node->changes());
     CO_TRY_ASSIGN(const cluster::DrainPlan plan, drained);
     answer.nodes_left = plan.nodes;
     answer.draining = !plan.must_ask() || request.agreed;
     if (!answer.draining) {
+        node->waive_record();
         answer.question = DrainQuestion{.now = described(plan.from),
                                         .then = described(plan.to),
                                         .bytes_to_store_anew = plan.bytes};
@@ -77,7 +79,7 @@ Task<Result<Undrain>> undrain_node(Backend* node, NodeRequest request) {
     auto found = co_await find_member(node, request.node);
     CO_TRY_ASSIGN(const base::NodeId id, found);
     Undrain answer{.node = node->cluster->roster().name_of(id), .node_id = id.hex()};
-    auto done = co_await node->cluster->keeper().layout().undrain(id);
+    auto done = co_await node->cluster->keeper().layout().undrain(id, node->changes());
     CO_TRY(done);
     co_return answer;
 }
@@ -85,14 +87,14 @@ Task<Result<Undrain>> undrain_node(Backend* node, NodeRequest request) {
 Task<Result<Optimizing>> optimize(Backend* node, OptimizeRequest request) {
     cluster::LayoutKeeper& layout = node->cluster->keeper().layout();
     if (request.action == "stop") {
-        auto stopped = co_await layout.stop_optimizing();
+        auto stopped = co_await layout.stop_optimizing(node->changes());
         CO_TRY(stopped);
         co_return Optimizing{.running = false};
     }
     if (request.action != "start" && request.action != "look") {
         co_return fail(Code::kInvalid, R"(send a JSON object with "do": start, look or stop)");
     }
-    auto asked = request.action == "start" ? layout.optimize() : layout.look();
+    auto asked = request.action == "start" ? layout.optimize(node->changes()) : layout.look();
     auto looked = co_await std::move(asked);
     CO_TRY_ASSIGN(const cluster::Reencoding now, looked);
     co_return Optimizing{.running = now.is_running,
@@ -106,7 +108,8 @@ Task<Result<NewProfile>> set_profile(Backend* node, ProfileRequest request) {
     if (request.caller != nullptr && wanted && wanted->m == 0) {
         co_return std::unexpected(needs_socket("a profile without parity"));
     }
-    auto set = co_await node->cluster->keeper().layout().set_profile(request.profile);
+    auto set =
+        co_await node->cluster->keeper().layout().set_profile(request.profile, node->changes());
     CO_TRY(set);
     co_return NewProfile{.info = described(*set), .chosen = request.profile != "auto"};
 }

@@ -79,7 +79,7 @@ Task<Result<LossPage>> list_losses(Backend* node, LossesRequest request) {
 
 Task<Result<AcceptedLoss>> accept_loss(Backend* node, VersionName request) {
     CO_TRY_ASSIGN(reconcile::VersionPlace place, place_of(request));
-    auto accepted = co_await node->reconciler->losses().accept(std::move(place));
+    auto accepted = co_await node->reconciler->losses().accept(std::move(place), node->changes());
     CO_TRY(accepted);
     co_return AcceptedLoss{base::iso8601(*accepted)};
 }
@@ -93,8 +93,10 @@ Task<Result<PutBackStep>> begin_put_back(Backend* node, PutBackRequest request) 
         auto prepared = co_await node->key_ring->prepare(view);
         CO_TRY(prepared);
     }
+    node->waive_record();  // each part that is put back gets one
+    proto::Caller caller = node->caller();
     const auto step = co_await node->reconciler->losses().begin_put_back(
-        std::move(place), request.size, std::move(key));
+        std::move(place), request.size, std::move(key), std::move(caller));
     CO_TRY(step);
     co_return shown_step(*step);
 }

@@ -144,7 +144,7 @@ Task<Result<Nothing>> create_master_key(Backend* node, MasterKeyRequest request)
     CO_TRY(check_name(request.name));
     const auto judged = co_await judge_nodes(node->cluster, node->key_ring);
     CO_TRY(judged);
-    const auto made = co_await node->key_ring->create(std::move(request.name));
+    const auto made = co_await node->key_ring->create(std::move(request.name), node->changes());
     CO_TRY(made);
     co_return Nothing{};
 }
@@ -156,7 +156,8 @@ Task<Result<Nothing>> rotate_master_key(Backend* node, RotateKeyRequest request)
         const auto opens = co_await judge_old_versions(node, request.name);
         CO_TRY(opens);
     }
-    const auto rotated = co_await node->key_ring->rotate(std::move(request.name), request.lost);
+    const auto rotated =
+        co_await node->key_ring->rotate(std::move(request.name), request.lost, node->changes());
     CO_TRY(rotated);
     co_return Nothing{};
 }

@@ -57,7 +57,8 @@ Releases releases_in(const cluster::Cluster& cluster, const proto::ClusterStatus
 
 Task<Result<JoinToken>> create_join_token(Backend* node, TokenRequest request) {
     cluster::Cluster& cluster = *node->cluster;
-    auto minted = co_await cluster.join_server().mint(request.ttl_ms, cluster.address());
+    auto minted =
+        co_await cluster.join_server().mint(request.ttl_ms, cluster.address(), node->changes());
     CO_TRY(minted);
     co_return JoinToken{.token = minted->text, .expires = base::iso8601(minted->expires_ms)};
 }
@@ -104,16 +105,17 @@ Task<Result<Removal>> remove_node(Backend* node, RemoveRequest request) {
     CO_TRY_ASSIGN(const base::NodeId id, found);
     const std::string name = node->cluster->roster().name_of(id);
     if (!request.lost) {
-        auto removed = co_await node->cluster->keeper().remove(id);
+        auto removed = co_await node->cluster->keeper().remove(id, node->changes());
         CO_TRY(removed);
         co_return Removal{.empty = EmptyNodeRemoval{.removed = name, .node_id = id.hex()}};
     }
-    auto asked = co_await node->cluster->keeper().remove_lost(id, request.agreed);
+    auto asked = co_await node->cluster->keeper().remove_lost(id, request.agreed, node->changes());
     CO_TRY_ASSIGN(const cluster::NodeLoss loss, asked);
     LostNodeRemoval lost{.node = name, .node_id = id.hex()};
     if (loss.is_removed) {
         lost.removed = name;
     } else {
+        node->waive_record();
         lost.question = LossQuestion{.slots = loss.slots, .blobs = loss.blobs};
     }
     co_return Removal{.lost = std::move(lost)};

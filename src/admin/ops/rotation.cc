@@ -9,7 +9,7 @@ using runtime::Task;
 namespace {
 
 Task<Result<Nothing>> begin_rotation(Backend* node, proto::Rotation::What what) {
-    auto begun = co_await node->cluster->rotation().begin(what);
+    auto begun = co_await node->cluster->rotation().begin(what, node->changes());
     CO_TRY(begun);
     co_return Nothing{};
 }

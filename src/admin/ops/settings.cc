@@ -109,7 +109,7 @@ Task<Result<Settings>> set_setting(Backend* node, SettingRequest request) {
                    ? change_feed_setting(view, request, node->metadata->stamp_now(), &settings)
                    : change_setting(settings, request.name, request.value));
         *set.mutable_settings() = settings;
-        auto proposed = co_await node->metadata->propose(std::move(command));
+        auto proposed = co_await node->changes()->propose(std::move(command));
         CO_TRY_ASSIGN(const proto::Answer answer, proposed);
         if (answer.status() == proto::Answer::OK) {
             auto shown = co_await shown_settings(node, view, settings);

@@ -97,7 +97,7 @@ Task<Result<UserList>> list_users(Backend* node, Nothing /*request*/) {
 }
 
 Task<Result<NewKeyPair>> create_user(Backend* node, UserRequest request) {
-    const Giver giver{request.caller, &node->control->pool};
+    const Giver giver{request.caller, &node->control->pool, node->changes()};
     auto pair = co_await node->identities->create_user(request.name, giver);
     CO_TRY(pair);
     co_return NewKeyPair{request.name, pair->access_key_id, pair->secret_access_key};
@@ -122,7 +122,7 @@ Task<Result<Nothing>> delete_user(Backend* node, UserRequest request) {
 
 Task<Result<NewKeyPair>> create_key(Backend* node, KeyRequest request) {
     CO_TRY_ASSIGN(KeyLimits limits, limits_of(request.expires, request.policy));
-    const Giver giver{request.caller, &node->control->pool};
+    const Giver giver{request.caller, &node->control->pool, node->changes()};
     auto pair = co_await node->identities->create_key(request.name, std::move(limits), giver);
     CO_TRY(pair);
     co_return NewKeyPair{request.name, pair->access_key_id, pair->secret_access_key};
@@ -133,7 +133,8 @@ Task<Result<NewKeyPair>> create_limited_key(Backend* node, KeyRequest request) {
 }
 
 Task<Result<Nothing>> revoke_key(Backend* node, RevokeRequest request) {
-    auto revoked = co_await node->identities->revoke_key(std::move(request.access_key_id));
+    const Giver giver{.through = node->changes()};
+    auto revoked = co_await node->identities->revoke_key(std::move(request.access_key_id), giver);
     CO_TRY(revoked);
     co_return Nothing{};
 }

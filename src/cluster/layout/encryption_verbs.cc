@@ -52,18 +52,20 @@ Task<Result<Reencoding>> LayoutKeeper::look_at_encryption() {
     co_return now;
 }
 
-Task<Result<Reencoding>> LayoutKeeper::encrypt_existing() {
+Task<Result<Reencoding>> LayoutKeeper::encrypt_existing(meta::Group* through) {
     auto looked = co_await look_at_encryption();
     CO_TRY_ASSIGN(Reencoding now, looked);
     if (now.is_running || now.left.blobs == 0) co_return now;
     ReencodePlan plan = std::bind_front(begin_encrypting, now.left.bytes);
-    auto done = co_await change_reencode(std::move(plan));
+    auto done = co_await change_reencode(std::move(plan), through);
     CO_TRY(done);
     now.is_running = true;
     now.bytes_at_start = now.left.bytes;
     co_return now;
 }
 
-Task<Result<void>> LayoutKeeper::stop_encrypting() { return change_reencode(end_encrypting); }
+Task<Result<void>> LayoutKeeper::stop_encrypting(meta::Group* through) {
+    return change_reencode(end_encrypting, through);
+}
 
 }  // namespace hamster::cluster

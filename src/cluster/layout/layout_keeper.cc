@@ -288,7 +288,7 @@ void LayoutKeeper::guard(Command* command, const proto::Layout& layout) const {
     *command->mutable_set_reencode()->mutable_instead_of() = layout.reencode();
 }
 
-Task<Result<void>> LayoutKeeper::change_reencode(ReencodePlan plan) {
+Task<Result<void>> LayoutKeeper::change_reencode(ReencodePlan plan, meta::Group* through) {
     constexpr int kTries = 16;  // of those who try at once, one succeeds each time
     for (int tried = 1;; ++tried) {
         auto read_now = co_await read();
@@ -297,14 +297,14 @@ Task<Result<void>> LayoutKeeper::change_reencode(ReencodePlan plan) {
         CO_TRY(plan(rows, &command));
         if (!command.has_set_reencode()) co_return Result<void>{};
         guard(&command, rows.layout);
-        auto done = co_await propose(std::move(command));
+        auto done = co_await propose(std::move(command), through);
         if (done || done.error().code != Code::kConflict || tried == kTries) co_return done;
     }
 }
 
 // Refusals are errors: kPrecondition; kConflict after guard().
-Task<Result<void>> LayoutKeeper::propose(Command command) {
-    auto proposed = co_await replica_->propose(std::move(command));
+Task<Result<void>> LayoutKeeper::propose(Command command, meta::Group* through) {
+    auto proposed = co_await meta::either(through, replica_)->propose(std::move(command));
     CO_TRY_ASSIGN(const Answer answer, proposed);
     if (answer.status() == Answer::OK) co_return Result<void>{};
     if (answer.status() == Answer::SETTING_CHANGED) {

@@ -87,23 +87,24 @@ class LayoutKeeper {
     // The node gives its places away. A plan that people should agree to is only answered, unless
     // they did: see must_ask(). kPrecondition: the others are too few, or too few for the profile
     // that was chosen.
-    runtime::Task<Result<DrainPlan>> drain(NodeId node, bool agreed);
+    runtime::Task<Result<DrainPlan>> drain(NodeId node, bool agreed,
+                                           meta::Group* through = nullptr);
     // It takes places again. kPrecondition: another one is about to take its place.
-    runtime::Task<Result<void>> undrain(NodeId node);
+    runtime::Task<Result<void>> undrain(NodeId node, meta::Group* through = nullptr);
     // Objects of other profiles are stored anew in that of new ones. May be repeated.
-    runtime::Task<Result<Reencoding>> optimize();
+    runtime::Task<Result<Reencoding>> optimize(meta::Group* through = nullptr);
     // How far that is; changes nothing. Walks all blobs.
     runtime::Task<Result<Reencoding>> look();
     // No more objects are stored anew. kPrecondition: they must be, for a node that is leaving.
-    runtime::Task<Result<void>> stop_optimizing();
+    runtime::Task<Result<void>> stop_optimizing(meta::Group* through = nullptr);
     // The bodies that are there already become encrypted. May be repeated. How far that is; walks
     // all blobs. And an end to it.
-    runtime::Task<Result<Reencoding>> encrypt_existing();
+    runtime::Task<Result<Reencoding>> encrypt_existing(meta::Group* through = nullptr);
     runtime::Task<Result<Reencoding>> look_at_encryption();
-    runtime::Task<Result<void>> stop_encrypting();
+    runtime::Task<Result<void>> stop_encrypting(meta::Group* through = nullptr);
     // "4+2", or "auto" for the ladder. kInvalid, kPrecondition: too few nodes. Answers what new
     // objects will have.
-    runtime::Task<Result<Profile>> set_profile(std::string profile);
+    runtime::Task<Result<Profile>> set_profile(std::string profile, meta::Group* through = nullptr);
 
   private:
     // How much of a re-encoding was left when all blobs were last looked at.
@@ -124,13 +125,13 @@ class LayoutKeeper {
     runtime::Task<Result<LayoutStep>> decide(LayoutFacts facts);
     runtime::Task<Result<proto::Command>> command_of(LayoutStep step, meta::View view,
                                                      std::uint64_t version);
-    runtime::Task<Result<void>> propose(proto::Command command);
+    runtime::Task<Result<void>> propose(proto::Command command, meta::Group* through = nullptr);
     // Makes the command fail with kConflict if the re-encoding is no longer that of `layout`.
     void guard(proto::Command* command, const proto::Layout& layout) const;
     // Leaves the command empty if there is nothing to change.
     using ReencodePlan = std::function<Result<void>(const LayoutRows&, proto::Command*)>;
     // Plans again if another change came between.
-    runtime::Task<Result<void>> change_reencode(ReencodePlan plan);
+    runtime::Task<Result<void>> change_reencode(ReencodePlan plan, meta::Group* through);
     void note_drained(const LayoutRows& rows);
     void note_trouble(const std::string& trouble);
     [[nodiscard]] bool is_walked(const proto::Layout& layout) const;

@@ -275,18 +275,18 @@ Result<DrainPlan> plan_drain(const LayoutRows& rows, const NodeId& node) {
     return plan;
 }
 
-Task<Result<DrainPlan>> LayoutKeeper::drain(NodeId node, bool agreed) {
+Task<Result<DrainPlan>> LayoutKeeper::drain(NodeId node, bool agreed, meta::Group* through) {
     auto read_now = co_await read();
     CO_TRY_ASSIGN(const LayoutRows rows, read_now);
     CO_TRY_ASSIGN(const DrainPlan plan, plan_drain(rows, node));
     const bool is_told = plan.is_leaving && !rows.find(node)->leaves_for_removal();
     if (is_told || (plan.must_ask() && !agreed)) co_return plan;
-    auto done = co_await propose(set_leaving(node, true));
+    auto done = co_await propose(set_leaving(node, true), through);
     CO_TRY(done);
     co_return plan;
 }
 
-Task<Result<void>> LayoutKeeper::undrain(NodeId node) {
+Task<Result<void>> LayoutKeeper::undrain(NodeId node, meta::Group* through) {
     auto read_now = co_await read();
     CO_TRY_ASSIGN(const LayoutRows rows, read_now);
     const proto::Node* row = rows.find(node);
@@ -299,7 +299,7 @@ Task<Result<void>> LayoutKeeper::undrain(NodeId node) {
                                    other.name(), row->name(), other.name()));
     }
     if (!row->leaving()) co_return Result<void>{};
-    auto done = co_await propose(set_leaving(node, false));
+    auto done = co_await propose(set_leaving(node, false), through);
     co_return done;
 }
 
@@ -324,7 +324,7 @@ Task<Result<Reencoding>> LayoutKeeper::look() {
     co_return now;
 }
 
-Task<Result<Reencoding>> LayoutKeeper::optimize() {
+Task<Result<Reencoding>> LayoutKeeper::optimize(meta::Group* through) {
     auto looked = co_await look();
     CO_TRY_ASSIGN(Reencoding now, looked);
     if (now.is_running || now.left.blobs == 0) co_return now;
@@ -333,16 +333,18 @@ Task<Result<Reencoding>> LayoutKeeper::optimize() {
     reencode.set_k(now.profile.k);
     reencode.set_m(now.profile.m);
     reencode.set_bytes_at_start(now.left.bytes);
-    auto done = co_await propose(std::move(command));
+    auto done = co_await propose(std::move(command), through);
     CO_TRY(done);
     now.is_running = true;
     now.bytes_at_start = now.left.bytes;
     co_return now;
 }
 
-Task<Result<void>> LayoutKeeper::stop_optimizing() { return change_reencode(end_optimizing); }
+Task<Result<void>> LayoutKeeper::stop_optimizing(meta::Group* through) {
+    return change_reencode(end_optimizing, through);
+}
 
-Task<Result<Profile>> LayoutKeeper::set_profile(std::string profile) {
+Task<Result<Profile>> LayoutKeeper::set_profile(std::string profile, meta::Group* through) {
     auto read_now = co_await read();
     CO_TRY_ASSIGN(const LayoutRows rows, read_now);
     const bool is_auto = profile == "auto";
@@ -359,7 +361,7 @@ Task<Result<Profile>> LayoutKeeper::set_profile(std::string profile) {
     }
     Command command;
     command.mutable_set_profile()->set_pinned(is_auto ? std::string() : profile);
-    auto done = co_await propose(std::move(command));
+    auto done = co_await propose(std::move(command), through);
     CO_TRY(done);
     co_return next;
 }

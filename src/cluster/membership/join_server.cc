@@ -115,7 +115,8 @@ Result<void> check_address_of_joiner(const meta::View& view, const proto::Node& 
                             meta::kResolvesNamesFrom, meta::release_of(meta::kResolvesNamesFrom)));
 }
 
-Task<Result<MintedToken>> JoinServer::mint(std::uint64_t life_ms, std::string first) {
+Task<Result<MintedToken>> JoinServer::mint(std::uint64_t life_ms, std::string first,
+                                           meta::Group* through) {
     if (life_ms == 0 || life_ms > kMaxTokenLifeMs) {
         co_return fail(Code::kInvalid, "a token lives for at least 1 s and at most 30 days");
     }
@@ -139,7 +140,7 @@ Task<Result<MintedToken>> JoinServer::mint(std::uint64_t life_ms, std::string fi
     row.set_token_id(std::string(kept.id.view()));
     row.set_secret_hash(std::string(base::as_text(kept.secret_hash)));
     row.set_expires_ms(kept.expires_ms);
-    auto proposed = co_await group_->propose(std::move(command));
+    auto proposed = co_await meta::either(through, group_)->propose(std::move(command));
     CO_TRY_ASSIGN(const Answer answer, proposed);
     if (answer.status() != Answer::OK) co_return fail(Code::kInvalid, answer.detail());
     co_return MintedToken{crypto::encode(token), kept.expires_ms};

@@ -35,7 +35,8 @@ class JoinServer {
 
     // A token that works once, for `life_ms`. It names up to kMaxTokenAddresses members, `first`
     // before all.
-    runtime::Task<Result<MintedToken>> mint(std::uint64_t life_ms, std::string first);
+    runtime::Task<Result<MintedToken>> mint(std::uint64_t life_ms, std::string first,
+                                            meta::Group* through = nullptr);
     // Who answers a question of a peer; before serve().
     using AnswerPeer = std::function<runtime::Task<proto::JoinReply>(proto::PeerMessage)>;
     void answer_peers(AnswerPeer answer) { answer_peer_ = std::move(answer); }

@@ -47,9 +47,12 @@ class Keeper {
     // Hands leadership to a voter, zero: to one that is fit; answers once another one leads.
     runtime::Task<Result<NodeId>> transfer(NodeId to);
     // See Removal.
-    runtime::Task<Result<void>> remove(NodeId node) { return removal_.remove(node); }
-    runtime::Task<Result<NodeLoss>> remove_lost(NodeId node, bool agreed) {
-        return removal_.remove_lost(node, agreed);
+    runtime::Task<Result<void>> remove(NodeId node, meta::Group* through = nullptr) {
+        return removal_.remove(node, through);
+    }
+    runtime::Task<Result<NodeLoss>> remove_lost(NodeId node, bool agreed,
+                                                meta::Group* through = nullptr) {
+        return removal_.remove_lost(node, agreed, through);
     }
     // Mistakes in how members are run, as far as this node has heard of them.
     [[nodiscard]] std::vector<std::string> mixups() const;

@@ -20,14 +20,14 @@ constexpr runtime::Micros kLookAtVoters = std::chrono::milliseconds(100);
 
 }  // namespace
 
-Task<Result<void>> Removal::set_leaving(NodeId node, bool leaving) {
+Task<Result<void>> Removal::set_leaving(NodeId node, bool leaving, meta::Group* through) {
     Command command;
     command.mutable_set_leaving()->set_node_id(std::string(node.view()));
     command.mutable_set_leaving()->set_leaving(leaving);
     // So a removal that fails does not take back a `hamster drain` that came meanwhile.
     command.mutable_set_leaving()->set_is_for_removal(replica_->level() >=
                                                       meta::kGuardsChangesFrom);
-    auto proposed = co_await replica_->propose(std::move(command));
+    auto proposed = co_await meta::either(through, replica_)->propose(std::move(command));
     CO_TRY_ASSIGN(const Answer answer, proposed);
     if (answer.status() != Answer::OK) co_return fail(Code::kInvalid, answer.detail());
     co_return Result<void>{};
@@ -65,7 +65,7 @@ Task<Result<void>> Removal::judge_removal(NodeId node, bool* was_leaving) {
     co_return Result<void>{};
 }
 
-Task<Result<void>> Removal::let_go(NodeId node, bool lost) {
+Task<Result<void>> Removal::let_go(NodeId node, bool lost, meta::Group* through) {
     if (!lost) {  // a lost one keeps its vote until it is no member: see voter_policy.h
         auto waited = co_await wait_until_it_votes_no_more(node);
         CO_TRY(waited);
@@ -73,7 +73,7 @@ Task<Result<void>> Removal::let_go(NodeId node, bool lost) {
     Command command;
     command.mutable_remove_node()->set_node_id(std::string(node.view()));
     command.mutable_remove_node()->set_lost(lost);
-    auto proposed = co_await replica_->propose(std::move(command));
+    auto proposed = co_await meta::either(through, replica_)->propose(std::move(command));
     // Cut off the moment it was removed, before the answer came.
     if (!proposed && node == self_id_ && is_removed_itself_) co_return Result<void>{};
     CO_TRY_ASSIGN(const Answer answer, proposed);
@@ -87,7 +87,7 @@ Task<Result<void>> Removal::let_go(NodeId node, bool lost) {
     co_return fail(Code::kPrecondition, name + " cannot be removed: " + answer.detail());
 }
 
-Task<Result<void>> Removal::remove(NodeId node) {
+Task<Result<void>> Removal::remove(NodeId node, meta::Group* through) {
     const std::string name = roster_->name_of(node);
     auto viewed = co_await replica_->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
@@ -96,16 +96,16 @@ Task<Result<void>> Removal::remove(NodeId node) {
     bool was_leaving = false;
     auto judged = co_await judge_removal(node, &was_leaving);
     CO_TRY(judged);
-    auto leaving = co_await set_leaving(node, true);
+    auto leaving = co_await set_leaving(node, true, through);
     CO_TRY(leaving);
-    auto removed = co_await let_go(node, false);
+    auto removed = co_await let_go(node, false, through);
     if (removed || was_leaving) co_return removed;
-    auto undone = co_await set_leaving(node, false);
+    auto undone = co_await set_leaving(node, false, through);
     if (!undone) LOG_WARN("cluster", "{} stays marked as leaving", name);
     co_return removed;
 }
 
-Task<Result<NodeLoss>> Removal::remove_lost(NodeId node, bool agreed) {
+Task<Result<NodeLoss>> Removal::remove_lost(NodeId node, bool agreed, meta::Group* through) {
     const std::string name = roster_->name_of(node);
     auto viewed = co_await replica_->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
@@ -127,10 +127,10 @@ Task<Result<NodeLoss>> Removal::remove_lost(NodeId node, bool agreed) {
     loss.slots = rows.slots_on(node);
     loss.blobs = rows.blobs.contains(node) ? rows.blobs.at(node) : 0;
     if (rows.is_empty(node)) {
-        auto removed = co_await remove(node);
+        auto removed = co_await remove(node, through);
         CO_TRY(removed);
     } else if (agreed) {
-        auto gone = co_await let_go(node, true);
+        auto gone = co_await let_go(node, true, through);
         CO_TRY(gone);
     } else {
         co_return loss;

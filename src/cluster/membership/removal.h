@@ -38,11 +38,12 @@ class Removal {
 
     // Takes a node out of the cluster for good. kPrecondition: something lies on it, or its absence
     // would take the quorum away. Waits until it votes no more.
-    runtime::Task<Result<void>> remove(NodeId node);
+    runtime::Task<Result<void>> remove(NodeId node, meta::Group* through = nullptr);
     // The same with a node that never comes back and is drained as far as can be: what others have
     // too little of is lost with it. Only looks, unless `agreed` or nothing lies on the node.
     // kPrecondition: it answers this node or the leader, or was not told to leave.
-    runtime::Task<Result<NodeLoss>> remove_lost(NodeId node, bool agreed);
+    runtime::Task<Result<NodeLoss>> remove_lost(NodeId node, bool agreed,
+                                                meta::Group* through = nullptr);
 
     // This node has learned that it is no member any more.
     void note_own_removal() { is_removed_itself_ = true; }
@@ -51,10 +52,10 @@ class Removal {
     void stop() { stopping_ = true; }
 
   private:
-    runtime::Task<Result<void>> set_leaving(NodeId node, bool leaving);
+    runtime::Task<Result<void>> set_leaving(NodeId node, bool leaving, meta::Group* through);
     runtime::Task<Result<void>> wait_until_it_votes_no_more(NodeId node);
     runtime::Task<Result<void>> judge_removal(NodeId node, bool* was_leaving);
-    runtime::Task<Result<void>> let_go(NodeId node, bool lost);
+    runtime::Task<Result<void>> let_go(NodeId node, bool lost, meta::Group* through);
 
     runtime::World* control_;
     meta::Replica* replica_;

@@ -212,14 +212,14 @@ Task<Result<void>> RotationPart::renew_in_time() {
 
 // ---- beginning ------------------------------------------------------------------------------
 
-Task<Result<void>> RotationPart::begin(Rotation::What what) {
+Task<Result<void>> RotationPart::begin(Rotation::What what, meta::Group* through) {
     co_await turn_.acquire(1);
-    auto begun = co_await begin_now(what);
+    auto begun = co_await begin_now(what, through);
     turn_.release(1);
     co_return begun;
 }
 
-Task<Result<void>> RotationPart::begin_now(Rotation::What what) {
+Task<Result<void>> RotationPart::begin_now(Rotation::What what, meta::Group* through) {
     if (replica_->level() < meta::kRotatesFrom) {
         co_return fail(Code::kPrecondition,
                        "not all nodes run a release that can do this: see `hamster status`");
@@ -235,13 +235,13 @@ Task<Result<void>> RotationPart::begin_now(Rotation::What what) {
     }
     // Proves that the secret which this node takes for the present one is the cluster's.
     CO_TRY(open_issuer(view, *secrets_->ring()));
-    auto task = what == Rotation::CA ? begin_ca() : begin_secret("");
+    auto task = what == Rotation::CA ? begin_ca(through) : begin_secret("", through);
     auto begun = co_await std::move(task);
     co_return begun;
 }
 
 // Durable here before anybody hears of it.
-Task<Result<void>> RotationPart::begin_secret(std::string instead_of) {
+Task<Result<void>> RotationPart::begin_secret(std::string instead_of, meta::Group* through) {
     crypto::SecretRing* const ring = secrets_->ring();
     const crypto::Key256 next = keys_->key();
     const std::string present = crypto::mark_of(ring->present());
@@ -254,11 +254,11 @@ Task<Result<void>> RotationPart::begin_secret(std::string instead_of) {
     begin.set_present(present);
     begin.set_next(crypto::mark_of(next));
     begin.set_instead_of(std::move(instead_of));
-    const auto proposed = co_await replica_->propose(std::move(command));
+    const auto proposed = co_await meta::either(through, replica_)->propose(std::move(command));
     co_return to_rotation_result(proposed);
 }
 
-Task<Result<void>> RotationPart::begin_ca() {
+Task<Result<void>> RotationPart::begin_ca(meta::Group* through) {
     const crypto::Issuer issuer =
         crypto::Issuer::found(keys_, links_->credentials().ca.cluster(), replica_->stamp_now());
     std::function<proto::Command()> make = [this, &issuer] {
@@ -271,7 +271,8 @@ Task<Result<void>> RotationPart::begin_ca() {
         begin.set_secret(sealed.secret);
         return command;
     };
-    const auto proposed = co_await meta::propose_sealed(replica_, std::move(make));
+    const auto proposed =
+        co_await meta::propose_sealed(meta::either(through, replica_), std::move(make));
     co_return to_rotation_result(proposed);
 }
 

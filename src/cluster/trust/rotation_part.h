@@ -39,7 +39,7 @@ class RotationPart {
     [[nodiscard]] bool is_settled() const;
 
     // Begins a rotation, if the same is not under way. kPrecondition, kConflict: not now.
-    runtime::Task<Result<void>> begin(proto::Rotation::What what);
+    runtime::Task<Result<void>> begin(proto::Rotation::What what, meta::Group* through = nullptr);
     // The next secret of a rotation that was lost with the only node that had it.
     [[nodiscard]] bool is_lost(const proto::Rotation& rotation) const {
         return !nobody_has_.empty() && nobody_has_ == rotation.other();
@@ -68,9 +68,10 @@ class RotationPart {
     runtime::Task<Result<void>> renew_in_time();
     runtime::Task<Result<void>> fetch(std::string mark);
     runtime::Task<Result<std::string>> answer(std::string payload);
-    runtime::Task<Result<void>> begin_now(proto::Rotation::What what);
-    runtime::Task<Result<void>> begin_secret(std::string instead_of);
-    runtime::Task<Result<void>> begin_ca();
+    runtime::Task<Result<void>> begin_now(proto::Rotation::What what, meta::Group* through);
+    runtime::Task<Result<void>> begin_secret(std::string instead_of,
+                                             meta::Group* through = nullptr);
+    runtime::Task<Result<void>> begin_ca(meta::Group* through);
     void note_life();
 
     runtime::World* control_;

@@ -98,12 +98,16 @@ S3Result<proto::Bucket> Deputy::ask(const meta::View& view, const S3Request& req
                                     bool is_optional) const {
     TRY_ASSIGN(const s3::Authenticated verified, verify(request));
     TRY_ASSIGN(const auto version, s3::ops::requested_version(verified.request.head()));
-    return s3::authorize(context_, view, verified.request,
-                         {.operation = &verified.request.operation(),
-                          .bucket = request.bucket,
-                          .key = request.key,
-                          .version = version,
-                          .is_optional = is_optional});
+    auto bucket = s3::authorize(context_, view, verified.request,
+                                {.operation = &verified.request.operation(),
+                                 .bucket = request.bucket,
+                                 .key = request.key,
+                                 .version = version,
+                                 .is_optional = is_optional});
+    if (bucket && !is_optional && verified.request.operation().work == s3::Work::kListing) {
+        s3::note_listing(*context_, verified.request, *bucket);
+    }
+    return bucket;
 }
 
 S3Result<proto::Bucket> Deputy::authorize(const meta::View& view, const S3Request& request) const {
@@ -138,6 +142,7 @@ Task<S3Result<s3::Reply>> Deputy::run(S3Result<s3::Authenticated> verified) {
     NoBytes nothing;
     s3::BodyVerifier body(context_->world, nullptr, &nothing, nullptr, {});
     auto reply = co_await s3::run_operation(context_, &verified->request, &body);
+    if (!reply) s3::note_refusal(*context_, verified->request, reply.error());
     co_return reply;
 }
 

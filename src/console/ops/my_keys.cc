@@ -86,10 +86,22 @@ Outcome<KeyStanding> standing_of(iam::Call& call) {
                        why};
 }
 
+// Of the key that the command makes, if it makes one.
+boost::json::object limits_in(const proto::Command& command) {
+    const proto::Credential& key = command.has_put_session()
+                                       ? command.put_session().credential()
+                                       : command.change_access().put_key().credential();
+    const std::string& policy = key.has_session() ? key.session().policy() : key.policy();
+    boost::json::object limits;
+    if (key.expires_ms() != 0) limits["expires"] = base::iso8601(key.expires_ms());
+    if (!policy.empty()) limits["document"] = policy;
+    return limits;
+}
+
 // It may run more than once, and on the pool: to find the keys of a user is to read those of all.
 using KeyPlan = std::function<Outcome<>(iam::Call& call, const KeyStanding& standing)>;
 
-Task<Outcome<>> plan_own_keys(const Call* call, KeyPlan work) {
+Task<Outcome<>> plan_own_keys(const Call* call, std::string_view operation, KeyPlan work) {
     CO_TRY_ASSIGN(const s3::VerifiedQuery query,
                   s3::Authenticator::verify_query_in(call->session->caller, *call->head, "",
                                                      call->visit->request_id()));
@@ -106,7 +118,10 @@ Task<Outcome<>> plan_own_keys(const Call* call, KeyPlan work) {
         TRY_ASSIGN(const auto* who, s3::confirm_key(&apart, view, query.identity(), &fresh));
         iam::Call own{&apart, &query, who, &view, &call->site->keys, command, call->now_ms()};
         TRY_ASSIGN(const KeyStanding standing, standing_of(own));
-        return work(own, standing);
+        TRY(work(own, standing));
+        *command->mutable_caller() =
+            call->caller(operation, &query.identity(), limits_in(*command));
+        return {};
     };
     auto changed =
         co_await iam::change(loop.metadata, &loop.world->pool, std::move(plan), &query.identity());
@@ -238,7 +253,7 @@ Task<Outcome<MyKeys>> list_my_keys(Call* call, admin::Nothing /*request*/) {
         TRY_ASSIGN(answer, describe_keys(own, standing));
         return {};
     };
-    auto done = co_await plan_own_keys(call, std::move(plan));
+    auto done = co_await plan_own_keys(call, "ListMyKeys", std::move(plan));
     CO_TRY(done);
     co_return answer;
 }
@@ -249,7 +264,7 @@ Task<Outcome<MyNewKey>> create_my_key(Call* call, MyKeyRequest request) {
         TRY_ASSIGN(answer, plan_new_key(own, standing, request));
         return {};
     };
-    auto done = co_await plan_own_keys(call, std::move(plan));
+    auto done = co_await plan_own_keys(call, "CreateMyKey", std::move(plan));
     const std::string_view error_code = done ? "" : done.error().code.name;
     if (auto record = call->change_record("CreateMyKey", error_code, call->who())) {
         if (done) {
@@ -267,7 +282,7 @@ Task<Outcome<admin::Nothing>> revoke_my_key(Call* call, MyKeyName request) {
     KeyPlan plan = [&request](iam::Call& own, const KeyStanding& standing) {
         return plan_revoking(own, standing, request.access_key_id);
     };
-    auto done = co_await plan_own_keys(call, std::move(plan));
+    auto done = co_await plan_own_keys(call, "RevokeMyKey", std::move(plan));
     const std::string_view error_code = done ? "" : done.error().code.name;
     if (auto record = call->change_record("RevokeMyKey", error_code, call->who())) {
         if (done) record->text("target", request.access_key_id);

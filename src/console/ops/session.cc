@@ -74,6 +74,7 @@ Task<Outcome<Entry>> sign_in(Call* call, SignInRequest request) {
         std::move(request.session_token));
     if (!claim && (claim.error().code == s3::ErrorCode::kInvalidAccessKeyId ||
                    claim.error().code == s3::ErrorCode::kExpiredToken)) {
+        if (!claim.error().details.empty()) call->claimed_key = request.access_key_id;
         co_return wrong_key(*call);
     }
     CO_TRY(claim);

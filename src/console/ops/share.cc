@@ -12,6 +12,7 @@
 #include "console/replies.h"
 #include "iam/change.h"
 #include "iam/sessions.h"
+#include "meta/replica/on_behalf.h"
 
 namespace hamster::console {
 
@@ -101,7 +102,11 @@ Task<Outcome<s3::Credential>> key_for_link(const Call* call, std::string policy,
         *key.mutable_session() = own->session();  // and its time of issue, which a Deny may name
         return {};
     };
-    auto stored = co_await iam::change(call->context->metadata, nullptr, std::move(plan));
+    boost::json::object details;
+    details["document"] = policy;
+    meta::OnBehalf asked(call->context->metadata,
+                         call->caller("ShareObject", &call->who(), details));
+    auto stored = co_await iam::change(&asked, nullptr, std::move(plan));
     CO_TRY(stored);
     s3::Credential key;
     key.secret = pair.secret_access_key;

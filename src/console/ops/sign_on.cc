@@ -15,8 +15,10 @@
 #include "crypto/digest.h"
 #include "crypto/sealed_for.h"
 #include "iam/change.h"
+#include "iam/logged.h"
 #include "iam/sessions.h"
 #include "iam/sts.h"
+#include "meta/replica/on_behalf.h"
 #include "s3/auth/principals.h"
 
 namespace hamster::console {
@@ -191,7 +193,10 @@ Task<Outcome<iam::KeyPair>> assume_for(const Call* call, const iam::WebToken* to
         TRY_ASSIGN(pair, iam::issued_pair(sts));
         return {};
     };
-    auto changed = co_await iam::change(call->context->metadata, nullptr, std::move(plan));
+    boost::json::object details;
+    details["RoleArn"] = s3::arn_of(role);
+    meta::OnBehalf asked(call->context->metadata, call->caller("SignIn", nullptr, details));
+    auto changed = co_await iam::change(&asked, nullptr, std::move(plan));
     CO_TRY(changed);
     co_return pair;
 }
@@ -270,6 +275,7 @@ Task<Outcome<Entry>> finish_sign_on(Call* call, SignOnFinishRequest request) {
     CO_TRY(text);
     auto token = co_await verify_id_token(call, &*provider, &record.flow, std::move(*text));
     CO_TRY(token);
+    call->vouched_for = iam::person_of(*token);
     auto pair = co_await assume_first_role(call, &*provider, &*token);
     CO_TRY(pair);
     auto claim = co_await call->visit->authenticator().verify_secret(

@@ -29,7 +29,7 @@ Answered follow_lifecycle(Txn& txn, const BucketId& id, const proto::PutBucketSe
     return Answer{};
 }
 
-// Requests to buckets without a policy or ACLs do not look for them.
+// Requests to buckets without a policy, ACLs or recorded reads do not look for them.
 Answered follow_access(Txn& txn, const BucketId& id, const proto::PutBucketSetting& command) {
     const proto::BucketSetting& setting = command.setting();
     if (setting.policy().document().size() > kMaxPolicyBytes ||
@@ -38,10 +38,12 @@ Answered follow_access(Txn& txn, const BucketId& id, const proto::PutBucketSetti
     }
     const bool is_policy = command.kind() == proto::BucketSetting::kPolicy;
     const bool is_ownership = command.kind() == proto::BucketSetting::kOwnership;
-    if (!is_policy && !is_ownership) return Answer{};
+    const bool is_reads = command.kind() == proto::BucketSetting::kAuditReads;
+    if (!is_policy && !is_ownership && !is_reads) return Answer{};
     TRY_ASSIGN(auto rows, load_bucket(txn, id));
     if (!rows) return refuse(Answer::NO_SUCH_BUCKET);
     if (is_policy) rows->bucket.set_has_policy(command.has_setting());
+    if (is_reads) rows->bucket.set_records_reads(command.has_setting());
     if (is_ownership) rows->bucket.set_has_acls(has_acls(setting));
     put_bucket(txn, id, *rows);
     return Answer{};
@@ -110,7 +112,8 @@ Answered put_first_settings(
     const google::protobuf::RepeatedPtrField<proto::BucketSetting>& settings) {
     for (const proto::BucketSetting& setting : settings) {
         if (setting.setting_case() == proto::BucketSetting::SETTING_NOT_SET ||
-            setting.has_lifecycle() || setting.has_policy() || setting.has_notifications()) {
+            setting.has_lifecycle() || setting.has_policy() || setting.has_notifications() ||
+            setting.has_audit_reads()) {
             return refuse(Answer::INVALID_REQUEST, "malformed setting of a bucket");
         }
         const auto kind = static_cast<std::uint32_t>(setting.setting_case());

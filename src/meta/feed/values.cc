@@ -26,6 +26,8 @@ std::string name_of_setting(std::uint32_t kind) {
             return "acl";
         case proto::BucketSetting::kNotifications:
             return "notifications";
+        case proto::BucketSetting::kAuditReads:
+            return "audit-reads";
         default:
             return std::to_string(kind);
     }
@@ -33,6 +35,7 @@ std::string name_of_setting(std::uint32_t kind) {
 
 std::string text_of(const proto::BucketSetting& setting) {
     if (setting.has_tags()) return text_of(setting.tags().tags());
+    if (setting.has_audit_reads()) return "on";
     if (setting.has_acl()) return text_of(setting.acl());
     return setting.policy().document();
 }

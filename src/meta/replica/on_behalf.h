@@ -14,15 +14,17 @@ class OnBehalf final : public Group {
     OnBehalf(Group* group, proto::Caller caller) : group_(group), caller_(std::move(caller)) {}
 
     [[nodiscard]] const proto::Caller& caller() const { return caller_; }
-    // Whether a command that leaves a record has been carried out.
-    [[nodiscard]] bool has_recorded() const { return has_recorded_; }
+    // Until a command that leaves a record has been carried out.
+    [[nodiscard]] bool lacks_record() const { return lacks_record_; }
+    // The request has only asked a question, or its command comes later.
+    void waive_record() { lacks_record_ = false; }
 
     // A command that names a caller keeps it.
     runtime::Task<Result<proto::Answer>> propose(proto::Command command) override {
         if (!command.has_caller()) *command.mutable_caller() = caller_;
-        const bool is_upkeep = command.has_move_cursor() || command.has_trim_feed();
+        const bool is_upkeep = command.has_move_cursor() && !command.move_cursor().skips();
         auto answer = co_await group_->propose(std::move(command));
-        if (answer && answer->status() == proto::Answer::OK && !is_upkeep) has_recorded_ = true;
+        if (answer && answer->status() == proto::Answer::OK && !is_upkeep) lacks_record_ = false;
         co_return answer;
     }
     runtime::Task<Result<View>> view() override { return group_->view(); }
@@ -38,7 +40,7 @@ class OnBehalf final : public Group {
   private:
     Group* group_;
     proto::Caller caller_;
-    bool has_recorded_ = false;
+    bool lacks_record_ = true;
 };
 
 }  // namespace hamster::meta

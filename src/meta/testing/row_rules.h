@@ -59,6 +59,7 @@ class RowRules {
                 const auto bucket = parse<proto::Bucket>(value, "bucket");
                 if (bucket.has_policy()) know_policies_.insert(bucket.bucket_id());
                 if (bucket.has_acls()) know_acls_.insert(bucket.bucket_id());
+                if (bucket.records_reads()) know_reads_.insert(bucket.bucket_id());
                 return;
             }
             case Table::kBucketById:
@@ -71,6 +72,8 @@ class RowRules {
                 set_up_.insert(row.substr(0, row.size() - sizeof(std::uint32_t)));
                 if (row.back() == proto::BucketSetting::kLifecycle)
                     expire_.insert(row.substr(0, 16));
+                if (row.back() == proto::BucketSetting::kAuditReads)
+                    record_reads_.insert(row.substr(0, 16));
                 if (row.back() == proto::BucketSetting::kPolicy)
                     have_policies_.insert(row.substr(0, 16));
                 return;
@@ -172,6 +175,7 @@ class RowRules {
         require(shown == shown_, "listing rows");
         require(know_policies_ == have_policies_, "policies of buckets");
         require(know_acls_ == have_acls_, "buckets with ACLs");
+        require(know_reads_ == record_reads_, "buckets that record reads");
         for (const auto& [bucket, counters] : counters_) {
             require(counters.has_lifecycle() == expire_.contains(bucket), "lifecycle", bucket);
             require(counters.versions() == versions_[bucket], "count of versions", bucket);
@@ -349,6 +353,8 @@ class RowRules {
     std::set<std::string> have_policies_;  // buckets, by their settings
     std::set<std::string> have_acls_;      // the same two of ACLs
     std::set<std::string> know_acls_;
+    std::set<std::string> know_reads_;
+    std::set<std::string> record_reads_;
     std::set<std::string> know_policies_;  // the same, by their own rows
     std::set<std::string> replaced_;
 };

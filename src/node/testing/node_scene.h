@@ -14,6 +14,7 @@
 
 #include "base/encoding.h"
 #include "meta/replica/store_dirs.h"
+#include "meta/view/feed.h"
 #include "node/node.h"
 #include "runtime/sim/simulator.h"
 #include "s3/auth/sigv4.h"
@@ -131,11 +132,14 @@ class Scene {
         sim.run(exchange_all(std::move(requests), &answers));
         return answers;
     }
+    // A key without an id does not sign. Each line of `headers` has its CRLF.
     Request to_s3(const Key& key, const std::string& service, const std::string& start,
-                  const std::string& body) {
+                  const std::string& body, const std::string& headers = "") {
         std::string text =
             fmt::format("{} HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: {}\r\n",
                         start, body.size());
+        text += headers;
+        if (key.id.empty()) return {"a:9000", text + "\r\n" + body};
         if (service != "s3") text += "Content-Type: application/x-www-form-urlencoded\r\n";
         if (!key.token.empty()) text += "X-Amz-Security-Token: " + key.token + "\r\n";
         s3::RequestHead head = std::move(s3::parse_head(text + "\r\n").value()->head);
@@ -154,6 +158,20 @@ class Scene {
         for (const auto& [name, value] : params)
             body += "&" + name + "=" + base::uri_encode(value, false);
         return to_s3(key, service, "POST /", body);
+    }
+
+    std::vector<proto::FeedRecord> records_from(std::uint64_t sequence) {
+        const meta::View view = node->metadata().here();
+        meta::FeedWalk walk(view, sequence);
+        std::vector<proto::FeedRecord> records;
+        while (auto entry = walk.next().value()) records.push_back(std::move(entry->record));
+        return records;
+    }
+    // Since the last call.
+    std::vector<proto::FeedRecord> new_records() {
+        std::vector<proto::FeedRecord> records = records_from(next_record_);
+        if (!records.empty()) next_record_ = records.back().sequence() + 1;
+        return records;
     }
 
     runtime::sim::Simulator sim{11};
@@ -222,6 +240,7 @@ class Scene {
     }
 
     runtime::sim::Machine& machine_ = sim.machine("a");
+    std::uint64_t next_record_ = 0;
     std::optional<CountingPool> pool_;
     std::optional<runtime::World> world_;
     std::optional<crypto::PredictableKeySource> keys_;

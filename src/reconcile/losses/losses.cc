@@ -46,14 +46,14 @@ Task<Result<void>> read_to_end(objects::ReadPath* reader, meta::View view, meta:
 
 struct Losses::Session {
     Session(const ReconcileContext* context, LostVersion lost,
-            std::optional<crypto::Key256> clients)
-        : job(context, std::move(lost), std::move(clients)) {}
+            std::optional<crypto::Key256> clients, proto::Caller caller)
+        : job(context, std::move(lost), std::move(clients), std::move(caller)) {}
     PutBack job;
     std::optional<Result<void>> outcome;
     runtime::Time ended_at{};
 };
 
-Task<Result<std::uint64_t>> Losses::accept(VersionPlace place) {
+Task<Result<std::uint64_t>> Losses::accept(VersionPlace place, meta::Group* through) {
     auto found = co_await find_lost(context_, std::move(place));
     CO_TRY_ASSIGN(const LostVersion lost, found);
     if (lost.accepted_ms != 0) co_return lost.accepted_ms;
@@ -63,14 +63,15 @@ Task<Result<std::uint64_t>> Losses::accept(VersionPlace place) {
         if (!part.is_lost) continue;
         command.mutable_accept_loss()->add_blob_ids(std::string(part.remains.entry.id.view()));
     }
-    auto proposed = co_await context_->metadata->propose(std::move(command));
+    auto proposed = co_await meta::either(through, context_->metadata)->propose(std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     CO_TRY(outcome_of(answer));
     co_return answer.modified_ms();
 }
 
 Task<Result<PutBackStep>> Losses::begin_put_back(VersionPlace place, std::uint64_t file_bytes,
-                                                 std::optional<crypto::Key256> clients) {
+                                                 std::optional<crypto::Key256> clients,
+                                                 proto::Caller caller) {
     auto found = co_await find_lost(context_, std::move(place));
     CO_TRY_ASSIGN(LostVersion lost, found);
     if (file_bytes != lost.version.size()) {
@@ -91,7 +92,8 @@ Task<Result<PutBackStep>> Losses::begin_put_back(VersionPlace place, std::uint64
                                    kMaxPutBacks));
     }
     const std::uint64_t number = ++begun_;
-    auto session = std::make_shared<Session>(context_, std::move(lost), std::move(clients));
+    auto session =
+        std::make_shared<Session>(context_, std::move(lost), std::move(clients), std::move(caller));
     sessions_.emplace(number, session);
     runtime::spawn(context_->control->executor, context_->node->background(), "put back",
                    work(std::move(session)));

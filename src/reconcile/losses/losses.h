@@ -35,11 +35,12 @@ class Losses {
     explicit Losses(const ReconcileContext* context) : context_(context) {}
 
     // When that was done; it may have been before. Errors as of find_lost().
-    runtime::Task<Result<std::uint64_t>> accept(VersionPlace place);
+    runtime::Task<Result<std::uint64_t>> accept(VersionPlace place, meta::Group* through = nullptr);
 
     // Errors as of find_lost() and PartCheck::run(); each of them ends the session.
     runtime::Task<Result<PutBackStep>> begin_put_back(VersionPlace place, std::uint64_t file_bytes,
-                                                      std::optional<crypto::Key256> clients);
+                                                      std::optional<crypto::Key256> clients,
+                                                      proto::Caller caller = {});
     // With the piece that was wanted, if one was.
     runtime::Task<Result<PutBackStep>> go_on(std::uint64_t session, std::uint64_t offset,
                                              std::string bytes);

@@ -98,6 +98,7 @@ Task<Result<void>> PutBack::commit(const Part* part, objects::StoredBody* body) 
     constexpr int kLayouts = 4;  // that may get in the way
     for (int i = 0; i < kLayouts; ++i) {
         proto::Command command;
+        *command.mutable_caller() = caller_;
         proto::PutBack& put = *command.mutable_put_back();
         lost_.name_in(&put);
         put.mutable_replace()->set_blob_id(std::string(part->remains.entry.id.view()));

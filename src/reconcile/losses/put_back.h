@@ -18,8 +18,12 @@ class PutBack {
   public:
     // `context` outlives it. `clients`: the key of a version with SSE-C.
     PutBack(const ReconcileContext* context, LostVersion lost,
-            std::optional<crypto::Key256> clients)
-        : context_(context), lost_(std::move(lost)), clients_(std::move(clients)), feed_(context) {}
+            std::optional<crypto::Key256> clients, proto::Caller caller)
+        : context_(context),
+          lost_(std::move(lost)),
+          clients_(std::move(clients)),
+          caller_(std::move(caller)),
+          feed_(context) {}
 
     // Once.
     runtime::Task<Result<void>> run();
@@ -39,6 +43,7 @@ class PutBack {
     const ReconcileContext* context_;
     const LostVersion lost_;
     const std::optional<crypto::Key256> clients_;
+    const proto::Caller caller_;
     FileFeed feed_;
     bool is_checked_ = false;
     Backlog done_;

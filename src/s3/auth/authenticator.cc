@@ -278,7 +278,12 @@ runtime::Task<S3Result<SessionClaim>> Authenticator::verify_secret(std::string a
     const KeyInUse key = used.value_or(KeyInUse{});
     std::string mark = mark_of_secret(secret);
     const bool matches = same_signature(mark, mark_of_secret(key.secret));
-    if (!matches || key.credential == nullptr) co_return refuse(ErrorCode::kInvalidAccessKeyId);
+    if (key.credential == nullptr) co_return refuse(ErrorCode::kInvalidAccessKeyId);
+    if (!matches) {
+        S3Error error{ErrorCode::kInvalidAccessKeyId, {}, {}, {}};
+        error.details.emplace_back("AWSAccessKeyId", std::move(access_key_id));
+        co_return std::unexpected(std::move(error));
+    }
     co_return SessionClaim{std::move(access_key_id), std::move(mark)};
 }
 

@@ -87,7 +87,8 @@ class Authenticator {
                                                        std::string request_id);
 
     // Somebody has typed a key pair. `token`: of a temporary key, else empty. All mistakes but an
-    // ended key are InvalidAccessKeyId.
+    // ended key are InvalidAccessKeyId. It has a detail only if the key exists: that is for the
+    // audit log, and must not reach the sender.
     runtime::Task<S3Result<SessionClaim>> verify_secret(std::string access_key_id,
                                                         std::string secret, std::string token);
     // InvalidAccessKeyId: the key has gone or ended, or has another secret.

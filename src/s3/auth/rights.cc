@@ -38,11 +38,26 @@ Result<bool> has_its_provider(const meta::View& view, const proto::KeySession& s
     return true;
 }
 
+// PROVIDER:SUBJECT of the token that began it; empty if none did.
+std::string person_of_token(const proto::KeySession& session) {
+    constexpr std::string_view kBeforeName = "oidc-provider/";
+    const auto fact = [&session](std::string_view name) {
+        const auto found = std::ranges::find(session.facts(), name, &proto::Pair::name);
+        return found == session.facts().end() ? std::string() : found->value();
+    };
+    const std::string arn = fact("aws:federatedprovider");
+    const std::size_t at = arn.find(kBeforeName);
+    if (at == std::string::npos) return {};
+    const std::string provider = arn.substr(at + kBeforeName.size());
+    return provider + ":" + fact(lower_case(provider) + ":sub");
+}
+
 struct Chain {
     // How many temporary keys lead to this one, itself included. 0: one of them is revoked, or its
     // role or provider is gone. None of them ends before this one does.
     std::size_t length = 0;
     bool has_stored_policy = false;  // among the session policies of any of them
+    std::string person_of_token = {};
 };
 
 Result<Chain> whole_chain(const meta::View& view, proto::KeySession session) {
@@ -53,6 +68,7 @@ Result<Chain> whole_chain(const meta::View& view, proto::KeySession session) {
         }
         if (session.asked_by().empty()) {
             TRY_ASSIGN(const bool is_whole, has_its_provider(view, session));
+            chain.person_of_token = person_of_token(session);
             return is_whole ? chain : Chain{};
         }
         TRY_ASSIGN(const auto before, view.credential(session.asked_by()));
@@ -106,6 +122,12 @@ class RightsReader {
             TRY_ASSIGN(const Chain chain, whole_chain(*view_, key.session()));
             if (chain.length == 0) return std::nullopt;
             rights_.chain = chain.length;
+            if (key.session().kind() == proto::KeySession::ROLE) {
+                const bool is_of_root = !user && !key.session().parent_key().empty();
+                rights_.person_of_role = user         ? user->name()
+                                         : is_of_root ? "root"
+                                                      : chain.person_of_token;
+            }
             rights_.lacks_admin_actions = why_it_lacks_admin_actions(key.session(), chain);
             TRY(read_session(key));
         }

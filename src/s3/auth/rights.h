@@ -49,7 +49,9 @@ struct Rights {
     bool has_own_buckets = false;  // it may make buckets, and do everything with those
     SentFacts facts;
 
-    base::UserId person;           // the user behind it, also behind a role; zero: none is
+    base::UserId person;  // the user behind it, also behind a role; zero: none is
+    // Of a role: who has assumed the first one of its chain. A user's name, or PROVIDER:SUBJECT.
+    std::string person_of_role;
     std::uint64_t created_ms = 0;  // of the key
     std::uint64_t expires_ms = 0;  // 0: never
     bool is_temporary = false;

@@ -1,7 +1,6 @@
 #include "s3/front/change_log.h"
 
 #include <algorithm>
-#include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
 #include <string>
 
@@ -12,24 +11,15 @@ namespace hamster::s3 {
 
 namespace {
 
-// The headers that say what a bucket is to become. No others are logged.
-constexpr std::string_view kHeadersOfChanges[] = {"x-amz-acl",
-                                                  "x-amz-bucket-object-lock-enabled",
-                                                  "x-amz-grant-read",
-                                                  "x-amz-grant-full-control",
-                                                  "x-amz-grant-write",
-                                                  "x-amz-grant-read-acp",
-                                                  "x-amz-grant-write-acp",
-                                                  "x-amz-object-ownership"};
-
-// Keeps as much of a body as a line can show, and one byte more.
+// Keeps as much of a body as a line or a record can show, and one byte more.
 class RememberedBody final : public RequestBody {
   public:
     explicit RememberedBody(RequestBody* body) : body_(body) {}
 
     runtime::Task<Result<std::size_t>> read(base::MutableBytes out) override {
         auto got = co_await body_->read(out);
-        const std::size_t room = base::LogRecord::kMaxValueBytes + 1 - start_.size();
+        static_assert(base::LogRecord::kMaxValueBytes <= meta::kMaxRecordTextBytes);
+        const std::size_t room = meta::kMaxRecordTextBytes + 1 - start_.size();
         if (got) start_.append(reinterpret_cast<const char*>(out.data()), std::min(*got, room));
         co_return got;
     }
@@ -54,14 +44,6 @@ class RememberedBody final : public RequestBody {
     RequestBody* body_;
     std::string start_;
 };
-
-std::string headers_of_change(const RequestHead& head) {
-    boost::json::object headers;
-    for (const std::string_view name : kHeadersOfChanges) {
-        if (const auto value = head.header(name)) headers[name] = *value;
-    }
-    return boost::json::serialize(headers);
-}
 
 }  // namespace
 
@@ -95,12 +77,13 @@ bool changes_bucket(const Operation& operation) {
 runtime::Task<S3Result<Reply>> run_bucket_change(Context* context, const VerifiedRequest* request,
                                                  RequestBody* body) {
     RememberedBody remembered(body);
-    auto reply = co_await request->operation().handler(context, request, &remembered);
+    const VerifiedRequest remembering = request->with_document(&remembered.start());
+    auto reply = co_await request->operation().handler(context, &remembering, &remembered);
     const std::string_view error_code = reply ? "" : row_of(reply.error().code).name;
     const Changer by{request->head(), request->identity(), request->request_id(), "s3"};
     if (auto record = change_record(request->operation().name, error_code, by, context)) {
         record->text("bucket", request->bucket());
-        record->object("arguments", headers_of_change(request->head()));
+        record->object("arguments", boost::json::serialize(headers_of_change(request->head())));
         // One that was refused may be the wrong file, with a secret in it.
         if (reply) record->text("document", remembered.start());
         record->write();

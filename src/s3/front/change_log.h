@@ -7,16 +7,11 @@
 #include <string_view>
 
 #include "base/log_record.h"
+#include "s3/audit/caller.h"
 #include "s3/front/context.h"
 
 namespace hamster::s3 {
 
-struct Changer {
-    const RequestHead& head;
-    const Identity& identity;
-    std::string_view request_id;
-    std::string_view via;  // the API
-};
 // The start of the line: what was asked, by whom, and from where. `error_code` is empty after a
 // success. Nullopt: it gets no line.
 std::optional<base::LogRecord> change_record(std::string_view operation,

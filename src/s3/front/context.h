@@ -34,6 +34,7 @@ struct Settings {
     std::vector<access::AddressRange> proxies = {};  // whose X-Forwarded-For is believed
 };
 
+class AuditSink;
 class QueryService;
 
 struct Context {
@@ -54,6 +55,13 @@ struct Context {
     PolicyCache policies = {};
     RefusalBudget refused_changes = {};
     std::uint64_t no_quotas_at = 0;  // the last `generation` at which nobody had a quota
+    AuditSink* audit = nullptr;      // null: refusals and reads leave no records
+    bool is_of_console = false;      // its requests come through the console's address
+
+    // How a request to `api` has come, as records say it.
+    [[nodiscard]] std::string_view via(std::string_view api) const {
+        return is_of_console ? "console" : api;
+    }
 };
 
 // Every handler: parse, authorize, plan (pure), perform, reply. `body` is never null (it may be

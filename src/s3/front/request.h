@@ -93,6 +93,8 @@ struct Signing {
     bool is_version_2 = false;
     std::optional<std::uint64_t> signed_ms = {};  // URLs and forms of version 2 do not say it
     std::string payload = "UNSIGNED-PAYLOAD";     // what the signature says about the body
+    // Whoever has the URL or the form can send it.
+    [[nodiscard]] bool is_link() const { return place == Place::kQuery || place == Place::kForm; }
 };
 
 class Authenticator;
@@ -115,6 +117,14 @@ class VerifiedRequest {
     [[nodiscard]] std::optional<std::string_view> param(std::string_view name) const {
         return head_.param(name);
     }
+    // Of a change of a bucket: the start of the body, as far as it has been read. Else null.
+    [[nodiscard]] const std::string* document() const { return document_; }
+    // The same request. `document` outlives it.
+    [[nodiscard]] VerifiedRequest with_document(const std::string* document) const {
+        VerifiedRequest copy = *this;
+        copy.document_ = document;
+        return copy;
+    }
 
   private:
     friend class Authenticator;
@@ -128,6 +138,7 @@ class VerifiedRequest {
     std::string key_;
     std::string request_id_;
     std::string signed_region_;
+    const std::string* document_ = nullptr;
 };
 
 }  // namespace hamster::s3

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "s3/audit/notes.h"
 #include "s3/front/address.h"
 #include "s3/front/cross_origin.h"
 #include "s3/front/forwarded.h"
@@ -254,11 +255,29 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead*
     }
     const bool is_visit = is_a_visitor(*head, address);
     auto verified = co_await frontend_->authenticator->verify(head, &address, exchange->request_id);
+    if (!verified && is_audited(*frontend_->context)) {
+        const auto meant = route(*head, address.level);
+        if (auto stranger = stranger_of(*exchange, *head, meant ? (*meant)->name : head->method)) {
+            note_unverified(*frontend_->context, std::move(*stranger), verified.error(),
+                            {address.bucket, address.key});
+        }
+    }
     if (is_visit && !verified) tell_visitor(verified.error());
     CO_TRY(verified);
     auto reply = co_await run_handler(exchange, verified->get(), http);
     if (is_visit && !reply) tell_visitor(reply.error());
     co_return reply;
+}
+
+std::optional<proto::Caller> Session::stranger_of(const Exchange& exchange, const RequestHead& head,
+                                                  std::string_view operation,
+                                                  std::string_view api) const {
+    const Context& context = *frontend_->context;
+    if (!is_audited(context)) return std::nullopt;
+    proto::Caller stranger = stranger_at(head, exchange.request_id, *context.settings);
+    stranger.mutable_operation()->assign(operation);
+    stranger.mutable_via()->assign(api);
+    return stranger;
 }
 
 void Session::add_bucket_headers(const Exchange& exchange, Reply& reply) {
@@ -286,8 +305,13 @@ runtime::Task<S3Result<Reply>> Session::perform_form(Exchange* exchange, Request
     FormReader form(http, boundary);
     auto fields = co_await form.read_fields();
     CO_TRY(fields);
+    auto stranger = stranger_of(*exchange, head, kPostObject.name);
     auto verified = co_await frontend_->authenticator->verify_form(
         std::move(head), std::move(address), form.fields(), form.file_name(), exchange->request_id);
+    if (!verified && stranger) {
+        note_unverified(*frontend_->context, std::move(*stranger), verified.error(),
+                        {exchange->bucket, field_of(form.fields(), "key").value_or("")});
+    }
     CO_TRY(verified);
     auto reply = co_await run_handler(exchange, &*verified, &form);
     co_return reply;
@@ -306,8 +330,11 @@ runtime::Task<Reply> Session::perform_query(Exchange* exchange, RequestHead head
     if (!early.fits()) co_return refusal_of_query(*exchange, refuse(ErrorCode::kSlowDown).error());
     auto body = co_await read_query_body(http);
     if (!body) co_return refusal_of_query(*exchange, body.error());
+    auto stranger = stranger_of(*exchange, head, "Unknown", "iam");
     auto query = co_await frontend_->authenticator->verify_query(std::move(head), std::move(*body),
                                                                  exchange->request_id);
+    if (!query && stranger)
+        note_unverified(*frontend_->context, std::move(*stranger), query.error());
     if (!query) co_return refusal_of_query(*exchange, query.error());
     auto reply = co_await answer_query(exchange, &*query);
     co_return reply;
@@ -350,8 +377,8 @@ runtime::Task<S3Result<Reply>> Session::run_handler(Exchange* exchange,
     body.set_pace(exchange->admission);
     auto reply = co_await frontend_->handler(frontend_->context, request, &body);
     // Whatever the handler made of it: what went wrong with the body is the answer.
-    if (const auto& failure = body.failure(); !reply && failure)
-        co_return std::unexpected(*failure);
+    if (const auto& failure = body.failure(); !reply && failure) reply = std::unexpected(*failure);
+    if (!reply) note_refusal(*frontend_->context, *request, reply.error());
     if (reply && exchange->is_head()) reply->is_head = true;
     co_return reply;
 }

@@ -71,6 +71,11 @@ class Session {
     // Lets the request in, and gives its handler what comes from `source` as a verified body.
     runtime::Task<S3Result<Reply>> run_handler(Exchange* exchange, const Authenticated* verified,
                                                ByteSource* source);
+    // For the record of a refusal, before the head is verified. Nullopt: none is wanted.
+    [[nodiscard]] std::optional<proto::Caller> stranger_of(const Exchange& exchange,
+                                                           const RequestHead& head,
+                                                           std::string_view operation,
+                                                           std::string_view api = "s3") const;
     Reply reply_to(const Exchange& exchange, const S3Error& error);
     // What every answer about a bucket says, whatever became of the request.
     void add_bucket_headers(const Exchange& exchange, Reply& reply);

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "s3/audit/notes.h"
 #include "s3/auth/principals.h"
 #include "s3/front/operations.h"
 #include "s3/ops/version_ids.h"
@@ -74,6 +75,7 @@ runtime::Task<S3Result<BucketAccess>> open_named_bucket(Context* context,
     CO_TRY(check_expected_owner(request->head(), owner_header, bucket));
     const auto id = base::BucketId::from_bytes(bucket.bucket_id());
     if (!id) co_return refuse(ErrorCode::kInternalError);
+    if (question.operation->work == Work::kListing) note_listing(*context, *request, bucket);
     co_return BucketAccess{group,
                            std::move(*view),
                            std::move(bucket),

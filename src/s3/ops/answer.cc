@@ -4,10 +4,12 @@
 
 #include <utility>
 
+#include "base/assert.h"
 #include "base/log.h"
 #include "base/planted.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
+#include "s3/audit/caller.h"
 #include "s3/ops/conditions.h"
 
 namespace hamster::s3::ops {
@@ -107,14 +109,16 @@ S3Error error_of(const Answer& answer) {
     }
 }
 
-runtime::Task<S3Result<Committed>> commit(runtime::World* world, meta::Group* group,
+runtime::Task<S3Result<Committed>> commit(Context* context, const VerifiedRequest* request,
                                           proto::Command command) {
-    auto committed = co_await commit_and_keep(world, group, &command);
+    *command.mutable_caller() = caller_of(*context, *request);
+    auto committed = co_await commit_and_keep(context->world, context->metadata, &command);
     co_return committed;
 }
 
 runtime::Task<S3Result<Committed>> commit_and_keep(runtime::World* world, meta::Group* group,
                                                    proto::Command* command) {
+    HAMSTER_ASSERT(command->has_caller());
     // Minted here, so that a second proposal is recognised as the same one.
     const base::RequestId id =
         meta::mint_request_id(group->stamp_now(), world->random.id<base::RequestId>());

@@ -42,7 +42,8 @@ Task<void> commit_into(runtime::World* world, ToldGroup* group,
                        std::optional<S3Result<Committed>>* out) {
     proto::Command command;
     command.mutable_delete_bucket()->set_bucket_id("id");
-    auto result = co_await commit(world, group, std::move(command));
+    command.mutable_caller()->set_user("ada");
+    auto result = co_await commit_and_keep(world, group, &command);
     out->emplace(std::move(result));
 }
 
@@ -139,6 +140,7 @@ Task<void> run_body(BodyRun* run) {
     auto stored = co_await run->stack.objects->store(&source, 7);
     EXPECT_TRUE(stored.has_value());
     proto::Command command;
+    command.mutable_caller()->set_user("ada");
     *command.mutable_put_part()->add_new_blobs() = *stored->blob;
     Context context{run->stack.world, run->stack.group.get(), run->stack.objects.get(),
                     &run->stack.settings, &run->stack.metrics};

@@ -41,7 +41,7 @@ runtime::Task<S3Result<Reply>> put_object_acl(Context* context, const BucketAcce
     const auto id = base::VersionId::from_bytes(version->version_id());
     put.set_version_id(std::string(id.value_or(base::VersionId{}).view()));
     *put.mutable_acl() = std::move(acl);
-    auto committed = co_await commit(context->world, access->group, std::move(command));
+    auto committed = co_await commit(context, access->request, std::move(command));
     CO_TRY_ASSIGN(const Committed outcome, committed);
     if (!outcome.ok()) co_return std::unexpected(error_of(outcome.answer));
     Reply reply;

@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "crypto/digest.h"
 #include "meta/schema/limits.h"
+#include "s3/audit/caller.h"
 #include "s3/ops/quotas.h"
 #include "s3/wire/checksum_names.h"
 
@@ -180,6 +181,12 @@ runtime::Task<S3Result<Stored>> store_copy(Context* context, const CopyOrigin* f
         out.checksum.set_type(proto::CHECKSUM_TYPE_FULL_OBJECT);
     }
     co_return out;
+}
+
+runtime::Task<S3Result<Committed>> commit_body(Context* context, const VerifiedRequest* request,
+                                               proto::Command command, objects::StoredBody* body) {
+    *command.mutable_caller() = caller_of(*context, *request);
+    return commit_body(context, context->metadata, std::move(command), body);
 }
 
 runtime::Task<S3Result<Committed>> commit_body(Context* context, meta::Group* group,

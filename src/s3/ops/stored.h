@@ -46,6 +46,9 @@ inline constexpr int kMaxSettles = 4;  // of one body, while the layout keeps ch
 // commit() of a command that names `body`, or none (null). When the layout has changed since it was
 // stored, its shards follow, and the command is proposed again as a new one: the refused one
 // changed nothing. `body` is then what was committed, or is to be discarded.
+runtime::Task<S3Result<Committed>> commit_body(Context* context, const VerifiedRequest* request,
+                                               proto::Command command, objects::StoredBody* body);
+// The same for a command that no request asks for. It names its caller already.
 runtime::Task<S3Result<Committed>> commit_body(Context* context, meta::Group* group,
                                                proto::Command command, objects::StoredBody* body);
 

@@ -113,7 +113,7 @@ runtime::Task<S3Result<Reply>> put_bucket_object_lock(Context* context,
     proto::Command command;
     command.mutable_set_object_lock()->set_bucket_id(std::string(access.id.view()));
     *command.mutable_set_object_lock()->mutable_lock() = std::move(lock);
-    auto committed = co_await commit(context->world, access.group, std::move(command));
+    auto committed = co_await commit(context, request, std::move(command));
     CO_TRY_ASSIGN(const Committed outcome, committed);
     if (!outcome.ok()) co_return std::unexpected(error_of(outcome.answer));
     co_return Reply{};

@@ -41,7 +41,7 @@ runtime::Task<S3Result<Reply>> write_setting(Context* context, const VerifiedReq
     put.set_bucket_id(std::string(access.id.view()));
     put.set_kind(static_cast<std::uint32_t>(kind));
     if (setting) *put.mutable_setting() = std::move(*setting);
-    auto committed = co_await commit(context->world, access.group, std::move(command));
+    auto committed = co_await commit(context, request, std::move(command));
     CO_TRY_ASSIGN(const Committed outcome, committed);
     if (!outcome.ok()) co_return std::unexpected(error_of(outcome.answer));
     Reply reply;

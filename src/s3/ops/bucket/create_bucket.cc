@@ -212,7 +212,7 @@ runtime::Task<S3Result<Reply>> create_bucket(Context* context, const VerifiedReq
     proto::Command command = plan_create(request->bucket(), request->identity().owner(), region, id,
                                          std::move(wanted.tags), sharing);
     command.mutable_create_bucket()->set_object_lock(has_lock);
-    auto committed = co_await commit(context->world, group, std::move(command));
+    auto committed = co_await commit(context, request, std::move(command));
     CO_TRY_ASSIGN(const Committed outcome, committed);
     // S3's oldest region answers a repeated create as a success; every other one refuses it. With
     // tags or a lock it would not be true.

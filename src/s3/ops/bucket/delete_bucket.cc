@@ -11,7 +11,7 @@ runtime::Task<S3Result<Reply>> delete_bucket(Context* context, const VerifiedReq
     CO_TRY_ASSIGN(const BucketAccess access, opened);
     proto::Command command;
     command.mutable_delete_bucket()->set_bucket_id(access.bucket.bucket_id());
-    auto committed = co_await commit(context->world, access.group, std::move(command));
+    auto committed = co_await commit(context, request, std::move(command));
     CO_TRY_ASSIGN(const Committed outcome, committed);
     if (!outcome.ok()) {
         S3Error error = error_of(outcome.answer);

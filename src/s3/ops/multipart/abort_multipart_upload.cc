@@ -19,7 +19,7 @@ runtime::Task<S3Result<Reply>> abort_multipart_upload(Context* context,
     abort.set_bucket_id(access.bucket.bucket_id());
     abort.set_key(request->key());
     abort.set_upload_id(std::string(id.view()));
-    auto committed = co_await commit(context->world, access.group, std::move(command));
+    auto committed = co_await commit(context, request, std::move(command));
     CO_TRY_ASSIGN(const Committed outcome, committed);
     if (outcome.answer.status() == proto::Answer::NO_SUCH_UPLOAD) {
         co_return std::unexpected(no_such_upload(id.hex()));

@@ -257,7 +257,7 @@ runtime::Task<S3Result<Reply>> complete_multipart_upload(Context* context,
     complete.set_upload_id(std::string(id.view()));
     proto::Command command;
     *command.mutable_complete_upload() = complete;
-    auto committed = co_await commit_body(context, access.group, std::move(command), nullptr);
+    auto committed = co_await commit_body(context, access.request, std::move(command), nullptr);
     CO_TRY_ASSIGN(const Committed outcome, committed);
     if (!outcome.ok()) co_return std::unexpected(refusal_of(outcome.answer, id, complete));
     CO_TRY_ASSIGN(const auto version,

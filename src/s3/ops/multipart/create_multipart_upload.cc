@@ -81,7 +81,7 @@ runtime::Task<S3Result<Reply>> create_multipart_upload(Context* context,
     acl.put_into(*command.mutable_create_upload()->mutable_upload());
     encryption.put_into(*command.mutable_create_upload()->mutable_upload());
     remember_start(access, *command.mutable_create_upload()->mutable_upload());
-    auto committed = co_await commit(context->world, access.group, std::move(command));
+    auto committed = co_await commit(context, request, std::move(command));
     CO_TRY_ASSIGN(const Committed outcome, committed);
     if (!outcome.ok()) co_return std::unexpected(error_of(outcome.answer));
     Reply reply = xml_reply(render(*request, id));

@@ -81,7 +81,7 @@ runtime::Task<S3Result<std::optional<CopiedPart>>> copy_part_once(Context* conte
         if (stored->body.blob) *command.mutable_put_part()->add_new_blobs() = *stored->body.blob;
     }
     objects::StoredBody* const body = stored ? &stored->body : nullptr;
-    auto committed = co_await commit_body(context, target.group, std::move(command), body);
+    auto committed = co_await commit_body(context, target.request, std::move(command), body);
     CO_TRY_ASSIGN(Committed outcome, committed);
     if (outcome.ok()) {
         co_return CopiedPart{std::move(outcome.answer), origin.version.version_id(),

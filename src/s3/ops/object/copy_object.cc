@@ -160,7 +160,7 @@ runtime::Task<S3Result<std::optional<Copied>>> copy_once(Context* context,
     objects::StoredBody* const body = stored ? &stored->body : nullptr;
     proto::Version written;
     if (target.bucket.has_lifecycle()) written = put.version();
-    auto committed = co_await commit_body(context, target.group, std::move(command), body);
+    auto committed = co_await commit_body(context, target.request, std::move(command), body);
     CO_TRY_ASSIGN(Committed outcome, committed);
     if (outcome.ok()) {
         written.set_modified_ms(outcome.answer.modified_ms());

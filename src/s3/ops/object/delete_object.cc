@@ -27,10 +27,11 @@ proto::Command plan_delete(const proto::Bucket& bucket, const std::string& key,
     return command;
 }
 
-runtime::Task<S3Result<proto::Answer>> perform_delete(Context* context, meta::Group* group,
+runtime::Task<S3Result<proto::Answer>> perform_delete(Context* context,
+                                                      const VerifiedRequest* request,
                                                       proto::Command command) {
     const bool compares = !command.delete_object().precondition().if_match_etag().empty();
-    auto committed = co_await commit(context->world, group, std::move(command));
+    auto committed = co_await commit(context, request, std::move(command));
     CO_TRY_ASSIGN(Committed outcome, committed);
     switch (outcome.answer.status()) {
         case proto::Answer::OK:
@@ -54,7 +55,7 @@ runtime::Task<S3Result<Reply>> delete_object(Context* context, const VerifiedReq
     CO_TRY_ASSIGN(const BucketAccess access, opened);
     proto::Command command =
         plan_delete(access.bucket, request->key(), version, std::move(precondition), *request);
-    auto deleted = co_await perform_delete(context, access.group, std::move(command));
+    auto deleted = co_await perform_delete(context, request, std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, deleted);
     Reply reply;
     reply.status = 204;

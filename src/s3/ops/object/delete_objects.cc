@@ -7,6 +7,7 @@
 #include "base/encoding.h"
 #include "meta/schema/limits.h"
 #include "runtime/sync.h"
+#include "s3/audit/notes.h"
 #include "s3/front/operations.h"
 #include "s3/ops/access.h"
 #include "s3/ops/conditions.h"
@@ -65,15 +66,20 @@ runtime::Task<DeleteOutcome> delete_one(Context* context, const VerifiedRequest*
     if (!etag.empty()) sent.emplace_back("s3:if-match", etag);
     const Question question{&kDeleteObject, request->bucket(), object->key, *version, &sent};
     const auto allowed = authorize(context, access->view, *request, question);
-    if (!allowed) co_return DeleteOutcome{allowed.error(), {}};
+    const About about{request->bucket(), object->key, *version};
+    if (!allowed) {
+        note_refusal(*context, *request, allowed.error(), &about);
+        co_return DeleteOutcome{allowed.error(), {}};
+    }
     if (object->key.size() > meta::kMaxKeyBytes) {
         co_return DeleteOutcome{S3Error{ErrorCode::kKeyTooLong, {}, {}, {}}, {}};
     }
     auto deleted = co_await perform_delete(
-        context, access->group,
+        context, request,
         plan_delete(access->bucket, object->key, *version, object->precondition, *request));
-    if (!deleted) co_return DeleteOutcome{std::move(deleted).error(), {}};
-    co_return DeleteOutcome{std::nullopt, std::move(*deleted)};
+    if (deleted) co_return DeleteOutcome{std::nullopt, std::move(*deleted)};
+    note_refusal(*context, *request, deleted.error(), &about);
+    co_return DeleteOutcome{std::move(deleted).error(), {}};
 }
 
 void render_deleted(XmlWriter& xml, const ObjectToDelete& object, const proto::Answer& answer) {

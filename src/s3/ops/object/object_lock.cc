@@ -52,7 +52,7 @@ void address(Body& body, const Locked& locked, const std::string& key) {
 
 runtime::Task<S3Result<Reply>> change(Context* context, const Locked* locked,
                                       proto::Command command) {
-    auto committed = co_await commit(context->world, locked->access.group, std::move(command));
+    auto committed = co_await commit(context, locked->access.request, std::move(command));
     CO_TRY_ASSIGN(const Committed outcome, committed);
     if (!outcome.ok()) co_return std::unexpected(error_of(outcome.answer));
     co_return Reply{};

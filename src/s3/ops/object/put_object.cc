@@ -101,7 +101,8 @@ runtime::Task<S3Result<PutOutcome>> write_object(Context* context, const Verifie
     encryption.put_into(*command.mutable_put_object()->mutable_version());
     std::optional<proto::Version> written;  // only if it can expire
     if (access.bucket.has_lifecycle()) written = command.put_object().version();
-    auto committed = co_await commit_body(context, access.group, std::move(command), &stored.body);
+    auto committed =
+        co_await commit_body(context, access.request, std::move(command), &stored.body);
     CO_TRY_ASSIGN(const Committed& outcome, committed);
     if (!outcome.ok()) {
         co_await context->objects->discard(std::move(stored.body));

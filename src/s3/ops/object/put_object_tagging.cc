@@ -30,7 +30,7 @@ runtime::Task<S3Result<Reply>> replace_tags(Context* context, const VerifiedRequ
         put.set_version_id(version.version_id());
     }
     *put.mutable_tags() = std::move(tags);
-    auto committed = co_await commit(context->world, access.group, std::move(command));
+    auto committed = co_await commit(context, request, std::move(command));
     CO_TRY_ASSIGN(const Committed outcome, committed);
     if (!outcome.ok()) co_return std::unexpected(error_of(outcome.answer));
     Reply reply;

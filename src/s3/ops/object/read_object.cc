@@ -4,6 +4,7 @@
 
 #include "base/dates.h"
 #include "base/encoding.h"
+#include "s3/audit/notes.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/checksums.h"
 #include "s3/ops/conditions.h"
@@ -96,17 +97,9 @@ void add_checksum(Reply& reply, const ReadPlan& plan, const proto::Version& vers
     }
 }
 
-}  // namespace
-
-S3Error no_such_key(const std::string& key) {
-    S3Error error{ErrorCode::kNoSuchKey, {}, {}, {}};
-    error.details.emplace_back("Key", key);
-    return error;
-}
-
-S3Result<proto::Version> find_version(const BucketAccess& access, const std::string& key,
-                                      const std::optional<base::VersionId>& id,
-                                      std::string_view method, ReadOf read_of) {
+S3Result<proto::Version> look_up_version(const BucketAccess& access, const std::string& key,
+                                         const std::optional<base::VersionId>& id,
+                                         std::string_view method, ReadOf read_of) {
     auto found = id ? access.view.version(access.id, key, *id) : access.view.newest(access.id, key);
     if (!found) return std::unexpected(from_error(found.error()));
     const bool is_missing = !*found || (!id && (*found)->delete_marker());
@@ -132,6 +125,25 @@ S3Result<proto::Version> find_version(const BucketAccess& access, const std::str
     error.details.emplace_back("Method", std::string(method));
     error.details.emplace_back("ResourceType", "DeleteMarker");
     return std::unexpected(std::move(error));
+}
+
+}  // namespace
+
+S3Error no_such_key(const std::string& key) {
+    S3Error error{ErrorCode::kNoSuchKey, {}, {}, {}};
+    error.details.emplace_back("Key", key);
+    return error;
+}
+
+S3Result<proto::Version> find_version(const BucketAccess& access, const std::string& key,
+                                      const std::optional<base::VersionId>& id,
+                                      std::string_view method, ReadOf read_of) {
+    auto found = look_up_version(access, key, id, method, read_of);
+    if (access.bucket.records_reads() &&
+        (access.is_read || access.request->head().method == "GET")) {
+        note_read(*access.context, *access.request, access.bucket, key, found);
+    }
+    return found;
 }
 
 S3Result<ReadPlan> plan_read(const RequestHead& head, const proto::Version& version,

@@ -1,0 +1,44 @@
+#include "admin/ops/audit_reads.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "admin/ops/events.h"
+#include "admin/ops/metadata_calls.h"
+#include "meta/schema/feed.h"
+#include "meta/view/feed_targets.h"
+
+namespace hamster::admin {
+
+runtime::Task<Result<AuditReads>> set_audit_reads(Backend* node, AuditReadsRequest request) {
+    if (request.action != "on" && request.action != "off" && request.action != "look") {
+        co_return fail(Code::kInvalid, R"(send a JSON object with "do": on, off or look)");
+    }
+    auto viewed = co_await node->metadata->view();
+    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY(needs_feed(view));
+    CO_TRY_ASSIGN(const auto bucket, view.bucket(request.bucket));
+    if (!bucket) {
+        co_return fail(Code::kNotFound, fmt::format("there is no bucket `{}`", request.bucket));
+    }
+    CO_TRY_ASSIGN(const auto target, meta::feed_target(view, meta::kAuditExport));
+    AuditReads answer{.bucket = std::move(request.bucket),
+                      .on = bucket->records_reads(),
+                      .has_export = target && !target->audit_export().is_off()};
+    if (request.action == "look") co_return answer;
+    answer.on = request.action == "on";
+    proto::Command command;
+    proto::PutBucketSetting& put = *command.mutable_put_bucket_setting();
+    put.set_bucket_id(bucket->bucket_id());
+    put.set_kind(proto::BucketSetting::kAuditReads);
+    if (answer.on) put.mutable_setting()->mutable_audit_reads();
+    auto committed = co_await commit(node, std::move(command), Code::kNotFound);
+    if (!committed && committed.error().code == Code::kNotFound) {
+        co_return fail(Code::kNotFound, "the bucket has just been deleted");
+    }
+    CO_TRY(committed);
+    co_return answer;
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,27 @@
+// The admin operation by which a bucket asks for a record of each read. The records go to the audit
+// export (feed/node_stream.h).
+#pragma once
+
+#include <string>
+
+#include "admin/fields.h"
+#include "runtime/task.h"
+
+namespace hamster::admin {
+
+struct Backend;
+
+struct AuditReadsRequest {
+    std::string bucket;
+    std::string action;  // on, off or look
+    Fields fields() { return {{"bucket", &bucket, kRequired}, {"do", &action, kRequired}}; }
+};
+struct AuditReads {
+    std::string bucket;
+    bool on = false;
+    bool has_export = false;  // without one, nothing is recorded
+    Fields fields() { return {{"bucket", &bucket}, {"on", &on}, {"has_export", &has_export}}; }
+};
+runtime::Task<Result<AuditReads>> set_audit_reads(Backend* node, AuditReadsRequest request);
+
+}  // namespace hamster::admin

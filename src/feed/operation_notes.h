@@ -1,0 +1,31 @@
+// Gives a record to admin operations that have made no command, such as a scrub. The operation has
+// happened by then, so it neither fails nor waits long for its record: while the cluster has no
+// leader, the record waits in memory. Control loop.
+#pragma once
+
+#include <cstddef>
+#include <string>
+
+#include "feed/context.h"
+
+namespace hamster::feed {
+
+class OperationNotes {
+  public:
+    static constexpr std::size_t kMostWaiting = 256;  // further ones are only in the log of changes
+    static constexpr std::uint64_t kWaitMs = 1000;
+
+    // `context` outlives it.
+    explicit OperationNotes(const Context* context) : context_(context) {}
+
+    // Returns when the record is in the feed, or after kWaitMs. Below level 11 it does nothing.
+    runtime::Task<void> note(proto::Caller caller, std::string subject);
+
+  private:
+    runtime::Task<void> commit(proto::Command command, std::shared_ptr<bool> is_done);
+
+    const Context* context_;
+    std::size_t waiting_ = 0;
+};
+
+}  // namespace hamster::feed
