@@ -1,4 +1,4 @@
-"""Who the records name, and those of refused requests, sign-ins and reads, in the exported files."""
+"""Who the records name; and refused requests, sign-ins and reads in the exported files."""
 
 import json
 import urllib.error
@@ -23,7 +23,7 @@ READ_POLICY = {"Effect": "Allow", "Action": ["s3:Get*", "s3:ListBucket"], "Resou
 def client_of(node, service="s3", key=ACCESS_KEY, secret=SECRET_KEY):
     return boto3.client(
         service,
-        endpoint_url=f"http://127.0.0.1:{node.s3_port}",
+        endpoint_url=f"http://127.0.0.1:{node.port}",
         aws_access_key_id=key,
         aws_secret_access_key=secret,
         region_name="us-east-1",
@@ -113,7 +113,7 @@ def test_every_entrance_records_what_it_refuses_and_no_secret(scene):
     assert len(scene.ada.delete_objects(Bucket="plain", Delete=keys)["Errors"]) == 2
     refused(client_of(node, "s3", scene.key, "wrong").get_object, **where)
     refused(client_of(node, "s3", MISTYPED, "wrong").get_object, **where)
-    assert status_of(f"http://127.0.0.1:{node.s3_port}/plain/k") == 403
+    assert status_of(f"http://127.0.0.1:{node.port}/plain/k") == 403
     refused(client_of(node, "iam", scene.key, scene.secret).create_user, UserName="eve")
     refused(client_of(node, "sts", MISTYPED, "wrong").get_caller_identity)
     assert scene.call_admin(scene.key, scene.secret) == 403
