@@ -189,6 +189,7 @@ def test_deleting_is_undone_and_the_past_is_restored(s3, root, console):
     before = versions()
     console.go(f"buckets/past?at={at}")
     console.choose("Actions for odd/", "Restore")
+    console.dialog.get_by_role("radio", name="Only bring old files back").check()
     expect(console.dialog).to_contain_text("Nothing is lost")
     console.look("transfer-restore")
     console.button("Restore").click()
@@ -198,6 +199,7 @@ def test_deleting_is_undone_and_the_past_is_restored(s3, root, console):
 
     set_versioning(s3, "past", "Suspended")
     console.choose("Actions for odd/", "Restore")
+    console.dialog.get_by_role("radio", name="Only bring old files back").check()
     expect(console.dialog).to_contain_text("restoring could destroy content")
     expect(console.button("Restore")).to_be_disabled()
 

@@ -246,7 +246,8 @@ Hints BucketCards::hints_at(const proto::Bucket& bucket, const std::string& pref
             .cors = of_bucket("cors"),
             .tags = of_bucket("tagging"),
             .policy = of_bucket("policy"),
-            .public_access = of_bucket("publicAccessBlock")};
+            .public_access = of_bucket("publicAccessBlock"),
+            .notifications = of_bucket("notification")};
 }
 
 Result<BucketDetails> BucketCards::details_of(const proto::Bucket& bucket,

@@ -100,6 +100,7 @@ struct Hints {
     bool remove_bucket = false;
     SettingHint file_tags, retention, legal_hold;
     SettingHint versioning, lock, lifecycle, encryption, cors, tags, policy, public_access;
+    SettingHint notifications;
     admin::Fields fields() {
         return {{"list", &list},
                 {"list_versions", &list_versions},
@@ -121,7 +122,8 @@ struct Hints {
                 {"cors", &cors},
                 {"tags", &tags},
                 {"policy", &policy},
-                {"public_access", &public_access}};
+                {"public_access", &public_access},
+                {"notifications", &notifications}};
     }
 };
 

@@ -75,5 +75,7 @@ export const links = {
   nodes: (...rest: string[]) => href(["nodes", ...rest]),
   access: (...rest: string[]) => href(["access", ...rest]),
   encryption: (...rest: string[]) => href(["encryption", ...rest]),
+  audit: (query?: Query) => href(["audit"], query),
+  webhooks: (...rest: string[]) => href(["webhooks", ...rest]),
   myKeys: (...rest: string[]) => href(["keys", ...rest]),
 };

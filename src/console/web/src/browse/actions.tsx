@@ -1,5 +1,6 @@
 // What the user can do with rows of a folder: the same list for a row's menu, a selection and the
 // panel. A rewound bucket offers nothing that changes it, but to restore.
+import { may as mayAdminister } from "../api";
 import { AppAccess, PublicFolder } from "../owner";
 import { go } from "../router";
 import { t } from "../texts";
@@ -51,6 +52,8 @@ export function actionsOn(entries: readonly Entry[], circumstances: Circumstance
   const mayRead = at === undefined ? may.read : may.read_versions;
   const mayCopy = changes && may.read;
   const mayMove = mayCopy && may.delete;
+  const mayRestore =
+    (mayRead && may.write) || (only?.isFolder && mayAdminister("admin:RestoreBucket"));
   const hasDeleted = entries.filter(
     (entry) => entry.isDeleted || (entry.isFolder && place.deleted),
   );
@@ -112,7 +115,7 @@ export function actionsOn(entries: readonly Entry[], circumstances: Circumstance
       icon: "undo",
       onSelect: begin(() => undelete(pickedOf(place, hasDeleted))),
     }),
-    restore: offer(at !== undefined && live.length > 0 && mayRead && may.write, {
+    restore: offer(at !== undefined && live.length > 0 && mayRestore, {
       label: t.browse.restore,
       icon: "history",
       onSelect: begin(() => askRestore(pickedOf(place, live), at ?? 0)),

@@ -2,11 +2,13 @@
 import { useState } from "preact/hooks";
 
 import { call, hasCode } from "../api";
+import { notificationRights } from "../owner";
 import { go, links } from "../router";
 import { t } from "../texts";
 import {
   DropZone,
   type Folder,
+  RestoreBanner,
   announceChange,
   createFolder,
   pickFiles,
@@ -110,6 +112,7 @@ function HeadActions({
     may.lifecycle,
     may.encryption,
     may.cors,
+    notificationRights(details),
     may.tags,
     may.policy,
   ];
@@ -279,6 +282,7 @@ export function Browser({ bucket }: { bucket: string }) {
       }
     >
       <DropZone to={uploadTo} />
+      {details && details.versioning !== "never" && <RestoreBanner bucket={bucket} />}
       <RewoundBanner place={place} details={details} />
       {isMissing ? (
         <Notice

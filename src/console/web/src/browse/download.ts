@@ -11,8 +11,9 @@ const LONGEST_URL = 7500;
 const BYTES_WORTH_A_QUESTION = 4 * 1024 ** 3;
 const PATIENCE_MS = 800;
 
-function save(url: string): void {
-  Object.assign(document.createElement("a"), { href: url, download: "" }).click();
+/** Without a name, the server gives it. */
+export function save(url: string, name = ""): void {
+  Object.assign(document.createElement("a"), { href: url, download: name }).click();
 }
 
 export async function downloadFile(file: FileVersion): Promise<void> {

@@ -30,10 +30,11 @@ class Pager<P extends Page> {
   constructor(
     private readonly read: Read<P>,
     private readonly pageSize: number,
+    private readonly requestsUnasked: number,
   ) {}
 
   begin(): void {
-    this.add(this.pageSize, MOST_REQUESTS_UNASKED);
+    this.add(this.pageSize, this.requestsUnasked);
   }
 
   /** Appends pages until they have brought so many rows. */
@@ -110,8 +111,12 @@ export function usePages<P extends Page>(
   read: Read<P>,
   pageSize: number,
   refresh?: unknown,
+  requestsUnasked = MOST_REQUESTS_UNASKED,
 ): Pages<P> {
-  const pager = useMemo(() => new Pager(read, pageSize), [read, pageSize]);
+  const pager = useMemo(
+    () => new Pager(read, pageSize, requestsUnasked),
+    [read, pageSize, requestsUnasked],
+  );
   const begun = useRef<Pager<P> | undefined>(undefined);
   useLayoutEffect(() => {
     if (begun.current === pager) pager.refresh();

@@ -1,5 +1,7 @@
 // The panel of one file. It shows one version, and says so whenever that is not the current one.
 // Its tabs load and fail each for itself.
+import { may as mayAdminister } from "../api";
+import { FileHistory } from "../feed";
 import { go } from "../router";
 import { t } from "../texts";
 import { type FileVersion, askRestoreVersion, undelete, useChanges } from "../transfer";
@@ -153,6 +155,7 @@ export function FilePanel({ place, fileKey: key, details }: PanelProps) {
     may.file_tags.read && { id: "tags", label: t.browse.tags },
     { id: "metadata", label: t.browse.metadata },
     hasLock && { id: "lock", label: t.browse.lock },
+    mayAdminister("admin:SearchAudit") && { id: "history", label: t.audit.history },
   ].filter((tab) => !!tab);
   const tab = tabs.find(({ id }) => id === place.tab)?.id;
 
@@ -197,6 +200,8 @@ export function FilePanel({ place, fileKey: key, details }: PanelProps) {
       />
       {tab === "versions" ? (
         <Versions {...subject} />
+      ) : tab === "history" ? (
+        <FileHistory bucket={bucket} fileKey={key} changes={changes} />
       ) : (
         <Loaded load={load} failed={t.browse.fileFailed}>
           {content}

@@ -1,10 +1,11 @@
 // The ways into the past of a bucket: showing what was deleted, and rewinding to a time.
 import { useState } from "preact/hooks";
 
+import { may } from "../api";
 import { go, links } from "../router";
 import { t } from "../texts";
-import { askRestore } from "../transfer";
-import { Button, Dialog, Field, LinkButton, Notice, formatTime, openDialog } from "../ui";
+import { askRestore, lastRestore } from "../transfer";
+import { Button, Dialog, Field, LinkButton, Notice, formatTime, openDialog, useLoad } from "../ui";
 import { type BucketDetails, type Place, folderOf, linkTo, withoutPanel } from "./place";
 import { TimeInput, localText, timeOf, zoneHint } from "./time_input";
 
@@ -39,6 +40,8 @@ function Rewind({ place, onClose }: { place: Place; onClose: () => void }) {
   ] as const;
   // Times are shown to the second, so all of that second belongs to it.
   const rewind = () => go(linkTo({ ...withoutPanel(place), at: timeOf(text) + 999 }));
+  // Only a shortcut: if it cannot be read, the dialog works without it.
+  const last = useLoad((signal) => lastRestore(place.bucket, signal), [place.bucket]).data;
   return (
     <Dialog
       title={t.browse.rewindTitle}
@@ -60,6 +63,15 @@ function Rewind({ place, onClose }: { place: Place; onClose: () => void }) {
             {label}
           </Button>
         ))}
+        {last && (
+          <LinkButton
+            small
+            href={linkTo({ bucket: last.bucket, prefix: last.prefix, at: Date.parse(last.began) })}
+            onClick={onClose}
+          >
+            {t.browse.beforeRestore}
+          </LinkButton>
+        )}
       </div>
     </Dialog>
   );
@@ -94,11 +106,16 @@ export function RewoundBanner({ place, details }: { place: Place; details?: Buck
   const { bucket, prefix, at } = place;
   if (at === undefined) return null;
   const isFolder = prefix === folderOf(prefix);
-  const restore = () => void askRestore({ bucket, prefix, folders: [prefix], files: [] }, at);
+  const mayRestore =
+    may("admin:RestoreBucket") || (details?.may.write && details.may.read_versions);
+  const restore = async () => {
+    const hasBegun = await askRestore({ bucket, prefix, folders: [prefix], files: [] }, at);
+    if (hasBegun) go(linkTo({ ...withoutPanel(place), at: undefined }));
+  };
   const actions = (
     <>
-      {isFolder && details?.may.write && details.may.read_versions && (
-        <Button small onClick={restore}>
+      {isFolder && mayRestore && (
+        <Button small onClick={() => void restore()}>
           {prefix === "" ? t.browse.restoreBucket : t.browse.restoreFolder}
         </Button>
       )}

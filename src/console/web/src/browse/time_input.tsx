@@ -21,9 +21,10 @@ interface TimeInputProps {
   value: string;
   onChange: (text: string) => void;
   withSeconds?: boolean;
+  optional?: boolean;
 }
 
-export function TimeInput({ withSeconds, ...text }: TimeInputProps) {
+export function TimeInput({ withSeconds, optional, ...text }: TimeInputProps) {
   const limits = { min: "1970-01-02T00:00", max: "9999-12-30T00:00", step: withSeconds ? 1 : 60 };
-  return <Input type="datetime-local" required {...limits} {...text} />;
+  return <Input type="datetime-local" required={!optional} {...limits} {...text} />;
 }

@@ -5,6 +5,7 @@ import type { ComponentChildren } from "preact";
 import { Access, MyKeys, isAccessInMenu } from "../access";
 import { may } from "../api";
 import { Browser, BucketList } from "../browse";
+import { Audit, Webhooks, isAuditInMenu } from "../feed";
 import { Encryption, Health, Nodes } from "../operator";
 import { BucketSettings } from "../owner";
 import { t } from "../texts";
@@ -60,6 +61,20 @@ export const PLACES: Place[] = [
     icon: "lock",
     needs: ["admin:ListMasterKeys"],
     screen: (path) => <Encryption path={path} />,
+  },
+  {
+    name: "audit",
+    label: t.frame.audit,
+    icon: "text",
+    isShown: isAuditInMenu,
+    screen: (path) => <Audit path={path} />,
+  },
+  {
+    name: "webhooks",
+    label: t.frame.webhooks,
+    icon: "send",
+    needs: ["admin:ListWebhooks"],
+    screen: (path) => <Webhooks path={path} />,
   },
   { name: "keys", label: t.frame.myKeys, icon: "key", screen: (path) => <MyKeys path={path} /> },
 ];

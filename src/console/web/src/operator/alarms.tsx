@@ -9,6 +9,7 @@ import { membersOf } from "./facts";
 import { Manual, Prose } from "./words";
 
 const MOST_LINKS = 6;
+const AUDIT_EXPORT = "(audit)";
 
 interface Step {
   label: string;
@@ -37,9 +38,24 @@ function screenFor({ name }: Alarm): Step | false {
   }
 }
 
+/** Each alarm about a webhook or the export leads to that one. */
+function stepToTarget({ subject }: Alarm): Step | false {
+  if (subject === AUDIT_EXPORT) {
+    const step = { label: t.audit.toExport, href: href(["audit", "retention"]) };
+    return may("admin:GetAuditExport") && step;
+  }
+  return (
+    may("admin:ListWebhooks") && { label: t.webhooks.open(subject), href: links.webhooks(subject) }
+  );
+}
+
+const isOfTarget = ({ name }: Alarm) => name.startsWith("target_");
+
 function stepsFor(alarms: readonly Alarm[], status: Status): Step[] {
   const nodes = membersOf(status).map((member) => member.node);
   const [first] = alarms;
+  if (first && isOfTarget(first))
+    return alarms.flatMap((alarm) => stepToTarget(alarm) || []).slice(0, MOST_LINKS);
   const screen = first && screenFor(first);
   if (screen) return [screen];
   return alarms
@@ -88,7 +104,8 @@ function AlarmCard({ alarms, steps }: { alarms: readonly Alarm[]; steps: readonl
 export function Alarms({ status, node }: { status: Status; node?: string }) {
   const isShown = ({ name, subject }: Alarm) =>
     node === undefined || (subject === node && !["node_down", "quota_nearly_full"].includes(name));
-  const alarms = (status.alarms ?? []).filter(isShown);
+  // A webhook may have the name of a node.
+  const alarms = (status.alarms ?? []).filter((one) => isShown(one) && !(node && isOfTarget(one)));
   const kinds = [...new Set(alarms.map((alarm) => alarm.name))];
   if (kinds.length === 0) return null;
   return (

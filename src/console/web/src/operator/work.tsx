@@ -90,6 +90,7 @@ export function Work({ status }: { status: Status }) {
   if (!layout) return null;
   const members = membersOf(status);
   const moving = layout.slots_moving;
+  const { restores = [] } = status as Partial<Status>; // a node before 0.11.0 has none
   const repairs = layout.degraded || members.some((member) => backlogOf(member).shards > 0);
   const parts = [
     ...members
@@ -100,6 +101,15 @@ export function Work({ status }: { status: Status }) {
     ),
     repairs && <Repair key="repair" members={members} />,
     layout.reencode && <Reencoding key={layout.reencode.since} reencode={layout.reencode} />,
+    ...restores.map(({ bucket, keys, expected_keys: expected }) => (
+      <Job
+        key={`restore ${bucket}`}
+        title={t.restore.ofBucket(bucket)}
+        detail={t.restore.lookedAt(keys)}
+        left={expected > 0 ? Math.max(0, expected - keys) : undefined}
+        atStart={expected}
+      />
+    )),
     changing && <p key="voters">{t.operator.votersChange}</p>,
     layout.hindrance && (
       <p key="hindrance">

@@ -5,6 +5,7 @@ export { AppAccess } from "./app_access";
 export { POLICY_NAME, simpleFormOf } from "./applications";
 export { FolderField } from "./folder_field";
 export { NewBucket } from "./new_bucket";
+export { notificationRights } from "./notifications";
 export { PolicyEditor } from "./policy_editor";
 export { confirmPolicy } from "./policy_question";
 export { formatPolicy } from "./policy_text";

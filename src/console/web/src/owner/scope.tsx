@@ -56,9 +56,11 @@ export async function replace<T>(
   }
 }
 
-const LISTS = { lifecycle: "LifecycleConfiguration", cors: "CORSConfiguration" } satisfies Partial<
-  Record<Part, string>
->;
+const LISTS = {
+  lifecycle: "LifecycleConfiguration",
+  cors: "CORSConfiguration",
+  notification: "NotificationConfiguration",
+} satisfies Partial<Record<Part, string>>;
 const KEPT_HEADER = "x-amz-transition-default-minimum-object-size";
 
 interface RuleChange {
@@ -82,7 +84,9 @@ export async function changeRule(
     const at = before ? rules.map(String).indexOf(String(before)) : rules.length;
     if (at < 0) throw new Error(t.owner.ruleChanged);
     rules.splice(at, 1, ...(after ? [after] : []));
-    const body = rules.length > 0 ? xml(LISTS[part], tidy ? rules.map(tidy) : rules) : undefined;
+    // S3 has no request that deletes notifications.
+    const isKept = rules.length > 0 || part === "notification";
+    const body = isKept ? xml(LISTS[part], tidy ? rules.map(tidy) : rules) : undefined;
     const kept = stored?.headers.get(KEPT_HEADER);
     await writePart(scope.bucket, part, body, kept ? { [KEPT_HEADER]: kept } : undefined);
   } finally {

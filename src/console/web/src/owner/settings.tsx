@@ -3,6 +3,7 @@ import type { ComponentChildren } from "preact";
 import { useCallback, useState } from "preact/hooks";
 
 import { call, may } from "../api";
+import { ReadsSetting } from "../feed";
 import { links } from "../router";
 import { t } from "../texts";
 import {
@@ -24,6 +25,7 @@ import { EncryptionSetting } from "./encryption";
 import { General } from "./general";
 import { Lifecycle } from "./lifecycle";
 import { LockSettings } from "./lock";
+import { Notifications, notificationRights } from "./notifications";
 import { PublicAccess } from "./public_access";
 import type { Scope } from "./scope";
 import { Uploads } from "./uploads";
@@ -36,6 +38,7 @@ function Protection({ scope }: { scope: Scope }) {
       {versioning.read && <VersioningSetting scope={scope} />}
       {lock.read && <LockSettings scope={scope} />}
       {encryption.read && <EncryptionSetting scope={scope} />}
+      {may("admin:SetAuditReads") && <ReadsSetting bucket={scope.bucket} />}
     </Settings>
   );
 }
@@ -79,7 +82,11 @@ const VIEWS: View[] = [
     name: "protection",
     label: t.owner.protection,
     Screen: Protection,
-    isAllowed: (info) => info.may.versioning.read || info.may.lock.read || info.may.encryption.read,
+    isAllowed: (info) =>
+      info.may.versioning.read ||
+      info.may.lock.read ||
+      info.may.encryption.read ||
+      may("admin:SetAuditReads"),
   },
   {
     name: "lifecycle",
@@ -100,6 +107,12 @@ const VIEWS: View[] = [
     isAllowed: (info) => info.may.policy.read,
   },
   { name: "cors", label: t.owner.cors, Screen: Cors, isAllowed: (info) => info.may.cors.read },
+  {
+    name: "notifications",
+    label: t.events.title,
+    Screen: Notifications,
+    isAllowed: (info) => notificationRights(info).read,
+  },
 ];
 
 function Views({ scope, view }: { scope: Scope; view: View }) {

@@ -7,6 +7,7 @@ const NOT_SET = {
   cors: "NoSuchCORSConfiguration",
   encryption: "",
   lifecycle: "NoSuchLifecycleConfiguration",
+  notification: "",
   "object-lock": "ObjectLockConfigurationNotFoundError",
   ownershipControls: "OwnershipControlsNotFoundError",
   policy: "NoSuchBucketPolicy",

@@ -35,6 +35,12 @@ export function announceChange(bucket: string, key: string): void {
   tellChanges();
 }
 
+/** Anything in the bucket may have changed. */
+export function announceChangeOfAll(bucket: string): void {
+  for (const watcher of watchers) watcher.isOutdated ||= watcher.bucket === bucket;
+  tellChanges();
+}
+
 /** Grows when something at or below the prefix has changed. */
 export function useChanges(bucket: string, prefix: string): number {
   const [count, setCount] = useState(0);

@@ -9,6 +9,7 @@ export { type Head, type Metadata, headObject, replaceMetadata } from "./objects
 export type { FileVersion, Folder, Picked } from "./places";
 export { Preview } from "./preview";
 export { emptyBucket } from "./removal";
+export { RestoreBanner, lastRestore } from "./restore_banner";
 export { askRestore, askRestoreVersion } from "./restoring";
 export { askShare } from "./share";
 export { Tray } from "./tray";

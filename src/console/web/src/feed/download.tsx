@@ -1,0 +1,119 @@
+// All records that answer a question, as the file that `hamster audit -csv` or `-json` writes. No
+// file is saved that holds less than it says.
+import { useLayoutEffect, useState } from "preact/hooks";
+
+import { keepSessionAlive } from "../api";
+import { save } from "../browse/download";
+import { t } from "../texts";
+import { Dialog, ErrorBox, Notice, Progress, formatBytes, openDialog, toast } from "../ui";
+import { type AuditPage, type FeedRecord, type Question, search } from "./question";
+import { Gaps, reachOf } from "./records";
+
+type Format = "csv" | "json";
+
+const RECORDS_OF_PAGE = 1000;
+const MOST_BYTES = 256 * 1024 ** 2;
+const KEEP_URL_MS = 60_000;
+// prettier-ignore
+const COLUMNS = [
+  "time", "sequence", "kind", "cause", "operation", "user", "access_key", "client", "via", "bucket",
+  "key", "version_id", "subject", "value", "is_removed", "size", "etag", "retention", "retain_until",
+  "legal_hold", "bypassed_governance", "made", "replaced", "restored_version_id", "request_id",
+  "proxy", "details",
+] as const satisfies (keyof FeedRecord)[];
+
+/** As src/cli/text/csv_text.cc: an apostrophe keeps a spreadsheet from computing the cell. */
+function cell(value: string | number | boolean = ""): string {
+  const text = String(value).replace(/^[=+\-@\t\r\n']/, "'$&");
+  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}
+
+interface Collected {
+  parts: readonly Blob[];
+  records: number;
+  bytes: number;
+  unreadable: number;
+  last?: AuditPage;
+}
+
+const NOTHING: Collected = { parts: [], records: 0, bytes: 0, unreadable: 0 };
+
+function joined(had: Collected, page: AuditPage, format: Format): Collected {
+  const lines = page.records.map((record, at) =>
+    format === "csv"
+      ? `${COLUMNS.map((name) => cell(record[name])).join()}\r\n`
+      : `${had.records + at === 0 ? "" : ","}\n${JSON.stringify(record)}`,
+  );
+  const part = new Blob(lines);
+  return {
+    parts: [...had.parts, part],
+    records: had.records + lines.length,
+    bytes: had.bytes + part.size,
+    unreadable: had.unreadable + page.unreadable,
+    last: page,
+  };
+}
+
+function saveFile({ parts, unreadable, last }: Collected, format: Format): void {
+  const end = {
+    complete: unreadable === 0,
+    unreadable,
+    recoveries: last?.recoveries,
+    feed: last?.feed,
+  };
+  // Without the mark of UTF-8, Excel garbles names that are not ASCII.
+  const all =
+    format === "csv"
+      ? [`\uFEFF${COLUMNS.join()}\r\n`, ...parts]
+      : ['{"records":[', ...parts, `],\n${JSON.stringify(end).slice(1)}\n`];
+  const url = URL.createObjectURL(new Blob(all, { type: "application/octet-stream" }));
+  const now = new Date().toISOString().replace(/[-:]|\.\d+/g, "");
+  save(url, `audit-${now}.${format}`);
+  setTimeout(() => URL.revokeObjectURL(url), KEEP_URL_MS);
+}
+
+function Download(props: { question: Question; format: Format; onClose: () => void }) {
+  const { question, format } = props;
+  const [got, setGot] = useState(NOTHING);
+  const [error, setError] = useState<unknown>(undefined);
+  const isWhole = got.last?.next === null;
+  const isTooLarge = !isWhole && got.bytes > MOST_BYTES;
+  const reads = !isWhole && !isTooLarge && error === undefined;
+  useLayoutEffect(() => {
+    if (!reads) return;
+    const asking = new AbortController();
+    const { signal } = asking;
+    search(question, RECORDS_OF_PAGE, got.last?.next ?? undefined, signal)
+      .then((page) => signal.aborted || setGot(joined(got, page, format)))
+      .catch((reason: unknown) => signal.aborted || setError(reason));
+    return () => asking.abort();
+  }, [reads, got, question, format]);
+  useLayoutEffect(() => (reads ? keepSessionAlive() : undefined), [reads]);
+  const submit = () => {
+    saveFile(got, format);
+    toast(t.audit.downloaded(got.records));
+  };
+  return (
+    <Dialog
+      title={t.audit.downloadAs(format.toUpperCase())}
+      description={Object.keys(question).length > 0 ? t.audit.downloadSome : t.audit.downloadAll}
+      submit={t.browse.download}
+      disabled={!isWhole}
+      onSubmit={submit}
+      onClose={props.onClose}
+    >
+      {reads && <Progress label={t.audit.searching} />}
+      <p role="status">
+        {(isWhole ? t.audit.collected : t.audit.collecting)(got.records, formatBytes(got.bytes))}
+      </p>
+      {got.last && <Gaps unreadable={got.unreadable} recoveries={got.last.recoveries} />}
+      {isWhole && got.last && <p class="muted small">{reachOf(got.last.feed)}</p>}
+      {isTooLarge && <Notice tone="warning">{t.audit.tooLarge}</Notice>}
+      <ErrorBox error={error} title={t.audit.notSearched} retry={() => setError(undefined)} />
+    </Dialog>
+  );
+}
+
+export function askDownload(question: Question, format: Format): void {
+  void openDialog((close) => <Download question={question} format={format} onClose={close} />);
+}

@@ -1,0 +1,255 @@
+// The audit export: where it writes, how far it has come, and the form that sets it up.
+import type { AuditExportState } from "api-types";
+import { useState } from "preact/hooks";
+
+import { may } from "../api";
+import { change } from "../operator/status";
+import { Manual, Prose } from "../operator/words";
+import { links } from "../router";
+import { t } from "../texts";
+import {
+  Badge,
+  Button,
+  Card,
+  Checkbox,
+  Code,
+  Dialog,
+  Disclosure,
+  Facts,
+  Field,
+  Input,
+  Name,
+  Notice,
+  RadioCards,
+  Select,
+  TextArea,
+  When,
+  confirm,
+  formatCount,
+  formatTime,
+  openDialog,
+  toast,
+} from "../ui";
+
+function PublicKey({ state }: { state: AuditExportState }) {
+  return (
+    <div class="stack tight">
+      <Code titled label={t.audit.publicKey} text={state.public_key} />
+      <p class="muted small">
+        <Prose text={t.audit.publicKeyHint} />
+      </p>
+    </div>
+  );
+}
+
+function SetUp({ state, onClose }: { state: AuditExportState; onClose: () => void }) {
+  return (
+    <Dialog
+      title={t.audit.isSetUp}
+      description={t.audit.lockedFor(state.locked_for)}
+      onClose={onClose}
+    >
+      {state.warnings.map((warning) => (
+        <Notice tone="warning">
+          <Prose text={warning} />
+        </Notice>
+      ))}
+      <PublicKey state={state} />
+    </Dialog>
+  );
+}
+
+function ExportForm({ before, onClose }: { before: AuditExportState; onClose: () => void }) {
+  const [where, setWhere] = useState(before.url ? "elsewhere" : "here");
+  const [form, setForm] = useState({ ...before, secret: "", ca: "" });
+  const set = (part: Partial<typeof form>) => setForm({ ...form, ...part });
+  const text = (name: "bucket" | "prefix" | "retain" | "url" | "region" | "access_key_id") => ({
+    value: form[name],
+    onChange: (value: string) => set({ [name]: value }),
+  });
+  const [url, retain, keyId] = [form.url.trim(), form.retain.trim(), form.access_key_id.trim()];
+  const keepsSecret = before.url !== "" && url === before.url && keyId === before.access_key_id;
+  const mode = form.mode || "COMPLIANCE";
+  const submit = async () => {
+    const state = await change("POST /v1/audit/export/set", {
+      bucket: form.bucket.trim(),
+      prefix: form.prefix,
+      ...(retain && { retain, mode }),
+      ...(where === "elsewhere" && {
+        url,
+        access_key_id: keyId,
+        secret_access_key: form.secret.trim(),
+        region: form.region.trim(),
+        ca: form.ca,
+        virtual_hosted: form.virtual_hosted,
+      }),
+    });
+    void openDialog((close) => <SetUp state={state} onClose={close} />);
+  };
+  return (
+    <Dialog
+      title={t.audit.exportTitle}
+      description={t.audit.exportFormAbout}
+      submit={t.audit.testAndSave}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <RadioCards
+        label={t.audit.where}
+        value={where}
+        onChange={setWhere}
+        options={[
+          { value: "here", label: t.audit.here },
+          { value: "elsewhere", label: t.audit.elsewhere, hint: t.audit.elsewhereHint },
+        ]}
+      />
+      {where === "elsewhere" && (
+        <>
+          <Field label={t.webhooks.url} hint={t.audit.storeUrlHint}>
+            <Input required inputMode="url" {...text("url")} />
+          </Field>
+          <Field label={t.signIn.accessKey}>
+            <Input required {...text("access_key_id")} />
+          </Field>
+          <Field label={t.signIn.secretKey} hint={keepsSecret && t.webhooks.keptHint}>
+            <Input
+              type="password"
+              autocomplete="new-password"
+              required={!keepsSecret}
+              value={form.secret}
+              onChange={(secret) => set({ secret })}
+            />
+          </Field>
+        </>
+      )}
+      <Field label={t.audit.bucket} hint={t.audit.exportBucketHint}>
+        <Input required {...text("bucket")} />
+      </Field>
+      <Field optional label={t.owner.folder}>
+        <Input dir="auto" {...text("prefix")} />
+      </Field>
+      <Field optional label={t.audit.retain} hint={t.audit.retainHint}>
+        <Input {...text("retain")} />
+      </Field>
+      {retain && (
+        <Field label={t.audit.mode} hint={mode === "COMPLIANCE" && t.audit.complianceHint}>
+          <Select
+            value={mode}
+            onChange={(mode) => set({ mode })}
+            options={Object.entries(t.audit.modes).map(([value, label]) => ({ value, label }))}
+          />
+        </Field>
+      )}
+      {where === "elsewhere" && (
+        <Disclosure title={t.owner.more} open={before.has_ca}>
+          <Field optional label={t.audit.region}>
+            <Input {...text("region")} />
+          </Field>
+          <Field
+            optional
+            label={t.webhooks.ca}
+            hint={before.has_ca ? t.audit.caAgain : t.audit.caHint}
+          >
+            <TextArea mono rows={3} value={form.ca} onChange={(ca) => set({ ca })} />
+          </Field>
+          <Checkbox
+            label={t.audit.virtualHosted}
+            checked={form.virtual_hosted}
+            onChange={(virtual_hosted) => set({ virtual_hosted })}
+          />
+        </Disclosure>
+      )}
+    </Dialog>
+  );
+}
+
+function switchOff() {
+  return confirm({
+    title: t.audit.offTitle,
+    body: t.audit.offBody,
+    action: t.audit.switchOff,
+    danger: true,
+    run: async () => {
+      await change("POST /v1/audit/export/off", {});
+      toast(t.audit.isOff);
+    },
+  });
+}
+
+function Standing({ state }: { state: AuditExportState }) {
+  const { on, url, bucket, prefix, error, failing_since, waiting, waiting_since, lost } = state;
+  const place = <Name wrap text={[url, bucket, prefix].filter(Boolean).join("/")} />;
+  const trouble = (title: string, text: string) =>
+    on &&
+    text && (
+      <Notice tone="danger" title={title}>
+        <p class="feed-sentence">
+          <Prose text={text} />
+        </p>
+      </Notice>
+    );
+  return (
+    <>
+      {trouble(t.audit.exportFails(formatTime(failing_since ?? "")), error)}
+      {trouble(t.audit.streamFails, state.stream_error)}
+      {lost > 0 && <Notice tone="danger">{t.audit.exportLost(lost)}</Notice>}
+      <Facts
+        facts={[
+          [
+            on ? t.audit.writesTo : t.audit.wroteTo,
+            url ? place : <a href={links.bucket(bucket, prefix)}>{place}</a>,
+          ],
+          [
+            t.audit.retention,
+            state.retain ? `${state.mode} ${state.retain}` : t.audit.bucketDefault,
+          ],
+          [
+            t.audit.exportedTo,
+            state.exported_at === null ? (
+              t.audit.nothingYet
+            ) : (
+              <>
+                {t.audit.record(state.exported_to)}, <When time={state.exported_at} />
+              </>
+            ),
+          ],
+          on && [
+            t.webhooks.waiting,
+            waiting_since === null
+              ? formatCount(waiting)
+              : t.audit.waitingSince(waiting, formatTime(waiting_since)),
+          ],
+        ]}
+      />
+      <PublicKey state={state} />
+    </>
+  );
+}
+
+export function Export({ state }: { state: AuditExportState }) {
+  const { on } = state;
+  const edit = () => void openDialog((close) => <ExportForm before={state} onClose={close} />);
+  const actions = may("admin:SetAuditExport") && (
+    <>
+      {on && <Button onClick={() => void switchOff()}>{t.audit.switchOff}</Button>}
+      <Button kind={on ? "plain" : "primary"} onClick={edit}>
+        {on ? t.owner.change : t.audit.setUp}
+      </Button>
+    </>
+  );
+  const isFailing = on && state.error !== "";
+  const title = (
+    <span class="row">
+      {t.audit.exportName}
+      <Badge tone={isFailing ? "danger" : on ? "ok" : "neutral"}>
+        {isFailing ? t.webhooks.failing : on ? t.owner.isOn : t.owner.isOff}
+      </Badge>
+    </span>
+  );
+  return (
+    <Card title={title} description={t.audit.exportAbout} actions={actions}>
+      {state.bucket ? <Standing state={state} /> : <p>{t.audit.noExport}</p>}
+      <Manual page="docs/guides/audit-export.md" />
+    </Card>
+  );
+}

@@ -1,0 +1,177 @@
+// Making a folder exactly as it was. The cluster does that; the page first shows what will change.
+import type { RestoreCounts, RestoreKey, RestorePreview } from "api-types";
+import { useLayoutEffect, useState } from "preact/hooks";
+
+import { admin, keepSessionAlive } from "../api";
+import { Store } from "../store";
+import { t } from "../texts";
+import {
+  Disclosure,
+  ErrorBox,
+  Facts,
+  Name,
+  Notice,
+  Table,
+  formatBytes,
+  formatCount,
+  formatTime,
+  visible,
+} from "../ui";
+import type { Folder } from "./places";
+
+/** Of each outcome. */
+const MOST_KEYS_SHOWN = 100;
+
+/** Counts the restores that this page has begun or stopped. */
+export const restoreChanges = new Store(0);
+
+export const changedBy = ({ restored, deleted }: RestoreCounts) => restored + deleted;
+export const leftOutBy = ({ removed, lost, written }: RestoreCounts) => removed + lost + written;
+export const seenBy = (counts: RestoreCounts) =>
+  changedBy(counts) + leftOutBy(counts) + counts.unchanged;
+
+function joined(sum: RestorePreview | undefined, page: RestorePreview): RestorePreview {
+  const counts = { ...page.counts };
+  for (const name of Object.keys(counts) as (keyof RestoreCounts)[])
+    counts[name] += sum?.counts[name] ?? 0;
+  const kept = new Map<string, number>();
+  const keys = [...(sum?.keys ?? []), ...page.keys].filter(({ outcome }) => {
+    const before = kept.get(outcome) ?? 0;
+    kept.set(outcome, before + 1);
+    return before < MOST_KEYS_SHOWN;
+  });
+  return {
+    ...page,
+    counts,
+    keys,
+    expiring: page.expiring + (sum?.expiring ?? 0),
+    unknown_before: page.unknown_before ?? sum?.unknown_before ?? null,
+  };
+}
+
+interface Preview {
+  /** Of the pages so far. It is whole when it has no `next`. */
+  sum?: RestorePreview;
+  error?: unknown;
+}
+
+/** Without `folder` it asks nothing. */
+function usePreview(folder: Folder | undefined, atMs: number) {
+  const [preview, setPreview] = useState<Preview>({});
+  const [attempt, setAttempt] = useState(0);
+  const { bucket, prefix } = folder ?? {};
+  useLayoutEffect(() => {
+    setPreview({});
+    if (bucket === undefined) return;
+    const asking = new AbortController();
+    const { signal } = asking;
+    const read = async () => {
+      let sum: RestorePreview | undefined;
+      while (sum?.next !== null) {
+        const request = { bucket, prefix, to: new Date(atMs).toISOString(), after: sum?.next };
+        sum = joined(sum, await admin("POST /v1/restore/preview", request, signal));
+        signal.throwIfAborted();
+        setPreview({ sum });
+      }
+    };
+    read()
+      .catch((error: unknown) => signal.aborted || setPreview({ error }))
+      .finally(keepSessionAlive());
+    return () => asking.abort();
+  }, [bucket, prefix, atMs, attempt]);
+  return { ...preview, retry: () => setAttempt(attempt + 1) };
+}
+
+function fateOf({ outcome, removed_at, removed_by_user, removed_by_rule }: RestoreKey): string {
+  const by = removed_by_rule
+    ? t.restore.byRule(visible(removed_by_rule))
+    : removed_by_user && t.restore.byUser(visible(removed_by_user));
+  const when = removed_at && formatTime(removed_at);
+  return [t.restore.outcomes[outcome] ?? outcome, by, when].filter(Boolean).join(", ");
+}
+
+interface KeysProps {
+  title: string;
+  keys: readonly RestoreKey[];
+  /** How many there are. */
+  of: number;
+}
+
+export function Keys({ title, keys, of }: KeysProps) {
+  return (
+    <Disclosure title={title}>
+      <Table
+        label={title}
+        rows={keys}
+        rowKey={({ key }) => key}
+        columns={[
+          { title: t.ui.name, cell: ({ key }) => <Name text={key} /> },
+          { title: t.restore.outcome, narrow: "bare", cell: fateOf },
+        ]}
+      />
+      {of > keys.length && <p class="muted small">{t.restore.onlySome(keys.length, of)}</p>}
+    </Disclosure>
+  );
+}
+
+function Plan({ sum }: { sum: RestorePreview }) {
+  const { counts, keys, unknown_before: unknown } = sum;
+  const [changed, leftOut] = [changedBy(counts), leftOutBy(counts)];
+  const isChange = ({ outcome }: RestoreKey) => ["restored", "deleted"].includes(outcome);
+  const bytes = formatBytes(counts.restored_bytes);
+  const isEmptied = counts.deleted > 0 && counts.deleted === seenBy(counts);
+  const notes = [
+    t.restore.keeps,
+    sum.expires_old_versions && t.restore.undoIsLimited,
+    sum.locks_new_versions && t.restore.locks,
+    sum.has_quota && t.restore.quota,
+  ];
+  return (
+    <>
+      {changed === 0 ? (
+        <p>{leftOut > 0 ? t.restore.nothingPossible : t.restore.nothingToDo}</p>
+      ) : (
+        <Facts
+          facts={[
+            [t.restore.comeBack, t.restore.amount(counts.restored, bytes)],
+            [t.restore.go, t.restore.addedSince(counts.deleted)],
+            [t.restore.stay, formatCount(counts.unchanged)],
+          ]}
+        />
+      )}
+      {changed > 0 && <Keys title={t.restore.changes} keys={keys.filter(isChange)} of={changed} />}
+      {isEmptied && <Notice tone="warning">{t.restore.emptied}</Notice>}
+      {leftOut > 0 && (
+        <>
+          <Notice tone="warning">{t.restore.cannot(leftOut)}</Notice>
+          <Keys title={t.restore.gone} keys={keys.filter((key) => !isChange(key))} of={leftOut} />
+        </>
+      )}
+      {unknown !== null && <Notice tone="warning">{t.restore.unknown(formatTime(unknown))}</Notice>}
+      {sum.expiring > 0 && <Notice tone="warning">{t.restore.expiring(sum.expiring)}</Notice>}
+      {changed > 0 && <Notice>{notes.filter(Boolean).join(" ")}</Notice>}
+    </>
+  );
+}
+
+/** What the dialog shows, and `start` once there is something to do. */
+export function useExactRestore(folder: Folder | undefined, atMs: number) {
+  const { sum, error, retry } = usePreview(folder, atMs);
+  if (error !== undefined)
+    return { body: <ErrorBox error={error} title={t.restore.notCompared} retry={retry} /> };
+  if (!folder || sum?.next !== null) {
+    const body = (
+      <div class="loading" role="status">
+        <span class="spinner" />
+        {t.restore.comparing(sum ? seenBy(sum.counts) : 0)}
+      </div>
+    );
+    return { body };
+  }
+  const start = async () => {
+    const request = { ...folder, to: sum.to, expected_keys: seenBy(sum.counts) };
+    await admin("POST /v1/restore/begin", request);
+    restoreChanges.set(restoreChanges.get() + 1);
+  };
+  return { body: <Plan sum={sum} />, start: changedBy(sum.counts) > 0 ? start : undefined };
+}

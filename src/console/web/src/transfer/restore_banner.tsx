@@ -1,0 +1,128 @@
+// The restore that the cluster is doing in a bucket, or how the last one ended. The server keeps
+// that, so it is there after a reload, and for every administrator.
+import type { RestoreJob } from "api-types";
+import { useEffect, useRef, useState } from "preact/hooks";
+
+import { admin, may } from "../api";
+import { Remembered } from "../storage";
+import { useStore } from "../store";
+import { t } from "../texts";
+import { Button, ErrorBox, Notice, Progress, confirm, formatTime, useLoad, visible } from "../ui";
+import { announceChangeOfAll } from "./changes";
+import { Keys, changedBy, leftOutBy, restoreChanges, seenBy } from "./exact_restore";
+import { titleOf } from "./places";
+import { askUndoRestore } from "./restoring";
+
+const RUNNING_EVERY_MS = 1000;
+const IDLE_EVERY_MS = 30_000;
+const SHOWN_FOR_MS = 24 * 3_600_000;
+const MOST_DISMISSED = 50;
+
+const dismissed = new Remembered<string[]>("dismissed-restores");
+
+export async function lastRestore(bucket: string, signal: AbortSignal) {
+  if (!may("admin:RestoreBucket")) return undefined;
+  return (await admin("POST /v1/restore", { bucket }, signal)).restore ?? undefined;
+}
+
+function subjectOf({ bucket, prefix, to }: RestoreJob) {
+  const what = titleOf({ bucket, prefix, folders: [prefix], files: [] });
+  return [what, formatTime(to, "second")] as const;
+}
+
+function Running({ job }: { job: RestoreJob }) {
+  const { bucket, id, counts, expected_keys: expected, user } = job;
+  const stop = () =>
+    confirm({
+      title: t.restore.stopTitle,
+      body: t.restore.stopBody,
+      action: t.restore.stop,
+      danger: true,
+      run: async () => {
+        await admin("POST /v1/restore/stop", { bucket, id });
+        restoreChanges.set(restoreChanges.get() + 1);
+      },
+    });
+  const seen = seenBy(counts);
+  const title = t.restore.running(...subjectOf(job));
+  const actions = (
+    <Button small onClick={() => void stop()}>
+      {t.restore.stop}
+    </Button>
+  );
+  return (
+    <Notice icon="history" title={title} actions={actions}>
+      <div class="stack tight">
+        <Progress label={title} value={expected > 0 ? seen : undefined} max={expected} />
+        <p>
+          {t.restore.soFar(seen, Math.max(seen, expected), changedBy(counts))}{" "}
+          {user && t.restore.begunBy(visible(user))} {t.restore.goesOn}
+        </p>
+      </div>
+    </Notice>
+  );
+}
+
+function Ended({ job, onDismiss }: { job: RestoreJob; onDismiss: () => void }) {
+  const { bucket, prefix, state, counts, unknown_before: unknown } = job;
+  const leftOut = leftOutBy(counts);
+  const undo = () => void askUndoRestore({ bucket, prefix }, Date.parse(job.began));
+  const actions = (
+    <>
+      {changedBy(counts) > 0 && (
+        <Button small icon="undo" onClick={undo}>
+          {t.restore.undo}
+        </Button>
+      )}
+      <Button small icon="close" label={t.ui.dismiss} onClick={onDismiss} />
+    </>
+  );
+  const title = (state === "done" ? t.restore.done : t.restore.stopped)(...subjectOf(job));
+  return (
+    <Notice alert tone={job.exact ? "ok" : "warning"} title={title} actions={actions}>
+      <div class="stack tight">
+        <p>
+          {t.restore.did(counts.restored, counts.deleted)}{" "}
+          {state === "suspended" && t.restore.suspended} {state !== "done" && t.restore.partly}{" "}
+          {leftOut > 0 && t.restore.leftOut(leftOut)}{" "}
+          {unknown !== null && t.restore.unknown(formatTime(unknown))}
+        </p>
+        {leftOut > 0 && <Keys title={t.restore.gone} keys={job.left_out} of={leftOut} />}
+      </div>
+    </Notice>
+  );
+}
+
+export function RestoreBanner({ bucket }: { bucket: string }) {
+  const [isRunning, setRunning] = useState(false);
+  const [hidden, setHidden] = useState(() => dismissed.get() ?? []);
+  const load = useLoad((signal) => lastRestore(bucket, signal), [bucket], {
+    every: isRunning ? RUNNING_EVERY_MS : IDLE_EVERY_MS,
+    refresh: useStore(restoreChanges),
+  });
+  const job = load.data;
+  const stand = load.hasData && `${job?.id ?? ""} ${job?.state ?? ""}`;
+  const lastStand = useRef(stand);
+  useEffect(() => {
+    if (lastStand.current && lastStand.current !== stand) announceChangeOfAll(bucket);
+    lastStand.current = stand;
+    setRunning(job?.state === "running");
+  }, [bucket, stand, job?.state]);
+
+  if (!job) return null;
+  if (job.state === "running") {
+    return (
+      <>
+        <Running job={job} />
+        <ErrorBox error={load.error} title={t.errors.outdated} retry={load.reload} />
+      </>
+    );
+  }
+  const isOld = Date.now() - Date.parse(job.ended ?? job.began) > SHOWN_FOR_MS;
+  if (isOld || hidden.includes(job.id)) return null;
+  const dismiss = () => {
+    dismissed.set([...(dismissed.get() ?? []), job.id].slice(-MOST_DISMISSED));
+    setHidden([...hidden, job.id]);
+  };
+  return <Ended job={job} onDismiss={dismiss} />;
+}

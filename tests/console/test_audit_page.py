@@ -1,0 +1,170 @@
+"""The auditor asks who did what, takes the answer along, and has the records exported."""
+
+import csv
+import io
+import json
+import re
+
+from access_steps import allowing, client, fill, submit, user_with
+from playwright.sync_api import expect
+
+ODD = '=1+1, "<b>שלום</b>”\n' + "long-" * 30
+SEARCH = "**/api/v1/audit"
+
+
+def sentences(within):
+    return within.locator("a.feed-sentence")
+
+
+def search(console, fields):
+    fill(console.page, fields)
+    console.button("Search").click()
+
+
+def download(console, item):
+    console.choose("Download", item)
+    with console.page.expect_download() as begun:
+        submit(console, "Download")
+    return begun.value.path().read_bytes().decode("utf-8-sig")
+
+
+def test_who_did_what(hamster, root, s3, console):
+    s3.create_bucket(Bucket="books", ObjectLockEnabledForBucket=True)
+    root.call("v1/policies/put", name="all", document=allowing("s3:*")).ok()
+    ann = client(hamster, "s3", *user_with(root, "ann", "all"))
+    file = {"Bucket": "books", "Key": "2026/ledger.csv"}
+    s3.put_object(**file, Body=b"1", ObjectLockLegalHoldStatus="ON")
+    ann.put_object_legal_hold(**file, LegalHold={"Status": "OFF"})
+    ann.delete_object(**file)
+    ann.put_bucket_policy(
+        Bucket="books",
+        Policy=allowing("s3:GetObject", resource="arn:aws:s3:::books/*").replace(
+            '"Allow"', '"Deny", "Principal": {"AWS": "arn:aws:iam::123456789012:user/nobody"}'
+        ),
+    )
+    for number in range(60):
+        s3.put_object(Bucket="books", Key=f"many/{number}")
+    s3.put_object(Bucket="books", Key=ODD)
+
+    page = console.sign_in(at="audit").page
+    expect(sentences(page)).to_have_count(50)
+    console.button("Search further back").click()
+    expect(console.link("root gave the policy “all” to the user “ann”")).to_be_visible()
+    expect(page.get_by_text("The log begins on")).to_be_visible()
+
+    search(console, {"User": "ann", "Bucket": "books"})
+    page.reload()
+    lifted = "ann lifted the legal hold of “2026/ledger.csv” in “books”"
+    expect(sentences(page)).to_have_text(
+        [
+            "ann set the policy of the bucket “books”",
+            "ann deleted “2026/ledger.csv” in “books”, with a delete marker",
+            lifted,
+        ]
+    )
+    console.look("audit")
+    search(console, {"Kind": "Locks and legal holds"})
+    expect(sentences(page)).to_have_text([lifted])
+    console.link(lifted).click()
+    page.reload()
+    panel = page.locator(".side-panel")
+    expect(panel).to_contain_text("PutObjectLegalHold")
+    console.look("audit-record")
+    console.link("Open the file").click()
+    console.link("History").click()
+    expect(sentences(panel)).to_have_text(
+        [re.compile("^ann deleted"), re.compile("^ann lifted"), "root wrote this file"]
+    )
+    console.look("history")
+
+    console.go("audit?bucket=books")
+    search(console, {"From": "2099-01-01T00:00"})
+    expect(page.get_by_text("No record fits")).to_be_visible()
+    search(console, {"From": "", "How the path is compared": "begins", "File": "="})
+    expect(sentences(page)).to_have_count(1)
+    console.look("audit-odd")
+    assert [one["key"] for one in json.loads(download(console, "As JSON"))["records"]] == [ODD]
+
+    console.go("audit?bucket=books")
+    ours = list(csv.DictReader(io.StringIO(download(console, "As CSV"), newline="")))
+    theirs = hamster.cli("audit", "-bucket", "books", "-csv", "-data-dir", hamster.data_dir).stdout
+    assert ours == list(csv.DictReader(io.StringIO(theirs.removeprefix("\ufeff"))))
+    assert (len(ours), ours[0]["key"]) == (66, "'" + ODD)
+
+
+def test_a_long_search_can_be_stopped(console):
+    page, held = console.page, []
+
+    def find_nothing(route):
+        if len(held) >= 6:
+            return held.append(route)
+        held.append(None)
+        goes_on = {"records": [], "next": 10**6, "reached": "2026-01-02T03:04:00.000Z"}
+        return route.fulfill(json=route.fetch().json() | goes_on)
+
+    page.route(SEARCH, find_nothing)
+    console.sign_in(at="audit?user=nobody")
+    expect(page.get_by_role("status")).to_contain_text("Searching… 0 records so far, back to Jan 2")
+    console.look("audit-searching")
+    console.button("Stop").click()
+    expect(console.button("Search further back")).to_be_visible()
+    expect(page.get_by_text("No record fits")).to_have_count(0)
+    page.unroute_all(behavior="ignoreErrors")
+    console.button("Search further back").click()
+    expect(page.get_by_text("No record fits")).to_be_visible()
+
+    console.provokes(409)
+    refusal = {"error": "precondition", "message": "the cluster is not upgraded yet"}
+    page.route(SEARCH, lambda route: route.fulfill(status=409, json=refusal))
+    console.button("Search").click()
+    expect(page.get_by_text("This needs all nodes to be upgraded")).to_be_visible()
+    console.look("audit-not-upgraded")
+
+
+def test_retention_export_and_reads(hamster, root, s3, console):
+    s3.create_bucket(Bucket="unlocked")
+    s3.create_bucket(Bucket="trail", ObjectLockEnabledForBucket=True)
+    page = console.sign_in(at="buckets/unlocked/settings/protection").page
+    page.get_by_role("switch", name="Log reads").click()
+    expect(page.get_by_text("No read is recorded yet")).to_be_visible()
+    console.look("log-reads")
+    console.link("Show the export").click()
+
+    console.button("Change: Limits of the log").click()
+    fill(console.dialog, {"Days": "7"})
+    expect(console.dialog).to_contain_text("hamster settings set feed-age 7d")
+    expect(console.button("Save")).to_be_disabled()
+    console.look("audit-limits")
+    fill(console.dialog, {"Days": "200"})
+    submit(console, "Save")
+    expect(page.get_by_text("200 days at most")).to_be_visible()
+
+    console.provokes(400, 409)
+    console.button("Set up").click()
+    fill(console.dialog, {"Bucket": "unlocked", "Lock each file for": "1d", "Mode": "Governance"})
+    console.button("Test and save").click()
+    expect(console.dialog.get_by_role("alert")).to_contain_text("lock")
+    console.look("export-form")
+    fill(console.dialog, {"Bucket": "trail", "Folder": "audit"})
+    console.button("Test and save").click()
+    expect(console.dialog).to_contain_text("The export is set up")
+    state = root.send("GET", "/api/v1/audit/export").ok()
+    expect(console.dialog).to_contain_text(state["public_key"])
+    submit(console, "Close")
+    expect(console.link("trail/audit/")).to_be_visible()
+    console.look("export")
+    console.button("Switch off").click()
+    submit(console, "Switch off")
+    expect(console.button("Set up")).to_be_visible()
+
+
+def test_others_get_no_way_in(hamster, root, s3, console):
+    s3.create_bucket(Bucket="plain")
+    s3.put_object(Bucket="plain", Key="a")
+    root.call("v1/policies/put", name="files", document=allowing("s3:*")).ok()
+    console.sign_in(*user_with(root, "bob", "files"), at="buckets/plain?file=a&tab=history")
+    expect(console.link("Details")).to_have_attribute("aria-current", "page")
+    for name in ("History", "Audit log", "Webhooks"):
+        expect(console.link(name)).to_have_count(0)
+    console.go("audit")
+    expect(console.page.get_by_text("The audit log is not open to you")).to_be_visible()

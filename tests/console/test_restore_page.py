@@ -1,0 +1,79 @@
+"""After a wrong sync, a bucket is made exactly as it was, and that is undone again."""
+
+from access_steps import allowing, submit, user_with
+from playwright.sync_api import expect
+from transfer_steps import contents
+
+
+def spoil(root, s3, bucket):
+    """Returns the last moment at which all was well."""
+    s3.create_bucket(Bucket=bucket)
+    s3.put_bucket_versioning(Bucket=bucket, VersioningConfiguration={"Status": "Enabled"})
+    versions = {
+        key: s3.put_object(Bucket=bucket, Key=key, Body=b"good")["VersionId"]
+        for key in ("same", "docs/changed", "docs/deleted", "purged")
+    }
+    listed = root.call("browse", bucket=bucket, recursive=True).ok()["files"]
+    for key in ("docs/changed", "docs/added"):
+        s3.put_object(Bucket=bucket, Key=key, Body=b"bad")
+    s3.delete_object(Bucket=bucket, Key="docs/deleted")
+    s3.delete_object(Bucket=bucket, Key="purged", VersionId=versions["purged"])
+    return max(file["modified_ms"] for file in listed)
+
+
+def test_a_bucket_is_restored_and_that_is_undone(root, s3, console):
+    at = spoil(root, s3, "synced")
+    spoiled = contents(s3, "synced")
+    page = console.sign_in(at=f"buckets/synced?at={at}").page
+    console.button("Restore this bucket").click()
+    expect(console.dialog).to_contain_text("2 files (8 B)")
+    expect(console.dialog).to_contain_text("1 file that did not exist then")
+    console.dialog.get_by_text("Files that are not restored").click()
+    expect(console.row("purged")).to_contain_text("Removed for good, by root")
+    console.look("restore")
+    assert contents(s3, "synced") == spoiled
+    submit(console, "Restore")
+    page.reload()
+    expect(page.get_by_role("alert")).to_contain_text("It has brought back 2 files")
+    console.look("restored")
+    good = dict.fromkeys(("same", "docs/changed", "docs/deleted"), b"good")
+    assert contents(s3, "synced") == good
+
+    console.link("docs/").click()
+    console.button("Undo").click()
+    submit(console, "Undo")
+    expect(console.link("added")).to_be_visible()
+    expect(page.get_by_role("alert")).to_contain_text("It has brought back 2 files")
+    assert contents(s3, "synced") == spoiled
+    page.get_by_role("alert").get_by_role("button", name="Dismiss").click()
+    expect(page.get_by_role("alert")).to_have_count(0)
+
+    # A real restore of so few files ends before anybody can stop it.
+    def still_running(route):
+        job = route.fetch().json()["restore"] | {"state": "running", "expected_keys": 10}
+        route.fulfill(json={"restore": job})
+
+    page.route("**/api/v1/restore", still_running)
+    page.reload()
+    expect(page.get_by_text("of 10 files looked at, 3 changed")).to_be_visible()
+    console.look("restoring")
+    console.button("Stop").click()
+    with page.expect_response("**/api/v1/restore/stop") as stopped:
+        submit(console, "Stop")
+    assert stopped.value.ok
+    page.unroute_all(behavior="ignoreErrors")
+
+
+def test_an_owner_brings_old_files_back(root, s3, console):
+    at = spoil(root, s3, "owned")
+    root.call("v1/policies/put", name="files", document=allowing("s3:*")).ok()
+    console.sign_in(*user_with(root, "olga", "files"), at=f"buckets/owned?prefix=docs/&at={at}")
+    console.button("Restore this folder").click()
+    expect(console.dialog.get_by_role("radio", name="Exactly as it was")).to_be_disabled()
+    submit(console, "Restore")
+    expect(console.page.get_by_text("Restored 2 files")).to_be_visible()
+    assert contents(s3, "owned", "docs/") == {
+        "changed": b"good",
+        "deleted": b"good",
+        "added": b"bad",
+    }
