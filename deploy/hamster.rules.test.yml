@@ -59,6 +59,35 @@ tests:
         exp_samples:
           - {labels: '{alertname="HamsterCritical", job="hamster", name="disk_full"}', value: 1}
 
+  - name: a webhook fails, nearly loses events, and then loses some
+    interval: 1m
+    input_series:
+      - {series: 'up{job="hamster", instance="n1"}', values: 1x30}
+      - {series: 'hamster_alarm{job="hamster", instance="n1", name="target_failing", severity="warning", subject="thumbs"}', values: 1x30}
+      - {series: 'hamster_alarm{job="hamster", instance="n1", name="target_nearly_loses", severity="warning", subject="thumbs"}', values: _x10 1x20}
+      - {series: 'hamster_alarm{job="hamster", instance="n1", name="target_has_lost", severity="critical", subject="thumbs"}', values: _x20 1x10}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: HamsterWarning
+        exp_alerts:
+          - exp_labels: {job: hamster, name: target_failing, severity: warning}
+            exp_annotations:
+              summary: "hamster: target_failing thumbs"
+              meaning: *warning
+              action: *ask_status
+              manual: docs/reference/alarms.md#target_failing
+              all_alarms: target_failing thumbs
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="HamsterWarning", job="hamster", name="target_nearly_loses"}', value: 1}
+      - expr: *firing
+        eval_time: 22m
+        exp_samples:
+          - {labels: '{alertname="HamsterWarning", job="hamster", name="target_nearly_loses"}', value: 1}
+          - {labels: '{alertname="HamsterCritical", job="hamster", name="target_has_lost"}', value: 1}
+
   - name: a dead node gives one alert, which stays while another node becomes the leader
     interval: 1m
     input_series:

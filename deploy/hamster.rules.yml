@@ -11,6 +11,7 @@ groups:
 
       # Leaves out what follows from another alarm of the same node, and what the loss of one node
       # means for the cluster. If it stays after the other alarm has ended, it gets its own alert.
+      # A target that fails and nearly loses events gets the second alert only.
       - record: job_subject:hamster_alarm:causes
         expr: |
           job_subject:hamster_alarm:raised
@@ -23,6 +24,11 @@ groups:
             job_subject:hamster_alarm:raised{name=~"objects_at_risk|repair_stuck"}
             and on (job)
             count by (job) (max by (job, subject) (job_subject:hamster_alarm:raised{name=~"node_down|disk_full|disk_failed"})) == 1
+          )
+          unless (
+            job_subject:hamster_alarm:raised{name="target_failing"}
+            and on (job, subject)
+            job_subject:hamster_alarm:raised{name="target_nearly_loses"}
           )
 
       # The same alarm on several nodes becomes one, except that each bad disk is a fault of its own.

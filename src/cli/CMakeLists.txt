@@ -13,7 +13,7 @@ hamster_room(cli
         remote/diagnosis.cc remote/endpoint.cc remote/guarded_output.cc
         text/alarm_text.cc text/csv_text.cc text/durability_text.cc
         text/first_commands.cc text/layout_text.cc text/level_text.cc
-        text/loss_records.cc text/shown_text.cc text/usage_text.cc
+        text/loss_records.cc text/shown_text.cc text/target_text.cc text/usage_text.cc
         verbs/about.cc verbs/access.cc verbs/backup.cc verbs/bench.cc verbs/encrypt.cc verbs/layout.cc
         verbs/losses.cc verbs/maintenance.cc verbs/master_key.cc verbs/new_node.cc verbs/objects.cc
         verbs/minio_server.cc
@@ -22,6 +22,7 @@ hamster_room(cli
         verbs/serve.cc
         verbs/restore.cc text/restore_text.cc
         verbs/settings.cc verbs/status.cc verbs/token.cc verbs/usage.cc verbs/users.cc
+        verbs/webhooks.cc
     DEPS hamster_bench hamster_console_files hamster_http hamster_node)
 hamster_test(cli
     SOURCES

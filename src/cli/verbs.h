@@ -62,5 +62,6 @@ std::span<const Verb> token_verbs();
 std::span<const Verb> top_verbs();
 std::span<const Verb> usage_verbs();
 std::span<const Verb> user_verbs();
+std::span<const Verb> webhook_verbs();
 
 }  // namespace hamster::cli

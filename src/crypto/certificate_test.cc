@@ -10,6 +10,7 @@
 
 #include "base/encoding.h"
 #include "base/testing/property.h"
+#include "crypto/certificate_pem.h"
 #include "crypto/certificate_x509.h"
 #include "crypto/digest.h"
 #include "crypto/testing/counting_key_source.h"
@@ -193,6 +194,15 @@ TEST(Certificate, GoldenIsRead) {
     ASSERT_TRUE(identity) << identity.error().context;
     EXPECT_EQ(*identity, (Identity{kCluster, kNode}));
     EXPECT_TRUE(SigningRequest::from_pem(kGoldenRequest));
+}
+
+TEST(Certificate, OfAFileOfCasOnlyTheCertificatesAreKept) {
+    const std::string one = golden_node().pem();
+    const std::string key = pem_encode("PRIVATE KEY", as_bytes("a key"));
+    EXPECT_EQ(only_certificates("# a comment\n" + one + key + one), one + one);
+    expect_invalid(only_certificates(key), "has no line");
+    expect_invalid(only_certificates(one + one.substr(0, 100)), "certificate 2 is damaged");
+    expect_invalid(only_certificates(pem_encode("CERTIFICATE", as_bytes("no"))), "1 is damaged");
 }
 
 TEST(Certificate, DerAndPemComeBack) {

@@ -3,10 +3,13 @@ hamster_room(feed
         context.cc node_stream.cc readers.cc target_secrets.cc
         restore/planner.cc restore/removals.cc restore/restores.cc
         record_filter.cc record_json.cc record_names.cc search.cc
+        webhooks/address.cc webhooks/proofs.cc webhooks/receiver.cc webhooks/sender.cc
+        webhooks/senders.cc webhooks/window.cc
         operation_notes.cc
     DEPS hamster_s3 hamster_http ext_boost_json)
 hamster_test(feed
     SOURCES
         node_stream_test.cc
         restore/planner_test.cc
+        webhooks/address_test.cc webhooks/proofs_test.cc webhooks/window_test.cc
         record_json_test.cc search_test.cc)

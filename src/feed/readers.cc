@@ -34,11 +34,13 @@ Readers::Readers(Context context)
 void Readers::start() {
     runtime::spawn(context_.control->executor, gate_, "restore buckets", restores_.run());
     runtime::spawn(context_.control->executor, gate_, "follow the export", follow_loop());
+    runtime::spawn(context_.control->executor, gate_, "webhooks", webhooks_.loop());
     runtime::spawn(context_.control->executor, gate_, "trim the feed", trim_loop());
 }
 
 Task<void> Readers::stop() {
     context_.is_stopping = true;
+    webhooks_.close();
     co_await gate_.close();
 }
 

@@ -5,6 +5,7 @@
 #include "feed/context.h"
 #include "feed/operation_notes.h"
 #include "feed/restore/restores.h"
+#include "feed/webhooks/senders.h"
 
 namespace hamster::feed {
 
@@ -35,6 +36,7 @@ class Readers {
     Context context_;
     Restores restores_{&context_};
     OperationNotes operation_notes_{&context_};
+    WebhookSenders webhooks_{&context_};
 };
 
 }  // namespace hamster::feed

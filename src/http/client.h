@@ -7,6 +7,7 @@
 // kInvalid, of the request. kDenied, a redirect was not followed. And those of a BodySource.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <deque>
 #include <memory>
@@ -41,6 +42,8 @@ class Response {
     [[nodiscard]] const Head& head() const { return head_; }
     // The next piece, valid until the next call; empty at the end. Not again after an error.
     runtime::Task<Result<base::Bytes>> read();
+    // For the rest of the body, if that is earlier than the deadline of the request.
+    void finish_by(runtime::Time deadline) { deadline_ = std::min(deadline_, deadline); }
 
   private:
     friend class Client;

@@ -207,6 +207,48 @@ TEST_F(HttpClient, TriesEachAddress) {
     EXPECT_FALSE(wait(connect_any(&sim.harness(), {"a:81", "silent:80"}, deadline)));
 }
 
+TEST_F(HttpClient, DialsNoAddressThatItsGuardRefuses) {
+    const Server& a = start("a", {{ok("1")}});
+    start("b", {{ok("2")}});
+    ClientOptions options;
+    options.guard = [](std::string_view address) -> Result<void> {
+        if (address == "a:80") return fail(Code::kInvalid, "not there");
+        return {};
+    };
+    client.emplace(&sim.harness(), std::move(options));
+    EXPECT_EQ(ask(to("http://a")), code(Code::kUnavailable));
+    EXPECT_EQ(last_error, "not there");
+    EXPECT_EQ(ask(to("http://b")), "2");
+    EXPECT_EQ(a.connections, 0U);
+}
+
+Task<void> abort_soon(runtime::World* world, Client* client) {
+    co_await world->clock.sleep(seconds(5));
+    client->abort();
+}
+
+TEST_F(HttpClient, AnAbortEndsWhatHangsAndAllThatFollows) {
+    start("hangs", {});
+    start("silent", {});
+    const Server& a = start("a", {{ok("1")}});
+    sim.set_link("harness", "silent", {.cut = true});
+    for (const auto& [url, proxy] :
+         {std::pair{"http://hangs", ""}, {"http://silent", ""}, {"https://a", "http://hangs"}}) {
+        ClientOptions options;
+        options.can_abort = true;
+        options.proxies.https = proxy;
+        runtime::Gate gate;
+        Client* const made = &client.emplace(&sim.harness(), std::move(options));
+        runtime::spawn(sim.harness().executor, gate, "abort", abort_soon(&sim.harness(), made));
+        const runtime::Time begun = sim.now();
+        EXPECT_NE(ask(to(url)), code(Code::kTimeout));
+        EXPECT_GE(sim.now() - begun, seconds(5)) << url;
+        EXPECT_LE(sim.now() - begun, seconds(7)) << url;
+        EXPECT_EQ(ask(to("http://a")), code(Code::kClosed));
+    }
+    EXPECT_EQ(a.connections, 0U);
+}
+
 TEST_F(HttpClient, FollowsRedirectsWhenAskedTo) {
     std::deque<Step> script{{redirect(307, "//b/x")}, {redirect(307, "//b/x"), false, "body"}};
     script.insert(script.end(), 6, {redirect(302, "again")});

@@ -11,4 +11,4 @@ hamster_test(node
         addresses_test.cc admin_cost_test.cc admin_race_test.cc admin_rights_test.cc data_dir_test.cc
         callers_test.cc
         node_test.cc saved_flags_test.cc
-        sessions_test.cc)
+        sessions_test.cc webhooks_test.cc)

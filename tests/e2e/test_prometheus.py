@@ -46,6 +46,7 @@ def start_cluster(home, nodes):
     for number in range(OBJECTS):
         assert client.request("PUT", f"/photos/{number}", body=BODY)[0] == 200
     n1.json("quota", "set", "bucket", "photos", "-objects", 4 * OBJECTS)
+    n1.json("webhook", "add", "idle", "http://127.0.0.1:1")  # no bucket names it
 
 
 def leave_free(node, size):
@@ -103,6 +104,7 @@ def check_health(scene):
     scene.until_panel_shows("Stored", OBJECTS, size)
     scene.until_panel_shows("Largest buckets", size)
     scene.until_panel_shows("Fullest quotas", 0.25)
+    scene.until_panel_shows("Waiting events", 0)
     scene.until_panel_shows("Data by the node failures that it survives", 0, 0, size, 0)
     scene.until_panel_shows("More failures that all readable objects survive", 1, 0, 0)
     for node in scene.nodes:

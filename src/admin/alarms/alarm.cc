@@ -63,6 +63,11 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Clients of this node are not served. No data is lost.",
      "Send clients to another node, and look up the reason.",
      "docs/reference/status.md#why-a-node-is-not-ready"},
+    {AlarmId::kTargetHasLost, "target_has_lost", kCritical,
+     "The feed was full, so they will never be sent. No object is lost.",
+     "Bring the target back, or raise the setting feed-size. Let its application list the bucket "
+     "to find what it has missed. The alarm ends 24 hours after the last loss.",
+     "docs/reference/alarms.md#target_has_lost"},
     {AlarmId::kNodeDown, "node_down", kWarning,
      "Until it is back, objects survive fewer losses. No data is moved meanwhile.",
      "Start it. If its disk is lost, replace it.",
@@ -154,6 +159,16 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Some clients get SlowDown and try again. No data is lost.",
      "See with `hamster top` what causes the load. Slow that client down, or add nodes.",
      "docs/guides/overload.md#when-a-node-refuses-requests"},
+    {AlarmId::kTargetNearlyLoses, "target_nearly_loses", kWarning,
+     "At 100 %, the oldest of them are dropped and never sent. Writes go on.",
+     "Bring the target back, or make it faster. To gain time, raise the limit with `hamster "
+     "settings set feed-size SIZE`.",
+     "docs/reference/alarms.md#target_nearly_loses"},
+    {AlarmId::kTargetFailing, "target_failing", kWarning,
+     "What it has not got waits in the feed, and is sent when it is back. Writes go on.",
+     "For a webhook: repair the receiver, and run `hamster webhook test NAME`. For the audit "
+     "export: see `hamster audit export show`.",
+     "docs/reference/alarms.md#target_failing"},
     {AlarmId::kQuotaNearlyFull, "quota_nearly_full", kWarning,
      "At the limit, writes answer 403 QuotaExceeded. Reads and deletes work.",
      "Delete objects, or raise the limit with `hamster quota set`.",

@@ -34,6 +34,7 @@ enum class AlarmId : std::uint8_t {
     kDiskFull,
     kDiskFailed,
     kNotReady,
+    kTargetHasLost,
     kNodeDown,
     kObjectsAtRisk,
     kDiskDying,
@@ -56,6 +57,8 @@ enum class AlarmId : std::uint8_t {
     kMetadataStalls,
     kNodeBehind,
     kOverloaded,
+    kTargetNearlyLoses,
+    kTargetFailing,
     kQuotaNearlyFull,
     kBucketsHeld,
     kRecoveryUnfinished,
@@ -78,7 +81,7 @@ std::span<const AlarmKind> alarm_kinds();
 struct Alarm {
     std::string name{};
     std::string severity{};
-    std::string subject{};  // a node, a bucket or a user; empty: the cluster
+    std::string subject{};  // a node, a bucket, a user or a target; empty: the cluster
     std::string text{};     // what is wrong: a sentence without its full stop
     std::string meaning{};
     std::string action{};

@@ -227,6 +227,19 @@ const Case kCasesOfTheCluster[] = {
      [](Scene& s, bool is) {
          if (is) s.here.nearly_full_quotas = {{"bucket", "photos", "objects", 9, 10}};
      }},
+    {"target_failing:thumbs",
+     [](Scene& s, bool is) {
+         s.here.targets = {{.name = "thumbs", .error = "500", .failing_seconds = is ? 600U : 599U}};
+     }},
+    {"target_nearly_loses:(audit)",
+     [](Scene& s, bool is) {
+         s.here.targets = {{.name = "(audit)", .waiting = 9, .feed_percent = is ? 50U : 49U}};
+     }},
+    {"target_has_lost:thumbs",
+     [](Scene& s, bool is) {
+         s.here.targets = {
+             {.name = "thumbs", .lost = 3, .seconds_since_loss = is ? kDay - 1 : kDay}};
+     }},
     {"buckets_held:",
      [](Scene& s, bool is) {
          if (is) s.here.held_buckets = {1, {"records"}};

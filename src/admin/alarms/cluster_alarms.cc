@@ -9,6 +9,7 @@
 
 #include "base/units.h"
 #include "cluster/layout/durability.h"
+#include "meta/schema/feed.h"
 
 namespace hamster::admin {
 
@@ -26,6 +27,11 @@ constexpr std::uint64_t kRepairStuckS = 3600;
 // A shorter leap makes locks last a little longer, which is no reason for an alarm.
 constexpr std::uint64_t kLeapAlarmS = 24ULL * 3600;
 constexpr std::size_t kHeldBucketsInText = 5;
+// A receiver may be restarted in this time.
+constexpr std::uint64_t kTargetFailingS = 600;
+// At an even pace, as much time is left as has passed.
+constexpr std::uint64_t kNearlyLosesPercent = 50;
+constexpr std::uint64_t kTargetLossAlarmS = 24ULL * 3600;
 
 // Leaders of all releases send these mistakes as notes for people, so they are known by their
 // words. The advice at the end of a note is left out: the kind of the alarm has it.
@@ -197,6 +203,27 @@ void raise_for_backup(const BackupStatus& backup, Alarms* alarms) {
                   fmt::format("the newest backup of the metadata {}", fmt::join(flaws, "; it ")));
 }
 
+void raise_for_target(const TargetStatus& target, Alarms* alarms) {
+    const bool is_export = target.name == meta::kAuditExport;
+    const std::string who = is_export ? "the audit export" : "the webhook " + target.name;
+    const std::string_view what = is_export ? "record" : "event";
+    if (const auto ago = target.seconds_since_loss; ago && *ago < kTargetLossAlarmS) {
+        alarms->raise(AlarmId::kTargetHasLost, target.name,
+                      fmt::format("{} has lost {}, the last {} ago", who,
+                                  base::count_text(target.lost, what), base::duration_text(*ago)));
+    }
+    if (target.feed_percent >= kNearlyLosesPercent) {
+        alarms->raise(AlarmId::kTargetNearlyLoses, target.name,
+                      fmt::format("{} is behind by {} and {} % of the feed's size", who,
+                                  base::count_text(target.waiting, what), target.feed_percent));
+    }
+    if (target.failing_seconds >= kTargetFailingS) {
+        alarms->raise(AlarmId::kTargetFailing, target.name,
+                      fmt::format("{} has been failing for {}: {}", who,
+                                  base::duration_text(target.failing_seconds), target.error));
+    }
+}
+
 }  // namespace
 
 void raise_for_cluster(const LeaderView& cluster, Alarms* alarms) {
@@ -266,6 +293,7 @@ void raise_for_metadata(const NodeStatus& here, Alarms* alarms) {
             AlarmId::kQuotaNearlyFull, quota.name,
             fmt::format("{} {} has {} that its quota allows", quota.of, quota.name, share));
     }
+    for (const TargetStatus& target : here.targets) raise_for_target(target, alarms);
     if (here.metadata_backup) raise_for_backup(*here.metadata_backup, alarms);
 }
 

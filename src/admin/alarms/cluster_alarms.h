@@ -24,7 +24,7 @@ std::string why_risk_is_unknown(const LeaderView& cluster);
 void keep_while_uncounted(const LeaderView& cluster, const std::vector<Alarm>& standing,
                           Alarms* alarms);
 
-// What every node reads in its metadata: locks, held buckets, quotas, the backup.
+// What every node reads in its metadata: locks, held buckets, quotas, targets, the backup.
 void raise_for_metadata(const NodeStatus& here, Alarms* alarms);
 
 // For the node `self`, which no leader has answered, and `why`. `notes`: the mistakes that it has

@@ -70,6 +70,7 @@ struct StatusGauges::Gauges {
     base::Gauge& certificate_end;
     base::Gauge& rotating;
     base::Gauge& ready;
+    std::vector<TargetStatus> targets;
 };
 
 namespace {
@@ -81,6 +82,7 @@ std::int64_t as_gauge(std::uint64_t value) { return static_cast<std::int64_t>(va
 StatusGauges::StatusGauges(Backend* node)
     : node_(node), gauges_(std::make_shared<Gauges>(*node->metrics)) {
     show_usage(node->metrics, &node->usage);
+    show_targets(node->metrics, &gauges_->targets);
 }
 
 Task<void> StatusGauges::refresh() {
@@ -97,6 +99,7 @@ void StatusGauges::set_disk(const runtime::DiskSpace& space) {
 Task<void> StatusGauges::read_status() {
     const auto status = co_await node_status(node_);
     if (!status) co_return;
+    gauges_->targets = status->targets;
     gauges_->uptime.set(as_gauge(status->uptime_seconds));
     gauges_->buckets.set(as_gauge(status->buckets));
     gauges_->objects.set(as_gauge(status->objects));

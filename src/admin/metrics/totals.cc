@@ -49,7 +49,7 @@ constexpr std::string_view kSharesOfNodes[] = {
     "hamster_store_live_bytes",
 };
 
-// Figures of the whole cluster. The counter among them counts the same commands on every node.
+// Figures of the whole cluster. The counters among them count the same on every node.
 constexpr std::string_view kOfTheCluster[] = {
     "hamster_bucket_bytes",
     "hamster_bucket_locked_bytes",
@@ -77,6 +77,11 @@ constexpr std::string_view kOfTheCluster[] = {
     "hamster_raft_lag_entries",
     "hamster_raft_term",
     "hamster_rotating",
+    "hamster_target_failing_seconds",
+    "hamster_target_feed_ratio",
+    "hamster_target_lost_total",
+    "hamster_target_oldest_seconds",
+    "hamster_target_waiting",
     "hamster_unreadable_bytes",
     "hamster_unreadable_objects",
     "hamster_usage_counting",

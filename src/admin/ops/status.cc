@@ -139,12 +139,14 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
         backup_status(node->metadata->here().backup_state().value_or(proto::BackupState()));
     // Not in the background: a scrape of the metrics has a deadline.
     UsageSurvey usage;
-    auto work = [view = node->metadata->here(), counting, &status, &usage]() -> Result<void> {
+    auto work = [view = node->metadata->here(), now_ms = node->metadata->stamp_now(), counting,
+                 &status, &usage]() -> Result<void> {
         if (auto feed = feed_extent(view)) status.feed = std::move(*feed);
         TRY(count_objects(view, counting, &status));
         TRY_ASSIGN(status.restores, restores_for_status(view));
         TRY_ASSIGN(usage,
                    counting == Counting::kAll ? survey_usage(view) : survey_only_quotas(view));
+        TRY_ASSIGN(status.targets, target_statuses(view, now_ms));
         return {};
     };
     const auto counted = co_await runtime::run_blocking(&node->control->pool, std::move(work),

@@ -5,12 +5,16 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "admin/operation.h"
 #include "admin/ops/target_status.h"
 
 namespace hamster::admin {
+
+// kInvalid. The error does not quote it: it may be a URL in the wrong place.
+Result<void> check_webhook_name(std::string_view name);
 
 // The buckets whose rules name a webhook.
 struct WebhookBuckets {

@@ -23,6 +23,7 @@
 #include "cli/text/record_text.h"
 #include "cli/text/restore_text.h"
 #include "cli/text/shown_text.h"
+#include "cli/text/target_text.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
@@ -128,6 +129,7 @@ void show_node(const admin::NodeStatus& s, Terminal& terminal) {
         line("backup",
              fmt::format("of the metadata of {}, written by {}", backup->time, backup->node));
     }
+    for (const admin::TargetStatus& target : s.targets) terminal.out << target_lines(target);
     line("s3", s.s3);
     line("admin", s.admin.empty() ? "none" : s.admin);
 }

@@ -145,5 +145,21 @@ TEST_F(Targets, TheirSecretsFollowTheClusterSecret) {
     EXPECT_EQ(feed_targets(replica.view()).value().front().sealed_secrets(), "anew");
 }
 
+TEST_F(Targets, WhatIsSkippedIsCountedAndRecorded) {
+    ok(put_target("hook"));
+    ok(notify(kBucket, "hook"));
+    ok(move_cursor("hook", last().sequence()));
+    put("a");
+    put("b");
+    const std::uint64_t sequence = last().sequence();
+    Command skip = by("ada", move_cursor("hook", sequence));
+    skip.mutable_move_cursor()->set_skips(true);
+    ok(skip);
+    EXPECT_EQ(cursor("hook").skipped(), 2U);
+    EXPECT_EQ(backlog("hook").records, 0U);
+    EXPECT_EQ(last().user(), "ada");
+    EXPECT_EQ(last().value(), "skipped up to " + std::to_string(sequence));
+}
+
 }  // namespace
 }  // namespace hamster::meta::targets_test

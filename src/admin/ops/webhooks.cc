@@ -1,0 +1,408 @@
+#include "admin/ops/webhooks.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <set>
+#include <span>
+#include <utility>
+
+#include "admin/backend.h"
+#include "admin/ops/events.h"
+#include "admin/ops/metadata_calls.h"
+#include "base/encoding.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "crypto/certificate_pem.h"
+#include "feed/readers.h"
+#include "feed/target_secrets.h"
+#include "feed/webhooks/address.h"
+#include "feed/webhooks/proofs.h"
+#include "feed/webhooks/receiver.h"
+#include "meta/replica/sealed_proposal.h"
+#include "meta/schema/feed.h"
+#include "meta/view/feed_targets.h"
+
+namespace hamster::admin {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kWebhookRowsAtOnce = 1000;
+constexpr std::size_t kWebhookBucketsInText = 5;
+
+struct WebhookRows {
+    proto::FeedTarget target = {};
+    proto::FeedCursor cursor = {};
+};
+
+std::string webhook_arn(std::string_view name) {
+    return fmt::format("arn:hamster:sqs::{}:webhook", name);
+}
+
+Result<WebhookRows> find_webhook(const meta::View& view, const std::string& name) {
+    TRY(needs_feed(view));
+    TRY(check_webhook_name(name));
+    TRY_ASSIGN(auto target, meta::feed_target(view, name));
+    TRY_ASSIGN(auto cursor, meta::feed_cursor(view, name));
+    if (!target || !cursor) {
+        return fail(Code::kNotFound,
+                    fmt::format("there is no webhook {}: see `hamster webhook list`", name));
+    }
+    return WebhookRows{std::move(*target), std::move(*cursor)};
+}
+
+// With nothing of a view left, so that the caller may wait.
+Task<Result<WebhookRows>> load_webhook(Backend* node, std::string name) {
+    const auto viewed = co_await node->metadata->view();
+    CO_TRY(viewed);
+    co_return find_webhook(*viewed, name);
+}
+
+// By the name of the webhook. Not for a loop.
+Result<std::map<std::string, WebhookBuckets>> buckets_of_webhooks(const meta::View& view) {
+    std::map<std::string, WebhookBuckets> all;
+    for (std::string after;;) {
+        TRY_ASSIGN(const auto page, view.buckets(std::nullopt, "", after, kWebhookRowsAtOnce));
+        for (const proto::Bucket& bucket : page) {
+            const auto id = base::BucketId::from_bytes(bucket.bucket_id());
+            if (!id) return fail(Code::kCorrupt, "a bucket row holds a malformed id");
+            TRY_ASSIGN(const auto setting, view.setting(*id, proto::BucketSetting::kNotifications));
+            if (!setting) continue;
+            std::set<std::string> named;
+            for (const auto& rule : setting->notifications().rules()) named.insert(rule.webhook());
+            for (const std::string& name : named) {
+                WebhookBuckets& buckets = all[name];
+                if (++buckets.count <= WebhookBuckets::kMaxNames) {
+                    buckets.first.push_back(bucket.name());
+                }
+            }
+        }
+        if (page.size() < kWebhookRowsAtOnce) return all;
+        after = page.back().name();
+    }
+}
+
+Result<WebhookInfo> webhook_info(const meta::View& view, const std::string& name,
+                                 std::uint64_t now_ms) {
+    TRY_ASSIGN(const WebhookRows rows, find_webhook(view, name));
+    const proto::Webhook& webhook = rows.target.webhook();
+    const proto::FeedCursor& cursor = rows.cursor;
+    WebhookInfo info{
+        .arn = webhook_arn(name),
+        .dialect = webhook.dialect() == proto::Webhook::MINIO ? "minio" : "aws",
+        .has_token = webhook.has_token(),
+        .is_signed = webhook.is_signed(),
+        .has_ca = !rows.target.ca().empty(),
+        .created = base::iso8601(rows.target.created_ms()),
+        .delivered = cursor.done() - std::min(cursor.done(), cursor.lost() + cursor.skipped())};
+    TRY_ASSIGN(info.status, target_status(view, rows.target, now_ms));
+    TRY_ASSIGN(const auto next, meta::deliveries(view, name, cursor.done_to(), 1));
+    if (!next.empty()) info.oldest_sequence = next.front().sequence;
+    return info;
+}
+
+Result<WebhookList> all_webhooks(const meta::View& view, std::uint64_t now_ms) {
+    TRY(needs_feed(view));
+    TRY_ASSIGN(const auto targets, meta::feed_targets(view));
+    TRY_ASSIGN(auto buckets, buckets_of_webhooks(view));
+    WebhookList list;
+    list.webhooks.reserve(targets.size());
+    for (const proto::FeedTarget& target : targets) {
+        if (!target.has_webhook()) continue;
+        TRY_ASSIGN(WebhookInfo info, webhook_info(view, target.name(), now_ms));
+        info.buckets = std::move(buckets[target.name()]);
+        list.webhooks.push_back(std::move(info));
+    }
+    return list;
+}
+
+// A webhook as it is to be.
+struct WebhookDraft {
+    proto::FeedTarget target = {};
+    proto::TargetSecrets secrets = {};
+};
+
+Result<WebhookDraft> webhook_before(const meta::View& view, const feed::Context& feed,
+                                    const std::string& name, bool is_new) {
+    WebhookDraft draft;
+    if (!is_new) {
+        TRY_ASSIGN(WebhookRows rows, find_webhook(view, name));
+        TRY_ASSIGN(draft.secrets, feed::open_secrets(*feed.secrets, rows.target));
+        draft.target = std::move(rows.target);
+        return draft;
+    }
+    TRY(needs_feed(view));
+    TRY(check_webhook_name(name));
+    TRY_ASSIGN(const auto old, meta::feed_target(view, name));
+    if (old) {
+        return fail(Code::kAlreadyExists,
+                    fmt::format("the webhook {0} exists already. `hamster webhook change {0}` "
+                                "changes it, and keeps the events that wait",
+                                name));
+    }
+    draft.target.set_name(name);
+    return draft;
+}
+
+Result<void> set_webhook_url(const WebhookRequest& request, WebhookDraft* draft) {
+    if (!request.url) {
+        if (!draft->secrets.url().empty()) return {};
+        return fail(Code::kInvalid, R"(a new webhook needs a "url")");
+    }
+    const std::string_view text = base::without_blanks(*request.url);
+    TRY_ASSIGN(const feed::WebhookAddress address, feed::parse_webhook_url(text));
+    const http::Origin& origin = address.url.origin;
+    const bool is_on_node = request.caller == nullptr;
+    if (!is_on_node) {
+        TRY(feed::refuse_link_local(origin.host_and_port()));
+    }
+    const auto old = feed::parse_webhook_url(draft->secrets.url());
+    if (old && old->url.origin != origin && !draft->secrets.token().empty() && !request.token) {
+        return fail(Code::kInvalid,
+                    "the token was given for another server: give it again, or take it away");
+    }
+    draft->secrets.set_url(std::string(text));
+    draft->target.set_url(feed::shown_url(address.url));
+    draft->target.mutable_webhook()->set_is_named_on_node(is_on_node);
+    return {};
+}
+
+Result<void> set_webhook_proofs(const WebhookRequest& request, WebhookDraft* draft) {
+    proto::TargetSecrets& secrets = draft->secrets;
+    if (request.token) {
+        secrets.set_token(*request.token);
+        if (!request.token->empty()) {
+            TRY(feed::authorization_of(*request.token));
+        }
+    }
+    if (request.signing_secret) {
+        secrets.clear_signing_key();
+        if (!request.signing_secret->empty()) {
+            TRY_ASSIGN(*secrets.mutable_signing_key(),
+                       feed::signing_key_in(*request.signing_secret));
+        }
+    }
+    TRY_ASSIGN(const feed::WebhookAddress address, feed::parse_webhook_url(secrets.url()));
+    if (!address.login.empty() && !secrets.token().empty()) {
+        return fail(Code::kInvalid,
+                    "a name in the URL and a token both need the header Authorization: choose one");
+    }
+    draft->target.mutable_webhook()->set_has_token(!secrets.token().empty());
+    draft->target.mutable_webhook()->set_is_signed(!secrets.signing_key().empty());
+    return {};
+}
+
+Result<void> set_webhook_form(const WebhookRequest& request, proto::FeedTarget* target) {
+    if (request.dialect) {
+        const std::string dialect = http::lower_case(*request.dialect);
+        if (dialect != "aws" && dialect != "minio") {
+            return fail(Code::kInvalid, "the dialect is aws or minio");
+        }
+        target->mutable_webhook()->set_dialect(dialect == "aws" ? proto::Webhook::AWS
+                                                                : proto::Webhook::MINIO);
+    }
+    if (!request.ca) return {};
+    target->clear_ca();
+    if (request.ca->empty()) return {};
+    if (!target->url().starts_with("https:")) {
+        return fail(Code::kInvalid, "a CA is of use only with a URL that begins with https://");
+    }
+    auto certificates = crypto::only_certificates(*request.ca);
+    if (!certificates) return fail(std::move(certificates).error(), "the CA");
+    target->set_ca(std::move(*certificates));
+    return {};
+}
+
+Task<Result<WebhookDraft>> draft_webhook(Backend* node, const WebhookRequest* request,
+                                         bool is_new) {
+    const auto viewed = co_await node->metadata->view();
+    CO_TRY(viewed);
+    CO_TRY_ASSIGN(WebhookDraft draft,
+                  webhook_before(*viewed, node->feed->context(), request->name, is_new));
+    CO_TRY(set_webhook_url(*request, &draft));
+    CO_TRY(set_webhook_proofs(*request, &draft));
+    CO_TRY(set_webhook_form(*request, &draft.target));
+    co_return draft;
+}
+
+Task<Result<SavedWebhook>> save_webhook(Backend* node, WebhookRequest request, bool is_new) {
+    const feed::Context* const feed = &node->feed->context();
+    SavedWebhook saved{.name = request.name, .arn = webhook_arn(request.name)};
+    if (request.make_signing_secret) {
+        if (request.signing_secret) {
+            co_return fail(Code::kInvalid, "give a signing secret, or have one made: not both");
+        }
+        saved.signing_secret = request.signing_secret = feed::new_signing_secret(feed->keys);
+    }
+    auto drafted = co_await draft_webhook(node, &request, is_new);
+    CO_TRY_ASSIGN(WebhookDraft draft, drafted);
+    saved.shown_url = draft.target.url();
+    std::function<proto::Command()> make = [feed, draft = std::move(draft)] {
+        proto::Command command;
+        proto::PutTarget& put = *command.mutable_put_target();
+        put.set_instead_of(draft.target.sealed_secrets());
+        *put.mutable_target() = draft.target;
+        feed::seal_secrets(*feed->secrets, feed->keys, draft.secrets, put.mutable_target());
+        return command;
+    };
+    auto proposed = co_await meta::propose_sealed(node->changes(), std::move(make));
+    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    if (answer.status() == proto::Answer::OK) co_return saved;
+    co_return fail(Code::kConflict,
+                   answer.status() == proto::Answer::SETTING_CHANGED
+                       ? fmt::format("the webhook {} has just been changed: try again", saved.name)
+                       : answer.detail());
+}
+
+// Also takes the error away, which makes the leader try at once.
+proto::Command webhook_move(const WebhookRows& rows, std::uint64_t skips_to) {
+    proto::Command command;
+    proto::MoveCursor& move = *command.mutable_move_cursor();
+    move.set_name(rows.target.name());
+    move.set_begun(rows.cursor.begun());
+    move.set_done_to(skips_to);
+    move.set_skips(skips_to != 0);
+    return command;
+}
+
+// The sequence up to which events are skipped; 0: none waits. Not for a loop.
+Result<std::uint64_t> end_of_skip(const meta::View& view, const SkipRequest& request) {
+    TRY_ASSIGN(const WebhookRows rows, find_webhook(view, request.name));
+    if (request.event) {
+        const std::uint64_t event = *request.event;
+        TRY_ASSIGN(const auto next, meta::deliveries(view, request.name, rows.cursor.done_to(), 1));
+        if (next.empty()) return fail(Code::kConflict, "no event waits for " + request.name);
+        if (next.front().sequence == event) return event;
+        return fail(
+            Code::kConflict,
+            fmt::format("only the oldest event that waits can be skipped. That is {}, not {}",
+                        next.front().sequence, event));
+    }
+    for (std::uint64_t last = 0;;) {
+        TRY_ASSIGN(const auto page,
+                   meta::deliveries(view, request.name, std::max(last, rows.cursor.done_to()),
+                                    kWebhookRowsAtOnce));
+        if (page.empty()) return last;
+        last = page.back().sequence;
+    }
+}
+
+// Not for a loop.
+Result<Nothing> check_webhook_unused(const meta::View& view, const std::string& name) {
+    TRY_ASSIGN(const WebhookRows rows, find_webhook(view, name));
+    TRY_ASSIGN(auto all, buckets_of_webhooks(view));
+    const WebhookBuckets& buckets = all[name];
+    std::vector<std::string> reasons;
+    if (buckets.count > 0) {
+        const std::size_t named = std::min(buckets.first.size(), kWebhookBucketsInText);
+        reasons.push_back(fmt::format("it is in the rules of {} ({}{})",
+                                      base::count_text(buckets.count, "bucket"),
+                                      fmt::join(std::span(buckets.first).first(named), ", "),
+                                      buckets.count > named ? ", ..." : ""));
+    }
+    if (rows.cursor.queued() > rows.cursor.done()) {
+        reasons.push_back(
+            fmt::format("it has not got {} yet",
+                        base::count_text(rows.cursor.queued() - rows.cursor.done(), "event")));
+    }
+    if (reasons.empty()) return Nothing{};
+    return fail(Code::kConflict,
+                fmt::format("the webhook {} is in use: {}. With -force it is removed anyway, and "
+                            "these events are never sent",
+                            name, fmt::join(reasons, ", and ")));
+}
+
+}  // namespace
+
+Result<void> check_webhook_name(std::string_view name) {
+    if (meta::is_webhook_name(name) && !name.starts_with('-')) return {};
+    return fail(Code::kInvalid,
+                fmt::format("the name of a webhook has 1 to {} letters, digits, '.', '_' or '-', "
+                            "and does not begin with '-'",
+                            meta::kMaxWebhookNameBytes));
+}
+
+Task<Result<WebhookList>> list_webhooks(Backend* node, Nothing /*request*/) {
+    return read_on_pool<WebhookList>(
+        node, [now_ms = node->metadata->stamp_now()](const meta::View& view) {
+            return all_webhooks(view, now_ms);
+        });
+}
+
+Task<Result<SavedWebhook>> add_webhook(Backend* node, WebhookRequest request) {
+    return save_webhook(node, std::move(request), true);
+}
+
+Task<Result<SavedWebhook>> change_webhook(Backend* node, WebhookRequest request) {
+    return save_webhook(node, std::move(request), false);
+}
+
+Task<Result<WebhookTest>> test_webhook(Backend* node, WebhookName request) {
+    auto loaded = co_await load_webhook(node, request.name);
+    CO_TRY_ASSIGN(const WebhookRows rows, loaded);
+    CO_TRY_ASSIGN(
+        const auto receiver,
+        feed::WebhookReceiver::open(&node->feed->context(), rows.target, rows.cursor.begun()));
+    const runtime::Time begun = node->control->clock.now();
+    feed::PostOutcome outcome = co_await receiver->post_test();
+    const auto took =
+        std::chrono::duration_cast<std::chrono::milliseconds>(node->control->clock.now() - begun);
+    const bool is_ok = outcome.error.empty();
+    if (is_ok && !rows.cursor.error().empty()) {
+        // If this fails, the leader tries again a few seconds later.
+        const auto told = co_await node->metadata->propose(webhook_move(rows, 0));
+        (void)told;
+    }
+    co_return WebhookTest{.ok = is_ok,
+                          .node = node->facts.name,
+                          .node_leads = meta::leads(*node->metadata),
+                          .status = outcome.status,
+                          .body = std::move(outcome.body),
+                          .error = std::move(outcome.error),
+                          .took_ms = static_cast<std::uint64_t>(took.count())};
+}
+
+Task<Result<SkippedEvents>> skip_webhook_events(Backend* node, SkipRequest request) {
+    if (request.event.has_value() == request.all) {
+        co_return fail(Code::kInvalid, "name the event to skip, or say that all are skipped");
+    }
+    auto loaded = co_await load_webhook(node, request.name);
+    CO_TRY_ASSIGN(const WebhookRows before, loaded);
+    std::function<Result<std::uint64_t>(const meta::View&)> find = [&request](const auto& view) {
+        return end_of_skip(view, request);
+    };
+    const auto end = co_await read_on_pool<std::uint64_t>(node, std::move(find));
+    CO_TRY(end);
+    if (*end == 0) co_return SkippedEvents{};
+    const auto skipped = co_await commit(node, webhook_move(before, *end));
+    CO_TRY(skipped);
+    auto reloaded = co_await load_webhook(node, request.name);
+    CO_TRY_ASSIGN(const WebhookRows after, reloaded);
+    const proto::FeedCursor& cursor = after.cursor;
+    co_return SkippedEvents{
+        .skipped = cursor.skipped() - std::min(cursor.skipped(), before.cursor.skipped()),
+        .waiting = cursor.queued() - std::min(cursor.queued(), cursor.done())};
+}
+
+Task<Result<Nothing>> remove_webhook(Backend* node, WebhookRemoval request) {
+    std::function<Result<Nothing>(const meta::View&)> check =
+        [&request](const meta::View& view) -> Result<Nothing> {
+        if (!request.force) return check_webhook_unused(view, request.name);
+        TRY(find_webhook(view, request.name));
+        return Nothing{};
+    };
+    const auto checked = co_await read_on_pool<Nothing>(node, std::move(check));
+    CO_TRY(checked);
+    proto::Command command;
+    command.mutable_delete_target()->set_name(request.name);
+    auto proposed = co_await node->changes()->propose(std::move(command));
+    CO_TRY(proposed);
+    co_return Nothing{};  // the only refusal: somebody else has just removed it
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,17 @@
+// How far a webhook or the audit export is, in words for people. Pure.
+#pragma once
+
+#include <string>
+
+#include "admin/ops/target_status.h"
+
+namespace hamster::cli {
+
+// "12 events wait, the oldest for 3 min; 2 lost". Without its error.
+std::string backlog_text(const admin::TargetStatus& target);
+// "for 3 min: the receiver answers 500". Empty: it does not fail.
+std::string failure_text(const admin::TargetStatus& target);
+// Its lines in `hamster status`, each with its end.
+std::string target_lines(const admin::TargetStatus& target);
+
+}  // namespace hamster::cli

@@ -1,0 +1,291 @@
+// webhook: the receivers to which buckets can send their events.
+#include "admin/ops/webhooks.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <ostream>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/encoding.h"
+#include "base/units.h"
+#include "cli/chosen_secret.h"
+#include "cli/control_client.h"
+#include "cli/document_file.h"
+#include "cli/text/shown_text.h"
+#include "cli/text/target_text.h"
+#include "cli/verbs.h"
+
+namespace hamster::cli {
+
+namespace {
+
+using MaybeText = std::optional<std::string>;
+
+// Of flags that exclude each other.
+Result<void> check_one_at_most(const Args& args, std::span<const std::string_view> flags) {
+    std::vector<std::string_view> given;
+    for (const std::string_view flag : flags) {
+        if (args.was_given(flag)) given.push_back(flag);
+    }
+    if (given.size() <= 1) return {};
+    return fail(Code::kInvalid, fmt::format("give only one of -{}", fmt::join(given, " and -")));
+}
+
+Result<void> check_webhook_flags(const Args& args, const MaybeText& url) {
+    static constexpr std::string_view kOfToken[] = {"token-file", "token-env", "no-token"};
+    static constexpr std::string_view kOfSecret[] = {"sign", "secret-file", "secret-env",
+                                                     "no-sign"};
+    static constexpr std::string_view kOfCa[] = {"ca", "no-ca"};
+    // Here too, because the node logs the name: it may be a URL in the wrong place.
+    TRY(admin::check_webhook_name(args.operands()[0]));
+    TRY(check_one_at_most(args, kOfToken));
+    TRY(check_one_at_most(args, kOfSecret));
+    TRY(check_one_at_most(args, kOfCa));
+    const bool from_input[] = {url == "@-", args.value("token-file") == "-",
+                               args.value("secret-file") == "-"};
+    if (std::ranges::count(from_input, true) <= 1) return {};
+    return fail(Code::kInvalid, "only one value can come from standard input");
+}
+
+// From -WHAT-file or -WHAT-env. No error quotes their values: a secret may have been put there.
+Result<MaybeText> webhook_secret(const Args& args, Terminal& terminal, const std::string& what) {
+    if (const auto path = args.value(what + "-file")) {
+        auto secret = read_chosen_secret(*path, terminal);
+        if (secret) return std::move(*secret);
+        if (const std::string& why = secret.error().context;
+            secret.error().code == Code::kNotFound) {
+            return fail(Code::kInvalid,
+                        fmt::format("the file of -{}-file cannot be read{}", what,
+                                    why.substr(std::min(why.rfind(':'), why.size()))));
+        }
+        return fail(std::move(secret).error(), fmt::format("-{}-file", what));
+    }
+    const auto variable = args.value(what + "-env");
+    if (!variable) return std::nullopt;
+    const char* const value = terminal.env(variable->c_str());
+    if (value != nullptr && *value != '\0' && base::is_valid_utf8(value)) return value;
+    return fail(Code::kInvalid,
+                fmt::format("-{}-env takes the name of a variable, without $. This one is not "
+                            "exported, is empty, or is not UTF-8",
+                            what));
+}
+
+Result<admin::WebhookRequest> webhook_request(const Args& args, Terminal& terminal, MaybeText url) {
+    admin::WebhookRequest request{.name = args.operands()[0],
+                                  .dialect = args.value("dialect"),
+                                  .make_signing_secret = args.is_on("sign")};
+    if (url && url->starts_with('@')) {
+        TRY_ASSIGN(url, read_chosen_secret(url->substr(1), terminal));
+    }
+    if (url && !base::is_valid_utf8(*url)) return fail(Code::kInvalid, "the URL is not UTF-8");
+    request.url = std::move(url);
+    TRY_ASSIGN(request.token, webhook_secret(args, terminal, "token"));
+    TRY_ASSIGN(request.signing_secret, webhook_secret(args, terminal, "secret"));
+    if (const auto path = args.value("ca")) {
+        TRY_ASSIGN(request.ca, read_document(*path));
+    }
+    if (args.was_given("no-token")) request.token = "";
+    if (args.was_given("no-sign")) request.signing_secret = "";
+    if (args.was_given("no-ca")) request.ca = "";
+    return request;
+}
+
+std::string saved_webhook_text(const Args& args, const admin::SavedWebhook& saved, bool is_new) {
+    std::string text = fmt::format("webhook         {}\nurl             {}\narn             {}\n",
+                                   saved.name, saved.shown_url, saved.arn);
+    if (saved.signing_secret) {
+        text += fmt::format(
+            "signing_secret  {}\nThe secret is shown this once. Give it to the receiver.\n",
+            *saved.signing_secret);
+    }
+    text +=
+        fmt::format("\nTest it:\n  hamster webhook test {} {}", saved.name, flags_of_node(args));
+    if (!is_new) return text;
+    return text +
+           fmt::format(
+               "\nThen let a bucket send its events:\n"
+               "  aws s3api put-bucket-notification-configuration --bucket BUCKET "
+               "--notification-configuration \\\n"
+               R"(    '{{"QueueConfigurations":[{{"QueueArn":"{}","Events":["s3:ObjectCreated:*"]}}]}}')",
+               saved.arn);
+}
+
+int run_webhook_save(const Args& args, Terminal& terminal, const MaybeText& url, bool is_new) {
+    const auto checked = check_webhook_flags(args, url);
+    if (!checked) return report_error(terminal, checked.error(), kExitUsage);
+    auto request = webhook_request(args, terminal, url);
+    if (!request) return report_error(terminal, request.error());
+    const bool changes_any = request->url || request->dialect || request->token || request->ca ||
+                             request->signing_secret || request->make_signing_secret;
+    if (!changes_any) {
+        return report_error(
+            terminal, {Code::kInvalid, "say what to change: see `hamster help webhook change`"},
+            kExitUsage);
+    }
+    return ask_and_show(
+        args, terminal, is_new ? admin::add_webhook : admin::change_webhook, std::move(*request),
+        [&](const admin::SavedWebhook& saved) { return saved_webhook_text(args, saved, is_new); });
+}
+
+int run_webhook_add(const Args& args, Terminal& terminal) {
+    return run_webhook_save(args, terminal, args.operands()[1], true);
+}
+
+int run_webhook_change(const Args& args, Terminal& terminal) {
+    return run_webhook_save(args, terminal, args.value("url"), false);
+}
+
+std::string webhook_text(const admin::WebhookInfo& webhook) {
+    const admin::WebhookBuckets& buckets = webhook.buckets;
+    std::string named = fmt::format("{}", fmt::join(buckets.first, ", "));
+    if (buckets.count > buckets.first.size()) {
+        named += fmt::format(" and {} more", buckets.count - buckets.first.size());
+    }
+    std::string text = fmt::format(
+        "{}\n  url      {}\n  arn      {}\n  sends    dialect {}{}{}{}\n  buckets  {}\n"
+        "  events   {} delivered; {}",
+        shown_text(webhook.status.name), shown_text(webhook.status.url), shown_text(webhook.arn),
+        webhook.dialect, webhook.has_token ? ", with a token" : "",
+        webhook.is_signed ? ", signed" : "", webhook.has_ca ? ", trusts a CA of its own" : "",
+        named.empty() ? "none" : named, webhook.delivered, backlog_text(webhook.status));
+    if (!webhook.status.error.empty()) text += "\n  failing  " + failure_text(webhook.status);
+    return text;
+}
+
+std::string webhooks_text(const admin::WebhookList& list) {
+    std::string text;
+    for (const admin::WebhookInfo& webhook : list.webhooks) {
+        text += (text.empty() ? "" : "\n\n") + webhook_text(webhook);
+    }
+    return text.empty() ? "There are no webhooks. `hamster webhook add NAME URL` makes one." : text;
+}
+
+int run_webhook_list(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::list_webhooks, {}, webhooks_text);
+}
+
+std::string webhook_test_text(const admin::WebhookTest& test) {
+    std::string text = test.ok ? fmt::format("OK: the receiver answers {}", test.status)
+                               : "FAILED: " + shown_text(test.error);
+    text +=
+        fmt::format("\nsent by  {}{}\ntook     {} ms", test.node,
+                    test.node_leads ? "" : "; events come from the leader, which is another node",
+                    test.took_ms);
+    if (!test.body.empty()) text += "\nanswer   " + shown_text(test.body);
+    return text;
+}
+
+int run_webhook_test(const Args& args, Terminal& terminal) {
+    const auto test = ask(args, admin::test_webhook, {.name = args.operands()[0]});
+    if (!test) return report_failure(terminal, test.error());
+    show(args, terminal, test->as_sent, webhook_test_text(*test));
+    return test->ok ? kExitOk : kExitFailed;
+}
+
+int run_webhook_skip(const Args& args, Terminal& terminal) {
+    const admin::SkipRequest request{.name = args.operands()[0],
+                                     .event = base::parse_u64(args.value("event").value_or("")),
+                                     .all = args.is_on("all")};
+    if (request.all ? args.was_given("event") : !request.event) {
+        return report_error(terminal,
+                            {Code::kInvalid,
+                             "give either -all, or -event with the number that `hamster webhook "
+                             "list` shows"},
+                            kExitUsage);
+    }
+    return ask_and_show(
+        args, terminal, admin::skip_webhook_events, request, [](const admin::SkippedEvents& done) {
+            return fmt::format("Skipped {}. Still waiting: {}.",
+                               base::count_text(done.skipped, "event"), done.waiting);
+        });
+}
+
+int run_webhook_remove(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::remove_webhook,
+                        {.name = args.operands()[0], .force = args.is_on("force")}, done_text);
+}
+
+constexpr Flag kWebhookDialect{"dialect", "aws|minio",
+                               "the form of the JSON; a new webhook has aws", ""};
+constexpr Flag kWebhookTokenFile{"token-file", "FILE",
+                                 "send this bearer token; - is standard input", ""};
+constexpr Flag kWebhookTokenEnv{"token-env", "VARIABLE", "or the token in this variable", ""};
+constexpr Flag kWebhookSign{"sign", "", "sign each request with a new secret; shows it, once", ""};
+constexpr Flag kWebhookSecretFile{"secret-file", "FILE", "or with this secret: whsec_ and base64",
+                                  ""};
+constexpr Flag kWebhookSecretEnv{"secret-env", "VARIABLE", "or with the secret in this variable",
+                                 ""};
+constexpr Flag kWebhookCa{"ca", "FILE", "with https: trust these CAs, not those of the system", ""};
+
+constexpr Flag kWebhookAddFlags[] = {kAskedNode,        kWebhookDialect, kWebhookTokenFile,
+                                     kWebhookTokenEnv,  kWebhookSign,    kWebhookSecretFile,
+                                     kWebhookSecretEnv, kWebhookCa,      kJson};
+constexpr Flag kWebhookChangeFlags[] = {
+    kAskedNode,
+    {"url", "URL", "the new URL; @FILE reads it from a file", ""},
+    kWebhookDialect,
+    kWebhookTokenFile,
+    kWebhookTokenEnv,
+    {"no-token", "", "send no token any more", ""},
+    kWebhookSign,
+    kWebhookSecretFile,
+    kWebhookSecretEnv,
+    {"no-sign", "", "sign no more", ""},
+    kWebhookCa,
+    {"no-ca", "", "trust the CAs of the system again", ""},
+    kJson};
+constexpr Flag kWebhookSkipFlags[] = {
+    kAskedNode,
+    {"event", "SEQUENCE", "give up this event; it must be the oldest one that waits", ""},
+    {"all", "", "give up all events that wait", ""},
+    kJson};
+constexpr Flag kWebhookRemoveFlags[] = {
+    kAskedNode, {"force", "", "although buckets name it, or events wait for it", ""}, kJson};
+
+constexpr std::string_view kWebhookAddLesson =
+    "The leader posts each event to the URL, at least once, and in order for each key. While the\n"
+    "receiver is away, its events wait. Owners of buckets name the webhook by its ARN.\n"
+    "\n"
+    "  hamster webhook add thumbs https://app.example.com/s3 -sign -data-dir DIR\n"
+    "\n"
+    "If the URL has a secret in it, put it into a file, and give @FILE instead of the URL.\n"
+    "A program that was written for MinIO needs -dialect minio.\n";
+constexpr std::string_view kWebhookChangeLesson =
+    "What you do not name stays. The events that wait go to the new URL, at once. A token does "
+    "not\n"
+    "follow the URL to another server: give it again.\n";
+constexpr std::string_view kWebhookTestLesson =
+    "The exit code is 0 if the receiver answers with 2xx. Then the events that wait are sent at\n"
+    "once.\n";
+constexpr std::string_view kWebhookSkipLesson =
+    "An event that the receiver always refuses holds up the later ones. `hamster webhook list`\n"
+    "names it. To look at it, and then to give it up:\n"
+    "\n"
+    "  hamster events -from 1042 -data-dir DIR | head -n 1\n"
+    "  hamster webhook skip thumbs -event 1042 -data-dir DIR\n"
+    "\n"
+    "The audit log records who has skipped events.\n";
+
+constexpr Verb kWebhookVerbs[] = {
+    {"webhook add", "NAME URL", "Name a receiver to which buckets can send their events",
+     kWebhookAddFlags, run_webhook_add, kWebhookAddLesson},
+    {"webhook list", "", "List the webhooks, what waits for them, and why", kClientFlags,
+     run_webhook_list},
+    {"webhook change", "NAME", "Change a webhook; its events keep waiting", kWebhookChangeFlags,
+     run_webhook_change, kWebhookChangeLesson},
+    {"webhook test", "NAME", "Send a test event, and show the answer", kClientFlags,
+     run_webhook_test, kWebhookTestLesson},
+    {"webhook skip", "NAME", "Give up an event that the receiver refuses", kWebhookSkipFlags,
+     run_webhook_skip, kWebhookSkipLesson},
+    {"webhook remove", "NAME", "Remove a webhook", kWebhookRemoveFlags, run_webhook_remove},
+};
+
+}  // namespace
+
+std::span<const Verb> webhook_verbs() { return kWebhookVerbs; }
+
+}  // namespace hamster::cli

@@ -1,0 +1,253 @@
+#include "feed/webhooks/sender.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+#include <vector>
+
+#include "base/encoding.h"
+#include "base/log.h"
+#include "base/planted.h"
+#include "meta/view/feed_targets.h"
+#include "s3/events/event_json.h"
+
+namespace hamster::feed {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kMaxWebhookRequests = 16;  // as many connections as a client keeps
+constexpr std::size_t kWebhookBatchEvents = 128;
+constexpr std::size_t kWebhookWindowEvents = 2 * kWebhookBatchEvents;
+// A receiver with few threads gets them back when its connections close.
+constexpr std::uint64_t kWebhookIdleMs = 5000;
+constexpr std::uint64_t kFailuresToLog = 3;  // in a row; fewer are no news
+// So short that apply keeps all of it, also if each byte becomes U+FFFD.
+constexpr std::size_t kMaxWebhookErrorBytes = 300;
+
+struct EventBatch {
+    std::vector<WebhookEvent> events = {};
+    std::uint64_t number = 0;  // all Deliveries up to this one were read
+};
+
+Result<WebhookEvent> webhook_event(const meta::View& view, const meta::QueuedDelivery& queued,
+                                   proto::Webhook::Dialect dialect, std::string_view region) {
+    WebhookEvent event{.sequence = queued.sequence};
+    if (!s3::events::is_sent(queued.delivery.type(), dialect)) return event;
+    const auto read = meta::feed_entry(view, queued.sequence);
+    if (!read && read.error().code != Code::kContradiction) return std::unexpected(read.error());
+    const std::optional<meta::FeedEntry> entry = read.value_or(std::nullopt);
+    if (!entry) {  // it stays so, and can be skipped like an event that is refused
+        event.body = fail(Code::kContradiction, "its record cannot be read");
+        return event;
+    }
+    event.key = entry->record.bucket() + "/" + entry->record.key();
+    event.body = s3::events::webhook_body(view,
+                                          {.record = &entry->record,
+                                           .type = queued.delivery.type(),
+                                           .rule = queued.delivery.rule(),
+                                           .region = region},
+                                          dialect);
+    return event;
+}
+
+// Not for a loop. kConflict: the webhook has been changed, and these events are not for `target`.
+Result<EventBatch> read_event_batch(const meta::View& view, const proto::FeedTarget& target,
+                                    std::uint64_t after, std::string_view region) {
+    TRY_ASSIGN(const auto now, meta::feed_target(view, target.name()));
+    TRY_ASSIGN(const auto cursor, meta::feed_cursor(view, target.name()));
+    if (!now || !cursor || now->sealed_secrets() != target.sealed_secrets()) {
+        return fail(Code::kConflict, "the webhook has been changed");
+    }
+    TRY_ASSIGN(const auto queue, meta::deliveries(view, target.name(), after, kWebhookBatchEvents));
+    const bool is_all = queue.size() < kWebhookBatchEvents;
+    EventBatch batch{.number = is_all ? cursor->queued() : queue.back().delivery.number()};
+    batch.events.reserve(queue.size());
+    for (const meta::QueuedDelivery& queued : queue) {
+        TRY_ASSIGN(WebhookEvent event,
+                   webhook_event(view, queued, target.webhook().dialect(), region));
+        batch.events.push_back(std::move(event));
+    }
+    return batch;
+}
+
+}  // namespace
+
+WebhookSender::WebhookSender(const Context* context, Counters counters, proto::FeedTarget target,
+                             proto::FeedCursor cursor, bool takes_over)
+    : context_(context),
+      counters_(counters),
+      target_(std::move(target)),
+      cursor_(std::move(cursor)),
+      takes_over_(takes_over),
+      error_(cursor_.error()) {}
+
+// Each change of a target seals its secrets anew, with another nonce.
+bool WebhookSender::serves(const proto::FeedTarget& target, const proto::FeedCursor& cursor) const {
+    return target.sealed_secrets() == target_.sealed_secrets() && cursor.begun() == cursor_.begun();
+}
+
+void WebhookSender::follow(proto::FeedCursor cursor, std::uint64_t first) {
+    // Somebody has tested the receiver with success, or has skipped what it refuses.
+    if (!cursor_.error().empty() && cursor.error().empty()) forget_failures();
+    cursor_ = std::move(cursor);
+    over_to_ = std::max(cursor_.done_to(), first - 1);
+    read_to_ = std::max(read_to_, over_to_);
+    read_number_ = std::max(read_number_, cursor_.done());
+}
+
+void WebhookSender::advance() {
+    if (is_closed_ || !context_->leads()) return;
+    const runtime::Time now = context_->control->clock.now();
+    window_.give_up_to(over_to_);
+    if (window_.size() == 0 && !has_unread()) forget_failures();
+
+    const std::size_t read_below = failures_ > 0 ? 0 : kWebhookWindowEvents - kWebhookBatchEvents;
+    if (!is_reading_ && has_unread() && window_.size() <= read_below && now >= retry_at_) {
+        is_reading_ = true;
+        spawn("read events", read(shared_from_this()));
+    }
+    while (window_.taken() < width_ && now >= retry_at_) {
+        const WebhookEvent* const event = window_.take();
+        if (event == nullptr) break;
+        last_taken_ = std::max(last_taken_, event->sequence);
+        spawn("send an event", send(shared_from_this(), event, round_));
+    }
+    if (window_.taken() == 0 && now >= idle_at_) {
+        receiver_.reset();
+        width_ = 1;
+    }
+    if (!is_moving_ && now >= move_at_ && (done_to() > over_to_ || error_ != cursor_.error())) {
+        is_moving_ = true;
+        spawn("move a cursor", move_cursor(shared_from_this()));
+    }
+}
+
+void WebhookSender::close() {
+    is_closed_ = true;
+    if (receiver_) receiver_->abort();
+    if (done_to() > over_to_) spawn("move a cursor", move_cursor(shared_from_this()));
+}
+
+Task<void> WebhookSender::read(Self self) {
+    const Context* const context = self->context_;
+    auto work = [view = context->metadata->here(), target = &self->target_, after = self->read_to_,
+                 region = std::string_view(context->s3->region)] {
+        return read_event_batch(view, *target, after, region);
+    };
+    auto batch = co_await runtime::run_blocking(&context->control->pool, std::move(work),
+                                                runtime::WorkKind::kComputes);
+    if (!batch && batch.error().code == Code::kConflict) co_return;  // it reads no more
+    self->is_reading_ = false;
+    if (!batch) {
+        self->note_failure(self->round_, 0, "its events cannot be read: " + batch.error().context);
+        co_return;
+    }
+    if (std::exchange(self->takes_over_, false) &&
+        base::planted(base::Bug::kEventLostAtNewLeader) && !batch->events.empty()) {
+        batch->events.front().body = "";
+    }
+    for (WebhookEvent& event : batch->events) {
+        self->read_to_ = std::max(self->read_to_, event.sequence);
+        self->window_.add(std::move(event));
+    }
+    self->read_number_ = std::max(self->read_number_, batch->number);
+    self->advance();
+}
+
+Task<void> WebhookSender::send(Self self, const WebhookEvent* event, std::uint64_t round) {
+    const std::uint64_t sequence = event->sequence;
+    const PostOutcome outcome = co_await self->post(event);
+    if (self->is_closed_) co_return;
+    self->idle_at_ = self->in(kWebhookIdleMs);
+    if (outcome.error.empty()) {
+        self->window_.note_arrived(sequence);
+        self->note_arrival(round);
+    } else {
+        self->window_.note_failed(sequence);
+        self->counters_.failed->add();
+        self->note_failure(round, sequence, fmt::format("event {}: {}", sequence, outcome.error));
+    }
+    self->advance();
+}
+
+Task<PostOutcome> WebhookSender::post(const WebhookEvent* event) {
+    if (is_closed_) co_return PostOutcome{.error = "it was not sent"};
+    if (!event->body) co_return PostOutcome{.error = event->body.error().context};
+    if (!receiver_) {
+        auto opened = WebhookReceiver::open(context_, target_, cursor_.begun());
+        if (!opened) co_return PostOutcome{.error = opened.error().context};
+        receiver_ = std::move(*opened);
+    }
+    PostOutcome outcome = co_await receiver_->post(event->sequence, *event->body);
+    co_return outcome;
+}
+
+Task<void> WebhookSender::move_cursor(Self self) {
+    proto::Command command;
+    proto::MoveCursor& move = *command.mutable_move_cursor();
+    move.set_name(self->target_.name());
+    move.set_begun(self->cursor_.begun());
+    move.set_done_to(self->done_to());
+    move.set_error(self->error_);
+    const auto answer = co_await self->context_->metadata->propose(std::move(command));
+    const Options& options = self->context_->options;
+    const bool has_moved = answer && answer->status() == proto::Answer::OK;
+    self->move_at_ = self->in(has_moved ? options.move_cursor_every_ms : options.look_every_ms);
+    self->is_moving_ = false;
+}
+
+void WebhookSender::spawn(const char* name, Task<void> task) const {
+    runtime::spawn(context_->control->executor, *context_->gate, name, std::move(task));
+}
+
+runtime::Time WebhookSender::in(std::uint64_t ms) const {
+    return context_->control->clock.now() + std::chrono::milliseconds(ms);
+}
+
+std::uint64_t WebhookSender::done_to() const {
+    if (base::planted(base::Bug::kCursorAhead)) return std::max(last_taken_, window_.done_to());
+    return window_.done_to();
+}
+
+bool WebhookSender::has_unread() const { return cursor_.queued() > read_number_; }
+
+void WebhookSender::note_arrival(std::uint64_t round) {
+    counters_.arrived->add();
+    if (round != round_) return;
+    forget_failures();
+    width_ = std::min(width_ + 1, kMaxWebhookRequests);
+}
+
+void WebhookSender::note_failure(std::uint64_t round, std::uint64_t sequence,
+                                 std::string_view why) {
+    // The oldest one is tried again first, so the error is about that one.
+    if (round == round_ || sequence < error_sequence_) {
+        error_ = base::as_valid_utf8(why.substr(0, kMaxWebhookErrorBytes));
+        error_sequence_ = sequence;
+    }
+    if (round != round_) return;
+    ++round_;
+    if (++failures_ == kFailuresToLog) {
+        LOG_WARN("feed", "webhook {}: {}. Its events wait", target_.name(), error_);
+    }
+    width_ = 1;
+    const Options& options = context_->options;
+    backoff_ms_ =
+        std::min(std::max(2 * backoff_ms_, options.first_retry_ms), options.longest_retry_ms);
+    retry_at_ = in(backoff_ms_ - context_->control->random.below(backoff_ms_ / 2 + 1));
+}
+
+void WebhookSender::forget_failures() {
+    if (failures_ >= kFailuresToLog) LOG_INFO("feed", "webhook {} goes on", target_.name());
+    failures_ = 0;
+    error_.clear();
+    error_sequence_ = 0;
+    backoff_ms_ = 0;
+    retry_at_ = {};
+}
+
+}  // namespace hamster::feed

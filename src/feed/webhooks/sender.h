@@ -1,0 +1,82 @@
+// Delivers the events of one webhook while this node leads and the webhook stays as it is. It reads
+// them, sends them and moves the cursor, each in tasks of its own that keep it alive. Control loop.
+//
+// Invariant: the cursor moves only over events that have arrived. All else is in memory, so the
+// next sender begins behind the cursor, and may repeat what this one has sent.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "feed/context.h"
+#include "feed/webhooks/receiver.h"
+#include "feed/webhooks/window.h"
+
+namespace hamster::feed {
+
+class WebhookSender : public std::enable_shared_from_this<WebhookSender> {
+  public:
+    struct Counters {
+        base::Counter* arrived;
+        base::Counter* failed;
+    };
+    // `context` outlives it. `takes_over`: the webhook is older than this node's leadership.
+    WebhookSender(const Context* context, Counters counters, proto::FeedTarget target,
+                  proto::FeedCursor cursor, bool takes_over);
+
+    [[nodiscard]] bool serves(const proto::FeedTarget& target,
+                              const proto::FeedCursor& cursor) const;
+    // What the metadata says now. `first`: FeedHead.first.
+    void follow(proto::FeedCursor cursor, std::uint64_t first);
+    // Begins what is due. It has no timer: call it again and again.
+    void advance();
+    // Ends its requests, and records how far it has come. While the gate is open.
+    void close();
+
+  private:
+    using Self = std::shared_ptr<WebhookSender>;
+    static runtime::Task<void> read(Self self);
+    static runtime::Task<void> send(Self self, const WebhookEvent* event, std::uint64_t round);
+    static runtime::Task<void> move_cursor(Self self);
+
+    void spawn(const char* name, runtime::Task<void> task) const;
+    [[nodiscard]] runtime::Time in(std::uint64_t ms) const;
+    [[nodiscard]] std::uint64_t done_to() const;
+    [[nodiscard]] bool has_unread() const;
+    runtime::Task<PostOutcome> post(const WebhookEvent* event);
+    void note_arrival(std::uint64_t round);
+    void note_failure(std::uint64_t round, std::uint64_t sequence, std::string_view why);
+    void forget_failures();
+
+    const Context* context_;
+    Counters counters_;
+    proto::FeedTarget target_;
+    proto::FeedCursor cursor_;  // as last seen
+    bool takes_over_;
+    bool is_closed_ = false;
+
+    EventWindow window_;
+    std::uint64_t over_to_ = 0;  // up to here all is behind the cursor, or has left the feed
+    std::uint64_t read_to_ = 0;
+    std::uint64_t read_number_ = 0;  // Delivery.number at `read_to_`
+    std::uint64_t last_taken_ = 0;
+    bool is_reading_ = false;
+
+    std::unique_ptr<WebhookReceiver> receiver_;  // null while there is nothing to send
+    runtime::Time idle_at_;
+    std::size_t width_ = 1;  // requests at once; each arrival adds one
+    // Requests that fail together count once: a failure ends the round in which it was sent.
+    std::uint64_t round_ = 0;
+    std::uint64_t failures_ = 0;  // rounds in a row
+    std::uint64_t backoff_ms_ = 0;
+    runtime::Time retry_at_;
+    std::string error_;  // what the cursor is to say
+    std::uint64_t error_sequence_ = 0;
+
+    bool is_moving_ = false;
+    runtime::Time move_at_;
+};
+
+}  // namespace hamster::feed

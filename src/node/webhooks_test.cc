@@ -1,0 +1,217 @@
+// A whole node and the receivers of its webhooks, in simulated time: how fast, how often and how
+// soon. Changes of leader are in tests/simulation; TLS and the verbs in tests/e2e/test_webhooks.py.
+#include <array>
+#include <set>
+
+#include "meta/view/feed_targets.h"
+#include "node/testing/node_scene.h"
+
+namespace hamster::node::scene::webhooks_test {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::minutes;
+using std::chrono::seconds;
+
+constexpr std::string_view kTakesIt = "HTTP/1.1 204 No Content\r\n\r\n";
+constexpr std::string_view kRefusesIt = "HTTP/1.1 500 Oops\r\nContent-Length: 2\r\n\r\nno";
+
+// On a machine of its own, at port 80.
+class Receiver {
+  public:
+    Receiver(runtime::sim::Simulator* sim, const std::string& name)
+        : machine_(&sim->machine(name)), world_(&machine_->boot()) {
+        listener_ = world_->network.listen("0.0.0.0:80", nullptr).value();
+        runtime::spawn(world_->executor, *gate_, "accept", accept());
+    }
+    Receiver(const Receiver&) = delete;
+    Receiver& operator=(const Receiver&) = delete;
+    ~Receiver() {
+        machine_->crash([this] {
+            listener_.reset();
+            gate_.reset();
+        });
+    }
+
+    std::string answer{kTakesIt};  // empty: it hangs
+    Micros delay{0};
+    std::vector<std::uint64_t> heard;  // sequences; 0: a test
+    std::size_t connections = 0;
+    std::size_t open = 0;
+
+  private:
+    Task<void> accept() {
+        while (true) {
+            auto stream = co_await listener_->accept();
+            if (!stream) co_return;
+            ++connections;
+            runtime::spawn(world_->executor, *gate_, "talk", talk(std::move(*stream)));
+        }
+    }
+    Task<void> talk(std::unique_ptr<runtime::Stream> stream) {
+        ++open;
+        for (std::string text;;) {
+            std::array<std::byte, 4096> piece{};
+            const auto got = co_await stream->read_some(piece);
+            if (!got || *got == 0) break;
+            text += base::as_text(base::Bytes(piece).first(*got));
+            if (!is_whole(text)) continue;
+            const std::string id = header_in(std::exchange(text, {}), "webhook-id");
+            heard.push_back(base::parse_u64(id.substr(id.rfind('_') + 1)).value_or(0));
+            co_await world_->clock.sleep(delay);
+            const std::string said = answer;
+            if (said.empty()) continue;
+            std::vector<base::Bytes> pieces{base::as_bytes(said)};
+            (void)co_await stream->write(std::move(pieces));
+        }
+        --open;
+    }
+    static std::string header_in(const std::string& text, const std::string& name) {
+        const std::size_t at = text.find(name + ": ") + name.size() + 2;
+        return text.substr(at, text.find('\r', at) - at);
+    }
+    static bool is_whole(const std::string& text) {
+        const std::size_t end = text.find("\r\n\r\n");
+        return end != std::string::npos &&
+               base::parse_u64(header_in(text, "Content-Length")) == text.size() - end - 4;
+    }
+
+    runtime::sim::Machine* machine_;
+    runtime::World* world_;
+    std::unique_ptr<runtime::Gate> gate_ = std::make_unique<runtime::Gate>();
+    std::unique_ptr<runtime::Listener> listener_;
+};
+
+class Webhooks : public ::testing::Test {
+  public:
+    Webhooks() {
+        scene.start();
+        add("hook");
+    }
+    std::string ask(const std::string& path, const std::string& body = "") {
+        std::string answer = scene.ask(to_control(path, body));
+        EXPECT_EQ(status_of(answer), 200) << answer;
+        return answer;
+    }
+    // The machine, the webhook and its bucket have this name. MinIO's dialect has no test event.
+    void add(const std::string& name) {
+        ask("/v1/webhooks/add",
+            fmt::format(R"({{"name":"{0}","url":"http://{0}","dialect":"minio"}})", name));
+        EXPECT_EQ(status_of(scene.ask(scene.to_s3({}, "s3", "PUT /" + name, ""))), 200);
+        const std::string rules = fmt::format(
+            "<NotificationConfiguration><QueueConfiguration><Queue>arn:hamster:sqs::{}:webhook"
+            "</Queue><Event>s3:ObjectCreated:*</Event></QueueConfiguration>"
+            "</NotificationConfiguration>",
+            name);
+        EXPECT_EQ(
+            status_of(scene.ask(scene.to_s3({}, "s3", "PUT /" + name + "?notification", rules))),
+            200);
+    }
+    void put(std::size_t count, const std::string& bucket = "hook") {
+        for (std::size_t i = 0; i < count; ++i) {
+            const std::string start = fmt::format("PUT /{}/{}", bucket, i);
+            EXPECT_EQ(status_of(scene.ask(scene.to_s3({}, "s3", start, ""))), 200);
+        }
+    }
+    [[nodiscard]] proto::FeedCursor cursor(std::string_view name = "hook") const {
+        const auto row = meta::feed_cursor(scene.node->metadata().here(), name);
+        return row.value_or(std::nullopt).value_or(proto::FeedCursor());
+    }
+    bool is_done_within(Micros limit, std::string_view name = "hook") {
+        const runtime::Time end = scene.sim.now() + limit;
+        while (cursor(name).done() < cursor(name).queued() && scene.sim.now() < end) {
+            scene.sim.run_for(milliseconds(50));
+        }
+        return cursor(name).done() == cursor(name).queued();
+    }
+    [[nodiscard]] std::uint64_t commands() const {
+        return scene.node->metadata().driver().applied().value;
+    }
+
+    Scene scene;
+    Receiver receiver{&scene.sim, "hook"};
+};
+
+TEST_F(Webhooks, ASlowReceiverGetsHundredsASecondOnFewConnectionsAndWithFewCommands) {
+    receiver.answer = kRefusesIt;
+    put(600);
+    scene.sim.run_for(seconds(30));
+    receiver.answer = kTakesIt;
+    receiver.delay = milliseconds(20);
+    ask("/v1/webhooks/test", R"({"name":"hook"})");
+    const std::size_t connections = receiver.connections;
+    const std::uint64_t before = commands();
+    EXPECT_TRUE(is_done_within(seconds(2)));
+    std::set<std::uint64_t> events(receiver.heard.begin(), receiver.heard.end());
+    events.erase(0);
+    EXPECT_EQ(events.size(), 600U);
+    EXPECT_LE(receiver.connections - connections, 16U);
+    EXPECT_LE(commands() - before, 12U);
+
+    scene.sim.run_for(seconds(10));
+    EXPECT_EQ(receiver.open, 0U);
+}
+
+TEST_F(Webhooks, AFailingReceiverIsAskedSeldomAndServedSoonWhenItIsBack) {
+    scene.sim.run_for(seconds(2));
+    receiver.answer = kRefusesIt;
+    put(20);
+    scene.sim.run_for(seconds(30));
+    const std::uint64_t before = commands();
+    const std::uint64_t oldest = receiver.heard.at(0);
+    EXPECT_EQ(cursor().error(), fmt::format("event {}: the receiver answers 500", oldest));
+    receiver.heard.clear();
+    scene.sim.run_for(minutes(10));
+    EXPECT_GE(receiver.heard.size(), 39U);
+    EXPECT_LE(receiver.heard.size(), 81U);
+    EXPECT_EQ(std::set(receiver.heard.begin(), receiver.heard.end()), std::set{oldest});
+    EXPECT_LE(commands() - before, 5U);  // none of them is ours
+    EXPECT_TRUE(ask("/v1/status").contains(R"("name":"target_failing")"));
+
+    receiver.answer = kTakesIt;
+    EXPECT_TRUE(is_done_within(seconds(16)));
+    EXPECT_FALSE(ask("/v1/status").contains(R"("name":"target_failing")"));
+}
+
+TEST_F(Webhooks, OneThatHangsHoldsUpNoOtherAndNoStop) {
+    const Receiver other(&scene.sim, "other");
+    const Receiver silent(&scene.sim, "silent");
+    add("other");
+    add("silent");
+    scene.sim.set_link("a", "silent", {.cut = true});
+    receiver.answer = "";
+    put(3);
+    put(3, "silent");
+    put(3, "other");
+    EXPECT_TRUE(is_done_within(seconds(2), "other"));
+    EXPECT_EQ(other.heard.size(), 3U);
+    EXPECT_EQ(receiver.heard.size(), 1U);
+
+    const runtime::Time begun = scene.sim.now();
+    scene.stop();
+    EXPECT_LT(scene.sim.now() - begun, seconds(4));
+    receiver.answer = kTakesIt;
+    scene.start();
+    EXPECT_TRUE(is_done_within(seconds(2)));
+    EXPECT_EQ(receiver.heard.size(), 4U);
+    EXPECT_EQ(other.heard.size(), 3U);
+}
+
+TEST_F(Webhooks, AnOddBodyDoesNotUndoASuccess) {
+    const std::string start = "HTTP/1.1 200 OK\r\n";
+    for (const std::string& rest :
+         {std::string("\r\nit ends with the connection, which stays open"),
+          std::string("Content-Length: 99999999999\r\n\r\n") + std::string(200'000, 'x'),
+          std::string("Content-Length: 10\r\n\r\nshort"),
+          std::string("Content-Length: 1\r\n\r\ntoo long"),
+          std::string("Transfer-Encoding: chunked\r\n\r\nno chunk\r\n")}) {
+        receiver.answer = start + rest;
+        receiver.heard.clear();
+        put(2);
+        EXPECT_TRUE(is_done_within(seconds(5))) << rest.substr(0, 30);
+        EXPECT_EQ(receiver.heard.size(), 2U) << rest.substr(0, 30);
+    }
+}
+
+}  // namespace
+}  // namespace hamster::node::scene::webhooks_test
