@@ -10,6 +10,7 @@ hamster_room(admin
         alarms/own_health.cc
         ops/audit_reads.cc
         ops/access.cc ops/backup.cc ops/chosen_pairs.cc ops/cluster_status.cc ops/disk.cc ops/durability.cc
+        ops/audit_export.cc
         ops/encryption.cc ops/events.cc ops/feed_settings.cc ops/layout.cc ops/locks.cc ops/restore.cc
         ops/losses.cc ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/sign_on.cc ops/status.cc
         ops/unsafe_objects.cc ops/usage.cc ops/users.cc

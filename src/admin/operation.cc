@@ -11,6 +11,7 @@
 #include "admin/backend.h"
 #include "admin/http_server.h"
 #include "admin/ops/access.h"
+#include "admin/ops/audit_export.h"
 #include "admin/ops/audit_reads.h"
 #include "admin/ops/backup.h"
 #include "admin/ops/chosen_pairs.h"
@@ -241,6 +242,16 @@ const Operation kOperations[] = {
         "Set or remove limits. `of`: bucket or user"),
     row("ClearQuota", "POST /v1/quotas/clear", "admin:ClearQuota", kCluster, kChanges, clear_quota,
         "Take all limits of a bucket or a user away"),
+
+    // The audit export
+    row("GetAuditExport", "GET /v1/audit/export", "admin:GetAuditExport", kCluster,
+        kReads | kAfterStart, get_audit_export,
+        "Show where the audit log is exported to, how far, and the public key"),
+    row("SetAuditExport", "POST /v1/audit/export/set", "admin:SetAuditExport", kCluster,
+        kChanges | kAfterStart, set_audit_export,
+        "Test a locked bucket, and export the audit log to it from now on"),
+    row("StopAuditExport", "POST /v1/audit/export/off", "admin:SetAuditExport", kCluster,
+        kChanges | kAfterStart, stop_audit_export, "Stop the export of the audit log"),
 
     // Webhooks
     row("ListWebhooks", "GET /v1/webhooks", "admin:ListWebhooks", kCluster,

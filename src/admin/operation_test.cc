@@ -132,15 +132,26 @@ TEST(Operations, NoOtherBuiltInPolicyHasAnAdminAction) {
 }
 
 TEST(Operations, SecretsAreMarked) {
-    EXPECT_EQ(
-        fields_with(kSecret),
-        (Names{"BeginPutBack.sse_c_key", "CreateJoinToken.token", "CreateKey.secret_access_key",
-               "CreateKeyWithPair.secret_access_key", "CreateLimitedKey.secret_access_key",
-               "CreateUser.secret_access_key", "CreateUserWithPair.secret_access_key",
-               "PutProvider.client_secret", "PutProvider.keys", "AddWebhook.url",
-               "AddWebhook.token", "AddWebhook.signing_secret", "AddWebhook.ca",
-               "ChangeWebhook.url", "ChangeWebhook.token", "ChangeWebhook.signing_secret",
-               "ChangeWebhook.ca", "TestWebhook.body"}));
+    EXPECT_EQ(fields_with(kSecret), (Names{"BeginPutBack.sse_c_key",
+                                           "CreateJoinToken.token",
+                                           "CreateKey.secret_access_key",
+                                           "CreateKeyWithPair.secret_access_key",
+                                           "CreateLimitedKey.secret_access_key",
+                                           "CreateUser.secret_access_key",
+                                           "CreateUserWithPair.secret_access_key",
+                                           "SetAuditExport.secret_access_key",
+                                           "SetAuditExport.ca",
+                                           "PutProvider.client_secret",
+                                           "PutProvider.keys",
+                                           "AddWebhook.url",
+                                           "AddWebhook.token",
+                                           "AddWebhook.signing_secret",
+                                           "AddWebhook.ca",
+                                           "ChangeWebhook.url",
+                                           "ChangeWebhook.token",
+                                           "ChangeWebhook.signing_secret",
+                                           "ChangeWebhook.ca",
+                                           "TestWebhook.body"}));
 }
 
 // A line of a list that was copied and not finished.

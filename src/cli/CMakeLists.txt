@@ -17,7 +17,7 @@ hamster_room(cli
         verbs/about.cc verbs/access.cc verbs/backup.cc verbs/bench.cc verbs/encrypt.cc verbs/layout.cc
         verbs/losses.cc verbs/maintenance.cc verbs/master_key.cc verbs/new_node.cc verbs/objects.cc
         verbs/minio_server.cc
-        verbs/audit_reads.cc
+        verbs/audit_export.cc verbs/audit_reads.cc verbs/audit_verify.cc
         verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/accept_disk.cc
         verbs/serve.cc
         verbs/restore.cc text/restore_text.cc

@@ -44,8 +44,12 @@ Result<void> apply_test_setting(std::string_view setting, node::Options* options
     if (name == "round") return shorten_timer(value, &options->reconcile.reconcile_interval_ms);
     if (name == "probe") return shorten_timer(value, &options->disk_probe_ms);
     if (name == "files") return shrink_files(value, &options->largest_zeroed_bytes);
+    if (name == "export") {
+        TRY(shorten_timer(value, &options->feed.export_every_ms));
+        return shorten_timer(value, &options->feed.node_stream_every_ms);
+    }
     if (name != "garbage") {
-        return fail(Code::kInvalid, "the settings are garbage, round, probe and files");
+        return fail(Code::kInvalid, "the settings are garbage, round, probe, export and files");
     }
     TRY(shorten_timer(value, &options->reconcile.gc_grace_ms));
     options->objects.reader_lease_ms = options->reconcile.gc_grace_ms;

@@ -30,7 +30,7 @@ std::span<const Verb> verbs() {
              {node_verbs(),     config_verbs(),      health_verbs(),      token_verbs(),
               scrub_verbs(),    accept_disk_verbs(), status_verbs(),      top_verbs(),
               metrics_verbs(),  objects_verbs(),     loss_verbs(),        retention_verbs(),
-              events_verbs(),   audit_verbs(),       audit_reads_verbs(), restore_verbs(),
+              events_verbs(),   audit_verbs(),       audit_reads_verbs(), audit_export_verbs(), audit_verify_verbs(), restore_verbs(),
               webhook_verbs(),  backup_verbs(),      maintenance_verbs(), layout_verbs(),
               recover_verbs(),  user_verbs(),        usage_verbs(),       kms_verbs(),
               access_verbs(),   settings_verbs(),    encrypt_verbs(),     rotate_key_verbs(),

@@ -35,6 +35,8 @@ std::span<const Verb> about_verbs();
 std::span<const Verb> access_verbs();
 std::span<const Verb> audit_verbs();
 std::span<const Verb> audit_reads_verbs();
+std::span<const Verb> audit_export_verbs();
+std::span<const Verb> audit_verify_verbs();
 std::span<const Verb> backup_verbs();
 std::span<const Verb> bench_verbs();
 std::span<const Verb> config_verbs();

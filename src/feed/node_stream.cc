@@ -85,9 +85,6 @@ void NodeStream::follow(const proto::FeedTarget& target) {
     export_bucket_ = target.url().empty() ? target.audit_export().bucket() : "";
     export_prefix_ = target.audit_export().prefix();
     is_on_.store(is_on, std::memory_order_relaxed);
-    if (is_on) return;
-    held_ = std::vector<proto::FeedRecord>();
-    for (Account& account : accounts_) account.held = account.left_out = 0;
 }
 
 bool NodeStream::admit(std::size_t lane, std::size_t share, std::uint64_t cost) {

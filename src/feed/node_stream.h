@@ -52,7 +52,7 @@ class NodeStream final : public s3::AuditSink {
     // `metrics` outlives it.
     NodeStream(Clocks clocks, base::Metrics* metrics);
 
-    // It is on while `target` is an export that is on. When it goes off, it drops what it holds.
+    // It is on while `target` is an export that is on. What it holds stays until it is taken.
     // Reads of the export's files get no record, or a program that reads each new file would cause
     // the next one.
     void follow(const proto::FeedTarget& target);

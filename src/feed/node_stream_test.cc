@@ -77,6 +77,8 @@ TEST_F(NodeStreamTest, HoldsNothingWithoutAnExport) {
     stream.note(Standing::kUser, made(FeedRecord::READ, "ada"));
     proto::FeedTarget off = export_to();
     off.mutable_audit_export()->set_is_off(true);
+    stream.follow(off);
+    EXPECT_EQ(stream.take().size(), 1U);  // for the last file
     for (const proto::FeedTarget& target : {off, proto::FeedTarget()}) {
         stream.follow(target);
         EXPECT_FALSE(stream.is_on());

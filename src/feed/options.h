@@ -9,6 +9,10 @@ namespace hamster::feed {
 
 struct Options {
     std::uint64_t look_every_ms = 1000;  // for targets, restores, and records that are too old
+    // Of the audit export: the least time between two rounds, unless very much waits. A stranger
+    // can cause a file of the node's stream each time.
+    std::uint64_t export_every_ms = 10'000;
+    std::uint64_t node_stream_every_ms = 60'000;
     // Of webhooks. The leader looks so often whether its metadata has changed, if there is one.
     std::uint64_t webhook_poll_ms = 50;
     std::uint64_t answer_within_ms = 30'000;  // a receiver, for each request

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "feed/export/exporter.h"
 #include "meta/schema/feed.h"
 #include "meta/view/feed.h"
 #include "meta/view/feed_targets.h"
@@ -28,10 +29,14 @@ Readers::Readers(Context context)
     : node_stream_(clocks_of(context), context.metrics), context_(std::move(context)) {
     context_.gate = &gate_;
     context_.node_stream = &node_stream_;
+    exporter_ = std::make_unique<Exporter>(&context_);
     follow_export();  // before the first request comes
 }
 
+Readers::~Readers() = default;
+
 void Readers::start() {
+    exporter_->start();
     runtime::spawn(context_.control->executor, gate_, "restore buckets", restores_.run());
     runtime::spawn(context_.control->executor, gate_, "follow the export", follow_loop());
     runtime::spawn(context_.control->executor, gate_, "webhooks", webhooks_.loop());

@@ -2,6 +2,8 @@
 // crash or another leader loses nothing. Control loop.
 #pragma once
 
+#include <memory>
+
 #include "feed/context.h"
 #include "feed/operation_notes.h"
 #include "feed/restore/restores.h"
@@ -9,9 +11,12 @@
 
 namespace hamster::feed {
 
+class Exporter;
+
 class Readers {
   public:
     explicit Readers(Context context);
+    ~Readers();
     Readers(const Readers&) = delete;
     Readers& operator=(const Readers&) = delete;
 
@@ -20,6 +25,7 @@ class Readers {
     runtime::Task<void> stop();
     [[nodiscard]] const Context& context() const { return context_; }
     [[nodiscard]] Restores& restores() { return restores_; }
+    [[nodiscard]] Exporter& exporter() { return *exporter_; }
     // For the entrances of the node.
     [[nodiscard]] s3::AuditSink* audit_sink() { return &node_stream_; }
     [[nodiscard]] OperationNotes& operation_notes() { return operation_notes_; }
@@ -34,6 +40,7 @@ class Readers {
     runtime::Gate gate_;
     NodeStream node_stream_;
     Context context_;
+    std::unique_ptr<Exporter> exporter_;
     Restores restores_{&context_};
     OperationNotes operation_notes_{&context_};
     WebhookSenders webhooks_{&context_};

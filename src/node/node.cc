@@ -12,6 +12,7 @@
 #include "admin/ops/durability.h"
 #include "base/assert.h"
 #include "base/log.h"
+#include "feed/export/exporter.h"
 #include "feed/readers.h"
 #include "meta/recovery/rebuild_store.h"
 #include "meta/recovery/restore_older.h"
@@ -523,6 +524,7 @@ Task<void> NodeImpl::stop() {
     for (const auto& front : fronts_) drains.push_back(front->drain(options_.drain));
     auto drained = co_await runtime::when_all(std::move(drains));
     (void)drained;
+    if (feed_) co_await feed_->exporter().finish();
     if (control_server_) co_await control_server_->stop();
     if (group_) group_->end_waiting();
     if (feed_) co_await feed_->stop();

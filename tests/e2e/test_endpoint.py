@@ -62,6 +62,9 @@ SCRIPT = {
     "events -bucket absent": 0,
     "restore records -to now": 0,
     "restore records -stop": 1,
+    "audit export": 0,
+    "audit export set records": 1,
+    "audit export off": 0,
     "objects": 0,
     "audit reads records on": 0,
     "token": 0,
@@ -91,6 +94,7 @@ ON_THE_NODE = [
     *["accept-time", "put-back", "accept-loss", "config check", "health"],
 ]
 WITHOUT_A_NODE = ["server", "bench", "completion", "manual", "version", "openapi", "help"]
+WITHOUT_A_NODE += ["audit verify"]
 
 
 def variables(**more):

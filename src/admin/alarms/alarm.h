@@ -47,6 +47,7 @@ enum class AlarmId : std::uint8_t {
     kMasterKeysDiffer,
     kMasterKeyUnused,
     kKeyService,
+    kAuditStreamFailing,
     kRootKeyDiffers,
     kCertificateEnds,
     kDiskNearlyFull,

@@ -129,6 +129,8 @@ const Case kCasesOfNodes[] = {
     {"metadata_contradiction:n1",
      [](Scene& s, bool is) { s.here.contradictions = {.count = 2, .recent = is}; }},
     {"master_key_unused:n3", [](Scene& s, bool is) { s.other.set_clear_text(is ? "clear" : ""); }},
+    {"audit_stream_failing:n3",
+     [](Scene& s, bool is) { s.other.set_audit_stream_error(is ? "no such bucket" : ""); }},
     {"key_service:n3",
      [](Scene& s, bool is) {
          s.other.set_token_end_ms(kNowMs + 60'000);  // it may be renewed

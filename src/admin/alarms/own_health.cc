@@ -2,6 +2,8 @@
 
 #include "admin/alarms/alarm_watch.h"
 #include "admin/metrics/recorder.h"
+#include "feed/export/exporter.h"
+#include "feed/readers.h"
 
 namespace hamster::admin {
 
@@ -52,6 +54,7 @@ proto::Health own_health(const Backend& node) {
         health.set_trouble(failure->context);
     }
     health.set_key_alarm(node.key_watch->alarm());
+    health.set_audit_stream_error(node.feed->exporter().stream_error());
     node.key_alarms->fill_in(&health);
     if (const auto space = node.control->disk.space()) {
         health.set_disk_free_bytes(space->free_bytes);

@@ -162,6 +162,7 @@ void add_health(const proto::Health& health, std::uint64_t now_ms, MemberStatus*
     member->trouble = health.trouble();
     member->locked_keys = health.locked_keys();
     member->key_alarm = health.key_alarm();
+    member->audit_stream_error = health.audit_stream_error();
     member->key_lack = health.key_lack();
     member->clear_text = health.clear_text();
     member->corrupt_slices = health.corrupt_slices();

@@ -119,6 +119,7 @@ struct MemberStatus {
     std::string trouble{};
     std::string locked_keys{};
     std::string key_alarm{};
+    std::string audit_stream_error{};
     std::string key_lack{};
     std::string clear_text{};
     std::uint64_t corrupt_slices = 0;
@@ -156,6 +157,7 @@ struct MemberStatus {
                 {"trouble", &trouble},
                 {"locked_keys", &locked_keys},
                 {"key_alarm", &key_alarm},
+                {"audit_stream_error", &audit_stream_error},
                 {"key_lack", &key_lack},
                 {"clear_text", &clear_text},
                 {"corrupt_slices", &corrupt_slices},

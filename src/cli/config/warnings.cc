@@ -16,9 +16,14 @@ namespace hamster::cli {
 namespace {
 
 // Of other commands, of the service, and of tests.
-constexpr std::string_view kNoSettings[] = {
-    "HAMSTER_CONFIG",        "HAMSTER_ENDPOINT",           "HAMSTER_ENDPOINT_CA",  "HAMSTER_FLAGS",
-    "HAMSTER_SESSION_TOKEN", "HAMSTER_SESSION_TOKEN_FILE", "HAMSTER_TEST_SETTINGS"};
+constexpr std::string_view kNoSettings[] = {"HAMSTER_CONFIG",
+                                            "HAMSTER_ENDPOINT",
+                                            "HAMSTER_ENDPOINT_CA",
+                                            "HAMSTER_EXPORT_SECRET_KEY",
+                                            "HAMSTER_FLAGS",
+                                            "HAMSTER_SESSION_TOKEN",
+                                            "HAMSTER_SESSION_TOKEN_FILE",
+                                            "HAMSTER_TEST_SETTINGS"};
 
 // By the beginning of MinIO's name; the first that fits.
 constexpr std::pair<std::string_view, std::string_view> kInPlaceOfMinio[] = {

@@ -49,7 +49,7 @@ constexpr std::string_view kOfOperator = R"(
     "admin:GetBucketHold", "admin:ListUsage", "admin:ListQuotas", "admin:SetQuota",
     "admin:ClearQuota", "admin:ListMasterKeys", "admin:CreateMasterKey", "admin:RotateMasterKey",
     "admin:ListWebhooks", "admin:TestWebhook",
-    "admin:RotateCa", "admin:GetRotation")";
+    "admin:RotateCa", "admin:GetRotation", "admin:GetAuditExport")";
 constexpr std::string_view kOfAuditor = R"(
     "admin:Get*", "admin:List*", "admin:CanStopNode", "admin:TestPolicies",
     "admin:ReadEvents", "admin:SearchAudit",

@@ -297,6 +297,16 @@ Task<S3Result<NewEncryption>> new_encryption(Context* context, const RequestHead
     co_return out;
 }
 
+Task<S3Result<NewEncryption>> own_encryption(Context* context, const BucketAccess* access) {
+    CO_TRY_ASSIGN(const proto::Encryption wanted, usual_encryption(*context, *access));
+    NewEncryption out = by_record(wanted);
+    if (!out.sealer) co_return out;
+    CO_TRY(check_master(access->view, wanted));
+    const auto prepared = co_await context->keys->prepare(access->view, out.sealer->master);
+    if (!prepared) co_return std::unexpected(key_error(*context, access->view, prepared.error()));
+    co_return out;
+}
+
 bool asks_for_encryption(const RequestHead& head) {
     return head.header(kMethod) || head.header(kObjectHeaders.key);
 }

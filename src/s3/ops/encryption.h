@@ -30,7 +30,10 @@ struct NewEncryption {
 // Of an object or upload: as the request asks, else as the bucket says, else as the cluster does.
 runtime::Task<S3Result<NewEncryption>> new_encryption(Context* context, const RequestHead* head,
                                                       const BucketAccess* access);
-// Of a copy: the same, but what was encrypted stays encrypted.
+// Of an object that the cluster writes itself: as the bucket says, else as the cluster does.
+// `access` needs no request.
+runtime::Task<S3Result<NewEncryption>> own_encryption(Context* context, const BucketAccess* access);
+// Of a copy: as new_encryption(), but what was encrypted stays encrypted.
 runtime::Task<S3Result<NewEncryption>> copy_encryption(Context* context, const RequestHead* head,
                                                        const BucketAccess* target,
                                                        const proto::Encryption* source);

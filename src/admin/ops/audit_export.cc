@@ -1,0 +1,282 @@
+#include "admin/ops/audit_export.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "admin/backend.h"
+#include "admin/ops/events.h"
+#include "base/encoding.h"
+#include "crypto/certificate_pem.h"
+#include "feed/export/backlog.h"
+#include "feed/export/exporter.h"
+#include "feed/readers.h"
+#include "feed/record_names.h"
+#include "feed/target_secrets.h"
+#include "meta/replica/sealed_proposal.h"
+#include "meta/schema/feed.h"
+#include "meta/schema/retention_limit.h"
+#include "s3/front/bucket_name.h"
+
+namespace hamster::admin {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kMaxExportPrefixBytes = 512;  // the name of a file must fit into a key too
+constexpr std::size_t kMaxExportKeyBytes = 256;
+
+// The export as the metadata has it. All is empty if there has never been one.
+struct StoredExport {
+    proto::FeedTarget target;
+    proto::FeedCursor cursor;
+    [[nodiscard]] bool exists() const { return target.has_audit_export(); }
+    [[nodiscard]] bool is_on() const { return exists() && !target.audit_export().is_off(); }
+};
+
+Result<StoredExport> stored_export(const meta::View& view) {
+    TRY(needs_feed(view));
+    TRY_ASSIGN(const auto target, meta::feed_target(view, meta::kAuditExport));
+    TRY_ASSIGN(const auto cursor, meta::feed_cursor(view, meta::kAuditExport));
+    return StoredExport{target.value_or(proto::FeedTarget()), cursor.value_or(proto::FeedCursor())};
+}
+
+std::string period_of_lock(const proto::ObjectLock& lock) {
+    return lock.years() > 0 ? fmt::format("{}y", lock.years()) : fmt::format("{}d", lock.days());
+}
+
+Result<std::string> export_prefix(std::string prefix) {
+    if (prefix.empty()) return prefix;
+    if (!prefix.ends_with('/')) prefix += '/';
+    const std::string path = "/" + prefix;
+    const bool has_control = std::ranges::any_of(path, [](char c) { return c >= 0 && c < ' '; });
+    // Proxies and programs that download would take such a path for another one.
+    if (has_control || path.contains("//") || path.contains("/./") || path.contains("/../") ||
+        !base::is_valid_utf8(path) || prefix.size() > kMaxExportPrefixBytes) {
+        return fail(
+            Code::kInvalid,
+            fmt::format("the prefix is a folder such as audit/hamster, of at most {} bytes, "
+                        "without empty parts, `.` or `..`",
+                        kMaxExportPrefixBytes));
+    }
+    return prefix;
+}
+
+Result<void> plan_export_lock(const AuditExportRequest& request, proto::AuditExport* to) {
+    if (request.retain.empty()) {
+        if (request.mode.empty()) return {};
+        return fail(Code::kInvalid, "a mode needs a retention (-retain), such as 90d or 7y");
+    }
+    const auto period = meta::parse_retention_limit(request.retain);
+    if (!period) {
+        return fail(Code::kInvalid, "the retention is days (1d to 36500d) or years (1y to 100y)");
+    }
+    const std::string mode = s3::lower_case(request.mode);
+    if (!mode.empty() && mode != "compliance" && mode != "governance") {
+        return fail(Code::kInvalid, "the mode is COMPLIANCE or GOVERNANCE");
+    }
+    proto::ObjectLock& lock = *to->mutable_lock();
+    lock.set_mode(mode == "governance" ? proto::RETENTION_GOVERNANCE : proto::RETENTION_COMPLIANCE);
+    lock.set_days(period->days());
+    lock.set_years(period->years());
+    return {};
+}
+
+Result<void> plan_other_store(const AuditExportRequest& request, proto::FeedTarget* target) {
+    const auto url = http::parse_url(request.url);
+    if (!url) return fail(url.error(), "the URL of the store");
+    if (url->target != "/") {
+        return fail(Code::kInvalid,
+                    "the URL names only the store, as https://s3.example.com. Name the bucket and "
+                    "the prefix apart");
+    }
+    const std::string& id = request.access_key_id;
+    const auto is_odd = [](char c) { return c <= ' ' || c > '~' || c == '/' || c == ','; };
+    if (id.empty() || id.size() > kMaxExportKeyBytes || std::ranges::any_of(id, is_odd)) {
+        return fail(Code::kInvalid, "another store needs an access key of its own (-access-key)");
+    }
+    if (!request.region.empty() && !s3client::is_region(request.region)) {
+        return fail(Code::kInvalid, "the region is a name such as eu-west-1");
+    }
+    if (!request.ca.empty()) {
+        if (!url->origin.tls) return fail(Code::kInvalid, "a CA needs a URL with https");
+        auto certificates = crypto::only_certificates(request.ca);
+        if (!certificates) return fail(certificates.error(), "the CA");
+        target->set_ca(std::move(*certificates));
+    }
+    target->set_url(url->origin.text());
+    proto::AuditExport& to = *target->mutable_audit_export();
+    to.set_access_key_id(id);
+    to.set_region(request.region);
+    to.set_is_virtual_hosted(request.is_virtual_hosted);
+    return {};
+}
+
+// Without its keys.
+Result<proto::FeedTarget> plan_export(const AuditExportRequest& request) {
+    if (!s3::is_valid_bucket_name(request.bucket)) {
+        return fail(Code::kInvalid,
+                    "no bucket can have this name. The address of another store goes into -url");
+    }
+    proto::FeedTarget target;
+    target.set_name(std::string(meta::kAuditExport));
+    proto::AuditExport& to = *target.mutable_audit_export();
+    to.set_bucket(request.bucket);
+    TRY_ASSIGN(std::string prefix, export_prefix(request.prefix));
+    to.set_prefix(std::move(prefix));
+    TRY(plan_export_lock(request, &to));
+    if (!request.url.empty()) {
+        TRY(plan_other_store(request, &target));
+    } else if (!request.access_key_id.empty() || !request.secret_access_key.empty() ||
+               !request.region.empty() || !request.ca.empty() || request.is_virtual_hosted) {
+        return fail(
+            Code::kInvalid,
+            "keys, region, CA and virtual hosts are for another store: name its URL (-url)");
+    }
+    return target;
+}
+
+// It sets the public key of `target`.
+Result<proto::TargetSecrets> plan_export_secrets(const feed::Context& context,
+                                                 const StoredExport& old, std::string secret,
+                                                 proto::FeedTarget* target) {
+    proto::TargetSecrets secrets;
+    proto::AuditExport& to = *target->mutable_audit_export();
+    if (old.exists()) {
+        TRY_ASSIGN(secrets, feed::open_secrets(*context.secrets, old.target));
+        to.set_public_key(old.target.audit_export().public_key());
+    } else {
+        const auto key = crypto::SigningKey::generate(context.keys);
+        secrets.set_signing_key(std::string(base::as_text(key.seed().bytes())));
+        to.set_public_key(key.public_key());
+    }
+    const bool is_same_pair = target->url() == old.target.url() &&
+                              to.access_key_id() == old.target.audit_export().access_key_id();
+    if (!secret.empty() || !is_same_pair) secrets.set_secret_access_key(std::move(secret));
+    if (!target->url().empty() && secrets.secret_access_key().empty()) {
+        return fail(Code::kInvalid,
+                    "the secret key for that store is missing: give it in a file "
+                    "(-secret-key-file), or in HAMSTER_EXPORT_SECRET_KEY");
+    }
+    return secrets;
+}
+
+std::vector<std::string> warnings_of_export(const proto::FeedTarget& target,
+                                            const proto::ObjectLock& lock) {
+    std::vector<std::string> warnings;
+    if (lock.mode() == proto::RETENTION_GOVERNANCE) {
+        warnings.emplace_back("Who may bypass GOVERNANCE mode can delete the files.");
+    }
+    const auto url = http::parse_url(target.url());
+    if (url && !url->origin.tls && !url->origin.is_loopback()) {
+        warnings.emplace_back("The records travel unencrypted, because the URL has no https.");
+    }
+    return warnings;
+}
+
+// Commits `target`, and writes the last records to a destination that it gives up.
+Task<Result<AuditExportState>> replace_export(Backend* node, StoredExport old,
+                                              proto::FeedTarget target,
+                                              proto::TargetSecrets secrets) {
+    const feed::Context* const context = &node->feed->context();
+    const bool has_moved = !feed::is_same_place(old.target, target);
+    std::function<proto::Command()> make = [&] {
+        proto::Command command;
+        proto::PutTarget& put = *command.mutable_put_target();
+        *put.mutable_target() = target;
+        feed::seal_secrets(*context->secrets, context->keys, secrets, put.mutable_target());
+        put.set_instead_of(old.target.sealed_secrets());
+        put.set_begins_anew(has_moved);
+        return command;
+    };
+    auto proposed = co_await meta::propose_sealed(node->changes(), std::move(make));
+    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    if (answer.status() != proto::Answer::OK) {
+        co_return fail(Code::kConflict, answer.detail() + ": try again");
+    }
+    Result<void> left;
+    if (old.is_on() && (has_moved || target.audit_export().is_off())) {
+        left = co_await node->feed->exporter().take_leave(old.target, old.cursor);
+    }
+    auto state = co_await get_audit_export(node, Nothing{});
+    if (state && !left) {
+        state->warnings.push_back("The old destination lacks its last records: " +
+                                  left.error().context);
+    }
+    co_return state;
+}
+
+}  // namespace
+
+Task<Result<AuditExportState>> get_audit_export(Backend* node, Nothing /*request*/) {
+    auto viewed = co_await node->metadata->view();
+    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const StoredExport stored, stored_export(view));
+    if (!stored.exists()) co_return AuditExportState();
+    CO_TRY_ASSIGN(const meta::FeedBacklog backlog,
+                  feed::export_backlog(view, stored.target, stored.cursor));
+    const auto time = [](std::uint64_t ms) {
+        return ms == 0 ? std::nullopt : std::optional(base::iso8601(ms));
+    };
+    const proto::AuditExport& to = stored.target.audit_export();
+    co_return AuditExportState{
+        .is_on = stored.is_on(),
+        .bucket = to.bucket(),
+        .prefix = to.prefix(),
+        .url = stored.target.url(),
+        .region = to.region(),
+        .access_key_id = to.access_key_id(),
+        .is_virtual_hosted = to.is_virtual_hosted(),
+        .has_ca = !stored.target.ca().empty(),
+        .retain = to.has_lock() ? period_of_lock(to.lock()) : "",
+        .mode = std::string(feed::name_of(to.lock().mode())),
+        .public_key = base::hex_encode(base::as_bytes(to.public_key())),
+        .exported_to = stored.cursor.done_ms() == 0 ? 0 : stored.cursor.done_to(),
+        .exported_at = time(stored.cursor.done_ms()),
+        .waiting = backlog.records,
+        .waiting_since = time(backlog.oldest_ms),
+        .lost = stored.cursor.lost(),
+        .error = stored.cursor.error(),
+        .failing_since = time(stored.cursor.failing_since_ms()),
+        .stream_error = stored.is_on() ? node->feed->exporter().stream_error() : ""};
+}
+
+Task<Result<AuditExportState>> set_audit_export(Backend* node, AuditExportRequest request) {
+    CO_TRY_ASSIGN(proto::FeedTarget target, plan_export(request));
+    auto viewed = co_await node->metadata->view();
+    CO_TRY(viewed);
+    CO_TRY_ASSIGN(StoredExport old, stored_export(*viewed));
+    CO_TRY_ASSIGN(proto::TargetSecrets secrets,
+                  plan_export_secrets(node->feed->context(), old,
+                                      std::move(request.secret_access_key), &target));
+    const auto lock = co_await node->feed->exporter().try_out(&target, secrets);
+    if (!lock) co_return fail(lock.error(), "nothing was changed");
+    auto state = co_await replace_export(node, std::move(old), target, std::move(secrets));
+    CO_TRY(state);
+    state->locked_for = fmt::format("{} {}", feed::name_of(lock->mode()), period_of_lock(*lock));
+    for (std::string& warning : warnings_of_export(target, *lock)) {
+        state->warnings.push_back(std::move(warning));
+    }
+    co_return state;
+}
+
+Task<Result<AuditExportState>> stop_audit_export(Backend* node, Nothing request) {
+    auto viewed = co_await node->metadata->view();
+    CO_TRY(viewed);
+    CO_TRY_ASSIGN(StoredExport old, stored_export(*viewed));
+    if (!old.is_on()) {
+        auto state = co_await get_audit_export(node, request);
+        co_return state;
+    }
+    proto::FeedTarget target = old.target;
+    target.mutable_audit_export()->set_is_off(true);
+    CO_TRY_ASSIGN(proto::TargetSecrets secrets,
+                  feed::open_secrets(*node->feed->context().secrets, old.target));
+    auto state =
+        co_await replace_export(node, std::move(old), std::move(target), std::move(secrets));
+    co_return state;
+}
+
+}  // namespace hamster::admin

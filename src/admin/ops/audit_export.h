@@ -1,0 +1,96 @@
+// Admin operations on the audit export: where it writes, and how far it has come. Each answers the
+// state as it is afterwards. No answer holds a secret. The signing key is made once, and stays
+// through every change.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "admin/operation.h"
+
+namespace hamster::admin {
+
+// After `off`, it still names the last destination. Times are ISO 8601.
+struct AuditExportState {
+    bool is_on = false;
+    std::string bucket{};  // empty: there has never been an export
+    std::string prefix{};
+    std::string url{};  // empty: this cluster
+    std::string region{};
+    std::string access_key_id{};
+    bool is_virtual_hosted = false;
+    bool has_ca = false;
+    std::string retain{};  // 90d, 7y; empty: the default retention of the bucket
+    std::string mode{};    // GOVERNANCE or COMPLIANCE; empty: the same
+    std::string public_key{};
+    std::uint64_t exported_to = 0;  // the sequence of the last record that has arrived
+    std::optional<std::string> exported_at{};
+    std::uint64_t waiting = 0;
+    std::optional<std::string> waiting_since{};
+    std::uint64_t lost = 0;  // records that left the feed while they waited
+    std::string error{};
+    std::optional<std::string> failing_since{};
+    std::string stream_error{};  // of the node that was asked
+    // These two only after a change.
+    std::string locked_for{};  // COMPLIANCE 7y
+    std::vector<std::string> warnings{};
+    Fields fields() {
+        return {{"on", &is_on},
+                {"bucket", &bucket},
+                {"prefix", &prefix},
+                {"url", &url},
+                {"region", &region},
+                {"access_key_id", &access_key_id},
+                {"virtual_hosted", &is_virtual_hosted},
+                {"has_ca", &has_ca},
+                {"retain", &retain},
+                {"mode", &mode},
+                {"public_key", &public_key},
+                {"exported_to", &exported_to},
+                {"exported_at", &exported_at, kOrNull},
+                {"waiting", &waiting},
+                {"waiting_since", &waiting_since, kOrNull},
+                {"lost", &lost},
+                {"error", &error},
+                {"failing_since", &failing_since, kOrNull},
+                {"stream_error", &stream_error},
+                {"locked_for", &locked_for},
+                {"warnings", &warnings}};
+    }
+};
+runtime::Task<Result<AuditExportState>> get_audit_export(Backend* node, Nothing request);
+
+// It replaces all that was set. Only an empty secret means the one that is kept, if `url` and
+// `access_key_id` stay as they are.
+struct AuditExportRequest {
+    std::string bucket{};
+    std::string prefix{};  // a folder: it gets a slash at its end
+    std::string retain{};
+    std::string mode{};  // with `retain`; empty: COMPLIANCE
+    std::string url{};   // empty: this cluster. All below are for another store
+    std::string access_key_id{};
+    std::string secret_access_key{};
+    std::string region{};  // empty: the one that the store names, else us-east-1
+    std::string ca{};      // PEM
+    bool is_virtual_hosted = false;
+    Fields fields() {
+        return {{"bucket", &bucket, kRequired},
+                {"prefix", &prefix},
+                {"retain", &retain, kPlain, R"("retain" is a text, such as "90d" or "7y")"},
+                {"mode", &mode},
+                {"url", &url, kDocument, R"("url" is a text)"},
+                {"access_key_id", &access_key_id, kDocument},
+                {"secret_access_key", &secret_access_key, kSecret},
+                {"region", &region},
+                {"ca", &ca, kSecret},  // the file may hold its key too
+                {"virtual_hosted", &is_virtual_hosted}};
+    }
+};
+// Saves nothing unless a locked file could be written there.
+runtime::Task<Result<AuditExportState>> set_audit_export(Backend* node, AuditExportRequest request);
+
+runtime::Task<Result<AuditExportState>> stop_audit_export(Backend* node, Nothing request);
+
+}  // namespace hamster::admin

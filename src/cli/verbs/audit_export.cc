@@ -1,0 +1,150 @@
+// audit export: where the audit log is written as signed files.
+#include "admin/ops/audit_export.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "cli/chosen_secret.h"
+#include "cli/control_client.h"
+#include "cli/document_file.h"
+#include "cli/text/shown_text.h"
+#include "cli/verbs.h"
+
+namespace hamster::cli {
+
+namespace {
+
+constexpr const char* kExportSecretVariable = "HAMSTER_EXPORT_SECRET_KEY";
+
+std::string export_text(const admin::AuditExportState& state) {
+    if (state.bucket.empty()) {
+        return "The audit log is not exported. `hamster help audit export set` says how to begin.";
+    }
+    std::vector<std::string> lines;
+    const auto line = [&lines](std::string_view name, std::string_view text) {
+        if (!text.empty()) lines.push_back(fmt::format("{:<13} {}", name, shown_text(text)));
+    };
+    line("export", state.is_on ? "on" : "off");
+    line(state.is_on ? "to" : "was to",
+         fmt::format("s3://{}/{} {}", state.bucket, state.prefix,
+                     state.url.empty() ? "in this cluster" : "at " + state.url));
+    line("access key", state.access_key_id);
+    line("region", state.region);
+    const std::string_view now = state.locked_for;
+    line("locked", state.retain.empty() ? fmt::format("by the default retention of the bucket{}{}",
+                                                      now.empty() ? "" : ": ", now)
+                                        : state.mode + " " + state.retain);
+    line("written", state.exported_at ? fmt::format("up to record {}, at {}", state.exported_to,
+                                                    *state.exported_at)
+                                      : "nothing yet");
+    if (state.waiting > 0) {
+        line("waiting", fmt::format("{}, since {}", base::count_text(state.waiting, "record"),
+                                    state.waiting_since.value_or("just now")));
+    }
+    if (state.lost > 0) {
+        line("lost", base::count_text(state.lost, "record") + " left the feed before the export");
+    }
+    line("failing since", state.failing_since.value_or(""));
+    line("error", state.error);
+    if (!state.stream_error.empty()) {
+        line("this node", "cannot write its own stream: " + state.stream_error);
+    }
+    line("public key", state.public_key);
+    for (const std::string& warning : state.warnings) lines.push_back("\n" + shown_text(warning));
+    return fmt::format("{}", fmt::join(lines, "\n"));
+}
+
+std::string new_export_text(const admin::AuditExportState& state) {
+    return fmt::format(
+        "{}\n\nKeep the public key outside this cluster and that bucket, for example in your "
+        "password manager.\nOnly with it can you prove later that the files are real:\n\n"
+        "  hamster audit verify FOLDER -key {}",
+        export_text(state), shown_text(state.public_key));
+}
+
+Result<admin::AuditExportRequest> export_request(const Args& args, Terminal& terminal) {
+    std::string_view place = args.operands()[0];
+    if (place.starts_with("s3://")) place.remove_prefix(std::string_view("s3://").size());
+    const std::size_t slash = std::min(place.find('/'), place.size());
+    admin::AuditExportRequest request{
+        .bucket = std::string(place.substr(0, slash)),
+        .prefix = std::string(place.substr(std::min(slash + 1, place.size()))),
+        .retain = args.value("retain").value_or(""),
+        .mode = args.value("mode").value_or(""),
+        .url = args.value("url").value_or(""),
+        .access_key_id = args.value("access-key").value_or(""),
+        .region = args.value("region").value_or(""),
+        .is_virtual_hosted = args.is_on("virtual-hosted")};
+    const char* const secret = terminal.env(kExportSecretVariable);
+    if (const auto path = args.value("secret-key-file")) {
+        TRY_ASSIGN(request.secret_access_key, read_chosen_secret(*path, terminal));
+    } else if (secret != nullptr && !request.url.empty()) {
+        request.secret_access_key = base::without_blanks(secret);
+    }
+    if (const auto path = args.value("ca")) {
+        TRY_ASSIGN(request.ca, read_document(*path));
+    }
+    return request;
+}
+
+int run_audit_export(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::get_audit_export, {}, export_text);
+}
+
+int run_audit_export_set(const Args& args, Terminal& terminal) {
+    auto request = export_request(args, terminal);
+    if (!request) return report_error(terminal, request.error(), kExitUsage);
+    return ask_and_show(args, terminal, admin::set_audit_export, std::move(*request),
+                        new_export_text);
+}
+
+int run_audit_export_off(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::stop_audit_export, {}, export_text);
+}
+
+constexpr Flag kExportSetFlags[] = {
+    kAskedNode,
+    {"retain", "PERIOD", "lock each file so long, as 90d or 7y. Else the bucket's default counts",
+     ""},
+    {"mode", "MODE", "with -retain: COMPLIANCE, which is the default, or GOVERNANCE", ""},
+    {"url", "URL", "the S3 address of another store. Else the bucket is in this cluster", ""},
+    {"access-key", "ID", "with -url: the access key there", ""},
+    {"secret-key-file", "FILE",
+     "with -url: its secret; `-` asks for it. Else HAMSTER_EXPORT_SECRET_KEY", ""},
+    {"region", "NAME", "with -url: the region. Else the one that the store names, or us-east-1", ""},
+    {"ca", "FILE", "with -url: the CA of the store, if the system lacks it", ""},
+    {"virtual-hosted", "", "with -url: put the bucket into the host name, not into the path", ""},
+    kJson,
+};
+
+constexpr std::string_view kExportSetLesson =
+    "The bucket must have object lock. Hamster first writes a small test file there, and saves\n"
+    "nothing if that fails. That file is locked too: nobody can shorten COMPLIANCE retention.\n\n"
+    "  hamster audit export set audit-log -retain 1y -data-dir DIR\n"
+    "  hamster audit export set audit-log/hamster -url https://s3.example.com \\\n"
+    "      -access-key ID -secret-key-file FILE -data-dir DIR\n\n"
+    "Each call replaces all settings. Only the secret stays, if -url and -access-key are the same.\n"
+    "A new destination gets all records that the feed still has. The signing key never changes.\n";
+
+constexpr Verb kAuditExportVerbs[] = {
+    {"audit export", "", "Show where the audit log is exported to, and the public key",
+     kClientFlags, run_audit_export},
+    {"audit export set", "BUCKET[/PREFIX]", "Write the audit log to a locked bucket, in signed files",
+     kExportSetFlags, run_audit_export_set, kExportSetLesson},
+    {"audit export off", "", "Stop the export of the audit log", kClientFlags, run_audit_export_off,
+     "A last file says who stopped it. The files and the signing key stay. If you set the same\n"
+     "destination again, the export goes on where it was, as far as the feed still has the "
+     "records.\n"},
+};
+
+}  // namespace
+
+std::span<const Verb> audit_export_verbs() { return kAuditExportVerbs; }
+
+}  // namespace hamster::cli

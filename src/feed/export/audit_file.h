@@ -1,0 +1,89 @@
+// A file of the audit export: a head, records with their chains, and a signature of all that. Its
+// bytes and its name follow from its content alone, so to write it again changes nothing. Pure.
+// Format: docs/formats/audit-files.md.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "crypto/certificate.h"
+#include "proto/records.pb.h"
+
+namespace hamster::feed {
+
+// A file takes no further record beyond this size. The longest record has half a MiB.
+inline constexpr std::size_t kFullAuditFileBytes = 4U << 20U;
+inline constexpr std::size_t kMaxAuditFileBytes = 8U << 20U;
+inline constexpr std::size_t kMaxAuditHeadBytes = 2048;
+inline constexpr std::string_view kAuditFileEnding = ".jsonl";
+
+struct FileHead {
+    std::string cluster = {};  // its id in hex
+    std::string node = {};     // these two of the stream of a node; empty: the feed
+    std::string run = {};
+    std::uint64_t first = 0;  // the file has all records from here
+    std::uint64_t last = 0;   // to here
+    std::string chain_before = {};
+    // So many records from this sequence on had left the feed before they were exported; 0: none.
+    std::uint64_t gap_from = 0;
+    std::uint64_t gap_records = 0;
+    // A recovery undid the records from one sequence on, and went on with the other; 0: none.
+    std::uint64_t undone_from = 0;
+    std::uint64_t resumed_at = 0;
+    std::string public_key = {};
+
+    // The sequence of the record that has `chain_before`.
+    [[nodiscard]] std::uint64_t before() const {
+        return (resumed_at == first ? undone_from : first) - 1;
+    }
+};
+
+// The three kinds of lines, without their line feeds.
+std::string head_line(const FileHead& head);
+std::string record_line(const proto::FeedRecord& record, std::string_view chain);
+std::string signature_line(std::string_view signature);
+
+// Each takes only the one spelling that is written above, else kInvalid. kUnsupported: the file has
+// a later version.
+Result<FileHead> head_in_line(std::string_view line);
+struct ChainedRecord {
+    proto::FeedRecord record;
+    std::string chain;
+};
+Result<ChainedRecord> record_in_line(std::string_view line);
+Result<std::string> signature_in_line(std::string_view line);
+
+struct SignedFile {
+    std::string name = {};  // below the prefix of the export
+    std::string bytes = {};
+    std::uint64_t last = 0;
+    std::string chain = {};  // of that record
+};
+
+class FileBuilder {
+  public:
+    // It sets `first`, `last` and `public_key` itself.
+    explicit FileBuilder(FileHead head);
+
+    // Regular, and with the next sequence.
+    void add(const proto::FeedRecord& record);
+    [[nodiscard]] bool is_full() const { return lines_.size() >= kFullAuditFileBytes; }
+    [[nodiscard]] std::uint64_t last() const { return head_.last; }
+    [[nodiscard]] const std::string& chain() const { return chain_; }
+    // With one record at least.
+    [[nodiscard]] SignedFile sign(const crypto::SigningKey& key) const;
+
+  private:
+    FileHead head_;
+    std::string chain_;
+    std::string lines_;
+    std::uint64_t first_ms_ = 0;
+};
+
+// Whether an object's key ends like the name of such a file.
+bool is_audit_file_name(std::string_view key);
+
+}  // namespace hamster::feed

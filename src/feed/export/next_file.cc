@@ -1,0 +1,107 @@
+#include "feed/export/next_file.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "meta/schema/feed.h"
+#include "meta/view/feed.h"
+
+namespace hamster::feed {
+
+namespace {
+
+// As it will be read from a file.
+bool follows_chain(std::string_view before, const meta::FeedEntry& entry) {
+    return meta::chain_of(before, entry.record.SerializeAsString()) == entry.row.chain();
+}
+
+// nullopt: the walk has ended, or its row cannot be read.
+Result<std::optional<meta::FeedEntry>> next_if_readable(meta::FeedWalk& walk) {
+    auto entry = walk.next();
+    if (!entry && entry.error().code == Code::kContradiction) return std::nullopt;
+    return entry;
+}
+
+// The first record that can be proven from the chain before it, which `before` then is. Others are
+// damaged in every replica. They become a gap: else they would stop the export for good.
+Result<std::optional<meta::FeedEntry>> first_provable(meta::FeedWalk& walk, std::string* before) {
+    while (true) {
+        auto read = walk.next();
+        if (!read && read.error().code == Code::kContradiction) continue;
+        TRY_ASSIGN(std::optional<meta::FeedEntry> entry, std::move(read));
+        if (!entry || follows_chain(*before, *entry)) return entry;
+        *before = entry->row.chain();
+    }
+}
+
+// For a file that begins with `first`, where `from` was next.
+void declare_leaps(const proto::Recoveries& recoveries, std::uint64_t from, std::uint64_t first,
+                   FileHead* head) {
+    head->gap_records = meta::records_between(recoveries, from, first);
+    if (head->gap_records > 0) head->gap_from = from;
+    for (const proto::Recovery& recovery : recoveries.all()) {
+        if (recovery.feed_next() < from || recovery.feed_next() > first) continue;
+        head->undone_from = recovery.feed_end();
+        head->resumed_at = recovery.feed_next();
+    }
+}
+
+}  // namespace
+
+Result<std::optional<SignedFile>> next_feed_file(const meta::View& view,
+                                                 const base::ClusterId& cluster,
+                                                 std::uint64_t done_to,
+                                                 const crypto::SigningKey& key) {
+    TRY_ASSIGN(const auto ends, meta::feed_head(view));
+    if (!ends) return std::nullopt;
+    const std::uint64_t from = done_to + 1;
+    FileHead head{.cluster = cluster.hex()};
+    const auto mark = meta::mark_before(view, *ends, from);
+    if (!mark && mark.error().code != Code::kContradiction) return std::unexpected(mark.error());
+    if (mark) head.chain_before = mark->chain;
+
+    meta::FeedWalk walk(view, std::max(from, ends->first()));
+    TRY_ASSIGN(const auto first, first_provable(walk, &head.chain_before));
+    if (!first) return std::nullopt;
+    TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
+    declare_leaps(recoveries, from, first->record.sequence(), &head);
+
+    FileBuilder file(std::move(head));
+    file.add(first->record);
+    while (!file.is_full()) {
+        TRY_ASSIGN(const auto entry, next_if_readable(walk));
+        if (!entry || entry->record.sequence() != file.last() + 1) break;
+        if (!follows_chain(file.chain(), *entry)) break;
+        file.add(entry->record);
+    }
+    return file.sign(key);
+}
+
+StreamRun::StreamRun(const base::ClusterId& cluster, std::string node, std::string run)
+    : head_{.cluster = cluster.hex(),
+            .node = std::move(node),
+            .run = std::move(run),
+            .chain_before = std::string(meta::kChainBytes, '\0')} {}
+
+void StreamRun::add(std::vector<proto::FeedRecord> records) {
+    for (proto::FeedRecord& record : records) {
+        record.set_sequence(++numbered_);
+        records_.push_back(std::move(record));
+    }
+}
+
+SignedFile StreamRun::next_file(const crypto::SigningKey& key) const {
+    FileBuilder file(head_);
+    for (const proto::FeedRecord& record : records_) {
+        if (file.is_full()) break;
+        file.add(record);
+    }
+    return file.sign(key);
+}
+
+void StreamRun::note_written(const SignedFile& file) {
+    while (!records_.empty() && records_.front().sequence() <= file.last) records_.pop_front();
+    head_.chain_before = file.chain;
+}
+
+}  // namespace hamster::feed

@@ -1,0 +1,112 @@
+#include "feed/export/stream_export.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/encoding.h"
+#include "base/log.h"
+#include "meta/schema/feed.h"
+#include "meta/view/feed_targets.h"
+
+namespace hamster::feed {
+
+using runtime::Task;
+
+StreamExport::StreamExport(const Context* context, Destinations* destinations)
+    : context_(context),
+      destinations_(destinations),
+      rounds_(&context->control->clock, context->metrics, "node",
+              context->options.node_stream_every_ms, context->options.export_every_ms) {}
+
+bool StreamExport::has_records() const {
+    return run_ && (run_->records.waiting() > 0 || context_->node_stream->held_bytes() > 0);
+}
+
+// Names sort by time, and differ also if the clock stands still.
+std::string StreamExport::new_run_name() const {
+    constexpr std::size_t kRandomDigits = 16;
+    return base::amz_date(context_->metadata->stamp_now()) + "-" +
+           context_->control->random.id<base::RequestId>().hex().substr(0, kRandomDigits);
+}
+
+Task<Result<void>> StreamExport::follow_target() {
+    CO_TRY_ASSIGN(const auto found,
+                  meta::feed_target(context_->metadata->here(), meta::kAuditExport));
+    const proto::FeedTarget target = found.value_or(proto::FeedTarget());
+    const bool is_on = found && !target.audit_export().is_off();
+    if (run_ && (!is_on || !is_same_place(target, run_->destination->target()))) {
+        // What happened just before belongs where it was to go.
+        const auto written = co_await write_all();
+        if (!written)
+            LOG_WARN("feed", "this node's last records are lost: {}", written.error().context);
+        run_.reset();
+    }
+    if (!is_on) {
+        (void)context_->node_stream->take();  // they have no place to go
+        rounds_.forget();
+        co_return Result<void>();
+    }
+    // Each change of the target seals its secrets anew.
+    if (run_ && run_->destination->target().sealed_secrets() == target.sealed_secrets()) {
+        co_return Result<void>();
+    }
+    CO_TRY_ASSIGN(auto destination, destinations_->open(target));
+    if (!run_) {
+        run_ = std::make_unique<Run>(
+            Run{nullptr, StreamRun(context_->cluster, context_->node_name, new_run_name())});
+    }
+    run_->destination = std::move(destination);
+    rounds_.forget();
+    co_return Result<void>();
+}
+
+Task<Result<void>> StreamExport::write_batch(runtime::Micros patience) {
+    Run* const run = run_.get();
+    if (run->records.waiting() == 0) run->records.add(context_->node_stream->take());
+    while (run->records.waiting() > 0) {
+        auto make = [run] { return run->records.next_file(run->destination->key()); };
+        SignedFile file = co_await runtime::run_blocking(&context_->control->pool, make,
+                                                         runtime::WorkKind::kComputes);
+        const runtime::Time deadline = context_->control->clock.now() + patience;
+        const auto written =
+            co_await run->destination->write(file.name, std::move(file.bytes), deadline);
+        CO_TRY(written);
+        run->records.note_written(file);
+        rounds_.count_file();
+    }
+    co_return Result<void>();
+}
+
+Task<Result<void>> StreamExport::write_all() {
+    const bool has_older_batch = run_->records.waiting() > 0;
+    auto written = co_await write_batch(kLastFilePatience);
+    if (written && has_older_batch) written = co_await write_batch(kLastFilePatience);
+    co_return written;
+}
+
+Task<void> StreamExport::flush() {
+    co_await turn_.acquire(1);
+    if (has_records()) {
+        const auto written = co_await write_all();
+        if (!written)
+            LOG_WARN("feed", "this node's last records are lost: {}", written.error().context);
+    }
+    turn_.release(1);
+}
+
+Task<void> StreamExport::loop() {
+    const Options& options = context_->options;
+    for (bool go_on = true; go_on;) {
+        co_await turn_.acquire(1);
+        auto outcome = co_await follow_target();
+        const bool presses = context_->node_stream->held_bytes() >= kFullAuditFileBytes;
+        if ((!outcome || has_records()) && rounds_.is_due(presses)) {
+            if (outcome) outcome = co_await write_batch(kFilePatience);
+            rounds_.end(outcome);
+        }
+        turn_.release(1);
+        go_on = co_await context_->pause(std::min(options.look_every_ms, options.export_every_ms));
+    }
+}
+
+}  // namespace hamster::feed

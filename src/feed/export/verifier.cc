@@ -1,0 +1,178 @@
+#include "feed/export/verifier.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace hamster::feed {
+
+namespace {
+
+// The sequences that were seen. They are added in the order of their beginnings.
+class SeenRanges {
+  public:
+    void add(std::uint64_t first, std::uint64_t last) {
+        if (ranges_.empty() || first > ranges_.back().last + 1) ranges_.push_back({first, last});
+        ranges_.back().last = std::max(ranges_.back().last, last);
+    }
+    // The highest one up to `most`; 0: none.
+    [[nodiscard]] std::uint64_t highest(std::uint64_t most) const {
+        const auto behind = std::ranges::upper_bound(ranges_, most, {}, &Range::first);
+        return behind == ranges_.begin() ? 0 : std::min(std::prev(behind)->last, most);
+    }
+    [[nodiscard]] std::uint64_t count() const {
+        std::uint64_t count = 0;
+        for (const Range& range : ranges_) count += range.last - range.first + 1;
+        return count;
+    }
+
+  private:
+    struct Range {
+        std::uint64_t first;
+        std::uint64_t last;
+    };
+    std::vector<Range> ranges_;
+};
+
+std::string range_of_records(std::uint64_t first, std::uint64_t last) {
+    return first == last ? fmt::format("record {}", first)
+                         : fmt::format("records {} to {}", first, last);
+}
+
+// What lies between the files that were seen and one that begins behind them.
+std::vector<Finding> findings_before(const FileHead& head, const SeenRanges& seen) {
+    using enum Finding::Kind;
+    std::vector<Finding> found;
+    const std::uint64_t reached = seen.highest(head.before());
+    const std::uint64_t owed = std::min(head.gap_from - 1, head.before());  // no gap: it wraps
+    if (reached != 0 && reached < owed) {
+        found.push_back({kMissing,
+                         fmt::format("before it, a file is missing: no sound file has {}",
+                                     range_of_records(reached + 1, owed)),
+                         reached + 1});
+    }
+    if (head.gap_from != 0 && reached < head.before()) {
+        const std::uint64_t from = std::max(head.gap_from, reached + 1);
+        found.push_back({kGap,
+                         fmt::format("it declares a gap: {} had left the feed before the export "
+                                     "could write them",
+                                     range_of_records(from, head.before())),
+                         from});
+    }
+    if (head.resumed_at != 0) {
+        const std::uint64_t undone_to = seen.highest(head.resumed_at - 1);
+        const std::string undone = undone_to < head.undone_from
+                                       ? "No undone record is in these files"
+                                       : fmt::format("That undid {}, and any behind them",
+                                                     range_of_records(head.undone_from, undone_to));
+        found.push_back({kRecovery,
+                         fmt::format("the history forks: a recovery went back to before record {}, "
+                                     "and went on with record {}. {}",
+                                     head.undone_from, head.resumed_at, undone),
+                         head.undone_from});
+    }
+    return found;
+}
+
+}  // namespace
+
+bool Verdict::has_faults() const { return !std::ranges::all_of(findings, &Finding::is_declared); }
+
+bool Verdict::has_gaps() const {
+    return std::ranges::count(findings, Finding::Kind::kGap, &Finding::kind) > 0;
+}
+
+Verifier::Stream& Verifier::stream_of(const FileHead& head) {
+    Stream& stream = streams_[{head.cluster, head.node, head.run}];
+    stream.claims.try_emplace(head.before());
+    stream.claims.try_emplace(head.last);
+    return stream;
+}
+
+void Verifier::announce(std::string_view beginning) {
+    const auto head = head_in_line(beginning.substr(0, beginning.find('\n')));
+    if (head) stream_of(*head);
+}
+
+void Verifier::add_unreadable(std::string name, std::string why) {
+    ++verdict_.files;
+    verdict_.findings.push_back(
+        {.kind = Finding::Kind::kUnreadable, .text = std::move(why), .file = std::move(name)});
+}
+
+void Verifier::check(std::string name, std::string_view bytes) {
+    ++verdict_.files;
+    auto file = check_file(bytes, keys_);
+    if (!file) {
+        file.error().file = std::move(name);
+        verdict_.findings.push_back(std::move(file).error());
+        return;
+    }
+    verdict_.keys.insert(file->head.public_key);
+    Stream& stream = stream_of(file->head);
+    stream.files.push_back({std::move(name), file->head, file->first_ms, file->last_ms});
+    compare(stream, *file);
+}
+
+// `file` is the last one of `stream`.
+void Verifier::compare(Stream& stream, const SoundFile& file) {
+    bool has_conflict = false;
+    const auto claim = [&](std::uint64_t sequence, Claim& known, const std::string& chain) {
+        if (known.chain.empty()) known = {chain, stream.files.size() - 1};
+        if (known.chain == chain || std::exchange(has_conflict, true)) return;
+        verdict_.findings.push_back(
+            {.kind = Finding::Kind::kConflict,
+             .text = fmt::format("it is signed, but has another history up to record {} than {}",
+                                 sequence, stream.files[known.file].name),
+             .sequence = sequence,
+             .file = stream.files.back().name});
+    };
+    const FileHead& head = file.head;
+    claim(head.before(), stream.claims[head.before()], head.chain_before);
+    const auto end = stream.claims.upper_bound(head.last);
+    for (auto at = stream.claims.lower_bound(head.first); at != end; ++at) {
+        claim(at->first, at->second, file.chains[at->first - head.first]);
+    }
+}
+
+void Verifier::link(Stream& stream) {
+    // Of files that begin together, the one that declares the most comes first.
+    std::ranges::sort(stream.files, {}, [](const File& file) {
+        return std::tuple(file.head.first, file.head.gap_from - 1, file.head.resumed_at == 0,
+                          std::string_view(file.name));
+    });
+    const File& oldest = stream.files.front();
+    SeenStream all{.cluster = oldest.head.cluster,
+                   .node = oldest.head.node,
+                   .run = oldest.head.run,
+                   .files = stream.files.size(),
+                   .first = oldest.head.first,
+                   .first_ms = oldest.first_ms,
+                   .has_beginning = oldest.head.before() == 0};
+    SeenRanges seen;
+    for (const File& file : stream.files) {
+        if (file.head.first > all.last) {
+            for (Finding& finding : findings_before(file.head, seen)) {
+                finding.file = file.name;
+                verdict_.findings.push_back(std::move(finding));
+            }
+        }
+        seen.add(file.head.first, file.head.last);
+        if (file.head.last <= all.last) continue;
+        all.last = file.head.last;
+        all.last_ms = file.last_ms;
+    }
+    all.records = seen.count();
+    all.chain = stream.claims[all.last].chain;
+    verdict_.streams.push_back(std::move(all));
+}
+
+Verdict Verifier::finish() && {
+    for (auto& [id, stream] : streams_) {
+        if (!stream.files.empty()) link(stream);
+    }
+    return std::move(verdict_);
+}
+
+}  // namespace hamster::feed

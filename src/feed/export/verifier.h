@@ -1,0 +1,82 @@
+// Checks files of the audit export together: that each is sound, that those of one stream agree
+// where they meet or overlap, and that none is missing between others. Only what a sound file says
+// is believed. Names and the order of the files mean nothing. It keeps about a KiB for each file,
+// and no record. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include "feed/export/file_check.h"
+
+namespace hamster::feed {
+
+// What sound files hold of the feed, or of one run of a node.
+struct SeenStream {
+    std::string cluster = {};
+    std::string node = {};  // as in FileHead
+    std::string run = {};
+    std::uint64_t files = 0;
+    std::uint64_t records = 0;  // each counts once
+    std::uint64_t first = 0;
+    std::uint64_t first_ms = 0;
+    bool has_beginning = false;  // no record came before `first`
+    std::uint64_t last = 0;
+    std::uint64_t last_ms = 0;
+    std::string chain = {};  // of `last`
+};
+
+struct Verdict {
+    std::uint64_t files = 0;
+    std::vector<Finding> findings = {};
+    std::vector<SeenStream> streams = {};
+    std::set<std::string> keys = {};  // that have signed the sound files
+
+    // A file is wrong or missing.
+    [[nodiscard]] bool has_faults() const;
+    [[nodiscard]] bool has_gaps() const;
+};
+
+class Verifier {
+  public:
+    // As for check_file().
+    explicit Verifier(std::vector<std::string> keys) : keys_(std::move(keys)) {}
+
+    // First for all files, with their first kMaxAuditHeadBytes.
+    void announce(std::string_view beginning);
+    // Then for each one.
+    void check(std::string name, std::string_view bytes);
+    void add_unreadable(std::string name, std::string why);
+    [[nodiscard]] Verdict finish() &&;
+
+  private:
+    struct File {
+        std::string name;
+        FileHead head;
+        std::uint64_t first_ms = 0;
+        std::uint64_t last_ms = 0;
+    };
+    struct Claim {
+        std::string chain;     // empty: no sound file has told it yet
+        std::size_t file = 0;  // the first that did
+    };
+    struct Stream {
+        // At the two ends of each file. A chain covers all before it, so these are enough.
+        std::map<std::uint64_t, Claim> claims;
+        std::vector<File> files;
+    };
+    Stream& stream_of(const FileHead& head);
+    void compare(Stream& stream, const SoundFile& file);
+    void link(Stream& stream);
+
+    std::vector<std::string> keys_;
+    std::map<std::tuple<std::string, std::string, std::string>, Stream> streams_;
+    Verdict verdict_;
+};
+
+}  // namespace hamster::feed

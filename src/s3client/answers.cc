@@ -1,0 +1,113 @@
+#include "s3client/answers.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <pugixml.hpp>
+#include <utility>
+
+#include "base/encoding.h"
+#include "meta/schema/object_lock.h"
+#include "s3/ops/lock_headers.h"
+
+namespace hamster::s3client {
+
+namespace {
+
+constexpr std::size_t kMaxQuotedBytes = 300;
+constexpr std::size_t kMaxRegionBytes = 64;
+
+std::string one_line(std::string_view text) {
+    std::string line = base::as_valid_utf8(text.substr(0, kMaxQuotedBytes));
+    std::ranges::replace_if(line, [](char c) { return c >= 0 && c < ' '; }, ' ');
+    return line;
+}
+
+// Empty unless the body is a document with this root.
+pugi::xml_node root_in(std::string_view body, const char* name, pugi::xml_document* document) {
+    constexpr unsigned kKeepBlankKeys = pugi::parse_default | pugi::parse_ws_pcdata_single;
+    if (!document->load_buffer(body.data(), body.size(), kKeepBlankKeys, pugi::encoding_utf8)) {
+        return {};
+    }
+    return document->child(name);
+}
+
+std::unexpected<Failure> not_s3(std::string_view wanted) {
+    return std::unexpected(Failure{
+        .message = fmt::format("the answer is no {}: is this the address of an S3 API?", wanted)});
+}
+
+std::uint32_t period_in(const pugi::xml_node& rule, const char* unit) {
+    const std::uint64_t count = base::parse_u64(rule.child_value(unit)).value_or(0);
+    return static_cast<std::uint32_t>(std::min<std::uint64_t>(count, UINT32_MAX));
+}
+
+}  // namespace
+
+std::string Failure::text() const {
+    if (status == 0) return message;
+    return fmt::format("the store answers {}{}{}{}{}", status, code.empty() ? "" : " ", code,
+                       message.empty() ? "" : ": ", message);
+}
+
+bool is_region(std::string_view text) {
+    constexpr std::string_view kAllowed =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
+    return !text.empty() && text.size() <= kMaxRegionBytes &&
+           text.find_first_not_of(kAllowed) == std::string_view::npos;
+}
+
+Failure failure_in(const http::Head& head, std::string_view body) {
+    pugi::xml_document document;
+    const pugi::xml_node error = root_in(body, "Error", &document);
+    Failure failure{.status = head.status,
+                    .code = one_line(error.child_value("Code")),
+                    .message = one_line(error.child_value("Message"))};
+    const std::string_view region =
+        head.find("x-amz-bucket-region").value_or(error.child_value("Region"));
+    if (is_region(region)) failure.region = region;
+    if (head.status / 100 == 3) {
+        const std::string_view there = head.find("Location").value_or(error.child_value("Endpoint"));
+        failure.message = fmt::format("it redirects to {}, and no redirect is followed",
+                                      there.empty() ? "another address" : one_line(there));
+    }
+    return failure;
+}
+
+Outcome<ObjectPage> page_in(std::string_view body) {
+    pugi::xml_document document;
+    const pugi::xml_node root = root_in(body, "ListBucketResult", &document);
+    if (!root) return not_s3("list of objects");
+    const bool is_encoded = std::string_view(root.child_value("EncodingType")) == "url";
+    ObjectPage page;
+    for (const pugi::xml_node& one : root.children("Contents")) {
+        const std::string written = one.child_value("Key");
+        const auto key = is_encoded ? base::uri_decode(written, true) : std::optional(written);
+        const auto size = base::parse_u64(one.child_value("Size"));
+        if (!key || key->empty() || !size) return not_s3("list of objects");
+        std::string etag = one.child_value("ETag");
+        std::erase(etag, '"');
+        page.objects.push_back({*key, *size, std::move(etag)});
+    }
+    if (std::string_view(root.child_value("IsTruncated")) != "true") return page;
+    page.next = root.child_value("NextContinuationToken");
+    if (page.next.empty()) return not_s3("list that can be continued");
+    return page;
+}
+
+Outcome<std::optional<proto::ObjectLock>> lock_in(std::string_view body) {
+    pugi::xml_document document;
+    const pugi::xml_node root = root_in(body, "ObjectLockConfiguration", &document);
+    if (!root) return not_s3("configuration of object lock");
+    if (std::string_view(root.child_value("ObjectLockEnabled")) != "Enabled") return std::nullopt;
+    const pugi::xml_node rule = root.child("Rule").child("DefaultRetention");
+    proto::ObjectLock lock;
+    lock.set_mode(
+        s3::ops::parse_retention_mode(rule.child_value("Mode")).value_or(proto::RETENTION_NONE));
+    lock.set_days(period_in(rule, "Days"));
+    lock.set_years(period_in(rule, "Years"));
+    // A default that cannot be understood is not relied on.
+    return meta::is_valid(lock) ? lock : proto::ObjectLock();
+}
+
+}  // namespace hamster::s3client

@@ -1,0 +1,50 @@
+// Reads what another S3 store answers. Stores add elements of their own, so unknown ones are passed
+// over. But a page that is not the expected document is never taken for an empty answer. Pure.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "http/answer_parser.h"
+#include "proto/records.pb.h"
+
+namespace hamster::s3client {
+
+// Its texts are short, UTF-8, and on one line.
+struct Failure {
+    unsigned status = 0;       // 0: no answer came, or none that can be used
+    std::string code = {};     // S3's, as NoSuchBucket; may be empty
+    std::string message = {};  // the store's words, or ours
+    std::string region = {};   // where the store says that the bucket is; may be empty
+
+    [[nodiscard]] std::string text() const;
+};
+template <class T = void>
+using Outcome = std::expected<T, Failure>;
+
+struct ListedObject {
+    std::string key = {};
+    std::uint64_t size = 0;
+    std::string etag = {};  // without quotes
+    bool operator==(const ListedObject&) const = default;
+};
+struct ObjectPage {
+    std::vector<ListedObject> objects = {};
+    std::string next = {};  // the token of the next page; empty: this is the last one
+};
+
+// Letters, digits, '-' and '_': it goes into a header.
+bool is_region(std::string_view text);
+
+// Of an answer that is no success.
+Failure failure_in(const http::Head& head, std::string_view body);
+// Of ListObjectsV2.
+Outcome<ObjectPage> page_in(std::string_view body);
+// Of GetObjectLockConfiguration. nullopt: the bucket has no object lock.
+Outcome<std::optional<proto::ObjectLock>> lock_in(std::string_view body);
+
+}  // namespace hamster::s3client

@@ -1,0 +1,57 @@
+#include "s3client/answers.h"
+
+#include <gtest/gtest.h>
+
+namespace hamster::s3client {
+namespace {
+
+TEST(StoreAnswers, AnErrorKeepsItsCodeAndNamesTheRegion) {
+    http::Head head;
+    head.status = 400;
+    const Failure failure = failure_in(
+        head,
+        "<?xml version=\"1.0\"?>\n<Error><Code>AuthorizationHeaderMalformed</Code>"
+        "<Message>a &lt;b&gt;\nc</Message><Region>eu-west-1</Region><More>x</More></Error>");
+    EXPECT_EQ(failure.text(), "the store answers 400 AuthorizationHeaderMalformed: a <b> c");
+    EXPECT_EQ(failure.region, "eu-west-1");
+    EXPECT_EQ(failure_in(head, "<Error><Region>a b</Region></Error>").region, "");
+    EXPECT_EQ(failure_in(head, "<html>Bad").text(), "the store answers 400");
+}
+
+TEST(StoreAnswers, AnotherDocumentIsNoEmptyAnswer) {
+    for (const char* body : {"", "<html></html>", "<ListBucketResult>", "{}"}) {
+        EXPECT_FALSE(page_in(body)) << body;
+        EXPECT_FALSE(lock_in(body)) << body;
+    }
+    // A store that does not know the sub-resource may list the bucket.
+    EXPECT_FALSE(lock_in("<ListBucketResult/>"));
+    EXPECT_FALSE(page_in("<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>"));
+}
+
+TEST(StoreAnswers, KeysAreDecodedOnlyIfTheStoreHasEncodedThem) {
+    const std::string object =
+        "<Contents><Key>a+b%2B</Key><Size>3</Size><ETag>&quot;e&quot;</ETag></Contents>";
+    const auto key_with = [&](const std::string& more) {
+        return page_in("<ListBucketResult>" + more + object + "</ListBucketResult>").value().objects;
+    };
+    EXPECT_EQ(key_with(""), (std::vector<ListedObject>{{"a+b%2B", 3, "e"}}));
+    EXPECT_EQ(key_with("<EncodingType>url</EncodingType>").at(0).key, "a b+");
+}
+
+TEST(StoreAnswers, ADefaultRetentionCountsOnlyIfItIsWhole) {
+    const auto lock_with = [](const std::string& rule) {
+        const auto lock = lock_in(
+            "<ObjectLockConfiguration xmlns=\"x\"><ObjectLockEnabled>Enabled</ObjectLockEnabled>"
+            "<Rule><DefaultRetention>" +
+            rule + "</DefaultRetention></Rule></ObjectLockConfiguration>");
+        EXPECT_TRUE(lock.value().has_value());
+        return lock.value().value_or(proto::ObjectLock());
+    };
+    EXPECT_EQ(lock_with("<Mode>COMPLIANCE</Mode><Years>7</Years>").years(), 7U);
+    EXPECT_EQ(lock_with("<Mode>COMPLIANCE</Mode><Days>0</Days>").mode(), proto::RETENTION_NONE);
+    EXPECT_EQ(lock_with("<Mode>SOFT</Mode><Days>1</Days>").mode(), proto::RETENTION_NONE);
+    EXPECT_FALSE(lock_in("<ObjectLockConfiguration/>").value().has_value());
+}
+
+}  // namespace
+}  // namespace hamster::s3client

@@ -1,0 +1,116 @@
+// The client against a scripted store on the simulated network. A real one answers it in
+// tests/e2e/test_audit_export.py.
+#include "s3client/client.h"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <array>
+
+#include "runtime/sim/simulator.h"
+
+namespace hamster::s3client {
+namespace {
+
+using runtime::Task;
+using testing::HasSubstr;
+using testing::StartsWith;
+
+class StoreClient : public testing::Test {
+  protected:
+    void SetUp() override {
+        runtime::World& world = sim.machine("store").boot();
+        listener = world.network.listen("10.0.0.1:80", nullptr).value();
+        runtime::asio::co_spawn(world.executor, serve(), [](const std::exception_ptr&) {});
+    }
+    void TearDown() override {
+        client.reset();
+        sim.machine("store").crash([this] { listener.reset(); });
+    }
+
+    void will_answer(unsigned status, const std::string& body, const std::string& fields = "") {
+        says = fmt::format("HTTP/1.1 {} X\r\n{}Connection: close\r\nContent-Length: {}\r\n\r\n{}",
+                           status, fields, body.size(), body);
+    }
+    Task<void> serve() {
+        while (true) {
+            auto stream = co_await listener->accept();
+            if (!stream) co_return;
+            std::string text;
+            while (!text.ends_with(request_ends_with)) {
+                std::array<std::byte, 4096> piece{};
+                const auto got = co_await (*stream)->read_some(piece);
+                if (!got || *got == 0) co_return;
+                text += base::as_text(base::Bytes(piece).first(*got));
+            }
+            heard.push_back(text);
+            std::vector<base::Bytes> pieces{base::as_bytes(says)};
+            (void)co_await (*stream)->write(std::move(pieces));
+        }
+    }
+    template <class T>
+    static Task<void> keep(Task<T> task, T* out) {
+        *out = co_await std::move(task);
+    }
+    template <class T>
+    T wait(Task<T> task) {
+        T out;
+        sim.run(keep(std::move(task), &out));
+        return out;
+    }
+
+    runtime::sim::Simulator sim{1};
+    std::unique_ptr<runtime::Listener> listener;
+    std::string says;
+    std::string request_ends_with = "\r\n\r\n";
+    std::vector<std::string> heard;
+    const runtime::Time never = runtime::Time::never();
+    std::unique_ptr<Client> client = std::make_unique<Client>(
+        &sim.harness(),
+        Store{.origin = {false, "10.0.0.1", 80}, .identity = {"ID", "the secret", "eu-west-1"}},
+        http::ClientOptions{});
+};
+
+TEST_F(StoreClient, APutSignsItsDigestsAndItsLock) {
+    request_ends_with = "hello";
+    will_answer(200, "");
+    proto::Retention retention;
+    retention.set_mode(proto::RETENTION_COMPLIANCE);
+    retention.set_until_ms(86'400'000);
+    EXPECT_TRUE(wait(client->put({"b", "a b/ü", "hello", "text/plain", retention, true}, never)));
+    ASSERT_EQ(heard.size(), 1U);
+    EXPECT_THAT(heard[0], StartsWith("PUT /b/a%20b/%C3%BC HTTP/1.1\r\n"));
+    EXPECT_THAT(heard[0], HasSubstr("content-md5: XUFAKrxLKna5cZ2REBfFkg==\r\n"));
+    EXPECT_THAT(heard[0], HasSubstr("retain-until-date: 1970-01-02T00:00:00.000Z\r\n"));
+    EXPECT_THAT(heard[0],
+                HasSubstr("/eu-west-1/s3/aws4_request, SignedHeaders=content-md5;content-type;host;"
+                          "if-none-match;x-amz-content-sha256;x-amz-date;x-amz-object-lock-mode;"));
+    EXPECT_THAT(heard[0], testing::Not(HasSubstr("the secret")));
+}
+
+TEST_F(StoreClient, GetsAndListsAndKnowsABucketWithoutLock) {
+    will_answer(200, "bytes");
+    EXPECT_EQ(wait(client->get("b", "k", 5, never)).value(), "bytes");
+    EXPECT_FALSE(wait(client->get("b", "k", 4, never)));
+    will_answer(200,
+                "<ListBucketResult><IsTruncated>true</IsTruncated><NextContinuationToken>2"
+                "</NextContinuationToken></ListBucketResult>");
+    EXPECT_EQ(wait(client->list("b", "p/", "1=", never)).value().next, "2");
+    EXPECT_THAT(heard.back(), StartsWith("GET /b?list-type=2&encoding-type=url&prefix=p%2F&"
+                                         "continuation-token=1%3D "));
+    will_answer(404, "<Error><Code>ObjectLockConfigurationNotFoundError</Code></Error>");
+    EXPECT_FALSE(wait(client->lock_of("b", never)).value().has_value());
+    will_answer(404, "<Error><Code>NoSuchBucket</Code></Error>");
+    EXPECT_EQ(wait(client->lock_of("b", never)).error().code, "NoSuchBucket");
+}
+
+TEST_F(StoreClient, FollowsNoRedirect) {
+    will_answer(307, "", "Location: http://10.0.0.1/other\r\n");
+    EXPECT_THAT(wait(client->get("b", "k", 5, never)).error().text(),
+                HasSubstr("307: it redirects to http://10.0.0.1/other"));
+    EXPECT_EQ(heard.size(), 1U);
+}
+
+}  // namespace
+}  // namespace hamster::s3client
