@@ -176,6 +176,8 @@ constexpr auto kActions = std::to_array<Action>({
     {"s3:ListBucket", kBucket, kListing},
     {"s3:ListBucketMultipartUploads", kBucket},
     {"s3:ListBucketVersions", kBucket, kListing},
+    {"s3:ListenBucketNotification", kBucket},  // these two are MinIO's
+    {"s3:ListenNotification", kNothing},
     {"s3:ListMultipartUploadParts", kObject},
     {"s3:ListTagsForResource", kBucket},
     {"s3:ObjectOwnerOverrideToBucketOwner", kObject},

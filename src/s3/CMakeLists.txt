@@ -5,18 +5,20 @@ hamster_room(s3
         auth/built_in_policies.cc auth/explain_access.cc auth/fact_sources.cc auth/payload.cc
         auth/permission.cc auth/policy_cache.cc auth/post_policy.cc auth/principals.cc auth/request_facts.cc
         auth/rights.cc auth/signature_checks.cc auth/sigv2.cc auth/sigv4.cc auth/stored_acls.cc
+        events/event_json.cc events/event_names.cc events/key_filter.cc events/listening.cc events/rules.cc
         front/access_log.cc front/address.cc front/admission.cc front/node_limits.cc front/amz_headers.cc
         front/body_verifier.cc front/bucket_name.cc front/bucket_traffic.cc front/change_log.cc front/cors.cc
         front/cross_origin.cc front/digest_lane.cc front/forwarded.cc front/operations.cc
         front/query.cc
         front/query_headers.cc front/request.cc front/request_metrics.cc front/route.cc front/server.cc
-        front/places.cc front/session.cc front/session_visit.cc
+        front/places.cc front/session.cc front/session_endless.cc front/session_visit.cc
         minio/advice.cc minio/routes.cc
         ops/access.cc ops/acl.cc ops/answer.cc ops/arguments.cc ops/checksums.cc ops/conditions.cc
         ops/copy_source.cc ops/encryption.cc ops/expiry_headers.cc ops/lock_headers.cc ops/object_headers.cc
         ops/owner.cc ops/put_acl.cc ops/quotas.cc ops/range.cc ops/stored.cc ops/tags.cc ops/version_ids.cc
         ops/sharing_errors.cc
         ops/bucket/bucket_cors.cc ops/bucket/bucket_encryption.cc ops/bucket/bucket_lifecycle.cc
+        ops/bucket/bucket_notification.cc
         ops/bucket/bucket_object_lock.cc ops/bucket/bucket_ownership.cc ops/bucket/bucket_policy.cc
         ops/bucket/bucket_setting.cc ops/bucket/bucket_tagging.cc ops/bucket/bucket_versioning.cc
         ops/bucket/create_bucket.cc ops/bucket/delete_bucket.cc ops/bucket/get_bucket_acl.cc
@@ -41,6 +43,7 @@ hamster_test(s3
     SOURCES
         audit/caller_test.cc
         auth/fact_sources_test.cc auth/sigv2_test.cc auth/sigv4_test.cc
+        events/event_json_test.cc events/listening_test.cc events/rules_test.cc
         front/access_log_test.cc front/admission_test.cc front/bucket_traffic_test.cc
         front/digest_lane_test.cc front/forwarded_test.cc front/operations_test.cc front/route_test.cc
         front/places_test.cc front/spread_test.cc front/session_flow_test.cc front/session_test.cc

@@ -4,10 +4,14 @@ import base64
 import json
 import os
 import pathlib
+import subprocess
 
 import pytest
+from accounts import verb
 from hamster_process import ACCESS_KEY, ROOT, SECRET_KEY
 from trees import same
+from waiting import wait_for
+from webhook_receiver import Receiver
 
 MC = pathlib.Path(ROOT, "build", "mc", "bin", "mc")
 pytestmark = pytest.mark.skipif(
@@ -97,3 +101,58 @@ def test_versions_and_retention(mc, new_bucket, tmp_path):
     mc("rm", "--bypass", "--version-id", newer, key)
     assert mc("cat", key) == "first"
     mc("rb", "--force", top)
+
+
+def test_event(mc, hamster, new_bucket):
+    top, arn = f"h/{new_bucket}", f"arn:minio:sqs::{new_bucket}:webhook"
+    mc("mb", top)
+    assert "there is no webhook" in mc("event", "add", top, arn, ok=False)[1]
+    with Receiver() as receiver:
+        verb(hamster, "webhook", "add", new_bucket, receiver.url, "-dialect", "minio")
+        assert "Reads make no events" in mc("event", "add", top, arn, "--event", "get", ok=False)[1]
+        mc("event", "add", top, arn, "--prefix", "in/")
+        other = [top, arn.replace("minio", "hamster"), "--prefix", "out/", "--suffix", "*.txt"]
+        mc("event", "add", *other, "--event", "put,delete,get,ilm")
+        first, second = rows(mc("--json", "event", "ls", top))
+        assert (first["arn"], first["prefix"], second["suffix"]) == (arn, "in/", "*.txt")
+        for key in ("none", "in/a b", "out/c.txt"):
+            mc("pipe", "--attr", "Color=red", f"{top}/{key}", input=b"x")
+        heard = {request.json["Key"]: request.records[0] for request in receiver.wait_for(2)}
+        assert set(heard) == {f"{new_bucket}/in/a b", f"{new_bucket}/out/c.txt"}
+        told = heard[f"{new_bucket}/in/a b"]["s3"]["object"]
+        assert (told["key"], told["userMetadata"]["X-Amz-Meta-Color"]) == ("in%2Fa+b", "red")
+        mc("event", "rm", top, arn, "--event", "put,delete,get", "--prefix", "in/")
+        assert rows(mc("--json", "event", "ls", top)) == [second]
+        mc("event", "rm", top, "--force")
+        assert rows(mc("--json", "event", "ls", top)) == []
+
+
+@pytest.mark.parametrize("of_all", [False, True])
+def test_watch(mc, root, new_bucket, env, tmp_path, of_all):
+    words = ["--json", "watch", "h" if of_all else f"h/{new_bucket}", "--suffix", new_bucket]
+    output = tmp_path / "watched"
+    with output.open("w") as out:
+        watch = subprocess.Popen(
+            [MC, "--config-dir", tmp_path / "mc", *words],
+            env={**env, "MC_UPDATE": "off"},
+            stdout=out,
+            stderr=out,
+        )
+
+    def has_seen(text):
+        assert watch.poll() is None, output.read_text()
+        return text in output.read_text() and output.read_text().endswith("\n")
+
+    where = {"Bucket": new_bucket, "Key": "a b/" + new_bucket}
+    try:
+        # Nothing says when it has begun to listen.
+        wait_for("a first event", lambda: root.put_object(**where, Body=b"x") and has_seen("Put"))
+        root.delete_object(**where)
+        wait_for("the deletion", lambda: has_seen("Removed"))
+    finally:
+        watch.kill()
+        watch.wait()
+    first, *_, last = (row["events"] for row in rows(output.read_text()))
+    assert (first["type"], first["size"]) == ("s3:ObjectCreated:Put", 1)
+    assert last["type"] == "s3:ObjectRemoved:Delete"
+    assert last["path"].endswith(f"/{new_bucket}/a b/{new_bucket}")

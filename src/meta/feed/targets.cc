@@ -158,7 +158,7 @@ Result<std::uint64_t> queue_deliveries(Txn& txn, const proto::FeedRecord& record
     if (type == proto::EVENT_NONE || !bucket) return 0;
     TRY_ASSIGN(const auto setting,
                load_or_note<proto::BucketSetting>(txn, bucket_setting_row(*bucket, kKind)));
-    if (!setting) return 0;
+    if (!setting || (is_test && setting->notifications().skips_test())) return 0;
     std::uint64_t bytes = 0;
     std::vector<std::string_view> served;
     for (const proto::Notifications::Rule& rule : setting->notifications().rules()) {

@@ -141,8 +141,11 @@ proto::EventType event_type_of(const FeedRecord& record) {
 }
 
 bool matches(const proto::Notifications::Rule& rule, proto::EventType type, std::string_view key) {
-    return (rule.types() & bit_of(type)) != 0 && key.starts_with(rule.prefix()) &&
-           key.ends_with(rule.suffix());
+    return (rule.types() & bit_of(type)) != 0 &&
+           (key.starts_with(rule.prefix()) ||
+            (rule.has_other_prefix() && key.starts_with(rule.other_prefix()))) &&
+           (key.ends_with(rule.suffix()) ||
+            (rule.has_other_suffix() && key.ends_with(rule.other_suffix())));
 }
 
 }  // namespace hamster::meta

@@ -170,7 +170,14 @@ runtime::Task<S3Result<>> Authenticator::prove_v4(RequestHead* head, Proof* proo
     const SigningKey& key = keys_.get(used.id, used.secret, claim.scope);
     const std::string canonical = canonical_request(*head, claim.signed_headers, line);
     const std::string expected = key.sign(string_to_sign(claim.amz_date, claim.scope, canonical));
-    const bool matches = same_signature(expected, claim.signature);
+    bool matches = same_signature(expected, claim.signature);
+    // minio-go does not sort the values of a repeated key. Its listening request has such a key.
+    if (!matches && head->method == "GET" && head->has_param("events")) {
+        const std::string as_sent =
+            canonical_request(*head, claim.signed_headers, line, ValueOrder::kAsSent);
+        matches = same_signature(key.sign(string_to_sign(claim.amz_date, claim.scope, as_sent)),
+                                 claim.signature);
+    }
     CO_TRY_ASSIGN(proof->identity, identity_if_signed(used, matches, claim.access_key_id));
     proof->signing.place = place_of(claim.presigned);
     proof->signing.signed_ms = claim.signed_ms;
@@ -285,6 +292,13 @@ runtime::Task<S3Result<SessionClaim>> Authenticator::verify_secret(std::string a
         co_return std::unexpected(std::move(error));
     }
     co_return SessionClaim{std::move(access_key_id), std::move(mark)};
+}
+
+runtime::Task<Result<bool>> Authenticator::still_holds(const Identity* signer) {
+    auto found = co_await credentials_->find(signer->access_key_id);
+    CO_TRY_ASSIGN(const std::optional<Credential> key, found);
+    co_return key && !key->has_ended && key->identity.user == signer->user &&
+        key->identity.root_print == signer->root_print;
 }
 
 runtime::Task<S3Result<VerifiedSession>> Authenticator::verify_session(SessionClaim claim) {

@@ -86,6 +86,9 @@ class Authenticator {
     runtime::Task<S3Result<VerifiedQuery>> verify_call(RequestHead head, std::string body,
                                                        std::string request_id);
 
+    // Whether the key behind a long request could still sign one. `signer` outlives the task.
+    runtime::Task<Result<bool>> still_holds(const Identity* signer);
+
     // Somebody has typed a key pair. `token`: of a temporary key, else empty. All mistakes but an
     // ended key are InvalidAccessKeyId. It has a detail only if the key exists: that is for the
     // audit log, and must not reach the sender.

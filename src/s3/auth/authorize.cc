@@ -204,6 +204,22 @@ S3Result<bool> authorize_service(Context* context, const meta::View& view,
     return deny(*context, request.request_id(), as_owner.reason());
 }
 
+S3Result<> authorize_without_bucket(Context* context, const meta::View& view,
+                                    const VerifiedRequest& request, std::string_view bucket) {
+    Identity fresh;
+    TRY_ASSIGN(const Identity* who, confirm_key(context, view, request.identity(), &fresh));
+    const Rights& rights = rights_of(*who);
+    RequestFacts::About about = facts_about(*context, request.head(), rights);
+    const Question question{.operation = &request.operation(), .bucket = bucket};
+    about.request = &request;
+    about.question = &question;
+    const RequestFacts facts(about);
+    AccessCheck check(&rights, &facts, {});
+    const proto::Bucket gone;
+    if (allows_all_of(check, request, question, &gone, resource_of(bucket, ""))) return {};
+    return refuse(ErrorCode::kAccessDenied);
+}
+
 S3Result<> authorize_key(Context* context, const meta::View& view, const VerifiedRequest& request,
                          const KeyQuestion& question) {
     Identity fresh;

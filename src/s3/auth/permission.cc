@@ -81,6 +81,7 @@ PermissionList more_for_delete(const RequestHead& head, const Question& question
 // https://docs.aws.amazon.com/AmazonS3/latest/API/API_DeleteObject.html, "Permissions"
 std::string_view alias_permission_of(const Question& question, const proto::Bucket& bucket) {
     const Permissions& permissions = question.operation->permissions;
+    if (permissions.name == "s3:ListenNotification") return "s3:ListenBucketNotification";
     if (permissions.of_version.empty()) return {};
     if (question.version) return question.version->is_zero() ? permissions.name : "";
     const bool is_final =

@@ -37,7 +37,8 @@ MorePermissions more_for_bypass;      // to bypass governance mode, if the reque
 MorePermissions more_for_delete;      // the same, but only if a version is named
 
 // A permission that the question does not need, but whose Deny refuses it. Empty: there is none.
-// An object without a version id is also the version `null`, so both names count for it.
+// An object without a version id is also the version `null`, so both names count for it. Who
+// listens to all buckets listens to each.
 std::string_view alias_permission_of(const Question& question, const proto::Bucket& bucket);
 
 }  // namespace hamster::s3

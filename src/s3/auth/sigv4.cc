@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 
 #include "base/assert.h"
 #include "base/encoding.h"
@@ -91,7 +92,7 @@ std::string canonical_path(std::string_view raw_path) {
     return out;
 }
 
-std::string canonical_query(const std::vector<QueryParam>& query) {
+std::string canonical_query(const std::vector<QueryParam>& query, ValueOrder order) {
     std::vector<std::pair<std::string, std::string>> pairs;
     pairs.reserve(query.size());
     for (const QueryParam& param : query) {
@@ -99,7 +100,12 @@ std::string canonical_query(const std::vector<QueryParam>& query) {
         pairs.emplace_back(base::uri_encode(param.name, false),
                            base::uri_encode(param.value, false));
     }
-    std::ranges::sort(pairs);
+    if (order == ValueOrder::kSorted) {
+        std::ranges::sort(pairs);
+    } else {
+        const std::multimap<std::string, std::string> by_name(pairs.begin(), pairs.end());
+        pairs.assign(by_name.begin(), by_name.end());
+    }
     std::string out;
     for (const auto& [name, value] : pairs) {
         if (!out.empty()) out += '&';
@@ -131,11 +137,12 @@ std::string joined(const std::vector<std::string_view>& names) {
 
 std::string canonical_request(const RequestHead& head,
                               const std::vector<std::string_view>& signed_headers,
-                              std::string_view payload_hash) {
+                              std::string_view payload_hash, ValueOrder order) {
     std::string out;
     out.reserve(512);
-    append_all(out, {head.method, "\n", canonical_path(head.raw_path), "\n",
-                     head.query.empty() ? std::string() : canonical_query(head.query), "\n"});
+    append_all(out,
+               {head.method, "\n", canonical_path(head.raw_path), "\n",
+                head.query.empty() ? std::string() : canonical_query(head.query, order), "\n"});
     for (const std::string_view name : signed_headers) {
         const std::string_view value = head.header(name).value_or("");
         append_all(out, {name, ":", value.contains("  ") ? folded(value) : value, "\n"});

@@ -73,12 +73,16 @@ class SigningKeyCache {
 // Each escape of the path decoded and encoded again: the canonical form of S3, where nothing is
 // normalised and "%2F" stays apart from "/".
 std::string canonical_path(std::string_view raw_path);
+// Of the values of a key that is repeated. AWS sorts them.
+enum class ValueOrder : std::uint8_t { kSorted, kAsSent };
 // Sorted; X-Amz-Signature left out.
-std::string canonical_query(const std::vector<QueryParam>& query);
+std::string canonical_query(const std::vector<QueryParam>& query,
+                            ValueOrder order = ValueOrder::kSorted);
 // `signed_headers` in order, lower case; each must be present in `head`.
 std::string canonical_request(const RequestHead& head,
                               const std::vector<std::string_view>& signed_headers,
-                              std::string_view payload_hash);
+                              std::string_view payload_hash,
+                              ValueOrder order = ValueOrder::kSorted);
 std::string string_to_sign(std::string_view amz_date, const Scope& scope,
                            std::string_view canonical);
 std::string sign(std::string_view key, std::string_view text);  // hex

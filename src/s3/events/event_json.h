@@ -10,10 +10,9 @@
 
 #include "meta/view/view.h"
 #include "proto/records.pb.h"
+#include "s3/events/event_names.h"
 
 namespace hamster::s3::events {
-
-using Dialect = proto::Webhook::Dialect;
 
 // What it points to outlives it.
 struct Event {
@@ -21,6 +20,7 @@ struct Event {
     proto::EventType type = proto::EVENT_NONE;
     std::string_view rule = {};    // its id
     std::string_view region = {};  // Settings::region
+    bool shows_headers = true;     // MinIO's contentType and userMetadata
 };
 
 // False: the delivery is done without a request. MinIO has no test event, and programs that were

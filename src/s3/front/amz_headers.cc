@@ -54,6 +54,7 @@ constexpr std::array kRows = {
     Row{"x-amz-mp-object-size", Rule::kUsed},
     Row{"x-amz-object-attributes", Rule::kUsed},
     Row{"x-amz-part-number-marker", Rule::kUsed},
+    Row{"x-amz-skip-destination-validation", Rule::kUsed},
     Row{"x-amz-storage-class", Rule::kUsed},
     Row{"x-amz-tagging", Rule::kUsed},
     Row{"x-amz-tagging-directive", Rule::kUsed},

@@ -2,6 +2,8 @@
 
 #include <string>
 
+#include "s3/auth/rights.h"
+
 namespace hamster::s3 {
 
 NodeLimits::NodeLimits(limit::Options options, base::Metrics* metrics, runtime::Clock* clock)
@@ -43,6 +45,10 @@ void NodeLimits::add_gauges(base::Metrics* metrics) {
                             {"class"}, by_class(&Figures::working));
     metrics->collect_gauges("hamster_limit_queued_requests", "Requests that wait for their turn",
                             {"class"}, by_class(&Figures::queued));
+    metrics->gauge_fn("hamster_s3_listeners", "Clients that listen for events here", [this] {
+        const std::lock_guard lock(mutex_);
+        return static_cast<double>(listeners_.size());
+    });
     metrics->gauge_fn("hamster_overloaded",
                       "1 while clients ask for more than this node can do; background work slows "
                       "down then",
@@ -54,6 +60,22 @@ void NodeLimits::wake(Ticket* ticket) {
     runtime::asio::post(ticket->loop->executor, [ticket] {
         if (ticket->decided) ticket->decided->set();
     });
+}
+
+std::unique_ptr<NodeLimits::Listening> NodeLimits::begin_listening(const Identity& who) {
+    const base::UserId person = rights_of(who).person;
+    const base::UserId user = person.is_zero() ? who.user : person;
+    const std::lock_guard lock(mutex_);
+    if (listeners_.size() >= kMostListeners || listeners_.count(user) >= kMostListenersOfUser) {
+        return nullptr;
+    }
+    listeners_.insert(user);
+    return std::make_unique<Listening>(this, user);
+}
+
+NodeLimits::Listening::~Listening() {
+    const std::lock_guard lock(limits_->mutex_);
+    limits_->listeners_.erase(limits_->listeners_.find(user_));
 }
 
 bool NodeLimits::is_overloaded() const {

@@ -4,8 +4,10 @@
 
 #include <array>
 #include <cstdint>
+#include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "base/metrics.h"
@@ -13,8 +15,13 @@
 #include "limit/rates.h"
 #include "runtime/sync.h"
 #include "runtime/world.h"
+#include "s3/front/request.h"
 
 namespace hamster::s3 {
+
+// Each looks at the feed ten times a second, and holds a connection.
+inline constexpr std::size_t kMostListeners = 500;
+inline constexpr std::size_t kMostListenersOfUser = 250;
 
 class NodeLimits {
   public:
@@ -46,6 +53,19 @@ class NodeLimits {
         bool fits_;
     };
 
+    // Counts a listener for events while it lives.
+    class Listening {
+      public:
+        Listening(NodeLimits* limits, base::UserId user) : limits_(limits), user_(user) {}
+        Listening(const Listening&) = delete;
+        Listening& operator=(const Listening&) = delete;
+        ~Listening();
+
+      private:
+        NodeLimits* limits_;
+        base::UserId user_;
+    };
+
     // `metrics` must not be read after this is gone.
     NodeLimits(limit::Options options, base::Metrics* metrics, runtime::Clock* clock);
 
@@ -74,6 +94,8 @@ class NodeLimits {
     [[nodiscard]] bool is_half_full() const {
         return admitted_.load(std::memory_order_relaxed) >= crowd_ / 2;
     }
+    // Null: the node or the user has too many.
+    std::unique_ptr<Listening> begin_listening(const Identity& who);
     // The signal that background work follows.
     [[nodiscard]] bool is_overloaded() const;
     // For how long requests have been refused; 0: they are not.
@@ -89,8 +111,9 @@ class NodeLimits {
     std::atomic<std::uint32_t> admitted_{0};
     std::atomic<std::uint32_t> early_bodies_{0};
     mutable std::mutex mutex_;
-    limit::Limiter limiter_;  // under mutex_
-    limit::Rates rates_;      // under mutex_
+    limit::Limiter limiter_;                 // under mutex_
+    limit::Rates rates_;                     // under mutex_
+    std::multiset<base::UserId> listeners_;  // under mutex_
 };
 
 }  // namespace hamster::s3

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <array>
 
+#include "s3/events/listening.h"
 #include "s3/front/change_log.h"
 #include "s3/ops/bucket/bucket_cors.h"
 #include "s3/ops/bucket/bucket_encryption.h"
 #include "s3/ops/bucket/bucket_lifecycle.h"
+#include "s3/ops/bucket/bucket_notification.h"
 #include "s3/ops/bucket/bucket_object_lock.h"
 #include "s3/ops/bucket/bucket_ownership.h"
 #include "s3/ops/bucket/bucket_policy.h"
@@ -75,6 +77,7 @@ constexpr std::string_view kReadParams =
 constexpr std::string_view kListParams =
     " prefix delimiter max-keys encoding-type marker list-type start-after continuation-token "
     "fetch-owner ";
+constexpr std::string_view kListenParams = " events prefix suffix ping ";
 constexpr std::string_view kVersionParam = " versionId ";
 constexpr std::string_view kIdParams = " id continuation-token ";
 
@@ -245,6 +248,17 @@ constexpr auto kRows = std::to_array<Operation>({
      kTakesBody},
     {"DeleteBucketOwnershipControls", bucket("DELETE", "ownershipControls"),
      needs("s3:PutBucketOwnershipControls"), kNoKeys, Work::kControl, ops::delete_bucket_ownership},
+    {"GetBucketNotificationConfiguration", bucket("GET", "notification"),
+     needs("s3:GetBucketNotification"), kNoKeys, Work::kControl, ops::get_bucket_notification},
+    {"PutBucketNotificationConfiguration", bucket("PUT", "notification"),
+     needs("s3:PutBucketNotification"), kNoKeys, Work::kControl, ops::put_bucket_notification,
+     kTakesBody},
+
+    // MinIO's listening for events.
+    {"ListenBucketNotification", bucket("GET", "", kListenParams).with(Variant::kEvents),
+     needs("s3:ListenBucketNotification"), kNoKeys, Work::kControl, events::listen},
+    {"ListenNotification", service("GET", "", kListenParams).with(Variant::kEvents),
+     needs("s3:ListenNotification"), kNoKeys, Work::kControl, events::listen},
 
     // Bucket settings that can be read but not set.
     {"GetBucketAbac", bucket("GET", "abac"), needs("s3:GetBucketAbac"), kNoKeys, Work::kControl,
@@ -289,9 +303,6 @@ constexpr auto kRows = std::to_array<Operation>({
     {"GetBucketMetricsConfiguration", bucket("GET", "metrics", kIdParams).with(Variant::kId),
      needs("s3:GetMetricsConfiguration"), kNoKeys, Work::kControl,
      ops::no_setting<ErrorCode::kNoSuchConfiguration>},
-    {"GetBucketNotificationConfiguration", bucket("GET", "notification"),
-     needs("s3:GetBucketNotification"), kNoKeys, Work::kControl,
-     ops::default_setting<"NotificationConfiguration">},
     {"GetBucketReplication", bucket("GET", "replication"), needs("s3:GetReplicationConfiguration"),
      kNoKeys, Work::kControl, ops::no_setting<ErrorCode::kReplicationConfigurationNotFound>},
     {"GetBucketRequestPayment", bucket("GET", "requestPayment"),

@@ -39,6 +39,9 @@ RequestHead request_for(const Route& wanted) {
         case Variant::kId:
             head.query.push_back({"id", "a"});
             break;
+        case Variant::kEvents:
+            head.query.push_back({"events", "s3:ObjectCreated:*"});
+            break;
         case Variant::kForm:
             head.headers.push_back({"content-type", "multipart/form-data; boundary=x"});
             break;

@@ -125,6 +125,10 @@ S3Result<const Operation*> choose_variant(const RequestHead& head, const Operati
         if (list_type == "2") return v2;
         return refuse(ErrorCode::kInvalidArgument, "Invalid List Type specified in Request");
     }
+    if (const Operation* const listen =
+            head.has_param("events") ? find(Variant::kEvents) : nullptr) {
+        return listen;
+    }
     const Operation* const by_id = head.has_param("id") ? find(Variant::kId) : nullptr;
     return by_id != nullptr ? by_id : plain;
 }

@@ -18,6 +18,7 @@ enum class Variant : std::uint8_t {
     kCopySource,  // the header x-amz-copy-source
     kListType2,   // ?list-type=2
     kId,          // ?id=, which names one of several configurations
+    kEvents,      // ?events=, which may come many times
     kForm,        // a body of type multipart/form-data
 };
 

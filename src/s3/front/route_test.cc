@@ -48,6 +48,9 @@ TEST(Route, NamesExactlyOneOperation) {
     EXPECT_EQ(routed("PUT", "/bkt?policy").value(), "PutBucketPolicy");
     EXPECT_EQ(routed("GET", "/bkt?policyStatus").value(), "GetBucketPolicyStatus");
     EXPECT_EQ(routed("PUT", "/bkt?publicAccessBlock").value(), "PutPublicAccessBlock");
+    EXPECT_EQ(routed("GET", "/bkt?events=a&events=b&suffix=").value(), "ListenBucketNotification");
+    EXPECT_EQ(routed("GET", "/?events=a&ping=10&prefix=").value(), "ListenNotification");
+    EXPECT_EQ(routed("GET", "/bkt/k?events=a").value(), "GetObject");
     EXPECT_EQ(routed("POST", "/bkt?delete").value(), "DeleteObjects");
     EXPECT_EQ(routed("POST", "/bkt", "Content-Type: multipart/form-data; boundary=x\r\n").value(),
               "PostObject");
@@ -64,9 +67,8 @@ TEST(Route, NamesExactlyOneOperation) {
 }
 
 TEST(Route, RefusesTheRest) {
-    for (const char* sub :
-         {"website", "logging", "notification", "replication", "requestPayment", "accelerate",
-          "analytics", "inventory", "metrics", "intelligent-tiering"}) {
+    for (const char* sub : {"website", "logging", "replication", "requestPayment", "accelerate",
+                            "analytics", "inventory", "metrics", "intelligent-tiering"}) {
         EXPECT_EQ(refused("PUT", std::string("/bkt?") + sub), ErrorCode::kNotImplemented) << sub;
     }
     EXPECT_EQ(refused("POST", "/bkt/k?restore"), ErrorCode::kNotImplemented);

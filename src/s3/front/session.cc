@@ -49,7 +49,7 @@ Session::Session(Frontend* frontend, std::unique_ptr<runtime::Stream> stream, Pl
 
 void Session::stop() {
     stopping_ = true;
-    if (idle_) stream_->close();
+    if (idle_ || is_listening_) stream_->close();
 }
 
 runtime::Task<void> Session::run() {
@@ -170,7 +170,8 @@ runtime::Task<bool> Session::serve(RequestHead* head) {
     // Connection: close ends only our connection with a proxy. HAProxy keeps the one with the
     // client, and takes its next request for the body that it held back. A reply without a length
     // makes it close that one too. Where the reply cannot end so, the body is asked for instead.
-    const bool can_end_by_close = !exchange.is_head() && !is_bodyless(status) && !reply.stream;
+    const bool can_end_by_close =
+        !exchange.is_head() && !is_bodyless(status) && !reply.stream && !reply.endless;
     exchange.ends_by_close = lacks_length || (http.awaits_continue() && can_end_by_close);
     const bool asks_for_body = http.awaits_continue() && !can_end_by_close;
     // Nothing obliges us to say 100 when no body follows, but version 1 of the AWS CLI takes the
@@ -379,6 +380,9 @@ runtime::Task<S3Result<Reply>> Session::run_handler(Exchange* exchange,
     // Whatever the handler made of it: what went wrong with the body is the answer.
     if (const auto& failure = body.failure(); !reply && failure) reply = std::unexpected(*failure);
     if (!reply) note_refusal(*frontend_->context, *request, reply.error());
+    if (reply && reply->endless) {
+        CO_TRY(admit_endless(exchange, request->identity()));
+    }
     if (reply && exchange->is_head()) reply->is_head = true;
     co_return reply;
 }
@@ -415,6 +419,7 @@ runtime::Task<bool> Session::write(Exchange* exchange, base::Bytes first, base::
 }
 
 runtime::Task<bool> Session::send(Exchange* exchange, Reply* reply, bool close) {
+    if (reply->endless) return send_endless(exchange, reply, close);
     const bool with_body = !reply->is_head && !is_bodyless(reply->status);
     if (with_body && reply->stream) {
         return reply->stream_length == kUnknownLength ? send_chunks(exchange, reply, close)
@@ -532,10 +537,12 @@ runtime::Task<void> Session::linger() {
 void Session::account(Exchange& exchange, bool is_sent, std::uint64_t bytes_in) {
     const runtime::Time now = world().clock.now();
     Ending& ending = exchange.ending;
-    ending.is_whole = is_sent;
+    // A listener counts until its answer begins: the hours after that are no slowness.
+    const runtime::Time end = exchange.listens_since.value_or(now);
+    ending.is_whole = is_sent || exchange.listens_since.has_value();
     ending.bytes_in = bytes_in;
     ending.duration_us =
-        static_cast<std::uint64_t>(std::max<std::int64_t>(0, (now - exchange.began).count()));
+        static_cast<std::uint64_t>(std::max<std::int64_t>(0, (end - exchange.began).count()));
     if (!exchange.query.empty()) {
         frontend_->metrics->finished_query(exchange.query, ending);
     } else if (!exchange.is_of_door) {

@@ -25,7 +25,7 @@ class Session {
 
     // Until the connection is over. Call once.
     runtime::Task<void> run();
-    // Ends after the request that is running; at once when there is none.
+    // Ends after the request that is running; at once when there is none, or it has no end.
     void stop();
     // Ends now, whatever is running.
     void abort() { stream_->close(); }
@@ -51,6 +51,9 @@ class Session {
         Ending ending;
         std::unique_ptr<AccessEntry> log;  // null while the access log is off
         Admission* admission = nullptr;    // null: the head was refused
+        // These two of a reply without end.
+        std::unique_ptr<NodeLimits::Listening> listening;
+        std::optional<runtime::Time> listens_since;
         [[nodiscard]] bool is_head() const { return method == "HEAD"; }
         void note(const Reply& reply);
     };
@@ -87,6 +90,11 @@ class Session {
     runtime::Task<bool> send_instead(Exchange* exchange, Error error, bool close);
     runtime::Task<bool> send_stream(Exchange* exchange, Reply* reply, bool close);
     runtime::Task<bool> send_chunks(Exchange* exchange, Reply* reply, bool close);
+    // These three in session_endless.cc. SlowDown.
+    S3Result<> admit_endless(Exchange* exchange, const Identity& who);
+    runtime::Task<bool> send_endless(Exchange* exchange, Reply* reply, bool close);
+    // True: the body has come to a proper end.
+    runtime::Task<bool> follow(Exchange* exchange, EndlessBody* body);
     runtime::Task<bool> write(Exchange* exchange, base::Bytes first, base::Bytes second);
     // Takes what is left of a refused body off the connection.
     runtime::Task<bool> drain(HttpBody* http);
@@ -101,7 +109,8 @@ class Session {
     Place* place_;
     std::string client_;  // its address, without the port
     Received received_;
-    bool idle_ = true;  // between requests
+    bool idle_ = true;           // between requests
+    bool is_listening_ = false;  // the reply has no end to wait for
     bool stopping_ = false;
 };
 

@@ -10,6 +10,7 @@
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
 #include "s3/audit/caller.h"
+#include "s3/events/rules.h"
 #include "s3/ops/conditions.h"
 
 namespace hamster::s3::ops {
@@ -85,6 +86,8 @@ S3Error error_of(const Answer& answer) {
             return plain(ErrorCode::kInvalidRequest,
                          "The provided 'x-amz-mp-object-size' header does not match what was "
                          "computed.");
+        case Answer::NO_SUCH_TARGET:
+            return events::refuse_unknown_webhook(answer.detail()).error();
         case Answer::TOO_MANY_BUCKETS:
             return plain(ErrorCode::kTooManyBuckets);
         case Answer::QUOTA_EXCEEDED:

@@ -34,6 +34,24 @@ struct ReplyNotes {
 // As `stream_length`: the body ends with the first empty piece of the stream.
 inline constexpr std::uint64_t kUnknownLength = UINT64_MAX;
 
+struct Identity;
+
+// A body that goes on until something ends it. The session asks it again and again, and holds no
+// place of the limiter meanwhile.
+class EndlessBody {
+  public:
+    struct Piece {
+        std::string text = {};  // empty: there is nothing to say now
+        bool has_more = false;  // ask again soon
+        bool is_last = false;
+    };
+    virtual ~EndlessBody() = default;
+    // It does not wait. An error cuts the connection.
+    virtual Result<Piece> look() = 0;
+    // The reply ends with the key of this one.
+    [[nodiscard]] virtual const Identity& caller() const = 0;
+};
+
 struct Reply {
     int status = 200;
     bool looks_good = false;  // the status line says 200, whatever logs and metrics say
@@ -42,6 +60,7 @@ struct Reply {
     // When set, streams `stream_length` bytes instead of `body`.
     std::unique_ptr<objects::BodyReader> stream;
     std::uint64_t stream_length = 0;
+    std::unique_ptr<EndlessBody> endless = nullptr;  // instead of `stream`, with kUnknownLength
     // HEAD: Content-Length says this while no body is sent.
     std::uint64_t head_length = 0;
     bool is_head = false;

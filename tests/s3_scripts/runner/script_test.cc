@@ -16,6 +16,7 @@
 #include "admin/credentials.h"
 #include "base/encoding.h"
 #include "iam/service.h"
+#include "meta/testing/feed_commands.h"
 #include "s3/testing/front_door.h"
 
 namespace hamster::s3::ops {
@@ -136,6 +137,13 @@ Task<void> limit_retention(testing::Stack* stack) {
     EXPECT_TRUE(limited.has_value());
 }
 
+Task<void> add_webhooks(testing::Stack* stack) {
+    for (const char* name : {"one", "two"}) {
+        const auto answer = co_await stack->group->propose(meta::testing::put_target(name));
+        EXPECT_TRUE(answer && answer->status() == proto::Answer::OK);
+    }
+}
+
 Task<void> run_case(Scene* scene, const Case* test, std::string file) {
     testing::Door* const door = &scene->door;
     testing::Stack* stack = &door->stack;
@@ -143,6 +151,7 @@ Task<void> run_case(Scene* scene, const Case* test, std::string file) {
     EXPECT_TRUE(opened);
     if (!opened) co_return;
     if (file == "encryption.script") co_await make_master_keys(stack);
+    if (file == "notifications.script") co_await add_webhooks(stack);
     if (file == "retention_limit.script") co_await limit_retention(stack);
     script::Captures captures;
     std::set<std::string> known{"root", std::string(testing::Door::kNobody)};

@@ -6,8 +6,10 @@
 #include <string>
 #include <utility>
 
+#include "access/actions.h"
 #include "access/public.h"
 #include "base/text.h"
+#include "meta/schema/level.h"
 #include "s3/auth/principals.h"
 #include "s3/ops/access.h"
 #include "s3/ops/bucket/bucket_setting.h"
@@ -35,6 +37,31 @@ S3Result<std::string> as_clients_read_it(std::string sent) {
                   "The policy cannot be read: " + text.error().context);
 }
 
+// An older node could not read a policy with an action that means only listening there, and would
+// deny everything in the bucket.
+S3Result<> check_known_to_all_nodes(const meta::View& view, const access::Policy& policy) {
+    const auto level = view.level();
+    if (!level) return std::unexpected(from_error(level.error()));
+    if (level->level() >= meta::kHasFeedFrom) return {};
+    access::ActionSet listening;
+    access::ActionSet older;
+    for (std::size_t i = 0; const access::Action& action : access::known_actions()) {
+        const bool is_listening = action.name == "s3:ListenBucketNotification";
+        (is_listening ? listening : older).set(i++, action.needs == access::Needs::kBucket);
+    }
+    for (const access::Statement& statement : policy.statements) {
+        for (const access::Pattern& action : statement.actions) {
+            const access::ActionSet meant = access::actions_like(action);
+            if ((meant & listening).none() || (meant & older).any()) continue;
+            return refuse(ErrorCode::kMalformedPolicy,
+                          fmt::format("A bucket policy can name '{}' when all nodes run release "
+                                      "{} or later.",
+                                      action.text(), meta::release_of(meta::kHasFeedFrom)));
+        }
+    }
+    return {};
+}
+
 }  // namespace
 
 S3Result<access::Policy> check_bucket_policy(const meta::View& view, std::string_view document,
@@ -49,6 +76,7 @@ S3Result<access::Policy> check_bucket_policy(const meta::View& view, std::string
     if (const auto own = access::check_bucket(*policy, bucket); !own) {
         return malformed(own.error());
     }
+    TRY(check_known_to_all_nodes(view, *policy));
     const auto unknown = unknown_principal(view, *policy);
     if (!unknown) return std::unexpected(from_error(unknown.error()));
     if (!unknown->empty()) return refuse(ErrorCode::kMalformedPolicy, *unknown);

@@ -1,0 +1,237 @@
+#include "s3/events/listening.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <utility>
+
+#include "base/encoding.h"
+#include "meta/schema/feed.h"
+#include "meta/view/feed.h"
+#include "s3/auth/authorize.h"
+#include "s3/events/event_json.h"
+#include "s3/events/key_filter.h"
+#include "s3/events/rules.h"
+#include "s3/front/operations.h"
+#include "s3/ops/access.h"
+#include "s3/ops/arguments.h"
+
+namespace hamster::s3::events {
+
+namespace {
+
+// One look reads and renders no more, so that the other requests of the loop get their turn.
+constexpr int kRecordsPerLook = 500;
+constexpr std::size_t kBytesPerLook = 64 * 1024;
+constexpr std::uint64_t kLongestPingS = 60;
+constexpr std::chrono::seconds kKeepAliveEvery{5};
+
+struct Wishes {
+    proto::Notifications::Rule rule;
+    bool new_buckets = false;
+    bool deleted_buckets = false;
+    std::optional<std::chrono::seconds> ping;
+
+    [[nodiscard]] bool has(const proto::FeedRecord& record) const {
+        if (record.kind() == proto::FeedRecord::BUCKET_CREATED) return new_buckets;
+        if (record.kind() == proto::FeedRecord::BUCKET_DELETED) return deleted_buckets;
+        return meta::matches(rule, meta::event_type_of(record), record.key());
+    }
+};
+
+S3Result<Wishes> wishes_of(const VerifiedRequest& request) {
+    const RequestHead& head = request.head();
+    Wishes wishes;
+    for (const QueryParam& param : head.query) {
+        if (param.name == "events") wishes.rule.add_events(param.value);
+        if (param.name != "events" || !request.bucket().empty()) continue;
+        wishes.new_buckets |= param.value == kBucketCreated;
+        wishes.deleted_buckets |= param.value == kBucketRemoved;
+    }
+    TRY_ASSIGN(const std::uint64_t types, types_of(wishes.rule, proto::Webhook::MINIO));
+    if (types == 0 && !wishes.new_buckets && !wishes.deleted_buckets) {
+        return refuse_never_sent(wishes.rule);
+    }
+    wishes.rule.set_types(types);
+    for (const std::string_view name : {"prefix", "suffix"}) {
+        if (std::ranges::count(head.query, name, &QueryParam::name) <= 1) continue;
+        return ops::invalid_argument(name, "", fmt::format("There is more than one {}.", name));
+    }
+    TRY(set_prefix(ops::param_or_empty(head, "prefix"), &wishes.rule));
+    TRY(set_suffix(ops::param_or_empty(head, "suffix"), &wishes.rule));
+    if (const std::string_view ping = ops::param_or_empty(head, "ping"); !ping.empty()) {
+        const std::uint64_t seconds = base::parse_u64(ping).value_or(0);
+        if (seconds == 0) {
+            return ops::invalid_argument("ping", ping, "ping is a number of seconds, 1 or more.");
+        }
+        wishes.ping = std::chrono::seconds(std::min(seconds, kLongestPingS));
+    }
+    return wishes;
+}
+
+// An error is the end of the listener. Only a refusal is a reason to leave an event out.
+Result<bool> is_allowed(const auto& decision) {
+    if (decision) return true;
+    if (row_of(decision.error().code).status < 500) return false;
+    return fail(Code::kUnavailable, "the rights of a listener cannot be read");
+}
+
+class Listener final : public EndlessBody {
+  public:
+    Listener(Context* context, VerifiedRequest request, Wishes wishes, std::string bucket_id,
+             std::uint64_t next)
+        : context_(context),
+          request_(std::move(request)),
+          wishes_(std::move(wishes)),
+          bucket_id_(std::move(bucket_id)),
+          next_(next),
+          spoke_at_(context->world->clock.now()) {}
+
+    [[nodiscard]] const Identity& caller() const override { return request_.identity(); }
+
+    Result<Piece> look() override {
+        const meta::View view = context_->metadata->here();
+        TRY_ASSIGN(const auto head, meta::feed_head(view));
+        if (!head) return fail(Code::kContradiction, "the feed has gone");
+        Piece piece;
+        if (head->next() > next_) {
+            TRY_ASSIGN(piece, read(view, *head));
+        }
+        const runtime::Time now = context_->world->clock.now();
+        const bool is_due = now >= spoke_at_ + wishes_.ping.value_or(kKeepAliveEvery);
+        if (piece.text.empty() && is_due) {
+            // Rights also change with time alone.
+            TRY_ASSIGN(const Standing standing, standing_in(view));
+            if (standing == Standing::kRefused) return Piece{.is_last = true};
+            // Clients that send no `ping` skip spaces, and may not know an empty list.
+            piece.text = wishes_.ping ? "{\"Records\":null}\n" : " ";
+        }
+        if (!piece.text.empty()) spoke_at_ = now;
+        return piece;
+    }
+
+  private:
+    enum class Standing : std::uint8_t { kListens, kBucketHasGone, kRefused };
+
+    [[nodiscard]] Result<bool> is_there(const meta::View& view, const std::string& name,
+                                        const std::string& id) const {
+        TRY_ASSIGN(const auto bucket, view.bucket(name));
+        return bucket && bucket->bucket_id() == id;
+    }
+
+    [[nodiscard]] Result<bool> allows(const meta::View& view, const Operation& operation,
+                                      std::string_view bucket, std::string_view key = {}) const {
+        const Question question{
+            .operation = &operation, .bucket = bucket, .key = key, .is_optional = true};
+        return is_allowed(authorize(context_, view, request_, question));
+    }
+
+    [[nodiscard]] Result<Standing> standing_in(const meta::View& view) const {
+        if (bucket_id_.empty()) {
+            TRY_ASSIGN(const bool may, is_allowed(authorize_service(context_, view, request_)));
+            return may ? Standing::kListens : Standing::kRefused;
+        }
+        TRY_ASSIGN(const bool exists, is_there(view, request_.bucket(), bucket_id_));
+        if (!exists) return Standing::kBucketHasGone;
+        TRY_ASSIGN(const bool may, allows(view, request_.operation(), request_.bucket()));
+        return may ? Standing::kListens : Standing::kRefused;
+    }
+
+    // The policy of a bucket goes with it. Then the caller's own policies decide.
+    [[nodiscard]] Result<bool> hears_of(const meta::View& view,
+                                        const proto::FeedRecord& record) const {
+        TRY_ASSIGN(const bool exists, is_there(view, record.bucket(), record.bucket_id()));
+        if (exists) return allows(view, request_.operation(), record.bucket());
+        return is_allowed(authorize_without_bucket(context_, view, request_, record.bucket()));
+    }
+
+    Result<Piece> read(const meta::View& view, const proto::FeedHead& head) {
+        TRY_ASSIGN(const Standing standing, standing_in(view));
+        if (standing == Standing::kRefused) return Piece{.is_last = true};
+        if (next_ < head.first()) {
+            return fail(Code::kUnavailable,
+                        "a listener reads too slowly: events have left the feed");
+        }
+        Piece piece;
+        std::map<std::string, bool> heard;  // by the id of the bucket
+        meta::FeedWalk walk(view, next_);
+        for (int i = 0; i < kRecordsPerLook && piece.text.size() < kBytesPerLook; ++i) {
+            if (next_ == head.next()) break;
+            TRY_ASSIGN(const auto at, walk.sequence());
+            if (at != next_)
+                return fail(Code::kUnavailable, "a listener has met a gap in the feed");
+            ++next_;
+            if (!walk.may_have(bucket_id_)) {
+                walk.skip();
+                continue;
+            }
+            TRY_ASSIGN(const auto entry, walk.next());
+            if (!entry || !wishes_.has(entry->record)) continue;
+            const proto::FeedRecord& record = entry->record;
+            if (!bucket_id_.empty() && record.bucket_id() != bucket_id_) continue;
+            const auto [known, is_new] = heard.try_emplace(record.bucket_id());
+            if (is_new) {
+                TRY_ASSIGN(known->second, hears_of(view, record));
+            }
+            if (!known->second) continue;
+            // Who may only list must not learn what a HEAD would tell.
+            TRY_ASSIGN(const bool may_read,
+                       allows(view, kGetObject, record.bucket(), record.key()));
+            piece.text += listener_line(view, {.record = &record,
+                                               .type = meta::event_type_of(record),
+                                               .rule = "Config",
+                                               .region = context_->settings->region,
+                                               .shows_headers = may_read});
+        }
+        piece.has_more = next_ < head.next();
+        piece.is_last = standing == Standing::kBucketHasGone && !piece.has_more;
+        return piece;
+    }
+
+    Context* context_;
+    VerifiedRequest request_;
+    Wishes wishes_;
+    std::string bucket_id_;  // empty: of all buckets
+    std::uint64_t next_;     // sequence
+    runtime::Time spoke_at_;
+};
+
+}  // namespace
+
+runtime::Task<S3Result<Reply>> listen(Context* context, const VerifiedRequest* request,
+                                      RequestBody*) {
+    // A link would outlive its end, and events name users and their addresses.
+    if (request->signing().place == Signing::Place::kQuery || request->identity().is_anonymous()) {
+        co_return refuse(ErrorCode::kAccessDenied,
+                         "A request for events needs a signature in the Authorization header.");
+    }
+    std::string bucket_id;
+    Result<meta::View> view = fail(Code::kUnavailable, "no view");
+    if (request->bucket().empty()) {
+        view = co_await context->metadata->view();
+        if (!view) co_return std::unexpected(from_error(view.error()));
+        CO_TRY(authorize_service(context, *view, *request));
+    } else {
+        auto opened = co_await ops::open_bucket(context, request);
+        CO_TRY(opened);
+        bucket_id = opened->bucket.bucket_id();
+        view = opened->view;
+    }
+    CO_TRY_ASSIGN(Wishes wishes, wishes_of(*request));
+    const auto head = meta::feed_head(*view);
+    if (!head) co_return std::unexpected(from_error(head.error()));
+    const std::optional<proto::FeedHead>& ends = *head;
+    if (!ends) co_return refuse_before_upgrade();
+    Reply reply;
+    reply.header("Content-Type", "text/event-stream");
+    reply.header("Cache-Control", "no-cache");
+    reply.header("X-Accel-Buffering", "no");  // nginx would hold the lines back
+    reply.stream_length = kUnknownLength;
+    reply.endless = std::make_unique<Listener>(context, *request, std::move(wishes),
+                                               std::move(bucket_id), ends->next());
+    co_return reply;
+}
+
+}  // namespace hamster::s3::events

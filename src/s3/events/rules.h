@@ -1,0 +1,28 @@
+// The notification rules of a bucket, from and to the XML of S3, with AWS's checks. What was
+// written is read back as it was, so that tools see no drift. No rule is taken that can never fire.
+// Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "proto/records.pb.h"
+#include "s3/events/event_names.h"
+#include "s3/wire/error.h"
+
+namespace hamster::s3::events {
+
+// `types` are as in AWS's dialect. A rule may have no id yet. Its webhook may not exist.
+S3Result<proto::Notifications> parse_rules(std::string_view body);
+std::string render_rules(const proto::Notifications& rules);
+
+// Of all its `events`. InvalidArgument if one is unknown.
+S3Result<std::uint64_t> types_of(const proto::Notifications::Rule& rule, Dialect dialect);
+
+// For a rule that has events, but no types.
+std::unexpected<S3Error> refuse_never_sent(const proto::Notifications::Rule& rule);
+std::unexpected<S3Error> refuse_unknown_webhook(std::string_view name);
+std::unexpected<S3Error> refuse_before_upgrade();
+
+}  // namespace hamster::s3::events

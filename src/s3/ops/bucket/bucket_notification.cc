@@ -1,0 +1,77 @@
+#include "s3/ops/bucket/bucket_notification.h"
+
+#include <optional>
+#include <utility>
+
+#include "meta/view/feed_targets.h"
+#include "s3/events/rules.h"
+#include "s3/ops/access.h"
+#include "s3/ops/bucket/bucket_setting.h"
+
+namespace hamster::s3::ops {
+
+namespace {
+
+constexpr auto kNotificationsKind = proto::BucketSetting::kNotifications;
+
+// What a name of an event means depends on the dialect of the webhook. Apply looks again whether
+// the webhook is there.
+S3Result<> complete_rules(const meta::View& view, runtime::Random& random,
+                          proto::Notifications* rules) {
+    for (proto::Notifications::Rule& rule : *rules->mutable_rules()) {
+        const auto found = meta::feed_target(view, rule.webhook());
+        if (!found) return std::unexpected(from_error(found.error()));
+        const std::optional<proto::FeedTarget>& target = *found;
+        if (!target) return events::refuse_unknown_webhook(rule.webhook());
+        TRY_ASSIGN(const std::uint64_t types, events::types_of(rule, target->webhook().dialect()));
+        rule.set_types(types);
+        if (rule.id().empty()) rule.set_id(random.id<base::RequestId>().hex());
+    }
+    return {};
+}
+
+// nullopt: there are no rules, and the cluster cannot have any yet.
+runtime::Task<S3Result<std::optional<proto::Notifications>>> plan_rules(
+    Context* context, const VerifiedRequest* request, std::string body) {
+    CO_TRY_ASSIGN(proto::Notifications rules, events::parse_rules(body));
+    auto opened = co_await open_bucket(context, request);
+    CO_TRY(opened);
+    const auto head = meta::feed_head(opened->view);
+    if (!head) co_return std::unexpected(from_error(head.error()));
+    if (!*head && rules.rules().empty()) co_return std::nullopt;
+    if (!*head) co_return events::refuse_before_upgrade();
+    CO_TRY(complete_rules(opened->view, context->world->random, &rules));
+    const auto skips = request->header("x-amz-skip-destination-validation");
+    rules.set_skips_test(lower_case(skips.value_or("")) == "true");
+    co_return rules;
+}
+
+}  // namespace
+
+runtime::Task<S3Result<Reply>> get_bucket_notification(Context* context,
+                                                       const VerifiedRequest* request,
+                                                       RequestBody*) {
+    auto opened = co_await open_bucket(context, request);
+    CO_TRY(opened);
+    const auto found = opened->view.setting(opened->id, kNotificationsKind);
+    if (!found) co_return std::unexpected(from_error(found.error()));
+    const proto::BucketSetting setting = found->value_or(proto::BucketSetting());
+    co_return xml_reply(events::render_rules(setting.notifications()));
+}
+
+runtime::Task<S3Result<Reply>> put_bucket_notification(Context* context,
+                                                       const VerifiedRequest* request,
+                                                       RequestBody* body) {
+    auto text = co_await read_setting_body(context, request, body);
+    CO_TRY(text);
+    auto planned = co_await plan_rules(context, request, std::move(*text));
+    CO_TRY_ASSIGN(std::optional<proto::Notifications> rules, planned);
+    if (!rules) co_return Reply();
+    std::optional<proto::BucketSetting> setting;
+    if (!rules->rules().empty()) *setting.emplace().mutable_notifications() = std::move(*rules);
+    auto written =
+        co_await write_setting(context, request, kNotificationsKind, std::move(setting), 200);
+    co_return written;
+}
+
+}  // namespace hamster::s3::ops
