@@ -1,6 +1,7 @@
 // What the readers of the feed can be told. Tests and the simulator shorten the times.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 
 #include "http/proxy.h"
@@ -13,6 +14,8 @@ struct Options {
     // can cause a file of the node's stream each time.
     std::uint64_t export_every_ms = 10'000;
     std::uint64_t node_stream_every_ms = 60'000;
+    // That one command of a restore changes, at most. No other command applies meanwhile.
+    std::size_t restore_step_keys = 200;
     // Of webhooks. The leader looks so often whether its metadata has changed, if there is one.
     std::uint64_t webhook_poll_ms = 50;
     std::uint64_t answer_within_ms = 30'000;  // a receiver, for each request

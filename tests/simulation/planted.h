@@ -52,6 +52,8 @@ inline constexpr std::array kClusterBugs = {
     base::PlantedBug{base::Bug::kOldEpochAdmitted, "old-epoch-admitted"},
     base::PlantedBug{base::Bug::kShardsUnsought, "shards-unsought"},
     base::PlantedBug{base::Bug::kReaderJoinsLate, "reader-joins-late"},
+    base::PlantedBug{base::Bug::kEventLostAtNewLeader, "event-lost-at-new-leader"},
+    base::PlantedBug{base::Bug::kCursorAhead, "cursor-ahead"},
 };
 
 // Those that nodes are to find that form a cluster by themselves.

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "feed/options.h"
 #include "feed/restore/removals.h"
 #include "meta/view/past_walk.h"
 #include "proto/commands.pb.h"
@@ -19,10 +20,10 @@ namespace hamster::feed {
 
 // Of one page.
 struct RestoreLimits {
-    std::size_t keys = 200;     // that are not unchanged: no other command applies meanwhile
-    std::size_t parts = 1000;   // of the versions that come back; one version may go beyond it
-    std::size_t cost = 20'000;  // about the rows that are read
-    std::size_t records = 50'000;          // of the feed
+    std::size_t keys = Options().restore_step_keys;  // that are not unchanged
+    std::size_t parts = 1000;      // of the versions that come back; one version may go beyond it
+    std::size_t cost = 20'000;     // about the rows that are read
+    std::size_t records = 50'000;  // of the feed
     std::size_t removed_bytes = 16 << 20;  // of Removals, and for all pages: some 70,000 keys
 };
 

@@ -46,7 +46,8 @@ Task<void> Restores::run() {
         const bool go_on = co_await context_->pause(pause_ms);
         if (!go_on) co_return;
         const runtime::Time begun = context_->control->clock.now();
-        resting_.remove_if([begun](const Resting& one) { return begun - one.since > kPreviewRests; });
+        resting_.remove_if(
+            [begun](const Resting& one) { return begun - one.since > kPreviewRests; });
         const bool has_gone_on = co_await round();
         // Clients get half of the time at least. If they keep the node busy, a round takes longer.
         const auto took_us = (context_->control->clock.now() - begun).count();
@@ -68,7 +69,8 @@ Task<bool> Restores::round() {
     for (const proto::Restore& restore : *restores) {
         if (!context_->leads()) break;
         std::unique_ptr<RestorePlanner>& planner = planners_[restore.id()];
-        if (!planner) planner = std::make_unique<RestorePlanner>(moment_of(restore), RestoreLimits());
+        const RestoreLimits limits{.keys = context_->options.restore_step_keys};
+        if (!planner) planner = std::make_unique<RestorePlanner>(moment_of(restore), limits);
         const auto stepped = co_await step(planner.get(), restore);
         has_gone_on = has_gone_on || stepped.has_value();
         if (stepped || stepped.error().context == last_complaint_) continue;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "meta/schema/feed.h"
 #include "plan.h"
 #include "runtime/prng.h"
 #include "s3_client.h"
@@ -64,6 +65,28 @@ void rot_metadata(ClusterPlan& plan) {
     plan.kinds.insert(plan.kinds.end(), 1 + plan.kinds.size() / 2, ClusterFault::kMetadataRots);
 }
 
+// Mostly where the cluster has the newest level from the start (SimCluster's constructor): so the
+// feed meets all faults, and no fewer clusters are upgraded.
+void draw_events(ClusterPlan& plan) {
+    runtime::Prng random = runtime::Prng::split(plan.seed, "events");
+    const auto chance = [&random](std::uint64_t percent) { return random.below(100) < percent; };
+    const bool is_new = plan.revokes || plan.has_quotas || plan.has(ClusterFault::kStateDiffers);
+    plan.has_webhooks = chance(is_new ? 55 : 10);
+    plan.has_export = chance(is_new ? 25 : 4) && !plan.only_empty_bodies;
+    plan.has_restores = chance(is_new ? 20 : 3);
+    if (chance(35)) plan.dead_receiver = random.below(2);
+    if (chance(30)) plan.feed_bytes = meta::kLeastFeedBytes;
+    if (chance(15)) plan.feed_age_ms = pick(random, 1, 10) * 1000;
+    feed::Options& feed = plan.options.feed;
+    feed.restore_step_keys = pick(random, 1, 3);
+    feed.export_every_ms = 2000;
+    feed.node_stream_every_ms = 5000;
+    feed.webhook_poll_ms = 200;
+    feed.answer_within_ms = 2000;
+    feed.longest_retry_ms = 2000;
+    feed.move_cursor_every_ms = chance(50) ? 200 : 1000;
+}
+
 }  // namespace
 
 std::string_view name_of(ClusterFault fault) {
@@ -94,6 +117,11 @@ std::string ClusterPlan::text() const {
     if (crash_in_init) out += " crash-in-init";
     if (crash_in_start) out += " crash-in-start";
     if (only_empty_bodies) out += " only-empty-bodies";
+    if (has_webhooks) out += " webhooks";
+    if (has_export) out += " export";
+    if (has_restores) out += " restores";
+    if (feed_bytes != 0) out += " small-feed";
+    if (feed_age_ms != 0) out += " short-feed";
     return out;
 }
 
@@ -166,6 +194,7 @@ ClusterPlan draw_cluster_plan(std::uint64_t seed) {
         plan.is_laid_out = true;
         plan.only_empty_bodies = false;
     }
+    draw_events(plan);
     return plan;
 }
 

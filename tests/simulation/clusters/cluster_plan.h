@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -71,6 +72,12 @@ struct ClusterPlan {
     bool revokes = false;            // keys are given and taken away
     bool has_quotas = false;         // several clients fill buckets that have them
     bool rotates = false;            // the cluster secret and the CA are replaced now and then
+    bool has_webhooks = false;       // two, with rules and a client of their own
+    bool has_export = false;         // of the audit log, into a bucket of the cluster
+    bool has_restores = false;       // of a bucket of their own
+    std::optional<std::size_t> dead_receiver;  // this webhook gets nothing until all has healed
+    std::uint64_t feed_bytes = 0;    // what the feed keeps; 0: the default
+    std::uint64_t feed_age_ms = 0;
     // After healing, in this order:
     bool has_outage = false;    // nodes are down, as many as the objects can do without
     bool has_calamity = false;  // the same with disks, for good
@@ -85,6 +92,7 @@ struct ClusterPlan {
     node::Options options;  // of every node; its addresses and names are its own
 
     [[nodiscard]] bool has(ClusterFault fault) const;
+    [[nodiscard]] bool has_events() const { return has_webhooks || has_export || has_restores; }
     [[nodiscard]] std::string text() const;
 };
 

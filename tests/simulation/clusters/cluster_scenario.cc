@@ -18,6 +18,7 @@
 #include "clusters/rotations.h"
 #include "clusters/storage.h"
 #include "clusters/versions.h"
+#include "events/events.h"
 #include "meta/schema/limits.h"
 #include "objects/local_node.h"
 
@@ -52,7 +53,8 @@ class ClusterScenario {
           storage_(&cluster_),
           faults_(&cluster_, &storage_),
           stage_(&cluster_, &sim_.harness()),
-          versions_(&stage_) {
+          versions_(&stage_),
+          events_(&stage_, &gate_, waiting()) {
         stage_.pace = milliseconds(plan_.pace_ms);
     }
 
@@ -75,7 +77,6 @@ class ClusterScenario {
     void calamity();
     void catastrophe();
     void leap();
-    void recovery();
     void look_at_disks();
     void check_encryption();
     void check_rotations();
@@ -84,6 +85,7 @@ class ClusterScenario {
     void spawn(Task<void> task);
     Task<void> counted(Task<void> task);
     ClusterClient& new_client();
+    Waiting waiting();
     // Runs until `done` or a violation, looking after the cluster meanwhile.
     template <class Done>
     bool wait(Done done, Micros limit);
@@ -100,6 +102,7 @@ class ClusterScenario {
     std::vector<OldCertificate> old_certificates_;
     int working_ = 0;
     runtime::Gate gate_;
+    Events events_;
 };
 
 template <class Done>
@@ -115,13 +118,18 @@ bool ClusterScenario::wait(Done done, Micros limit) {
         (void)sim_.run_until(
             [&] {
                 // Whoever leads does so for longer than a moment.
-                if (sim_.now() != std::exchange(watched, sim_.now())) cluster_.watch();
+                if (sim_.now() != std::exchange(watched, sim_.now())) {
+                    cluster_.watch();
+                    events_.watch();
+                }
                 is_done = done();
                 return is_done || report_.failed();
             },
             slice);
         if (!is_done && sim_.now() < until) sim_.run_for(until - sim_.now());
         cluster_.watch();
+        events_.watch();
+        events_.tick();
         faults_.tick();
         cluster_.tend();
     }
@@ -171,6 +179,7 @@ void ClusterScenario::work() {
     if (plan_.has_versions) spawn(versions_.run(plan_.operations));
     if (plan_.has_quotas) spawn(fill_quotas(&stage_));
     if (plan_.revokes) spawn(grant_and_revoke(&stage_));
+    for (Task<void>& client : events_.begin_work()) spawn(std::move(client));
     // It would go on for ever: nobody waits for it.
     if (plan_.encrypts)
         runtime::spawn(stage_.world->executor, gate_, "encryption", new_client().keep_encrypting());
@@ -228,7 +237,8 @@ void ClusterScenario::settle(std::string_view when) {
         const Micros took = sim_.now() - began;
         cluster_.say(fmt::format("settled {} after {} ms", when, took.count() / 1000));
         report_.reached(took < seconds(5) ? "settled.5s" : "settled.30s");
-        return cluster_.compare_replicas();
+        cluster_.compare_replicas();
+        return events_.check();
     }
     if (report_.failed()) return;
     report_.violation("I10", fmt::format("{} {}: {}", kSettleLimit.count() / 1'000'000,
@@ -423,12 +433,11 @@ void ClusterScenario::leap() {
     become_redundant("after hours", Tidiness::kClean);
 }
 
-void ClusterScenario::recovery() {
-    const Waiting waiting{
+Waiting ClusterScenario::waiting() {
+    return {
         [this](const std::function<bool()>& done, Micros limit) { return wait(done, limit); },
         [this](std::string_view when) { settle(when); },
         [this](std::string_view when) { become_redundant(when, Tidiness::kComplete); }};
-    lose_majority_and_recover(&stage_, waiting);
 }
 
 void ClusterScenario::check_encryption() {
@@ -462,6 +471,7 @@ void ClusterScenario::judge() {
 void ClusterScenario::end() {
     stage_.stop = true;
     cluster_.stop_altering();
+    events_.end();
     for (const auto& member : cluster_.members()) {
         member->set_paused(false);
         member->crash();
@@ -496,6 +506,10 @@ RunResult ClusterScenario::run() {
         check_nodes(takes_bodies ? Writes::kTaken : Writes::kMayBeRefused);
     }
     if (!report_.failed()) become_redundant("after healing", Tidiness::kComplete);
+    if (!report_.failed() && plan_.has_events()) {
+        events_.catch_up();
+        if (!report_.failed()) become_redundant("after the events", Tidiness::kComplete);
+    }
     if (!report_.failed() && plan_.encrypts) check_encryption();
     if (!report_.failed() && plan_.rotates) check_rotations();
     if (!report_.failed() && plan_.has_outage) outage();
@@ -506,7 +520,8 @@ RunResult ClusterScenario::run() {
     cluster_.verify_checkpoints();
     (void)wait([this] { return !cluster_.has_errands(); }, seconds(60));
     judge();
-    if (!report_.failed() && plan_.has_recovery) recovery();
+    if (!report_.failed() && plan_.has_recovery) lose_majority_and_recover(&stage_, waiting());
+    if (!report_.failed()) events_.finish();
     end();
     RunResult result;
     result.trace_hash = sim_.trace_hash();
@@ -613,6 +628,7 @@ static const std::set<std::string, std::less<>> kPointsBesideFaults = {"op.put",
 const std::set<std::string, std::less<>>& expected_cluster_points() {
     static const std::set<std::string, std::less<>> points = [] {
         std::set<std::string, std::less<>> all = kPointsBesideFaults;
+        all.insert(kEventPoints.begin(), kEventPoints.end());
         for (int i = 0; i < kClusterFaults; ++i) {
             all.insert(fmt::format("fault.{}", name_of(static_cast<ClusterFault>(i))));
         }

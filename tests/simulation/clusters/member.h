@@ -66,6 +66,8 @@ class Member {
 
     [[nodiscard]] const std::string& name() const { return name_; }
     [[nodiscard]] std::string s3_address() const { return name_ + ":9000"; }
+    // A port stands in for the socket, in the clusters that have one.
+    [[nodiscard]] std::string control_address() const { return name_ + options_.control_address; }
     [[nodiscard]] std::string cluster_address() const {
         return "10.0.0." + name_.substr(1) + ":7946";
     }

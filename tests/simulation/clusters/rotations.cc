@@ -11,6 +11,8 @@
 #include "cluster/trust/trust.h"
 #include "crypto/seal.h"
 #include "crypto/sealed_for.h"
+#include "feed/target_secrets.h"
+#include "meta/view/feed_targets.h"
 #include "rpc/peers.h"
 
 namespace hamster::simulation {
@@ -52,6 +54,11 @@ std::string why_not_opened(const meta::View& view, const crypto::Key256& secret)
             const std::string context = crypto::for_credential(one.access_key_id(), one.user_id());
             if (!opens(one.sealed_secret(), context)) return "a key of " + user.name();
         }
+    }
+    const auto targets = meta::feed_targets(view);
+    if (!targets) return "the rows cannot be read";
+    for (const proto::FeedTarget& target : *targets) {
+        if (!feed::open_secrets(crypto::SecretRing(secret), target)) return target.name();
     }
     const auto issuer = cluster::open_issuer(view, crypto::SecretRing(secret));
     return issuer ? std::string() : "the key of the CA";

@@ -93,6 +93,7 @@ class SimCluster {
     [[nodiscard]] Member* any_serving();
     // Who has applied all that anybody ever had; null: nobody who serves has.
     [[nodiscard]] Member* most_advanced();
+    [[nodiscard]] std::uint64_t highest_applied() const { return highest_applied_; }
     // Marks who was removed, also by the cluster itself, as those that were replaced are.
     void note_removed(const meta::View& view);
     // Every member that serves has the newest level.
