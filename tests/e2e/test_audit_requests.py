@@ -12,12 +12,16 @@ from botocore.auth import SigV4Auth
 from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials
 from console_client import Console
-from hamster_process import ACCESS_KEY, SECRET_KEY
+from hamster_process import ACCESS_KEY, MORE_ENVIRONMENT, SECRET_KEY
 
 from cluster import Cluster, wait_for
 
 MISTYPED = "a-secret-in-the-wrong-field"
-READ_POLICY = {"Effect": "Allow", "Action": ["s3:Get*", "s3:ListBucket"], "Resource": "*"}
+READ_POLICY = {
+    "Effect": "Allow",
+    "Action": ["s3:Get*", "s3:ListBucket"],
+    "NotResource": "arn:aws:s3:::log*",
+}
 
 
 def client_of(node, service="s3", key=ACCESS_KEY, secret=SECRET_KEY):
@@ -95,7 +99,9 @@ class Scene:
 
 
 @pytest.fixture
-def scene(tmp_path):
+def scene(tmp_path, monkeypatch):
+    settings = MORE_ENVIRONMENT["HAMSTER_TEST_SETTINGS"]
+    monkeypatch.setitem(MORE_ENVIRONMENT, "HAMSTER_TEST_SETTINGS", settings + ",export=100ms")
     with Cluster(tmp_path, 1) as cluster:
         yield Scene(cluster.any())
 
@@ -124,7 +130,7 @@ def test_every_entrance_records_what_it_refuses_and_no_secret(scene):
     page.sign_in(scene.key, scene.secret)
     assert page.s3("DELETE", "plain", "k").status == 403
     assert page.call("v1/scrub").status == 403
-    assert page.call("create-my-key").status == 403
+    assert page.call("browse", bucket="log", prefix="p/").status == 403
 
     records = scene.stream()
     denied, unknown = "AccessDenied", "InvalidAccessKeyId"
@@ -145,7 +151,7 @@ def test_every_entrance_records_what_it_refuses_and_no_secret(scene):
         ("sign-in", "SignIn", "console", "ada", None, None),
         ("refused", "DeleteObject", "console", "ada", "k", denied),
         ("refused", "StartScrub", "console", "ada", None, denied),
-        ("refused", "create-my-key", "console", "ada", None, denied),
+        ("refused", "browse", "console", "ada", "p/", denied),
     ]
     assert {one["client"] for one in records} == {"127.0.0.1"}
     assert records[0]["request_id"] == first
@@ -189,7 +195,7 @@ def test_reads_are_recorded_where_a_bucket_asks_for_it(scene):
         ("ListObjectsV2", "s3", "ada", "watched", "p/", None),
         ("CopyObject", "s3", "root", "watched", "k", scene.version),
         ("GetObject", "s3", "ada", "watched", "k", scene.version),
-        ("ListObjectsV2", "console", "ada", "watched", None, None),
+        *[("ListObjectsV2", "console", "ada", "watched", None, None)] * 3,  # a ZIP counts first
         ("GetObject", "console", "ada", "watched", "k", scene.version),
     ]
     assert brief(reads[:1], "range", "size") == [("bytes=2-3", 10)]
@@ -212,15 +218,15 @@ def test_a_flood_of_strangers_is_counted_and_hides_no_user(scene):
     assert set(brief(counted, "subject", "value")) == {("refused", "strangers_refused")}
 
 
-def changes(node, operation):
+def changes(node, operation, **more):
     page = Console(f"http://127.0.0.1:{node.admin_port}").sign_in()
-    return page.call("v1/audit", operation=operation).ok()["records"]
+    return page.call("v1/audit", operation=operation, **more).ok()["records"]
 
 
 def test_changes_say_by_which_entrance_they_came(scene):
     page = Console(scene.admin).sign_in()
     assert page.s3("PUT", "plain", "new", body=b"1").status == 200
-    assert changes(scene.node, "PutObject")[0]["via"] == "console"
+    assert changes(scene.node, "PutObject", key="new")[0]["via"] == "console"
     assert scene.call_admin(ACCESS_KEY, SECRET_KEY) == 200
     page.call("v1/scrub").ok()
     scene.node.json("scrub")
@@ -246,11 +252,10 @@ def test_an_operation_without_a_leader_succeeds_and_gets_its_record_later(tmp_pa
         node, others = cluster.leader(), cluster.followers()
         for other in others:
             other.kill()
-        page = Console(f"http://127.0.0.1:{node.admin_port}").sign_in()
-        page.call("v1/scrub").ok()
+        node.json("scrub")
         for other in others:
             other.start(wait=False)
         for one in cluster.nodes:
             one.wait_ready()
         found = wait_for("the record", lambda: changes(others[0], "StartScrub"))
-        assert [(one["subject"], one["user"]) for one in found] == [(node.name, "root")]
+        assert [(one["subject"], one["via"]) for one in found] == [(node.name, "socket")]

@@ -94,6 +94,8 @@ def test_each_person_gets_the_first_role_that_trusts_them(site):
     (began,) = site.root.call("v1/audit", subject=facts["access_key_id"]).ok()["records"]
     assert made["user"] == facts["name"]
     assert json.loads(made["details"])["person"] == began["user"] == f"{site.provider.name}:ada"
+    feed = site.node.verb("events", "-json").stdout
+    assert "PutProvider" in feed and CLIENT_SECRET not in feed
 
     site.add("-client-id", PUBLIC_CLIENT)
     back = site.come_back(bob, "bob")
