@@ -82,6 +82,29 @@ bool fits_in_any_case(std::string_view wanted, std::string_view text) {
     return wanted.empty() || access::same_ignoring_case(wanted, text);
 }
 
+// Empty if `details` have no text of this name.
+std::string text_in_details(std::string_view details, std::string_view name) {
+    if (!details.contains(name)) return {};
+    boost::system::error_code ignored;
+    const boost::json::value json = boost::json::parse(details, ignored);
+    const auto* const given = json.is_object() ? json.get_object().if_contains(name) : nullptr;
+    return given != nullptr && given->is_string() ? std::string(given->get_string()) : "";
+}
+
+// Nobody hides behind a role, or behind sudo. Of other callers, the same names in `details` may be
+// parameters that they have chosen.
+bool is_by(std::string_view user, const FeedRecord& record) {
+    const std::string_view name = record.user();
+    if (fits_in_any_case(user, name)) return true;
+    if (record.via() == "socket") {
+        return fits_in_any_case(user, text_in_details(record.details(), "login_user"));
+    }
+    const std::size_t end_of_role = name.find('/');
+    return end_of_role != std::string_view::npos &&
+           (fits_in_any_case(user, name.substr(0, end_of_role)) ||
+            fits_in_any_case(user, text_in_details(record.details(), "person")));
+}
+
 }  // namespace
 
 Result<KindChoice> KindChoice::of(std::span<const std::string> names) {
@@ -126,12 +149,13 @@ bool RecordFilter::passes(const FeedRecord& record) const {
     const bool fits =
         fits_exactly(bucket, record.bucket()) && fits_exactly(key, record.key()) &&
         record.key().starts_with(prefix) && fits_exactly(version_id, record.version_id()) &&
-        fits_exactly(access_key, record.access_key()) && fits_in_any_case(user, record.user()) &&
+        fits_exactly(access_key, record.access_key()) &&
         fits_in_any_case(operation, record.operation()) && (!cause || *cause == record.cause()) &&
-        kinds.has(record);
+        kinds.has(record) && is_by(user, record);
     if (!fits || fits_in_any_case(subject, record.subject())) return fits;
     return is_of_policy_holder(record) &&
-           fits_in_any_case(subject, policy_in_details(record.operation(), record.details()));
+           (fits_in_any_case(subject, policy_in_details(record.operation(), record.details())) ||
+            fits_in_any_case(subject, group_in_details(record.operation(), record.details())));
 }
 
 std::string_view RecordFilter::telltale() const {
@@ -143,17 +167,20 @@ std::string_view RecordFilter::telltale() const {
 
 std::string policy_in_details(std::string_view operation, std::string_view details) {
     if (!is_policy_operation(operation)) return {};
-    boost::system::error_code ignored;
-    const boost::json::value json = boost::json::parse(details, ignored);
-    if (!json.is_object()) return {};
     // The names of IAM's parameters, and that of the admin API.
     for (const char* name : {"PolicyArn", "PermissionsBoundary", "PolicyName", "name"}) {
-        const boost::json::value* const given = json.get_object().if_contains(name);
-        if (given == nullptr || !given->is_string()) continue;
-        const std::string_view text = given->get_string();
-        return std::string(text.substr(text.rfind('/') + 1));
+        const std::string text = text_in_details(details, name);
+        if (!text.empty()) return text.substr(text.rfind('/') + 1);
     }
     return {};
+}
+
+std::string group_in_details(std::string_view operation, std::string_view details) {
+    if (operation == "AddUserToGroup" || operation == "RemoveUserFromGroup") {
+        return text_in_details(details, "GroupName");
+    }
+    const bool is_of_admin_api = operation == "AddToGroup" || operation == "RemoveFromGroup";
+    return is_of_admin_api ? text_in_details(details, "name") : "";
 }
 
 }  // namespace hamster::feed

@@ -30,8 +30,8 @@ class KindChoice {
 // A record must fit all that is not empty.
 struct RecordFilter {
     // These three in any case of letters, as names in IAM.
-    std::string user = {};
-    std::string subject = {};  // or the policy that the record gives or takes away
+    std::string user = {};     // or the role, or the person behind a role or behind sudo
+    std::string subject = {};  // or the policy or group that the subject gets or loses
     std::string operation = {};
     std::string access_key = {};
     std::string bucket = {};
@@ -49,5 +49,7 @@ struct RecordFilter {
 // The name of the policy that a user, a group or a role got or lost, from the `details` of its
 // record. Empty: the operation was about something else.
 std::string policy_in_details(std::string_view operation, std::string_view details);
+// The same for the group that a user joined or left.
+std::string group_in_details(std::string_view operation, std::string_view details);
 
 }  // namespace hamster::feed

@@ -74,6 +74,30 @@ TEST(RecordFilter, APolicyIsFoundWhereItIsChangedAndWhereItIsGiven) {
     EXPECT_FALSE(filter.passes(record_of(FeedRecord::USER, "AttachPolicy", "ada", "{\"name")));
 }
 
+TEST(RecordFilter, AGroupIsFoundWhereAUserJoinsIt) {
+    const RecordFilter filter{.subject = "staff"};
+    const std::string details = R"({"GroupName":"staff","name":"other"})";
+    EXPECT_TRUE(filter.passes(record_of(FeedRecord::USER, "AddUserToGroup", "ada", details)));
+    EXPECT_FALSE(filter.passes(record_of(FeedRecord::USER, "AddToGroup", "ada", details)));
+}
+
+TEST(RecordFilter, AUserIsFoundBehindARoleAndBehindSudo) {
+    const auto is_found = [](const std::string& wanted, const char* user, const char* via) {
+        FeedRecord record =
+            record_of(FeedRecord::USER, "", "", R"({"person":"ada","login_user":"bob"})");
+        record.set_user(user);
+        record.set_via(via);
+        return RecordFilter{.user = wanted}.passes(record);
+    };
+    for (const char* wanted : {"admins/job", "admins", "Ada"}) {
+        EXPECT_TRUE(is_found(wanted, "admins/job", "s3")) << wanted;
+    }
+    EXPECT_FALSE(is_found("job", "admins/job", "s3"));
+    EXPECT_TRUE(is_found("bob", "root", "socket"));
+    EXPECT_FALSE(is_found("ada", "eve", "iam"));
+    EXPECT_FALSE(is_found("bob", "eve", "iam"));
+}
+
 TEST(RecordFilter, NamesOfKindsAndGroups) {
     for (const std::string_view group : KindChoice::names_of_groups()) {
         EXPECT_EQ(kind_named(group), std::nullopt) << group;

@@ -65,6 +65,8 @@ def node(tmp_path_factory):
         iam = client_of(node, "iam", node.pairs["dee"])
         iam.attach_user_policy(UserName="owner", PolicyArn=made["Policy"]["Arn"])
         node.json("policy", "detach", "owner", "readers")
+        iam.create_group(GroupName="staff")
+        iam.add_user_to_group(GroupName="staff", UserName="owner")
         s3["eve"].put_object_legal_hold(**lease, LegalHold={"Status": "OFF"})
         for name in USERS:
             node.json("user", "delete", name)
@@ -108,6 +110,11 @@ def test_who_changed_this_policy(node):
     assert attached.startswith('dee gave the policy "readers" to the user "owner"')
     assert 'took the policy "readers" from the user "owner" (DetachPolicy via socket' in detached
     assert "s3:GetObject" in node.json(*of_iam)["records"][-1]["value"]
+
+
+def test_who_put_a_user_into_this_group(node):
+    joined, _ = sentences(node, ["audit", "-subject", "staff"])
+    assert joined.startswith('dee put the user "owner" into the group "staff"')
 
 
 def test_who_lifted_this_hold(node):

@@ -1,6 +1,8 @@
 """`hamster events`: a reader gets every change once, or is told why not."""
 
+import base64
 import contextlib
+import hashlib
 import http.client
 import json
 import socket
@@ -79,6 +81,22 @@ def test_a_reader_goes_on_where_it_stopped(node):
     assert api(node, **{"from": "5"})[0] == 400
 
 
+def test_a_reader_and_a_search_get_more_than_one_page(node):
+    keys = [f"k{n}" for n in range(1100)]
+    versioning = b"<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"
+    client = node.client(60)
+    assert client.request("PUT", "/photos", {"versioning": ""}, body=versioning)[0] == 200
+    for some in (keys[:1000], keys[1000:]):
+        listed = "".join(f"<Object><Key>{key}</Key></Object>" for key in some)
+        body = f"<Delete>{listed}</Delete>".encode()
+        digest = {"content-md5": base64.b64encode(hashlib.md5(body).digest()).decode()}
+        assert client.request("POST", "/photos", {"delete": ""}, digest, body)[0] == 200
+    in_order = keys_in(read(node))
+    assert sorted(in_order) == sorted(keys)
+    assert keys_in(node.json("audit", "-since", "1d")["records"]) == in_order[::-1]
+    assert len(node.json("audit", "-limit", "1050")["records"]) == 1050
+
+
 def test_following_outlasts_the_node_and_ends_with_its_pipe(node, tmp_path):
     out, err = tmp_path / "out", tmp_path / "err"
     with (
@@ -137,9 +155,10 @@ def test_all_nodes_agree_and_a_position_from_before_a_recovery_is_told(tmp_path)
         [line] = read(last, "-from", position["next"], code=4)
         assert line["break"]["reason"] == "recovered"
         assert line["break"]["undone_from"] <= undone["sequence"]
-        after = read(last, "-from", line["resume_from"])
+        after = read(last, "-from", line["resume_from"], "-bucket", "photos")
         assert (after[0]["kind"], keys_in(after)) == ("recovered", ["later"])
         assert keys_in(read(last)) == ["kept", "later"]
+        assert [one.get("kind") for one in read(last, "-bucket", "other")] == ["recovered", None]
         assert "The recovery at" in last.verb("audit", "-key", "undone").stdout
 
 

@@ -106,6 +106,12 @@ std::string deed_of_entity(const admin::AuditRecord& record, std::string_view no
         return fmt::format("{} the policy {} {} {}", takes ? "took" : "gave", in_quotes(policy),
                            takes ? "from" : "to", what);
     }
+    const std::string group = feed::group_in_details(operation, record.details.value_or(""));
+    if (!group.empty()) {
+        const bool joins = operation.starts_with("Add");
+        return fmt::format("{} {} {} the group {}", joins ? "put" : "took", what,
+                           joins ? "into" : "out of", in_quotes(group));
+    }
     if (operation == "DisableUser") return "disabled " + what;
     if (operation == "EnableUser") return "enabled " + what;
     if (operation == "PutPolicy" || operation == "PutProvider") return "set " + what;
