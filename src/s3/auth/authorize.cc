@@ -261,12 +261,13 @@ S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
     if (owns && !has_policies) return std::move(bucket);
     // Each key is a question of its own.
     if (*question.operation == kDeleteObjects) return std::move(bucket);
-    if (!has_policies && !bucket.has_acls()) {
-        return deny(*context, request.request_id(), "the bucket is somebody else's");
-    }
+    const auto denied = [&](std::string_view reason) {
+        if (question.is_optional) return refuse(ErrorCode::kAccessDenied);
+        return deny(*context, request.request_id(), reason);
+    };
+    if (!has_policies && !bucket.has_acls()) return denied("the bucket is somebody else's");
     const bool owner_manages_policy = owns && is_about_policy(question.operation->permissions.name);
-    if (!rules.refusal.empty() && !owner_manages_policy)
-        return deny(*context, request.request_id(), rules.refusal);
+    if (!rules.refusal.empty() && !owner_manages_policy) return denied(rules.refusal);
     if (question.is_precheck) return std::move(bucket);
 
     RequestFacts::About about = facts_about(*context, request.head(), rights);
@@ -284,8 +285,7 @@ S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
     const std::string resource = resource_of(question.bucket, question.key);
     const bool allowed = allows_all_of(check, request, question, &bucket, resource);
     if (facts.failure()) return std::unexpected(from_error(*facts.failure()));
-    if (!allowed && question.is_optional) return refuse(ErrorCode::kAccessDenied);
-    if (!allowed) return deny(*context, request.request_id(), check.reason());
+    if (!allowed) return denied(check.reason());
     if (!compares_etag(facts, *question.operation)) return std::move(bucket);
     return authorize(context, view, request,
                      {&kGetObject, question.bucket, question.key, question.version});

@@ -52,7 +52,9 @@ S3Result<Wishes> wishes_of(const VerifiedRequest& request) {
     }
     TRY_ASSIGN(const std::uint64_t types, types_of(wishes.rule, proto::Webhook::MINIO));
     if (types == 0 && !wishes.new_buckets && !wishes.deleted_buckets) {
-        return refuse_never_sent(wishes.rule);
+        // Of NotImplemented, mc shows only that there is no listening at all.
+        return ops::invalid_argument("events", wishes.rule.events(0),
+                                     refuse_never_sent(wishes.rule).error().message);
     }
     wishes.rule.set_types(types);
     for (const std::string_view name : {"prefix", "suffix"}) {

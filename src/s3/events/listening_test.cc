@@ -95,6 +95,9 @@ Task<void> until_the_bucket_goes(Scene* scene) {
 TEST(Listening, HearsItsBucketFromTheRequestToItsEnd) { on_a_node(until_the_bucket_goes); }
 
 Task<void> own_buckets_until_the_stop(Scene* scene) {
+    proto::Command user = meta::testing::put_user(std::string(16, 'e'), "eve");
+    const auto made = co_await scene->door.stack.group->propose(std::move(user));
+    EXPECT_TRUE(made && made->status() == proto::Answer::OK);
     scene->listen("/?events=s3:ObjectCreated:*&events=s3:BucketCreated:*", "eve");
     co_await scene->wait(1);
     co_await scene->send("PUT", "/hers", "eve");
