@@ -178,12 +178,12 @@ const Operation kOperations[] = {
         "Send the piece of the copy that the node wants next"),
 
     // A bucket as it was
-    row("PreviewRestore", "POST /v1/restore/preview", "admin:RestoreBucket", kCluster,
+    row("PreviewRestore", "POST /v1/restore/preview", "admin:GetRestore", kCluster,
         kReads | kAfterStart | kLongAnswer, preview_restore,
         "Say what a restore of a bucket to a past moment would change"),
     row("BeginRestore", "POST /v1/restore/begin", "admin:RestoreBucket", kCluster,
         kChanges | kAfterStart, begin_restore, "Begin to bring a bucket back to a past moment"),
-    row("GetRestore", "POST /v1/restore", "admin:RestoreBucket", kCluster, kReads | kAfterStart,
+    row("GetRestore", "POST /v1/restore", "admin:GetRestore", kCluster, kReads | kAfterStart,
         get_restore, "Say how far the restore of a bucket is, or how the last one ended"),
     row("StopRestore", "POST /v1/restore/stop", "admin:RestoreBucket", kCluster,
         kChanges | kAfterStart, stop_restore, "Stop a restore; what is restored stays so"),

@@ -124,10 +124,10 @@ std::vector<Verb> all_verbs() {
         {"/v1/retention/release", R"({"bucket":"bucket7","rollbacks":0})"},
         {"/v1/events", R"({"bucket":"bucket7"})"},
         {"/v1/audit", R"({"user":"u7","since":"1d"})"},
-        {"/v1/restore/preview", R"({"bucket":"restored","to":"now"})"},
-        {"/v1/restore/begin", R"({"bucket":"restored","to":"now"})"},
-        {"/v1/restore", R"({"bucket":"restored"})"},
-        {"/v1/restore/stop", R"({"bucket":"restored"})"},
+        {"/v1/restore/preview", R"({"bucket":"second","to":"now"})"},
+        {"/v1/restore/begin", R"({"bucket":"second","to":"now"})"},
+        {"/v1/restore", R"({"bucket":"second"})"},
+        {"/v1/restore/stop", R"({"bucket":"second"})"},
         {"/v1/time/accept", R"({"time":"2020-01-01T00:00:00Z"})"},
         {"/v1/objects/unsafe", R"({"at_risk":true})"},
         {"/v1/losses", "{}"},
@@ -206,9 +206,8 @@ class Meter {
         }
         scene_.ask(scene_.to_s3({}, "s3", "PUT /first", ""));  // it counts those of root, once
         measure("CreateBucket", scene_.to_s3({}, "s3", "PUT /second", ""), 200);
-        scene_.ask(scene_.to_s3({}, "s3", "PUT /restored", ""));
         scene_.ask(scene_.to_s3(
-            {}, "s3", "PUT /restored?versioning=",
+            {}, "s3", "PUT /second?versioning=",
             "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"));
         measure_queries();
         measure_giving();

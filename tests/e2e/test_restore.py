@@ -1,31 +1,22 @@
 """`hamster restore` brings a bucket back to a past moment, says what it cannot bring back, and goes
 on after a crash."""
 
-import base64
 import concurrent.futures
-import hashlib
 import json
 import os
 import re
 import shlex
 import subprocess
 import time
+import urllib.request
 
 import pytest
-from hamster_process import BINARY, environment
+from test_encryption import OWN_KEY, TakesKeys
 
 from cluster import Cluster, hamster, wait_for
 
 MANY = int(os.environ.get("RESTORE_OBJECTS", "100000"))
 LONG_S = 3600
-CUSTOMER_KEY = b"k" * 32
-SSE_C = {
-    "x-amz-server-side-encryption-customer-algorithm": "AES256",
-    "x-amz-server-side-encryption-customer-key": base64.b64encode(CUSTOMER_KEY).decode(),
-    "x-amz-server-side-encryption-customer-key-md5": base64.b64encode(
-        hashlib.md5(CUSTOMER_KEY).digest()
-    ).decode(),
-}
 
 
 class Bucket:
@@ -99,7 +90,7 @@ def body_of(word, number):
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    with Cluster(tmp_path_factory.mktemp("restore"), 1) as cluster:
+    with TakesKeys(tmp_path_factory.mktemp("restore"), 1) as cluster:
         yield cluster.any()
 
 
@@ -109,7 +100,7 @@ def test_a_bucket_comes_back_and_the_printed_command_undoes_it(node):
     bucket.set_versioning("Enabled")
     said = {"content-type": "image/png", "x-amz-meta-by": "ada", "x-amz-tagging": "a=b"}
     bucket.put("described", b"good", said)
-    bucket.put("secret", b"good", SSE_C)
+    bucket.put("secret", b"good", OWN_KEY)
     bucket.put_in_parts("parts", [b"1" * (5 << 20), b"2"])
     for key in "deleted", "same":
         bucket.put(key, b"good")
@@ -135,7 +126,7 @@ def test_a_bucket_comes_back_and_the_printed_command_undoes_it(node):
         b"good",
     )
     assert headers["x-amz-tagging-count"] == "1"
-    assert bucket.ask("GET", "secret", headers=SSE_C)[1] == b"good"
+    assert bucket.ask("GET", "secret", headers=OWN_KEY)[1] == b"good"
     assert bucket.client.request("GET", "/photos/secret")[0] == 400
     assert bucket.client.request("GET", "/photos/parts", {"partNumber": "2"})[2] == b"2"
     assert "Nothing to do" in bucket.restore("-to", then).stdout
@@ -184,37 +175,48 @@ def test_mistakes_get_guidance(node):
     assert "as the prefix" in node.verb("restore", "mistakes/a", "-to", "now").stderr
 
 
-def progress_of(node):
-    return [restore["keys"] for restore in node.json("status")["restores"]]
+def keys_done_by(nodes):
+    texts = [
+        urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}/metrics").read().decode()
+        for node in nodes
+    ]
+    return sum(
+        map(int, re.findall(r"^hamster_restore_keys_total\S* (\d+)", "".join(texts), re.MULTILINE))
+    )
+
+
+def restore_with_a_kill(cluster, bucket, then, was):
+    """True if the next leader had to go on with it."""
+    cluster.wait_voters(3)
+    leader, others = cluster.leader(), cluster.followers()
+    bucket.node, bucket.client = others[0], others[0].client(60)
+    before = keys_done_by(others)
+
+    def first():
+        return bucket.ask("HEAD", "0000000")[0]["etag"].strip('"')
+
+    bucket.restore("-to", then, "-force", "-no-wait")
+    wait_for("the first step", lambda: first() in was["0000000"], every_s=0.001)
+    leader.kill()
+    wait_for("a leader", lambda: bucket.client.request("HEAD", "/many")[0] == 200)
+    bucket.restore("-to", then)  # it only watches, and so asks nothing
+    counts = json.loads(bucket.restore("-watch", "-json").stdout)["counts"]
+    assert (counts["restored"], counts["unchanged"]) == (len(was), 0)  # each key once
+    assert bucket.objects() == was
+    assert others[0].json("status")["restores"] == []
+    leader.start()
+    return keys_done_by(others) > before
 
 
 def test_it_goes_on_when_the_leader_is_killed(tmp_path):
-    count = 2000
     with Cluster(tmp_path, 3) as cluster:
-        cluster.wait_voters(3)
-        leader, other = cluster.leader(), cluster.followers()[0]
-        bucket = Bucket(other, "many")
-        then = bucket.moment()
-        bucket.put_many(count, "bad")
-        bucket.restore("-to", then, "-force", "-no-wait")
-        wait_for(
-            "the first step",
-            lambda: bucket.client.request("HEAD", "/many/0000000")[0] == 404,
-            every_s=0.001,
-        )
-        leader.kill()
-        watched = subprocess.run(
-            [BINARY, "restore", "many", "-watch", "-json", "-data-dir", other.data_dir],
-            env=environment(),
-            capture_output=True,
-            text=True,
-            timeout=LONG_S,
-            check=True,
-        )
-        counts = json.loads(watched.stdout)["counts"]
-        assert (counts["deleted"], counts["unchanged"]) == (count, 0)  # each key once
-        assert bucket.objects() == {}
-        assert progress_of(other) == []
+        bucket = Bucket(cluster.any(), "many")
+        past = []
+        for word in "good", "bad":
+            bucket.put_many(1000, word)
+            past.append((bucket.moment(), bucket.objects()))
+        # There and back, until a kill has come in the middle.
+        assert any(restore_with_a_kill(cluster, bucket, *one) for one in past * 5)
 
 
 @pytest.mark.full

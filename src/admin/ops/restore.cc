@@ -68,10 +68,11 @@ Result<feed::BucketMoment> moment_to_restore(const BucketToRestore& bucket, cons
                                 base::iso8601(*at_ms), base::iso8601(now_ms)));
     }
     if (*at_ms < bucket.row.created_ms()) {
-        return fail(Code::kInvalid,
-                    fmt::format("bucket {} did not exist at {}: it was made at {}. Choose a later "
-                                "time. A time without a zone is in UTC",
-                                name, base::iso8601(*at_ms), base::iso8601(bucket.row.created_ms())));
+        return fail(
+            Code::kInvalid,
+            fmt::format("bucket {} did not exist at {}: it was made at {}. Choose a later "
+                        "time. A time without a zone is in UTC",
+                        name, base::iso8601(*at_ms), base::iso8601(bucket.row.created_ms())));
     }
     return feed::BucketMoment{.bucket = bucket.id, .at_ms = *at_ms, .prefix = request.prefix};
 }
@@ -228,7 +229,8 @@ Task<Result<RestoreJob>> begin_restore(Backend* node, BeginRestoreRequest reques
     if (!after && has_begun) co_return fail(after.error(), "it has begun, but cannot be watched");
     CO_TRY(after);
     CO_TRY_ASSIGN(const auto restore, meta::last_restore(*after, bucket.id));
-    if (!restore) co_return fail(Code::kConflict, has_begun ? "the bucket is gone" : answer.detail());
+    if (!restore)
+        co_return fail(Code::kConflict, has_begun ? "the bucket is gone" : answer.detail());
     const bool is_running = restore->state() == proto::Restore::RUNNING;
     if ((has_begun || is_running) && feed::moment_of(*restore) == moment) {
         co_return job_of_restore(request.bucket, *restore);

@@ -113,9 +113,9 @@ struct RestoreJob {
     std::string user{};   // who began it
     std::string began{};  // a restore to this time undoes it
     std::optional<std::string> ended{};
-    RestoreCounts counts{};           // so far
-    std::uint64_t expected_keys = 0;  // of all outcomes together, by the preview; 0: not known
-    std::vector<RestoreKey> left_out{};           // the first ten
+    RestoreCounts counts{};              // so far
+    std::uint64_t expected_keys = 0;     // of all outcomes together, by the preview; 0: not known
+    std::vector<RestoreKey> left_out{};  // the first ten
     std::optional<std::string> unknown_before{};  // as in RestorePreview
     bool exact = false;                           // done; no key is left out, and nothing unknown
     Fields fields() {

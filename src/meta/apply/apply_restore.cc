@@ -54,7 +54,8 @@ bool are_keys_in_order(const proto::StepRestore& step, const std::string& prefix
     const std::string* last = &step.after();
     for (const auto& one : step.keys()) {
         if (one.key() <= *last || one.key().size() > kMaxKeyBytes) return false;
-        if (!one.key().starts_with(prefix) || !Restore::Outcome_IsValid(one.outcome())) return false;
+        if (!one.key().starts_with(prefix) || !Restore::Outcome_IsValid(one.outcome()))
+            return false;
         last = &one.key();
     }
     return *last <= step.done_to();
@@ -122,7 +123,8 @@ Result<void> RestoreStep::take(Txn& txn, const proto::StepRestore::Key& planned)
 Result<Restore::Outcome> RestoreStep::change(Txn& txn, const proto::StepRestore::Key& planned,
                                              proto::BucketCounters& counters) {
     TRY_ASSIGN(const auto newest, newest_before_step(txn, bucket_, planned.key()));
-    if (!newest) return planned.outcome() == Restore::RESTORED ? Restore::REMOVED : Restore::WRITTEN;
+    if (!newest)
+        return planned.outcome() == Restore::RESTORED ? Restore::REMOVED : Restore::WRITTEN;
     if (place_of(*newest) != planned.newest() || planned.newest() > restore_->id()) {
         return Restore::WRITTEN;
     }
@@ -227,8 +229,8 @@ Answered apply_step_restore(Txn& txn, const proto::StepRestore& command) {
     }
     TRY(put_counters(txn, *bucket, step.counters()));  // no quota leaves a restore half done
     restore->mutable_counts()->set_unchanged(restore->counts().unchanged() + command.unchanged());
-    restore->set_unknown_before_ms(std::max(
-        restore->unknown_before_ms(), std::min(command.unknown_before_ms(), txn.stamp_ms())));
+    restore->set_unknown_before_ms(std::max(restore->unknown_before_ms(),
+                                            std::min(command.unknown_before_ms(), txn.stamp_ms())));
     restore->set_done_to(command.done_to());
     if (command.is_last()) return end_restore(txn, *bucket, std::move(*restore), Restore::DONE);
     txn.put(restore_row(RestoreIs::kRunning, *bucket), *restore);

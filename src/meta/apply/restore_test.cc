@@ -1,4 +1,5 @@
 // What apply makes of the commands of a restore. Whole restores: feed/restore/planner_test.cc.
+#include "meta/schema/object_lock.h"
 #include "meta/testing/feed_scene.h"
 #include "meta/testing/restore_commands.h"
 #include "meta/testing/row_rules.h"
@@ -114,7 +115,7 @@ TEST_F(RestoreSteps, TheNewVersionIsLockedAsACopyWouldBe) {
     begin();
     ok(step());
     EXPECT_EQ(newest().legal_hold(), proto::LEGAL_HOLD_NEVER);
-    EXPECT_EQ(newest().retention().until_ms(), replica.now + 86'400'000);
+    EXPECT_EQ(newest().retention().until_ms(), end_of_period(replica.now, 0, 1));
 }
 
 TEST_F(RestoreSteps, AKeyComesOnceAndWithinThePrefix) {
