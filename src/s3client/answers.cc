@@ -66,8 +66,10 @@ Failure failure_in(const http::Head& head, std::string_view body) {
     const std::string_view region =
         head.find("x-amz-bucket-region").value_or(error.child_value("Region"));
     if (is_region(region)) failure.region = region;
+    if (!error && head.status / 100 == 4) failure.message = "is this the address of an S3 API?";
     if (head.status / 100 == 3) {
-        const std::string_view there = head.find("Location").value_or(error.child_value("Endpoint"));
+        const std::string_view there =
+            head.find("Location").value_or(error.child_value("Endpoint"));
         failure.message = fmt::format("it redirects to {}, and no redirect is followed",
                                       there.empty() ? "another address" : one_line(there));
     }

@@ -15,7 +15,8 @@ TEST(StoreAnswers, AnErrorKeepsItsCodeAndNamesTheRegion) {
     EXPECT_EQ(failure.text(), "the store answers 400 AuthorizationHeaderMalformed: a <b> c");
     EXPECT_EQ(failure.region, "eu-west-1");
     EXPECT_EQ(failure_in(head, "<Error><Region>a b</Region></Error>").region, "");
-    EXPECT_EQ(failure_in(head, "<html>Bad").text(), "the store answers 400");
+    EXPECT_EQ(failure_in(head, "<html>Bad").text(),
+              "the store answers 400: is this the address of an S3 API?");
 }
 
 TEST(StoreAnswers, AnotherDocumentIsNoEmptyAnswer) {
@@ -32,7 +33,9 @@ TEST(StoreAnswers, KeysAreDecodedOnlyIfTheStoreHasEncodedThem) {
     const std::string object =
         "<Contents><Key>a+b%2B</Key><Size>3</Size><ETag>&quot;e&quot;</ETag></Contents>";
     const auto key_with = [&](const std::string& more) {
-        return page_in("<ListBucketResult>" + more + object + "</ListBucketResult>").value().objects;
+        return page_in("<ListBucketResult>" + more + object + "</ListBucketResult>")
+            .value()
+            .objects;
     };
     EXPECT_EQ(key_with(""), (std::vector<ListedObject>{{"a+b%2B", 3, "e"}}));
     EXPECT_EQ(key_with("<EncodingType>url</EncodingType>").at(0).key, "a b+");

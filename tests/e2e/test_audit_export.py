@@ -139,13 +139,8 @@ def refuse_a_request(node, key):
 
 
 def refuse_until_recorded(node, s3):
-    """A node learns of a new export only after a moment."""
-
-    def is_recorded():
-        refuse_a_request(node, "first")
-        return names_in(s3, "/nodes/")
-
-    wait_for("a file of the node's stream", is_recorded)
+    refuse_a_request(node, "first")
+    wait_for("a file of the node's stream", lambda: names_in(s3, "/nodes/"))
 
 
 def test_the_page_has_every_field_and_name_and_its_example_holds(tmp_path):
@@ -218,6 +213,7 @@ def test_here_each_changed_byte_and_a_missing_file_are_found(node, tmp_path):
 def test_a_destination_that_would_not_lock_is_refused(node):
     s3 = with_buckets(s3_of(node))
     assert "NoSuchBucket" in refusal(node, "absent")
+    assert run(node, "audit", "export", "set", "https://a:b@localhost/c").returncode == 2
     assert "has no object lock" in refusal(node, "photos", "-retain", "1d")
     assert "no default retention" in refusal(node, "audit-log")
     assert "days" in refusal(node, "audit-log", "-retain", "1h")
@@ -344,6 +340,16 @@ def test_a_node_that_stops_writes_its_last_records_and_begins_a_new_run(fresh, t
     _, of_nodes = proven(s3_of(fresh), tmp_path, key)
     assert [record["key"] for record in of_nodes][-2:] == ["before the stop", "after the start"]
     assert of_nodes[-1]["sequence"] == 1
+
+
+def test_off_writes_what_the_node_still_holds(fresh, tmp_path):
+    s3 = with_buckets(s3_of(fresh))
+    key = export(fresh, "set", "audit-log", "-retain", "1d")["public_key"]
+    refuse_until_recorded(fresh, s3)
+    refuse_a_request(fresh, "last")  # its time would come in a minute
+    export(fresh, "off")
+    wait_for("the last file", lambda: len(names_in(s3, "/nodes/")) == 2, limit_s=30)
+    assert proven(s3, tmp_path, key)[1][-1]["key"] == "last"
 
 
 def test_a_store_that_hangs_holds_up_no_write_and_no_stop(node):

@@ -117,8 +117,7 @@ Result<void> plan_other_store(const AuditExportRequest& request, proto::FeedTarg
 // Without its keys.
 Result<proto::FeedTarget> plan_export(const AuditExportRequest& request) {
     if (!s3::is_valid_bucket_name(request.bucket)) {
-        return fail(Code::kInvalid,
-                    "no bucket can have this name. The address of another store goes into -url");
+        return fail(Code::kInvalid, "no bucket can have this name");
     }
     proto::FeedTarget target;
     target.set_name(std::string(meta::kAuditExport));

@@ -71,6 +71,9 @@ std::string new_export_text(const admin::AuditExportState& state) {
 Result<admin::AuditExportRequest> export_request(const Args& args, Terminal& terminal) {
     std::string_view place = args.operands()[0];
     if (place.starts_with("s3://")) place.remove_prefix(std::string_view("s3://").size());
+    if (place.contains("://")) {  // not for the node's log: it may hold a password
+        return fail(Code::kInvalid, "name only BUCKET or BUCKET/PREFIX, and the store with -url");
+    }
     const std::size_t slash = std::min(place.find('/'), place.size());
     admin::AuditExportRequest request{
         .bucket = std::string(place.substr(0, slash)),
@@ -117,7 +120,8 @@ constexpr Flag kExportSetFlags[] = {
     {"access-key", "ID", "with -url: the access key there", ""},
     {"secret-key-file", "FILE",
      "with -url: its secret; `-` asks for it. Else HAMSTER_EXPORT_SECRET_KEY", ""},
-    {"region", "NAME", "with -url: the region. Else the one that the store names, or us-east-1", ""},
+    {"region", "NAME", "with -url: the region. Else the one that the store names, or us-east-1",
+     ""},
     {"ca", "FILE", "with -url: the CA of the store, if the system lacks it", ""},
     {"virtual-hosted", "", "with -url: put the bucket into the host name, not into the path", ""},
     kJson,
@@ -129,14 +133,16 @@ constexpr std::string_view kExportSetLesson =
     "  hamster audit export set audit-log -retain 1y -data-dir DIR\n"
     "  hamster audit export set audit-log/hamster -url https://s3.example.com \\\n"
     "      -access-key ID -secret-key-file FILE -data-dir DIR\n\n"
-    "Each call replaces all settings. Only the secret stays, if -url and -access-key are the same.\n"
+    "Each call replaces all settings. Only the secret stays, if -url and -access-key are the "
+    "same.\n"
     "A new destination gets all records that the feed still has. The signing key never changes.\n";
 
 constexpr Verb kAuditExportVerbs[] = {
     {"audit export", "", "Show where the audit log is exported to, and the public key",
      kClientFlags, run_audit_export},
-    {"audit export set", "BUCKET[/PREFIX]", "Write the audit log to a locked bucket, in signed files",
-     kExportSetFlags, run_audit_export_set, kExportSetLesson},
+    {"audit export set", "BUCKET[/PREFIX]",
+     "Write the audit log to a locked bucket, in signed files", kExportSetFlags,
+     run_audit_export_set, kExportSetLesson},
     {"audit export off", "", "Stop the export of the audit log", kClientFlags, run_audit_export_off,
      "A last file says who stopped it. The files and the signing key stay. If you set the same\n"
      "destination again, the export goes on where it was, as far as the feed still has the "

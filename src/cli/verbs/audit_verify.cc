@@ -151,8 +151,9 @@ std::string verdict_text(const feed::Verdict& verdict, const FoundFiles& found, 
     std::string text;
     for (const feed::SeenStream& stream : verdict.streams) text += seen_stream_text(stream);
     if (!verdict.streams.empty()) {
-        text += "The files cannot show whether later ones exist: compare the end with what you "
-                "expect.\n";
+        text +=
+            "The files cannot show whether later ones exist: compare the end with what you "
+            "expect.\n";
     }
     if (found.passed_over > 0) {
         text += fmt::format("Passed over: {} without the ending {}.\n",
@@ -161,14 +162,15 @@ std::string verdict_text(const feed::Verdict& verdict, const FoundFiles& found, 
     std::uint64_t faults = 0;
     for (const feed::Finding& finding : verdict.findings) {
         faults += finding.is_declared() ? 0U : 1U;
-        text += fmt::format("\n{}: {}{}\n  {}\n", feed::name_of(finding.kind),
-                            shown_text(finding.file),
-                            finding.line == 0 ? "" : fmt::format(", line {}", finding.line),
-                            shown_text(finding.text));
+        text +=
+            fmt::format("\n{}: {}{}\n  {}\n", feed::name_of(finding.kind), shown_text(finding.file),
+                        finding.line == 0 ? "" : fmt::format(", line {}", finding.line),
+                        shown_text(finding.text));
     }
     if (!has_key) {
-        text += "\nNOT PROVEN: without -key, anybody could have made these files. Compare with the "
-                "public key that you have kept.\n";
+        text +=
+            "\nNOT PROVEN: without -key, anybody could have made these files. Compare with the "
+            "public key that you have kept.\n";
         for (const std::string& key : verdict.keys) {
             text += "  They name the key " + base::hex_encode(base::as_bytes(key)) + "\n";
         }
@@ -177,7 +179,8 @@ std::string verdict_text(const feed::Verdict& verdict, const FoundFiles& found, 
     if (faults > 0) {
         return fmt::format("{}\nFAILED: {} in {}.", text, base::count_text(faults, "fault"), files);
     }
-    if (!has_key) return fmt::format("{}\nNo fault in {}, but their origin is not proven.", text, files);
+    if (!has_key)
+        return fmt::format("{}\nNo fault in {}, but their origin is not proven.", text, files);
     return fmt::format("{}\n{}: {}, signed with your key and unchanged. {}", text,
                        verdict.has_gaps() ? "INCOMPLETE" : "OK", files,
                        verdict.has_gaps() ? "The cluster has declared a gap."

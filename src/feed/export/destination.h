@@ -30,8 +30,8 @@ class Destination {
     Destination(const Context* context, proto::FeedTarget target, const crypto::Key256& seed,
                 std::optional<s3client::Store> store);
 
-    // `name` is below the prefix, and stands for these bytes alone: if it is there, that is success.
-    // Answers how the file is locked. An error names the place, and is for people.
+    // `name` is below the prefix, and stands for these bytes alone: if it is there, that is
+    // success. Answers how the file is locked. An error names the place, and is for people.
     runtime::Task<Result<proto::ObjectLock>> write(std::string name, std::string bytes,
                                                    runtime::Time deadline);
     // Requests to another store fail from now on.

@@ -97,7 +97,8 @@ std::expected<ChainedRecord, Finding> next_record(AuditLines& lines, const FileH
 std::expected<SoundFile, Finding> read_records(AuditLines& lines, const FileHead& head) {
     SoundFile file{.head = head};
     for (std::uint64_t sequence = head.first; sequence <= head.last; ++sequence) {
-        const std::string_view before = file.chains.empty() ? head.chain_before : file.chains.back();
+        const std::string_view before =
+            file.chains.empty() ? head.chain_before : file.chains.back();
         TRY_ASSIGN(ChainedRecord read, next_record(lines, head, sequence, before));
         if (sequence == head.first) file.first_ms = read.record.time_ms();
         file.last_ms = read.record.time_ms();
@@ -131,10 +132,10 @@ std::unexpected<Finding> fault_of_end(AuditLines& lines, const FileHead& head) {
 }  // namespace
 
 std::string_view name_of(Finding::Kind kind) {
-    constexpr std::string_view kNames[] = {
-        "changed",  "removed",      "reordered",  "inserted", "bad-head", "bad-signature",
-        "other-key", "re-saved", "newer-format", "unreadable", "missing", "conflict", "gap",
-        "recovery"};
+    constexpr std::string_view kNames[] = {"changed",      "removed",       "reordered", "inserted",
+                                           "bad-head",     "bad-signature", "other-key", "re-saved",
+                                           "newer-format", "unreadable",    "missing",   "conflict",
+                                           "gap",          "recovery"};
     static_assert(std::size(kNames) == std::to_underlying(Finding::Kind::kRecovery) + 1);
     return kNames[std::to_underlying(kind)];
 }

@@ -19,7 +19,7 @@ StreamExport::StreamExport(const Context* context, Destinations* destinations)
               context->options.node_stream_every_ms, context->options.export_every_ms) {}
 
 bool StreamExport::has_records() const {
-    return run_ && (run_->records.waiting() > 0 || context_->node_stream->held_bytes() > 0);
+    return context_->node_stream->held_bytes() > 0 || (run_ && run_->records.waiting() > 0);
 }
 
 // Names sort by time, and differ also if the clock stands still.
@@ -86,11 +86,10 @@ Task<Result<void>> StreamExport::write_all() {
 
 Task<void> StreamExport::flush() {
     co_await turn_.acquire(1);
-    if (has_records()) {
-        const auto written = co_await write_all();
-        if (!written)
-            LOG_WARN("feed", "this node's last records are lost: {}", written.error().context);
-    }
+    auto written = co_await follow_target();  // the export may be newer than the last look
+    if (written && run_) written = co_await write_all();
+    if (!written)
+        LOG_WARN("feed", "this node's last records are lost: {}", written.error().context);
     turn_.release(1);
 }
 
@@ -100,7 +99,7 @@ Task<void> StreamExport::loop() {
         co_await turn_.acquire(1);
         auto outcome = co_await follow_target();
         const bool presses = context_->node_stream->held_bytes() >= kFullAuditFileBytes;
-        if ((!outcome || has_records()) && rounds_.is_due(presses)) {
+        if ((!outcome || (run_ && has_records())) && rounds_.is_due(presses)) {
             if (outcome) outcome = co_await write_batch(kFilePatience);
             rounds_.end(outcome);
         }

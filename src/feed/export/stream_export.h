@@ -1,6 +1,7 @@
 // Writes the stream of this node (feed/node_stream.h) to the destination of the audit export. The
 // stream lives in memory, so each start of the node, and each new destination, has a run of its
-// own. Records are taken only when the earlier ones are written: so memory is bounded. Control loop.
+// own. Records are taken only when the earlier ones are written: so memory is bounded. Control
+// loop.
 #pragma once
 
 #include <memory>

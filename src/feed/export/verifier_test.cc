@@ -17,7 +17,8 @@ crypto::SigningKey zero_key() { return crypto::SigningKey(crypto::Key256()); }
 
 Verdict verdict_on(const Files& files) {
     Verifier verifier({zero_key().public_key()});
-    for (const SignedFile& file : files) verifier.announce(file.bytes.substr(0, kMaxAuditHeadBytes));
+    for (const SignedFile& file : files)
+        verifier.announce(file.bytes.substr(0, kMaxAuditHeadBytes));
     for (const SignedFile& file : files) verifier.check(file.name, file.bytes);
     return std::move(verifier).finish();
 }
@@ -27,7 +28,8 @@ std::string found(const Files& files) {
     const auto text_of = [](const Verdict& verdict) {
         std::string text;
         for (const Finding& finding : verdict.findings) {
-            text += std::string(name_of(finding.kind)) + " " + std::to_string(finding.sequence) + ";";
+            text +=
+                std::string(name_of(finding.kind)) + " " + std::to_string(finding.sequence) + ";";
         }
         return text;
     };
