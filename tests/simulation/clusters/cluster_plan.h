@@ -76,7 +76,7 @@ struct ClusterPlan {
     bool has_export = false;         // of the audit log, into a bucket of the cluster
     bool has_restores = false;       // of a bucket of their own
     std::optional<std::size_t> dead_receiver;  // this webhook gets nothing until all has healed
-    std::uint64_t feed_bytes = 0;    // what the feed keeps; 0: the default
+    std::uint64_t feed_bytes = 0;              // what the feed keeps; 0: the default
     std::uint64_t feed_age_ms = 0;
     // After healing, in this order:
     bool has_outage = false;    // nodes are down, as many as the objects can do without

@@ -434,10 +434,9 @@ void ClusterScenario::leap() {
 }
 
 Waiting ClusterScenario::waiting() {
-    return {
-        [this](const std::function<bool()>& done, Micros limit) { return wait(done, limit); },
-        [this](std::string_view when) { settle(when); },
-        [this](std::string_view when) { become_redundant(when, Tidiness::kComplete); }};
+    return {[this](const std::function<bool()>& done, Micros limit) { return wait(done, limit); },
+            [this](std::string_view when) { settle(when); },
+            [this](std::string_view when) { become_redundant(when, Tidiness::kComplete); }};
 }
 
 void ClusterScenario::check_encryption() {

@@ -60,6 +60,7 @@ Events::Events(ClientStage* stage, runtime::Gate* gate, Waiting waiting)
     watch_.on_view = [this](const meta::View& view, const proto::FeedHead& head) {
         for (Ledger& ledger : ledgers_) ledger.look(view, head);
         if (cluster_->plan().has_export) export_.look(view);
+        if (cluster_->plan().has_restores) restores_.look();
     };
     const ClusterPlan& plan = cluster_->plan();
     if (plan.feed_bytes == 0 && plan.feed_age_ms == 0) limits_at_ = runtime::Time::never();

@@ -49,6 +49,7 @@ inline constexpr std::array kEventPoints = {"feed.replayed",
                                             "event.lost",
                                             "restore.done",
                                             "restore.read",
+                                            "restore.interrupted",
                                             "restore.written-meanwhile",
                                             "export.verified",
                                             "export.node-stream"};

@@ -42,7 +42,7 @@ Task<void> RestoreClient::run(int restores) {
     for (int i = 0; i < restores && !stage_->stop; ++i) {
         for (std::uint64_t writes = 2 + calls_.below(10); writes > 0; --writes) co_await write();
         co_await begin_restore();
-        if (calls_.chance(50)) co_await stage_->world->clock.sleep(std::chrono::seconds(2));
+        if (calls_.chance(70)) co_await stage_->world->clock.sleep(std::chrono::seconds(2));
     }
 }
 
@@ -78,6 +78,19 @@ Task<void> RestoreClient::begin_restore() {
         fmt::format(R"({{"bucket": "{}", "to": "{}", "prefix": "{}"}})", kRestoredBucket,
                     base::iso8601(to_ms), calls_.chance(25) ? "1/" : "");
     (void)co_await calls_.admin("POST /v1/restore/begin", json);
+}
+
+// Steps follow each other within milliseconds, so the faults of the plan hardly ever meet them.
+void RestoreClient::look() {
+    SimCluster& cluster = *stage_->cluster;
+    if (cluster.has_healed || cluster.plan().faults == 0 || watch_->records().empty()) return;
+    const proto::FeedRecord& last = watch_->records().rbegin()->second.entry.record;
+    if (last.cause() != proto::CAUSE_RESTORE || !makes_version(last)) return;
+    if (std::exchange(last_step_, last.sequence()) == last.sequence()) return;
+    Member* const head = cluster.leader();
+    if (head == nullptr || !calls_.chance(30)) return;
+    cluster.report().reached("restore.interrupted");
+    cluster.arm_crash(*head, 4);
 }
 
 bool RestoreClient::is_running() const {

@@ -21,6 +21,8 @@ class RestoreClient {
 
     // It does not wait for the end of its last restore.
     Task<void> run(int restores);
+    // When the watch has taken a view. The leader may lose power in the middle of a restore.
+    void look();
     // Whether the records show a restore that has not ended.
     [[nodiscard]] bool is_running() const;
     // Judges each restore by the records, and reads what they have brought back. None is running.
@@ -44,6 +46,7 @@ class RestoreClient {
     const FeedWatch* watch_;
     Calls calls_;
     bool has_bucket_ = false;
+    std::uint64_t last_step_ = 0;                   // the sequence of its last record
     std::map<std::string, std::uint64_t> moments_;  // that were asked for, by their text
     std::map<std::string, Tag> tags_;               // of acknowledged versions, by id in hex
 };
