@@ -19,9 +19,9 @@ constexpr std::string_view kRefusesIt = "HTTP/1.1 500 Oops\r\nContent-Length: 2\
 // On a machine of its own, at port 80.
 class Receiver {
   public:
-    Receiver(runtime::sim::Simulator* sim, const std::string& name)
+    Receiver(runtime::sim::Simulator* sim, const std::string& name, int number)
         : machine_(&sim->machine(name)), world_(&machine_->boot()) {
-        listener_ = world_->network.listen("0.0.0.0:80", nullptr).value();
+        listener_ = world_->network.listen(fmt::format("10.0.9.{}:80", number), nullptr).value();
         runtime::spawn(world_->executor, *gate_, "accept", accept());
     }
     Receiver(const Receiver&) = delete;
@@ -85,6 +85,9 @@ class Receiver {
 class Webhooks : public ::testing::Test {
   public:
     Webhooks() {
+        scene.options.console.is_on = true;
+        scene.options.console.allows_http = true;
+        scene.options.console.address = "0.0.0.0:9003";
         scene.start();
         add("hook");
     }
@@ -129,7 +132,7 @@ class Webhooks : public ::testing::Test {
     }
 
     Scene scene;
-    Receiver receiver{&scene.sim, "hook"};
+    Receiver receiver{&scene.sim, "hook", 1};
 };
 
 TEST_F(Webhooks, ASlowReceiverGetsHundredsASecondOnFewConnectionsAndWithFewCommands) {
@@ -174,8 +177,8 @@ TEST_F(Webhooks, AFailingReceiverIsAskedSeldomAndServedSoonWhenItIsBack) {
 }
 
 TEST_F(Webhooks, OneThatHangsHoldsUpNoOtherAndNoStop) {
-    const Receiver other(&scene.sim, "other");
-    const Receiver silent(&scene.sim, "silent");
+    const Receiver other(&scene.sim, "other", 2);
+    const Receiver silent(&scene.sim, "silent", 3);
     add("other");
     add("silent");
     scene.sim.set_link("a", "silent", {.cut = true});
@@ -203,7 +206,6 @@ TEST_F(Webhooks, AnOddBodyDoesNotUndoASuccess) {
          {std::string("\r\nit ends with the connection, which stays open"),
           std::string("Content-Length: 99999999999\r\n\r\n") + std::string(200'000, 'x'),
           std::string("Content-Length: 10\r\n\r\nshort"),
-          std::string("Content-Length: 1\r\n\r\ntoo long"),
           std::string("Transfer-Encoding: chunked\r\n\r\nno chunk\r\n")}) {
         receiver.answer = start + rest;
         receiver.heard.clear();
@@ -211,6 +213,23 @@ TEST_F(Webhooks, AnOddBodyDoesNotUndoASuccess) {
         EXPECT_TRUE(is_done_within(seconds(5))) << rest.substr(0, 30);
         EXPECT_EQ(receiver.heard.size(), 2U) << rest.substr(0, 30);
     }
+}
+
+TEST_F(Webhooks, BytesBehindEachAnswerCostAFewRepeatsOnly) {
+    receiver.answer = std::string(kTakesIt) + "a body that must not be there";
+    put(60);
+    EXPECT_TRUE(is_done_within(seconds(5)));
+    EXPECT_LE(receiver.heard.size(), 60U + 16);  // each kept connection may be spoiled
+}
+
+TEST_F(Webhooks, OnlyTheControlSocketNamesALinkLocalAddress) {
+    const std::string body = R"({"name":"hook","url":"http://169.254.0.9"})";
+    Request signed_by_root = scene.to_s3({}, "admin", "POST /api/v1/webhooks/change", body);
+    signed_by_root.address = "a:9003";
+    const std::string answer = scene.ask(signed_by_root);
+    EXPECT_TRUE(status_of(answer) == 400 && answer.contains("is link-local")) << answer;
+    EXPECT_TRUE(ask("/v1/webhooks").contains(R"("url":"http://hook")"));
+    ask("/v1/webhooks/change", body);
 }
 
 }  // namespace

@@ -8,6 +8,7 @@ import json
 import re
 import subprocess
 import sys
+import urllib.request
 from pathlib import Path
 
 import pytest
@@ -313,6 +314,45 @@ def test_a_node_stops_while_a_request_hangs_and_sends_it_again(fresh, receiver):
     hook.until_done()
     first, again = receiver.heard
     assert first.headers["webhook-id"] == again.headers["webhook-id"]
+
+
+def test_a_leader_that_steps_down_ends_its_request_and_the_next_one_sends(tmp_path, receiver):
+    with Cluster(tmp_path) as cluster:
+        old, new = cluster.leader(), cluster.followers()[0]
+        hook = Hook(new)
+        hook.add(receiver.url, "-dialect", "minio")
+        receiver.hangs = True
+        hook.put("a")
+        wait_for("the request", lambda: receiver.heard)
+        receiver.hangs = False
+        assert old.verb("transfer-leadership", "-to", new.name).returncode == 0
+        wait_for("the end of its connection", lambda: receiver.connections[0].fileno() < 0)
+        hook.until_done()
+        assert keys_at(receiver) == ["a"]
+        with urllib.request.urlopen(f"http://127.0.0.1:{old.admin_port}/metrics") as metrics:
+            counts = re.findall(rb"\nhamster_webhook_requests_total\S+ (\d+)", metrics.read())
+        assert counts == [b"0", b"0"]  # so it has not waited for its time to end
+
+
+def test_a_webhook_outlasts_a_new_cluster_secret_and_the_export_is_a_target_too(fresh, receiver):
+    hook = Hook(fresh)
+    hook.add(receiver.url, "-secret-env", "MINE", MINE=SECRET)
+    hook.cli("rotate-secret")
+    hook.put("a")
+    hook.until_done()
+    assert receiver.events()[0].is_signed_with(SECRET)
+
+    def targets():
+        return {one["name"]: one for one in json.loads(hook.cli("status", "-json"))["targets"]}
+
+    locks = {"x-amz-bucket-object-lock-enabled": "true"}
+    assert hook.client.request("PUT", "/audit", headers=locks)[0] == 200
+    hook.cli("audit", "export", "set", "audit", "-retain", "1d")
+    wait_for(targets, lambda: targets()["(audit)"]["last_arrived"])
+    wait_for(targets, lambda: targets()["(audit)"]["waiting"] == 0)
+    assert "export    of the audit log: nothing waits" in hook.cli("status")
+    hook.cli("audit", "export", "off")
+    assert list(targets()) == [hook.name]
 
 
 def test_mistakes_are_explained_and_change_nothing(hook, tmp_path):

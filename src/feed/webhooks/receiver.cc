@@ -45,7 +45,9 @@ std::string why_refused(const http::Head& head, const http::Url& asked) {
 std::string why_unanswered(const Error& error, std::chrono::milliseconds within) {
     switch (error.code) {
         case Code::kUnavailable:
-            return "the receiver cannot be reached: " + error.context;
+            return "the receiver cannot be reached: " + error.context +
+                   (error.context.contains("wrong version number") ? ". It does not speak https"
+                                                                   : "");
         case Code::kTimeout:
             return fmt::format("the receiver does not answer within {} s",
                                static_cast<double>(within.count()) / 1000);
@@ -110,8 +112,12 @@ Task<PostOutcome> WebhookReceiver::post(std::uint64_t sequence, std::string body
     const std::chrono::milliseconds within(context_->options.answer_within_ms);
     http::Request request = request_for(std::to_string(sequence), std::move(body), within);
     auto response = co_await client_.open(std::move(request));
-    if (!response) co_return PostOutcome{.error = why_unanswered(response.error(), within)};
-    if (has_known_end(response->head())) {
+    if (!response) {
+        // Bytes that follow an answer spoil the next one on its connection.
+        if (response.error().code == Code::kCorrupt) keeps_connections_ = false;
+        co_return PostOutcome{.error = why_unanswered(response.error(), within)};
+    }
+    if (keeps_connections_ && has_known_end(response->head())) {
         co_await read_answer_body(&*response, &context_->control->clock);
     }
     co_return PostOutcome{.status = response->head().status,

@@ -49,6 +49,7 @@ class WebhookReceiver {
     std::string authorization_;
     std::string signing_key_;
     std::vector<std::string> secrets_;  // that an answer may repeat
+    bool keeps_connections_ = true;
 };
 
 }  // namespace hamster::feed

@@ -146,11 +146,9 @@ TEST_F(Targets, TheirSecretsFollowTheClusterSecret) {
 }
 
 TEST_F(Targets, WhatIsSkippedIsCountedAndRecorded) {
-    ok(put_target("hook"));
-    ok(notify(kBucket, "hook"));
-    ok(move_cursor("hook", last().sequence()));
-    put("a");
-    put("b");
+    deliver_all();
+    put("in/a");
+    put("in/b");
     const std::uint64_t sequence = last().sequence();
     Command skip = by("ada", move_cursor("hook", sequence));
     skip.mutable_move_cursor()->set_skips(true);
