@@ -71,9 +71,9 @@ void draw_events(ClusterPlan& plan) {
     runtime::Prng random = runtime::Prng::split(plan.seed, "events");
     const auto chance = [&random](std::uint64_t percent) { return random.below(100) < percent; };
     const bool is_new = plan.revokes || plan.has_quotas || plan.has(ClusterFault::kStateDiffers);
-    plan.has_webhooks = chance(is_new ? 55 : 10);
-    plan.has_export = chance(is_new ? 25 : 4) && !plan.only_empty_bodies;
-    plan.has_restores = chance(is_new ? 20 : 3);
+    plan.has_webhooks = chance(is_new ? 45 : 8);
+    plan.has_export = chance(is_new ? 22 : 3) && !plan.only_empty_bodies;
+    plan.has_restores = chance(is_new ? 16 : 2);
     if (chance(35)) plan.dead_receiver = random.below(2);
     if (chance(30)) plan.feed_bytes = meta::kLeastFeedBytes;
     if (chance(15)) plan.feed_age_ms = pick(random, 1, 10) * 1000;
