@@ -36,12 +36,9 @@ def test_who_did_what(hamster, root, s3, console):
     s3.put_object(**file, Body=b"1", ObjectLockLegalHoldStatus="ON")
     ann.put_object_legal_hold(**file, LegalHold={"Status": "OFF"})
     ann.delete_object(**file)
-    ann.put_bucket_policy(
-        Bucket="books",
-        Policy=allowing("s3:GetObject", resource="arn:aws:s3:::books/*").replace(
-            '"Allow"', '"Deny", "Principal": {"AWS": "arn:aws:iam::123456789012:user/nobody"}'
-        ),
-    )
+    rule = {"Effect": "Deny", "Principal": "*", "Action": "s3:PutObjectAcl"}
+    policy = {"Version": "2012-10-17", "Statement": [rule | {"Resource": "arn:aws:s3:::books/*"}]}
+    ann.put_bucket_policy(Bucket="books", Policy=json.dumps(policy))
     for number in range(60):
         s3.put_object(Bucket="books", Key=f"many/{number}")
     s3.put_object(Bucket="books", Key=ODD)
@@ -109,6 +106,8 @@ def test_a_long_search_can_be_stopped(console):
     console.button("Stop").click()
     expect(console.button("Search further back")).to_be_visible()
     expect(page.get_by_text("No record fits")).to_have_count(0)
+    for route in filter(None, held):
+        route.abort()
     page.unroute_all(behavior="ignoreErrors")
     console.button("Search further back").click()
     expect(page.get_by_text("No record fits")).to_be_visible()
@@ -148,7 +147,7 @@ def test_retention_export_and_reads(hamster, root, s3, console):
     fill(console.dialog, {"Bucket": "trail", "Folder": "audit"})
     console.button("Test and save").click()
     expect(console.dialog).to_contain_text("The export is set up")
-    state = root.send("GET", "/api/v1/audit/export").ok()
+    state = root.send("GET", "api/v1/audit/export").ok()
     expect(console.dialog).to_contain_text(state["public_key"])
     submit(console, "Close")
     expect(console.link("trail/audit/")).to_be_visible()

@@ -198,7 +198,10 @@ def test_deleting_is_undone_and_the_past_is_restored(s3, root, console):
     assert versions() > before
 
     set_versioning(s3, "past", "Suspended")
+    console.provokes(409)
     console.choose("Actions for odd/", "Restore")
+    expect(console.dialog.get_by_role("alert")).to_contain_text("versioning", ignore_case=True)
+    expect(console.button("Restore")).to_be_disabled()
     console.dialog.get_by_role("radio", name="Only bring old files back").check()
     expect(console.dialog).to_contain_text("restoring could destroy content")
     expect(console.button("Restore")).to_be_disabled()

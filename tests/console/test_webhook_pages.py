@@ -41,7 +41,8 @@ def test_a_webhook_from_its_first_event_to_its_removal(s3, console):
         submit(console, "Save")
         for key in ("a.txt", "a.jpg"):
             s3.put_object(Bucket="photos", Key=key)
-        assert receiver.wait_for(3)[-1].keys == ["a.jpg"]
+        receiver.wait_for(3)  # two of them are tests
+        assert [event.keys for event in receiver.events()] == [["a.jpg"]]
 
         receiver.status, receiver.body = 500, b"<b>out of order</b>"
         for key in ("b.jpg", "c.jpg"):
@@ -49,7 +50,17 @@ def test_a_webhook_from_its_first_event_to_its_removal(s3, console):
         console.go("webhooks")
         expect(console.row("thumbs")).to_contain_text("Failing")
         console.look("webhooks")
-        console.link("thumbs").click()
+
+        # The alarm itself comes only after minutes.
+        def with_alarm(route):
+            alarm = {"name": "target_failing", "subject": "thumbs", "severity": "warning"}
+            words = dict.fromkeys(("text", "meaning", "action", "manual"), "It fails")
+            route.fulfill(json=route.fetch().json() | {"alarms": [alarm | words]})
+
+        page.route("**/api/v1/status", with_alarm)
+        console.go("health")
+        console.link("Open thumbs").click()
+        page.unroute_all(behavior="ignoreErrors")
         console.button("Send a test").click()
         expect(block(panel, "What the receiver answered")).to_have_text("<b>out of order</b>")
         expect(panel).to_contain_text("2 events, the oldest")
@@ -77,7 +88,7 @@ def test_an_owner_keeps_the_rules_of_other_tools(root, s3, console):
         root.call("v1/webhooks/add", name="index", url=receiver.url).ok()
         topic = {
             "Id": "<theirs>",
-            "TopicArn": "arn:aws:sns:us-east-1:123456789012:index",
+            "TopicArn": "arn:minio:sns:us-east-1:index:webhook",
             "Events": ["s3:ObjectRemoved:Delete"],
         }
         s3.put_bucket_notification_configuration(

@@ -2405,7 +2405,7 @@ export const t = {
     copiesHint:
       "Files that were added since stay. This page copies file by file, so leave it open.",
     did: (restored: number, deleted: number) =>
-      `It has brought back ${files(restored)}, and deleted ${files(deleted)} that did not exist then.`,
+      `It has brought back ${files(restored)}${deleted > 0 ? `, and deleted ${files(deleted)} that did not exist then` : ""}.`,
     done: (what: string, time: string) => `${what} was restored to ${time}`,
     emptied: "Nothing was here at that time, so all files will be deleted. Is the time right?",
     exact: "Exactly as it was",
@@ -2561,6 +2561,7 @@ export const t = {
     byRole: (person: string, role: string) => `${person}, as ${role},`,
     byRule: (rule: string) => `The lifecycle rule ${rule}`,
     byShell: "An operator on a node",
+    byShellAs: (user: string) => `${user}, from a shell on a node,`,
     bySomeRule: "A lifecycle rule",
     byStranger: "An anonymous client",
     did: (who: string, deed: string) => `${who} ${deed}`,
@@ -2614,6 +2615,7 @@ export const t = {
       DisableMasterKey: (name) => `disabled the master key ${name}`,
       DrainNode: (name) => `began to drain the node ${name}`,
       EnableMasterKey: (name) => `enabled the master key ${name}`,
+      FoundTrust: (name) => `got its first node, ${name}`,
       RaiseLevel: (_, level) => `went to level ${level}`,
       RemoveNode: (name) => `removed the node ${name}`,
       RotateMasterKey: (name) => `rotated the master key ${name}`,
@@ -2621,6 +2623,7 @@ export const t = {
       SetQuota: (name) => `set the quota of ${name}`,
       SetSetting: (name, value) => `changed the setting ${name} to ${value}`,
       SkipWebhookEvents: (name) => `gave up events of the webhook ${name}`,
+      StartScrub: (name) => `began to verify the disk of the node ${name}`,
       StopAuditExport: () => "switched the audit export off",
       TestWebhook: (name) => `tested the webhook ${name}`,
       UndrainNode: (name) => `stopped draining the node ${name}`,
@@ -2648,6 +2651,8 @@ export const t = {
     readsOff: (bucket: string) => `stopped logging the reads of the bucket ${bucket}`,
     readsOn: (bucket: string) => `began to log the reads of the bucket ${bucket}`,
     signedOut: "ended a session",
+    stoppedRestore: (what: string, time: string, changed: number) =>
+      `stopped the restore of ${what} to ${time}, after ${files(changed)}`,
     stored: (what: string) => `set ${what}`,
     tagged: (file: string) => `set the tags of ${file}`,
     thisFile: "this file",
@@ -2677,7 +2682,7 @@ export const t = {
     caHint: "In PEM format. Needed if no public CA has signed the certificate of the store.",
     complianceHint: "Nobody can delete the files before that time, not even root.",
     elsewhere: "Another S3 store",
-    elsewhereHint: "The files survive the loss of this cluster, and who runs it cannot reach them.",
+    elsewhereHint: "The files also survive the loss of this cluster.",
     exportAbout:
       "Writes all records into signed files in a locked bucket, where they outlive the log. Refused requests and sign-ins go there, too.",
     exportBucketHint: "It must exist, and have object lock.",
@@ -2727,8 +2732,7 @@ export const t = {
     about: "Receivers that are told of changes in buckets. Events wait for one that is down.",
     add: "Add a webhook",
     answer: "What the receiver answered",
-    answered: (status: number, ms: number) =>
-      `It answered with status ${status} after ${ms.toLocaleString(language)} ms.`,
+    answered: (status: number) => `It answered with status ${status}.`,
     arn: "Its ARN, for tools",
     aws: "As AWS sends them",
     awsHint: "For most programs and libraries.",
@@ -2737,14 +2741,14 @@ export const t = {
     caHint: "In PEM format. Needed if no public CA has signed the certificate of the receiver.",
     changeTitle: (name: string) => `Change the webhook ${name}`,
     delivered: "Delivered",
-    dialect: "Events",
+    dialect: "Format of events",
     dialectChanged:
       "The two formats count tags and expiry differently. Save the rules of its buckets again afterwards.",
     didSkip: (number: number) => `Skipped ${events(number)}`,
     dropCa: "Remove the certificate",
     dropToken: "Remove the token",
     failing: "Failing",
-    failingFor: (time: string) => `No event has arrived for ${time}`,
+    failingFor: (time: string) => `Delivery has been failing for ${time}`,
     failingHint:
       "The events wait, and are tried again. After a test that succeeds, they are sent at once.",
     hasLost: (number: number) => `${events(number)} never arrived`,
@@ -2785,7 +2789,8 @@ export const t = {
       "Give it to the receiver. With it, the receiver can check that an event comes from this cluster.",
     secretTitle: "The signing secret",
     sending: "Sending",
-    sentBy: (node: string) => `Node ${node} has sent the test.`,
+    sentBy: (node: string, ms: number) =>
+      `Node ${node} has sent it, which took ${ms.toLocaleString(language)} ms.`,
     signature: "Signature",
     signatureAndCa: "Signature and certificate",
     signatureHint: "In the format of Standard Webhooks.",

@@ -28,6 +28,7 @@ import {
   formatCount,
   formatTime,
   openDialog,
+  sentenceOf,
   toast,
 } from "../ui";
 
@@ -51,7 +52,7 @@ function SetUp({ state, onClose }: { state: AuditExportState; onClose: () => voi
     >
       {state.warnings.map((warning) => (
         <Notice tone="warning">
-          <Prose text={warning} />
+          <Prose text={sentenceOf(warning)} />
         </Notice>
       ))}
       <PublicKey state={state} />
@@ -184,7 +185,7 @@ function Standing({ state }: { state: AuditExportState }) {
     text && (
       <Notice tone="danger" title={title}>
         <p class="feed-sentence">
-          <Prose text={text} />
+          <Prose text={sentenceOf(text)} />
         </p>
       </Notice>
     );

@@ -28,6 +28,7 @@ function personOf(record: FeedRecord): string {
   if (!record.user) return record.client ? t.audit.byStranger : t.audit.byShell;
   const person = asked(record, "person");
   const user = visible(record.user);
+  if (record.via === "socket") return t.audit.byShellAs(user);
   return person ? t.audit.byRole(visible(person), user) : user;
 }
 
@@ -92,6 +93,8 @@ function deedOnBucket(record: FeedRecord): string | undefined {
       const what = record.key ? t.audit.fileIn(quoted(record.key), bucket) : bucket;
       const time = formatTime(value, "second");
       if (subject === "began") return t.audit.beganRestore(what, time);
+      if (record.operation === "StopRestore")
+        return t.audit.stoppedRestore(what, time, record.count ?? 0);
       const end = subject === "done" ? t.audit.finishedRestore : t.audit.endedRestore;
       return end(what, time, record.count ?? 0);
     }
@@ -117,8 +120,9 @@ function deedOnAccess(record: FeedRecord): string | undefined {
   const group = kind === "user" && asked(record, "GroupName", "group", "name");
   if (group && /^Add\w*ToGroup$/.test(operation)) return t.audit.joined(what, quoted(group));
   if (group && /^Remove\w*FromGroup$/.test(operation)) return t.audit.left(what, quoted(group));
-  if (operation === "DisableUser") return t.audit.disabled(what);
-  if (operation === "EnableUser") return t.audit.enabled(what);
+  const status = kind === "access-key" && asked(record, "Status");
+  if (operation === "DisableUser" || status === "Inactive") return t.audit.disabled(what);
+  if (operation === "EnableUser" || status === "Active") return t.audit.enabled(what);
   const isNew = operation.startsWith("Create") && operation !== "CreatePolicyVersion";
   if (isNew) return t.audit.made(what);
   return /^Put(Policy|Provider)$/.test(operation) ? t.audit.stored(what) : t.audit.changed(what);

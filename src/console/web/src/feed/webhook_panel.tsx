@@ -22,6 +22,7 @@ import {
   formatCount,
   formatDuration,
   formatPercent,
+  sentenceOf,
   toast,
   useAction,
   visible,
@@ -83,11 +84,11 @@ function TestResult({ test }: { test: WebhookTest }) {
       >
         {error && (
           <p class="feed-sentence">
-            <Prose text={error} />
+            <Prose text={sentenceOf(error)} />
           </p>
         )}
         <p>
-          {status > 0 && t.webhooks.answered(status, took_ms)} {t.webhooks.sentBy(node)}{" "}
+          {ok && t.webhooks.answered(status)} {t.webhooks.sentBy(node, took_ms)}{" "}
           {!node_leads && t.webhooks.notLeader}
         </p>
       </Notice>
@@ -159,7 +160,7 @@ export function WebhookFacts({ webhook }: { webhook: WebhookInfo }) {
           title={t.webhooks.failingFor(formatDuration(webhook.failing_seconds))}
         >
           <p class="feed-sentence">
-            <Prose text={error} />
+            <Prose text={sentenceOf(error)} />
           </p>
           <p>{t.webhooks.failingHint}</p>
         </Notice>

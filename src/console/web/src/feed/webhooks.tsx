@@ -18,8 +18,8 @@ import {
   Table,
   formatCount,
   formatDuration,
+  sentenceOf,
   useLoad,
-  visible,
 } from "../ui";
 import { FeedLoaded } from "./level";
 import { askWebhook } from "./webhook_form";
@@ -44,7 +44,7 @@ function WebhookTable({ webhooks, open }: { webhooks: WebhookInfo[]; open?: stri
       columns={[
         {
           title: t.ui.name,
-          cell: ({ name, url }) => (
+          cell: ({ name, url, error }) => (
             <>
               <a href={links.webhooks(name)}>
                 <Name text={name} />
@@ -52,18 +52,17 @@ function WebhookTable({ webhooks, open }: { webhooks: WebhookInfo[]; open?: stri
               <div class="muted small">
                 <Name text={url} />
               </div>
+              {error && (
+                <div class="small toned tone-danger feed-sentence">{sentenceOf(error)}</div>
+              )}
             </>
           ),
         },
         {
           title: t.webhooks.state,
           narrow: "bare",
-          cell: (webhook) => (
-            <>
-              <WebhookState webhook={webhook} />
-              {webhook.error && <div class="small feed-sentence">{visible(webhook.error)}</div>}
-            </>
-          ),
+          width: "9rem",
+          cell: (webhook) => <WebhookState webhook={webhook} />,
         },
         {
           title: t.webhooks.waiting,

@@ -62,7 +62,7 @@ function ruleOf(stored: Xml | undefined) {
     form,
     target,
     arn,
-    webhook: arn.split(":").at(arn.startsWith("arn:aws") ? -1 : 4) ?? "",
+    webhook: arn.split(":")[4] ?? "",
     id: stored?.text("Id") ?? "",
     events: stored?.all("Event").map(({ value }) => value) ?? [CREATED],
     prefix: filter("prefix"),

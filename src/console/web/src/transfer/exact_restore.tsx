@@ -139,17 +139,15 @@ function Plan({ sum }: { sum: RestorePreview }) {
           ]}
         />
       )}
-      {changed > 0 && <Keys title={t.restore.changes} keys={keys.filter(isChange)} of={changed} />}
       {isEmptied && <Notice tone="warning">{t.restore.emptied}</Notice>}
-      {leftOut > 0 && (
-        <>
-          <Notice tone="warning">{t.restore.cannot(leftOut)}</Notice>
-          <Keys title={t.restore.gone} keys={keys.filter((key) => !isChange(key))} of={leftOut} />
-        </>
-      )}
+      {leftOut > 0 && <Notice tone="warning">{t.restore.cannot(leftOut)}</Notice>}
       {unknown !== null && <Notice tone="warning">{t.restore.unknown(formatTime(unknown))}</Notice>}
       {sum.expiring > 0 && <Notice tone="warning">{t.restore.expiring(sum.expiring)}</Notice>}
       {changed > 0 && <Notice>{notes.filter(Boolean).join(" ")}</Notice>}
+      {changed > 0 && <Keys title={t.restore.changes} keys={keys.filter(isChange)} of={changed} />}
+      {leftOut > 0 && (
+        <Keys title={t.restore.gone} keys={keys.filter((key) => !isChange(key))} of={leftOut} />
+      )}
     </>
   );
 }

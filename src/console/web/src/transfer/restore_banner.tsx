@@ -53,11 +53,11 @@ function Running({ job }: { job: RestoreJob }) {
   return (
     <Notice icon="history" title={title} actions={actions}>
       <div class="stack tight">
-        <Progress label={title} value={expected > 0 ? seen : undefined} max={expected} />
         <p>
           {t.restore.soFar(seen, Math.max(seen, expected), changedBy(counts))}{" "}
           {user && t.restore.begunBy(visible(user))} {t.restore.goesOn}
         </p>
+        <Progress label={title} value={expected > 0 ? seen : undefined} max={expected} />
       </div>
     </Notice>
   );

@@ -1,6 +1,7 @@
 // The one question before anything is restored. A whole folder can be made exactly as it was, by the
 // cluster. Else the page copies old versions, so that the present ones stay as versions. Where
 // versioning is suspended a copy would destroy one, so nothing is restored there.
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 
 import { may } from "../api";
@@ -47,7 +48,12 @@ function startRestore(picked: Picked, past: Past, total?: number): void {
 }
 
 /** What the dialog shows, and `start` once there is something to do. */
-function useCopies(picked: Picked, past: Past, isWanted: boolean) {
+interface Offer {
+  body: ComponentChildren;
+  start?: () => unknown;
+}
+
+function useCopies(picked: Picked, past: Past, isWanted: boolean): Offer {
   const atMs = "atMs" in past ? past.atMs : undefined;
   const load = useLoad(
     async (signal) => {
@@ -98,7 +104,7 @@ function RestoreDialog(props: AskProps & { picked: Picked; past: Past }) {
   const [way, setWay] = useState(folder && mayBeExact ? "exact" : "copies");
   const exact = useExactRestore(way === "exact" ? folder : undefined, atMs ?? 0);
   const copies = useCopies(picked, past, way === "copies");
-  const { body, start } = way === "exact" ? exact : copies;
+  const { body, start }: Offer = way === "exact" ? exact : copies;
   const submit = async () => {
     await start?.();
     props.onStart();
