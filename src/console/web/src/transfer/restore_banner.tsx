@@ -21,7 +21,7 @@ const MOST_DISMISSED = 50;
 const dismissed = new Remembered<string[]>("dismissed-restores");
 
 export async function lastRestore(bucket: string, signal: AbortSignal) {
-  if (!may("admin:RestoreBucket")) return undefined;
+  if (!may("admin:GetRestore")) return undefined;
   return (await admin("POST /v1/restore", { bucket }, signal)).restore ?? undefined;
 }
 
@@ -45,7 +45,7 @@ function Running({ job }: { job: RestoreJob }) {
     });
   const seen = seenBy(counts);
   const title = t.restore.running(...subjectOf(job));
-  const actions = (
+  const actions = may("admin:RestoreBucket") && (
     <Button small onClick={() => void stop()}>
       {t.restore.stop}
     </Button>
@@ -69,7 +69,7 @@ function Ended({ job, onDismiss }: { job: RestoreJob; onDismiss: () => void }) {
   const undo = () => void askUndoRestore({ bucket, prefix }, Date.parse(job.began));
   const actions = (
     <>
-      {changedBy(counts) > 0 && (
+      {changedBy(counts) > 0 && may("admin:RestoreBucket") && (
         <Button small icon="undo" onClick={undo}>
           {t.restore.undo}
         </Button>

@@ -100,7 +100,7 @@ function RestoreDialog(props: AskProps & { picked: Picked; past: Past }) {
   const [prefix, ...others] = picked.folders;
   const isOne = prefix !== undefined && others.length + picked.files.length === 0;
   const folder = isOne ? { bucket: picked.bucket, prefix } : undefined;
-  const mayBeExact = may("admin:RestoreBucket");
+  const mayBeExact = may("admin:GetRestore") && may("admin:RestoreBucket");
   const [way, setWay] = useState(folder && mayBeExact ? "exact" : "copies");
   const exact = useExactRestore(way === "exact" ? folder : undefined, atMs ?? 0);
   const copies = useCopies(picked, past, way === "copies");
