@@ -8,13 +8,13 @@ hamster_room(admin
         alarms/node_alarms.cc alarms/own_concerns.cc alarms/standing_alarms.cc
         alarms/health_checks.cc alarms/key_alarms.cc alarms/key_comparison.cc alarms/key_watch.cc
         alarms/own_health.cc
-        ops/audit_reads.cc
+        ops/feed/audit_reads.cc
         ops/access.cc ops/backup.cc ops/chosen_pairs.cc ops/cluster_status.cc ops/disk.cc ops/durability.cc
-        ops/audit_export.cc
-        ops/encryption.cc ops/events.cc ops/feed_settings.cc ops/layout.cc ops/locks.cc ops/restore.cc
+        ops/feed/audit_export.cc
+        ops/encryption.cc ops/feed/events.cc ops/feed/feed_settings.cc ops/layout.cc ops/locks.cc ops/feed/restore.cc
         ops/losses.cc ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/sign_on.cc ops/status.cc
         ops/unsafe_objects.cc ops/usage.cc ops/users.cc
-        ops/target_status.cc ops/webhooks.cc
+        ops/feed/target_status.cc ops/feed/webhooks.cc
         ops/metrics.cc metrics/activity.cc metrics/disk_trend.cc metrics/history.cc metrics/recorder.cc
         metrics/status_gauges.cc metrics/totals.cc metrics/vitals.cc
     DEPS hamster_feed hamster_iam hamster_cluster hamster_reconcile ext_boost_json)

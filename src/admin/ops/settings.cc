@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "admin/backend.h"
-#include "admin/ops/feed_settings.h"
+#include "admin/ops/feed/feed_settings.h"
 #include "meta/schema/retention_limit.h"
 #include "s3/ops/bucket/bucket_ownership.h"
 

@@ -11,9 +11,9 @@
 #include "admin/operation.h"
 #include "admin/ops/backup.h"
 #include "admin/ops/cluster_status.h"
-#include "admin/ops/events.h"
-#include "admin/ops/restore.h"
-#include "admin/ops/target_status.h"
+#include "admin/ops/feed/events.h"
+#include "admin/ops/feed/restore.h"
+#include "admin/ops/feed/target_status.h"
 
 namespace hamster::admin {
 

@@ -5,7 +5,7 @@
 #include <boost/json/object.hpp>
 #include <string>
 
-#include "admin/ops/events.h"
+#include "admin/ops/feed/events.h"
 
 namespace hamster::cli {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "admin/ops/restore.h"
+#include "admin/ops/feed/restore.h"
 
 namespace hamster::cli {
 

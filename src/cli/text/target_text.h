@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "admin/ops/target_status.h"
+#include "admin/ops/feed/target_status.h"
 
 namespace hamster::cli {
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "admin/ops/events.h"
+#include "admin/ops/feed/events.h"
 #include "base/encoding.h"
 #include "base/moments.h"
 #include "base/text.h"

@@ -1,5 +1,5 @@
 // audit export: where the audit log is written as signed files.
-#include "admin/ops/audit_export.h"
+#include "admin/ops/feed/audit_export.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,5 +1,5 @@
 // audit reads: whether the audit export gets a record of each read in a bucket.
-#include "admin/ops/audit_reads.h"
+#include "admin/ops/feed/audit_reads.h"
 
 #include <fmt/format.h>
 

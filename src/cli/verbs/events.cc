@@ -1,6 +1,6 @@
 // events: the records of the feed in their order. It never reads past a break: it says what
 // happened and where to go on, and ends with an exit code of its own.
-#include "admin/ops/events.h"
+#include "admin/ops/feed/events.h"
 
 #include <fmt/format.h>
 

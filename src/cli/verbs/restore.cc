@@ -1,6 +1,6 @@
 // restore: brings a bucket back to a past moment. It shows what would change, asks, begins the
 // restore and watches it. The cluster does the work, also when this command has ended.
-#include "admin/ops/restore.h"
+#include "admin/ops/feed/restore.h"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // webhook: the receivers to which buckets can send their events.
-#include "admin/ops/webhooks.h"
+#include "admin/ops/feed/webhooks.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

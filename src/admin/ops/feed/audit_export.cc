@@ -1,4 +1,4 @@
-#include "admin/ops/audit_export.h"
+#include "admin/ops/feed/audit_export.h"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "admin/backend.h"
-#include "admin/ops/events.h"
+#include "admin/ops/feed/events.h"
 #include "base/encoding.h"
 #include "crypto/certificate_pem.h"
 #include "feed/export/backlog.h"

@@ -1,10 +1,10 @@
-#include "admin/ops/audit_reads.h"
+#include "admin/ops/feed/audit_reads.h"
 
 #include <fmt/format.h>
 
 #include <utility>
 
-#include "admin/ops/events.h"
+#include "admin/ops/feed/events.h"
 #include "admin/ops/metadata_calls.h"
 #include "meta/schema/feed.h"
 #include "meta/view/feed_targets.h"

@@ -1,4 +1,4 @@
-#include "admin/ops/webhooks.h"
+#include "admin/ops/feed/webhooks.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "admin/backend.h"
-#include "admin/ops/events.h"
+#include "admin/ops/feed/events.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/encoding.h"
 #include "base/text.h"

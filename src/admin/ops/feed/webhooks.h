@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "admin/operation.h"
-#include "admin/ops/target_status.h"
+#include "admin/ops/feed/target_status.h"
 
 namespace hamster::admin {
 

@@ -1,4 +1,4 @@
-#include "admin/ops/events.h"
+#include "admin/ops/feed/events.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,4 +1,4 @@
-#include "admin/ops/target_status.h"
+#include "admin/ops/feed/target_status.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,10 +1,10 @@
-#include "admin/ops/feed_settings.h"
+#include "admin/ops/feed/feed_settings.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "admin/ops/events.h"
+#include "admin/ops/feed/events.h"
 #include "base/moments.h"
 #include "base/units.h"
 #include "meta/schema/feed.h"

@@ -1,4 +1,4 @@
-#include "admin/ops/restore.h"
+#include "admin/ops/feed/restore.h"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "admin/backend.h"
-#include "admin/ops/events.h"
+#include "admin/ops/feed/events.h"
 #include "base/moments.h"
 #include "feed/readers.h"
 #include "meta/schema/lifecycle.h"
