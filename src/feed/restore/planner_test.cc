@@ -196,6 +196,16 @@ TEST_F(RestorePlans, OnlyThePrefixChanges) {
     EXPECT_EQ(objects().size(), 2);
 }
 
+TEST_F(RestorePlans, ANullMarkerThatWasReplacedStillCounts) {
+    ok(set_versioning(kBucket, false));
+    ok(delete_object(kBucket, "a"));
+    const std::uint64_t then = moment();
+    put("a");
+    ok(set_versioning(kBucket));
+    EXPECT_EQ(restore(then).counts().removed(), 0);
+    EXPECT_TRUE(objects().empty());
+}
+
 TEST_F(RestorePlans, WhatIsWrittenAfterTheBeginningStays) {
     put("a");
     const std::uint64_t then = moment();

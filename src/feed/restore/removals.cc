@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "meta/schema/feed.h"
+
 namespace hamster::feed {
 
 namespace {
@@ -95,7 +97,8 @@ void Removals::take(const proto::FeedRecord& record) {
     if (key <= behind_ || (before_ && key >= *before_)) return;
 
     Removal removal{.made_ms = made_ms,
-                    .is_marker = record.kind() == FeedRecord::MARKER_DELETED,
+                    .is_marker = record.kind() == FeedRecord::MARKER_DELETED ||
+                                 record.value() == meta::kReplacedMarker,
                     .removed_ms = record.time_ms(),
                     .user = record.user()};
     if (is_deleted) {

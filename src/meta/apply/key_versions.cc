@@ -7,6 +7,7 @@
 #include "meta/apply/references.h"
 #include "meta/apply/upload_watch.h"
 #include "meta/apply/usage_counts.h"
+#include "meta/schema/feed.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
@@ -143,7 +144,7 @@ Result<void> KeyVersions::put_newest(proto::Version* version) {
     version->clear_noncurrent();
     version->clear_order();
     VersionId id{};
-    std::uint64_t replaced_ms = 0;
+    std::optional<proto::Version> replaced;
     if (counters_->versioning() == proto::VERSIONING_ENABLED) {
         id = order;
         if (is_null_newest() && !base::planted(base::Bug::kNullMixUp)) {
@@ -151,9 +152,9 @@ Result<void> KeyVersions::put_newest(proto::Version* version) {
             txn_->put(row_of(VersionId{}), *null_);
         }
     } else {
-        if (const auto old = std::exchange(null_, std::nullopt)) {
-            TRY(erase(VersionId{}, *old, false));
-            replaced_ms = old->modified_ms();
+        replaced = std::exchange(null_, std::nullopt);
+        if (replaced) {
+            TRY(erase(VersionId{}, *replaced, false));
         }
         version->set_order(std::string(order.view()));
     }
@@ -164,7 +165,9 @@ Result<void> KeyVersions::put_newest(proto::Version* version) {
     TRY(count_change(*txn_, bucket_, *counters_, {.row = row, .come = share_of(*version)}));
     txn_->put(std::move(row), *version);
     const auto kind = version->delete_marker() ? FeedRecord::MARKER_PUT : FeedRecord::OBJECT_PUT;
-    record_version(*txn_, kind, bucket_, *key_, id, *version).set_replaced_ms(replaced_ms);
+    FeedRecord& record = record_version(*txn_, kind, bucket_, *key_, id, *version);
+    if (replaced) record.set_replaced_ms(replaced->modified_ms());
+    if (replaced && replaced->delete_marker()) record.set_value(std::string(kReplacedMarker));
     TRY(note(*version, counters_->versioning() != proto::VERSIONING_NEVER));
     if (was_present_ || !version->delete_marker()) {
         TRY(tell_uploads());

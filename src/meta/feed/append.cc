@@ -128,8 +128,10 @@ Result<void> append_records(Txn& txn, const proto::Command& command) {
     if (records.empty()) return {};
     TRY_ASSIGN(auto head, load_feed_head(txn));
     if (!head) return {};
-    // First, so that it deals only with rows that earlier commands have written.
-    if (command.has_set_cluster_settings() || is_time_to_trim(txn, *head)) {
+    // First, so that it deals only with rows that earlier commands have written. It would not see
+    // a new target.
+    const bool is_due = !command.has_put_target() && is_time_to_trim(txn, *head);
+    if (is_due || command.has_set_cluster_settings()) {
         TRY(trim_feed(txn, *head));
     }
     for (FeedRecord& record : records) {

@@ -238,6 +238,9 @@ TEST_F(Feed, AHeadThatCannotBeReadStopsNoWrite) {
     EXPECT_EQ(replica.view().contradictions().value().count, 1);
     EXPECT_GT(feed_position(replica.view(), head(), 3).value().missed, 0);
     EXPECT_EQ(last().key(), "a");
+    replica.now += 100 * kDay;
+    trim();
+    EXPECT_TRUE(entries().empty());  // also those from before
 }
 
 }  // namespace

@@ -117,6 +117,12 @@ TEST_F(Targets, BeyondTheSizeEachLostRecordIsCounted) {
     EXPECT_EQ(backlog(kAuditExport).feed_bytes, head().bytes_so_far() - head().bytes_before());
 }
 
+TEST_F(Targets, ANewExportLosesNothingToItsOwnCommand) {
+    replica.now += 100 * kDay;
+    ok(put_target(kAuditExport));
+    EXPECT_EQ(head().first(), cursor(kAuditExport).done_to() + 1);
+}
+
 TEST_F(Targets, AnExportThatIsOffKeepsNothing) {
     deliver_all();
     Command off = put_target(kAuditExport);

@@ -78,12 +78,13 @@ Result<void> count_losses(Txn& txn, const View& before, std::uint64_t first, Fol
 Result<void> drop_records(Txn& txn, const View& before, const FeedEntry& last,
                           std::vector<Follower> followers, proto::FeedHead& head) {
     const std::uint64_t first = last.record.sequence() + 1;
-    txn.erase_range(feed_row(head.first()), feed_row(first));
+    // A feed that has begun anew may have rows of the one before.
+    const std::uint64_t from = head.bytes_before() == 0 ? 1 : head.first();
+    txn.erase_range(feed_row(from), feed_row(first));
     for (Follower& follower : followers) {
-        TRY_ASSIGN(const auto oldest, deliveries(before, follower.name, head.first() - 1, 1));
+        TRY_ASSIGN(const auto oldest, deliveries(before, follower.name, from - 1, 1));
         if (!oldest.empty() && oldest.front().sequence < first) {
-            txn.erase_range(delivery_row(follower.name, head.first()),
-                            delivery_row(follower.name, first));
+            txn.erase_range(delivery_row(follower.name, from), delivery_row(follower.name, first));
         }
         if (follower.waits_for >= first) continue;
         TRY(count_losses(txn, before, first, std::move(follower)));

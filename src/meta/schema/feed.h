@@ -44,6 +44,9 @@ inline constexpr std::string_view kAuditExport = "(audit)";
 // Letters, digits, '-', '_' and '.'.
 bool is_webhook_name(std::string_view name);
 
+// The `value` of a new null version whose `replaced_ms` is that of a delete marker.
+inline constexpr std::string_view kReplacedMarker = "replaced a marker";
+
 // The chain of a record, from that of the record before it and its own serialized bytes.
 std::string chain_of(std::string_view chain_before, std::string_view record);
 // Sets who caused it.

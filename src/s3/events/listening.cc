@@ -123,10 +123,27 @@ class Listener final : public EndlessBody {
         return bucket && bucket->bucket_id() == id;
     }
 
-    [[nodiscard]] Result<bool> allows(const meta::View& view, const Operation& operation,
-                                      std::string_view bucket, std::string_view key = {}) const {
+    [[nodiscard]] Result<bool> may_listen_to(const meta::View& view,
+                                             std::string_view bucket) const {
         const Question question{
-            .operation = &operation, .bucket = bucket, .key = key, .is_optional = true};
+            .operation = &request_.operation(), .bucket = bucket, .is_optional = true};
+        return is_allowed(authorize(context_, view, request_, question));
+    }
+
+    // Whether a HEAD of the record's own version would be answered.
+    [[nodiscard]] Result<bool> may_read(const meta::View& view,
+                                        const proto::FeedRecord& record) const {
+        const auto bucket = base::BucketId::from_bytes(record.bucket_id());
+        if (!bucket || record.key().empty()) return false;
+        TRY_ASSIGN(const auto newest, view.newest(*bucket, record.key()));
+        if (!newest) return false;
+        Question question{.operation = &kGetObject,
+                          .bucket = record.bucket(),
+                          .key = record.key(),
+                          .is_optional = true};
+        if (newest->version_id() != record.version_id()) {
+            question.version = base::VersionId::from_bytes(record.version_id());
+        }
         return is_allowed(authorize(context_, view, request_, question));
     }
 
@@ -137,7 +154,7 @@ class Listener final : public EndlessBody {
         }
         TRY_ASSIGN(const bool exists, is_there(view, request_.bucket(), bucket_id_));
         if (!exists) return Standing::kBucketHasGone;
-        TRY_ASSIGN(const bool may, allows(view, request_.operation(), request_.bucket()));
+        TRY_ASSIGN(const bool may, may_listen_to(view, request_.bucket()));
         return may ? Standing::kListens : Standing::kRefused;
     }
 
@@ -145,7 +162,7 @@ class Listener final : public EndlessBody {
     [[nodiscard]] Result<bool> hears_of(const meta::View& view,
                                         const proto::FeedRecord& record) const {
         TRY_ASSIGN(const bool exists, is_there(view, record.bucket(), record.bucket_id()));
-        if (exists) return allows(view, request_.operation(), record.bucket());
+        if (exists) return may_listen_to(view, record.bucket());
         return is_allowed(authorize_without_bucket(context_, view, request_, record.bucket()));
     }
 
@@ -179,13 +196,12 @@ class Listener final : public EndlessBody {
             }
             if (!known->second) continue;
             // Who may only list must not learn what a HEAD would tell.
-            TRY_ASSIGN(const bool may_read,
-                       allows(view, kGetObject, record.bucket(), record.key()));
+            TRY_ASSIGN(const bool shows_headers, may_read(view, record));
             piece.text += listener_line(view, {.record = &record,
                                                .type = meta::event_type_of(record),
                                                .rule = "Config",
                                                .region = context_->settings->region,
-                                               .shows_headers = may_read});
+                                               .shows_headers = shows_headers});
         }
         piece.has_more = next_ < head.next();
         piece.is_last = standing == Standing::kBucketHasGone && !piece.has_more;

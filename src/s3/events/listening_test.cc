@@ -120,6 +120,31 @@ TEST(Listening, ToAllHearsOnlyWhatIsAllowedAndIsCutByAStop) {
     on_a_node(own_buckets_until_the_stop);
 }
 
+Task<void> tags_of_two_versions(Scene* scene) {
+    meta::Group* const group = scene->door.stack.group.get();
+    (void)co_await group->propose(meta::testing::put_user(std::string(16, 'e'), "eve"));
+    co_await scene->send("PUT", "/hers", "eve");
+    const std::string id =
+        group->here().bucket("hers").value().value_or(proto::Bucket()).bucket_id();
+    (void)co_await group->propose(meta::testing::set_versioning(id));
+    (void)co_await group->propose(meta::testing::put_policy(
+        id, R"({"Statement":{"Effect":"Deny","Principal":"*","Action":"s3:GetObjectVersion",)"
+            R"("Resource":"arn:aws:s3:::hers/*"}})"));
+    co_await scene->send("PUT", "/hers/a", "eve");
+    const auto old = group->here().newest(meta::testing::as_id<base::BucketId>(id), "a").value();
+    const std::string old_id = base::hex_encode(base::as_bytes(old ? old->version_id() : ""));
+    co_await scene->send("PUT", "/hers/a", "eve");
+    scene->listen("/hers?events=s3:ObjectCreated:*", "eve");
+    co_await scene->wait(1);
+    co_await scene->send("DELETE", "/hers/a?tagging", "eve");
+    co_await scene->send("DELETE", "/hers/a?tagging&versionId=" + old_id, "eve");
+    co_await scene->wait(1);
+    co_await scene->close();
+    EXPECT_EQ(count(scene->heard.at(0), "DeleteTagging"), 2U) << scene->heard.at(0);
+    EXPECT_EQ(count(scene->heard.at(0), "userMetadata"), 1U);
+}
+TEST(Listening, ShowsMetadataOnlyOfVersionsThatMayBeRead) { on_a_node(tags_of_two_versions); }
+
 Task<void> too_many(Scene* scene) {
     for (std::size_t i = 0; i <= kMostListenersOfUser; ++i) {
         scene->listen(kOfBucket);
