@@ -53,6 +53,13 @@ Error unknown_flag(const Verb& verb, std::string_view name) {
                             "run it on the node's machine, with -data-dir DIR",
                             verb.path)};
     }
+    if (find_flag(verb, fmt::format("{}-file", name)) != nullptr &&
+        find_flag(verb, fmt::format("{}-env", name)) != nullptr) {
+        return {Code::kInvalid,
+                fmt::format("`hamster {0}` has no flag -{1}, because others can read a command "
+                            "line: give -{1}-file FILE or -{1}-env VARIABLE",
+                            verb.path, name)};
+    }
     std::vector<std::string_view> names;
     for (const Flag& flag : verb.flags) names.push_back(flag.name);
     return {Code::kInvalid, fmt::format("`hamster {}` has no flag -{}{}", verb.path, name,

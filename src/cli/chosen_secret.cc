@@ -3,6 +3,7 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include <cctype>
 #include <iostream>
 
 #include "base/encoding.h"
@@ -15,13 +16,14 @@ namespace {
 
 constexpr std::size_t kMaxSavedSecretBytes = 4096;
 
-Result<std::string> type_secret(termios shown, Terminal& terminal) {
+Result<std::string> type_secret(termios shown, Terminal& terminal, const std::string& what) {
     termios hidden = shown;
     hidden.c_lflag &= ~static_cast<tcflag_t>(ECHO);
     if (::tcsetattr(STDIN_FILENO, TCSANOW, &hidden) != 0) {
         return fail(Code::kIo, "this terminal cannot hide the secret: give it in a file");
     }
-    terminal.err << "Secret key: " << std::flush;
+    terminal.err << static_cast<char>(std::toupper(static_cast<unsigned char>(what.front())))
+                 << what.substr(1) << ": " << std::flush;
     std::string typed;
     std::getline(std::cin, typed);
     (void)::tcsetattr(STDIN_FILENO, TCSANOW, &shown);
@@ -30,14 +32,14 @@ Result<std::string> type_secret(termios shown, Terminal& terminal) {
 }
 
 // Not through /dev/stdin: after sudo or runuser, the pipe belongs to another user.
-Result<std::string> secret_on_input(Terminal& terminal) {
+Result<std::string> secret_on_input(Terminal& terminal, const std::string& what) {
     termios shown{};
-    if (::tcgetattr(STDIN_FILENO, &shown) == 0) return type_secret(shown, terminal);
+    if (::tcgetattr(STDIN_FILENO, &shown) == 0) return type_secret(shown, terminal, what);
     std::string saved(kMaxSavedSecretBytes + 1, '\0');
     std::cin.read(saved.data(), static_cast<std::streamsize>(saved.size()));
     saved.resize(static_cast<std::size_t>(std::cin.gcount()));
     if (saved.size() > kMaxSavedSecretBytes) {
-        return fail(Code::kTooLarge, "standard input is too long for a secret key");
+        return fail(Code::kTooLarge, "standard input is too long for a " + what);
     }
     auto text = base::plain_text(saved);
     if (!text) return fail(std::move(text).error(), "standard input");
@@ -46,16 +48,17 @@ Result<std::string> secret_on_input(Terminal& terminal) {
 
 }  // namespace
 
-Result<std::string> read_chosen_secret(const std::string& path, Terminal& terminal) {
+Result<std::string> read_chosen_secret(const std::string& path, Terminal& terminal,
+                                       const std::string& what) {
     const bool is_input = path == "-";
     TRY_ASSIGN(const std::string text,
-               is_input ? secret_on_input(terminal)
+               is_input ? secret_on_input(terminal, what)
                         : runtime::real::read_text_file(path, kMaxSavedSecretBytes));
     const std::string_view secret = base::without_blanks(text);
     const std::string source = is_input ? "standard input" : path;
     if (secret.empty()) return fail(Code::kInvalid, source + " is empty");
     if (secret.contains('\n')) {
-        return fail(Code::kInvalid, source + " has several lines: give only the secret key");
+        return fail(Code::kInvalid, source + " has several lines: give only the " + what);
     }
     if (!base::is_valid_utf8(secret)) {
         return fail(Code::kInvalid, source + " is not UTF-8: save it as UTF-8");

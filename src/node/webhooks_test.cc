@@ -34,6 +34,7 @@ class Receiver {
     }
 
     std::string answer{kTakesIt};  // empty: it hangs
+    std::string refuses;           // also requests that have this text
     Micros delay{0};
     std::vector<std::uint64_t> heard;  // sequences; 0: a test
     std::size_t connections = 0;
@@ -56,10 +57,11 @@ class Receiver {
             if (!got || *got == 0) break;
             text += base::as_text(base::Bytes(piece).first(*got));
             if (!is_whole(text)) continue;
+            const bool is_refused = !refuses.empty() && text.contains(refuses);
             const std::string id = header_in(std::exchange(text, {}), "webhook-id");
             heard.push_back(base::parse_u64(id.substr(id.rfind('_') + 1)).value_or(0));
             co_await world_->clock.sleep(delay);
-            const std::string said = answer;
+            const std::string said = is_refused ? std::string(kRefusesIt) : answer;
             if (said.empty()) continue;
             std::vector<base::Bytes> pieces{base::as_bytes(said)};
             (void)co_await stream->write(std::move(pieces));
@@ -167,13 +169,57 @@ TEST_F(Webhooks, AFailingReceiverIsAskedSeldomAndServedSoonWhenItIsBack) {
     scene.sim.run_for(minutes(10));
     EXPECT_GE(receiver.heard.size(), 39U);
     EXPECT_LE(receiver.heard.size(), 81U);
-    EXPECT_EQ(std::set(receiver.heard.begin(), receiver.heard.end()), std::set{oldest});
+    for (std::size_t i = 1; i < receiver.heard.size(); ++i) {
+        EXPECT_NE(receiver.heard[i - 1] == oldest, receiver.heard[i] == oldest) << i;
+    }
+    EXPECT_EQ(cursor().error(), fmt::format("event {}: the receiver answers 500", oldest));
     EXPECT_LE(commands() - before, 5U);  // none of them is ours
     EXPECT_TRUE(ask("/v1/status").contains(R"("name":"target_failing")"));
 
     receiver.answer = kTakesIt;
     EXPECT_TRUE(is_done_within(seconds(16)));
     EXPECT_FALSE(ask("/v1/status").contains(R"("name":"target_failing")"));
+}
+
+TEST_F(Webhooks, ARefusedEventHoldsUpOnlyItsKeyAndIsSkippedAlone) {
+    receiver.refuses = "hook/poison";
+    EXPECT_EQ(status_of(scene.ask(scene.to_s3({}, "s3", "PUT /hook/poison", ""))), 200);
+    scene.sim.run_for(minutes(1));
+    const std::uint64_t refused = receiver.heard.at(0);
+    const proto::FeedCursor stuck = cursor();
+    EXPECT_EQ(stuck.error(), fmt::format("event {}: the receiver answers 500", refused));
+    EXPECT_EQ(status_of(scene.ask(scene.to_s3({}, "s3", "PUT /hook/poison", ""))), 200);
+    receiver.heard.clear();
+    put(600);  // more than the window has room for
+    scene.sim.run_for(minutes(2));
+    EXPECT_LE(std::erase(receiver.heard, refused), 30U);
+    EXPECT_EQ(receiver.heard.size(), 600U);
+    EXPECT_EQ(std::set(receiver.heard.begin(), receiver.heard.end()).size(), 600U);
+    EXPECT_EQ(cursor().done(), stuck.done());
+    EXPECT_EQ(cursor().error(), stuck.error());
+    EXPECT_EQ(cursor().failing_since_ms(), stuck.failing_since_ms());
+
+    receiver.heard.clear();
+    ask("/v1/webhooks/skip", fmt::format(R"({{"name":"hook","event":{}}})", refused));
+    scene.sim.run_for(seconds(1));
+    receiver.refuses.clear();
+    EXPECT_TRUE(is_done_within(seconds(16)));
+    std::erase(receiver.heard, refused);
+    EXPECT_EQ(std::set(receiver.heard.begin(), receiver.heard.end()).size(), 1U);
+    EXPECT_EQ(cursor().skipped(), 1U);
+}
+
+TEST_F(Webhooks, ManyRefusedEventsMakeNoStormAfterAnArrival) {
+    receiver.answer = kRefusesIt;
+    put(20);
+    scene.sim.run_for(minutes(12));
+    receiver.answer = kTakesIt;
+    receiver.refuses = "hook/1";  // 11 of them
+    scene.sim.run_for(minutes(12));
+    receiver.heard.clear();
+    scene.sim.run_for(minutes(5));
+    EXPECT_LE(receiver.heard.size(), 41U);
+    EXPECT_EQ(std::set(receiver.heard.begin(), receiver.heard.end()).size(), 11U);
 }
 
 TEST_F(Webhooks, OneThatHangsHoldsUpNoOtherAndNoStop) {

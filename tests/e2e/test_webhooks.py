@@ -212,9 +212,12 @@ def test_a_redirect_is_not_followed_and_a_change_keeps_the_events(hook, receiver
         assert f'hamster_target_waiting{{target="{hook.name}"}} 3' in hook.node.metrics()
         refusal = hook.verb("remove", code=1)
         assert f"1 bucket ({hook.name})" in refusal and "3 events" in refusal
+        assert "(the s3:TestEvent of new rules)" in info["error"]
 
-        assert "give it again" in hook.verb("change", "-url", receiver.url, code=1)
-        hook.verb("change", "-url", receiver.url, "-no-token", "-dialect", "minio")
+        refusal = hook.verb("change", "-url", receiver.url, code=1)
+        assert "give it again with -token-file" in refusal and "-no-token" in refusal
+        told = hook.verb("change", "-url", receiver.url, "-no-token", "-dialect", "minio")
+        assert f"Put the rules of these buckets again: {hook.name}\n" in told
         hook.until_done()
     assert sorted(request.json["Key"] for request in receiver.taken) == [
         f"{hook.name}/{key}" for key in "ab"
@@ -228,6 +231,7 @@ def test_an_event_that_is_always_refused_is_named_and_can_be_skipped(hook, recei
     hook.put("a", "bad")
     hook.until_error("answers 400")
     hook.put("b")
+    wait_for("the other key", lambda: "b" in keys_at(receiver))
     info = hook.until(lambda info: info["waiting"] == 2)
     event = info["oldest_sequence"]
     assert info["error"] == f"event {event}: the receiver answers 400"
@@ -250,7 +254,7 @@ def test_https_needs_the_right_ca(hook, tmp_path):
     with Receiver(tls=tls) as receiver:
         hook.add(receiver.url)
         hook.put("a")
-        hook.until_error("certificate")
+        assert "with -ca" in hook.until_error("certificate")["error"]
         hook.verb("change", "-ca", other[0])
         assert "certificate" in hook.verb("test", code=1)
         assert "no line -----BEGIN CERTIFICATE" in hook.verb("change", "-ca", tls[1], code=1)
@@ -358,12 +362,17 @@ def test_a_webhook_outlasts_a_new_cluster_secret_and_the_export_is_a_target_too(
 def test_mistakes_are_explained_and_change_nothing(hook, tmp_path):
     url = f"http://127.0.0.1:{free_port()}"
     (tmp_path / "words").write_text("not a secret")
+    (tmp_path / "lines").write_text("my-secret\nmore\n")
     for words, code, told in [
         (["127.0.0.1/my-secret"], 1, "does not begin with https:// or http://"),
         ([url, "-dialect", "kafka"], 1, "aws or minio"),
         ([url, "-token-file", "my-secret"], 1, "-token-file cannot be read: No such file"),
         ([url, "-token-env", "my-secret"], 1, "the name of a variable"),
         ([url, "-token-file", tmp_path / "words"], 1, "a token is one word"),
+        ([url, "-token-file", tmp_path / "lines"], 1, "give only the token"),
+        ([f"@{tmp_path}/lines"], 1, "give only the URL"),
+        ([url, "-token", "my-secret"], 2, "-token-file FILE or -token-env"),
+        ([url, "-secret=my-secret"], 2, "-secret-file FILE or -secret-env"),
         ([url, "-secret-file", tmp_path / "words"], 1, "whsec_"),
         ([url, "-sign", "-secret-env", "PATH"], 2, "only one of -sign and -secret-env"),
         ([url, "-ca", tmp_path / "words"], 1, "only with a URL that begins with https://"),
@@ -382,6 +391,25 @@ def test_mistakes_are_explained_and_change_nothing(hook, tmp_path):
     assert "cannot be reached" in hook.verb("test", code=1)
     hook.verb("remove")
     assert hook.info() is None
+
+
+def test_near_misses_are_named(hook):
+    hook.add(f"https://127.0.0.1:{hook.node.port}")
+    assert "does not speak TLS" in hook.verb("test", code=1)
+    assert "Put the rules" not in hook.verb("change", "-dialect", "aws")
+    upper = hook.name.upper()
+    assert "upper and lower case" in hook.cli("webhook", "add", upper, "http://127.0.0.1", code=1)
+    for name, event, told in [
+        (upper, "s3:ObjectCreated:*", "Did you mean"),
+        (hook.name, "s3:Nothing", "not supported for notifications: s3:Nothing"),
+    ]:
+        rules = (
+            f"<NotificationConfiguration><QueueConfiguration><Queue>arn:hamster:sqs::{name}:webhook"
+            f"</Queue><Event>{event}</Event></QueueConfiguration></NotificationConfiguration>"
+        ).encode()
+        answer = hook.client.request("PUT", f"/{hook.name}", {"notification": ""}, body=rules)
+        assert answer[0] == 400 and told in str(answer)
+    hook.verb("remove", "-force")
 
 
 def test_the_receiver_of_the_manual_checks_the_signature(hook):

@@ -54,7 +54,7 @@ Result<void> check_webhook_flags(const Args& args, const MaybeText& url) {
 // From -WHAT-file or -WHAT-env. No error quotes their values: a secret may have been put there.
 Result<MaybeText> webhook_secret(const Args& args, Terminal& terminal, const std::string& what) {
     if (const auto path = args.value(what + "-file")) {
-        auto secret = read_chosen_secret(*path, terminal);
+        auto secret = read_chosen_secret(*path, terminal, what);
         if (secret) return std::move(*secret);
         if (const std::string& why = secret.error().context;
             secret.error().code == Code::kNotFound) {
@@ -79,7 +79,7 @@ Result<admin::WebhookRequest> webhook_request(const Args& args, Terminal& termin
                                   .dialect = args.value("dialect"),
                                   .make_signing_secret = args.is_on("sign")};
     if (url && url->starts_with('@')) {
-        TRY_ASSIGN(url, read_chosen_secret(url->substr(1), terminal));
+        TRY_ASSIGN(url, read_chosen_secret(url->substr(1), terminal, "URL"));
     }
     if (url && !base::is_valid_utf8(*url)) return fail(Code::kInvalid, "the URL is not UTF-8");
     request.url = std::move(url);
@@ -94,6 +94,14 @@ Result<admin::WebhookRequest> webhook_request(const Args& args, Terminal& termin
     return request;
 }
 
+std::string webhook_buckets_text(const admin::WebhookBuckets& buckets) {
+    std::string named = fmt::format("{}", fmt::join(buckets.first, ", "));
+    if (buckets.count > buckets.first.size()) {
+        named += fmt::format(" and {} more", buckets.count - buckets.first.size());
+    }
+    return named;
+}
+
 std::string saved_webhook_text(const Args& args, const admin::SavedWebhook& saved, bool is_new) {
     std::string text = fmt::format("webhook         {}\nurl             {}\narn             {}\n",
                                    saved.name, saved.shown_url, saved.arn);
@@ -101,6 +109,12 @@ std::string saved_webhook_text(const Args& args, const admin::SavedWebhook& save
         text += fmt::format(
             "signing_secret  {}\nThe secret is shown this once. Give it to the receiver.\n",
             *saved.signing_secret);
+    }
+    if (saved.stale_buckets.count > 0) {
+        text += fmt::format(
+            "\nNames of events mean other things in this dialect. Put the rules of these buckets "
+            "again: {}\n",
+            webhook_buckets_text(saved.stale_buckets));
     }
     text +=
         fmt::format("\nTest it:\n  hamster webhook test {} {}", saved.name, flags_of_node(args));
@@ -140,11 +154,7 @@ int run_webhook_change(const Args& args, Terminal& terminal) {
 }
 
 std::string webhook_text(const admin::WebhookInfo& webhook) {
-    const admin::WebhookBuckets& buckets = webhook.buckets;
-    std::string named = fmt::format("{}", fmt::join(buckets.first, ", "));
-    if (buckets.count > buckets.first.size()) {
-        named += fmt::format(" and {} more", buckets.count - buckets.first.size());
-    }
+    const std::string named = webhook_buckets_text(webhook.buckets);
     std::string text = fmt::format(
         "{}\n  url      {}\n  arn      {}\n  sends    dialect {}{}{}{}\n  buckets  {}\n"
         "  events   {} delivered; {}",
@@ -257,13 +267,14 @@ constexpr std::string_view kWebhookAddLesson =
 constexpr std::string_view kWebhookChangeLesson =
     "What you do not name stays. The events that wait go to the new URL, at once. A token does "
     "not\n"
-    "follow the URL to another server: give it again.\n";
+    "follow the URL to another server: give it again. After a change of the dialect, put the\n"
+    "rules of the buckets again.\n";
 constexpr std::string_view kWebhookTestLesson =
     "The exit code is 0 if the receiver answers with 2xx. Then the events that wait are sent at\n"
     "once.\n";
 constexpr std::string_view kWebhookSkipLesson =
-    "An event that the receiver always refuses holds up the later ones. `hamster webhook list`\n"
-    "names it. To look at it, and then to give it up:\n"
+    "An event that the receiver always refuses holds up the later ones of its key.\n"
+    "`hamster webhook list` names it. To look at it, and then to give it up:\n"
     "\n"
     "  hamster events -from 1042 -data-dir DIR | head -n 1\n"
     "  hamster webhook skip thumbs -event 1042 -data-dir DIR\n"

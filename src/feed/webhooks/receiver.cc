@@ -43,11 +43,19 @@ std::string why_refused(const http::Head& head, const http::Url& asked) {
 }
 
 std::string why_unanswered(const Error& error, std::chrono::milliseconds within) {
+    const std::string& why = error.context;
+    if (why.contains("wrong version number")) {
+        return "the receiver does not speak TLS on this port. If that is meant, begin the URL "
+               "with http://";
+    }
+    if (why.contains("certificate verify failed") &&
+        (why.contains("issuer") || why.contains("self") || why.contains("first certificate") ||
+         why.contains("signature"))) {
+        return "the receiver cannot be reached: " + why + ". Give the file of its CA with -ca";
+    }
     switch (error.code) {
         case Code::kUnavailable:
-            return "the receiver cannot be reached: " + error.context +
-                   (error.context.contains("wrong version number") ? ". It does not speak https"
-                                                                   : "");
+            return "the receiver cannot be reached: " + why;
         case Code::kTimeout:
             return fmt::format("the receiver does not answer within {} s",
                                static_cast<double>(within.count()) / 1000);

@@ -35,7 +35,8 @@ struct EventBatch {
 
 Result<WebhookEvent> webhook_event(const meta::View& view, const meta::QueuedDelivery& queued,
                                    proto::Webhook::Dialect dialect, std::string_view region) {
-    WebhookEvent event{.sequence = queued.sequence};
+    WebhookEvent event{.sequence = queued.sequence,
+                       .is_test = queued.delivery.type() == proto::EVENT_TEST};
     if (!s3::events::is_sent(queued.delivery.type(), dialect)) return event;
     const auto read = meta::feed_entry(view, queued.sequence);
     if (!read && read.error().code != Code::kContradiction) return std::unexpected(read.error());
@@ -74,6 +75,10 @@ Result<EventBatch> read_event_batch(const meta::View& view, const proto::FeedTar
     return batch;
 }
 
+std::string cursor_error(std::string_view why) {
+    return base::as_valid_utf8(why.substr(0, kMaxWebhookErrorBytes));
+}
+
 }  // namespace
 
 WebhookSender::WebhookSender(const Context* context, Counters counters, proto::FeedTarget target,
@@ -83,7 +88,7 @@ WebhookSender::WebhookSender(const Context* context, Counters counters, proto::F
       target_(std::move(target)),
       cursor_(std::move(cursor)),
       takes_over_(takes_over),
-      error_(cursor_.error()) {}
+      inherited_error_(cursor_.error()) {}
 
 // Each change of a target seals its secrets anew, with another nonce.
 bool WebhookSender::serves(const proto::FeedTarget& target, const proto::FeedCursor& cursor) const {
@@ -92,7 +97,11 @@ bool WebhookSender::serves(const proto::FeedTarget& target, const proto::FeedCur
 
 void WebhookSender::follow(proto::FeedCursor cursor, std::uint64_t first) {
     // Somebody has tested the receiver with success, or has skipped what it refuses.
-    if (!cursor_.error().empty() && cursor.error().empty()) forget_failures();
+    if (!cursor_.error().empty() && cursor.error().empty()) {
+        forget_failures();
+        window_.forgive();
+        read_at_ = {};
+    }
     cursor_ = std::move(cursor);
     over_to_ = std::max(cursor_.done_to(), first - 1);
     read_to_ = std::max(read_to_, over_to_);
@@ -103,15 +112,18 @@ void WebhookSender::advance() {
     if (is_closed_ || !context_->leads()) return;
     const runtime::Time now = context_->control->clock.now();
     window_.give_up_to(over_to_);
-    if (window_.size() == 0 && !has_unread()) forget_failures();
+    if (window_.size() == 0 && !has_unread()) {
+        forget_failures();
+        read_error_.clear();
+    }
 
-    const std::size_t read_below = failures_ > 0 ? 0 : kWebhookWindowEvents - kWebhookBatchEvents;
-    if (!is_reading_ && has_unread() && window_.size() <= read_below && now >= retry_at_) {
+    const bool has_room = window_.size() + kWebhookBatchEvents <= kWebhookWindowEvents;
+    if (!is_reading_ && has_unread() && has_room && now >= read_at_) {
         is_reading_ = true;
         spawn("read events", read(shared_from_this()));
     }
     while (window_.taken() < width_ && now >= retry_at_) {
-        const WebhookEvent* const event = window_.take();
+        const WebhookEvent* const event = take_next(now);
         if (event == nullptr) break;
         last_taken_ = std::max(last_taken_, event->sequence);
         spawn("send an event", send(shared_from_this(), event, round_));
@@ -120,7 +132,7 @@ void WebhookSender::advance() {
         receiver_.reset();
         width_ = 1;
     }
-    if (!is_moving_ && now >= move_at_ && (done_to() > over_to_ || error_ != cursor_.error())) {
+    if (!is_moving_ && now >= move_at_ && (done_to() > over_to_ || error() != cursor_.error())) {
         is_moving_ = true;
         spawn("move a cursor", move_cursor(shared_from_this()));
     }
@@ -143,9 +155,15 @@ Task<void> WebhookSender::read(Self self) {
     if (!batch && batch.error().code == Code::kConflict) co_return;  // it reads no more
     self->is_reading_ = false;
     if (!batch) {
-        self->note_failure(self->round_, 0, "its events cannot be read: " + batch.error().context);
+        self->read_error_ = cursor_error("its events cannot be read: " + batch.error().context);
+        self->read_at_ = self->after_failures(++self->read_failures_);
+        if (self->read_failures_ == kFailuresToLog) {
+            LOG_WARN("feed", "webhook {}: {}", self->target_.name(), self->read_error_);
+        }
         co_return;
     }
+    self->read_failures_ = 0;
+    self->read_error_.clear();
     if (std::exchange(self->takes_over_, false) &&
         base::planted(base::Bug::kEventLostAtNewLeader) && !batch->events.empty()) {
         batch->events.front().body = "";
@@ -159,19 +177,29 @@ Task<void> WebhookSender::read(Self self) {
 }
 
 Task<void> WebhookSender::send(Self self, const WebhookEvent* event, std::uint64_t round) {
-    const std::uint64_t sequence = event->sequence;
     const PostOutcome outcome = co_await self->post(event);
     if (self->is_closed_) co_return;
     self->idle_at_ = self->in(kWebhookIdleMs);
+    self->inherited_error_.clear();
     if (outcome.error.empty()) {
-        self->window_.note_arrived(sequence);
+        self->window_.note_arrived(event->sequence);
         self->note_arrival(round);
     } else {
-        self->window_.note_failed(sequence);
-        self->counters_.failed->add();
-        self->note_failure(round, sequence, fmt::format("event {}: {}", sequence, outcome.error));
+        self->note_failure(round, *event, outcome);
     }
     self->advance();
+}
+
+const WebhookEvent* WebhookSender::take_next(runtime::Time now) {
+    if (failures_ > 0) {
+        if (!tries_another_) return window_.take_oldest(now);
+        const WebhookEvent* const event = window_.take_unrefused();
+        return event != nullptr ? event : window_.take_refused(now);
+    }
+    const WebhookEvent* const repeat = now >= repeat_at_ ? window_.take_refused(now) : nullptr;
+    if (repeat == nullptr) return window_.take_unrefused();
+    if (repeats_refused_ > 0) repeat_at_ = after_failures(repeats_refused_);
+    return repeat;
 }
 
 Task<PostOutcome> WebhookSender::post(const WebhookEvent* event) {
@@ -192,7 +220,7 @@ Task<void> WebhookSender::move_cursor(Self self) {
     move.set_name(self->target_.name());
     move.set_begun(self->cursor_.begun());
     move.set_done_to(self->done_to());
-    move.set_error(self->error_);
+    move.set_error(std::string(self->error()));
     const auto answer = co_await self->context_->metadata->propose(std::move(command));
     const Options& options = self->context_->options;
     const bool has_moved = answer && answer->status() == proto::Answer::OK;
@@ -206,6 +234,20 @@ void WebhookSender::spawn(const char* name, Task<void> task) const {
 
 runtime::Time WebhookSender::in(std::uint64_t ms) const {
     return context_->control->clock.now() + std::chrono::milliseconds(ms);
+}
+
+// The end of a back-off. It doubles with each failure.
+runtime::Time WebhookSender::after_failures(std::uint64_t count) const {
+    const Options& options = context_->options;
+    std::uint64_t ms = options.first_retry_ms;
+    for (std::uint64_t i = 1; i < count && ms < options.longest_retry_ms; ++i) ms *= 2;
+    ms = std::min(ms, options.longest_retry_ms);
+    return in(ms - context_->control->random.below(ms / 2 + 1));
+}
+
+std::string_view WebhookSender::error() const {
+    if (!window_.error().empty()) return window_.error();
+    return read_error_.empty() ? inherited_error_ : read_error_;
 }
 
 std::uint64_t WebhookSender::done_to() const {
@@ -222,32 +264,41 @@ void WebhookSender::note_arrival(std::uint64_t round) {
     width_ = std::min(width_ + 1, kMaxWebhookRequests);
 }
 
-void WebhookSender::note_failure(std::uint64_t round, std::uint64_t sequence,
-                                 std::string_view why) {
-    // The oldest one is tried again first, so the error is about that one.
-    if (round == round_ || sequence < error_sequence_) {
-        error_ = base::as_valid_utf8(why.substr(0, kMaxWebhookErrorBytes));
-        error_sequence_ = sequence;
+void WebhookSender::note_failure(std::uint64_t round, const WebhookEvent& event,
+                                 const PostOutcome& outcome) {
+    counters_.failed->add();
+    const std::uint64_t sequence = event.sequence;
+    std::string why = cursor_error(
+        fmt::format("event {}{}: {}", sequence,
+                    event.is_test ? " (the s3:TestEvent of new rules)" : "", outcome.error));
+    const bool is_refused = outcome.status != 0 || !event.body;
+    const std::uint64_t refusals = window_.refusals(sequence);
+    if (is_refused) {
+        window_.note_refused(sequence, std::move(why), after_failures(refusals + 1));
+    } else {
+        window_.note_failed(sequence, std::move(why));
+    }
+    if (is_refused && refusals > 0 && failures_ == 0) {  // no news about the receiver
+        repeat_at_ = after_failures(++repeats_refused_);
+        return;
     }
     if (round != round_) return;
     ++round_;
     if (++failures_ == kFailuresToLog) {
-        LOG_WARN("feed", "webhook {}: {}. Its events wait", target_.name(), error_);
+        LOG_WARN("feed", "webhook {}: {}. Its events wait", target_.name(), error());
     }
     width_ = 1;
-    const Options& options = context_->options;
-    backoff_ms_ =
-        std::min(std::max(2 * backoff_ms_, options.first_retry_ms), options.longest_retry_ms);
-    retry_at_ = in(backoff_ms_ - context_->control->random.below(backoff_ms_ / 2 + 1));
+    tries_another_ = is_refused && window_.is_oldest(sequence);
+    retry_at_ = after_failures(failures_);
 }
 
 void WebhookSender::forget_failures() {
     if (failures_ >= kFailuresToLog) LOG_INFO("feed", "webhook {} goes on", target_.name());
     failures_ = 0;
-    error_.clear();
-    error_sequence_ = 0;
-    backoff_ms_ = 0;
     retry_at_ = {};
+    repeats_refused_ = 0;
+    repeat_at_ = {};
+    inherited_error_.clear();
 }
 
 }  // namespace hamster::feed

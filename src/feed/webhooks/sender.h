@@ -3,12 +3,17 @@
 //
 // Invariant: the cursor moves only over events that have arrived. All else is in memory, so the
 // next sender begins behind the cursor, and may repeat what this one has sent.
+//
+// After a failure there is one request for each back-off, until one arrives. If the receiver has
+// answered, every second one is for another key than the oldest event's. An event that was refused
+// also has a back-off of its own, and holds up only its key.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "feed/context.h"
 #include "feed/webhooks/receiver.h"
@@ -43,11 +48,14 @@ class WebhookSender : public std::enable_shared_from_this<WebhookSender> {
 
     void spawn(const char* name, runtime::Task<void> task) const;
     [[nodiscard]] runtime::Time in(std::uint64_t ms) const;
+    [[nodiscard]] runtime::Time after_failures(std::uint64_t count) const;
+    [[nodiscard]] std::string_view error() const;  // what the cursor is to say
     [[nodiscard]] std::uint64_t done_to() const;
     [[nodiscard]] bool has_unread() const;
+    const WebhookEvent* take_next(runtime::Time now);
     runtime::Task<PostOutcome> post(const WebhookEvent* event);
     void note_arrival(std::uint64_t round);
-    void note_failure(std::uint64_t round, std::uint64_t sequence, std::string_view why);
+    void note_failure(std::uint64_t round, const WebhookEvent& event, const PostOutcome& outcome);
     void forget_failures();
 
     const Context* context_;
@@ -63,6 +71,9 @@ class WebhookSender : public std::enable_shared_from_this<WebhookSender> {
     std::uint64_t read_number_ = 0;  // Delivery.number at `read_to_`
     std::uint64_t last_taken_ = 0;
     bool is_reading_ = false;
+    std::uint64_t read_failures_ = 0;  // in a row
+    runtime::Time read_at_;
+    std::string read_error_;
 
     std::unique_ptr<WebhookReceiver> receiver_;  // null while there is nothing to send
     runtime::Time idle_at_;
@@ -70,10 +81,12 @@ class WebhookSender : public std::enable_shared_from_this<WebhookSender> {
     // Requests that fail together count once: a failure ends the round in which it was sent.
     std::uint64_t round_ = 0;
     std::uint64_t failures_ = 0;  // rounds in a row
-    std::uint64_t backoff_ms_ = 0;
     runtime::Time retry_at_;
-    std::string error_;  // what the cursor is to say
-    std::uint64_t error_sequence_ = 0;
+    bool tries_another_ = false;  // the receiver has just refused the oldest event
+    // Refusals of events that were refused before, since the last arrival. They slow only these.
+    std::uint64_t repeats_refused_ = 0;
+    runtime::Time repeat_at_;
+    std::string inherited_error_;  // the cursor's, until this sender knows better
 
     bool is_moving_ = false;
     runtime::Time move_at_;

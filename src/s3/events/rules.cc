@@ -205,7 +205,8 @@ S3Result<std::uint64_t> types_of(const Rule& rule, Dialect dialect) {
     for (const std::string& name : rule.events()) {
         const auto types = types_named(name, dialect);
         if (!types) {
-            return invalid_argument("Event", name, "The event is not supported for notifications");
+            return invalid_argument("Event", name,
+                                    "The event is not supported for notifications: " + name);
         }
         all |= *types;
     }
@@ -220,12 +221,16 @@ std::unexpected<S3Error> refuse_never_sent(const Rule& rule) {
                     why_never_sent(name)));
 }
 
-std::unexpected<S3Error> refuse_unknown_webhook(std::string_view name) {
+std::unexpected<S3Error> refuse_unknown_webhook(std::string_view name, std::string_view similar) {
+    const std::string advice =
+        similar.empty()
+            ? fmt::format("An administrator adds it with `hamster webhook add {} URL`.", name)
+            : fmt::format("Did you mean '{}'? Upper and lower case differ.", similar);
     return invalid_argument(
         "Webhook", name,
         fmt::format("Unable to validate the following destination configurations: there is no "
-                    "webhook '{0}'. An administrator adds it with `hamster webhook add {0} URL`.",
-                    name));
+                    "webhook '{}'. {}",
+                    name, advice));
 }
 
 // Nodes that are not upgraded answer with this code, too.

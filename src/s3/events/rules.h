@@ -22,7 +22,9 @@ S3Result<std::uint64_t> types_of(const proto::Notifications::Rule& rule, Dialect
 
 // For a rule that has events, but no types.
 std::unexpected<S3Error> refuse_never_sent(const proto::Notifications::Rule& rule);
-std::unexpected<S3Error> refuse_unknown_webhook(std::string_view name);
+// `similar`: a webhook whose name differs only in case.
+std::unexpected<S3Error> refuse_unknown_webhook(std::string_view name,
+                                                std::string_view similar = {});
 std::unexpected<S3Error> refuse_before_upgrade();
 
 }  // namespace hamster::s3::events

@@ -125,6 +125,7 @@ Result<WebhookList> all_webhooks(const meta::View& view, std::uint64_t now_ms) {
 struct WebhookDraft {
     proto::FeedTarget target = {};
     proto::TargetSecrets secrets = {};
+    bool changes_dialect = false;
 };
 
 Result<WebhookDraft> webhook_before(const meta::View& view, const feed::Context& feed,
@@ -145,6 +146,14 @@ Result<WebhookDraft> webhook_before(const meta::View& view, const feed::Context&
                                 "changes it, and keeps the events that wait",
                                 name));
     }
+    TRY_ASSIGN(const auto targets, meta::feed_targets(view));
+    for (const proto::FeedTarget& other : targets) {
+        if (http::lower_case(other.name()) != http::lower_case(name)) continue;
+        return fail(Code::kAlreadyExists,
+                    fmt::format("the webhook {} exists already, and {} differs from it only in "
+                                "upper and lower case: choose another name",
+                                other.name(), name));
+    }
     draft.target.set_name(name);
     return draft;
 }
@@ -164,7 +173,8 @@ Result<void> set_webhook_url(const WebhookRequest& request, WebhookDraft* draft)
     const auto old = feed::parse_webhook_url(draft->secrets.url());
     if (old && old->url.origin != origin && !draft->secrets.token().empty() && !request.token) {
         return fail(Code::kInvalid,
-                    "the token was given for another server: give it again, or take it away");
+                    "the token was given for another server: give it again with "
+                    "-token-file or -token-env, or take it away with -no-token");
     }
     draft->secrets.set_url(std::string(text));
     draft->target.set_url(feed::shown_url(address.url));
@@ -226,7 +236,9 @@ Task<Result<WebhookDraft>> draft_webhook(Backend* node, const WebhookRequest* re
                   webhook_before(*viewed, node->feed->context(), request->name, is_new));
     CO_TRY(set_webhook_url(*request, &draft));
     CO_TRY(set_webhook_proofs(*request, &draft));
+    const proto::Webhook::Dialect dialect = draft.target.webhook().dialect();
     CO_TRY(set_webhook_form(*request, &draft.target));
+    draft.changes_dialect = !is_new && draft.target.webhook().dialect() != dialect;
     co_return draft;
 }
 
@@ -242,6 +254,16 @@ Task<Result<SavedWebhook>> save_webhook(Backend* node, WebhookRequest request, b
     auto drafted = co_await draft_webhook(node, &request, is_new);
     CO_TRY_ASSIGN(WebhookDraft draft, drafted);
     saved.shown_url = draft.target.url();
+    if (draft.changes_dialect) {
+        std::function<Result<WebhookBuckets>(const meta::View&)> find =
+            [name = request.name](const meta::View& view) -> Result<WebhookBuckets> {
+            TRY_ASSIGN(auto all, buckets_of_webhooks(view));
+            return std::move(all[name]);
+        };
+        auto found = co_await read_on_pool<WebhookBuckets>(node, std::move(find));
+        CO_TRY(found);
+        saved.stale_buckets = std::move(*found);
+    }
     std::function<proto::Command()> make = [feed, draft = std::move(draft)] {
         proto::Command command;
         proto::PutTarget& put = *command.mutable_put_target();

@@ -80,10 +80,13 @@ struct SavedWebhook {
     std::string arn{};
     std::string shown_url{};
     std::optional<std::string> signing_secret{};  // if it was made now; it cannot be read again
+    // If the dialect has changed: their rules mean what they did in the old one, until put again.
+    WebhookBuckets stale_buckets{};
     Fields fields() {
         return {{"name", &name},
                 {"arn", &arn},
                 {"shown_url", &shown_url},
+                {"stale_buckets", &stale_buckets},
                 {"signing_secret", &signing_secret, kSecret}};
     }
 };

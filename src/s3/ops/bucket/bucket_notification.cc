@@ -1,6 +1,9 @@
 #include "s3/ops/bucket/bucket_notification.h"
 
+#include <algorithm>
+#include <cctype>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "meta/view/feed_targets.h"
@@ -14,6 +17,17 @@ namespace {
 
 constexpr auto kNotificationsKind = proto::BucketSetting::kNotifications;
 
+// Only for a hint. Empty: there is none.
+std::string webhook_in_other_case(const meta::View& view, std::string_view name) {
+    const auto targets = meta::feed_targets(view);
+    if (!targets) return {};
+    const auto lower = [](char c) { return std::tolower(static_cast<unsigned char>(c)); };
+    for (const proto::FeedTarget& target : *targets) {
+        if (std::ranges::equal(target.name(), name, {}, lower, lower)) return target.name();
+    }
+    return {};
+}
+
 // What a name of an event means depends on the dialect of the webhook. Apply looks again whether
 // the webhook is there.
 S3Result<> complete_rules(const meta::View& view, runtime::Random& random,
@@ -22,7 +36,10 @@ S3Result<> complete_rules(const meta::View& view, runtime::Random& random,
         const auto found = meta::feed_target(view, rule.webhook());
         if (!found) return std::unexpected(from_error(found.error()));
         const std::optional<proto::FeedTarget>& target = *found;
-        if (!target) return events::refuse_unknown_webhook(rule.webhook());
+        if (!target) {
+            return events::refuse_unknown_webhook(rule.webhook(),
+                                                  webhook_in_other_case(view, rule.webhook()));
+        }
         TRY_ASSIGN(const std::uint64_t types, events::types_of(rule, target->webhook().dialect()));
         rule.set_types(types);
         if (rule.id().empty()) rule.set_id(random.id<base::RequestId>().hex());
