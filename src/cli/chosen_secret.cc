@@ -3,6 +3,7 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cctype>
 #include <iostream>
 
@@ -46,14 +47,22 @@ Result<std::string> secret_on_input(Terminal& terminal, const std::string& what)
     return text;
 }
 
+// A path that leads to no file may be the secret itself.
+Result<std::string> secret_in_file(const std::string& path, const std::string& what) {
+    auto text = runtime::real::read_text_file(path, kMaxSavedSecretBytes);
+    if (text || text.error().code != Code::kNotFound) return text;
+    const std::string& why = text.error().context;
+    return fail(Code::kNotFound, "the file of the " + what + " cannot be read" +
+                                     why.substr(std::min(why.rfind(':'), why.size())));
+}
+
 }  // namespace
 
 Result<std::string> read_chosen_secret(const std::string& path, Terminal& terminal,
                                        const std::string& what) {
     const bool is_input = path == "-";
     TRY_ASSIGN(const std::string text,
-               is_input ? secret_on_input(terminal, what)
-                        : runtime::real::read_text_file(path, kMaxSavedSecretBytes));
+               is_input ? secret_on_input(terminal, what) : secret_in_file(path, what));
     const std::string_view secret = base::without_blanks(text);
     const std::string source = is_input ? "standard input" : path;
     if (secret.empty()) return fail(Code::kInvalid, source + " is empty");

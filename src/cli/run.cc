@@ -1,8 +1,9 @@
 #include "cli/run.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
-#include <ostream>
+#include <iostream>
 #include <span>
 #include <utility>
 
@@ -11,6 +12,7 @@
 #include "cli/help.h"
 #include "cli/remote/endpoint.h"
 #include "cli/remote/guarded_output.h"
+#include "cli/text/shown_text.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
@@ -112,6 +114,27 @@ int run_remotely(const Verb& verb, const Args& args, const Terminal& terminal) {
     return verb.run(args, guarded);
 }
 
+int run_here_or_remotely(const Verb& verb, const Args& args, Terminal& terminal) {
+    return args.endpoint == nullptr ? verb.run(args, terminal) : run_remotely(verb, args, terminal);
+}
+
+// Files and pipes get JSON and CSV as they are. A terminal would act on what is in the keys.
+int run_with_safe_output(const Verb& verb, const Args& args, Terminal& terminal) {
+    const bool is_for_programs = args.was_given("json") || args.was_given("csv");
+    const bool is_seen = &terminal.out == &std::cout && ::isatty(STDOUT_FILENO) == 1;
+    if (!is_for_programs || !is_seen || verb.role == Role::kNode) {
+        return run_here_or_remotely(verb, args, terminal);
+    }
+    GuardedOutput out(&terminal.out, args.was_given("csv") ? csv_for_terminal : json_for_terminal);
+    Terminal guarded{out,
+                     terminal.err,
+                     terminal.env,
+                     terminal.variables,
+                     terminal.default_config,
+                     terminal.origins};
+    return run_here_or_remotely(verb, args, guarded);
+}
+
 }  // namespace
 
 int run(const std::vector<std::string>& words, Terminal& terminal) {
@@ -148,8 +171,7 @@ int run(const std::vector<std::string>& words, Terminal& terminal) {
             usage_error(terminal, configured.error(), fmt::format("hamster help {}", verb.path));
         return verb.role == Role::kProbe ? kExitFailed : code;
     }
-    if (args->endpoint != nullptr) return run_remotely(verb, *args, *configured);
-    return verb.run(*args, *configured);
+    return run_with_safe_output(verb, *args, *configured);
 }
 
 }  // namespace hamster::cli

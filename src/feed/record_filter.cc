@@ -47,8 +47,16 @@ bool is_about_deleting(const FeedRecord& record) {
                                FeedRecord::MARKER_DELETED, FeedRecord::BUCKET_DELETED});
 }
 
+// A lock that came with the upload has no record of its own.
+bool counts_as(const FeedRecord& record, FeedRecord::Kind kind) {
+    if (record.kind() == kind) return true;
+    if (record.kind() != FeedRecord::OBJECT_PUT) return false;
+    return (kind == FeedRecord::RETENTION && record.retention() != proto::RETENTION_NONE) ||
+           (kind == FeedRecord::LEGAL_HOLD && record.legal_hold() == proto::LEGAL_HOLD_ON);
+}
+
 bool is_about_lock(const FeedRecord& record) {
-    return is_of_kind(record, {FeedRecord::RETENTION, FeedRecord::LEGAL_HOLD}) ||
+    return counts_as(record, FeedRecord::RETENTION) || counts_as(record, FeedRecord::LEGAL_HOLD) ||
            is_of_setting(record, {"object-lock"}) || record.bypassed_governance() ||
            record.operation() == "ReleaseBucket" || record.operation() == "AcceptTime";
 }
@@ -141,7 +149,8 @@ std::vector<std::string_view> KindChoice::names_of_groups() {
 
 bool KindChoice::has(const FeedRecord& record) const {
     if (kinds_.empty() && groups_.empty()) return true;
-    return std::ranges::find(kinds_, record.kind()) != kinds_.end() ||
+    return std::ranges::any_of(kinds_,
+                               [&record](const auto kind) { return counts_as(record, kind); }) ||
            std::ranges::any_of(groups_, [&record](const auto has) { return has(record); });
 }
 
@@ -153,6 +162,7 @@ bool RecordFilter::passes(const FeedRecord& record) const {
         fits_in_any_case(operation, record.operation()) && (!cause || *cause == record.cause()) &&
         kinds.has(record) && is_by(user, record);
     if (!fits || fits_in_any_case(subject, record.subject())) return fits;
+    if (record.kind() == FeedRecord::KEY) return fits_in_any_case(subject, record.value());
     return is_of_policy_holder(record) &&
            (fits_in_any_case(subject, policy_in_details(record.operation(), record.details())) ||
             fits_in_any_case(subject, group_in_details(record.operation(), record.details())));

@@ -31,7 +31,7 @@ class KindChoice {
 struct RecordFilter {
     // These three in any case of letters, as names in IAM.
     std::string user = {};     // or the role, or the person behind a role or behind sudo
-    std::string subject = {};  // or the policy or group that the subject gets or loses
+    std::string subject = {};  // or the policy or group that it gets or loses; or its user
     std::string operation = {};
     std::string access_key = {};
     std::string bucket = {};

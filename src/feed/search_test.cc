@@ -110,5 +110,34 @@ TEST(RecordFilter, NamesOfKindsAndGroups) {
     EXPECT_TRUE(KindChoice::of(Texts{"sign-in"}).error().context.contains("audit export"));
 }
 
+TEST(RecordFilter, AUserIsTheSubjectOfItsAccessKeys) {
+    FeedRecord record = record_of(FeedRecord::KEY, "CreateAccessKey", "HK1");
+    record.set_value("bob");
+    EXPECT_TRUE(RecordFilter{.subject = "Bob"}.passes(record));
+    EXPECT_TRUE(RecordFilter{.subject = "HK1"}.passes(record));
+    EXPECT_FALSE(RecordFilter{.subject = "ada"}.passes(record));
+    record.set_kind(FeedRecord::OBJECT_TAGS);
+    EXPECT_FALSE(RecordFilter{.subject = "bob"}.passes(record));
+}
+
+TEST(RecordFilter, ALockThatCameWithTheUploadIsFound) {
+    FeedRecord record = record_of(FeedRecord::OBJECT_PUT, "PutObject", "");
+    const auto found_by = [&record] {
+        std::string names;
+        for (const std::string& name : Texts{"legal-hold", "retention", "lock"}) {
+            if (KindChoice::of(Texts{name}).value().has(record)) names += name + ";";
+        }
+        return names;
+    };
+    EXPECT_EQ(found_by(), "");
+    record.set_legal_hold(proto::LEGAL_HOLD_ON);
+    EXPECT_EQ(found_by(), "legal-hold;lock;");
+    record.set_legal_hold(proto::LEGAL_HOLD_OFF);
+    record.set_retention(proto::RETENTION_GOVERNANCE);
+    EXPECT_EQ(found_by(), "retention;lock;");
+    record.set_kind(FeedRecord::OBJECT_TAGS);
+    EXPECT_EQ(found_by(), "");
+}
+
 }  // namespace
 }  // namespace hamster::feed::search_test

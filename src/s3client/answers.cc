@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <pugixml.hpp>
-#include <utility>
 
 #include "base/encoding.h"
 #include "meta/schema/object_lock.h"
@@ -25,8 +25,8 @@ std::string one_line(std::string_view text) {
 
 // Empty unless the body is a document with this root.
 pugi::xml_node root_in(std::string_view body, const char* name, pugi::xml_document* document) {
-    constexpr unsigned kKeepBlankKeys = pugi::parse_default | pugi::parse_ws_pcdata_single;
-    if (!document->load_buffer(body.data(), body.size(), kKeepBlankKeys, pugi::encoding_utf8)) {
+    if (!document->load_buffer(body.data(), body.size(), pugi::parse_default,
+                               pugi::encoding_utf8)) {
         return {};
     }
     return document->child(name);
@@ -74,27 +74,6 @@ Failure failure_in(const http::Head& head, std::string_view body) {
                                       there.empty() ? "another address" : one_line(there));
     }
     return failure;
-}
-
-Outcome<ObjectPage> page_in(std::string_view body) {
-    pugi::xml_document document;
-    const pugi::xml_node root = root_in(body, "ListBucketResult", &document);
-    if (!root) return not_s3("list of objects");
-    const bool is_encoded = std::string_view(root.child_value("EncodingType")) == "url";
-    ObjectPage page;
-    for (const pugi::xml_node& one : root.children("Contents")) {
-        const std::string written = one.child_value("Key");
-        const auto key = is_encoded ? base::uri_decode(written, true) : std::optional(written);
-        const auto size = base::parse_u64(one.child_value("Size"));
-        if (!key || key->empty() || !size) return not_s3("list of objects");
-        std::string etag = one.child_value("ETag");
-        std::erase(etag, '"');
-        page.objects.push_back({*key, *size, std::move(etag)});
-    }
-    if (std::string_view(root.child_value("IsTruncated")) != "true") return page;
-    page.next = root.child_value("NextContinuationToken");
-    if (page.next.empty()) return not_s3("list that can be continued");
-    return page;
 }
 
 Outcome<std::optional<proto::ObjectLock>> lock_in(std::string_view body) {

@@ -2,12 +2,10 @@
 // over. But a page that is not the expected document is never taken for an empty answer. Pure.
 #pragma once
 
-#include <cstdint>
 #include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "http/answer_parser.h"
 #include "proto/records.pb.h"
@@ -26,24 +24,11 @@ struct Failure {
 template <class T = void>
 using Outcome = std::expected<T, Failure>;
 
-struct ListedObject {
-    std::string key = {};
-    std::uint64_t size = 0;
-    std::string etag = {};  // without quotes
-    bool operator==(const ListedObject&) const = default;
-};
-struct ObjectPage {
-    std::vector<ListedObject> objects = {};
-    std::string next = {};  // the token of the next page; empty: this is the last one
-};
-
 // Letters, digits, '-' and '_': it goes into a header.
 bool is_region(std::string_view text);
 
 // Of an answer that is no success.
 Failure failure_in(const http::Head& head, std::string_view body);
-// Of ListObjectsV2.
-Outcome<ObjectPage> page_in(std::string_view body);
 // Of GetObjectLockConfiguration. nullopt: the bucket has no object lock.
 Outcome<std::optional<proto::ObjectLock>> lock_in(std::string_view body);
 

@@ -15,7 +15,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         const std::string text = s3client::failure_in(head, body).text();
         HAMSTER_ASSERT(base::is_valid_utf8(text) && !text.contains('\n'));
     }
-    (void)s3client::page_in(body);
     if (const auto lock = s3client::lock_in(body).value_or(std::nullopt)) {
         HAMSTER_ASSERT(meta::is_valid(*lock));
     }

@@ -21,24 +21,10 @@ TEST(StoreAnswers, AnErrorKeepsItsCodeAndNamesTheRegion) {
 
 TEST(StoreAnswers, AnotherDocumentIsNoEmptyAnswer) {
     for (const char* body : {"", "<html></html>", "<ListBucketResult>", "{}"}) {
-        EXPECT_FALSE(page_in(body)) << body;
         EXPECT_FALSE(lock_in(body)) << body;
     }
     // A store that does not know the sub-resource may list the bucket.
     EXPECT_FALSE(lock_in("<ListBucketResult/>"));
-    EXPECT_FALSE(page_in("<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>"));
-}
-
-TEST(StoreAnswers, KeysAreDecodedOnlyIfTheStoreHasEncodedThem) {
-    const std::string object =
-        "<Contents><Key>a+b%2B</Key><Size>3</Size><ETag>&quot;e&quot;</ETag></Contents>";
-    const auto key_with = [&](const std::string& more) {
-        return page_in("<ListBucketResult>" + more + object + "</ListBucketResult>")
-            .value()
-            .objects;
-    };
-    EXPECT_EQ(key_with(""), (std::vector<ListedObject>{{"a+b%2B", 3, "e"}}));
-    EXPECT_EQ(key_with("<EncodingType>url</EncodingType>").at(0).key, "a b+");
 }
 
 TEST(StoreAnswers, ADefaultRetentionCountsOnlyIfItIsWhole) {

@@ -1,6 +1,6 @@
 #include "s3client/client.h"
 
-#include <algorithm>
+#include <cstddef>
 #include <utility>
 
 #include "base/encoding.h"
@@ -14,8 +14,7 @@ using runtime::Time;
 
 namespace {
 
-constexpr std::size_t kMaxErrorBytes = 256U << 10U;  // a proxy may answer with a whole page
-constexpr std::size_t kMaxPageBytes = 8U << 20U;     // 1,000 keys of 1,024 bytes, each byte encoded
+constexpr std::size_t kMaxAnswerBytes = 256U << 10U;  // a proxy may answer with a whole page
 
 }  // namespace
 
@@ -48,8 +47,7 @@ Task<Outcome<std::string>> Client::ask(Call call, Time deadline) {
     request.body = std::move(call.body);
     request.is_repeatable = true;
     request.deadline = deadline;
-    auto answer =
-        co_await http_.ask(std::move(request), std::max(call.max_answer_bytes, kMaxErrorBytes));
+    auto answer = co_await http_.ask(std::move(request), kMaxAnswerBytes);
     if (!answer) co_return std::unexpected(Failure{.message = answer.error().context});
     if (answer->head.status / 100 != 2) {
         co_return std::unexpected(failure_in(answer->head, answer->body));
@@ -81,28 +79,6 @@ Task<Outcome<>> Client::put(Put put, Time deadline) {
     auto answer = co_await ask(std::move(call), deadline);
     CO_TRY(answer);
     co_return Outcome<>();
-}
-
-Task<Outcome<std::string>> Client::get(std::string bucket, std::string key, std::size_t max_bytes,
-                                       Time deadline) {
-    Call call{.bucket = std::move(bucket), .key = std::move(key), .max_answer_bytes = max_bytes};
-    auto body = co_await ask(std::move(call), deadline);
-    if (body && body->size() > max_bytes) {
-        co_return std::unexpected(Failure{.message = "the object is too large"});
-    }
-    co_return body;
-}
-
-Task<Outcome<ObjectPage>> Client::list(std::string bucket, std::string prefix, std::string token,
-                                       Time deadline) {
-    Call call{.bucket = std::move(bucket), .max_answer_bytes = kMaxPageBytes};
-    call.query = {{"list-type", "2", true},
-                  {"encoding-type", "url", true},
-                  {"prefix", std::move(prefix), true}};
-    if (!token.empty()) call.query.push_back({"continuation-token", std::move(token), true});
-    auto body = co_await ask(std::move(call), deadline);
-    CO_TRY(body);
-    co_return page_in(*body);
 }
 
 Task<Outcome<std::optional<proto::ObjectLock>>> Client::lock_of(std::string bucket, Time deadline) {

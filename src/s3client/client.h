@@ -2,7 +2,6 @@
 // the caller knows how long to wait. One loop, which outlives it; requests may overlap.
 #pragma once
 
-#include <cstddef>
 #include <optional>
 #include <string>
 #include <vector>
@@ -35,11 +34,6 @@ class Client {
 
     // The store checks the body against its MD5 and its SHA-256.
     runtime::Task<Outcome<>> put(Put put, runtime::Time deadline);
-    runtime::Task<Outcome<std::string>> get(std::string bucket, std::string key,
-                                            std::size_t max_bytes, runtime::Time deadline);
-    // `token`: ObjectPage::next, or empty for the first page.
-    runtime::Task<Outcome<ObjectPage>> list(std::string bucket, std::string prefix,
-                                            std::string token, runtime::Time deadline);
     // With its default retention, if there is one. nullopt: the bucket has no object lock.
     runtime::Task<Outcome<std::optional<proto::ObjectLock>>> lock_of(std::string bucket,
                                                                      runtime::Time deadline);
@@ -55,7 +49,6 @@ class Client {
         std::vector<s3::Header> headers = {};
         std::string body = {};
         std::string body_hash = std::string(s3::kEmptySha256);
-        std::size_t max_answer_bytes = 0;
     };
     // The body of a success.
     runtime::Task<Outcome<std::string>> ask(Call call, runtime::Time deadline);

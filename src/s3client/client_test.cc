@@ -89,16 +89,7 @@ TEST_F(StoreClient, APutSignsItsDigestsAndItsLock) {
     EXPECT_THAT(heard[0], testing::Not(HasSubstr("the secret")));
 }
 
-TEST_F(StoreClient, GetsAndListsAndKnowsABucketWithoutLock) {
-    will_answer(200, "bytes");
-    EXPECT_EQ(wait(client->get("b", "k", 5, never)).value(), "bytes");
-    EXPECT_FALSE(wait(client->get("b", "k", 4, never)));
-    will_answer(200,
-                "<ListBucketResult><IsTruncated>true</IsTruncated><NextContinuationToken>2"
-                "</NextContinuationToken></ListBucketResult>");
-    EXPECT_EQ(wait(client->list("b", "p/", "1=", never)).value().next, "2");
-    EXPECT_THAT(heard.back(), StartsWith("GET /b?list-type=2&encoding-type=url&prefix=p%2F&"
-                                         "continuation-token=1%3D "));
+TEST_F(StoreClient, KnowsABucketWithoutLock) {
     will_answer(404, "<Error><Code>ObjectLockConfigurationNotFoundError</Code></Error>");
     EXPECT_FALSE(wait(client->lock_of("b", never)).value().has_value());
     will_answer(404, "<Error><Code>NoSuchBucket</Code></Error>");
@@ -107,7 +98,7 @@ TEST_F(StoreClient, GetsAndListsAndKnowsABucketWithoutLock) {
 
 TEST_F(StoreClient, FollowsNoRedirect) {
     will_answer(307, "", "Location: http://10.0.0.1/other\r\n");
-    EXPECT_THAT(wait(client->get("b", "k", 5, never)).error().text(),
+    EXPECT_THAT(wait(client->lock_of("b", never)).error().text(),
                 HasSubstr("307: it redirects to http://10.0.0.1/other"));
     EXPECT_EQ(heard.size(), 1U);
 }

@@ -70,7 +70,11 @@ def test_who_did_what(hamster, root, s3, console):
     console.link("Open the file").click()
     console.link("History").click()
     expect(sentences(panel)).to_have_text(
-        [re.compile("^ann deleted"), re.compile("^ann lifted"), "root wrote this file"]
+        [
+            re.compile("^ann deleted"),
+            re.compile("^ann lifted"),
+            "root wrote this file, under a legal hold",
+        ]
     )
     console.look("history")
 
@@ -87,6 +91,15 @@ def test_who_did_what(hamster, root, s3, console):
     theirs = hamster.cli("audit", "-bucket", "books", "-csv", "-data-dir", hamster.data_dir).stdout
     assert ours == list(csv.DictReader(io.StringIO(theirs.removeprefix("\ufeff"))))
     assert (len(ours), ours[0]["key"]) == (66, "'" + ODD)
+    assert ours[0]["bucket_id"]
+
+    s3.create_bucket(Bucket="sheets")
+    s3.put_object(Bucket="sheets", Key=" =3;=5")
+    console.go("audit?bucket=sheets")
+    expect(sentences(page)).to_have_count(2)
+    assert ',"\' =3;=5",' in download(console, "As CSV")
+    console.go("audit?bucket=sheet")
+    expect(page.get_by_text("There is no bucket of this name now.")).to_be_visible()
 
 
 def test_a_long_search_can_be_stopped(console):

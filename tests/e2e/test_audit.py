@@ -3,19 +3,23 @@
 import csv
 import io
 import json
+import os
+import pty
 import re
 import shlex
+import subprocess
 from pathlib import Path
 
 import boto3
 import pytest
-from hamster_process import ROOT
+from hamster_process import ROOT, environment
 
-from cluster import Cluster, wait_for
+from cluster import CLI_LIMIT_S, Cluster, wait_for
 
 PAGE = Path(ROOT, "docs", "guides", "audit.md").read_text()
 EVERYTHING = '{"Statement":[{"Effect":"Allow","Action":"*","Resource":"*"}]}'
 ODD_KEY = '=HYPERLINK("x"),\n\x1b[2J é'
+STEERING_KEY = "a\x1b\x9b\u202e"
 USERS = ["ada", "bob", "cy", "dee", "eve"]
 
 
@@ -49,7 +53,7 @@ def node(tmp_path_factory):
         s3 = {name: client_of(node, "s3", pair) for name, pair in node.pairs.items()}
         s3["owner"].create_bucket(Bucket="photos")
         s3["owner"].create_bucket(Bucket="contracts", ObjectLockEnabledForBucket=True)
-        for key in ("cat.jpg", "cat.jpg.bak", ODD_KEY):
+        for key in ("cat.jpg", "cat.jpg.bak", ODD_KEY, STEERING_KEY):
             s3["owner"].put_object(Bucket="photos", Key=key, Body=b"1")
         lease = {"Bucket": "contracts", "Key": "2026/lease.pdf"}
         s3["owner"].put_object(**lease, Body=b"1", ObjectLockLegalHoldStatus="ON")
@@ -119,7 +123,8 @@ def test_who_put_a_user_into_this_group(node):
 
 def test_who_lifted_this_hold(node):
     [command] = commands_under("Who lifted this hold?")
-    [line] = sentences(node, command)
+    line, uploaded = sentences(node, command)
+    assert uploaded.startswith("owner wrote") and "under a legal hold" in uploaded
     assert line.startswith('eve lifted the legal hold of "contracts/2026/lease.pdf" version ')
 
 
@@ -134,6 +139,45 @@ def test_text_of_users_stays_text_and_no_secret_is_shown(node):
     assert r'overwrote "photos/=HYPERLINK(\"x\"),\n\x1b[2J é"' in text
     everything = json.dumps(found(node))
     assert not any(pair["secret_access_key"] in everything for pair in node.pairs.values())
+
+
+def on_a_terminal(node, *words):
+    """For output that fits into the buffer of the terminal."""
+    ours, theirs = pty.openpty()
+    try:
+        command = [node.binary, *words, "-data-dir", node.data_dir]
+        subprocess.run(command, env=environment(), stdout=theirs, timeout=CLI_LIMIT_S, check=True)
+        os.write(theirs, b"\0")
+        shown = b""
+        while not shown.endswith(b"\0"):
+            shown += os.read(ours, 4096)
+        return shown[:-1].decode()
+    finally:
+        os.close(ours)
+        os.close(theirs)
+
+
+def test_csv_and_json_steer_no_terminal_and_stay_exact_in_a_file(node):
+    words = "audit", "-key", STEERING_KEY
+    assert STEERING_KEY in node.verb(*words, "-csv").stdout
+    assert r",a\x1b\xc2\x9b\xe2\x80\xae," in on_a_terminal(node, *words, "-csv")
+    shown = on_a_terminal(node, *words, "-json")
+    assert shown.isascii() and json.loads(shown)["records"][0]["key"] == STEERING_KEY
+
+
+def test_the_keys_of_a_user_are_changes_of_that_user(node):
+    made = node.json("key", "create", "owner")["access_key_id"]
+    node.json("key", "revoke", made)
+    records = found(node, "-subject", "owner", "-kind", "access-key")
+    assert [one["subject"] for one in records[:2]] == [made, made]
+
+
+def test_an_empty_answer_doubts_only_what_may_be_wrong(node):
+    right = node.verb("audit", "-bucket", "photos", "-key", "cat.jpg", "-kind", "lock")
+    assert "Nothing found" in right.stdout and "-key" not in right.stdout + right.stderr
+    assert "Is -key right?" in node.verb("audit", "-bucket", "photos", "-key", "photos/a").stdout
+    absent = node.verb("audit", "-bucket", "photo")
+    assert absent.returncode == 0 and "there is no bucket photo now" in absent.stderr
 
 
 def test_filters_times_and_limits(node):
@@ -171,7 +215,7 @@ def test_filters_times_and_limits(node):
 )
 def test_a_mistake_gets_advice_and_no_answer(node, flags, advice):
     run = node.verb("audit", *flags.split())
-    assert run.returncode in (1, 2) and run.stdout == "" and advice in run.stderr, run
+    assert run.returncode == 2 and run.stdout == "" and advice in run.stderr, run
 
 
 def test_the_help_and_the_manual_name_every_kind_and_group(node):

@@ -76,9 +76,9 @@ def export(node, *words, **variables):
     return json.loads(done.stdout)
 
 
-def refusal(node, *words, **variables):
+def refusal(node, *words, code=1, **variables):
     done = run(node, "audit", "export", "set", *words, **variables)
-    assert done.returncode == 1, done
+    assert done.returncode == code, done
     return done.stderr
 
 
@@ -210,15 +210,23 @@ def test_here_each_changed_byte_and_a_missing_file_are_found(node, tmp_path):
     assert findings(tmp_path / "all", "-key", key) == (1, [("missing", first)])
 
 
+def test_a_secret_in_place_of_its_file_is_not_repeated(node):
+    for words in ("audit", "export", "set", "audit-log"), ("user", "create", "ada"):
+        done = run(node, *words, "-access-key", "some-key", "-secret-key-file", "my-secret")
+        assert done.returncode != 0 and "the secret key cannot be read" in done.stderr, done
+        assert "my-secret" not in done.stdout + done.stderr
+
+
 def test_a_destination_that_would_not_lock_is_refused(node):
     s3 = with_buckets(s3_of(node))
     assert "NoSuchBucket" in refusal(node, "absent")
     assert run(node, "audit", "export", "set", "https://a:b@localhost/c").returncode == 2
     assert "has no object lock" in refusal(node, "photos", "-retain", "1d")
     assert "no default retention" in refusal(node, "audit-log")
-    assert "days" in refusal(node, "audit-log", "-retain", "1h")
-    assert "prefix" in refusal(node, "audit-log/../a", "-retain", "1d")
-    assert "-url" in refusal(node, "audit-log", "-access-key", "a")
+    assert "days" in refusal(node, "audit-log", "-retain", "1h", code=2)
+    assert "days" in refusal(node, "audit-log", "-retain", "7", code=2)
+    assert "prefix" in refusal(node, "audit-log/../a", "-retain", "1d", code=2)
+    assert "-url" in refusal(node, "audit-log", "-access-key", "a", code=2)
     there = "-url", node.endpoint, "-access-key", ACCESS_KEY
     assert "HAMSTER_EXPORT_SECRET_KEY" in refusal(node, "audit-log", *there)
     told = refusal(node, "audit-log", *there, HAMSTER_EXPORT_SECRET_KEY="not this one")

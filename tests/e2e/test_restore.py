@@ -1,7 +1,9 @@
 """`hamster restore` brings a bucket back to a past moment, says what it cannot bring back, and goes
 on after a crash."""
 
+import base64
 import concurrent.futures
+import hashlib
 import json
 import os
 import re
@@ -11,6 +13,7 @@ import time
 import urllib.request
 
 import pytest
+from hamster_process import environment
 from test_encryption import OWN_KEY, TakesKeys
 
 from cluster import Cluster, hamster, wait_for
@@ -84,6 +87,10 @@ class Bucket:
         return run
 
 
+def md5_of(body):
+    return {"content-md5": base64.b64encode(hashlib.md5(body).digest()).decode()}
+
+
 def body_of(word, number):
     return f"{word} {number}".encode().ljust(1024)
 
@@ -153,6 +160,49 @@ def test_what_was_removed_for_good_is_named_and_stays_as_it_is(node):
     assert sorted(key["key"] for key in done["left_out"]) == sorted(gone)
     assert sorted(bucket.objects()) == ["in/older", "in/only", "outside"]
     assert bucket.ask("GET", "in/older")[1] == b"bad"
+
+
+def test_the_preview_counts_the_locks_that_stay_on_old_versions(node):
+    bucket = Bucket(node, "locks")
+    lock = "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>"
+    lock = (lock + "</ObjectLockConfiguration>").encode()
+    bucket.ask("PUT", "", {"object-lock": ""}, body=lock, headers=md5_of(lock))
+    held = md5_of(b"good") | {"x-amz-object-lock-legal-hold": "ON"}
+    retained = md5_of(b"good") | {
+        "x-amz-object-lock-mode": "GOVERNANCE",
+        "x-amz-object-lock-retain-until-date": "2099-01-01T00:00:00Z",
+    }
+    for key, headers in ("held", held), ("retained", retained), ("free", None), ("same", held):
+        bucket.put(key, b"good", headers)
+    flags = "-to", bucket.moment(), "-dry-run"
+    for key in "held", "retained", "free":
+        bucket.put(key, b"bad")
+    preview = json.loads(bucket.restore(*flags, "-json").stdout)
+    assert (preview["counts"]["restored"], preview["locked_before"]) == (3, 2)
+    assert "For 2 of the restored keys" in bucket.restore(*flags).stdout
+
+
+def test_an_auditor_may_look_but_not_restore(node):
+    bucket = Bucket(node, "audited")
+    then = bucket.moment()
+    bucket.put("new", b"bad")
+    pair = node.json("user", "create", "checker")
+    node.json("policy", "attach", "checker", "auditor")
+    env = environment() | {
+        "HAMSTER_ACCESS_KEY_ID": pair["access_key_id"],
+        "HAMSTER_SECRET_ACCESS_KEY": pair["secret_access_key"],
+    }
+    command = [node.binary, "restore", "audited", "-to", then]
+    command += ["-endpoint", f"http://127.0.0.1:{node.admin_port}"]
+    looked, tried = (
+        subprocess.run(
+            [*command, flag], env=env, capture_output=True, text=True, timeout=LONG_S, check=False
+        )
+        for flag in ("-dry-run", "-force")
+    )
+    assert looked.returncode == 0 and "1 deleted" in looked.stdout, looked
+    assert tried.returncode != 0 and "admin:RestoreBucket" in tried.stderr, tried
+    assert list(bucket.objects()) == ["new"]
 
 
 def test_mistakes_get_guidance(node):

@@ -1,11 +1,9 @@
 #include "cli/remote/guarded_output.h"
 
-#include "cli/text/shown_text.h"
-
 namespace hamster::cli {
 
 std::streamsize GuardedOutput::xsputn(const char* text, std::streamsize size) {
-    *target_ << without_controls({text, static_cast<std::size_t>(size)});
+    *target_ << shown_({text, static_cast<std::size_t>(size)});
     return target_->good() ? size : 0;
 }
 

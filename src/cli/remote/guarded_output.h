@@ -4,13 +4,19 @@
 
 #include <ostream>
 #include <streambuf>
+#include <string>
+#include <string_view>
+
+#include "cli/text/shown_text.h"
 
 namespace hamster::cli {
 
-// Passes all on to `target`, as without_controls() writes it. It keeps nothing back.
+// Passes all on to `target`, as `shown` writes it. It keeps nothing back.
 class GuardedOutput final : private std::streambuf, public std::ostream {
   public:
-    explicit GuardedOutput(std::ostream* target) : std::ostream(this), target_(target) {}
+    using Shown = std::string (*)(std::string_view);
+    explicit GuardedOutput(std::ostream* target, Shown shown = without_controls)
+        : std::ostream(this), target_(target), shown_(shown) {}
     [[nodiscard]] std::ostream& target() const { return *target_; }
 
   private:
@@ -19,6 +25,7 @@ class GuardedOutput final : private std::streambuf, public std::ostream {
     int sync() override;
 
     std::ostream* target_;
+    Shown shown_;
 };
 
 // For the control sequences of the verb itself: `stream`, without its guard if it has one.

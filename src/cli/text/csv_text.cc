@@ -3,14 +3,15 @@
 namespace hamster::cli {
 
 std::string csv_text(std::string_view text) {
-    constexpr std::string_view kComputed = "=+-@\t\r\n'";
-    std::string out;
-    if (!text.empty() && kComputed.find(text.front()) != std::string_view::npos) out += '\'';
+    const std::size_t first = text.find_first_not_of(" \t\r\n");
+    const bool is_computed =
+        first != std::string_view::npos && std::string_view("=+-@").contains(text[first]);
+    std::string out = is_computed || text.find_first_of("\t\r\n'") == 0 ? "'" : "";
     for (const char c : text) {
         if (c == '"') out += '"';
         out += c;
     }
-    if (out.find_first_of("\",\r\n") == std::string::npos) return out;
+    if (out.find_first_of("\",;\t\r\n") == std::string::npos) return out;
     return '"' + out + '"';
 }
 

@@ -15,5 +15,13 @@ TEST(CsvText, StaysText) {
     EXPECT_EQ(csv_text("'quoted"), "''quoted");
 }
 
+TEST(CsvText, NoFormulaHidesBehindBlanksOrOtherSeparators) {
+    EXPECT_EQ(csv_text("a;=5"), "\"a;=5\"");
+    EXPECT_EQ(csv_text("a\t=5"), "\"a\t=5\"");
+    EXPECT_EQ(csv_text("  =3"), "'  =3");
+    EXPECT_EQ(csv_text(" a=3"), " a=3");
+    EXPECT_EQ(csv_text(" "), " ");
+}
+
 }  // namespace
 }  // namespace hamster::cli

@@ -30,7 +30,8 @@ constexpr std::string_view kRecordColumns[] = {"time",         "sequence",   "ki
                                                "size",         "etag",       "retention",
                                                "retain_until", "legal_hold", "bypassed_governance",
                                                "made",         "replaced",   "restored_version_id",
-                                               "request_id",   "proxy",      "details"};
+                                               "request_id",   "proxy",      "details",
+                                               "user_id",      "bucket_id",  "count"};
 
 std::string shown_field(const admin::AuditRecord::Text& text) {
     return shown_text(text.value_or(""));

@@ -56,5 +56,10 @@ TEST(RecordText, CsvComputesNothing) {
     EXPECT_TRUE(record_csv({{"sequence", 7}, {"user", "=1,2"}}).starts_with(",7,,,,\"'=1,2\","));
 }
 
+TEST(RecordText, CsvTellsUsersAndBucketsOfOneNameApart) {
+    EXPECT_TRUE(records_csv_head().ends_with(",user_id,bucket_id,count\r\n"));
+    EXPECT_TRUE(record_csv({{"user_id", "0a"}, {"bucket_id", "0b"}}).ends_with(",0a,0b,\r\n"));
+}
+
 }  // namespace
 }  // namespace hamster::cli::record_text_test

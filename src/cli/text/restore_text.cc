@@ -90,6 +90,13 @@ std::string notes_on_preview(const admin::RestorePreview& whole) {
             "what an undo needs.\n";
     }
     if (whole.counts.restored == 0) return text;
+    if (whole.locked_before > 0) {
+        text += fmt::format(
+            "For {} of the restored keys, the old version has a legal hold or a running "
+            "retention.\n"
+            "That lock stays on the old version: the new one does not get it.\n",
+            whole.locked_before);
+    }
     if (whole.locks_new_versions) {
         text += "The new versions get the default retention of the bucket.\n";
     }
@@ -129,6 +136,7 @@ void add_preview_page(const admin::RestorePreview& page, admin::RestorePreview* 
     counts.removed += page.counts.removed;
     counts.lost += page.counts.lost;
     whole->expiring += page.expiring;
+    whole->locked_before += page.locked_before;
     whole->unknown_before = std::max(whole->unknown_before, page.unknown_before);
     whole->expires_old_versions = whole->expires_old_versions || page.expires_old_versions;
     whole->locks_new_versions = page.locks_new_versions;

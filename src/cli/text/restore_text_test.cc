@@ -36,5 +36,15 @@ TEST(RestoreText, TheCommandThatUndoesItCanBePasted) {
     EXPECT_TRUE(restore_outcome_text(job, "-data-dir d").ends_with("$'a\\n\\'b' -data-dir d\n"));
 }
 
+TEST(RestoreText, APreviewSaysWhichLocksStayBehind) {
+    const admin::RestorePreview page{.counts = {.restored = 3}, .locked_before = 2};
+    admin::RestorePreview whole;
+    add_preview_page(page, &whole);
+    add_preview_page(page, &whole);
+    EXPECT_TRUE(restore_preview_text("b", "", whole).contains("For 4 of the restored keys"));
+    whole.locked_before = 0;
+    EXPECT_FALSE(restore_preview_text("b", "", whole).contains("legal hold"));
+}
+
 }  // namespace
 }  // namespace hamster::cli

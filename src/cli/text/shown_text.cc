@@ -23,6 +23,23 @@ std::size_t control_bytes(std::string_view text) {
     return byte(0) == 0xE2 && (is_separator || is_isolate) ? 3 : 0;
 }
 
+std::string with_layout_only(std::string_view text, bool keeps_direction) {
+    std::string out;
+    while (!text.empty()) {
+        const std::size_t control = control_bytes(text);
+        const std::string_view piece = text.substr(0, std::max<std::size_t>(control, 1));
+        const bool is_layout = piece == "\n" || piece == "\t" || text.starts_with("\r\n") ||
+                               (control == 3 && keeps_direction);
+        if (control == 0 || is_layout) {
+            out += piece;
+        } else {
+            out += shown_text(piece);
+        }
+        text.remove_prefix(piece.size());
+    }
+    return out;
+}
+
 }  // namespace
 
 std::string shown_text(std::string_view text) {
@@ -66,19 +83,26 @@ std::string shell_word(std::string_view text) {
     return word + "'";
 }
 
-std::string without_controls(std::string_view text) {
+std::string without_controls(std::string_view text) { return with_layout_only(text, true); }
+
+std::string csv_for_terminal(std::string_view text) { return with_layout_only(text, false); }
+
+std::string json_for_terminal(std::string_view text) {
     std::string out;
     while (!text.empty()) {
+        const auto byte = [text](std::size_t i) -> unsigned {
+            return static_cast<unsigned char>(text[i]);
+        };
         const std::size_t control = control_bytes(text);
-        const std::string_view piece = text.substr(0, std::max<std::size_t>(control, 1));
-        const bool is_layout =
-            piece == "\n" || piece == "\t" || text.starts_with("\r\n") || control == 3;
-        if (control == 0 || is_layout) {
-            out += piece;
+        if (control == 0 || byte(0) < 0x20) {  // the latter are only between values
+            out += text.front();
         } else {
-            out += shown_text(piece);
+            const unsigned point = control == 3
+                                       ? 0x2000U | ((byte(1) & 0x3FU) << 6U) | (byte(2) & 0x3FU)
+                                       : byte(control - 1);
+            out += fmt::format("\\u{:04x}", point);
         }
-        text.remove_prefix(piece.size());
+        text.remove_prefix(std::max<std::size_t>(control, 1));
     }
     return out;
 }

@@ -17,5 +17,9 @@ std::string shell_word(std::string_view text);
 // For text that is laid out already: lines, tabs, backslashes and the direction of writing stay.
 // Only what a terminal takes for a command becomes \xNN. What shown_text() wrote stays as it is.
 std::string without_controls(std::string_view text);
+// As that, but the direction of writing cannot be changed either.
+std::string csv_for_terminal(std::string_view text);
+// The same JSON value: the controls that JSON allows in a string become \uNNNN.
+std::string json_for_terminal(std::string_view text);
 
 }  // namespace hamster::cli

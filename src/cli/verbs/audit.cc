@@ -81,6 +81,7 @@ Result<admin::AuditRequest> audit_request_in(const Args& args) {
     if (request.limit == 0)
         return fail(Code::kInvalid, "-limit takes a number from 1 on, or `all`");
     TRY_ASSIGN(request.kinds, audit_kinds_in(text("kind")));
+    TRY(admin::check_audit_request(request));
     return request;
 }
 
@@ -134,12 +135,19 @@ class AuditOutput {
         if (last.since) text += " since " + *last.since;
         if (last.until) text += " before " + *last.until;
         text += last.next ? ". There may be older ones: say -limit all.\n" : ".\n";
-        if (count_ == 0 && args_->was_given("key")) {
+        if (count_ == 0 && is_key_in_doubt()) {
             text +=
-                "-key takes the whole key of an object, without its bucket. See also -prefix "
-                "and -access-key.\n";
+                "Is -key right? It takes the whole key of an object, without its bucket. See also "
+                "-prefix and -access-key.\n";
         }
         return text;
+    }
+
+    [[nodiscard]] bool is_key_in_doubt() const {
+        const std::string key = args_->value("key").value_or("");
+        const std::string bucket = args_->value("bucket").value_or("");
+        return !key.empty() && (bucket.empty() || key.starts_with(bucket + "/") ||
+                                key.starts_with('/') || key.ends_with('/'));
     }
 
     const Args* args_;
@@ -154,6 +162,10 @@ int run_audit(const Args& args, Terminal& terminal) {
     auto progress_at = std::chrono::steady_clock::now() + kLookEvery;
     auto page = ask(args, admin::search_audit, *request);
     if (!page) return report_failure(terminal, page.error());
+    if (page->bucket_exists == false) {
+        terminal.err << fmt::format("hamster: warning: there is no bucket {} now\n",
+                                    shown_text(request->bucket));
+    }
     AuditOutput output(&args, &terminal);
     ProgressLine progress(&terminal);
     // `2h` means the same on each page.

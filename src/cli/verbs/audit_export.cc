@@ -93,6 +93,7 @@ Result<admin::AuditExportRequest> export_request(const Args& args, Terminal& ter
     if (const auto path = args.value("ca")) {
         TRY_ASSIGN(request.ca, read_document(*path));
     }
+    TRY(admin::check_export_request(request));
     return request;
 }
 

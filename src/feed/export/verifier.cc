@@ -40,18 +40,11 @@ std::string range_of_records(std::uint64_t first, std::uint64_t last) {
                          : fmt::format("records {} to {}", first, last);
 }
 
-// What lies between the files that were seen and one that begins behind them.
+// What a file declares that begins behind those that were seen.
 std::vector<Finding> findings_before(const FileHead& head, const SeenRanges& seen) {
     using enum Finding::Kind;
     std::vector<Finding> found;
     const std::uint64_t reached = seen.highest(head.before());
-    const std::uint64_t owed = std::min(head.gap_from - 1, head.before());  // no gap: it wraps
-    if (reached != 0 && reached < owed) {
-        found.push_back({kMissing,
-                         fmt::format("before it, a file is missing: no sound file has {}",
-                                     range_of_records(reached + 1, owed)),
-                         reached + 1});
-    }
     if (head.gap_from != 0 && reached < head.before()) {
         const std::uint64_t from = std::max(head.gap_from, reached + 1);
         found.push_back({kGap,
@@ -97,6 +90,7 @@ void Verifier::announce(std::string_view beginning) {
 
 void Verifier::add_unreadable(std::string name, std::string why) {
     ++verdict_.files;
+    has_headless_file_ = true;
     verdict_.findings.push_back(
         {.kind = Finding::Kind::kUnreadable, .text = std::move(why), .file = std::move(name)});
 }
@@ -107,6 +101,7 @@ void Verifier::check(std::string name, std::string_view bytes) {
     if (!file) {
         file.error().file = std::move(name);
         verdict_.findings.push_back(std::move(file).error());
+        if (verdict_.findings.back().kind != Finding::Kind::kOtherKey) note_damaged(bytes);
         return;
     }
     verdict_.keys.insert(file->head.public_key);
@@ -136,7 +131,46 @@ void Verifier::compare(Stream& stream, const SoundFile& file) {
     }
 }
 
+// Of the file that the last finding is about.
+void Verifier::note_damaged(std::string_view bytes) {
+    const auto head = head_in_line(bytes.substr(0, bytes.find('\n')));
+    if (!head) {
+        has_headless_file_ = true;
+        return;
+    }
+    std::uint64_t first = head->first;
+    if (head->gap_from != 0) first = std::min(first, head->gap_from);
+    if (head->resumed_at != 0) first = std::min(first, head->undone_from);
+    streams_[{head->cluster, head->node, head->run}].damaged.push_back(
+        {first, std::max(first, head->last), verdict_.findings.size() - 1});
+}
+
+// No sound file has these records. Each of them is named in one finding.
+void Verifier::report_hole(const Stream& stream, const File& behind, std::uint64_t first,
+                           std::uint64_t last) {
+    const auto report_missing = [&](std::uint64_t from, std::uint64_t to) {
+        verdict_.findings.push_back(
+            {.kind = Finding::Kind::kMissing,
+             .text = fmt::format("before it, a file is {}: no sound file has {}",
+                                 has_headless_file_ ? "damaged or missing" : "missing",
+                                 range_of_records(from, to)),
+             .sequence = from,
+             .file = behind.name});
+    };
+    for (const Damaged& damaged : stream.damaged) {
+        if (damaged.last < first || damaged.first > last) continue;
+        if (damaged.first > first) report_missing(first, damaged.first - 1);
+        const std::uint64_t to = std::min(damaged.last, last);
+        verdict_.findings[damaged.finding].text +=
+            ". No sound file proves " + range_of_records(std::max(first, damaged.first), to);
+        if (to == last) return;
+        first = to + 1;
+    }
+    report_missing(first, last);
+}
+
 void Verifier::link(Stream& stream) {
+    std::ranges::sort(stream.damaged, {}, &Damaged::first);
     // Of files that begin together, the one that declares the most comes first.
     std::ranges::sort(stream.files, {}, [](const File& file) {
         return std::tuple(file.head.first, file.head.gap_from - 1, file.head.resumed_at == 0,
@@ -153,6 +187,10 @@ void Verifier::link(Stream& stream) {
     SeenRanges seen;
     for (const File& file : stream.files) {
         if (file.head.first > all.last) {
+            const std::uint64_t reached = seen.highest(file.head.before());
+            // Without a gap, it wraps.
+            const std::uint64_t owed = std::min(file.head.gap_from - 1, file.head.before());
+            if (reached != 0 && reached < owed) report_hole(stream, file, reached + 1, owed);
             for (Finding& finding : findings_before(file.head, seen)) {
                 finding.file = file.name;
                 verdict_.findings.push_back(std::move(finding));

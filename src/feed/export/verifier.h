@@ -65,18 +65,30 @@ class Verifier {
         std::string chain;     // empty: no sound file has told it yet
         std::size_t file = 0;  // the first that did
     };
+    // The records that the head of a damaged file names. That excuses nothing: it only tells in
+    // which finding they are reported as not proven.
+    struct Damaged {
+        std::uint64_t first = 0;
+        std::uint64_t last = 0;
+        std::size_t finding = 0;
+    };
     struct Stream {
         // At the two ends of each file. A chain covers all before it, so these are enough.
         std::map<std::uint64_t, Claim> claims;
         std::vector<File> files;
+        std::vector<Damaged> damaged;
     };
     Stream& stream_of(const FileHead& head);
     void compare(Stream& stream, const SoundFile& file);
+    void note_damaged(std::string_view bytes);
+    void report_hole(const Stream& stream, const File& behind, std::uint64_t first,
+                     std::uint64_t last);
     void link(Stream& stream);
 
     std::vector<std::string> keys_;
     std::map<std::tuple<std::string, std::string, std::string>, Stream> streams_;
     Verdict verdict_;
+    bool has_headless_file_ = false;  // nothing tells which records it had
 };
 
 }  // namespace hamster::feed

@@ -90,7 +90,32 @@ TEST_F(AuditFiles, OneThatIsMissingOrDamagedLeavesAHole) {
     EXPECT_EQ(found({b, c}), "");
     EXPECT_FALSE(verdict_on({b, c}).streams.at(0).has_beginning);
     b.bytes.pop_back();
-    EXPECT_EQ(found({a, b, c}), "re-saved 0;" + hole);
+    EXPECT_EQ(found({a, b, c}), "re-saved 0;");
+    EXPECT_TRUE(verdict_on({a, b, c}).has_faults());
+}
+
+TEST_F(AuditFiles, ADamagedOneIsOneFaultAndHidesNoMissingOne) {
+    Files all{file_behind(0)};
+    all.reserve(4);
+    while (all.size() < 4) {
+        put_some(2);
+        all.push_back(file_behind(all.back().last));
+    }
+    const auto without_end = [](SignedFile file) {
+        file.bytes.pop_back();
+        return file;
+    };
+    const auto behind = [](const SignedFile& file) { return std::to_string(file.last + 1); };
+    const Verdict one = verdict_on({all[0], without_end(all[1]), all[2], all[3]});
+    ASSERT_EQ(one.findings.size(), 1U);
+    EXPECT_TRUE(one.findings[0].text.ends_with("No sound file proves records " + behind(all[0]) +
+                                               " to " + std::to_string(all[1].last)));
+    EXPECT_EQ(found({all[0], without_end(all[1]), all[3]}),
+              "re-saved 0;missing " + behind(all[1]) + ";");
+    EXPECT_EQ(found({all[0], without_end(all[2]), all[3]}),
+              "re-saved 0;missing " + behind(all[0]) + ";");
+    all[1].bytes[0] = '?';
+    EXPECT_TRUE(verdict_on(all).findings.at(1).text.contains("damaged or missing"));
 }
 
 TEST_F(AuditFiles, WhatLeftTheFeedIsADeclaredGap) {

@@ -242,6 +242,11 @@ Task<Result<AuditExportState>> get_audit_export(Backend* node, Nothing /*request
         .stream_error = stored.is_on() ? node->feed->exporter().stream_error() : ""};
 }
 
+Result<void> check_export_request(const AuditExportRequest& request) {
+    TRY(plan_export(request));
+    return {};
+}
+
 Task<Result<AuditExportState>> set_audit_export(Backend* node, AuditExportRequest request) {
     CO_TRY_ASSIGN(proto::FeedTarget target, plan_export(request));
     auto viewed = co_await node->metadata->view();

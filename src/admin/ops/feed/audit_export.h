@@ -88,6 +88,8 @@ struct AuditExportRequest {
                 {"virtual_hosted", &is_virtual_hosted}};
     }
 };
+// What is wrong with the request, whichever node is asked. Pure.
+Result<void> check_export_request(const AuditExportRequest& request);
 // Saves nothing unless a locked file could be written there.
 runtime::Task<Result<AuditExportState>> set_audit_export(Backend* node, AuditExportRequest request);
 

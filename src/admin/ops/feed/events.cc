@@ -232,6 +232,10 @@ Result<AuditPage> audit_page_in(const meta::View& view, const AuditRequest& requ
         TRY_ASSIGN(page.reached, time_of_record_at(view, *found.stopped_at + 1));
     }
     TRY_ASSIGN(page.feed, feed_extent(view));
+    if (!request.bucket.empty()) {
+        TRY_ASSIGN(const auto bucket, view.bucket(request.bucket));
+        page.bucket_exists = bucket.has_value();
+    }
     TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
     for (const proto::Recovery& recovery : recoveries.all()) {
         if (recovery.feed_next() < among.from) continue;
@@ -294,6 +298,16 @@ Task<Result<Events>> read_events(Backend* node, EventsRequest request) {
         request.from = events.next;
         request.from_now = false;
     }
+}
+
+Result<void> check_audit_request(const AuditRequest& request) {
+    TRY(filter_of_audit(request));
+    // Only the node knows the time: here it is a midnight long ago, or just before one far ahead.
+    if (times_of_audit(request, 10'000 * base::kDayInMs) ||
+        times_of_audit(request, (50'000 * base::kDayInMs) - 1)) {
+        return {};
+    }
+    return fail(Code::kInvalid, "`since` must be earlier than `until`: 2h is earlier than 1h");
 }
 
 Task<Result<AuditPage>> search_audit(Backend* node, AuditRequest request) {

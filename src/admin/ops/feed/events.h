@@ -212,13 +212,22 @@ struct AuditPage {
     std::optional<std::string> until{};
     FeedExtent feed{};
     std::vector<std::string> recoveries{};  // their times: records just before them may be missing
+    std::optional<bool> bucket_exists{};    // if the request names one
     Fields fields() {
-        return {{"records", &records}, {"next", &next, kOrNull},
-                {"reached", &reached}, {"unreadable", &unreadable},
-                {"since", &since},     {"until", &until},
-                {"feed", &feed},       {"recoveries", &recoveries}};
+        return {{"records", &records},
+                {"next", &next, kOrNull},
+                {"reached", &reached},
+                {"unreadable", &unreadable},
+                {"since", &since},
+                {"until", &until},
+                {"feed", &feed},
+                {"recoveries", &recoveries},
+                {"bucket_exists", &bucket_exists}};
     }
 };
+// What is wrong with the request, whichever node is asked, and whenever. Its times must be ones
+// that base::parse_moment() reads. Pure.
+Result<void> check_audit_request(const AuditRequest& request);
 runtime::Task<Result<AuditPage>> search_audit(Backend* node, AuditRequest request);
 
 }  // namespace hamster::admin

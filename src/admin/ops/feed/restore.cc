@@ -11,6 +11,7 @@
 #include "feed/readers.h"
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/limits.h"
+#include "meta/schema/object_lock.h"
 #include "meta/schema/restore.h"
 #include "meta/view/restores.h"
 #include "meta/view/usage.h"
@@ -153,6 +154,10 @@ Result<RestorePreview> preview_of(const meta::View& view, const BucketToRestore&
         meta::count_outcome(planned.outcome, planned.then ? planned.then->size() : 0, &counts);
         preview.keys.push_back(key_of_preview(planned));
         if (expires_soon(rules, planned, now_ms)) ++preview.expiring;
+        if (planned.outcome == proto::Restore::RESTORED && planned.then &&
+            meta::is_locked(*planned.then, now_ms, false)) {
+            ++preview.locked_before;
+        }
         preview.expires_old_versions = preview.expires_old_versions ||
                                        !meta::noncurrent_looks(rules, planned.key, now_ms).empty();
     }

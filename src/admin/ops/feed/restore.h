@@ -80,6 +80,8 @@ struct RestorePreview {
     RestoreCounts counts{};
     std::vector<RestoreKey> keys{};  // all of this page that are not unchanged
     std::uint64_t expiring = 0;      // restored keys that a lifecycle rule will delete within a day
+    // Restored keys whose old version has a legal hold or a running retention. The new one has not.
+    std::uint64_t locked_before = 0;
     // The feed does not tell what was removed for good before this time. A key whose version was
     // removed then gets an older one, or a delete marker. Null: the feed reaches back far enough.
     std::optional<std::string> unknown_before{};
@@ -93,6 +95,7 @@ struct RestorePreview {
                 {"counts", &counts},
                 {"keys", &keys},
                 {"expiring", &expiring},
+                {"locked_before", &locked_before},
                 {"unknown_before", &unknown_before, kOrNull},
                 {"expires_old_versions", &expires_old_versions},
                 {"locks_new_versions", &locks_new_versions},

@@ -2419,6 +2419,8 @@ export const t = {
     gone: "Files that are not restored",
     keeps: "Nothing is lost: the present files stay as earlier versions, and you can undo this.",
     leftOut: (number: number) => `${files(number)} could not be restored.`,
+    lockedBefore: (number: number) =>
+      `For ${files(number)}, the old version has a legal hold or a running retention. That lock stays on the old version: the new one does not get it.`,
     locks: "The new versions get the default retention of the bucket.",
     lookedAt: (number: number) => `${files(number)} looked at`,
     notCompared: "The restore could not be prepared",
@@ -2492,6 +2494,7 @@ export const t = {
     noMatchHint:
       "Names must be whole, and a path includes its folders. Refused requests, sign-ins and reads are only in the export.",
     noRecords: "There are no records",
+    noSuchBucket: "There is no bucket of this name now.",
     noRecordsHint: "Every change of a file, a bucket, a user or the cluster will appear here.",
     notSearched: "The audit log could not be searched",
     notUpgraded: "This needs all nodes to be upgraded",
@@ -2661,6 +2664,9 @@ export const t = {
     untagged: (file: string) => `removed the tags of ${file}`,
     unversioned: (bucket: string) => `suspended versioning in the bucket ${bucket}`,
     versioned: (bucket: string) => `turned versioning on in the bucket ${bucket}`,
+    withHold: (deed: string) => `${deed}, under a legal hold`,
+    withRetention: (deed: string, until: string, mode: string) =>
+      `${deed}, locked until ${until} in ${mode} mode`,
     wrote: (file: string) => `wrote ${file}`,
 
     // How long records are kept.

@@ -19,13 +19,13 @@ const COLUMNS = [
   "time", "sequence", "kind", "cause", "operation", "user", "access_key", "client", "via", "bucket",
   "key", "version_id", "subject", "value", "is_removed", "size", "etag", "retention", "retain_until",
   "legal_hold", "bypassed_governance", "made", "replaced", "restored_version_id", "request_id",
-  "proxy", "details",
+  "proxy", "details", "user_id", "bucket_id", "count",
 ] as const satisfies (keyof FeedRecord)[];
 
 /** As src/cli/text/csv_text.cc: an apostrophe keeps a spreadsheet from computing the cell. */
 function cell(value: string | number | boolean = ""): string {
-  const text = String(value).replace(/^[=+\-@\t\r\n']/, "'$&");
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+  const text = String(value).replace(/^([\t\r\n']|[ \t\r\n]*[=+\-@])/, "'$&");
+  return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
 interface Collected {

@@ -54,11 +54,12 @@ interface AnswerProps {
 export function Answer({ list, empty, children }: AnswerProps) {
   const { pages, rows, busy, isComplete, error } = list;
   if (isBeforeUpgrade(error)) return <NotUpgraded error={error} />;
-  const { feed, reached, recoveries = [] } = pages.at(-1) ?? {};
+  const { feed, reached, recoveries = [], bucket_exists: hasBucket } = pages.at(-1) ?? {};
   const unreadable = pages.reduce((sum, page) => sum + page.unreadable, 0);
   return (
     <div class="stack">
       <Gaps unreadable={unreadable} recoveries={recoveries} />
+      {hasBucket === false && <Notice>{t.audit.noSuchBucket}</Notice>}
       {rows.length > 0 ? children : isComplete && empty}
       <ErrorBox error={error} title={t.audit.notSearched} retry={list.retry} />
       {!isComplete && error === undefined && (

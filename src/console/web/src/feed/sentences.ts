@@ -47,12 +47,20 @@ function actorOf(record: FeedRecord): string {
   }
 }
 
+function deedOfPut(record: FeedRecord, file: string): string {
+  const { retention, retain_until: until } = record;
+  let deed = record.replaced ? t.audit.overwrote(file) : t.audit.wrote(file);
+  if (record.restored_version_id) deed = t.audit.broughtBack(file);
+  if (retention && until)
+    deed = t.audit.withRetention(deed, formatTime(until), retention.toLowerCase());
+  return record.legal_hold === "ON" ? t.audit.withHold(deed) : deed;
+}
+
 function deedOnFile(record: FeedRecord, file: string): string | undefined {
   const { retention, retain_until: until, version_id: version } = record;
   switch (record.kind) {
     case "object-put":
-      if (record.restored_version_id) return t.audit.broughtBack(file);
-      return record.replaced ? t.audit.overwrote(file) : t.audit.wrote(file);
+      return deedOfPut(record, file);
     case "object-deleted":
       return version === "null" ? t.audit.destroyed(file) : t.audit.destroyedVersion(file);
     case "marker-put":

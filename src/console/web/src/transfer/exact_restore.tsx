@@ -45,6 +45,7 @@ function joined(sum: RestorePreview | undefined, page: RestorePreview): RestoreP
     counts,
     keys,
     expiring: page.expiring + (sum?.expiring ?? 0),
+    locked_before: page.locked_before + (sum?.locked_before ?? 0),
     unknown_before: page.unknown_before ?? sum?.unknown_before ?? null,
   };
 }
@@ -143,6 +144,9 @@ function Plan({ sum }: { sum: RestorePreview }) {
       {leftOut > 0 && <Notice tone="warning">{t.restore.cannot(leftOut)}</Notice>}
       {unknown !== null && <Notice tone="warning">{t.restore.unknown(formatTime(unknown))}</Notice>}
       {sum.expiring > 0 && <Notice tone="warning">{t.restore.expiring(sum.expiring)}</Notice>}
+      {sum.locked_before > 0 && (
+        <Notice tone="warning">{t.restore.lockedBefore(sum.locked_before)}</Notice>
+      )}
       {changed > 0 && <Notice>{notes.filter(Boolean).join(" ")}</Notice>}
       {changed > 0 && <Keys title={t.restore.changes} keys={keys.filter(isChange)} of={changed} />}
       {leftOut > 0 && (
