@@ -12,6 +12,7 @@ RELEASED = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__
 sys.path.insert(0, RELEASED)
 
 import contents  # noqa: E402
+import feed_contents  # noqa: E402
 
 ARCHIVES = sorted(name for name in os.listdir(RELEASED) if name.endswith(".tar.xz"))
 PORTS = [11946, 11956, 11966]  # of the three: their metadata names them
@@ -34,7 +35,7 @@ class Sparse(tarfile.TarFile):
 
 @pytest.fixture
 def own_ports():
-    with fixed_ports(PORTS):
+    with fixed_ports([*PORTS, feed_contents.RECEIVER_PORT]):
         yield
 
 
@@ -46,6 +47,8 @@ def check_usage(node):
         assert usage["owners"][0][count] == sum(row[count] for row in usage["buckets"])
     for row in usage["buckets"]:
         expected = (1, len(b"firstsecond")) if row["name"] == contents.RECORDS else (0, 0)
+        if row["name"] == feed_contents.AUDIT:
+            expected = (0, row["bytes"])
         assert (row["delete_markers"], row["locked_bytes"]) == expected
     node.json("quota", "set", "user", "root", "-bytes", usage["owners"][0]["bytes"] + 1)
     for key, status in ("fits", 200), ("too-much", 403):
@@ -75,6 +78,8 @@ def open_whole(archive, tmp_path, make_node=Node):
             contents.check_limits(cluster.nodes[-1])
         if archive.split("-")[0] not in contents.WITHOUT_SIGN_ON:
             contents.check_sign_on(cluster.nodes[-1])
+        if archive.split("-")[0] not in feed_contents.WITHOUT_FEED:
+            feed_contents.check(cluster.nodes[-1], tmp_path / "exported")
         for node in cluster.nodes:
             assert node.client().request("PUT", f"/{contents.BUCKET}/by-{node.name}", body=b"new")[0] == 200
             assert node.status()["contradictions"]["count"] == 0

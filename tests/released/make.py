@@ -13,6 +13,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path[:0] = [os.path.dirname(HERE), os.path.join(os.path.dirname(HERE), "e2e")]
 
 import contents  # noqa: E402
+import feed_contents  # noqa: E402
 from cluster import Cluster, Node  # noqa: E402
 
 # Of the members: they are in the metadata, so the test uses them again.
@@ -60,6 +61,7 @@ def make(size: int, archive: str) -> None:
             contents.fill_shared(cluster.nodes[0])
             contents.fill_limits(cluster.nodes[0])
             contents.fill_sign_on(cluster.nodes[0])
+            feed_contents.fill(cluster.nodes[0])
             headers = {"content-disposition": contents.LATIN1}
             status, _, _ = cluster.nodes[0].client(60).request(
                 "PUT", f"/{contents.BUCKET}/latin1", headers=headers, body=b"x")
