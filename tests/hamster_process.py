@@ -44,7 +44,8 @@ class Hamster:
             run = self.cli("init", "-data-dir", self.data_dir)
             assert run.returncode == 0, run.stderr
 
-    def cli(self, *args, **kwargs):
+    @staticmethod
+    def cli(*args, **kwargs):
         return subprocess.run([BINARY, *args], env=environment(), capture_output=True, text=True,
                               timeout=START_LIMIT_S, **kwargs)
 

@@ -36,7 +36,7 @@ def hamster(request):
     given = getattr(request.config, "workerinput", {})
     if port := given.get("port"):
         yield types.SimpleNamespace(port=port, endpoint=f"http://127.0.0.1:{port}",
-                                    data_dir=given["data_dir"])
+                                    data_dir=given["data_dir"], cli=Hamster.cli)
     else:
         with server() as node:
             yield node

@@ -139,9 +139,14 @@ def test_watch(mc, root, new_bucket, env, tmp_path, of_all):
             stderr=out,
         )
 
+    def seen():
+        """For all buckets, mc sends no suffix, and other tests write too."""
+        events = [row["events"] for row in rows(output.read_text().rpartition("\n")[0])]
+        return [event for event in events if not of_all or new_bucket in event["path"]]
+
     def has_seen(text):
         assert watch.poll() is None, output.read_text()
-        return text in output.read_text() and output.read_text().endswith("\n")
+        return any(text in event["type"] for event in seen())
 
     where = {"Bucket": new_bucket, "Key": "a b/" + new_bucket}
     try:
@@ -152,7 +157,7 @@ def test_watch(mc, root, new_bucket, env, tmp_path, of_all):
     finally:
         watch.kill()
         watch.wait()
-    first, *_, last = (row["events"] for row in rows(output.read_text()))
+    first, *_, last = seen()
     assert (first["type"], first["size"]) == ("s3:ObjectCreated:Put", 1)
     assert last["type"] == "s3:ObjectRemoved:Delete"
     assert last["path"].endswith(f"/{new_bucket}/a b/{new_bucket}")

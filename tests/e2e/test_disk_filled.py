@@ -129,6 +129,8 @@ def test_deletes_go_on_after_a_flush_has_found_no_space(on_small_disk):
     client = node.client()
     with kept_full(node):
         wait_for("the reserve has given what it may", lambda: reserve_of(node) <= 21 * MIB)
+    take_every_byte(node)  # its last piece too
+    with kept_full(node):
         # The first change after a start leads to a flush, for the checkpoint.
         assert client.request("DELETE", first)[0] == 204
         wait_for("a flush fails", lambda: "the store was not flushed" in node.log())

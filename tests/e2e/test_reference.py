@@ -54,7 +54,8 @@ def test_the_manual_uses_only_commands_and_flags_that_exist():
     for page in FOR_USERS:
         for line in call.findall(page.read_text().replace("\\\n", " ")):
             line = re.sub(r'"\$\(.*', "", line).strip() + " "
-            verb = next((verb for verb in flags if line.startswith(verb + " ")), None)
+            verbs = (verb for verb in flags if line.startswith(verb + " "))
+            verb = max(verbs, key=len, default=None)
             if verb is None or not set(re.findall(r" (-[a-z][\w-]*)", line)) <= flags[verb]:
                 wrong.append(f"{page.name}: hamster {line}")
     assert not wrong

@@ -171,7 +171,7 @@ constexpr AlarmKind kAlarmKinds[] = {
     {AlarmId::kTargetFailing, "target_failing", kWarning,
      "What it has not got waits in the feed, and is sent when it is back. Writes go on.",
      "For a webhook: repair the receiver, and run `hamster webhook test NAME`. For the audit "
-     "export: see `hamster audit export show`.",
+     "export: see `hamster audit export`.",
      "docs/reference/alarms.md#target_failing"},
     {AlarmId::kQuotaNearlyFull, "quota_nearly_full", kWarning,
      "At the limit, writes answer 403 QuotaExceeded. Reads and deletes work.",
