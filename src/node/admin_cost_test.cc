@@ -60,12 +60,13 @@ struct Verb {
     int status = 200;
 };
 
+constexpr const char* kPutPolicyBody =
+    R"({"name":"p","document":"{\"Version\":\"2012-10-17\",\"Statement\":{\"Effect\":\"Allow\",)"
+    R"(\"Action\":\"s3:*\",\"Resource\":\"*\"}}"})";
+
 // In an order in which each of them has something to do.
 std::vector<Verb> all_verbs() {
     const std::string node = R"({"node":"a"})";
-    const std::string document =
-        R"({\"Version\":\"2012-10-17\",\"Statement\":{\"Effect\":\"Allow\",)"
-        R"(\"Action\":\"s3:*\",\"Resource\":\"*\"}})";
     return {
         {"/v1/status", ""},
         {"/v1/metrics", "{}"},
@@ -93,7 +94,7 @@ std::vector<Verb> all_verbs() {
         {"/v1/webhooks/test", R"({"name":"w"})"},
         {"/v1/webhooks/skip", R"({"name":"w","all":true})"},
         {"/v1/webhooks/remove", R"({"name":"w"})"},
-        {"/v1/policies/put", R"({"name":"p","document":")" + document + R"("})"},
+        {"/v1/policies/put", kPutPolicyBody},
         {"/v1/policies/attach", R"({"name":"p","user":"U7"})"},
         {"/v1/policies", ""},
         {"/v1/policies/test", R"({"user":"U7","action":"s3:GetObject","resource":"bucket7/k"})"},

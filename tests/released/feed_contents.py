@@ -5,9 +5,10 @@ import json
 import os
 import tempfile
 
-from cluster import hamster, wait_for
 from contents import WITHOUT_SIGN_ON
 from webhook_receiver import Receiver
+
+from cluster import hamster, wait_for
 
 WITHOUT_FEED = WITHOUT_SIGN_ON | {"6337ff7", "90744f5"}
 BUCKET = "told"

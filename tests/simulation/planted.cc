@@ -18,33 +18,35 @@ base::Bug simulation::what_is_planted() { return planted_bug; }
 
 std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
     using base::Bug;
-    constexpr std::array<std::pair<Bug, std::uint64_t>, 9> kAlone{{
-        {Bug::kWalRetrySync, 107},
+    constexpr std::array<std::pair<Bug, std::uint64_t>, 10> kAlone{{
+        {Bug::kWalRetrySync, 52},
         {Bug::kWalTruncateOnDamage, 532},
         {Bug::kWalStaleRecord, 17},
         {Bug::kShardNoAddress, 31},
-        {Bug::kCollectPinned, 330},
-        {Bug::kOrphanInFlight, 126},
+        {Bug::kCollectPinned, 355},
+        {Bug::kOrphanInFlight, 291},
         {Bug::kDropBeforeFlush, 84},
-        {Bug::kPreconditionTooEarly, 52},
+        {Bug::kPreconditionTooEarly, 219},
         {Bug::kListSkipsAtBorder, 5},
+        {Bug::kDeleteForgotten, 5},
     }};
-    constexpr std::array<std::pair<Bug, std::uint64_t>, 30> kClusters{{
-        {Bug::kRaftVoteLost, 841},       {Bug::kRaftAckBeforeSync, 580},
-        {Bug::kRaftStaleReads, 942},     {Bug::kRaftKeepConflict, 31},
-        {Bug::kRaftVoteForShorter, 23},  {Bug::kPreconditionTooEarly, 11},
-        {Bug::kShardAckBeforeSync, 7},   {Bug::kAckBelowFloor, 103},
-        {Bug::kLayoutFenceIgnored, 230}, {Bug::kSettleUnfetched, 317},
-        {Bug::kRepairUnverified, 25},    {Bug::kReadWrongSlot, 29},
-        {Bug::kReplaceBeforeSync, 7},    {Bug::kLevelTooEarly, 13},
-        {Bug::kNullMixUp, 56},           {Bug::kBypassCompliance, 276},
-        {Bug::kExpireLocked, 148},       {Bug::kStragglerLost, 33},
-        {Bug::kBodyKeyReused, 56},       {Bug::kSealLost, 205},
-        {Bug::kSecretForgotten, 90},     {Bug::kOldCaTrusted, 76},
-        {Bug::kLockUnread, 89},          {Bug::kMarkerLost, 40},
-        {Bug::kRevokedKeyKept, 32},      {Bug::kBypassUnpermitted, 28},
-        {Bug::kQuotaTooEarly, 9},        {Bug::kOldEpochAdmitted, 8},
-        {Bug::kShardsUnsought, 29},      {Bug::kReaderJoinsLate, 20},
+    constexpr std::array<std::pair<Bug, std::uint64_t>, 32> kClusters{{
+        {Bug::kRaftVoteLost, 358},       {Bug::kRaftAckBeforeSync, 29},
+        {Bug::kRaftStaleReads, 78},      {Bug::kRaftKeepConflict, 82},
+        {Bug::kRaftVoteForShorter, 103}, {Bug::kPreconditionTooEarly, 27},
+        {Bug::kShardAckBeforeSync, 7},   {Bug::kAckBelowFloor, 27},
+        {Bug::kLayoutFenceIgnored, 230}, {Bug::kSettleUnfetched, 75},
+        {Bug::kParityWrong, 13},         {Bug::kRepairUnverified, 25},
+        {Bug::kReadWrongSlot, 72},       {Bug::kReplaceBeforeSync, 7},
+        {Bug::kLevelTooEarly, 12},       {Bug::kNullMixUp, 56},
+        {Bug::kBypassCompliance, 276},   {Bug::kExpireLocked, 148},
+        {Bug::kStragglerLost, 33},       {Bug::kBodyKeyReused, 56},
+        {Bug::kSealLost, 205},           {Bug::kSecretForgotten, 90},
+        {Bug::kOldCaTrusted, 76},        {Bug::kLockUnread, 89},
+        {Bug::kMarkerLost, 40},          {Bug::kRevokedKeyKept, 32},
+        {Bug::kBypassUnpermitted, 28},   {Bug::kQuotaTooEarly, 9},
+        {Bug::kOldEpochAdmitted, 8},     {Bug::kShardsUnsought, 29},
+        {Bug::kReaderJoinsLate, 30},     {Bug::kEventLostAtNewLeader, 25},
     }};
     const auto seed_in = [bug](const auto& seeds) {
         const auto found =
