@@ -182,6 +182,8 @@ def test_it_opens_what_releases_wrote_on_x86_64(archive, tmp_path):
 
 # ---- a mixed cluster ----------------------------------------------------------------------------
 
+UNSUMMED_TABLES = b"eq"  # docs/formats/keyspace.md
+
 
 def fields_of(message):
     """(number, value) of a protobuf message."""
@@ -220,7 +222,8 @@ def rows_of(node, file):
         at += size + 16
     own = dict(fields_of(dict(fields_of(rows.pop(b"sapplied")))[7]))
     rows = {key: value for key, value in rows.items() if not key.startswith(b"r")}
-    total = sum(xxhash.xxh3_64_intdigest(v, xxhash.xxh3_64_intdigest(k)) for k, v in rows.items())
+    summed = [(k, v) for k, v in rows.items() if k[0] not in UNSUMMED_TABLES]
+    total = sum(xxhash.xxh3_64_intdigest(v, xxhash.xxh3_64_intdigest(k)) for k, v in summed)
     assert own[1] == (total % 2**64).to_bytes(8, "little"), node.name
     return rows
 
@@ -232,7 +235,10 @@ def wait_for_the_same_rows(nodes, file):
         first, *others = [set(rows_of(node, file).items()) for node in nodes]
         different.clear()
         different.update(key for other in others for key, _ in first ^ other)
-        return different <= {b"sbackup"}  # each look is a backup
+        # Each look is a backup, which leaves a record in the feed.
+        last = max(key for key, _ in first if key.startswith(b"e"))
+        later = {key for key in different if key.startswith(b"e") and key > last}
+        return different <= {b"sbackup", b"sfeed", *later}
 
     wait_for(lambda: f"the same rows on all nodes: {different}", are_equal)
 
