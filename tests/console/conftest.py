@@ -32,6 +32,8 @@ FLAGS = [
     f"--disable-features={UNWANTED}",
     "--disable-gpu",
     "--disable-quic",
+    # An animated scroll can end early if the page has just grown and no frame has been drawn yet.
+    "--disable-smooth-scrolling",
     "--disable-sync",
     "--no-first-run",
     "--no-proxy-server",
