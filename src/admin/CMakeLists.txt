@@ -17,7 +17,7 @@ hamster_room(admin
         ops/feed/target_status.cc ops/feed/webhooks.cc
         ops/metrics.cc metrics/activity.cc metrics/disk_trend.cc metrics/history.cc metrics/recorder.cc
         metrics/status_gauges.cc metrics/totals.cc metrics/vitals.cc
-    DEPS hamster_feed hamster_iam hamster_cluster hamster_reconcile ext_boost_json)
+    DEPS hamster_transfer hamster_feed hamster_iam hamster_cluster hamster_reconcile ext_boost_json)
 hamster_test(admin SOURCES
     metrics/activity_test.cc metrics/disk_trend_test.cc metrics/history_test.cc metrics/totals_test.cc
     change_log_test.cc fields_test.cc openapi_test.cc operation_test.cc

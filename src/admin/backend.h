@@ -34,6 +34,9 @@
 namespace hamster::feed {
 class Readers;
 }
+namespace hamster::transfer {
+class Jobs;
+}
 
 namespace hamster::admin {
 
@@ -83,6 +86,7 @@ struct Backend {
     objects::DataPath* data_path = nullptr;
     reconcile::Reconciler* reconciler = nullptr;
     feed::Readers* feed = nullptr;
+    transfer::Jobs* transfers = nullptr;
     keys::KeyRing* key_ring = nullptr;
     Identities* identities = nullptr;
     const RootPairs* root = nullptr;

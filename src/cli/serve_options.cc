@@ -282,6 +282,7 @@ Result<node::Options> whole_options(const Args& args, const Terminal& terminal,
     TRY(read_test_settings(terminal, &options));
     TRY_ASSIGN(options.key_wrappers, key_wrappers(args, terminal, random));
     options.feed.proxies = http::Proxies::from(terminal.env);
+    options.transfer.proxies = options.feed.proxies;
     TRY_ASSIGN(options.fetch, provider_fetch(args, terminal));
     return options;
 }

@@ -23,6 +23,9 @@ inline std::string for_client_secret(std::string_view issuer, std::string_view c
 inline std::string for_feed_target(std::string_view name) {
     return fmt::format("feed target\n{}", name);
 }
+inline std::string for_remote(std::string_view name, std::string_view access_key_id) {
+    return fmt::format("remote\n{}\n{}", name, access_key_id);
+}
 inline std::string for_ca_key(std::string_view cluster_id) {
     return fmt::format("cluster ca {}", cluster_id);
 }

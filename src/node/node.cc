@@ -31,6 +31,7 @@
 #include "node/waiting.h"
 #include "objects/data_path.h"
 #include "reconcile/reconciler.h"
+#include "transfer/jobs.h"
 
 namespace hamster::node {
 
@@ -138,6 +139,7 @@ class NodeImpl final : public Node {
     std::unique_ptr<objects::DataPath> data_path_;
     std::unique_ptr<reconcile::Reconciler> reconciler_;
     std::unique_ptr<feed::Readers> feed_;
+    std::unique_ptr<transfer::Jobs> transfers_;
     std::unique_ptr<disks::Watch> disk_watch_;
     std::unique_ptr<admin::AlarmWatch> alarms_;
     std::unique_ptr<runtime::TlsServer> tls_;
@@ -174,6 +176,7 @@ Task<Result<void>> NodeImpl::start() {
     auto console = co_await open_console();
     CO_TRY(console);
     feed_->start();
+    transfers_->start();
     checks_->start();
     disk_watch_->start();
     alarms_->start();
@@ -414,6 +417,21 @@ void NodeImpl::open_feed() {
                                                           .node_name = backend_.facts.name,
                                                           .options = options_.feed});
     backend_.feed = feed_.get();
+    transfers_ = std::make_unique<transfer::Jobs>(
+        control_,
+        transfer::Context{.world = io_.empty() ? control_ : io_.back(),
+                          .metadata = group_.get(),
+                          .objects = data_path_.get(),
+                          .key_ring = ring_.get(),
+                          .secrets = secrets_->ring(),
+                          .keys = keys_,
+                          .s3 = &options_.s3,
+                          .metrics = &metrics_,
+                          .cluster = identity_.cluster,
+                          .options = options_.transfer,
+                          .is_overloaded = options_.objects.is_overloaded},
+        [this] { return meta::leads(*group_); });
+    backend_.transfers = transfers_.get();
 }
 
 void NodeImpl::open_recorder() {
@@ -517,6 +535,7 @@ Task<void> NodeImpl::stop() {
     backend_.state = State::kDraining;
     if (recorder_) recorder_->end();
     if (checks_) checks_->end();
+    if (transfers_) transfers_->end();
     if (disk_watch_) disk_watch_->end();
     std::vector<Task<bool>> drains;
     drains.reserve(fronts_.size() + 1);
@@ -528,6 +547,7 @@ Task<void> NodeImpl::stop() {
     if (control_server_) co_await control_server_->stop();
     if (group_) group_->end_waiting();
     if (feed_) co_await feed_->stop();
+    if (transfers_) co_await transfers_->stop();
     if (first_buckets_) co_await first_buckets_->stop();
     if (checks_) co_await checks_->stop();
     if (alarms_) co_await alarms_->stop();

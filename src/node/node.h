@@ -31,6 +31,7 @@
 namespace hamster::reconcile {
 class Reconciler;
 }  // namespace hamster::reconcile
+#include "transfer/context.h"
 
 namespace hamster::node {
 
@@ -68,6 +69,7 @@ struct Options {
     objects::Options objects;
     reconcile::Options reconcile;
     feed::Options feed;
+    transfer::Options transfer;
     shards::Options shards;
     meta::GroupOptions meta;
     std::uint64_t disk_probe_ms = 1000;  // between two probes of the disk

@@ -20,6 +20,10 @@ struct Failure {
     std::string region = {};   // where the store says that the bucket is; may be empty
 
     [[nodiscard]] std::string text() const;
+    // No answer, 5xx but for 501, throttling, a timeout: the same request may succeed later.
+    [[nodiscard]] bool is_passing() const;
+    // The store does not have this operation.
+    [[nodiscard]] bool is_unsupported() const;
 };
 template <class T = void>
 using Outcome = std::expected<T, Failure>;

@@ -17,6 +17,7 @@ struct Store {
     http::Origin origin = {};
     s3::SigningIdentity identity = {};
     bool is_virtual_hosted = false;  // the bucket is in the name of the host, not in the path
+    runtime::Micros patience = std::chrono::seconds(30);
 };
 
 struct Put {
@@ -28,9 +29,30 @@ struct Put {
     bool only_if_new = false;  // else the status is 412
 };
 
+struct Call {
+    std::string method = "GET";
+    std::string bucket = {};  // empty: the service
+    std::string key = {};
+    std::vector<s3::QueryParam> query = {};
+    std::vector<s3::Header> headers = {};  // names in lower case
+    std::string body = {};                 // it is signed
+    // Instead of `body`; outlives the call. It is not signed: send its content-md5.
+    http::BodySource* source = nullptr;
+    // False: it is never sent twice, as a PUT that makes a new version each time.
+    bool is_repeatable = true;
+    runtime::Time deadline = runtime::Time::never();  // each step has Store::patience anyway
+    std::size_t max_answer_bytes = 16U << 20U;        // of ask()
+};
+
 class Client {
   public:
     Client(runtime::World* world, Store store, http::ClientOptions options);
+
+    // A success, which includes 206. If the store says that the bucket is in another region, that
+    // is remembered for the bucket, and it is asked again.
+    runtime::Task<Outcome<http::Answer>> ask(Call call);
+    // The same, with its body still to come.
+    runtime::Task<Outcome<http::Response>> open(Call call);
 
     // The store checks the body against its MD5 and its SHA-256.
     runtime::Task<Outcome<>> put(Put put, runtime::Time deadline);
@@ -41,18 +63,6 @@ class Client {
     void abort() { http_.abort(); }
 
   private:
-    struct Call {
-        std::string method = "GET";
-        std::string bucket = {};
-        std::string key = {};
-        std::vector<s3::QueryParam> query = {};
-        std::vector<s3::Header> headers = {};
-        std::string body = {};
-        std::string body_hash = std::string(s3::kEmptySha256);
-    };
-    // The body of a success.
-    runtime::Task<Outcome<std::string>> ask(Call call, runtime::Time deadline);
-
     runtime::World* world_;
     Store store_;
     http::Client http_;

@@ -11,7 +11,7 @@ from s3_client import Client
 from steady_load import SteadyClient
 
 RELEASE = "4c1e2eb"
-LEVEL = 11  # that the cluster rises to
+LEVEL = 12  # that the cluster rises to
 CLIENTS = 4
 
 # The release knows no HAMSTER_TEST_SETTINGS, and all nodes need the same timers.

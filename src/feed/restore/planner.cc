@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "meta/schema/origin.h"
 #include "meta/schema/restore.h"
 
 namespace hamster::feed {
@@ -19,7 +20,7 @@ bool has_same_content(const proto::Version& a, const proto::Version& b) {
 // Whether the removed version was the newest at that time, or may have been. `left` is the newest
 // of the others.
 bool was_newer(const Removal& removal, const proto::Version& left) {
-    if (removal.made_ms != left.modified_ms()) return removal.made_ms > left.modified_ms();
+    if (removal.made_ms != meta::made_ms_of(left)) return removal.made_ms > meta::made_ms_of(left);
     return removal.id.is_zero() || removal.id.view() > meta::place_of(left);
 }
 
@@ -47,7 +48,7 @@ Result<std::optional<PlannedKey>> RestorePlanner::judge(const meta::View& view,
     if (walk != nullptr) {
         TRY_ASSIGN(newest, view.newest(moment_.bucket, key));
         if (newest) cost_ += 2 + static_cast<std::size_t>(newest->parts_size());
-        if (newest && newest->modified_ms() <= moment_.at_ms) {
+        if (newest && meta::made_ms_of(*newest) <= moment_.at_ms) {
             walk->skip_key(key);
             if (removal == nullptr) return std::nullopt;
             then = newest;
@@ -59,7 +60,7 @@ Result<std::optional<PlannedKey>> RestorePlanner::judge(const meta::View& view,
     PlannedKey planned{.key = key, .newest = newest ? meta::place_of(*newest) : ""};
     if (removal != nullptr && (!then || was_newer(*removal, *then))) {
         const bool is_in_doubt = then && !then->delete_marker() && removal->id.is_zero() &&
-                                 removal->made_ms == then->modified_ms();
+                                 removal->made_ms == meta::made_ms_of(*then);
         if (!removal->is_marker || is_in_doubt) {
             planned.outcome = Restore::REMOVED;
             planned.removal = *removal;

@@ -13,6 +13,10 @@
 #include "meta/feed/targets.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
+#include "meta/transfer/foreign.h"
+#include "meta/transfer/imports.h"
+#include "meta/transfer/links.h"
+#include "meta/transfer/remotes.h"
 #include "proto/raft.pb.h"
 #include "raft/core.h"
 
@@ -157,6 +161,24 @@ Answered dispatch(Txn& txn, const Command& command) {
             return apply_delete_target(txn, command.delete_target());
         case Command::kMoveCursor:
             return apply_move_cursor(txn, command.move_cursor());
+        case Command::kFollowForeign:
+            return apply_follow_foreign(txn, command.follow_foreign());
+        case Command::kPutRemote:
+            return apply_put_remote(txn, command.put_remote());
+        case Command::kDeleteRemote:
+            return apply_delete_remote(txn, command.delete_remote());
+        case Command::kSweepLink:
+            return apply_sweep_link(txn, command.sweep_link());
+        case Command::kSettleCopies:
+            return apply_settle_copies(txn, command.settle_copies());
+        case Command::kBeginImport:
+            return apply_begin_import(txn, command.begin_import(), command.caller());
+        case Command::kStepImport:
+            return apply_step_import(txn, command.step_import());
+        case Command::kSteerImport:
+            return apply_steer_import(txn, command.steer_import());
+        case Command::kRestLifecycle:
+            return apply_rest_lifecycle(txn, command.rest_lifecycle());
         case Command::BODY_NOT_SET:
             break;
     }
@@ -233,7 +255,8 @@ Answered answer_of(Txn& txn, proto::Applied& state, const Command& command) {
 bool changes_object(const Command& command) {
     return command.has_put_object() || command.has_complete_upload() ||
            command.has_delete_object() || command.has_put_retention() ||
-           command.has_put_legal_hold() || command.has_step_restore();
+           command.has_put_legal_hold() || command.has_step_restore() ||
+           command.has_follow_foreign();
 }
 
 // It never goes back, and begins where cluster time is.

@@ -11,6 +11,7 @@
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"
+#include "meta/transfer/links.h"
 
 namespace hamster::meta {
 
@@ -211,6 +212,9 @@ Answered apply_delete_bucket(Txn& txn, const proto::DeleteBucket& command) {
     if (aborted.status() != Answer::OK) return aborted;
     if (counters->uploads() != 0 || counters->bytes() != 0) {
         return Txn::contradiction(bucket_counters_row(*id));
+    }
+    if (counters->has_replication()) {
+        TRY(erase_links(txn, *id));
     }
     TRY(erase_settings(txn, *id));
     if (counters->has_lock()) {

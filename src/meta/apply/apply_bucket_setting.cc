@@ -6,6 +6,7 @@
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/retention_limit.h"
+#include "meta/transfer/links.h"
 
 namespace hamster::meta {
 
@@ -91,6 +92,8 @@ Answered apply_put_bucket_setting(Txn& txn, const proto::PutBucketSetting& comma
     }
     TRY_ASSIGN(const auto counters, load_counters(txn, *id));
     if (!counters) return refuse(Answer::NO_SUCH_BUCKET);
+    if (command.kind() == proto::BucketSetting::kReplication)
+        return put_replication(txn, *id, command);
     if (command.kind() == proto::BucketSetting::kLifecycle) {
         TRY_ASSIGN(auto known, follow_lifecycle(txn, *id, command));
         if (known.status() != Answer::OK) return known;
@@ -113,7 +116,7 @@ Answered put_first_settings(
     for (const proto::BucketSetting& setting : settings) {
         if (setting.setting_case() == proto::BucketSetting::SETTING_NOT_SET ||
             setting.has_lifecycle() || setting.has_policy() || setting.has_notifications() ||
-            setting.has_audit_reads()) {
+            setting.has_audit_reads() || setting.has_replication() || setting.has_replicas()) {
             return refuse(Answer::INVALID_REQUEST, "malformed setting of a bucket");
         }
         const auto kind = static_cast<std::uint32_t>(setting.setting_case());

@@ -13,6 +13,7 @@
 #include "meta/schema/composite.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
+#include "meta/transfer/foreign.h"
 
 namespace hamster::meta {
 
@@ -75,6 +76,7 @@ Refusal choose_parts(const proto::CompleteUpload& command, const std::vector<pro
         }
         chosen.push_back(stored[at]);
     }
+    if (command.has_foreign()) return std::nullopt;  // other stores allow smaller parts
     for (std::size_t i = 0; i + 1 < chosen.size(); ++i) {
         if (chosen[i].size() < kMinPartBytes) {
             return refuse(Answer::ENTITY_TOO_SMALL, std::to_string(chosen[i].number()));
@@ -134,6 +136,7 @@ Refusal plan(const proto::CompleteUpload& command, const proto::Upload& upload,
     if (command.has_expected_size() && command.expected_size() != version.size()) {
         return refuse(Answer::SIZE_MISMATCH);
     }
+    if (command.has_foreign()) return std::nullopt;  // it brings its checksum
     return judge_checksum(command, upload, chosen, version);
 }
 
@@ -147,6 +150,7 @@ Answered apply_complete_upload(Txn& txn, const proto::CompleteUpload& command) {
     if (!counters) return refuse(Answer::NO_SUCH_BUCKET);
     TRY_ASSIGN(const auto upload, load_upload(txn, *bucket, command.key(), *id));
     if (!upload) return answer_again(txn, *id, command);
+    if (upload->has_foreign() != command.has_foreign()) return refuse(Answer::NO_SUCH_UPLOAD);
     TRY_ASSIGN(const auto stored, load_parts(txn, *id, kMaxParts));
     proto::Version version;
     if (auto refusal = plan(command, *upload, stored, version)) return *refusal;
@@ -169,7 +173,12 @@ Answered apply_complete_upload(Txn& txn, const proto::CompleteUpload& command) {
         keep.push_back(part.number());
     }
     TRY(end_upload(txn, *upload, stored, keep, *counters));
-    TRY_ASSIGN(auto answer, versions.add(std::move(version)));
+    auto added = command.has_foreign()
+                     ? add_foreign(txn, {*bucket, command.key(), *counters, versions},
+                                   std::move(version), command.foreign())
+                     : versions.add(std::move(version));
+    TRY_ASSIGN(auto answer, std::move(added));
+    if (answer.status() != Answer::OK) return answer;
     TRY_ASSIGN(const auto too_much, put_counters_within_quotas(txn, *bucket, *counters));
     if (too_much) return *too_much;
     proto::FinishedUpload finished;

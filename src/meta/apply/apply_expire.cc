@@ -1,6 +1,6 @@
 // Applies Expire: checks the keys that are due (due.h), and removes what the lifecycle rules end.
 // Each check uses the rules and versions as they are now, so it does not matter how often a key is
-// checked. A locked version stays.
+// checked. A locked version stays, and so does one that replication has not copied yet.
 //
 // A check ("look") reads the rows as they were before the command, so each key is checked at most
 // once in a command. A check that does not finish leaves a row that says where to go on.
@@ -17,9 +17,12 @@
 #include "meta/apply/due.h"
 #include "meta/apply/key_versions.h"
 #include "meta/schema/held_buckets.h"
+#include "meta/schema/level.h"
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
+#include "meta/schema/origin.h"
+#include "meta/transfer/owed.h"
 #include "meta/view/version_walk.h"
 
 namespace hamster::meta {
@@ -58,6 +61,13 @@ void name_rule(Txn& txn, const Expiry& expiry) {
     if (txn.has_records()) txn.last_record().set_subject(expiry.rule->id());
 }
 
+// Replicas of older releases do not look at the level here, and meet no contradiction.
+Result<bool> marks_expired(const Txn& txn) {
+    const auto level = load_level(txn);
+    if (!level && level.error().code != Code::kContradiction) return std::unexpected(level.error());
+    return level.value_or(kFirstLevel) >= kTransfersFrom;
+}
+
 class Expirer {
   public:
     Expirer(Txn* txn, std::shared_ptr<const kv::Snapshot> before, const proto::Expire& command)
@@ -79,6 +89,11 @@ class Expirer {
         proto::BucketCounters counters;
         [[nodiscard]] std::uint64_t now_ms() const {
             return expiry_time(txn.stamp_ms(), txn.lock_ms());
+        }
+        // The key is looked at again when it has arrived.
+        [[nodiscard]] Result<bool> is_owed(const proto::Version& version) const {
+            if (!counters.has_replication()) return false;
+            return is_still_owed(txn, due.bucket, due.key, version);
         }
         void note(std::uint64_t at_ms) const {
             note_due(txn, {at_ms, due.bucket, due.what, due.key});
@@ -150,6 +165,10 @@ Result<const proto::Lifecycle*> Expirer::rules_of(const Txn& txn, const BucketId
 Result<void> Expirer::look(Txn& txn, const DueRow& due, proto::Look at) {
     TRY_ASSIGN(auto counters, load_counters(txn, due.bucket));
     if (!counters || !counters->has_lifecycle()) return {};
+    // When either ends, all of the bucket is looked at.
+    if (counters->lifecycle_rests()) return {};
+    TRY_ASSIGN(const bool is_swept, is_being_swept(txn, due.bucket, *counters));
+    if (is_swept) return {};
     TRY_ASSIGN(const proto::Lifecycle* const rules, rules_of(txn, due.bucket));
     if (rules->day_ms() != 0 && !allows_short_days_) {
         end_test(txn, due.bucket);
@@ -238,7 +257,7 @@ Result<void> Expirer::end_noncurrent(Scene& scene, std::span<const proto::Versio
     TRY_ASSIGN(const Page page, read_page(scene.due, *after));
     for (proto::Version version : page.versions) {
         if (place_of(version) == after->view()) continue;
-        const std::uint64_t made_ms = version.modified_ms();
+        const std::uint64_t made_ms = made_ms_of(version);
         const auto newer_since_ms = std::exchange(since_ms, made_ms);
         if (!newer_since_ms) continue;  // it may be the newest
         const auto kept = std::ranges::find(top, version.version_id(), &proto::Version::version_id);
@@ -260,6 +279,8 @@ Result<void> Expirer::end_noncurrent(Scene& scene, std::span<const proto::Versio
             }
             continue;
         }
+        TRY_ASSIGN(const bool waits, scene.is_owed(version));
+        if (waits) continue;
         TRY(versions.drop_noncurrent(version));
         name_rule(scene.txn, *expiry);
         ++ended_;
@@ -267,7 +288,7 @@ Result<void> Expirer::end_noncurrent(Scene& scene, std::span<const proto::Versio
     if (!page.is_last) {
         proto::Look at;
         at.set_id(place_of(page.versions.back()));
-        at.set_since_ms(page.versions.back().modified_ms());
+        at.set_since_ms(made_ms_of(page.versions.back()));
         scene.txn.put(due_row(scene.due), at);
     } else if (top.front().delete_marker() && ended_ > before) {
         scene.note(scene.now_ms());  // maybe it is alone now
@@ -287,12 +308,15 @@ Result<void> Expirer::end_newest(const Scene& scene, std::span<const proto::Vers
         scene.note(expiry->at_ms);
         return {};
     }
+    TRY_ASSIGN(const bool waits, scene.is_owed(newest));
+    if (waits) return {};
     if (is_marker) {
         const auto id = VersionId::from_bytes(newest.version_id());
         if (!id) return Txn::contradiction(due_row(scene.due));
         TRY(versions.remove(*id, newest, false));
     } else {
-        TRY(versions.hide(newest.owner()));
+        TRY_ASSIGN(const bool is_marked, marks_expired(scene.txn));
+        TRY(versions.hide(newest.owner(), is_marked));
     }
     name_rule(scene.txn, *expiry);
     ++ended_;
@@ -383,7 +407,7 @@ Result<bool> Expirer::note_versions(const Scene& scene, const std::string& prefi
         }
         at.set_key(entry->key);
         at.set_id(place_of(version));
-        at.set_since_ms(version.modified_ms());
+        at.set_since_ms(made_ms_of(version));
     }
     return true;
 }

@@ -10,6 +10,7 @@
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
+#include "meta/transfer/foreign.h"
 
 namespace hamster::meta {
 
@@ -83,7 +84,12 @@ Answered apply_put_object(Txn& txn, const proto::PutObject& command) {
     TRY_ASSIGN(auto refusal,
                take_references(txn, version.parts(), command.new_blobs(), command.shared_blobs()));
     if (refusal) return *refusal;
-    TRY_ASSIGN(auto answer, versions.add(version));
+    auto added = command.has_foreign()
+                     ? add_foreign(txn, {*bucket, command.key(), *counters, versions}, version,
+                                   command.foreign())
+                     : versions.add(version);
+    TRY_ASSIGN(auto answer, std::move(added));
+    if (answer.status() != Answer::OK) return answer;
     TRY_ASSIGN(const auto too_much, put_counters_within_quotas(txn, *bucket, *counters));
     if (too_much) return *too_much;
     return answer;
@@ -104,10 +110,12 @@ Answered apply_delete_object(Txn& txn, const proto::DeleteObject& command) {
         TRY(put_counters(txn, *bucket, *counters));
         return answer;
     }
-    const auto id = VersionId::from_bytes(command.version_id());
+    auto id = VersionId::from_bytes(command.version_id());
     if (!id) return refuse(Answer::INVALID_REQUEST, "malformed version id");
-    TRY_ASSIGN(const auto version,
-               txn.load<proto::Version>(version_row(*bucket, command.key(), *id)));
+    TRY_ASSIGN(const auto version, load_named(txn, *bucket, command.key(), *id));
+    if (version && version->has_origin() && !id->is_zero()) {
+        id = VersionId::from_bytes(version->version_id()).value_or(*id);
+    }
     if (auto refusal = judge(command.precondition(), version ? &*version : nullptr)) {
         return *refusal;
     }

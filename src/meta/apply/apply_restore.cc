@@ -10,6 +10,7 @@
 #include "meta/apply/references.h"
 #include "meta/feed/append.h"
 #include "meta/schema/limits.h"
+#include "meta/schema/origin.h"
 #include "meta/schema/restore.h"
 #include "meta/view/view.h"
 
@@ -141,7 +142,7 @@ Result<Restore::Outcome> RestoreStep::bring_back(Txn& txn, const proto::StepRest
     if (!id) return Restore::REMOVED;
     const std::string row = version_row(bucket_, planned.key(), *id);
     TRY_ASSIGN(auto old, txn.load<proto::Version>(row));
-    if (!old || old->delete_marker() || old->modified_ms() > restore_->to_ms()) {
+    if (!old || old->delete_marker() || made_ms_of(*old) > restore_->to_ms()) {
         return Restore::REMOVED;
     }
     parts_ += old->parts_size();

@@ -151,6 +151,13 @@ class Resealing {
                 txn.put(row, *target);
                 return true;
             }
+            case Table::kRemote: {
+                TRY_ASSIGN(auto remote, txn.load<proto::Remote>(row));
+                if (!remote || remote->sealed_secret().empty()) return true;
+                if (!renew(*remote, remote->mutable_sealed_secret())) return false;
+                txn.put(row, *remote);
+                return true;
+            }
             default: {
                 TRY_ASSIGN(auto trust, txn.load<proto::Trust>(row));
                 if (!trust || base::planted(base::Bug::kSecretForgotten)) return true;

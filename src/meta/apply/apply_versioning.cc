@@ -21,6 +21,9 @@ constexpr const char* kNeedsVersioning =
 constexpr const char* kKeepsVersioning =
     "An Object Lock configuration is present on this bucket, so the versioning state cannot be "
     "changed.";
+constexpr const char* kReplicationKeepsVersioning =
+    "A replication configuration is present on this bucket, so you cannot change the versioning "
+    "state. To change the versioning state, first delete the replication configuration.";
 
 }  // namespace
 
@@ -33,6 +36,9 @@ Answered apply_set_versioning(Txn& txn, const proto::SetVersioning& command) {
     if (!rows) return refuse(Answer::NO_SUCH_BUCKET);
     if (rows->counters.has_lock() && command.versioning() != proto::VERSIONING_ENABLED) {
         return refuse(Answer::INVALID_BUCKET_STATE, kKeepsVersioning);
+    }
+    if (rows->counters.has_replication() && command.versioning() != proto::VERSIONING_ENABLED) {
+        return refuse(Answer::INVALID_BUCKET_STATE, kReplicationKeepsVersioning);
     }
     rows->bucket.set_versioning(command.versioning());
     rows->counters.set_versioning(command.versioning());

@@ -11,7 +11,10 @@
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
+#include "meta/schema/origin.h"
 #include "meta/schema/retention_limit.h"
+#include "meta/transfer/owed.h"
+#include "meta/view/view.h"
 
 namespace hamster::meta {
 
@@ -35,6 +38,7 @@ proto::Current current_of(const proto::Version& version) {
     current.set_owner(version.owner());
     const auto id = VersionId::from_bytes(version.version_id());
     if (id && !id->is_zero()) current.set_version_id(version.version_id());
+    if (version.has_origin()) current.set_origin_version(version.origin().version());
     return current;
 }
 
@@ -60,8 +64,25 @@ FeedRecord& record_version(Txn& txn, FeedRecord::Kind kind, const BucketId& buck
     record.set_retain_until_ms(version.retention().until_ms());
     record.set_legal_hold(version.legal_hold());
     const bool is_new = kind == FeedRecord::OBJECT_PUT || kind == FeedRecord::MARKER_PUT;
-    if (!is_new) record.set_made_ms(version.modified_ms());
+    if (!is_new || version.has_origin()) record.set_made_ms(made_ms_of(version));
+    if (version.has_origin()) record.set_origin_version(version.origin().version());
     return record;
+}
+
+Answer answer_about(const proto::Version& version) {
+    Answer answer;
+    answer.set_version_id(version.version_id());
+    if (version.has_origin()) answer.set_origin_version(version.origin().version());
+    return answer;
+}
+
+Answer answer_of_put(const proto::Version& version) {
+    Answer answer = answer_about(version);
+    answer.set_etag(version.etag());
+    answer.set_modified_ms(version.modified_ms());
+    answer.set_size(version.size());
+    if (version.has_checksum()) *answer.mutable_checksum() = version.checksum();
+    return answer;
 }
 
 }  // namespace
@@ -110,6 +131,12 @@ Result<void> KeyVersions::erase(const VersionId& id, const proto::Version& versi
     const std::string row = row_of(id);
     TRY(count_change(*txn_, bucket_, *counters_, {.row = row, .gone = share_of(version)}));
     txn_->erase(row);
+    if (version.has_origin() && !id.is_zero()) {
+        txn_->erase(origin_row(bucket_, *key_, name_of(version)));
+    }
+    if (counters_->has_replication()) {
+        TRY(forget_owed(*txn_, bucket_, *key_, version));
+    }
     if (!counters_->has_lifecycle() || counters_->versioning() != proto::VERSIONING_NEVER)
         return {};
     return txn_->attempt([&](Txn& part) { return forget_only(part, bucket_, *key_, version); });
@@ -138,6 +165,23 @@ Result<void> KeyVersions::drop_null() {
     return drop(VersionId{}, old, false);
 }
 
+Result<void> KeyVersions::store(const VersionId& id, const proto::Version& version,
+                                const std::optional<proto::Version>& replaced) {
+    TRY(count_versions(bucket_, *counters_, 1, 0));
+    TRY(count_bytes(bucket_, *counters_, version.size(), 0));
+    std::string row = row_of(id);
+    TRY(count_change(*txn_, bucket_, *counters_, {.row = row, .come = share_of(version)}));
+    txn_->put(std::move(row), version);
+    if (counters_->has_replication()) {
+        TRY(owe_new(*txn_, bucket_, *key_, version));
+    }
+    const auto kind = version.delete_marker() ? FeedRecord::MARKER_PUT : FeedRecord::OBJECT_PUT;
+    FeedRecord& record = record_version(*txn_, kind, bucket_, *key_, id, version);
+    if (replaced) record.set_replaced_ms(made_ms_of(*replaced));
+    if (replaced && replaced->delete_marker()) record.set_value(std::string(kReplacedMarker));
+    return {};
+}
+
 Result<void> KeyVersions::put_newest(proto::Version* version) {
     const VersionId order = commit_order_id(txn_->stamp_ms(), txn_->index());
     version->set_modified_ms(txn_->stamp_ms());
@@ -159,15 +203,7 @@ Result<void> KeyVersions::put_newest(proto::Version* version) {
         version->set_order(std::string(order.view()));
     }
     version->set_version_id(std::string(id.view()));
-    TRY(count_versions(bucket_, *counters_, 1, 0));
-    TRY(count_bytes(bucket_, *counters_, version->size(), 0));
-    std::string row = row_of(id);
-    TRY(count_change(*txn_, bucket_, *counters_, {.row = row, .come = share_of(*version)}));
-    txn_->put(std::move(row), *version);
-    const auto kind = version->delete_marker() ? FeedRecord::MARKER_PUT : FeedRecord::OBJECT_PUT;
-    FeedRecord& record = record_version(*txn_, kind, bucket_, *key_, id, *version);
-    if (replaced) record.set_replaced_ms(replaced->modified_ms());
-    if (replaced && replaced->delete_marker()) record.set_value(std::string(kReplacedMarker));
+    TRY(store(id, *version, replaced));
     TRY(note(*version, counters_->versioning() != proto::VERSIONING_NEVER));
     if (was_present_ || !version->delete_marker()) {
         TRY(tell_uploads());
@@ -188,6 +224,7 @@ Result<void> KeyVersions::show(const std::optional<proto::Version>& newest) {
 
 Answered KeyVersions::add(proto::Version version) {
     version.clear_delete_marker();
+    clear_history(&version);
     if (!version.has_retention()) {
         if (auto retention = default_retention(counters_->lock(), txn_->stamp_ms())) {
             TRY_ASSIGN(const auto settings, load_cluster_settings(*txn_));
@@ -197,16 +234,46 @@ Answered KeyVersions::add(proto::Version version) {
     }
     note_lock(version, *txn_);
     TRY(put_newest(&version));
-    Answer answer;
-    answer.set_etag(version.etag());
-    answer.set_version_id(version.version_id());
-    answer.set_modified_ms(version.modified_ms());
-    answer.set_size(version.size());
-    if (version.has_checksum()) *answer.mutable_checksum() = version.checksum();
-    return answer;
+    return answer_of_put(version);
 }
 
-Answered KeyVersions::hide(const std::string& owner) {
+Answered KeyVersions::insert(proto::Version version, const VersionId& place) {
+    const VersionId name = name_of(version);
+    const VersionId id = name.is_zero() ? VersionId{} : place;
+    const bool is_versioned = counters_->versioning() != proto::VERSIONING_NEVER;
+    std::optional<proto::Version> other;  // the newest of the others
+    if (is_versioned) {
+        TRY_ASSIGN(other, newest_without(id));
+    }
+    const bool is_newest = !other || place.view() > place_of(*other);
+    std::optional<proto::Version> replaced;
+    if (name.is_zero()) {
+        replaced = std::exchange(null_, std::nullopt);
+        if (replaced) {
+            TRY(erase(VersionId{}, *replaced, false));
+        }
+        version.set_order(std::string(place.view()));
+        version.set_noncurrent(!is_newest);
+    } else {
+        txn_->put(origin_row(bucket_, *key_, name), std::string(place.view()));
+        if (is_newest && is_null_newest()) {
+            null_->set_noncurrent(true);
+            txn_->put(row_of(VersionId{}), *null_);
+        }
+    }
+    version.set_version_id(std::string(id.view()));
+    note_lock(version, *txn_);
+    TRY(store(id, version, replaced));
+    const proto::Version& newest = is_newest ? version : *other;
+    TRY(note(newest, other.has_value()));
+    if ((is_newest || replaced) && (was_present_ || !newest.delete_marker())) {
+        TRY(tell_uploads());
+    }
+    TRY(show(newest));
+    return answer_of_put(version);
+}
+
+Answered KeyVersions::hide(const std::string& owner, bool is_of_lifecycle) {
     Answer answer;
     if (counters_->versioning() == proto::VERSIONING_NEVER) {
         if (!null_) return answer;  // deleting what is not there succeeds
@@ -218,6 +285,7 @@ Answered KeyVersions::hide(const std::string& owner) {
     proto::Version marker;
     marker.set_delete_marker(true);
     marker.set_owner(owner);
+    marker.set_is_of_lifecycle(is_of_lifecycle);
     TRY(put_newest(&marker));
     answer.set_delete_marker(true);
     answer.set_version_id(marker.version_id());
@@ -262,10 +330,24 @@ Answered KeyVersions::remove(const VersionId& id, const proto::Version& version,
     if (next) {
         TRY(note(*next, false));
     }
-    Answer answer;
+    Answer answer = answer_about(version);
     answer.set_version_id(std::string(id.view()));
     answer.set_delete_marker(version.delete_marker());
     return answer;
+}
+
+Result<std::optional<proto::Version>> load_named(const Txn& txn, const BucketId& bucket,
+                                                 const std::string& key, const VersionId& name) {
+    TRY_ASSIGN(auto version, txn.load<proto::Version>(version_row(bucket, key, name)));
+    if (name.is_zero() || (version && !version->has_origin())) return version;
+    const std::string row = origin_row(bucket, key, name);
+    TRY_ASSIGN(const auto stored, txn.get(row));
+    if (!stored) return std::nullopt;
+    const auto id = VersionId::from_bytes(*stored);
+    if (!id) return Txn::contradiction(row);
+    TRY_ASSIGN(version, txn.load<proto::Version>(version_row(bucket, key, *id)));
+    if (!version || version->version_id() != *stored) return Txn::contradiction(row);
+    return version;
 }
 
 Answered change_version(Txn& txn, const NamedVersion& named, FeedRecord::Kind kind,
@@ -286,11 +368,18 @@ Answered change_version(Txn& txn, const NamedVersion& named, FeedRecord::Kind ki
         id = versions.present_id();
         if (!id) return refuse(Answer::NO_SUCH_KEY);
     }
-    const std::string row = version_row(*bucket, named.key, *id);
-    TRY_ASSIGN(auto version, txn.load<proto::Version>(row));
+    TRY_ASSIGN(auto version, txn.load<proto::Version>(version_row(*bucket, named.key, *id)));
+    if (!version) {
+        TRY_ASSIGN(version, load_named(txn, *bucket, named.key, *id));
+        if (version) id = VersionId::from_bytes(version->version_id()).value_or(*id);
+    }
     if (!version || version->delete_marker()) return refuse(Answer::NO_SUCH_VERSION);
+    const std::string row = version_row(*bucket, named.key, *id);
     const VersionShare share = share_of(*version);
     if (auto refusal = change(*counters, *version)) return *refusal;
+    if (counters->has_replication() && named.is_passed_on && kind != FeedRecord::OBJECT_ACL) {
+        TRY(owe_change(txn, *bucket, named.key, &*version));
+    }
     txn.put(row, *version);
     record_version(txn, kind, *bucket, named.key, *id, *version);
     if (counters->has_usage() && share != share_of(*version)) {
@@ -301,9 +390,7 @@ Answered change_version(Txn& txn, const NamedVersion& named, FeedRecord::Kind ki
         TRY(txn.attempt(
             [&](Txn& part) { return note_changed(part, *bucket, named.key, *version); }));
     }
-    Answer answer;
-    answer.set_version_id(version->version_id());
-    return answer;
+    return answer_about(*version);
 }
 
 void note_lock(proto::Version& version, const Txn& txn) {

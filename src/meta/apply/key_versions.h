@@ -1,7 +1,8 @@
 // Changes the versions of one key, and keeps the listing row of the newest version and the counters
 // of the bucket in step with them. Rows: docs/formats/keyspace.md. Private to apply.
 //
-// Every change of a version passes here, and so this makes their records for the feed.
+// Every change of a version passes here, and so this makes their records for the feed, and
+// notes what replication owes.
 //
 // What happens to an old version depends on the bucket's versioning. Never enabled: the null
 // version is the only one, and is replaced. Enabled: each write makes a new version. Suspended: a
@@ -38,8 +39,12 @@ class KeyVersions {
 
     // A new version, whose blobs have been taken. Answers as a PUT does.
     Answered add(proto::Version version);
+    // The same of one from another store, at this place: it need not be the newest. It has its
+    // origin and its date already, and gets no default retention. A null version replaces the one
+    // that is there.
+    Answered insert(proto::Version version, const VersionId& place);
     // A DELETE that names no version: the object goes, or gets a delete marker of this owner.
-    Answered hide(const std::string& owner);
+    Answered hide(const std::string& owner, bool is_of_lifecycle = false);
     // This version goes for good. The one below it may become the newest.
     // `bypasses`: as is_locked() takes it; what is locked stays.
     Answered remove(const VersionId& id, const proto::Version& version, bool bypasses);
@@ -50,6 +55,9 @@ class KeyVersions {
     [[nodiscard]] bool is_null_newest() const { return null_ && !null_->noncurrent(); }
     // Makes it the newest: under an id of its own, or as the null version.
     Result<void> put_newest(proto::Version* version);
+    // Writes, counts and records a new version. `replaced`: the null version that has gone for it.
+    Result<void> store(const VersionId& id, const proto::Version& version,
+                       const std::optional<proto::Version>& replaced);
     Result<void> drop_null();
     Result<void> drop(const VersionId& id, const proto::Version& version, bool bypasses);
     // The same without a record: that of the version which replaces it says so.
@@ -78,13 +86,17 @@ class KeyVersions {
 struct NamedVersion {
     const std::string& bucket_id;
     const std::string& key;
-    const std::string* version_id;  // null: the newest
+    const std::string* version_id;  // its id or its name; null: the newest
+    bool is_passed_on = true;       // by replication
 };
 template <class Command>
 NamedVersion version_named_by(const Command& command) {
     return {command.bucket_id(), command.key(),
             command.has_version_id() ? &command.version_id() : nullptr};
 }
+// The version that clients call so (meta/schema/origin.h); nullopt: there is none.
+Result<std::optional<proto::Version>> load_named(const Txn& txn, const BucketId& bucket,
+                                                 const std::string& key, const VersionId& name);
 // Changes what a version says about itself, unless the change answers a refusal.
 using ChangeVersion =
     std::function<std::optional<proto::Answer>(const proto::BucketCounters&, proto::Version&)>;

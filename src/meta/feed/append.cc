@@ -44,10 +44,20 @@ const std::string& name_of_command(const proto::Command& command) {
         ->name();
 }
 
+const proto::Foreign* foreign_in(const proto::Command& command) {
+    if (command.put_object().has_foreign()) return &command.put_object().foreign();
+    if (command.complete_upload().has_foreign()) return &command.complete_upload().foreign();
+    return command.has_follow_foreign() ? &command.follow_foreign().foreign() : nullptr;
+}
+
 Result<void> complete(const Txn& txn, const proto::Command& command, FeedRecord* record) {
     record->set_time_ms(txn.stamp_ms());
     if (command.has_caller()) name_caller(command.caller(), record);
     if (command.has_expire()) record->set_cause(proto::CAUSE_LIFECYCLE);
+    if (const proto::Foreign* const foreign = foreign_in(command)) {  // whatever the caller says
+        const bool is_import = foreign->origin().way() == proto::Origin::IMPORT;
+        record->set_cause(is_import ? proto::CAUSE_IMPORT : proto::CAUSE_REPLICATION);
+    }
     if (record->operation().empty() && command.body_case() != proto::Command::BODY_NOT_SET) {
         record->set_operation(name_of_command(command));
     }

@@ -265,6 +265,14 @@ Result<void> record_command(Txn& txn, const Command& command) {
                              "skipped up to " + std::to_string(command.move_cursor().done_to()));
         case Command::kDeleteTarget:
             return record_of(txn, FeedRecord::CLUSTER, command.delete_target().name(), {}, true);
+        case Command::kPutRemote:
+            return record_cluster(txn, command.put_remote().remote().name(),
+                                  command.put_remote().remote().url());
+        case Command::kDeleteRemote:
+            return record_of(txn, FeedRecord::CLUSTER, command.delete_remote().name(), {}, true);
+        case Command::kRestLifecycle:
+            return record_setting(txn, command.rest_lifecycle().bucket_id(), "lifecycle-rests",
+                                  command.rest_lifecycle().rests() ? "on" : "off");
         case Command::kFoundCluster:
         case Command::kPutToken:
         case Command::kSetReencode:
@@ -283,10 +291,16 @@ Result<void> record_command(Txn& txn, const Command& command) {
         case Command::kPutRetention:
         case Command::kPutLegalHold:
         case Command::kExpire:
+        case Command::kFollowForeign:
         // A restore makes its own, because only it knows when it ends.
         case Command::kBeginRestore:
         case Command::kStepRestore:
         case Command::kStopRestore:
+        // So do an import, and a link for what is given up.
+        case Command::kBeginImport:
+        case Command::kStepImport:
+        case Command::kSteerImport:
+        case Command::kSettleCopies:
         // An upload is nothing until it is complete.
         case Command::kCreateUpload:
         case Command::kPutPart:
@@ -304,6 +318,7 @@ Result<void> record_command(Txn& txn, const Command& command) {
         case Command::kDropMasterVersions:
         case Command::kResealSecrets:
         case Command::kTrimFeed:
+        case Command::kSweepLink:
         case Command::BODY_NOT_SET:
             break;
     }

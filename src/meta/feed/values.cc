@@ -28,6 +28,10 @@ std::string name_of_setting(std::uint32_t kind) {
             return "notifications";
         case proto::BucketSetting::kAuditReads:
             return "audit-reads";
+        case proto::BucketSetting::kReplication:
+            return "replication";
+        case proto::BucketSetting::kReplicas:
+            return "replicas";
         default:
             return std::to_string(kind);
     }
@@ -36,6 +40,8 @@ std::string name_of_setting(std::uint32_t kind) {
 std::string text_of(const proto::BucketSetting& setting) {
     if (setting.has_tags()) return text_of(setting.tags().tags());
     if (setting.has_audit_reads()) return "on";
+    if (setting.has_replicas())
+        return setting.replicas().follows_unlocks() ? "on, with unlocks" : "on";
     if (setting.has_acl()) return text_of(setting.acl());
     return setting.policy().document();
 }

@@ -9,7 +9,9 @@ bool is_counted(std::string_view row) {
     static const std::string kApplied = system_row("applied");
     static const std::string kContradiction = system_row("contradiction");
     // These go by ranges. The head of the feed is counted, and its chain stands for all records.
-    for (const Table table : {Table::kRequest, Table::kFeed, Table::kDelivery}) {
+    // The counts in a link or an import stand for their rows.
+    for (const Table table : {Table::kRequest, Table::kFeed, Table::kDelivery, Table::kOwed,
+                              Table::kTurn, Table::kReport}) {
         if (row.starts_with(static_cast<char>(table))) return false;
     }
     return row != kApplied && row != kContradiction;

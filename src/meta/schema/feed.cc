@@ -89,6 +89,7 @@ void make_regular(FeedRecord* record) {
         {&FeedRecord::etag, &FeedRecord::mutable_etag},
         {&FeedRecord::subject, &FeedRecord::mutable_subject},
         {&FeedRecord::proxy, &FeedRecord::mutable_proxy},
+        {&FeedRecord::origin_version, &FeedRecord::mutable_origin_version},
         {&FeedRecord::error, &FeedRecord::mutable_error},
         {&FeedRecord::value, &FeedRecord::mutable_value, kMaxRecordTextBytes},
         {&FeedRecord::details, &FeedRecord::mutable_details, kMaxRecordTextBytes}};

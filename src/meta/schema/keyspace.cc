@@ -39,6 +39,12 @@ void append_escaped(std::string& out, std::string_view key) {
     out.push_back(kEnd);
 }
 
+std::string numbered(Table table, std::uint64_t number) {
+    std::string out(1, static_cast<char>(table));
+    base::put_be64(out, number);
+    return out;
+}
+
 // table | bucket | escaped key | (room for one id)
 std::string keyed(Table table, const BucketId& bucket, std::string_view key) {
     std::string out;
@@ -323,11 +329,7 @@ std::string node_name_row(std::string_view name) { return row(Table::kNodeByName
 std::string removed_node_row(const NodeId& node) { return row(Table::kRemovedNode, node.view()); }
 std::string blobs_held_row(const NodeId& node) { return row(Table::kBlobsHeld, node.view()); }
 std::string token_row(const TokenId& token) { return row(Table::kToken, token.view()); }
-std::string feed_row(std::uint64_t sequence) {
-    std::string out = table_prefix(Table::kFeed);
-    base::put_be64(out, sequence);
-    return out;
-}
+std::string feed_row(std::uint64_t sequence) { return numbered(Table::kFeed, sequence); }
 std::string restore_row(RestoreIs state, const BucketId& bucket) {
     return table_prefix(Table::kRestore) + static_cast<char>(state) + std::string(bucket.view());
 }
@@ -344,6 +346,34 @@ std::string delivery_row(std::string_view webhook, std::uint64_t sequence) {
     base::put_be64(out, sequence);
     return out;
 }
+std::string origin_row(const BucketId& bucket, std::string_view key, const VersionId& name) {
+    return keyed(Table::kOrigin, bucket, key).append(name.view());
+}
+std::string link_row(std::uint64_t link) { return numbered(Table::kLink, link); }
+std::string owed_of_link(std::uint64_t link) { return numbered(Table::kOwed, link); }
+std::string owed_row(std::uint64_t link, std::string_view key, std::string_view place) {
+    std::string out = owed_of_link(link);
+    append_escaped(out, key);
+    out.append(place);
+    return out;
+}
+std::string turns_of_link(std::uint64_t link) { return numbered(Table::kTurn, link); }
+std::string turn_row(std::uint64_t link, Lane lane, std::uint64_t ticket) {
+    std::string out = turns_of_link(link) + static_cast<char>(lane);
+    base::put_be64(out, ticket);
+    return out;
+}
+std::string import_row(std::uint64_t number) { return numbered(Table::kImport, ~number); }
+std::string report_of_import(std::uint64_t number) { return numbered(Table::kReport, number); }
+std::string import_bucket_row(std::uint64_t number, std::string_view name) {
+    return report_of_import(number) + 'b' + std::string(name);
+}
+std::string finding_row(std::uint64_t number, std::uint64_t position) {
+    std::string out = report_of_import(number) + 'f';
+    base::put_be64(out, position);
+    return out;
+}
+std::string remote_row(std::string_view name) { return row(Table::kRemote, name); }
 std::string system_row(std::string_view name) { return row(Table::kSystem, name); }
 std::string table_prefix(Table table) { return std::string(1, static_cast<char>(table)); }
 

@@ -71,6 +71,13 @@ enum class Table : unsigned char {
     kCursor = 'C',          // name of a target -> FeedCursor
     kDelivery = 'q',        // name of a webhook | 0 | sequence (be64) -> Delivery
     kRestore = 'z',         // RestoreIs | bucket id -> Restore; since level 11
+    kOrigin = 'd',          // bucket id | escaped key | name -> version id; these since level 12
+    kLink = 'M',            // number (be64) -> Link
+    kOwed = '+',            // link (be64) | escaped key | place -> Owed
+    kTurn = '>',            // link (be64) | Lane | ticket (be64) -> Turn
+    kImport = 'I',          // ~number (be64) -> Import; the newest first
+    kReport = '#',          // import (be64) | 'b' | name -> ImportBucket; | 'f' | be64 -> Finding
+    kRemote = '~',          // name -> Remote
     kSystem = 's',          // "applied" -> Applied, "cluster" -> ClusterInfo,
                             // "finished" -> the kFinishedByTime row to go on from,
                             // "trust" -> Trust, "membership" -> Membership,
@@ -207,6 +214,18 @@ std::string deliveries_of(std::string_view webhook);  // prefix
 enum class RestoreIs : unsigned char { kEnded = 'e', kRunning = 'r' };
 std::string restore_row(RestoreIs state, const BucketId& bucket);
 std::string restores_that_run();  // prefix
+std::string origin_row(const BucketId& bucket, std::string_view key, const VersionId& name);
+std::string link_row(std::uint64_t link);
+std::string owed_row(std::uint64_t link, std::string_view key, std::string_view place);
+std::string owed_of_link(std::uint64_t link);  // prefix
+enum class Lane : unsigned char { kFailed = 'f', kWaiting = 'w' };
+std::string turn_row(std::uint64_t link, Lane lane, std::uint64_t ticket);
+std::string turns_of_link(std::uint64_t link);  // prefix
+std::string import_row(std::uint64_t number);
+std::string import_bucket_row(std::uint64_t number, std::string_view name);
+std::string finding_row(std::uint64_t number, std::uint64_t position);
+std::string report_of_import(std::uint64_t number);  // prefix
+std::string remote_row(std::string_view name);
 std::string system_row(std::string_view name);
 std::string table_prefix(Table table);
 // The smallest row after every row that starts with `prefix`; empty when there is none.

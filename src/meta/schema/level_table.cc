@@ -336,6 +336,68 @@ constexpr LevelRow kLevelRows[] = {
     {11, "TargetSecrets", "url token signing_key secret_access_key"},
     {11, "Webhook", "dialect has_token is_signed is_named_on_node"},
     {11, "Webhook.Dialect", "AWS MINIO"},
+
+    // Level 12, release 0.12.0
+    {12, "Command.follow_foreign", "bucket_id key foreign tags retention legal_hold"},
+    {12, "Command.put_remote", "remote instead_of"},
+    {12, "Command.delete_remote", "name"},
+    {12, "Command.sweep_link", "link begins limit"},
+    {12, "Command.settle_copies", "link items error epoch"},
+    {12, "Command.begin_import", "job source"},
+    {12, "Command.step_import", "number steps progress buckets findings state"},
+    {12, "Command.steer_import", "number stops bytes_per_s"},
+    {12, "Command.rest_lifecycle", "bucket_id rests"},
+    {12, "Answer", "origin_version"},
+    {12, "Answer.Status",
+     "ALREADY_THERE VERSION_DIFFERS NO_SUCH_REMOTE REMOTE_IN_USE NO_SUCH_LINK IMPORT_CHANGED"},
+    {12, "Bucket", "has_replication has_foreign_ids lifecycle_rests"},
+    {12, "BucketCounters", "has_replication has_foreign_ids lifecycle_rests"},
+    {12, "BucketSetting", "replication replicas"},
+    {12, "Cause", "CAUSE_IMPORT CAUSE_REPLICATION"},
+    {12, "CompleteUpload", "foreign"},
+    {12, "Copy", "link state remote_version"},
+    {12, "Copy.State", "DONE STALE GIVEN_UP"},
+    {12, "Current", "origin_version"},
+    {12, "FeedRecord", "origin_version"},
+    {12, "Finding", "kind bucket key version text"},
+    {12, "Finding.Kind", "NOT_KEPT LEFT_OUT MISSING DIFFERENT DELETED_AT_SOURCE WRITTEN_HERE NOTE"},
+    {12, "Foreign", "origin modified_ms etag checksum older newer is_one_piece as_of"},
+    {12, "Import",
+     "number url buckets is_dry_run bytes_per_s parallel caller began_ms state ended_ms steps "
+     "stepped_ms findings progress"},
+    {12, "Import.State", "RUNNING DONE STOPPED FAILED"},
+    {12, "ImportBucket",
+     "name region versioning has_lock was_here is_left_out counts settings source_digest "
+     "own_digest"},
+    {12, "ImportCounts",
+     "keys versions markers bytes new_versions new_bytes copied copied_bytes updated unchanged "
+     "left_out locked equal equal_bytes missing different deleted_at_source written_here not_kept"},
+    {12, "ImportProgress",
+     "stage bucket done_to buckets counts source_kind error failing_since_ms bytes_per_s "
+     "versions_per_s seconds_left"},
+    {12, "ImportProgress.Stage", "SURVEY COPY COMPARE"},
+    {12, "Link",
+     "number bucket_id bucket remote remote_bucket created_ms tickets waits_from owed owed_bytes "
+     "failed copied given_up copied_ms error failing_since_ms epoch sweep swept_key swept_place"},
+    {12, "Link.Sweep", "NO_SWEEP NEW ALL"},
+    {12, "Origin", "way version"},
+    {12, "Origin.Way", "IMPORT REPLICATION"},
+    {12, "Owed", "ticket changes since_ms size is_null failure"},
+    {12, "PutObject", "foreign"},
+    {12, "PutPart", "is_foreign"},
+    {12, "Remote",
+     "name created_ms url ca region is_virtual_hosted access_key_id sealed_secret secret "
+     "bytes_per_s is_named_on_node"},
+    {12, "Replicas", "user_id follows_unlocks"},
+    {12, "Replication", "rules role"},
+    {12, "Replication.Rule",
+     "id is_enabled priority form prefix tags copies_markers skips_existing remote bucket arn "
+     "echoed link since_ms"},
+    {12, "SettleCopies.Item", "key place ticket changes outcome remote_version failure"},
+    {12, "SettleCopies.Outcome", "DONE FAILED DROPPED GIVEN_UP"},
+    {12, "Turn", "key place"},
+    {12, "Upload", "foreign"},
+    {12, "Version", "origin copies is_of_lifecycle as_of"},
 };
 
 }  // namespace

@@ -20,7 +20,7 @@ namespace pb = google::protobuf;
 constexpr std::string_view kTable = "kLevelRows in src/meta/schema/level_table.cc";
 
 // How many names each released level has, from level 1 on. A release adds its number.
-constexpr std::array<std::size_t, 10> kReleasedNames{305, 18, 24, 46, 85, 143, 82, 37, 11, 0};
+constexpr std::array<std::size_t, 11> kReleasedNames{305, 18, 24, 46, 85, 143, 82, 37, 11, 0, 231};
 
 using Names = std::set<std::string>;
 
@@ -45,7 +45,8 @@ void collect(const pb::Descriptor& message, Names& names) {
 Names names_in_schemas() {
     Names names;
     for (const auto* file :
-         {proto::Command::descriptor()->file(), proto::Version::descriptor()->file()}) {
+         {proto::Command::descriptor()->file(), proto::Version::descriptor()->file(),
+          proto::Link::descriptor()->file()}) {
         for (int i = 0; i < file->message_type_count(); ++i) collect(*file->message_type(i), names);
         for (int i = 0; i < file->enum_type_count(); ++i) collect(*file->enum_type(i), names);
     }

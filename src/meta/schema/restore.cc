@@ -1,5 +1,7 @@
 #include "meta/schema/restore.h"
 
+#include "meta/schema/origin.h"
+
 namespace hamster::meta {
 
 void count_outcome(proto::Restore::Outcome outcome, std::uint64_t bytes,
@@ -27,6 +29,7 @@ proto::Version content_of(proto::Version version) {
     version.clear_retention();
     version.clear_legal_hold();
     version.clear_held_since_ms();
+    clear_history(&version);
     return version;
 }
 

@@ -18,6 +18,7 @@ inline std::vector<std::string> secret_row_prefixes(std::uint32_t level) {
     if (level >= kHasConsoleFrom) prefixes.push_back(entity_row(proto::Entity::PROVIDER, ""));
     prefixes.push_back(table_prefix(Table::kCredential));
     if (level >= kHasFeedFrom) prefixes.push_back(table_prefix(Table::kTarget));
+    if (level >= kTransfersFrom) prefixes.push_back(table_prefix(Table::kRemote));
     return prefixes;
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "meta/schema/origin.h"
 #include "meta/view/view_rows.h"
 
 namespace hamster::meta {
@@ -72,7 +73,7 @@ Result<KeyAtTime> PastWalk::take(const std::string& key, std::uint64_t at_ms, bo
             TRY_ASSIGN(null, parse(*stored));
         }
     }
-    if (null && null->modified_ms() > at_ms) null.reset();
+    if (null && made_ms_of(*null) > at_ms) null.reset();
 
     go_to(version_row(bucket_, key, last_id_at(at_ms)));
     KeyAtTime found;

@@ -7,6 +7,7 @@
 #include "meta/schema/secret_rows.h"
 #include "meta/view/view.h"
 #include "meta/view/view_rows.h"
+#include "proto/transfer.pb.h"
 
 namespace hamster::meta {
 
@@ -45,6 +46,12 @@ void add_old(Table table, std::string_view value, std::uint32_t secret, OldSecre
         const auto one = read_secret_row<proto::FeedTarget>(value);
         if (one.secret() == secret || one.sealed_secrets().empty()) return;
         out->push_back({one.sealed_secrets(), crypto::for_feed_target(one.name())});
+        return;
+    }
+    if (table == Table::kRemote) {
+        const auto one = read_secret_row<proto::Remote>(value);
+        if (one.secret() == secret || one.sealed_secret().empty()) return;
+        out->push_back({one.sealed_secret(), crypto::for_remote(one.name(), one.access_key_id())});
         return;
     }
     const auto key = read_secret_row<proto::MasterKey>(value);

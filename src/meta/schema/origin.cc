@@ -1,0 +1,114 @@
+#include "meta/schema/origin.h"
+
+#include <algorithm>
+
+#include "base/encoding.h"
+#include "crypto/digest.h"
+#include "meta/schema/keyspace.h"
+
+namespace hamster::meta {
+
+namespace {
+
+using PlaceNumber = __uint128_t;
+
+// From a neighbour: five more versions fit between them, each in the middle of what is left.
+constexpr PlaceNumber kPlaceStep = 64;
+
+PlaceNumber number_of_place(const VersionId& id) {
+    const char* const bytes = id.view().data();
+    return PlaceNumber{base::get_be64(bytes)} << 64U | base::get_be64(bytes + 8);
+}
+
+VersionId foreign_place(PlaceNumber number) {
+    std::string bytes;
+    base::put_be64(bytes, static_cast<std::uint64_t>(number >> 64U));
+    base::put_be64(bytes, static_cast<std::uint64_t>(number) | 1U);
+    return VersionId::from_bytes(bytes).value_or(VersionId{});
+}
+
+bool is_one_word(std::string_view text) {
+    return std::ranges::all_of(text, [](char c) { return c > ' ' && c < '\x7F'; });
+}
+
+}  // namespace
+
+bool is_origin_version(std::string_view text) {
+    return !text.empty() && text.size() <= kMaxOriginVersionBytes && is_one_word(text) &&
+           text != "null" && !name_of_origin(text).is_zero();
+}
+
+bool looks_foreign(std::string_view origin_version) {
+    return !origin_version.empty() && !VersionId::from_hex(origin_version);
+}
+
+VersionId name_of_origin(std::string_view origin_version) {
+    if (origin_version.empty()) return {};
+    if (const auto id = VersionId::from_hex(origin_version)) return *id;
+    const std::string hash = crypto::sha256(base::as_bytes(origin_version));
+    return VersionId::from_bytes(std::string_view(hash).substr(0, 16)).value_or(VersionId{});
+}
+
+VersionId name_of(const proto::Version& version) {
+    if (version.has_origin()) return name_of_origin(version.origin().version());
+    return VersionId::from_bytes(version.version_id()).value_or(VersionId{});
+}
+
+std::string shown_id_of(const proto::Version& version) {
+    if (version.has_origin()) return version.origin().version();
+    return name_of(version).is_zero() ? "" : base::hex_encode(base::as_bytes(version.version_id()));
+}
+
+std::uint64_t made_ms_of(const proto::Version& version) {
+    if (!version.has_origin()) return version.modified_ms();
+    const std::string& place = version.order().empty() ? version.version_id() : version.order();
+    return VersionId::from_bytes(place) ? uuid_ms(place) : version.modified_ms();
+}
+
+void clear_history(proto::Version* version) {
+    version->clear_origin();
+    version->clear_copies();
+    version->clear_is_of_lifecycle();
+    version->clear_as_of();
+}
+
+bool is_valid(const proto::Foreign& foreign) {
+    const std::string& id = foreign.origin().version();
+    const auto is_name = [](const std::string& name) { return name.empty() || name.size() == 16; };
+    constexpr std::size_t kLongestChecksum = 64;
+    return (id.empty() || is_origin_version(id)) &&
+           proto::Origin::Way_IsValid(foreign.origin().way()) &&
+           foreign.modified_ms() <= kLastForeignDateMs &&
+           foreign.etag().size() <= kMaxForeignEtagBytes && is_one_word(foreign.etag()) &&
+           !foreign.etag().contains('"') &&
+           proto::ChecksumAlgorithm_IsValid(foreign.checksum().algorithm()) &&
+           proto::ChecksumType_IsValid(foreign.checksum().type()) &&
+           foreign.checksum().value().size() <= kLongestChecksum && is_name(foreign.older()) &&
+           is_name(foreign.newer()) && (foreign.as_of().empty() || foreign.as_of().size() == 32);
+}
+
+bool is_same_version(const proto::Version& here, const proto::Foreign& foreign,
+                     std::uint64_t size) {
+    if (here.etag() != foreign.etag() || here.size() != size) return false;
+    // Null is the name of many versions. One that was written again may have other metadata.
+    const bool is_imported_null = foreign.origin().version().empty() && here.has_origin() &&
+                                  foreign.origin().way() == proto::Origin::IMPORT;
+    return !is_imported_null || here.modified_ms() / 1000 == foreign.modified_ms() / 1000;
+}
+
+VersionId place_for(const PlaceWish& wish) {
+    PlaceNumber place = number_of_place(wish.by_date) | 1U;
+    const PlaceNumber low = wish.older ? number_of_place(*wish.older) : 0;
+    const PlaceNumber high = wish.newer ? number_of_place(*wish.newer) : ~PlaceNumber{0};
+    if (low < high && (place <= low || place >= high)) {
+        const PlaceNumber step = std::min(kPlaceStep, (high - low) / 2);
+        place = place <= low ? low + step : high - step;
+    }
+    return foreign_place(std::min(place, number_of_place(wish.latest)));
+}
+
+VersionId place_below(const VersionId& place) {
+    return foreign_place(std::max(number_of_place(place), PlaceNumber{2}) - 2);
+}
+
+}  // namespace hamster::meta

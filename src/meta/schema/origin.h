@@ -1,0 +1,61 @@
+// Versions that were made in another store (docs/adr/0052). Pure.
+//
+// Such a version has two ids. Clients see the one of its origin, a text. Our own one, `version_id`,
+// is only its place among the versions of its key: it has the time of the origin's date, and its
+// last bit is set, which no id has that a Hamster shows.
+//
+// A *name* is what a client calls a version, as 16 bytes: zeros for null, the bytes of 32 hex
+// digits, or else a hash of the text. A version that was made here has its id as its name.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/ids.h"
+#include "proto/records.pb.h"
+
+namespace hamster::meta {
+
+inline constexpr std::size_t kMaxOriginVersionBytes = 1024;  // S3
+inline constexpr std::size_t kMaxForeignEtagBytes = 256;
+inline constexpr std::uint64_t kLastForeignDateMs = 253'402'300'799'999;  // the year 9999
+
+// Printable ASCII without spaces, not too long, and neither "null" nor 32 zeros.
+bool is_origin_version(std::string_view text);
+// Not one that this store could have made.
+bool looks_foreign(std::string_view origin_version);
+// Empty: null.
+base::VersionId name_of_origin(std::string_view origin_version);
+base::VersionId name_of(const proto::Version& version);
+// As in Origin: what clients see, but empty for null.
+std::string shown_id_of(const proto::Version& version);
+// When it counts as made in the history of its key. Its date, unless that would be out of order.
+std::uint64_t made_ms_of(const proto::Version& version);
+inline bool is_replica(const proto::Version& version) {
+    return version.has_origin() && version.origin().way() == proto::Origin::REPLICATION;
+}
+
+// For a new version that is made of an old one: takes away where that came from, and went to.
+void clear_history(proto::Version* version);
+
+// Whether each field can be stored, and shown in a header.
+bool is_valid(const proto::Foreign& foreign);
+// Whether `here` is the version that `foreign` describes. They have the same name.
+bool is_same_version(const proto::Version& here, const proto::Foreign& foreign, std::uint64_t size);
+
+struct PlaceWish {
+    base::VersionId by_date;                    // commit_order_id() of its date
+    base::VersionId latest;                     // and of now
+    std::optional<base::VersionId> older = {};  // the places of its neighbours, if they are here
+    std::optional<base::VersionId> newer = {};
+};
+// Between the neighbours if there is room, and below all that is made later. Apply uses it, so
+// every release must answer the same.
+base::VersionId place_for(const PlaceWish& wish);
+// The next place below it, if that one is taken.
+base::VersionId place_below(const base::VersionId& place);
+
+}  // namespace hamster::meta

@@ -1,0 +1,38 @@
+// The limits of import and replication, and which link wants which version. Apply uses them, so
+// every release must answer the same. Pure. Format: docs/formats/transfer.md.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "proto/records.pb.h"
+
+namespace hamster::meta {
+
+inline constexpr int kMaxReplicationRules = 1000;     // S3
+inline constexpr std::size_t kMaxLinksOfBucket = 28;  // S3: destinations
+inline constexpr std::size_t kMaxLinks = 10'000;      // all are read for the status
+inline constexpr std::size_t kMaxRemotes = 100;
+inline constexpr int kMaxSettled = 1000;              // items of one SettleCopies
+inline constexpr std::uint32_t kMaxSwept = 2000;      // versions that one SweepLink looks at
+inline constexpr std::size_t kMaxFailureBytes = 512;  // of a text for people; the rest is cut off
+inline constexpr std::uint64_t kKeptImports = 20;     // older ones go, with their reports
+inline constexpr std::uint64_t kMaxFindings = 1'000'000;  // that a report lists; more are counted
+inline constexpr int kMaxRowsOfStep = 5000;               // buckets or findings of one StepImport
+// The name of the remote that is the source of the running import. No other one can have it.
+inline constexpr std::string_view kImportSource = "(import)";
+
+// As the name of a webhook.
+bool is_remote_name(std::string_view name);
+
+// The numbers of its links, ascending.
+std::vector<std::uint64_t> links_of(const proto::Replication& rules);
+// Never a replica, so there are no loops, and never a marker of a lifecycle rule.
+bool is_wanted(const proto::Replication& rules, std::uint64_t link, std::string_view key,
+               const proto::Version& version);
+// Null: the link has done nothing about it.
+const proto::Copy* copy_of(const proto::Version& version, std::uint64_t link);
+
+}  // namespace hamster::meta

@@ -1,0 +1,272 @@
+#include "meta/transfer/foreign.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "meta/apply/bypasses.h"
+#include "meta/feed/values.h"
+#include "meta/schema/held_buckets.h"
+#include "meta/schema/limits.h"
+#include "meta/schema/object_lock.h"
+#include "meta/schema/origin.h"
+#include "meta/schema/retention_limit.h"
+#include "meta/view/view.h"
+
+namespace hamster::meta {
+
+namespace {
+
+using Answer = proto::Answer;
+using proto::FeedRecord;
+
+constexpr int kMostPlacesTried = 1000;
+
+bool comes_by_import(const proto::Foreign& foreign) {
+    return foreign.origin().way() == proto::Origin::IMPORT;
+}
+
+// What the bucket allows the sender. nullopt: nothing.
+Result<std::optional<proto::Replicas>> terms_for(const Txn& txn, const BucketId& bucket,
+                                                 const proto::Foreign& foreign) {
+    if (comes_by_import(foreign)) return proto::Replicas();
+    const std::string row = bucket_setting_row(bucket, proto::BucketSetting::kReplicas);
+    TRY_ASSIGN(const auto setting, txn.load<proto::BucketSetting>(row));
+    if (!setting) return std::nullopt;
+    return setting->replicas();
+}
+
+Answer refuse_replicas() {
+    return refuse(Answer::INVALID_BUCKET_STATE, "the bucket takes no replicas");
+}
+
+// Whether the version that has its name keeps it out.
+Result<std::optional<Answer>> judge_namesake(const Txn& txn, const ForeignKey& at,
+                                             const proto::Foreign& foreign, std::uint64_t size) {
+    const VersionId name = name_of_origin(foreign.origin().version());
+    TRY_ASSIGN(const auto here, load_named(txn, at.bucket, at.key, name));
+    if (!here) return std::nullopt;
+    if (is_same_version(*here, foreign, size)) return refuse(Answer::ALREADY_THERE);
+    if (!name.is_zero() || !here->has_origin() || !comes_by_import(foreign)) {
+        return refuse(Answer::VERSION_DIFFERS);
+    }
+    if (is_locked(*here, txn.lock_ms(), false)) return refuse(Answer::OBJECT_LOCKED);
+    TRY_ASSIGN(const bool is_kept, is_held(txn, at.counters));
+    if (is_kept) return refuse(Answer::OBJECT_LOCKED, std::string(kBucketIsHeld));
+    return std::nullopt;
+}
+
+Result<std::optional<VersionId>> place_of_neighbour(const Txn& txn, const ForeignKey& at,
+                                                    const std::string& name) {
+    const auto id = VersionId::from_bytes(name);
+    if (!id) return std::nullopt;
+    TRY_ASSIGN(const auto version, load_named(txn, at.bucket, at.key, *id));
+    // A null version that was written here is not the one that the other store means.
+    if (!version || (id->is_zero() && !version->has_origin())) return std::nullopt;
+    return VersionId::from_bytes(place_of(*version));
+}
+
+// nullopt: there is no room.
+Result<std::optional<VersionId>> free_place(const Txn& txn, const ForeignKey& at,
+                                            const proto::Foreign& foreign) {
+    const std::uint64_t date_ms = std::min(foreign.modified_ms(), txn.stamp_ms());
+    PlaceWish wish{.by_date = commit_order_id(date_ms, txn.index()),
+                   .latest = commit_order_id(txn.stamp_ms(), txn.index())};
+    TRY_ASSIGN(wish.older, place_of_neighbour(txn, at, foreign.older()));
+    TRY_ASSIGN(wish.newer, place_of_neighbour(txn, at, foreign.newer()));
+    TRY_ASSIGN(const auto null, txn.load<proto::Version>(version_row(at.bucket, at.key, {})));
+    VersionId place = place_for(wish);
+    for (int tried = 0; tried < kMostPlacesTried; ++tried) {
+        TRY_ASSIGN(const bool is_taken, txn.exists(version_row(at.bucket, at.key, place)));
+        if (!is_taken && (!null || null->order() != place.view())) return place;
+        place = place_below(place);
+    }
+    return std::nullopt;
+}
+
+Result<void> note_foreign_id(Txn& txn, const ForeignKey& at) {
+    TRY_ASSIGN(auto rows, load_bucket(txn, at.bucket));
+    if (!rows) return Txn::contradiction(bucket_counters_row(at.bucket));
+    rows->bucket.set_has_foreign_ids(true);
+    txn.put(bucket_row(rows->bucket.name()), rows->bucket);
+    at.counters.set_has_foreign_ids(true);
+    return {};
+}
+
+// Lets one version follow, and collects the answer.
+class ForeignFollower {
+  public:
+    // Both outlive it.
+    ForeignFollower(Txn* txn, const proto::FollowForeign* command, const BucketId& bucket,
+                    proto::Version here, proto::Replicas terms)
+        : txn_(txn),
+          command_(command),
+          bucket_(bucket),
+          here_(std::move(here)),
+          terms_(std::move(terms)) {}
+
+    Answered run() {
+        TRY(follow_tags());
+        TRY(follow_retention());
+        TRY(follow_hold());
+        return answer_;
+    }
+
+  private:
+    Result<void> change(FeedRecord::Kind kind, const std::function<void(proto::Version&)>& set) {
+        const NamedVersion named{command_->bucket_id(), command_->key(), &here_.version_id(),
+                                 comes_by_import(command_->foreign())};
+        const auto apply = [&](const proto::BucketCounters&, proto::Version& version) {
+            set(version);
+            note_lock(version, *txn_);
+            return std::optional<Answer>();
+        };
+        TRY_ASSIGN(const Answer changed, change_version(*txn_, named, kind, apply));
+        if (changed.status() != Answer::OK)
+            return Txn::contradiction(version_prefix(bucket_, command_->key()));
+        answer_.set_ended(answer_.ended() + 1);
+        return {};
+    }
+
+    Result<void> follow_tags() {
+        const std::string tags = text_of(command_->tags());
+        if (tags == text_of(here_.headers().tags())) return {};
+        TRY(change(FeedRecord::OBJECT_TAGS, [this](proto::Version& version) {
+            *version.mutable_headers()->mutable_tags() = command_->tags();
+        }));
+        txn_->last_record().set_value(tags);
+        txn_->last_record().set_is_removed(tags.empty());
+        return {};
+    }
+
+    Result<void> follow_retention() {
+        const proto::Retention& present = here_.retention();
+        const proto::Retention* const wanted =
+            command_->has_retention() ? &command_->retention() : nullptr;
+        if (command_->retention().mode() == present.mode() &&
+            command_->retention().until_ms() == present.until_ms()) {
+            return {};
+        }
+        if (!may_retain(here_, wanted, txn_->lock_ms(), terms_.follows_unlocks())) {
+            return keep("the retention here is longer or stricter, and stays");
+        }
+        const bool is_bypass = !may_retain(here_, wanted, txn_->lock_ms(), false);
+        const std::uint64_t since_ms =
+            present.until_ms() > txn_->lock_ms() ? present.since_ms() : 0;
+        TRY(change(FeedRecord::RETENTION, [&](proto::Version& version) {
+            version.clear_retention();
+            if (wanted == nullptr) return;
+            *version.mutable_retention() = *wanted;
+            version.mutable_retention()->set_since_ms(since_ms);
+        }));
+        if (!is_bypass) return {};
+        txn_->last_record().set_bypassed_governance(true);
+        const std::string name(name_of(here_).view());
+        return note_bypass(*txn_, {bucket_, terms_.user_id(), command_->key(), name});
+    }
+
+    Result<void> follow_hold() {
+        const proto::LegalHold wanted = command_->legal_hold();
+        if (wanted == here_.legal_hold()) return {};
+        // One that the other store has never had was placed here.
+        const bool may_lift = terms_.follows_unlocks() && wanted == proto::LEGAL_HOLD_OFF;
+        if (has_legal_hold(here_) && !may_lift) return keep("the legal hold here stays");
+        if (wanted == proto::LEGAL_HOLD_NEVER) return {};
+        return change(FeedRecord::LEGAL_HOLD, [wanted](proto::Version& version) {
+            version.clear_held_since_ms();
+            version.set_legal_hold(wanted);
+        });
+    }
+
+    Result<void> keep(std::string_view why) {
+        answer_.mutable_detail()->append(answer_.detail().empty() ? "" : "; ").append(why);
+        return {};
+    }
+
+    Txn* txn_;
+    const proto::FollowForeign* command_;
+    const BucketId bucket_;
+    const proto::Version here_;  // as it was before
+    const proto::Replicas terms_;
+    Answer answer_;
+};
+
+// Whether the same sender has told of a later state already.
+bool is_outdated(const proto::Version& here, const std::string& as_of) {
+    constexpr std::size_t kSenderBytes = 16;
+    return !as_of.empty() && here.as_of().starts_with(as_of.substr(0, kSenderBytes)) &&
+           as_of < here.as_of();
+}
+
+}  // namespace
+
+Answered add_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
+                     const proto::Foreign& foreign) {
+    const bool is_bare = version.parts().empty() && !version.has_retention() &&
+                         version.legal_hold() == proto::LEGAL_HOLD_NEVER && foreign.etag().empty();
+    if (!is_valid(foreign) || (version.delete_marker() ? !is_bare : foreign.etag().empty())) {
+        return refuse(Answer::INVALID_REQUEST, "malformed foreign version");
+    }
+    TRY_ASSIGN(const auto terms, terms_for(txn, at.bucket, foreign));
+    if (!terms) return refuse_replicas();
+    const std::string& id = foreign.origin().version();
+    if (at.counters.versioning() == proto::VERSIONING_NEVER &&
+        (!id.empty() || version.delete_marker())) {
+        return refuse(Answer::INVALID_BUCKET_STATE, "the bucket has no versioning");
+    }
+    TRY_ASSIGN(const auto refusal, judge_namesake(txn, at, foreign, version.size()));
+    if (refusal) return *refusal;
+    TRY_ASSIGN(const auto place, free_place(txn, at, foreign));
+    if (!place) return refuse(Answer::INVALID_REQUEST, "too many versions have the same date");
+
+    clear_history(&version);
+    version.clear_order();
+    version.clear_noncurrent();
+    version.clear_held_since_ms();
+    if (version.has_retention()) version.mutable_retention()->clear_since_ms();
+    *version.mutable_origin() = foreign.origin();
+    version.set_as_of(foreign.as_of());
+    version.set_modified_ms(foreign.modified_ms());
+    version.set_etag(foreign.etag());
+    version.clear_checksum();
+    if (foreign.has_checksum()) *version.mutable_checksum() = foreign.checksum();
+    if (foreign.is_one_piece()) version.clear_multipart();
+    if (!at.counters.has_foreign_ids() && looks_foreign(id)) {
+        TRY(note_foreign_id(txn, at));
+    }
+    return at.versions.insert(std::move(version), *place);
+}
+
+Answered apply_follow_foreign(Txn& txn, const proto::FollowForeign& command) {
+    const auto bucket = BucketId::from_bytes(command.bucket_id());
+    const proto::Foreign& foreign = command.foreign();
+    if (!bucket || command.key().empty() || command.key().size() > kMaxKeyBytes ||
+        !is_valid(foreign) || static_cast<std::size_t>(command.tags_size()) > kMaxTags ||
+        !proto::LegalHold_IsValid(command.legal_hold())) {
+        return refuse(Answer::INVALID_REQUEST, "malformed foreign version");
+    }
+    TRY_ASSIGN(const auto counters, load_counters(txn, *bucket));
+    if (!counters) return refuse(Answer::NO_SUCH_BUCKET);
+    TRY_ASSIGN(auto terms, terms_for(txn, *bucket, foreign));
+    if (!terms) return refuse_replicas();
+    const VersionId name = name_of_origin(foreign.origin().version());
+    TRY_ASSIGN(auto here, load_named(txn, *bucket, command.key(), name));
+    if (!here) return refuse(Answer::NO_SUCH_VERSION);
+    if (here->etag() != foreign.etag()) return refuse(Answer::VERSION_DIFFERS);
+    if (here->delete_marker() || is_outdated(*here, foreign.as_of())) return Answer{};
+
+    proto::Version wanted;
+    if (command.has_retention()) *wanted.mutable_retention() = command.retention();
+    wanted.set_legal_hold(command.legal_hold());
+    if (auto refusal = judge_lock(*counters, wanted)) return *refusal;
+    TRY_ASSIGN(const auto too_long, judge_retention(txn, command.retention()));
+    if (too_long && !adds_nothing(*here, command.retention())) return *too_long;
+    if (!foreign.as_of().empty()) {
+        const auto id = VersionId::from_bytes(here->version_id());
+        if (!id) return Txn::contradiction(version_row(*bucket, command.key(), name));
+        here->set_as_of(foreign.as_of());
+        txn.put(version_row(*bucket, command.key(), *id), *here);
+    }
+    return ForeignFollower(&txn, &command, *bucket, std::move(*here), std::move(*terms)).run();
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,353 @@
+#include "meta/transfer/links.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "base/encoding.h"
+#include "meta/apply/due.h"
+#include "meta/schema/feed.h"
+#include "meta/schema/limits.h"
+#include "meta/schema/origin.h"
+#include "meta/schema/replication.h"
+#include "meta/transfer/owed.h"
+#include "meta/view/version_walk.h"
+
+namespace hamster::meta {
+
+namespace {
+
+using Answer = proto::Answer;
+using proto::Link;
+using Settlement = proto::SettleCopies;
+
+constexpr std::uint64_t kLinksOfEntry = 32;  // numbers that one log entry can give
+static_assert(kMaxLinksOfBucket < kLinksOfEntry);
+constexpr std::size_t kMaxRemoteBucketBytes = 255;
+constexpr std::size_t kMaxEpochBytes = 256;
+
+using RemoteBucket = std::pair<std::string, std::string>;
+
+std::string failure_text(const std::string& text) {
+    return base::as_valid_utf8(std::string_view(text).substr(0, kMaxFailureBytes));
+}
+
+void begin_sweep(Link::Sweep sweep, Link* link) {
+    link->set_sweep(std::max(link->sweep(), sweep));
+    link->clear_swept_key();
+    link->clear_swept_place();
+}
+
+void erase_link(Txn& txn, std::uint64_t link) {
+    txn.erase(link_row(link));
+    for (const std::string& rows : {owed_of_link(link), turns_of_link(link)}) {
+        txn.erase_range(rows, after_prefix(rows));
+    }
+}
+
+// Rules that cannot be read can still be replaced: their links are found among all.
+Result<std::map<RemoteBucket, Link>> links_of_bucket(Txn& txn, const BucketId& bucket,
+                                                     std::size_t* others) {
+    const std::string all = table_prefix(Table::kLink);
+    TRY_ASSIGN(const auto rows, txn.scan(all, after_prefix(all), kMaxLinks));
+    std::map<RemoteBucket, Link> links;
+    for (const Txn::Row& row : rows) {
+        Link link;
+        if (link.ParseFromString(row.value) && link.bucket_id() == bucket.view() &&
+            row.key == link_row(link.number())) {
+            RemoteBucket to{link.remote(), link.remote_bucket()};
+            links.emplace(std::move(to), std::move(link));
+        }
+    }
+    *others = rows.size() - links.size();
+    return links;
+}
+
+Result<std::optional<Answer>> judge_replication(const Txn& txn, const BucketRows& rows,
+                                                const proto::Replication& rules) {
+    if (rows.counters.versioning() != proto::VERSIONING_ENABLED) {
+        return refuse(
+            Answer::INVALID_REQUEST,
+            "Versioning must be 'Enabled' on the bucket to apply a replication configuration");
+    }
+    if (rules.rules().empty() || rules.rules_size() > kMaxReplicationRules) {
+        return refuse(Answer::INVALID_REQUEST, "there are no replication rules, or too many");
+    }
+    for (const auto& rule : rules.rules()) {
+        if (rule.id().size() > kMaxRuleIdBytes || !is_remote_name(rule.remote()) ||
+            rule.bucket().empty() || rule.bucket().size() > kMaxRemoteBucketBytes ||
+            rule.prefix().size() > kMaxKeyBytes ||
+            static_cast<std::size_t>(rule.tags_size()) > kMaxTags) {
+            return refuse(Answer::INVALID_REQUEST, "malformed replication rule");
+        }
+        TRY_ASSIGN(const bool exists, txn.exists(remote_row(rule.remote())));
+        if (!exists) return refuse(Answer::NO_SUCH_REMOTE, rule.remote());
+    }
+    return std::nullopt;
+}
+
+// Gives each rule its link. Those that are taken from `old` leave it.
+std::map<RemoteBucket, Link> assign_links(const Txn& txn, const proto::Bucket& bucket,
+                                          proto::Replication* rules,
+                                          std::map<RemoteBucket, Link>* old) {
+    std::map<RemoteBucket, Link> links;
+    for (auto& rule : *rules->mutable_rules()) {
+        const RemoteBucket to{rule.remote(), rule.bucket()};
+        if (auto kept = old->extract(to)) links.insert(std::move(kept));
+        const auto [found, is_new] = links.try_emplace(to);
+        Link& link = found->second;
+        if (is_new) {
+            link.set_number(txn.index().value * kLinksOfEntry + links.size());
+            link.set_bucket_id(bucket.bucket_id());
+            link.set_bucket(bucket.name());
+            link.set_remote(rule.remote());
+            link.set_remote_bucket(rule.bucket());
+            link.set_created_ms(txn.stamp_ms());
+        }
+        rule.set_link(link.number());
+        rule.set_since_ms(rule.skips_existing() ? link.created_ms() : 0);
+    }
+    return links;
+}
+
+// A link with its bucket.
+struct LinkScene {
+    Link link;
+    BucketId bucket;
+    proto::BucketCounters counters;
+    proto::Replication rules;
+};
+
+Result<std::optional<LinkScene>> load_link(const Txn& txn, std::uint64_t number) {
+    TRY_ASSIGN(auto link, txn.load<Link>(link_row(number)));
+    if (!link) return std::nullopt;
+    const auto bucket = BucketId::from_bytes(link->bucket_id());
+    if (!bucket || link->number() != number) return Txn::contradiction(link_row(number));
+    TRY_ASSIGN(auto counters, load_counters(txn, *bucket));
+    if (!counters) return Txn::contradiction(link_row(number));
+    TRY_ASSIGN(auto rules, load_replication(txn, *bucket));
+    return LinkScene{std::move(*link), *bucket, std::move(*counters), std::move(rules)};
+}
+
+bool is_swept_up(const LinkScene& scene, const VersionEntry& entry) {
+    if (!is_wanted(scene.rules, scene.link.number(), entry.key, entry.version)) return false;
+    const proto::Copy* const copy = copy_of(entry.version, scene.link.number());
+    return scene.link.sweep() == Link::ALL || copy == nullptr ||
+           copy->state() == proto::Copy::STALE;
+}
+
+// False: it has come to the end.
+Result<bool> sweep_on(Txn& txn, LinkScene& scene, std::uint32_t limit) {
+    Link& link = scene.link;
+    TRY_ASSIGN(const auto before, txn.rows_before());
+    const std::string all = versions_of_bucket(scene.bucket);
+    VersionWalk walk(*before, scene.bucket);
+    walk.rows().seek(all);
+    if (const auto after = VersionId::from_bytes(link.swept_place())) {
+        const Result<void> resumed = walk.resume(link.swept_key(), *after);
+        if (!resumed && resumed.error().code != Code::kContradiction) {
+            return std::unexpected(resumed.error());
+        }
+        if (!resumed) walk.skip_key(link.swept_key());
+    }
+    for (std::uint32_t work = 0; work < limit; ++work) {
+        auto found = walk.next(after_prefix(all));
+        if (!found && found.error().code == Code::kContradiction) {
+            txn.note(found.error());
+            walk.skip_key({});
+            continue;
+        }
+        TRY_ASSIGN(const auto entry, std::move(found));
+        if (!entry) return false;
+        if (entry->key == link.swept_key() && place_of(entry->version) == link.swept_place()) {
+            ++limit;  // the null version comes once more
+            continue;
+        }
+        work += static_cast<std::uint32_t>(entry->version.parts_size() / 16);
+        if (is_swept_up(scene, *entry)) {
+            TRY(OwedRows(&txn, &link).owe(entry->key, entry->version));
+        }
+        link.set_swept_key(entry->key);
+        link.set_swept_place(place_of(entry->version));
+    }
+    return true;
+}
+
+// Writes into the version what the link has done about it.
+void note_copy(const LinkScene& scene, const Settlement::Item& item, proto::Version* version) {
+    const std::uint64_t link = scene.link.number();
+    const proto::Copy* const old = copy_of(*version, link);
+    if (old == nullptr && item.outcome() == Settlement::DROPPED) return;
+    proto::Copy copy = old != nullptr ? *old : proto::Copy();
+    copy.set_link(link);
+    if (item.outcome() == Settlement::DONE) copy.set_remote_version(item.remote_version());
+    copy.set_state(item.outcome() == Settlement::DONE      ? proto::Copy::DONE
+                   : item.outcome() == Settlement::DROPPED ? proto::Copy::STALE
+                                                           : proto::Copy::GIVEN_UP);
+    const std::vector<std::uint64_t> links = links_of(scene.rules);
+    auto& copies = *version->mutable_copies();
+    copies.erase(std::remove_if(copies.begin(), copies.end(),
+                                [&](const proto::Copy& one) {
+                                    return one.link() == link ||
+                                           !std::ranges::binary_search(links, one.link());
+                                }),
+                 copies.end());
+    *copies.Add() = std::move(copy);
+}
+
+Result<void> settle_copy(Txn& txn, LinkScene& scene, const Settlement::Item& item) {
+    Link& link = scene.link;
+    const std::string owed_at = owed_row(link.number(), item.key(), item.place());
+    TRY_ASSIGN(auto owed, txn.load<proto::Owed>(owed_at));
+    const auto place = VersionId::from_bytes(item.place());
+    if (!owed || !place) return {};
+    const bool is_as_read = owed->ticket() == item.ticket() && owed->changes() == item.changes();
+    if (!is_as_read && item.outcome() != Settlement::DONE) return {};
+    OwedRows rows(&txn, &link);
+    if (item.outcome() == Settlement::FAILED) {
+        TRY(rows.erase(item.key(), item.place(), *owed));
+        owed->set_failure(item.failure().empty() ? "failed" : failure_text(item.failure()));
+        rows.put(item.key(), item.place(), std::move(*owed));
+        return {};
+    }
+    const std::string row =
+        version_row(scene.bucket, item.key(), owed->is_null() ? VersionId{} : *place);
+    TRY_ASSIGN(auto version, txn.load<proto::Version>(row));
+    if (!version || place_of(*version) != item.place()) {  // a write has met a contradiction
+        return rows.erase(item.key(), item.place(), *owed);
+    }
+    // The rules may have changed since the sender read them.
+    if (item.outcome() == Settlement::DROPPED &&
+        is_wanted(scene.rules, link.number(), item.key(), *version)) {
+        return {};
+    }
+    note_copy(scene, item, &*version);
+    txn.put(row, *version);
+    if (!is_as_read) return {};
+    TRY(rows.erase(item.key(), item.place(), *owed));
+    if (item.outcome() == Settlement::DONE) {
+        link.set_copied(link.copied() + 1);
+        link.set_copied_ms(txn.stamp_ms());
+    } else if (item.outcome() == Settlement::GIVEN_UP) {
+        link.set_given_up(link.given_up() + 1);
+        proto::FeedRecord& record = txn.record(proto::FeedRecord::CLUSTER);
+        record.set_bucket_id(link.bucket_id());
+        record.set_key(item.key());
+        record.set_version_id(version->version_id());
+        record.set_origin_version(version->origin().version());
+        record.set_subject(link.remote());
+        record.set_value("not replicated");
+    }
+    if (!scene.counters.has_lifecycle()) return {};
+    return note_changed(txn, scene.bucket, item.key(), *version);
+}
+
+// So that nobody steps over the rows of all that has arrived.
+Result<void> note_first_turn(const Txn& txn, Link* link) {
+    const std::string from = turn_row(link->number(), Lane::kWaiting, link->waits_from());
+    TRY_ASSIGN(const auto first, txn.scan(from, after_prefix(turns_of_link(link->number())), 1));
+    if (first.empty() || first.front().key.size() != from.size()) return {};
+    link->set_waits_from(base::get_be64(&first.front().key[from.size() - sizeof(std::uint64_t)]));
+    return {};
+}
+
+bool is_well_formed(const Settlement::Item& item) {
+    return item.key().size() <= kMaxKeyBytes && Settlement::Outcome_IsValid(item.outcome()) &&
+           item.remote_version().size() <= kMaxOriginVersionBytes;
+}
+
+}  // namespace
+
+Answered put_replication(Txn& txn, const BucketId& bucket, const proto::PutBucketSetting& command) {
+    TRY_ASSIGN(auto rows, load_bucket(txn, bucket));
+    if (!rows) return refuse(Answer::NO_SUCH_BUCKET);
+    const std::string row = bucket_setting_row(bucket, proto::BucketSetting::kReplication);
+    std::size_t others = 0;
+    TRY_ASSIGN(auto old, links_of_bucket(txn, bucket, &others));
+    if (command.has_setting()) {
+        TRY_ASSIGN(const auto refusal,
+                   judge_replication(txn, *rows, command.setting().replication()));
+        if (refusal) return *refusal;
+        proto::BucketSetting setting = command.setting();
+        auto links = assign_links(txn, rows->bucket, setting.mutable_replication(), &old);
+        if (links.size() > kMaxLinksOfBucket || others + links.size() > kMaxLinks) {
+            return refuse(Answer::INVALID_REQUEST, "there are too many replication destinations");
+        }
+        TRY_ASSIGN(const auto before, txn.get(row));
+        if (before == setting.SerializeAsString()) return Answer{};
+        for (auto& [to, link] : links) {
+            begin_sweep(Link::NEW, &link);
+            txn.put(link_row(link.number()), link);
+        }
+        txn.put(row, setting);
+    } else {
+        txn.erase(row);
+    }
+    for (const auto& [to, link] : old) erase_link(txn, link.number());
+    if (!old.empty() && rows->counters.has_lifecycle()) note_bucket(txn, bucket);
+    rows->bucket.set_has_replication(command.has_setting());
+    rows->counters.set_has_replication(command.has_setting());
+    put_bucket(txn, bucket, *rows);
+    return Answer{};
+}
+
+Result<void> erase_links(Txn& txn, const BucketId& bucket) {
+    std::size_t others = 0;
+    TRY_ASSIGN(const auto links, links_of_bucket(txn, bucket, &others));
+    for (const auto& [to, link] : links) erase_link(txn, link.number());
+    return {};
+}
+
+Answered apply_sweep_link(Txn& txn, const proto::SweepLink& command) {
+    if (!Link::Sweep_IsValid(command.begins()))
+        return refuse(Answer::INVALID_REQUEST, "malformed sweep");
+    TRY_ASSIGN(auto scene, load_link(txn, command.link()));
+    if (!scene) return refuse(Answer::NO_SUCH_LINK);
+    Link& link = scene->link;
+    if (command.begins() != Link::NO_SWEEP) {
+        begin_sweep(command.begins(), &link);
+    } else if (link.sweep() != Link::NO_SWEEP) {
+        TRY_ASSIGN(const bool goes_on, sweep_on(txn, *scene, std::min(command.limit(), kMaxSwept)));
+        if (!goes_on) {
+            link.clear_sweep();
+            link.clear_swept_key();
+            link.clear_swept_place();
+            if (scene->counters.has_lifecycle()) note_bucket(txn, scene->bucket);
+        }
+    }
+    txn.put(link_row(link.number()), link);
+    return Answer{};
+}
+
+Answered apply_settle_copies(Txn& txn, const Settlement& command) {
+    if (command.items_size() > kMaxSettled || command.epoch().size() > kMaxEpochBytes ||
+        !std::ranges::all_of(command.items(),
+                             [](const auto& item) { return is_well_formed(item); })) {
+        return refuse(Answer::INVALID_REQUEST, "malformed copies");
+    }
+    TRY_ASSIGN(auto scene, load_link(txn, command.link()));
+    if (!scene) return refuse(Answer::NO_SUCH_LINK);
+    Link& link = scene->link;
+    TRY(note_first_turn(txn, &link));
+    for (const Settlement::Item& item : command.items()) {
+        TRY(txn.attempt([&](Txn& part) {
+            const Link before = link;
+            Result<void> settled = settle_copy(part, *scene, item);
+            if (!settled) link = before;
+            return settled;
+        }));
+    }
+    if (command.has_error()) {
+        if (link.error().empty()) link.set_failing_since_ms(txn.stamp_ms());
+        if (command.error().empty()) link.clear_failing_since_ms();
+        link.set_error(failure_text(command.error()));
+    }
+    if (!command.epoch().empty() && command.epoch() != link.epoch()) {
+        if (!link.epoch().empty()) begin_sweep(Link::ALL, &link);
+        link.set_epoch(command.epoch());
+    }
+    txn.put(link_row(link.number()), link);
+    return Answer{};
+}
+
+}  // namespace hamster::meta

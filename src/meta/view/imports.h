@@ -1,0 +1,26 @@
+// Queries about imports and their reports. Any thread.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "meta/view/view.h"
+#include "proto/transfer.pb.h"
+
+namespace hamster::meta {
+
+// The newest first. Only that one can be running.
+Result<std::vector<proto::Import>> imports(const View& view, std::size_t limit);
+Result<std::optional<proto::Import>> import_job(const View& view, std::uint64_t number);
+// In name order, behind `after`.
+Result<std::vector<proto::ImportBucket>> import_buckets(const View& view, std::uint64_t number,
+                                                        std::string_view after, std::size_t limit);
+Result<std::optional<proto::ImportBucket>> import_bucket(const View& view, std::uint64_t number,
+                                                         std::string_view name);
+// From the position `first` on. They count from 0.
+Result<std::vector<proto::Finding>> findings(const View& view, std::uint64_t number,
+                                             std::uint64_t first, std::size_t limit);
+
+}  // namespace hamster::meta

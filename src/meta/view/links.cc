@@ -1,0 +1,105 @@
+#include "meta/view/links.h"
+
+#include <algorithm>
+
+#include "meta/schema/origin.h"
+#include "meta/schema/replication.h"
+#include "meta/view/view_rows.h"
+
+namespace hamster::meta {
+
+namespace {
+
+Result<ReplicationStatus> status_on_link(const View& view, const proto::Replication& rules,
+                                         std::uint64_t link, std::string_view key,
+                                         const proto::Version& version) {
+    TRY_ASSIGN(const auto owed,
+               load<proto::Owed>(view.rows(), owed_row(link, key, place_of(version))));
+    if (owed)
+        return owed->failure().empty() ? ReplicationStatus::kPending : ReplicationStatus::kFailed;
+    const proto::Copy* const copy = copy_of(version, link);
+    if (copy != nullptr && copy->state() == proto::Copy::GIVEN_UP)
+        return ReplicationStatus::kFailed;
+    if (copy != nullptr && copy->state() == proto::Copy::DONE) return ReplicationStatus::kCompleted;
+    // The sweep has yet to find it.
+    return is_wanted(rules, link, key, version) ? ReplicationStatus::kPending
+                                                : ReplicationStatus::kNone;
+}
+
+}  // namespace
+
+Result<std::vector<proto::Remote>> remotes(const View& view) {
+    return load_all<proto::Remote>(view.rows(), remote_row(kImportSource) + '\0',
+                                   after_prefix(remote_row("")), kMaxRemotes);
+}
+
+Result<std::optional<proto::Remote>> remote_named(const View& view, std::string_view name) {
+    return load<proto::Remote>(view.rows(), remote_row(name));
+}
+
+Result<std::vector<proto::Link>> all_links(const View& view) {
+    const std::string all = table_prefix(Table::kLink);
+    return load_all<proto::Link>(view.rows(), all, after_prefix(all), kMaxLinks);
+}
+
+Result<std::optional<proto::Link>> link_numbered(const View& view, std::uint64_t number) {
+    return load<proto::Link>(view.rows(), link_row(number));
+}
+
+VersionId OwedEntry::id() const {
+    return owed.is_null() ? VersionId{} : VersionId::from_bytes(place).value_or(VersionId{});
+}
+
+Result<std::vector<OwedEntry>> owed_in_turn(const View& view, const proto::Link& link, Lane lane,
+                                            std::uint64_t after, std::size_t limit) {
+    if ((lane == Lane::kFailed ? link.failed() : link.owed() - link.failed()) == 0) {
+        return std::vector<OwedEntry>();
+    }
+    const std::uint64_t first = std::max(after + 1, lane == Lane::kWaiting ? link.waits_from() : 0);
+    const auto read = [&](std::string_view row, std::string_view value) -> Result<OwedEntry> {
+        proto::Turn turn;
+        if (!turn.ParseFromArray(value.data(), static_cast<int>(value.size())))
+            return corrupt_view_row(row);
+        TRY_ASSIGN(auto owed, load<proto::Owed>(view.rows(),
+                                                owed_row(link.number(), turn.key(), turn.place())));
+        if (!owed) return corrupt_view_row(row);
+        return OwedEntry{turn.key(), turn.place(), std::move(*owed)};
+    };
+    return load_readable<OwedEntry>(view.rows(), turn_row(link.number(), lane, first),
+                                    turn_row(link.number(), lane, UINT64_MAX), limit, read);
+}
+
+Result<std::vector<OwedEntry>> owed_of_key(const View& view, std::uint64_t link,
+                                           std::string_view key, std::size_t limit) {
+    const std::string all = owed_row(link, key, "");
+    const auto read = [&](std::string_view row, std::string_view value) -> Result<OwedEntry> {
+        OwedEntry entry{std::string(key), std::string(row.substr(all.size())), {}};
+        if (!entry.owed.ParseFromArray(value.data(), static_cast<int>(value.size())))
+            return corrupt_view_row(row);
+        return entry;
+    };
+    return load_readable<OwedEntry>(view.rows(), all, after_prefix(all), limit, read);
+}
+
+Result<std::uint64_t> waiting_since_ms(const View& view, const proto::Link& link) {
+    TRY_ASSIGN(const auto first, owed_in_turn(view, link, Lane::kWaiting, 0, 1));
+    return first.empty() ? 0 : first.front().owed.since_ms();
+}
+
+Result<ReplicationStatus> replication_status(const View& view, const proto::Bucket& bucket,
+                                             std::string_view key, const proto::Version& version) {
+    if (is_replica(version)) return ReplicationStatus::kReplica;
+    const auto id = BucketId::from_bytes(bucket.bucket_id());
+    if (!id || !bucket.has_replication()) return ReplicationStatus::kNone;
+    TRY_ASSIGN(const auto setting, view.setting(*id, proto::BucketSetting::kReplication));
+    auto worst = ReplicationStatus::kNone;
+    if (!setting) return worst;
+    for (const std::uint64_t link : links_of(setting->replication())) {
+        TRY_ASSIGN(const auto status,
+                   status_on_link(view, setting->replication(), link, key, version));
+        worst = std::max(worst, status);
+    }
+    return worst;
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,28 @@
+hamster_room(transfer
+    SOURCES
+        context.cc jobs.cc remotes.cc throttle.cc
+        # import: the job
+
+        # import: settings and users
+
+        # replication: the sender
+
+        # replication: to another Hamster
+
+        # replication: to other stores
+
+    DEPS hamster_feed hamster_iam ext_boost_json)
+hamster_test(transfer
+    SOURCES
+        throttle_test.cc
+        # import: the job
+
+        # import: settings and users
+
+        # replication: the sender
+
+        # replication: to another Hamster
+
+        # replication: to other stores
+
+    )

@@ -1,0 +1,24 @@
+// Seals the secret key of a remote, and makes a client for it. Any loop.
+#pragma once
+
+#include <memory>
+#include <string_view>
+
+#include "proto/transfer.pb.h"
+#include "s3client/client.h"
+#include "transfer/context.h"
+
+namespace hamster::transfer {
+
+// `remote` has its name and its access key id already.
+void seal_remote_secret(const Context& context, std::string_view secret_key, proto::Remote* remote);
+Result<std::string> open_remote_secret(const Context& context, const proto::Remote& remote);
+
+// The address as a Remote keeps it. kInvalid says what is wrong, and does not quote a password.
+Result<std::string> remote_url(std::string_view typed);
+// For the loop of `context`. It can be aborted, and never connects to a link-local address unless
+// the remote is_named_on_node.
+Result<std::unique_ptr<s3client::Client>> client_for(const Context& context,
+                                                     const proto::Remote& remote);
+
+}  // namespace hamster::transfer

@@ -1,0 +1,84 @@
+// The bucket of a remote, as a link sees it. There are two kinds: another Hamster keeps all of a
+// version, and any other store makes its own ids and dates. The loop of the context; calls for
+// different keys may overlap.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "meta/view/links.h"
+#include "s3client/client.h"
+#include "transfer/context.h"
+#include "transfer/throttle.h"
+
+namespace hamster::transfer {
+
+// All of them outlive the destination.
+struct LinkParts {
+    const Context* context = nullptr;
+    s3client::Client* client = nullptr;
+    Throttle* throttle = nullptr;  // null in an admin operation, which sends nothing
+    std::uint64_t link = 0;        // 0: there is none yet, and it is only greeted
+    base::BucketId bucket = {};
+    std::string remote_bucket = {};
+};
+
+// One version to be sent, as it was read together with its Owed row.
+struct Shipment {
+    std::string key = {};
+    proto::Version version = {};
+    // The names of its nearest neighbours here that the link wants; empty: none.
+    std::string older = {};
+    std::string newer = {};
+    std::string as_of = {};     // as in proto::Foreign
+    bool may_be_there = false;  // it has a Copy, or an earlier attempt may have got through
+};
+struct Arrival {
+    std::string remote_version = {};  // as in proto::Copy
+    std::string refusal = {};  // why this one version cannot arrive, for people; empty: it has
+};
+
+struct Difference {
+    enum class Kind : std::uint8_t {
+        kMissing,    // the remote lacks a version that is wanted and not owed
+        kDifferent,  // in ETag, size, date, order, metadata, tags or locks
+        kOwed,       // it is on its way, or has failed
+        kOnlyThere,  // it was deleted here, or written there: no fault
+        kKept,       // the remote has a longer lock, or cannot hold something: no fault
+    };
+    Kind kind = Kind::kMissing;
+    std::string key = {};
+    std::string version = {};  // as clients see it
+    std::string text = {};
+};
+struct ComparedPage {
+    std::uint64_t equal = 0;  // versions
+    std::uint64_t equal_bytes = 0;
+    std::vector<Difference> differences = {};
+    std::string next = {};  // where it goes on, as text; empty: this is the end
+};
+
+class Destination {
+  public:
+    virtual ~Destination() = default;
+    [[nodiscard]] virtual bool is_hamster() const = 0;
+    // It changes when the bucket is another one, or may have lost something.
+    [[nodiscard]] virtual const std::string& epoch() const = 0;
+    // The remote has the version afterwards, once, with its tags and locks. The versions of a key
+    // are sent one after the other, the oldest first. A Failure is of the whole link, which waits
+    // and meets its remote again.
+    virtual runtime::Task<s3client::Outcome<Arrival>> send(Shipment shipment) = 0;
+    // Both sides, for some seconds at most. `after`: the `next` of the page before.
+    virtual runtime::Task<s3client::Outcome<ComparedPage>> compare(std::string after) = 0;
+};
+
+// Asks the remote what it is, and whether its bucket can take versions. The Failure says what to
+// do. destination.cc
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> meet_destination(LinkParts parts);
+// Its two halves. The first answers null if the remote is no Hamster.
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> meet_hamster(LinkParts parts);
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> meet_other_store(LinkParts parts);
+
+}  // namespace hamster::transfer

@@ -1,0 +1,35 @@
+// The bytes of a version of this store, or of one of its parts, as the body of a request. They are
+// verified while they are read, and pass the throttle. The loop of the context.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "http/request.h"
+#include "transfer/replication/destination.h"
+
+namespace hamster::transfer {
+
+class LocalBody final : public http::BodySource {
+  public:
+    // Both outlive it. `front` is sent before the bytes.
+    LocalBody(const LinkParts* parts, const Shipment* shipment, objects::ByteRange range,
+              std::string front = {});
+
+    [[nodiscard]] std::optional<std::uint64_t> size() const override;
+    runtime::Task<Result<base::Bytes>> read(std::uint64_t offset) override;
+    // After a request has failed: why this version cannot be read, for Arrival::refusal. Empty if
+    // it could be, or if that may pass.
+    [[nodiscard]] const std::string& refusal() const { return refusal_; }
+
+  private:
+    const LinkParts* parts_;
+    const Shipment* shipment_;
+    objects::ByteRange range_;
+    std::string front_;
+    std::string refusal_;
+};
+
+}  // namespace hamster::transfer
