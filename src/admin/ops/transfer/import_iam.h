@@ -1,0 +1,34 @@
+// Takes over the users, keys, groups and policies of a MinIO, from the file that
+// `mc admin cluster iam export` writes. Nobody gets more rights than there, and nothing that
+// exists here is taken over. It can be repeated.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "admin/operation.h"
+
+namespace hamster::admin {
+
+struct IamImportRequest {
+    std::string file{};  // the ZIP, in base64
+    bool dry_run = false;
+    Caller caller = nullptr;
+    Fields fields() { return {{"file", &file, kRequired | kSecret}, {"dry_run", &dry_run}}; }
+};
+struct IamItem {
+    std::string kind{};  // policy, group, user, key
+    std::string name{};
+    std::string outcome{};  // added, changed, unchanged, narrowed, left_out
+    std::string text{};     // for people; may be empty
+    Fields fields() {
+        return {{"kind", &kind}, {"name", &name}, {"outcome", &outcome}, {"text", &text}};
+    }
+};
+struct IamImport {
+    std::vector<IamItem> items{};
+    Fields fields() { return {{"items", &items}}; }
+};
+runtime::Task<Result<IamImport>> import_iam(Backend* node, IamImportRequest request);
+
+}  // namespace hamster::admin
