@@ -29,6 +29,7 @@
 #include "admin/ops/rotation.h"
 #include "admin/ops/settings.h"
 #include "admin/ops/status.h"
+#include "admin/ops/transfer/imports.h"
 #include "admin/ops/unsafe_objects.h"
 #include "admin/ops/usage.h"
 #include "admin/ops/users.h"
@@ -242,6 +243,26 @@ const Operation kOperations[] = {
         "Set or remove limits. `of`: bucket or user"),
     row("ClearQuota", "POST /v1/quotas/clear", "admin:ClearQuota", kCluster, kChanges, clear_quota,
         "Take all limits of a bucket or a user away"),
+
+    // Imports
+    row("BeginImport", "POST /v1/imports/begin", "admin:Import", kCluster, kChanges | kAfterStart,
+        begin_import, "Try another store, and begin to copy its buckets"),
+    row("ListImports", "GET /v1/imports", "admin:GetImport", kCluster, kReads | kAfterStart,
+        list_imports, "List the last imports"),
+    row("GetImport", "POST /v1/imports/get", "admin:GetImport", kCluster, kReads | kAfterStart,
+        get_import, "Say how far an import is or how it ended, and whether it fits"),
+    row("ListImportBuckets", "POST /v1/imports/buckets", "admin:GetImport", kCluster,
+        kReads | kAfterStart | kLongAnswer, list_import_buckets,
+        "List the buckets of an import, with their counts and digests"),
+    row("ListImportFindings", "POST /v1/imports/findings", "admin:GetImport", kCluster,
+        kReads | kAfterStart | kLongAnswer, list_import_findings,
+        "List what an import has not kept, and what differs"),
+    row("LimitImport", "POST /v1/imports/limit", "admin:Import", kCluster, kChanges | kAfterStart,
+        limit_import, "Change how many bytes per second the import reads"),
+    row("StopImport", "POST /v1/imports/stop", "admin:Import", kCluster, kChanges | kAfterStart,
+        stop_import, "Stop the import; what is copied stays"),
+    row("WakeLifecycle", "POST /v1/imports/wake", "admin:Import", kCluster, kChanges | kAfterStart,
+        wake_lifecycle, "Let lifecycle rules act on a bucket whose import is not complete"),
 
     // The audit export
     row("GetAuditExport", "GET /v1/audit/export", "admin:GetAuditExport", kCluster,

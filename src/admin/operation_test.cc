@@ -133,6 +133,9 @@ TEST(Operations, NoOtherBuiltInPolicyHasAnAdminAction) {
 
 TEST(Operations, SecretsAreMarked) {
     EXPECT_EQ(fields_with(kSecret), (Names{"BeginPutBack.sse_c_key",
+                                           "BeginImport.url",
+                                           "BeginImport.secret_access_key",
+                                           "BeginImport.ca",
                                            "CreateJoinToken.token",
                                            "CreateKey.secret_access_key",
                                            "CreateKeyWithPair.secret_access_key",

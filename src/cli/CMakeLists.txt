@@ -19,6 +19,7 @@ hamster_room(cli
         verbs/minio_server.cc
         verbs/audit_export.cc verbs/audit_reads.cc verbs/audit_verify.cc
         verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/accept_disk.cc
+        verbs/import.cc text/import_text.cc
         verbs/serve.cc
         verbs/restore.cc text/restore_text.cc
         verbs/settings.cc verbs/status.cc verbs/token.cc verbs/usage.cc verbs/users.cc

@@ -200,7 +200,7 @@ Result<Args> parse(const Verb& verb, std::span<const std::string> words) {
         const std::string name(bare.substr(0, equals));
         const Flag* flag = find_flag(verb, name);
         if (flag == nullptr) return std::unexpected(unknown_flag(verb, name));
-        if (args.was_said(name)) {
+        if (args.was_said(name) && !flag->repeats) {
             return fail(Code::kInvalid, fmt::format("-{} is given twice", name));
         }
         std::string value = "true";
@@ -221,6 +221,7 @@ Result<Args> parse(const Verb& verb, std::span<const std::string> words) {
         if (!flag->value.empty() && value.empty()) {
             return fail(Code::kInvalid, fmt::format("the value of -{} is empty", name));
         }
+        if (args.was_given(name)) value = fmt::format("{},{}", args.at(name), value);
         TRY(args.take(*flag, std::move(value), ""));
     }
     if (find_flag(verb, "config") == nullptr) {

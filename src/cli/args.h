@@ -24,6 +24,7 @@ struct Flag {
     bool required = false;
     bool needs_socket = false;  // refused with -endpoint
     bool is_flag_only = false;  // gives up data: never from a variable or the file
+    bool repeats = false;       // may be given several times; commas then join its values
 };
 
 class Args;

@@ -21,8 +21,12 @@ constexpr std::string_view kNoSettings[] = {"HAMSTER_CONFIG",
                                             "HAMSTER_ENDPOINT_CA",
                                             "HAMSTER_EXPORT_SECRET_KEY",
                                             "HAMSTER_FLAGS",
+                                            "HAMSTER_REMOTE_ACCESS_KEY_ID",
+                                            "HAMSTER_REMOTE_SECRET_ACCESS_KEY",
                                             "HAMSTER_SESSION_TOKEN",
                                             "HAMSTER_SESSION_TOKEN_FILE",
+                                            "HAMSTER_SOURCE_ACCESS_KEY_ID",
+                                            "HAMSTER_SOURCE_SECRET_ACCESS_KEY",
                                             "HAMSTER_TEST_SETTINGS"};
 
 // By the beginning of MinIO's name; the first that fits.

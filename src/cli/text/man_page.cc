@@ -29,6 +29,8 @@ constexpr ManEntry kManVariables[] = {
     {"MINIO_ROOT_USER, MINIO_ROOT_PASSWORD", "The key pair of root, if ours are not set."},
     {"HAMSTER_JOIN_SECRET", "The secret by which the nodes of -peers know each other."},
     {"HAMSTER_ENDPOINT, HAMSTER_ENDPOINT_CA", "In place of -endpoint and -endpoint-ca."},
+    {"HAMSTER_SOURCE_ACCESS_KEY_ID, HAMSTER_SOURCE_SECRET_ACCESS_KEY",
+     "The key pair of the other store, for import."},
     {"HAMSTER_LOG_FORMAT", "The format of the log: human, or json."},
     {"VAULT_TOKEN, VAULT_NAMESPACE, VAULT_CACERT",
      "For -master-key-vault; with OLD_ in front, for -old-master-key."},

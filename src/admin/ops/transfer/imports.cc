@@ -1,0 +1,480 @@
+#include "admin/ops/transfer/imports.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include "admin/backend.h"
+#include "admin/ops/cluster_status.h"
+#include "admin/ops/metadata_calls.h"
+#include "crypto/certificate_pem.h"
+#include "meta/replica/sealed_proposal.h"
+#include "meta/schema/level.h"
+#include "meta/schema/replication.h"
+#include "meta/view/imports.h"
+#include "s3client/listings.h"
+#include "transfer/jobs.h"
+#include "transfer/remotes.h"
+
+namespace hamster::admin {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kMaxImportNameBytes = 256;  // of a key pair's halves, and of a bucket
+constexpr std::size_t kMaxAskedBuckets = 1000;
+constexpr std::size_t kSourceBucketsTried = 20;  // the job names the others that it cannot read
+constexpr std::uint32_t kMaxImportParallel = 256;
+constexpr std::uint64_t kSourceAnswersWithinMs = 10'000;  // the caller waits
+constexpr std::size_t kImportPageRows = 1000;
+
+// JSON is UTF-8, and what another store has sent may not be.
+std::string text_from_source(const std::string& bytes) {
+    if (base::is_valid_utf8(bytes)) return bytes;
+    std::string text;
+    for (const char c : bytes) {
+        const auto byte = static_cast<unsigned char>(c);
+        text += byte < 0x80 ? std::string(1, c) : fmt::format("%{:02X}", byte);
+    }
+    return text;
+}
+
+ImportCounts counts_of_import(const proto::ImportCounts& counts) {
+    return {.keys = counts.keys(),
+            .versions = counts.versions(),
+            .markers = counts.markers(),
+            .bytes = counts.bytes(),
+            .new_versions = counts.new_versions(),
+            .new_bytes = counts.new_bytes(),
+            .copied = counts.copied(),
+            .copied_bytes = counts.copied_bytes(),
+            .updated = counts.updated(),
+            .unchanged = counts.unchanged(),
+            .left_out = counts.left_out(),
+            .locked = counts.locked(),
+            .equal = counts.equal(),
+            .equal_bytes = counts.equal_bytes(),
+            .missing = counts.missing(),
+            .different = counts.different(),
+            .deleted_at_source = counts.deleted_at_source(),
+            .written_here = counts.written_here(),
+            .not_kept = counts.not_kept()};
+}
+
+std::string word_of_import_enum(std::string name) {
+    for (char& c : name) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    return name;
+}
+
+Result<bool> import_left_a_bucket_out(const meta::View& view, std::uint64_t number) {
+    for (std::string after;;) {
+        TRY_ASSIGN(const auto page, meta::import_buckets(view, number, after, kImportPageRows));
+        if (std::ranges::any_of(page, &proto::ImportBucket::is_left_out)) return true;
+        if (page.size() < kImportPageRows) return false;
+        after = page.back().name();
+    }
+}
+
+// Not for a loop, unless it is running.
+Result<ImportJob> job_of_import(const meta::View& view, const proto::Import& row) {
+    const proto::ImportProgress& progress = row.progress();
+    ImportJob job{.number = row.number(),
+                  .url = row.url(),
+                  .source_kind = text_from_source(progress.source_kind()),
+                  .buckets = {row.buckets().begin(), row.buckets().end()},
+                  .dry_run = row.is_dry_run(),
+                  .limit_bytes_per_s = row.bytes_per_s(),
+                  .parallel = row.parallel(),
+                  .state = word_of_import_enum(proto::Import::State_Name(row.state())),
+                  .user = row.caller().user(),
+                  .began = base::iso8601(row.began_ms()),
+                  .ended = time_if_set(row.ended_ms()),
+                  .stage = word_of_import_enum(proto::ImportProgress::Stage_Name(progress.stage())),
+                  .bucket = text_from_source(progress.bucket()),
+                  .bucket_count = progress.buckets(),
+                  .counts = counts_of_import(progress.counts()),
+                  .findings = row.findings(),
+                  .error = text_from_source(progress.error()),
+                  .failing_since = time_if_set(progress.failing_since_ms()),
+                  .bytes_per_s = progress.bytes_per_s(),
+                  .versions_per_s = progress.versions_per_s()};
+    if (job.is_running() && progress.seconds_left() > 0) job.seconds_left = progress.seconds_left();
+    if (row.state() == proto::Import::DONE && job.counts.left_out == 0 && job.counts.missing == 0 &&
+        job.counts.different == 0) {
+        TRY_ASSIGN(const bool lacks_bucket, import_left_a_bucket_out(view, row.number()));
+        job.complete = !lacks_bucket;
+    }
+    return job;
+}
+
+// nullopt: there has been none.
+Result<std::optional<proto::Import>> import_asked_for(const meta::View& view,
+                                                      std::uint64_t number) {
+    if (number == 0) {
+        TRY_ASSIGN(auto newest, meta::imports(view, 1));
+        if (newest.empty()) return std::nullopt;
+        return std::move(newest.front());
+    }
+    TRY_ASSIGN(auto row, meta::import_job(view, number));
+    if (row) return row;
+    return fail(Code::kNotFound, fmt::format("there is no import {}: the last {} are kept", number,
+                                             meta::kKeptImports));
+}
+
+Result<proto::Import> import_that_exists(const meta::View& view, std::uint64_t number) {
+    TRY_ASSIGN(auto row, import_asked_for(view, number));
+    if (!row) return fail(Code::kNotFound, "there has been no import");
+    return std::move(*row);
+}
+
+// Without its secret.
+Result<proto::Remote> source_of_import(const BeginImportRequest& request) {
+    proto::Remote source;
+    source.set_name(std::string(meta::kImportSource));
+    TRY_ASSIGN(std::string url, transfer::remote_url(request.url));
+    const std::string& id = request.access_key_id;
+    const auto is_odd = [](char c) { return c <= ' ' || c > '~' || c == '/' || c == ','; };
+    if (id.empty() || id.size() > kMaxImportNameBytes || std::ranges::any_of(id, is_odd)) {
+        return fail(Code::kInvalid, "the access key of the source is missing, or is malformed");
+    }
+    if (request.secret_access_key.empty() ||
+        request.secret_access_key.size() > kMaxImportNameBytes) {
+        return fail(Code::kInvalid, "the secret key of the source is missing, or is too long");
+    }
+    if (!request.region.empty() && !s3client::is_region(request.region)) {
+        return fail(Code::kInvalid, "the region is a name such as eu-west-1");
+    }
+    if (!request.ca.empty()) {
+        if (!url.starts_with("https:")) return fail(Code::kInvalid, "a CA needs a URL with https");
+        auto certificates = crypto::only_certificates(request.ca);
+        if (!certificates) return fail(certificates.error(), "the CA");
+        source.set_ca(std::move(*certificates));
+    }
+    source.set_url(std::move(url));
+    source.set_access_key_id(id);
+    source.set_region(request.region);
+    source.set_is_virtual_hosted(request.is_virtual_hosted);
+    source.set_is_named_on_node(request.caller == nullptr);
+    return source;
+}
+
+Result<proto::Import> plan_of_import(const BeginImportRequest& request) {
+    if (request.parallel > kMaxImportParallel) {
+        return fail(Code::kInvalid,
+                    fmt::format("at most {} requests can run in parallel", kMaxImportParallel));
+    }
+    if (request.buckets.size() > kMaxAskedBuckets) {
+        return fail(Code::kInvalid, fmt::format("name at most {} buckets, or none to import all",
+                                                kMaxAskedBuckets));
+    }
+    std::vector<std::string> names = request.buckets;
+    std::ranges::sort(names);
+    names.erase(std::ranges::unique(names).begin(), names.end());
+    proto::Import job;
+    for (const std::string& name : names) {
+        const auto is_odd = [](char c) { return c <= ' ' || c > '~' || c == '/'; };
+        if (name.empty() || name.size() > kMaxImportNameBytes ||
+            std::ranges::any_of(name, is_odd)) {
+            return fail(Code::kInvalid,
+                        "no bucket can have this name: name whole buckets, without s3:// or a "
+                        "folder");
+        }
+        job.add_buckets(name);
+    }
+    job.set_is_dry_run(request.dry_run);
+    job.set_bytes_per_s(request.limit_bytes_per_s);
+    job.set_parallel(request.parallel);
+    return job;
+}
+
+// The running import, if it is the wanted one. nullopt: none is running.
+Result<std::optional<ImportJob>> import_to_join(const meta::View& view,
+                                                const proto::Import& wanted) {
+    TRY_ASSIGN(const proto::Level level, view.level());
+    if (level.level() < meta::kTransfersFrom) {
+        return fail(Code::kPrecondition,
+                    "the cluster is not upgraded yet: it can import once all its nodes run this "
+                    "release, and its level is not held. `hamster status` shows what it waits for");
+    }
+    TRY_ASSIGN(const auto last, import_asked_for(view, 0));
+    if (!last || last->state() != proto::Import::RUNNING) return std::nullopt;
+    if (last->url() == wanted.url() && last->is_dry_run() == wanted.is_dry_run() &&
+        std::ranges::equal(last->buckets(), wanted.buckets())) {
+        TRY_ASSIGN(ImportJob job, job_of_import(view, *last));
+        return job;
+    }
+    return fail(Code::kConflict,
+                fmt::format("import {} from {} is running, and a cluster has one at a time. Wait "
+                            "for it, or stop it: hamster import stop",
+                            last->number(), last->url()));
+}
+
+Task<Result<std::optional<ImportJob>>> look_for_import_to_join(Backend* node,
+                                                               proto::Import wanted) {
+    auto viewed = co_await node->metadata->view();
+    CO_TRY(viewed);
+    co_return import_to_join(*viewed, wanted);
+}
+
+Error refusal_of_source(const std::string& what, const s3client::Failure& failure) {
+    std::string_view advice;
+    if (failure.code == "InvalidAccessKeyId" || failure.code == "SignatureDoesNotMatch") {
+        advice = ". Check the key pair of the source";
+    } else if (failure.status == 403) {
+        advice = ". Use a key pair that may read it. If it may not list all buckets, name them";
+    } else if (failure.status == 0) {
+        advice = ". The URL must be its S3 address, as the nodes of this cluster reach it";
+    }
+    return {Code::kInvalid,
+            fmt::format("{}: {}{}. Nothing was begun", what, failure.text(), advice)};
+}
+
+Task<Result<void>> try_source_of_import(Backend* node, proto::Remote source, proto::Import job) {
+    transfer::Context context = node->transfers->context_for_admin();
+    context.options.answer_within_ms =
+        std::min(context.options.answer_within_ms, kSourceAnswersWithinMs);
+    CO_TRY_ASSIGN(const auto client, transfer::client_for(context, source));
+    if (job.buckets().empty()) {
+        const auto listed = co_await s3client::list_buckets(client.get());
+        if (listed) co_return Result<void>();
+        co_return std::unexpected(
+            refusal_of_source("cannot list the buckets of " + source.url(), listed.error()));
+    }
+    std::size_t tried = 0;
+    for (const std::string& bucket : job.buckets()) {
+        if (++tried > kSourceBucketsTried) break;
+        s3client::Listing listing{.bucket = bucket, .limit = 1, .has_versions = false};
+        const auto page = co_await s3client::list_versions(client.get(), std::move(listing));
+        if (page) continue;
+        co_return std::unexpected(refusal_of_source(
+            fmt::format("cannot list bucket {} of {}", bucket, source.url()), page.error()));
+    }
+    co_return Result<void>();
+}
+
+std::optional<ImportRoom> room_for_import(const ClusterStatus& status, const ImportCounts& counts) {
+    if (!status.view) return std::nullopt;
+    const LeaderView& view = *status.view;
+    if (!view.layout) return std::nullopt;
+    const LayoutStatus& layout = *view.layout;
+    const std::uint64_t percent = layout.current.usable_percent.value_or(0);
+    std::vector<std::uint64_t> disks;
+    for (const MemberStatus& member : view.members) {
+        if (member.leaving || member.state == "down" || !member.disk_free_bytes) continue;
+        disks.push_back(*member.disk_free_bytes);
+    }
+    if (percent == 0 || disks.empty()) return std::nullopt;
+    const std::uint64_t left =
+        std::min(counts.new_bytes - std::min(counts.new_bytes, counts.copied_bytes),
+                 std::numeric_limits<std::uint64_t>::max() / 100);
+    ImportRoom room{.needed_bytes = left * 100 / percent, .profile = layout.current.profile};
+    // No node holds two shards of one object, so a large disk cannot make up for small ones.
+    const std::uint64_t width = std::clamp<std::uint64_t>(layout.width, 1, disks.size());
+    std::uint64_t usable = 0;
+    for (const std::uint64_t free : disks) {
+        room.free_bytes += free;
+        usable += std::min(free, room.needed_bytes / width + 1);
+    }
+    room.fits = usable >= room.needed_bytes;
+    return room;
+}
+
+// The number of the import, and whether it was running.
+Task<Result<std::pair<std::uint64_t, bool>>> steer_import(Backend* node, proto::SteerImport steer) {
+    auto viewed = co_await node->metadata->view();
+    CO_TRY(viewed);
+    CO_TRY_ASSIGN(const proto::Import row, import_that_exists(*viewed, steer.number()));
+    if (row.state() != proto::Import::RUNNING) co_return std::pair(row.number(), false);
+    proto::Command command;
+    steer.set_number(row.number());
+    *command.mutable_steer_import() = std::move(steer);
+    auto proposed = co_await node->changes()->propose(std::move(command));
+    CO_TRY_ASSIGN(const proto::Answer answer, std::move(proposed));
+    const bool is_done = answer.status() == proto::Answer::OK;
+    if (!is_done && answer.status() != proto::Answer::IMPORT_CHANGED) {
+        co_return fail(Code::kConflict, answer.detail());
+    }
+    co_return std::pair(row.number(), is_done);
+}
+
+Result<ImportedBucket> bucket_of_import(const meta::View& view, const proto::ImportBucket& row) {
+    TRY_ASSIGN(const auto here, view.bucket(row.name()));
+    return ImportedBucket{.name = text_from_source(row.name()),
+                          .region = text_from_source(row.region()),
+                          .versioning = row.versioning() == proto::VERSIONING_ENABLED ? "enabled"
+                                        : row.versioning() == proto::VERSIONING_SUSPENDED
+                                            ? "suspended"
+                                            : "never",
+                          .has_lock = row.has_lock(),
+                          .was_here = row.was_here(),
+                          .left_out = row.is_left_out(),
+                          .lifecycle_rests = here && here->lifecycle_rests(),
+                          .counts = counts_of_import(row.counts()),
+                          .settings = {row.settings().begin(), row.settings().end()},
+                          .source_digest = base::hex_encode(base::as_bytes(row.source_digest())),
+                          .own_digest = base::hex_encode(base::as_bytes(row.own_digest()))};
+}
+
+}  // namespace
+
+Result<void> check_import_request(const BeginImportRequest& request) {
+    TRY(source_of_import(request));
+    TRY(plan_of_import(request));
+    return {};
+}
+
+Task<Result<ImportJob>> begin_import(Backend* node, BeginImportRequest request) {
+    CO_TRY_ASSIGN(proto::Remote source, source_of_import(request));
+    CO_TRY_ASSIGN(proto::Import job, plan_of_import(request));
+    job.set_url(source.url());
+    auto looked = co_await look_for_import_to_join(node, job);
+    CO_TRY_ASSIGN(const std::optional<ImportJob> running, std::move(looked));
+    if (running) co_return *running;
+    const transfer::Context* const context = &node->transfers->context_for_admin();
+    transfer::seal_remote_secret(*context, request.secret_access_key, &source);
+    const auto tried = co_await try_source_of_import(node, source, job);
+    CO_TRY(tried);
+    std::function<proto::Command()> make = [&] {
+        proto::Command command;
+        proto::BeginImport& begin = *command.mutable_begin_import();
+        *begin.mutable_job() = job;
+        *begin.mutable_source() = source;
+        transfer::seal_remote_secret(*context, request.secret_access_key, begin.mutable_source());
+        return command;
+    };
+    auto proposed = co_await meta::propose_sealed(node->changes(), std::move(make));
+    CO_TRY_ASSIGN(const proto::Answer answer, std::move(proposed));
+    if (answer.status() != proto::Answer::OK) {
+        auto again = co_await look_for_import_to_join(node, job);
+        CO_TRY_ASSIGN(const std::optional<ImportJob> other, std::move(again));
+        if (other) co_return *other;
+        co_return fail(Code::kConflict, answer.detail() + ": try again");
+    }
+    auto read = [number = answer.size()](const meta::View& view) -> Result<ImportJob> {
+        TRY_ASSIGN(const proto::Import row, import_that_exists(view, number));
+        return job_of_import(view, row);
+    };
+    auto begun = co_await read_on_pool<ImportJob>(node, read);
+    co_return begun;
+}
+
+Task<Result<ImportList>> list_imports(Backend* node, Nothing /*request*/) {
+    auto read = [](const meta::View& view) -> Result<ImportList> {
+        TRY_ASSIGN(const auto rows, meta::imports(view, meta::kKeptImports));
+        ImportList list;
+        for (const proto::Import& row : rows) {
+            TRY_ASSIGN(ImportJob job, job_of_import(view, row));
+            list.imports.push_back(std::move(job));
+        }
+        return list;
+    };
+    auto list = co_await read_on_pool<ImportList>(node, read);
+    co_return list;
+}
+
+Task<Result<ImportState>> get_import(Backend* node, ImportRequest request) {
+    auto read = [request](const meta::View& view) -> Result<ImportState> {
+        TRY_ASSIGN(const auto row, import_asked_for(view, request.number));
+        ImportState state;
+        if (row) {
+            TRY_ASSIGN(state.job, job_of_import(view, *row));
+        }
+        return state;
+    };
+    auto found = co_await read_on_pool<ImportState>(node, read);
+    CO_TRY_ASSIGN(ImportState state, std::move(found));
+    if (!state.job || !(state.job->dry_run || state.job->is_running())) co_return state;
+    const ImportCounts counts = state.job->counts;
+    const ClusterStatus status = co_await cluster_status_for_alarms(node);
+    state.room = room_for_import(status, counts);
+    co_return state;
+}
+
+Task<Result<ImportState>> stop_import(Backend* node, ImportRequest request) {
+    proto::SteerImport steer;
+    steer.set_number(request.number);
+    steer.set_stops(true);
+    const auto steered = co_await steer_import(node, std::move(steer));
+    CO_TRY(steered);
+    request.number = steered->first;
+    auto state = co_await get_import(node, request);
+    co_return state;
+}
+
+Task<Result<ImportState>> limit_import(Backend* node, ImportLimitRequest request) {
+    proto::SteerImport steer;
+    steer.set_number(request.number);
+    steer.set_bytes_per_s(request.limit_bytes_per_s);
+    const auto steered = co_await steer_import(node, std::move(steer));
+    CO_TRY(steered);
+    const ImportRequest which{.number = steered->first};
+    if (!steered->second) {
+        co_return fail(Code::kConflict, fmt::format("import {} has ended", which.number));
+    }
+    auto state = co_await get_import(node, which);
+    co_return state;
+}
+
+Task<Result<ImportBucketPage>> list_import_buckets(Backend* node, ImportBucketsRequest request) {
+    auto read = [&request](const meta::View& view) -> Result<ImportBucketPage> {
+        TRY_ASSIGN(const proto::Import job, import_that_exists(view, request.number));
+        TRY_ASSIGN(const auto rows,
+                   meta::import_buckets(view, job.number(), request.after, kImportPageRows));
+        ImportBucketPage page;
+        for (const proto::ImportBucket& row : rows) {
+            TRY_ASSIGN(ImportedBucket bucket, bucket_of_import(view, row));
+            page.buckets.push_back(std::move(bucket));
+        }
+        if (rows.size() == kImportPageRows) page.next = rows.back().name();
+        return page;
+    };
+    auto page = co_await read_on_pool<ImportBucketPage>(node, read);
+    co_return page;
+}
+
+Task<Result<ImportFindingPage>> list_import_findings(Backend* node, ImportFindingsRequest request) {
+    auto read = [request](const meta::View& view) -> Result<ImportFindingPage> {
+        TRY_ASSIGN(const proto::Import job, import_that_exists(view, request.number));
+        TRY_ASSIGN(const auto rows,
+                   meta::findings(view, job.number(), request.after, kImportPageRows));
+        ImportFindingPage page;
+        page.findings.reserve(rows.size());
+        for (const proto::Finding& row : rows) {
+            page.findings.push_back(
+                {.kind = word_of_import_enum(proto::Finding::Kind_Name(row.kind())),
+                 .bucket = text_from_source(row.bucket()),
+                 .key = text_from_source(row.key()),
+                 .version_id = text_from_source(row.version()),
+                 .text = text_from_source(row.text())});
+        }
+        if (rows.size() == kImportPageRows) page.next = request.after + rows.size();
+        return page;
+    };
+    auto page = co_await read_on_pool<ImportFindingPage>(node, read);
+    co_return page;
+}
+
+Task<Result<Nothing>> wake_lifecycle(Backend* node, WakeLifecycleRequest request) {
+    auto viewed = co_await node->metadata->view();
+    CO_TRY(viewed);
+    CO_TRY_ASSIGN(const auto bucket, viewed->bucket(request.bucket));
+    if (!bucket) co_return fail(Code::kNotFound, "there is no bucket " + request.bucket);
+    if (!bucket->lifecycle_rests()) co_return Nothing{};
+    CO_TRY_ASSIGN(const auto last, import_asked_for(*viewed, 0));
+    if (last && last->state() == proto::Import::RUNNING && !last->is_dry_run() &&
+        (last->buckets().empty() || std::ranges::count(last->buckets(), request.bucket) > 0)) {
+        co_return fail(Code::kConflict,
+                       fmt::format("import {} is running, and wakes the rules when the bucket is "
+                                   "complete. Wait for it, or stop it",
+                                   last->number()));
+    }
+    proto::Command command;
+    command.mutable_rest_lifecycle()->set_bucket_id(bucket->bucket_id());
+    auto woken = co_await commit(node, std::move(command));
+    co_return woken;
+}
+
+}  // namespace hamster::admin

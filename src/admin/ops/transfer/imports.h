@@ -1,0 +1,257 @@
+// Admin operations that copy buckets from another store: begin, watch, steer, and read the report.
+// The leader does the work (transfer/import/); a cluster has one import at a time.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "admin/operation.h"
+#include "admin/ops/wire_text.h"
+
+namespace hamster::admin {
+
+// As proto::ImportCounts. Versions always include delete markers.
+struct ImportCounts {
+    std::uint64_t keys = 0;
+    std::uint64_t versions = 0;
+    std::uint64_t markers = 0;
+    std::uint64_t bytes = 0;
+    std::uint64_t new_versions = 0;
+    std::uint64_t new_bytes = 0;
+    std::uint64_t copied = 0;
+    std::uint64_t copied_bytes = 0;
+    std::uint64_t updated = 0;
+    std::uint64_t unchanged = 0;
+    std::uint64_t left_out = 0;
+    std::uint64_t locked = 0;
+    std::uint64_t equal = 0;
+    std::uint64_t equal_bytes = 0;
+    std::uint64_t missing = 0;
+    std::uint64_t different = 0;
+    std::uint64_t deleted_at_source = 0;
+    std::uint64_t written_here = 0;
+    std::uint64_t not_kept = 0;
+    Fields fields() {
+        return {{"keys", &keys},
+                {"versions", &versions},
+                {"markers", &markers},
+                {"bytes", &bytes},
+                {"new_versions", &new_versions},
+                {"new_bytes", &new_bytes},
+                {"copied", &copied},
+                {"copied_bytes", &copied_bytes},
+                {"updated", &updated},
+                {"unchanged", &unchanged},
+                {"left_out", &left_out},
+                {"locked", &locked},
+                {"equal", &equal},
+                {"equal_bytes", &equal_bytes},
+                {"missing", &missing},
+                {"different", &different},
+                {"deleted_at_source", &deleted_at_source},
+                {"written_here", &written_here},
+                {"not_kept", &not_kept}};
+    }
+};
+
+struct ImportJob {
+    std::uint64_t number = 0;
+    std::string url{};
+    std::string source_kind{};           // MinIO, Garage, ...; empty: not known
+    std::vector<std::string> buckets{};  // that were asked for; none: all
+    bool dry_run = false;
+    std::uint64_t limit_bytes_per_s = 0;  // 0: none
+    std::uint32_t parallel = 0;           // 0: the default
+    std::string state{};                  // running, done, stopped or failed
+    std::string user{};                   // who began it
+    std::string began{};
+    std::optional<std::string> ended{};
+    std::string stage{};   // survey, copy or compare
+    std::string bucket{};  // where it is
+    std::uint64_t bucket_count = 0;
+    ImportCounts counts{};
+    std::uint64_t findings = 0;
+    std::string error{};  // what it waits for, or why it has failed
+    std::optional<std::string> failing_since{};
+    std::uint64_t bytes_per_s = 0;  // these two lately
+    std::uint64_t versions_per_s = 0;
+    std::optional<std::uint64_t> seconds_left{};  // of this stage
+    bool complete = false;  // done; no bucket or version is left out, missing or different
+    Fields fields() {
+        return {{"number", &number},
+                {"url", &url},
+                {"source_kind", &source_kind},
+                {"buckets", &buckets},
+                {"dry_run", &dry_run},
+                {"limit_bytes_per_s", &limit_bytes_per_s},
+                {"parallel", &parallel},
+                {"state", &state},
+                {"user", &user},
+                {"began", &began},
+                {"ended", &ended, kOrNull},
+                {"stage", &stage},
+                {"bucket", &bucket},
+                {"bucket_count", &bucket_count},
+                {"counts", &counts},
+                {"findings", &findings},
+                {"error", &error},
+                {"failing_since", &failing_since, kOrNull},
+                {"bytes_per_s", &bytes_per_s},
+                {"versions_per_s", &versions_per_s},
+                {"seconds_left", &seconds_left, kOrNull},
+                {"complete", &complete}};
+    }
+    [[nodiscard]] bool is_running() const { return state == "running"; }
+};
+
+struct BeginImportRequest {
+    std::string url{};
+    std::string access_key_id{};
+    std::string secret_access_key{};
+    std::string region{};  // empty: the source is asked
+    std::string ca{};      // PEM
+    bool is_virtual_hosted = false;
+    std::vector<std::string> buckets{};  // none: all
+    bool dry_run = false;
+    std::uint64_t limit_bytes_per_s = 0;
+    std::uint32_t parallel = 0;
+    Caller caller = nullptr;
+    Fields fields() {
+        // A wrong URL may hold a password, and the wrong file a key.
+        return {{"url", &url, kRequired | kSecret},
+                {"access_key_id", &access_key_id, kRequired},
+                {"secret_access_key", &secret_access_key, kRequired | kSecret},
+                {"region", &region},
+                {"ca", &ca, kSecret},
+                {"is_virtual_hosted", &is_virtual_hosted},
+                {"buckets", &buckets, kPlain, R"("buckets" must be a list of names)"},
+                {"dry_run", &dry_run, kPlain, R"("dry_run" must be true or false)"},
+                {"limit_bytes_per_s", &limit_bytes_per_s},
+                {"parallel", &parallel}};
+    }
+};
+// What can be said without the cluster and the source. Pure.
+Result<void> check_import_request(const BeginImportRequest& request);
+// It tries the source first. If the same import is running already, it answers that one. kConflict
+// if another one is.
+runtime::Task<Result<ImportJob>> begin_import(Backend* node, BeginImportRequest request);
+
+struct ImportList {
+    std::vector<ImportJob> imports{};  // the newest first
+    Fields fields() { return {{"imports", &imports}}; }
+};
+runtime::Task<Result<ImportList>> list_imports(Backend* node, Nothing request);
+
+// An estimate: small objects are kept as copies, and take more.
+struct ImportRoom {
+    std::uint64_t free_bytes = 0;    // on the disks of all nodes that take new objects
+    std::uint64_t needed_bytes = 0;  // for what is known and not copied yet, with parity
+    std::string profile{};
+    bool fits = false;
+    Fields fields() {
+        return {{"free_bytes", &free_bytes},
+                {"needed_bytes", &needed_bytes},
+                {"profile", &profile},
+                {"fits", &fits}};
+    }
+};
+struct ImportRequest {
+    std::uint64_t number = 0;  // 0: the newest
+    Fields fields() { return {{"number", &number, kPlain, R"("number" must be a number)"}}; }
+};
+struct ImportState {
+    std::optional<ImportJob> job{};    // null: there has been none
+    std::optional<ImportRoom> room{};  // of a dry run, or while it runs; null: not known
+    Fields fields() { return {{"import", &job, kOrNull}, {"room", &room, kOrNull}}; }
+};
+runtime::Task<Result<ImportState>> get_import(Backend* node, ImportRequest request);
+// What is copied stays. Nothing happens if it is not running.
+runtime::Task<Result<ImportState>> stop_import(Backend* node, ImportRequest request);
+
+struct ImportLimitRequest {
+    std::uint64_t number = 0;
+    std::uint64_t limit_bytes_per_s = 0;  // 0: none
+    Fields fields() {
+        return {{"number", &number}, {"limit_bytes_per_s", &limit_bytes_per_s, kRequired}};
+    }
+};
+runtime::Task<Result<ImportState>> limit_import(Backend* node, ImportLimitRequest request);
+
+struct ImportedBucket {
+    std::string name{};
+    std::string region{};      // these three at the source
+    std::string versioning{};  // never, enabled or suspended
+    bool has_lock = false;
+    bool was_here = false;
+    bool left_out = false;         // a finding says why
+    bool lifecycle_rests = false;  // now
+    ImportCounts counts{};
+    std::vector<std::string> settings{};  // that are kept
+    std::string source_digest{};          // these two in hex; empty: not compared
+    std::string own_digest{};
+    Fields fields() {
+        return {{"name", &name},
+                {"region", &region},
+                {"versioning", &versioning},
+                {"has_lock", &has_lock},
+                {"was_here", &was_here},
+                {"left_out", &left_out},
+                {"lifecycle_rests", &lifecycle_rests},
+                {"counts", &counts},
+                {"settings", &settings},
+                {"source_digest", &source_digest},
+                {"own_digest", &own_digest}};
+    }
+};
+struct ImportBucketsRequest {
+    std::uint64_t number = 0;
+    std::string after{};
+    Fields fields() { return {{"number", &number}, {"after", &after, kPlain, kBadCursor}}; }
+};
+struct ImportBucketPage {
+    std::vector<ImportedBucket> buckets{};
+    std::optional<std::string> next{};
+    Fields fields() { return {{"buckets", &buckets}, {"next", &next, kOrNull}}; }
+};
+runtime::Task<Result<ImportBucketPage>> list_import_buckets(Backend* node,
+                                                            ImportBucketsRequest request);
+
+struct ImportFinding {
+    // not_kept, left_out, missing, different, deleted_at_source, written_here or note
+    std::string kind{};
+    std::string bucket{};
+    std::string key{};
+    std::string version_id{};
+    std::string text{};
+    Fields fields() {
+        return {{"kind", &kind},
+                {"bucket", &bucket},
+                {"key", &key},
+                {"version_id", &version_id},
+                {"text", &text}};
+    }
+};
+struct ImportFindingsRequest {
+    std::uint64_t number = 0;
+    std::uint64_t after = 0;  // so many are passed over
+    Fields fields() { return {{"number", &number}, {"after", &after, kPlain, kBadCursor}}; }
+};
+struct ImportFindingPage {
+    std::vector<ImportFinding> findings{};
+    std::optional<std::uint64_t> next{};
+    Fields fields() { return {{"findings", &findings}, {"next", &next, kOrNull}}; }
+};
+runtime::Task<Result<ImportFindingPage>> list_import_findings(Backend* node,
+                                                              ImportFindingsRequest request);
+
+struct WakeLifecycleRequest {
+    std::string bucket{};
+    Fields fields() { return {{"bucket", &bucket, kRequired}}; }
+};
+// The lifecycle rules of a bucket that an import has not completed act again. kConflict while an
+// import of it is running.
+runtime::Task<Result<Nothing>> wake_lifecycle(Backend* node, WakeLifecycleRequest request);
+
+}  // namespace hamster::admin

@@ -1,0 +1,425 @@
+// import: copies buckets, users and policies from another store. It begins the job, watches it and
+// writes its report. The cluster does the work, also when this command has ended.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <fstream>
+#include <functional>
+#include <ostream>
+#include <ranges>
+#include <string>
+
+#include "admin/ops/transfer/import_iam.h"
+#include "admin/ops/transfer/imports.h"
+#include "base/encoding.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "cli/control_client.h"
+#include "cli/document_file.h"
+#include "cli/progress.h"
+#include "cli/text/import_text.h"
+#include "cli/text/shown_text.h"
+#include "cli/verbs.h"
+
+namespace hamster::cli {
+
+namespace json = boost::json;
+
+namespace {
+
+constexpr int kExitImportLacks = 4;
+constexpr std::uint64_t kImportFindingsShown = 10;
+constexpr std::size_t kMaxIamFileBytes = 16U << 20U;
+
+Result<std::uint64_t> import_rate(std::string_view typed) {
+    if (typed == "none") return 0;
+    if (typed.ends_with("/s")) typed.remove_suffix(2);
+    const auto bytes = base::parse_bytes(typed);
+    if (bytes) return *bytes;
+    return fail(Code::kInvalid, "the limit is bytes per second, such as 50MiB, or `none`");
+}
+
+// 0 if it is not given.
+Result<std::uint32_t> import_flag_number(const Args& args, std::string_view flag) {
+    const auto typed = args.value(flag);
+    if (!typed) return 0;
+    std::uint32_t number = 0;
+    const char* const end = typed->data() + typed->size();
+    const auto parsed = std::from_chars(typed->data(), end, number);
+    if (parsed.ec == std::errc() && parsed.ptr == end && number > 0) return number;
+    return fail(Code::kInvalid, fmt::format("-{} is a number from 1 on", flag));
+}
+
+Result<void> check_import_flags(const Args& args) {
+    if (args.is_on("detach") && args.was_given("report")) {
+        return fail(Code::kInvalid,
+                    "-detach does not wait for the report: get it with `hamster import report`");
+    }
+    if (args.was_given("from")) return {};
+    if (!args.was_given("iam")) {
+        return fail(Code::kInvalid,
+                    "-from is missing: say -from URL, the S3 address of the other store. `hamster "
+                    "import status` shows an import that has begun");
+    }
+    for (const char* flag :
+         {"bucket", "limit", "parallel", "region", "ca", "virtual-hosted", "detach", "report"}) {
+        if (args.was_given(flag)) return fail(Code::kInvalid, fmt::format("-{} needs -from", flag));
+    }
+    return {};
+}
+
+Result<admin::BeginImportRequest> import_request(const Args& args, const Terminal& terminal) {
+    const auto variable = [&terminal](const char* name) {
+        const char* const value = terminal.env(name);
+        return value == nullptr ? std::string() : std::string(base::without_blanks(value));
+    };
+    admin::BeginImportRequest request{
+        .url = args.at("from"),
+        .access_key_id = variable("HAMSTER_SOURCE_ACCESS_KEY_ID"),
+        .secret_access_key = variable("HAMSTER_SOURCE_SECRET_ACCESS_KEY"),
+        .region = args.value("region").value_or(""),
+        .is_virtual_hosted = args.is_on("virtual-hosted"),
+        .dry_run = args.is_on("dry-run")};
+    if (request.access_key_id.empty() || request.secret_access_key.empty()) {
+        return fail(Code::kInvalid,
+                    "set HAMSTER_SOURCE_ACCESS_KEY_ID and HAMSTER_SOURCE_SECRET_ACCESS_KEY to a "
+                    "key pair that may read the other store");
+    }
+    const std::string buckets = args.value("bucket").value_or("");
+    for (const auto name : std::views::split(buckets, ',')) {
+        request.buckets.emplace_back(name.begin(), name.end());
+    }
+    TRY_ASSIGN(request.limit_bytes_per_s, import_rate(args.value("limit").value_or("none")));
+    TRY_ASSIGN(request.parallel, import_flag_number(args, "parallel"));
+    if (const auto path = args.value("ca")) {
+        TRY_ASSIGN(request.ca, read_document(*path));
+    }
+    TRY(admin::check_import_request(request));
+    // A report that is there stays until the new one is written.
+    if (const auto path = args.value("report"); path && !std::ofstream(*path, std::ios::app)) {
+        return fail(Code::kInvalid, "cannot write the report to " + shown_text(*path));
+    }
+    return request;
+}
+
+// In base64.
+Result<std::string> read_iam_file(const std::string& path) {
+    std::ifstream file(path, std::ios::binary);
+    std::string bytes;
+    std::array<char, 4096> piece{};
+    while (file && bytes.size() <= kMaxIamFileBytes) {
+        file.read(piece.data(), piece.size());
+        bytes.append(piece.data(), static_cast<std::size_t>(file.gcount()));
+    }
+    if (!file.eof() && !file) return fail(Code::kInvalid, "cannot read " + shown_text(path));
+    if (!bytes.starts_with("PK") || bytes.size() > kMaxIamFileBytes) {
+        return fail(Code::kInvalid, shown_text(path) +
+                                        " is not the ZIP file that `mc admin cluster iam export` "
+                                        "writes");
+    }
+    return base::base64_encode(base::as_bytes(bytes));
+}
+
+Result<void> each_import_bucket(const Args& args, std::uint64_t number,
+                                const std::function<void(const admin::ImportedBucket&)>& visit) {
+    for (std::optional<std::string> after = ""; after;) {
+        TRY_ASSIGN(const auto page,
+                   ask(args, admin::list_import_buckets, {.number = number, .after = *after}));
+        for (const admin::ImportedBucket& bucket : page.buckets) visit(bucket);
+        after = page.next;
+    }
+    return {};
+}
+
+// Answers how many there were.
+Result<std::uint64_t> each_import_finding(
+    const Args& args, std::uint64_t number, std::uint64_t at_most,
+    const std::function<void(const admin::ImportFinding&)>& visit) {
+    std::uint64_t count = 0;
+    for (std::optional<std::uint64_t> after = 0; after && count < at_most;) {
+        TRY_ASSIGN(const auto page,
+                   ask(args, admin::list_import_findings, {.number = number, .after = *after}));
+        for (const admin::ImportFinding& finding : page.findings) {
+            if (count == at_most) break;
+            visit(finding);
+            ++count;
+        }
+        after = page.next;
+    }
+    return count;
+}
+
+// These two write each page as it comes, so that memory does not grow with the report.
+Result<void> write_import_json(const Args& args, const admin::ImportJob& job, std::ostream& out) {
+    const char* comma = "\n";
+    const auto add = [&](const auto& one) {
+        out << comma << json::serialize(admin::to_json(one));
+        comma = ",\n";
+    };
+    out << R"({"import":)" << json::serialize(admin::to_json(job)) << ",\n\"buckets\":[";
+    TRY(each_import_bucket(args, job.number, add));
+    out << "],\n\"findings\":[";
+    comma = "\n";
+    TRY_ASSIGN(const std::uint64_t listed,
+               each_import_finding(args, job.number, job.findings, add));
+    out << "],\n\"findings_not_listed\":" << job.findings - listed << "}\n";
+    return {};
+}
+
+Result<void> write_import_text(const Args& args, const admin::ImportJob& job, std::ostream& out) {
+    out << import_summary_text(job) << "\n";
+    TRY(each_import_bucket(args, job.number, [&](const admin::ImportedBucket& bucket) {
+        out << import_bucket_text(job, bucket) << "\n";
+    }));
+    out << "Findings: " << job.findings << "\n";
+    const auto add = [&out](const admin::ImportFinding& one) { out << import_finding_line(one); };
+    TRY_ASSIGN(const std::uint64_t listed,
+               each_import_finding(args, job.number, job.findings, add));
+    if (listed < job.findings) out << "  " << job.findings - listed << " more were only counted\n";
+    out << "\n" << import_verdict_text(job);
+    return {};
+}
+
+Result<void> save_import_report(const Args& args, const admin::ImportJob& job,
+                                const std::string& path) {
+    std::ofstream file(path, std::ios::binary | std::ios::trunc);
+    TRY(path.ends_with(".json") ? write_import_json(args, job, file)
+                                : write_import_text(args, job, file));
+    file.close();
+    if (file) return {};
+    return fail(Code::kIo, fmt::format("cannot write {}. `hamster import report` prints the report",
+                                       shown_text(path)));
+}
+
+int exit_code_of_import(const admin::ImportJob& job, const std::optional<admin::ImportRoom>& room) {
+    if (job.is_running()) return kExitOk;
+    if (job.state != "done") return kExitFailed;
+    return job.complete && (!room || room->fits) ? kExitOk : kExitImportLacks;
+}
+
+Result<void> print_import(const Args& args, std::ostream& out, const admin::ImportJob& job,
+                          const std::optional<admin::ImportRoom>& room) {
+    out << import_summary_text(job);
+    if (room) out << import_room_text(*room);
+    if (job.findings > 0) {
+        out << "\nFindings: " << job.findings << "\n";
+        TRY(each_import_finding(
+            args, job.number, kImportFindingsShown,
+            [&out](const admin::ImportFinding& one) { out << import_finding_line(one); }));
+    }
+    out << "\n" << import_verdict_text(job);
+    if (job.is_running()) return {};
+    if (!job.dry_run) {
+        TRY(each_import_bucket(args, job.number, [&](const admin::ImportedBucket& bucket) {
+            if (!bucket.lifecycle_rests) return;
+            out << fmt::format(
+                "Lifecycle rules of {} rest until it is complete, or: hamster import wake {} {}\n",
+                shown_text(bucket.name), shell_word(bucket.name), flags_of_node(args));
+        }));
+    }
+    out << fmt::format("The whole report: hamster import report -number {} {}\n", job.number,
+                       flags_of_node(args));
+    return {};
+}
+
+using ImportReply = Reply<admin::ImportState>;
+
+// Its exit code is that of the import.
+int show_import(const Args& args, Terminal& terminal, const ImportReply& state) {
+    if (args.is_on("json")) {
+        terminal.out << json::serialize(state.as_sent) << "\n";
+    } else if (!state.job) {
+        terminal.out << "There has been no import. `hamster help import` says how to begin.\n";
+    } else if (const auto shown = print_import(args, terminal.out, *state.job, state.room);
+               !shown) {
+        return report_failure(terminal, shown.error());
+    }
+    return state.job ? exit_code_of_import(*state.job, state.room) : kExitOk;
+}
+
+Result<ImportReply> follow_import(const Args& args, Terminal& terminal, std::uint64_t number) {
+    bool has_warned = false;
+    return watch<ImportReply>(terminal, [&](ProgressLine& line) -> Look<ImportReply> {
+        TRY_ASSIGN(const ImportReply state, ask(args, admin::get_import, {.number = number}));
+        if (!state.job || !state.job->is_running()) {
+            line.clear();
+            return state;
+        }
+        if (state.room && !state.room->fits && !state.job->dry_run && !has_warned) {
+            line.clear();
+            terminal.err << import_room_text(*state.room);
+            has_warned = true;
+        }
+        line.show(import_progress_text(*state.job));
+        return std::nullopt;
+    });
+}
+
+Result<ImportReply> begin_and_follow_import(const Args& args, Terminal& terminal,
+                                            const admin::BeginImportRequest& request) {
+    TRY_ASSIGN(const auto job, ask(args, admin::begin_import, request));
+    // It was running already.
+    if (job.is_running() && args.was_given("limit") &&
+        job.limit_bytes_per_s != request.limit_bytes_per_s) {
+        TRY(ask(args, admin::limit_import,
+                {.number = job.number, .limit_bytes_per_s = request.limit_bytes_per_s}));
+    }
+    terminal.err << fmt::format(
+        "The cluster goes on if you end this command. To watch the import, or to stop it:\n"
+        "  hamster import status -watch {0}\n  hamster import stop {0}\n",
+        flags_of_node(args));
+    if (args.is_on("detach")) return ask(args, admin::get_import, {.number = job.number});
+    return follow_import(args, terminal, job.number);
+}
+
+int run_import(const Args& args, Terminal& terminal) {
+    if (const auto checked = check_import_flags(args); !checked) {
+        return report_error(terminal, checked.error(), kExitUsage);
+    }
+    const bool has_source = args.was_given("from");
+    const auto request = has_source ? import_request(args, terminal) : admin::BeginImportRequest();
+    if (!request) return report_error(terminal, request.error(), kExitUsage);
+    int code_of_iam = kExitOk;
+    json::value iam;
+    // Users first: the policies of buckets may name them.
+    if (const auto path = args.value("iam")) {
+        const auto file = read_iam_file(*path);
+        if (!file) return report_error(terminal, file.error(), kExitUsage);
+        const bool is_dry_run = args.is_on("dry-run");
+        const auto taken = ask(args, admin::import_iam, {.file = *file, .dry_run = is_dry_run});
+        if (!taken) return report_failure(terminal, taken.error());
+        if (std::ranges::count(taken->items, "left_out", &admin::IamItem::outcome) > 0) {
+            code_of_iam = kExitImportLacks;
+        }
+        iam = taken->as_sent;
+        if (!args.is_on("json")) terminal.out << iam_import_text(*taken, is_dry_run) << std::flush;
+    }
+    if (!has_source) {
+        if (args.is_on("json")) terminal.out << R"({"iam":)" << json::serialize(iam) << "}\n";
+        return code_of_iam;
+    }
+    auto followed = begin_and_follow_import(args, terminal, *request);
+    if (!followed) return report_failure(terminal, followed.error());
+    ImportReply& state = *followed;
+    if (!iam.is_null()) state.as_sent.as_object()["iam"] = iam;
+    const int code = show_import(args, terminal, state);
+    if (const auto path = args.value("report"); path && state.job) {
+        const auto saved = save_import_report(args, *state.job, *path);
+        if (!saved) return report_failure(terminal, saved.error());
+    }
+    return code != kExitOk ? code : code_of_iam;
+}
+
+int run_import_status(const Args& args, Terminal& terminal) {
+    const auto number = import_flag_number(args, "number");
+    if (!number) return report_error(terminal, number.error(), kExitUsage);
+    const auto now = ask(args, admin::get_import, {.number = *number});
+    if (!now) return report_failure(terminal, now.error());
+    const std::optional<admin::ImportJob>& job = now->job;
+    if (!args.is_on("watch") || !job) return show_import(args, terminal, *now);
+    const auto ended = follow_import(args, terminal, job->number);
+    return ended ? show_import(args, terminal, *ended) : report_failure(terminal, ended.error());
+}
+
+int run_import_list(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::list_imports, {}, [](const admin::ImportList& list) {
+        std::string text = list.imports.empty() ? "There has been no import.\n" : "";
+        for (const admin::ImportJob& job : list.imports) text += import_list_line(job);
+        text.pop_back();
+        return text;
+    });
+}
+
+int run_import_report(const Args& args, Terminal& terminal) {
+    const auto number = import_flag_number(args, "number");
+    if (!number) return report_error(terminal, number.error(), kExitUsage);
+    const auto state = ask(args, admin::get_import, {.number = *number});
+    if (!state) return report_failure(terminal, state.error());
+    const std::optional<admin::ImportJob>& job = state->job;
+    if (!job) return report_error(terminal, {Code::kNotFound, "there has been no import"});
+    const auto written = args.is_on("json") ? write_import_json(args, *job, terminal.out)
+                                            : write_import_text(args, *job, terminal.out);
+    return written ? kExitOk : report_failure(terminal, written.error());
+}
+
+int run_import_stop(const Args& args, Terminal& terminal) {
+    const auto state = ask(args, admin::stop_import);
+    if (!state) return report_failure(terminal, state.error());
+    show_import(args, terminal, *state);
+    return kExitOk;
+}
+
+int run_import_limit(const Args& args, Terminal& terminal) {
+    const auto rate = import_rate(args.operands()[0]);
+    if (!rate) return report_error(terminal, rate.error(), kExitUsage);
+    return ask_and_show(args, terminal, admin::limit_import, {.limit_bytes_per_s = *rate},
+                        [&rate](const admin::ImportState& /*state*/) {
+                            return *rate == 0 ? std::string("The import has no limit now.")
+                                              : fmt::format("The import reads at most {}/s now.",
+                                                            base::bytes_text(*rate));
+                        });
+}
+
+int run_import_wake(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::wake_lifecycle, {.bucket = args.operands()[0]},
+                        done_text);
+}
+
+constexpr Flag kImportFlags[] = {
+    kAskedNode,
+    {"from", "URL", "the S3 address of the other store", ""},
+    {.name = "bucket",
+     .value = "NAME",
+     .help = "only this bucket; may be given several times. Else all",
+     .fallback = "",
+     .repeats = true},
+    {"iam", "FILE", "users, keys and policies: the ZIP of `mc admin cluster iam export`", ""},
+    {"dry-run", "", "only show what is there, what cannot be kept, and whether it fits", ""},
+    {"limit", "RATE", "read at most so many bytes per second, as 50MiB", ""},
+    {"parallel", "N", "versions to copy at once. Else 16", ""},
+    {"region", "NAME", "the region of the other store. Else it is asked", ""},
+    {"ca", "FILE", "the CA of the other store, if the system lacks it", ""},
+    {"virtual-hosted", "", "put the bucket into the host name, not into the path", ""},
+    {"detach", "", "begin it and return at once", ""},
+    {"report", "FILE", "write the whole report there; as JSON if the name ends in .json", ""},
+    kJson};
+constexpr Flag kImportNumber{"number", "N", "this import. Else the newest", ""};
+constexpr Flag kImportStatusFlags[] = {
+    kAskedNode, kImportNumber, {"watch", "", "show its progress until it ends", ""}, kJson};
+constexpr Flag kImportReportFlags[] = {kAskedNode, kImportNumber, kJson};
+
+constexpr std::string_view kImportLesson =
+    "Copies every version with its id, date, ETag, tags and locks, and the settings of the\n"
+    "buckets. The other store is only read. Run it again to fetch what has changed.\n\n"
+    "  export HAMSTER_SOURCE_ACCESS_KEY_ID=... HAMSTER_SOURCE_SECRET_ACCESS_KEY=...\n"
+    "  hamster import -from https://old.example.com:9000 -dry-run\n"
+    "  hamster import -from https://old.example.com:9000 -iam old-iam-info.zip -report move.txt\n\n"
+    "The cluster does the work, and goes on after Ctrl-C or a crash. At the end it compares both\n"
+    "sides. The exit code is 4 if something is left out, missing or different, or if a dry run\n"
+    "finds too little room.\n";
+
+constexpr Verb kImportVerbs[] = {
+    {"import", "", "Copy buckets with all versions, and users, from another store", kImportFlags,
+     run_import, kImportLesson},
+    {"import status", "", "Show how far the import is, or how it ended", kImportStatusFlags,
+     run_import_status, "The exit code is that of `hamster import`, and 0 while it is running.\n"},
+    {"import list", "", "List the last imports", kClientFlags, run_import_list},
+    {"import report", "", "Print the whole report of an import", kImportReportFlags,
+     run_import_report,
+     "It has the counts and digests of each bucket, and all findings. The cluster keeps the\n"
+     "reports of the last 20 imports.\n"},
+    {"import limit", "RATE", "Change how many bytes per second the import reads", kClientFlags,
+     run_import_limit, "RATE is a size such as 50MiB, or `none`.\n"},
+    {"import stop", "", "Stop the import; what is copied stays", kClientFlags, run_import_stop},
+    {"import wake", "BUCKET", "Let lifecycle rules act on a bucket whose import is not complete",
+     kClientFlags, run_import_wake,
+     "Imported versions keep their old dates, so the rules may delete many of them at once.\n"},
+};
+
+}  // namespace
+
+std::span<const Verb> import_verbs() { return kImportVerbs; }
+
+}  // namespace hamster::cli
