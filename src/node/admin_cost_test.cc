@@ -65,7 +65,7 @@ constexpr const char* kPutPolicyBody =
     R"(\"Action\":\"s3:*\",\"Resource\":\"*\"}}"})";
 
 // In an order in which each of them has something to do.
-std::vector<Verb> all_verbs() {
+std::vector<Verb> basic_verbs() {
     const std::string node = R"({"node":"a"})";
     return {
         {"/v1/status", ""},
@@ -153,6 +153,28 @@ std::vector<Verb> all_verbs() {
         {"/v1/rotation", ""},
         {"/v1/rotate-secret", "{}"},
     };
+}
+
+// No store answers at this address, so no import begins.
+std::vector<Verb> import_verbs() {
+    return {
+        {"/v1/imports/begin",
+         R"({"url":"http://a:1","access_key_id":"old","secret_access_key":"of the old store"})",
+         400},
+        {"/v1/imports", ""},
+        {"/v1/imports/get", "{}"},
+        {"/v1/imports/buckets", "{}", 404},
+        {"/v1/imports/findings", "{}", 404},
+        {"/v1/imports/limit", R"({"limit_bytes_per_s":1})", 404},
+        {"/v1/imports/stop", "{}", 404},
+        {"/v1/imports/wake", R"({"bucket":"second"})"},
+    };
+}
+
+std::vector<Verb> all_verbs() {
+    std::vector<Verb> all = import_verbs();
+    for (Verb& verb : basic_verbs()) all.push_back(std::move(verb));
+    return all;
 }
 
 // Operations ignore the parameters that they do not know, so one set serves all of them.
