@@ -6,6 +6,8 @@ hamster_room(transfer
         # import: settings and users
 
         # replication: the sender
+        replication/destination.cc replication/link_sender.cc replication/links.cc
+        replication/local_body.cc replication/shipments.cc
 
         # replication: to another Hamster
 

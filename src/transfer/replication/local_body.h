@@ -25,11 +25,19 @@ class LocalBody final : public http::BodySource {
     [[nodiscard]] const std::string& refusal() const { return refusal_; }
 
   private:
+    // The rest of the range, behind its first `skipped` bytes.
+    runtime::Task<Result<void>> open(std::uint64_t skipped);
+    std::unexpected<Error> refuse(std::string why);
+    std::unexpected<Error> unreadable(Error error);
+
     const LinkParts* parts_;
     const Shipment* shipment_;
     objects::ByteRange range_;
     std::string front_;
     std::string refusal_;
+    std::unique_ptr<objects::BodyReader> reader_;
+    base::Buffer piece_;          // the last one of the reader
+    std::uint64_t piece_at_ = 0;  // where in the range it begins
 };
 
 }  // namespace hamster::transfer

@@ -1,0 +1,81 @@
+#include "transfer/replication/local_body.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+namespace hamster::transfer {
+
+LocalBody::LocalBody(const LinkParts* parts, const Shipment* shipment, objects::ByteRange range,
+                     std::string front)
+    : parts_(parts), shipment_(shipment), range_(range), front_(std::move(front)) {}
+
+std::optional<std::uint64_t> LocalBody::size() const { return front_.size() + range_.length; }
+
+std::unexpected<Error> LocalBody::refuse(std::string why) {
+    refusal_ = std::move(why);
+    return fail(Code::kInvalid, refusal_);
+}
+
+std::unexpected<Error> LocalBody::unreadable(Error error) {
+    reader_.reset();
+    if (error.code == Code::kCorrupt || error.code == Code::kIo || error.code == Code::kNotFound ||
+        error.code == Code::kInvalid) {
+        return refuse("it cannot be read here (" + error.context + "): see `hamster status`");
+    }
+    return fail(std::move(error), "a version cannot be read here now");
+}
+
+// The blobs that the shipment names may have been collected since it was read.
+runtime::Task<Result<void>> LocalBody::open(std::uint64_t skipped) {
+    reader_.reset();
+    piece_ = base::Buffer();
+    piece_at_ = skipped;
+    auto view = co_await parts_->context->metadata->view();
+    if (!view) co_return std::unexpected(view.error());
+    const auto id = base::VersionId::from_bytes(shipment_->version.version_id());
+    const auto found =
+        view->version(parts_->bucket, shipment_->key, id.value_or(base::VersionId{}));
+    if (!found) co_return unreadable(found.error());
+    const std::optional<proto::Version>& version = *found;
+    if (!version || meta::place_of(*version) != meta::place_of(shipment_->version)) {
+        co_return refuse("it has been deleted here");
+    }
+    std::vector<proto::Part> parts(version->parts().begin(), version->parts().end());
+    const objects::ByteRange rest{range_.offset + skipped, range_.length - skipped};
+    auto reader = co_await parts_->context->objects->open(std::move(*view), std::move(parts), rest);
+    if (!reader) co_return unreadable(reader.error());
+    reader_ = std::move(*reader);
+    co_return Result<void>{};
+}
+
+runtime::Task<Result<base::Bytes>> LocalBody::read(std::uint64_t offset) {
+    constexpr std::size_t kMostAtOnce = 256U << 10U;  // so that a low rate leaves no long silence
+    if (shipment_->version.encryption().kind() == proto::Encryption::CLIENT) {
+        co_return refuse("it is encrypted with a key that only its client has (SSE-C)");
+    }
+    if (offset < front_.size()) co_return base::as_bytes(front_).subspan(offset);
+    const std::uint64_t at = offset - front_.size();
+    if (at >= range_.length) co_return base::Bytes();
+    if (reader_ == nullptr || at < piece_at_ || at > piece_at_ + piece_.size()) {
+        auto opened = co_await open(at);
+        CO_TRY(opened);
+    }
+    if (at == piece_at_ + piece_.size()) {
+        piece_ = base::Buffer();
+        piece_at_ = at;
+        auto next = co_await reader_->next();
+        if (!next) co_return unreadable(next.error());
+        if (next->empty()) co_return unreadable(Error{Code::kCorrupt, "its body ends early"});
+        piece_ = std::move(*next);
+    }
+    const base::Bytes rest = piece_.bytes().subspan(at - piece_at_);
+    const base::Bytes bytes = rest.first(std::min(rest.size(), kMostAtOnce));
+    if (parts_->throttle != nullptr) {
+        const bool leads = co_await parts_->throttle->take(bytes.size());
+        if (!leads) co_return fail(Code::kUnavailable, "this node does not lead any more");
+    }
+    co_return bytes;
+}
+
+}  // namespace hamster::transfer

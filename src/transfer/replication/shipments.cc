@@ -1,0 +1,112 @@
+#include "transfer/replication/shipments.h"
+
+#include <utility>
+
+#include "meta/schema/origin.h"
+#include "meta/schema/replication.h"
+
+namespace hamster::transfer {
+
+namespace {
+
+constexpr std::size_t kOwedRowsAtOnce = 1000;
+constexpr std::size_t kNeighboursLookedAt = 16;
+
+Result<std::string> as_of_view(const meta::View& view, const base::ClusterId& cluster) {
+    TRY_ASSIGN(const auto bytes, view.rows().get(meta::system_row("applied")));
+    proto::Applied applied;
+    if (!bytes || !applied.ParseFromString(*bytes)) {
+        return fail(Code::kUnavailable, "the metadata does not say how far it has come");
+    }
+    const auto when = meta::commit_order_id(applied.stamp_ms(), base::LogIndex{applied.index()});
+    return std::string(cluster.view()).append(when.view());
+}
+
+Result<void> name_neighbours(const meta::View& view, const base::BucketId& bucket,
+                             const proto::Replication& rules, std::uint64_t link,
+                             Shipment* shipment) {
+    const std::string& key = shipment->key;
+    const std::string& place = meta::place_of(shipment->version);
+    meta::ListQuery query;
+    query.prefix = key;
+    query.limit = kNeighboursLookedAt;
+    TRY_ASSIGN(const auto newest, view.list_versions(bucket, query, std::nullopt));
+    for (const meta::VersionEntry& entry : newest.entries) {
+        if (entry.key != key || meta::place_of(entry.version) <= place) break;
+        if (meta::is_wanted(rules, link, key, entry.version)) {
+            shipment->newer = meta::name_of(entry.version).view();
+        }
+    }
+    query.after = key;
+    TRY_ASSIGN(const auto older,
+               view.list_versions(bucket, query, base::VersionId::from_bytes(place)));
+    for (const meta::VersionEntry& entry : older.entries) {
+        if (entry.key == key && meta::is_wanted(rules, link, key, entry.version)) {
+            shipment->older = meta::name_of(entry.version).view();
+            break;
+        }
+    }
+    return {};
+}
+
+}  // namespace
+
+Result<NextOwed> next_owed(const meta::View& view, std::uint64_t link, const std::string& key,
+                           const std::string& from, TurnsTaken taken) {
+    const std::string all = meta::owed_row(link, key, "");
+    const std::string end = meta::after_prefix(all);
+    const auto rows = view.rows().iterate_below(end);
+    NextOwed next;
+    std::size_t passed = 0;
+    for (rows->seek(all + from); rows->valid(); rows->next()) {
+        meta::OwedEntry entry{key, std::string(rows->key().substr(all.size())), {}};
+        if (++passed > kOwedRowsAtOnce) {
+            next.goes_on = std::move(entry.place);
+            break;
+        }
+        const std::string_view value = rows->value();
+        if (!entry.owed.ParseFromArray(value.data(), static_cast<int>(value.size()))) continue;
+        const bool waits = entry.owed.failure().empty();
+        if (entry.owed.ticket() <= (waits ? taken.waiting : taken.failed)) {
+            next.entry = std::move(entry);
+            rows->next();
+            next.has_later = rows->valid();
+            break;
+        }
+        if (waits) break;
+    }
+    TRY(rows->status());
+    return next;
+}
+
+Result<std::optional<Shipment>> shipment_for(const meta::View& view, const proto::Link& link,
+                                             const meta::OwedEntry& entry, std::uint64_t tried_to,
+                                             const base::ClusterId& cluster) {
+    const auto bucket = base::BucketId::from_bytes(link.bucket_id());
+    if (!bucket) return fail(Code::kCorrupt, "the link names no bucket");
+    TRY_ASSIGN(const auto setting, view.setting(*bucket, proto::BucketSetting::kReplication));
+    if (!setting) return fail(Code::kCorrupt, "the bucket of the link has no rules");
+    const proto::Replication& rules = setting->replication();
+    TRY_ASSIGN(auto version, view.version(*bucket, entry.key, entry.id()));
+    if (!version || meta::place_of(*version) != entry.place ||
+        !meta::is_wanted(rules, link.number(), entry.key, *version)) {
+        return std::nullopt;
+    }
+    // What was not owed from its first moment may have gone by an earlier link to the same bucket.
+    const proto::Owed& owed = entry.owed;
+    const bool is_untried = owed.ticket() > tried_to && owed.changes() == 0 &&
+                            owed.failure().empty() && owed.since_ms() == version->modified_ms() &&
+                            meta::copy_of(*version, link.number()) == nullptr;
+    Shipment shipment{
+        .key = entry.key, .version = std::move(*version), .may_be_there = !is_untried};
+    TRY_ASSIGN(shipment.as_of, as_of_view(view, cluster));
+    // Without them it is placed by its date.
+    const Result<void> named = name_neighbours(view, *bucket, rules, link.number(), &shipment);
+    if (!named && named.error().code != Code::kCorrupt &&
+        named.error().code != Code::kContradiction) {
+        return std::unexpected(named.error());
+    }
+    return shipment;
+}
+
+}  // namespace hamster::transfer
