@@ -14,7 +14,7 @@ using runtime::Task;
 namespace {
 
 constexpr unsigned kMaxRedirects = 5;
-constexpr std::size_t kMaxKeptConnections = 16;
+constexpr std::size_t kMaxKeptConnections = 64;
 // Less than load balancers and firewalls wait until they forget a connection without a word.
 constexpr runtime::Micros kKeptFor = std::chrono::seconds(15);
 // For an answer that has come before the request was sent to its end.

@@ -17,12 +17,6 @@ namespace {
 constexpr std::size_t kMaxQuotedBytes = 300;
 constexpr std::size_t kMaxRegionBytes = 64;
 
-std::string one_line(std::string_view text) {
-    std::string line = base::as_valid_utf8(text.substr(0, kMaxQuotedBytes));
-    std::ranges::replace_if(line, [](char c) { return c >= 0 && c < ' '; }, ' ');
-    return line;
-}
-
 // Empty unless the body is a document with this root.
 pugi::xml_node root_in(std::string_view body, const char* name, pugi::xml_document* document) {
     if (!document->load_buffer(body.data(), body.size(), pugi::parse_default,
@@ -32,17 +26,35 @@ pugi::xml_node root_in(std::string_view body, const char* name, pugi::xml_docume
     return document->child(name);
 }
 
-std::unexpected<Failure> not_s3(std::string_view wanted) {
-    return std::unexpected(Failure{
-        .message = fmt::format("the answer is no {}: is this the address of an S3 API?", wanted)});
-}
-
 std::uint32_t period_in(const pugi::xml_node& rule, const char* unit) {
     const std::uint64_t count = base::parse_u64(rule.child_value(unit)).value_or(0);
     return static_cast<std::uint32_t>(std::min<std::uint64_t>(count, UINT32_MAX));
 }
 
 }  // namespace
+
+std::string one_line(std::string_view text) {
+    std::string line = base::as_valid_utf8(text.substr(0, kMaxQuotedBytes));
+    std::ranges::replace_if(line, [](char c) { return c >= 0 && c < ' '; }, ' ');
+    return line;
+}
+
+std::unexpected<Failure> not_s3(std::string_view wanted) {
+    return std::unexpected(Failure{
+        .message = fmt::format("the answer is no {}: is this the address of an S3 API?", wanted)});
+}
+
+bool Failure::is_passing() const {
+    if (is_unsupported()) return false;
+    return status == 0 || status / 100 == 5 || status == 408 || status == 429 ||
+           code == "SlowDown" || code == "RequestTimeout" || code == "OperationAborted";
+}
+
+bool Failure::is_unsupported() const {
+    // Not a bare 405: that also answers the HEAD of a delete marker.
+    return status == 501 || code == "NotImplemented" || code == "XNotImplemented" ||
+           code == "NotSupported" || code == "UnsupportedOperation" || code == "MethodNotAllowed";
+}
 
 std::string Failure::text() const {
     if (status == 0) return message;

@@ -31,6 +31,11 @@ using Outcome = std::expected<T, Failure>;
 // Letters, digits, '-' and '_': it goes into a header.
 bool is_region(std::string_view text);
 
+// Text of a store, fit for a message: short, UTF-8, on one line.
+std::string one_line(std::string_view text);
+// For an answer that is not the document that was asked for.
+std::unexpected<Failure> not_s3(std::string_view wanted);
+
 // Of an answer that is no success.
 Failure failure_in(const http::Head& head, std::string_view body);
 // Of GetObjectLockConfiguration. nullopt: the bucket has no object lock.

@@ -5,6 +5,7 @@
 #include "base/encoding.h"
 #include "meta/schema/object_lock.h"
 #include "s3client/answers.h"
+#include "s3client/listings.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace hamster;
@@ -17,6 +18,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     }
     if (const auto lock = s3client::lock_in(body).value_or(std::nullopt)) {
         HAMSTER_ASSERT(meta::is_valid(*lock));
+    }
+    for (const bool has_versions : {true, false}) {
+        (void)s3client::versions_in(body, {.has_versions = has_versions});
     }
     return 0;
 }

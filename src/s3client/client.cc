@@ -1,5 +1,8 @@
 #include "s3client/client.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <cstddef>
 #include <utility>
 
@@ -16,27 +19,66 @@ namespace {
 
 constexpr std::size_t kMaxAnswerBytes = 256U << 10U;  // a proxy may answer with a whole page
 
+constexpr std::size_t kMaxKnownRegions = 10'000;
+
+// AWS serves a bucket only at the host of its region.
+std::string host_for_region(const std::string& host, const std::string& region) {
+    constexpr std::string_view kAws = ".amazonaws.com";
+    const bool is_aws =
+        host.starts_with("s3.") && host.ends_with(kAws) && std::ranges::count(host, '.') <= 3;
+    return is_aws ? "s3." + http::lower_case(region) + std::string(kAws) : host;
+}
+
+bool may_be_of_region(const Failure& failure) {
+    return failure.status == 301 || failure.status == 307 || failure.status == 400;
+}
+
+Task<Outcome<std::string>> rest_of_answer(http::Response* response, std::size_t max_bytes) {
+    std::string body;
+    for (;;) {
+        const auto piece = co_await response->read();
+        if (!piece) co_return std::unexpected(Failure{.message = piece.error().context});
+        if (piece->empty()) co_return body;
+        if (piece->size() > max_bytes - body.size()) {
+            co_return std::unexpected(
+                Failure{.message = fmt::format("the answer has more than {} bytes", max_bytes)});
+        }
+        body += base::as_text(*piece);
+    }
+}
+
 }  // namespace
 
 Client::Client(runtime::World* world, Store store, http::ClientOptions options)
     : world_(world), store_(std::move(store)), http_(world, std::move(options)) {}
 
-Task<Outcome<std::string>> Client::ask(Call call, Time deadline) {
+std::string Client::region_of(const std::string& bucket) const {
+    auto known = regions_.find(bucket);
+    if (known == regions_.end()) known = regions_.find("");
+    return known == regions_.end() ? store_.identity.region : known->second;
+}
+
+http::Request Client::signed_request(const Call& call, const std::string& region,
+                                     std::string_view body_hash) const {
     http::Request request;
-    request.url.origin = store_.origin;
+    http::Origin& origin = request.url.origin;
+    origin = store_.origin;
+    if (region != store_.identity.region) origin.host = host_for_region(origin.host, region);
     s3::RequestHead head;
     head.method = call.method;
     head.raw_path = "/";
-    if (store_.is_virtual_hosted) {
-        request.url.origin.host = call.bucket + "." + store_.origin.host;
-    } else {
+    if (!store_.is_virtual_hosted) {
         head.raw_path += base::uri_encode(call.bucket, false) + (call.key.empty() ? "" : "/");
+    } else if (!call.bucket.empty()) {
+        origin.host = base::uri_encode(call.bucket, false) + "." + origin.host;
     }
     head.raw_path += base::uri_encode(call.key, true);
-    head.query = std::move(call.query);
-    head.headers = std::move(call.headers);
-    head.headers.push_back({"host", request.url.origin.host_header()});
-    s3::sign_request(head, store_.identity, world_->clock.unix_ms(), call.body_hash);
+    head.query = call.query;
+    head.headers = call.headers;
+    head.headers.push_back({"host", origin.host_header()});
+    s3::SigningIdentity identity = store_.identity;
+    identity.region = region;
+    s3::sign_request(head, identity, world_->clock.unix_ms(), body_hash);
 
     request.method = call.method;
     request.url.target = s3::target_of(head);
@@ -44,26 +86,76 @@ Task<Outcome<std::string>> Client::ask(Call call, Time deadline) {
         if (header.name == "host") continue;
         request.headers.emplace_back(std::move(header.name), std::move(header.value));
     }
-    request.body = std::move(call.body);
-    request.is_repeatable = true;
-    request.deadline = deadline;
-    auto answer = co_await http_.ask(std::move(request), kMaxAnswerBytes);
-    if (!answer) co_return std::unexpected(Failure{.message = answer.error().context});
-    if (answer->head.status / 100 != 2) {
-        co_return std::unexpected(failure_in(answer->head, answer->body));
+    request.body = call.body;
+    request.source = call.source;
+    request.is_repeatable = call.is_repeatable;
+    request.deadline = call.deadline;
+    request.patience = store_.patience;
+    return request;
+}
+
+Task<Outcome<http::Response>> Client::open_in(const Call* call, std::string region) {
+    constexpr std::size_t kHashedAtOnce = 16U << 10U;
+    std::string body_hash(s3::kUnsignedPayload);
+    auto hash = [call] { return s3::sha256_hex(call->body); };
+    if (call->body.size() > kHashedAtOnce) {
+        body_hash =
+            co_await runtime::run_blocking(&world_->pool, hash, runtime::WorkKind::kComputes);
+    } else if (call->source == nullptr) {
+        body_hash = hash();
     }
-    co_return std::move(answer->body);
+    http::Request request = signed_request(*call, region, body_hash);
+    auto response = co_await http_.open(std::move(request));
+    if (!response) co_return std::unexpected(Failure{.message = response.error().context});
+    if (response->head().status / 100 == 2) co_return std::move(*response);
+    const auto body = co_await rest_of_answer(&*response, kMaxAnswerBytes);
+    // Without its code, a refusal cannot be told from one that passes.
+    CO_TRY(body);
+    Failure failure = failure_in(response->head(), *body);
+    if (call->method == "HEAD" && failure.status / 100 == 4) {
+        failure.code = one_line(response->head().find("x-minio-error-code").value_or(""));
+        failure.message.clear();
+    }
+    co_return std::unexpected(std::move(failure));
+}
+
+Task<Outcome<http::Response>> Client::open(Call call) {
+    const std::string tried = region_of(call.bucket);
+    auto response = co_await open_in(&call, tried);
+    if (response || !store_.finds_region || !may_be_of_region(response.error())) co_return response;
+    std::string region = response.error().region;
+    if (region.empty() && call.method == "HEAD") {
+        // Garage names its region only in a body.
+        Call probe{.bucket = call.bucket, .deadline = call.deadline};
+        probe.query = {{"list-type", "2", true}, {"max-keys", "1", true}};
+        const auto probed = co_await open_in(&probe, tried);
+        if (!probed && may_be_of_region(probed.error())) region = probed.error().region;
+    }
+    if (region.empty() || region == tried) co_return response;
+    if (regions_.size() >= kMaxKnownRegions) regions_.clear();
+    regions_[call.bucket] = region;
+    // The store has refused it, so it does not act twice.
+    auto again = co_await open_in(&call, region);
+    co_return again;
+}
+
+Task<Outcome<http::Answer>> Client::ask(Call call) {
+    const std::size_t max_bytes = call.max_answer_bytes;
+    auto response = co_await open(std::move(call));
+    CO_TRY(response);
+    auto body = co_await rest_of_answer(&*response, max_bytes);
+    CO_TRY(body);
+    co_return http::Answer{response->head(), std::move(*body)};
 }
 
 Task<Outcome<>> Client::put(Put put, Time deadline) {
     Call call{.method = "PUT",
               .bucket = std::move(put.bucket),
               .key = std::move(put.key),
-              .body = std::move(put.body)};
-    auto hash = [&call] {
-        call.body_hash = s3::sha256_hex(call.body);
-        return crypto::md5(base::as_bytes(call.body));
-    };
+              .body = std::move(put.body),
+              .deadline = deadline,
+              .max_answer_bytes = kMaxAnswerBytes};
+    auto hash = [&call] { return crypto::md5(base::as_bytes(call.body)); };
     const std::string md5 =
         co_await runtime::run_blocking(&world_->pool, hash, runtime::WorkKind::kComputes);
     // Object lock demands this header.
@@ -76,20 +168,21 @@ Task<Outcome<>> Client::put(Put put, Time deadline) {
         call.headers.push_back(
             {"x-amz-object-lock-retain-until-date", base::iso8601(put.retention->until_ms())});
     }
-    auto answer = co_await ask(std::move(call), deadline);
+    auto answer = co_await ask(std::move(call));
     CO_TRY(answer);
     co_return Outcome<>();
 }
 
 Task<Outcome<std::optional<proto::ObjectLock>>> Client::lock_of(std::string bucket, Time deadline) {
-    Call call{.bucket = std::move(bucket)};
+    Call call{
+        .bucket = std::move(bucket), .deadline = deadline, .max_answer_bytes = kMaxAnswerBytes};
     call.query = {{"object-lock", "", false}};
-    auto body = co_await ask(std::move(call), deadline);
+    auto body = co_await ask(std::move(call));
     if (!body && body.error().code.starts_with("ObjectLockConfigurationNotFound")) {
         co_return std::nullopt;
     }
     CO_TRY(body);
-    co_return lock_in(*body);
+    co_return lock_in(body->body);
 }
 
 }  // namespace hamster::s3client

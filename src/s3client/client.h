@@ -2,6 +2,7 @@
 // the caller knows how long to wait. One loop, which outlives it; requests may overlap.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -18,6 +19,7 @@ struct Store {
     s3::SigningIdentity identity = {};
     bool is_virtual_hosted = false;  // the bucket is in the name of the host, not in the path
     runtime::Micros patience = std::chrono::seconds(30);
+    bool finds_region = true;  // else another region is a Failure that names it
 };
 
 struct Put {
@@ -63,9 +65,15 @@ class Client {
     void abort() { http_.abort(); }
 
   private:
+    [[nodiscard]] std::string region_of(const std::string& bucket) const;
+    [[nodiscard]] http::Request signed_request(const Call& call, const std::string& region,
+                                               std::string_view body_hash) const;
+    runtime::Task<Outcome<http::Response>> open_in(const Call* call, std::string region);
+
     runtime::World* world_;
     Store store_;
     http::Client http_;
+    std::map<std::string, std::string> regions_;  // by bucket, as the store has said them
 };
 
 }  // namespace hamster::s3client

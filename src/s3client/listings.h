@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,7 @@ namespace hamster::s3client {
 struct ListedBuckets {
     std::vector<std::string> names = {};  // all pages, ascending
     std::string store_kind = {};          // MinIO, Garage, AWS, Ceph, Hamster; empty: not known
+    std::map<std::string, std::string> created = {};  // by name, as the store says it
 };
 runtime::Task<Outcome<ListedBuckets>> list_buckets(Client* client);
 
@@ -45,5 +47,7 @@ struct VersionPage {
 };
 // A page that does not get further, or whose keys are out of order, is a Failure.
 runtime::Task<Outcome<VersionPage>> list_versions(Client* client, Listing listing);
+// Its pure half.
+Outcome<VersionPage> versions_in(std::string_view body, const Listing& listing);
 
 }  // namespace hamster::s3client

@@ -29,6 +29,7 @@ Destination::Destination(const Context* context, proto::FeedTarget target,
                          const crypto::Key256& seed, std::optional<s3client::Store> store)
     : context_(context), target_(std::move(target)), key_(seed) {
     if (!store) return;
+    store->finds_region = false;  // the target keeps it: wanted_region()
     http::ClientOptions options;
     options.proxies = context->options.proxies;
     options.ca_pem = target_.ca();

@@ -1,0 +1,64 @@
+#include "transfer/remotes.h"
+
+#include <chrono>
+#include <string>
+#include <utility>
+
+#include "crypto/sealed_for.h"
+#include "feed/webhooks/address.h"
+
+namespace hamster::transfer {
+
+void seal_remote_secret(const Context& context, std::string_view secret_key,
+                        proto::Remote* remote) {
+    const std::string sealed_for = crypto::for_remote(remote->name(), remote->access_key_id());
+    auto sealed =
+        context.secrets->seal(context.keys, base::as_bytes(secret_key), base::as_bytes(sealed_for));
+    remote->set_sealed_secret(std::move(sealed.bytes));
+    remote->set_secret(sealed.secret);
+}
+
+Result<std::string> open_remote_secret(const Context& context, const proto::Remote& remote) {
+    const std::string sealed_for = crypto::for_remote(remote.name(), remote.access_key_id());
+    return context.secrets->open(base::as_bytes(remote.sealed_secret()),
+                                 base::as_bytes(sealed_for));
+}
+
+Result<std::string> remote_url(std::string_view typed) {
+    if (typed.contains('@')) {
+        return fail(Code::kInvalid, "the URL must not hold keys. Give them apart from it");
+    }
+    const auto url = http::parse_url(typed);
+    if (!url) {
+        return fail(Code::kInvalid,
+                    url.error().context + ". Write it as https://s3.example.com:9000");
+    }
+    if (url->target != "/") {
+        return fail(Code::kInvalid, "the URL must have no path. Write it as " + url->origin.text() +
+                                        ", and name the bucket apart from it");
+    }
+    return url->origin.text();
+}
+
+Result<std::unique_ptr<s3client::Client>> client_for(const Context& context,
+                                                     const proto::Remote& remote) {
+    TRY_ASSIGN(const http::Url url, http::parse_url(remote.url()));
+    s3client::Store store{.origin = url.origin,
+                          .is_virtual_hosted = remote.is_virtual_hosted(),
+                          .patience = std::chrono::milliseconds(context.options.answer_within_ms)};
+    store.identity.access_key_id = remote.access_key_id();
+    TRY_ASSIGN(store.identity.secret, open_remote_secret(context, remote));
+    if (!remote.region().empty()) store.identity.region = remote.region();
+    http::ClientOptions options;
+    options.proxies = context.options.proxies;
+    options.ca_pem = remote.ca();
+    options.can_abort = true;
+    if (!remote.is_named_on_node()) {
+        // The guard does not see what a proxy is asked for.
+        TRY(feed::refuse_link_local(url.origin.host_and_port()));
+        options.guard = feed::refuse_link_local;
+    }
+    return std::make_unique<s3client::Client>(context.world, std::move(store), std::move(options));
+}
+
+}  // namespace hamster::transfer
