@@ -96,6 +96,15 @@ TEST_F(StoreClient, KnowsABucketWithoutLock) {
     EXPECT_EQ(wait(client->lock_of("b", never)).error().code, "NoSuchBucket");
 }
 
+TEST_F(StoreClient, AsksOnceMoreInTheRegionOfTheBucketAndRemembersIt) {
+    will_answer(400, "<Error><Region>garage</Region></Error>");
+    EXPECT_FALSE(wait(client->lock_of("b", never)));
+    EXPECT_FALSE(wait(client->lock_of("b", never)));
+    ASSERT_EQ(heard.size(), 3U);
+    EXPECT_THAT(heard[1], HasSubstr("/garage/s3/"));
+    EXPECT_THAT(heard[2], HasSubstr("/garage/s3/"));
+}
+
 TEST_F(StoreClient, FollowsNoRedirect) {
     will_answer(307, "", "Location: http://10.0.0.1/other\r\n");
     EXPECT_THAT(wait(client->lock_of("b", never)).error().text(),

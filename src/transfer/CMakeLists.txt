@@ -12,8 +12,10 @@ hamster_room(transfer
         # replication: to another Hamster
 
         # replication: to other stores
+        replication/other_store.cc replication/other_store_compare.cc
+        replication/other_store_spot.cc
 
-    DEPS hamster_feed hamster_iam ext_boost_json)
+    DEPS hamster_feed hamster_iam ext_boost_json ext_pugixml)
 hamster_test(transfer
     SOURCES
         throttle_test.cc
@@ -26,5 +28,6 @@ hamster_test(transfer
         # replication: to another Hamster
 
         # replication: to other stores
+        replication/other_store_test.cc
 
     )

@@ -1,0 +1,377 @@
+#include "transfer/replication/other_store.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <pugixml.hpp>
+
+#include "base/encoding.h"
+#include "base/text.h"
+#include "crypto/digest.h"
+#include "meta/schema/replication.h"
+#include "s3/ops/lock_headers.h"
+#include "s3/ops/tags.h"
+#include "s3/wire/rfc2047.h"
+#include "s3/wire/xml.h"
+#include "transfer/replication/local_body.h"
+
+namespace hamster::transfer::other_store {
+
+using runtime::Task;
+using s3client::Call;
+using s3client::Failure;
+using s3client::Outcome;
+
+namespace {
+
+// The text of a child of the root; nullopt: the document has another root.
+std::optional<std::string> value_in_document(std::string_view body, const char* root,
+                                             const char* child) {
+    pugi::xml_document document;
+    if (!document.load_buffer(body.data(), body.size()) || !document.child(root))
+        return std::nullopt;
+    return document.child(root).child_value(child);
+}
+
+s3::Header md5_header(std::string_view md5) {
+    return {"content-md5", base::base64_encode(base::as_bytes(md5))};
+}
+
+// The store objects to this one version. All else holds the link up, which keeps the order.
+bool is_about_version(const Failure& failure) {
+    if (failure.is_passing() || failure.status == 401 || failure.status == 403 ||
+        failure.status == 404)
+        return false;
+    return failure.status / 100 != 3 && !failure.code.contains("Quota") &&
+           failure.code != "AuthorizationHeaderMalformed" && failure.code != "ExpiredToken";
+}
+
+Outcome<Arrival> arrival_in(const http::Head& head) {
+    const std::string id = s3client::one_line(head.find("x-amz-version-id").value_or(""));
+    if (!id.empty() && id != "null") return Arrival{.remote_version = id};
+    return std::unexpected(Failure{
+        .message = "the remote has made no new version. Turn versioning on for all of its bucket"});
+}
+
+class OtherStore final : public Destination {
+  public:
+    OtherStore(LinkParts parts, std::string epoch)
+        : parts_(std::move(parts)), epoch_(std::move(epoch)) {}
+
+    [[nodiscard]] bool is_hamster() const override { return false; }
+    [[nodiscard]] const std::string& epoch() const override { return epoch_; }
+    Task<Outcome<ComparedPage>> compare(std::string after) override {
+        return compare_page(&parts_, std::move(after));
+    }
+    Task<Outcome<Arrival>> send(Shipment shipment) override {
+        const bool may = co_await parts_.throttle->take(0);
+        if (!may) co_return std::unexpected(Failure{.message = "this node does not lead any more"});
+        auto arrival = co_await deliver(&shipment);
+        if (!arrival && is_about_version(arrival.error())) {
+            co_return Arrival{.refusal = arrival.error().text()};
+        }
+        co_return arrival;
+    }
+
+  private:
+    [[nodiscard]] std::uint64_t now_ms() const { return parts_.context->world->clock.unix_ms(); }
+    [[nodiscard]] Call call_to(std::string method, const Shipment& shipment) const {
+        return {.method = std::move(method), .bucket = parts_.remote_bucket, .key = shipment.key};
+    }
+
+    Task<Outcome<Arrival>> deliver(const Shipment* shipment) {
+        const proto::Version& version = shipment->version;
+        if (version.encryption().kind() == proto::Encryption::CLIENT) {
+            co_return Arrival{.refusal =
+                                  "it is encrypted with the key of a client (SSE-C), which this "
+                                  "store does not have"};
+        }
+        if (!has_lock_ &&
+            (is_retained(version, now_ms()) || version.legal_hold() == proto::LEGAL_HOLD_ON)) {
+            const auto lock =
+                co_await parts_.client->lock_of(parts_.remote_bucket, runtime::Time::never());
+            if (!lock && !lock.error().is_unsupported()) co_return std::unexpected(lock.error());
+            has_lock_ = lock && lock->has_value();
+            if (!has_lock_) {
+                co_return Arrival{.refusal =
+                                      "it has a retention or a legal hold, and the bucket of the "
+                                      "remote has no object lock. Replicate to a bucket that has"};
+            }
+        }
+        const proto::Copy* copy = meta::copy_of(version, parts_.link);
+        if (copy != nullptr && !copy->remote_version().empty() && !version.delete_marker()) {
+            const auto followed = co_await follow(shipment, copy->remote_version());
+            // Another store at the same address may not like the form of the id.
+            if (!followed && followed.error().status != 400)
+                co_return std::unexpected(followed.error());
+            if (followed && *followed) co_return Arrival{.remote_version = copy->remote_version()};
+        }
+        const auto spot = co_await find_spot(&parts_, shipment);
+        CO_TRY(spot);
+        if (!spot->found.empty()) {
+            if (version.delete_marker()) co_return Arrival{.remote_version = spot->found};
+            const auto followed = co_await follow(shipment, spot->found);
+            CO_TRY(followed);
+            if (*followed) co_return Arrival{.remote_version = spot->found};
+            co_return std::unexpected(
+                Failure{.message = "the remote lists a version that it does not have"});
+        }
+        if (spot->is_overtaken) {
+            co_return Arrival{
+                .refusal =
+                    "the remote has a newer version of this key already, and would show this older "
+                    "one as the newest. Only a Hamster can put it below"};
+        }
+        // Another leader would not see what this one sends from here on.
+        if (!parts_.context->leads())
+            co_return std::unexpected(Failure{.message = "this node does not lead any more"});
+        const bool has_parts = version.multipart() || version.parts_size() > 1;
+        auto making = version.delete_marker() ? make_marker(shipment)
+                      : has_parts             ? make_in_parts(shipment)
+                                              : make_at_once(shipment);
+        auto arrival = co_await std::move(making);
+        co_return arrival;
+    }
+
+    Task<Outcome<Arrival>> make_marker(const Shipment* shipment) {
+        Call call = call_to("DELETE", *shipment);
+        call.is_repeatable = false;
+        const auto answer = co_await parts_.client->ask(std::move(call));
+        CO_TRY(answer);
+        // Some stores make no marker for a key that is deleted already.
+        co_return arrival_in(answer->head).value_or(Arrival{});
+    }
+
+    Task<Outcome<Arrival>> make_at_once(const Shipment* shipment) {
+        const proto::Version& version = shipment->version;
+        LocalBody body(&parts_, shipment, {0, version.size()});
+        Call call = call_to("PUT", *shipment);
+        call.headers = headers_of_copy(version, now_ms());
+        call.is_repeatable = false;
+        if (version.size() == 0) {
+            call.headers.push_back(md5_header(crypto::md5({})));
+        } else {
+            call.source = &body;
+            if (version.parts_size() == 1)
+                call.headers.push_back(md5_header(version.parts(0).md5()));
+        }
+        const auto answer = co_await parts_.client->ask(std::move(call));
+        if (!answer && !body.refusal().empty()) co_return Arrival{.refusal = body.refusal()};
+        CO_TRY(answer);
+        co_return arrival_in(answer->head);
+    }
+
+    Task<Outcome<Arrival>> make_in_parts(const Shipment* shipment) {
+        Call call = call_to("POST", *shipment);
+        call.query.push_back({"uploads", "", false});
+        call.headers = headers_of_copy(shipment->version, now_ms());
+        call.is_repeatable = false;
+        const auto begun = co_await parts_.client->ask(std::move(call));
+        CO_TRY(begun);
+        const std::string upload =
+            value_in_document(begun->body, "InitiateMultipartUploadResult", "UploadId")
+                .value_or("");
+        if (upload.empty()) co_return s3client::not_s3("begin of an upload");
+        auto arrival = co_await fill_upload(shipment, upload);
+        if (arrival && arrival->refusal.empty()) co_return arrival;
+        Call abort = call_to("DELETE", *shipment);
+        abort.query.push_back({"uploadId", upload, true});
+        // If this fails too, the parts stay until a lifecycle rule there removes them.
+        (void)co_await parts_.client->ask(std::move(abort));
+        co_return arrival;
+    }
+
+    Task<Outcome<Arrival>> fill_upload(const Shipment* shipment, std::string upload) {
+        s3::XmlWriter list;
+        list.open_root("CompleteMultipartUpload");
+        std::uint64_t offset = 0;
+        std::uint32_t number = 0;
+        for (const proto::Part& part : shipment->version.parts()) {
+            number = std::max(number + 1, part.number());
+            LocalBody body(&parts_, shipment, {offset, part.size()});
+            offset += part.size();
+            Call call = call_to("PUT", *shipment);
+            call.query = {{"partNumber", std::to_string(number), true}, {"uploadId", upload, true}};
+            call.headers.push_back(md5_header(part.size() == 0 ? crypto::md5({}) : part.md5()));
+            if (part.size() > 0) call.source = &body;
+            const auto answer = co_await parts_.client->ask(std::move(call));
+            if (!answer && !body.refusal().empty()) co_return Arrival{.refusal = body.refusal()};
+            CO_TRY(answer);
+            list.open("Part");
+            list.element("PartNumber", number);
+            list.element("ETag", s3client::one_line(answer->head.find("etag").value_or("")));
+            list.close();
+        }
+        list.close();
+        Call call = call_to("POST", *shipment);
+        call.query.push_back({"uploadId", upload, true});
+        call.body = std::move(list).take();
+        call.is_repeatable = false;
+        const auto answer = co_await parts_.client->ask(std::move(call));
+        CO_TRY(answer);
+        // An error may follow the status 200.
+        if (!value_in_document(answer->body, "CompleteMultipartUploadResult", "ETag")) {
+            const Failure failure = s3client::failure_in(answer->head, answer->body);
+            co_return std::unexpected(
+                Failure{.message = "an upload was not completed: " + failure.text()});
+        }
+        co_return arrival_in(answer->head);
+    }
+
+    // Gives a copy the tags and locks of its version. False: there is no such copy.
+    Task<Outcome<bool>> follow(const Shipment* shipment, std::string id) {
+        const proto::Version& version = shipment->version;
+        const s3client::VersionName name{parts_.remote_bucket, shipment->key, std::move(id)};
+        const auto described = co_await describe_there(&parts_, name);
+        CO_TRY(described);
+        const std::optional<s3client::Described>& there = *described;
+        if (!there || mark_in(there->version) != mark_of(version)) co_return false;
+        const auto tags = co_await s3client::tags_of(parts_.client, name);
+        CO_TRY(tags);
+        std::vector<std::pair<std::string, std::string>> changes;  // sub-resource and document
+        const MissingLocks missing = missing_locks(version, there->version, now_ms());
+        if (missing.hold)
+            changes.emplace_back("legal-hold", "<LegalHold><Status>ON</Status></LegalHold>");
+        if (missing.retention) {
+            changes.emplace_back(
+                "retention",
+                fmt::format(
+                    "<Retention><Mode>{}</Mode><RetainUntilDate>{}</RetainUntilDate></Retention>",
+                    s3::ops::name_of(missing.retention->mode()),
+                    base::iso8601(missing.retention->until_ms())));
+        }
+        if (!has_these_tags(version, *tags))
+            changes.emplace_back("tagging", s3::ops::render_tags(version.headers().tags()));
+        for (const auto& change : changes) {
+            Call call = call_to("PUT", *shipment);
+            call.query = {{change.first, "", false}, {"versionId", name.id, true}};
+            if (change.first == "tagging" && version.headers().tags().empty()) {
+                call.method = "DELETE";
+            } else {
+                call.body = change.second;
+                call.headers.push_back(md5_header(crypto::md5(base::as_bytes(call.body))));
+            }
+            const auto answer = co_await parts_.client->ask(std::move(call));
+            CO_TRY(answer);
+        }
+        co_return true;
+    }
+
+    LinkParts parts_;
+    std::string epoch_;
+    bool has_lock_ = false;  // false: not known yet
+};
+
+}  // namespace
+
+bool is_retained(const proto::Version& version, std::uint64_t now_ms) {
+    // A store refuses a date that has passed when the request arrives.
+    constexpr std::uint64_t kOnTheWayMs = 2000;
+    return version.retention().mode() != proto::RETENTION_NONE &&
+           version.retention().until_ms() > now_ms + kOnTheWayMs;
+}
+
+std::vector<s3::Header> headers_of_copy(const proto::Version& version, std::uint64_t now_ms) {
+    const proto::ObjectHeaders& stored = version.headers();
+    std::vector<s3::Header> headers;
+    const auto add = [&headers](std::string name, std::string_view value) {
+        value = base::without_blanks(value);
+        if (!value.empty()) headers.push_back({std::move(name), std::string(value)});
+    };
+    add("content-type", stored.content_type());
+    add("cache-control", stored.cache_control());
+    add("content-disposition", stored.content_disposition());
+    add("content-encoding", stored.content_encoding());
+    add("content-language", stored.content_language());
+    add("expires", stored.expires());
+    add("x-amz-website-redirect-location", stored.website_redirect());
+    for (const proto::Pair& pair : stored.user_metadata()) {
+        if (pair.name() == kMarkName) continue;
+        std::string value = s3::ops::encode_rfc2047(pair.value());
+        // Stores do not agree on how to sign a tab, and a header loses the blanks around it.
+        if (value.contains('\t') || value != base::without_blanks(value)) {
+            value = "=?UTF-8?B?" + base::base64_encode(base::as_bytes(pair.value())) + "?=";
+        }
+        headers.push_back({"x-amz-meta-" + pair.name(), std::move(value)});
+    }
+    add(fmt::format("x-amz-meta-{}", kMarkName), mark_of(version));
+    std::string tags;
+    for (const proto::Pair& tag : stored.tags()) {
+        tags += fmt::format("{}{}={}", tags.empty() ? "" : "&", base::uri_encode(tag.name(), false),
+                            base::uri_encode(tag.value(), false));
+    }
+    add("x-amz-tagging", tags);
+    if (is_retained(version, now_ms)) {
+        add("x-amz-object-lock-mode", s3::ops::name_of(version.retention().mode()));
+        add("x-amz-object-lock-retain-until-date", base::iso8601(version.retention().until_ms()));
+    }
+    if (version.legal_hold() == proto::LEGAL_HOLD_ON) add("x-amz-object-lock-legal-hold", "ON");
+    return headers;
+}
+
+MissingLocks missing_locks(const proto::Version& here, const proto::Version& there,
+                           std::uint64_t now_ms) {
+    MissingLocks missing{.hold = here.legal_hold() == proto::LEGAL_HOLD_ON &&
+                                 there.legal_hold() != proto::LEGAL_HOLD_ON};
+    if (!is_retained(here, now_ms)) return missing;
+    const proto::Retention& ours = here.retention();
+    const proto::Retention& theirs = there.retention();
+    // Some stores keep whole seconds.
+    const std::uint64_t our_end = ours.until_ms() / 1000;
+    const std::uint64_t their_end = theirs.until_ms() / 1000;
+    if (our_end < their_end || (our_end == their_end && ours.mode() <= theirs.mode()))
+        return missing;
+    proto::Retention wanted;
+    wanted.set_mode(theirs.until_ms() > now_ms ? std::max(ours.mode(), theirs.mode())
+                                               : ours.mode());
+    wanted.set_until_ms(std::max(ours.until_ms(), theirs.until_ms()));
+    missing.retention = std::move(wanted);
+    return missing;
+}
+
+bool has_these_tags(const proto::Version& here, const std::vector<proto::Pair>& there) {
+    return std::ranges::is_permutation(
+        here.headers().tags(), there, [](const proto::Pair& one, const proto::Pair& other) {
+            return one.name() == other.name() && one.value() == other.value();
+        });
+}
+
+}  // namespace hamster::transfer::other_store
+
+namespace hamster::transfer {
+
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> meet_other_store(LinkParts parts) {
+    s3client::Call call{.bucket = parts.remote_bucket};
+    call.query.push_back({"versioning", "", false});
+    const auto answer = co_await parts.client->ask(std::move(call));
+    if (!answer && !answer.error().is_unsupported()) {
+        s3client::Failure failure = answer.error();
+        if (failure.code == "NoSuchBucket") {
+            failure.message =
+                fmt::format("make the bucket {} there, with versioning", parts.remote_bucket);
+        }
+        co_return std::unexpected(std::move(failure));
+    }
+    const auto status =
+        answer ? other_store::value_in_document(answer->body, "VersioningConfiguration", "Status")
+               : std::string();
+    if (!status) co_return s3client::not_s3("state of versioning");
+    if (*status != "Enabled") {
+        co_return std::unexpected(s3client::Failure{
+            .message =
+                fmt::format("the bucket {} of the remote has no versioning. Turn it on there. A "
+                            "store without versions, such as Garage, cannot be a destination",
+                            parts.remote_bucket)});
+    }
+    // A bucket that was made anew has another date. Keys that may not list buckets cannot tell.
+    const auto buckets = co_await s3client::list_buckets(parts.client);
+    if (!buckets && buckets.error().is_passing()) co_return std::unexpected(buckets.error());
+    std::string created;
+    if (buckets && buckets->created.contains(parts.remote_bucket)) {
+        created = buckets->created.at(parts.remote_bucket);
+    }
+    std::string epoch = s3::sha256_hex("other store " + created).substr(0, 32);
+    co_return std::make_unique<other_store::OtherStore>(std::move(parts), std::move(epoch));
+}
+
+}  // namespace hamster::transfer

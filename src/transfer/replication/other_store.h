@@ -1,0 +1,64 @@
+// A destination that makes its own ids and dates: MinIO, AWS and others. Private to
+// other_store*.cc.
+//
+// Each copy carries a mark in its metadata, by which it is found again after a lost answer. A
+// delete marker has no metadata. It is known by its id there, or by its position among the copies.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "s3client/listings.h"
+#include "s3client/objects.h"
+#include "transfer/replication/destination.h"
+
+namespace hamster::transfer::other_store {
+
+inline constexpr std::string_view kMarkName = "hamster-version";  // behind x-amz-meta-
+inline constexpr std::size_t kMostVersionsOfKey = 20'000;         // that are looked at, at once
+
+// The id that clients see. Null is the name of many versions: its mark is "null-" and its place.
+std::string mark_of(const proto::Version& version);
+// Of a version there; empty: it is no copy.
+std::string mark_in(const proto::Version& there);
+// As in ?versionId=.
+inline std::string id_there(const s3client::ListedVersion& listed) {
+    return listed.id.empty() ? "null" : listed.id;
+}
+// Those of the request that makes the copy.
+std::vector<s3::Header> headers_of_copy(const proto::Version& version, std::uint64_t now_ms);
+bool is_retained(const proto::Version& version, std::uint64_t now_ms);
+
+// What a copy lacks of the locks of its version. Nothing is ever lifted or shortened there.
+struct MissingLocks {
+    std::optional<proto::Retention> retention = {};
+    bool hold = false;
+};
+MissingLocks missing_locks(const proto::Version& here, const proto::Version& there,
+                           std::uint64_t now_ms);
+bool has_these_tags(const proto::Version& here, const std::vector<proto::Pair>& there);
+
+inline std::unexpected<s3client::Failure> failure_here(const Error& error) {
+    return std::unexpected(s3client::Failure{.message = error.context});
+}
+
+// Where a version belongs among those that the remote has of its key.
+struct Spot {
+    std::string found = {};     // its id there; empty: it is not there
+    bool is_overtaken = false;  // a newer one is there
+};
+// other_store_spot.cc. Both outlive the call.
+runtime::Task<s3client::Outcome<Spot>> find_spot(const LinkParts* parts, const Shipment* shipment);
+// nullopt: it is gone.
+runtime::Task<s3client::Outcome<std::optional<s3client::Described>>> describe_there(
+    const LinkParts* parts, s3client::VersionName name);
+// other_store_compare.cc
+runtime::Task<s3client::Outcome<ComparedPage>> compare_page(const LinkParts* parts,
+                                                            std::string after);
+
+}  // namespace hamster::transfer::other_store

@@ -1,0 +1,295 @@
+// Compares whole keys with a store that makes its own ids and dates.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "base/encoding.h"
+#include "meta/schema/origin.h"
+#include "meta/schema/replication.h"
+#include "transfer/replication/other_store.h"
+
+namespace hamster::transfer::other_store {
+
+using runtime::Task;
+using s3client::Outcome;
+
+namespace {
+
+// Each costs two requests.
+constexpr std::size_t kComparedAtOnce = 100;
+
+struct VersionHere {
+    proto::Version version = {};  // without its parts
+    bool is_owed = false;
+    bool is_wanted = false;
+};
+struct VersionThere {
+    s3client::ListedVersion listed = {};
+    std::optional<s3client::Described> described = {};
+    bool is_matched = false;
+};
+// Newest first.
+struct KeySides {
+    std::vector<VersionHere> here = {};
+    std::vector<VersionThere> there = {};
+};
+struct KeysOfPage {
+    std::map<std::string, KeySides> keys = {};
+    std::string last = {};  // both sides are whole up to this key; empty: to the end
+
+    void end_at(const std::string& key) {
+        if (last.empty() || key < last) last = key;
+    }
+};
+
+// Both sides are read to the end of a key, but never more than kMostVersionsOfKey + 1 of one.
+Result<void> read_keys_here(const meta::View& view, const LinkParts& parts,
+                            const std::string& after, KeysOfPage* out) {
+    TRY_ASSIGN(const auto setting, view.setting(parts.bucket, proto::BucketSetting::kReplication));
+    meta::ListQuery query;
+    query.after = after;
+    query.limit = kComparedAtOnce;
+    std::optional<base::VersionId> marker;
+    std::set<std::string> owed;
+    std::string key;
+    for (std::size_t count = 0;;) {
+        TRY_ASSIGN(auto page, view.list_versions(parts.bucket, query, marker));
+        for (meta::VersionEntry& entry : page.entries) {
+            if ((entry.key != key && count >= kComparedAtOnce) ||
+                (entry.key == key && out->keys[key].here.size() > kMostVersionsOfKey)) {
+                out->end_at(key);
+                return {};
+            }
+            if (entry.key != key) {
+                key = entry.key;
+                TRY_ASSIGN(const auto rows,
+                           meta::owed_of_key(view, parts.link, key, kMostVersionsOfKey));
+                owed.clear();
+                for (const meta::OwedEntry& row : rows) owed.insert(row.place);
+            }
+            ++count;
+            marker = meta::marker_of(entry);
+            entry.version.clear_parts();
+            out->keys[key].here.push_back(
+                {.version = entry.version,
+                 .is_owed = owed.contains(meta::place_of(entry.version)),
+                 .is_wanted = setting && meta::is_wanted(setting->replication(), parts.link, key,
+                                                         entry.version)});
+        }
+        if (!page.truncated || page.entries.empty()) return {};
+        query.after = key;
+    }
+}
+
+Task<Outcome<>> read_keys_there(const LinkParts* parts, std::string after, KeysOfPage* out) {
+    s3client::Listing listing{.bucket = parts->remote_bucket,
+                              .after = {.key = std::move(after)},
+                              .limit = kComparedAtOnce + 1};
+    std::string key;
+    for (std::size_t count = 0;;) {
+        const auto page = co_await s3client::list_versions(parts->client, listing);
+        CO_TRY(page);
+        for (const s3client::ListedVersion& listed : page->versions) {
+            if (!out->last.empty() && listed.key > out->last) co_return Outcome<>();
+            if ((listed.key != key && count >= kComparedAtOnce) ||
+                (listed.key == key && out->keys[key].there.size() > kMostVersionsOfKey)) {
+                out->end_at(key);
+                co_return Outcome<>();
+            }
+            key = listed.key;
+            ++count;
+            out->keys[key].there.push_back({.listed = listed});
+        }
+        if (!page->is_truncated) co_return Outcome<>();
+        listing.after = page->next;
+    }
+}
+
+// For each version here, the index of its copy there, or the number of all that are there.
+std::vector<std::size_t> match_copies(std::uint64_t link, KeySides* sides) {
+    std::vector<VersionThere>& there = sides->there;
+    const std::size_t none = there.size();
+    std::map<std::string, std::size_t> by_mark;
+    std::map<std::string, std::size_t> markers;
+    for (std::size_t at = 0; at < none; ++at) {
+        const VersionThere& one = there[at];
+        if (one.described) by_mark[mark_in(one.described->version)] = at;
+        if (one.listed.is_marker) markers[id_there(one.listed)] = at;
+    }
+    std::vector<std::size_t> copies;
+    for (const VersionHere& here : sides->here) {
+        const proto::Copy* copy = meta::copy_of(here.version, link);
+        const bool is_marker = here.version.delete_marker();
+        const auto& index = is_marker ? markers : by_mark;
+        const std::string noted = copy == nullptr ? "" : copy->remote_version();
+        const auto found = index.find(is_marker ? noted : mark_of(here.version));
+        copies.push_back(found == index.end() ? none : found->second);
+        if (found != index.end()) there[found->second].is_matched = true;
+    }
+    // Other markers by their position: directly above the copy of what is below them.
+    std::size_t below = none;
+    for (std::size_t at = copies.size(); at-- > 0;) {
+        const VersionHere& here = sides->here[at];
+        if (copies[at] == none && here.version.delete_marker() && here.is_wanted && below > 0 &&
+            there[below - 1].listed.is_marker && !there[below - 1].is_matched) {
+            copies[at] = below - 1;
+            there[below - 1].is_matched = true;
+        }
+        if (copies[at] != none) below = copies[at];
+    }
+    return copies;
+}
+
+bool has_same_metadata(const proto::ObjectHeaders& here, const proto::Version& copy) {
+    const proto::ObjectHeaders& there = copy.headers();
+    const auto metadata_of = [](const proto::ObjectHeaders& headers) {
+        std::map<std::string, std::string> pairs;
+        for (const proto::Pair& pair : headers.user_metadata()) {
+            // Some stores drop a header without a value.
+            if (pair.name() != kMarkName && !pair.value().empty())
+                pairs[pair.name()] = pair.value();
+        }
+        return pairs;
+    };
+    // Each store has its own default type, and its own way to write Expires.
+    return (here.content_type().empty() || here.content_type() == there.content_type()) &&
+           here.cache_control() == there.cache_control() &&
+           here.content_disposition() == there.content_disposition() &&
+           here.content_encoding() == there.content_encoding() &&
+           here.content_language() == there.content_language() &&
+           metadata_of(here) == metadata_of(there);
+}
+
+// Empty text: they are equal.
+Difference difference_of_copy(const proto::Version& here, const proto::Version& there,
+                              const std::vector<proto::Pair>& tags, std::uint64_t now_ms) {
+    const auto differs = [](std::string_view what) {
+        return Difference{.kind = Difference::Kind::kDifferent,
+                          .text = fmt::format("the copy has {}", what)};
+    };
+    if (here.size() != there.size()) return differs("another size");
+    // The ETag of an encrypted object is no MD5, and that of an imported one need not be.
+    if (!there.has_encryption() && !here.has_origin() && here.etag() != there.etag())
+        return differs("another ETag");
+    if (!has_same_metadata(here.headers(), there)) return differs("other metadata");
+    if (!has_these_tags(here, tags)) return differs("other tags");
+    const MissingLocks missing = missing_locks(here, there, now_ms);
+    if (missing.hold) return differs("no legal hold");
+    if (missing.retention) return differs("a shorter or weaker retention");
+    const MissingLocks more = missing_locks(there, here, now_ms);
+    if (more.hold || more.retention) {
+        return {.kind = Difference::Kind::kKept,
+                .text = "the copy is locked longer. Replication never lifts a lock"};
+    }
+    return {};
+}
+
+// `copy` is null if there is none. Empty text: there is nothing to say.
+Task<Outcome<Difference>> judge_version(const LinkParts* parts, const VersionHere* here,
+                                        const VersionThere* copy) {
+    using Kind = Difference::Kind;
+    if (here->is_owed)
+        co_return Difference{.kind = Kind::kOwed, .text = "it is on its way, or has failed"};
+    if (!here->is_wanted) co_return Difference{};
+    if (copy == nullptr) {
+        const proto::Copy* noted = meta::copy_of(here->version, parts->link);
+        if (here->version.delete_marker() && noted != nullptr &&
+            noted->state() == proto::Copy::DONE && noted->remote_version().empty()) {
+            co_return Difference{
+                .kind = Kind::kKept,
+                .text = "the remote makes no marker for a key that is deleted already"};
+        }
+        co_return Difference{.kind = Kind::kMissing, .text = "the remote does not have it"};
+    }
+    if (!copy->described) co_return Difference{};
+    const proto::Version& there = copy->described->version;
+    s3client::VersionName name{parts->remote_bucket, copy->listed.key, id_there(copy->listed)};
+    const auto tags = co_await s3client::tags_of(parts->client, std::move(name));
+    CO_TRY(tags);
+    co_return difference_of_copy(here->version, there, *tags,
+                                 parts->context->world->clock.unix_ms());
+}
+
+Task<Outcome<>> compare_key(const LinkParts* parts, std::string key, KeySides* sides,
+                            ComparedPage* page) {
+    using Kind = Difference::Kind;
+    if (std::max(sides->here.size(), sides->there.size()) > kMostVersionsOfKey) {
+        page->differences.push_back(
+            {.kind = Kind::kKept,
+             .key = key,
+             .text =
+                 fmt::format("not compared: it has more than {} versions", kMostVersionsOfKey)});
+        co_return Outcome<>();
+    }
+    for (VersionThere& there : sides->there) {
+        if (there.listed.is_marker || sides->here.empty()) continue;
+        s3client::VersionName name{parts->remote_bucket, key, id_there(there.listed)};
+        auto described = co_await describe_there(parts, std::move(name));
+        if (!described && described.error().status != 400)
+            co_return std::unexpected(described.error());
+        if (described) there.described = std::move(*described);
+    }
+    const std::vector<std::size_t> copies = match_copies(parts->link, sides);
+    std::size_t above = 0;
+    for (std::size_t at = 0; at < copies.size(); ++at) {
+        const VersionHere& here = sides->here[at];
+        const VersionThere* copy =
+            copies[at] < sides->there.size() ? &sides->there[copies[at]] : nullptr;
+        auto judged = co_await judge_version(parts, &here, copy);
+        CO_TRY_ASSIGN(Difference difference, judged);
+        if (copy != nullptr && std::exchange(above, copies[at]) > copies[at]) {
+            difference = {.kind = Kind::kDifferent,
+                          .text = "its copy is above that of a newer version"};
+        }
+        if (!difference.text.empty()) {
+            const std::string id = meta::shown_id_of(here.version);
+            difference.key = key;
+            difference.version = id.empty() ? "null" : id;
+            page->differences.push_back(std::move(difference));
+        } else if (here.is_wanted) {
+            ++page->equal;
+            page->equal_bytes += here.version.size();
+        }
+    }
+    for (const VersionThere& there : sides->there) {
+        if (there.is_matched) continue;
+        page->differences.push_back({.kind = Kind::kOnlyThere,
+                                     .key = key,
+                                     .version = s3client::one_line(id_there(there.listed)),
+                                     .text = "only the remote has it, under this id"});
+    }
+    co_return Outcome<>();
+}
+
+}  // namespace
+
+Task<Outcome<ComparedPage>> compare_page(const LinkParts* parts, std::string after) {
+    const auto key = base::hex_decode(after);
+    if (!key)
+        co_return std::unexpected(
+            s3client::Failure{.message = "the comparison cannot go on there. Begin it again"});
+    KeysOfPage sides;
+    {
+        const auto view = co_await parts->context->metadata->view();
+        if (!view) co_return failure_here(view.error());
+        const auto read = read_keys_here(*view, *parts, *key, &sides);
+        if (!read) co_return failure_here(read.error());
+    }
+    const auto listed = co_await read_keys_there(parts, *key, &sides);
+    CO_TRY(listed);
+    runtime::Clock* const clock = &parts->context->world->clock;
+    const runtime::Time enough = clock->now() + std::chrono::seconds(3);
+    ComparedPage page;
+    for (auto& one : sides.keys) {
+        if (!sides.last.empty() && one.first > sides.last) break;
+        const auto compared = co_await compare_key(parts, one.first, &one.second, &page);
+        CO_TRY(compared);
+        if (clock->now() > enough) sides.end_at(one.first);
+    }
+    page.next = base::hex_encode(base::as_bytes(sides.last));
+    co_return page;
+}
+
+}  // namespace hamster::transfer::other_store

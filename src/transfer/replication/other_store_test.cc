@@ -1,0 +1,41 @@
+#include "transfer/replication/other_store.h"
+
+#include <gtest/gtest.h>
+
+namespace hamster::transfer::other_store_test {
+namespace {
+
+proto::Version retained(proto::RetentionMode mode, std::uint64_t until_s) {
+    proto::Version version;
+    version.mutable_retention()->set_mode(mode);
+    version.mutable_retention()->set_until_ms(until_s * 1000);
+    return version;
+}
+
+TEST(OtherStore, ALockThereOnlyGrows) {
+    using other_store::missing_locks;
+    const auto soft = retained(proto::RETENTION_GOVERNANCE, 200);
+    const auto hard = retained(proto::RETENTION_COMPLIANCE, 100);
+    EXPECT_FALSE(missing_locks(hard, soft, 0).retention);
+    EXPECT_FALSE(missing_locks({}, soft, 0).retention);
+    EXPECT_FALSE(missing_locks(soft, soft, 0).retention);
+    EXPECT_FALSE(missing_locks(soft, {}, 300'000).retention);
+    const auto longer = missing_locks(soft, hard, 0).retention.value_or(proto::Retention());
+    EXPECT_EQ(longer.mode(), proto::RETENTION_COMPLIANCE);
+    EXPECT_EQ(longer.until_ms(), 200'000U);
+}
+
+TEST(OtherStore, ACopyOfACopyHasOnlyItsOwnMark) {
+    proto::Version version;
+    version.set_version_id(std::string(16, '\0'));
+    version.set_order(std::string(16, '\x22'));
+    proto::Pair* old = version.mutable_headers()->add_user_metadata();
+    old->set_name("hamster-version");
+    old->set_value("of another cluster");
+    const auto headers = other_store::headers_of_copy(version, 0);
+    ASSERT_EQ(headers.size(), 1U);
+    EXPECT_EQ(headers[0].value, "null-" + std::string(32, '2'));
+}
+
+}  // namespace
+}  // namespace hamster::transfer::other_store_test
