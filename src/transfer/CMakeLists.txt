@@ -24,6 +24,7 @@ hamster_test(transfer
         # import: settings and users
 
         # replication: the sender
+        replication/link_sender_test.cc
 
         # replication: to another Hamster
 

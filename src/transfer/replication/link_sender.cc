@@ -40,11 +40,12 @@ proto::SettleCopies::Item settlement_of(const meta::OwedEntry& entry) {
 }  // namespace
 
 LinkSender::LinkSender(const Context* context, runtime::Gate* gate, const proto::Link& link,
-                       proto::Remote remote, std::shared_ptr<Throttle> throttle)
+                       proto::Remote remote, std::shared_ptr<Throttle> throttle, Meet meet)
     : context_(context),
       gate_(gate),
       remote_(std::move(remote)),
       throttle_(std::move(throttle)),
+      meet_(std::move(meet)),
       parts_{.context = context,
              .throttle = throttle_.get(),
              .link = link.number(),
@@ -144,14 +145,15 @@ runtime::Task<void> LinkSender::sweep() {
 
 runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> LinkSender::greet() {
     if (!goes_on()) co_return std::unexpected(s3client::Failure{});
-    if (client_ == nullptr) {
+    if (!meet_ && client_ == nullptr) {
         auto client = client_for(*context_, remote_);
         if (!client)
             co_return std::unexpected(s3client::Failure{.message = client.error().context});
         client_ = std::move(*client);
         parts_.client = client_.get();
     }
-    auto met = co_await meet_destination(parts_);
+    auto meeting = meet_ ? meet_() : meet_destination(parts_);
+    auto met = co_await std::move(meeting);
     if (!met) co_return met;
     const auto noted = co_await note_epoch((*met)->epoch());
     if (!noted) co_return std::unexpected(s3client::Failure{.message = noted.error().context});
@@ -323,6 +325,11 @@ runtime::Task<std::optional<LinkSender::Item>> LinkSender::send_next(KeyWalk* wa
 
 runtime::Task<std::optional<LinkSender::Item>> LinkSender::deliver(
     std::shared_ptr<Destination> destination, Shipment shipment, Item item) {
+    if (shipment.version.encryption().kind() == proto::Encryption::CLIENT) {
+        item.set_outcome(proto::SettleCopies::FAILED);
+        item.set_failure("it is encrypted with a key that only its client has (SSE-C)");
+        co_return item;
+    }
     auto arrival = co_await destination->send(std::move(shipment));
     if (!arrival) {
         tried_to_ = std::max(tried_to_, item.ticket());

@@ -9,6 +9,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -22,9 +23,11 @@ namespace hamster::transfer {
 
 class LinkSender : public std::enable_shared_from_this<LinkSender> {
   public:
-    // Its tasks run in `gate`, and keep it alive.
+    using Meet = std::function<runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>>()>;
+
+    // Its tasks run in `gate`, and keep it alive. Without `meet` it asks the remote by a client.
     LinkSender(const Context* context, runtime::Gate* gate, const proto::Link& link,
-               proto::Remote remote, std::shared_ptr<Throttle> throttle);
+               proto::Remote remote, std::shared_ptr<Throttle> throttle, Meet meet = {});
 
     // Whether it is the remote that it was made for, whatever its rate.
     [[nodiscard]] bool serves(proto::Remote remote) const;
@@ -74,6 +77,7 @@ class LinkSender : public std::enable_shared_from_this<LinkSender> {
     runtime::Gate* gate_;
     proto::Remote remote_;  // without its rate
     std::shared_ptr<Throttle> throttle_;
+    Meet meet_;
     std::unique_ptr<s3client::Client> client_;
     LinkParts parts_;
     std::shared_ptr<Destination> destination_;  // null: the remote is to be met

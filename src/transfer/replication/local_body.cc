@@ -51,9 +51,6 @@ runtime::Task<Result<void>> LocalBody::open(std::uint64_t skipped) {
 
 runtime::Task<Result<base::Bytes>> LocalBody::read(std::uint64_t offset) {
     constexpr std::size_t kMostAtOnce = 256U << 10U;  // so that a low rate leaves no long silence
-    if (shipment_->version.encryption().kind() == proto::Encryption::CLIENT) {
-        co_return refuse("it is encrypted with a key that only its client has (SSE-C)");
-    }
     if (offset < front_.size()) co_return base::as_bytes(front_).subspan(offset);
     const std::uint64_t at = offset - front_.size();
     if (at >= range_.length) co_return base::Bytes();
