@@ -1,5 +1,5 @@
 set(outputs)
-foreach(name records transfer commands raft objects metrics cluster)
+foreach(name records transfer replica commands raft objects metrics cluster)
     add_custom_command(
         OUTPUT ${CMAKE_BINARY_DIR}/generated/proto/${name}.pb.cc
                ${CMAKE_BINARY_DIR}/generated/proto/${name}.pb.h

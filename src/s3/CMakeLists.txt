@@ -17,7 +17,7 @@ hamster_room(s3
         ops/copy_source.cc ops/encryption.cc ops/expiry_headers.cc ops/lock_headers.cc ops/object_headers.cc
         ops/owner.cc ops/put_acl.cc ops/quotas.cc ops/range.cc ops/stored.cc ops/tags.cc ops/version_ids.cc
         ops/sharing_errors.cc
-        ops/foreign/intake.cc ops/foreign/judging.cc
+        ops/foreign/intake.cc ops/foreign/judging.cc ops/foreign/replicas.cc
         ops/bucket/bucket_cors.cc ops/bucket/bucket_encryption.cc ops/bucket/bucket_lifecycle.cc
         ops/bucket/bucket_notification.cc
         ops/bucket/bucket_object_lock.cc ops/bucket/bucket_ownership.cc ops/bucket/bucket_policy.cc

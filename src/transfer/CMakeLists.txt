@@ -10,6 +10,7 @@ hamster_room(transfer
         replication/local_body.cc replication/shipments.cc
 
         # replication: to another Hamster
+        replication/hamster.cc replication/hamster_compare.cc replication/hamster_wire.cc
 
         # replication: to other stores
         replication/other_store.cc replication/other_store_compare.cc

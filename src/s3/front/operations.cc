@@ -21,6 +21,7 @@
 #include "s3/ops/bucket/head_bucket.h"
 #include "s3/ops/bucket/public_access.h"
 #include "s3/ops/bucket/unset_setting.h"
+#include "s3/ops/foreign/replicas.h"
 #include "s3/ops/listing/list_buckets.h"
 #include "s3/ops/listing/list_multipart_uploads.h"
 #include "s3/ops/listing/list_object_versions.h"
@@ -259,6 +260,14 @@ constexpr auto kRows = std::to_array<Operation>({
      needs("s3:ListenBucketNotification"), kNoKeys, Work::kControl, events::listen},
     {"ListenNotification", service("GET", "", kListenParams).with(Variant::kEvents),
      needs("s3:ListenNotification"), kNoKeys, Work::kControl, events::listen},
+
+    // Between two Hamsters. Their handlers ask for each key, and for markers and tags.
+    {"GetReplicaGreeting", bucket("GET", "replica", " max-keys "), needs("s3:ReplicateObject"),
+     kNoKeys, Work::kControl, ops::get_replica_greeting},
+    {"PutReplica", object("POST", "replica"), needs("s3:ReplicateObject"), kNoKeys, Work::kWrite,
+     ops::put_replica, kTakesBody},
+    {"ListReplicas", bucket("POST", "replica"), needs("s3:ReplicateObject"), kNoKeys,
+     Work::kListing, ops::list_replicas, kTakesBody},
 
     // Bucket settings that can be read but not set.
     {"GetBucketAbac", bucket("GET", "abac"), needs("s3:GetBucketAbac"), kNoKeys, Work::kControl,

@@ -1,0 +1,346 @@
+#include "s3/ops/foreign/replicas.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "meta/schema/origin.h"
+#include "meta/view/named_versions.h"
+#include "s3/audit/caller.h"
+#include "s3/auth/authorize.h"
+#include "s3/auth/sigv4.h"
+#include "s3/front/address.h"
+#include "s3/front/operations.h"
+#include "s3/ops/access.h"
+#include "s3/ops/encryption.h"
+#include "s3/ops/foreign/intake.h"
+#include "s3/ops/foreign/replica_wire.h"
+
+namespace hamster::s3::ops {
+
+namespace replica_ops {
+namespace {
+
+using proto::ReplicaAnswer;
+using proto::ReplicaRequest;
+using runtime::Task;
+
+constexpr std::size_t kPieceBytes = 64UL * 1024;
+
+template <class T>
+S3Result<T> for_s3(Result<T> result) {
+    if (!result) return std::unexpected(from_error(result.error()));
+    return std::move(*result);
+}
+
+// This does not ask for a permission: those are about keys.
+Task<S3Result<BucketAccess>> open_for_sender(Context* context, const VerifiedRequest* request) {
+    auto opened = co_await precheck_bucket(context, request);
+    CO_TRY_ASSIGN(BucketAccess && access, opened);
+    CO_TRY_ASSIGN(const auto setting,
+                  for_s3(access.view.setting(access.id, proto::BucketSetting::kReplicas)));
+    const Identity& who = request->identity();
+    if (setting && !who.is_anonymous()) {
+        const std::string& named = setting->replicas().user_id();
+        if (named == who.user.view() || (named.empty() && who.is_root())) {
+            co_return std::move(access);
+        }
+    }
+    co_return refuse(ErrorCode::kAccessDenied,
+                     fmt::format("The bucket takes no replicas from this user. Run `hamster "
+                                 "replication accept {}` at the receiving site.",
+                                 request->bucket()));
+}
+
+S3Result<proto::ReplicaGreeting> greeting_of(const BucketAccess& access) {
+    TRY_ASSIGN(const auto cluster, for_s3(access.view.cluster()));
+    TRY_ASSIGN(const auto recoveries, for_s3(access.view.recoveries()));
+    proto::ReplicaGreeting greeting;
+    greeting.set_cluster_id(cluster.cluster_id());
+    greeting.set_bucket_id(access.bucket.bucket_id());
+    greeting.set_recoveries(static_cast<std::uint32_t>(recoveries.all_size()));
+    greeting.set_versioning(access.bucket.versioning());
+    greeting.set_has_lock(access.bucket.has_lock());
+    // Two recoveries from the same backup have the same number, but not the same id.
+    const std::uint64_t last = recoveries.all().empty() ? 0 : recoveries.all().rbegin()->id();
+    const std::string all = fmt::format(
+        "{}{} {} {} {} {}", greeting.cluster_id(), greeting.bucket_id(), greeting.recoveries(),
+        last, static_cast<int>(greeting.versioning()), greeting.has_lock());
+    greeting.set_epoch(sha256_hex(all).substr(0, 32));
+    return greeting;
+}
+
+S3Result<> check_epoch(const BucketAccess& access, const std::string& epoch) {
+    TRY_ASSIGN(const auto greeting, greeting_of(access));
+    if (greeting.epoch() == epoch) return {};
+    return refuse(ErrorCode::kPreconditionFailed, "The bucket has changed since the greeting.");
+}
+
+Reply reply_with(std::string message) {
+    Reply reply;
+    reply.header("Content-Type", kReplicaContentType);
+    reply.body = std::move(message);
+    return reply;
+}
+
+S3Error error_of_body(const RequestBody& body, const Error& error) {
+    const std::optional<S3Error>& failure = body.failure();
+    return failure ? *failure : from_error(error);
+}
+
+Task<S3Result<std::string>> read_exactly(RequestBody* body, std::size_t size) {
+    std::string text;
+    while (text.size() < size) {
+        const std::size_t at = text.size();
+        text.resize(std::min(size, at + kPieceBytes));
+        const base::MutableBytes room{reinterpret_cast<std::byte*>(text.data()) + at,
+                                      text.size() - at};
+        const auto got = co_await body->read(room);
+        if (!got) co_return std::unexpected(error_of_body(*body, got.error()));
+        if (*got == 0) co_return refuse(ErrorCode::kInvalidRequest, "The message is cut off.");
+        text.resize(at + *got);
+    }
+    co_return text;
+}
+
+Task<S3Result<>> read_message(const VerifiedRequest* request, RequestBody* body,
+                              google::protobuf::MessageLite* message) {
+    auto front = co_await read_exactly(body, 4);
+    CO_TRY_ASSIGN(const std::string& length, front);
+    const std::size_t size = base::get_be32(length.data());
+    if (size > kMaxReplicaMessageBytes) {
+        co_return refuse(ErrorCode::kInvalidRequest, "The message has more than 1 MiB.");
+    }
+    auto read = co_await read_exactly(body, size);
+    CO_TRY_ASSIGN(const std::string& text, read);
+    if (request->header(kReplicaHashHeader) != sha256_hex(text)) {
+        co_return refuse(ErrorCode::kBadDigest,
+                         fmt::format("The message does not match {}.", kReplicaHashHeader));
+    }
+    if (!message->ParseFromString(text)) {
+        co_return refuse(ErrorCode::kInvalidRequest, "The message is malformed.");
+    }
+    co_return S3Result<>();
+}
+
+// A sender reads no answer before it has sent all.
+Task<void> skip_rest(RequestBody* body) {
+    std::vector<std::byte> room(1);  // mostly there is no rest
+    while (!body->failure()) {
+        const auto got = co_await body->read(room);
+        if (!got || *got == 0) break;
+        room.resize(kPieceBytes);
+    }
+}
+
+S3Result<> check_permission(const BucketAccess& access, std::string_view key,
+                            std::string_view permission, bool is_optional = false) {
+    Operation operation = access.request->operation();
+    operation.permissions = {permission, {}};
+    const Question question{.operation = &operation,
+                            .bucket = access.bucket.name(),
+                            .key = key,
+                            .is_optional = is_optional};
+    const auto allowed = authorize(access.context, access.view, *access.request, question);
+    if (allowed) return {};
+    if (allowed.error().code != ErrorCode::kAccessDenied) return std::unexpected(allowed.error());
+    return refuse(ErrorCode::kAccessDenied,
+                  fmt::format("The user lacks {} for this key at the receiving site.", permission));
+}
+
+S3Result<> authorize_step(const BucketAccess& access, const ReplicaRequest& asked) {
+    const std::string& key = access.request->key();
+    const proto::Version& version = asked.version();
+    const bool is_whole =
+        asked.step() == ReplicaRequest::FOLLOW || asked.step() == ReplicaRequest::PUT;
+    if (is_whole && version.delete_marker()) {
+        return check_permission(access, key, "s3:ReplicateDelete");
+    }
+    TRY(check_permission(access, key, "s3:ReplicateObject"));
+    if (asked.step() == ReplicaRequest::PART || asked.step() == ReplicaRequest::ABORT) return {};
+    const base::VersionId name = meta::name_of_origin(asked.foreign().origin().version());
+    TRY_ASSIGN(const auto here, for_s3(meta::named_version(access.view, access.id, key, name)));
+    if (!version.headers().tags().empty() || (here && !here->headers().tags().empty())) {
+        TRY(check_permission(access, key, "s3:ReplicateTags"));
+    }
+    const std::string& key_id = version.encryption().key_id();
+    if (!key_id.empty() && !is_key_id(key_id)) return {};  // the cluster's own key is used
+    return authorize_key_use(access, key, version.encryption(), KeyUse::kEncrypt);
+}
+
+S3Result<ReplicaAnswer> answer_of(S3Result<Taken> taken) {
+    if (!taken) return std::unexpected(std::move(taken).error());
+    ReplicaAnswer answer;
+    answer.set_note(taken->note);
+    switch (taken->result) {
+        case Taken::Result::kStored:
+            answer.set_result(ReplicaAnswer::STORED);
+            break;
+        case Taken::Result::kUpdated:
+            answer.set_result(ReplicaAnswer::UPDATED);
+            break;
+        case Taken::Result::kUnchanged:
+            answer.set_result(ReplicaAnswer::UNCHANGED);
+            break;
+        case Taken::Result::kMissing:
+            answer.set_result(ReplicaAnswer::MISSING);
+            break;
+        case Taken::Result::kDiffers:
+            answer.set_result(ReplicaAnswer::DIFFERS);
+            break;
+    }
+    return answer;
+}
+
+ReplicaAnswer answer_of(const ForeignUpload& upload) {
+    ReplicaAnswer answer;
+    answer.set_upload(upload.id);
+    for (const proto::Part& part : upload.parts) {
+        proto::Part* const told = answer.add_parts();
+        told->set_number(part.number());
+        told->set_size(part.size());
+        told->set_md5(part.md5());
+    }
+    return answer;
+}
+
+Task<S3Result<ReplicaAnswer>> take_step(const BucketAccess* access, const ReplicaRequest* asked,
+                                        RequestBody* body) {
+    CO_TRY(authorize_step(*access, *asked));
+    CO_TRY(check_epoch(*access, asked->epoch()));
+    const VerifiedRequest& request = *access->request;
+    proto::Caller caller = caller_of(*access->context, request);
+    caller.set_cause(proto::CAUSE_REPLICATION);
+    Intake intake(access->context, request.bucket(), std::move(caller));
+    ForeignVersion version{request.key(), asked->foreign(), asked->version()};
+    version.foreign.mutable_origin()->set_way(proto::Origin::REPLICATION);
+    const proto::Part& part = asked->part();
+    if (part.size() > 0 && part.md5().size() != 16) {  // nothing else ties them to the signature
+        co_return refuse(ErrorCode::kInvalidDigest, "The message lacks the MD5 of its bytes.");
+    }
+    const ForeignBody bytes{body, part.size(), part.md5(), part.checksum()};
+    if (asked->step() == ReplicaRequest::FOLLOW) {
+        auto taken = co_await intake.follow(std::move(version));
+        co_return answer_of(std::move(taken));
+    }
+    if (asked->step() == ReplicaRequest::PUT) {
+        auto taken = co_await intake.put(std::move(version), bytes);
+        co_return answer_of(std::move(taken));
+    }
+    if (asked->step() == ReplicaRequest::BEGIN) {
+        auto begun = co_await intake.begin(std::move(version));
+        CO_TRY_ASSIGN(const ForeignUpload& upload, begun);
+        co_return answer_of(upload);
+    }
+    if (asked->step() == ReplicaRequest::PART) {
+        auto stored =
+            co_await intake.put_part(request.key(), asked->upload(), part.number(), bytes);
+        CO_TRY(stored);
+        co_return ReplicaAnswer();
+    }
+    if (asked->step() == ReplicaRequest::COMPLETE) {
+        std::vector<proto::Part> parts(asked->parts().begin(), asked->parts().end());
+        auto taken =
+            co_await intake.complete(std::move(version), asked->upload(), std::move(parts));
+        co_return answer_of(std::move(taken));
+    }
+    if (asked->step() == ReplicaRequest::ABORT) {
+        auto ended = co_await intake.abort(request.key(), asked->upload());
+        CO_TRY(ended);
+        co_return ReplicaAnswer();
+    }
+    co_return refuse(ErrorCode::kNotImplemented,
+                     "This release does not know the step: upgrade the receiving site.");
+}
+
+// Null: the caller may not know of it.
+S3Result<proto::ReplicaPage::Entry*> add_entry(const BucketAccess& access, const std::string& key,
+                                               const proto::Version& version,
+                                               proto::ReplicaPage* page) {
+    const auto allowed = check_permission(access, key, "s3:ReplicateObject", true);
+    if (!allowed && allowed.error().code == ErrorCode::kAccessDenied) return nullptr;
+    if (!allowed) return std::unexpected(allowed.error());
+    proto::ReplicaPage::Entry* const entry = page->add_entries();
+    entry->set_key(key);
+    entry->set_id(meta::shown_id_of(version));
+    entry->set_place(meta::place_of(version));
+    return entry;
+}
+
+S3Result<proto::ReplicaPage> page_by_names(const BucketAccess& access,
+                                           const proto::ReplicaQuery& query) {
+    if (static_cast<std::size_t>(query.names_size()) > kMaxReplicaEntries) {
+        return refuse(ErrorCode::kInvalidRequest, "The query has too many names.");
+    }
+    proto::ReplicaPage page;
+    for (const auto& name : query.names()) {
+        TRY(check_key(name.key()));
+        TRY_ASSIGN(const auto version,
+                   for_s3(meta::named_version(access.view, access.id, name.key(),
+                                              meta::name_of_origin(name.id()))));
+        if (!version) continue;
+        TRY_ASSIGN(auto* const entry, add_entry(access, name.key(), *version, &page));
+        if (entry != nullptr) *entry->mutable_version() = replica_description(*version);
+    }
+    return page;
+}
+
+S3Result<proto::ReplicaPage> page_of_all(const BucketAccess& access,
+                                         const proto::ReplicaQuery& query) {
+    meta::ListQuery list;
+    list.after = query.after().key();
+    list.limit = std::clamp<std::size_t>(query.limit(), 1, kMaxReplicaEntries);
+    const auto marker = base::VersionId::from_bytes(query.after().marker());
+    TRY_ASSIGN(const auto listed, for_s3(access.view.list_versions(access.id, list, marker)));
+    proto::ReplicaPage page;
+    for (const meta::VersionEntry& entry : listed.entries) {
+        TRY(add_entry(access, entry.key, entry.version, &page));
+    }
+    if (listed.truncated && !listed.entries.empty()) {
+        page.mutable_next()->set_key(listed.entries.back().key);
+        page.mutable_next()->set_marker(std::string(meta::marker_of(listed.entries.back()).view()));
+    }
+    return page;
+}
+
+}  // namespace
+}  // namespace replica_ops
+
+runtime::Task<S3Result<Reply>> get_replica_greeting(Context* context,
+                                                    const VerifiedRequest* request, RequestBody*) {
+    auto opened = co_await replica_ops::open_for_sender(context, request);
+    CO_TRY_ASSIGN(const BucketAccess& access, opened);
+    CO_TRY_ASSIGN(const auto greeting, replica_ops::greeting_of(access));
+    co_return replica_ops::reply_with(greeting.SerializeAsString());
+}
+
+runtime::Task<S3Result<Reply>> put_replica(Context* context, const VerifiedRequest* request,
+                                           RequestBody* body) {
+    auto opened = co_await replica_ops::open_for_sender(context, request);
+    CO_TRY_ASSIGN(const BucketAccess& access, opened);
+    proto::ReplicaRequest asked;
+    auto read = co_await replica_ops::read_message(request, body, &asked);
+    CO_TRY(read);
+    auto taken = co_await replica_ops::take_step(&access, &asked, body);
+    if (taken || !is_passing(taken.error())) co_await replica_ops::skip_rest(body);
+    CO_TRY_ASSIGN(const proto::ReplicaAnswer& answer, taken);
+    co_return replica_ops::reply_with(answer.SerializeAsString());
+}
+
+runtime::Task<S3Result<Reply>> list_replicas(Context* context, const VerifiedRequest* request,
+                                             RequestBody* body) {
+    auto opened = co_await replica_ops::open_for_sender(context, request);
+    CO_TRY_ASSIGN(const BucketAccess& access, opened);
+    proto::ReplicaQuery query;
+    auto read = co_await replica_ops::read_message(request, body, &query);
+    CO_TRY(read);
+    co_await replica_ops::skip_rest(body);
+    CO_TRY(replica_ops::check_epoch(access, query.epoch()));
+    auto made = query.names().empty() ? replica_ops::page_of_all(access, query)
+                                      : replica_ops::page_by_names(access, query);
+    CO_TRY_ASSIGN(const proto::ReplicaPage& page, made);
+    co_return replica_ops::reply_with(page.SerializeAsString());
+}
+
+}  // namespace hamster::s3::ops

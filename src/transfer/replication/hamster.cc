@@ -1,0 +1,323 @@
+// The destination that is another Hamster: docs/formats/replicas.md.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "meta/schema/origin.h"
+#include "meta/schema/replication.h"
+#include "s3/ops/encryption.h"
+#include "s3/ops/foreign/replica_wire.h"
+#include "transfer/replication/destination.h"
+#include "transfer/replication/hamster_wire.h"
+#include "transfer/replication/local_body.h"
+
+namespace hamster::transfer {
+
+namespace to_hamster {
+namespace {
+
+using proto::ReplicaAnswer;
+using proto::ReplicaRequest;
+using runtime::Task;
+using s3client::Failure;
+using s3client::Outcome;
+
+// Before more bytes than this are sent, the remote is asked whether it wants them.
+constexpr std::uint64_t kSentUnaskedBytes = 256UL * 1024;
+
+std::unexpected<Failure> failure_of(std::string message) {
+    return std::unexpected(Failure{.message = std::move(message)});
+}
+
+Task<Outcome<proto::ReplicaGreeting>> greet(const LinkParts* parts) {
+    s3client::Call call{.bucket = parts->remote_bucket};
+    // Other stores answer with a listing.
+    call.query = {{"max-keys", "1", true}, {s3::ops::kReplicaSubresource, "", false}};
+    proto::ReplicaGreeting greeting;
+    auto asked = co_await ask_hamster(parts, std::move(call), &greeting);
+    CO_TRY(asked);
+    if (greeting.epoch().size() != 32) co_return failure_of("its greeting is malformed");
+    co_return greeting;
+}
+
+// Proxies replace the Server header, but pass the two ids on, which every release sets alike.
+bool is_signed_by_hamster(const http::Head& head) {
+    const auto id = head.find("x-amz-request-id");
+    return head.find("server").value_or("").starts_with("Hamster") ||
+           (id && id == head.find("x-amz-id-2"));
+}
+
+// After a greeting has failed. Only a good answer to an ordinary request proves another store: what
+// is taken for one gets versions without their ids.
+Task<Outcome<>> prove_other_store(const LinkParts* parts, Failure greeted) {
+    const bool is_own_refusal = greeted.message.contains("hamster replication accept");
+    if (greeted.status == 0 || greeted.is_passing() || is_own_refusal) {
+        co_return std::unexpected(std::move(greeted));
+    }
+    s3client::Call call{.bucket = parts->remote_bucket};
+    call.query.push_back({"versioning", "", false});
+    const auto answer = co_await parts->client->ask(std::move(call));
+    if (answer && !is_signed_by_hamster(answer->head)) {
+        if (answer->body.contains("VersioningConfiguration")) co_return Outcome<>();
+        co_return failure_of("it does not answer as S3 does: is this the address of an S3 API?");
+    }
+    if (!answer && answer.error().code == "NotImplemented") co_return Outcome<>();
+    if (!answer && (greeted.status / 100 == 2 || answer.error().is_passing())) {
+        co_return std::unexpected(answer.error());
+    }
+    if (greeted.code == "NotImplemented" && answer) {
+        greeted.message = "it is a Hamster of a release that takes no replicas: upgrade it";
+    } else if (greeted.code == "AccessDenied") {
+        greeted.message += fmt::format(
+            " (if it is a Hamster, run `hamster replication accept {}` there; another store must "
+            "allow s3:GetBucketVersioning)",
+            parts->remote_bucket);
+    }
+    co_return std::unexpected(std::move(greeted));
+}
+
+Outcome<> judge_greeting(const LinkParts& parts, const proto::ReplicaGreeting& greeting) {
+    if (greeting.cluster_id() == parts.context->cluster.view() &&
+        greeting.bucket_id() == parts.bucket.view()) {
+        return failure_of("the destination is this very bucket: name another one");
+    }
+    if (greeting.versioning() != proto::VERSIONING_ENABLED) {
+        return failure_of(fmt::format("the bucket {} keeps no versions: enable its versioning",
+                                      parts.remote_bucket));
+    }
+    const auto counters = parts.context->metadata->here().counters(parts.bucket);
+    if (!counters) return failure_of(counters.error().context);
+    if (counters->has_lock() && !greeting.has_lock()) {
+        return failure_of(fmt::format(
+            "this bucket has object lock, and the bucket {} has not: enable object lock there",
+            parts.remote_bucket));
+    }
+    return {};
+}
+
+bool goes_in_parts(const proto::Version& version) {
+    return version.multipart() || version.parts_size() > 1;
+}
+
+// The steps of one version.
+class Delivery {
+  public:
+    // Both outlive it.
+    Delivery(const LinkParts* parts, const Shipment* shipment, const std::string& epoch)
+        : parts_(parts), shipment_(shipment) {
+        const proto::Version& version = shipment->version;
+        whole_.set_epoch(epoch);
+        *whole_.mutable_version() = s3::ops::replica_description(version);
+        proto::Foreign& foreign = *whole_.mutable_foreign();
+        foreign.mutable_origin()->set_way(proto::Origin::REPLICATION);
+        foreign.set_modified_ms(version.modified_ms());
+        foreign.set_etag(whole_.version().etag());
+        if (version.has_checksum()) *foreign.mutable_checksum() = version.checksum();
+        foreign.set_older(shipment->older);
+        foreign.set_newer(shipment->newer);
+        foreign.set_is_one_piece(goes_in_parts(version) && !version.multipart());
+        foreign.set_as_of(shipment->as_of);
+    }
+
+    void encrypt_as(const proto::Encryption& encryption) {
+        whole_.mutable_version()->mutable_encryption()->set_kind(encryption.kind());
+        whole_.mutable_version()->mutable_encryption()->set_key_id(encryption.key_id());
+    }
+
+    // Never MISSING. `id`: as in Origin.
+    Task<Outcome<ReplicaAnswer>> run(std::string id) {
+        whole_.mutable_foreign()->mutable_origin()->set_version(std::move(id));
+        const proto::Version& version = shipment_->version;
+        if (shipment_->may_be_there || goes_in_parts(version) ||
+            version.size() > kSentUnaskedBytes) {
+            auto followed = co_await ask(with(ReplicaRequest::FOLLOW));
+            if (!followed || followed->result() != ReplicaAnswer::MISSING) co_return followed;
+        }
+        if (goes_in_parts(version)) {
+            auto completed = co_await send_parts();
+            co_return completed;
+        }
+        ReplicaRequest put = with(ReplicaRequest::PUT);
+        if (!version.parts().empty()) *put.mutable_part() = told_part(0);
+        auto stored = co_await ask(std::move(put));
+        co_return stored;
+    }
+
+    // After a failure: why the bytes cannot be read here. Empty: they can.
+    [[nodiscard]] const std::string& unreadable() const { return unreadable_; }
+
+  private:
+    [[nodiscard]] ReplicaRequest with(ReplicaRequest::Step step) const {
+        ReplicaRequest request = whole_;
+        request.set_step(step);
+        return request;
+    }
+
+    [[nodiscard]] proto::Part told_part(int index) const {
+        const proto::Part& part = shipment_->version.parts(index);
+        proto::Part told;
+        told.set_number(shipment_->version.multipart() ? part.number()
+                                                       : static_cast<std::uint32_t>(index) + 1);
+        told.set_size(part.size());
+        told.set_md5(part.md5());
+        if (part.has_checksum()) *told.mutable_checksum() = part.checksum();
+        return told;
+    }
+
+    // The bytes of its `part` follow; they begin at `offset` of the version.
+    Task<Outcome<ReplicaAnswer>> ask(ReplicaRequest request, std::uint64_t offset = 0) {
+        s3client::Call call = replica_call(*parts_, shipment_->key, request.SerializeAsString());
+        std::unique_ptr<LocalBody> body;
+        if (request.part().size() > 0) {
+            const objects::ByteRange range{offset, request.part().size()};
+            body = std::make_unique<LocalBody>(parts_, shipment_, range,
+                                               std::exchange(call.body, std::string()));
+            call.source = body.get();
+        } else if (parts_->throttle != nullptr) {
+            const bool leads = co_await parts_->throttle->take(0);
+            if (!leads) co_return failure_of("this node does not lead any more");
+        }
+        ReplicaAnswer answer;
+        auto asked = co_await ask_hamster(parts_, std::move(call), &answer);
+        if (!asked && body) unreadable_ = body->refusal();
+        CO_TRY(asked);
+        co_return answer;
+    }
+
+    [[nodiscard]] ReplicaRequest about_upload(ReplicaRequest::Step step,
+                                              const std::string& upload) const {
+        ReplicaRequest request;
+        request.set_step(step);
+        request.set_epoch(whole_.epoch());
+        request.set_upload(upload);
+        return request;
+    }
+
+    Task<Outcome<ReplicaAnswer>> send_parts() {
+        auto begun = co_await ask(with(ReplicaRequest::BEGIN));
+        CO_TRY_ASSIGN(const ReplicaAnswer& upload, begun);
+        ReplicaRequest complete = with(ReplicaRequest::COMPLETE);
+        complete.set_upload(upload.upload());
+        std::uint64_t end = 0;
+        for (int index = 0; index < shipment_->version.parts_size(); ++index) {
+            const proto::Part part = told_part(index);
+            end += part.size();
+            proto::Part* const listed = complete.add_parts();
+            listed->set_number(part.number());
+            listed->set_md5(part.md5());
+            const auto there =
+                std::ranges::lower_bound(upload.parts(), part.number(), {}, &proto::Part::number);
+            if (there != upload.parts().end() && there->number() == part.number() &&
+                there->md5() == part.md5()) {
+                continue;
+            }
+            ReplicaRequest request = about_upload(ReplicaRequest::PART, upload.upload());
+            *request.mutable_part() = part;
+            auto sent = co_await ask(std::move(request), end - part.size());
+            if (sent) continue;
+            if (!unreadable_.empty() || !sent.error().is_passing()) {  // its parts take room
+                (void)co_await ask(about_upload(ReplicaRequest::ABORT, upload.upload()));
+            }
+            co_return sent;
+        }
+        auto completed = co_await ask(std::move(complete));
+        co_return completed;
+    }
+
+    const LinkParts* parts_;
+    const Shipment* shipment_;
+    ReplicaRequest whole_;
+    std::string unreadable_;
+};
+
+// Those that may be about one version, and not about the link.
+bool may_be_of_version(const Failure& failure) {
+    return failure.status / 100 == 4 && !failure.is_passing() && !failure.code.empty() &&
+           failure.code != "QuotaExceeded" && failure.code != "IncompleteBody" &&
+           failure.code != "NoSuchUpload" && failure.code != "PreconditionFailed";
+}
+
+class HamsterDestination final : public Destination {
+  public:
+    HamsterDestination(LinkParts parts, std::string epoch)
+        : parts_(std::move(parts)), epoch_(std::move(epoch)) {}
+
+    [[nodiscard]] bool is_hamster() const override { return true; }
+    [[nodiscard]] const std::string& epoch() const override { return epoch_; }
+
+    Task<Outcome<Arrival>> send(Shipment shipment) override {
+        const proto::Version& version = shipment.version;
+        if (version.encryption().kind() == proto::Encryption::CLIENT) {
+            co_return Arrival{.refusal =
+                                  "it is encrypted with a client's key (SSE-C), which "
+                                  "Hamster does not have"};
+        }
+        Delivery delivery(&parts_, &shipment, epoch_);
+        const auto encryption = s3::ops::encryption_of(parts_.context->metadata->here(), version);
+        if (!encryption) co_return failure_of("the metadata of a version cannot be read");
+        delivery.encrypt_as(*encryption);
+
+        const std::string id = meta::shown_id_of(version);
+        const proto::Copy* const copy = meta::copy_of(version, parts_.link);
+        std::string alias;
+        if (id.empty() && copy != nullptr && copy->remote_version() == alias_of_null(version)) {
+            alias = copy->remote_version();
+        }
+        auto sent = co_await delivery.run(alias.empty() ? id : alias);
+        if (sent && sent->result() == ReplicaAnswer::DIFFERS && id.empty() && alias.empty()) {
+            alias = alias_of_null(version);
+            sent = co_await delivery.run(alias);
+        }
+        if (!sent && !delivery.unreadable().empty()) {
+            co_return Arrival{.refusal = delivery.unreadable()};
+        }
+        if (!sent) {
+            auto blamed = co_await blame(sent.error());
+            co_return blamed;
+        }
+        switch (sent->result()) {
+            case ReplicaAnswer::STORED:
+            case ReplicaAnswer::UPDATED:
+            case ReplicaAnswer::UNCHANGED:
+                co_return Arrival{.remote_version = std::move(alias)};
+            case ReplicaAnswer::DIFFERS:
+                co_return Arrival{.refusal = "another version has its id there: delete that one"};
+            default:
+                co_return failure_of("it does not say that it has the version");
+        }
+    }
+
+    Task<Outcome<ComparedPage>> compare(std::string after) override {
+        return compare_with_hamster(&parts_, epoch_, std::move(after));
+    }
+
+  private:
+    // The version is to blame only if the link is well.
+    Task<Outcome<Arrival>> blame(Failure failure) {
+        if (!may_be_of_version(failure)) co_return std::unexpected(std::move(failure));
+        auto greeted = co_await greet(&parts_);
+        CO_TRY_ASSIGN(const proto::ReplicaGreeting& greeting, greeted);
+        if (greeting.epoch() != epoch_) co_return std::unexpected(std::move(failure));
+        co_return Arrival{.refusal = failure.text()};
+    }
+
+    const LinkParts parts_;
+    const std::string epoch_;
+};
+
+}  // namespace
+}  // namespace to_hamster
+
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> meet_hamster(LinkParts parts) {
+    const auto greeting = co_await to_hamster::greet(&parts);
+    if (!greeting) {
+        auto proven = co_await to_hamster::prove_other_store(&parts, greeting.error());
+        CO_TRY(proven);
+        co_return std::unique_ptr<Destination>();
+    }
+    CO_TRY(to_hamster::judge_greeting(parts, *greeting));
+    co_return std::make_unique<to_hamster::HamsterDestination>(std::move(parts), greeting->epoch());
+}
+
+}  // namespace hamster::transfer

@@ -1,0 +1,37 @@
+#include "transfer/replication/hamster_wire.h"
+
+#include <utility>
+
+#include "s3/ops/foreign/replica_wire.h"
+
+namespace hamster::transfer {
+
+// A POST, because no other store would make an object of it.
+s3client::Call replica_call(const LinkParts& parts, std::string key, const std::string& message) {
+    s3client::Call call{.method = "POST", .bucket = parts.remote_bucket, .key = std::move(key)};
+    call.query.push_back({s3::ops::kReplicaSubresource, "", false});
+    call.headers.push_back({"content-type", s3::ops::kReplicaContentType});
+    call.headers.push_back({s3::ops::kReplicaHashHeader, s3::sha256_hex(message)});
+    call.body = s3::ops::replica_frame(message);
+    return call;
+}
+
+runtime::Task<s3client::Outcome<>> ask_hamster(const LinkParts* parts, s3client::Call call,
+                                               google::protobuf::MessageLite* answer) {
+    auto asked = co_await parts->client->ask(std::move(call));
+    CO_TRY_ASSIGN(const http::Answer& got, asked);
+    if (got.head.find("content-type") == s3::ops::kReplicaContentType &&
+        answer->ParseFromString(got.body)) {
+        co_return s3client::Outcome<>();
+    }
+    co_return std::unexpected(s3client::Failure{
+        .status = got.head.status,
+        .message = "the answer is not that of a Hamster that takes replicas: does a proxy change "
+                   "it, or drop the query?"});
+}
+
+std::string alias_of_null(const proto::Version& version) {
+    return base::hex_encode(base::as_bytes(meta::place_of(version)));
+}
+
+}  // namespace hamster::transfer
