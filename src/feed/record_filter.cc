@@ -9,6 +9,7 @@
 
 #include "access/letters.h"
 #include "feed/record_names.h"
+#include "meta/schema/origin.h"
 
 namespace hamster::feed {
 
@@ -86,6 +87,12 @@ bool fits_exactly(std::string_view wanted, std::string_view text) {
     return wanted.empty() || wanted == text;
 }
 
+bool fits_version(std::string_view name, const FeedRecord& record) {
+    if (fits_exactly(name, record.version_id())) return true;
+    return !record.origin_version().empty() &&
+           meta::name_of_origin(record.origin_version()).view() == name;
+}
+
 bool fits_in_any_case(std::string_view wanted, std::string_view text) {
     return wanted.empty() || access::same_ignoring_case(wanted, text);
 }
@@ -155,12 +162,12 @@ bool KindChoice::has(const FeedRecord& record) const {
 }
 
 bool RecordFilter::passes(const FeedRecord& record) const {
-    const bool fits =
-        fits_exactly(bucket, record.bucket()) && fits_exactly(key, record.key()) &&
-        record.key().starts_with(prefix) && fits_exactly(version_id, record.version_id()) &&
-        fits_exactly(access_key, record.access_key()) &&
-        fits_in_any_case(operation, record.operation()) && (!cause || *cause == record.cause()) &&
-        kinds.has(record) && is_by(user, record);
+    const bool fits = fits_exactly(bucket, record.bucket()) && fits_exactly(key, record.key()) &&
+                      record.key().starts_with(prefix) && fits_version(version_id, record) &&
+                      fits_exactly(access_key, record.access_key()) &&
+                      fits_in_any_case(operation, record.operation()) &&
+                      (!cause || *cause == record.cause()) && kinds.has(record) &&
+                      is_by(user, record);
     if (!fits || fits_in_any_case(subject, record.subject())) return fits;
     if (record.kind() == FeedRecord::KEY) return fits_in_any_case(subject, record.value());
     return is_of_policy_holder(record) &&
@@ -169,7 +176,7 @@ bool RecordFilter::passes(const FeedRecord& record) const {
 }
 
 std::string_view RecordFilter::telltale() const {
-    for (const std::string* text : {&key, &version_id, &access_key, &prefix}) {
+    for (const std::string* text : {&key, &access_key, &prefix}) {
         if (!text->empty()) return *text;
     }
     return bucket;

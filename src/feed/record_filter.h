@@ -37,7 +37,7 @@ struct RecordFilter {
     std::string bucket = {};
     std::string key = {};
     std::string prefix = {};
-    std::string version_id = {};  // its 16 bytes
+    std::string version_id = {};  // its name (meta/schema/origin.h), or our own id
     std::optional<proto::Cause> cause = {};
     KindChoice kinds = {};
 

@@ -103,8 +103,9 @@ void read_record_field(const boost::json::value& json, const RecordField& field,
         default:
             if (!is_id_field(field)) {
                 fields.SetString(record, &field, std::string(text));
-            } else if (const auto id = is_version_field(field) ? s3::ops::parse_version_text(text)
-                                                               : base::VersionId::from_hex(text)) {
+            } else if (const auto id = is_version_field(field) && text == "null"
+                                           ? base::VersionId{}
+                                           : base::VersionId::from_hex(text)) {
                 fields.SetString(record, &field, std::string(id->view()));
             }
     }

@@ -41,9 +41,10 @@ constexpr EnumName<proto::FeedRecord::Kind> kKindNames[] = {
     {proto::FeedRecord::LEFT_OUT, "left-out"},
 };
 constexpr EnumName<proto::Cause> kCauseNames[] = {
-    {proto::CAUSE_REQUEST, "request"}, {proto::CAUSE_LIFECYCLE, "lifecycle"},
-    {proto::CAUSE_RESTORE, "restore"}, {proto::CAUSE_EXPORT, "export"},
-    {proto::CAUSE_CLUSTER, "cluster"},
+    {proto::CAUSE_REQUEST, "request"},         {proto::CAUSE_LIFECYCLE, "lifecycle"},
+    {proto::CAUSE_RESTORE, "restore"},         {proto::CAUSE_EXPORT, "export"},
+    {proto::CAUSE_CLUSTER, "cluster"},         {proto::CAUSE_IMPORT, "import"},
+    {proto::CAUSE_REPLICATION, "replication"},
 };
 // These two as S3 writes them.
 constexpr EnumName<proto::RetentionMode> kRetentionNames[] = {

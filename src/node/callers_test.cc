@@ -5,7 +5,9 @@
 
 #include "crypto/digest.h"
 #include "meta/schema/feed.h"
+#include "meta/schema/keyspace.h"
 #include "node/testing/node_scene.h"
+#include "proto/transfer.pb.h"
 #include "s3/front/operations.h"
 
 namespace hamster::node::scene::callers_test {
@@ -59,6 +61,10 @@ std::vector<Change> all_changes() {
         {"DeleteBucketLifecycle", "DELETE /box?lifecycle"},
         {"PutBucketNotificationConfiguration", "PUT /box?notification",
          "<NotificationConfiguration/>"},
+        {"PutBucketReplication", "PUT /box?replication",
+         "<ReplicationConfiguration><Rule><Status>Disabled</Status><Destination>"
+         "<Bucket>arn:aws:s3:::copy</Bucket></Destination></Rule></ReplicationConfiguration>"},
+        {"DeleteBucketReplication", "DELETE /box?replication"},
         {"PutPublicAccessBlock", "PUT /box?publicAccessBlock",
          "<PublicAccessBlockConfiguration><BlockPublicAcls>true</BlockPublicAcls>"
          "</PublicAccessBlockConfiguration>"},
@@ -99,7 +105,11 @@ class Callers : public ::testing::Test {
     Callers() {
         scene.options.name = "a";
         scene.options.s3.allows_plain_keys = true;
-        scene.start();
+        proto::Remote remote;
+        remote.set_name("far");
+        Rows rows;
+        rows.emplace(meta::remote_row(remote.name()), remote.SerializeAsString());
+        scene.start(std::move(rows));
         ask(scene.to_query({}, "iam", "CreateUser", {{"UserName", "ada"}}));
         ask(to_control("/v1/policies/attach", R"({"name":"AdministratorAccess","user":"ada"})"));
         ada = key_in(ask(scene.to_query({}, "iam", "CreateAccessKey", {{"UserName", "ada"}})));
@@ -163,6 +173,24 @@ TEST_F(Callers, EveryChangeOfS3NamesWhoAskedAndFromWhere) {
             if (change.operation == "CopyObject") EXPECT_EQ(details().at("source_key"), "a");
         }
     }
+}
+
+TEST_F(Callers, NeitherOwningABucketNorItsPolicyAllowsReplication) {
+    ask(scene.to_query({}, "iam", "CreateUser", {{"UserName", "bob"}}));
+    const Key bob =
+        key_in(ask(scene.to_query({}, "iam", "CreateAccessKey", {{"UserName", "bob"}})));
+    const auto unset = [this](const Key& key) {
+        return status_of(scene.ask(scene.to_s3(key, "s3", "DELETE /own?replication", "")));
+    };
+    ask(to_control("/v1/policies/attach", R"({"name":"ownbuckets","user":"bob"})"));
+    ask(scene.to_s3(bob, "s3", "PUT /own", ""));
+    EXPECT_EQ(unset(bob), 403);
+    ask(scene.to_s3(
+        bob, "s3", "PUT /own?policy",
+        R"({"Statement":{"Effect":"Allow","Action":"s3:*","Resource":"arn:aws:s3:::own",)"
+        R"("Principal":{"AWS":"arn:aws:iam::000000000000:user/bob"}}})"));
+    EXPECT_EQ(unset(bob), 403);
+    EXPECT_EQ(unset(ada), 204);
 }
 
 TEST_F(Callers, ALongSettingIsCutAndStaysJson) {

@@ -19,7 +19,8 @@ hamster_room(s3
         ops/sharing_errors.cc
         ops/foreign/intake.cc ops/foreign/judging.cc ops/foreign/replicas.cc
         ops/bucket/bucket_cors.cc ops/bucket/bucket_encryption.cc ops/bucket/bucket_lifecycle.cc
-        ops/bucket/bucket_notification.cc
+        ops/bucket/bucket_notification.cc ops/bucket/bucket_replication.cc
+        ops/bucket/replication_xml.cc
         ops/bucket/bucket_object_lock.cc ops/bucket/bucket_ownership.cc ops/bucket/bucket_policy.cc
         ops/bucket/bucket_setting.cc ops/bucket/bucket_tagging.cc ops/bucket/bucket_versioning.cc
         ops/bucket/create_bucket.cc ops/bucket/delete_bucket.cc ops/bucket/get_bucket_acl.cc
@@ -49,7 +50,7 @@ hamster_test(s3
         front/digest_lane_test.cc front/forwarded_test.cc front/operations_test.cc front/route_test.cc
         front/places_test.cc front/spread_test.cc front/session_flow_test.cc front/session_test.cc
         ops/commit_test.cc ops/end_to_end_test.cc ops/reading_test.cc ops/writing_test.cc
-        ops/listing/listing_test.cc
+        ops/bucket/replication_xml_test.cc ops/listing/listing_test.cc
         wire/form_reader_test.cc wire/http_parser_test.cc wire/xml_test.cc
     DEPS hamster_reconcile)
 hamster_fuzz(http_parser SOURCE wire/http_parser_fuzz.cc DEPS hamster_s3)

@@ -209,7 +209,7 @@ def test_filters_times_and_limits(node):
         ("-limit 0", "or `all`"),
         ("-bucket photos/cat.jpg", "-key KEY"),
         ("-cause expiry", "lifecycle"),
-        ("-version-id 1", "32 hexadecimal digits"),
+        ("-version-id " + "0" * 32, "as listings show it"),
         ("-json -csv", "do not go together"),
     ],
 )

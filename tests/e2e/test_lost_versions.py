@@ -252,7 +252,7 @@ def test_only_the_lost_part_is_stored_and_all_are_checked(alone, tmp_path):
     for verb in (("put-back", file_with(tmp_path, body)), ("accept-loss", "-force")):
         assert "has lost no body" in refusal(alone, *verb, *named("parts"))
         assert "no such key" in refusal(alone, *verb, *named("other"))
-        assert "32 hex digits" in refusal(alone, *verb, *named("parts", "v1"))
+        assert "no version id" in refusal(alone, *verb, *named("parts", "v 1"))
     lose(alone, "parts", body[PART : PART + 100])
     assert alone.verb("objects", "-lost").stdout == "lost         records/parts  version null\n"
 

@@ -7,6 +7,7 @@
 #include "base/dates.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/object_lock.h"
+#include "s3/ops/version_ids.h"
 
 namespace hamster::admin {
 
@@ -28,7 +29,7 @@ bool has_lock(const proto::Version& version) {
 LockedVersion locked_version(const meta::VersionEntry& entry, std::uint64_t lock_ms) {
     const proto::Version& version = entry.version;
     return {.key = entry.key,
-            .version_id = version_id_text(version.version_id()),
+            .version_id = s3::ops::shown_version(version),
             .latest = entry.is_latest,
             .size = version.size(),
             .locked = meta::is_locked(version, lock_ms, false),
@@ -55,7 +56,8 @@ Result<std::vector<Bypass>> bypasses_of(const meta::View& view, const base::Buck
              .first = time_if_set(bypass.first_ms()),
              .last = time_if_set(bypass.last_ms()),
              .last_key = bypass.last_key(),
-             .last_version_id = version_id_text(bypass.last_version()),
+             .last_version_id = s3::ops::shown_version(view, bucket.view(), bypass.last_key(),
+                                                       bypass.last_version()),
              .last_action = bypass.is_deleted() ? "deleted the version" : "changed the retention"});
     }
     return out;

@@ -6,6 +6,7 @@
 #include "admin/ops/wire_text.h"
 #include "base/encoding.h"
 #include "reconcile/losses/losses.h"
+#include "s3/ops/version_ids.h"
 
 namespace hamster::admin {
 
@@ -16,11 +17,9 @@ namespace {
 constexpr std::size_t kLossesAtOnce = 100;  // rows, which are read on the control loop
 
 Result<reconcile::VersionPlace> place_of(const VersionName& name) {
-    const auto id =
-        name.version_id == "null" ? base::VersionId{} : base::VersionId::from_hex(name.version_id);
+    const auto id = s3::ops::parse_version_text(name.version_id);
     if (!id) {
-        return fail(Code::kInvalid,
-                    "a version id is 32 hex digits, or `null`: see `hamster objects -lost`");
+        return fail(Code::kInvalid, "this is no version id: see `hamster objects -lost`");
     }
     return reconcile::VersionPlace{name.bucket, name.key, *id};
 }
@@ -43,15 +42,17 @@ PutBackStep shown_step(const reconcile::PutBackStep& step) {
             .bytes = step.put.bytes};
 }
 
-void add_events(const proto::Loss& loss, LossPage* page) {
+void add_events(const meta::View& view, const proto::Loss& loss, LossPage* page) {
+    const auto bucket = view.bucket(loss.bucket()).value_or(std::nullopt).value_or(proto::Bucket());
+    const std::string id =
+        s3::ops::shown_version(view, bucket.bucket_id(), loss.key(), loss.version_id());
     for (const proto::Loss::Event& event : loss.events()) {
         const bool is_back = event.kind() == proto::Loss::Event::PUT_BACK;
-        page->losses.push_back(
-            {.version = {loss.bucket(), loss.key(), version_id_text(loss.version_id())},
-             .action = is_back ? "put back" : "loss accepted",
-             .time = base::iso8601(event.at_ms()),
-             .parts = event.blobs(),
-             .bytes = event.bytes()});
+        page->losses.push_back({.version = {loss.bucket(), loss.key(), id},
+                                .action = is_back ? "put back" : "loss accepted",
+                                .time = base::iso8601(event.at_ms()),
+                                .parts = event.blobs(),
+                                .bytes = event.bytes()});
     }
 }
 
@@ -70,7 +71,7 @@ Task<Result<LossPage>> list_losses(Backend* node, LossesRequest request) {
     if (!after) co_return fail(Code::kInvalid, std::string(kBadCursor));
     CO_TRY_ASSIGN(const auto entries, view.losses(id, *after, kLossesAtOnce));
     LossPage page;
-    for (const meta::View::LossEntry& entry : entries) add_events(entry.loss, &page);
+    for (const meta::View::LossEntry& entry : entries) add_events(view, entry.loss, &page);
     if (entries.size() == kLossesAtOnce) {
         page.next = base::hex_encode(base::as_bytes(entries.back().place));
     }

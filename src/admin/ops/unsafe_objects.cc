@@ -45,7 +45,9 @@ Task<Result<UnsafePage>> list_unsafe_objects(Backend* node, UnsafeRequest reques
         if (!(version.risk == Risk::kAtRisk ? request.at_risk : request.lost)) continue;
         page.objects.push_back({.bucket = version.place.bucket,
                                 .key = version.place.key,
-                                .version_id = version_id_text(version.place.version.view()),
+                                .version_id = version.origin_version.empty()
+                                                  ? version_id_text(version.place.version.view())
+                                                  : version.origin_version,
                                 .latest = version.is_latest,
                                 .size = version.size,
                                 .state = std::string(risk_text(version.risk)),

@@ -22,19 +22,25 @@ namespace {
 using RecordKind = proto::FeedRecord;
 
 constexpr std::size_t kMostShownValueBytes = 200;  // JSON and CSV have all
-constexpr std::string_view kRecordColumns[] = {"time",         "sequence",   "kind",
-                                               "cause",        "operation",  "user",
-                                               "access_key",   "client",     "via",
-                                               "bucket",       "key",        "version_id",
-                                               "subject",      "value",      "is_removed",
-                                               "size",         "etag",       "retention",
-                                               "retain_until", "legal_hold", "bypassed_governance",
-                                               "made",         "replaced",   "restored_version_id",
-                                               "request_id",   "proxy",      "details",
-                                               "user_id",      "bucket_id",  "count"};
+constexpr std::string_view kRecordColumns[] = {"time",          "sequence",   "kind",
+                                               "cause",         "operation",  "user",
+                                               "access_key",    "client",     "via",
+                                               "bucket",        "key",        "version_id",
+                                               "subject",       "value",      "is_removed",
+                                               "size",          "etag",       "retention",
+                                               "retain_until",  "legal_hold", "bypassed_governance",
+                                               "made",          "replaced",   "restored_version_id",
+                                               "request_id",    "proxy",      "details",
+                                               "user_id",       "bucket_id",  "count",
+                                               "origin_version"};
 
 std::string shown_field(const admin::AuditRecord::Text& text) {
     return shown_text(text.value_or(""));
+}
+
+// As clients see it.
+const admin::AuditRecord::Text& id_seen_in(const admin::AuditRecord& record) {
+    return record.origin_version ? record.origin_version : record.version_id;
 }
 
 // No text can end its quotes, and go on as a part of the sentence.
@@ -58,9 +64,13 @@ std::string actor_of(const admin::AuditRecord& record) {
     }
     if (cause == proto::CAUSE_EXPORT) return "the audit export";
     if (cause == proto::CAUSE_CLUSTER) return "the cluster";
+    if (cause == proto::CAUSE_IMPORT && !record.user) return "an import";
     const std::string who = record.user     ? shown_field(record.user)
                             : record.client ? "an anonymous client"
                                             : "the operator";
+    if (cause == proto::CAUSE_IMPORT) return "an import by " + who;
+    if (cause == proto::CAUSE_REPLICATION)
+        return record.user ? "replication by " + who : "replication";
     return cause == proto::CAUSE_RESTORE ? "a restore by " + who : who;
 }
 
@@ -71,7 +81,7 @@ std::string object_in(const admin::AuditRecord& record) {
 // With its version, unless that is the null version.
 std::string version_in(const admin::AuditRecord& record) {
     const bool has_id = record.version_id && record.version_id != "null";
-    return object_in(record) + (has_id ? " version " + shown_field(record.version_id) : "");
+    return object_in(record) + (has_id ? " version " + shown_field(id_seen_in(record)) : "");
 }
 
 std::string retention_in(const admin::AuditRecord& record) {
@@ -155,11 +165,11 @@ std::string deed_of(const admin::AuditRecord& record) {
             return fmt::format("deleted {} for good", version_in(record));
         case RecordKind::MARKER_PUT:
             return fmt::format("deleted {} with the delete marker {}{}", object_in(record),
-                               shown_field(record.version_id),
+                               shown_field(id_seen_in(record)),
                                record.replaced ? ", and its null version for good" : "");
         case RecordKind::MARKER_DELETED:
-            return fmt::format("removed the delete marker {} of {}", shown_field(record.version_id),
-                               object_in(record));
+            return fmt::format("removed the delete marker {} of {}",
+                               shown_field(id_seen_in(record)), object_in(record));
         case RecordKind::OBJECT_TAGS:
         case RecordKind::OBJECT_ACL: {
             const std::string what = fmt::format(

@@ -199,7 +199,7 @@ constexpr Flag kAuditFlags[] = {
     {"version-id", "ID", "changes of this version", ""},
     {"kind", "KINDS", "kinds of changes or groups of them, with commas: see below", ""},
     {"subject", "NAME", "changes of this user, policy, group, access key, setting or node", ""},
-    {"cause", "CAUSE", "request, lifecycle, restore, export or cluster", ""},
+    {"cause", "CAUSE", "request, lifecycle, restore, export, import, replication or cluster", ""},
     {"operation", "NAME", "as its API names it, such as DeleteObjects", ""},
     {"since", "TIME", "2026-11-22, \"2026-11-22 14:30\", yesterday, or how long ago: 2h, 7d", ""},
     {"until", "TIME", "the same. A day without a time counts as a whole", ""},

@@ -104,6 +104,9 @@ S3Result<proto::Bucket> Deputy::ask(const meta::View& view, const S3Request& req
                                  .key = request.key,
                                  .version = version,
                                  .is_optional = is_optional});
+    if (bucket) {
+        TRY(s3::ops::check_requested_version(verified.request.head(), *bucket));
+    }
     if (bucket && !is_optional && verified.request.operation().work == s3::Work::kListing) {
         s3::note_listing(*context_, verified.request, *bucket);
     }

@@ -26,7 +26,7 @@ class FolderScan::Collector final : public meta::CurrentVisitor {
                                       .size = current.size(),
                                       .modified_ms = current.modified_ms(),
                                       .etag = current.etag(),
-                                      .version = s3::ops::version_text(current.version_id())});
+                                      .version = s3::ops::shown_version(current)});
     }
     void on_prefix(std::string_view prefix) override {
         if (takes(prefix)) scan_->page_.folders.push_back({.prefix = std::string(prefix)});
@@ -143,11 +143,11 @@ Result<void> FolderScan::look_at_file(meta::PastWalk& walk, const std::string& k
         file.size = then.data->size();
         file.modified_ms = then.data->modified_ms();
         file.etag = then.data->etag();
-        file.version = s3::ops::version_text(then.data->version_id());
+        file.version = s3::ops::shown_version(*then.data);
     }
     if (then.marker) {
         file.modified_ms = then.marker->modified_ms();
-        file.marker = s3::ops::version_text(then.marker->version_id());
+        file.marker = s3::ops::shown_version(*then.marker);
     }
     return {};
 }

@@ -103,6 +103,7 @@ void Removals::take(const proto::FeedRecord& record) {
                     .user = record.user()};
     if (is_deleted) {
         removal.id = base::VersionId::from_bytes(record.version_id()).value_or(base::VersionId{});
+        removal.origin_version = record.origin_version();
         removal.size = record.size();
     }
     if (record.cause() == proto::CAUSE_LIFECYCLE) removal.rule = record.subject();

@@ -32,6 +32,7 @@ struct Removal {
     std::uint64_t removed_ms = 0;
     std::string user = {};
     std::optional<std::string> rule = {};
+    std::string origin_version = {};  // as in FeedRecord
 };
 
 class Removals {

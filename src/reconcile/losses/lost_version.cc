@@ -6,6 +6,7 @@
 
 #include "base/partitions.h"
 #include "meta/schema/level.h"
+#include "meta/view/named_versions.h"
 #include "reconcile/expected_shards.h"
 
 namespace hamster::reconcile {
@@ -74,13 +75,16 @@ Result<LostVersion> read_version(const meta::View& view, const VersionPlace& pla
     TRY_ASSIGN(const auto bucket, view.bucket(place.bucket));
     const auto id = bucket ? base::BucketId::from_bytes(bucket->bucket_id()) : std::nullopt;
     if (!id) return fail(Code::kNotFound, "there is no bucket " + place.bucket);
-    TRY_ASSIGN(auto version, view.version(*id, place.key, place.version));
+    // The operator gives the id that clients see.
+    TRY_ASSIGN(const auto foreign, meta::id_of_foreign(view, *id, place.key, place.version));
+    const VersionPlace own{place.bucket, place.key, foreign.value_or(place.version)};
+    TRY_ASSIGN(auto version, view.version(*id, own.key, own.version));
     if (!version) {
         return fail(Code::kNotFound,
                     "the bucket has no such key with such a version: see `hamster objects -lost`");
     }
-    TRY_ASSIGN(const auto loss, view.loss(*id, place.key, place.version));
-    LostVersion lost{*id, place, std::move(*version), {}, loss ? last_accepted_ms(*loss) : 0};
+    TRY_ASSIGN(const auto loss, view.loss(*id, own.key, own.version));
+    LostVersion lost{*id, own, std::move(*version), {}, loss ? last_accepted_ms(*loss) : 0};
     std::uint64_t offset = 0;
     for (const proto::Part& part : lost.version.parts()) {
         if (part.size() == 0) continue;

@@ -38,7 +38,8 @@ struct VersionRisk {
     bool is_latest = false;
     std::uint64_t size = 0;
     Risk risk = Risk::kSafe;
-    std::uint64_t accepted_ms = 0;  // when the operator accepted all that it has lost; 0: not so
+    std::uint64_t accepted_ms = 0;    // when the operator accepted all that it has lost; 0: not so
+    std::string origin_version = {};  // as in proto::Origin
 };
 
 // Some of the versions that are stored: those that are not safe.

@@ -134,6 +134,7 @@ Result<Survey> Surveyor::run(VersionPlace at) {
 
 Result<void> Surveyor::add(const meta::VersionEntry& entry, const VersionPlace& place) {
     out_.page.unsafe.push_back({place, entry.is_latest, entry.version.size(), Risk::kSafe});
+    out_.page.unsafe.back().origin_version = entry.version.origin().version();
     for (const proto::Part& part : entry.version.parts()) {
         if (part.size() == 0) continue;
         TRY(add_blob(part));

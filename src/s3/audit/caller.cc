@@ -8,7 +8,6 @@
 #include "s3/front/forwarded.h"
 #include "s3/front/operations.h"
 #include "s3/ops/copy_source.h"
-#include "s3/ops/version_ids.h"
 
 namespace hamster::s3 {
 
@@ -51,9 +50,7 @@ void add_copy_source(const VerifiedRequest& request, boost::json::object* detail
     if (!source) return;
     (*details)["source_bucket"] = source->bucket;
     (*details)["source_key"] = source->key;
-    if (const auto& version = source->version) {
-        (*details)["source_version_id"] = ops::version_text(version->view());
-    }
+    if (source->version) (*details)["source_version_id"] = source->version_id;
 }
 
 }  // namespace

@@ -110,6 +110,7 @@ void note_read(const Context& context, const VerifiedRequest& request, const pro
     if (found) {
         const auto id = base::VersionId::from_bytes(found->version_id());
         record.mutable_version_id()->assign(id.value_or(base::VersionId{}).view());
+        record.set_origin_version(found->origin().version());
         record.set_size(found->size());
         record.set_etag(found->etag());
         record.set_made_ms(found->modified_ms());

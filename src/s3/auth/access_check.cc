@@ -25,9 +25,16 @@ bool AccessCheck::denies(std::string_view permission, std::string_view resource)
 
 bool AccessCheck::allows(std::string_view permission, std::string_view resource) {
     ask(permission, resource);
+    const bool is_reserved = needs_identity_policy(permission);
+    if (is_reserved && decision_.allowed) {
+        asked_.resource_policy = nullptr;
+        decision_ = access::judge(asked_);
+    }
     if (decision_.by != access::Decision::By::kNobody) return decision_.allowed;
-    const bool is_granted = who_->has_all || rules_.is_owner ||
-                            (rules_.acls != nullptr && rules_.acls->allow(permission));
+    const bool is_granted =
+        who_->has_all ||
+        (!is_reserved &&
+         (rules_.is_owner || (rules_.acls != nullptr && rules_.acls->allow(permission))));
     if (!is_granted) return false;
     // That counts like a policy of the caller: a session may still be narrower.
     static const access::Attached granted{&allow_all(), "ownbuckets"};

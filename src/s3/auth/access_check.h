@@ -19,6 +19,12 @@ inline bool is_about_policy(std::string_view permission) {
     return permission.ends_with("BucketPolicy");
 }
 
+// Replication sends data away with the administrator's key. So neither owning a bucket gives this
+// permission, nor the bucket's policy, which the owner writes.
+inline bool needs_identity_policy(std::string_view permission) {
+    return permission == "s3:PutReplicationConfiguration";
+}
+
 class AccessCheck {
   public:
     // Everything outlives it. What is null allows nothing.

@@ -256,7 +256,8 @@ S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
     TRY(check_anonymous(*who, *question.operation));
     const Rights& rights = rights_of(*who);
     TRY_ASSIGN(const BucketRules& rules, rules_of(&context->policies, view, bucket, *who));
-    const bool owns = rights.has_all || rules.is_owner;
+    const bool is_reserved = needs_identity_policy(question.operation->permissions.name);
+    const bool owns = rights.has_all || (rules.is_owner && !is_reserved);
     const bool has_policies = rights.has_policies() || bucket.has_policy();
     if (owns && !has_policies) return std::move(bucket);
     // Each key is a question of its own.
@@ -265,6 +266,7 @@ S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
         if (question.is_optional) return refuse(ErrorCode::kAccessDenied);
         return deny(*context, request.request_id(), reason);
     };
+    if (!has_policies && is_reserved) return denied("only a policy of the user can allow this");
     if (!has_policies && !bucket.has_acls()) return denied("the bucket is somebody else's");
     const bool owner_manages_policy = owns && is_about_policy(question.operation->permissions.name);
     if (!rules.refusal.empty() && !owner_manages_policy) return denied(rules.refusal);

@@ -7,6 +7,8 @@
 #include "access/condition_keys.h"
 #include "base/dates.h"
 #include "base/encoding.h"
+#include "meta/schema/origin.h"
+#include "meta/view/named_versions.h"
 #include "s3/auth/principals.h"
 #include "s3/auth/signature_checks.h"
 #include "s3/front/forwarded.h"
@@ -227,8 +229,7 @@ RequestFacts::Values RequestFacts::from(const FactSource& source, std::string_vi
         case FactFrom::kOperation:
             return values_in(question.sent, key);
         case FactFrom::kVersion:
-            return question.version ? Values{ops::version_text(question.version->view())}
-                                    : Values{};
+            return question.version ? Values{version_as_shown(*question.version)} : Values{};
         case FactFrom::kStoredTags:
             return stored_tag(key.substr(source.key.size()));
         case FactFrom::kCommits:
@@ -237,6 +238,19 @@ RequestFacts::Values RequestFacts::from(const FactSource& source, std::string_vi
             if (*question.operation != about_.request->operation()) return {};
             return values_in_head(source, *about_.head, key, about_.now_ms);
     }
+}
+
+// A name has several spellings, and none of them may get round a Deny.
+std::string RequestFacts::version_as_shown(const base::VersionId& name) const {
+    if (about_.view != nullptr) {
+        const auto found =
+            meta::named_version(*about_.view, about_.bucket, about_.question->key, name);
+        if (!found) failure_ = found.error();
+        if (found && *found) return ops::shown_version(**found);
+    }
+    const std::string_view asked = about_.head->param("versionId").value_or("");
+    const bool is_asked = meta::looks_foreign(asked) && ops::parse_version_text(asked) == name;
+    return is_asked ? std::string(asked) : ops::version_text(name.view());
 }
 
 RequestFacts::Values RequestFacts::of_upload(std::string_view key) const {
@@ -260,9 +274,9 @@ RequestFacts::Values RequestFacts::of_upload(std::string_view key) const {
 RequestFacts::Values RequestFacts::stored_tag(std::string_view name) const {
     const Question& question = *about_.question;
     const std::string key(question.key);
-    const auto found = question.version
-                           ? about_.view->version(about_.bucket, key, *question.version)
-                           : about_.view->newest(about_.bucket, key);
+    const auto found =
+        question.version ? meta::named_version(*about_.view, about_.bucket, key, *question.version)
+                         : about_.view->newest(about_.bucket, key);
     Values out;
     if (!found) failure_ = found.error();
     if (!found || !*found) return out;

@@ -58,6 +58,7 @@ class RequestFacts final : public access::Facts {
     [[nodiscard]] Values from(const FactSource& source, std::string_view key) const;
     [[nodiscard]] Values of_upload(std::string_view key) const;
     [[nodiscard]] Values stored_tag(std::string_view name) const;
+    [[nodiscard]] std::string version_as_shown(const base::VersionId& name) const;
 
     About about_;
     mutable std::optional<Error> failure_;

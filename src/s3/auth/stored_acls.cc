@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "meta/view/named_versions.h"
 #include "s3/auth/acl.h"
 #include "s3/front/operations.h"
 #include "s3/ops/multipart/uploads.h"
@@ -52,7 +53,7 @@ bool StoredAcls::allows_of_object(proto::Acl::Permission needed) const {
     if (needed == proto::Acl::NOTHING) return false;
     const std::string key(about_.question->key);
     const auto& id = about_.question->version;
-    const auto version = id ? about_.view->version(about_.bucket, key, *id)
+    const auto version = id ? meta::named_version(*about_.view, about_.bucket, key, *id)
                             : about_.view->newest(about_.bucket, key);
     if (!version) return false;
     // Who may list the bucket may know that the key is missing.

@@ -71,7 +71,7 @@ json::object object_of(const Described& what, std::string_view key) {
         object["size"] = record.size();
         object["eTag"] = record.etag();
     }
-    const std::string version = ops::version_text(record.version_id());
+    const std::string version = ops::shown_version(record);
     const bool has_versions = what.bucket && what.bucket->versioning() != proto::VERSIONING_NEVER;
     if (!record.key().empty() && (has_versions || version != "null")) object["versionId"] = version;
     object["sequencer"] = sequencer_of(record);
@@ -135,8 +135,8 @@ void add_stored_headers(const meta::View& view, const FeedRecord& record, json::
     if (!bucket || !id) return;
     const auto version = view.version(*bucket, record.key(), *id).value_or(std::nullopt);
     // The null version keeps its id when it is replaced.
-    const std::uint64_t made_ms =
-        record.kind() == FeedRecord::OBJECT_PUT ? record.time_ms() : record.made_ms();
+    const bool is_made_now = record.kind() == FeedRecord::OBJECT_PUT && record.made_ms() == 0;
+    const std::uint64_t made_ms = is_made_now ? record.time_ms() : record.made_ms();
     if (!version || version->etag() != record.etag()) return;
     if (id->is_zero() && version->modified_ms() != made_ms) return;
     Reply stored;

@@ -17,6 +17,7 @@
 #include "s3/front/operations.h"
 #include "s3/ops/access.h"
 #include "s3/ops/arguments.h"
+#include "s3/ops/version_ids.h"
 
 namespace hamster::s3::events {
 
@@ -142,7 +143,7 @@ class Listener final : public EndlessBody {
                           .key = record.key(),
                           .is_optional = true};
         if (newest->version_id() != record.version_id()) {
-            question.version = base::VersionId::from_bytes(record.version_id());
+            question.version = ops::parse_version_text(ops::shown_version(record));
         }
         return is_allowed(authorize(context_, view, request_, question));
     }

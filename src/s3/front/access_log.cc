@@ -56,7 +56,7 @@ void AccessEntry::note_request(const VerifiedRequest& request) {
     if (!source) return;
     source_bucket_ = std::move(source->bucket);
     source_key_ = std::move(source->key);
-    if (const auto& version = source->version) source_version_ = ops::version_text(version->view());
+    source_version_ = base::uri_encode(source->version_id, false);
 }
 
 void AccessEntry::note_query(const VerifiedQuery& query, const QueryName& name) {

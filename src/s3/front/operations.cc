@@ -12,6 +12,7 @@
 #include "s3/ops/bucket/bucket_object_lock.h"
 #include "s3/ops/bucket/bucket_ownership.h"
 #include "s3/ops/bucket/bucket_policy.h"
+#include "s3/ops/bucket/bucket_replication.h"
 #include "s3/ops/bucket/bucket_tagging.h"
 #include "s3/ops/bucket/bucket_versioning.h"
 #include "s3/ops/bucket/create_bucket.h"
@@ -226,6 +227,13 @@ constexpr auto kRows = std::to_array<Operation>({
      kTakesBody},
     {"DeleteBucketLifecycle", bucket("DELETE", "lifecycle"), needs("s3:PutLifecycleConfiguration"),
      kNoKeys, Work::kControl, ops::delete_bucket_lifecycle},
+    {"GetBucketReplication", bucket("GET", "replication"), needs("s3:GetReplicationConfiguration"),
+     kNoKeys, Work::kControl, ops::get_bucket_replication},
+    {"PutBucketReplication", bucket("PUT", "replication"), needs("s3:PutReplicationConfiguration"),
+     kNoKeys, Work::kControl, ops::put_bucket_replication, kTakesBody},
+    {"DeleteBucketReplication", bucket("DELETE", "replication"),
+     needs("s3:PutReplicationConfiguration"), kNoKeys, Work::kControl,
+     ops::delete_bucket_replication},
     {"GetBucketPolicy", bucket("GET", "policy"), needs("s3:GetBucketPolicy"), kNoKeys,
      Work::kControl, ops::get_bucket_policy},
     {"PutBucketPolicy", bucket("PUT", "policy"), needs("s3:PutBucketPolicy"), kNoKeys,
@@ -312,8 +320,6 @@ constexpr auto kRows = std::to_array<Operation>({
     {"GetBucketMetricsConfiguration", bucket("GET", "metrics", kIdParams).with(Variant::kId),
      needs("s3:GetMetricsConfiguration"), kNoKeys, Work::kControl,
      ops::no_setting<ErrorCode::kNoSuchConfiguration>},
-    {"GetBucketReplication", bucket("GET", "replication"), needs("s3:GetReplicationConfiguration"),
-     kNoKeys, Work::kControl, ops::no_setting<ErrorCode::kReplicationConfigurationNotFound>},
     {"GetBucketRequestPayment", bucket("GET", "requestPayment"),
      needs("s3:GetBucketRequestPayment"), kNoKeys, Work::kControl,
      ops::default_setting<"RequestPaymentConfiguration", "<Payer>BucketOwner</Payer>">},

@@ -11,6 +11,7 @@
 #include "meta/schema/limits.h"
 #include "s3/audit/caller.h"
 #include "s3/events/rules.h"
+#include "s3/ops/bucket/replication_xml.h"
 #include "s3/ops/conditions.h"
 
 namespace hamster::s3::ops {
@@ -102,6 +103,13 @@ S3Error error_of(const Answer& answer) {
             return plain(ErrorCode::kInvalidBucketState, answer.detail());
         case Answer::INVALID_REQUEST:
             return plain(ErrorCode::kInvalidRequest, answer.detail());
+        case Answer::NO_SUCH_REMOTE:
+            return unknown_remote(answer.detail());
+        case Answer::ALREADY_THERE:
+            return plain(ErrorCode::kInvalidRequest, "This version is here already.");
+        case Answer::VERSION_DIFFERS:
+            return plain(ErrorCode::kInvalidRequest,
+                         "Another version of this key has the same version id.");
         // Not applied, and not to be: a new request may be.
         case Answer::REQUEST_EXPIRED:
             return plain(ErrorCode::kServiceUnavailable);

@@ -45,7 +45,8 @@ S3Result<CopySource> parse_copy_source(std::string_view header) {
     CopySource out;
     std::string_view path = header;
     if (const auto at = path.rfind(kVersion); at != std::string_view::npos) {
-        out.version = parse_version_text(path.substr(at + kVersion.size()));
+        out.version_id = base::uri_decode(path.substr(at + kVersion.size()), false).value_or("");
+        out.version = parse_version_text(out.version_id);
         if (!out.version)
             return invalid_argument(kCopySourceHeader, header, "Invalid version id specified");
         path = path.substr(0, at);
@@ -78,6 +79,11 @@ runtime::Task<S3Result<CopyOrigin>> open_copy_source(Context* context,
     auto opened = co_await open_named_bucket(context, request, question,
                                              "x-amz-source-expected-bucket-owner");
     CO_TRY_ASSIGN(BucketAccess access, opened);
+    if (!can_be_in(access.bucket, source->version_id)) {
+        co_return invalid_argument(kCopySourceHeader,
+                                   request->header(kCopySourceHeader).value_or(""),
+                                   "Invalid version id specified");
+    }
     auto found = find_version(access, source->key, source->version);
     if (!found && found.error().code == ErrorCode::kMethodNotAllowed) {
         co_return refuse(ErrorCode::kInvalidRequest,

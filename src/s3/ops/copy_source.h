@@ -25,7 +25,8 @@ struct CopySource {
     std::string bucket;
     std::string key;
     std::optional<base::VersionId> version;
-    Pace* pace = nullptr;  // of the request that reads it; null: it has no limits
+    Pace* pace = nullptr;         // of the request that reads it; null: it has no limits
+    std::string version_id = {};  // `version` as clients write it
 };
 // [/]bucket/key[?versionId=id], bucket and key as in a query: '+' is a space, and %2B a plus. The
 // '?' is looked for before decoding: an encoded one belongs to the key. Pure.

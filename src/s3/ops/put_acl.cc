@@ -45,7 +45,7 @@ runtime::Task<S3Result<Reply>> put_object_acl(Context* context, const BucketAcce
     CO_TRY_ASSIGN(const Committed outcome, committed);
     if (!outcome.ok()) co_return std::unexpected(error_of(outcome.answer));
     Reply reply;
-    add_version_header(reply, version->version_id(), access->bucket);
+    add_version_header(reply, *version, access->bucket);
     co_return reply;
 }
 

@@ -1,5 +1,5 @@
 // Version ids in requests and replies. The zero id is written "null", and any other as 32 hex
-// digits.
+// digits. A version from another store shows the id that it had there (meta/schema/origin.h).
 #pragma once
 
 #include <optional>
@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/ids.h"
+#include "meta/view/view.h"
 #include "proto/records.pb.h"
 #include "s3/front/request.h"
 #include "s3/wire/error.h"
@@ -16,7 +17,23 @@ namespace hamster::s3::ops {
 
 // `id` are the 16 bytes of a record; empty counts as zero.
 std::string version_text(std::string_view id);
+// What clients see.
+std::string shown_version(const proto::Version& version);
+// The same of an Answer, a Current or a FeedRecord.
+template <class Row>
+std::string shown_version(const Row& row) {
+    return row.origin_version().empty() ? version_text(row.version_id()) : row.origin_version();
+}
+// The same of a row that has only our own `id`. That is shown if the version has gone.
+std::string shown_version(const meta::View& view, std::string_view bucket_id, std::string_view key,
+                          std::string_view id);
+
+// The name of the version. Any text that some store could have made has one: see can_be_in().
 std::optional<base::VersionId> parse_version_text(std::string_view text);
+// The id of another store is malformed, unless the bucket has got such ids.
+bool can_be_in(const proto::Bucket& bucket, std::string_view text);
+// InvalidArgument unless that holds for ?versionId=.
+S3Result<> check_requested_version(const RequestHead& head, const proto::Bucket& bucket);
 
 // ?versionId=; nullopt when absent, InvalidArgument when it is no version id.
 S3Result<std::optional<base::VersionId>> requested_version(const RequestHead& head);
@@ -25,5 +42,6 @@ S3Result<std::optional<base::VersionId>> requested_version(const RequestHead& he
 void add_version_header(Reply& reply, std::string_view id);
 // The same of what was read: where versions are kept, or were, the null version is shown as well.
 void add_version_header(Reply& reply, std::string_view id, const proto::Bucket& bucket);
+void add_version_header(Reply& reply, const proto::Version& version, const proto::Bucket& bucket);
 
 }  // namespace hamster::s3::ops

@@ -190,7 +190,7 @@ TEST(CopySource, Forms) {
     EXPECT_EQ(parse_copy_source("bucket//k")->key, "/k");
     EXPECT_EQ(parse_copy_source("%2Fbucket%2Fkey")->key, "key");
     for (const char* text : {"", "/", "bucket", "bucket/", "//key", "/bucket/%4", "/bucket/%FF",
-                             "/bucket/key?versionId=", "/bucket/key?versionId=x", "/B_/key"}) {
+                             "/bucket/key?versionId=", "/bucket/key?versionId=x%20y", "/B_/key"}) {
         EXPECT_FALSE(parse_copy_source(text)) << text;
     }
     EXPECT_EQ(parse_copy_source("/bucket/" + std::string(1025, 'k')).error().code,

@@ -176,7 +176,8 @@ Result<feed::RecordFilter> filter_of_audit(const AuditRequest& request) {
     }
     if (!request.version_id.empty()) {
         const auto id = s3::ops::parse_version_text(request.version_id);
-        if (!id) return fail(Code::kInvalid, "a version id has 32 hexadecimal digits, or is null");
+        if (!id)
+            return fail(Code::kInvalid, "a version id is one word, as listings show it, or null");
         filter.version_id = id->view();
     }
     return filter;

@@ -55,6 +55,7 @@ struct AuditRecord {
     Text details{};
     Text error{};
     std::optional<std::uint64_t> count{};
+    Text origin_version{};  // the id that clients see, if it is not `version_id`
     std::string chain{};
     Fields fields() {
         return {{"sequence", &sequence},
@@ -88,6 +89,7 @@ struct AuditRecord {
                 {"details", &details},
                 {"error", &error},
                 {"count", &count},
+                {"origin_version", &origin_version},
                 {"chain", &chain}};
     }
 };

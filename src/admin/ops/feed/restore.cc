@@ -15,6 +15,7 @@
 #include "meta/schema/restore.h"
 #include "meta/view/restores.h"
 #include "meta/view/usage.h"
+#include "s3/ops/version_ids.h"
 
 namespace hamster::admin {
 
@@ -114,13 +115,14 @@ RestoreJob job_of_restore(const std::string& bucket, const proto::Restore& resto
 RestoreKey key_of_preview(const feed::PlannedKey& planned) {
     RestoreKey key{.key = planned.key, .outcome = std::string(meta::word_for(planned.outcome))};
     if (planned.then) {
-        key.version_id = version_id_text(planned.then->version_id());
+        key.version_id = s3::ops::shown_version(*planned.then);
         key.modified = base::iso8601(planned.then->modified_ms());
         key.size = planned.then->size();
     }
     if (planned.removal) {
         const feed::Removal& removal = *planned.removal;
-        key.version_id = version_id_text(removal.id.view());
+        key.version_id = removal.origin_version.empty() ? version_id_text(removal.id.view())
+                                                        : removal.origin_version;
         key.modified = base::iso8601(removal.made_ms);
         key.size = removal.size;
         key.removed_at = base::iso8601(removal.removed_ms);

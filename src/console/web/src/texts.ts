@@ -2560,6 +2560,8 @@ export const t = {
     // Sentences: who…
     byCluster: "The cluster",
     byExport: "The audit export",
+    byImport: "An import",
+    byReplication: (person?: string) => (person ? `Replication (${person})` : "Replication"),
     byRestore: (person: string) => `A restore (${person})`,
     byRole: (person: string, role: string) => `${person}, as ${role},`,
     byRule: (rule: string) => `The lifecycle rule ${rule}`,

@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "meta/schema/origin.h"
+#include "meta/view/named_versions.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/checksums.h"
 #include "s3/ops/object_headers.h"
@@ -18,7 +20,7 @@ S3Result<> write_version(XmlWriter& xml, ListingText& text, const meta::VersionE
     TRY_ASSIGN(const Owner* owner, owners.find(version.owner()));
     xml.open(version.delete_marker() ? "DeleteMarker" : "Version");
     text.element(xml, "Key", entry.key);
-    xml.element("VersionId", version_text(version.version_id()));
+    xml.element("VersionId", shown_version(version));
     xml.element("IsLatest", entry.is_latest);
     xml.element("LastModified", xml_time(version.modified_ms()));
     if (!version.delete_marker()) {
@@ -41,6 +43,23 @@ void write_next_markers(XmlWriter& xml, ListingText& text, const VersionPage& pa
     // After a common prefix there is no version to go on from.
     if (page.last_is_prefix || page.entries.empty()) return;
     xml.element("NextVersionIdMarker", version_text(meta::marker_of(page.entries.back()).view()));
+}
+
+// Our own marker is a place. Clients also send the id of the last version that they got.
+S3Result<std::optional<base::VersionId>> place_of_marker(const BucketAccess& access,
+                                                         const VersionListing& listing) {
+    const auto& name = listing.version_marker;
+    if (!name || name->is_zero()) return name;
+    const std::string& text = listing.version_marker_text;
+    if (!can_be_in(access.bucket, text)) {
+        return invalid_argument("version-id-marker", text, "Invalid version id specified");
+    }
+    const auto place = meta::id_of_foreign(access.view, access.id, listing.key_marker, *name);
+    if (!place) return std::unexpected(from_error(place.error()));
+    if (*place) return *place;
+    if (!meta::looks_foreign(text)) return name;
+    // It has gone, and its id does not tell where it was: the key begins again.
+    return base::VersionId::from_bytes(std::string(name->view().size(), '\xFF'));
 }
 
 }  // namespace
@@ -99,11 +118,12 @@ runtime::Task<S3Result<Reply>> list_object_versions(Context* context,
     CO_TRY_ASSIGN(const VersionListing listing, parse_version_listing(request->head()));
     auto opened = co_await open_bucket(context, request);
     CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const auto marker, place_of_marker(access, listing));
     VersionPage page;
     if (listing.limit > 0) {
         meta::ListQuery query{listing.prefix, listing.delimiter, listing.from.after,
                               listing.from.is_prefix, listing.limit};
-        auto found = access.view.list_versions(access.id, query, listing.version_marker);
+        auto found = access.view.list_versions(access.id, query, marker);
         if (!found) co_return std::unexpected(from_error(found.error()));
         page = std::move(*found);
     }

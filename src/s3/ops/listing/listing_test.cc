@@ -89,8 +89,26 @@ TEST(VersionIds, OneSpellingEach) {
     EXPECT_EQ(parse_version_text("0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a")->view(),
               std::string(16, '\x0A'));
     EXPECT_FALSE(parse_version_text("00000000000000000000000000000000"));
-    EXPECT_FALSE(parse_version_text("nul"));
+    EXPECT_FALSE(parse_version_text("two words"));
     EXPECT_FALSE(parse_version_text(""));
+}
+
+TEST(VersionIds, ThoseOfOtherStoresCountOnlyWhereThereAreSome) {
+    const std::string uuid = "0b0e5a3c-6f0d-4c5e-9a55-1d2f3e4a5b6c";
+    EXPECT_TRUE(parse_version_text(uuid));
+    proto::Bucket bucket;
+    EXPECT_FALSE(can_be_in(bucket, uuid));
+    EXPECT_TRUE(can_be_in(bucket, "null"));
+    EXPECT_TRUE(can_be_in(bucket, std::string(32, 'a')));
+    bucket.set_has_foreign_ids(true);
+    EXPECT_TRUE(can_be_in(bucket, uuid));
+
+    proto::Version version;
+    version.mutable_origin();
+    EXPECT_EQ(shown_version(version), "null");
+    version.set_version_id(std::string(16, '\x0B'));
+    version.mutable_origin()->set_version(uuid);
+    EXPECT_EQ(shown_version(version), uuid);
 }
 
 }  // namespace

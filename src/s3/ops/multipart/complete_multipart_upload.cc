@@ -240,6 +240,7 @@ runtime::Task<S3Result<Reply>> complete_multipart_upload(Context* context,
     // An upload that has ended may still be answered again, so a missing one is apply's to judge.
     auto upload = access.view.upload(access.id, request->key(), id);
     if (!upload) co_return std::unexpected(from_error(upload.error()));
+    if (*upload && (*upload)->has_foreign()) co_return std::unexpected(no_such_upload(id.hex()));
     if (*upload) {
         CO_TRY(
             authorize_key_use(access, request->key(), (*upload)->encryption(), KeyUse::kEncrypt));

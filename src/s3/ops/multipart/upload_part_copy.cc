@@ -84,7 +84,7 @@ runtime::Task<S3Result<std::optional<CopiedPart>>> copy_part_once(Context* conte
     auto committed = co_await commit_body(context, target.request, std::move(command), body);
     CO_TRY_ASSIGN(Committed outcome, committed);
     if (outcome.ok()) {
-        co_return CopiedPart{std::move(outcome.answer), origin.version.version_id(),
+        co_return CopiedPart{std::move(outcome.answer), shown_version(origin.version),
                              encryption.record, target.bucket.region()};
     }
     if (stored) co_await context->objects->discard(std::move(stored->body));
@@ -120,7 +120,7 @@ runtime::Task<S3Result<Reply>> upload_part_copy(Context* context, const Verified
         CO_TRY_ASSIGN(const std::optional<CopiedPart> copied, tried);
         if (!copied) continue;
         Reply reply = xml_reply(render(copied->answer));
-        if (const std::string id = version_text(copied->source_version); id != "null") {
+        if (const std::string& id = copied->source_version; id != "null") {
             reply.header("x-amz-copy-source-version-id", id);
         }
         add_encryption_headers(reply, head, copied->encryption, copied->region);

@@ -164,10 +164,12 @@ runtime::Task<S3Result<std::optional<Copied>>> copy_once(Context* context,
     CO_TRY_ASSIGN(Committed outcome, committed);
     if (outcome.ok()) {
         written.set_modified_ms(outcome.answer.modified_ms());
-        co_return Copied{
-            std::move(outcome.answer),   part_count,
-            origin.version.version_id(), target.bucket,
-            encryption.record,           expiration_of(target, request->key(), written)};
+        co_return Copied{std::move(outcome.answer),
+                         part_count,
+                         shown_version(origin.version),
+                         target.bucket,
+                         encryption.record,
+                         expiration_of(target, request->key(), written)};
     }
     if (stored) co_await context->objects->discard(std::move(stored->body));
     if (outcome.answer.status() == proto::Answer::BLOB_GONE) co_return std::nullopt;
@@ -233,7 +235,7 @@ runtime::Task<S3Result<Reply>> copy_object(Context* context, const VerifiedReque
         CO_TRY_ASSIGN(const std::optional<Copied> copied, tried);
         if (!copied) continue;
         Reply reply = xml_reply(render(copied->answer, copied->parts));
-        if (const std::string id = version_text(copied->source_version); id != "null") {
+        if (const std::string& id = copied->source_version; id != "null") {
             reply.header("x-amz-copy-source-version-id", id);
         }
         add_version_header(reply, copied->answer.version_id(), copied->bucket);

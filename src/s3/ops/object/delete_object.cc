@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "meta/schema/origin.h"
 #include "s3/ops/answer.h"
 #include "s3/ops/conditions.h"
 #include "s3/ops/lock_headers.h"
@@ -53,6 +54,7 @@ runtime::Task<S3Result<Reply>> delete_object(Context* context, const VerifiedReq
     CO_TRY_ASSIGN(proto::Precondition precondition, delete_precondition(request->head()));
     auto opened = co_await open_bucket(context, request);
     CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY(check_requested_version(request->head(), access.bucket));
     proto::Command command =
         plan_delete(access.bucket, request->key(), version, std::move(precondition), *request);
     auto deleted = co_await perform_delete(context, request, std::move(command));
@@ -62,9 +64,12 @@ runtime::Task<S3Result<Reply>> delete_object(Context* context, const VerifiedReq
     if (answer.delete_marker()) reply.header("x-amz-delete-marker", "true");
     if (version) {
         // Named explicitly, the null version is shown as such.
-        reply.header("x-amz-version-id", version_text(version->view()));
+        const std::string_view asked = request->param("versionId").value_or("");
+        reply.header("x-amz-version-id", meta::looks_foreign(asked)
+                                             ? std::string(asked)
+                                             : version_text(version->view()));
     } else if (answer.delete_marker()) {
-        reply.header("x-amz-version-id", version_text(answer.version_id()));
+        reply.header("x-amz-version-id", shown_version(answer));
     }
     co_return reply;
 }

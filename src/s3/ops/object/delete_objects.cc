@@ -49,17 +49,18 @@ S3Result<ObjectToDelete> parse_object(const XmlElement& element) {
     return out;
 }
 
-S3Result<std::optional<base::VersionId>> version_of(const ObjectToDelete& object) {
+S3Result<std::optional<base::VersionId>> version_of(const ObjectToDelete& object,
+                                                    const proto::Bucket& bucket) {
     if (!object.version) return std::optional<base::VersionId>();
     const auto id = parse_version_text(*object.version);
-    if (!id) return refuse(ErrorCode::kNoSuchVersion);
+    if (!id || !can_be_in(bucket, *object.version)) return refuse(ErrorCode::kNoSuchVersion);
     return id;
 }
 
 runtime::Task<DeleteOutcome> delete_one(Context* context, const VerifiedRequest* request,
                                         const BucketAccess* access, const ObjectToDelete* object) {
     // Each key is a question of its own to the authorizer.
-    const auto version = version_of(*object);
+    const auto version = version_of(*object, access->bucket);
     if (!version) co_return DeleteOutcome{version.error(), {}};
     const std::string& etag = object->precondition.if_match_etag();
     SentFacts sent;
@@ -88,7 +89,7 @@ void render_deleted(XmlWriter& xml, const ObjectToDelete& object, const proto::A
     if (object.version && !object.version->empty()) xml.element("VersionId", *object.version);
     if (answer.delete_marker()) {
         xml.element("DeleteMarker", true);
-        xml.element("DeleteMarkerVersionId", version_text(answer.version_id()));
+        xml.element("DeleteMarkerVersionId", shown_version(answer));
     }
     xml.close();
 }
@@ -117,8 +118,7 @@ std::vector<DeletedKey> for_access_log(const DeleteList& list,
             continue;
         }
         key.is_delete_marker = answer.delete_marker();
-        key.version =
-            answer.delete_marker() ? version_text(answer.version_id()) : key.asked_version;
+        key.version = answer.delete_marker() ? shown_version(answer) : key.asked_version;
     }
     return keys;
 }

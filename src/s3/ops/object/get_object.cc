@@ -40,6 +40,7 @@ runtime::Task<S3Result<Reply>> get_object(Context* context, const VerifiedReques
     CO_TRY(check_key_use(access, request->key(), version.encryption(), KeyUse::kDecrypt));
     CO_TRY_ASSIGN(const auto& key, reading_key(*context, request->head(), version.encryption()));
     Reply reply = read_reply(plan, version, access.bucket);
+    CO_TRY(add_replication_status(reply, access, request->key(), version));
     hide_unpermitted(context, access, *request, reply);
     CO_TRY_ASSIGN(const auto& encryption, encryption_of(access.view, version));
     add_encryption_headers(reply, request->head(), encryption, access.bucket.region());

@@ -22,7 +22,7 @@ runtime::Task<S3Result<Reply>> get_object_acl(Context* context, const VerifiedRe
     CO_TRY_ASSIGN(std::string text,
                   render_acl(access.view, owner_in(access.bucket, version.owner()), acl));
     Reply reply = xml_reply(std::move(text));
-    add_version_header(reply, version.version_id(), access.bucket);
+    add_version_header(reply, version, access.bucket);
     co_return reply;
 }
 

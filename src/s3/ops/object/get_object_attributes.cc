@@ -119,7 +119,7 @@ runtime::Task<S3Result<Reply>> get_object_attributes(Context* context,
     CO_TRY(reading_key(*context, request->head(), version.encryption()));
     Reply reply = xml_reply(render_attributes(wanted, version));
     reply.header("Last-Modified", base::http_date(version.modified_ms()));
-    add_version_header(reply, version.version_id(), access.bucket);
+    add_version_header(reply, version, access.bucket);
     co_return reply;
 }
 

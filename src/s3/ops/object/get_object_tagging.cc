@@ -15,7 +15,7 @@ runtime::Task<S3Result<Reply>> get_object_tagging(Context* context, const Verifi
     CO_TRY_ASSIGN(const proto::Version version,
                   find_version(access, request->key(), wanted, "GET", ReadOf::kTags));
     Reply reply = xml_reply(render_tags(version.headers().tags()));
-    add_version_header(reply, version.version_id(), access.bucket);
+    add_version_header(reply, version, access.bucket);
     co_return reply;
 }
 

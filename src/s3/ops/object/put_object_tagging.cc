@@ -35,7 +35,7 @@ runtime::Task<S3Result<Reply>> replace_tags(Context* context, const VerifiedRequ
     if (!outcome.ok()) co_return std::unexpected(error_of(outcome.answer));
     Reply reply;
     reply.status = status;
-    add_version_header(reply, version.version_id(), access.bucket);
+    add_version_header(reply, version, access.bucket);
     co_return reply;
 }
 

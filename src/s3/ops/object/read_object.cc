@@ -4,6 +4,9 @@
 
 #include "base/dates.h"
 #include "base/encoding.h"
+#include "meta/schema/origin.h"
+#include "meta/view/links.h"
+#include "meta/view/named_versions.h"
 #include "s3/audit/notes.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/checksums.h"
@@ -19,7 +22,7 @@ namespace {
 S3Error delete_marker(ErrorCode code, const proto::Version& version) {
     S3Error error{code, {}, {}, {}};
     error.headers.emplace_back("x-amz-delete-marker", "true");
-    error.headers.emplace_back("x-amz-version-id", version_text(version.version_id()));
+    error.headers.emplace_back("x-amz-version-id", shown_version(version));
     return error;
 }
 
@@ -100,7 +103,8 @@ void add_checksum(Reply& reply, const ReadPlan& plan, const proto::Version& vers
 S3Result<proto::Version> look_up_version(const BucketAccess& access, const std::string& key,
                                          const std::optional<base::VersionId>& id,
                                          std::string_view method, ReadOf read_of) {
-    auto found = id ? access.view.version(access.id, key, *id) : access.view.newest(access.id, key);
+    auto found = id ? meta::named_version(access.view, access.id, key, *id)
+                    : access.view.newest(access.id, key);
     if (!found) return std::unexpected(from_error(found.error()));
     const bool is_missing = !*found || (!id && (*found)->delete_marker());
     if (is_missing && access.hides_missing(key)) return refuse(ErrorCode::kAccessDenied);
@@ -108,7 +112,10 @@ S3Result<proto::Version> look_up_version(const BucketAccess& access, const std::
         S3Error error = no_such_key(key);
         if (id) {
             error.code = ErrorCode::kNoSuchVersion;
-            error.details.emplace_back("VersionId", version_text(id->view()));
+            const auto asked = access.request->param("versionId");
+            const bool is_foreign = asked && meta::looks_foreign(*asked);
+            error.details.emplace_back("VersionId",
+                                       is_foreign ? std::string(*asked) : version_text(id->view()));
         }
         return std::unexpected(std::move(error));
     }
@@ -127,6 +134,22 @@ S3Result<proto::Version> look_up_version(const BucketAccess& access, const std::
     return std::unexpected(std::move(error));
 }
 
+std::string_view word_of_replication(meta::ReplicationStatus status) {
+    switch (status) {
+        case meta::ReplicationStatus::kCompleted:
+            return "COMPLETED";
+        case meta::ReplicationStatus::kPending:
+            return "PENDING";
+        case meta::ReplicationStatus::kFailed:
+            return "FAILED";
+        case meta::ReplicationStatus::kReplica:
+            return "REPLICA";
+        case meta::ReplicationStatus::kNone:
+            break;
+    }
+    return {};
+}
+
 }  // namespace
 
 S3Error no_such_key(const std::string& key) {
@@ -138,6 +161,9 @@ S3Error no_such_key(const std::string& key) {
 S3Result<proto::Version> find_version(const BucketAccess& access, const std::string& key,
                                       const std::optional<base::VersionId>& id,
                                       std::string_view method, ReadOf read_of) {
+    if (id) {
+        TRY(check_requested_version(access.request->head(), access.bucket));
+    }
     auto found = look_up_version(access, key, id, method, read_of);
     if (access.bucket.records_reads() &&
         (access.is_read || access.request->head().method == "GET")) {
@@ -189,7 +215,7 @@ Reply read_reply(const ReadPlan& plan, const proto::Version& version, const prot
     if (plan.with_parts_count) {
         reply.header("x-amz-mp-parts-count", std::to_string(version.parts_size()));
     }
-    add_version_header(reply, version.version_id(), bucket);
+    add_version_header(reply, version, bucket);
     reply.header("Accept-Ranges", "bytes");
     if (plan.status == 206) {
         reply.header("Content-Range", content_range(plan.range, version.size()));
@@ -197,6 +223,15 @@ Reply read_reply(const ReadPlan& plan, const proto::Version& version, const prot
     add_lock_headers(reply, version);
     add_object_headers(reply, version.headers(), plan.overrides);
     return reply;
+}
+
+S3Result<> add_replication_status(Reply& reply, const BucketAccess& access, std::string_view key,
+                                  const proto::Version& version) {
+    const auto status = meta::replication_status(access.view, access.bucket, key, version);
+    if (!status) return std::unexpected(from_error(status.error()));
+    const std::string_view word = word_of_replication(*status);
+    if (!word.empty()) reply.header("x-amz-replication-status", std::string(word));
+    return {};
 }
 
 }  // namespace hamster::s3::ops

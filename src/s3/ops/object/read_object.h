@@ -44,6 +44,10 @@ S3Result<ReadPlan> plan_read(const RequestHead& head, const proto::Version& vers
 // Status and headers; the caller adds the body. Pure.
 Reply read_reply(const ReadPlan& plan, const proto::Version& version, const proto::Bucket& bucket);
 
+// x-amz-replication-status, if the version is a replica or a rule wants it.
+S3Result<> add_replication_status(Reply& reply, const BucketAccess& access, std::string_view key,
+                                  const proto::Version& version);
+
 // What a KMS key protects is not read without a signature, however public it is, as in AWS. Pure.
 S3Result<> check_unsigned_read(const VerifiedRequest& request, const proto::Version& version);
 

@@ -19,7 +19,7 @@ const COLUMNS = [
   "time", "sequence", "kind", "cause", "operation", "user", "access_key", "client", "via", "bucket",
   "key", "version_id", "subject", "value", "is_removed", "size", "etag", "retention", "retain_until",
   "legal_hold", "bypassed_governance", "made", "replaced", "restored_version_id", "request_id",
-  "proxy", "details", "user_id", "bucket_id", "count",
+  "proxy", "details", "user_id", "bucket_id", "count", "origin_version",
 ] as const satisfies (keyof FeedRecord)[];
 
 /** As src/cli/text/csv_text.cc: an apostrophe keeps a spreadsheet from computing the cell. */

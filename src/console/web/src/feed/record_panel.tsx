@@ -39,7 +39,8 @@ function factsOf(record: FeedRecord): (Fact | false)[] {
   };
   const time = (title: string, value: string | undefined): Fact | false =>
     value !== undefined && [title, formatTime(value, "second")];
-  const { user, access_key, bucket, key, version_id, subject, size } = record;
+  const { user, access_key, bucket, key, subject, size } = record;
+  const version_id = record.origin_version ?? record.version_id;
   return [
     [t.audit.when, <When exact time={record.time} />],
     text(t.audit.user, user, { user }),

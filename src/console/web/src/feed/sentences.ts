@@ -40,6 +40,10 @@ function actorOf(record: FeedRecord): string {
       return record.subject ? t.audit.byRule(quoted(record.subject)) : t.audit.bySomeRule;
     case "export":
       return t.audit.byExport;
+    case "import":
+      return t.audit.byImport;
+    case "replication":
+      return t.audit.byReplication(record.user ? personOf(record) : undefined);
     case "restore":
       return record.kind === "restore" ? personOf(record) : t.audit.byRestore(personOf(record));
     default:
@@ -57,7 +61,8 @@ function deedOfPut(record: FeedRecord, file: string): string {
 }
 
 function deedOnFile(record: FeedRecord, file: string): string | undefined {
-  const { retention, retain_until: until, version_id: version } = record;
+  const { retention, retain_until: until } = record;
+  const version = record.origin_version ?? record.version_id;
   switch (record.kind) {
     case "object-put":
       return deedOfPut(record, file);

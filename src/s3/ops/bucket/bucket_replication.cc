@@ -1,0 +1,77 @@
+#include "s3/ops/bucket/bucket_replication.h"
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "meta/view/links.h"
+#include "s3/ops/access.h"
+#include "s3/ops/bucket/bucket_setting.h"
+#include "s3/ops/bucket/replication_xml.h"
+
+namespace hamster::s3::ops {
+
+namespace {
+
+constexpr auto kReplicationKind = proto::BucketSetting::kReplication;
+constexpr std::size_t kMaxReplicationBodyBytes = 2ULL << 20;  // 1000 rules with long filters
+
+// A cluster below the level of replication has no remotes, so nothing passes there. Apply looks
+// again whether the remotes are there.
+S3Result<> complete_replication(const BucketAccess& access, runtime::Random& random,
+                                proto::Replication* rules) {
+    const auto remotes = meta::remotes(access.view);
+    if (!remotes) return std::unexpected(from_error(remotes.error()));
+    std::vector<std::string> names;
+    names.reserve(remotes->size());
+    for (const proto::Remote& remote : *remotes) names.push_back(remote.name());
+    TRY(choose_remotes(names, rules));
+    for (proto::Replication::Rule& rule : *rules->mutable_rules()) {
+        if (rule.id().empty()) rule.set_id(random.id<base::RequestId>().hex());
+    }
+    return {};
+}
+
+}  // namespace
+
+runtime::Task<S3Result<Reply>> get_bucket_replication(Context* context,
+                                                      const VerifiedRequest* request,
+                                                      RequestBody*) {
+    auto found = co_await read_setting(context, request, kReplicationKind,
+                                       ErrorCode::kReplicationConfigurationNotFound);
+    CO_TRY_ASSIGN(const proto::BucketSetting setting, found);
+    co_return xml_reply(render_replication(setting.replication()));
+}
+
+runtime::Task<S3Result<Reply>> put_bucket_replication(Context* context,
+                                                      const VerifiedRequest* request,
+                                                      RequestBody* body) {
+    auto text = co_await read_setting_body(context, request, body, kMaxReplicationBodyBytes);
+    CO_TRY(text);
+    std::optional<proto::BucketSetting> setting(std::in_place);
+    CO_TRY_ASSIGN(*setting->mutable_replication(), parse_replication(*text));
+    auto opened = co_await open_bucket(context, request);
+    CO_TRY(opened);
+    CO_TRY(complete_replication(*opened, context->world->random, setting->mutable_replication()));
+    auto written =
+        co_await write_setting(context, request, kReplicationKind, std::move(setting), 200);
+    co_return written;
+}
+
+runtime::Task<S3Result<Reply>> delete_bucket_replication(Context* context,
+                                                         const VerifiedRequest* request,
+                                                         RequestBody*) {
+    auto opened = co_await open_bucket(context, request);
+    CO_TRY(opened);
+    // No command then: nodes of older releases do not know this setting.
+    if (!opened->bucket.has_replication()) {
+        Reply reply;
+        reply.status = 204;
+        co_return reply;
+    }
+    auto written = co_await write_setting(context, request, kReplicationKind, std::nullopt, 204);
+    co_return written;
+}
+
+}  // namespace hamster::s3::ops
