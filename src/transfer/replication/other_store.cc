@@ -116,6 +116,8 @@ class OtherStore final : public Destination {
             co_return std::unexpected(
                 Failure{.message = "the remote lists a version that it does not have"});
         }
+        if (spot->is_overtaken && version.delete_marker() && spot->hides_nothing)
+            co_return Arrival{};
         if (spot->is_overtaken) {
             co_return Arrival{
                 .refusal =
@@ -158,6 +160,10 @@ class OtherStore final : public Destination {
         const auto answer = co_await parts_.client->ask(std::move(call));
         if (!answer && !body.refusal().empty()) co_return Arrival{.refusal = body.refusal()};
         CO_TRY(answer);
+        // MinIO keeps no versions of a folder.
+        if (shipment->key.ends_with('/')) {
+            co_return arrival_in(answer->head).value_or(Arrival{.remote_version = "null"});
+        }
         co_return arrival_in(answer->head);
     }
 

@@ -51,6 +51,8 @@ inline std::unexpected<s3client::Failure> failure_here(const Error& error) {
 struct Spot {
     std::string found = {};     // its id there; empty: it is not there
     bool is_overtaken = false;  // a newer one is there
+    // Below it is a marker, or no copy at all. MinIO makes no marker in such a spot.
+    bool hides_nothing = false;
 };
 // other_store_spot.cc. Both outlive the call.
 runtime::Task<s3client::Outcome<Spot>> find_spot(const LinkParts* parts, const Shipment* shipment);

@@ -201,6 +201,10 @@ Task<Outcome<Difference>> judge_version(const LinkParts* parts, const VersionHer
                 .kind = Kind::kKept,
                 .text = "the remote makes no marker for a key that is deleted already"};
         }
+        if (noted != nullptr && noted->remote_version() == "null") {
+            co_return Difference{.kind = Kind::kKept,
+                                 .text = "the remote keeps no versions of a folder"};
+        }
         co_return Difference{.kind = Kind::kMissing, .text = "the remote does not have it"};
     }
     if (!copy->described) co_return Difference{};

@@ -143,7 +143,7 @@ class MarkerCount {
         if (own_->delete_marker() && to_ > from_ + unsettled_) {
             return {.found = above_->markers[to_ - unsettled_ - 1]};
         }
-        return {.is_overtaken = is_overtaken_};
+        return {.is_overtaken = is_overtaken_, .hides_nothing = true};
     }
 
   private:
@@ -216,8 +216,9 @@ Task<Outcome<std::optional<s3client::Described>>> describe_there(const LinkParts
 }
 
 Task<Outcome<Spot>> find_spot(const LinkParts* parts, const Shipment* shipment) {
-    const auto above = co_await look_from_above(parts, shipment);
+    auto above = co_await look_from_above(parts, shipment);
     CO_TRY(above);
+    above->spot.hides_nothing = above->floor.empty();
     if (!above->spot.found.empty() || above->markers.empty()) co_return above->spot;
     const proto::Copy* copy = meta::copy_of(shipment->version, parts->link);
     if (copy != nullptr && std::ranges::count(above->markers, copy->remote_version()) > 0) {

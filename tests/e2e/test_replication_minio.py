@@ -1,0 +1,142 @@
+"""Replication to a real MinIO, which makes its own ids: each version arrives once, and in order."""
+
+import datetime
+import subprocess
+
+import boto3
+import pytest
+from botocore.config import Config
+from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, Hamster, environment
+from other_stores import minio
+
+from cluster import wait_for
+
+pytestmark = pytest.mark.full
+
+BUCKET = "photos"
+RULES = {
+    "Role": "",
+    "Rules": [
+        {
+            "Status": "Enabled",
+            "Priority": 1,
+            "Filter": {"Prefix": ""},
+            "DeleteMarkerReplication": {"Status": "Enabled"},
+            "Destination": {"Bucket": f"arn:hamster:replication::far:{BUCKET}"},
+        }
+    ],
+}
+
+
+@pytest.fixture
+def linked(tmp_path):
+    """The node, a client of it, and a client of MinIO."""
+    with Hamster() as node, minio(tmp_path) as store:
+        here = boto3.Session(ACCESS_KEY, SECRET_KEY, region_name="us-east-1").client(
+            "s3", endpoint_url=node.endpoint, config=Config(retries={"max_attempts": 3})
+        )
+        there = store.client()
+        for s3 in (here, there):
+            s3.create_bucket(Bucket=BUCKET, ObjectLockEnabledForBucket=True)
+        keys = {
+            "HAMSTER_REMOTE_ACCESS_KEY_ID": store.access_key,
+            "HAMSTER_REMOTE_SECRET_ACCESS_KEY": store.secret_key,
+        }
+        added = subprocess.run(
+            [BINARY, "remote", "add", "far", store.url, "-data-dir", node.data_dir],
+            env=environment() | keys,
+            capture_output=True,
+            text=True,
+            timeout=60,
+            check=False,
+        )
+        assert added.returncode == 0, added
+        here.put_bucket_replication(Bucket=BUCKET, ReplicationConfiguration=RULES)
+        yield node, here, there
+
+
+def history(s3):
+    """For each key: its ETags, newest first, how many markers it has, and if one is on top."""
+    keys = {}
+    for page in s3.get_paginator("list_object_versions").paginate(Bucket=BUCKET):
+        for one in page.get("Versions", []) + page.get("DeleteMarkers", []):
+            key = keys.setdefault(one["Key"], {"etags": [], "markers": 0, "deleted": False})
+            if "ETag" in one:
+                key["etags"].append(one["ETag"])
+            else:
+                key["markers"] += 1
+                key["deleted"] |= one["IsLatest"]
+    return keys
+
+
+def arrived(node, here, key, version):
+    def is_completed():
+        head = here.head_object(Bucket=BUCKET, Key=key, VersionId=version)
+        return head.get("ReplicationStatus") == "COMPLETED"
+
+    wait_for(node.log, is_completed)
+
+
+def test_kills_make_no_duplicates_at_minio(linked):
+    node, here, there = linked
+    keys = ["a", "a b+ü", "ab", "c/d"]
+    written = []
+    for turn in range(4):
+        for number in range(24):
+            key = keys[number % len(keys)]
+            body = f"{turn} {number} ".encode() * 2000
+            written.append((key, here.put_object(Bucket=BUCKET, Key=key, Body=body)["VersionId"]))
+            if number % 3 == 2:
+                here.delete_object(Bucket=BUCKET, Key=key)
+        # The kill comes when this turn has begun to arrive, and is not all noted yet.
+        wait_for(
+            node.log,
+            lambda turn=turn: len(history(there).get("a", {}).get("etags", [])) > 6 * turn,
+            every_s=0.01,
+        )
+        node.kill()
+        node.start()
+    for key, version in written:
+        arrived(node, here, key, version)
+    wanted = history(here)
+    wait_for(lambda: f"{wanted} at MinIO, not {history(there)}", lambda: history(there) == wanted)
+
+
+def test_parts_metadata_tags_and_locks_reach_minio(linked):
+    node, here, there = linked
+    name = {"Bucket": BUCKET, "Key": "film"}
+    until = datetime.datetime(2090, 1, 1, tzinfo=datetime.UTC)
+    upload = here.create_multipart_upload(
+        **name,
+        ContentType="video/mp4",
+        Metadata={"city": "Bern"},
+        Tagging="a=b%20c",
+        ObjectLockMode="GOVERNANCE",
+        ObjectLockRetainUntilDate=until,
+    )["UploadId"]
+    parts = []
+    for number, body in ((1, b"x" * (5 << 20)), (3, b"end")):
+        etag = here.upload_part(**name, UploadId=upload, PartNumber=number, Body=body)["ETag"]
+        parts.append({"PartNumber": number, "ETag": etag})
+    made = here.complete_multipart_upload(**name, UploadId=upload, MultipartUpload={"Parts": parts})
+    empty = here.put_object(Bucket=BUCKET, Key="empty", Body=b"")
+    arrived(node, here, "film", made["VersionId"])
+    arrived(node, here, "empty", empty["VersionId"])
+    head = there.head_object(**name)
+    assert (head["ETag"], head["ContentType"]) == (made["ETag"], "video/mp4")
+    metadata = {key.lower(): value for key, value in head["Metadata"].items()}
+    assert metadata == {"city": "Bern", "hamster-version": made["VersionId"]}
+    assert head["ObjectLockRetainUntilDate"] == until
+    assert there.get_object_tagging(**name)["TagSet"] == [{"Key": "a", "Value": "b c"}]
+
+    later = until.replace(year=2091)
+    here.put_object_retention(**name, Retention={"Mode": "GOVERNANCE", "RetainUntilDate": later})
+    here.put_object_legal_hold(**name, LegalHold={"Status": "ON"})
+    arrived(node, here, "film", made["VersionId"])
+    here.put_object_legal_hold(**name, LegalHold={"Status": "OFF"})
+    here.delete_object_tagging(**name)
+    arrived(node, here, "film", made["VersionId"])
+    head = there.head_object(**name)
+    assert (head["ObjectLockRetainUntilDate"], head["ObjectLockLegalHoldStatus"]) == (later, "ON")
+    assert there.get_object_tagging(**name)["TagSet"] == []
+    assert history(there) == history(here)
