@@ -2,6 +2,9 @@ hamster_room(transfer
     SOURCES
         context.cc jobs.cc remotes.cc throttle.cc
         # import: the job
+        import/compare_bucket.cc import/comparison.cc import/copier.cc import/copy_bucket.cc
+        import/fetch.cc import/fetch_parts.cc import/imports.cc import/ledger.cc import/listed.cc
+        import/run.cc import/source_body.cc import/survey.cc import/tally.cc import/walks.cc
 
         # import: settings and users
 
@@ -21,6 +24,7 @@ hamster_test(transfer
     SOURCES
         throttle_test.cc
         # import: the job
+        import/comparison_test.cc
 
         # import: settings and users
 

@@ -1,0 +1,136 @@
+#include "transfer/import/comparison.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <string_view>
+
+#include "base/encoding.h"
+#include "crypto/digest.h"
+
+namespace hamster::transfer {
+
+namespace {
+
+// As in meta::is_same_version(): within a second, a null version is not fetched again.
+std::uint64_t compared_date_of(const s3client::ListedVersion& version) {
+    return version.id.empty() ? version.modified_ms / 1000 * 1000 : version.modified_ms;
+}
+
+// Empty: they are equal.
+std::string difference_of_listed(const s3client::ListedVersion& there,
+                                 const s3client::ListedVersion& here) {
+    if (there.is_marker != here.is_marker) return "it is a delete marker on one side only";
+    if (!there.is_marker && there.size != here.size) {
+        return fmt::format("it has {} bytes at the source, and {} here", there.size, here.size);
+    }
+    if (!there.is_marker && there.etag != here.etag) {
+        return fmt::format("its ETag is {} at the source, and {} here", there.etag, here.etag);
+    }
+    if (compared_date_of(there) != compared_date_of(here)) {
+        return fmt::format("its date is {} at the source, and {} here",
+                           base::iso8601(there.modified_ms), base::iso8601(here.modified_ms));
+    }
+    return {};
+}
+
+void judge_namesakes(const s3client::ListedVersion& there, const ComparedVersion& here,
+                     bool is_in_order, ImportTally* tally) {
+    proto::ImportCounts& counts = tally->counts;
+    const std::string difference = difference_of_listed(there, here.listed);
+    if (difference.empty() && is_in_order) {
+        counts.set_equal(counts.equal() + 1);
+        counts.set_equal_bytes(counts.equal_bytes() + (there.is_marker ? 0 : there.size));
+    } else if (!difference.empty() && here.is_written_here) {
+        counts.set_written_here(counts.written_here() + 1);
+        tally->find(proto::Finding::WRITTEN_HERE, there,
+                    "a client has written it here, and it stays: " + difference);
+    } else {
+        counts.set_different(counts.different() + 1);
+        tally->find(proto::Finding::DIFFERENT, there,
+                    difference.empty() ? "it has another place among the versions of its key here"
+                                       : difference);
+    }
+}
+
+void judge_only_here(const ComparedVersion& here, ImportTally* tally) {
+    proto::ImportCounts& counts = tally->counts;
+    if (here.is_written_here) {
+        counts.set_written_here(counts.written_here() + 1);
+        tally->find(proto::Finding::WRITTEN_HERE, here.listed, "a client has written it here");
+    } else {
+        counts.set_deleted_at_source(counts.deleted_at_source() + 1);
+        tally->find(proto::Finding::DELETED_AT_SOURCE, here.listed,
+                    "the source does not have it any more; it stays here");
+    }
+}
+
+}  // namespace
+
+void compare_sides(ComparedSide* source, ComparedSide* own, ImportTally* tally) {
+    std::vector<ComparedVersion>& there = source->versions;
+    std::vector<ComparedVersion>& here = own->versions;
+    std::map<std::string_view, std::size_t> unmatched;
+    for (std::size_t i = 0; i < here.size(); ++i) unmatched.emplace(here[i].listed.id, i);
+
+    // Both sides are judged up to their last version that the other one has too.
+    std::map<std::size_t, std::size_t> partners;
+    std::vector<std::size_t> matched;
+    std::size_t there_end = 0;
+    for (std::size_t i = 0; i < there.size(); ++i) {
+        const auto partner = unmatched.find(there[i].listed.id);
+        if (partner == unmatched.end()) continue;
+        partners.emplace(i, partner->second);
+        matched.push_back(partner->second);
+        unmatched.erase(partner);
+        there_end = i + 1;
+    }
+    std::ranges::sort(matched);
+    std::size_t here_end = matched.empty() ? 0 : matched.back() + 1;
+    // And to their end, if the other one has nothing more that could be a partner.
+    if (!own->has_more) there_end = there.size();
+    if (!source->has_more) here_end = here.size();
+    if (there_end == 0 && here_end == 0 && !there.empty() && !here.empty()) {
+        // Nothing in common so far. The side that ends later has no partners further down.
+        if (there.back().listed.modified_ms >= here.back().listed.modified_ms) {
+            there_end = there.size();
+        } else {
+            here_end = here.size();
+        }
+    }
+
+    std::size_t rank = 0;
+    for (std::size_t i = 0; i < there_end; ++i) {
+        if (const auto partner = partners.find(i); partner != partners.end()) {
+            const bool is_in_order = matched[rank++] == partner->second;
+            judge_namesakes(there[i].listed, here[partner->second], is_in_order, tally);
+        } else {
+            tally->counts.set_missing(tally->counts.missing() + 1);
+            tally->find(proto::Finding::MISSING, there[i].listed, "only the source has it");
+        }
+    }
+    for (std::size_t i = 0; i < here_end; ++i) {
+        if (!std::ranges::binary_search(matched, i)) judge_only_here(here[i], tally);
+    }
+    there.erase(there.begin(), there.begin() + static_cast<std::ptrdiff_t>(there_end));
+    here.erase(here.begin(), here.begin() + static_cast<std::ptrdiff_t>(here_end));
+}
+
+std::string chained(const std::string& digest, const s3client::ListedVersion& version) {
+    std::string bytes = digest;
+    const auto put_text = [&bytes](std::string_view text) {
+        base::put_be32(bytes, static_cast<std::uint32_t>(text.size()));
+        bytes += text;
+    };
+    put_text(version.key);
+    put_text(version.id);
+    put_text(version.is_marker ? std::string_view() : version.etag);
+    bytes += version.is_marker ? '\1' : '\0';
+    base::put_be64(bytes, compared_date_of(version));
+    base::put_be64(bytes, version.is_marker ? 0 : version.size);
+    return crypto::sha256(base::as_bytes(bytes));
+}
+
+}  // namespace hamster::transfer

@@ -1,0 +1,123 @@
+#include "transfer/import/comparison.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "meta/schema/origin.h"
+#include "transfer/import/listed.h"
+
+namespace hamster::transfer::comparison_test {
+namespace {
+
+using proto::Finding;
+using Found = std::vector<std::pair<Finding::Kind, std::string>>;
+
+// A later letter is a newer version. Upper case was written here.
+ComparedVersion version(char id) {
+    return {.listed = {.key = "k",
+                       .id = std::string(1, id),
+                       .modified_ms = static_cast<std::uint64_t>(id | 0x20),
+                       .etag = "e",
+                       .size = 3},
+            .is_written_here = id < 'a'};
+}
+
+ImportTally compare(std::string there, std::string here, std::size_t window) {
+    const auto fill = [window](std::string* ids, ComparedSide* side) {
+        for (; !ids->empty() && side->versions.size() < window; ids->erase(0, 1)) {
+            side->versions.push_back(version(ids->front()));
+        }
+        side->has_more = !ids->empty();
+    };
+    ComparedSide source;
+    ComparedSide own;
+    ImportTally tally;
+    do {
+        fill(&there, &source);
+        fill(&here, &own);
+        compare_sides(&source, &own, &tally);
+    } while (source.has_more || own.has_more);
+    EXPECT_TRUE(source.versions.empty() && own.versions.empty());
+    return tally;
+}
+
+Found found_in(const ImportTally& tally) {
+    Found found;
+    for (const Finding& finding : tally.findings) {
+        found.emplace_back(finding.kind(), finding.version());
+    }
+    std::ranges::sort(found);
+    return found;
+}
+
+TEST(ImportComparison, FindsTheSameWhateverPartOfTheKeyItSees) {
+    const Found expected = {{Finding::MISSING, "f"},           {Finding::MISSING, "g"},
+                            {Finding::MISSING, "h"},           {Finding::DELETED_AT_SOURCE, "a"},
+                            {Finding::DELETED_AT_SOURCE, "d"}, {Finding::WRITTEN_HERE, "Z"}};
+    for (std::size_t window = 1; window <= 8; ++window) {
+        const ImportTally tally = compare("ihgfecb", "Ziedcba", window);
+        EXPECT_EQ(found_in(tally), expected) << window;
+        EXPECT_EQ(tally.counts.equal(), 4U) << window;
+        EXPECT_EQ(tally.counts.equal_bytes(), 12U) << window;
+        EXPECT_EQ(compare("cba", "", window).counts.missing(), 3U);
+        EXPECT_EQ(compare("", "cba", window).counts.deleted_at_source(), 3U);
+        EXPECT_EQ(compare("a", "edcba", window).counts.equal(), 1U);
+        EXPECT_EQ(compare("edcba", "a", window).counts.equal(), 1U);
+    }
+}
+
+TEST(ImportComparison, AnotherOrderIsADifference) {
+    const Found expected = {{Finding::DIFFERENT, "b"}, {Finding::DIFFERENT, "c"}};
+    EXPECT_EQ(found_in(compare("dcba", "dbca", 10)), expected);
+}
+
+TEST(ImportComparison, WhatIsADifferenceChangesTheChain) {
+    std::vector<ComparedVersion> changed(4, version('a'));
+    changed[0].listed.size = 4;
+    changed[1].listed.etag = "f";
+    changed[2].listed.modified_ms += 1;
+    changed[3].listed.is_marker = true;
+    for (const ComparedVersion& here : changed) {
+        ComparedSide source{.versions = {version('a')}};
+        ComparedSide own{.versions = {here}};
+        ImportTally tally;
+        compare_sides(&source, &own, &tally);
+        EXPECT_EQ(tally.counts.different(), 1U);
+        EXPECT_NE(chained("", here.listed), chained("", version('a').listed));
+    }
+}
+
+TEST(ImportChunks, EachVersionIsStoredNextToOneThatIsHere) {
+    const auto name = [](const char* id) { return std::string(meta::name_of_origin(id).view()); };
+    KeyChunk chunk{.versions = {version('c').listed, version('b').listed}, .older = ""};
+    EXPECT_EQ(storing_order(chunk), (std::vector<std::size_t>{1, 0}));
+    proto::Foreign oldest;
+    name_neighbours(chunk, 1, &oldest);
+    EXPECT_EQ(oldest.older(), std::string(16, '\0'));
+    EXPECT_EQ(oldest.newer(), name("c"));
+    proto::Foreign newest;
+    name_neighbours(chunk, 0, &newest);
+    EXPECT_EQ(newest.newer(), "");
+
+    chunk.newer = "d";
+    EXPECT_EQ(storing_order(chunk), (std::vector<std::size_t>{0, 1}));
+    name_neighbours(chunk, 0, &newest);
+    EXPECT_EQ(newest.newer(), name("d"));
+}
+
+TEST(ImportTallies, FindingsBeyondTheLimitAreStillCounted) {
+    ImportTally key;
+    for (int chunk = 0; chunk < 3; ++chunk) {
+        ImportTally part;
+        for (int i = 0; i < 600; ++i) part.find(Finding::LEFT_OUT, version('a').listed, "why");
+        key.add(std::move(part));
+    }
+    EXPECT_EQ(key.counts.left_out(), 1800U);
+    EXPECT_EQ(key.findings.size(), ImportTally::kMostNamed);
+    EXPECT_EQ(key.unnamed, 800U);
+}
+
+}  // namespace
+}  // namespace hamster::transfer::comparison_test

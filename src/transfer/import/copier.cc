@@ -1,0 +1,218 @@
+#include "transfer/import/copier.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "meta/schema/origin.h"
+#include "meta/view/named_versions.h"
+#include "transfer/import/walks.h"
+
+namespace hamster::transfer {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::string_view kVanishedAtSource = "the source has deleted it while the import ran";
+constexpr std::string_view kNamesakeStays = "another version has its key and id here, and stays";
+
+std::string text_of_fetch_fault(const FetchFault& fault) {
+    if (!fault.here) return "it cannot be read at the source: " + fault.there.text();
+    const std::string_view message = fault.here->message;
+    return fmt::format("it cannot be stored here: {}",
+                       message.empty() ? s3::row_of(fault.here->code).message : message);
+}
+
+// Whether it is here now.
+bool count_taken(const s3::ops::Taken& taken, const VersionFetch& fetch,
+                 const s3client::ListedVersion& listed, ImportTally* tally) {
+    using Kind = s3::ops::Taken::Result;
+    proto::ImportCounts& counts = tally->counts;
+    if (taken.result == Kind::kStored) {
+        counts.set_copied(counts.copied() + 1);
+        counts.set_copied_bytes(counts.copied_bytes() + (listed.is_marker ? 0 : listed.size));
+        counts.set_locked(counts.locked() + (fetch.is_locked() ? 1 : 0));
+    } else if (taken.result == Kind::kUpdated) {
+        counts.set_updated(counts.updated() + 1);
+    } else if (taken.result == Kind::kUnchanged) {
+        counts.set_unchanged(counts.unchanged() + 1);
+    } else {
+        tally->find(proto::Finding::LEFT_OUT, listed, kNamesakeStays);
+        return false;
+    }
+    for (const std::string& what : fetch.not_kept()) {
+        tally->find(proto::Finding::NOT_KEPT, listed, what);
+    }
+    if (!taken.note.empty()) tally->find(proto::Finding::NOTE, listed, taken.note);
+    return true;
+}
+
+}  // namespace
+
+VersionCopier::VersionCopier(ImportRun* run, const proto::ImportBucket& bucket,
+                             const base::BucketId& id, const std::string& source_kind)
+    : run_(run),
+      id_(id),
+      s3_(run->context().for_s3()),
+      intake_(&s3_, bucket.name(), run->caller()),
+      place_{.run = run,
+             .intake = &intake_,
+             .bucket = bucket.name(),
+             .has_versions = lists_versions(bucket),
+             .head_counts_tags = source_kind == "MinIO" || source_kind == "Garage"} {}
+
+Task<void> VersionCopier::copy(const KeyChunk* chunk, ImportTally* tally) {
+    constexpr int kMostOverwrites = 5;
+    std::optional<std::string> last_here;  // a better neighbour than one that was left out
+    for (const std::size_t index : storing_order(*chunk)) {
+        s3client::ListedVersion listed = chunk->versions[index];
+        proto::Foreign foreign = foreign_of_listed(listed);
+        name_neighbours(*chunk, index, &foreign);
+        if (last_here) {
+            *(chunk->newer ? foreign.mutable_newer() : foreign.mutable_older()) = *last_here;
+        }
+        Fate fate = co_await copy_version(&listed, std::move(foreign), tally);
+        if (fate == Fate::kHere) last_here = meta::name_of_origin(listed.id).view();
+        for (int overwrites = 1; fate == Fate::kOverwritten; ++overwrites) {
+            auto fresh = co_await list_again(listed.key);
+            if (!fresh) {
+                tally->find(proto::Finding::NOTE, listed, kVanishedAtSource);
+                break;
+            }
+            if (overwrites > kMostOverwrites) {
+                tally->find(proto::Finding::LEFT_OUT, listed,
+                            "it is never as the source has just listed it: import again when "
+                            "nobody writes it");
+                break;
+            }
+            listed = std::move(*fresh);
+            fate = co_await copy_version(&listed, foreign_of_listed(listed), tally);
+        }
+        if (run_->is_over()) co_return;
+        ++run_->versions_done;
+    }
+}
+
+Task<VersionCopier::Fate> VersionCopier::copy_version(const s3client::ListedVersion* listed,
+                                                      proto::Foreign foreign, ImportTally* tally) {
+    if (const std::string obstacle = obstacle_of(*listed); !obstacle.empty()) {
+        tally->find(proto::Finding::LEFT_OUT, *listed, obstacle);
+        co_return Fate::kNotHere;
+    }
+    // If this is out of date, the intake finds out.
+    auto here = meta::named_version(run_->context().metadata->here(), id_, listed->key,
+                                    meta::name_of_origin(listed->id))
+                    .value_or(std::nullopt);
+    if (here && !meta::is_same_version(*here, foreign, listed->is_marker ? 0 : listed->size)) {
+        if (!listed->id.empty() || !here->has_origin()) {
+            tally->find(proto::Finding::LEFT_OUT, *listed, kNamesakeStays);
+            co_return Fate::kNotHere;
+        }
+        here.reset();
+    }
+    VersionFetch fetch(&place_, *listed, std::move(foreign));
+    std::uint32_t strikes = 0;
+    for (std::uint32_t failures = 1; !run_->is_over(); ++failures) {
+        co_await run_->throttle().take(0);
+        const auto taken = co_await fetch.attempt(here);
+        if (taken) {
+            run_->note_success();
+            if (auto proven = fetch.proven_call()) proven_ = std::move(proven);
+            co_return count_taken(*taken, fetch, *listed, tally) ? Fate::kHere : Fate::kNotHere;
+        }
+        if (run_->is_over()) break;
+        const s3client::Failure& there = taken.error().there;
+        if (there.status == 412 && listed->id.empty()) {
+            co_await fetch.abandon();
+            co_return Fate::kOverwritten;
+        }
+        if (there.code == "NoSuchKey" || there.code == "NoSuchVersion" ||
+            (there.status == 404 && there.code.empty() && here)) {
+            co_await fetch.abandon();
+            tally->find(proto::Finding::NOTE, *listed, kVanishedAtSource);
+            break;
+        }
+        if (fetch.has_got_further()) {
+            strikes = 0;
+            failures = 1;
+        }
+        const std::string verdict = co_await verdict_on(taken.error(), &strikes);
+        if (!verdict.empty()) {
+            co_await fetch.abandon();
+            tally->find(proto::Finding::LEFT_OUT, *listed, verdict);
+            break;
+        }
+        co_await run_->back_off(failures,
+                                fmt::format("{}/{}: {}", place_.bucket, listed->key.substr(0, 200),
+                                            text_of_fetch_fault(taken.error())));
+    }
+    co_return Fate::kNotHere;
+}
+
+Task<std::string> VersionCopier::verdict_on(FetchFault fault, std::uint32_t* strikes) {
+    // A refusal is asked about twice: the key pair may have come back just before the probe.
+    constexpr std::uint32_t kStrikesIfRefused = 2;
+    constexpr std::uint32_t kStrikesIfBroken = 8;
+    // Without a version that could be read, only a listing shows that the source works.
+    constexpr std::uint32_t kStrikesIfUnproven = 16;
+    if (fault.here) {
+        if (fault.here->code == s3::ErrorCode::kNoSuchBucket) {
+            run_->fail(
+                fmt::format("the bucket {} was deleted here: import it again", place_.bucket));
+        }
+        // Somebody may have aborted the upload: the next attempt begins another.
+        const bool may_pass =
+            s3::ops::is_passing(*fault.here) ||
+            (fault.here->code == s3::ErrorCode::kNoSuchUpload && ++*strikes < kStrikesIfBroken);
+        co_return may_pass ? "" : text_of_fetch_fault(fault);
+    }
+    const s3client::Failure& there = fault.there;
+    run_->note_failure(there);
+    if (there.status == 429 || there.code == "SlowDown") co_return "";
+    const bool works = co_await source_works();
+    *strikes = works ? *strikes + 1 : 0;
+    const std::uint32_t if_broken = proven_ ? kStrikesIfBroken : kStrikesIfUnproven;
+    const bool may_pass = there.is_passing() || is_key_refused(there);
+    co_return *strikes < (may_pass ? if_broken : kStrikesIfRefused) ? ""
+                                                                    : text_of_fetch_fault(fault);
+}
+
+Task<bool> VersionCopier::source_works() {
+    if (proven_) {
+        const auto answer = co_await run_->source()->open(*proven_);
+        if (answer) co_return true;
+        const unsigned status = answer.error().status;
+        if (answer.error().is_passing() || is_key_refused(answer.error()) || status == 403) {
+            co_return false;
+        }
+        proven_.reset();  // that version has been deleted or overwritten
+    }
+    const s3client::Listing listing{
+        .bucket = place_.bucket, .limit = 1, .has_versions = place_.has_versions};
+    const auto page = co_await s3client::list_versions(run_->source(), listing);
+    co_return page || page.error().code == "NoSuchBucket";
+}
+
+Task<std::optional<s3client::ListedVersion>> VersionCopier::list_again(std::string key) {
+    // What was written last comes first.
+    const s3client::Listing listing{.bucket = place_.bucket,
+                                    .prefix = key,
+                                    .limit = place_.has_versions ? 1000U : 1U,
+                                    .has_versions = place_.has_versions};
+    for (std::uint32_t failures = 1; !run_->is_over(); ++failures) {
+        const auto page = co_await s3client::list_versions(run_->source(), listing);
+        if (page) {
+            for (const s3client::ListedVersion& version : page->versions) {
+                if (version.key == key && version.id.empty()) co_return version;
+            }
+            break;
+        }
+        if (page.error().code == "NoSuchBucket") break;
+        co_await run_->back_off(failures, fmt::format("cannot list {} at the source: {}",
+                                                      place_.bucket, page.error().text()));
+    }
+    co_return std::nullopt;
+}
+
+}  // namespace hamster::transfer

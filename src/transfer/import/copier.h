@@ -1,0 +1,46 @@
+// Copies the versions of one bucket, and decides what a failure means: to wait, or to leave one
+// version out. The loop of the context; calls may overlap.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "transfer/import/fetch.h"
+#include "transfer/import/listed.h"
+#include "transfer/import/tally.h"
+
+namespace hamster::transfer {
+
+class VersionCopier {
+  public:
+    // `run` outlives it.
+    VersionCopier(ImportRun* run, const proto::ImportBucket& bucket, const base::BucketId& id,
+                  const std::string& source_kind);
+    VersionCopier(const VersionCopier&) = delete;
+    VersionCopier& operator=(const VersionCopier&) = delete;
+
+    // The tally means nothing if the run is over afterwards.
+    runtime::Task<void> copy(const KeyChunk* chunk, ImportTally* tally);
+
+  private:
+    enum class Fate : std::uint8_t { kHere, kNotHere, kOverwritten };
+
+    runtime::Task<Fate> copy_version(const s3client::ListedVersion* listed, proto::Foreign foreign,
+                                     ImportTally* tally);
+    // Why the version is to be left out; empty: it is tried again. `strikes`: how often in a row it
+    // has failed while the source worked.
+    runtime::Task<std::string> verdict_on(FetchFault fault, std::uint32_t* strikes);
+    runtime::Task<bool> source_works();
+    // The null version of the key as it is now. nullopt: there is none, or the run is over.
+    runtime::Task<std::optional<s3client::ListedVersion>> list_again(std::string key);
+
+    ImportRun* run_;
+    base::BucketId id_;
+    s3::Context s3_;
+    s3::ops::Intake intake_;
+    FetchPlace place_;
+    std::optional<s3client::Call> proven_;  // about a version that could be read
+};
+
+}  // namespace hamster::transfer

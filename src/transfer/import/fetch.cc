@@ -1,0 +1,148 @@
+#include "transfer/import/fetch.h"
+
+#include <utility>
+
+#include "transfer/import/listed.h"
+#include "transfer/import/source_body.h"
+
+namespace hamster::transfer {
+
+using runtime::Task;
+
+VersionFetch::VersionFetch(const FetchPlace* place, const s3client::ListedVersion& listed,
+                           proto::Foreign foreign)
+    : place_(place),
+      name_{.bucket = place->bucket,
+            .key = listed.key,
+            .id = listed.id.empty() && place->has_versions ? "null" : listed.id},
+      version_{.key = listed.key, .foreign = std::move(foreign)} {
+    version_.version.set_delete_marker(listed.is_marker);
+    version_.version.set_size(listed.is_marker ? 0 : listed.size);
+}
+
+bool VersionFetch::is_locked() const {
+    return version_.version.has_retention() ||
+           version_.version.legal_hold() == proto::LEGAL_HOLD_ON;
+}
+
+std::optional<s3client::Call> VersionFetch::proven_call() const {
+    if (proven_method_.empty()) return std::nullopt;
+    s3client::Call request = s3client::call_for(proven_method_, name_);
+    if (proven_method_ == "GET" && version_.version.size() > 0) {
+        request.headers.push_back({"range", "bytes=0-0"});
+    }
+    return request;
+}
+
+s3client::Call VersionFetch::call(std::string method) const {
+    s3client::Call request = s3client::call_for(std::move(method), name_);
+    // Only a null version can be overwritten.
+    if (version_.foreign.origin().version().empty()) {
+        request.headers.push_back({"if-match", '"' + version_.foreign.etag() + '"'});
+    }
+    return request;
+}
+
+Fetched<s3client::Described> VersionFetch::described(const http::Head& head) const {
+    auto source = s3client::described_in(head);
+    if (!source) return std::unexpected(FetchFault{.there = std::move(source.error())});
+    // Not every store heeds if-match.
+    const std::string& etag = source->version.etag();
+    if (version_.foreign.origin().version().empty() && !etag.empty() &&
+        etag != version_.foreign.etag()) {
+        return std::unexpected(
+            FetchFault{.there = {.status = 412, .message = "its ETag is not as listed"}});
+    }
+    return std::move(*source);
+}
+
+bool VersionFetch::etag_is_md5() const {
+    return version_.version.encryption().kind() == proto::Encryption::NONE &&
+           !md5_in_etag(version_.foreign.etag()).empty();
+}
+
+Task<Fetched<s3client::Described>> VersionFetch::head(s3client::Call request) {
+    const auto answer = co_await place_->run->source()->ask(std::move(request));
+    if (!answer) co_return std::unexpected(FetchFault{.there = answer.error()});
+    co_return described(answer->head);
+}
+
+Task<Fetched<>> VersionFetch::adopt(s3client::Described source, bool asks_for_tags,
+                                    std::vector<proto::Pair> tags_here) {
+    if (source.version.size() != version_.version.size()) {
+        co_return std::unexpected(
+            FetchFault{.there = {.status = 412, .message = "its size is not as listed"}});
+    }
+    not_kept_ = std::move(source.not_kept);
+    version_.version = std::move(source.version);
+    version_.foreign.clear_checksum();
+    if (!version_.version.checksum().value().empty()) {
+        *version_.foreign.mutable_checksum() = version_.version.checksum();
+    }
+    if (source.tags == 0 && !asks_for_tags) co_return Fetched<>();
+    const auto tags = co_await s3client::tags_of(place_->run->source(), name_);
+    if (!tags) {
+        if (tags.error().code != "AccessDenied") {
+            co_return std::unexpected(FetchFault{.there = tags.error()});
+        }
+        not_kept_.push_back("its tags cannot be read: " + tags.error().text());
+    }
+    for (const proto::Pair& tag : tags ? *tags : tags_here) {
+        *version_.version.mutable_headers()->add_tags() = tag;
+    }
+    co_return Fetched<>();
+}
+
+Task<Fetched<s3::ops::Taken>> VersionFetch::attempt(std::optional<proto::Version> here) {
+    constexpr std::uint64_t kLargestPiece = 5ULL << 30U;  // S3
+    has_got_further_ = false;
+    if (version_.version.delete_marker()) {
+        if (here) co_return s3::ops::Taken{.result = s3::ops::Taken::Result::kUnchanged};
+        const s3::ops::ForeignBody none;
+        auto taken = co_await place_->intake->put(version_, none);
+        if (!taken) co_return std::unexpected(FetchFault{.here = std::move(taken.error())});
+        co_return std::move(*taken);
+    }
+    if (here) {
+        auto taken = co_await follow(std::move(*here));
+        if (!taken || taken->result != s3::ops::Taken::Result::kMissing) co_return taken;
+    }
+    const std::uint64_t size = version_.version.size();
+    if (size > kLargestPiece || parts_in_etag(version_.foreign.etag()) > 0) {
+        co_return co_await fetch_in_parts();
+    }
+    co_return co_await fetch_whole();
+}
+
+Task<Fetched<s3::ops::Taken>> VersionFetch::follow(proto::Version here) {
+    auto source = co_await head(call("HEAD"));
+    CO_TRY(source);
+    std::vector<proto::Pair> tags(here.headers().tags().begin(), here.headers().tags().end());
+    const bool asks_for_tags = !place_->head_counts_tags || !tags.empty();
+    auto adopted = co_await adopt(std::move(*source), asks_for_tags, std::move(tags));
+    CO_TRY(adopted);
+    proven_method_ = "HEAD";
+    auto taken = co_await place_->intake->follow(version_);
+    if (!taken) co_return std::unexpected(FetchFault{.here = std::move(taken.error())});
+    co_return std::move(*taken);
+}
+
+Task<Fetched<s3::ops::Taken>> VersionFetch::fetch_whole() {
+    auto response = co_await place_->run->source()->open(call("GET"));
+    if (!response) co_return std::unexpected(FetchFault{.there = response.error()});
+    CO_TRY_ASSIGN(s3client::Described source, described(response->head()));
+    auto adopted = co_await adopt(std::move(source), false);
+    CO_TRY(adopted);
+    ImportedBody bytes(place_->run, std::move(*response), version_.version.size());
+    s3::ops::ForeignBody body{.source = &bytes, .size = version_.version.size()};
+    if (etag_is_md5()) body.md5 = md5_in_etag(version_.foreign.etag());
+    if (version_.foreign.checksum().type() != proto::CHECKSUM_TYPE_COMPOSITE) {
+        body.checksum = version_.foreign.checksum();
+    }
+    auto taken = co_await place_->intake->put(version_, std::move(body));
+    if (!taken) co_return std::unexpected(bytes.fault_for(std::move(taken.error())));
+    proven_method_ = "GET";
+    co_return std::move(*taken);
+}
+
+}  // namespace hamster::transfer

@@ -1,0 +1,84 @@
+// Brings one version from the source to the intake. Each attempt() ends at its first failure; the
+// next one keeps the parts that have arrived. The loop of the context.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "s3/ops/foreign/intake.h"
+#include "s3client/listings.h"
+#include "s3client/objects.h"
+#include "transfer/import/run.h"
+
+namespace hamster::transfer {
+
+struct FetchFault {
+    s3client::Failure there = {};  // unless it is `here`; 412: it is not as it was listed
+    std::optional<s3::S3Error> here = {};
+};
+template <class T = void>
+using Fetched = std::expected<T, FetchFault>;
+
+// The parts outlive the fetch.
+struct FetchPlace {
+    ImportRun* run = nullptr;
+    s3::ops::Intake* intake = nullptr;
+    std::string bucket = {};
+    bool has_versions = false;
+    bool head_counts_tags = false;  // else a HEAD does not show whether there are any
+};
+
+class VersionFetch {
+  public:
+    VersionFetch(const FetchPlace* place, const s3client::ListedVersion& listed,
+                 proto::Foreign foreign);
+
+    // `here`: this very version, if it is here. Never kMissing.
+    runtime::Task<Fetched<s3::ops::Taken>> attempt(std::optional<proto::Version> here);
+    // Removes the parts that have arrived.
+    runtime::Task<void> abandon();
+
+    // These of the last attempt.
+    [[nodiscard]] const std::vector<std::string>& not_kept() const { return not_kept_; }
+    [[nodiscard]] bool is_locked() const;
+    [[nodiscard]] bool has_got_further() const { return has_got_further_; }
+    // A small request like one that has succeeded, if any has.
+    [[nodiscard]] std::optional<s3client::Call> proven_call() const;
+
+  private:
+    struct Piece {
+        std::uint32_t number = 0;
+        std::uint64_t offset = 0;
+        std::optional<std::uint64_t> length = {};  // nullopt: the part of this number there
+    };
+
+    [[nodiscard]] s3client::Call call(std::string method) const;
+    [[nodiscard]] Fetched<s3client::Described> described(const http::Head& head) const;
+    [[nodiscard]] bool etag_is_md5() const;
+    runtime::Task<Fetched<s3client::Described>> head(s3client::Call request);
+    // Fills in the version, with its tags. `tags_here` stay if those cannot be read.
+    runtime::Task<Fetched<>> adopt(s3client::Described source, bool asks_for_tags,
+                                   std::vector<proto::Pair> tags_here = {});
+    runtime::Task<Fetched<s3::ops::Taken>> follow(proto::Version here);
+    runtime::Task<Fetched<s3::ops::Taken>> fetch_whole();
+    // These in fetch_parts.cc.
+    runtime::Task<Fetched<s3::ops::Taken>> fetch_in_parts();
+    runtime::Task<Fetched<bool>> source_gives_parts();
+    runtime::Task<Fetched<proto::Part>> fetch_piece(Piece piece);
+    runtime::Task<Fetched<s3::ops::Taken>> complete(std::vector<proto::Part> parts,
+                                                    bool are_parts_of_source);
+
+    const FetchPlace* place_;
+    s3client::VersionName name_;
+    s3::ops::ForeignVersion version_;
+    std::vector<std::string> not_kept_;
+    std::string upload_;
+    std::string odd_digest_;  // of parts that did not fit the ETag
+    std::string proven_method_;
+    bool has_got_further_ = false;
+};
+
+}  // namespace hamster::transfer

@@ -1,0 +1,154 @@
+// The part of VersionFetch for multipart objects, and for those too large for one request.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "base/encoding.h"
+#include "crypto/digest.h"
+#include "meta/schema/limits.h"
+#include "transfer/import/fetch.h"
+#include "transfer/import/listed.h"
+#include "transfer/import/source_body.h"
+
+namespace hamster::transfer {
+
+using runtime::Task;
+
+Task<Fetched<bool>> VersionFetch::source_gives_parts() {
+    const std::uint32_t parts = parts_in_etag(version_.foreign.etag());
+    if (parts <= 1) co_return false;
+    s3client::Call request = call("HEAD");
+    request.query.push_back({"partNumber", "1"});
+    const auto first = co_await head(std::move(request));
+    if (first) co_return first->parts == parts;
+    const unsigned status = first.error().there.status;
+    if (status == 400 || status == 416 || status == 501) co_return false;
+    co_return std::unexpected(first.error());
+}
+
+Task<Fetched<s3::ops::Taken>> VersionFetch::fetch_in_parts() {
+    constexpr std::uint64_t kSmallestRange = 64ULL << 20U;
+    constexpr std::uint64_t kLargestPart = 5ULL << 30U;  // S3
+    auto source = co_await head(call("HEAD"));
+    CO_TRY(source);
+    auto adopted = co_await adopt(std::move(*source), !place_->head_counts_tags);
+    CO_TRY(adopted);
+    auto gives_parts = co_await source_gives_parts();
+    CO_TRY(gives_parts);
+
+    const std::uint64_t size = version_.version.size();
+    const std::uint32_t in_etag = parts_in_etag(version_.foreign.etag());
+    const bool is_one_part = in_etag == 1 && size <= kLargestPart;
+    const std::uint64_t range =
+        is_one_part ? size : std::max(kSmallestRange, size / meta::kMaxParts + 1);
+    const bool are_parts_of_source = *gives_parts || is_one_part;
+    const std::uint64_t count =
+        are_parts_of_source ? in_etag : std::max<std::uint64_t>((size + range - 1) / range, 1);
+    version_.foreign.set_is_one_piece(in_etag == 0);
+    if (in_etag > 0 && !are_parts_of_source) {
+        not_kept_.emplace_back("the source does not tell where its parts end: it has others here");
+        if (version_.foreign.checksum().type() == proto::CHECKSUM_TYPE_COMPOSITE) {
+            not_kept_.emplace_back("its checksum, which is made of those of its parts");
+            version_.foreign.clear_checksum();
+        }
+    }
+
+    auto upload = co_await place_->intake->begin(version_);
+    if (!upload) co_return std::unexpected(FetchFault{.here = std::move(upload.error())});
+    upload_ = upload->id;
+    std::vector<proto::Part> parts;
+    std::uint64_t offset = 0;
+    for (std::uint32_t number = 1; number <= count; ++number) {
+        Piece piece{.number = number, .offset = offset};
+        if (!*gives_parts) piece.length = std::min(range, size - offset);
+        const auto kept = std::ranges::lower_bound(upload->parts, number, {}, &proto::Part::number);
+        if (kept != upload->parts.end() && kept->number() == number &&
+            (!piece.length || kept->size() == *piece.length)) {
+            parts.push_back(*kept);
+        } else {
+            auto part = co_await fetch_piece(piece);
+            CO_TRY(part);
+            parts.push_back(std::move(*part));
+        }
+        offset += parts.back().size();
+    }
+    if (offset != size) {
+        co_await abandon();
+        co_return std::unexpected(
+            FetchFault{.there = {.message = "its parts do not add up to its size"}});
+    }
+    co_return co_await complete(std::move(parts), are_parts_of_source);
+}
+
+Task<Fetched<proto::Part>> VersionFetch::fetch_piece(Piece piece) {
+    s3client::Call request = call("GET");
+    if (!piece.length) {
+        request.query.push_back({"partNumber", std::to_string(piece.number)});
+    } else if (*piece.length < version_.version.size()) {
+        request.headers.push_back(
+            {"range", fmt::format("bytes={}-{}", piece.offset, piece.offset + *piece.length - 1)});
+    }
+    auto response = co_await place_->run->source()->open(std::move(request));
+    if (!response) co_return std::unexpected(FetchFault{.there = response.error()});
+    CO_TRY_ASSIGN(const s3client::Described source, described(response->head()));
+    if ((source.length > 0 && source.offset != piece.offset) ||
+        source.length != piece.length.value_or(source.length)) {
+        co_return std::unexpected(
+            FetchFault{.there = {.message = "the source sends other bytes than were asked for"}});
+    }
+    ImportedBody bytes(place_->run, std::move(*response), source.length);
+    s3::ops::ForeignBody body{.source = &bytes, .size = source.length};
+    // The intake holds those of all parts against that of the whole.
+    body.checksum.set_algorithm(version_.foreign.checksum().algorithm());
+    auto part =
+        co_await place_->intake->put_part(version_.key, upload_, piece.number, std::move(body));
+    if (!part) co_return std::unexpected(bytes.fault_for(std::move(part.error())));
+    has_got_further_ = true;
+    proven_method_ = "GET";
+    place_->run->note_success();
+    co_return std::move(*part);
+}
+
+Task<Fetched<s3::ops::Taken>> VersionFetch::complete(std::vector<proto::Part> parts,
+                                                     bool are_parts_of_source) {
+    std::string md5s;
+    for (const proto::Part& part : parts) md5s += part.md5();
+    const std::string digest = crypto::md5(base::as_bytes(md5s));
+    // Some stores hash the ETags of the parts as text.
+    const std::string as_text = base::hex_encode(base::as_bytes(md5s));
+    const std::string wanted = md5_in_etag(version_.foreign.etag());
+    const bool is_odd = are_parts_of_source && etag_is_md5() && wanted != digest &&
+                        wanted != crypto::md5(base::as_bytes(as_text));
+    // And some make one up. So bytes that come the same way twice are kept.
+    if (is_odd && odd_digest_ != digest) {
+        odd_digest_ = digest;
+        co_await abandon();
+        co_return std::unexpected(
+            FetchFault{.there = {.message = "its bytes do not fit its ETag"}});
+    }
+    auto taken = co_await place_->intake->complete(version_, upload_, std::move(parts));
+    if (!taken && taken.error().code == s3::ErrorCode::kBadDigest) {
+        upload_.clear();
+        has_got_further_ = false;
+        co_return std::unexpected(
+            FetchFault{.there = {.message = "its bytes do not fit its checksum"}});
+    }
+    if (!taken) co_return std::unexpected(FetchFault{.here = std::move(taken.error())});
+    upload_.clear();
+    if (is_odd) {
+        taken->note += taken->note.empty() ? "" : "; ";
+        taken->note += "its ETag is not the MD5 of its parts; it was read twice, with equal bytes";
+    }
+    co_return std::move(*taken);
+}
+
+Task<void> VersionFetch::abandon() {
+    has_got_further_ = false;
+    if (upload_.empty()) co_return;
+    // If that fails, the upload stays in the list of uploads, where it can be aborted.
+    std::ignore = co_await place_->intake->abort(version_.key, std::exchange(upload_, ""));
+}
+
+}  // namespace hamster::transfer

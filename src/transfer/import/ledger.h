@@ -1,0 +1,69 @@
+// Notes in the metadata how far an import has come. Counts and findings go there together with the
+// last key that they cover, so a run that begins at that key counts nothing twice. The loop of the
+// context.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "runtime/sync.h"
+#include "transfer/import/run.h"
+#include "transfer/import/tally.h"
+
+namespace hamster::transfer {
+
+class ImportLedger {
+  public:
+    // `run` outlives it.
+    explicit ImportLedger(ImportRun* run);
+
+    [[nodiscard]] const proto::ImportProgress& progress() const { return progress_; }
+    // The one that was entered last.
+    [[nodiscard]] const proto::ImportBucket& bucket() const { return bucket_; }
+    void set_source(std::string kind, std::uint64_t buckets);
+
+    // One caller at a time for these four. Once the run is over they do nothing.
+    runtime::Task<void> begin_stage(proto::ImportProgress::Stage stage);
+    // Goes on where it was, if that is in this bucket.
+    runtime::Task<void> enter(proto::ImportBucket bucket, ImportTally tally = {});
+    struct Digests {
+        std::string source = {};
+        std::string own = {};
+    };
+    // All up to this key is done.
+    runtime::Task<void> pass(std::string key, ImportTally tally,
+                             std::optional<Digests> digests = {});
+    runtime::Task<void> leave_out_bucket(std::string why);
+
+    // Until the run is over.
+    runtime::Task<void> step_regularly();
+    // If the import is not as this run knows it, the run is ended.
+    runtime::Task<void> step(proto::Import::State state = proto::Import::RUNNING);
+
+  private:
+    void book(const std::string& key, ImportTally tally);
+    void start_measuring();
+    void measure();
+
+    ImportRun* run_;
+    std::uint64_t steps_;
+    proto::ImportProgress progress_;
+    proto::ImportBucket bucket_;
+    std::vector<proto::Finding> findings_;  // not yet in a step
+    runtime::Semaphore turn_{1};
+
+    // What was left of the stage, and what the run had done, when it was last measured.
+    double bytes_left_ = 0;
+    double versions_left_ = 0;
+    std::uint64_t bytes_seen_ = 0;
+    std::uint64_t versions_seen_ = 0;
+    runtime::Time measured_at_;
+    // Sums in which the past fades.
+    double recent_seconds_ = 0;
+    double recent_bytes_ = 0;
+    double recent_versions_ = 0;
+};
+
+}  // namespace hamster::transfer

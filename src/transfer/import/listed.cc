@@ -1,0 +1,63 @@
+#include "transfer/import/listed.h"
+
+#include <algorithm>
+#include <numeric>
+
+#include "base/encoding.h"
+#include "meta/schema/limits.h"
+#include "meta/schema/origin.h"
+
+namespace hamster::transfer {
+
+proto::Foreign foreign_of_listed(const s3client::ListedVersion& version) {
+    proto::Foreign foreign;
+    foreign.mutable_origin()->set_way(proto::Origin::IMPORT);
+    foreign.mutable_origin()->set_version(version.id);
+    foreign.set_modified_ms(version.modified_ms);
+    if (!version.is_marker) foreign.set_etag(version.etag);
+    return foreign;
+}
+
+std::string obstacle_of(const s3client::ListedVersion& version) {
+    if (version.key.empty() || version.key.size() > meta::kMaxKeyBytes) {
+        return "a key must have 1 to 1024 bytes: rename it at the source";
+    }
+    if (!base::is_valid_utf8(version.key)) return "its key is not UTF-8: rename it at the source";
+    if (!version.id.empty() && !meta::is_origin_version(version.id)) {
+        return "its version id cannot be kept: copy it with an S3 client";
+    }
+    if (!meta::is_valid(foreign_of_listed(version)) ||
+        (!version.is_marker && version.etag.empty())) {
+        return "its ETag or its date cannot be kept: copy it with an S3 client";
+    }
+    return {};
+}
+
+std::uint32_t parts_in_etag(std::string_view etag) {
+    const std::size_t dash = etag.rfind('-');
+    if (dash == std::string_view::npos) return 0;
+    const std::uint64_t parts = base::parse_u64(etag.substr(dash + 1)).value_or(0);
+    return parts <= meta::kMaxParts ? static_cast<std::uint32_t>(parts) : 0;
+}
+
+std::string md5_in_etag(std::string_view etag) {
+    if (parts_in_etag(etag) > 0) etag = etag.substr(0, etag.rfind('-'));
+    return etag.size() == 32 ? base::hex_decode(etag).value_or("") : "";
+}
+
+std::vector<std::size_t> storing_order(const KeyChunk& chunk) {
+    std::vector<std::size_t> order(chunk.versions.size());
+    std::iota(order.begin(), order.end(), std::size_t{0});
+    if (!chunk.newer) std::ranges::reverse(order);
+    return order;
+}
+
+void name_neighbours(const KeyChunk& chunk, std::size_t index, proto::Foreign* foreign) {
+    const std::optional<std::string> newer = index > 0 ? chunk.versions[index - 1].id : chunk.newer;
+    const std::optional<std::string> older =
+        index + 1 < chunk.versions.size() ? chunk.versions[index + 1].id : chunk.older;
+    if (newer) foreign->set_newer(std::string(meta::name_of_origin(*newer).view()));
+    if (older) foreign->set_older(std::string(meta::name_of_origin(*older).view()));
+}
+
+}  // namespace hamster::transfer

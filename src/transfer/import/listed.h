@@ -1,0 +1,37 @@
+// What follows from the listing of a source alone. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "proto/records.pb.h"
+#include "s3client/listings.h"
+
+namespace hamster::transfer {
+
+// Without neighbours and checksum.
+proto::Foreign foreign_of_listed(const s3client::ListedVersion& version);
+// For people: why it cannot be stored here. Empty: it can.
+std::string obstacle_of(const s3client::ListedVersion& version);
+// The N of an ETag that ends in -N; 0: it was no multipart upload.
+std::uint32_t parts_in_etag(std::string_view etag);
+// The 16 bytes that the ETag spells, in front of any -N; empty: it has another form.
+std::string md5_in_etag(std::string_view etag);
+
+// Some versions of one key that follow each other, newest first.
+struct KeyChunk {
+    std::vector<s3client::ListedVersion> versions = {};
+    // The ids of the versions in front of them and behind them, if the key has more.
+    std::optional<std::string> newer = {};
+    std::optional<std::string> older = {};
+};
+// The order in which they are stored: each one then finds a neighbour here, which decides its place
+// if dates are equal. That is oldest first, unless a newer chunk is here already.
+std::vector<std::size_t> storing_order(const KeyChunk& chunk);
+// Sets Foreign.older and Foreign.newer for the version at this index.
+void name_neighbours(const KeyChunk& chunk, std::size_t index, proto::Foreign* foreign);
+
+}  // namespace hamster::transfer

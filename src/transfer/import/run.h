@@ -1,0 +1,76 @@
+// What the tasks of an import share while it runs on this node: the source, how hard they may press
+// it, what they wait for, and whether they are to end. The loop of the context.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "proto/transfer.pb.h"
+#include "s3client/client.h"
+#include "transfer/context.h"
+#include "transfer/throttle.h"
+
+namespace hamster::transfer {
+
+// The store does not accept the key pair, whatever it is asked.
+bool is_key_refused(const s3client::Failure& failure);
+
+class ImportRun {
+  public:
+    // `context` outlives it. `source` is null if there is no way to it: only fail() makes sense.
+    ImportRun(const Context* context, proto::Import job, std::unique_ptr<s3client::Client> source);
+
+    [[nodiscard]] const Context& context() const { return *context_; }
+    // As it was when this run began.
+    [[nodiscard]] const proto::Import& job() const { return job_; }
+    [[nodiscard]] proto::Caller caller() const;
+    s3client::Client* source() { return source_.get(); }
+    Throttle& throttle() { return throttle_; }
+
+    // Then all tasks return soon, and what they have found since must not be noted. It stays
+    // so if the leadership comes back.
+    bool is_over();
+    void end();
+    // Ends it, and the import is to be FAILED.
+    void fail(std::string why);
+    [[nodiscard]] const std::string& failure() const { return failure_; }
+    // Follows SteerImport and the leadership until it is over.
+    runtime::Task<void> watch();
+
+    // These return false if it is over.
+    runtime::Task<bool> pause(std::uint64_t ms);
+    // After so many failures in a row. The operator sees `why` until something works again.
+    runtime::Task<bool> back_off(std::uint32_t failures, std::string why);
+    void note_success();
+    [[nodiscard]] const std::string& trouble() const { return trouble_; }
+    [[nodiscard]] std::uint64_t trouble_since_ms() const { return trouble_since_ms_; }
+    // Waits until there is one. nullopt: it is over.
+    runtime::Task<std::optional<meta::View>> view();
+
+    // Keys that may be under way. It halves if the source throttles, and grows back slowly.
+    [[nodiscard]] std::size_t width() const { return width_; }
+    void note_failure(const s3client::Failure& failure);
+
+    // Work of this run, whether it is noted or not: for the speed.
+    std::uint64_t bytes_done = 0;
+    std::uint64_t versions_done = 0;
+
+  private:
+    const Context* context_;
+    proto::Import job_;
+    std::unique_ptr<s3client::Client> source_;
+    Throttle throttle_;
+    bool is_over_ = false;
+    std::string failure_;
+    std::string trouble_;
+    std::uint64_t trouble_since_ms_ = 0;
+    std::size_t backing_off_ = 0;
+    std::size_t full_width_;
+    std::size_t width_;
+    std::size_t successes_ = 0;  // since the width has changed
+};
+
+}  // namespace hamster::transfer

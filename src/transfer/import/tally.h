@@ -1,0 +1,33 @@
+// The counts and findings of one key, or of the settings of one bucket. Pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "proto/transfer.pb.h"
+#include "s3client/listings.h"
+
+namespace hamster::transfer {
+
+void add_counts(const proto::ImportCounts& more, proto::ImportCounts* sum);
+
+struct ImportTally {
+    // A key can have millions of versions. Further findings are only counted.
+    static constexpr std::size_t kMostNamed = 1000;
+
+    proto::ImportCounts counts = {};
+    std::vector<proto::Finding> findings = {};
+    std::uint64_t unnamed = 0;
+
+    // These count NOT_KEPT and LEFT_OUT too. The bucket is filled in by the ledger.
+    void find(proto::Finding::Kind kind, const s3client::ListedVersion& of, std::string_view text);
+    void find_of_bucket(proto::Finding finding);
+    void add(ImportTally other);
+
+  private:
+    void name(proto::Finding finding);
+};
+
+}  // namespace hamster::transfer

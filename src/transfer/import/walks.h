@@ -1,0 +1,64 @@
+// Step through the versions of a bucket, at the source and here, a page at a time. They wait
+// through failures that may pass. The loop of the context; the run outlives them.
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <string>
+
+#include "s3client/listings.h"
+#include "transfer/import/comparison.h"
+#include "transfer/import/listed.h"
+#include "transfer/import/run.h"
+
+namespace hamster::transfer {
+
+// Whether its versions are listed, and asked for by their ids.
+inline bool lists_versions(const proto::ImportBucket& bucket) {
+    return bucket.versioning() != proto::VERSIONING_NEVER;
+}
+
+class SourceWalk {
+  public:
+    // Behind all versions of the key `after`.
+    SourceWalk(ImportRun* run, const proto::ImportBucket& bucket, std::string after);
+
+    // The next version, valid until pop(). Null: the end, the run is over, or is_gone().
+    runtime::Task<const s3client::ListedVersion*> peek();
+    s3client::ListedVersion pop();
+    // Instead of those two: up to a page of the next key. Without versions where peek() is null.
+    runtime::Task<KeyChunk> next_chunk();
+    // The source has deleted the bucket.
+    [[nodiscard]] bool is_gone() const { return is_gone_; }
+
+  private:
+    ImportRun* run_;
+    s3client::Listing listing_;
+    std::deque<s3client::ListedVersion> page_;
+    bool has_more_ = true;
+    bool is_gone_ = false;
+    std::optional<std::string> newer_;  // of the next chunk
+};
+
+class OwnWalk {
+  public:
+    OwnWalk(ImportRun* run, const base::BucketId& bucket, std::string after);
+
+    // Null: the end, or the run is over.
+    runtime::Task<const ComparedVersion*> peek();
+    ComparedVersion pop();
+
+  private:
+    ImportRun* run_;
+    base::BucketId bucket_;
+    meta::ListQuery query_;
+    std::optional<base::VersionId> after_version_;
+    std::deque<ComparedVersion> page_;
+    bool has_more_ = true;
+};
+
+// Its id here. nullopt: there is no such bucket.
+Result<std::optional<base::BucketId>> own_bucket_id(const meta::View& view,
+                                                    const std::string& name);
+
+}  // namespace hamster::transfer
