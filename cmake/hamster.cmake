@@ -79,6 +79,7 @@ hamster_archive(ext_pugixml LIBS pugixml)
 hamster_archive(ext_cares LIBS cares)
 hamster_archive(ext_boost_json LIBS boost_json)
 hamster_archive(ext_xxhash LIBS xxhash)
+hamster_archive(ext_zlib LIBS z)
 hamster_archive(ext_zstd LIBS zstd)
 hamster_archive(ext_rapidcheck LIBS rapidcheck)
 # Tests and benchmarks only, and shared: Debian has no archive of it.

@@ -14,6 +14,7 @@ hamster_room(admin
         ops/transfer/imports.cc
         ops/encryption.cc ops/feed/events.cc ops/feed/feed_settings.cc ops/layout.cc ops/locks.cc ops/feed/restore.cc
         ops/losses.cc ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/sign_on.cc ops/status.cc
+        ops/transfer/import_iam.cc
         ops/unsafe_objects.cc ops/usage.cc ops/users.cc
         ops/feed/target_status.cc ops/feed/webhooks.cc
         ops/metrics.cc metrics/activity.cc metrics/disk_trend.cc metrics/history.cc metrics/recorder.cc

@@ -29,6 +29,7 @@
 #include "admin/ops/rotation.h"
 #include "admin/ops/settings.h"
 #include "admin/ops/status.h"
+#include "admin/ops/transfer/import_iam.h"
 #include "admin/ops/transfer/imports.h"
 #include "admin/ops/unsafe_objects.h"
 #include "admin/ops/usage.h"
@@ -103,7 +104,7 @@ Operation row(std::string_view name, std::string_view route, std::string_view pe
               Scope scope, unsigned traits, Handler<Request, Answer> handler,
               std::string_view summary) {
     std::size_t max_body_bytes = kMaxBodyBytes;
-    if constexpr (HasPayload<Request>) max_body_bytes = Request::kMaxBodyBytes;
+    if constexpr (requires { Request::kMaxBodyBytes; }) max_body_bytes = Request::kMaxBodyBytes;
     return {.name = name,
             .summary = summary,
             .method = route.substr(0, route.find(' ')),
@@ -217,6 +218,9 @@ const Operation kOperations[] = {
         "Make a user with a key pair"),
     row("CreateUserWithPair", "POST /v1/users/create-with-pair", "admin:CreateUser", kCluster,
         kChanges, create_user_with_pair, "Make a user with a key pair that exists already"),
+    row("ImportUsers", "POST /v1/imports/iam", "admin:ImportUsers", kCluster,
+        kChanges | kAfterStart | kLongAnswer, import_iam,
+        "Take over the users, keys, groups and policies of a MinIO"),
     row("DisableUser", "POST /v1/users/disable", "admin:DisableUser", kCluster, kChanges,
         disable_user, "Refuse a user's requests"),
     row("EnableUser", "POST /v1/users/enable", "admin:EnableUser", kCluster, kChanges, enable_user,

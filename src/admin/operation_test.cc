@@ -142,6 +142,7 @@ TEST(Operations, SecretsAreMarked) {
                                            "CreateLimitedKey.secret_access_key",
                                            "CreateUser.secret_access_key",
                                            "CreateUserWithPair.secret_access_key",
+                                           "ImportUsers.file",
                                            "SetAuditExport.secret_access_key",
                                            "SetAuditExport.ca",
                                            "PutProvider.client_secret",

@@ -64,6 +64,22 @@ constexpr const char* kPutPolicyBody =
     R"({"name":"p","document":"{\"Version\":\"2012-10-17\",\"Statement\":{\"Effect\":\"Allow\",)"
     R"(\"Action\":\"s3:*\",\"Resource\":\"*\"}}"})";
 
+// A ZIP of MinIO with one group.
+constexpr const char* kImportUsersBody =
+    R"({"file":")"
+    "UEsDBBQAAAAAAKaTnl1Dv6ajAgAAAAIAAAAYAAAAaWFtLWFzc2V0cy9wb2xpY2llcy5qc29ue31QSwMEFAAAAAAA"
+    "ppOeXUO/pqMCAAAAAgAAABUAAABpYW0tYXNzZXRzL3VzZXJzLmpzb257fVBLAwQUAAAAAACmk55dg8CWtg8AAAAP"
+    "AAAAFgAAAGlhbS1hc3NldHMvZ3JvdXBzLmpzb257ImltcG9ydGVkIjp7fX1QSwMEFAAAAAAAppOeXUO/pqMCAAAA"
+    "AgAAAB0AAABpYW0tYXNzZXRzL3VzZXJfbWFwcGluZ3MuanNvbnt9UEsDBBQAAAAAAKaTnl1Dv6ajAgAAAAIAAAAe"
+    "AAAAaWFtLWFzc2V0cy9ncm91cF9tYXBwaW5ncy5qc29ue31QSwECFAMUAAAAAACmk55dQ7+mowIAAAACAAAAGAAA"
+    "AAAAAAAAAAAAgAEAAAAAaWFtLWFzc2V0cy9wb2xpY2llcy5qc29uUEsBAhQDFAAAAAAAppOeXUO/pqMCAAAAAgAA"
+    "ABUAAAAAAAAAAAAAAIABOAAAAGlhbS1hc3NldHMvdXNlcnMuanNvblBLAQIUAxQAAAAAAKaTnl2DwJa2DwAAAA8A"
+    "AAAWAAAAAAAAAAAAAACAAW0AAABpYW0tYXNzZXRzL2dyb3Vwcy5qc29uUEsBAhQDFAAAAAAAppOeXUO/pqMCAAAA"
+    "AgAAAB0AAAAAAAAAAAAAAIABsAAAAGlhbS1hc3NldHMvdXNlcl9tYXBwaW5ncy5qc29uUEsBAhQDFAAAAAAAppOe"
+    "XUO/pqMCAAAAAgAAAB4AAAAAAAAAAAAAAIAB7QAAAGlhbS1hc3NldHMvZ3JvdXBfbWFwcGluZ3MuanNvblBLBQYA"
+    "AAAABQAFAGQBAAArAQAAAAA="
+    R"("})";
+
 // In an order in which each of them has something to do.
 std::vector<Verb> basic_verbs() {
     const std::string node = R"({"node":"a"})";
@@ -82,6 +98,7 @@ std::vector<Verb> basic_verbs() {
          R"({"name":"ada","access_key_id":"ada","secret_access_key":"chosen by ada"})"},
         {"/v1/users/create-with-pair",
          R"({"name":"app","access_key_id":"app","secret_access_key":"chosen for app"})"},
+        {"/v1/imports/iam", kImportUsersBody},
         {"/v1/keys/revoke", R"({"access_key_id":"KEY6"})"},
         {"/v1/quotas/set", R"({"of":"user","name":"u1","bytes":1000})"},
         {"/v1/quotas", "{}"},

@@ -7,6 +7,8 @@ hamster_room(transfer
         import/run.cc import/source_body.cc import/survey.cc import/tally.cc import/walks.cc
 
         # import: settings and users
+        import/bucket_settings.cc import/foreign_policy.cc import/minio_iam_file.cc
+        import/minio_iam_plan.cc import/source_settings.cc
 
         # replication: the sender
         replication/destination.cc replication/link_sender.cc replication/links.cc
@@ -19,7 +21,7 @@ hamster_room(transfer
         replication/other_store.cc replication/other_store_compare.cc
         replication/other_store_spot.cc
 
-    DEPS hamster_feed hamster_iam ext_boost_json ext_pugixml)
+    DEPS hamster_feed hamster_iam ext_boost_json ext_zlib ext_pugixml)
 hamster_test(transfer
     SOURCES
         throttle_test.cc
@@ -27,6 +29,7 @@ hamster_test(transfer
         import/comparison_test.cc
 
         # import: settings and users
+        import/access_import_test.cc
 
         # replication: the sender
         replication/link_sender_test.cc

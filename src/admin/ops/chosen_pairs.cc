@@ -40,6 +40,8 @@ Result<void> check_chosen_id(std::string_view id) {
                                             meta::kTemporaryKey));
 }
 
+}  // namespace
+
 Result<void> check_chosen_pair(const Backend& node, const KeyPair& pair) {
     TRY(check_chosen_id(pair.access_key_id));
     const std::string& secret = pair.secret_access_key;
@@ -100,8 +102,6 @@ Task<Result<void>> clear_key_id(Backend* node, std::string id) {
     }
     co_return Result<void>{};
 }
-
-}  // namespace
 
 Task<Result<ChosenKey>> create_user_with_pair(Backend* node, UserWithPair request) {
     KeyPair pair{request.access_key_id, std::move(request.secret_access_key)};

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "admin/operation.h"
+#include "iam/keys.h"
 
 namespace hamster::admin {
 
@@ -44,6 +45,11 @@ struct ChosenKey {
     std::string access_key_id{};
     Fields fields() { return {{"name", &name}, {"access_key_id", &access_key_id}}; }
 };
+
+// Whether a key may have this id and this secret. Any thread.
+Result<void> check_chosen_pair(const Backend& node, const iam::KeyPair& pair);
+// Before a key gets a chosen id. It fails if a key has it.
+runtime::Task<Result<void>> clear_key_id(Backend* node, std::string id);
 
 runtime::Task<Result<ChosenKey>> create_user_with_pair(Backend* node, UserWithPair request);
 runtime::Task<Result<ChosenKey>> create_key_with_pair(Backend* node, KeyWithPair request);

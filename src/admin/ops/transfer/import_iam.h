@@ -3,6 +3,7 @@
 // exists here is taken over. It can be repeated.
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <vector>
 
@@ -11,6 +12,7 @@
 namespace hamster::admin {
 
 struct IamImportRequest {
+    static constexpr std::size_t kMaxBodyBytes = 1U << 20U;
     std::string file{};  // the ZIP, in base64
     bool dry_run = false;
     Caller caller = nullptr;

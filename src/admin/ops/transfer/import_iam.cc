@@ -1,0 +1,140 @@
+#include "admin/ops/transfer/import_iam.h"
+
+#include <fmt/format.h>
+
+#include <iterator>
+#include <utility>
+
+#include "admin/backend.h"
+#include "admin/ops/chosen_pairs.h"
+#include "admin/ops/metadata_calls.h"
+#include "admin/ops/users.h"
+#include "base/encoding.h"
+#include "iam/rules.h"
+#include "meta/schema/level.h"
+#include "transfer/import/minio_iam_plan.h"
+
+namespace hamster::admin {
+
+using runtime::Task;
+
+namespace {
+
+// Not for a loop.
+Result<transfer::IamPlan> plan_iam_import(const Backend& node, const meta::View& view,
+                                          std::string_view file, std::uint64_t now_ms) {
+    TRY_ASSIGN(const proto::Level level, view.level());
+    if (level.level() < meta::kTransfersFrom) {
+        return fail(Code::kPrecondition,
+                    fmt::format("users can be imported when all nodes run release {} or later",
+                                meta::release_of(meta::kTransfersFrom)));
+    }
+    const auto zip = base::base64_decode(file);
+    if (!zip) return fail(Code::kInvalid, R"("file" is not in base64)");
+    TRY_ASSIGN(const transfer::MinioIam from, transfer::read_minio_iam(*zip));
+    const auto why_not = [](const Result<void>& good) {
+        return good ? std::string() : good.error().context;
+    };
+    transfer::IamHere here{
+        .now_ms = now_ms,
+        .new_id = [&node] { return node.identities->key_maker().new_id(); },
+        .judge_user_name = [&](const std::string& name) { return why_not(check_user_name(name)); },
+        .judge_pair = [&](const KeyPair& pair) { return why_not(check_chosen_pair(node, pair)); }};
+    for (const auto kind : {proto::Entity::POLICY, proto::Entity::GROUP}) {
+        TRY_ASSIGN(auto some, view.entities(kind));
+        std::ranges::move(some, std::back_inserter(here.entities));
+    }
+    TRY_ASSIGN(const auto users, view.users());
+    for (const proto::User& user : users) {
+        here.entities.push_back(meta::entity_of(user));
+        if (user.disabled()) here.disabled_users.insert(user.user_id());
+    }
+    TRY_ASSIGN(const auto keys, view.lasting_credentials());
+    for (const proto::Credential& key : keys) {
+        const std::string& id = key.access_key_id();
+        if (!from.users.contains(id) && !from.service_accounts.contains(id)) continue;
+        TRY_ASSIGN(std::string secret, node.identities->secret_of(key));
+        here.keys[id] = {.row = key, .secret = std::move(secret)};
+    }
+    return transfer::plan_minio_iam(from, here);
+}
+
+// Each checks again what another change may have made untrue since the plan.
+std::vector<iam::Plan> steps_before_imported_keys(const transfer::IamPlan& plan) {
+    std::vector<iam::Plan> steps;
+    steps.reserve(plan.entities.size() + plan.users_to_disable.size() +
+                  plan.keys_to_deactivate.size());
+    for (const proto::Entity& entity : plan.entities) {
+        steps.emplace_back([&entity](const meta::View& view, proto::Command* command) {
+            *command->mutable_change_access()->mutable_put() = entity;
+            return iam::check_place(view, entity);
+        });
+    }
+    for (const std::string& name : plan.users_to_disable) {
+        steps.emplace_back([&name](const meta::View& view, proto::Command* command) {
+            return plan_disabling(view, name, true, command);
+        });
+    }
+    for (const std::string& id : plan.keys_to_deactivate) {
+        steps.emplace_back([&id](const meta::View&, proto::Command* command) {
+            auto& status = *command->mutable_change_access()->mutable_key_status();
+            status.set_access_key_id(id);
+            status.set_is_inactive(true);
+            return iam::Outcome<>{};
+        });
+    }
+    return steps;
+}
+
+iam::Plan step_of_imported_key(const iam::KeyMaker* maker, const transfer::IamPlan::NewKey* key) {
+    return [maker, key](const meta::View& view, proto::Command* command) -> iam::Outcome<> {
+        TRY_ASSIGN(const auto holder, view.credential(key->pair.access_key_id));
+        if (holder) return std::unexpected(key_id_taken());
+        proto::Credential& row =
+            *command->mutable_change_access()->mutable_put_key()->mutable_credential();
+        row = maker->sealed(key->pair, key->user_id);
+        row.set_policy(key->policy);
+        row.set_expires_ms(key->expires_ms);
+        row.set_is_inactive(key->is_inactive);
+        return {};
+    };
+}
+
+Task<Result<void>> carry_out_iam_import(Backend* node, const transfer::IamPlan* plan,
+                                        Caller caller) {
+    std::vector<iam::Plan> steps = steps_before_imported_keys(*plan);
+    for (const transfer::IamPlan::NewKey& key : plan->keys) {
+        auto cleared = co_await clear_key_id(node, key.pair.access_key_id);
+        CO_TRY(cleared);
+        steps.push_back(step_of_imported_key(&node->identities->key_maker(), &key));
+    }
+    for (iam::Plan& step : steps) {
+        const auto changed =
+            co_await iam::change(node->changes(), &node->control->pool, std::move(step), caller);
+        if (!changed) co_return std::unexpected(changed.error().as_error());
+    }
+    co_return Result<void>{};
+}
+
+}  // namespace
+
+Task<Result<IamImport>> import_iam(Backend* node, IamImportRequest request) {
+    const std::uint64_t now_ms = node->metadata->clocks_now();
+    std::function<Result<transfer::IamPlan>(const meta::View&)> read =
+        [node, &request, now_ms](const meta::View& view) {
+            return plan_iam_import(*node, view, request.file, now_ms);
+        };
+    auto planned = co_await read_on_pool<transfer::IamPlan>(node, std::move(read));
+    CO_TRY_ASSIGN(const transfer::IamPlan plan, planned);
+    if (!request.dry_run) {
+        auto done = co_await carry_out_iam_import(node, &plan, request.caller);
+        CO_TRY(done);
+    }
+    IamImport answer;
+    answer.items.reserve(plan.lines.size());
+    for (const transfer::IamPlan::Line& line : plan.lines)
+        answer.items.push_back({line.kind, line.name, line.outcome, line.text});
+    co_return answer;
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,345 @@
+#include "transfer/import/foreign_policy.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <boost/json.hpp>
+#include <set>
+#include <utility>
+
+#include "access/condition_keys.h"
+#include "access/policy.h"
+#include "base/encoding.h"
+#include "s3/front/request.h"
+
+namespace hamster::transfer {
+
+namespace {
+namespace narrowing {
+
+namespace json = boost::json;
+using access::PolicyKind;
+using Texts = std::set<std::string>;  // MinIO writes its lists in another order each time
+
+constexpr std::string_view kArn = "arn:aws:s3:::";
+constexpr std::string_view kEverything = "arn:aws:s3:::*";
+constexpr std::size_t kMaxLosses = 20;
+
+// MinIO asks for the first action where S3 asks for the second.
+constexpr auto kTwins = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"s3:GetObject", "s3:GetObjectVersion"},
+    {"s3:DeleteObject", "s3:DeleteObjectVersion"},
+    {"s3:ListBucket", "s3:ListBucketVersions"},
+    {"s3:GetObjectTagging", "s3:GetObjectVersionTagging"},
+    {"s3:PutObjectTagging", "s3:PutObjectVersionTagging"},
+    {"s3:DeleteObjectTagging", "s3:DeleteObjectVersionTagging"},
+});
+
+Texts texts_in(const json::value* value) {
+    Texts out;
+    if (value == nullptr || value->is_null()) return out;
+    const auto add = [&out](const json::value& one) {
+        out.insert(one.is_string() ? std::string(one.get_string()) : json::serialize(one));
+    };
+    if (value->is_array()) {
+        std::ranges::for_each(value->get_array(), add);
+    } else {
+        add(*value);
+    }
+    return out;
+}
+
+json::array list_of(const Texts& texts) {
+    json::array out;
+    for (const std::string& text : texts) out.emplace_back(text);
+    return out;
+}
+
+std::string document_with(json::array statements) {
+    if (statements.empty()) return {};
+    json::object document;
+    document["Version"] = "2012-10-17";
+    document["Statement"] = std::move(statements);
+    return json::serialize(document);
+}
+
+// Empty: it is no policy.
+json::array statements_in(std::string_view text) {
+    if (text.size() > access::kMostOfDocument) return {};
+    boost::system::error_code error;
+    const json::value document = json::parse(text, error);
+    const json::value* const all =
+        document.is_object() ? document.get_object().if_contains("Statement") : nullptr;
+    if (all == nullptr || all->is_null()) return {};
+    if (all->is_array()) return all->get_array();
+    json::array one;
+    one.push_back(*all);
+    return one;
+}
+
+access::PolicyResult<access::Policy> parse_one(const json::object& statement, PolicyKind kind) {
+    json::array one;
+    one.emplace_back(statement);
+    return access::parse_policy(document_with(std::move(one)), kind);
+}
+
+// The known actions that a name or a pattern stands for.
+access::ActionSet meant_by(const std::string& action) {
+    json::object statement;
+    statement["Effect"] = "Deny";
+    statement["Action"] = action;
+    statement["Resource"] = "*";
+    const auto policy = parse_one(statement, PolicyKind::kIdentity);
+    return policy ? policy->statements.front().covers : access::ActionSet();
+}
+
+bool covers(const access::ActionSet& set, std::string_view action) {
+    const auto place = access::find_action(action);
+    return place && set[*place];
+}
+
+// The first one that has another value here, or none.
+std::string foreign_variable(std::string_view text) {
+    for (std::size_t at = text.find("${"); at != text.npos; at = text.find("${", at + 2)) {
+        const std::string_view rest = text.substr(at);
+        const std::string_view name = rest.substr(0, std::min(rest.find('}'), rest.size()) + 1);
+        if (name != "${aws:username}" && name != "${*}" && name != "${?}" && name != "${$}")
+            return std::string(name);
+    }
+    return {};
+}
+
+bool means_the_same_here(std::string_view key) {
+    constexpr auto kOfAws = std::to_array<std::string_view>(
+        {"aws:currenttime", "aws:epochtime", "aws:referer", "aws:securetransport", "aws:sourceip",
+         "aws:useragent", "aws:username"});
+    const std::string lower = s3::lower_case(key);
+    if (std::ranges::find(kOfAws, lower) != kOfAws.end()) return true;
+    return access::groups_of_s3_key(lower) && !lower.contains("account") &&
+           !lower.contains("accesspoint") && !lower.contains("accessgrants");
+}
+
+// One statement on its way.
+struct Draft {
+    bool allows = false;
+    json::object kept = {};
+    access::ActionSet actions = {};
+    Texts dropped_actions = {};
+    std::string obstacle = {};  // why it cannot be kept as it is
+};
+
+void take_actions(const json::object& from, PolicyKind kind, Draft* draft) {
+    if (const Texts others = texts_in(from.if_contains("NotAction")); !others.empty()) {
+        draft->actions.set();
+        draft->kept["NotAction"] = list_of(others);
+        // It would also allow what only this store has.
+        if (draft->allows || !texts_in(from.if_contains("Action")).empty())
+            draft->obstacle = "NotAction";
+        return;
+    }
+    Texts names;
+    for (const std::string& written : texts_in(from.if_contains("Action"))) {
+        const std::string name = written == "*" ? "s3:*" : written;
+        const auto meant = name.starts_with("s3:") ? meant_by(name) : access::ActionSet();
+        (meant.any() ? names : draft->dropped_actions).insert(name);
+        draft->actions |= meant;
+    }
+    if (kind == PolicyKind::kIdentity || !draft->allows) {
+        for (const auto& [action, twin] : kTwins) {
+            if (!covers(draft->actions, action) || covers(draft->actions, twin)) continue;
+            names.emplace(twin);
+            draft->actions |= meant_by(std::string(twin));
+        }
+    }
+    draft->kept["Action"] = list_of(names);
+}
+
+void take_resources(const json::object& from, PolicyKind kind, Draft* draft) {
+    for (const std::string_view element : {"Resource", "NotResource"}) {
+        const bool gives = draft->allows == (element == "Resource");
+        Texts names;
+        for (const std::string& name : texts_in(from.if_contains(element))) {
+            if (const std::string variable = foreign_variable(name); !variable.empty())
+                draft->obstacle = "the variable " + variable;
+            if (name != "*" && !name.starts_with(kArn)) draft->obstacle = "the resource " + name;
+            names.insert(name == "*" ? std::string(kEverything) : name);
+            // For MinIO, BUCKET/* is also the bucket itself.
+            if (kind != PolicyKind::kIdentity || !name.ends_with("/*")) continue;
+            const std::string bucket = name.substr(0, name.size() - 2);
+            const bool fits_other_objects = bucket.find_first_of("*?") < bucket.size() - 1;
+            if (!bucket.contains('/') && !(gives && fits_other_objects)) names.insert(bucket);
+        }
+        if (!names.empty()) draft->kept[element] = list_of(names);
+    }
+}
+
+void take_conditions(const json::object& from, Draft* draft) {
+    const json::value* const all = from.if_contains("Condition");
+    if (all == nullptr || all->is_null()) return;
+    if (!all->is_object()) {
+        draft->obstacle = "a malformed condition";
+        return;
+    }
+    json::object kept;
+    for (const auto& test : all->get_object()) {
+        if (!test.value().is_object()) {
+            draft->obstacle = "a malformed condition";
+            return;
+        }
+        json::object keys;
+        for (const auto& key : test.value().get_object()) {
+            const json::array values = list_of(texts_in(&key.value()));
+            if (const auto variable = foreign_variable(json::serialize(values)); !variable.empty())
+                draft->obstacle = "the variable " + variable;
+            if (!means_the_same_here(key.key()))
+                draft->obstacle = "the condition " + std::string(key.key());
+            keys[key.key()] = values;
+        }
+        kept[test.key()] = std::move(keys);
+    }
+    if (!kept.empty()) draft->kept["Condition"] = std::move(kept);
+}
+
+void take_principal(const json::object& from, Draft* draft) {
+    const json::value* who = from.if_contains("Principal");
+    if (who != nullptr && who->is_object()) who = who->get_object().if_contains("AWS");
+    if (!texts_in(who).contains("*")) draft->obstacle = "a principal of the other store";
+    draft->kept["Principal"] = "*";
+}
+
+// `bucket` is empty for a policy of an identity.
+Draft draft_of(const json::value& statement, std::string_view bucket) {
+    constexpr auto kElements =
+        std::to_array<std::string_view>({"Sid", "Effect", "Principal", "Action", "NotAction",
+                                         "Resource", "NotResource", "Condition"});
+    const PolicyKind kind = bucket.empty() ? PolicyKind::kIdentity : PolicyKind::kBucket;
+    Draft draft;
+    if (!statement.is_object()) {
+        draft.actions.set();
+        draft.obstacle = "a malformed statement";
+        return draft;
+    }
+    const json::object& from = statement.get_object();
+    const Texts effect = texts_in(from.if_contains("Effect"));
+    draft.allows = effect.size() == 1 && s3::lower_case(*effect.begin()) == "allow";
+    const Texts sid = texts_in(from.if_contains("Sid"));
+    if (!bucket.empty() && sid.size() == 1 && !sid.begin()->empty())
+        draft.kept["Sid"] = *sid.begin();
+    draft.kept["Effect"] = draft.allows ? "Allow" : "Deny";
+    if (!bucket.empty()) take_principal(from, &draft);
+    take_actions(from, kind, &draft);
+    take_resources(from, kind, &draft);
+    take_conditions(from, &draft);
+    for (const auto& element : from) {
+        const std::string_view name = element.key();
+        if (std::ranges::find(kElements, name) != kElements.end()) continue;
+        draft.obstacle = "the element " + std::string(name);
+        draft.actions.set();
+    }
+    if (!draft.obstacle.empty() || draft.actions.none()) return draft;
+    const auto policy = parse_one(draft.kept, kind);
+    if (!policy) {
+        draft.obstacle = policy.error().what;
+    } else if (!bucket.empty()) {
+        if (const auto own = access::check_bucket(*policy, bucket); !own)
+            draft.obstacle = own.error().what;
+    }
+    return draft;
+}
+
+// Without conditions, and for all that its resources may stand for.
+json::object wider_denial(const Draft& draft) {
+    json::object wide;
+    wide["Effect"] = "Deny";
+    const Texts actions = texts_in(draft.kept.if_contains("Action"));
+    wide["Action"] = list_of(actions.empty() || draft.actions.all() ? Texts{"s3:*"} : actions);
+    Texts resources;
+    for (const std::string& name : texts_in(draft.kept.if_contains("Resource"))) {
+        const std::size_t at = name.find("${");
+        resources.insert(!name.starts_with(kArn) ? std::string(kEverything)
+                         : at == name.npos       ? name
+                                                 : name.substr(0, at) + "*");
+    }
+    wide["Resource"] = list_of(resources);
+    if (draft.kept.contains("NotResource") || !parse_one(wide, PolicyKind::kIdentity))
+        wide["Resource"] = kEverything;
+    return wide;
+}
+
+NarrowedPolicy narrow(std::string_view text, std::string_view bucket) {
+    std::vector<Draft> drafts;
+    for (const json::value& one : statements_in(text)) drafts.push_back(draft_of(one, bucket));
+    if (drafts.empty()) return {.losses = {"it has no statement that can be read"}, .denies = true};
+    NarrowedPolicy out;
+    access::ActionSet unguarded;
+    for (const Draft& draft : drafts) {
+        out.denies = out.denies || !draft.allows;
+        if (!bucket.empty() && !draft.allows && !draft.obstacle.empty()) unguarded |= draft.actions;
+    }
+    json::array kept;
+    for (std::size_t number = 0; const Draft& draft : drafts) {
+        ++number;
+        const auto lose = [&](std::string_view what, std::string_view why) {
+            if (out.losses.size() >= kMaxLosses) return;
+            out.losses.push_back(
+                fmt::format("statement {} {}: {}", number, what, fit_for_report(why)));
+        };
+        if (!draft.dropped_actions.empty()) {
+            lose("loses actions that mean nothing or something else here",
+                 fmt::format("{}", fmt::join(draft.dropped_actions, ", ")));
+        }
+        if (draft.actions.none()) continue;
+        if (draft.obstacle.empty() && draft.allows && (draft.actions & unguarded).any()) {
+            lose("(Allow) is left out", "a Deny that limits it cannot be kept");
+        } else if (draft.obstacle.empty()) {
+            kept.emplace_back(draft.kept);
+        } else if (draft.allows) {
+            lose("(Allow) is left out", draft.obstacle);
+        } else if (!bucket.empty()) {
+            lose("(Deny) is left out, and does not limit the policies of users", draft.obstacle);
+        } else {
+            lose("(Deny) denies more than before", draft.obstacle);
+            kept.emplace_back(wider_denial(draft));
+        }
+    }
+    out.document = document_with(std::move(kept));
+    if (out.document.empty()) return out;
+    const PolicyKind kind = bucket.empty() ? PolicyKind::kIdentity : PolicyKind::kBucket;
+    const auto fits = access::check_size(
+        out.document, kind,
+        bucket.empty() ? access::kMostOfManagedPolicy : access::kMostOfBucketPolicy);
+    const auto whole = access::parse_policy(out.document, kind);
+    if (fits && whole) return out;
+    out.losses.push_back("all of it is left out: " +
+                         fit_for_report(fits ? whole.error().what : fits.error().what));
+    out.document.clear();
+    return out;
+}
+
+}  // namespace narrowing
+}  // namespace
+
+NarrowedPolicy narrow_minio_policy(std::string_view json) { return narrowing::narrow(json, {}); }
+
+NarrowedPolicy narrow_bucket_policy(std::string_view json, std::string_view bucket) {
+    return narrowing::narrow(json, bucket);
+}
+
+std::string denials_in(std::string_view document) {
+    boost::json::array kept;
+    for (const boost::json::value& one : narrowing::statements_in(document)) {
+        if (one.at("Effect").as_string() == "Deny") kept.push_back(one);
+    }
+    return narrowing::document_with(std::move(kept));
+}
+
+std::string fit_for_report(std::string_view text) {
+    constexpr std::size_t kMaxBytes = 300;
+    std::string line = base::as_valid_utf8(text.substr(0, kMaxBytes));
+    std::ranges::replace_if(line, [](unsigned char c) { return c < 0x20 || c == 0x7f; }, ' ');
+    return line;
+}
+
+}  // namespace hamster::transfer

@@ -1,0 +1,57 @@
+// What to make here for the users of a MinIO. Nothing that exists gets more rights, and nobody gets
+// an Allow without the Deny that limited it. Pure.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "iam/keys.h"
+#include "proto/records.pb.h"
+#include "transfer/import/minio_iam_file.h"
+
+namespace hamster::transfer {
+
+struct IamHere {
+    struct Key {
+        proto::Credential row = {};
+        std::string secret = {};
+    };
+    std::vector<proto::Entity> entities = {};   // users, groups and stored policies
+    std::set<std::string> disabled_users = {};  // their ids
+    std::map<std::string, Key> keys = {};       // at least those that the file names
+    std::uint64_t now_ms = 0;
+    std::function<std::string()> new_id = {};
+    // Why there cannot be such a user or such a pair. Empty: there can.
+    std::function<std::string(const std::string&)> judge_user_name = {};
+    std::function<std::string(const iam::KeyPair&)> judge_pair = {};
+};
+
+struct IamPlan {
+    struct Line {
+        std::string kind = {};     // policy, group, user, key
+        std::string name = {};     // in MinIO
+        std::string outcome = {};  // added, changed, unchanged, narrowed, left_out
+        std::string text = {};
+    };
+    struct NewKey {
+        iam::KeyPair pair = {};
+        std::string user_id = {};
+        std::string policy = {};
+        std::uint64_t expires_ms = 0;
+        bool is_inactive = false;
+    };
+    std::vector<Line> lines = {};
+    // To be done in this order. So a key never works with more rights than it ends up with.
+    std::vector<proto::Entity> entities = {};
+    std::vector<std::string> users_to_disable = {};
+    std::vector<std::string> keys_to_deactivate = {};
+    std::vector<NewKey> keys = {};
+};
+
+IamPlan plan_minio_iam(const MinioIam& from, const IamHere& here);
+
+}  // namespace hamster::transfer

@@ -1,0 +1,25 @@
+// Makes settings of a bucket here from the documents that another store has for it. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+
+#include "transfer/import/bucket_settings.h"
+
+namespace hamster::transfer {
+
+// By the name of the sub-resource, as "lifecycle". What the store does not have is in neither.
+struct SourceDocuments {
+    std::map<std::string, std::string> bodies = {};
+    std::set<std::string> refused = {};  // the store will not show these
+};
+
+// Sets all of `bucket` but its name and its lock. It fails only if the versioning is not known.
+s3client::Outcome<> take_source_documents(const SourceDocuments& documents, SourceBucket* bucket);
+
+proto::Finding finding_about_bucket(proto::Finding::Kind kind, const std::string& bucket,
+                                    std::string text);
+
+}  // namespace hamster::transfer
