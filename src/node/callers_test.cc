@@ -139,7 +139,7 @@ TEST_F(Callers, EveryChangeOfS3NamesWhoAskedAndFromWhere) {
     const std::vector<Change> changes = all_changes();
     for (const s3::Operation& operation : s3::all_operations()) {
         if (operation.route.method == "GET" || operation.route.method == "HEAD") continue;
-        if (operation.route.subresource == "replica") continue;  // s3/ops/foreign/replicas_test.cc
+        if (operation.route.subresource == "replica") continue;  // only a Hamster asks these
         EXPECT_GT(std::ranges::count(changes, operation.name, &Change::operation), 0)
             << "all_changes() needs a request for " << operation.name;
     }

@@ -35,8 +35,9 @@ hamster_test(transfer
         replication/link_sender_test.cc
 
         # replication: to another Hamster
+        replication/hamster_test.cc
 
         # replication: to other stores
         replication/other_store_test.cc
 
-    )
+    DEPS hamster_reconcile)
