@@ -31,6 +31,8 @@
 #include "admin/ops/status.h"
 #include "admin/ops/transfer/import_iam.h"
 #include "admin/ops/transfer/imports.h"
+#include "admin/ops/transfer/remotes.h"
+#include "admin/ops/transfer/replication.h"
 #include "admin/ops/unsafe_objects.h"
 #include "admin/ops/usage.h"
 #include "admin/ops/users.h"
@@ -293,6 +295,34 @@ const Operation kOperations[] = {
         kChanges | kAfterStart, skip_webhook_events, "Give up events that wait for a webhook"),
     row("DeleteWebhook", "POST /v1/webhooks/remove", "admin:DeleteWebhook", kCluster,
         kChanges | kAfterStart, remove_webhook, "Remove a webhook"),
+
+    // Replication
+    row("ListRemotes", "GET /v1/remotes", "admin:ListRemotes", kCluster, kReads | kAfterStart,
+        list_remotes, "List the stores to which buckets can be replicated"),
+    row("AddRemote", "POST /v1/remotes/add", "admin:PutRemote", kCluster, kChanges | kAfterStart,
+        add_remote, "Name another store, with a key pair for it"),
+    row("SetRemote", "POST /v1/remotes/set", "admin:PutRemote", kCluster, kChanges | kAfterStart,
+        set_remote, "Change a remote. What is not given stays"),
+    row("DeleteRemote", "POST /v1/remotes/remove", "admin:DeleteRemote", kCluster,
+        kChanges | kAfterStart, remove_remote, "Remove a remote that no bucket uses"),
+    row("GetReplication", "POST /v1/replication", "admin:GetReplication", kCluster,
+        kReads | kAfterStart | kLongAnswer, get_replication,
+        "Show what each link owes its remote, and the versions that have failed"),
+    row("VerifyReplication", "POST /v1/replication/verify", "admin:GetReplication", kCluster,
+        kReads | kAfterStart | kLongAnswer, verify_replication,
+        "Compare one page of a bucket with its copy at a remote"),
+    row("AddReplication", "POST /v1/replication/add", "admin:SetReplication", kCluster,
+        kChanges | kAfterStart, add_replication,
+        "Test the bucket of a remote, and add a rule that copies to it"),
+    row("RemoveReplication", "POST /v1/replication/remove", "admin:SetReplication", kCluster,
+        kChanges | kAfterStart, remove_replication, "Remove the rules that copy to a remote"),
+    row("MendReplication", "POST /v1/replication/mend", "admin:SetReplication", kCluster,
+        kChanges | kAfterStart, mend_replication, "Offer every version to the remote again"),
+    row("SkipReplication", "POST /v1/replication/skip", "admin:SetReplication", kCluster,
+        kChanges | kAfterStart, skip_replication, "Give up versions that cannot be copied"),
+    row("AcceptReplicas", "POST /v1/replication/accept", "admin:AcceptReplicas", kCluster,
+        kChanges | kAfterStart, accept_replicas,
+        "Let a bucket take replicas from one user, or from nobody"),
 
     // Policies, groups and OpenID providers
     row("ListPolicies", "GET /v1/policies", "admin:ListPolicies", kCluster, kReads | kLongAnswer,

@@ -21,6 +21,7 @@ hamster_room(cli
         verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/accept_disk.cc
         verbs/import.cc text/import_text.cc
         verbs/serve.cc
+        verbs/remotes.cc verbs/replication.cc text/link_text.cc
         verbs/restore.cc text/restore_text.cc
         verbs/settings.cc verbs/status.cc verbs/token.cc verbs/usage.cc verbs/users.cc
         verbs/webhooks.cc

@@ -228,7 +228,7 @@ Result<Args> parse(const Verb& verb, std::span<const std::string> words) {
         TRY(args.check_required());
     }
     const std::vector<std::string_view> wanted = split_words(verb.operands);
-    if (args.operands_.size() < wanted.size()) {
+    if (args.operands_.size() < wanted.size() && !wanted[args.operands_.size()].starts_with('[')) {
         return fail(Code::kInvalid, fmt::format("{} is missing", wanted[args.operands_.size()]));
     }
     if (args.operands_.size() > wanted.size() && !verb.operands.ends_with("...")) {

@@ -42,7 +42,7 @@ enum class Role : std::uint8_t {
 
 struct Verb {
     std::string_view path;  // "init", "user create". If others begin with it, it has no operands
-    std::string_view operands;  // "NAME", space separated; all are required. "DIR...": or more
+    std::string_view operands;  // "NAME", space separated. "DIR...": or more. "[NAME]": or none
     std::string_view summary;   // one line
     std::span<const Flag> flags;
     Run run;

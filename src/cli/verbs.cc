@@ -32,10 +32,11 @@ std::span<const Verb> verbs() {
               metrics_verbs(),      objects_verbs(),     loss_verbs(),        retention_verbs(),
               events_verbs(),       audit_verbs(),       audit_reads_verbs(), audit_export_verbs(),
               audit_verify_verbs(), restore_verbs(),     webhook_verbs(),     import_verbs(),
-              backup_verbs(),       maintenance_verbs(), layout_verbs(),      recover_verbs(),
-              user_verbs(),         usage_verbs(),       kms_verbs(),         access_verbs(),
-              settings_verbs(),     encrypt_verbs(),     rotate_key_verbs(),  rotation_verbs(),
-              minio_verbs(),        bench_verbs(),       about_verbs()}) {
+              remote_verbs(),       replication_verbs(), backup_verbs(),      maintenance_verbs(),
+              layout_verbs(),       recover_verbs(),     user_verbs(),        usage_verbs(),
+              kms_verbs(),          access_verbs(),      settings_verbs(),    encrypt_verbs(),
+              rotate_key_verbs(),   rotation_verbs(),    minio_verbs(),       bench_verbs(),
+              about_verbs()}) {
             rows.insert(rows.end(), some.begin(), some.end());
         }
         for (Verb& verb : rows) verb.flags = flags.emplace_back(all_flags(verb));

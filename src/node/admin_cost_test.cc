@@ -80,6 +80,27 @@ constexpr const char* kImportUsersBody =
     "AAAABQAFAGQBAAArAQAAAAA="
     R"("})";
 
+// The remote does not answer, so there is no link.
+std::vector<Verb> with_replication_verbs(std::vector<Verb> verbs) {
+    const std::string link = R"({"bucket":"second","remote":"far"})";
+    const std::vector<Verb> more{
+        {"/v1/remotes/add",
+         R"({"name":"far","url":"http://a:1","access_key_id":"k","secret_access_key":"of far"})"},
+        {"/v1/remotes/set", R"({"name":"far","bytes_per_second":1000})"},
+        {"/v1/remotes", ""},
+        {"/v1/replication/add", link, 409},
+        {"/v1/replication", "{}"},
+        {"/v1/replication/verify", link, 404},
+        {"/v1/replication/mend", link, 404},
+        {"/v1/replication/skip", link, 404},
+        {"/v1/replication/remove", link, 404},
+        {"/v1/replication/accept", R"({"bucket":"second","user":"u7"})"},
+        {"/v1/remotes/remove", R"({"name":"far"})"},
+    };
+    verbs.insert(verbs.begin() + 1, more.begin(), more.end());
+    return verbs;
+}
+
 // In an order in which each of them has something to do.
 std::vector<Verb> basic_verbs() {
     const std::string node = R"({"node":"a"})";
@@ -251,7 +272,7 @@ class Meter {
             "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"));
         measure_queries();
         measure_giving();
-        for (const Verb& verb : all_verbs()) {
+        for (const Verb& verb : with_replication_verbs(all_verbs())) {
             // It follows a rotation, which must end first.
             if (verb.path == "/v1/rotate-secret") scene_.sim.run_for(std::chrono::seconds(20));
             measure(verb.path, to_control(verb.path, verb.body), verb.status);
@@ -315,7 +336,7 @@ class Meter {
 };
 
 TEST(AdminCost, EveryRouteIsMeasured) {
-    const std::vector<Verb> verbs = all_verbs();
+    const std::vector<Verb> verbs = with_replication_verbs(all_verbs());
     for (const admin::Operation& operation : admin::operations()) {
         EXPECT_EQ(std::ranges::count(verbs, operation.path, &Verb::path), 1)
             << "all_verbs() needs one request for " << operation.path;

@@ -173,6 +173,20 @@ constexpr AlarmKind kAlarmKinds[] = {
      "For a webhook: repair the receiver, and run `hamster webhook test NAME`. For the audit "
      "export: see `hamster audit export`.",
      "docs/reference/alarms.md#target_failing"},
+    {AlarmId::kReplicationFailing, "replication_failing", kWarning,
+     "New versions have no copy at the remote. They are sent when it is back. Writes go on.",
+     "Repair the remote or the way to it. For a new address or key pair, run `hamster remote set`.",
+     "docs/reference/alarms.md#replication_failing"},
+    {AlarmId::kReplicationRefused, "replication_refused", kWarning,
+     "These versions have no copy at the remote. They are tried again, and the others go on.",
+     "`hamster replication status` names them, and says why. Remove the cause, or give them up "
+     "with `hamster replication skip BUCKET`.",
+     "docs/reference/alarms.md#replication_refused"},
+    {AlarmId::kReplicationLags, "replication_lags", kWarning,
+     "If this site is lost now, the versions that wait are lost with it.",
+     "Wait, if a large bucket is copied for the first time. Else raise the limit with `hamster "
+     "remote set NAME -limit RATE`, or make the network faster.",
+     "docs/reference/alarms.md#replication_lags"},
     {AlarmId::kQuotaNearlyFull, "quota_nearly_full", kWarning,
      "At the limit, writes answer 403 QuotaExceeded. Reads and deletes work.",
      "Delete objects, or raise the limit with `hamster quota set`.",

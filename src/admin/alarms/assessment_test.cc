@@ -242,6 +242,26 @@ const Case kCasesOfTheCluster[] = {
          s.here.targets = {
              {.name = "thumbs", .lost = 3, .seconds_since_loss = is ? kDay - 1 : kDay}};
      }},
+    {"replication_failing:a to far/b",
+     [](Scene& s, bool is) {
+         s.here.links = {{.bucket = "a",
+                          .remote = "far",
+                          .remote_bucket = "b",
+                          .error = "500",
+                          .failing_seconds = is ? 600U : 599U}};
+     }},
+    {"replication_refused:a to far/b",
+     [](Scene& s, bool is) {
+         s.here.links = {
+             {.bucket = "a", .remote = "far", .remote_bucket = "b", .failed = is ? 1U : 0U}};
+     }},
+    {"replication_lags:a to far/b",
+     [](Scene& s, bool is) {
+         s.here.links = {{.bucket = "a",
+                          .remote = "far",
+                          .remote_bucket = "b",
+                          .lag_seconds = is ? 3600U : 3599U}};
+     }},
     {"buckets_held:",
      [](Scene& s, bool is) {
          if (is) s.here.held_buckets = {1, {"records"}};

@@ -32,6 +32,8 @@ constexpr std::uint64_t kTargetFailingS = 600;
 // At an even pace, as much time is left as has passed.
 constexpr std::uint64_t kNearlyLosesPercent = 50;
 constexpr std::uint64_t kTargetLossAlarmS = 24ULL * 3600;
+// A burst of writes is caught up sooner.
+constexpr std::uint64_t kLinkLagsS = 3600;
 
 // Leaders of all releases send these mistakes as notes for people, so they are known by their
 // words. The advice at the end of a note is left out: the kind of the alarm has it.
@@ -224,6 +226,26 @@ void raise_for_target(const TargetStatus& target, Alarms* alarms) {
     }
 }
 
+void raise_for_link(const LinkStatus& link, Alarms* alarms) {
+    const std::string name = link.name();
+    if (link.failing_seconds >= kTargetFailingS) {
+        alarms->raise(AlarmId::kReplicationFailing, name,
+                      fmt::format("the replication of {} has been failing for {}: {}", name,
+                                  base::duration_text(link.failing_seconds), link.error));
+    } else if (link.lag_seconds >= kLinkLagsS) {
+        alarms->raise(
+            AlarmId::kReplicationLags, name,
+            fmt::format("the replication of {} is behind by {}, {} and {}", name,
+                        base::duration_text(link.lag_seconds),
+                        base::count_text(link.owed, "version"), base::bytes_text(link.owed_bytes)));
+    }
+    if (link.failed > 0) {
+        alarms->raise(AlarmId::kReplicationRefused, name,
+                      fmt::format("the replication of {} cannot copy {}", name,
+                                  base::count_text(link.failed, "version")));
+    }
+}
+
 }  // namespace
 
 void raise_for_cluster(const LeaderView& cluster, Alarms* alarms) {
@@ -294,6 +316,7 @@ void raise_for_metadata(const NodeStatus& here, Alarms* alarms) {
             fmt::format("{} {} has {} that its quota allows", quota.of, quota.name, share));
     }
     for (const TargetStatus& target : here.targets) raise_for_target(target, alarms);
+    for (const LinkStatus& link : here.links) raise_for_link(link, alarms);
     if (here.metadata_backup) raise_for_backup(*here.metadata_backup, alarms);
 }
 

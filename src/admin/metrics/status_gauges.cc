@@ -71,6 +71,7 @@ struct StatusGauges::Gauges {
     base::Gauge& rotating;
     base::Gauge& ready;
     std::vector<TargetStatus> targets;
+    std::vector<LinkStatus> links;
 };
 
 namespace {
@@ -83,6 +84,7 @@ StatusGauges::StatusGauges(Backend* node)
     : node_(node), gauges_(std::make_shared<Gauges>(*node->metrics)) {
     show_usage(node->metrics, &node->usage);
     show_targets(node->metrics, &gauges_->targets);
+    show_links(node->metrics, &gauges_->links);
 }
 
 Task<void> StatusGauges::refresh() {
@@ -100,6 +102,7 @@ Task<void> StatusGauges::read_status() {
     const auto status = co_await node_status(node_);
     if (!status) co_return;
     gauges_->targets = status->targets;
+    gauges_->links = status->links;
     gauges_->uptime.set(as_gauge(status->uptime_seconds));
     gauges_->buckets.set(as_gauge(status->buckets));
     gauges_->objects.set(as_gauge(status->objects));

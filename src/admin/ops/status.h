@@ -14,6 +14,7 @@
 #include "admin/ops/feed/events.h"
 #include "admin/ops/feed/restore.h"
 #include "admin/ops/feed/target_status.h"
+#include "admin/ops/transfer/link_status.h"
 
 namespace hamster::admin {
 
@@ -98,6 +99,8 @@ struct NodeStatus {
     std::string s3{};
     std::string admin{};
     std::vector<TargetStatus> targets{};
+    std::vector<LinkStatus> links{};  // the worst, kLinksInStatus at most
+    std::optional<ImportGlance> running_import{};
     Fields fields() {
         return {{"cluster_id", &cluster_id},
                 {"node_id", &node_id},
@@ -136,7 +139,9 @@ struct NodeStatus {
                 {"feed", &feed, kOrNull},
                 {"s3", &s3},
                 {"admin", &admin},
-                {"targets", &targets}};
+                {"targets", &targets},
+                {"links", &links},
+                {"running_import", &running_import, kOrNull}};
     }
 };
 // kOnlyForAlarms: the buckets are read only if some may be held, so their counts may be missing.

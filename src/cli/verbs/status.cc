@@ -20,6 +20,7 @@
 #include "cli/text/durability_text.h"
 #include "cli/text/layout_text.h"
 #include "cli/text/level_text.h"
+#include "cli/text/link_text.h"
 #include "cli/text/record_text.h"
 #include "cli/text/restore_text.h"
 #include "cli/text/shown_text.h"
@@ -130,6 +131,10 @@ void show_node(const admin::NodeStatus& s, Terminal& terminal) {
              fmt::format("of the metadata of {}, written by {}", backup->time, backup->node));
     }
     for (const admin::TargetStatus& target : s.targets) terminal.out << target_lines(target);
+    for (const admin::LinkStatus& link : s.links) {
+        terminal.out << "link      " << link_lines(link, "          ");
+    }
+    if (s.running_import) line("import", import_glance_text(*s.running_import));
     line("s3", s.s3);
     line("admin", s.admin.empty() ? "none" : s.admin);
 }

@@ -48,7 +48,7 @@ constexpr std::string_view kOfOperator = R"(
     "admin:ListUnsafeObjects", "admin:ListLosses", "admin:GetRetentionReport",
     "admin:GetBucketHold", "admin:ListUsage", "admin:ListQuotas", "admin:SetQuota",
     "admin:ClearQuota", "admin:ListMasterKeys", "admin:CreateMasterKey", "admin:RotateMasterKey",
-    "admin:ListWebhooks", "admin:TestWebhook",
+    "admin:ListWebhooks", "admin:TestWebhook", "admin:ListRemotes", "admin:GetReplication",
     "admin:RotateCa", "admin:GetRotation", "admin:GetAuditExport")";
 constexpr std::string_view kOfAuditor = R"(
     "admin:Get*", "admin:List*", "admin:CanStopNode", "admin:TestPolicies",

@@ -1,0 +1,105 @@
+#include "admin/ops/transfer/link_status.h"
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+#include <utility>
+
+#include "admin/ops/wire_text.h"
+#include "base/metrics.h"
+#include "meta/view/imports.h"
+#include "meta/view/links.h"
+
+namespace hamster::admin {
+
+namespace {
+
+// 0 for a time that is not set.
+std::uint64_t link_seconds_since(std::uint64_t then_ms, std::uint64_t now_ms) {
+    return then_ms == 0 ? 0 : (now_ms - std::min(then_ms, now_ms)) / 1000;
+}
+
+// A bucket can have several links to one remote. They share a series.
+base::Collector of_links(const std::vector<LinkStatus>* links, std::uint64_t LinkStatus::* figure) {
+    return [=](base::Collected& out) {
+        std::map<std::pair<std::string, std::string>, std::uint64_t> series;
+        for (const LinkStatus& link : *links) {
+            std::uint64_t& value = series[{link.bucket, link.remote}];
+            value = figure == &LinkStatus::lag_seconds ? std::max(value, link.*figure)
+                                                       : value + link.*figure;
+        }
+        for (const auto& [labels, value] : series) {
+            out.add({labels.first, labels.second}, static_cast<double>(value));
+        }
+    };
+}
+
+}  // namespace
+
+LinkStatus link_status(const meta::View& view, const proto::Link& link, std::uint64_t now_ms) {
+    LinkStatus status{.bucket = link.bucket(),
+                      .remote = link.remote(),
+                      .remote_bucket = base::as_valid_utf8(link.remote_bucket()),
+                      .owed = link.owed(),
+                      .owed_bytes = link.owed_bytes(),
+                      .failed = link.failed(),
+                      .copied = link.copied(),
+                      .skipped = link.given_up(),
+                      .is_sweeping = link.sweep() != proto::Link::NO_SWEEP,
+                      .last_arrived = time_if_set(link.copied_ms()),
+                      .error = link.error(),
+                      .failing_seconds = link_seconds_since(link.failing_since_ms(), now_ms)};
+    if (link.owed() <= link.failed()) return status;
+    // A row that cannot be read must not hide the other links: it is the error of this one.
+    const auto since = meta::waiting_since_ms(view, link);
+    status.lag_seconds = link_seconds_since(since.value_or(0), now_ms);
+    if (!since && status.error.empty()) status.error = since.error().context;
+    return status;
+}
+
+Result<std::vector<LinkStatus>> worst_links(const meta::View& view, std::uint64_t now_ms) {
+    TRY_ASSIGN(const auto links, meta::all_links(view));
+    std::vector<LinkStatus> all;
+    all.reserve(links.size());
+    for (const proto::Link& link : links) all.push_back(link_status(view, link, now_ms));
+    const auto badness = [](const LinkStatus& link) {
+        return std::tuple(link.failing_seconds, link.failed > 0, link.lag_seconds);
+    };
+    std::ranges::sort(all, [&](const LinkStatus& a, const LinkStatus& b) {
+        if (badness(a) != badness(b)) return badness(a) > badness(b);
+        return std::tie(a.bucket, a.remote, a.remote_bucket) <
+               std::tie(b.bucket, b.remote, b.remote_bucket);
+    });
+    all.resize(std::min(all.size(), kLinksInStatus));
+    return all;
+}
+
+Result<std::optional<ImportGlance>> glance_at_import(const meta::View& view) {
+    TRY_ASSIGN(const auto newest, meta::imports(view, 1));
+    if (newest.empty() || newest.front().state() != proto::Import::RUNNING) return std::nullopt;
+    const proto::ImportProgress& progress = newest.front().progress();
+    return ImportGlance{.number = newest.front().number(),
+                        .url = newest.front().url(),
+                        .stage = progress.stage() == proto::ImportProgress::SURVEY ? "survey"
+                                 : progress.stage() == proto::ImportProgress::COPY ? "copy"
+                                                                                   : "compare",
+                        .copied = progress.counts().copied(),
+                        .copied_bytes = progress.counts().copied_bytes(),
+                        .error = base::as_valid_utf8(progress.error())};
+}
+
+void show_links(base::Metrics* metrics, const std::vector<LinkStatus>* links) {
+    metrics->collect_gauges("hamster_replication_lag_seconds",
+                            "How long the oldest version has waited for a remote",
+                            {"bucket", "remote"}, of_links(links, &LinkStatus::lag_seconds));
+    metrics->collect_gauges("hamster_replication_owed_objects",
+                            "Versions that a remote has not got yet, with the failed ones",
+                            {"bucket", "remote"}, of_links(links, &LinkStatus::owed));
+    metrics->collect_gauges("hamster_replication_owed_bytes", "Bytes that a remote has not got yet",
+                            {"bucket", "remote"}, of_links(links, &LinkStatus::owed_bytes));
+    metrics->collect_gauges("hamster_replication_failed_objects",
+                            "Versions that a remote refuses, or that cannot be read",
+                            {"bucket", "remote"}, of_links(links, &LinkStatus::failed));
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,235 @@
+#include "admin/ops/transfer/remotes.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "admin/backend.h"
+#include "admin/ops/metadata_calls.h"
+#include "base/encoding.h"
+#include "crypto/certificate_pem.h"
+#include "feed/webhooks/address.h"
+#include "meta/replica/sealed_proposal.h"
+#include "meta/schema/feed.h"
+#include "meta/schema/level.h"
+#include "meta/schema/replication.h"
+#include "meta/view/links.h"
+#include "transfer/jobs.h"
+#include "transfer/remotes.h"
+
+namespace hamster::admin {
+
+using runtime::Task;
+
+namespace {
+
+constexpr auto kRemoteAnswersWithin = std::chrono::seconds(5);
+constexpr std::size_t kMaxRemoteKeyBytes = 256;
+
+struct RemoteDraft {
+    proto::Remote remote = {};  // with the sealed secret that it replaces
+    std::string secret = {};
+};
+
+Result<RemoteList> remotes_in(const meta::View& view) {
+    TRY_ASSIGN(const auto remotes, meta::remotes(view));
+    TRY_ASSIGN(const auto links, meta::all_links(view));
+    RemoteList list;
+    for (const proto::Remote& remote : remotes) {
+        const auto used = std::ranges::count(links, remote.name(), &proto::Link::remote);
+        list.remotes.push_back({.name = remote.name(),
+                                .url = remote.url(),
+                                .region = remote.region(),
+                                .virtual_hosted = remote.is_virtual_hosted(),
+                                .has_ca = !remote.ca().empty(),
+                                .access_key_id = remote.access_key_id(),
+                                .bytes_per_second = remote.bytes_per_s(),
+                                .created = base::iso8601(remote.created_ms()),
+                                .links = static_cast<std::uint64_t>(used)});
+    }
+    return list;
+}
+
+Result<void> draft_remote_url(const RemoteRequest& request, proto::Remote* remote) {
+    if (!request.url) {
+        if (!remote->url().empty()) return {};
+        return fail(Code::kInvalid, R"(a new remote needs a "url")");
+    }
+    TRY_ASSIGN(std::string url, transfer::remote_url(*request.url));
+    const bool is_on_node = request.caller == nullptr;
+    if (!is_on_node) {
+        TRY_ASSIGN(const feed::WebhookAddress address, feed::parse_webhook_url(url));
+        TRY(feed::refuse_link_local(address.url.origin.host_and_port()));
+    }
+    if (!remote->url().empty() && url != remote->url() && !request.secret_access_key) {
+        return fail(Code::kInvalid,
+                    "the key pair was given for another server: give it again, with -keys");
+    }
+    remote->set_url(std::move(url));
+    remote->set_is_named_on_node(is_on_node);
+    return {};
+}
+
+Result<void> draft_remote_keys(const transfer::Context& context, const RemoteRequest& request,
+                               RemoteDraft* draft) {
+    if (!request.access_key_id && !request.secret_access_key &&
+        !draft->remote.sealed_secret().empty()) {
+        TRY_ASSIGN(draft->secret, transfer::open_remote_secret(context, draft->remote));
+        return {};
+    }
+    const std::string id = request.access_key_id.value_or("");
+    draft->secret = request.secret_access_key.value_or("");
+    if (id.empty() || draft->secret.empty()) {
+        return fail(Code::kInvalid, "a remote needs both an access key id and a secret key");
+    }
+    // The id goes into a header.
+    if (std::max(id.size(), draft->secret.size()) > kMaxRemoteKeyBytes ||
+        !std::ranges::all_of(id, [](char c) { return c > ' ' && c <= '~'; })) {
+        return fail(Code::kInvalid,
+                    fmt::format("each of the two keys has {} characters at most, and the access "
+                                "key id is ASCII without blanks",
+                                kMaxRemoteKeyBytes));
+    }
+    draft->remote.set_access_key_id(id);
+    return {};
+}
+
+Result<void> draft_remote_form(const RemoteRequest& request, proto::Remote* remote) {
+    if (request.region) {
+        if (!request.region->empty() && !s3client::is_region(*request.region)) {
+            return fail(Code::kInvalid, "a region has only letters, digits, '-' and '_'");
+        }
+        remote->set_region(*request.region);
+    }
+    if (request.virtual_hosted) remote->set_is_virtual_hosted(*request.virtual_hosted);
+    if (request.bytes_per_second) remote->set_bytes_per_s(*request.bytes_per_second);
+    if (!request.ca) return {};
+    remote->clear_ca();
+    if (request.ca->empty()) return {};
+    if (!remote->url().starts_with("https:")) {
+        return fail(Code::kInvalid, "a CA is of use only with a URL that begins with https://");
+    }
+    auto certificates = crypto::only_certificates(*request.ca);
+    if (!certificates) return fail(std::move(certificates).error(), "the CA");
+    remote->set_ca(std::move(*certificates));
+    return {};
+}
+
+Task<Result<RemoteDraft>> draft_remote(Backend* node, const RemoteRequest* request, bool is_new) {
+    const auto viewed = co_await node->metadata->view();
+    CO_TRY(viewed);
+    CO_TRY(needs_replication_level(*viewed));
+    CO_TRY(check_remote_name(request->name));
+    RemoteDraft draft;
+    if (is_new) {
+        CO_TRY_ASSIGN(const auto old, meta::remote_named(*viewed, request->name));
+        if (old) {
+            co_return fail(Code::kConflict,
+                           fmt::format("there is a remote {} already: see `hamster remote set`",
+                                       request->name));
+        }
+        draft.remote.set_name(request->name);
+    } else {
+        CO_TRY_ASSIGN(draft.remote, find_remote(*viewed, request->name));
+    }
+    CO_TRY(draft_remote_url(*request, &draft.remote));
+    CO_TRY(draft_remote_keys(node->transfers->context_for_admin(), *request, &draft));
+    CO_TRY(draft_remote_form(*request, &draft.remote));
+    co_return draft;
+}
+
+// Empty if all is well. A key pair that may not list buckets is a good one.
+Task<std::string> warning_about_remote(const transfer::Context* context, proto::Remote remote) {
+    const auto client = transfer::client_for(*context, remote);
+    if (!client) co_return client.error().context;
+    s3client::Call call{.deadline = context->world->clock.now() + kRemoteAnswersWithin};
+    const auto answer = co_await (*client)->ask(std::move(call));
+    if (answer || answer.error().code == "AccessDenied") co_return std::string();
+    co_return base::as_valid_utf8(answer.error().text());
+}
+
+Task<Result<SavedRemote>> save_remote(Backend* node, RemoteRequest request, bool is_new) {
+    const transfer::Context* const context = &node->transfers->context_for_admin();
+    auto drafted = co_await draft_remote(node, &request, is_new);
+    CO_TRY_ASSIGN(const RemoteDraft draft, drafted);
+    proto::Remote sealed;
+    std::function<proto::Command()> make = [context, &draft, &sealed] {
+        sealed = draft.remote;
+        transfer::seal_remote_secret(*context, draft.secret, &sealed);
+        proto::Command command;
+        command.mutable_put_remote()->set_instead_of(draft.remote.sealed_secret());
+        *command.mutable_put_remote()->mutable_remote() = sealed;
+        return command;
+    };
+    auto proposed = co_await meta::propose_sealed(node->changes(), std::move(make));
+    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    if (answer.status() == proto::Answer::SETTING_CHANGED) {
+        co_return fail(Code::kConflict,
+                       fmt::format("the remote {} has just been changed: try again", request.name));
+    }
+    if (answer.status() != proto::Answer::OK) co_return fail(Code::kConflict, answer.detail());
+    SavedRemote saved{.name = request.name, .shown_url = sealed.url()};
+    saved.warning = co_await warning_about_remote(context, std::move(sealed));
+    co_return saved;
+}
+
+}  // namespace
+
+Result<void> check_remote_name(std::string_view name) {
+    if (meta::is_remote_name(name) && !name.starts_with('-')) return {};
+    return fail(Code::kInvalid,
+                fmt::format("the name of a remote has 1 to {} letters, digits, '.', '_' or '-', "
+                            "and does not begin with '-'",
+                            meta::kMaxWebhookNameBytes));
+}
+
+Result<void> needs_replication_level(const meta::View& view) {
+    TRY_ASSIGN(const proto::Level level, view.level());
+    if (level.level() >= meta::kTransfersFrom) return {};
+    return fail(Code::kConflict,
+                fmt::format("replication needs level {}, and the cluster has level {}: upgrade all "
+                            "nodes, and see `hamster status`",
+                            meta::kTransfersFrom, level.level()));
+}
+
+Result<proto::Remote> find_remote(const meta::View& view, std::string_view name) {
+    TRY(check_remote_name(name));
+    TRY_ASSIGN(auto remote, meta::remote_named(view, name));
+    if (remote) return std::move(*remote);
+    return fail(Code::kNotFound,
+                fmt::format("there is no remote {}: see `hamster remote list`", name));
+}
+
+Task<Result<RemoteList>> list_remotes(Backend* node, Nothing /*request*/) {
+    return read_on_pool<RemoteList>(node, remotes_in);
+}
+
+Task<Result<SavedRemote>> add_remote(Backend* node, RemoteRequest request) {
+    return save_remote(node, std::move(request), true);
+}
+
+Task<Result<SavedRemote>> set_remote(Backend* node, RemoteRequest request) {
+    return save_remote(node, std::move(request), false);
+}
+
+Task<Result<Nothing>> remove_remote(Backend* node, RemoteName request) {
+    std::function<Result<proto::Remote>(const meta::View&)> find =
+        [&request](const meta::View& view) { return find_remote(view, request.name); };
+    const auto found = co_await read_on_pool<proto::Remote>(node, std::move(find));
+    CO_TRY(found);
+    proto::Command command;
+    command.mutable_delete_remote()->set_name(request.name);
+    auto proposed = co_await node->changes()->propose(std::move(command));
+    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    if (answer.status() == proto::Answer::REMOTE_IN_USE) {
+        co_return fail(Code::kConflict,
+                       fmt::format("the bucket {0} is replicated to it: first run `hamster "
+                                   "replication remove {0} {1}`",
+                                   answer.detail(), request.name));
+    }
+    co_return Nothing{};  // the only other refusal: somebody else has just removed it
+}
+
+}  // namespace hamster::admin

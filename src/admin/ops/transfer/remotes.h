@@ -1,0 +1,96 @@
+// Admin operations on remotes: the other stores to which buckets can be replicated. No answer has
+// the secret key.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "admin/operation.h"
+
+namespace hamster::meta {
+class View;
+}
+namespace hamster::proto {
+class Remote;
+}
+
+namespace hamster::admin {
+
+// kInvalid. The error does not quote it: it may be a URL in the wrong place.
+Result<void> check_remote_name(std::string_view name);
+// kConflict until the cluster has the level.
+Result<void> needs_replication_level(const meta::View& view);
+// kNotFound
+Result<proto::Remote> find_remote(const meta::View& view, std::string_view name);
+
+struct RemoteInfo {
+    std::string name{};
+    std::string url{};
+    std::string region{};  // empty: the store is asked
+    bool virtual_hosted = false;
+    bool has_ca = false;
+    std::string access_key_id{};
+    std::uint64_t bytes_per_second = 0;  // 0: no limit
+    std::string created{};
+    std::uint64_t links = 0;
+    Fields fields() {
+        return {{"name", &name},
+                {"url", &url},
+                {"region", &region},
+                {"virtual_hosted", &virtual_hosted},
+                {"has_ca", &has_ca},
+                {"access_key_id", &access_key_id},
+                {"bytes_per_second", &bytes_per_second},
+                {"created", &created},
+                {"links", &links}};
+    }
+};
+struct RemoteList {
+    std::vector<RemoteInfo> remotes{};
+    Fields fields() { return {{"remotes", &remotes}}; }
+};
+runtime::Task<Result<RemoteList>> list_remotes(Backend* node, Nothing request);
+
+// What is left out stays as it is; an empty text takes it away. The key pair does not follow the
+// URL to another server: it must be given again.
+struct RemoteRequest {
+    std::string name{};
+    std::optional<std::string> url{};  // a wrong one may hold a password
+    std::optional<std::string> access_key_id{};
+    std::optional<std::string> secret_access_key{};
+    std::optional<std::string> region{};
+    std::optional<std::string> ca{};  // PEM; the wrong file may hold a key
+    std::optional<bool> virtual_hosted{};
+    std::optional<std::uint64_t> bytes_per_second{};
+    Caller caller = nullptr;
+    Fields fields() {
+        return {
+            {"name", &name, kRequired},
+            {"url", &url, kSecret, R"("url" is a text)"},
+            {"access_key_id", &access_key_id, kPlain, R"("access_key_id" is a text)"},
+            {"secret_access_key", &secret_access_key, kSecret, R"("secret_access_key" is a text)"},
+            {"region", &region, kPlain, R"("region" is a text)"},
+            {"ca", &ca, kSecret, R"("ca" is a text)"},
+            {"virtual_hosted", &virtual_hosted, kPlain, R"("virtual_hosted" is true or false)"},
+            {"bytes_per_second", &bytes_per_second, kPlain, R"("bytes_per_second" is a number)"}};
+    }
+};
+struct SavedRemote {
+    std::string name{};
+    std::string shown_url{};
+    std::string warning{};  // it is saved, but does not answer, or refuses the key pair
+    Fields fields() { return {{"name", &name}, {"shown_url", &shown_url}, {"warning", &warning}}; }
+};
+runtime::Task<Result<SavedRemote>> add_remote(Backend* node, RemoteRequest request);
+runtime::Task<Result<SavedRemote>> set_remote(Backend* node, RemoteRequest request);
+
+struct RemoteName {
+    std::string name{};
+    Fields fields() { return {{"name", &name, kRequired}}; }
+};
+runtime::Task<Result<Nothing>> remove_remote(Backend* node, RemoteName request);
+
+}  // namespace hamster::admin

@@ -1,0 +1,468 @@
+#include "admin/ops/transfer/replication.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "admin/backend.h"
+#include "admin/ops/metadata_calls.h"
+#include "admin/ops/transfer/remotes.h"
+#include "admin/ops/users.h"
+#include "admin/ops/wire_text.h"
+#include "iam/rules.h"
+#include "meta/schema/limits.h"
+#include "meta/schema/replication.h"
+#include "meta/view/links.h"
+#include "transfer/jobs.h"
+#include "transfer/remotes.h"
+#include "transfer/replication/destination.h"
+
+namespace hamster::admin {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kFailedNamedOfLink = 100;
+constexpr std::size_t kFailedNamedInAll = 1000;
+constexpr std::uint64_t kDestinationAnswersMs = 20'000;  // the operator waits
+constexpr std::size_t kMaxDestinationBucketBytes = 255;
+constexpr std::string_view kReplicasUser = "replication";
+
+// A bucket, and those of its links that were asked for.
+struct ReplicatedBucket {
+    proto::Bucket bucket = {};
+    base::BucketId id = {};
+    bool is_versioned = false;
+    proto::Replication rules = {};
+    std::vector<proto::Link> links = {};
+    proto::Remote remote = {};  // the one that was named, else that of the first link
+};
+
+bool is_chosen_link(const LinkChoice& choice, std::string_view remote, std::string_view bucket) {
+    return (choice.remote.empty() || choice.remote == remote) &&
+           (choice.remote_bucket.empty() || choice.remote_bucket == bucket);
+}
+
+Result<ReplicatedBucket> replicated_bucket(const meta::View& view, const LinkChoice& choice) {
+    TRY(needs_replication_level(view));
+    TRY_ASSIGN(auto bucket, view.bucket(choice.bucket));
+    if (!bucket) return fail(Code::kNotFound, "there is no bucket " + choice.bucket);
+    const auto id = base::BucketId::from_bytes(bucket->bucket_id());
+    if (!id) return fail(Code::kCorrupt, "a bucket row holds a malformed id");
+    TRY_ASSIGN(const proto::BucketCounters counters, view.counters(*id));
+    ReplicatedBucket found{.bucket = std::move(*bucket),
+                           .id = *id,
+                           .is_versioned = counters.versioning() == proto::VERSIONING_ENABLED};
+    TRY_ASSIGN(const auto rules, view.setting(*id, proto::BucketSetting::kReplication));
+    if (rules) found.rules = rules->replication();
+    for (const std::uint64_t number : meta::links_of(found.rules)) {
+        TRY_ASSIGN(auto link, meta::link_numbered(view, number));
+        if (link && is_chosen_link(choice, link->remote(), link->remote_bucket())) {
+            found.links.push_back(std::move(*link));
+        }
+    }
+    if (choice.remote.empty() && found.links.empty()) return found;
+    TRY_ASSIGN(found.remote, find_remote(view, choice.remote.empty() ? found.links.front().remote()
+                                                                     : choice.remote));
+    return found;
+}
+
+Task<Result<ReplicatedBucket>> load_replicated(Backend* node, LinkChoice choice) {
+    return read_on_pool<ReplicatedBucket>(node,
+                                          [choice = std::move(choice)](const meta::View& view) {
+                                              return replicated_bucket(view, choice);
+                                          });
+}
+
+// The same, but there is a link.
+Task<Result<ReplicatedBucket>> load_chosen_links(Backend* node, LinkChoice choice) {
+    auto loaded = co_await load_replicated(node, choice);
+    if (!loaded || !loaded->links.empty()) co_return loaded;
+    co_return fail(
+        Code::kNotFound,
+        fmt::format("the bucket {} is not replicated{}: see `hamster replication status`",
+                    choice.bucket, choice.remote.empty() ? "" : " there"));
+}
+
+Result<void> check_replicated_versioning(const ReplicatedBucket& found) {
+    if (found.is_versioned) return {};
+    return fail(Code::kConflict,
+                fmt::format("the bucket {0} needs versioning: aws s3api put-bucket-versioning "
+                            "--bucket {0} --versioning-configuration Status=Enabled",
+                            found.bucket.name()));
+}
+
+// No rules: the setting goes.
+proto::Command replication_command(const ReplicatedBucket& found) {
+    proto::Command command;
+    proto::PutBucketSetting& put = *command.mutable_put_bucket_setting();
+    put.set_bucket_id(found.bucket.bucket_id());
+    put.set_kind(proto::BucketSetting::kReplication);
+    if (!found.rules.rules().empty()) *put.mutable_setting()->mutable_replication() = found.rules;
+    return command;
+}
+
+// Each member outlives those below it.
+struct MetDestination {
+    transfer::Context context = {};
+    std::unique_ptr<s3client::Client> client = {};
+    std::unique_ptr<transfer::Destination> destination = {};
+};
+
+Error destination_error(const proto::Remote& remote, const s3client::Failure& failure) {
+    return {Code::kConflict,
+            fmt::format("the remote {}: {}", remote.name(), base::as_valid_utf8(failure.text()))};
+}
+
+Task<Result<void>> meet_for_admin(Backend* node, const ReplicatedBucket* found,
+                                  std::string remote_bucket, std::uint64_t link,
+                                  MetDestination* met) {
+    met->context = node->transfers->context_for_admin();
+    met->context.options.answer_within_ms =
+        std::min(met->context.options.answer_within_ms, kDestinationAnswersMs);
+    CO_TRY_ASSIGN(met->client, transfer::client_for(met->context, found->remote));
+    transfer::LinkParts parts{.context = &met->context,
+                              .client = met->client.get(),
+                              .link = link,
+                              .bucket = found->id,
+                              .remote_bucket = std::move(remote_bucket)};
+    auto outcome = co_await transfer::meet_destination(std::move(parts));
+    if (!outcome) co_return std::unexpected(destination_error(found->remote, outcome.error()));
+    met->destination = std::move(*outcome);
+    co_return Result<void>();
+}
+
+Result<void> check_replication_rule(const ReplicationRuleRequest& request) {
+    TRY(check_remote_name(request.link.remote));
+    const std::string& bucket = request.link.remote_bucket;
+    const auto is_allowed = [](char c) {
+        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+               c == '.' || c == '-' || c == '_';
+    };
+    if (bucket.size() > kMaxDestinationBucketBytes || bucket.starts_with('.') ||
+        !std::ranges::all_of(bucket, is_allowed)) {
+        return fail(Code::kInvalid, "the name of the bucket at the remote is not valid");
+    }
+    if (request.prefix.size() <= meta::kMaxKeyBytes) return {};
+    return fail(Code::kInvalid, "the prefix is longer than a key can be");
+}
+
+// It gets the highest priority.
+const proto::Replication::Rule& put_replication_rule(const ReplicationRuleRequest& request,
+                                                     proto::Replication* rules) {
+    using Rule = proto::Replication::Rule;
+    auto& all = *rules->mutable_rules();
+    const auto is_replaced = [&](const Rule& one) {
+        return is_chosen_link(request.link, one.remote(), one.bucket()) &&
+               one.prefix() == request.prefix && one.tags().empty();
+    };
+    all.erase(std::remove_if(all.begin(), all.end(), is_replaced), all.end());
+    std::uint32_t priority = 1;
+    for (const Rule& one : all) priority = std::max(priority, one.priority() + 1);
+    const auto id = [&] { return fmt::format("{}-{}", request.link.remote, priority); };
+    while (std::ranges::find(all, id(), &Rule::id) != all.end()) ++priority;
+    Rule& rule = *all.Add();
+    rule.set_id(id());
+    rule.set_is_enabled(true);
+    rule.set_priority(priority);
+    rule.set_form(proto::Lifecycle::Rule::ONE);
+    rule.set_prefix(request.prefix);
+    rule.set_copies_markers(request.markers);
+    rule.set_remote(request.link.remote);
+    rule.set_bucket(request.link.remote_bucket);
+    rule.set_arn(fmt::format("arn:hamster:replication::{}:{}", rule.remote(), rule.bucket()));
+    return rule;
+}
+
+Result<std::vector<UnreplicatedVersion>> failed_versions_of(const meta::View& view,
+                                                            const proto::Link& link,
+                                                            std::size_t limit) {
+    std::vector<UnreplicatedVersion> named;
+    const auto bucket = base::BucketId::from_bytes(link.bucket_id());
+    if (!bucket || link.failed() == 0 || limit == 0) return named;
+    TRY_ASSIGN(const auto failed, meta::owed_in_turn(view, link, meta::Lane::kFailed, 0, limit));
+    for (const meta::OwedEntry& entry : failed) {
+        TRY_ASSIGN(const auto version, view.version(*bucket, entry.key, entry.id()));
+        const bool is_foreign = version && !version->origin().version().empty();
+        named.push_back({.key = entry.key,
+                         .version_id = is_foreign ? version->origin().version()
+                                                  : version_id_text(entry.id().view()),
+                         .why = entry.owed.failure()});
+    }
+    return named;
+}
+
+Result<ReplicationReport> replication_report(const meta::View& view, const std::string& bucket,
+                                             std::uint64_t now_ms) {
+    std::vector<proto::Link> links;
+    if (bucket.empty()) {
+        TRY_ASSIGN(links, meta::all_links(view));
+    } else {
+        TRY_ASSIGN(ReplicatedBucket found, replicated_bucket(view, {.bucket = bucket}));
+        links = std::move(found.links);
+    }
+    ReplicationReport report;
+    std::size_t room = kFailedNamedInAll;
+    for (const proto::Link& link : links) {
+        TRY_ASSIGN(auto failed, failed_versions_of(view, link, std::min(room, kFailedNamedOfLink)));
+        room -= failed.size();
+        report.links.push_back({link_status(view, link, now_ms), std::move(failed)});
+    }
+    return report;
+}
+
+std::string link_difference_name(transfer::Difference::Kind kind) {
+    using Kind = transfer::Difference::Kind;
+    switch (kind) {
+        case Kind::kMissing:
+            return "missing";
+        case Kind::kDifferent:
+            return "different";
+        case Kind::kOwed:
+            return "owed";
+        case Kind::kOnlyThere:
+            return "only-there";
+        case Kind::kKept:
+            return "kept";
+    }
+    return "different";
+}
+
+Task<Result<proto::Command>> plan_giving_up(Backend* node, proto::Link link,
+                                            std::optional<std::string> key) {
+    return read_on_pool<proto::Command>(
+        node,
+        [link = std::move(link),
+         key = std::move(key)](const meta::View& view) -> Result<proto::Command> {
+            constexpr auto kLimit = static_cast<std::size_t>(meta::kMaxSettled);
+            TRY_ASSIGN(const auto owed,
+                       key ? meta::owed_of_key(view, link.number(), *key, kLimit)
+                           : meta::owed_in_turn(view, link, meta::Lane::kFailed, 0, kLimit));
+            proto::Command command;
+            command.mutable_settle_copies()->set_link(link.number());
+            for (const meta::OwedEntry& entry : owed) {
+                if (entry.owed.failure().empty()) continue;
+                proto::SettleCopies::Item& item = *command.mutable_settle_copies()->add_items();
+                item.set_key(entry.key);
+                item.set_place(entry.place);
+                item.set_ticket(entry.owed.ticket());
+                item.set_changes(entry.owed.changes());
+                item.set_outcome(proto::SettleCopies::GIVEN_UP);
+            }
+            return command;
+        });
+}
+
+// The id of the user that is to send replicas. Empty: it is ours, and must be made.
+iam::Outcome<std::string> sender_of_replicas(const meta::View& view,
+                                             const std::optional<std::string>& name) {
+    if (name) {
+        TRY_ASSIGN(const proto::User user, user_named(view, *name));
+        return user.user_id();
+    }
+    TRY_ASSIGN(const auto user, view.user_by_name(kReplicasUser));
+    if (!user) return std::string();
+    const proto::Entity entity = meta::entity_of(*user);
+    if (entity.lacks_own_buckets() && entity.attached().empty() && entity.groups().empty()) {
+        return user->user_id();
+    }
+    return iam::refuse(iam::kInvalidInput,
+                       "there is a user `replication`, and it has other rights. Delete it, or "
+                       "choose a user with -user");
+}
+
+// Gives our user the inline policy for this bucket, or takes it away. Answers its id.
+Task<Result<std::string>> permit_replicas(Backend* node, const ReplicasRequest* request) {
+    return plan_and_commit<std::string>(
+        node, request->caller,
+        [request](const meta::View& view, proto::Command* command) -> iam::Outcome<std::string> {
+            const bool permits = !request->off && !request->user;
+            TRY_ASSIGN(const auto found, view.user_by_name(kReplicasUser));
+            if (!found && !permits) return std::string();
+            TRY_ASSIGN(proto::Entity user, iam::find(view, proto::Entity::USER, kReplicasUser));
+            const std::string name = "replicas-" + request->bucket;
+            auto& policies = *user.mutable_inline_policies();
+            const auto old = std::ranges::find(policies, name, &proto::Pair::name);
+            if ((old != policies.end()) == permits) return user.id();
+            if (permits) {
+                proto::Pair& policy = *policies.Add();
+                policy.set_name(name);
+                policy.set_value(fmt::format(
+                    R"({{"Version":"2012-10-17","Statement":{{"Effect":"Allow","Action":[)"
+                    R"("s3:ReplicateObject","s3:ReplicateDelete","s3:ReplicateTags"],)"
+                    R"("Resource":["arn:aws:s3:::{0}","arn:aws:s3:::{0}/*"]}}}})",
+                    request->bucket));
+                user.set_lacks_own_buckets(true);
+            } else {
+                policies.erase(old);
+            }
+            *command->mutable_change_access()->mutable_put() = user;
+            return user.id();
+        });
+}
+
+// `user_id` is empty if it is our user, or nobody.
+Task<Result<void>> set_replicas(Backend* node, const ReplicasRequest* request,
+                                std::string bucket_id, std::string user_id) {
+    auto permitted = co_await permit_replicas(node, request);
+    CO_TRY(permitted);
+    proto::Command command;
+    proto::PutBucketSetting& put = *command.mutable_put_bucket_setting();
+    put.set_bucket_id(bucket_id);
+    put.set_kind(proto::BucketSetting::kReplicas);
+    if (!request->off) {
+        proto::Replicas& replicas = *put.mutable_setting()->mutable_replicas();
+        replicas.set_user_id(user_id.empty() ? *permitted : user_id);
+        replicas.set_follows_unlocks(request->unlocks);
+    }
+    const auto committed = co_await commit(node, std::move(command));
+    CO_TRY(committed);
+    co_return Result<void>();
+}
+
+}  // namespace
+
+Task<Result<AddedReplicationRule>> add_replication(Backend* node, ReplicationRuleRequest request) {
+    if (request.link.remote_bucket.empty()) request.link.remote_bucket = request.link.bucket;
+    CO_TRY(check_replication_rule(request));
+    const auto before = co_await load_replicated(node, request.link);
+    CO_TRY(before);
+    CO_TRY(check_replicated_versioning(*before));
+    MetDestination met;
+    const auto greeted =
+        co_await meet_for_admin(node, &*before, request.link.remote_bucket, 0, &met);
+    CO_TRY(greeted);
+    // The rules may have changed while the remote was asked.
+    auto loaded = co_await load_replicated(node, request.link);
+    CO_TRY_ASSIGN(ReplicatedBucket found, loaded);
+    const proto::Replication::Rule rule = put_replication_rule(request, &found.rules);
+    const auto committed = co_await commit(node, replication_command(found));
+    CO_TRY(committed);
+    co_return AddedReplicationRule{
+        .id = rule.id(), .arn = rule.arn(), .is_hamster = met.destination->is_hamster()};
+}
+
+Task<Result<RemovedReplication>> remove_replication(Backend* node, LinkChoice request) {
+    CO_TRY(check_remote_name(request.remote));
+    auto loaded = co_await load_chosen_links(node, request);
+    CO_TRY_ASSIGN(ReplicatedBucket found, loaded);
+    RemovedReplication removed;
+    for (const proto::Link& link : found.links) removed.owed += link.owed();
+    auto& rules = *found.rules.mutable_rules();
+    for (auto rule = rules.begin(); rule != rules.end();) {
+        const bool goes = is_chosen_link(request, rule->remote(), rule->bucket());
+        removed.rules += goes ? 1 : 0;
+        rule = goes ? rules.erase(rule) : rule + 1;
+    }
+    const auto committed = co_await commit(node, replication_command(found));
+    CO_TRY(committed);
+    co_return removed;
+}
+
+Task<Result<ReplicationReport>> get_replication(Backend* node, ReplicationQuery request) {
+    return read_on_pool<ReplicationReport>(
+        node, [bucket = std::move(request.bucket), now_ms = node->metadata->stamp_now()](
+                  const meta::View& view) { return replication_report(view, bucket, now_ms); });
+}
+
+Task<Result<LinkComparison>> verify_replication(Backend* node, LinkComparisonRequest request) {
+    auto loaded = co_await load_chosen_links(node, request.link);
+    CO_TRY_ASSIGN(const ReplicatedBucket found, loaded);
+    if (found.links.size() > 1) {
+        co_return fail(Code::kInvalid,
+                       R"(the bucket has several links: say "remote" and "remote_bucket")");
+    }
+    const proto::Link& link = found.links.front();
+    MetDestination met;
+    const auto greeted =
+        co_await meet_for_admin(node, &found, link.remote_bucket(), link.number(), &met);
+    CO_TRY(greeted);
+    const auto page = co_await met.destination->compare(request.after);
+    if (!page) co_return std::unexpected(destination_error(found.remote, page.error()));
+    LinkComparison answer{
+        .equal = page->equal, .equal_bytes = page->equal_bytes, .next = page->next};
+    for (const transfer::Difference& one : page->differences) {
+        answer.differences.push_back({.kind = link_difference_name(one.kind),
+                                      .key = base::as_valid_utf8(one.key),
+                                      .version_id = base::as_valid_utf8(one.version),
+                                      .text = base::as_valid_utf8(one.text)});
+    }
+    co_return answer;
+}
+
+Task<Result<Nothing>> mend_replication(Backend* node, LinkChoice request) {
+    auto loaded = co_await load_chosen_links(node, request);
+    CO_TRY_ASSIGN(const ReplicatedBucket found, loaded);
+    for (const proto::Link& link : found.links) {
+        proto::Command command;
+        command.mutable_sweep_link()->set_link(link.number());
+        command.mutable_sweep_link()->set_begins(proto::Link::ALL);
+        // Not through changes(): a sweep leaves no record, so the request must get one of its own.
+        const auto proposed = co_await node->metadata->propose(std::move(command));
+        CO_TRY(proposed);
+        if (proposed->status() != proto::Answer::OK) {
+            co_return fail(Code::kConflict, "the link has just been removed");
+        }
+    }
+    co_return Nothing{};
+}
+
+Task<Result<SkippedVersions>> skip_replication(Backend* node, FailedVersionsChoice request) {
+    auto loaded = co_await load_chosen_links(node, request.link);
+    CO_TRY_ASSIGN(const ReplicatedBucket before, loaded);
+    std::uint64_t given_up = 0;
+    for (const proto::Link& link : before.links) {
+        given_up += link.given_up();
+        auto planned = co_await plan_giving_up(node, link, request.key);
+        CO_TRY(planned);
+        if (planned->settle_copies().items().empty()) continue;
+        const auto committed = co_await commit(node, std::move(*planned));
+        CO_TRY(committed);
+    }
+    auto reloaded = co_await load_chosen_links(node, request.link);
+    CO_TRY_ASSIGN(const ReplicatedBucket after, reloaded);
+    SkippedVersions answer;
+    for (const proto::Link& link : after.links) {
+        answer.skipped += link.given_up();
+        answer.failed += link.failed();
+    }
+    answer.skipped -= std::min(answer.skipped, given_up);
+    co_return answer;
+}
+
+Task<Result<AcceptedReplicas>> accept_replicas(Backend* node, ReplicasRequest request) {
+    if (request.off && (request.user || request.unlocks)) {
+        co_return fail(Code::kInvalid, "-off goes with neither -user nor -unlocks");
+    }
+    const LinkChoice choice{.bucket = request.bucket};
+    auto loaded = co_await load_replicated(node, choice);
+    CO_TRY_ASSIGN(const ReplicatedBucket found, loaded);
+    AcceptedReplicas accepted;
+    std::string user_id;
+    if (!request.off) {
+        CO_TRY(check_replicated_versioning(found));
+        std::function<iam::Outcome<std::string>(const meta::View&)> find =
+            [&request](const meta::View& view) { return sender_of_replicas(view, request.user); };
+        auto sender = co_await plan_to_read<std::string>(node, std::move(find));
+        CO_TRY_ASSIGN(user_id, sender);
+        accepted.user = request.user.value_or(std::string(kReplicasUser));
+    }
+    if (!request.off && user_id.empty()) {
+        const UserRequest user{.name = accepted.user, .caller = request.caller};
+        auto made = co_await create_user(node, user);
+        CO_TRY(made);
+        accepted.access_key_id = made->access_key_id;
+        accepted.secret_access_key = made->secret_access_key;
+    }
+    const auto set = co_await set_replicas(node, &request, found.bucket.bucket_id(), user_id);
+    if (!set && accepted.access_key_id) {
+        co_return fail(set.error(), "run `hamster user delete replication`, and try again");
+    }
+    CO_TRY(set);
+    co_return accepted;
+}
+
+}  // namespace hamster::admin

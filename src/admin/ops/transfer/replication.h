@@ -1,0 +1,152 @@
+// Admin operations on the replication of buckets: the rules and links of the site that sends, and
+// the consent of the site that receives.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "admin/operation.h"
+#include "admin/ops/transfer/link_status.h"
+
+namespace hamster::admin {
+
+// Links of a bucket. What is empty matches all.
+struct LinkChoice {
+    std::string bucket{};
+    std::string remote{};
+    std::string remote_bucket{};
+    Fields fields() {
+        return {{"bucket", &bucket, kRequired},
+                {"remote", &remote, kPlain, R"("remote" is a text)"},
+                {"remote_bucket", &remote_bucket, kPlain, R"("remote_bucket" is a text)"}};
+    }
+};
+
+// It replaces a rule that has the same destination and the same prefix, and no tags.
+struct ReplicationRuleRequest {
+    LinkChoice link{};  // without a remote bucket: the one with the same name
+    std::string prefix{};
+    bool markers = false;
+    Fields fields() {
+        return {flattened(&link),
+                {"prefix", &prefix, kPlain, R"("prefix" is a text)"},
+                {"markers", &markers}};
+    }
+};
+struct AddedReplicationRule {
+    std::string id{};
+    std::string arn{};
+    bool is_hamster = false;  // else the remote makes its own version ids and dates
+    Fields fields() { return {{"id", &id}, {"arn", &arn}, {"is_hamster", &is_hamster}}; }
+};
+runtime::Task<Result<AddedReplicationRule>> add_replication(Backend* node,
+                                                            ReplicationRuleRequest request);
+
+struct RemovedReplication {
+    std::uint64_t rules = 0;
+    std::uint64_t owed = 0;  // versions that are not copied now
+    Fields fields() { return {{"rules", &rules}, {"owed", &owed}}; }
+};
+runtime::Task<Result<RemovedReplication>> remove_replication(Backend* node, LinkChoice request);
+
+struct ReplicationQuery {
+    std::string bucket{};  // empty: all
+    Fields fields() { return {{"bucket", &bucket, kPlain, R"("bucket" is a text)"}}; }
+};
+struct UnreplicatedVersion {
+    std::string key{};
+    std::string version_id{};
+    std::string why{};
+    Fields fields() { return {{"key", &key}, {"version_id", &version_id}, {"why", &why}}; }
+};
+struct LinkReport {
+    LinkStatus status{};
+    std::vector<UnreplicatedVersion> failed_versions{};  // the first ones
+    Fields fields() { return {flattened(&status), {"failed_versions", &failed_versions}}; }
+};
+struct ReplicationReport {
+    std::vector<LinkReport> links{};  // the oldest first
+    Fields fields() { return {{"links", &links}}; }
+};
+runtime::Task<Result<ReplicationReport>> get_replication(Backend* node, ReplicationQuery request);
+
+// One page of the comparison of one link.
+struct LinkComparisonRequest {
+    LinkChoice link{};
+    std::string after{};  // the `next` of the page before
+    Fields fields() {
+        return {flattened(&link), {"after", &after, kPlain, R"("after" is a text)"}};
+    }
+};
+struct LinkDifference {
+    std::string kind{};  // missing, different; and no faults: owed, only-there, kept
+    std::string key{};
+    std::string version_id{};
+    std::string text{};
+    [[nodiscard]] bool is_fault() const { return kind == "missing" || kind == "different"; }
+    Fields fields() {
+        return {{"kind", &kind}, {"key", &key}, {"version_id", &version_id}, {"text", &text}};
+    }
+};
+struct LinkComparison {
+    std::uint64_t equal = 0;
+    std::uint64_t equal_bytes = 0;
+    std::vector<LinkDifference> differences{};
+    std::string next{};  // empty: this is the end
+    Fields fields() {
+        return {{"equal", &equal},
+                {"equal_bytes", &equal_bytes},
+                {"differences", &differences},
+                {"next", &next}};
+    }
+};
+runtime::Task<Result<LinkComparison>> verify_replication(Backend* node,
+                                                         LinkComparisonRequest request);
+// Every version is offered to the remote again, also those that were skipped.
+runtime::Task<Result<Nothing>> mend_replication(Backend* node, LinkChoice request);
+
+// Up to meta::kMaxSettled of each link.
+struct FailedVersionsChoice {
+    LinkChoice link{};
+    std::optional<std::string> key{};  // without it: all that have failed
+    Fields fields() { return {flattened(&link), {"key", &key, kPlain, R"("key" is a text)"}}; }
+};
+struct SkippedVersions {
+    std::uint64_t skipped = 0;
+    std::uint64_t failed = 0;  // afterwards
+    Fields fields() { return {{"skipped", &skipped}, {"failed", &failed}}; }
+};
+runtime::Task<Result<SkippedVersions>> skip_replication(Backend* node,
+                                                        FailedVersionsChoice request);
+
+struct ReplicasRequest {
+    std::string bucket{};
+    // Without it: the user `replication`, which is made if need be, and gets the permissions.
+    std::optional<std::string> user{};
+    bool unlocks = false;  // lifted holds and shortened GOVERNANCE retention follow
+    bool off = false;
+    Caller caller = nullptr;
+    Fields fields() {
+        return {{"bucket", &bucket, kRequired},
+                {"user", &user, kPlain, R"("user" is a name)"},
+                {"unlocks", &unlocks},
+                {"off", &off, kPlain, R"("off" is true or false)"}};
+    }
+};
+struct AcceptedReplicas {
+    std::string user{};  // empty: it is off
+    // If the user was made now. The secret cannot be read again.
+    std::optional<std::string> access_key_id{};
+    std::optional<std::string> secret_access_key{};
+    Fields fields() {
+        return {{"user", &user},
+                {"access_key_id", &access_key_id},
+                {"secret_access_key", &secret_access_key, kSecret}};
+    }
+};
+runtime::Task<Result<AcceptedReplicas>> accept_replicas(Backend* node, ReplicasRequest request);
+
+}  // namespace hamster::admin

@@ -1,0 +1,34 @@
+#include "cli/text/link_text.h"
+
+#include <fmt/format.h>
+
+#include "base/units.h"
+#include "cli/text/shown_text.h"
+
+namespace hamster::cli {
+
+std::string link_lines(const admin::LinkStatus& link, std::string_view indent) {
+    std::string text = shown_text(link.name()) + ": ";
+    if (link.owed == 0) {
+        text += "nothing waits";
+    } else {
+        text +=
+            fmt::format("{} behind, {} and {} to go", base::duration_text(link.lag_seconds),
+                        base::count_text(link.owed, "version"), base::bytes_text(link.owed_bytes));
+    }
+    if (link.is_sweeping) text += "; it still looks for versions to copy";
+    if (link.failed > 0) text += fmt::format("; {} FAILED", link.failed);
+    if (link.skipped > 0) text += fmt::format("; {} skipped", link.skipped);
+    if (link.error.empty()) return text + "\n";
+    return fmt::format("{}\n{}failing for {}: {}\n", text, indent,
+                       base::duration_text(link.failing_seconds), shown_text(link.error));
+}
+
+std::string import_glance_text(const admin::ImportGlance& job) {
+    return fmt::format("from {}, stage {}: {} and {} copied{}", shown_text(job.url),
+                       shown_text(job.stage), base::count_text(job.copied, "version"),
+                       base::bytes_text(job.copied_bytes),
+                       job.error.empty() ? "" : "; it waits: " + shown_text(job.error));
+}
+
+}  // namespace hamster::cli

@@ -1,0 +1,165 @@
+// remote: the other stores to which buckets can be replicated.
+#include "admin/ops/transfer/remotes.h"
+
+#include <fmt/format.h>
+
+#include <string>
+#include <utility>
+
+#include "base/encoding.h"
+#include "base/units.h"
+#include "cli/control_client.h"
+#include "cli/document_file.h"
+#include "cli/text/shown_text.h"
+#include "cli/verbs.h"
+
+namespace hamster::cli {
+
+namespace {
+
+Result<std::string> key_of_remote(Terminal& terminal, const char* variable) {
+    const char* const value = terminal.env(variable);
+    if (value != nullptr && *value != '\0' && base::is_valid_utf8(value)) return value;
+    return fail(Code::kInvalid,
+                "export the key pair of the remote as HAMSTER_REMOTE_ACCESS_KEY_ID and "
+                "HAMSTER_REMOTE_SECRET_ACCESS_KEY");
+}
+
+Result<std::uint64_t> limit_of_remote(std::string_view text) {
+    if (text == "none" || text == "0") return 0;
+    if (text.ends_with("/s")) text.remove_suffix(2);
+    auto bytes = base::parse_bytes(text);
+    if (!bytes) return fail(std::move(bytes).error(), "-limit");
+    return bytes;
+}
+
+Result<admin::RemoteRequest> request_for_remote(const Args& args, Terminal& terminal, bool is_new) {
+    admin::RemoteRequest request{.name = args.operands()[0], .region = args.value("region")};
+    // Here too, because the node logs the name: it may be a URL in the wrong place.
+    TRY(admin::check_remote_name(request.name));
+    request.url = is_new ? std::optional(args.operands()[1]) : args.value("url");
+    if (!base::is_valid_utf8(request.url.value_or("")) ||
+        !base::is_valid_utf8(request.region.value_or(""))) {
+        return fail(Code::kInvalid, "the URL or the region is not UTF-8");
+    }
+    if ((args.was_given("ca") && args.was_given("no-ca")) ||
+        (args.was_given("virtual-hosted") && args.was_given("path-style"))) {
+        return fail(Code::kInvalid,
+                    "give only one of -ca and -no-ca, and of -virtual-hosted and -path-style");
+    }
+    if (is_new || args.was_given("keys")) {
+        TRY_ASSIGN(request.access_key_id, key_of_remote(terminal, "HAMSTER_REMOTE_ACCESS_KEY_ID"));
+        TRY_ASSIGN(request.secret_access_key,
+                   key_of_remote(terminal, "HAMSTER_REMOTE_SECRET_ACCESS_KEY"));
+    }
+    if (const auto path = args.value("ca")) {
+        TRY_ASSIGN(request.ca, read_document(*path));
+    }
+    if (const auto limit = args.value("limit")) {
+        TRY_ASSIGN(request.bytes_per_second, limit_of_remote(*limit));
+    }
+    if (args.was_given("no-ca")) request.ca = "";
+    if (args.was_given("virtual-hosted")) request.virtual_hosted = true;
+    if (args.was_given("path-style")) request.virtual_hosted = false;
+    if (request.url || request.access_key_id || request.region || request.ca ||
+        request.virtual_hosted.has_value() || request.bytes_per_second) {
+        return request;
+    }
+    return fail(Code::kInvalid, "say what to change: see `hamster help remote set`");
+}
+
+int run_remote_save(const Args& args, Terminal& terminal, bool is_new) {
+    auto request = request_for_remote(args, terminal, is_new);
+    if (!request) return report_error(terminal, request.error(), kExitUsage);
+    const auto text_of = [&](const admin::SavedRemote& saved) {
+        std::string text = fmt::format("remote  {}\nurl     {}", saved.name, saved.shown_url);
+        if (!saved.warning.empty()) {
+            text += "\n\nWARNING: it is saved, but a test has failed: " + shown_text(saved.warning);
+        }
+        if (!is_new) return text;
+        return text +
+               fmt::format("\n\nCopy a bucket to it:\n  hamster replication add BUCKET {} {}",
+                           saved.name, flags_of_node(args));
+    };
+    return ask_and_show(args, terminal, is_new ? admin::add_remote : admin::set_remote,
+                        std::move(*request), text_of);
+}
+
+int run_remote_add(const Args& args, Terminal& terminal) {
+    return run_remote_save(args, terminal, true);
+}
+
+int run_remote_set(const Args& args, Terminal& terminal) {
+    return run_remote_save(args, terminal, false);
+}
+
+std::string remote_list_text(const admin::RemoteList& list) {
+    std::string text;
+    for (const admin::RemoteInfo& remote : list.remotes) {
+        text += fmt::format(
+            "{}{}\n  url    {}{}{}{}\n  key    {}\n  limit  {}\n  links  {}",
+            text.empty() ? "" : "\n\n", shown_text(remote.name), shown_text(remote.url),
+            remote.region.empty() ? "" : ", region " + shown_text(remote.region),
+            remote.virtual_hosted ? ", virtual-hosted" : "",
+            remote.has_ca ? ", trusts a CA of its own" : "", shown_text(remote.access_key_id),
+            remote.bytes_per_second == 0 ? "none"
+                                         : base::bytes_text(remote.bytes_per_second) + "/s",
+            remote.links);
+    }
+    return text.empty() ? "There are no remotes. `hamster remote add NAME URL` makes one." : text;
+}
+
+int run_remote_list(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::list_remotes, {}, remote_list_text);
+}
+
+int run_remote_remove(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::remove_remote, {.name = args.operands()[0]},
+                        done_text);
+}
+
+constexpr Flag kRemoteRegion{"region", "REGION", "its region; without this, it is asked", ""};
+constexpr Flag kRemoteCa{"ca", "FILE", "with https: trust these CAs, not those of the system", ""};
+constexpr Flag kRemoteHosted{"virtual-hosted", "", "put the bucket into the name of the host", ""};
+constexpr Flag kRemoteLimit{"limit", "RATE", "bytes a second at most, as 20MiB; or none", ""};
+
+constexpr Flag kRemoteAddFlags[] = {kAskedNode,    kRemoteRegion, kRemoteCa,
+                                    kRemoteHosted, kRemoteLimit,  kJson};
+constexpr Flag kRemoteSetFlags[] = {kAskedNode,
+                                    {"url", "URL", "the new address; it needs -keys", ""},
+                                    {"keys", "", "take a new key pair from the two variables", ""},
+                                    kRemoteRegion,
+                                    kRemoteCa,
+                                    {"no-ca", "", "trust the CAs of the system again", ""},
+                                    kRemoteHosted,
+                                    {"path-style", "", "put the bucket into the path again", ""},
+                                    kRemoteLimit,
+                                    kJson};
+
+constexpr std::string_view kRemoteAddLesson =
+    "A remote is another Hamster, or any S3 store. Its key pair comes from two variables. The\n"
+    "secret key is stored sealed, and is never shown again.\n"
+    "\n"
+    "  export HAMSTER_REMOTE_ACCESS_KEY_ID=... HAMSTER_REMOTE_SECRET_ACCESS_KEY=...\n"
+    "  hamster remote add far https://s3.far.example.com -data-dir DIR\n"
+    "\n"
+    "At another Hamster, `hamster replication accept BUCKET` makes the key pair.\n";
+constexpr std::string_view kRemoteSetLesson =
+    "What you do not name stays. The key pair does not follow the URL to another server: give it\n"
+    "again with -keys, in HAMSTER_REMOTE_ACCESS_KEY_ID and HAMSTER_REMOTE_SECRET_ACCESS_KEY.\n";
+
+constexpr Verb kVerbsOfRemotes[] = {
+    {"remote add", "NAME URL", "Name another store to which buckets can be replicated",
+     kRemoteAddFlags, run_remote_add, kRemoteAddLesson},
+    {"remote list", "", "List the remotes", kClientFlags, run_remote_list},
+    {"remote set", "NAME", "Change a remote: its address, key pair or limit", kRemoteSetFlags,
+     run_remote_set, kRemoteSetLesson},
+    {"remote remove", "NAME", "Remove a remote that no bucket uses", kClientFlags,
+     run_remote_remove},
+};
+
+}  // namespace
+
+std::span<const Verb> remote_verbs() { return kVerbsOfRemotes; }
+
+}  // namespace hamster::cli

@@ -1,0 +1,262 @@
+// replication: keeps a copy of a bucket in another store.
+#include "admin/ops/transfer/replication.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <ostream>
+#include <string>
+#include <utility>
+
+#include "base/encoding.h"
+#include "base/units.h"
+#include "cli/control_client.h"
+#include "cli/progress.h"
+#include "cli/text/link_text.h"
+#include "cli/text/shown_text.h"
+#include "cli/verbs.h"
+
+namespace hamster::cli {
+
+namespace {
+
+// `to`: REMOTE, REMOTE/BUCKET, or empty.
+admin::LinkChoice chosen_links(const Args& args, const std::string& to) {
+    const std::size_t slash = to.find('/');
+    return {.bucket = args.operands()[0],
+            .remote = to.substr(0, slash),
+            .remote_bucket = slash == std::string::npos ? "" : to.substr(slash + 1)};
+}
+
+int run_replication_add(const Args& args, Terminal& terminal) {
+    const admin::ReplicationRuleRequest request{.link = chosen_links(args, args.operands()[1]),
+                                                .prefix = args.value("prefix").value_or(""),
+                                                .markers = args.is_on("markers")};
+    const auto text_of = [&](const admin::AddedReplicationRule& rule) {
+        return fmt::format(
+            "rule  {}\narn   {}\n\n{}\nDelete markers {}. Deleting a version never follows.\n\n"
+            "What the bucket has already is copied too. Watch it:\n"
+            "  hamster replication status {} {}",
+            rule.id, rule.arn,
+            rule.is_hamster ? "The remote is a Hamster: version ids, dates and ETags are kept."
+                            : "The remote is no Hamster: it makes its own version ids and dates.",
+            request.markers ? "follow" : "do not follow", request.link.bucket, flags_of_node(args));
+    };
+    return ask_and_show(args, terminal, admin::add_replication, request, text_of);
+}
+
+int run_replication_remove(const Args& args, Terminal& terminal) {
+    return ask_and_show(
+        args, terminal, admin::remove_replication, chosen_links(args, args.operands()[1]),
+        [](const admin::RemovedReplication& removed) {
+            return fmt::format("Removed {}. The remote keeps what it has. Not copied: {}.",
+                               base::count_text(removed.rules, "rule"),
+                               base::count_text(removed.owed, "version"));
+        });
+}
+
+std::string replication_report_text(const admin::ReplicationReport& report) {
+    std::string text;
+    for (const admin::LinkReport& link : report.links) {
+        text += link_lines(link.status, "  ");
+        if (link.status.last_arrived) {
+            text += fmt::format("  {} copied, the last at {}\n", link.status.copied,
+                                *link.status.last_arrived);
+        }
+        for (const admin::UnreplicatedVersion& failed : link.failed_versions) {
+            text += fmt::format("  failed  {}  {}  {}\n", shown_text(failed.key),
+                                shown_text(failed.version_id), shown_text(failed.why));
+        }
+        if (link.status.failed > link.failed_versions.size()) {
+            text += fmt::format("  failed  {} more\n",
+                                link.status.failed - link.failed_versions.size());
+        }
+    }
+    if (text.empty()) return "Nothing is replicated. See `hamster help replication add`.";
+    text.pop_back();
+    return text;
+}
+
+int run_replication_status(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::get_replication,
+                        {.bucket = args.operands().empty() ? "" : args.operands()[0]},
+                        replication_report_text);
+}
+
+// Prints each page as it comes: with -json, one line for each. Answers whether it has found a
+// fault.
+Result<bool> verify_one_link(const Args& args, Terminal& terminal, const admin::LinkStatus& link) {
+    admin::LinkComparisonRequest request{.link = {link.bucket, link.remote, link.remote_bucket}};
+    const std::string name = shown_text(link.name());
+    const bool is_json = args.is_on("json");
+    ProgressLine progress(&terminal);
+    std::map<std::string, std::uint64_t> counts;
+    std::uint64_t equal = 0;
+    std::uint64_t equal_bytes = 0;
+    bool has_fault = false;
+    for (bool goes_on = true; goes_on;) {
+        const auto page = ask(args, admin::verify_replication, request);
+        progress.clear();
+        TRY(page);
+        equal += page->equal;
+        equal_bytes += page->equal_bytes;
+        if (is_json) show(args, terminal, page->as_sent, "");
+        for (const admin::LinkDifference& one : page->differences) {
+            ++counts[one.kind];
+            has_fault = has_fault || one.is_fault();
+            if (is_json || !(one.is_fault() || args.is_on("all"))) continue;
+            terminal.out << fmt::format("{:10}  {}  {}  {}\n", shown_text(one.kind),
+                                        shown_text(one.key), shown_text(one.version_id),
+                                        shown_text(one.text));
+        }
+        request.after = page->next;
+        goes_on = !request.after.empty();
+        if (goes_on) progress.show(fmt::format("{}: {} equal so far", name, equal));
+    }
+    if (is_json) return has_fault;
+    terminal.out << fmt::format(
+        "{}: {} equal ({}), {} missing, {} different, {} not sent yet, {} only there, {} kept "
+        "otherwise\n",
+        name, equal, base::bytes_text(equal_bytes), counts["missing"], counts["different"],
+        counts["owed"], counts["only-there"], counts["kept"]);
+    return has_fault;
+}
+
+int run_replication_verify(const Args& args, Terminal& terminal) {
+    const admin::LinkChoice choice = chosen_links(args, args.value("to").value_or(""));
+    const auto report = ask(args, admin::get_replication, {.bucket = choice.bucket});
+    if (!report) return report_failure(terminal, report.error());
+    bool has_link = false;
+    int code = kExitOk;
+    for (const admin::LinkReport& one : report->links) {
+        const admin::LinkStatus& link = one.status;
+        if (link.bucket != choice.bucket ||
+            (!choice.remote.empty() && choice.remote != link.remote) ||
+            (!choice.remote_bucket.empty() && choice.remote_bucket != link.remote_bucket)) {
+            continue;
+        }
+        has_link = true;
+        const auto has_fault = verify_one_link(args, terminal, link);
+        if (!has_fault) code = report_failure(terminal, has_fault.error());
+        if (!has_fault.value_or(false)) continue;
+        code = kExitFailed;
+        if (!args.is_on("mend")) {
+            terminal.err << "With -mend, the versions are sent again.\n";
+            continue;
+        }
+        const auto begun =
+            ask(args, admin::mend_replication, {link.bucket, link.remote, link.remote_bucket});
+        if (!begun) return report_failure(terminal, begun.error());
+        terminal.err << "The mending has begun. When `hamster replication status` says that "
+                        "nothing waits, verify again.\n";
+    }
+    if (has_link) return code;
+    return report_error(
+        terminal, {Code::kNotFound, "there is no such link: see `hamster replication status`"});
+}
+
+int run_replication_skip(const Args& args, Terminal& terminal) {
+    const admin::FailedVersionsChoice request{
+        .link = chosen_links(args, args.value("to").value_or("")), .key = args.value("key")};
+    return ask_and_show(
+        args, terminal, admin::skip_replication, request, [](const admin::SkippedVersions& done) {
+            return fmt::format("Skipped {}. Still failed: {}.",
+                               base::count_text(done.skipped, "version"), done.failed);
+        });
+}
+
+std::string accepted_replicas_text(const admin::ReplicasRequest& request,
+                                   const admin::AcceptedReplicas& accepted) {
+    if (request.off) return fmt::format("The bucket {} takes no replicas.", request.bucket);
+    std::string text = fmt::format(
+        "The bucket {} takes replicas from the user {}.\nLifted holds and shortened GOVERNANCE "
+        "retention {}.\n",
+        request.bucket, accepted.user, request.unlocks ? "follow" : "do not follow");
+    if (request.user) {
+        text += "The user needs s3:ReplicateObject, s3:ReplicateDelete and s3:ReplicateTags.\n";
+    }
+    if (accepted.access_key_id && accepted.secret_access_key) {
+        text += fmt::format(
+            "\nIts secret key is shown this once. At the site that sends, run:\n"
+            "  export HAMSTER_REMOTE_ACCESS_KEY_ID={}\n"
+            "  export HAMSTER_REMOTE_SECRET_ACCESS_KEY={}\n"
+            "  hamster remote add NAME URL-OF-THIS-SITE\n",
+            shell_word(*accepted.access_key_id), shell_word(*accepted.secret_access_key));
+    } else {
+        text += "\nAt the site that sends, with a remote that has a key pair of this user, run:\n";
+    }
+    return text + fmt::format("  hamster replication add BUCKET NAME/{}", request.bucket);
+}
+
+int run_replication_accept(const Args& args, Terminal& terminal) {
+    const admin::ReplicasRequest request{.bucket = args.operands()[0],
+                                         .user = args.value("user"),
+                                         .unlocks = args.is_on("unlocks"),
+                                         .off = args.is_on("off")};
+    return ask_and_show(args, terminal, admin::accept_replicas, request,
+                        [&](const admin::AcceptedReplicas& accepted) {
+                            return accepted_replicas_text(request, accepted);
+                        });
+}
+
+constexpr Flag kReplicationTo{"to", "REMOTE", "only the link to REMOTE, or to REMOTE/BUCKET", ""};
+constexpr Flag kReplicationAddFlags[] = {
+    kAskedNode,
+    {"prefix", "PREFIX", "only the keys that begin with this", ""},
+    {"markers", "", "copy delete markers too", ""},
+    kJson};
+constexpr Flag kReplicationVerifyFlags[] = {
+    kAskedNode,
+    kReplicationTo,
+    {"all", "", "also list the differences that are no faults", ""},
+    {"mend", "", "if there is a fault, offer every version to the remote again", ""},
+    kJson};
+constexpr Flag kReplicationSkipFlags[] = {
+    kAskedNode, kReplicationTo, {"key", "KEY", "only the failed versions of this key", ""}, kJson};
+constexpr Flag kReplicationAcceptFlags[] = {
+    kAskedNode,
+    {"user", "NAME", "from this user; you give it the permissions", ""},
+    {"unlocks", "", "let lifted holds and shortened GOVERNANCE retention follow", ""},
+    {"off", "", "take no more replicas; those that are here stay", ""},
+    kJson};
+
+constexpr std::string_view kReplicationAddLesson =
+    "Both buckets need versioning. If the one at the remote has another name, say REMOTE/BUCKET.\n"
+    "Versions that are there already are copied too. Deleting a version never follows.\n"
+    "\n"
+    "  hamster replication add photos far -markers -data-dir DIR\n"
+    "\n"
+    "If the remote is a Hamster, run `hamster replication accept photos` there first.\n";
+constexpr std::string_view kReplicationVerifyLesson =
+    "The exit code is 1 if a version is missing at the remote, or differs. What is not sent yet,\n"
+    "and what only the remote has, is no fault. With -json, each page is one line.\n";
+constexpr std::string_view kReplicationSkipLesson =
+    "`hamster replication status` names the failed versions. They are tried again and again, and\n"
+    "lifecycle rules wait for them. One call gives up 1,000 of each link at most. The audit log\n"
+    "records each of them.\n";
+constexpr std::string_view kReplicationAcceptLesson =
+    "Run it at the site that receives. The bucket needs versioning. Without -user, the replicas\n"
+    "come from the user `replication`. It is made the first time, and its key pair is shown once.\n"
+    "It may only send replicas to the buckets that you have accepted.\n";
+
+constexpr Verb kReplicationVerbs[] = {
+    {"replication add", "BUCKET REMOTE", "Keep a copy of a bucket at a remote",
+     kReplicationAddFlags, run_replication_add, kReplicationAddLesson},
+    {"replication status", "[BUCKET]", "Show how far the copies are behind, and why", kClientFlags,
+     run_replication_status},
+    {"replication verify", "BUCKET", "Compare a bucket with its copies", kReplicationVerifyFlags,
+     run_replication_verify, kReplicationVerifyLesson},
+    {"replication skip", "BUCKET", "Give up versions that cannot be copied", kReplicationSkipFlags,
+     run_replication_skip, kReplicationSkipLesson},
+    {"replication remove", "BUCKET REMOTE", "Copy a bucket to a remote no longer", kClientFlags,
+     run_replication_remove},
+    {"replication accept", "BUCKET", "Let a bucket take replicas from another Hamster",
+     kReplicationAcceptFlags, run_replication_accept, kReplicationAcceptLesson},
+};
+
+}  // namespace
+
+std::span<const Verb> replication_verbs() { return kReplicationVerbs; }
+
+}  // namespace hamster::cli

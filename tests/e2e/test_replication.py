@@ -1,0 +1,276 @@
+"""Replication between two Hamsters: what follows and what never does, outages, and the way back."""
+
+import concurrent.futures
+import contextlib
+import datetime
+import itertools
+import json
+import select
+import socket
+import socketserver
+import subprocess
+import threading
+
+import boto3
+import pytest
+from botocore.config import Config
+from botocore.exceptions import BotoCoreError, ClientError
+from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, Hamster, environment
+
+from cluster import CLI_LIMIT_S, wait_for
+
+LATER = datetime.datetime(2099, 1, 1, tzinfo=datetime.UTC)
+ROOT_PAIR = {"access_key_id": ACCESS_KEY, "secret_access_key": SECRET_KEY}
+
+
+class Site(Hamster):
+    def __init__(self):
+        super().__init__()
+        self.s3 = boto3.Session(ACCESS_KEY, SECRET_KEY, region_name="us-east-1").client(
+            "s3", endpoint_url=self.endpoint, config=Config(retries={"total_max_attempts": 1})
+        )
+
+    def run(self, line, code=0, pair=None, of="REMOTE"):
+        variables = {k: v for k, v in environment().items() if "proxy" not in k.lower()}
+        for name in ROOT_PAIR if pair else ():
+            variables[f"HAMSTER_{of}_{name.upper()}"] = pair[name]
+        run = subprocess.run(
+            [BINARY, *line.split(), "-data-dir", self.data_dir],
+            env=variables,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            timeout=CLI_LIMIT_S,
+            encoding="utf-8",
+            check=False,
+        )
+        assert run.returncode == code, run
+        return run.stdout + (run.stderr if code != 0 else "")
+
+    def accept(self, flags=""):
+        return json.loads(self.run(f"replication accept data -json {flags}"))
+
+    def link(self):
+        return json.loads(self.run("replication status data -json"))["links"][0]
+
+    def catch_up(self):
+        def is_idle():
+            link = self.link()
+            return link["owed"] == 0 and not link["is_sweeping"]
+
+        wait_for(self.link, is_idle)
+
+    def put(self, key, body=b"x", **more):
+        return self.s3.put_object(Bucket="data", Key=key, Body=body, **more)["VersionId"]
+
+    def head(self, key):
+        return self.s3.head_object(Bucket="data", Key=key)
+
+    def hold(self, key, status):
+        self.s3.put_object_legal_hold(Bucket="data", Key=key, LegalHold={"Status": status})
+
+    def listing(self):
+        fields = ("Key", "VersionId", "LastModified", "IsLatest", "ETag", "Size")
+        return [
+            tuple(one.get(field) for field in fields)
+            for page in self.s3.get_paginator("list_object_versions").paginate(Bucket="data")
+            for one in page.get("Versions", []) + page.get("DeleteMarkers", [])
+        ]
+
+    def contents(self):
+        """The listing, with the bytes of each version."""
+        return [
+            (row, row[4] and self.s3.get_object(Bucket="data", Key=row[0], VersionId=row[1])["Body"].read())
+            for row in self.listing()
+        ]
+
+
+class Cable(socketserver.ThreadingTCPServer):
+    """Leads to a port on loopback, unless it is cut."""
+
+    daemon_threads = True
+    request_queue_size = 64
+
+    def __init__(self, port):
+        super().__init__(("127.0.0.1", 0), None)
+        self.port, self.is_cut = port, False
+        self.url = f"http://127.0.0.1:{self.server_address[1]}"
+        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
+
+    def finish_request(self, request, client_address):
+        with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", self.port)) as far:
+            other = {far: request, request: far}
+            while True:
+                ready = select.select(list(other), [], [])[0][0]
+                data = ready.recv(65536)
+                if not data or self.is_cut:
+                    return
+                other[ready].sendall(data)
+
+    def __exit__(self, *_):
+        self.shutdown()
+        self.server_close()
+
+
+@pytest.fixture
+def sites():
+    with Site() as first, Site() as second:
+        for site in (first, second):
+            site.s3.create_bucket(Bucket="data", ObjectLockEnabledForBucket=True)
+        yield first, second
+
+
+def connect(sender, receiver, flags="", url=None):
+    pair = receiver.accept()
+    assert "WARNING" not in sender.run(f"remote add far {url or receiver.endpoint}", pair=pair)
+    sender.run(f"replication add data far {flags}")
+    return pair
+
+
+def test_versions_arrive_as_they_are_and_changes_follow(sites):
+    first, second = sites
+    first.put("old", b"1", Metadata={"colour": "red"})
+    first.put("old", b"2", Metadata={"colour": "blue"})
+    connect(first, second)
+    upload = {"Bucket": "data", "Key": "large"}
+    upload["UploadId"] = first.s3.create_multipart_upload(**upload)["UploadId"]
+    parts = [
+        {"PartNumber": n, "ETag": first.s3.upload_part(**upload, PartNumber=n, Body=body)["ETag"]}
+        for n, body in enumerate([b"a" * (5 << 20), b"end"], 1)
+    ]
+    first.s3.complete_multipart_upload(**upload, MultipartUpload={"Parts": parts})
+    first.catch_up()
+    assert second.contents() == first.contents()
+    assert second.head("old")["Metadata"] == {"colour": "blue"}
+    assert [site.head("old")["ReplicationStatus"] for site in sites] == ["COMPLETED", "REPLICA"]
+
+    old, tags = {"Bucket": "data", "Key": "old"}, [{"Key": "a", "Value": "b"}]
+    first.s3.put_object_tagging(**old, Tagging={"TagSet": tags})
+    first.s3.put_object_retention(**old, Retention={"Mode": "COMPLIANCE", "RetainUntilDate": LATER})
+    first.hold("old", "ON")
+    first.hold("large", "ON")
+    first.catch_up()
+    assert second.s3.get_object_tagging(**old)["TagSet"] == tags
+    assert second.head("old")["ObjectLockRetainUntilDate"] == LATER
+    assert "3 equal" in first.run("replication verify data")
+
+    first.hold("old", "OFF")
+    first.catch_up()
+    assert second.head("old")["ObjectLockLegalHoldStatus"] == "ON"
+    assert "secret_access_key" not in second.accept("-unlocks")
+    first.hold("large", "OFF")
+    first.catch_up()
+    assert second.head("large").get("ObjectLockLegalHoldStatus") != "ON"
+
+
+def test_markers_follow_by_rule_and_deleted_versions_never(sites):
+    first, second = sites
+    connect(first, second)
+    first.run("replication add data far -prefix marked/ -markers")
+    ids = {key: first.put(key) for key in ("marked/a", "plain", "purged")}
+    first.catch_up()
+    first.s3.delete_object(Bucket="data", Key="marked/a")
+    first.s3.delete_object(Bucket="data", Key="plain")
+    first.s3.delete_object(Bucket="data", Key="purged", VersionId=ids["purged"])
+    first.catch_up()
+    current = second.s3.list_objects_v2(Bucket="data")["Contents"]
+    assert [one["Key"] for one in current] == ["plain", "purged"]
+    assert "1 only there" in first.run("replication verify data")
+
+    second.s3.delete_object(Bucket="data", Key="plain", VersionId=ids["plain"])
+    assert ids["plain"] in first.run("replication verify data -mend", code=1)
+    first.catch_up()
+    assert "0 missing" in first.run("replication verify data")
+
+
+def test_both_ways_make_no_loop(sites):
+    first, second = sites
+    connect(first, second)
+    connect(second, first)
+    for key, site in zip("ab", sites, strict=True):
+        site.put(key)
+        site.catch_up()
+    first.catch_up()
+    assert first.listing() == second.listing() and len(first.listing()) == 2
+    assert [site.link()["copied"] for site in sites] == [1, 1]
+
+
+def test_the_receiver_must_accept_and_the_key_can_do_nothing_else(sites):
+    first, second = sites
+    first.run(f"remote add far {second.endpoint}", pair=ROOT_PAIR)
+    assert "accept" in first.run("replication add data far", code=1)
+    assert "-keys" in first.run(f"remote set far -url {first.endpoint}", code=1)
+    pair = second.accept()
+    first.run("remote set far -keys", pair=pair)
+    first.run("replication add data far")
+    assert "replication remove data far" in first.run("remote remove far", code=1)
+    assert pair["secret_access_key"] not in first.run("remote list -json") + first.log()
+    for action in ("GetObject", "PutObject", "DeleteObjectVersion"):
+        second.run(f"policy test -user replication -action s3:{action} -resource data/a", code=1)
+
+    second.accept("-off")
+    first.put("a")
+    wait_for(first.link, lambda: first.link()["error"] or first.link()["failed"])
+    assert second.listing() == []
+    assert first.metric("hamster_replication_owed_objects") == 1
+    assert "data to far/data" in first.run("status")
+    assert "Not copied: 1 version" in first.run("replication remove data far")
+    first.run("remote remove far")
+
+
+def test_kills_and_a_cut_link_under_writes_lose_nothing(sites):
+    first, second = sites
+    written, stop = [], threading.Event()
+
+    def write():
+        for n in itertools.count():
+            if stop.wait(0.02):
+                return
+            with contextlib.suppress(BotoCoreError, ClientError):
+                if n % 7 == 6:
+                    first.s3.delete_object(Bucket="data", Key=f"k{n % 5}")
+                else:
+                    written.append(first.put(f"k{n % 5}", str(n).encode() * 1000))
+
+    def write_more():
+        goal = len(written) + 10
+        wait_for("more writes", lambda: len(written) >= goal)
+
+    with Cable(second.port) as cable, concurrent.futures.ThreadPoolExecutor() as pool:
+        connect(first, second, "-markers", cable.url)
+        writer = pool.submit(write)
+        try:
+            for site in (second, first):
+                write_more()
+                site.kill()
+                site.start()
+            write_more()
+            cable.is_cut = True
+            wait_for(first.link, lambda: first.link()["error"])
+            cable.is_cut = False
+        finally:
+            stop.set()
+        writer.result()
+        first.catch_up()
+        assert second.contents() == first.contents()
+        assert set(written) <= {row[1] for row in second.listing()}
+        assert "0 missing, 0 different" in first.run("replication verify data")
+
+
+def test_lose_the_first_site_work_on_the_second_and_come_back(sites):
+    first, second = sites
+    connect(first, second, "-markers")
+    first.put("record", b"1", ObjectLockMode="COMPLIANCE", ObjectLockRetainUntilDate=LATER)
+    first.catch_up()
+    first.kill()
+    second.accept("-off")
+    second.put("record", b"2")
+    with Site() as new:
+        new.run(f"import -from {second.endpoint}", pair=ROOT_PAIR, of="SOURCE")
+        assert new.contents() == second.contents()
+        second.accept()
+        pair = json.loads(second.run("key create replication -json"))
+        new.run(f"remote add far {second.endpoint}", pair=pair)
+        new.run("replication add data far -markers")
+        new.put("record", b"3")
+        new.catch_up()
+        assert second.contents() == new.contents() and len(new.listing()) == 3
