@@ -53,6 +53,7 @@ test-arm64: tools ## the cross build for arm64, under qemu
 bench: build ## one table: this build, the release, MinIO, Garage, SeaweedFS; options: BENCH=--help
 	@scripts/setup bench
 	@python3 tests/bench/compare.py $(BENCH)
+	@$(if $(BENCH),true,python3 tests/bench/importing.py)
 
 bench-all: setup bench ## also joins, erasure coding, the costs of features, and overload
 	@scripts/build release hamster-erasure-bench hamster-micro-bench

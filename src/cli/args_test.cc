@@ -68,6 +68,14 @@ TEST(Args, MistakesAreNamedWithTheRemedy) {
     EXPECT_EQ(refusal(kVerbs[1], {"-data-dir", "a", "x", "y"}), "`y` is one word too many");
 }
 
+TEST(Args, AFlagThatRepeatsKeepsAllItsValues) {
+    constexpr Flag kRepeating[] = {
+        {.name = "bucket", .value = "NAME", .help = "", .fallback = "", .repeats = true}};
+    const Verb verb{"import", "", "", kRepeating, nullptr};
+    const std::vector<std::string> words{"-bucket", "a", "--bucket=b"};
+    EXPECT_EQ(parse(verb, words).value().at("bucket"), "a,b");
+}
+
 TEST(Args, AVerbMayHaveFlagsAndVerbsBelowIt) {
     constexpr Verb kNested[] = {{"audit", "", "", kUserFlags, nullptr},
                                 {"audit verify", "DIR", "", kUserFlags, nullptr},

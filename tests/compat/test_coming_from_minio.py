@@ -272,6 +272,20 @@ def python_in(machine, code):
 
 @pytest.mark.full
 @needs_minio
+def test_importing_the_data(machine):
+    machine.start_minio(9100)
+    machine.start_service()
+    machine.run(f"mc alias set old http://127.0.0.1:9100 {USER} {PASSWORD}")
+    machine.run("mc mb old/archive; echo kept | mc pipe old/archive/report")
+    machine.run("mc admin user add old app secret-of-app")
+    machine.run("mc admin policy attach old readwrite --user app")
+    assert "Complete: " in machine.run(blocks("Move the data")[0])
+    machine.run("mc alias set store http://127.0.0.1:9000 app secret-of-app")
+    assert machine.run("mc cat store/archive/report").strip() == "kept"
+
+
+@pytest.mark.full
+@needs_minio
 @pytest.mark.parametrize("tool", ["mc", "rclone"])
 def test_moving_the_data(machine, tool):
     machine.start_minio(9100)
@@ -297,7 +311,7 @@ def test_moving_the_data(machine, tool):
         """,
     )
     machine.run("mc ilm rule add --noncurrent-expire-days 30 old/archive")
-    first, second = blocks("Move the data")
+    first, second = blocks("Copy with mc or rclone")
     if tool == "rclone":
         first = re.search(r"`(rclone sync .*?)`", PAGE).group(1)
         second = second.replace(second.splitlines()[0], first)

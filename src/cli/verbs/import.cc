@@ -31,7 +31,6 @@ namespace {
 
 constexpr int kExitImportLacks = 4;
 constexpr std::uint64_t kImportFindingsShown = 10;
-constexpr std::size_t kMaxIamFileBytes = 16U << 20U;
 
 Result<std::uint64_t> import_rate(std::string_view typed) {
     if (typed == "none") return 0;
@@ -107,17 +106,22 @@ Result<admin::BeginImportRequest> import_request(const Args& args, const Termina
 // In base64.
 Result<std::string> read_iam_file(const std::string& path) {
     std::ifstream file(path, std::ios::binary);
+    const std::size_t most = (admin::operation_of(admin::import_iam).max_body_bytes - 64) / 4 * 3;
     std::string bytes;
     std::array<char, 4096> piece{};
-    while (file && bytes.size() <= kMaxIamFileBytes) {
+    while (file && bytes.size() <= most) {
         file.read(piece.data(), piece.size());
         bytes.append(piece.data(), static_cast<std::size_t>(file.gcount()));
     }
     if (!file.eof() && !file) return fail(Code::kInvalid, "cannot read " + shown_text(path));
-    if (!bytes.starts_with("PK") || bytes.size() > kMaxIamFileBytes) {
+    if (!bytes.starts_with("PK")) {
         return fail(Code::kInvalid, shown_text(path) +
                                         " is not the ZIP file that `mc admin cluster iam export` "
                                         "writes");
+    }
+    if (bytes.size() > most) {
+        return fail(Code::kInvalid, fmt::format("{} is too large: a node takes at most {}",
+                                                shown_text(path), base::bytes_text(most)));
     }
     return base::base64_encode(base::as_bytes(bytes));
 }
@@ -215,7 +219,7 @@ Result<void> print_import(const Args& args, std::ostream& out, const admin::Impo
         TRY(each_import_bucket(args, job.number, [&](const admin::ImportedBucket& bucket) {
             if (!bucket.lifecycle_rests) return;
             out << fmt::format(
-                "Lifecycle rules of {} rest until it is complete, or: hamster import wake {} {}\n",
+                "Lifecycle rules of {} rest until the next import, or: hamster import wake {} {}\n",
                 shown_text(bucket.name), shell_word(bucket.name), flags_of_node(args));
         }));
     }
@@ -301,7 +305,11 @@ int run_import(const Args& args, Terminal& terminal) {
         return code_of_iam;
     }
     auto followed = begin_and_follow_import(args, terminal, *request);
-    if (!followed) return report_failure(terminal, followed.error());
+    if (!followed) {
+        // It may quote the other store.
+        const Error& error = followed.error();
+        return report_failure(terminal, {error.code, csv_for_terminal(error.context)});
+    }
     ImportReply& state = *followed;
     if (!iam.is_null()) state.as_sent.as_object()["iam"] = iam;
     const int code = show_import(args, terminal, state);

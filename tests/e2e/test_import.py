@@ -1,0 +1,106 @@
+"""`hamster import` from another Hamster."""
+
+import json
+import os
+
+import pytest
+from botocore.exceptions import ClientError
+from hamster_process import ACCESS_KEY, Hamster
+from import_command import importing, job_of, s3_of
+from other_stores import put_in_parts, versions_in
+
+from cluster import wait_for
+
+MIB = 1 << 20
+EXPIRY = {"ID": "old", "Status": "Enabled", "Filter": {}, "Expiration": {"Days": 3000}}
+
+
+@pytest.fixture(name="old")
+def old_store():
+    with Hamster(extra=["-allow-sse-c-http"]) as node:
+        yield node
+
+
+def fill(s3):
+    s3.create_bucket(Bucket="records", ObjectLockEnabledForBucket=True)
+    at = {"Bucket": "records", "Key": "report"}
+    s3.put_object(**at, Body=b"first", ContentType="text/x-report", Metadata={"by": "ada"})
+    s3.delete_object(**at)
+    lock = {"ObjectLockMode": "COMPLIANCE", "ObjectLockRetainUntilDate": "2099-01-01"}
+    locked = s3.put_object(
+        **at, **lock, Body=b"second", Tagging="year=2020", ChecksumAlgorithm="CRC32"
+    )
+    put_in_parts(s3, "records", "large", [5 * MIB + 1, 7])
+    s3.create_bucket(Bucket="mixed")
+    s3.put_object(Bucket="mixed", Key="a b+ü", Body=b"has no id")
+    s3.put_bucket_versioning(Bucket="mixed", VersioningConfiguration={"Status": "Enabled"})
+    s3.put_object(Bucket="mixed", Key="a b+ü", Body=b"")
+    s3.put_bucket_lifecycle_configuration(
+        Bucket="mixed", LifecycleConfiguration={"Rules": [EXPIRY]}
+    )
+    return at | {"VersionId": locked["VersionId"]}
+
+
+def test_all_is_kept_and_a_second_run_fetches_only_changes(old, fresh, tmp_path):
+    there, here = s3_of(old), s3_of(fresh)
+    locked = fill(there)
+    source = "-from", old.endpoint
+
+    looked = json.loads(importing(fresh, *source, "-dry-run", "-json").stdout)
+    assert looked["import"]["counts"]["new_versions"] == 6 and looked["room"]["fits"]
+    assert here.list_buckets()["Buckets"] == []
+
+    told = importing(fresh, *source, "-report", tmp_path / "report.json").stdout
+    assert "Complete: every version of the source is here." in told
+    report = json.loads((tmp_path / "report.json").read_text())
+    assert [bucket["name"] for bucket in report["buckets"]] == ["mixed", "records"]
+    for bucket in report["buckets"]:
+        assert bucket["source_digest"] == bucket["own_digest"] != ""
+        assert bucket["own_digest"] in importing(fresh, "report").stdout
+        assert not bucket["lifecycle_rests"]
+        assert versions_in(here, bucket["name"]) == versions_in(there, bucket["name"])
+    assert here.get_bucket_lifecycle_configuration(Bucket="mixed")["Rules"][0]["ID"] == "old"
+    with pytest.raises(ClientError, match="AccessDenied"):
+        here.delete_object(**locked, BypassGovernanceRetention=True)
+
+    there.put_object(Bucket="records", Key="late", Body=b"late")
+    there.put_object_tagging(**locked, Tagging={"TagSet": [{"Key": "year", "Value": "2021"}]})
+    counts = job_of(fresh, *source, "-bucket", "records", "-bucket", "mixed")["counts"]
+    assert (counts["copied"], counts["updated"], counts["equal"]) == (1, 1, 7)
+    assert versions_in(here, "records") == versions_in(there, "records")
+    assert len(importing(fresh, "list").stdout.splitlines()) == 3
+
+
+def test_what_cannot_be_read_is_named(old, fresh):
+    there = s3_of(old)
+    there.create_bucket(Bucket="secrets")
+    there.put_object(Bucket="secrets", Key="open", Body=b"1")
+    own_key = {"SSECustomerAlgorithm": "AES256", "SSECustomerKey": os.urandom(32)}
+    there.put_object(Bucket="secrets", Key="sealed\n\u202e", Body=b"2", **own_key)
+    told = importing(fresh, "-from", old.endpoint, codes=[4]).stdout
+    assert "NOT complete" in told and "secrets/sealed\\n" in told and "\u202e" not in told
+    findings = json.loads(importing(fresh, "report", "-json").stdout)["findings"]
+    assert ("left_out", "sealed\n\u202e") in [(one["kind"], one["key"]) for one in findings]
+    assert s3_of(fresh).get_object(Bucket="secrets", Key="open")["Body"].read() == b"1"
+
+
+def test_mistakes_begin_nothing_and_a_slow_import_can_be_steered(old, fresh):
+    there, source = s3_of(old), ("-from", old.endpoint)
+    there.create_bucket(Bucket="slow")
+    there.put_object(Bucket="slow", Key="large", Body=os.urandom(8 * MIB))
+    wrong = importing(fresh, *source, keys=(ACCESS_KEY, "not-the-secret"), codes=[1]).stderr
+    assert "Check the key pair" in wrong and "not-the-secret" not in wrong + fresh.log()
+    assert "NoSuchBucket" in importing(fresh, *source, "-bucket", "absent", codes=[1]).stderr
+    assert "HAMSTER_SOURCE_" in importing(fresh, *source, keys=("", ""), codes=[2]).stderr
+    assert job_of(fresh, "status") is None
+
+    for _ in range(2):
+        assert job_of(fresh, *source, "-limit", "1KiB", "-detach")["number"] == 1
+    assert "one at a time" in importing(fresh, *source, "-dry-run", codes=[1]).stderr
+    wait_for("the copying", lambda: job_of(fresh, "status")["stage"] == "copy")
+    assert job_of(fresh, "stop")["state"] == "stopped"
+    importing(fresh, "status", codes=[1])
+
+    assert job_of(fresh, *source, "-limit", "1KiB", "-detach")["number"] == 2
+    importing(fresh, "limit", "none")
+    assert job_of(fresh, "status", "-watch")["complete"]

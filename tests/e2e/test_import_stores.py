@@ -1,0 +1,147 @@
+"""`hamster import` from a real MinIO and a real Garage."""
+
+import json
+import os
+
+import pytest
+from botocore.exceptions import ClientError
+from import_command import importing, job_of, s3_of
+from other_stores import client_of, garage, minio, put_in_parts, stored, versions_in
+
+from cluster import wait_for
+
+pytestmark = pytest.mark.full
+
+MIB = 1 << 20
+ODD_KEYS = ["a b+c", "100%", "ünï/cödé", "what?&=#", "<x>'\""]
+PAIRS = {name: f"secret-of-{name}" for name in ("app", "member", "nightly", "idle", "retired")}
+
+
+def allowing(action, resource):
+    statement = {"Effect": "Allow", "Action": [action], "Resource": [f"arn:aws:s3:::{resource}"]}
+    return json.dumps({"Version": "2012-10-17", "Statement": [statement]})
+
+
+def fill_buckets(old):
+    def put(place, body, *flags):
+        (old.home / "body").write_bytes(body)
+        old.mc("cp", *flags, "body", f"old/{place}")
+
+    old.mc("mb", "--with-lock", "old/records")
+    old.mc("mb", "old/photos", "old/sealed")
+    put("photos/cat", b"has no id")
+    old.mc("version", "enable", "old/photos")
+    old.mc("ilm", "rule", "add", "--noncurrent-expire-days", "3000", "old/photos")
+    for number in range(12):
+        put(f"photos/{number % 3}", os.urandom(MIB), "--tags", f"number={number}")
+    old.mc("rm", "old/photos/1")
+    put("photos/cat", b"meow", "--attr", "Cache-Control=no-cache;By=ada")
+    for key in ODD_KEYS:
+        put(f"photos/{key}", key.encode())
+    put("records/large", os.urandom(17 * MIB))
+    put("records/kept", b"kept")
+    old.mc("retention", "set", "compliance", "30d", "old/records/kept")
+    put("records/held", b"held")
+    old.mc("legalhold", "set", "old/records/held")
+    old.mc("encrypt", "set", "sse-s3", "old/sealed")
+    put("sealed/small", b"small")
+    put("sealed/large", os.urandom(17 * MIB))
+
+
+def fill_users(old):
+    (old.home / "use.json").write_text(allowing("s3:*", "photos/*"))
+    (old.home / "read.json").write_text(allowing("s3:GetObject", "*"))
+    for policy in "use", "read":
+        old.mc("admin", "policy", "create", "old", policy, f"{policy}.json")
+    for user in "app", "member", "idle", "retired":
+        old.mc("admin", "user", "add", "old", user, PAIRS[user])
+    for user in "app", "retired":
+        old.mc("admin", "policy", "attach", "old", "use", "--user", user)
+    old.mc("admin", "user", "disable", "old", "retired")
+    old.mc("admin", "group", "add", "old", "staff", "member")
+    old.mc("admin", "policy", "attach", "old", "read", "--group", "staff")
+    pair = "--access-key", "nightly", "--secret-key", PAIRS["nightly"]
+    old.mc("admin", "user", "svcacct", "add", "old", "app", *pair, "--policy", "read.json")
+    old.mc("admin", "cluster", "iam", "export", "old")
+    return old.home / "old-iam-info.zip"
+
+
+def rights_at(url):
+    allowed = set()
+    for name, secret in PAIRS.items():
+        s3 = client_of(url, name, secret)
+        for what, call, arguments in [
+            ("read photos", s3.get_object, {"Bucket": "photos", "Key": "cat"}),
+            ("write photos", s3.put_object, {"Bucket": "photos", "Key": "new"}),
+            ("read records", s3.get_object, {"Bucket": "records", "Key": "kept"}),
+            ("list records", s3.list_objects_v2, {"Bucket": "records"}),
+            ("make a bucket", s3.create_bucket, {"Bucket": f"of-{name}"}),
+        ]:
+            try:
+                call(**arguments)
+                allowed.add(f"{name}: {what}")
+            except ClientError as error:
+                assert error.response["ResponseMetadata"]["HTTPStatusCode"] == 403
+    return allowed
+
+
+@pytest.mark.long
+def test_from_minio_with_a_kill_in_the_middle(fresh, tmp_path):
+    with minio(tmp_path) as old:
+        fill_buckets(old)
+        importing(fresh, "-iam", fill_users(old))
+
+        keys = old.access_key, old.secret_key
+        slowly = "-limit", "512KiB", "-parallel", "2"
+        importing(fresh, "-from", old.url, *slowly, "-detach", keys=keys)
+        wait_for("a first copy", lambda: job_of(fresh, "status")["counts"]["copied"] > 0)
+        fresh.kill()
+        fresh.start()
+        importing(fresh, "limit", "none")  # it fails unless the import is still running
+        assert job_of(fresh, "status", "-watch")["source_kind"] == "MinIO"
+
+        there, here = old.client(), s3_of(fresh)
+        for bucket in "photos", "records", "sealed":
+            assert versions_in(here, bucket) == versions_in(there, bucket)
+        assert here.head_object(Bucket="sealed", Key="small")["ServerSideEncryption"] == "AES256"
+        assert len(here.get_bucket_lifecycle_configuration(Bucket="photos")["Rules"]) == 1
+        for key in "kept", "held":
+            at = {"Bucket": "records", "Key": key}
+            version = there.head_object(**at)["VersionId"]
+            with pytest.raises(ClientError, match="AccessDenied"):
+                here.delete_object(**at, VersionId=version, BypassGovernanceRetention=True)
+        assert job_of(fresh, "-from", old.url, keys=keys)["counts"]["copied"] == 0
+        assert rights_at(fresh.endpoint) == rights_at(old.url) != set()
+
+
+def fill_garage(s3):
+    s3.create_bucket(Bucket="files")
+    for key in ODD_KEYS:
+        s3.put_object(Bucket="files", Key=key, Body=b"1", ContentType="a/b", Metadata={"by": "ada"})
+    put_in_parts(s3, "files", "large", [6 * MIB, 5 * MIB, 3])
+    s3.put_object(Bucket="files", Key="empty", ContentType="a/b")
+    rule = {"AllowedMethods": ["GET"], "AllowedOrigins": ["https://app.example"]}
+    s3.put_bucket_cors(Bucket="files", CORSConfiguration={"CORSRules": [rule]})
+
+
+def objects_in(s3):
+    keys = [entry["Key"] for entry in s3.list_objects_v2(Bucket="files")["Contents"]]
+    found = {key: stored(s3, Bucket="files", Key=key) for key in keys}
+    found["large"].pop("ContentType")  # it has none, and each store has its own default
+    return found
+
+
+def test_from_garage_which_has_no_versions(fresh, tmp_path):
+    with garage(tmp_path) as old:
+        there, here, keys = old.client(), s3_of(fresh), (old.access_key, old.secret_key)
+        fill_garage(there)
+        assert job_of(fresh, "-from", old.url, keys=keys)["complete"]
+        assert objects_in(here) == objects_in(there)
+        assert here.get_bucket_cors(Bucket="files")["CORSRules"][0]["AllowedMethods"] == ["GET"]
+
+        there.put_object(Bucket="files", Key="100%", Body=b"overwritten", ContentType="a/c")
+        there.delete_object(Bucket="files", Key="empty")
+        counts = job_of(fresh, "-from", old.url, keys=keys)["counts"]
+        assert (counts["copied"], counts["deleted_at_source"]) == (1, 1)
+        kept = objects_in(here)
+        assert kept.pop("empty") and kept == objects_in(there)
