@@ -97,7 +97,7 @@ std::vector<Verb> with_replication_verbs(std::vector<Verb> verbs) {
         {"/v1/replication/accept", R"({"bucket":"second","user":"u7"})"},
         {"/v1/remotes/remove", R"({"name":"far"})"},
     };
-    verbs.insert(verbs.begin() + 1, more.begin(), more.end());
+    verbs.insert(verbs.begin(), more.begin(), more.end());
     return verbs;
 }
 

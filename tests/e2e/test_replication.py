@@ -79,7 +79,11 @@ class Site(Hamster):
     def contents(self):
         """The listing, with the bytes of each version."""
         return [
-            (row, row[4] and self.s3.get_object(Bucket="data", Key=row[0], VersionId=row[1])["Body"].read())
+            (
+                row,
+                row[4]
+                and self.s3.get_object(Bucket="data", Key=row[0], VersionId=row[1])["Body"].read(),
+            )
             for row in self.listing()
         ]
 
@@ -97,7 +101,10 @@ class Cable(socketserver.ThreadingTCPServer):
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
 
     def finish_request(self, request, client_address):
-        with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", self.port)) as far:
+        with (
+            contextlib.suppress(OSError),
+            socket.create_connection(("127.0.0.1", self.port)) as far,
+        ):
             other = {far: request, request: far}
             while True:
                 ready = select.select(list(other), [], [])[0][0]
