@@ -50,8 +50,6 @@ enum class Bug {
     kBypassUnpermitted,     // whoever asks to bypass governance mode may
     kReaderJoinsLate,       // a reader joins a round of confirmation that began before it came
     kEventLostAtNewLeader,  // a new leader takes what the one before was sending as delivered
-    kCopySkipped,           // replication takes the older versions of a key as copied
-    kChangeUnsent,          // a change that comes while its version is being sent is not sent
     kCursorAhead,           // the cursor of a webhook moves before its events have arrived
     // Of consensus; found by the tests of raft/core.h.
     kRaftVoteLost,        // a vote is given before it is durable

@@ -34,7 +34,7 @@ void tell_run(int /*signal*/) {
 }
 
 std::string some_row(const kv::Store& store, OddCommands& odd) {
-    constexpr std::string_view kTables = "bionvcuxpfFBgDAGLUwkKrNmRhjsHlQetCqz";
+    constexpr std::string_view kTables = "bionvcuxpfFBgDAGLUwkKrNmRhjsHlQetCqzdM+>~";
     std::string from(1, kTables[odd.dice().below(kTables.size())]);
     if (odd.dice().one_in(2)) from += odd.odd_bytes();
     const auto snapshot = store.snapshot();
@@ -176,6 +176,11 @@ void run(std::uint64_t seed, Seen& seen) {
         }
         if (seed % 4 == 1 && i >= seed % 100 && i % 10 == 5) {
             const std::string payload = odd.next_restore_payload(View(twins.store().snapshot()));
+            twins.apply(Entry::COMMAND, payload, true);
+        }
+        // An eighth import and replicate.
+        if (seed % 8 == 2 && i >= seed % 100 && i % 4 == 0) {
+            const std::string payload = odd.next_transfer_payload(View(twins.store().snapshot()));
             twins.apply(Entry::COMMAND, payload, true);
         }
         const bool writes = odd.dice().one_in(8);

@@ -17,6 +17,7 @@
 #include "meta/schema/quota.h"
 #include "meta/testing/feed_commands.h"
 #include "meta/testing/restore_commands.h"
+#include "meta/testing/transfer_commands.h"
 
 namespace hamster::meta::testing {
 
@@ -119,6 +120,38 @@ class OddCommands {
         now = std::min(now + 1, StampClock::kMaxMs);
         command.set_stamp_ms(now);
         const auto salt = as_id<base::RequestId>(id16('z', ++requests_));
+        command.set_request_id(std::string(mint_request_id(now, salt).view()));
+        return command.SerializeAsString();
+    }
+    // The same about import and replication. The first one raises the level.
+    std::string next_transfer_payload(const View& view) {
+        const std::string in = id16('b', 1 + usage_dice_.below(2));
+        const std::string key(1, static_cast<char>('a' + usage_dice_.below(6)));
+        const std::string id =
+            usage_dice_.one_in(5) ? "" : "v" + std::to_string(usage_dice_.below(5));
+        Command put = put_foreign(in, key, id, now - 1000 + usage_dice_.below(2000));
+        put.mutable_put_object()->mutable_foreign()->set_older(name_bytes("v1"));
+        put.mutable_put_object()->mutable_foreign()->set_newer(name_bytes("v2"));
+        const auto links = all_links(view).value_or(std::vector<proto::Link>());
+        const proto::Link link =
+            links.empty() ? proto::Link() : links[usage_dice_.below(links.size())];
+        const auto owed =
+            owed_in_turn(view, link, Lane::kWaiting, 0, 3).value_or(std::vector<OwedEntry>());
+        const auto outcome = static_cast<proto::SettleCopies::Outcome>(usage_dice_.below(4));
+        const std::array commands{raise_level(kTransfersFrom, {1, 2, 3, 4, 5}),
+                                  put_remote("far"),
+                                  set_versioning(in),
+                                  replicate(in, usage_dice_.one_in(5) ? "" : "far"),
+                                  take_replicas(in, usage_dice_.one_in(2)),
+                                  put,
+                                  as_replica(put),
+                                  as_replica(follow_foreign(in, key, id)),
+                                  sweep_link(link.number(), 3),
+                                  settle_copies(link.number(), owed, outcome)};
+        Command command = commands[feed_commands_++ == 0 ? 0 : usage_dice_.below(commands.size())];
+        if (usage_dice_.one_in(5)) change(command);
+        command.set_stamp_ms(now);
+        const auto salt = as_id<base::RequestId>(id16('f', feed_commands_));
         command.set_request_id(std::string(mint_request_id(now, salt).view()));
         return command.SerializeAsString();
     }
@@ -436,6 +469,10 @@ class OddCommands {
                 return std::make_unique<proto::FeedCursor>();
             case Table::kDelivery:
                 return std::make_unique<proto::Delivery>();
+            case Table::kLink:
+                return std::make_unique<proto::Link>();
+            case Table::kOwed:
+                return std::make_unique<proto::Owed>();
             case Table::kBucketCounters:
                 return std::make_unique<proto::BucketCounters>();
             case Table::kOwnerUsage:

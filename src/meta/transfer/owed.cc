@@ -3,7 +3,6 @@
 #include <functional>
 #include <utility>
 
-#include "base/planted.h"
 #include "meta/schema/replication.h"
 #include "meta/view/view.h"
 
@@ -61,7 +60,7 @@ Result<void> OwedRows::owe(const std::string& key, const proto::Version& version
         TRY(erase(key, place, *owed));
         owed->clear_failure();
         put(key, place, std::move(*owed));
-    } else if (!base::planted(base::Bug::kChangeUnsent)) {
+    } else {
         owed->set_changes(owed->changes() + 1);
         txn_->put(row, *owed);
     }

@@ -1,0 +1,289 @@
+#include <gmock/gmock.h>
+
+#include "meta/schema/lifecycle.h"
+#include "meta/schema/replication.h"
+#include "meta/testing/feed_scene.h"
+#include "meta/testing/row_rules.h"
+#include "meta/testing/transfer_commands.h"
+#include "meta/view/imports.h"
+#include "meta/view/named_versions.h"
+
+namespace hamster::meta::transfer_tests {
+namespace {
+
+using namespace testing;
+using ::testing::ElementsAre;
+
+class Transfer : public FeedScene {
+  public:
+    Transfer() {
+        ok(raise_level(kTransfersFrom));
+        ok(set_versioning(kBucket));
+        ok(put_remote("far"));
+    }
+    void TearDown() override {
+        EXPECT_EQ(flaw_of_rows(replica.store()), "");
+        EXPECT_EQ(replica.view().contradictions()->count, 0U);
+    }
+    // Newest first.
+    std::vector<std::string> shown_ids() {
+        std::vector<std::string> ids;
+        const auto page = replica.view().list_versions(bucket, {}, std::nullopt).value();
+        for (const VersionEntry& entry : page.entries) ids.push_back(shown_id_of(entry.version));
+        return ids;
+    }
+    proto::Version named(const std::string& id) {
+        return named_version(replica.view(), bucket, "k", name_of_origin(id))
+            .value()
+            .value_or(proto::Version());
+    }
+    proto::Link link() { return all_links(replica.view()).value().at(0); }
+    std::vector<OwedEntry> owed(Lane lane = Lane::kWaiting) {
+        return owed_in_turn(replica.view(), link(), lane, 0, 100).value();
+    }
+    void sweep() {
+        while (link().sweep() != proto::Link::NO_SWEEP) ok(sweep_link(link().number(), 1));
+    }
+    void expire_after_a_day() {
+        proto::Lifecycle rules;
+        rules.add_rules()->set_is_enabled(true);
+        rules.mutable_rules(0)->set_noncurrent_days(1);
+        ok(put_lifecycle(kBucket, rules));
+    }
+    void let_days_pass() {
+        replica.now += 3 * kDayMs;
+        for (int i = 0; i < 5; ++i) ok(expire(100));
+    }
+
+    const BucketId bucket = as_id<BucketId>(kBucket);
+};
+
+TEST_F(Transfer, VersionsKeepTheirOrderHoweverTheyArriveAndWhateverTheDatesSay) {
+    // In one second, back in time, and ahead of our clock.
+    const std::vector<std::uint64_t> dates{5000, 5000, 4000, kStart + kDayMs, kStart + kDayMs};
+    std::vector<std::size_t> arrival{0, 1, 2, 3, 4};
+    int round = 0;
+    do {
+        const std::string key = "key " + std::to_string(++round);
+        std::set<std::size_t> here;
+        for (const std::size_t i : arrival) {
+            Command command = put_foreign(kBucket, key, "v" + std::to_string(i), dates[i]);
+            proto::Foreign& foreign = *command.mutable_put_object()->mutable_foreign();
+            const auto at = here.insert(i).first;
+            if (at != here.begin())
+                foreign.set_older(name_bytes("v" + std::to_string(*std::prev(at))));
+            if (std::next(at) != here.end())
+                foreign.set_newer(name_bytes("v" + std::to_string(*std::next(at))));
+            ok(command);
+        }
+        ListQuery query;
+        query.prefix = key;
+        query.limit = dates.size();
+        std::string order;
+        const auto page = replica.view().list_versions(bucket, query, std::nullopt).value();
+        for (const VersionEntry& entry : page.entries) order += shown_id_of(entry.version);
+        ASSERT_EQ(order, "v4v3v2v1v0") << ::testing::PrintToString(arrival);
+    } while (std::ranges::next_permutation(arrival).found);
+}
+
+TEST_F(Transfer, AnOlderVersionDoesNotHideWhatAClientHasWritten) {
+    const Answer written = put("k");
+    ok(put_foreign(kBucket, "k", "old", 1000));
+    ok(put_foreign(kBucket, "k", "", 2000));
+    EXPECT_EQ(replica.view().newest(bucket, "k").value().value_or(proto::Version()).version_id(),
+              written.version_id());
+    EXPECT_EQ(named("old").modified_ms(), 1000U);
+    EXPECT_EQ(last().cause(), proto::CAUSE_IMPORT);
+
+    Command remove = delete_object(kBucket, "k");
+    remove.mutable_delete_object()->set_version_id(written.version_id());
+    ok(remove);
+    EXPECT_THAT(shown_ids(), ElementsAre("", "old"));
+    remove.mutable_delete_object()->set_version_id(name_bytes("old"));
+    EXPECT_EQ(ok(remove).origin_version(), "old");
+    EXPECT_THAT(shown_ids(), ElementsAre(""));
+    EXPECT_TRUE(rows_of(replica.store(), Table::kOrigin).empty());
+}
+
+TEST_F(Transfer, OnlyAnImportReplacesAnythingAndOnlyItsOwnNullVersion) {
+    ok(take_replicas(kBucket, true));
+    ok(put_foreign(kBucket, "k", "v1", 1000));
+    EXPECT_EQ(replica.status(put_foreign(kBucket, "k", "v1", 1000)), Answer::ALREADY_THERE);
+    EXPECT_EQ(replica.status(put_foreign(kBucket, "k", "v1", 1000, "other")),
+              Answer::VERSION_DIFFERS);
+    ok(put_foreign(kBucket, "k", "", 2000));
+    EXPECT_EQ(replica.status(as_replica(put_foreign(kBucket, "k", "", 3000, "other"))),
+              Answer::VERSION_DIFFERS);
+    ok(put_foreign(kBucket, "k", "", 3000, "other"));
+    ok(set_versioning(kBucket, false));
+    put("k");
+    EXPECT_EQ(replica.status(put_foreign(kBucket, "k", "", 4000, "third")),
+              Answer::VERSION_DIFFERS);
+}
+
+TEST_F(Transfer, ReplicasNeedTheConsentOfTheBucketAndAreNotPassedOn) {
+    ok(replicate(kBucket, "far"));
+    const Command replica_put = as_replica(put_foreign(kBucket, "k", "v1", 1000));
+    EXPECT_EQ(replica.status(replica_put), Answer::INVALID_BUCKET_STATE);
+    ok(take_replicas(kBucket, false));
+    ok(replica_put);
+    sweep();
+    EXPECT_EQ(link().owed(), 0U);
+}
+
+TEST_F(Transfer, LocksGetWeakerOnlyWhereThatIsAllowed) {
+    ok(set_object_lock(kBucket, 30));
+    ok(take_replicas(kBucket, false));
+    ok(put_foreign(kBucket, "k", "v1", 1000));
+    EXPECT_FALSE(named("v1").has_retention());
+    const auto follow = [&](std::uint64_t until_ms, proto::RetentionMode mode,
+                            proto::LegalHold hold) {
+        Command command = follow_foreign(kBucket, "k", "v1");
+        *command.mutable_follow_foreign()->mutable_retention() = retention(until_ms, mode);
+        command.mutable_follow_foreign()->set_legal_hold(hold);
+        return command;
+    };
+    EXPECT_EQ(ok(follow(kStart + 9000, proto::RETENTION_GOVERNANCE, proto::LEGAL_HOLD_ON)).ended(),
+              2U);
+    const Command weaker =
+        follow(kStart + 1000, proto::RETENTION_GOVERNANCE, proto::LEGAL_HOLD_OFF);
+    EXPECT_EQ(ok(as_replica(weaker)).ended(), 0U);
+    ok(take_replicas(kBucket, true));
+    EXPECT_EQ(ok(weaker).ended(), 0U) << "never by an import";
+    EXPECT_EQ(ok(as_replica(weaker)).ended(), 2U);
+    ok(follow(kStart + 9000, proto::RETENTION_COMPLIANCE, proto::LEGAL_HOLD_OFF));
+    EXPECT_NE(ok(as_replica(weaker)).detail(), "");
+    EXPECT_EQ(named("v1").retention().until_ms(), kStart + 9000);
+}
+
+TEST_F(Transfer, ALateRequestDoesNotBringOldTagsBack) {
+    ok(put_foreign(kBucket, "k", "v1", 1000));
+    Command late = follow_foreign(kBucket, "k", "v1");
+    Command untagged = late;
+    late.mutable_follow_foreign()->add_tags()->set_name("old");
+    late.mutable_follow_foreign()->mutable_foreign()->set_as_of(id16('c', 1) +
+                                                                std::string(16, '1'));
+    untagged.mutable_follow_foreign()->mutable_foreign()->set_as_of(id16('c', 1) +
+                                                                    std::string(16, '2'));
+    ok(untagged);
+    ok(late);
+    EXPECT_TRUE(named("v1").headers().tags().empty());
+}
+
+TEST_F(Transfer, NoClientAddsToAForeignUpload) {
+    const proto::Foreign foreign = put_foreign(kBucket, "k", "v1", 1000).put_object().foreign();
+    Command create = create_upload(kBucket, "k", kUpload);
+    *create.mutable_create_upload()->mutable_upload()->mutable_foreign() = foreign;
+    ok(create);
+    for (const auto& [number, blob] : Listed{{1, kBlob1}, {2, kBlob2}}) {
+        Command part = put_part(kBucket, "k", kUpload, number, blob, 3);
+        EXPECT_EQ(replica.status(part), Answer::NO_SUCH_UPLOAD);
+        part.mutable_put_part()->set_is_foreign(true);
+        ok(part);
+    }
+    Command complete = complete_upload(kBucket, "k", kUpload, {{1, kBlob1}, {2, kBlob2}});
+    EXPECT_EQ(replica.status(complete), Answer::NO_SUCH_UPLOAD);
+    *complete.mutable_complete_upload()->mutable_foreign() = foreign;
+    ok(complete);
+    EXPECT_EQ(named("v1").etag(), foreign.etag());
+    EXPECT_EQ(named("v1").size(), 6U);
+}
+
+TEST_F(Transfer, EveryWantedVersionIsOwedUntilItHasArrivedAsItIs) {
+    ok(put_foreign(kBucket, "k", "", 1000));
+    put("k");
+    put("other");
+    ok(replicate(kBucket, "far", "k"));
+    put("k");
+    EXPECT_EQ(link().owed(), 1U);
+    sweep();
+    const std::vector<OwedEntry> sent = owed();
+    ASSERT_EQ(sent.size(), 3U);
+
+    Command tag;
+    tag.mutable_put_tags()->set_bucket_id(kBucket);
+    tag.mutable_put_tags()->set_key("k");
+    ok(tag);
+    ok(settle_copies(link().number(), sent));
+    EXPECT_EQ(link().owed(), 1U) << "it has changed on its way";
+    ok(settle_copies(link().number(), owed(), proto::SettleCopies::FAILED));
+    EXPECT_TRUE(owed().empty());
+    ok(settle_copies(link().number(), owed(Lane::kFailed)));
+    EXPECT_EQ(link().owed() + link().failed(), 0U);
+
+    for (const char* epoch : {"first", "second"}) {
+        Command greeted = settle_copies(link().number(), {});
+        greeted.mutable_settle_copies()->set_epoch(epoch);
+        ok(greeted);
+    }
+    sweep();
+    EXPECT_EQ(link().owed(), 3U) << "the remote may have lost them";
+
+    Command remove;
+    remove.mutable_delete_remote()->set_name("far");
+    EXPECT_EQ(replica.status(remove), Answer::REMOTE_IN_USE);
+    EXPECT_EQ(replica.status(set_versioning(kBucket, false)), Answer::INVALID_BUCKET_STATE);
+    ok(replicate(kBucket, ""));
+    ok(remove);
+    for (const Table table : {Table::kLink, Table::kOwed, Table::kTurn, Table::kRemote}) {
+        EXPECT_TRUE(rows_of(replica.store(), table).empty());
+    }
+}
+
+TEST_F(Transfer, LifecycleWaitsForWhatIsNotCopied) {
+    put("k");
+    put("k");
+    expire_after_a_day();
+    ok(replicate(kBucket, "far"));
+    let_days_pass();
+    sweep();
+    let_days_pass();
+    EXPECT_EQ(shown_ids().size(), 2U);
+    ok(settle_copies(link().number(), owed()));
+    let_days_pass();
+    EXPECT_EQ(shown_ids().size(), 1U);
+}
+
+TEST_F(Transfer, LifecycleRestsAndThenCountsFromTheDatesOfTheSource) {
+    Command rest;
+    rest.mutable_rest_lifecycle()->set_bucket_id(kBucket);
+    rest.mutable_rest_lifecycle()->set_rests(true);
+    ok(rest);
+    expire_after_a_day();
+    ok(put_foreign(kBucket, "k", "v1", kStart - 9 * kDayMs));
+    ok(put_foreign(kBucket, "k", "v2", kStart - 8 * kDayMs));
+    for (int i = 0; i < 5; ++i) ok(expire(100));
+    EXPECT_THAT(shown_ids(), ElementsAre("v2", "v1"));
+    rest.mutable_rest_lifecycle()->set_rests(false);
+    ok(rest);
+    for (int i = 0; i < 5; ++i) ok(expire(100));
+    EXPECT_THAT(shown_ids(), ElementsAre("v2"));
+}
+
+TEST_F(Transfer, OneImportRunsAndItsKeyGoesWithIt) {
+    Command begin;
+    *begin.mutable_begin_import()->mutable_source() =
+        put_remote(std::string(kImportSource)).put_remote().remote();
+    EXPECT_EQ(ok(begin).size(), 1U);
+    EXPECT_EQ(replica.status(begin), Answer::IMPORT_CHANGED);
+    EXPECT_EQ(remotes(replica.view()).value().size(), 1U);
+    Command step;
+    step.mutable_step_import()->set_number(1);
+    step.mutable_step_import()->add_findings()->set_key("k");
+    ok(step);
+    EXPECT_EQ(replica.status(step), Answer::IMPORT_CHANGED) << "of a leader that has been";
+    EXPECT_EQ(findings(replica.view(), 1, 0, 10).value().size(), 1U);
+    for (std::uint64_t number = 1; number <= kKeptImports; ++number) {
+        Command stop;
+        stop.mutable_steer_import()->set_number(number);
+        stop.mutable_steer_import()->set_stops(true);
+        ok(stop);
+        EXPECT_FALSE(remote_named(replica.view(), kImportSource).value());
+        ok(begin);
+    }
+    EXPECT_EQ(imports(replica.view(), 100).value().size(), kKeptImports);
+    EXPECT_TRUE(findings(replica.view(), 1, 0, 10).value().empty());
+}
+
+}  // namespace
+}  // namespace hamster::meta::transfer_tests
