@@ -254,6 +254,7 @@ Answered apply_follow_foreign(Txn& txn, const proto::FollowForeign& command) {
     if (here->etag() != foreign.etag()) return refuse(Answer::VERSION_DIFFERS);
     if (here->delete_marker() || is_outdated(*here, foreign.as_of())) return Answer{};
 
+    if (!here->has_origin()) terms->clear_follows_unlocks();  // it was made here
     proto::Version wanted;
     if (command.has_retention()) *wanted.mutable_retention() = command.retention();
     wanted.set_legal_hold(command.legal_hold());

@@ -165,7 +165,8 @@ Result<bool> sweep_on(Txn& txn, LinkScene& scene, std::uint32_t limit) {
         }
         work += static_cast<std::uint32_t>(entry->version.parts_size() / 16);
         if (is_swept_up(scene, *entry)) {
-            TRY(OwedRows(&txn, &link).owe(entry->key, entry->version));
+            TRY(txn.attempt(
+                [&](Txn& part) { return OwedRows(&part, &link).owe(entry->key, entry->version); }));
         }
         link.set_swept_key(entry->key);
         link.set_swept_place(place_of(entry->version));

@@ -30,7 +30,7 @@ Result<void> for_each_link(Txn& txn, const BucketId& bucket, const ForLink& visi
     return txn.attempt([&](Txn& part) -> Result<void> {
         TRY_ASSIGN(const proto::Replication rules, load_replication(part, bucket));
         for (const std::uint64_t link : links_of(rules)) {
-            TRY(visit(part, rules, link));
+            TRY(part.attempt([&](Txn& of_link) { return visit(of_link, rules, link); }));
         }
         return {};
     });
@@ -51,7 +51,8 @@ Result<void> OwedRows::owe(const std::string& key, const proto::Version& version
     TRY_ASSIGN(auto owed, txn_->load<proto::Owed>(row));
     if (!owed) {
         const proto::Copy* const copy = copy_of(version, link_->number());
-        const bool has_arrived = copy != nullptr && copy->state() != proto::Copy::GIVEN_UP;
+        const bool has_arrived = copy != nullptr && copy->state() != proto::Copy::GIVEN_UP &&
+                                 link_->sweep() != proto::Link::ALL;
         owed.emplace().set_since_ms(txn_->stamp_ms());
         owed->set_size(has_arrived ? 0 : version.size());
         owed->set_is_null(place != version.version_id());

@@ -6,7 +6,6 @@
 
 #include "base/encoding.h"
 #include "base/log.h"
-#include "base/planted.h"
 #include "crypto/digest.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/replication.h"
@@ -304,7 +303,6 @@ runtime::Task<std::optional<LinkSender::Item>> LinkSender::send_next(KeyWalk* wa
             tried_to_ = std::max(tried_to_, item.ticket());  // its settlement has changed nothing
             co_return leave_behind();
         }
-        if (next->has_later && base::planted(base::Bug::kCopySkipped)) co_return item;
         auto read = shipment_for(*view, *link, *entry, tried_to_, context_->cluster);
         if (!read && read.error().code != Code::kCorrupt) co_return leave_behind();
         if (!read) {

@@ -69,8 +69,6 @@ Result<NextOwed> next_owed(const meta::View& view, std::uint64_t link, const std
         const bool waits = entry.owed.failure().empty();
         if (entry.owed.ticket() <= (waits ? taken.waiting : taken.failed)) {
             next.entry = std::move(entry);
-            rows->next();
-            next.has_later = rows->valid();
             break;
         }
         if (waits) break;

@@ -17,7 +17,6 @@ struct TurnsTaken {
 
 struct NextOwed {
     std::optional<meta::OwedEntry> entry = {};
-    bool has_later = false;    // the key owes a newer version than `entry`, too
     std::string goes_on = {};  // without `entry`: the place where the search has paused, if it has
 };
 // The oldest version from the place `from` on, if its turn has come. One that has failed holds up
