@@ -79,9 +79,17 @@ def test_what_cannot_be_read_is_named(old, fresh):
     there.put_object(Bucket="secrets", Key="sealed\n\u202e", Body=b"2", **own_key)
     told = importing(fresh, "-from", old.endpoint, codes=[4]).stdout
     assert "NOT complete" in told and "secrets/sealed\\n" in told and "\u202e" not in told
-    findings = json.loads(importing(fresh, "report", "-json").stdout)["findings"]
+    report = json.loads(importing(fresh, "report", "-json").stdout)
+    findings = report["findings"]
     assert ("left_out", "sealed\n\u202e") in [(one["kind"], one["key"]) for one in findings]
     assert s3_of(fresh).get_object(Bucket="secrets", Key="open")["Body"].read() == b"1"
+
+    assert report["buckets"][0]["lifecycle_rests"]
+    notes = [one["text"] for one in findings if one["kind"] == "note"]
+    assert any(text.endswith("hamster import wake secrets") for text in notes)
+    importing(fresh, "wake", "secrets")
+    report = json.loads(importing(fresh, "report", "-json").stdout)
+    assert not report["buckets"][0]["lifecycle_rests"]
 
 
 def test_mistakes_begin_nothing_and_a_slow_import_can_be_steered(old, fresh):

@@ -1,3 +1,5 @@
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -96,6 +98,15 @@ Task<void> compare_bucket(ImportRun* run, ImportLedger* ledger) {
     ListingMerge merge(run, ledger, *id);
     const bool is_compared = co_await merge.run();
     if (!is_compared) co_return;
+    const proto::ImportCounts& counts = ledger->bucket().counts();
+    if (counts.left_out() > 0 || counts.missing() > 0 || counts.different() > 0) {
+        std::string text = fmt::format(
+            "the bucket is not complete, so its lifecycle rules go on resting. Import it again, "
+            "or let them act: hamster import wake {}",
+            ledger->bucket().name());
+        co_await ledger->note_of_bucket(std::move(text));
+        co_return;
+    }
     // First, so that no later run compares what the rules have begun to delete.
     co_await ledger->step();
     co_await wake_lifecycle(run, *id);

@@ -128,6 +128,14 @@ Task<void> prepare_import_bucket(ImportRun* run, ImportLedger* ledger) {
                                                source.error().text()));
             continue;
         }
+        // If it has got versions since the survey, a plain listing would hide them.
+        if (source->versioning != ledger->bucket().versioning()) {
+            proto::ImportBucket row = ledger->bucket();
+            row.set_versioning(source->versioning);
+            row.set_has_lock(source->lock.has_value());
+            co_await ledger->enter(std::move(row));
+            if (run->is_over()) co_return;
+        }
         const auto plan = co_await make_bucket(&run->context(), std::move(*source), run->caller());
         if (!plan) {
             co_await run->back_off(

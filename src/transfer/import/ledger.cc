@@ -62,6 +62,17 @@ Task<void> ImportLedger::leave_out_bucket(std::string why) {
     co_await step();
 }
 
+Task<void> ImportLedger::note_of_bucket(std::string text) {
+    if (run_->is_over()) co_return;
+    proto::Finding finding;
+    finding.set_kind(proto::Finding::NOTE);
+    finding.set_text(std::move(text));
+    ImportTally tally;
+    tally.find_of_bucket(std::move(finding));
+    book({}, std::move(tally));
+    co_await step();
+}
+
 void ImportLedger::book(const std::string& key, ImportTally tally) {
     add_counts(tally.counts, progress_.mutable_counts());
     add_counts(tally.counts, bucket_.mutable_counts());

@@ -24,7 +24,7 @@ class ImportLedger {
     [[nodiscard]] const proto::ImportBucket& bucket() const { return bucket_; }
     void set_source(std::string kind, std::uint64_t buckets);
 
-    // One caller at a time for these four. Once the run is over they do nothing.
+    // One caller at a time for these five. Once the run is over they do nothing.
     runtime::Task<void> begin_stage(proto::ImportProgress::Stage stage);
     // Goes on where it was, if that is in this bucket.
     runtime::Task<void> enter(proto::ImportBucket bucket, ImportTally tally = {});
@@ -36,6 +36,7 @@ class ImportLedger {
     runtime::Task<void> pass(std::string key, ImportTally tally,
                              std::optional<Digests> digests = {});
     runtime::Task<void> leave_out_bucket(std::string why);
+    runtime::Task<void> note_of_bucket(std::string text);
 
     // Until the run is over.
     runtime::Task<void> step_regularly();
