@@ -182,7 +182,7 @@ def test_it_opens_what_releases_wrote_on_x86_64(archive, tmp_path):
 
 # ---- a mixed cluster ----------------------------------------------------------------------------
 
-UNSUMMED_TABLES = b"eq"  # docs/formats/keyspace.md
+UNSUMMED_TABLES = b"eq+>#"  # docs/formats/keyspace.md
 
 
 def fields_of(message):
