@@ -51,7 +51,7 @@ class Transfer : public FeedScene {
         ok(put_lifecycle(kBucket, rules));
     }
     void let_days_pass() {
-        replica.now += 3 * kDayMs;
+        replica.now += 3 * meta::kDayMs;
         for (int i = 0; i < 5; ++i) ok(expire(100));
     }
 
@@ -60,7 +60,8 @@ class Transfer : public FeedScene {
 
 TEST_F(Transfer, VersionsKeepTheirOrderHoweverTheyArriveAndWhateverTheDatesSay) {
     // In one second, back in time, and ahead of our clock.
-    const std::vector<std::uint64_t> dates{5000, 5000, 4000, kStart + kDayMs, kStart + kDayMs};
+    const std::vector<std::uint64_t> dates{5000, 5000, 4000, kStart + meta::kDayMs,
+                                           kStart + meta::kDayMs};
     std::vector<std::size_t> arrival{0, 1, 2, 3, 4};
     int round = 0;
     do {
@@ -250,8 +251,8 @@ TEST_F(Transfer, LifecycleRestsAndThenCountsFromTheDatesOfTheSource) {
     rest.mutable_rest_lifecycle()->set_rests(true);
     ok(rest);
     expire_after_a_day();
-    ok(put_foreign(kBucket, "k", "v1", kStart - 9 * kDayMs));
-    ok(put_foreign(kBucket, "k", "v2", kStart - 8 * kDayMs));
+    ok(put_foreign(kBucket, "k", "v1", kStart - 9 * meta::kDayMs));
+    ok(put_foreign(kBucket, "k", "v2", kStart - 8 * meta::kDayMs));
     for (int i = 0; i < 5; ++i) ok(expire(100));
     EXPECT_THAT(shown_ids(), ElementsAre("v2", "v1"));
     rest.mutable_rest_lifecycle()->set_rests(false);
