@@ -74,6 +74,9 @@ enum class Bug {
     // Of nodes that form a cluster by themselves.
     kFoundsUnasked,   // a peer that does not answer counts as empty
     kServesUnformed,  // clients are served before all peers are members
+    // Of replication to another cluster.
+    kCopySkipped,   // a version counts as copied although it was never sent
+    kChangeUnsent,  // what changes while its version is on its way is not sent again
 };
 
 struct PlantedBug {

@@ -92,6 +92,12 @@ Answered apply_put_bucket_setting(Txn& txn, const proto::PutBucketSetting& comma
     }
     TRY_ASSIGN(const auto counters, load_counters(txn, *id));
     if (!counters) return refuse(Answer::NO_SUCH_BUCKET);
+    if (command.has_instead_of()) {
+        TRY_ASSIGN(const auto now, txn.get(bucket_setting_row(*id, command.kind())));
+        if (now.value_or("") != command.instead_of().SerializeAsString()) {
+            return refuse(Answer::SETTING_CHANGED, "the setting has just been changed");
+        }
+    }
     if (command.kind() == proto::BucketSetting::kReplication)
         return put_replication(txn, *id, command);
     if (command.kind() == proto::BucketSetting::kLifecycle) {

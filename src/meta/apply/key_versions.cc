@@ -38,7 +38,8 @@ proto::Current current_of(const proto::Version& version) {
     current.set_owner(version.owner());
     const auto id = VersionId::from_bytes(version.version_id());
     if (id && !id->is_zero()) current.set_version_id(version.version_id());
-    if (version.has_origin()) current.set_origin_version(version.origin().version());
+    current.set_origin_version(version.origin().version());
+    current.set_shows_ms(version.origin().shows_ms());
     return current;
 }
 

@@ -343,7 +343,7 @@ constexpr LevelRow kLevelRows[] = {
     {12, "Command.delete_remote", "name"},
     {12, "Command.sweep_link", "link begins limit"},
     {12, "Command.settle_copies", "link items error epoch"},
-    {12, "Command.begin_import", "job source"},
+    {12, "Command.begin_import", "job source findings"},
     {12, "Command.step_import", "number steps progress buckets findings state"},
     {12, "Command.steer_import", "number stops bytes_per_s"},
     {12, "Command.rest_lifecycle", "bucket_id rests"},
@@ -357,7 +357,7 @@ constexpr LevelRow kLevelRows[] = {
     {12, "CompleteUpload", "foreign"},
     {12, "Copy", "link state remote_version"},
     {12, "Copy.State", "DONE STALE GIVEN_UP"},
-    {12, "Current", "origin_version"},
+    {12, "Current", "origin_version shows_ms"},
     {12, "FeedRecord", "origin_version"},
     {12, "Finding", "kind bucket key version text"},
     {12, "Finding.Kind", "NOT_KEPT LEFT_OUT MISSING DIFFERENT DELETED_AT_SOURCE WRITTEN_HERE NOTE"},
@@ -380,9 +380,10 @@ constexpr LevelRow kLevelRows[] = {
      "number bucket_id bucket remote remote_bucket created_ms tickets waits_from owed owed_bytes "
      "failed copied given_up copied_ms error failing_since_ms epoch sweep swept_key swept_place"},
     {12, "Link.Sweep", "NO_SWEEP NEW ALL"},
-    {12, "Origin", "way version"},
+    {12, "Origin", "way version shows_ms"},
     {12, "Origin.Way", "IMPORT REPLICATION"},
     {12, "Owed", "ticket changes since_ms size is_null failure"},
+    {12, "PutBucketSetting", "instead_of"},
     {12, "PutObject", "foreign"},
     {12, "PutPart", "is_foreign"},
     {12, "Remote",
@@ -397,7 +398,7 @@ constexpr LevelRow kLevelRows[] = {
     {12, "SettleCopies.Outcome", "DONE FAILED DROPPED GIVEN_UP"},
     {12, "Turn", "key place"},
     {12, "Upload", "foreign"},
-    {12, "Version", "origin copies is_of_lifecycle as_of"},
+    {12, "Version", "origin copies is_of_lifecycle as_of arrived_ms"},
 };
 
 }  // namespace

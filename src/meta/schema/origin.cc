@@ -70,6 +70,7 @@ void clear_history(proto::Version* version) {
     version->clear_copies();
     version->clear_is_of_lifecycle();
     version->clear_as_of();
+    version->clear_arrived_ms();
 }
 
 bool is_valid(const proto::Foreign& foreign) {

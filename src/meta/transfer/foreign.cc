@@ -225,6 +225,7 @@ Answered add_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
     if (version.has_retention()) version.mutable_retention()->clear_since_ms();
     *version.mutable_origin() = foreign.origin();
     version.set_as_of(foreign.as_of());
+    if (!comes_by_import(foreign)) version.set_arrived_ms(txn.stamp_ms());
     version.set_modified_ms(foreign.modified_ms());
     version.set_etag(foreign.etag());
     version.clear_checksum();
