@@ -47,6 +47,12 @@ VersionId last_until(std::uint64_t ms) {
     return *VersionId::from_bytes(bytes);
 }
 
+// Since when the version below it is not the newest. A sender of replicas chooses their dates, so
+// those alone must not end anything.
+std::uint64_t covers_since_ms(const proto::Version& version) {
+    return std::max(made_ms_of(version), version.arrived_ms());
+}
+
 // Whoever walks through a bucket gets past a key that cannot be read. `key`: empty, where the walk
 // stands.
 Result<void> pass_by(Txn& txn, const Result<void>& step, VersionWalk& walk, std::string_view key) {
@@ -257,8 +263,7 @@ Result<void> Expirer::end_noncurrent(Scene& scene, std::span<const proto::Versio
     TRY_ASSIGN(const Page page, read_page(scene.due, *after));
     for (proto::Version version : page.versions) {
         if (place_of(version) == after->view()) continue;
-        const std::uint64_t made_ms = made_ms_of(version);
-        const auto newer_since_ms = std::exchange(since_ms, made_ms);
+        const auto newer_since_ms = std::exchange(since_ms, covers_since_ms(version));
         if (!newer_since_ms) continue;  // it may be the newest
         const auto kept = std::ranges::find(top, version.version_id(), &proto::Version::version_id);
         const auto newer = static_cast<std::size_t>(kept - top.begin()) - 1;
@@ -288,7 +293,7 @@ Result<void> Expirer::end_noncurrent(Scene& scene, std::span<const proto::Versio
     if (!page.is_last) {
         proto::Look at;
         at.set_id(place_of(page.versions.back()));
-        at.set_since_ms(made_ms_of(page.versions.back()));
+        at.set_since_ms(covers_since_ms(page.versions.back()));
         scene.txn.put(due_row(scene.due), at);
     } else if (top.front().delete_marker() && ended_ > before) {
         scene.note(scene.now_ms());  // maybe it is alone now
@@ -407,7 +412,7 @@ Result<bool> Expirer::note_versions(const Scene& scene, const std::string& prefi
         }
         at.set_key(entry->key);
         at.set_id(place_of(version));
-        at.set_since_ms(made_ms_of(version));
+        at.set_since_ms(covers_since_ms(version));
     }
     return true;
 }

@@ -35,6 +35,15 @@ void end_import(Txn& txn, Import::State state, Import* job) {
                                              : "failed");
 }
 
+void add_findings(Txn& txn, const google::protobuf::RepeatedPtrField<proto::Finding>& findings,
+                  Import* job) {
+    for (const proto::Finding& finding : findings) {
+        if (job->findings() < kMaxFindings)
+            txn.put(finding_row(job->number(), job->findings()), finding);
+        job->set_findings(job->findings() + 1);
+    }
+}
+
 Result<std::optional<Import>> load_running_import(const Txn& txn, std::uint64_t number) {
     TRY_ASSIGN(auto job, txn.load<Import>(import_row(number)));
     if (job && job->state() != Import::RUNNING) job.reset();
@@ -45,7 +54,7 @@ Result<std::optional<Import>> load_running_import(const Txn& txn, std::uint64_t 
 
 Answered apply_begin_import(Txn& txn, const proto::BeginImport& command,
                             const proto::Caller& caller) {
-    if (command.source().name() != kImportSource)
+    if (command.source().name() != kImportSource || command.findings_size() > kMaxRowsOfStep)
         return refuse(Answer::INVALID_REQUEST, "malformed import");
     TRY_ASSIGN(const auto refusal, judge_remote(txn, command.source()));
     if (refusal) return *refusal;
@@ -69,6 +78,7 @@ Answered apply_begin_import(Txn& txn, const proto::BeginImport& command,
     job.set_stepped_ms(txn.stamp_ms());
     job.clear_findings();
     job.clear_progress();
+    add_findings(txn, command.findings(), &job);
     txn.put(import_row(job.number()), job);
     txn.put(remote_row(kImportSource), command.source());
     if (job.number() > kKeptImports) {
@@ -95,11 +105,7 @@ Answered apply_step_import(Txn& txn, const proto::StepImport& command) {
     for (const proto::ImportBucket& bucket : command.buckets()) {
         txn.put(import_bucket_row(command.number(), bucket.name()), bucket);
     }
-    for (const proto::Finding& finding : command.findings()) {
-        if (job->findings() < kMaxFindings)
-            txn.put(finding_row(command.number(), job->findings()), finding);
-        job->set_findings(job->findings() + 1);
-    }
+    add_findings(txn, command.findings(), &*job);
     if (command.state() != Import::RUNNING) end_import(txn, command.state(), &*job);
     txn.put(import_row(command.number()), *job);
     return Answer{};

@@ -3,6 +3,7 @@
 #include <functional>
 #include <utility>
 
+#include "base/planted.h"
 #include "meta/schema/replication.h"
 #include "meta/view/view.h"
 
@@ -61,7 +62,7 @@ Result<void> OwedRows::owe(const std::string& key, const proto::Version& version
         TRY(erase(key, place, *owed));
         owed->clear_failure();
         put(key, place, std::move(*owed));
-    } else {
+    } else if (!base::planted(base::Bug::kChangeUnsent)) {
         owed->set_changes(owed->changes() + 1);
         txn_->put(row, *owed);
     }
@@ -102,6 +103,7 @@ Result<void> owe_new(Txn& txn, const BucketId& bucket, const std::string& key,
     const auto visit = [&](Txn& part, const proto::Replication& rules,
                            std::uint64_t link) -> Result<void> {
         if (!is_wanted(rules, link, key, version)) return {};
+        if (txn.index().value % 16 == 0 && base::planted(base::Bug::kCopySkipped)) return {};
         return change_owed(part, link, [&](OwedRows rows) { return rows.owe(key, version); });
     };
     return for_each_link(txn, bucket, visit);

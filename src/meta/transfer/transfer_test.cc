@@ -261,10 +261,31 @@ TEST_F(Transfer, LifecycleRestsAndThenCountsFromTheDatesOfTheSource) {
     EXPECT_THAT(shown_ids(), ElementsAre("v2"));
 }
 
+TEST_F(Transfer, AReplicaWithAnOldDateEndsNothingEarly) {
+    ok(take_replicas(kBucket, false));
+    ok(put_foreign(kBucket, "k", "v1", kStart - 9 * meta::kDayMs));
+    expire_after_a_day();
+    ok(as_replica(put_foreign(kBucket, "k", "v2", kStart - 8 * meta::kDayMs)));
+    for (int i = 0; i < 5; ++i) ok(expire(100));
+    EXPECT_THAT(shown_ids(), ElementsAre("v2", "v1"));
+    let_days_pass();
+    EXPECT_THAT(shown_ids(), ElementsAre("v2"));
+}
+
+TEST_F(Transfer, OfTwoChangesOfTheSameRulesTheSecondIsRefused) {
+    Command first = replicate(kBucket, "far", "a");
+    Command second = replicate(kBucket, "far", "b");
+    first.mutable_put_bucket_setting()->mutable_instead_of();
+    second.mutable_put_bucket_setting()->mutable_instead_of();
+    ok(first);
+    EXPECT_EQ(replica.status(second), Answer::SETTING_CHANGED);
+}
+
 TEST_F(Transfer, OneImportRunsAndItsKeyGoesWithIt) {
     Command begin;
     *begin.mutable_begin_import()->mutable_source() =
         put_remote(std::string(kImportSource)).put_remote().remote();
+    begin.mutable_begin_import()->add_findings()->set_text("a policy");
     EXPECT_EQ(ok(begin).size(), 1U);
     EXPECT_EQ(replica.status(begin), Answer::IMPORT_CHANGED);
     EXPECT_EQ(remotes(replica.view()).value().size(), 1U);
@@ -273,7 +294,7 @@ TEST_F(Transfer, OneImportRunsAndItsKeyGoesWithIt) {
     step.mutable_step_import()->add_findings()->set_key("k");
     ok(step);
     EXPECT_EQ(replica.status(step), Answer::IMPORT_CHANGED) << "of a leader that has been";
-    EXPECT_EQ(findings(replica.view(), 1, 0, 10).value().size(), 1U);
+    EXPECT_EQ(findings(replica.view(), 1, 0, 10).value().size(), 2U);
     for (std::uint64_t number = 1; number <= kKeptImports; ++number) {
         Command stop;
         stop.mutable_steer_import()->set_number(number);

@@ -22,7 +22,8 @@ S3Result<> write_version(XmlWriter& xml, ListingText& text, const meta::VersionE
     text.element(xml, "Key", entry.key);
     xml.element("VersionId", shown_version(version));
     xml.element("IsLatest", entry.is_latest);
-    xml.element("LastModified", xml_time(version.modified_ms()));
+    const std::uint64_t ms = version.modified_ms();
+    xml.element("LastModified", version.origin().shows_ms() ? base::iso8601(ms) : xml_time(ms));
     if (!version.delete_marker()) {
         xml.element("ETag", '"' + version.etag() + '"');
         if (version.checksum().algorithm() != proto::CHECKSUM_NONE) {

@@ -85,7 +85,8 @@ void append_contents(std::string& out, std::string_view key, const proto::Curren
     out += "<Contents><Key>";
     append_text(out, key, url);
     out += "</Key><LastModified>";
-    out += xml_time(current.modified_ms());
+    const std::uint64_t ms = current.modified_ms();
+    out += current.shows_ms() ? base::iso8601(ms) : xml_time(ms);
     out += "</LastModified><ETag>&quot;";
     append_xml_escaped(out, current.etag());
     out += "&quot;</ETag>";
