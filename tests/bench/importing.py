@@ -2,7 +2,7 @@
 """Copies one bucket of MinIO into Hamster, with `hamster import` and with `rclone copy`.
 
 Both get the same number of requests at once. The time of the import includes its survey and its
-comparison. Each size is tried with two numbers of objects, to show whether memory grows.
+comparison. Each size is tried with several numbers of objects, to show whether memory grows.
 """
 
 import argparse
@@ -21,11 +21,17 @@ import page
 from compare_rows import MIB, ONE
 from compare_stores import ACCESS_KEY, ADDRESS, OTHER_STORES, SECRET_KEY, Hamster, Store
 
-CASES = ("4KiB", 5000), ("4KiB", 20000), ("64MiB", 8), ("64MiB", 32)
+FULL = ("4KiB", 5000), ("4KiB", 20000), ("4KiB", 80000), ("64MiB", 16), ("64MiB", 64)
+CASES = (("4KiB", 100), ("64MiB", 1)) if page.QUICK else FULL
 PARALLEL = "16"
 BUCKET = "moving"
 LIMIT_S = 900
 INSIDE = "BENCH_HAS_OWN_NETWORK"
+METHOD = (
+    "One bucket goes from one node of MinIO to one node of Hamster, on the same machine, with "
+    f"{PARALLEL} objects at once. The time of the import includes its survey and its comparison. "
+    "The memory is the most that was resident. Each figure is from one run."
+)
 
 
 def enter_own_network() -> None:
@@ -92,28 +98,41 @@ def by_rclone(source: Store, target: Store) -> tuple[float, int]:
     return seconds, target.most_memory() + usage.ru_maxrss * 1024
 
 
+def measure(binary: str, size: str, count: int) -> str:
+    """One row of the table."""
+    minio, program = OTHER_STORES["minio"]
+    name = f"{count:,} of {size}"
+    cells, times = [name], []
+    with started(minio(program, ONE, binary)) as source:
+        filling = "-bucket", BUCKET, "-size", size, "-requests", count, "-clients", 8
+        source.load("put", *filling, "-keep")
+        for copy in by_import, by_rclone:
+            source.read_files(0)
+            with started(Hamster(binary, ONE, binary)) as target:
+                seconds, memory = copy(source, target)
+            times.append(seconds)
+            cells += [f"{seconds:.1f} s", f"{memory // MIB} MiB"]
+    page.print_aim(f"import {name}", "as fast as rclone copy", times[0] <= times[1])
+    return f"| {' | '.join(cells)} |"
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--binary", default=f"{page.ROOT}/build/release/hamster")
     binary = os.path.abspath(parser.parse_args().binary)
     if not shutil.which("rclone"):
-        sys.exit("rclone is missing: run `scripts/setup test`")
+        sys.exit("rclone is missing: `scripts/setup bench` installs it")
     if INSIDE not in os.environ:
         enter_own_network()
-    minio, program = OTHER_STORES["minio"]
-    print("| objects | import | its node | rclone copy | its node and rclone |")
-    print("|---|---|---|---|---|")
-    for size, count in CASES:
-        cells = [f"{count:,} of {size}"]
-        with started(minio(program, ONE, binary)) as source:
-            filling = "-bucket", BUCKET, "-size", size, "-requests", count, "-clients", 8
-            source.load("put", *filling, "-keep")
-            for copy in by_import, by_rclone:
-                source.read_files(0)
-                with started(Hamster(binary, ONE, binary)) as target:
-                    seconds, memory = copy(source, target)
-                cells += [f"{seconds:.1f} s", f"{memory // MIB} MiB"]
-        print(f"| {' | '.join(cells)} |", flush=True)
+    rows = [
+        "| objects | import | its node | rclone copy | its node and rclone |",
+        "|---|---|---|---|---|",
+        *(measure(binary, size, count) for size, count in CASES),
+    ]
+    text = "\n\n".join(["## Import", page.measured_with(), page.paragraph(METHOD), "\n".join(rows)])
+    print(text)
+    if not page.QUICK:
+        page.write_section("importing.py", text)
 
 
 if __name__ == "__main__":
