@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "meta/schema/origin.h"
-#include "meta/schema/replication.h"
 #include "s3/ops/encryption.h"
 #include "s3/ops/foreign/replica_wire.h"
 #include "transfer/replication/destination.h"
@@ -111,6 +110,8 @@ class Delivery {
         *whole_.mutable_version() = s3::ops::replica_description(version);
         proto::Foreign& foreign = *whole_.mutable_foreign();
         foreign.mutable_origin()->set_way(proto::Origin::REPLICATION);
+        foreign.mutable_origin()->set_version(meta::shown_id_of(version));
+        foreign.mutable_origin()->set_shows_ms(version.origin().shows_ms());
         foreign.set_modified_ms(version.modified_ms());
         foreign.set_etag(whole_.version().etag());
         if (version.has_checksum()) *foreign.mutable_checksum() = version.checksum();
@@ -125,9 +126,8 @@ class Delivery {
         whole_.mutable_version()->mutable_encryption()->set_key_id(encryption.key_id());
     }
 
-    // Never MISSING. `id`: as in Origin.
-    Task<Outcome<ReplicaAnswer>> run(std::string id) {
-        whole_.mutable_foreign()->mutable_origin()->set_version(std::move(id));
+    // Never MISSING.
+    Task<Outcome<ReplicaAnswer>> run() {
         const proto::Version& version = shipment_->version;
         if (shipment_->may_be_there || goes_in_parts(version) ||
             version.size() > kSentUnaskedBytes) {
@@ -258,17 +258,7 @@ class HamsterDestination final : public Destination {
         if (!encryption) co_return failure_of("the metadata of a version cannot be read");
         delivery.encrypt_as(*encryption);
 
-        const std::string id = meta::shown_id_of(version);
-        const proto::Copy* const copy = meta::copy_of(version, parts_.link);
-        std::string alias;
-        if (id.empty() && copy != nullptr && copy->remote_version() == alias_of_null(version)) {
-            alias = copy->remote_version();
-        }
-        auto sent = co_await delivery.run(alias.empty() ? id : alias);
-        if (sent && sent->result() == ReplicaAnswer::DIFFERS && id.empty() && alias.empty()) {
-            alias = alias_of_null(version);
-            sent = co_await delivery.run(alias);
-        }
+        const auto sent = co_await delivery.run();
         if (!sent && !delivery.unreadable().empty()) {
             co_return Arrival{.refusal = delivery.unreadable()};
         }
@@ -280,8 +270,9 @@ class HamsterDestination final : public Destination {
             case ReplicaAnswer::STORED:
             case ReplicaAnswer::UPDATED:
             case ReplicaAnswer::UNCHANGED:
-                co_return Arrival{.remote_version = std::move(alias)};
+                co_return Arrival{};
             case ReplicaAnswer::DIFFERS:
+                // Not under another id: it would come back from there as a second version.
                 co_return Arrival{.refusal = "another version has its id there: delete that one"};
             default:
                 co_return failure_of("it does not say that it has the version");

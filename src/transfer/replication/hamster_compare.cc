@@ -32,17 +32,33 @@ Outcome<T> for_link(Result<T> result) {
 
 std::string shown(const std::string& id) { return id.empty() ? "null" : base::as_valid_utf8(id); }
 
-bool has_same_metadata(const proto::ObjectHeaders& a, const proto::ObjectHeaders& b) {
+// An import stores the type that a version without one is served with.
+std::string_view served_type(const proto::ObjectHeaders& headers) {
+    if (headers.content_type().empty()) return "binary/octet-stream";
+    return headers.content_type();
+}
+
+std::vector<std::string_view> differing_headers(const proto::ObjectHeaders& a,
+                                                const proto::ObjectHeaders& b) {
+    std::vector<std::string_view> names;
+    const auto name_if = [&names](bool differs, std::string_view name) {
+        if (differs) names.push_back(name);
+    };
     const auto is_same = [](const proto::Pair& x, const proto::Pair& y) {
         return x.name() == y.name() && x.value() == y.value();
     };
-    return a.content_type() == b.content_type() && a.cache_control() == b.cache_control() &&
-           a.content_disposition() == b.content_disposition() &&
-           a.content_encoding() == b.content_encoding() &&
-           a.content_language() == b.content_language() && a.expires() == b.expires() &&
-           a.website_redirect() == b.website_redirect() &&
-           s3::ops::storage_class_of(a) == s3::ops::storage_class_of(b) &&
-           std::ranges::is_permutation(a.user_metadata(), b.user_metadata(), is_same);
+    name_if(served_type(a) != served_type(b), "Content-Type");
+    name_if(a.cache_control() != b.cache_control(), "Cache-Control");
+    name_if(a.content_disposition() != b.content_disposition(), "Content-Disposition");
+    name_if(a.content_encoding() != b.content_encoding(), "Content-Encoding");
+    name_if(a.content_language() != b.content_language(), "Content-Language");
+    name_if(a.expires() != b.expires(), "Expires");
+    name_if(a.website_redirect() != b.website_redirect(), "website redirect");
+    name_if(s3::ops::storage_class_of(a) != s3::ops::storage_class_of(b), "storage class");
+    name_if(!std::ranges::is_permutation(a.user_metadata(), b.user_metadata(), is_same),
+            "user metadata");
+    name_if(!s3::ops::has_same_tags(a, b), "tags");
+    return names;
 }
 
 struct Verdict {
@@ -56,12 +72,14 @@ Verdict verdict_on(const proto::Version& here, const proto::Version& there) {
         if (differs) verdict.faults.append(verdict.faults.empty() ? "" : ", ").append(what);
     };
     fault_if(here.delete_marker() != there.delete_marker(), "kind");
-    fault_if(here.modified_ms() != there.modified_ms(), "date");
+    // An import from a Hamster gets whole seconds.
+    fault_if(here.modified_ms() / 1000 != there.modified_ms() / 1000, "date");
     if (here.delete_marker() || there.delete_marker()) return verdict;
     fault_if(here.etag() != there.etag(), "ETag");
     fault_if(here.size() != there.size(), "size");
-    fault_if(!has_same_metadata(here.headers(), there.headers()), "metadata");
-    fault_if(!s3::ops::has_same_tags(here.headers(), there.headers()), "tags");
+    for (const std::string_view name : differing_headers(here.headers(), there.headers())) {
+        fault_if(true, name);
+    }
     const proto::Retention& ours = here.retention();
     const proto::Retention& theirs = there.retention();
     const bool is_stricter = theirs.mode() > ours.mode() || theirs.until_ms() > ours.until_ms();
@@ -87,17 +105,15 @@ class Comparison {
           epoch_(std::move(epoch)),
           cursor_(std::move(cursor)),
           limit_(std::clamp<std::size_t>(parts->context->options.page_size, 1,
-                                         s3::ops::kMaxReplicaEntries / 2)) {}  // null has two names
+                                         s3::ops::kMaxReplicaEntries)) {}
 
     Task<Outcome<ComparedPage>> from_here() {
         CO_TRY_ASSIGN(const auto wanted, next_wanted());
         proto::ReplicaQuery query;
         for (const meta::VersionEntry& entry : wanted) {
-            for (const std::string& id : ids_of(entry.version)) {
-                proto::ReplicaQuery::Name* const name = query.add_names();
-                name->set_key(entry.key);
-                name->set_id(id);
-            }
+            proto::ReplicaQuery::Name* const name = query.add_names();
+            name->set_key(entry.key);
+            name->set_id(meta::shown_id_of(entry.version));
         }
         proto::ReplicaPage found;
         if (!wanted.empty()) {
@@ -110,11 +126,8 @@ class Comparison {
         std::string newer_place = cursor_.newer_place();
         for (const meta::VersionEntry& entry : wanted) {
             if (std::exchange(key, entry.key) != entry.key) newer_place.clear();
-            const Entry* there = nullptr;
-            for (const std::string& id : ids_of(entry.version)) {
-                const auto at = by_name.find({entry.key, id});
-                if (at != by_name.end()) there = at->second;
-            }
+            const auto at = by_name.find({entry.key, meta::shown_id_of(entry.version)});
+            const Entry* const there = at == by_name.end() ? nullptr : at->second;
             CO_TRY(judge(entry, there, newer_place));
             if (there != nullptr) newer_place = there->place();
         }
@@ -126,13 +139,15 @@ class Comparison {
     Task<Outcome<ComparedPage>> from_there() {
         proto::ReplicaQuery query;
         *query.mutable_after() = cursor_.after();
-        query.set_limit(static_cast<std::uint32_t>(limit_ * 2));
+        query.set_limit(static_cast<std::uint32_t>(limit_));
         proto::ReplicaPage listed;
         auto asked = co_await ask(std::move(query), &listed);
         CO_TRY(asked);
         for (const Entry& entry : listed.entries()) {
-            CO_TRY_ASSIGN(const bool has_it, for_link(is_here(entry)));
-            if (has_it) continue;
+            CO_TRY_ASSIGN(const auto here,
+                          for_link(meta::named_version(view_, parts_->bucket, entry.key(),
+                                                       meta::name_of_origin(entry.id()))));
+            if (here) continue;
             page_.differences.push_back({Kind::kOnlyThere, base::as_valid_utf8(entry.key()),
                                          shown(entry.id()), "it is only there"});
         }
@@ -148,13 +163,6 @@ class Comparison {
     }
 
   private:
-    // That it may have there. The last one that is found counts.
-    static std::vector<std::string> ids_of(const proto::Version& version) {
-        std::vector<std::string> ids{meta::shown_id_of(version)};
-        if (ids.front().empty()) ids.push_back(alias_of_null(version));
-        return ids;
-    }
-
     Task<Outcome<>> ask(proto::ReplicaQuery query, proto::ReplicaPage* answer) {
         query.set_epoch(epoch_);
         return ask_hamster(parts_, replica_call(*parts_, "", query.SerializeAsString()), answer);
@@ -219,14 +227,6 @@ class Comparison {
         }
         page_.differences.push_back(std::move(difference));
         return {};
-    }
-
-    [[nodiscard]] Result<bool> is_here(const Entry& entry) const {
-        TRY_ASSIGN(const auto named, meta::named_version(view_, parts_->bucket, entry.key(),
-                                                         meta::name_of_origin(entry.id())));
-        if (named) return true;
-        TRY_ASSIGN(const auto null, meta::named_version(view_, parts_->bucket, entry.key(), {}));
-        return null && alias_of_null(*null) == entry.id();
     }
 
     const LinkParts* parts_;

@@ -145,7 +145,7 @@ class TwoBuckets : public ::testing::Test {
     s3::ops::Intake intake() {
         proto::Caller caller;
         caller.set_cause(proto::CAUSE_IMPORT);
-        return {own ? &*own : nullptr, "src", caller};
+        return {own ? &*own : nullptr, "src", id_of("src"), caller};
     }
     static ForeignVersion foreign(std::uint64_t size) {
         ForeignVersion version{.key = "imported"};
@@ -229,16 +229,72 @@ TEST_F(TwoBuckets, VersionsArriveOnceWithTheirIdsDatesAndOrder) {
     EXPECT_EQ(compared.differences[0].kind, Difference::Kind::kOnlyThere);
 }
 
-TEST_F(TwoBuckets, ASecondNullVersionArrivesUnderItsPlace) {
+TEST_F(TwoBuckets, ASecondNullVersionIsRefused) {
     accept("dst");
     const auto destination = meet().value();
     for (const bool is_first : {true, false}) {
         ask({.method = "PUT", .bucket = "src", .key = "k", .body = is_first ? "one" : "two"});
         const proto::Version version = versions_of("src").at(0).version;
         const Arrival arrival = wait(destination->send({.key = "k", .version = version})).value();
-        EXPECT_EQ(arrival.remote_version, is_first ? "" : alias_of_null(version));
+        EXPECT_EQ(arrival.refusal.contains("another version has its id"), !is_first);
     }
-    EXPECT_EQ(versions_of("dst").size(), 2U);
+    EXPECT_EQ(versions_of("dst").size(), 1U);
+}
+
+TEST_F(TwoBuckets, ANullVersionThatLostItsMillisecondsIsTheSame) {
+    accept("dst");
+    const auto destination = meet().value();
+    ask({.method = "PUT", .bucket = "src", .key = "k", .body = "one"});
+    proto::Version version = versions_of("src").at(0).version;
+    for (const std::uint64_t date_ms : {5678U, 5000U, 6000U}) {
+        version.set_modified_ms(date_ms);
+        const Arrival arrival = wait(destination->send({.key = "k", .version = version})).value();
+        EXPECT_EQ(arrival.refusal.empty(), date_ms < 6000);
+    }
+    EXPECT_EQ(versions_of("dst").size(), 1U);
+}
+
+TEST_F(TwoBuckets, AReplicaShowsMillisecondsIfItsSourceDoes) {
+    keep_versions("src");
+    ForeignVersion version = foreign(0);
+    version.foreign.mutable_origin()->set_shows_ms(true);
+    s3::ops::Intake in = intake();
+    ASSERT_TRUE(wait(in.put(version, {})));
+    ask({.method = "PUT", .bucket = "src", .key = "own", .body = "x"});
+    accept("dst");
+    const auto destination = meet().value();
+    for (const meta::VersionEntry& entry : versions_of("src")) {
+        ASSERT_TRUE(wait(destination->send({.key = entry.key, .version = entry.version})));
+    }
+    EXPECT_TRUE(versions_of("dst").at(0).version.origin().shows_ms());
+    EXPECT_FALSE(versions_of("dst").at(1).version.origin().shows_ms());
+}
+
+TEST_F(TwoBuckets, AComparisonNamesWhatDiffers) {
+    keep_versions("src");
+    ask({.method = "PUT", .bucket = "src", .key = "k", .body = "x"});
+    add_link();
+    accept("dst");
+    const auto destination = meet().value();
+    proto::Version version = versions_of("src").at(0).version;
+    version.mutable_headers()->set_content_type("binary/octet-stream");
+    version.mutable_headers()->set_cache_control("no-cache");
+    version.set_modified_ms(version.modified_ms() / 1000 * 1000);
+    ASSERT_TRUE(wait(destination->send({.key = "k", .version = version})));
+    const ComparedPage compared = compare_all(*destination);
+    ASSERT_EQ(compared.differences.size(), 1U);
+    EXPECT_EQ(compared.differences[0].text, "it differs in Cache-Control");
+}
+
+TEST_F(TwoBuckets, IntakeStoresNothingInALaterBucketOfItsName) {
+    s3::ops::Intake in = intake();
+    ask({.method = "DELETE", .bucket = "src"});
+    ask({.method = "PUT", .bucket = "src"});
+    keep_versions("src");
+    const auto taken = wait(in.put(foreign(0), {}));
+    ASSERT_FALSE(taken);
+    EXPECT_EQ(taken.error().code, ErrorCode::kNoSuchBucket);
+    EXPECT_TRUE(versions_of("src").empty());
 }
 
 TEST_F(TwoBuckets, IntakeStoresNothingThatIsNotAsItSays) {

@@ -30,8 +30,4 @@ runtime::Task<s3client::Outcome<>> ask_hamster(const LinkParts* parts, s3client:
                    "it, or drop the query?"});
 }
 
-std::string alias_of_null(const proto::Version& version) {
-    return base::hex_encode(base::as_bytes(meta::place_of(version)));
-}
-
 }  // namespace hamster::transfer

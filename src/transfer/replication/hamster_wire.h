@@ -14,8 +14,6 @@ s3client::Call replica_call(const LinkParts& parts, std::string key, const std::
 // An answer of any other kind than this wire's is a Failure.
 runtime::Task<s3client::Outcome<>> ask_hamster(const LinkParts* parts, s3client::Call call,
                                                google::protobuf::MessageLite* answer);
-// Under which a null version is sent when another one is null there.
-std::string alias_of_null(const proto::Version& version);
 
 // As Destination::compare(). hamster_compare.cc
 runtime::Task<s3client::Outcome<ComparedPage>> compare_with_hamster(const LinkParts* parts,

@@ -79,6 +79,21 @@ Task<Outcome<bool>> look_at_entry(const LinkParts* parts, const Shipment* shipme
     co_return true;
 }
 
+// MinIO lists nothing of `a/b` while there is an object `a`. But it shows the newest version.
+Task<Outcome<>> look_at_hidden(const LinkParts* parts, const Shipment* shipment, Above* above) {
+    s3client::Call call{.method = "HEAD", .bucket = parts->remote_bucket, .key = shipment->key};
+    const auto answer = co_await parts->client->ask(std::move(call));
+    if (!answer && !answer.error().is_passing()) co_return Outcome<>();
+    CO_TRY(answer);
+    s3client::ListedVersion newest{
+        .key = shipment->key,
+        .id = s3client::one_line(answer->head.find("x-amz-version-id").value_or("")),
+        .size = base::parse_u64(answer->head.find("content-length").value_or("")).value_or(0)};
+    const auto looked = co_await look_at_entry(parts, shipment, std::move(newest), above);
+    CO_TRY(looked);
+    co_return Outcome<>();
+}
+
 Task<Outcome<Above>> look_from_above(const LinkParts* parts, const Shipment* shipment) {
     Above above;
     // The key comes first of all that begin with it, and mostly its newest version tells enough.
@@ -86,6 +101,12 @@ Task<Outcome<Above>> look_from_above(const LinkParts* parts, const Shipment* shi
     for (std::size_t seen = 0; seen < kMostVersionsOfKey; seen += listing.limit) {
         const auto page = co_await s3client::list_versions(parts->client, listing);
         CO_TRY(page);
+        const bool lists_none =
+            seen == 0 && (page->versions.empty() || page->versions.front().key != shipment->key);
+        if (lists_none && shipment->may_be_there && shipment->key.contains('/')) {
+            const auto looked = co_await look_at_hidden(parts, shipment, &above);
+            CO_TRY(looked);
+        }
         for (const s3client::ListedVersion& listed : page->versions) {
             if (listed.key != shipment->key) co_return above;
             const auto goes_on = co_await look_at_entry(parts, shipment, listed, &above);

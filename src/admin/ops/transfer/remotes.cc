@@ -146,6 +146,9 @@ Task<std::string> warning_about_remote(const transfer::Context* context, proto::
     if (!client) co_return client.error().context;
     s3client::Call call{.deadline = context->world->clock.now() + kRemoteAnswersWithin};
     const auto answer = co_await (*client)->ask(std::move(call));
+    if (answer && !answer->body.contains("ListAllMyBucketsResult")) {
+        co_return s3client::not_s3("list of buckets").error().text();
+    }
     if (answer || answer.error().code == "AccessDenied") co_return std::string();
     co_return base::as_valid_utf8(answer.error().text());
 }

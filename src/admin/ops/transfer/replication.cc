@@ -29,6 +29,7 @@ constexpr std::size_t kFailedNamedOfLink = 100;
 constexpr std::size_t kFailedNamedInAll = 1000;
 constexpr std::uint64_t kDestinationAnswersMs = 20'000;  // the operator waits
 constexpr std::size_t kMaxDestinationBucketBytes = 255;
+constexpr int kRuleChangeAttempts = 50;  // each time, another change gets through
 constexpr std::string_view kReplicasUser = "replication";
 
 // A bucket, and those of its links that were asked for.
@@ -36,6 +37,7 @@ struct ReplicatedBucket {
     proto::Bucket bucket = {};
     base::BucketId id = {};
     bool is_versioned = false;
+    proto::BucketSetting stored = {};  // of its rules; empty: it has none
     proto::Replication rules = {};
     std::vector<proto::Link> links = {};
     proto::Remote remote = {};  // the one that was named, else that of the first link
@@ -57,7 +59,8 @@ Result<ReplicatedBucket> replicated_bucket(const meta::View& view, const LinkCho
                            .id = *id,
                            .is_versioned = counters.versioning() == proto::VERSIONING_ENABLED};
     TRY_ASSIGN(const auto rules, view.setting(*id, proto::BucketSetting::kReplication));
-    if (rules) found.rules = rules->replication();
+    if (rules) found.stored = *rules;
+    found.rules = found.stored.replication();
     for (const std::uint64_t number : meta::links_of(found.rules)) {
         TRY_ASSIGN(auto link, meta::link_numbered(view, number));
         if (link && is_chosen_link(choice, link->remote(), link->remote_bucket())) {
@@ -95,14 +98,23 @@ Result<void> check_replicated_versioning(const ReplicatedBucket& found) {
                             found.bucket.name()));
 }
 
-// No rules: the setting goes.
-proto::Command replication_command(const ReplicatedBucket& found) {
+// Without rules the setting goes. False: somebody else has changed it since it was read.
+Task<Result<bool>> store_replication_rules(Backend* node, const ReplicatedBucket* found) {
     proto::Command command;
     proto::PutBucketSetting& put = *command.mutable_put_bucket_setting();
-    put.set_bucket_id(found.bucket.bucket_id());
+    put.set_bucket_id(found->bucket.bucket_id());
     put.set_kind(proto::BucketSetting::kReplication);
-    if (!found.rules.rules().empty()) *put.mutable_setting()->mutable_replication() = found.rules;
-    return command;
+    *put.mutable_instead_of() = found->stored;
+    if (!found->rules.rules().empty()) *put.mutable_setting()->mutable_replication() = found->rules;
+    auto proposed = co_await node->changes()->propose(std::move(command));
+    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    if (answer.status() == proto::Answer::SETTING_CHANGED) co_return false;
+    if (answer.status() != proto::Answer::OK) co_return fail(Code::kConflict, answer.detail());
+    co_return true;
+}
+
+Error rules_keep_changing() {
+    return {Code::kConflict, "others keep changing the rules of this bucket: try again"};
 }
 
 // Each member outlives those below it.
@@ -162,6 +174,13 @@ const proto::Replication::Rule& put_replication_rule(const ReplicationRuleReques
     all.erase(std::remove_if(all.begin(), all.end(), is_replaced), all.end());
     std::uint32_t priority = 1;
     for (const Rule& one : all) priority = std::max(priority, one.priority() + 1);
+    // S3 refuses a mix of rules with and without a filter.
+    for (Rule& one : all) {
+        if (one.form() != proto::Lifecycle::Rule::PREFIX) continue;
+        one.set_form(proto::Lifecycle::Rule::ONE);
+        if (!one.has_prefix()) one.set_prefix("");
+        one.set_priority(priority++);
+    }
     const auto id = [&] { return fmt::format("{}-{}", request.link.remote, priority); };
     while (std::ranges::find(all, id(), &Rule::id) != all.end()) ++priority;
     Rule& rule = *all.Add();
@@ -335,31 +354,37 @@ Task<Result<AddedReplicationRule>> add_replication(Backend* node, ReplicationRul
     const auto greeted =
         co_await meet_for_admin(node, &*before, request.link.remote_bucket, 0, &met);
     CO_TRY(greeted);
-    // The rules may have changed while the remote was asked.
-    auto loaded = co_await load_replicated(node, request.link);
-    CO_TRY_ASSIGN(ReplicatedBucket found, loaded);
-    const proto::Replication::Rule rule = put_replication_rule(request, &found.rules);
-    const auto committed = co_await commit(node, replication_command(found));
-    CO_TRY(committed);
-    co_return AddedReplicationRule{
-        .id = rule.id(), .arn = rule.arn(), .is_hamster = met.destination->is_hamster()};
+    for (int attempt = 0; attempt < kRuleChangeAttempts; ++attempt) {
+        auto loaded = co_await load_replicated(node, request.link);
+        CO_TRY_ASSIGN(ReplicatedBucket found, loaded);
+        const proto::Replication::Rule rule = put_replication_rule(request, &found.rules);
+        const auto stored = co_await store_replication_rules(node, &found);
+        CO_TRY(stored);
+        if (!*stored) continue;
+        co_return AddedReplicationRule{
+            .id = rule.id(), .arn = rule.arn(), .is_hamster = met.destination->is_hamster()};
+    }
+    co_return std::unexpected(rules_keep_changing());
 }
 
 Task<Result<RemovedReplication>> remove_replication(Backend* node, LinkChoice request) {
     CO_TRY(check_remote_name(request.remote));
-    auto loaded = co_await load_chosen_links(node, request);
-    CO_TRY_ASSIGN(ReplicatedBucket found, loaded);
-    RemovedReplication removed;
-    for (const proto::Link& link : found.links) removed.owed += link.owed();
-    auto& rules = *found.rules.mutable_rules();
-    for (auto rule = rules.begin(); rule != rules.end();) {
-        const bool goes = is_chosen_link(request, rule->remote(), rule->bucket());
-        removed.rules += goes ? 1 : 0;
-        rule = goes ? rules.erase(rule) : rule + 1;
+    for (int attempt = 0; attempt < kRuleChangeAttempts; ++attempt) {
+        auto loaded = co_await load_chosen_links(node, request);
+        CO_TRY_ASSIGN(ReplicatedBucket found, loaded);
+        RemovedReplication removed;
+        for (const proto::Link& link : found.links) removed.owed += link.owed();
+        auto& rules = *found.rules.mutable_rules();
+        for (auto rule = rules.begin(); rule != rules.end();) {
+            const bool goes = is_chosen_link(request, rule->remote(), rule->bucket());
+            removed.rules += goes ? 1 : 0;
+            rule = goes ? rules.erase(rule) : rule + 1;
+        }
+        const auto stored = co_await store_replication_rules(node, &found);
+        CO_TRY(stored);
+        if (*stored) co_return removed;
     }
-    const auto committed = co_await commit(node, replication_command(found));
-    CO_TRY(committed);
-    co_return removed;
+    co_return std::unexpected(rules_keep_changing());
 }
 
 Task<Result<ReplicationReport>> get_replication(Backend* node, ReplicationQuery request) {

@@ -29,8 +29,8 @@ constexpr std::array kReplicationXml = {
     XmlRule{"Rule",
             "ID Priority Prefix Filter Status SourceSelectionCriteria ExistingObjectReplication "
             "Destination DeleteMarkerReplication DeleteReplication"},
-    XmlRule{"Filter", "Prefix Tag And"},
-    XmlRule{"And", "Prefix Tag*"},
+    XmlRule{"Filter", "Prefix Tag And Not!"},
+    XmlRule{"And", "Prefix Tag* Not!"},
     XmlRule{"Tag", "Key Value"},
     XmlRule{"SourceSelectionCriteria", "SseKmsEncryptedObjects ReplicaModifications"},
     XmlRule{"SseKmsEncryptedObjects", "Status"},

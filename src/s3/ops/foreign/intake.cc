@@ -141,18 +141,17 @@ Task<S3Result<Stored>> store_verified(Context* context, ForeignBody body,
 }
 
 // Without `is_current` the view may lag, which is enough where apply judges again.
-Task<S3Result<BucketAccess>> bucket_of(Context* context, std::string name, bool is_current) {
+Task<S3Result<BucketAccess>> bucket_of(Context* context, std::string name, base::BucketId id,
+                                       bool is_current) {
     meta::View view = context->metadata->here();
     CO_TRY_ASSIGN(auto bucket, for_s3(view.bucket(name)));
-    if (is_current || !bucket) {
+    if (is_current || !bucket || bucket->bucket_id() != id.view()) {
         auto current = co_await context->metadata->view();
         CO_TRY_ASSIGN(view, for_s3(std::move(current)));
         CO_TRY_ASSIGN(bucket, for_s3(view.bucket(name)));
     }
-    if (!bucket) co_return refuse(ErrorCode::kNoSuchBucket);
-    const auto id = base::BucketId::from_bytes(bucket->bucket_id());
-    if (!id) co_return refuse(ErrorCode::kInternalError);
-    co_return BucketAccess{context->metadata, std::move(view), std::move(*bucket), *id, context};
+    if (!bucket || bucket->bucket_id() != id.view()) co_return refuse(ErrorCode::kNoSuchBucket);
+    co_return BucketAccess{context->metadata, std::move(view), std::move(*bucket), id, context};
 }
 
 std::optional<keys::Sealer> sealer_of(const proto::Encryption& encryption) {
@@ -304,13 +303,13 @@ bool is_passing(const S3Error& error) {
            (row_of(error.code).status >= 500 && error.code != ErrorCode::kNotImplemented);
 }
 
-Intake::Intake(Context* context, std::string bucket, proto::Caller caller)
-    : context_(context), bucket_(std::move(bucket)), caller_(std::move(caller)) {}
+Intake::Intake(Context* context, std::string bucket, const base::BucketId& id, proto::Caller caller)
+    : context_(context), bucket_(std::move(bucket)), id_(id), caller_(std::move(caller)) {}
 
 runtime::Task<S3Result<Taken>> Intake::follow(ForeignVersion version) {
     using enum Taken::Result;
     CO_TRY(judge_foreign(&version, true));
-    auto opened = co_await foreign_intake::bucket_of(context_, bucket_, true);
+    auto opened = co_await foreign_intake::bucket_of(context_, bucket_, id_, true);
     CO_TRY_ASSIGN(const BucketAccess& access, opened);
     CO_TRY_ASSIGN(const auto here, foreign_intake::namesake_of(access, version));
     if (!here) co_return Taken{kMissing};
@@ -321,8 +320,8 @@ runtime::Task<S3Result<Taken>> Intake::follow(ForeignVersion version) {
     if (!meta::is_same_version(*here, foreign, wanted.size())) {
         co_return Taken{is_null && is_import && here->has_origin() ? kMissing : kDiffers};
     }
-    // The same bytes, written again: its metadata may be other.
-    if (is_null && !is_import && here->modified_ms() != foreign.modified_ms()) {
+    // The same bytes, written again: its metadata may be other. An import keeps only the second.
+    if (is_null && !is_import && here->modified_ms() / 1000 != foreign.modified_ms() / 1000) {
         co_return Taken{kDiffers};
     }
     const bool is_same =
@@ -351,7 +350,7 @@ runtime::Task<S3Result<Taken>> Intake::put(ForeignVersion version, ForeignBody b
     if (body.size != wanted.size()) {
         co_return refuse(ErrorCode::kInvalidRequest, "Its body does not have its size.");
     }
-    auto opened = co_await foreign_intake::bucket_of(context_, bucket_, false);
+    auto opened = co_await foreign_intake::bucket_of(context_, bucket_, id_, false);
     CO_TRY_ASSIGN(const BucketAccess& access, opened);
     CO_TRY_ASSIGN(const auto here, foreign_intake::namesake_of(access, version));
     if (here) {
@@ -396,7 +395,7 @@ runtime::Task<S3Result<ForeignUpload>> Intake::begin(ForeignVersion version) {
     if (wanted.delete_marker()) {
         co_return refuse(ErrorCode::kInvalidRequest, "A delete marker has no parts.");
     }
-    auto opened = co_await foreign_intake::bucket_of(context_, bucket_, true);
+    auto opened = co_await foreign_intake::bucket_of(context_, bucket_, id_, true);
     CO_TRY_ASSIGN(const BucketAccess& access, opened);
     if (!access.bucket.has_lock() && !has_same_locks(wanted, proto::Version())) {
         co_return refuse(ErrorCode::kInvalidRequest, "Bucket is missing Object Lock Configuration");
@@ -440,7 +439,7 @@ runtime::Task<S3Result<proto::Part>> Intake::put_part(std::string key, std::stri
     if (number == 0 || number > meta::kMaxParts) {
         co_return refuse(ErrorCode::kInvalidRequest, "Parts have numbers from 1 to 10000.");
     }
-    auto opened = co_await foreign_intake::bucket_of(context_, bucket_, true);
+    auto opened = co_await foreign_intake::bucket_of(context_, bucket_, id_, true);
     CO_TRY_ASSIGN(const BucketAccess& access, opened);
     CO_TRY_ASSIGN(const auto begun, foreign_intake::upload_named(access, caller_, key, upload));
     const auto sealer = foreign_intake::sealer_of(begun.encryption());
@@ -473,7 +472,7 @@ runtime::Task<S3Result<proto::Part>> Intake::put_part(std::string key, std::stri
 runtime::Task<S3Result<Taken>> Intake::complete(ForeignVersion version, std::string upload,
                                                 std::vector<proto::Part> parts) {
     const S3Result<std::string> note = judge_foreign(&version, true);
-    auto opened = co_await foreign_intake::bucket_of(context_, bucket_, true);
+    auto opened = co_await foreign_intake::bucket_of(context_, bucket_, id_, true);
     CO_TRY_ASSIGN(const BucketAccess& access, opened);
     const auto begun = foreign_intake::upload_named(access, caller_, version.key, upload);
     if (!begun && begun.error().code != ErrorCode::kNoSuchUpload) {
@@ -508,7 +507,7 @@ runtime::Task<S3Result<Taken>> Intake::complete(ForeignVersion version, std::str
 }
 
 runtime::Task<S3Result<>> Intake::abort(std::string key, std::string upload) {
-    auto opened = co_await foreign_intake::bucket_of(context_, bucket_, true);
+    auto opened = co_await foreign_intake::bucket_of(context_, bucket_, id_, true);
     CO_TRY_ASSIGN(const BucketAccess& access, opened);
     const auto begun = foreign_intake::upload_named(access, caller_, key, upload);
     if (!begun && begun.error().code == ErrorCode::kNoSuchUpload) co_return S3Result<>();

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "base/ids.h"
 #include "objects/service.h"
 #include "s3/front/context.h"
 #include "s3/wire/error.h"
@@ -56,7 +57,8 @@ bool is_passing(const S3Error& error);
 class Intake {
   public:
     // `context` outlives it. Its commands name `caller`. Versions belong to the bucket's owner.
-    Intake(Context* context, std::string bucket, proto::Caller caller);
+    // Another bucket of this name, made later, is NoSuchBucket.
+    Intake(Context* context, std::string bucket, const base::BucketId& id, proto::Caller caller);
 
     // Lets the tags and locks of a version follow, if it is here. Nothing is proposed if they are
     // the same and it has no `as_of`. kMissing also for an imported null version that is to be
@@ -79,6 +81,7 @@ class Intake {
   private:
     Context* context_;
     std::string bucket_;
+    base::BucketId id_;
     proto::Caller caller_;
 };
 

@@ -212,7 +212,7 @@ Task<S3Result<ReplicaAnswer>> take_step(const BucketAccess* access, const Replic
     const VerifiedRequest& request = *access->request;
     proto::Caller caller = caller_of(*access->context, request);
     caller.set_cause(proto::CAUSE_REPLICATION);
-    Intake intake(access->context, request.bucket(), std::move(caller));
+    Intake intake(access->context, request.bucket(), access->id, std::move(caller));
     ForeignVersion version{request.key(), asked->foreign(), asked->version()};
     version.foreign.mutable_origin()->set_way(proto::Origin::REPLICATION);
     const proto::Part& part = asked->part();
