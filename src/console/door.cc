@@ -238,9 +238,11 @@ Door::Answered Door::route(Call* call) {
 
 Door::Answered Door::call_admin(Call* call) {
     const std::string path = call->head->raw_path.substr(kApi.size() - 1);
-    auto body = co_await call->visit->read_body(admin::kMaxBodyBytes);
-    CO_TRY(body);
     const admin::Operation* const operation = admin::operation_at(path);
+    const bool has_own_limit = operation != nullptr && !operation->has(admin::kSocketOnly);
+    auto body = co_await call->visit->read_body(has_own_limit ? operation->max_body_bytes
+                                                              : admin::kMaxBodyBytes);
+    CO_TRY(body);
     const std::string_view name = operation != nullptr ? operation->name : "Unknown";
     Outcome<s3::VerifiedQuery> query = iam::refuse(iam::kAccessDenied, "");
     if (call->session == nullptr) {

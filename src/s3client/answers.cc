@@ -41,7 +41,8 @@ std::string one_line(std::string_view text) {
 
 std::unexpected<Failure> not_s3(std::string_view wanted) {
     return std::unexpected(Failure{
-        .message = fmt::format("the answer is no {}: is this the address of an S3 API?", wanted)});
+        .message = fmt::format("the answer is no {}: is this the address of an S3 API?", wanted),
+        .is_unusable = true});
 }
 
 bool Failure::is_passing() const {
@@ -60,6 +61,11 @@ std::string Failure::text() const {
     if (status == 0) return message;
     return fmt::format("the store answers {}{}{}{}{}", status, code.empty() ? "" : " ", code,
                        message.empty() ? "" : ": ", message);
+}
+
+std::string Failure::sentence() const {
+    const std::string said = text();
+    return said.ends_with('.') || said.ends_with('?') || said.ends_with('!') ? said : said + '.';
 }
 
 bool is_region(std::string_view text) {

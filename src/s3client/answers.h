@@ -18,8 +18,11 @@ struct Failure {
     std::string code = {};     // S3's, as NoSuchBucket; may be empty
     std::string message = {};  // the store's words, or ours
     std::string region = {};   // where the store says that the bucket is; may be empty
+    bool is_unusable = false;  // a whole answer came, but it is not what was asked for
 
     [[nodiscard]] std::string text() const;
+    // The same with one mark at its end, so that another sentence can follow.
+    [[nodiscard]] std::string sentence() const;
     // No answer, 5xx but for 501, throttling, a timeout: the same request may succeed later.
     [[nodiscard]] bool is_passing() const;
     // The store does not have this operation.

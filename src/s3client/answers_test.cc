@@ -42,5 +42,11 @@ TEST(StoreAnswers, ADefaultRetentionCountsOnlyIfItIsWhole) {
     EXPECT_FALSE(lock_in("<ObjectLockConfiguration/>").value().has_value());
 }
 
+TEST(StoreAnswers, ASentenceEndsWithOneMark) {
+    EXPECT_EQ(Failure{.message = "no route"}.sentence(), "no route.");
+    EXPECT_EQ(Failure{.message = "Access Denied."}.sentence(), "Access Denied.");
+    EXPECT_TRUE(not_s3("listing").error().sentence().ends_with("API?"));
+}
+
 }  // namespace
 }  // namespace hamster::s3client

@@ -41,7 +41,8 @@ Task<Outcome<std::string>> rest_of_answer(http::Response* response, std::size_t 
         if (piece->empty()) co_return body;
         if (piece->size() > max_bytes - body.size()) {
             co_return std::unexpected(
-                Failure{.message = fmt::format("the answer has more than {} bytes", max_bytes)});
+                Failure{.message = fmt::format("the answer has more than {} bytes", max_bytes),
+                        .is_unusable = true});
         }
         body += base::as_text(*piece);
     }

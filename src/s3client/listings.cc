@@ -30,7 +30,8 @@ pugi::xml_node root_of_listing(std::string_view body, pugi::xml_document* docume
 
 std::unexpected<Failure> bad_listing(std::string_view why) {
     return std::unexpected(
-        Failure{.message = fmt::format("the listing of the store cannot be used: {}", why)});
+        Failure{.message = fmt::format("the listing of the store cannot be used: {}", why),
+                .is_unusable = true});
 }
 
 bool says(const pugi::xml_node& node, const char* child, std::string_view value) {

@@ -199,6 +199,21 @@ Outcome<Described> described_in(const http::Head& head) {
     return out;
 }
 
+runtime::Task<Outcome<bool>> is_hidden(Client* client, VersionName name, std::string subresource) {
+    Call call{.bucket = name.bucket, .key = name.key};
+    call.query.push_back({std::move(subresource), "", false});
+    if (!name.id.empty()) call.query.push_back({"versionId", name.id, true});
+    call.max_answer_bytes = 256U << 10U;
+    const auto answer = co_await client->ask(std::move(call));
+    if (answer || answer.error().is_unusable) co_return false;
+    const Failure& failure = answer.error();
+    if (failure.code == "AccessDenied") co_return true;
+    if (failure.is_passing() || failure.status == 401 || failure.status == 403) {
+        co_return std::unexpected(failure);
+    }
+    co_return false;
+}
+
 runtime::Task<Outcome<std::vector<proto::Pair>>> tags_of(Client* client, VersionName name) {
     Call call{.bucket = name.bucket, .key = name.key, .max_answer_bytes = 256U << 10U};
     call.query.push_back({"tagging", "", false});

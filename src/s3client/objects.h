@@ -31,6 +31,10 @@ struct Described {
 // Of the answer to such a call. A lock that cannot be read is a Failure. Pure.
 Outcome<Described> described_in(const http::Head& head);
 
+// Whether the key pair is denied "tagging", "retention" or "legal-hold" of this version. A store
+// then leaves them out of its answer to GET and HEAD, and does not say so. A Failure may pass.
+runtime::Task<Outcome<bool>> is_hidden(Client* client, VersionName name, std::string subresource);
+
 // None if the store has no tags.
 runtime::Task<Outcome<std::vector<proto::Pair>>> tags_of(Client* client, VersionName name);
 

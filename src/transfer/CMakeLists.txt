@@ -5,6 +5,7 @@ hamster_room(transfer
         import/compare_bucket.cc import/comparison.cc import/copier.cc import/copy_bucket.cc
         import/fetch.cc import/fetch_parts.cc import/imports.cc import/ledger.cc import/listed.cc
         import/run.cc import/source_body.cc import/survey.cc import/tally.cc import/walks.cc
+        import/rights_probe.cc
 
         # import: settings and users
         import/bucket_settings.cc import/foreign_policy.cc import/minio_iam_file.cc
@@ -41,3 +42,4 @@ hamster_test(transfer
         replication/other_store_test.cc
 
     DEPS hamster_reconcile)
+hamster_fuzz(minio_iam SOURCE import/minio_iam_file_fuzz.cc DEPS hamster_transfer)

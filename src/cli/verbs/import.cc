@@ -10,6 +10,7 @@
 #include <ostream>
 #include <ranges>
 #include <string>
+#include <tuple>
 
 #include "admin/ops/transfer/import_iam.h"
 #include "admin/ops/transfer/imports.h"
@@ -124,6 +125,30 @@ Result<std::string> read_iam_file(const std::string& path) {
                                                 shown_text(path), base::bytes_text(most)));
     }
     return base::base64_encode(base::as_bytes(bytes));
+}
+
+// For the report: those that say something, as many as fit into the request. The worst come first.
+std::vector<admin::IamItem> iam_items_to_report(std::vector<admin::IamItem> items) {
+    constexpr std::size_t kMostBytes = admin::BeginImportRequest::kMaxBodyBytes / 2;
+    const auto rank = [](const admin::IamItem& item) {
+        return item.outcome == "left_out" ? 0 : item.outcome == "narrowed" ? 1 : 2;
+    };
+    std::erase_if(items, [&](const auto& item) { return rank(item) == 2 && item.text.empty(); });
+    std::ranges::sort(items, {}, [&](const admin::IamItem& item) {
+        return std::tuple(rank(item), item.kind, item.name);
+    });
+    std::size_t fitting = 0;
+    for (std::size_t bytes = 0; fitting < items.size(); ++fitting) {
+        bytes += json::serialize(admin::to_json(items[fitting])).size() + 1;
+        if (bytes > kMostBytes) break;
+    }
+    if (const std::size_t rest = items.size() - fitting; rest > 0) {
+        const std::string outcome = items[fitting].outcome;
+        items.resize(fitting);
+        items.push_back(
+            {"users", "and policies", outcome, fmt::format("{} more are not listed", rest)});
+    }
+    return items;
 }
 
 Result<void> each_import_bucket(const Args& args, std::uint64_t number,
@@ -283,7 +308,7 @@ int run_import(const Args& args, Terminal& terminal) {
         return report_error(terminal, checked.error(), kExitUsage);
     }
     const bool has_source = args.was_given("from");
-    const auto request = has_source ? import_request(args, terminal) : admin::BeginImportRequest();
+    auto request = has_source ? import_request(args, terminal) : admin::BeginImportRequest();
     if (!request) return report_error(terminal, request.error(), kExitUsage);
     int code_of_iam = kExitOk;
     json::value iam;
@@ -298,6 +323,7 @@ int run_import(const Args& args, Terminal& terminal) {
             code_of_iam = kExitImportLacks;
         }
         iam = taken->as_sent;
+        request->iam = iam_items_to_report(taken->items);
         if (!args.is_on("json")) terminal.out << iam_import_text(*taken, is_dry_run) << std::flush;
     }
     if (!has_source) {
@@ -312,6 +338,11 @@ int run_import(const Args& args, Terminal& terminal) {
     }
     ImportReply& state = *followed;
     if (!iam.is_null()) state.as_sent.as_object()["iam"] = iam;
+    // An import that was running already knows nothing of these users.
+    if (code_of_iam != kExitOk && state.job) {
+        state.job->complete = false;
+        state.as_sent.at("import").as_object()["complete"] = false;
+    }
     const int code = show_import(args, terminal, state);
     if (const auto path = args.value("report"); path && state.job) {
         const auto saved = save_import_report(args, *state.job, *path);

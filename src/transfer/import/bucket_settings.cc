@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -49,7 +50,7 @@ class BucketSettingsPlanner {
         for (const proto::BucketSetting& setting : source_->settings) {
             TRY(take(setting));
         }
-        return {};
+        return name_settings_only_here();
     }
 
     BucketPlan plan;
@@ -149,6 +150,24 @@ class BucketSettingsPlanner {
         return {};
     }
 
+    // An earlier import may have brought them, and the source has removed them since.
+    Result<void> name_settings_only_here() {
+        for (const auto kind : {Setting::kPolicy, Setting::kLifecycle, Setting::kEncryption,
+                                Setting::kCors, Setting::kTags}) {
+            if (std::ranges::count(source_->settings, kind, &Setting::setting_case) > 0) continue;
+            TRY_ASSIGN(const auto own, present(kind));
+            if (!own) continue;
+            const auto policy =
+                access::parse_policy(own->policy().document(), access::PolicyKind::kBucket);
+            say(proto::Finding::NOTE,
+                fmt::format("{}: the bucket here has this setting, but none comes from the source. "
+                            "It stays{}. If the source has removed it, delete it here too",
+                            name_of(*own),
+                            policy && access::is_public(*policy) ? ", and it is PUBLIC" : ""));
+        }
+        return {};
+    }
+
     Result<void> take(Setting setting) {
         const std::string name = name_of(setting);
         TRY_ASSIGN(const auto own, present(setting.setting_case()));
@@ -198,6 +217,11 @@ runtime::Task<Result<void>> commit_to_imported_bucket(const Context* context,
                                proto::Answer::Status_Name(answer.status()), answer.detail()));
 }
 
+s3client::Failure naming_bucket_right(s3client::Failure failure, std::string_view action) {
+    if (failure.code == "AccessDenied") failure.message = fmt::format("the key needs {}", action);
+    return failure;
+}
+
 }  // namespace
 
 runtime::Task<s3client::Outcome<SourceBucket>> read_source_bucket(const Context* context,
@@ -224,7 +248,10 @@ runtime::Task<s3client::Outcome<SourceBucket>> read_source_bucket(const Context*
         }
         const s3client::Failure& failure = answer.error();
         if (failure.is_unsupported()) continue;
-        if (failure.is_passing() || setting == "versioning") co_return std::unexpected(failure);
+        if (setting == "versioning") {
+            co_return std::unexpected(naming_bucket_right(failure, "s3:GetBucketVersioning"));
+        }
+        if (failure.is_passing()) co_return std::unexpected(failure);
         if (failure.status == 404) continue;
         documents.refused.insert(setting);
         bucket.findings.push_back(finding_about_bucket(
@@ -234,7 +261,10 @@ runtime::Task<s3client::Outcome<SourceBucket>> read_source_bucket(const Context*
     CO_TRY(take_source_documents(documents, &bucket));
     if (bucket.versioning == proto::VERSIONING_NEVER) co_return bucket;  // locks need versions
     auto lock = co_await source->lock_of(name, runtime::Time::never());
-    if (!lock && !lock.error().is_unsupported()) co_return std::unexpected(lock.error());
+    if (!lock && !lock.error().is_unsupported()) {
+        co_return std::unexpected(
+            naming_bucket_right(lock.error(), "s3:GetBucketObjectLockConfiguration"));
+    }
     if (lock) bucket.lock = std::move(*lock);
     co_return bucket;
 }

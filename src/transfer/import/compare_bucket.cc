@@ -29,7 +29,7 @@ class ListingMerge {
             const s3client::ListedVersion* const there = co_await source_.peek();
             const ComparedVersion* const here = co_await own_.peek();
             if (run_->is_over()) co_return false;
-            if (source_.is_gone()) break;
+            if (source_.has_given_up()) break;
             if (there != nullptr && (here == nullptr || there->key <= here->listed.key)) {
                 co_await compare_key(there->key);
             } else if (here != nullptr) {
@@ -38,7 +38,7 @@ class ListingMerge {
                 co_return true;
             }
         }
-        co_await ledger_->leave_out_bucket(kSourceBucketIsGone);
+        co_await ledger_->leave_out_bucket(source_.obstacle());
         co_return false;
     }
 
@@ -68,7 +68,8 @@ class ListingMerge {
             }
             compare_sides(&there, &here, &tally);
         } while (there.has_more || here.has_more);
-        if (!source_.is_gone()) co_await ledger_->pass(std::move(key), std::move(tally), digests_);
+        if (!source_.has_given_up())
+            co_await ledger_->pass(std::move(key), std::move(tally), digests_);
     }
 
     ImportRun* run_;

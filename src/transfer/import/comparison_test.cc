@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "meta/schema/limits.h"
 #include "meta/schema/origin.h"
 #include "transfer/import/listed.h"
 
@@ -117,6 +118,21 @@ TEST(ImportTallies, FindingsBeyondTheLimitAreStillCounted) {
     EXPECT_EQ(key.counts.left_out(), 1800U);
     EXPECT_EQ(key.findings.size(), ImportTally::kMostNamed);
     EXPECT_EQ(key.unnamed, 800U);
+}
+
+TEST(ImportFindings, LongOnesStillFitIntoAStep) {
+    const s3client::ListedVersion longest{.key = std::string(5000, 'k'),
+                                          .id = std::string(5000, 'v')};
+    Finding of_bucket;
+    of_bucket.set_text(std::string(meta::kMaxCommandBytes, 't'));
+    ImportTally tally;
+    tally.find_of_bucket(of_bucket);
+    for (int i = 0; i < 999; ++i) tally.find(Finding::LEFT_OUT, longest, std::string(5000, 't'));
+    std::size_t bytes = 0;
+    for (const Finding& finding : tally.findings) bytes += finding.ByteSizeLong();
+    EXPECT_LT(2 * bytes, meta::kMaxCommandBytes);
+    EXPECT_EQ(tally.findings.size() + tally.unnamed, 1000U);
+    EXPECT_EQ(tally.counts.left_out(), 999U);
 }
 
 }  // namespace

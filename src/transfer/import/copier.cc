@@ -44,6 +44,7 @@ bool count_taken(const s3::ops::Taken& taken, const VersionFetch& fetch,
     for (const std::string& what : fetch.not_kept()) {
         tally->find(proto::Finding::NOT_KEPT, listed, what);
     }
+    if (!fetch.unread().empty()) tally->find(proto::Finding::LEFT_OUT, listed, fetch.unread());
     if (!taken.note.empty()) tally->find(proto::Finding::NOTE, listed, taken.note);
     return true;
 }

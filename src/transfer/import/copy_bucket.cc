@@ -29,7 +29,7 @@ class KeyPipeline {
         co_await hand_over();
         changed_.notify_all();
         co_await gate_.close();
-        if (walk_.is_gone()) co_await ledger_->leave_out_bucket(kSourceBucketIsGone);
+        if (walk_.has_given_up()) co_await ledger_->leave_out_bucket(walk_.obstacle());
     }
 
   private:
@@ -61,12 +61,12 @@ class KeyPipeline {
     }
 
     void start_more() {
-        while (started_ < window_.size() && running_ < run_->width() && !run_->is_over()) {
+        while (started_ < window_.size() && run_->slots_taken < run_->width() && !run_->is_over()) {
             Work* const work = &window_[started_];
             // The chunks of one key take turns.
             if (work->chunk.newer && started_ > 0 && !window_[started_ - 1].is_done) return;
             ++started_;
-            ++running_;
+            ++run_->slots_taken;
             unstarted_ -= work->chunk.versions.size();
             runtime::spawn(run_->context().world->executor, gate_, "import a key", copy(work));
         }
@@ -76,7 +76,7 @@ class KeyPipeline {
         co_await runtime::yield();  // work that never waits must not start the next inside itself
         co_await copier_.copy(&work->chunk, &work->tally);
         work->is_done = true;
-        --running_;
+        --run_->slots_taken;
         start_more();
         changed_.notify_all();
     }
@@ -106,8 +106,7 @@ class KeyPipeline {
     VersionCopier copier_;
     std::deque<Work> window_;
     std::size_t started_ = 0;  // the first so many of the window
-    std::size_t running_ = 0;
-    std::size_t held_ = 0;  // these two count versions of the window
+    std::size_t held_ = 0;     // these two count versions of the window
     std::size_t unstarted_ = 0;
     bool is_listed_ = false;
     runtime::Signal changed_;
@@ -116,16 +115,21 @@ class KeyPipeline {
 
 // With the settings that the source has now. The survey has named what is not kept.
 Task<void> prepare_import_bucket(ImportRun* run, ImportLedger* ledger) {
+    constexpr std::uint32_t kMostRefusals = 6;  // one may come from a client's change meanwhile
     const std::string name = ledger->bucket().name();
+    std::uint32_t strikes = 0;
+    std::uint32_t refusals = 0;
     for (std::uint32_t failures = 1; !run->is_over(); ++failures) {
         auto source = co_await read_source_bucket(&run->context(), run->source(), name);
         if (!source && source.error().code == "NoSuchBucket") {
             co_return co_await ledger->leave_out_bucket(kSourceBucketIsGone);
         }
         if (!source) {
-            co_await run->back_off(failures,
-                                   fmt::format("cannot read the bucket {} at the source: {}", name,
-                                               source.error().text()));
+            const std::string text = fmt::format("cannot read the bucket {} at the source: {}",
+                                                 name, source.error().text());
+            const bool is_hopeless = co_await run->is_hopeless(source.error(), &strikes);
+            if (is_hopeless) co_return co_await ledger->leave_out_bucket(text);
+            co_await run->back_off(failures, text);
             continue;
         }
         // If it has got versions since the survey, a plain listing would hide them.
@@ -138,6 +142,13 @@ Task<void> prepare_import_bucket(ImportRun* run, ImportLedger* ledger) {
         }
         const auto plan = co_await make_bucket(&run->context(), std::move(*source), run->caller());
         if (!plan) {
+            const Code code = plan.error().code;
+            const bool is_refused =
+                code == Code::kConflict || code == Code::kInvalid || code == Code::kPrecondition;
+            refusals = is_refused ? refusals + 1 : 0;
+            if (refusals >= kMostRefusals) {
+                co_return co_await ledger->leave_out_bucket(plan.error().context);
+            }
             co_await run->back_off(
                 failures, fmt::format("cannot make the bucket {}: {}", name, plan.error().context));
             continue;

@@ -74,6 +74,7 @@ Task<Fetched<>> VersionFetch::adopt(s3client::Described source, bool asks_for_ta
             FetchFault{.there = {.status = 412, .message = "its size is not as listed"}});
     }
     not_kept_ = std::move(source.not_kept);
+    unread_.clear();
     version_.version = std::move(source.version);
     version_.foreign.clear_checksum();
     if (!version_.version.checksum().value().empty()) {
@@ -85,7 +86,9 @@ Task<Fetched<>> VersionFetch::adopt(s3client::Described source, bool asks_for_ta
         if (tags.error().code != "AccessDenied") {
             co_return std::unexpected(FetchFault{.there = tags.error()});
         }
-        not_kept_.push_back("its tags cannot be read: " + tags.error().text());
+        unread_ =
+            "its tags cannot be read: the key of the source needs s3:GetObjectTagging, or "
+            "s3:GetObjectVersionTagging";
     }
     for (const proto::Pair& tag : tags ? *tags : tags_here) {
         *version_.version.mutable_headers()->add_tags() = tag;
@@ -114,6 +117,30 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::attempt(std::optional<proto::Version
     co_return co_await fetch_whole();
 }
 
+Task<Fetched<>> VersionFetch::keep_hidden_locks(const proto::Version* here) {
+    proto::Version& there = version_.version;
+    if (here->has_retention() && !there.has_retention()) {
+        const auto hidden = co_await s3client::is_hidden(place_->run->source(), name_, "retention");
+        if (!hidden) co_return std::unexpected(FetchFault{.there = hidden.error()});
+        if (*hidden) {
+            *there.mutable_retention() = here->retention();
+            unread_ =
+                "its retention cannot be read: the key of the source needs s3:GetObjectRetention";
+        }
+    }
+    if (here->legal_hold() == proto::LEGAL_HOLD_ON && there.legal_hold() != proto::LEGAL_HOLD_ON) {
+        const auto hidden =
+            co_await s3client::is_hidden(place_->run->source(), name_, "legal-hold");
+        if (!hidden) co_return std::unexpected(FetchFault{.there = hidden.error()});
+        if (*hidden) {
+            there.set_legal_hold(proto::LEGAL_HOLD_ON);
+            unread_ =
+                "its legal hold cannot be read: the key of the source needs s3:GetObjectLegalHold";
+        }
+    }
+    co_return Fetched<>();
+}
+
 Task<Fetched<s3::ops::Taken>> VersionFetch::follow(proto::Version here) {
     auto source = co_await head(call("HEAD"));
     CO_TRY(source);
@@ -121,6 +148,8 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::follow(proto::Version here) {
     const bool asks_for_tags = !place_->head_counts_tags || !tags.empty();
     auto adopted = co_await adopt(std::move(*source), asks_for_tags, std::move(tags));
     CO_TRY(adopted);
+    auto kept = co_await keep_hidden_locks(&here);
+    CO_TRY(kept);
     proven_method_ = "HEAD";
     auto taken = co_await place_->intake->follow(version_);
     if (!taken) co_return std::unexpected(FetchFault{.here = std::move(taken.error())});

@@ -4,10 +4,12 @@
 
 #include <cstdint>
 #include <expected>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "runtime/sync.h"
 #include "s3/ops/foreign/intake.h"
 #include "s3client/listings.h"
 #include "s3client/objects.h"
@@ -43,6 +45,8 @@ class VersionFetch {
 
     // These of the last attempt.
     [[nodiscard]] const std::vector<std::string>& not_kept() const { return not_kept_; }
+    // For people: what the key pair was denied. Empty: nothing.
+    [[nodiscard]] const std::string& unread() const { return unread_; }
     [[nodiscard]] bool is_locked() const;
     [[nodiscard]] bool has_got_further() const { return has_got_further_; }
     // A small request like one that has succeeded, if any has.
@@ -54,6 +58,14 @@ class VersionFetch {
         std::uint64_t offset = 0;
         std::optional<std::uint64_t> length = {};  // nullopt: the part of this number there
     };
+    // What the tasks share that fetch the parts of the version side by side.
+    struct PartWork {
+        std::vector<Piece> pieces = {};
+        std::size_t next = 0;
+        std::vector<proto::Part> parts = {};   // all, in order
+        std::optional<FetchFault> fault = {};  // the first
+        runtime::Gate helpers = {};
+    };
 
     [[nodiscard]] s3client::Call call(std::string method) const;
     [[nodiscard]] Fetched<s3client::Described> described(const http::Head& head) const;
@@ -62,11 +74,17 @@ class VersionFetch {
     // Fills in the version, with its tags. `tags_here` stay if those cannot be read.
     runtime::Task<Fetched<>> adopt(s3client::Described source, bool asks_for_tags,
                                    std::vector<proto::Pair> tags_here = {});
+    // A lock here must not go only because the source hides it.
+    runtime::Task<Fetched<>> keep_hidden_locks(const proto::Version* here);
     runtime::Task<Fetched<s3::ops::Taken>> follow(proto::Version here);
     runtime::Task<Fetched<s3::ops::Taken>> fetch_whole();
     // These in fetch_parts.cc.
     runtime::Task<Fetched<s3::ops::Taken>> fetch_in_parts();
     runtime::Task<Fetched<bool>> source_gives_parts();
+    // Takes the slots that no key uses.
+    runtime::Task<void> fetch_pieces(PartWork* work);
+    runtime::Task<void> help_with_pieces(PartWork* work);
+    runtime::Task<void> fetch_into(PartWork* work, Piece piece);
     runtime::Task<Fetched<proto::Part>> fetch_piece(Piece piece);
     runtime::Task<Fetched<s3::ops::Taken>> complete(std::vector<proto::Part> parts,
                                                     bool are_parts_of_source);
@@ -75,8 +93,10 @@ class VersionFetch {
     s3client::VersionName name_;
     s3::ops::ForeignVersion version_;
     std::vector<std::string> not_kept_;
+    std::string unread_;
     std::string upload_;
-    std::string odd_digest_;  // of parts that did not fit the ETag
+    std::map<std::uint32_t, std::uint64_t> offsets_;  // of its parts, as the source has said them
+    std::string odd_digest_;                          // of parts that did not fit the ETag
     std::string proven_method_;
     bool has_got_further_ = false;
 };

@@ -57,29 +57,72 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::fetch_in_parts() {
 
     auto upload = co_await place_->intake->begin(version_);
     if (!upload) co_return std::unexpected(FetchFault{.here = std::move(upload.error())});
+    if (upload_ != upload->id) offsets_.clear();
     upload_ = upload->id;
-    std::vector<proto::Part> parts;
-    std::uint64_t offset = 0;
+    PartWork work;
+    work.parts.resize(count);
     for (std::uint32_t number = 1; number <= count; ++number) {
-        Piece piece{.number = number, .offset = offset};
-        if (!*gives_parts) piece.length = std::min(range, size - offset);
+        Piece piece{.number = number};
+        if (!*gives_parts) {
+            piece.offset = (number - 1) * range;
+            piece.length = std::min(range, size - piece.offset);
+        }
         const auto kept = std::ranges::lower_bound(upload->parts, number, {}, &proto::Part::number);
         if (kept != upload->parts.end() && kept->number() == number &&
             (!piece.length || kept->size() == *piece.length)) {
-            parts.push_back(*kept);
+            work.parts[number - 1] = *kept;
         } else {
-            auto part = co_await fetch_piece(piece);
-            CO_TRY(part);
-            parts.push_back(std::move(*part));
+            work.pieces.push_back(piece);
         }
-        offset += parts.back().size();
     }
-    if (offset != size) {
+    co_await fetch_pieces(&work);
+    if (work.fault) co_return std::unexpected(std::move(*work.fault));
+    std::uint64_t offset = 0;
+    bool are_in_place = true;
+    for (const proto::Part& part : work.parts) {
+        const auto said = offsets_.find(part.number());
+        if (said != offsets_.end() && said->second != offset) are_in_place = false;
+        offset += part.size();
+    }
+    if (offset != size || !are_in_place) {
         co_await abandon();
         co_return std::unexpected(
             FetchFault{.there = {.message = "its parts do not add up to its size"}});
     }
-    co_return co_await complete(std::move(parts), are_parts_of_source);
+    co_return co_await complete(std::move(work.parts), are_parts_of_source);
+}
+
+Task<void> VersionFetch::fetch_pieces(PartWork* work) {
+    ImportRun* const run = place_->run;
+    while (work->next < work->pieces.size() && !work->fault) {
+        const Piece piece = work->pieces[work->next++];
+        for (std::size_t left = work->pieces.size() - work->next;
+             left > 0 && run->slots_taken < run->width(); --left) {
+            ++run->slots_taken;
+            runtime::spawn(run->context().world->executor, work->helpers, "import parts",
+                           help_with_pieces(work));
+        }
+        co_await fetch_into(work, piece);
+    }
+    co_await work->helpers.close();
+}
+
+Task<void> VersionFetch::help_with_pieces(PartWork* work) {
+    ImportRun* const run = place_->run;
+    while (work->next < work->pieces.size() && !work->fault && run->slots_taken <= run->width()) {
+        const Piece piece = work->pieces[work->next++];
+        co_await fetch_into(work, piece);
+    }
+    --run->slots_taken;
+}
+
+Task<void> VersionFetch::fetch_into(PartWork* work, Piece piece) {
+    auto part = co_await fetch_piece(piece);
+    if (part) {
+        work->parts[piece.number - 1] = std::move(*part);
+    } else if (!work->fault) {
+        work->fault = std::move(part.error());
+    }
 }
 
 Task<Fetched<proto::Part>> VersionFetch::fetch_piece(Piece piece) {
@@ -93,7 +136,10 @@ Task<Fetched<proto::Part>> VersionFetch::fetch_piece(Piece piece) {
     auto response = co_await place_->run->source()->open(std::move(request));
     if (!response) co_return std::unexpected(FetchFault{.there = response.error()});
     CO_TRY_ASSIGN(const s3client::Described source, described(response->head()));
-    if ((source.length > 0 && source.offset != piece.offset) ||
+    // Where a part of the source begins is judged when all are here.
+    const bool is_in_place =
+        piece.length ? source.offset == piece.offset : (source.offset == 0) == (piece.number == 1);
+    if ((source.length > 0 && !is_in_place) ||
         source.length != piece.length.value_or(source.length)) {
         co_return std::unexpected(
             FetchFault{.there = {.message = "the source sends other bytes than were asked for"}});
@@ -105,6 +151,7 @@ Task<Fetched<proto::Part>> VersionFetch::fetch_piece(Piece piece) {
     auto part =
         co_await place_->intake->put_part(version_.key, upload_, piece.number, std::move(body));
     if (!part) co_return std::unexpected(bytes.fault_for(std::move(part.error())));
+    if (source.length > 0) offsets_[piece.number] = source.offset;
     has_got_further_ = true;
     proven_method_ = "GET";
     place_->run->note_success();

@@ -40,7 +40,10 @@ Task<void> ImportLedger::enter(proto::ImportBucket bucket, ImportTally tally) {
 }
 
 Task<void> ImportLedger::pass(std::string key, ImportTally tally, std::optional<Digests> digests) {
-    if (findings_.size() + tally.findings.size() > ImportTally::kMostNamed) co_await step();
+    if (findings_.size() + tally.findings.size() > ImportTally::kMostNamed ||
+        findings_bytes_ + tally.named_bytes > ImportTally::kMostNamedBytes) {
+        co_await step();
+    }
     if (run_->is_over()) co_return;
     book(key, std::move(tally));
     progress_.set_done_to(std::move(key));
@@ -84,6 +87,7 @@ void ImportLedger::book(const std::string& key, ImportTally tally) {
     }
     for (proto::Finding& finding : tally.findings) {
         finding.set_bucket(bucket_.name());
+        findings_bytes_ += finding.ByteSizeLong();
         findings_.push_back(std::move(finding));
     }
 }
@@ -115,6 +119,7 @@ Task<void> ImportLedger::step(proto::Import::State state) {
     if (!bucket_.name().empty()) *step.add_buckets() = bucket_;
     for (proto::Finding& finding : findings_) *step.add_findings() = std::move(finding);
     findings_.clear();
+    findings_bytes_ = 0;
 
     // If an attempt has happened after all, the next is refused, and another run reads what is so.
     for (std::uint32_t failures = 1; !run_->is_over() || (has_failed && failures == 1);

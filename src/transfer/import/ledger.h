@@ -53,6 +53,7 @@ class ImportLedger {
     proto::ImportProgress progress_;
     proto::ImportBucket bucket_;
     std::vector<proto::Finding> findings_;  // not yet in a step
+    std::size_t findings_bytes_ = 0;
     runtime::Semaphore turn_{1};
 
     // What was left of the stage, and what the run had done, when it was last measured.

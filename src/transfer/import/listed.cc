@@ -13,6 +13,7 @@ proto::Foreign foreign_of_listed(const s3client::ListedVersion& version) {
     proto::Foreign foreign;
     foreign.mutable_origin()->set_way(proto::Origin::IMPORT);
     foreign.mutable_origin()->set_version(version.id);
+    foreign.mutable_origin()->set_shows_ms(true);
     foreign.set_modified_ms(version.modified_ms);
     if (!version.is_marker) foreign.set_etag(version.etag);
     return foreign;

@@ -6,6 +6,7 @@
 #include "base/encoding.h"
 #include "meta/schema/replication.h"
 #include "meta/view/imports.h"
+#include "s3client/listings.h"
 
 namespace hamster::transfer {
 
@@ -97,6 +98,18 @@ void ImportRun::note_failure(const s3client::Failure& failure) {
     if (failure.status != 429 && failure.status != 503) return;
     width_ = std::max<std::size_t>(width_ / 2, 1);
     successes_ = 0;
+}
+
+Task<bool> ImportRun::is_hopeless(s3client::Failure failure, std::uint32_t* strikes) {
+    constexpr std::uint32_t kMostStrikes = 6;
+    bool counts = failure.is_unusable ||
+                  (!failure.is_passing() && !is_key_refused(failure) && failure.status != 403);
+    if (counts) {
+        const auto listed = co_await s3client::list_buckets(source());
+        counts = listed || listed.error().code == "AccessDenied";
+    }
+    *strikes = counts ? *strikes + 1 : 0;
+    co_return *strikes >= kMostStrikes;
 }
 
 Task<std::optional<meta::View>> ImportRun::view() {

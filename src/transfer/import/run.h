@@ -54,6 +54,13 @@ class ImportRun {
     [[nodiscard]] std::size_t width() const { return width_; }
     void note_failure(const s3client::Failure& failure);
 
+    // Of the width: keys under way, and the parts that are fetched beside them.
+    std::size_t slots_taken = 0;
+
+    // Whether a request is to be given up: it has been refused or answered uselessly several times
+    // in a row, while the source worked. What the key pair may not do is waited for.
+    runtime::Task<bool> is_hopeless(s3client::Failure failure, std::uint32_t* strikes);
+
     // Work of this run, whether it is noted or not: for the speed.
     std::uint64_t bytes_done = 0;
     std::uint64_t versions_done = 0;

@@ -32,7 +32,8 @@ class SourceSettingsReader {
         if (!root || (!status.empty() && status != "Enabled" && status != "Suspended")) {
             return std::unexpected(s3client::Failure{
                 .message = "the answer does not say whether the bucket has versions: is this the "
-                           "address of an S3 API?"});
+                           "address of an S3 API?",
+                .is_unusable = true});
         }
         if (status == "Enabled") bucket_->versioning = proto::VERSIONING_ENABLED;
         if (status == "Suspended") bucket_->versioning = proto::VERSIONING_SUSPENDED;

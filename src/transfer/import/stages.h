@@ -9,8 +9,6 @@
 
 namespace hamster::transfer {
 
-inline constexpr const char* kSourceBucketIsGone = "the source has deleted the bucket meanwhile";
-
 // Of all buckets.
 runtime::Task<void> survey_source(ImportRun* run, ImportLedger* ledger);  // survey.cc
 // These two of the bucket that the ledger has entered.

@@ -7,6 +7,7 @@
 #include "meta/view/imports.h"
 #include "meta/view/named_versions.h"
 #include "transfer/import/bucket_settings.h"
+#include "transfer/import/rights_probe.h"
 #include "transfer/import/stages.h"
 #include "transfer/import/walks.h"
 
@@ -39,10 +40,11 @@ class SourceSurvey {
         const std::string text = fmt::format("{}: {}", what, failure.text());
         if (failure.is_passing() || has_begun()) {
             co_await run_->back_off(failures, text);
-        } else if (failure.code == "NoSuchBucket") {
-            run_->fail(text + ". Check the name of the bucket");
         } else {
-            run_->fail(text + ". Check the address, the key pair, and what the key may read");
+            run_->fail(fmt::format("{}: {} Check {}", what, failure.sentence(),
+                                   failure.code == "NoSuchBucket"
+                                       ? "the name of the bucket"
+                                       : "the address, the key pair, and what the key may read"));
         }
     }
 
@@ -68,7 +70,7 @@ class SourceSurvey {
         for (const std::string& name : names) {
             for (std::uint32_t failures = 1; !run_->is_over(); ++failures) {
                 const auto bucket = co_await read_bucket(name);
-                if (bucket) break;
+                if (bucket || bucket.error().is_unusable) break;
                 co_await wait_or_fail(failures, cannot_read(name), bucket.error());
             }
         }
@@ -110,11 +112,13 @@ class SourceSurvey {
                 co_return co_await ledger_->enter(*noted);
             }
         }
+        std::uint32_t strikes = 0;
         for (std::uint32_t failures = 1; !run_->is_over(); ++failures) {
             auto source = co_await read_bucket(name);
             if (source) co_return co_await enter_planned(std::move(*source));
             const std::string text = cannot_read(name) + ": " + source.error().text();
-            const bool is_lasting = co_await is_fault_of_bucket(source.error());
+            bool is_lasting = co_await is_fault_of_bucket(source.error());
+            if (!is_lasting) is_lasting = co_await run_->is_hopeless(source.error(), &strikes);
             if (is_lasting) {
                 proto::ImportBucket row;
                 row.set_name(name);
@@ -155,17 +159,19 @@ class SourceSurvey {
         const auto id = own_bucket_id(run_->context().metadata->here(), ledger_->bucket().name());
         if (!id) co_return run_->fail("cannot read the bucket here: " + id.error().context);
         SourceWalk walk(run_, ledger_->bucket(), ledger_->progress().done_to());
+        RightsProbe rights(run_, ledger_->bucket());
         ImportTally tally;
         for (;;) {
             const KeyChunk chunk = co_await walk.next_chunk();
             if (chunk.versions.empty()) break;
             for (const auto& version : chunk.versions) count(*id, version, &tally);
+            co_await rights.look_at(&chunk, &tally);
             if (chunk.older) continue;
             tally.counts.set_keys(1);
             ImportTally of_key = std::exchange(tally, ImportTally());
             co_await ledger_->pass(chunk.versions.front().key, std::move(of_key));
         }
-        if (walk.is_gone()) co_await ledger_->leave_out_bucket(kSourceBucketIsGone);
+        if (walk.has_given_up()) co_await ledger_->leave_out_bucket(walk.obstacle());
     }
 
     void count(const std::optional<base::BucketId>& bucket, const s3client::ListedVersion& version,

@@ -45,6 +45,7 @@ void ImportTally::find(proto::Finding::Kind kind, const s3client::ListedVersion&
 
 void ImportTally::find_of_bucket(proto::Finding finding) {
     if (finding.kind() == proto::Finding::NOT_KEPT) counts.set_not_kept(counts.not_kept() + 1);
+    finding.set_text(base::as_valid_utf8(finding.text().substr(0, 2 * meta::kMaxFailureBytes)));
     name(std::move(finding));
 }
 
@@ -55,7 +56,9 @@ void ImportTally::add(ImportTally other) {
 }
 
 void ImportTally::name(proto::Finding finding) {
-    if (findings.size() < kMostNamed) {
+    const std::size_t bytes = finding.ByteSizeLong();
+    if (findings.size() < kMostNamed && named_bytes + bytes <= kMostNamedBytes) {
+        named_bytes += bytes;
         findings.push_back(std::move(finding));
     } else {
         ++unnamed;

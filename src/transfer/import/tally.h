@@ -16,9 +16,11 @@ void add_counts(const proto::ImportCounts& more, proto::ImportCounts* sum);
 struct ImportTally {
     // A key can have millions of versions. Further findings are only counted.
     static constexpr std::size_t kMostNamed = 1000;
+    static constexpr std::size_t kMostNamedBytes = 1U << 20U;  // two such fit into a command
 
     proto::ImportCounts counts = {};
     std::vector<proto::Finding> findings = {};
+    std::size_t named_bytes = 0;
     std::uint64_t unnamed = 0;
 
     // These count NOT_KEPT and LEFT_OUT too. The bucket is filled in by the ledger.

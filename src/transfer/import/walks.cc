@@ -19,19 +19,27 @@ SourceWalk::SourceWalk(ImportRun* run, const proto::ImportBucket& bucket, std::s
 
 Task<const s3client::ListedVersion*> SourceWalk::peek() {
     std::uint32_t failures = 0;
+    std::uint32_t strikes = 0;
     while (page_.empty() && has_more_ && !run_->is_over()) {
         co_await run_->throttle().take(0);
         auto page = co_await s3client::list_versions(run_->source(), listing_);
         if (page) {
-            failures = 0;
+            failures = strikes = 0;
             run_->note_success();
             for (auto& version : page->versions) page_.push_back(std::move(version));
             has_more_ = page->is_truncated;
             listing_.after = std::move(page->next);
         } else if (page.error().code == "NoSuchBucket") {
-            is_gone_ = true;
+            obstacle_ = kSourceBucketIsGone;
             has_more_ = false;
         } else {
+            const bool is_hopeless = co_await run_->is_hopeless(page.error(), &strikes);
+            if (is_hopeless) {
+                obstacle_ = "the source does not list all of it: " + page.error().sentence() +
+                            " Copy the rest with an S3 client";
+                has_more_ = false;
+                break;
+            }
             // Also if it is denied: the survey has seen that it was allowed.
             run_->note_failure(page.error());
             co_await run_->back_off(++failures, fmt::format("cannot list {} at the source: {}",

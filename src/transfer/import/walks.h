@@ -13,6 +13,8 @@
 
 namespace hamster::transfer {
 
+inline constexpr const char* kSourceBucketIsGone = "the source has deleted the bucket meanwhile";
+
 // Whether its versions are listed, and asked for by their ids.
 inline bool lists_versions(const proto::ImportBucket& bucket) {
     return bucket.versioning() != proto::VERSIONING_NEVER;
@@ -23,20 +25,21 @@ class SourceWalk {
     // Behind all versions of the key `after`.
     SourceWalk(ImportRun* run, const proto::ImportBucket& bucket, std::string after);
 
-    // The next version, valid until pop(). Null: the end, the run is over, or is_gone().
+    // The next version, valid until pop(). Null: the end, the run is over, or has_given_up().
     runtime::Task<const s3client::ListedVersion*> peek();
     s3client::ListedVersion pop();
     // Instead of those two: up to a page of the next key. Without versions where peek() is null.
     runtime::Task<KeyChunk> next_chunk();
-    // The source has deleted the bucket.
-    [[nodiscard]] bool is_gone() const { return is_gone_; }
+    // The source has deleted the bucket, or its listing can never be used.
+    [[nodiscard]] bool has_given_up() const { return !obstacle_.empty(); }
+    [[nodiscard]] const std::string& obstacle() const { return obstacle_; }  // for people
 
   private:
     ImportRun* run_;
     s3client::Listing listing_;
     std::deque<s3client::ListedVersion> page_;
     bool has_more_ = true;
-    bool is_gone_ = false;
+    std::string obstacle_;
     std::optional<std::string> newer_;  // of the next chunk
 };
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <ranges>
 #include <utility>
 
 #include "admin/backend.h"
@@ -105,7 +106,10 @@ Result<ImportJob> job_of_import(const meta::View& view, const proto::Import& row
     if (row.state() == proto::Import::DONE && job.counts.left_out == 0 && job.counts.missing == 0 &&
         job.counts.different == 0) {
         TRY_ASSIGN(const bool lacks_bucket, import_left_a_bucket_out(view, row.number()));
-        job.complete = !lacks_bucket;
+        // Users and policies have no bucket, and those that are left out come first.
+        TRY_ASSIGN(const auto first, meta::findings(view, row.number(), 0, 1));
+        job.complete =
+            !lacks_bucket && (first.empty() || first[0].kind() != proto::Finding::LEFT_OUT);
     }
     return job;
 }
@@ -190,6 +194,37 @@ Result<proto::Import> plan_of_import(const BeginImportRequest& request) {
     return job;
 }
 
+std::vector<proto::Finding> findings_of_iam(const std::vector<IamItem>& items) {
+    constexpr std::size_t kMostBytes = 1U << 20U;
+    std::vector<proto::Finding> findings;
+    std::size_t bytes = 0;
+    std::size_t unnamed = 0;
+    for (const auto kind :
+         {proto::Finding::LEFT_OUT, proto::Finding::NOT_KEPT, proto::Finding::NOTE}) {
+        for (const IamItem& item : items) {
+            const auto own = item.outcome == "left_out"   ? proto::Finding::LEFT_OUT
+                             : item.outcome == "narrowed" ? proto::Finding::NOT_KEPT
+                                                          : proto::Finding::NOTE;
+            if (own != kind || (own == proto::Finding::NOTE && item.text.empty())) continue;
+            if (std::ssize(findings) + 2 >= meta::kMaxRowsOfStep || bytes > kMostBytes) {
+                ++unnamed;
+                continue;
+            }
+            const std::string text = fmt::format("{} {}: {}", item.kind, item.name, item.text);
+            proto::Finding& finding = findings.emplace_back();
+            finding.set_kind(kind);
+            finding.set_text(base::as_valid_utf8(text.substr(0, 2 * meta::kMaxFailureBytes)));
+            bytes += finding.text().size();
+        }
+    }
+    if (unnamed > 0) {
+        findings.emplace_back().set_kind(proto::Finding::NOTE);
+        findings.back().set_text(
+            fmt::format("{} more findings about users and policies are not listed", unnamed));
+    }
+    return findings;
+}
+
 // The running import, if it is the wanted one. nullopt: none is running.
 Result<std::optional<ImportJob>> import_to_join(const meta::View& view,
                                                 const proto::Import& wanted) {
@@ -222,14 +257,14 @@ Task<Result<std::optional<ImportJob>>> look_for_import_to_join(Backend* node,
 Error refusal_of_source(const std::string& what, const s3client::Failure& failure) {
     std::string_view advice;
     if (failure.code == "InvalidAccessKeyId" || failure.code == "SignatureDoesNotMatch") {
-        advice = ". Check the key pair of the source";
+        advice = " Check the key pair of the source.";
     } else if (failure.status == 403) {
-        advice = ". Use a key pair that may read it. If it may not list all buckets, name them";
+        advice = " Use a key pair that may read it. If it may not list all buckets, name them.";
     } else if (failure.status == 0) {
-        advice = ". The URL must be its S3 address, as the nodes of this cluster reach it";
+        advice = " The URL must be its S3 address, as the nodes of this cluster reach it.";
     }
     return {Code::kInvalid,
-            fmt::format("{}: {}{}. Nothing was begun", what, failure.text(), advice)};
+            fmt::format("{}: {}{} Nothing was begun", what, failure.sentence(), advice)};
 }
 
 Task<Result<void>> try_source_of_import(Backend* node, proto::Remote source, proto::Import job) {
@@ -253,6 +288,28 @@ Task<Result<void>> try_source_of_import(Backend* node, proto::Remote source, pro
             fmt::format("cannot list bucket {} of {}", bucket, source.url()), page.error()));
     }
     co_return Result<void>();
+}
+
+// A store does not say who it is, so this is no proof.
+Task<bool> source_looks_like_this_cluster(Backend* node, proto::Remote source) {
+    const auto earlier = meta::imports(node->metadata->here(), meta::kKeptImports);
+    if (!earlier) co_return false;
+    for (const proto::Import& one : *earlier) {
+        if (one.url() == source.url() && one.progress().counts().copied() > 0) co_return false;
+    }
+    transfer::Context context = node->transfers->context_for_admin();
+    context.options.answer_within_ms =
+        std::min(context.options.answer_within_ms, kSourceAnswersWithinMs);
+    const auto client = transfer::client_for(context, source);
+    if (!client) co_return false;
+    const auto listed = co_await s3client::list_buckets(client->get());
+    if (!listed || listed->store_kind != "Hamster" || listed->names.empty()) co_return false;
+    const meta::View view = node->metadata->here();
+    for (const auto& [name, created] : listed->created | std::views::take(kSourceBucketsTried)) {
+        const auto here = view.bucket(name).value_or(std::nullopt);
+        if (!here || created != base::iso8601(here->created_ms() / 1000 * 1000)) co_return false;
+    }
+    co_return true;
 }
 
 std::optional<ImportRoom> room_for_import(const ClusterStatus& status, const ImportCounts& counts) {
@@ -337,11 +394,20 @@ Task<Result<ImportJob>> begin_import(Backend* node, BeginImportRequest request) 
     transfer::seal_remote_secret(*context, request.secret_access_key, &source);
     const auto tried = co_await try_source_of_import(node, source, job);
     CO_TRY(tried);
+    std::vector<proto::Finding> findings = findings_of_iam(request.iam);
+    const bool is_itself = co_await source_looks_like_this_cluster(node, source);
+    if (is_itself) {
+        findings.emplace_back().set_kind(proto::Finding::NOTE);
+        findings.back().set_text(
+            "the source seems to be THIS CLUSTER: its buckets were made in the same second as "
+            "those here. Then nothing is copied. Check the URL");
+    }
     std::function<proto::Command()> make = [&] {
         proto::Command command;
         proto::BeginImport& begin = *command.mutable_begin_import();
         *begin.mutable_job() = job;
         *begin.mutable_source() = source;
+        for (const proto::Finding& one : findings) *begin.add_findings() = one;
         transfer::seal_remote_secret(*context, request.secret_access_key, begin.mutable_source());
         return command;
     };

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "admin/operation.h"
+#include "admin/ops/transfer/import_iam.h"
 #include "admin/ops/wire_text.h"
 
 namespace hamster::admin {
@@ -78,7 +79,7 @@ struct ImportJob {
     std::uint64_t bytes_per_s = 0;  // these two lately
     std::uint64_t versions_per_s = 0;
     std::optional<std::uint64_t> seconds_left{};  // of this stage
-    bool complete = false;  // done; no bucket or version is left out, missing or different
+    bool complete = false;                        // done; nothing is left out, missing or different
     Fields fields() {
         return {{"number", &number},
                 {"url", &url},
@@ -107,6 +108,7 @@ struct ImportJob {
 };
 
 struct BeginImportRequest {
+    static constexpr std::size_t kMaxBodyBytes = 1U << 20U;
     std::string url{};
     std::string access_key_id{};
     std::string secret_access_key{};
@@ -117,6 +119,7 @@ struct BeginImportRequest {
     bool dry_run = false;
     std::uint64_t limit_bytes_per_s = 0;
     std::uint32_t parallel = 0;
+    std::vector<IamItem> iam{};  // as ImportUsers has answered; the report names what was not kept
     Caller caller = nullptr;
     Fields fields() {
         // A wrong URL may hold a password, and the wrong file a key.
@@ -129,7 +132,8 @@ struct BeginImportRequest {
                 {"buckets", &buckets, kPlain, R"("buckets" must be a list of names)"},
                 {"dry_run", &dry_run, kPlain, R"("dry_run" must be true or false)"},
                 {"limit_bytes_per_s", &limit_bytes_per_s},
-                {"parallel", &parallel}};
+                {"parallel", &parallel},
+                {"iam", &iam, kDocument}};
     }
 };
 // What can be said without the cluster and the source. Pure.

@@ -1,0 +1,45 @@
+// Finds out whether the key pair may read the tags and locks of a bucket's versions. Without these
+// rights a store answers as if there were none. The loop of the context.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "s3client/objects.h"
+#include "transfer/import/listed.h"
+#include "transfer/import/run.h"
+#include "transfer/import/tally.h"
+
+namespace hamster::transfer {
+
+class RightsProbe {
+  public:
+    // `run` outlives it.
+    RightsProbe(ImportRun* run, const proto::ImportBucket& bucket);
+
+    // For each chunk of the listing. Rights can differ by prefix, so it asks about the first key of
+    // each of the first folders, and about one key in a thousand. It names a missing right once.
+    runtime::Task<void> look_at(const KeyChunk* chunk, ImportTally* tally);
+
+  private:
+    struct Right {
+        std::string subresource = {};
+        std::string what = {};
+        std::string action = {};
+        bool is_missing = false;
+    };
+
+    runtime::Task<bool> is_denied(s3client::VersionName name, std::string subresource);
+
+    ImportRun* run_;
+    std::string bucket_;
+    bool has_versions_;
+    std::vector<Right> rights_;
+    std::optional<std::string> folder_;  // of the key that was asked about last
+    std::uint32_t folders_ = 0;
+    std::uint32_t keys_passed_ = 0;  // since then
+};
+
+}  // namespace hamster::transfer
