@@ -74,9 +74,11 @@ FIRST = setting("FIRST_SEED", first_fresh_seed())
 SEEDS = setting("SEEDS", 300)
 CLUSTER_SEEDS = setting("CLUSTER_SEEDS", 100)
 FORMING_SEEDS = setting("FORMING_SEEDS", 60)
+SITES_SEEDS = setting("SITES_SEEDS", 60)
 ASAN_SEEDS = setting("ASAN_SEEDS", 25)
 ASAN_CLUSTER_SEEDS = setting("ASAN_CLUSTER_SEEDS", 5)
 ASAN_FORMING_SEEDS = setting("ASAN_FORMING_SEEDS", 3)
+ASAN_SITES_SEEDS = setting("ASAN_SITES_SEEDS", 3)
 
 
 def seeds(count: int, after: int = 0) -> str:
@@ -95,12 +97,15 @@ SIM = [
     simulation("seeds that once failed", "--corpus tests/simulation/corpus"),
     simulation("cluster seeds that once failed", "--cluster --corpus tests/simulation/corpus"),
     simulation("forming seeds that once failed", "--forming --corpus tests/simulation/corpus"),
+    simulation("seeds of two sites that once failed", "--sites --corpus tests/simulation/corpus"),
     simulation("planted bugs", "--planted all"),
     simulation("planted bugs of clusters", "--cluster --planted all --limit 10000"),
     simulation("planted bugs of forming", "--forming --planted all --limit 200"),
+    simulation("planted bugs of two sites", "--sites --planted all --limit 200"),
     simulation("fresh seeds", seeds(SEEDS)),
     simulation("fresh cluster seeds", f"--cluster {seeds(CLUSTER_SEEDS)}"),
     simulation("fresh forming seeds", f"--forming {seeds(FORMING_SEEDS)}"),
+    simulation("fresh seeds of two sites", f"--sites {seeds(SITES_SEEDS)}"),
 ]
 REAL = [
     processes(
@@ -117,6 +122,7 @@ ASAN = [
     under_asan("seeds under ASan", seeds(ASAN_SEEDS)),
     under_asan("cluster seeds under ASan", f"--cluster {seeds(ASAN_CLUSTER_SEEDS)}"),
     under_asan("forming seeds under ASan", f"--forming {seeds(ASAN_FORMING_SEEDS)}"),
+    under_asan("seeds of two sites under ASan", f"--sites {seeds(ASAN_SITES_SEEDS)}"),
 ]
 
 SLOW_REAL = [
@@ -137,6 +143,11 @@ SLOW_SIM = [
         "more forming seeds",
         f"--forming {seeds(setting('MORE_FORMING_SEEDS', 2000), after=FORMING_SEEDS)} "
         f"--within {setting('FORMING_SECONDS', 90)}",
+    ),
+    simulation(
+        "more seeds of two sites",
+        f"--sites {seeds(setting('MORE_SITES_SEEDS', 2000), after=SITES_SEEDS)} "
+        f"--within {setting('SITES_SECONDS', 90)}",
     ),
 ]
 TSAN = [

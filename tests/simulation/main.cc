@@ -19,6 +19,7 @@
 #include "clusters/cluster_scenario.h"
 #include "forming/forming_scenario.h"
 #include "planted.h"
+#include "sites/sites_scenario.h"
 
 namespace hamster::simulation {
 
@@ -32,7 +33,8 @@ constexpr std::string_view kUsage =
     "       hamster-sim --planted all|NAME [--limit SEEDS] [--jobs J]\n"
     "       a seed with a planted bug: --seed N --planted NAME\n"
     "Each of them with --cluster: clusters of one to seven nodes.\n"
-    "With --forming: identical nodes that form a cluster by themselves.\n";
+    "With --forming: identical nodes that form a cluster by themselves.\n"
+    "With --sites: two clusters, with replication or an import between them.\n";
 
 // What is simulated.
 struct Subject {
@@ -46,6 +48,7 @@ constexpr Subject kOneNode{"", "", run_seed, expected_points, base::kPlantedBugs
 constexpr std::array kOtherSubjects = {
     Subject{"--cluster", "cluster.txt", run_cluster_seed, expected_cluster_points, kClusterBugs},
     Subject{"--forming", "forming.txt", run_forming_seed, expected_forming_points, kFormingBugs},
+    Subject{"--sites", "sites.txt", run_sites_seed, expected_sites_points, kSitesBugs},
 };
 
 const Subject* subject_with(std::string_view Subject::* field, std::string_view text) {

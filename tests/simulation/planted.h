@@ -62,6 +62,12 @@ inline constexpr std::array kFormingBugs = {
     base::PlantedBug{base::Bug::kServesUnformed, "serves-unformed"},
 };
 
+// Those that two clusters are to find, of which one replicates to the other.
+inline constexpr std::array kSitesBugs = {
+    base::PlantedBug{base::Bug::kCopySkipped, "copy-skipped"},
+    base::PlantedBug{base::Bug::kChangeUnsent, "change-unsent"},
+};
+
 // The seed of a cluster that found the bug when this was written: tried before all others.
 std::uint64_t likely_seed(base::Bug bug, bool cluster);
 
