@@ -61,7 +61,9 @@ VersionCopier::VersionCopier(ImportRun* run, const proto::ImportBucket& bucket,
              .intake = &intake_,
              .bucket = bucket.name(),
              .has_versions = lists_versions(bucket),
-             .head_counts_tags = source_kind == "MinIO" || source_kind == "Garage"} {}
+             .head_counts_tags = source_kind == "MinIO" || source_kind == "Garage"} {
+    intake_.hash_in_batches();
+}
 
 Task<void> VersionCopier::copy(const KeyChunk* chunk, ImportTally* tally) {
     constexpr int kMostOverwrites = 5;

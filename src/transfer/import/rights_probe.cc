@@ -54,6 +54,7 @@ Task<bool> RightsProbe::is_denied(s3client::VersionName name, std::string subres
     // The copy stage judges a version that is broken at the source.
     constexpr std::uint32_t kMostStrikes = 3;
     std::uint32_t strikes = 0;
+    bool was_refused = false;
     for (std::uint32_t failures = 1; !run_->is_over() && strikes < kMostStrikes; ++failures) {
         const auto hidden = co_await s3client::is_hidden(run_->source(), name, subresource);
         if (hidden && !*hidden) {
@@ -65,16 +66,21 @@ Task<bool> RightsProbe::is_denied(s3client::VersionName name, std::string subres
             .bucket = bucket_, .limit = 1, .has_versions = has_versions_};
         const auto page = co_await s3client::list_versions(run_->source(), listing);
         if (page || page.error().code == "NoSuchBucket") {
-            if (hidden && strikes > 0) co_return true;
+            const bool is_refused =
+                hidden || (hidden.error().status == 403 && !is_key_refused(hidden.error()));
+            if (is_refused && was_refused) co_return true;
+            was_refused = is_refused;
             ++strikes;
-            if (hidden) continue;
+            if (is_refused) continue;
         } else {
             strikes = 0;
+            was_refused = false;
         }
         co_await run_->back_off(
             failures, fmt::format("cannot read the {} of a version in {}: {}", subresource, bucket_,
                                   hidden ? page.error().text() : hidden.error().text()));
     }
+    folder_.reset();  // so that the next key is asked about
     co_return false;
 }
 

@@ -27,7 +27,8 @@ using runtime::Task;
 using Status = proto::Answer;
 
 constexpr std::size_t kHashedOnLoopBytes = 32UL * 1024;  // more at once goes to the pool
-constexpr std::size_t kUploadsSearched = 1000;           // of one key
+constexpr std::size_t kBatchedBytes = 64UL * 1024;
+constexpr std::size_t kUploadsSearched = 1000;  // of one key
 constexpr const char* kOwnKeyNote =
     "no key here has the name of its key: the cluster's own is used";
 
@@ -40,20 +41,26 @@ S3Result<T> for_s3(Result<T> result) {
 // Reports the end only if the bytes were what they should be.
 class VerifiedSource final : public objects::BodySource {
   public:
-    VerifiedSource(runtime::World* world, ForeignBody body)
+    VerifiedSource(runtime::World* world, ForeignBody body, std::shared_ptr<DigestBatcher> md5s)
         : world_(world), body_(std::move(body)), md5_(crypto::DigestKind::kMd5) {
         const ChecksumAlgorithm algorithm = body_.checksum.algorithm();
         if (algorithm != proto::CHECKSUM_NONE) checksum_.emplace(digest_kind(algorithm));
+        if (md5s && body_.size >= kBatchedBytes) lane_.emplace(world, std::move(md5s));
     }
 
     Task<Result<std::size_t>> read(base::MutableBytes out) override {
         if (has_ended_) co_return 0;
+        if (failure) co_return std::unexpected(Error{Code::kInvalid, failure->message});
         Result<std::size_t> got = 0;
         if (body_.source != nullptr) got = co_await body_.source->read(out);
         if (!got) {
             co_return fail(ErrorCode::kIncompleteBody, "It broke off: " + got.error().context);
         }
-        if (*got == 0) co_return end();
+        if (*got == 0 && lane_) {
+            crypto::LaneDigests digests = co_await lane_->finish();
+            co_return end(std::move(digests.md5));
+        }
+        if (*got == 0) co_return end(md5_.finish());
         seen_ += *got;
         if (seen_ > body_.size) {
             co_return fail(ErrorCode::kInvalidRequest, "It has more bytes than its size says.");
@@ -69,13 +76,15 @@ class VerifiedSource final : public objects::BodySource {
   private:
     auto hashing(base::Bytes bytes) {
         return [this, bytes] {
-            md5_.update(bytes);
+            if (!lane_) md5_.update(bytes);
             if (checksum_) checksum_->update(bytes);
             return true;
         };
     }
 
     Task<void> hash(base::Bytes bytes) {
+        if (lane_) co_await lane_->update(bytes);
+        if (lane_ && !checksum_) co_return;
         const auto work = hashing(bytes);
         if (bytes.size() <= kHashedOnLoopBytes) {
             work();
@@ -89,11 +98,11 @@ class VerifiedSource final : public objects::BodySource {
         return std::unexpected(Error{Code::kInvalid, message});
     }
 
-    Result<std::size_t> end() {
+    Result<std::size_t> end(std::string md5) {
         if (seen_ < body_.size) {
             return fail(ErrorCode::kIncompleteBody, "It has fewer bytes than its size says.");
         }
-        hashes.md5 = md5_.finish();
+        hashes.md5 = std::move(md5);
         if (!body_.md5.empty() && body_.md5 != hashes.md5) {
             return fail(ErrorCode::kBadDigest, "Its bytes do not have its MD5.");
         }
@@ -113,20 +122,22 @@ class VerifiedSource final : public objects::BodySource {
     runtime::World* world_;
     ForeignBody body_;
     crypto::Digest md5_;
+    std::optional<DigestLane> lane_;  // instead of md5_
     std::optional<crypto::Digest> checksum_;
     std::uint64_t seen_ = 0;
     bool has_ended_ = false;
 };
 
 Task<S3Result<Stored>> store_verified(Context* context, ForeignBody body,
-                                      std::optional<keys::Sealer> sealer) {
+                                      std::optional<keys::Sealer> sealer,
+                                      std::shared_ptr<DigestBatcher> md5s) {
     CO_TRY(check_put_size(body.size));
     CO_TRY(check_foreign_checksum(body.checksum));
     const std::uint64_t size = body.size;
     if (size > 0 && context->objects->refuses_bodies()) {
         co_return refuse(ErrorCode::kInsufficientStorage);
     }
-    VerifiedSource source(context->world, std::move(body));
+    VerifiedSource source(context->world, std::move(body), std::move(md5s));
     if (size == 0) {
         std::array<std::byte, 1> room{};
         (void)co_await source.read(room);
@@ -366,8 +377,8 @@ runtime::Task<S3Result<Taken>> Intake::put(ForeignVersion version, ForeignBody b
         // Clients verify what they read by this one.
         if (version.foreign.has_checksum()) body.checksum = version.foreign.checksum();
         if (body.checksum.type() == proto::CHECKSUM_TYPE_COMPOSITE) body.checksum.Clear();
-        auto read =
-            co_await foreign_intake::store_verified(context_, std::move(body), encryption.sealer);
+        auto read = co_await foreign_intake::store_verified(context_, std::move(body),
+                                                            encryption.sealer, md5s_);
         CO_TRY_ASSIGN(stored, read);
     }
     proto::Command command = plan_put(access.bucket, version.key, {}, wanted.headers(), stored);
@@ -452,7 +463,7 @@ runtime::Task<S3Result<proto::Part>> Intake::put_part(std::string key, std::stri
     if (body.checksum.algorithm() == proto::CHECKSUM_NONE) {  // to verify that of the whole
         body.checksum.set_algorithm(begun.foreign().checksum().algorithm());
     }
-    auto read = co_await foreign_intake::store_verified(context_, std::move(body), sealer);
+    auto read = co_await foreign_intake::store_verified(context_, std::move(body), sealer, md5s_);
     CO_TRY_ASSIGN(Stored && stored, read);
     proto::Command command;
     proto::PutPart& change = *command.mutable_put_part();

@@ -6,12 +6,14 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "base/ids.h"
 #include "objects/service.h"
 #include "s3/front/context.h"
+#include "s3/front/digest_lane.h"
 #include "s3/wire/error.h"
 
 namespace hamster::s3::ops {
@@ -60,6 +62,9 @@ class Intake {
     // Another bucket of this name, made later, is NoSuchBucket.
     Intake(Context* context, std::string bucket, const base::BucketId& id, proto::Caller caller);
 
+    // From now on the MD5s of large bodies are computed together, while they are read on.
+    void hash_in_batches() { md5s_ = std::make_shared<DigestBatcher>(&crypto::lane_kernel(false)); }
+
     // Lets the tags and locks of a version follow, if it is here. Nothing is proposed if they are
     // the same and it has no `as_of`. kMissing also for an imported null version that is to be
     // replaced.
@@ -83,6 +88,7 @@ class Intake {
     std::string bucket_;
     base::BucketId id_;
     proto::Caller caller_;
+    std::shared_ptr<DigestBatcher> md5s_;  // may be null
 };
 
 }  // namespace hamster::s3::ops
