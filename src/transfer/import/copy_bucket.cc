@@ -143,8 +143,8 @@ Task<void> prepare_import_bucket(ImportRun* run, ImportLedger* ledger) {
         const auto plan = co_await make_bucket(&run->context(), std::move(*source), run->caller());
         if (!plan) {
             const Code code = plan.error().code;
-            const bool is_refused =
-                code == Code::kConflict || code == Code::kInvalid || code == Code::kPrecondition;
+            const bool is_refused = code == Code::kConflict || code == Code::kInvalid ||
+                                    code == Code::kTooLarge || code == Code::kPrecondition;
             refusals = is_refused ? refusals + 1 : 0;
             if (refusals >= kMostRefusals) {
                 co_return co_await ledger->leave_out_bucket(plan.error().context);
