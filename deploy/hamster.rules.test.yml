@@ -88,6 +88,17 @@ tests:
           - {labels: '{alertname="HamsterWarning", job="hamster", name="target_nearly_loses"}', value: 1}
           - {labels: '{alertname="HamsterCritical", job="hamster", name="target_has_lost"}', value: 1}
 
+  - name: replication lags
+    interval: 1m
+    input_series:
+      - {series: 'up{job="hamster", instance="n1"}', values: 1x10}
+      - {series: 'hamster_alarm{job="hamster", instance="n1", name="replication_lags", severity="warning", subject="photos"}', values: 1x10}
+    promql_expr_test:
+      - expr: count by (alertname, name) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="HamsterWarning", name="replication_lags"}', value: 1}
+
   - name: a dead node gives one alert, which stays while another node becomes the leader
     interval: 1m
     input_series:

@@ -4,8 +4,10 @@ the dashboard has data, and a full disk and a dead node give one alert each."""
 import contextlib
 import os
 import subprocess
+from unittest import mock
 
 import pytest
+from hamster_process import MORE_ENVIRONMENT
 from prometheus import Prometheus, fetch, panels, promtool
 
 from cluster import Cluster, Node, wait_for
@@ -32,6 +34,20 @@ def nodes(tmp_path):
         yield made
 
 
+def add_idle_link(node, client):
+    """Between two empty buckets of this cluster."""
+    enabled = b"<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"
+    for bucket in ("/idle", "/idle-copy"):
+        assert client.request("PUT", bucket)[0] == 200
+        assert client.request("PUT", bucket, {"versioning": ""}, body=enabled)[0] == 200
+    pair = node.json("replication", "accept", "idle-copy")
+    names = ("access_key_id", "secret_access_key")
+    variables = {f"HAMSTER_REMOTE_{name.upper()}": pair[name] for name in names}
+    with mock.patch.dict(MORE_ENVIRONMENT, variables):
+        node.json("remote", "add", "far", f"http://127.0.0.1:{node.port}")
+    node.json("replication", "add", "idle", "far/idle-copy")
+
+
 def start_cluster(home, nodes):
     cluster = Cluster(home)
     cluster.nodes = nodes
@@ -47,6 +63,7 @@ def start_cluster(home, nodes):
         assert client.request("PUT", f"/photos/{number}", body=BODY)[0] == 200
     n1.json("quota", "set", "bucket", "photos", "-objects", 4 * OBJECTS)
     n1.json("webhook", "add", "idle", "http://127.0.0.1:1")  # no bucket names it
+    add_idle_link(n1, client)
 
 
 def leave_free(node, size):
@@ -105,6 +122,7 @@ def check_health(scene):
     scene.until_panel_shows("Largest buckets", size)
     scene.until_panel_shows("Fullest quotas", 0.25)
     scene.until_panel_shows("Waiting events", 0)
+    scene.until_panel_shows("Lag of replication", 0)
     scene.until_panel_shows("Data by the node failures that it survives", 0, 0, size, 0)
     scene.until_panel_shows("More failures that all readable objects survive", 1, 0, 0)
     for node in scene.nodes:

@@ -16,6 +16,8 @@ import pytest
 from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
 from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, Hamster, environment
+from other_stores import put_in_parts
+from s3_client import Client
 
 from cluster import CLI_LIMIT_S, wait_for
 
@@ -67,6 +69,24 @@ class Site(Hamster):
 
     def hold(self, key, status):
         self.s3.put_object_legal_hold(Bucket="data", Key=key, LegalHold={"Status": status})
+
+    def keep_versions(self):
+        self.s3.put_bucket_versioning(Bucket="data", VersioningConfiguration={"Status": "Enabled"})
+
+    def rules(self):
+        return self.s3.get_bucket_replication(Bucket="data")["ReplicationConfiguration"]
+
+    def descriptions(self):
+        """The headers, locks and tags of each version."""
+        described = []
+        for key, version, _, _, etag, _ in self.listing():
+            if etag:
+                name = {"Bucket": "data", "Key": key, "VersionId": version}
+                head = self.s3.head_object(**name)
+                del head["ResponseMetadata"]
+                head.pop("ReplicationStatus", None)
+                described.append((head, self.s3.get_object_tagging(**name)["TagSet"]))
+        return described
 
     def listing(self):
         fields = ("Key", "VersionId", "LastModified", "IsLatest", "ETag", "Size")
@@ -263,21 +283,126 @@ def test_kills_and_a_cut_link_under_writes_lose_nothing(sites):
         assert "0 missing, 0 different" in first.run("replication verify data")
 
 
-def test_lose_the_first_site_work_on_the_second_and_come_back(sites):
+def test_the_port_of_the_console_is_warned_about(sites):
     first, second = sites
-    connect(first, second, "-markers")
-    first.put("record", b"1", ObjectLockMode="COMPLIANCE", ObjectLockRetainUntilDate=LATER)
+    said = first.run(f"remote add far {second.admin}", pair=ROOT_PAIR)
+    assert "WARNING" in said and "address of an S3 API" in said
+
+
+def test_no_client_makes_a_replica(sites):
+    first, second = sites
+    connect(first, second)
+    first.accept()
+    headers = {"x-amz-replication-status": "REPLICA"}
+    assert Client(first.port).request("PUT", "/data/a", {}, headers, b"x")[0] == 200
     first.catch_up()
-    first.kill()
-    second.accept("-off")
-    second.put("record", b"2")
-    with Site() as new:
-        new.run(f"import -from {second.endpoint}", pair=ROOT_PAIR, of="SOURCE")
+    assert [site.head("a")["ReplicationStatus"] for site in sites] == ["COMPLETED", "REPLICA"]
+    second.s3.copy_object(Bucket="data", Key="b", CopySource="data/a")
+    assert "ReplicationStatus" not in second.head("b")
+
+
+def test_rules_that_are_added_at_once_all_stay(sites):
+    first, second = sites
+    connect(first, second)
+    prefixes = [f"p{n}/" for n in range(24)]
+    with concurrent.futures.ThreadPoolExecutor(len(prefixes)) as pool:
+        list(pool.map(lambda one: first.run(f"replication add data far -prefix {one}"), prefixes))
+    assert {rule["Filter"]["Prefix"] for rule in first.rules()["Rules"]} == {"", *prefixes}
+
+
+def test_rules_without_a_filter_get_one_when_a_rule_is_added(sites):
+    first, second = sites
+    connect(first, second)
+    far = {"Status": "Enabled", "Destination": {"Bucket": "arn:hamster:replication::far:data"}}
+    old = {"Role": "", "Rules": [far | {"Prefix": "a/"}, far | {"Prefix": "b/"}]}
+    first.s3.put_bucket_replication(Bucket="data", ReplicationConfiguration=old)
+    first.run("replication add data far -prefix c/")
+    rules = first.rules()
+    first.s3.put_bucket_replication(Bucket="data", ReplicationConfiguration=rules)
+    markers = {r["Filter"]["Prefix"]: r["DeleteMarkerReplication"] for r in rules["Rules"]}
+    on, off = {"Status": "Enabled"}, {"Status": "Disabled"}
+    assert markers == {"a/": on, "b/": on, "c/": off}
+
+
+def test_a_null_version_fails_while_another_one_is_there():
+    with Site() as first, Site() as second:
+        for site, body in ((first, b"ours"), (second, b"theirs")):
+            site.s3.create_bucket(Bucket="data")
+            site.s3.put_object(Bucket="data", Key="a", Body=body)
+            site.keep_versions()
+        before = second.contents()
+        connect(first, second)
+        wait_for(first.link, lambda: first.link()["failed"] == 1)
+        assert "another version has its id" in first.run("replication status data")
+        assert second.contents() == before
+
+        second.s3.delete_object(Bucket="data", Key="a", VersionId="null")
+        first.run("replication verify data -mend", code=1)
+        first.catch_up()
+        assert second.contents() == first.contents()
+
+
+def write_all_kinds(site, word):
+    """Adds 6 versions and 2 markers."""
+    site.put("early", word, ContentType="text/plain", CacheControl="no-cache", Metadata={"a": "b"})
+    site.put("tagged", word, Tagging="colour=red")
+    site.put("record", word, ObjectLockMode="COMPLIANCE", ObjectLockRetainUntilDate=LATER)
+    site.put("held", word, ObjectLockLegalHoldStatus="ON")
+    site.put("gone", word)
+    put_in_parts(site.s3, "data", "large", [5 << 20, 3])
+    for key in ("gone", "early-gone"):
+        site.s3.delete_object(Bucket="data", Key=key)
+
+
+def assert_alike(sender, receiver, versions):
+    sender.catch_up()
+    assert receiver.contents() == sender.contents() and len(sender.listing()) == versions
+    assert receiver.descriptions() == sender.descriptions()
+    said = sender.run("replication verify data")
+    assert f"{versions} equal" in said and "0 only there" in said
+
+
+def test_lose_the_first_site_work_on_the_second_and_come_back():
+    """The steps of docs/guides/replication.md."""
+    encryption = {"Rules": [{"ApplyServerSideEncryptionByDefault": {"SSEAlgorithm": "AES256"}}]}
+    with Site() as first, Site() as second, Site() as new:
+        for site in (first, second):
+            site.s3.create_bucket(Bucket="data")
+            site.s3.put_bucket_encryption(
+                Bucket="data", ServerSideEncryptionConfiguration=encryption
+            )
+        for key in ("early", "early-gone", "early-alone"):
+            first.s3.put_object(Bucket="data", Key=key, Body=key.encode())
+        put_in_parts(first.s3, "data", "large", [5 << 20, 1])
+        for site in (first, second):
+            site.keep_versions()
+            site.s3.put_object_lock_configuration(
+                Bucket="data", ObjectLockConfiguration={"ObjectLockEnabled": "Enabled"}
+            )
+        lost_pair = connect(first, second, "-markers")
+        write_all_kinds(first, b"first")
+        assert_alike(first, second, 12)
+
+        first.kill()
+        second.accept("-off")
+        write_all_kinds(second, b"second")
+
+        fetch = f"import -from {second.endpoint}"
+        new.run(fetch, pair=ROOT_PAIR, of="SOURCE")
+        second.put("late")
+        second.hold("early-alone", "ON")
+        new.run(fetch, pair=ROOT_PAIR, of="SOURCE")
         assert new.contents() == second.contents()
+        write_all_kinds(new, b"new")
+        new.hold("late", "ON")
         second.accept()
         pair = json.loads(second.run("key create replication -json"))
+        second.run(f"key revoke {lost_pair['access_key_id']}")
         new.run(f"remote add far {second.endpoint}", pair=pair)
         new.run("replication add data far -markers")
-        new.put("record", b"3")
-        new.catch_up()
-        assert second.contents() == new.contents() and len(new.listing()) == 3
+        assert_alike(new, second, 29)
+        assert [row[1] for row in second.listing()].count("null") == 4
+        assert second.head("early")["ServerSideEncryption"] == "AES256"
+
+        new.run("replication verify data -mend")
+        assert_alike(new, second, 29)

@@ -140,3 +140,17 @@ def test_parts_metadata_tags_and_locks_reach_minio(linked):
     assert (head["ObjectLockRetainUntilDate"], head["ObjectLockLegalHoldStatus"]) == (later, "ON")
     assert there.get_object_tagging(**name)["TagSet"] == []
     assert history(there) == history(here)
+
+
+def test_a_key_that_minio_does_not_list_is_not_sent_twice(linked):
+    node, here, there = linked
+    ids = {}
+    for key in ("a/b", "a"):
+        ids[key] = here.put_object(Bucket=BUCKET, Key=key, Body=b"x")["VersionId"]
+        arrived(node, here, key, ids[key])
+    copy = there.head_object(Bucket=BUCKET, Key="a/b")["VersionId"]
+    # A new link knows of no copies, as after a kill before they were noted.
+    here.delete_bucket_replication(Bucket=BUCKET)
+    here.put_bucket_replication(Bucket=BUCKET, ReplicationConfiguration=RULES)
+    arrived(node, here, "a/b", ids["a/b"])
+    assert there.head_object(Bucket=BUCKET, Key="a/b")["VersionId"] == copy
