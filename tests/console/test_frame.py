@@ -30,7 +30,10 @@ def test_signing_in_and_out(console):
 
     console.submit_key(f" {ACCESS_KEY} ", f"{SECRET_KEY}\t")
     expect(menu(console)).to_have_text(
-        ["Health", "Buckets", "Nodes", "Access", "Encryption", "Audit log", "Webhooks", "My keys"]
+        [
+            *("Health", "Buckets", "Nodes", "Access", "Encryption", "Audit log", "Webhooks"),
+            *("Import", "Replication", "My keys"),
+        ]
     )
     expect(page).to_have_url(f"{console.url}#/health")
     expect(page.get_by_text("not encrypted. Others")).to_have_count(0)

@@ -100,7 +100,7 @@ struct Hints {
     bool remove_bucket = false;
     SettingHint file_tags, retention, legal_hold;
     SettingHint versioning, lock, lifecycle, encryption, cors, tags, policy, public_access;
-    SettingHint notifications;
+    SettingHint notifications, replication;
     admin::Fields fields() {
         return {{"list", &list},
                 {"list_versions", &list_versions},
@@ -123,7 +123,8 @@ struct Hints {
                 {"tags", &tags},
                 {"policy", &policy},
                 {"public_access", &public_access},
-                {"notifications", &notifications}};
+                {"notifications", &notifications},
+                {"replication", &replication}};
     }
 };
 
@@ -132,6 +133,12 @@ struct DefaultRetention {
     std::optional<std::uint32_t> days = {};
     std::optional<std::uint32_t> years = {};
     admin::Fields fields() { return {{"mode", &mode}, {"days", &days}, {"years", &years}}; }
+};
+
+struct ReplicaConsent {
+    std::string user;  // who may send replicas; empty: nobody
+    bool unlocks = false;
+    admin::Fields fields() { return {{"user", &user}, {"unlocks", &unlocks}}; }
 };
 
 struct BucketRequest {
@@ -145,12 +152,14 @@ struct BucketDetails {
     std::optional<DefaultRetention> default_retention;
     // Who has new files encrypted: bucket, cluster or nobody. S3 says AES256 in all three cases.
     std::optional<std::string> encrypted_by;
+    std::optional<ReplicaConsent> replicas;  // for who may read the rules of replication
     Hints may;
     admin::Fields fields() {
         return {admin::flattened(&card),
                 {"owner", &owner},
                 {"default_retention", &default_retention},
                 {"encrypted_by", &encrypted_by},
+                {"replicas", &replicas},
                 {"may", &may}};
     }
 };

@@ -77,5 +77,7 @@ export const links = {
   encryption: (...rest: string[]) => href(["encryption", ...rest]),
   audit: (query?: Query) => href(["audit"], query),
   webhooks: (...rest: string[]) => href(["webhooks", ...rest]),
+  imports: (...rest: string[]) => href(["import", ...rest]),
+  replication: (...rest: string[]) => href(["replication", ...rest]),
   myKeys: (...rest: string[]) => href(["keys", ...rest]),
 };

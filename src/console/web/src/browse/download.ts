@@ -16,6 +16,15 @@ export function save(url: string, name = ""): void {
   Object.assign(document.createElement("a"), { href: url, download: name }).click();
 }
 
+const KEEP_URL_MS = 60_000;
+
+/** Saves what the page has made itself. */
+export function saveParts(parts: BlobPart[], name: string): void {
+  const url = URL.createObjectURL(new Blob(parts, { type: "application/octet-stream" }));
+  save(url, name);
+  setTimeout(() => URL.revokeObjectURL(url), KEEP_URL_MS);
+}
+
 export async function downloadFile(file: FileVersion): Promise<void> {
   const { bucket, key, version } = file;
   try {

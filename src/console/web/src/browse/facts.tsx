@@ -47,6 +47,7 @@ export function FileFacts({ file, head }: Subject & { head: Head }) {
   const type = head.metadata.headers["content-type"];
   const modified = raw.get("last-modified");
   const storageClass = raw.get("x-amz-storage-class");
+  const replication = raw.get("x-amz-replication-status");
   const expires = /expiry-date="([^"]+)"/.exec(raw.get("x-amz-expiration") ?? "")?.[1];
   const lockedUntil = Date.parse(raw.get("x-amz-object-lock-retain-until-date") ?? "");
   const locks = [
@@ -70,6 +71,10 @@ export function FileFacts({ file, head }: Subject & { head: Head }) {
             t.browse.expiresByRule(formatTime(expires, "day")),
           ],
           [t.browse.encryption, encryptionOf(raw)],
+          replication !== null && [
+            t.frame.replication,
+            t.replication.ofFile[replication] ?? replication,
+          ],
           storageClass !== null && [t.browse.storageClass, storageClass],
           [t.browse.uri, <Copyable text={uriOf(bucket, key)} what={t.browse.uri} />],
           [t.browse.etag, <Copyable text={etag} what={t.browse.etag} />],

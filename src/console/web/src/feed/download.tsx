@@ -3,7 +3,7 @@
 import { useLayoutEffect, useState } from "preact/hooks";
 
 import { keepSessionAlive } from "../api";
-import { save } from "../browse/download";
+import { saveParts } from "../browse/download";
 import { t } from "../texts";
 import { Dialog, ErrorBox, Notice, Progress, formatBytes, openDialog, toast } from "../ui";
 import { type AuditPage, type FeedRecord, type Question, search } from "./question";
@@ -13,7 +13,6 @@ type Format = "csv" | "json";
 
 const RECORDS_OF_PAGE = 1000;
 const MOST_BYTES = 256 * 1024 ** 2;
-const KEEP_URL_MS = 60_000;
 // prettier-ignore
 const COLUMNS = [
   "time", "sequence", "kind", "cause", "operation", "user", "access_key", "client", "via", "bucket",
@@ -66,10 +65,8 @@ function saveFile({ parts, unreadable, last }: Collected, format: Format): void 
     format === "csv"
       ? [`\uFEFF${COLUMNS.join()}\r\n`, ...parts]
       : ['{"records":[', ...parts, `],\n${JSON.stringify(end).slice(1)}\n`];
-  const url = URL.createObjectURL(new Blob(all, { type: "application/octet-stream" }));
   const now = new Date().toISOString().replace(/[-:]|\.\d+/g, "");
-  save(url, `audit-${now}.${format}`);
-  setTimeout(() => URL.revokeObjectURL(url), KEEP_URL_MS);
+  saveParts(all, `audit-${now}.${format}`);
 }
 
 function Download(props: { question: Question; format: Format; onClose: () => void }) {

@@ -6,8 +6,10 @@ import { Access, MyKeys, isAccessInMenu } from "../access";
 import { may } from "../api";
 import { Browser, BucketList } from "../browse";
 import { Audit, Webhooks, isAuditInMenu } from "../feed";
+import { Imports } from "../importing";
 import { Encryption, Health, Nodes } from "../operator";
 import { BucketSettings } from "../owner";
+import { Replication } from "../replication";
 import { t } from "../texts";
 import { type IconName, NotFound } from "../ui";
 
@@ -75,6 +77,20 @@ export const PLACES: Place[] = [
     icon: "send",
     needs: ["admin:ListWebhooks"],
     screen: (path) => <Webhooks path={path} />,
+  },
+  {
+    name: "import",
+    label: t.frame.import,
+    icon: "download",
+    needs: ["admin:GetImport", "admin:ImportUsers"],
+    screen: (path) => <Imports path={path} />,
+  },
+  {
+    name: "replication",
+    label: t.frame.replication,
+    icon: "copy",
+    needs: ["admin:GetReplication", "admin:ListRemotes"],
+    screen: (path) => <Replication path={path} />,
   },
   { name: "keys", label: t.frame.myKeys, icon: "key", screen: (path) => <MyKeys path={path} /> },
 ];

@@ -31,6 +31,12 @@ function screenFor({ name }: Alarm): Step | false {
       return objects("lost");
     case "quota_nearly_full":
       return may("admin:ListUsage") && { label: t.operator.toUsage, href: links.health("usage") };
+    case "replication_failing":
+    case "replication_refused":
+    case "replication_lags":
+      return (
+        may("admin:GetReplication") && { label: t.replication.goTo, href: links.replication() }
+      );
     case "layout_stuck":
       return { label: t.operator.toNodes, href: links.nodes() };
     default:

@@ -4,6 +4,7 @@ import type { ComponentChildren } from "preact";
 
 import { may } from "../api";
 import { FirstSteps } from "../browse";
+import { ReplicationGlance } from "../replication";
 import { links } from "../router";
 import { t } from "../texts";
 import { Meter, NotFound, Page, Stat, Tabs, formatBytes, formatCount, formatPercent } from "../ui";
@@ -92,6 +93,7 @@ function Overview() {
           <Upgrade status={status} />
           <Work status={status} />
           <Figures status={status} />
+          <ReplicationGlance status={status} />
           {may("admin:GetMetrics") && <Graphs status={status} isOld={isOld} />}
         </>
       )}

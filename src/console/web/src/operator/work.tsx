@@ -12,6 +12,7 @@ import {
   formatDuration,
   formatList,
   formatPercent,
+  visible,
 } from "../ui";
 import { backlogOf, isEmpty, leavingText, membersOf, sum } from "./facts";
 import { Manual, Prose } from "./words";
@@ -90,7 +91,7 @@ export function Work({ status }: { status: Status }) {
   if (!layout) return null;
   const members = membersOf(status);
   const moving = layout.slots_moving;
-  const { restores = [] } = status as Partial<Status>; // a node before 0.11.0 has none
+  const { restores = [], running_import: fetching } = status as Partial<Status>; // older nodes lack them
   const repairs = layout.degraded || members.some((member) => backlogOf(member).shards > 0);
   const parts = [
     ...members
@@ -110,6 +111,17 @@ export function Work({ status }: { status: Status }) {
         atStart={expected}
       />
     )),
+    fetching && (
+      <Job
+        key="import"
+        title={t.imports.from(visible(fetching.url))}
+        detail={
+          fetching.error
+            ? t.imports.waits
+            : t.imports.copiedSoFar(fetching.copied, formatBytes(fetching.copied_bytes))
+        }
+      />
+    ),
     changing && <p key="voters">{t.operator.votersChange}</p>,
     layout.hindrance && (
       <p key="hindrance">

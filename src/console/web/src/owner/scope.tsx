@@ -60,6 +60,7 @@ const LISTS = {
   lifecycle: "LifecycleConfiguration",
   cors: "CORSConfiguration",
   notification: "NotificationConfiguration",
+  replication: "ReplicationConfiguration",
 } satisfies Partial<Record<Part, string>>;
 const KEPT_HEADER = "x-amz-transition-default-minimum-object-size";
 
@@ -85,7 +86,7 @@ export async function changeRule(
     if (at < 0) throw new Error(t.owner.ruleChanged);
     rules.splice(at, 1, ...(after ? [after] : []));
     // S3 has no request that deletes notifications.
-    const isKept = rules.length > 0 || part === "notification";
+    const isKept = rules.some(({ name }) => name !== "Role") || part === "notification";
     const body = isKept ? xml(LISTS[part], tidy ? rules.map(tidy) : rules) : undefined;
     const kept = stored?.headers.get(KEPT_HEADER);
     await writePart(scope.bucket, part, body, kept ? { [KEPT_HEADER]: kept } : undefined);

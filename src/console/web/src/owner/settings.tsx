@@ -4,6 +4,7 @@ import { useCallback, useState } from "preact/hooks";
 
 import { call, may } from "../api";
 import { ReadsSetting } from "../feed";
+import { BucketReplication, showsReplication } from "../replication";
 import { links } from "../router";
 import { t } from "../texts";
 import {
@@ -112,6 +113,12 @@ const VIEWS: View[] = [
     label: t.events.title,
     Screen: Notifications,
     isAllowed: (info) => notificationRights(info).read,
+  },
+  {
+    name: "replication",
+    label: t.frame.replication,
+    Screen: BucketReplication,
+    isAllowed: (info) => showsReplication(info),
   },
 ];
 

@@ -12,6 +12,7 @@ const NOT_SET = {
   ownershipControls: "OwnershipControlsNotFoundError",
   policy: "NoSuchBucketPolicy",
   publicAccessBlock: "NoSuchPublicAccessBlockConfiguration",
+  replication: "ReplicationConfigurationNotFoundError",
   tagging: "NoSuchTagSet",
   versioning: "",
 };

@@ -18,8 +18,8 @@ function bytesOf({ amount, unit }: Size): number | undefined {
 }
 
 /** In the largest unit that keeps it exact and short. */
-function sizeOf(bytes: number | undefined): Size {
-  if (!bytes) return { amount: bytes === 0 ? "0" : "", unit: "GiB" };
+function sizeOf(bytes: number | undefined, usualUnit: string): Size {
+  if (!bytes) return { amount: bytes === 0 ? "0" : "", unit: usualUnit };
   const power = UNITS.findLastIndex(
     (_, at) => bytes >= 1024 ** at && (4 * bytes) % 1024 ** at === 0,
   );
@@ -31,12 +31,14 @@ interface SizeInputProps {
   value: number | undefined;
   onChange: (bytes: number | undefined) => void;
   required?: boolean;
+  /** While it is empty. */
+  usualUnit?: string;
 }
 
 /** Put it into a `Field`. */
-export function SizeInput({ value, onChange, required }: SizeInputProps) {
-  const [typed, setTyped] = useState(() => sizeOf(value));
-  const size = bytesOf(typed) === value ? typed : sizeOf(value);
+export function SizeInput({ value, onChange, required, usualUnit = "GiB" }: SizeInputProps) {
+  const [typed, setTyped] = useState(() => sizeOf(value, usualUnit));
+  const size = bytesOf(typed) === value ? typed : sizeOf(value, usualUnit);
   const change = (next: Size) => {
     setTyped(next);
     onChange(bytesOf(next));

@@ -1,0 +1,232 @@
+// Replication in the settings of a bucket. An administrator adds a rule through the admin API,
+// which tries the other bucket first; an owner through S3.
+import type { RemoteInfo } from "api-types";
+import { useState } from "preact/hooks";
+
+import { type Xml, admin, may, xml } from "../api";
+import { EVERY_MS } from "../operator/status";
+import { type Scope, changeRule, useStored } from "../owner/scope";
+import { readPart } from "../owner/stored";
+import { links } from "../router";
+import { t } from "../texts";
+import {
+  Badge,
+  Button,
+  Checkbox,
+  Dialog,
+  Empty,
+  Field,
+  Input,
+  LinkButton,
+  Loaded,
+  Notice,
+  Section,
+  Select,
+  confirm,
+  formatList,
+  openDialog,
+  toast,
+  useLoad,
+  visible,
+} from "../ui";
+import { AcceptSetting } from "./accept";
+import { LinkTable } from "./link_table";
+
+/** An older node does not tell them. */
+function rightsOf({ may: rights }: Scope["info"]) {
+  return (rights as Partial<typeof rights>).replication ?? { read: false, write: false };
+}
+
+export function showsReplication(info: Scope["info"]): boolean {
+  return (
+    rightsOf(info).read ||
+    may("admin:GetReplication", "admin:SetReplication", "admin:AcceptReplicas")
+  );
+}
+
+async function readRules(bucket: string, signal?: AbortSignal): Promise<Xml[]> {
+  return (await readPart(bucket, "replication", signal))?.all("Rule") ?? [];
+}
+
+interface NewRule {
+  remote: string;
+  remote_bucket: string;
+  prefix: string;
+  markers: boolean;
+}
+
+async function addThroughS3(scope: Scope, rule: NewRule): Promise<void> {
+  const priorities = (await readRules(scope.bucket)).map((one) => one.number("Priority") ?? 0);
+  const after = xml("Rule", [
+    xml("Priority", Math.max(0, ...priorities) + 1),
+    xml("Status", "Enabled"),
+    xml("Filter", [xml("Prefix", rule.prefix)]),
+    xml("DeleteMarkerReplication", [xml("Status", rule.markers ? "Enabled" : "Disabled")]),
+    xml("Destination", [
+      xml("Bucket", `arn:hamster:replication::${rule.remote}:${rule.remote_bucket}`),
+    ]),
+  ]);
+  await changeRule(scope, "replication", { after });
+}
+
+function RuleDialog(props: { scope: Scope; remotes?: RemoteInfo[]; onClose: () => void }) {
+  const { scope, remotes } = props;
+  const { bucket } = scope;
+  const [remote, setRemote] = useState(remotes?.[0]?.name ?? "");
+  const [there, setThere] = useState(bucket);
+  const [prefix, setPrefix] = useState("");
+  const [markers, setMarkers] = useState(false);
+  const submit = async () => {
+    const rule = { remote: remote.trim(), remote_bucket: there.trim(), prefix, markers };
+    if (!may("admin:SetReplication")) {
+      await addThroughS3(scope, rule);
+      return toast(t.replication.added);
+    }
+    const added = await admin("POST /v1/replication/add", { bucket, ...rule });
+    toast(added.is_hamster ? t.replication.added : t.replication.addedOther);
+    scope.changed();
+  };
+  return (
+    <Dialog title={t.owner.addRule} submit={t.owner.save} onSubmit={submit} onClose={props.onClose}>
+      <Field label={t.replication.remote} hint={!remotes && t.replication.remoteHint}>
+        {remotes ? (
+          <Select
+            value={remote}
+            onChange={setRemote}
+            options={remotes.map(({ name }) => ({ value: name, label: name }))}
+          />
+        ) : (
+          <Input required value={remote} onChange={setRemote} />
+        )}
+      </Field>
+      <Field label={t.replication.remoteBucket} hint={t.replication.remoteBucketHint}>
+        <Input required value={there} onChange={setThere} />
+      </Field>
+      <Field optional label={t.replication.prefix}>
+        <Input value={prefix} onChange={setPrefix} />
+      </Field>
+      <Checkbox
+        label={t.replication.markers}
+        hint={t.replication.markersHint}
+        checked={markers}
+        onChange={setMarkers}
+      />
+    </Dialog>
+  );
+}
+
+function RuleRow({ scope, stored }: { scope: Scope; stored: Xml }) {
+  // An ARN of AWS has no remote.
+  const destination = stored
+    .text("Destination", "Bucket")
+    .split(":")
+    .slice(4)
+    .filter(Boolean)
+    .join("/");
+  const filter = stored.child("Filter", "And") ?? stored.child("Filter");
+  const prefix = (filter ?? stored).text("Prefix");
+  const tags =
+    filter?.all("Tag").map((tag) => visible(`${tag.text("Key")}=${tag.text("Value")}`)) ?? [];
+  // The old form, without a filter, always copies them.
+  const markers = !filter || stored.text("DeleteMarkerReplication", "Status") === "Enabled";
+  const sentence = t.replication.copiesTo(visible(destination));
+  const details = [
+    prefix ? t.replication.someFiles(visible(prefix)) : t.replication.allFiles,
+    tags.length > 0 && t.replication.tagged(formatList(tags)),
+    markers ? t.replication.markersFollow : t.replication.markersStay,
+  ];
+  const remove = () =>
+    confirm({
+      title: t.owner.askRemoveRule,
+      body: `${sentence} ${t.replication.ruleGoes}`,
+      action: t.owner.removeRule,
+      danger: true,
+      run: async () => {
+        await changeRule(scope, "replication", { before: stored });
+        toast(t.owner.ruleRemoved);
+      },
+    });
+  return (
+    <li class="setting owner-row">
+      <div class="grow replication-text">
+        <p>{sentence}</p>
+        <p class="muted small">{details.filter(Boolean).join(" ")}</p>
+        {stored.text("Status") !== "Enabled" && <Badge>{t.replication.disabled}</Badge>}
+      </div>
+      {rightsOf(scope.info).write && (
+        <Button
+          icon="trash"
+          label={t.replication.removeRule(visible(stored.text("ID")))}
+          onClick={() => void remove()}
+        />
+      )}
+    </li>
+  );
+}
+
+function Rules({ scope, hasNoRemote }: { scope: Scope; hasNoRemote: boolean }) {
+  const toRemotes = <LinkButton href={links.replication()}>{t.replication.goTo}</LinkButton>;
+  return (
+    <Loaded load={useStored(scope, readRules)}>
+      {(rules) =>
+        rules.length === 0 ? (
+          <Empty icon="copy" title={t.owner.noRules} actions={hasNoRemote && toRemotes}>
+            {hasNoRemote ? t.replication.remoteFirst : t.replication.noRulesHint}
+          </Empty>
+        ) : (
+          <ul class="settings owner-rows" aria-label={t.replication.rules}>
+            {rules.map((stored) => (
+              <RuleRow scope={scope} stored={stored} />
+            ))}
+          </ul>
+        )
+      }
+    </Loaded>
+  );
+}
+
+function BucketLinks({ scope: { bucket, round } }: { scope: Scope }) {
+  const load = useLoad((signal) => admin("POST /v1/replication", { bucket }, signal), [bucket], {
+    every: EVERY_MS,
+    refresh: round,
+  });
+  return (
+    <Loaded load={load} failed={t.replication.notListed}>
+      {(report) => report.links.length > 0 && <LinkTable rows={report.links} />}
+    </Loaded>
+  );
+}
+
+export function BucketReplication({ scope }: { scope: Scope }) {
+  const rights = rightsOf(scope.info);
+  // If this fails, the user types the name.
+  const listed = useLoad(
+    async (signal) => (may("admin:ListRemotes") ? admin("GET /v1/remotes", {}, signal) : undefined),
+    [],
+  );
+  const remotes = listed.data?.remotes;
+  const hasVersions = (scope.info.versioning ?? "enabled") === "enabled";
+  const adds = may("admin:SetReplication") || (rights.read && rights.write);
+  const open = () =>
+    openDialog((close) => <RuleDialog scope={scope} remotes={remotes} onClose={close} />);
+  const add = adds && hasVersions && !listed.loading && remotes?.length !== 0 && (
+    <Button kind="primary" icon="plus" onClick={() => void open()}>
+      {t.owner.addRule}
+    </Button>
+  );
+  const toVersioning = (
+    <LinkButton small href={links.bucketSettings(scope.bucket, "protection")}>
+      {t.replication.toVersioning}
+    </LinkButton>
+  );
+  return (
+    <div class="stack owner-sections">
+      {!hasVersions && <Notice actions={toVersioning}>{t.replication.needsVersioning}</Notice>}
+      <Section title={t.replication.rules} description={t.replication.about} actions={add}>
+        {rights.read && <Rules scope={scope} hasNoRemote={remotes?.length === 0} />}
+        {may("admin:GetReplication") && <BucketLinks scope={scope} />}
+      </Section>
+      <AcceptSetting scope={scope} hasVersions={hasVersions} />
+    </div>
+  );
+}
