@@ -66,6 +66,13 @@ def fill_users(old):
     return old.home / "old-iam-info.zip"
 
 
+def listed_dates(s3, bucket):
+    listing = s3.list_object_versions(Bucket=bucket)
+    entries = listing["Versions"] + listing.get("DeleteMarkers", [])
+    entries += s3.list_objects_v2(Bucket=bucket)["Contents"]
+    return [(entry["Key"], entry["LastModified"]) for entry in entries]
+
+
 def rights_at(url):
     allowed = set()
     for name, secret in PAIRS.items():
@@ -103,6 +110,8 @@ def test_from_minio_with_a_kill_in_the_middle(fresh, tmp_path):
         there, here = old.client(), s3_of(fresh)
         for bucket in "photos", "records", "sealed":
             assert versions_in(here, bucket) == versions_in(there, bucket)
+            assert listed_dates(here, bucket) == listed_dates(there, bucket)
+        assert any(date.microsecond for _, date in listed_dates(here, "photos"))
         assert here.head_object(Bucket="sealed", Key="small")["ServerSideEncryption"] == "AES256"
         assert len(here.get_bucket_lifecycle_configuration(Bucket="photos")["Rules"]) == 1
         for key in "kept", "held":
@@ -112,6 +121,22 @@ def test_from_minio_with_a_kill_in_the_middle(fresh, tmp_path):
                 here.delete_object(**at, VersionId=version, BypassGovernanceRetention=True)
         assert job_of(fresh, "-from", old.url, keys=keys)["counts"]["copied"] == 0
         assert rights_at(fresh.endpoint) == rights_at(old.url) != set()
+
+
+def test_from_minio_with_a_key_that_may_not_read_locks(fresh, tmp_path):
+    with minio(tmp_path) as old:
+        old.mc("mb", "--with-lock", "old/records")
+        old.mc("pipe", "old/records/held", stdin=b"held")
+        old.mc("legalhold", "set", "old/records/held")
+        policy = json.loads(allowing("s3:GetObject", "*"))
+        policy["Statement"][0]["Action"] += ["s3:GetObjectVersion", "s3:List*", "s3:GetBucket*"]
+        (old.home / "some.json").write_text(json.dumps(policy))
+        old.mc("admin", "policy", "create", "old", "some", "some.json")
+        old.mc("admin", "user", "add", "old", "app", PAIRS["app"])
+        old.mc("admin", "policy", "attach", "old", "some", "--user", "app")
+        keys = "app", PAIRS["app"]
+        told = importing(fresh, "-from", old.url, "-dry-run", keys=keys, codes=[4]).stdout
+        assert "s3:GetObjectLegalHold" in told and "s3:GetObjectRetention" in told
 
 
 def fill_garage(s3):

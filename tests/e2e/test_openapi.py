@@ -1,5 +1,6 @@
 """The OpenAPI document is valid, and says the truth about the answers of a node."""
 
+import base64
 import http.client
 import json
 import socket
@@ -11,9 +12,10 @@ from pathlib import Path
 import jsonschema
 import openapi_spec_validator
 import pytest
-from hamster_process import BINARY, ROOT
+from hamster_process import ACCESS_KEY, BINARY, ROOT, SECRET_KEY, Hamster
+from import_command import s3_of
 
-from cluster import Cluster, counts_of, hamster
+from cluster import Cluster, counts_of, hamster, wait_for
 
 POLICY = '{"Statement":[{"Effect":"Allow","Action":"s3:GetObject","Resource":"*"}]}'
 # They come first, so that the lists are not empty.
@@ -47,6 +49,7 @@ ARGUMENTS_OF_READS = {
     "GetRetentionReport": {"bucket": "records"},
     "PreviewRestore": {"bucket": "records", "to": "now"},
     "GetRestore": {"bucket": "records"},
+    "VerifyReplication": {"bucket": "records"},
     "GetBucketHold": {"bucket": "records"},
     "TestPolicies": {"user": "ada", "action": "s3:GetObject", "resource": "records/a"},
 }
@@ -96,6 +99,36 @@ def test_a_node_serves_it_to_anybody_and_it_leads_to_the_operations(node):
     assert server == "https://example.com/a/api"
 
 
+def move_data(call, old):
+    """Imports from `old`, and replicates to it. It leaves an import, a remote and a link."""
+    there = s3_of(old)
+    for bucket in "moved", "copies":
+        there.create_bucket(Bucket=bucket, ObjectLockEnabledForBucket=True)
+    there.put_object(Bucket="moved", Key="a", Body=bytes(1 << 20))
+    store = {"url": old.endpoint, "access_key_id": ACCESS_KEY, "secret_access_key": SECRET_KEY}
+    export = Path(ROOT, "tests/fuzz/corpus/minio_iam/deflated").read_bytes()
+    users = call("ImportUsers", {"file": base64.b64encode(export).decode(), "dry_run": True})
+    slowly = {"buckets": ["moved"], "limit_bytes_per_s": 1, "iam": users["items"]}
+    call("BeginImport", store | slowly)
+    call("LimitImport", {"limit_bytes_per_s": 0})
+    wait_for("the import", lambda: call("GetImport", {})["import"]["state"] == "done")
+    call("StopImport", {})
+    call("WakeLifecycle", {"bucket": "moved"})
+    assert call("ListImportBuckets", {})["buckets"] and call("ListImportFindings", {})["findings"]
+
+    call("AcceptReplicas", {"bucket": "moved"})
+    status, pair = ask(old, "POST", "/v1/replication/accept", {"bucket": "copies"})
+    assert status == 200, pair
+    store |= {name: pair[name] for name in ("access_key_id", "secret_access_key")}
+    for name in "spare", "far":
+        call("AddRemote", store | {"name": name})
+    call("SetRemote", {"name": "far", "bytes_per_second": 1 << 30})
+    call("DeleteRemote", {"name": "spare"})
+    link = {"bucket": "records", "remote": "far", "remote_bucket": "copies"}
+    for name in "Add", "Mend", "Skip", "Remove", "Add":
+        call(f"{name}Replication", link)
+
+
 def test_real_requests_and_answers_fit_their_schemas(node):
     document = printed()
     for schema in document["components"]["schemas"].values():
@@ -112,13 +145,26 @@ def test_real_requests_and_answers_fit_their_schemas(node):
         for method, one in methods.items()
     }
     reads = {name: {} for name, (_, _, one) in operations.items() if not one["x-changes"]}
-    for name, request in (CHANGES | reads | ARGUMENTS_OF_READS).items():
+    called = set()
+
+    def call(name, request):
+        called.add(name)
         method, path, operation = operations[name]
         if method == "POST":
             check(request, operation["requestBody"])
         status, answer = ask(node, method, path, request)
         assert status == 200, (name, answer)
         check(answer, operation["responses"]["200"])
+        return answer
+
+    with Hamster() as old:
+        for name, request in CHANGES.items():
+            call(name, request)
+        move_data(call, old)
+        for name, request in (reads | ARGUMENTS_OF_READS).items():
+            call(name, request)
+    of_moving = "/v1/imports", "/v1/remotes", "/v1/replication"
+    assert {name for name, one in operations.items() if one[1].startswith(of_moving)} <= called
     status, answer = ask(node, "POST", "/v1/users/create", {})
     assert status == 400
     check(answer, document["components"]["responses"]["Failure"])

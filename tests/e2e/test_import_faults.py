@@ -1,0 +1,231 @@
+"""`hamster import` from a store that hides, breaks or has changed something."""
+
+import base64
+import concurrent.futures
+import contextlib
+import http.client
+import http.server
+import io
+import json
+import random
+import re
+import threading
+import zipfile
+
+import pytest
+from console_client import Console
+from hamster_process import START_LIMIT_S, Hamster
+from import_command import importing, job_of, s3_of
+from other_stores import put_in_parts, versions_in
+
+MIB = 1 << 20
+DENIED = 403, b"<Error><Code>AccessDenied</Code><Message>Access Denied.</Message></Error>"
+HIDDEN_HEADERS = ("x-amz-object-lock-", "x-amz-tagging-count")
+
+
+class Relay(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+
+    def do_GET(self):
+        front = self.server
+        front.heard.append(f"{self.command} {self.path}")
+        if instead := front.instead(self.path):
+            status, body = instead
+            headers = [("Content-Length", str(len(body)))]
+        else:
+            with contextlib.closing(http.client.HTTPConnection(front.behind)) as connection:
+                connection.request(self.command, self.path, headers=dict(self.headers))
+                got = connection.getresponse()
+                status, headers, body = got.status, got.getheaders(), got.read()
+        self.send_response_only(status)
+        for name, value in headers:
+            if not name.lower().startswith(front.hides):
+                self.send_header(name, value)
+        self.end_headers()
+        self.wfile.write(body)
+
+    do_HEAD = do_GET
+
+    def log_message(self, *_):
+        pass
+
+
+class Front(http.server.ThreadingHTTPServer):
+    """Stands before a node. `instead` may answer a path itself, with a status and a body."""
+
+    request_queue_size = 64
+
+    def __init__(self, node):
+        super().__init__(("127.0.0.1", 0), Relay)
+        self.behind, self.s3 = f"127.0.0.1:{node.port}", s3_of(node)
+        self.source = "-from", f"http://127.0.0.1:{self.server_address[1]}"
+        self.heard, self.hides, self.instead = [], (), lambda _: None
+
+    def deny(self, pattern):
+        self.instead = lambda path: DENIED if re.search(pattern, path) else None
+
+
+@pytest.fixture(name="old")
+def old_store():
+    with Hamster() as node, Front(node) as front:
+        threading.Thread(target=front.serve_forever, args=[0.05], daemon=True).start()
+        yield front
+        front.shutdown()
+
+
+def findings_of(node, kind):
+    findings = json.loads(importing(node, "report", "-json").stdout)["findings"]
+    return "\n".join(f"{one['bucket']}: {one['text']}" for one in findings if one["kind"] == kind)
+
+
+def put_locked(s3, key):
+    lock = {"ObjectLockMode": "GOVERNANCE", "ObjectLockRetainUntilDate": "2099-01-01"}
+    s3.put_object(
+        Bucket="records",
+        Key=key,
+        **lock,
+        ObjectLockLegalHoldStatus="ON",
+        Tagging="year=2020",
+        ChecksumAlgorithm="CRC32",
+    )
+
+
+def test_hidden_locks_and_tags_are_named_and_never_lifted(old, fresh):
+    old.s3.create_bucket(Bucket="records", ObjectLockEnabledForBucket=True)
+    for key in "a/open", "b/hidden":
+        put_locked(old.s3, key)
+
+    def hide():
+        old.hides = HIDDEN_HEADERS
+        old.deny(r"/b/hidden\?.*(tagging|retention|legal-hold)")
+
+    hide()
+    for words in ["-dry-run"], []:
+        told = importing(fresh, *old.source, *words, codes=[4]).stdout
+        assert "Complete" not in told
+        for right in "Retention", "LegalHold", "Tagging":
+            assert f"s3:GetObject{right}" in told
+
+    old.hides, old.instead = (), lambda _: None
+    assert job_of(fresh, *old.source)["complete"]
+    kept = versions_in(s3_of(fresh), "records")
+    assert kept == versions_in(old.s3, "records")
+
+    hide()
+    assert not job_of(fresh, *old.source, codes=[4])["complete"]
+    assert versions_in(s3_of(fresh), "records")["Versions"][1] == kept["Versions"][1]
+
+
+@pytest.mark.parametrize(
+    "asked, right",
+    [("versioning", "s3:GetBucketVersioning"), ("object-lock", "GetBucketObjectLockConfiguration")],
+)
+def test_a_hidden_setting_of_versions_or_locks_is_named(old, fresh, asked, right):
+    old.s3.create_bucket(Bucket="records", ObjectLockEnabledForBucket=True)
+    old.deny(rf"\?{asked}")
+    assert right in importing(fresh, *old.source, "-dry-run", codes=[4]).stdout
+    told = importing(fresh, *old.source, "-bucket", "records", codes=[1]).stdout
+    assert f"{right}. Check" in told
+
+
+def test_a_refusal_has_no_doubled_punctuation(old, fresh):
+    old.deny("")
+    assert "Access Denied. Use a key" in importing(fresh, *old.source, codes=[1]).stderr
+    old.instead = lambda _: (200, b"<html/>")
+    assert "S3 API? The URL" in importing(fresh, *old.source, codes=[1]).stderr
+
+
+@pytest.mark.parametrize("page", ["max-keys=1(&|$)", "max-keys=1000"])
+def test_a_bucket_whose_listing_is_never_usable_is_left_out(old, fresh, page):
+    for bucket in "broken", "whole":
+        old.s3.create_bucket(Bucket=bucket)
+        old.s3.put_object(Bucket=bucket, Key="a")
+    old.instead = lambda path: (200, b"<List") if re.match(f"/broken.*{page}", path) else None
+    assert job_of(fresh, *old.source, codes=[4])["counts"]["equal"] == 1
+    assert re.match("broken: .*is no listing", findings_of(fresh, "left_out"))
+
+
+@pytest.mark.full
+def test_a_bucket_that_cannot_be_made_is_left_out(old, fresh):
+    old.s3.create_bucket(Bucket="one-too-many")
+    here = s3_of(fresh)
+    with concurrent.futures.ThreadPoolExecutor(10) as pool:
+        list(pool.map(lambda n: here.create_bucket(Bucket=f"own-{n}"), range(10_000)))
+    importing(fresh, *old.source, codes=[4])
+    assert "TOO_MANY_BUCKETS" in findings_of(fresh, "left_out")
+
+
+def test_a_setting_that_the_source_has_removed_is_named(old, fresh):
+    at = {"Bucket": "site"}
+    old.s3.create_bucket(**at)
+    old.s3.delete_public_access_block(**at)
+    public = {"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject"}
+    public["Resource"] = "arn:aws:s3:::site/*"
+    old.s3.put_bucket_policy(**at, Policy=json.dumps({"Statement": [public]}))
+    old.s3.put_bucket_tagging(**at, Tagging={"TagSet": [{"Key": "a", "Value": "b"}]})
+    for _ in range(2):
+        assert "It stays" not in importing(fresh, *old.source).stdout
+    old.s3.delete_bucket_policy(**at)
+    old.s3.delete_bucket_tagging(**at)
+    told = importing(fresh, *old.source).stdout
+    assert re.search("site: policy: .* it is PUBLIC", told) and "site: tags: " in told
+
+
+def test_an_import_from_the_cluster_itself_is_warned_of(old, fresh):
+    for s3, bucket in (old.s3, "theirs"), (s3_of(fresh), "ours"):
+        s3.create_bucket(Bucket=bucket)
+    assert "THIS CLUSTER" in importing(fresh, "-from", fresh.endpoint).stdout
+    assert "THIS CLUSTER" not in importing(fresh, *old.source).stdout
+
+
+def export_with_a_weak_key(padding=0):
+    files = {name: {} for name in ("policies", "groups", "user_mappings", "group_mappings")}
+    files["users"] = {
+        "app": {"secretKey": "secret-of-app", "status": "enabled"},
+        "weak": {"secretKey": "x", "status": "enabled"},
+    }
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w") as export:
+        for name, content in files.items():
+            export.writestr(f"iam-assets/{name}.json", json.dumps(content) + " " * padding)
+    return packed.getvalue()
+
+
+def test_users_that_are_left_out_are_in_the_report(old, fresh, tmp_path):
+    (tmp_path / "iam.zip").write_bytes(export_with_a_weak_key())
+    told = importing(fresh, *old.source, "-iam", tmp_path / "iam.zip", codes=[4]).stdout
+    assert "NOT complete" in told and "Complete" not in told
+    assert not job_of(fresh, "status", codes=[4])["complete"]
+    assert " weak: " in findings_of(fresh, "left_out")
+
+
+def test_a_large_export_passes_the_admin_address(fresh):
+    console = Console(fresh.admin).sign_in()
+    file = base64.b64encode(export_with_a_weak_key(padding=100_000)).decode()
+    items = console.call("v1/imports/iam", file=file).ok()["items"]
+    assert ("app", "added") in [(one["name"], one["outcome"]) for one in items]
+
+
+def test_a_small_object_costs_one_request(old, fresh):
+    old.s3.create_bucket(Bucket="small")
+    for number in range(20):
+        old.s3.put_object(Bucket="small", Key=str(number), Body=b"1")
+    importing(fresh, *old.source)
+    of_objects = [line for line in old.heard if " /small/" in line]
+    probe = "GET /small/0?tagging"
+    assert sorted(of_objects) == sorted([probe, *(f"GET /small/{n}" for n in range(20))])
+
+
+def test_the_parts_of_one_object_use_the_free_slots(old, fresh):
+    old.s3.create_bucket(Bucket="large")
+    put_in_parts(old.s3, "large", "one", [5 * MIB + 1, 5 * MIB + 2, 5 * MIB, 7])
+    old.s3.put_object(Bucket="large", Key="in one piece", Body=random.randbytes(3 * MIB + 1))
+    together = threading.Barrier(3, timeout=START_LIMIT_S)
+
+    def meet(path):
+        if re.search("partNumber=[234]", path):
+            together.wait()
+
+    old.instead = meet
+    assert job_of(fresh, *old.source)["complete"] and not together.broken
+    assert versions_in(s3_of(fresh), "large") == versions_in(old.s3, "large")
