@@ -2971,6 +2971,7 @@ export const t = {
       note: "Note",
       written_here: "Written here",
     } as Partial<Record<string, string>>,
+    lacksRoom: "This cluster has too little room for it.",
     left: (time: string) => `about ${time} left`,
     limited: (rate: string) => `Limited to ${rate}`,
     locked: "With a lock",
@@ -3012,6 +3013,7 @@ export const t = {
     stop: "Stop",
     stopped: "It was stopped",
     surveying: "Looking at the source",
+    suspended: "Versioning is suspended",
     text: "As text",
     title: (number: number, isDryRun: boolean) => `${isDryRun ? "Dry run" : "Import"} ${number}`,
     toCopy: "To copy",
@@ -3019,9 +3021,6 @@ export const t = {
     unchanged: "Here already",
     updated: "New tags or locks",
     version: (id: string) => `Version ${id}`,
-    versioning: { enabled: "Versioning", suspended: "Versioning suspended" } as Partial<
-      Record<string, string>
-    >,
     versions: (number: number) => versions(number),
     waits: "It waits, and tries again by itself",
     wake: "Wake",
@@ -3029,7 +3028,6 @@ export const t = {
       "Imported versions keep their old dates, so the rules may delete many of them at once.",
     wakeThis: (bucket: string) => `Wake the lifecycle rules of ${bucket}`,
     wasHere: "Was here before",
-    withLock: "Object lock",
   },
 
   minio: {

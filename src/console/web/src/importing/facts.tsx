@@ -69,8 +69,7 @@ export function smallCounts(counts: ImportCounts): Line[] {
 
 export function traitsOf(bucket: ImportedBucket): string {
   return [
-    t.imports.versioning[bucket.versioning],
-    bucket.has_lock && t.imports.withLock,
+    bucket.versioning === "suspended" && t.imports.suspended,
     bucket.was_here && t.imports.wasHere,
     bucket.settings.length > 0 && t.imports.kept(formatList(bucket.settings)),
   ]

@@ -237,10 +237,12 @@ function NextStep({ job, room }: { job: ImportJob; room: ImportRoom | null }) {
 
 function Result({ job, room }: { job: ImportJob; room: ImportRoom | null }) {
   const { tone, title, text } = verdictOf(job);
+  const lacksRoom = job.state === "done" && room?.fits === false;
   const report = useAction((format: "txt" | "json") => saveReport(job, format));
   return (
     <>
-      <Notice alert tone={tone} title={title}>
+      <Notice alert tone={lacksRoom ? "warning" : tone} title={title}>
+        {lacksRoom && <p>{t.imports.lacksRoom}</p>}
         {text && <p class="lines importing-text">{text}</p>}
       </Notice>
       <div class="row">

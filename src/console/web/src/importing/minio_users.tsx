@@ -27,7 +27,7 @@ import {
 
 const EXPORT_COMMAND = "mc admin cluster iam export old";
 /** What fits into the request, as base64: IamImportRequest::kMaxBodyBytes. */
-const MOST_BYTES = ((1024 ** 2 - 64) / 4) * 3;
+const MOST_BYTES = 767 * 1024;
 const TONES: Partial<Record<string, Tone>> = {
   left_out: "danger",
   narrowed: "warning",
@@ -126,7 +126,9 @@ export function MinioUsers() {
       <Card title={t.minio.title} description={t.minio.about}>
         <Code titled label={t.minio.command} text={EXPORT_COMMAND} />
         <div class="field">
-          <label for={id}>{t.minio.file}</label>
+          <label class="field-label" for={id}>
+            {t.minio.file}
+          </label>
           <input
             key={taken}
             id={id}
