@@ -70,7 +70,7 @@ SitesPlan draw_sites_plan(std::uint64_t seed) {
     runtime::Prng random = runtime::Prng::split(seed, "sites plan");
     SitesPlan plan;
     plan.seed = seed;
-    for (std::size_t& nodes : plan.nodes) nodes = happens(random, 35) ? 3 : 1;
+    for (std::size_t& nodes : plan.nodes) nodes = happens(random, 25) ? 3 : 1;
     plan.options = draw_site_options(random);
     if (happens(random, 40)) plan.second_clock_ms = between(random, 0, 120'000) - 60'000;
 
@@ -89,13 +89,13 @@ SitesPlan draw_sites_plan(std::uint64_t seed) {
     plan.writers = static_cast<int>(pick(random, 1, 3));
     plan.pace_ms = happens(random, 50) ? 400 : 1200;
 
-    plan.lasts_ms = between(random, 3000, 12'000);
+    plan.lasts_ms = between(random, 3000, 9000);
     if (plan.imports || happens(random, 40)) plan.begins_ms = between(random, 0, 3000);
     const std::uint64_t share = pick(random, 15, 60);  // percent
     for (std::size_t i = 0; i < kOutageNames.size(); ++i) {
         if (happens(random, share)) plan.outages.push_back(static_cast<Outage>(i));
     }
-    plan.gap_ms = happens(random, 50) ? 1500 : 4000;
+    plan.gap_ms = happens(random, 50) ? 1000 : 3000;
     return plan;
 }
 

@@ -78,12 +78,12 @@ S3Request Steward::add_rule() const {
 
 S3Request Steward::begin_import() const {
     // A low limit lets the faults meet it.
-    const bool is_slow = !stage_->is_work_over && !stage_->plan.has_two_parts && stage_->chance(50);
+    const bool is_slow = !stage_->is_work_over && stage_->chance(50);
     return operation("imports/begin",
                      fmt::format(R"({{"url":"http://{}","access_key_id":"{}",)"
                                  R"("secret_access_key":"{}","limit_bytes_per_s":{}}})",
                                  from_->nodes.back()->s3_address(), kAccessKey, kSecretKey,
-                                 is_slow ? 100'000 : 0));
+                                 is_slow ? 10'000 : 0));
 }
 
 Task<void> Steward::keep_asking(const Site* site, S3Request request) {
@@ -167,6 +167,9 @@ Task<void> Steward::catch_up() {
         co_await wait_for_link();
         co_return;
     }
+    // It is refused if none is running.
+    S3Request hurry = operation("imports/limit", R"({"limit_bytes_per_s":0})");
+    (void)co_await stage_->insist(from_->other, std::move(hurry));
     (void)co_await wait_for_import();
     (void)co_await stage_->demand(from_->other, begin_import());
     const std::string last = co_await wait_for_import();
