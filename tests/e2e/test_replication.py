@@ -337,7 +337,8 @@ def test_a_null_version_fails_while_another_one_is_there():
         assert second.contents() == before
 
         second.s3.delete_object(Bucket="data", Key="a", VersionId="null")
-        first.run("replication verify data -mend", code=1)
+        tags = {"TagSet": [{"Key": "a", "Value": "b"}]}
+        first.s3.put_object_tagging(Bucket="data", Key="a", Tagging=tags)  # so it is tried at once
         first.catch_up()
         assert second.contents() == first.contents()
 
@@ -404,5 +405,6 @@ def test_lose_the_first_site_work_on_the_second_and_come_back():
         assert [row[1] for row in second.listing()].count("null") == 4
         assert second.head("early")["ServerSideEncryption"] == "AES256"
 
-        new.run("replication verify data -mend")
+        second.s3.delete_object(Bucket="data", Key="early", VersionId="null")
+        new.run("replication verify data -mend", code=1)  # offers all versions again
         assert_alike(new, second, 29)
