@@ -1,8 +1,10 @@
 #include "meta/transfer/foreign.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
+#include "base/encoding.h"
 #include "meta/apply/bypasses.h"
 #include "meta/feed/values.h"
 #include "meta/schema/held_buckets.h"
@@ -20,6 +22,7 @@ using Answer = proto::Answer;
 using proto::FeedRecord;
 
 constexpr int kMostPlacesTried = 1000;
+constexpr std::size_t kMostVersionsPassed = 1000;
 
 bool comes_by_import(const proto::Foreign& foreign) {
     return foreign.origin().way() == proto::Origin::IMPORT;
@@ -65,6 +68,45 @@ Result<std::optional<VersionId>> place_of_neighbour(const Txn& txn, const Foreig
     return VersionId::from_bytes(place_of(*version));
 }
 
+// The ids of one Hamster are in the order of its versions.
+bool is_later_than(const proto::Version& replica, const proto::Foreign& foreign) {
+    return std::tuple(replica.modified_ms(), std::string_view(replica.origin().version())) >
+           std::tuple(foreign.modified_ms(), std::string_view(foreign.origin().version()));
+}
+
+// A sweep sends newer versions before older ones, and the neighbours may come last. If the sender's
+// clock is ahead, each has the place of its arrival: so replicas with a later date can lie below
+// the wished place. Then the wish moves below them.
+Result<PlaceWish> below_later_replicas(const Txn& txn, const ForeignKey& at,
+                                       const proto::Foreign& foreign, PlaceWish wish) {
+    const std::string end = after_prefix(version_prefix(at.bucket, at.key));
+    std::string from = version_row(at.bucket, at.key, place_for(wish));
+    const std::optional<VersionId> neighbour = wish.older;
+    bool lacks_floor = false;
+    for (std::size_t passed = 0; passed < kMostVersionsPassed; ++passed) {
+        TRY_ASSIGN(const auto rows, txn.scan(from, end, 1));
+        if (rows.empty()) break;
+        proto::Version below;
+        const bool is_read = below.ParseFromString(rows.front().value);
+        const auto place = VersionId::from_bytes(below.version_id());
+        if (!is_read || !place) return Txn::contradiction(rows.front().key);
+        if (place->is_zero() || (neighbour && place->view() <= neighbour->view())) break;
+        if (is_replica(below) && is_later_than(below, foreign)) {
+            // A millisecond earlier leaves room for all that come between the two.
+            const std::uint64_t place_ms = base::get_be64(place->view().data()) >> 16U;
+            wish.by_date = commit_order_id(std::max<std::uint64_t>(place_ms, 1) - 1, txn.index());
+            wish.newer = place;
+            wish.older = neighbour;
+            lacks_floor = true;
+        } else {
+            if (std::exchange(lacks_floor, false)) wish.older = place;
+            if (is_replica(below)) break;
+        }
+        from = rows.front().key + '\0';
+    }
+    return wish;
+}
+
 // nullopt: there is no room.
 Result<std::optional<VersionId>> free_place(const Txn& txn, const ForeignKey& at,
                                             const proto::Foreign& foreign) {
@@ -73,6 +115,9 @@ Result<std::optional<VersionId>> free_place(const Txn& txn, const ForeignKey& at
                    .latest = commit_order_id(txn.stamp_ms(), txn.index())};
     TRY_ASSIGN(wish.older, place_of_neighbour(txn, at, foreign.older()));
     TRY_ASSIGN(wish.newer, place_of_neighbour(txn, at, foreign.newer()));
+    if (!comes_by_import(foreign)) {
+        TRY_ASSIGN(wish, below_later_replicas(txn, at, foreign, wish));
+    }
     TRY_ASSIGN(const auto null, txn.load<proto::Version>(version_row(at.bucket, at.key, {})));
     VersionId place = place_for(wish);
     for (int tried = 0; tried < kMostPlacesTried; ++tried) {

@@ -87,6 +87,23 @@ TEST_F(Transfer, VersionsKeepTheirOrderHoweverTheyArriveAndWhateverTheDatesSay) 
     } while (std::ranges::next_permutation(arrival).found);
 }
 
+TEST_F(Transfer, ReplicasFromAClockThatIsAheadKeepTheirOrderWithoutTheirNeighbours) {
+    ok(take_replicas(kBucket, false));
+    // As a sweep owes them: the newest page first, and in a page the oldest version first.
+    constexpr std::uint64_t kPage = 20;
+    std::vector<std::string> newest_first;
+    for (std::uint64_t page = 3; page > 0; --page) {
+        for (std::uint64_t i = 0; i < kPage; ++i) {
+            const std::uint64_t number = 100 + page * kPage + i;
+            const std::uint64_t date_ms = kStart + meta::kDayMs + number / 3;
+            replica.now += 5;
+            ok(as_replica(put_foreign(kBucket, "k", "v" + std::to_string(number), date_ms)));
+            newest_first.push_back("v" + std::to_string(100 + (page + 1) * kPage - 1 - i));
+        }
+    }
+    EXPECT_EQ(shown_ids(), newest_first);
+}
+
 TEST_F(Transfer, AnOlderVersionDoesNotHideWhatAClientHasWritten) {
     const Answer written = put("k");
     ok(put_foreign(kBucket, "k", "old", 1000));
