@@ -110,7 +110,8 @@ void Inspector::compare(const Entry& entry, const Shown& original, Shown copy) {
     }
     // GetBucketEncryption names AES256 for every bucket, as at AWS, and an import keeps that.
     const std::string cipher = "x-amz-server-side-encryption";
-    if (stage_->plan.imports && !original.properties.contains(cipher)) copy.properties.erase(cipher);
+    if (stage_->plan.imports && !original.properties.contains(cipher))
+        copy.properties.erase(cipher);
     if (copy.bytes != original.bytes) object(entry, "has other bytes there");
     if (copy.properties == original.properties) return;
     object(entry,
