@@ -146,6 +146,7 @@ def test_a_bucket_whose_listing_is_never_usable_is_left_out(old, fresh, page):
 
 
 @pytest.mark.full
+@pytest.mark.long
 def test_a_bucket_that_cannot_be_made_is_left_out(old, fresh):
     old.s3.create_bucket(Bucket="one-too-many")
     here = s3_of(fresh)
