@@ -16,7 +16,10 @@ NOBODY = "http://127.0.0.1:11986"  # nothing listens there
 
 
 def with_keys(node, of, *words):
-    keys = {f"HAMSTER_{of}_ACCESS_KEY_ID": ACCESS_KEY, f"HAMSTER_{of}_SECRET_ACCESS_KEY": SECRET_KEY}
+    keys = {
+        f"HAMSTER_{of}_ACCESS_KEY_ID": ACCESS_KEY,
+        f"HAMSTER_{of}_SECRET_ACCESS_KEY": SECRET_KEY,
+    }
     command = [BINARY, *words, "-data-dir", os.fspath(node.data_dir)]
     subprocess.run(command, env=environment() | keys, check=True, capture_output=True)
 

@@ -9,6 +9,7 @@
 
 #include "meta/feed/values.h"
 #include "meta/schema/feed.h"
+#include "meta/schema/origin.h"
 #include "meta/view/feed.h"
 
 namespace hamster::meta::testing {
@@ -66,7 +67,7 @@ class FeedReplay {
         record.set_bucket_id(std::string(row.substr(1, 16)));
         record.set_key(split_keyed_row(row).value_or(KeyedRow()).key);
         record.set_version_id(version.version_id());
-        record.set_time_ms(version.modified_ms());
+        record.set_time_ms(made_ms_of(version));
         record.set_size(version.size());
         record.set_etag(version.etag());
         record.set_retention(version.retention().mode());
@@ -123,7 +124,10 @@ class FeedReplay {
             case Record::OBJECT_PUT:
             case Record::MARKER_PUT: {
                 const bool is_marker = record.kind() == Record::MARKER_PUT;
-                const std::string facts = facts_of(record, is_marker, record.time_ms());
+                const bool is_foreign = record.cause() == proto::CAUSE_IMPORT ||
+                                        record.cause() == proto::CAUSE_REPLICATION;
+                const std::string facts =
+                    facts_of(record, is_marker, is_foreign ? record.made_ms() : record.time_ms());
                 const bool is_new = state_.versions.insert_or_assign(place, facts).second;
                 return is_new == (record.replaced_ms() == 0);
             }
