@@ -154,3 +154,16 @@ def test_a_key_that_minio_does_not_list_is_not_sent_twice(linked):
     here.put_bucket_replication(Bucket=BUCKET, ReplicationConfiguration=RULES)
     arrived(node, here, "a/b", ids["a/b"])
     assert there.head_object(Bucket=BUCKET, Key="a/b")["VersionId"] == copy
+
+
+def test_a_key_with_a_leading_slash_does_not_cover_another_one(linked):
+    node, here, there = linked
+    arrived(node, here, "a", here.put_object(Bucket=BUCKET, Key="a", Body=b"real")["VersionId"])
+    here.put_object(Bucket=BUCKET, Key="/a", Body=b"other")
+
+    def status():
+        return here.head_object(Bucket=BUCKET, Key="/a")["ReplicationStatus"]
+
+    wait_for(node.log, lambda: status() != "PENDING")
+    assert status() == "FAILED"
+    assert there.get_object(Bucket=BUCKET, Key="a")["Body"].read() == b"real"

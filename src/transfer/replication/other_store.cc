@@ -53,10 +53,16 @@ Outcome<Arrival> arrival_in(const http::Head& head) {
         .message = "the remote has made no new version. Turn versioning on for all of its bucket"});
 }
 
+// Stores that keep objects as files tidy up a key as a path, and write to another one.
+bool takes_any_key(const http::Head& head) {
+    const std::string server = http::lower_case(head.find("server").value_or(""));
+    return server.starts_with("amazons3") || server.starts_with("ceph");
+}
+
 class OtherStore final : public Destination {
   public:
-    OtherStore(LinkParts parts, std::string epoch)
-        : parts_(std::move(parts)), epoch_(std::move(epoch)) {}
+    OtherStore(LinkParts parts, std::string epoch, bool takes_any_key)
+        : parts_(std::move(parts)), epoch_(std::move(epoch)), takes_any_key_(takes_any_key) {}
 
     [[nodiscard]] bool is_hamster() const override { return false; }
     [[nodiscard]] const std::string& epoch() const override { return epoch_; }
@@ -85,6 +91,11 @@ class OtherStore final : public Destination {
             co_return Arrival{.refusal =
                                   "it is encrypted with the key of a client (SSE-C), which this "
                                   "store does not have"};
+        }
+        if (!takes_any_key_ && !is_tidy_path(shipment->key)) {
+            co_return Arrival{.refusal =
+                                  "its key begins with a slash, or has //, /./ or /../ in it. This "
+                                  "store could take it for another key"};
         }
         if (!has_lock_ &&
             (is_retained(version, now_ms()) || version.legal_hold() == proto::LEGAL_HOLD_ON)) {
@@ -265,10 +276,16 @@ class OtherStore final : public Destination {
 
     LinkParts parts_;
     std::string epoch_;
+    bool takes_any_key_;
     bool has_lock_ = false;  // false: not known yet
 };
 
 }  // namespace
+
+bool is_tidy_path(std::string_view key) {
+    const std::string path = fmt::format("/{}{}", key, key.ends_with('/') ? "" : "/");
+    return !path.contains("//") && !path.contains("/./") && !path.contains("/../");
+}
 
 bool is_retained(const proto::Version& version, std::uint64_t now_ms) {
     // A store refuses a date that has passed when the request arrives.
@@ -377,7 +394,9 @@ runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> meet_other_store(
         created = buckets->created.at(parts.remote_bucket);
     }
     std::string epoch = s3::sha256_hex("other store " + created).substr(0, 32);
-    co_return std::make_unique<other_store::OtherStore>(std::move(parts), std::move(epoch));
+    const bool takes_any_key = answer && other_store::takes_any_key(answer->head);
+    co_return std::make_unique<other_store::OtherStore>(std::move(parts), std::move(epoch),
+                                                        takes_any_key);
 }
 
 }  // namespace hamster::transfer

@@ -32,6 +32,8 @@ inline std::string id_there(const s3client::ListedVersion& listed) {
 }
 // Those of the request that makes the copy.
 std::vector<s3::Header> headers_of_copy(const proto::Version& version, std::uint64_t now_ms);
+// No part of it between slashes is empty, `.` or `..`.
+bool is_tidy_path(std::string_view key);
 bool is_retained(const proto::Version& version, std::uint64_t now_ms);
 
 // What a copy lacks of the locks of its version. Nothing is ever lifted or shortened there.

@@ -25,6 +25,14 @@ TEST(OtherStore, ALockThereOnlyGrows) {
     EXPECT_EQ(longer.until_ms(), 200'000U);
 }
 
+TEST(OtherStore, KeysThatAFileSystemWouldChangeAreKnown) {
+    for (const char* key : {"a", "a/b", "a/", ".a/..b/c."})
+        EXPECT_TRUE(other_store::is_tidy_path(key)) << key;
+    for (const char* key : {"/a", "/", "a//b", "a//", "./a", "a/../b", "a/.", ".."}) {
+        EXPECT_FALSE(other_store::is_tidy_path(key)) << key;
+    }
+}
+
 TEST(OtherStore, ACopyOfACopyHasOnlyItsOwnMark) {
     proto::Version version;
     version.set_version_id(std::string(16, '\0'));
