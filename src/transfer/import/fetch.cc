@@ -112,6 +112,11 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::attempt(std::optional<proto::Version
     }
     const std::uint64_t size = version_.version.size();
     if (size > kLargestPiece || parts_in_etag(version_.foreign.etag()) > 0) {
+        auto taken = co_await fetch_in_parts();
+        if (taken || taken.error().there.status != 416 || has_refused_a_part_) co_return taken;
+        // Its part numbers have gaps, or a part is empty. Ranges of bytes still work.
+        has_refused_a_part_ = true;
+        co_await abandon();
         co_return co_await fetch_in_parts();
     }
     co_return co_await fetch_whole();

@@ -99,6 +99,7 @@ class VersionFetch {
     std::string odd_digest_;                          // of parts that did not fit the ETag
     std::string proven_method_;
     bool has_got_further_ = false;
+    bool has_refused_a_part_ = false;
 };
 
 }  // namespace hamster::transfer

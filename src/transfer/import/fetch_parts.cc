@@ -18,7 +18,7 @@ using runtime::Task;
 
 Task<Fetched<bool>> VersionFetch::source_gives_parts() {
     const std::uint32_t parts = parts_in_etag(version_.foreign.etag());
-    if (parts <= 1) co_return false;
+    if (parts <= 1 || has_refused_a_part_) co_return false;
     s3client::Call request = call("HEAD");
     request.query.push_back({"partNumber", "1"});
     const auto first = co_await head(std::move(request));
