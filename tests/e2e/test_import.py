@@ -60,6 +60,7 @@ def test_all_is_kept_and_a_second_run_fetches_only_changes(old, fresh, tmp_path)
         assert not bucket["lifecycle_rests"]
         assert versions_in(here, bucket["name"]) == versions_in(there, bucket["name"])
     assert here.get_bucket_lifecycle_configuration(Bucket="mixed")["Rules"][0]["ID"] == "old"
+    assert "ServerSideEncryption" not in here.head_object(**locked)
     with pytest.raises(ClientError, match="AccessDenied"):
         here.delete_object(**locked, BypassGovernanceRetention=True)
 

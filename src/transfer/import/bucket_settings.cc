@@ -241,6 +241,7 @@ runtime::Task<s3client::Outcome<SourceBucket>> read_source_bucket(const Context*
         call.query.push_back({.name = setting, .value = {}, .has_value = false});
         auto answer = co_await source->ask(std::move(call));
         if (answer) {
+            if (answer->head.find("x-hamster-unset")) continue;
             // A store that does not know the sub-resource may list the bucket instead.
             if (!answer->body.empty() && !answer->body.contains("<ListBucketResult"))
                 documents.bodies[setting] = std::move(answer->body);

@@ -108,10 +108,6 @@ void Inspector::compare(const Entry& entry, const Shown& original, Shown copy) {
         stage_->report.reached("hold.kept");
         copy.properties[hold] = "OFF";
     }
-    // GetBucketEncryption names AES256 for every bucket, as at AWS, and an import keeps that.
-    const std::string cipher = "x-amz-server-side-encryption";
-    if (stage_->plan.imports && !original.properties.contains(cipher))
-        copy.properties.erase(cipher);
     if (copy.bytes != original.bytes) object(entry, "has other bytes there");
     if (copy.properties == original.properties) return;
     object(entry,

@@ -86,7 +86,9 @@ runtime::Task<S3Result<Reply>> get_bucket_encryption(Context* context,
     xml.element("BucketKeyEnabled", encryption.has_bucket_key());
     xml.close();
     xml.close();
-    co_return xml_reply(std::move(xml).take());
+    Reply reply = xml_reply(std::move(xml).take());
+    if (!*setting) reply.header("x-hamster-unset", "true");  // so that an import sets none
+    co_return reply;
 }
 
 runtime::Task<S3Result<Reply>> put_bucket_encryption(Context* context,
