@@ -72,6 +72,18 @@ def test_all_is_kept_and_a_second_run_fetches_only_changes(old, fresh, tmp_path)
     assert len(importing(fresh, "list").stdout.splitlines()) == 3
 
 
+def test_an_object_that_the_source_has_brought_back_is_named(old, fresh):
+    there, here, at = s3_of(old), s3_of(fresh), {"Bucket": "files", "Key": "back"}
+    there.create_bucket(Bucket="files", ObjectLockEnabledForBucket=True)
+    there.put_object(**at, Body=b"1")
+    marker = there.delete_object(**at)["VersionId"]
+    importing(fresh, "-from", old.endpoint)
+    there.delete_object(**at, VersionId=marker)
+    assert "still hides the object" in importing(fresh, "-from", old.endpoint, codes=[4]).stdout
+    here.delete_object(**at, VersionId=marker)
+    assert job_of(fresh, "-from", old.endpoint)["complete"]
+
+
 def test_what_cannot_be_read_is_named(old, fresh):
     there = s3_of(old)
     there.create_bucket(Bucket="secrets")

@@ -208,6 +208,11 @@ def test_markers_follow_by_rule_and_deleted_versions_never(sites):
     first.catch_up()
     assert "0 missing" in first.run("replication verify data")
 
+    markers = first.s3.list_object_versions(Bucket="data", Prefix="marked/")["DeleteMarkers"]
+    first.s3.delete_object(Bucket="data", Key="marked/a", VersionId=markers[0]["VersionId"])
+    said = first.run("replication verify data").split()
+    assert said[:3] == ["covers", "marked/a", markers[0]["VersionId"]]
+
 
 def test_both_ways_make_no_loop(sites):
     first, second = sites

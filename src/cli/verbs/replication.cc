@@ -105,7 +105,7 @@ Result<bool> verify_one_link(const Args& args, Terminal& terminal, const admin::
         for (const admin::LinkDifference& one : page->differences) {
             ++counts[one.kind];
             has_fault = has_fault || one.is_fault();
-            if (is_json || !(one.is_fault() || args.is_on("all"))) continue;
+            if (is_json || !(one.is_fault() || one.kind == "covers" || args.is_on("all"))) continue;
             terminal.out << fmt::format("{:10}  {}  {}  {}\n", shown_text(one.kind),
                                         shown_text(one.key), shown_text(one.version_id),
                                         shown_text(one.text));
@@ -119,7 +119,7 @@ Result<bool> verify_one_link(const Args& args, Terminal& terminal, const admin::
         "{}: {} equal ({}), {} missing, {} different, {} not sent yet, {} only there, {} kept "
         "otherwise\n",
         name, equal, base::bytes_text(equal_bytes), counts["missing"], counts["different"],
-        counts["owed"], counts["only-there"], counts["kept"]);
+        counts["owed"], counts["only-there"] + counts["covers"], counts["kept"]);
     return has_fault;
 }
 

@@ -55,15 +55,23 @@ void judge_namesakes(const s3client::ListedVersion& there, const ComparedVersion
     }
 }
 
-void judge_only_here(const ComparedVersion& here, ImportTally* tally) {
+void judge_only_here(const ComparedVersion& here, bool is_live_there, ImportTally* tally) {
     proto::ImportCounts& counts = tally->counts;
+    const bool covers = is_live_there && here.listed.is_latest;
     if (here.is_written_here) {
         counts.set_written_here(counts.written_here() + 1);
         tally->find(proto::Finding::WRITTEN_HERE, here.listed, "a client has written it here");
+    } else if (covers && here.listed.is_marker) {
+        counts.set_different(counts.different() + 1);
+        tally->find(proto::Finding::DIFFERENT, here.listed,
+                    "the source has removed this delete marker. Here it still hides the object: "
+                    "delete this version here");
     } else {
         counts.set_deleted_at_source(counts.deleted_at_source() + 1);
         tally->find(proto::Finding::DELETED_AT_SOURCE, here.listed,
-                    "the source does not have it any more; it stays here");
+                    covers ? "the source has gone back to an older version. Here this one stays "
+                             "the current one, until you delete it"
+                           : "the source does not have it any more; it stays here");
     }
 }
 
@@ -111,8 +119,10 @@ void compare_sides(ComparedSide* source, ComparedSide* own, ImportTally* tally) 
             tally->find(proto::Finding::MISSING, there[i].listed, "only the source has it");
         }
     }
+    const bool is_live_there =
+        !there.empty() && there.front().listed.is_latest && !there.front().listed.is_marker;
     for (std::size_t i = 0; i < here_end; ++i) {
-        if (!std::ranges::binary_search(matched, i)) judge_only_here(here[i], tally);
+        if (!std::ranges::binary_search(matched, i)) judge_only_here(here[i], is_live_there, tally);
     }
     there.erase(there.begin(), there.begin() + static_cast<std::ptrdiff_t>(there_end));
     here.erase(here.begin(), here.begin() + static_cast<std::ptrdiff_t>(here_end));

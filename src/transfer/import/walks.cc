@@ -90,6 +90,7 @@ Task<const ComparedVersion*> OwnWalk::peek() {
             page_.push_back({.listed = {.key = entry.key,
                                         .id = meta::shown_id_of(entry.version),
                                         .is_marker = entry.version.delete_marker(),
+                                        .is_latest = entry.is_latest,
                                         .modified_ms = entry.version.modified_ms(),
                                         .etag = entry.version.etag(),
                                         .size = entry.version.size()},

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "meta/view/links.h"
@@ -46,6 +47,7 @@ struct Difference {
         kDifferent,  // in ETag, size, date, order, metadata, tags or locks
         kOwed,       // it is on its way, or has failed
         kOnlyThere,  // it was deleted here, or written there: no fault
+        kCovers,     // the same, and it lies on top of an object that is current here
         kKept,       // the remote has a longer lock, or cannot hold something: no fault
     };
     Kind kind = Kind::kMissing;
@@ -53,6 +55,9 @@ struct Difference {
     std::string version = {};  // as clients see it
     std::string text = {};
 };
+inline constexpr std::string_view kCoversText =
+    "only the remote has it, and there it hides the object that is current here. Delete this "
+    "version there";
 struct ComparedPage {
     std::uint64_t equal = 0;  // versions
     std::uint64_t equal_bytes = 0;

@@ -143,13 +143,19 @@ class Comparison {
         proto::ReplicaPage listed;
         auto asked = co_await ask(std::move(query), &listed);
         CO_TRY(asked);
+        std::string key = cursor_.after().key();
         for (const Entry& entry : listed.entries()) {
+            const bool is_on_top = std::exchange(key, entry.key()) != entry.key();
             CO_TRY_ASSIGN(const auto here,
                           for_link(meta::named_version(view_, parts_->bucket, entry.key(),
                                                        meta::name_of_origin(entry.id()))));
             if (here) continue;
-            page_.differences.push_back({Kind::kOnlyThere, base::as_valid_utf8(entry.key()),
-                                         shown(entry.id()), "it is only there"});
+            CO_TRY_ASSIGN(const auto newest, for_link(view_.newest(parts_->bucket, key)));
+            const bool covers = is_on_top && newest && !newest->delete_marker() &&
+                                meta::copy_of(*newest, parts_->link) != nullptr;
+            page_.differences.push_back({covers ? Kind::kCovers : Kind::kOnlyThere,
+                                         base::as_valid_utf8(key), shown(entry.id()),
+                                         std::string(covers ? kCoversText : "it is only there")});
         }
         if (!listed.has_next()) co_return std::move(page_);
         if (listed.next().key() == cursor_.after().key() &&

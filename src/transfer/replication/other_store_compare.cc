@@ -257,12 +257,16 @@ Task<Outcome<>> compare_key(const LinkParts* parts, std::string key, KeySides* s
             page->equal_bytes += here.version.size();
         }
     }
+    const bool has_current_copy = !copies.empty() && copies.front() < sides->there.size() &&
+                                  !sides->here.front().version.delete_marker();
     for (const VersionThere& there : sides->there) {
         if (there.is_matched) continue;
-        page->differences.push_back({.kind = Kind::kOnlyThere,
-                                     .key = key,
-                                     .version = s3client::one_line(id_there(there.listed)),
-                                     .text = "only the remote has it, under this id"});
+        const bool covers = has_current_copy && &there == &sides->there.front();
+        page->differences.push_back(
+            {.kind = covers ? Kind::kCovers : Kind::kOnlyThere,
+             .key = key,
+             .version = s3client::one_line(id_there(there.listed)),
+             .text = std::string(covers ? kCoversText : "only the remote has it, under this id")});
     }
     co_return Outcome<>();
 }

@@ -244,6 +244,8 @@ std::string link_difference_name(transfer::Difference::Kind kind) {
             return "owed";
         case Kind::kOnlyThere:
             return "only-there";
+        case Kind::kCovers:
+            return "covers";
         case Kind::kKept:
             return "kept";
     }

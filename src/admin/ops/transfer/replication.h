@@ -82,7 +82,7 @@ struct LinkComparisonRequest {
     }
 };
 struct LinkDifference {
-    std::string kind{};  // missing, different; and no faults: owed, only-there, kept
+    std::string kind{};  // missing, different; and no faults: owed, only-there, covers, kept
     std::string key{};
     std::string version_id{};
     std::string text{};

@@ -3102,6 +3102,7 @@ export const t = {
     keysHint: "Another Hamster shows this pair when one of its buckets first accepts replicas.",
     keysKept: "Leave both empty to keep the stored pair. A new address needs the pair again.",
     kinds: {
+      covers: "Hides the file there",
       different: "Different",
       kept: "Kept there",
       missing: "Missing",

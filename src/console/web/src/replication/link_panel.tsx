@@ -53,6 +53,7 @@ const AT_START: Compared = {
 };
 
 const isFault = ({ kind }: LinkDifference) => kind === "missing" || kind === "different";
+const matters = (one: LinkDifference) => isFault(one) || one.kind === "covers";
 
 function joined(
   had: Compared,
@@ -66,7 +67,7 @@ function joined(
     faults: had.faults + faults,
     owed: had.owed + differences.filter(({ kind }) => kind === "owed").length,
     others: had.others + differences.length - faults,
-    shown: [...all.filter(isFault), ...all.filter((one) => !isFault(one))].slice(0, MOST_SHOWN),
+    shown: [...all.filter(matters), ...all.filter((one) => !matters(one))].slice(0, MOST_SHOWN),
     next: next || undefined,
   };
 }
@@ -152,7 +153,7 @@ function Comparison({ link }: { link: LinkName }) {
           {got.shown.map((one) => (
             <li class="row nowrap">
               <Version name={one.key} id={one.version_id} text={one.text} />
-              <Badge tone={isFault(one) ? "danger" : "neutral"}>
+              <Badge tone={isFault(one) ? "danger" : matters(one) ? "warning" : "neutral"}>
                 {t.replication.kinds[one.kind] ?? one.kind}
               </Badge>
             </li>
