@@ -84,6 +84,7 @@ void SitesScenario::wait_until_whole() {
 Task<void> SitesScenario::set_up() {
     Way* const first = &ways_.front();
     co_await first->steward.make_buckets();
+    if (ways_.size() > 1) co_await first->steward.set_logs_apart();
     if (stage_.plan.has_null_versions) co_await first->author.write_null_versions();
     co_await first->steward.enable_versioning();
     for (Way& way : ways_) {

@@ -38,6 +38,15 @@ Task<void> Steward::make_buckets() {
     }
 }
 
+// A version id is made of the time and the index of its log entry. Two logs that begin in step
+// would give two versions one id, which replication refuses.
+Task<void> Steward::set_logs_apart() {
+    constexpr int kHeadStart = 250;
+    for (int i = 0; i < kHeadStart; ++i) {
+        (void)co_await stage_->demand(from_->other, request_of("DELETE", "", "tagging"));
+    }
+}
+
 Task<void> Steward::enable_versioning() {
     const S3Request versioning =
         setting_of("versioning",

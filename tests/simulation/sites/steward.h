@@ -14,6 +14,7 @@ class Steward {
 
     // These three while there are no faults.
     Task<void> make_buckets();
+    Task<void> set_logs_apart();
     Task<void> enable_versioning();
     Task<void> name_remote();
     // Adds the rule or imports, and does errands, until the work is over.
