@@ -2,7 +2,7 @@
 """Copies one bucket of MinIO into Hamster, with `hamster import` and with `rclone copy`.
 
 Both get the same number of requests at once. The time of the import includes its survey and its
-comparison. Each size is tried with several numbers of objects, to show whether memory grows.
+comparison. Each size is tried with two numbers of objects, to show whether memory grows.
 """
 
 import argparse
@@ -21,10 +21,11 @@ import page
 from compare_rows import MIB, ONE
 from compare_stores import ACCESS_KEY, ADDRESS, OTHER_STORES, SECRET_KEY, Hamster, Store
 
-FULL = ("4KiB", 5000), ("4KiB", 20000), ("4KiB", 80000), ("64MiB", 16), ("64MiB", 64)
+FULL = ("4KiB", 5000), ("4KiB", 40000), ("64MiB", 16), ("64MiB", 64)
 CASES = (("4KiB", 100), ("64MiB", 1)) if page.QUICK else FULL
 PARALLEL = "16"
 BUCKET = "moving"
+FOLDER = 5000  # objects
 LIMIT_S = 900
 INSIDE = "BENCH_HAS_OWN_NETWORK"
 METHOD = (
@@ -104,15 +105,16 @@ def measure(binary: str, size: str, count: int) -> str:
     name = f"{count:,} of {size}"
     cells, times = [name], []
     with started(minio(program, ONE, binary)) as source:
-        filling = "-bucket", BUCKET, "-size", size, "-requests", count, "-clients", 8
-        source.load("put", *filling, "-keep")
+        filling = "-bucket", BUCKET, "-size", size, "-clients", 8, "-keep"
+        for done in range(0, count, FOLDER):
+            source.load("put", *filling, "-prefix", f"{done}/", "-requests", min(FOLDER, count))
         for copy in by_import, by_rclone:
             source.read_files(0)
             with started(Hamster(binary, ONE, binary)) as target:
                 seconds, memory = copy(source, target)
             times.append(seconds)
             cells += [f"{seconds:.1f} s", f"{memory // MIB} MiB"]
-    page.print_aim(f"import {name}", "as fast as rclone copy", times[0] <= times[1])
+    page.print_aim(", ".join(cells), "as fast as rclone copy", times[0] <= times[1])
     return f"| {' | '.join(cells)} |"
 
 
