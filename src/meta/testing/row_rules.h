@@ -18,6 +18,7 @@
 #include "meta/schema/limits.h"
 #include "meta/testing/usage_rules.h"
 #include "proto/records.pb.h"
+#include "proto/transfer.pb.h"
 
 namespace hamster::meta::testing {
 
@@ -105,6 +106,9 @@ class RowRules {
             case Table::kCredential:
                 secrets_.emplace(credential_row(row),
                                  parse<proto::Credential>(value, "credential").secret());
+                return;
+            case Table::kRemote:
+                secrets_.emplace(remote_row(row), parse<proto::Remote>(value, "remote").secret());
                 return;
             case Table::kEntity:
                 return take_sign_in(row, parse<proto::Entity>(value, "entity").sign_in());
@@ -264,7 +268,9 @@ class RowRules {
         const bool is_resealing =
             rotation_ && rotation_->what() == proto::Rotation::SECRET && rotation_->is_in_use();
         for (const auto& [row, secret] : secrets_) {
-            const bool may_be_old = is_resealing && row > rotation_->resealed_to();
+            // The trust is passed last, although rows of targets and remotes sort behind it.
+            const bool may_be_old =
+                is_resealing && (row > rotation_->resealed_to() || row == system_row("trust"));
             const bool is_old = may_be_old && secret + 1 == secret_.number();
             require(secret == secret_.number() || is_old, "sealed under another secret", row);
         }
