@@ -29,6 +29,7 @@ class Transfer : public FeedScene {
     std::vector<std::string> shown_ids() {
         std::vector<std::string> ids;
         const auto page = replica.view().list_versions(bucket, {}, std::nullopt).value();
+        ids.reserve(page.entries.size());
         for (const VersionEntry& entry : page.entries) ids.push_back(shown_id_of(entry.version));
         return ids;
     }
