@@ -93,7 +93,7 @@ TEST(ImportComparison, WhatIsADifferenceChangesTheChain) {
 TEST(ImportChunks, EachVersionIsStoredNextToOneThatIsHere) {
     const auto name = [](const char* id) { return std::string(meta::name_of_origin(id).view()); };
     KeyChunk chunk{.versions = {version('c').listed, version('b').listed}, .older = ""};
-    EXPECT_EQ(storing_order(chunk), (std::vector<std::size_t>{1, 0}));
+    EXPECT_EQ(storing_order(chunk, 2), (std::vector<std::size_t>{1, 0}));
     proto::Foreign oldest;
     name_neighbours(chunk, 1, &oldest);
     EXPECT_EQ(oldest.older(), std::string(16, '\0'));
@@ -103,9 +103,15 @@ TEST(ImportChunks, EachVersionIsStoredNextToOneThatIsHere) {
     EXPECT_EQ(newest.newer(), "");
 
     chunk.newer = "d";
-    EXPECT_EQ(storing_order(chunk), (std::vector<std::size_t>{0, 1}));
+    EXPECT_EQ(storing_order(chunk, 2), (std::vector<std::size_t>{0, 1}));
     name_neighbours(chunk, 0, &newest);
     EXPECT_EQ(newest.newer(), name("d"));
+}
+
+TEST(ImportChunks, AGapIsFilledFromTheVersionAboveIt) {
+    KeyChunk chunk;
+    for (const char id : std::string("edcba")) chunk.versions.push_back(version(id).listed);
+    EXPECT_EQ(storing_order(chunk, 2), (std::vector<std::size_t>{1, 0, 2, 3, 4}));
 }
 
 TEST(ImportTallies, FindingsBeyondTheLimitAreStillCounted) {

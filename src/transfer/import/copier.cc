@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "meta/schema/origin.h"
@@ -65,16 +66,38 @@ VersionCopier::VersionCopier(ImportRun* run, const proto::ImportBucket& bucket,
     intake_.hash_in_batches();
 }
 
+std::vector<std::size_t> VersionCopier::present_of(const KeyChunk& chunk) const {
+    std::vector<std::size_t> present;
+    if (chunk.versions.size() == 1) return present;  // there is no order to choose
+    const meta::View view = run_->context().metadata->here();
+    for (std::size_t index = 0; index < chunk.versions.size(); ++index) {
+        const s3client::ListedVersion& listed = chunk.versions[index];
+        const auto here =
+            meta::named_version(view, id_, listed.key, meta::name_of_origin(listed.id))
+                .value_or(std::nullopt);
+        if (here && meta::is_same_version(*here, foreign_of_listed(listed),
+                                          listed.is_marker ? 0 : listed.size)) {
+            present.push_back(index);
+        }
+    }
+    return present;
+}
+
 Task<void> VersionCopier::copy(const KeyChunk* chunk, ImportTally* tally) {
     constexpr int kMostOverwrites = 5;
     std::optional<std::string> last_here;  // a better neighbour than one that was left out
-    for (const std::size_t index : storing_order(*chunk)) {
+    const std::vector<std::size_t> present = present_of(*chunk);
+    const std::size_t newest_here = present.empty() ? chunk->versions.size() : present.front();
+    for (const std::size_t index : storing_order(*chunk, newest_here)) {
         s3client::ListedVersion listed = chunk->versions[index];
         proto::Foreign foreign = foreign_of_listed(listed);
         name_neighbours(*chunk, index, &foreign);
-        if (last_here) {
-            *(chunk->newer ? foreign.mutable_newer() : foreign.mutable_older()) = *last_here;
+        if (const auto below = std::ranges::upper_bound(present, index); below != present.end()) {
+            foreign.set_older(std::string(meta::name_of_origin(chunk->versions[*below].id).view()));
         }
+        const bool descends = chunk->newer || index >= newest_here;
+        if (!chunk->newer && index == newest_here) last_here.reset();
+        if (last_here) *(descends ? foreign.mutable_newer() : foreign.mutable_older()) = *last_here;
         Fate fate = co_await copy_version(&listed, std::move(foreign), tally);
         if (fate == Fate::kHere) last_here = meta::name_of_origin(listed.id).view();
         for (int overwrites = 1; fate == Fate::kOverwritten; ++overwrites) {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "transfer/import/fetch.h"
 #include "transfer/import/listed.h"
@@ -26,6 +27,8 @@ class VersionCopier {
   private:
     enum class Fate : std::uint8_t { kHere, kNotHere, kOverwritten };
 
+    // The indexes of those that are here already, ascending.
+    [[nodiscard]] std::vector<std::size_t> present_of(const KeyChunk& chunk) const;
     runtime::Task<Fate> copy_version(const s3client::ListedVersion* listed, proto::Foreign foreign,
                                      ImportTally* tally);
     // Why the version is to be left out; empty: it is tried again. `strikes`: how often in a row it

@@ -46,10 +46,11 @@ std::string md5_in_etag(std::string_view etag) {
     return etag.size() == 32 ? base::hex_decode(etag).value_or("") : "";
 }
 
-std::vector<std::size_t> storing_order(const KeyChunk& chunk) {
+std::vector<std::size_t> storing_order(const KeyChunk& chunk, std::size_t newest_here) {
     std::vector<std::size_t> order(chunk.versions.size());
     std::iota(order.begin(), order.end(), std::size_t{0});
-    if (!chunk.newer) std::ranges::reverse(order);
+    if (!chunk.newer)
+        std::reverse(order.begin(), order.begin() + static_cast<std::ptrdiff_t>(newest_here));
     return order;
 }
 

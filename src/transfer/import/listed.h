@@ -29,8 +29,9 @@ struct KeyChunk {
     std::optional<std::string> older = {};
 };
 // The order in which they are stored: each one then finds a neighbour here, which decides its place
-// if dates are equal. That is oldest first, unless a newer chunk is here already.
-std::vector<std::size_t> storing_order(const KeyChunk& chunk);
+// if dates are equal. Those above the newest one that is here go oldest first. The others, and
+// all below a newer chunk, go newest first. `newest_here`: its index, or the number of versions.
+std::vector<std::size_t> storing_order(const KeyChunk& chunk, std::size_t newest_here);
 // Sets Foreign.older and Foreign.newer for the version at this index.
 void name_neighbours(const KeyChunk& chunk, std::size_t index, proto::Foreign* foreign);
 
