@@ -1,6 +1,7 @@
 #include "sites/steward.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <utility>
 
@@ -183,7 +184,14 @@ Task<void> Steward::catch_up() {
     (void)co_await stage_->demand(from_->other, begin_import());
     const std::string last = co_await wait_for_import();
     if (!last.contains(R"("complete":true)")) {
-        stage_->report.violation("I22", "the last import is not complete: " + last);
+        std::string account = "the last import is not complete: " + last;
+        for (const Site& site : stage_->sites) {
+            const S3Reply listing =
+                co_await stage_->demand(&site, request_of("GET", "", "versions"));
+            account += fmt::format("\n{} has {}", site.name,
+                                   fmt::join(xml_elements(listing.body, "VersionId"), " "));
+        }
+        stage_->report.violation("I22", account);
     }
 }
 
