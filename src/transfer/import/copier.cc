@@ -86,6 +86,12 @@ std::vector<std::size_t> VersionCopier::present_of(const KeyChunk& chunk) const 
 Task<void> VersionCopier::copy(const KeyChunk* chunk, ImportTally* tally) {
     constexpr int kMostOverwrites = 5;
     std::optional<std::string> last_here;  // a better neighbour than one that was left out
+    const std::string& key = chunk->versions.front().key;
+    std::optional<std::string> oldest_here;
+    if (auto carried = oldest_here_.extract(key); carried && chunk->newer) {
+        last_here = oldest_here = std::move(carried.mapped());
+    }
+    std::size_t oldest_index = 0;
     const std::vector<std::size_t> present = present_of(*chunk);
     const std::size_t newest_here = present.empty() ? chunk->versions.size() : present.front();
     for (const std::size_t index : storing_order(*chunk, newest_here)) {
@@ -100,6 +106,10 @@ Task<void> VersionCopier::copy(const KeyChunk* chunk, ImportTally* tally) {
         if (last_here) *(descends ? foreign.mutable_newer() : foreign.mutable_older()) = *last_here;
         Fate fate = co_await copy_version(&listed, std::move(foreign), tally);
         if (fate == Fate::kHere) last_here = meta::name_of_origin(listed.id).view();
+        if (fate == Fate::kHere && index >= oldest_index) {
+            oldest_index = index;
+            oldest_here = last_here;
+        }
         for (int overwrites = 1; fate == Fate::kOverwritten; ++overwrites) {
             auto fresh = co_await list_again(listed.key);
             if (!fresh) {
@@ -118,6 +128,7 @@ Task<void> VersionCopier::copy(const KeyChunk* chunk, ImportTally* tally) {
         if (run_->is_over()) co_return;
         ++run_->versions_done;
     }
+    if (chunk->older && oldest_here) oldest_here_[key] = std::move(*oldest_here);
 }
 
 Task<VersionCopier::Fate> VersionCopier::copy_version(const s3client::ListedVersion* listed,

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -44,6 +45,9 @@ class VersionCopier {
     s3::ops::Intake intake_;
     FetchPlace place_;
     std::optional<s3client::Call> proven_;  // about a version that could be read
+    // By key, between its chunks: the name of the oldest version so far that is here. The last one
+    // of a chunk may have gone at the source, or be left out.
+    std::map<std::string, std::string> oldest_here_;
 };
 
 }  // namespace hamster::transfer
