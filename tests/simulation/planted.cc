@@ -19,19 +19,19 @@ base::Bug simulation::what_is_planted() { return planted_bug; }
 std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
     using base::Bug;
     constexpr std::array<std::pair<Bug, std::uint64_t>, 10> kAlone{{
-        {Bug::kWalRetrySync, 52},
+        {Bug::kWalRetrySync, 214},
         {Bug::kWalTruncateOnDamage, 532},
         {Bug::kWalStaleRecord, 17},
-        {Bug::kShardNoAddress, 31},
-        {Bug::kCollectPinned, 355},
+        {Bug::kShardNoAddress, 560},
+        {Bug::kCollectPinned, 517},
         {Bug::kOrphanInFlight, 291},
-        {Bug::kDropBeforeFlush, 84},
+        {Bug::kDropBeforeFlush, 29},
         {Bug::kPreconditionTooEarly, 219},
         {Bug::kListSkipsAtBorder, 5},
         {Bug::kDeleteForgotten, 5},
     }};
     constexpr std::array<std::pair<Bug, std::uint64_t>, 32> kClusters{{
-        {Bug::kRaftVoteLost, 358},       {Bug::kRaftAckBeforeSync, 29},
+        {Bug::kRaftVoteLost, 250},       {Bug::kRaftAckBeforeSync, 29},
         {Bug::kRaftStaleReads, 78},      {Bug::kRaftKeepConflict, 82},
         {Bug::kRaftVoteForShorter, 103}, {Bug::kPreconditionTooEarly, 27},
         {Bug::kShardAckBeforeSync, 7},   {Bug::kAckBelowFloor, 27},
