@@ -84,6 +84,8 @@ Task<Result<void>> Reserve::shrink(std::uint64_t wanted, std::uint64_t floor) {
         co_await control_->disk.open(std::string(kReserveFile), runtime::Disk::Mode::kReadWrite);
     CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file, opened);
     CO_TRY_ASSIGN(const std::uint64_t size, file->size());
+    // Too little for a file of the log is not kept for it: a flush can still use that.
+    if (size < log_file_bytes_) floor = std::min(floor, kForStartsBytes);
     const std::uint64_t lacking = wanted - std::min(wanted, free_bytes());
     const std::uint64_t piece = std::min(lacking, size - std::min(size, floor));
     if (piece == 0) co_return Result<void>{};

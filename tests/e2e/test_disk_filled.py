@@ -55,6 +55,13 @@ def take_every_byte(node):
         assert caught.value.errno == errno.ENOSPC
 
 
+def take_what_is_free(node, but=MIB):
+    """In one step: not what the reserve gives meanwhile. The node may be writing a little."""
+    space = os.statvfs(node.data_dir)
+    with open(filler_of(node), "ab") as filler:
+        os.posix_fallocate(filler.fileno(), filler.tell(), space.f_bavail * space.f_frsize - but)
+
+
 def reserve_of(node):
     try:
         return os.stat(os.path.join(node.data_dir, "reserve")).st_blocks * 512
@@ -144,12 +151,7 @@ def test_deletes_go_on_after_a_flush_has_found_no_space(on_small_disk):
     assert node.client().request("GET", second)[0] == 404
 
 
-def test_deletes_go_on_when_the_log_needs_a_new_file(on_small_disk):
-    node = on_small_disk("n1")
-    stored = start_with_objects(node, 2)
-    take_every_byte(node)
-    wait_for("it notices without a write", lambda: node.status()["full"])
-    take_every_byte(node)
+def delete_until_the_log_has_a_new_file(node):
     client = node.client()
     # A file of the log has 16 MiB here, and each of these requests writes 200 KB to it.
     keys = "".join(f"<Object><Key>{n}{'k' * 1000}</Key></Object>" for n in range(200))
@@ -160,6 +162,28 @@ def test_deletes_go_on_when_the_log_needs_a_new_file(on_small_disk):
         assert status == 200 and b"<Error>" not in answer, answer[:300]
     assert reserve_of(node) < 16 * MIB
     assert node.log().count("no space for the next file") == 1
+
+
+def test_deletes_go_on_when_the_log_needs_a_new_file(on_small_disk):
+    node = on_small_disk("n1")
+    stored = start_with_objects(node, 2)
+    take_what_is_free(node)
+    wait_for("it notices without a write", lambda: node.status()["full"])
+    wait_for("the reserve gives its first piece", lambda: reserve_of(node) <= 26 * MIB)
+    take_what_is_free(node)
+    delete_until_the_log_has_a_new_file(node)
+    all_there(node, stored)
+
+
+def test_what_the_log_leaves_of_the_reserve_is_for_flushes(on_small_disk):
+    node = on_small_disk("n1")
+    stored = start_with_objects(node, 2)
+    take_what_is_free(node)
+    wait_for("the reserve gives its first piece", lambda: reserve_of(node) <= 26 * MIB)
+    delete_until_the_log_has_a_new_file(node)
+    take_every_byte(node)
+    wait_for("the reserve gives again", lambda: reserve_of(node) <= 8 * MIB)
+    assert node.client().request("DELETE", stored.popitem()[0])[0] == 204
     all_there(node, stored)
 
 
@@ -194,9 +218,7 @@ def test_status_says_that_a_new_node_brings_space(on_small_disk, tmp_path, defau
     for n in range(30):
         assert client.request("PUT", f"/records/{n}", body=bytes(300_000))[0] == 200
     for node in cluster.nodes:
-        with open(filler_of(node), "wb") as filler:
-            space = os.statvfs(node.data_dir)
-            os.posix_fallocate(filler.fileno(), 0, space.f_bavail * space.f_frsize - 40 * MIB)
+        take_what_is_free(node, but=40 * MIB)
     wait_for("all are full", lambda: n1.verb("status").stdout.count("(disk full)") == 3)
 
     on_small_disk("n4").start(token=n1.token())
