@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "node/node.h"
+#include "shards/kept_free.h"
 
 namespace hamster::node {
 
@@ -8,15 +9,13 @@ namespace {
 constexpr std::uint64_t kMiB = 1ULL << 20;
 }  // namespace
 
-// A segment is at most 1/32 of the disk, so that preparing one never eats what is left; the reserve
-// keeps metadata, deletes and compaction going when bodies have filled the rest.
+// A segment is at most 1/32 of the disk, so that preparing one never eats what is left.
 void fit_to_disk(Options* options, std::uint64_t total_bytes) {
     options->shards.segment_bytes =
         base::round_up(std::clamp(total_bytes / 32, 16 * kMiB, 256 * kMiB), kMiB);
     options->shards.small_segment_bytes = std::min(
         base::round_up(std::max(total_bytes / 64, 8 * kMiB), kMiB), options->largest_zeroed_bytes);
-    options->shards.reserve_bytes =
-        base::round_up(std::clamp(total_bytes / 20, 64 * kMiB, 1024 * kMiB), kMiB);
+    options->shards.reserve_bytes = shards::kept_free_of(total_bytes);
     // Below what a segment of 8 MiB or more holds when it has just been written.
     options->shards.compact_when_short_below = 0.85;
     options->meta.wal_file_bytes = std::min(

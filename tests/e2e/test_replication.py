@@ -26,8 +26,8 @@ ROOT_PAIR = {"access_key_id": ACCESS_KEY, "secret_access_key": SECRET_KEY}
 
 
 class Site(Hamster):
-    def __init__(self):
-        super().__init__()
+    def __init__(self, data_dir=None):
+        super().__init__(data_dir)
         self.s3 = boto3.Session(ACCESS_KEY, SECRET_KEY, region_name="us-east-1").client(
             "s3", endpoint_url=self.endpoint, config=Config(retries={"total_max_attempts": 1})
         )

@@ -16,6 +16,7 @@
 #include "meta/schema/replication.h"
 #include "meta/view/imports.h"
 #include "s3client/listings.h"
+#include "shards/kept_free.h"
 #include "transfer/jobs.h"
 #include "transfer/remotes.h"
 
@@ -321,7 +322,9 @@ std::optional<ImportRoom> room_for_import(const ClusterStatus& status, const Imp
     std::vector<std::uint64_t> disks;
     for (const MemberStatus& member : view.members) {
         if (member.leaving || member.state == "down" || !member.disk_free_bytes) continue;
-        disks.push_back(*member.disk_free_bytes);
+        const std::uint64_t free = *member.disk_free_bytes;
+        const std::uint64_t kept = shards::kept_free_of(member.disk_total_bytes.value_or(0));
+        disks.push_back(free - std::min(free, kept));
     }
     if (percent == 0 || disks.empty()) return std::nullopt;
     const std::uint64_t left =
