@@ -99,6 +99,7 @@ class NodeImpl final : public Node {
     Task<Result<void>> open_cluster();
     void complete_backend(std::string name);
     void open_feed();
+    void open_transfers();
     void open_recorder();
     cluster::Host as_host();
     void open_control();
@@ -356,6 +357,7 @@ Task<Result<void>> NodeImpl::open_cluster() {
     CO_TRY_ASSIGN(proto::Node self, describe_self(control_, options_, identity_.node, &before));
     complete_backend(self.name());
     open_feed();
+    open_transfers();
     open_recorder();
     constexpr std::string_view kWhere = "the cluster address (-listen) cannot be used";
     const std::string listen = listen_address(options_, self.address());
@@ -417,6 +419,9 @@ void NodeImpl::open_feed() {
                                                           .node_name = backend_.facts.name,
                                                           .options = options_.feed});
     backend_.feed = feed_.get();
+}
+
+void NodeImpl::open_transfers() {
     transfers_ = std::make_unique<transfer::Jobs>(
         control_,
         transfer::Context{.world = io_.empty() ? control_ : io_.back(),
