@@ -31,7 +31,8 @@ INSIDE = "BENCH_HAS_OWN_NETWORK"
 METHOD = (
     "One bucket goes from one node of MinIO to one node of Hamster, on the same machine, with "
     f"{PARALLEL} objects at once. The time of the import includes its survey and its comparison. "
-    "The memory is the most that was resident. Each figure is from one run."
+    "Memory is the most that was resident. A node fills the caches of its metadata with the first "
+    "objects, whoever writes them. Each figure is from one run."
 )
 
 
@@ -60,7 +61,7 @@ def url_of(store: Store) -> str:
     return f"http://{ADDRESS}:{store.ports[0]}"
 
 
-def by_import(source: Store, target: Store) -> tuple[float, int]:
+def by_import(source: Store, target: Store) -> tuple[float, list[int]]:
     """Seconds, and the most memory of the node. The command looks only each second: so the time is
     the one that the cluster has noted."""
     keys = {
@@ -80,11 +81,11 @@ def by_import(source: Store, target: Store) -> tuple[float, int]:
         raise RuntimeError(done.stdout + done.stderr)
     job = json.loads(done.stdout)["import"]
     began, ended = (datetime.datetime.fromisoformat(job[name]) for name in ("began", "ended"))
-    return (ended - began).total_seconds(), target.most_memory()
+    return (ended - began).total_seconds(), [target.most_memory()]
 
 
-def by_rclone(source: Store, target: Store) -> tuple[float, int]:
-    """Seconds, and the most memory of the node and of rclone together."""
+def by_rclone(source: Store, target: Store) -> tuple[float, list[int]]:
+    """Seconds, and the most memory of the node and of rclone."""
     env = dict(target.env)
     for name, store in ("OLD", source), ("NEW", target):
         remote = {"TYPE": "s3", "PROVIDER": "Minio", "ENDPOINT": url_of(store)}
@@ -96,7 +97,7 @@ def by_rclone(source: Store, target: Store) -> tuple[float, int]:
     seconds = time.monotonic() - began
     if status != 0:
         raise RuntimeError("rclone has failed")
-    return seconds, target.most_memory() + usage.ru_maxrss * 1024
+    return seconds, [target.most_memory(), usage.ru_maxrss * 1024]
 
 
 def measure(binary: str, size: str, count: int) -> str:
@@ -110,10 +111,11 @@ def measure(binary: str, size: str, count: int) -> str:
             source.load("put", *filling, "-prefix", f"{done}/", "-requests", min(FOLDER, count))
         for copy in by_import, by_rclone:
             source.read_files(0)
+            os.sync()  # what was written or deleted before must not take the disk
             with started(Hamster(binary, ONE, binary)) as target:
                 seconds, memory = copy(source, target)
             times.append(seconds)
-            cells += [f"{seconds:.1f} s", f"{memory // MIB} MiB"]
+            cells += [f"{seconds:.1f} s", *(f"{one // MIB} MiB" for one in memory)]
     page.print_aim(", ".join(cells), "as fast as rclone copy", times[0] <= times[1])
     return f"| {' | '.join(cells)} |"
 
@@ -127,8 +129,8 @@ def main() -> None:
     if INSIDE not in os.environ:
         enter_own_network()
     rows = [
-        "| objects | import | its node | rclone copy | its node and rclone |",
-        "|---|---|---|---|---|",
+        "| objects | import | its node | rclone copy | its node | rclone |",
+        "|---|---|---|---|---|---|",
         *(measure(binary, size, count) for size, count in CASES),
     ]
     text = "\n\n".join(["## Import", page.measured_with(), page.paragraph(METHOD), "\n".join(rows)])
