@@ -31,13 +31,13 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kDeleteForgotten, 5},
     }};
     constexpr std::array<std::pair<Bug, std::uint64_t>, 32> kClusters{{
-        {Bug::kRaftVoteLost, 250},       {Bug::kRaftAckBeforeSync, 29},
+        {Bug::kRaftVoteLost, 250},       {Bug::kRaftAckBeforeSync, 76},
         {Bug::kRaftStaleReads, 78},      {Bug::kRaftKeepConflict, 82},
-        {Bug::kRaftVoteForShorter, 103}, {Bug::kPreconditionTooEarly, 27},
-        {Bug::kShardAckBeforeSync, 7},   {Bug::kAckBelowFloor, 27},
-        {Bug::kLayoutFenceIgnored, 230}, {Bug::kSettleUnfetched, 75},
+        {Bug::kRaftVoteForShorter, 103}, {Bug::kPreconditionTooEarly, 1},
+        {Bug::kShardAckBeforeSync, 7},   {Bug::kAckBelowFloor, 41},
+        {Bug::kLayoutFenceIgnored, 1},   {Bug::kSettleUnfetched, 23},
         {Bug::kParityWrong, 13},         {Bug::kRepairUnverified, 25},
-        {Bug::kReadWrongSlot, 72},       {Bug::kReplaceBeforeSync, 7},
+        {Bug::kReadWrongSlot, 72},       {Bug::kReplaceBeforeSync, 6},
         {Bug::kLevelTooEarly, 12},       {Bug::kNullMixUp, 56},
         {Bug::kBypassCompliance, 276},   {Bug::kExpireLocked, 148},
         {Bug::kStragglerLost, 33},       {Bug::kBodyKeyReused, 56},
