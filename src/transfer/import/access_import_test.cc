@@ -50,6 +50,13 @@ TEST(ForeignPolicy, WhatIsUnknownEndsAnAllowAndWidensADeny) {
     EXPECT_EQ(got.losses.size(), 2U);
 }
 
+TEST(ForeignPolicy, ForMinioEveryRequestHasAVersionId) {
+    const auto got = narrow_minio_policy(policy(R"({"Effect":"Deny","Action":"s3:PutObject",
+        "Resource":"*","Condition":{"Null":{"s3:versionid":[false]}}})"));
+    EXPECT_EQ(got.document, policy(kNoPut));
+    EXPECT_EQ(got.losses.size(), 1U);
+}
+
 TEST(ForeignPolicy, ALostDenyOfABucketTakesTheAllowsThatItLimits) {
     const auto with_deny = [](std::string_view action) {
         return narrow_bucket_policy(
@@ -179,19 +186,20 @@ TEST(MinioIamPlan, TakesOverARealFileOnce) {
     ASSERT_TRUE(from);
     IamHere here = empty_cluster();
     const IamPlan plan = plan_minio_iam(*from, here);
-    ASSERT_EQ(outcomes(plan),
-              "policy p added, policy readonly added, policy readwrite added, group g narrowed, "
-              "user alice added, user bob added, key alice added, key bob added, key svc1 added, "
-              "key svc2 added, key svc3 left_out, ");
+    ASSERT_EQ(
+        outcomes(plan),
+        "policy p added, policy readonly added, policy readwrite added, group g narrowed, "
+        "user alice narrowed, user bob added, key alice added, key bob added, key svc1 added, "
+        "key svc2 added, key svc3 left_out, ");
     EXPECT_EQ(plan.entities[1].name(), "minio-readonly");
     EXPECT_TRUE(plan.entities[3].attached().empty());
     EXPECT_TRUE(plan.entities[4].lacks_own_buckets() && plan.entities[4].is_of_account());
-    EXPECT_EQ(plan.users_to_disable, std::vector<std::string>{"bob"});
+    EXPECT_EQ(plan.users_to_disable, (std::vector<std::string>{"alice", "bob"}));
     EXPECT_TRUE(plan.keys[2].expires_ms != 0 && !plan.keys[2].policy.empty());
     EXPECT_TRUE(plan.keys[3].is_inactive && plan.keys[3].policy.empty());
 
     here.entities = plan.entities;
-    here.disabled_users = {plan.entities[5].id()};
+    here.disabled_users = {plan.entities[4].id(), plan.entities[5].id()};
     for (const IamPlan::NewKey& key : plan.keys) {
         IamHere::Key& old = here.keys[key.pair.access_key_id];
         old.secret = key.pair.secret_access_key;
@@ -203,6 +211,25 @@ TEST(MinioIamPlan, TakesOverARealFileOnce) {
     const IamPlan again = plan_minio_iam(*from, here);
     EXPECT_TRUE(again.entities.empty() && again.keys.empty() && again.users_to_disable.empty());
     EXPECT_TRUE(outcomes(again).contains("user alice unchanged"));
+}
+
+TEST(MinioIamPlan, NamesUsersAndKeysThatHaveGoneThere) {
+    MinioIam from{.policies = {{"all", policy(kAll)}}};
+    for (const char* name : {"ada", "bob"})
+        from.users[name] = {.secret = "s", .is_enabled = true, .policies = {"all"}};
+    from.service_accounts["job"] = {.parent = "ada", .is_enabled = true};
+    IamHere here = empty_cluster();
+    const IamPlan first = plan_minio_iam(from, here);
+    here.entities = first.entities;
+    for (const IamPlan::NewKey& key : first.keys) {
+        here.keys[key.pair.access_key_id].secret = key.pair.secret_access_key;
+        here.keys[key.pair.access_key_id].row.set_user_id(key.user_id);
+    }
+    from.users.erase("bob");
+    from.service_accounts.clear();
+    EXPECT_EQ(outcomes(plan_minio_iam(from, here)),
+              "policy all unchanged, user ada unchanged, key ada unchanged, user bob only_here, "
+              "key job only_here, ");
 }
 
 TEST(MinioIamPlan, NobodyGetsAnAllowWithoutItsDenyOrTheRightsOfANamesake) {

@@ -195,6 +195,10 @@ void take_conditions(const json::object& from, Draft* draft) {
                 draft->obstacle = "the variable " + variable;
             if (!means_the_same_here(key.key()))
                 draft->obstacle = "the condition " + std::string(key.key());
+            // For MinIO, every request has a version id, if only an empty one.
+            const bool asks_if_set = test.key() == "Null" || test.key().ends_with("IfExists");
+            if (asks_if_set && s3::lower_case(key.key()) == "s3:versionid")
+                draft->obstacle = "the condition that s3:versionid is set, or is not";
             keys[key.key()] = values;
         }
         kept[test.key()] = std::move(keys);

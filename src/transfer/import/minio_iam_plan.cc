@@ -37,6 +37,7 @@ class MinioIamPlanner {
                 add_key(name, {.parent = name, .secret = user.secret, .is_enabled = true});
         }
         for (const auto& [id, account] : from_->service_accounts) add_key(id, account);
+        name_what_the_file_lacks();
         const Notes outside{"LDAP or an OpenID provider knows it. Make a role for it"};
         for (const std::string& name : from_->outside_groups) say("group", name, kLeftOut, outside);
         for (const std::string& name : from_->outside_users) say("user", name, kLeftOut, outside);
@@ -61,6 +62,7 @@ class MinioIamPlanner {
     };
 
     static constexpr const char* kLeftOut = "left_out";
+    static constexpr const char* kOnlyHere = "only_here";
     // A user without this tag is somebody else, whatever its name.
     static constexpr std::string_view kMark = "imported-from";
 
@@ -188,25 +190,36 @@ class MinioIamPlanner {
         holder.entity.set_is_of_account(true);
         iam::set_pair(holder.entity.mutable_tags(), kMark, "minio");
         for (const std::string& one : user.policies) give("policy", one, policies_[one], &holder);
-        for (const std::string& one : groups_of_[name]) give("group", one, groups_[one], &holder);
+        bool is_enabled = user.is_enabled;
+        for (const std::string& one : groups_of_[name]) {
+            give("group", one, groups_[one], &holder);
+            if (from_->groups.at(one).is_enabled || !std::exchange(is_enabled, false)) continue;
+            holder.losses.push_back(
+                fmt::format("MinIO refuses all to the members of the disabled group `{}`",
+                            fit_for_report(one)));
+        }
         bool gets_disabled = false;
+        bool was_here = false;
         if (const auto old = taken_.find(place_of(holder.entity)); old != taken_.end()) {
             if (old->second.name() != name || iam::place_of(old->second.tags(), kMark) < 0) {
                 say("user", name, kLeftOut,
                     {"another user has this name here, and stays as it is"});
                 return;
             }
-            gets_disabled = !user.is_enabled && !here_->disabled_users.contains(old->second.id());
+            gets_disabled = !is_enabled && !here_->disabled_users.contains(old->second.id());
+            was_here = true;
         }
         const auto is_new =
             holder.obstacle.empty() ? settle(&holder.entity) : std::unexpected(holder.obstacle);
-        if (gets_disabled || (is_new && *is_new && !user.is_enabled))
+        if (gets_disabled || (is_new && *is_new && !is_enabled))
             plan_.users_to_disable.push_back(name);
         if (is_new) user_ids_[name] = holder.entity.id();
         Notes notes = is_new ? holder.losses : Notes{is_new.error()};
         const char* const outcome = is_new ? outcome_of(*is_new, notes) : kLeftOut;
-        if (!user.is_enabled) {
+        if (!is_enabled) {
             notes.emplace_back("it is disabled");
+        } else if (was_here && !holder.obstacle.empty()) {
+            notes.emplace_back("it keeps the rights that it has here from an earlier import");
         } else if (here_->disabled_users.contains(holder.entity.id())) {
             notes.emplace_back("it is disabled here, and stays so");
         }
@@ -229,11 +242,41 @@ class MinioIamPlanner {
         return {};
     }
 
+    void leave_key_out(const std::string& id, Notes notes) {
+        if (here_->keys.contains(id)) notes.emplace_back("it exists here, and stays as it is");
+        say("key", id, kLeftOut, notes);
+    }
+
+    // MinIO may have deleted them since an earlier import. Or they are of another MinIO.
+    void name_what_the_file_lacks() {
+        std::set<std::string> in_file;  // ids of users
+        for (const Entity& user : here_->entities) {
+            if (user.kind() != Entity::USER || iam::place_of(user.tags(), kMark) < 0 ||
+                here_->disabled_users.contains(user.id())) {
+                continue;
+            }
+            if (from_->users.contains(user.name())) {
+                in_file.insert(user.id());
+                continue;
+            }
+            say("user", user.name(), kOnlyHere,
+                {"an earlier import made it, and its keys still work. If MinIO has deleted it, "
+                 "delete it here too"});
+        }
+        for (const auto& [id, key] : here_->keys) {
+            if (!in_file.contains(key.row.user_id()) || key.row.is_inactive() ||
+                from_->users.contains(id) || from_->service_accounts.contains(id)) {
+                continue;
+            }
+            say("key", id, kOnlyHere, {"it still works. If MinIO has deleted it, revoke it here"});
+        }
+    }
+
     void add_key(const std::string& id, const MinioIam::ServiceAccount& account) {
         std::string obstacle = obstacle_to(account);
         if (obstacle.empty() && !key_ids_.insert(id).second) obstacle = "a user has this name";
         if (!obstacle.empty()) {
-            say("key", id, kLeftOut, {obstacle});
+            leave_key_out(id, {obstacle});
             return;
         }
         NarrowedPolicy limit;
@@ -241,7 +284,7 @@ class MinioIamPlanner {
         // A key without a policy would have all rights of its user.
         if (account.policy && limit.document.empty()) {
             limit.losses.emplace_back("nothing is left of its policy");
-            say("key", id, kLeftOut, limit.losses);
+            leave_key_out(id, limit.losses);
             return;
         }
         IamPlan::NewKey key{.pair = {id, account.secret},

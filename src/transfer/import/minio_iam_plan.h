@@ -18,11 +18,11 @@ namespace hamster::transfer {
 struct IamHere {
     struct Key {
         proto::Credential row = {};
-        std::string secret = {};
+        std::string secret = {};  // only if the file names the key
     };
     std::vector<proto::Entity> entities = {};   // users, groups and stored policies
     std::set<std::string> disabled_users = {};  // their ids
-    std::map<std::string, Key> keys = {};       // at least those that the file names
+    std::map<std::string, Key> keys = {};
     std::uint64_t now_ms = 0;
     std::function<std::string()> new_id = {};
     // Why there cannot be such a user or such a pair. Empty: there can.
@@ -34,7 +34,7 @@ struct IamPlan {
     struct Line {
         std::string kind = {};     // policy, group, user, key
         std::string name = {};     // in MinIO
-        std::string outcome = {};  // added, changed, unchanged, narrowed, left_out
+        std::string outcome = {};  // added, changed, unchanged, narrowed, left_out, only_here
         std::string text = {};
     };
     struct NewKey {

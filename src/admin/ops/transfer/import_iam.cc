@@ -52,9 +52,9 @@ Result<transfer::IamPlan> plan_iam_import(const Backend& node, const meta::View&
     TRY_ASSIGN(const auto keys, view.lasting_credentials());
     for (const proto::Credential& key : keys) {
         const std::string& id = key.access_key_id();
+        here.keys[id].row = key;
         if (!from.users.contains(id) && !from.service_accounts.contains(id)) continue;
-        TRY_ASSIGN(std::string secret, node.identities->secret_of(key));
-        here.keys[id] = {.row = key, .secret = std::move(secret)};
+        TRY_ASSIGN(here.keys[id].secret, node.identities->secret_of(key));
     }
     return transfer::plan_minio_iam(from, here);
 }

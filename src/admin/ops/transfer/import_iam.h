@@ -21,7 +21,7 @@ struct IamImportRequest {
 struct IamItem {
     std::string kind{};  // policy, group, user, key
     std::string name{};
-    std::string outcome{};  // added, changed, unchanged, narrowed, left_out
+    std::string outcome{};  // added, changed, unchanged, narrowed, left_out, only_here
     std::string text{};     // for people; may be empty
     Fields fields() {
         return {{"kind", &kind}, {"name", &name}, {"outcome", &outcome}, {"text", &text}};

@@ -31,6 +31,7 @@ const MOST_BYTES = 767 * 1024;
 const TONES: Partial<Record<string, Tone>> = {
   left_out: "danger",
   narrowed: "warning",
+  only_here: "warning",
   added: "ok",
   changed: "info",
 };
