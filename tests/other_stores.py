@@ -3,6 +3,7 @@
 import base64
 import contextlib
 import hashlib
+import json
 import os
 import pathlib
 import secrets
@@ -17,6 +18,7 @@ from hamster_process import ROOT, START_LIMIT_S
 from ports import free_port
 
 MINIO, MC, GARAGE = (pathlib.Path(ROOT, "build", n, "bin", n) for n in ("minio", "mc", "garage"))
+WEED = pathlib.Path(ROOT, "build", "seaweedfs", "bin", "weed")
 GARAGE_CONFIG = """
 replication_factor = 1
 metadata_dir = "{home}/meta"
@@ -82,11 +84,11 @@ class OtherStore:
         return done.stdout.decode()
 
     @contextlib.contextmanager
-    def serving(self, *words):
+    def serving(self, *words, within=()):
         with (self.home / "log").open("ab") as log:
             streams = {"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log}
             self.process = subprocess.Popen(
-                [self.program, *words], env=self.env, cwd=self.home, **streams
+                [*within, self.program.resolve(), *words], env=self.env, cwd=self.home, **streams
             )
         try:
             yield
@@ -140,6 +142,25 @@ def garage(tmp_path):
         store.run(GARAGE, "layout", "apply", "--version", "1")
         store.run(GARAGE, "key", "import", "--yes", store.access_key, store.secret_key)
         store.run(GARAGE, "key", "allow", "--create-bucket", store.access_key)
+        store.once_it_works(store.client().list_buckets)
+        yield store
+
+
+@contextlib.contextmanager
+def seaweedfs(tmp_path):
+    """One node. It puts sockets and logs into /tmp, whatever the flags say: so it gets its own."""
+    store = OtherStore(WEED, tmp_path / "seaweedfs")
+    pair = {"accessKey": store.access_key, "secretKey": store.secret_key}
+    user = {"name": "owner", "credentials": [pair], "actions": ["Admin"]}
+    (store.home / "s3.json").write_text(json.dumps({"identities": [user]}))
+    flags = ["-ip=127.0.0.1", "-dir=/tmp", "-master.telemetry=false", "-master.peers=none"]
+    flags += ["-volume.max=32", "-master.volumeSizeLimitMB=64"]
+    flags += ["-s3", f"-s3.port={store.port}", "-s3.config=s3.json", "-s3.port.iceberg=0"]
+    flags += [f"-{part}.port={free_port()}" for part in ("master", "volume", "filer")]
+    flags += [f"-{part}.port.grpc={free_port()}" for part in ("master", "volume", "filer", "s3")]
+    own_tmp = ["unshare", "--mount", "--map-root-user", "sh", "-ec"]
+    own_tmp += ['mount --bind . /tmp; cd /tmp; exec "$@"', "-"]
+    with store.serving("server", *flags, within=own_tmp):
         store.once_it_works(store.client().list_buckets)
         yield store
 

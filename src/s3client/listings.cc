@@ -42,6 +42,7 @@ std::string kind_of_store(const http::Head& head, const pugi::xml_node& root) {
     const std::string server = http::lower_case(head.find("Server").value_or(""));
     if (server.starts_with("minio")) return "MinIO";
     if (server.starts_with("hamster")) return "Hamster";
+    if (server.starts_with("seaweedfs")) return "SeaweedFS";
     if (server.starts_with("amazons3")) return "AWS";
     if (server.starts_with("ceph") ||
         head.find("x-amz-request-id").value_or("").starts_with("tx0")) {

@@ -4,8 +4,8 @@ hamster_room(transfer
         # import: the job
         import/compare_bucket.cc import/comparison.cc import/copier.cc import/copy_bucket.cc
         import/fetch.cc import/fetch_parts.cc import/imports.cc import/ledger.cc import/listed.cc
-        import/run.cc import/source_body.cc import/survey.cc import/tally.cc import/walks.cc
-        import/rights_probe.cc
+        import/run.cc import/source_body.cc import/survey.cc import/tally.cc import/verdicts.cc
+        import/rights_probe.cc import/walks.cc
 
         # import: settings and users
         import/bucket_settings.cc import/foreign_policy.cc import/minio_iam_file.cc

@@ -1,5 +1,6 @@
 """`hamster import` from another Hamster."""
 
+import datetime
 import json
 import os
 
@@ -82,6 +83,77 @@ def test_an_object_that_the_source_has_brought_back_is_named(old, fresh):
     assert "still hides the object" in importing(fresh, "-from", old.endpoint, codes=[4]).stdout
     here.delete_object(**at, VersionId=marker)
     assert job_of(fresh, "-from", old.endpoint)["complete"]
+
+
+def test_a_rule_here_does_not_hide_what_the_source_has_written_since(old):
+    there, at = s3_of(old), {"Bucket": "files", "Key": "log"}
+    there.create_bucket(Bucket="files", ObjectLockEnabledForBucket=True)
+    for key in "log", "untouched":
+        there.put_object(Bucket="files", Key=key, Body=b"old")
+    with Hamster(extra=["-lifecycle-day", "1s"]) as new:
+        here = s3_of(new)
+        importing(new, "-from", old.endpoint)
+        there.put_object(**at, Body=b"fresh")
+        rule = {"Status": "Enabled", "Filter": {}, "Expiration": {"Days": 1}}
+        rules = {"Rules": [rule]}
+        here.put_bucket_lifecycle_configuration(Bucket="files", LifecycleConfiguration=rules)
+        wait_for("both expire", lambda: here.list_objects_v2(Bucket="files")["KeyCount"] == 0)
+        here.delete_bucket_lifecycle(Bucket="files")
+
+        told = importing(new, "-from", old.endpoint).stdout
+        assert here.get_object(**at)["Body"].read() == b"fresh"
+        assert here.list_objects_v2(Bucket="files")["KeyCount"] == 1
+        assert "a lifecycle rule has made this delete marker here" in told
+
+
+def test_another_store_does_not_replace_what_the_first_one_brought(old, fresh):
+    at = {"Bucket": "backups", "Key": "db.sql"}
+    with Hamster() as other:
+        for node, body in (old, b"production"), (other, b"staging"):
+            s3_of(node).create_bucket(Bucket="backups")
+            s3_of(node).put_object(**at, Body=body)
+        importing(fresh, "-from", old.endpoint)
+        for words in ["-dry-run"], [], []:
+            told = importing(fresh, "-from", other.endpoint, *words, codes=[4]).stdout
+            assert f"has filled this bucket from {old.endpoint}" in told
+    assert s3_of(fresh).get_object(**at)["Body"].read() == b"production"
+
+    s3_of(old).put_object(**at, Body=b"of the next day")
+    assert job_of(fresh, "-from", old.endpoint)["complete"]
+    s3_of(old).put_object(Bucket="backups", Key="more", Body=b"1")
+    assert job_of(fresh, "-from", old.endpoint.replace("127.0.0.1", "localhost"))["complete"]
+
+
+def test_compliance_that_cannot_follow_is_named(old, fresh):
+    there, here, at = s3_of(old), s3_of(fresh), {"Bucket": "records", "Key": "kept"}
+    there.create_bucket(Bucket="records", ObjectLockEnabledForBucket=True)
+    there.put_object(**at, Body=b"1")
+
+    def retain(s3, mode, days):
+        retention = {"Mode": mode, "RetainUntilDate": today + datetime.timedelta(days)}
+        s3.put_object_retention(**at, Retention=retention, BypassGovernanceRetention=True)
+
+    today = datetime.datetime.now(datetime.UTC).replace(microsecond=0)
+    retain(there, "GOVERNANCE", 5)
+    importing(fresh, "-from", old.endpoint)
+    retain(there, "COMPLIANCE", 2)
+    assert "is COMPLIANCE until" in importing(fresh, "-from", old.endpoint, codes=[4]).stdout
+    retain(here, "GOVERNANCE", 2)
+    importing(fresh, "-from", old.endpoint)
+    assert here.head_object(**at)["ObjectLockMode"] == "COMPLIANCE"
+
+
+def test_a_dry_run_knows_the_quota(old, fresh):
+    for node in old, fresh:
+        s3_of(node).create_bucket(Bucket="files")
+    quota = "quota", "set", "bucket", "files", "-bytes", "3MiB"
+    assert fresh.cli(*quota, "-data-dir", fresh.data_dir).returncode == 0
+    for _ in range(2):  # the second one replaces the first
+        s3_of(old).put_object(Bucket="files", Key="a", Body=os.urandom(2 * MIB))
+        importing(fresh, "-from", old.endpoint, "-dry-run")
+        importing(fresh, "-from", old.endpoint)
+    s3_of(old).put_object(Bucket="files", Key="b", Body=os.urandom(2 * MIB))
+    assert "quota" in importing(fresh, "-from", old.endpoint, "-dry-run", codes=[4]).stdout
 
 
 def test_what_cannot_be_read_is_named(old, fresh):

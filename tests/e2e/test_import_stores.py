@@ -1,4 +1,4 @@
-"""`hamster import` from a real MinIO and a real Garage."""
+"""`hamster import` from a real MinIO, Garage and SeaweedFS."""
 
 import json
 import os
@@ -6,7 +6,7 @@ import os
 import pytest
 from botocore.exceptions import ClientError
 from import_command import importing, job_of, s3_of
-from other_stores import client_of, garage, minio, put_in_parts, stored, versions_in
+from other_stores import client_of, garage, minio, put_in_parts, seaweedfs, stored, versions_in
 
 from cluster import wait_for
 
@@ -14,7 +14,8 @@ pytestmark = pytest.mark.full
 
 MIB = 1 << 20
 ODD_KEYS = ["a b+c", "100%", "ünï/cödé", "what?&=#", "<x>'\""]
-PAIRS = {name: f"secret-of-{name}" for name in ("app", "member", "nightly", "idle", "retired")}
+USERS = "app", "member", "idle", "retired", "leaver"
+PAIRS = {name: f"secret-of-{name}" for name in (*USERS, "nightly")}
 
 
 def allowing(action, resource):
@@ -53,13 +54,15 @@ def fill_users(old):
     (old.home / "read.json").write_text(allowing("s3:GetObject", "*"))
     for policy in "use", "read":
         old.mc("admin", "policy", "create", "old", policy, f"{policy}.json")
-    for user in "app", "member", "idle", "retired":
+    for user in USERS:
         old.mc("admin", "user", "add", "old", user, PAIRS[user])
-    for user in "app", "retired":
+    for user in "app", "retired", "leaver":
         old.mc("admin", "policy", "attach", "old", "use", "--user", user)
     old.mc("admin", "user", "disable", "old", "retired")
     old.mc("admin", "group", "add", "old", "staff", "member")
     old.mc("admin", "policy", "attach", "old", "read", "--group", "staff")
+    old.mc("admin", "group", "add", "old", "contractors", "leaver")
+    old.mc("admin", "group", "disable", "old", "contractors")
     pair = "--access-key", "nightly", "--secret-key", PAIRS["nightly"]
     old.mc("admin", "user", "svcacct", "add", "old", "app", *pair, "--policy", "read.json")
     old.mc("admin", "cluster", "iam", "export", "old")
@@ -185,3 +188,28 @@ def test_from_garage_which_has_no_versions(fresh, tmp_path):
         assert (counts["copied"], counts["deleted_at_source"]) == (1, 1)
         kept = objects_in(here)
         assert kept.pop("empty") and kept == objects_in(there)
+
+
+def test_from_seaweedfs_whose_listings_have_faults(fresh, tmp_path):
+    with seaweedfs(tmp_path) as old:
+        there, source = old.client(), ("-from", old.url)
+        keys = old.access_key, old.secret_key
+        for bucket in "versions", "folders":
+            there.create_bucket(Bucket=bucket)
+            old.once_it_works(lambda b=bucket: there.put_object(Bucket=b, Key="a/a", Body=b"null"))
+        there.put_object(Bucket="folders", Key="a-2024/a", Body=b"1")
+        there.put_bucket_versioning(
+            Bucket="versions", VersioningConfiguration={"Status": "Enabled"}
+        )
+        there.put_object(Bucket="versions", Key="a/a", Body=b"second")
+        assert job_of(fresh, *source, "-bucket", "versions", keys=keys)["complete"]
+        for version, body in ({"VersionId": "null"}, b"null"), ({}, b"second"):
+            got = s3_of(fresh).get_object(Bucket="versions", Key="a/a", **version)
+            assert got["Body"].read() == body
+        told = importing(fresh, *source, "-bucket", "folders", keys=keys, codes=[4]).stdout
+        assert "the key a-2024/a comes after a/a" in told
+
+        for number in range(1000):
+            there.put_object(Bucket="versions", Key=f"many/{number}")
+        told = importing(fresh, *source, "-bucket", "versions", "-dry-run", keys=keys).stdout
+        assert "can skip keys" in told

@@ -105,7 +105,7 @@ Task<void> compare_bucket(ImportRun* run, ImportLedger* ledger) {
             "the bucket is not complete, so its lifecycle rules go on resting. Import it again, "
             "or let them act: hamster import wake {}",
             ledger->bucket().name());
-        co_await ledger->note_of_bucket(std::move(text));
+        co_await ledger->find_of_bucket(proto::Finding::NOTE, std::move(text));
         co_return;
     }
     // First, so that no later run compares what the rules have begun to delete.

@@ -60,7 +60,12 @@ void judge_only_here(const ComparedVersion& here, bool is_live_there, ImportTall
     const bool covers = is_live_there && here.listed.is_latest;
     if (here.is_written_here) {
         counts.set_written_here(counts.written_here() + 1);
-        tally->find(proto::Finding::WRITTEN_HERE, here.listed, "a client has written it here");
+        tally->find(
+            proto::Finding::WRITTEN_HERE, here.listed,
+            fmt::format("{}{}",
+                        here.is_of_lifecycle ? "a lifecycle rule has made this delete marker here"
+                                             : "a client has written it here",
+                        covers ? ". It covers the current version of the source" : ""));
     } else if (covers && here.listed.is_marker) {
         counts.set_different(counts.different() + 1);
         tally->find(proto::Finding::DIFFERENT, here.listed,

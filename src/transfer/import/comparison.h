@@ -12,6 +12,7 @@ namespace hamster::transfer {
 struct ComparedVersion {
     s3client::ListedVersion listed = {};
     bool is_written_here = false;
+    bool is_of_lifecycle = false;
 };
 // The next versions of the key on one side, newest first.
 struct ComparedSide {

@@ -25,6 +25,27 @@ std::string text_of_fetch_fault(const FetchFault& fault) {
                        message.empty() ? s3::row_of(fault.here->code).message : message);
 }
 
+// The id of a marker by which a rule here has expired an imported version, if `newest` is still to
+// come. Not a null marker: by the time of its removal, a client's version could have its name.
+std::optional<std::string> stale_expiry(const meta::View& view, const base::BucketId& bucket,
+                                        const s3client::ListedVersion& newest) {
+    if (newest.is_marker || newest.id.empty()) return std::nullopt;
+    const auto here =
+        meta::named_version(view, bucket, newest.key, meta::name_of_origin(newest.id));
+    if (!here || here->has_value()) return std::nullopt;
+    meta::ListQuery query;
+    query.prefix = newest.key;
+    query.limit = 2;
+    auto page = view.list_versions(bucket, query, std::nullopt);
+    if (!page) return std::nullopt;
+    std::vector<meta::VersionEntry>& top = page->entries;
+    std::erase_if(top, [&newest](const auto& entry) { return entry.key != newest.key; });
+    if (top.empty() || (top.size() > 1 && !top[1].version.has_origin())) return std::nullopt;
+    const proto::Version& marker = top[0].version;
+    if (!marker.is_of_lifecycle() || meta::name_of(marker).is_zero()) return std::nullopt;
+    return marker.version_id();
+}
+
 // Whether it is here now.
 bool count_taken(const s3::ops::Taken& taken, const VersionFetch& fetch,
                  const s3client::ListedVersion& listed, ImportTally* tally) {
@@ -45,7 +66,7 @@ bool count_taken(const s3::ops::Taken& taken, const VersionFetch& fetch,
     for (const std::string& what : fetch.not_kept()) {
         tally->find(proto::Finding::NOT_KEPT, listed, what);
     }
-    if (!fetch.unread().empty()) tally->find(proto::Finding::LEFT_OUT, listed, fetch.unread());
+    if (!fetch.left_out().empty()) tally->find(proto::Finding::LEFT_OUT, listed, fetch.left_out());
     if (!taken.note.empty()) tally->find(proto::Finding::NOTE, listed, taken.note);
     return true;
 }
@@ -85,6 +106,8 @@ std::vector<std::size_t> VersionCopier::present_of(const KeyChunk& chunk) const 
 
 Task<void> VersionCopier::copy(const KeyChunk* chunk, ImportTally* tally) {
     constexpr int kMostOverwrites = 5;
+    if (place_.has_versions && !chunk->newer)
+        co_await remove_stale_expiry(&chunk->versions.front());
     std::optional<std::string> last_here;  // a better neighbour than one that was left out
     const std::string& key = chunk->versions.front().key;
     std::optional<std::string> oldest_here;
@@ -129,6 +152,23 @@ Task<void> VersionCopier::copy(const KeyChunk* chunk, ImportTally* tally) {
         ++run_->versions_done;
     }
     if (chunk->older && oldest_here) oldest_here_[key] = std::move(*oldest_here);
+}
+
+Task<void> VersionCopier::remove_stale_expiry(const s3client::ListedVersion* newest) {
+    for (std::uint32_t failures = 1; !run_->is_over(); ++failures) {
+        const auto marker = stale_expiry(run_->context().metadata->here(), id_, *newest);
+        if (!marker) co_return;
+        proto::Command command;
+        *command.mutable_caller() = run_->caller();
+        proto::DeleteObject& removal = *command.mutable_delete_object();
+        removal.set_bucket_id(std::string(id_.view()));
+        removal.set_key(newest->key);
+        removal.set_version_id(*marker);
+        const auto answer = co_await run_->context().metadata->propose(std::move(command));
+        if (answer) co_return;
+        co_await run_->back_off(failures,
+                                "cannot remove a delete marker here: " + answer.error().context);
+    }
 }
 
 Task<VersionCopier::Fate> VersionCopier::copy_version(const s3client::ListedVersion* listed,

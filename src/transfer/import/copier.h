@@ -30,6 +30,9 @@ class VersionCopier {
 
     // The indexes of those that are here already, ascending.
     [[nodiscard]] std::vector<std::size_t> present_of(const KeyChunk& chunk) const;
+    // Between two runs, a lifecycle rule here can expire a version that the source has overwritten.
+    // Its marker is later than the new version, and would hide it.
+    runtime::Task<void> remove_stale_expiry(const s3client::ListedVersion* newest);
     runtime::Task<Fate> copy_version(const s3client::ListedVersion* listed, proto::Foreign foreign,
                                      ImportTally* tally);
     // Why the version is to be left out; empty: it is tried again. `strikes`: how often in a row it

@@ -1,13 +1,29 @@
 #include "transfer/import/fetch.h"
 
+#include <fmt/format.h>
+
 #include <utility>
 
+#include "base/encoding.h"
 #include "transfer/import/listed.h"
 #include "transfer/import/source_body.h"
 
 namespace hamster::transfer {
 
 using runtime::Task;
+
+namespace {
+
+// Then the stricter mode cannot follow.
+bool outlasts_compliance(const proto::Version& here, const proto::Version& there,
+                         std::uint64_t now_ms) {
+    return there.retention().mode() == proto::RETENTION_COMPLIANCE &&
+           there.retention().until_ms() > now_ms &&
+           here.retention().mode() == proto::RETENTION_GOVERNANCE &&
+           here.retention().until_ms() > there.retention().until_ms();
+}
+
+}  // namespace
 
 VersionFetch::VersionFetch(const FetchPlace* place, const s3client::ListedVersion& listed,
                            proto::Foreign foreign)
@@ -36,8 +52,9 @@ std::optional<s3client::Call> VersionFetch::proven_call() const {
 
 s3client::Call VersionFetch::call(std::string method) const {
     s3client::Call request = s3client::call_for(std::move(method), name_);
-    // Only a null version can be overwritten.
-    if (version_.foreign.origin().version().empty()) {
+    // Only a null version can be overwritten. If the key has others, SeaweedFS holds the condition
+    // against the newest one: then only described() looks.
+    if (name_.id.empty()) {
         request.headers.push_back({"if-match", '"' + version_.foreign.etag() + '"'});
     }
     return request;
@@ -74,7 +91,7 @@ Task<Fetched<>> VersionFetch::adopt(s3client::Described source, bool asks_for_ta
             FetchFault{.there = {.status = 412, .message = "its size is not as listed"}});
     }
     not_kept_ = std::move(source.not_kept);
-    unread_.clear();
+    left_out_.clear();
     version_.version = std::move(source.version);
     version_.foreign.clear_checksum();
     if (!version_.version.checksum().value().empty()) {
@@ -86,7 +103,7 @@ Task<Fetched<>> VersionFetch::adopt(s3client::Described source, bool asks_for_ta
         if (tags.error().code != "AccessDenied") {
             co_return std::unexpected(FetchFault{.there = tags.error()});
         }
-        unread_ =
+        left_out_ =
             "its tags cannot be read: the key of the source needs s3:GetObjectTagging, or "
             "s3:GetObjectVersionTagging";
     }
@@ -129,7 +146,7 @@ Task<Fetched<>> VersionFetch::keep_hidden_locks(const proto::Version* here) {
         if (!hidden) co_return std::unexpected(FetchFault{.there = hidden.error()});
         if (*hidden) {
             *there.mutable_retention() = here->retention();
-            unread_ =
+            left_out_ =
                 "its retention cannot be read: the key of the source needs s3:GetObjectRetention";
         }
     }
@@ -139,7 +156,7 @@ Task<Fetched<>> VersionFetch::keep_hidden_locks(const proto::Version* here) {
         if (!hidden) co_return std::unexpected(FetchFault{.there = hidden.error()});
         if (*hidden) {
             there.set_legal_hold(proto::LEGAL_HOLD_ON);
-            unread_ =
+            left_out_ =
                 "its legal hold cannot be read: the key of the source needs s3:GetObjectLegalHold";
         }
     }
@@ -155,6 +172,13 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::follow(proto::Version here) {
     CO_TRY(adopted);
     auto kept = co_await keep_hidden_locks(&here);
     CO_TRY(kept);
+    if (outlasts_compliance(here, version_.version, place_->run->context().metadata->stamp_now())) {
+        left_out_ = fmt::format(
+            "its retention is COMPLIANCE until {} at the source. Here it is GOVERNANCE until a "
+            "later "
+            "date, which an import never shortens. Give it that date here, and import again",
+            base::iso8601(version_.version.retention().until_ms()));
+    }
     proven_method_ = "HEAD";
     auto taken = co_await place_->intake->follow(version_);
     if (!taken) co_return std::unexpected(FetchFault{.here = std::move(taken.error())});

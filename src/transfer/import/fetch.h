@@ -45,8 +45,8 @@ class VersionFetch {
 
     // These of the last attempt.
     [[nodiscard]] const std::vector<std::string>& not_kept() const { return not_kept_; }
-    // For people: what the key pair was denied. Empty: nothing.
-    [[nodiscard]] const std::string& unread() const { return unread_; }
+    // For people: tags or a lock that have not come with it, and why. Empty: none.
+    [[nodiscard]] const std::string& left_out() const { return left_out_; }
     [[nodiscard]] bool is_locked() const;
     [[nodiscard]] bool has_got_further() const { return has_got_further_; }
     // A small request like one that has succeeded, if any has.
@@ -93,7 +93,7 @@ class VersionFetch {
     s3client::VersionName name_;
     s3::ops::ForeignVersion version_;
     std::vector<std::string> not_kept_;
-    std::string unread_;
+    std::string left_out_;
     std::string upload_;
     std::map<std::uint32_t, std::uint64_t> offsets_;  // of its parts, as the source has said them
     std::string odd_digest_;                          // of parts that did not fit the ETag

@@ -55,20 +55,14 @@ Task<void> ImportLedger::pass(std::string key, ImportTally tally, std::optional<
 
 Task<void> ImportLedger::leave_out_bucket(std::string why) {
     if (run_->is_over()) co_return;
-    proto::Finding finding;
-    finding.set_kind(proto::Finding::LEFT_OUT);
-    finding.set_text(std::move(why));
-    ImportTally tally;
-    tally.find_of_bucket(std::move(finding));
     bucket_.set_is_left_out(true);
-    book({}, std::move(tally));
-    co_await step();
+    co_await find_of_bucket(proto::Finding::LEFT_OUT, std::move(why));
 }
 
-Task<void> ImportLedger::note_of_bucket(std::string text) {
+Task<void> ImportLedger::find_of_bucket(proto::Finding::Kind kind, std::string text) {
     if (run_->is_over()) co_return;
     proto::Finding finding;
-    finding.set_kind(proto::Finding::NOTE);
+    finding.set_kind(kind);
     finding.set_text(std::move(text));
     ImportTally tally;
     tally.find_of_bucket(std::move(finding));

@@ -36,7 +36,7 @@ class ImportLedger {
     runtime::Task<void> pass(std::string key, ImportTally tally,
                              std::optional<Digests> digests = {});
     runtime::Task<void> leave_out_bucket(std::string why);
-    runtime::Task<void> note_of_bucket(std::string text);
+    runtime::Task<void> find_of_bucket(proto::Finding::Kind kind, std::string text);
 
     // Until the run is over.
     runtime::Task<void> step_regularly();

@@ -9,6 +9,7 @@
 #include "transfer/import/bucket_settings.h"
 #include "transfer/import/rights_probe.h"
 #include "transfer/import/stages.h"
+#include "transfer/import/verdicts.h"
 #include "transfer/import/walks.h"
 
 namespace hamster::transfer {
@@ -171,7 +172,30 @@ class SourceSurvey {
             ImportTally of_key = std::exchange(tally, ImportTally());
             co_await ledger_->pass(chunk.versions.front().key, std::move(of_key));
         }
-        if (walk.has_given_up()) co_await ledger_->leave_out_bucket(walk.obstacle());
+        if (walk.has_given_up()) co_return co_await ledger_->leave_out_bucket(walk.obstacle());
+        co_await judge_counts();
+    }
+
+    Task<void> judge_counts() {
+        auto view = co_await run_->view();
+        if (!view) co_return;
+        const proto::ImportBucket bucket = ledger_->bucket();
+        const auto stranger = from_another_store(*view, run_->job(), bucket);
+        const auto excess = beyond_quota(*view, bucket);
+        view.reset();
+        if (!stranger || !excess) {
+            const Error& error = stranger ? excess.error() : stranger.error();
+            co_return run_->fail("cannot read the bucket here: " + error.context);
+        }
+        if (*stranger) co_return co_await ledger_->leave_out_bucket(**stranger);
+        // If there is a copy stage, that names what it leaves out.
+        if (*excess && run_->job().is_dry_run()) {
+            co_await ledger_->find_of_bucket(proto::Finding::LEFT_OUT,
+                                             "not all of it fits. " + **excess);
+        }
+        const auto doubt = doubt_of_listing(ledger_->progress().source_kind(), bucket,
+                                            run_->context().options.page_size);
+        if (doubt) co_await ledger_->find_of_bucket(proto::Finding::NOTE, *doubt);
     }
 
     void count(const std::optional<base::BucketId>& bucket, const s3client::ListedVersion& version,

@@ -94,7 +94,8 @@ Task<const ComparedVersion*> OwnWalk::peek() {
                                         .modified_ms = entry.version.modified_ms(),
                                         .etag = entry.version.etag(),
                                         .size = entry.version.size()},
-                             .is_written_here = !entry.version.has_origin()});
+                             .is_written_here = !entry.version.has_origin(),
+                             .is_of_lifecycle = entry.version.is_of_lifecycle()});
         }
         has_more_ = page->truncated && !page->entries.empty();
         if (has_more_) {
