@@ -68,9 +68,11 @@ constexpr MinioAdvice kMinioAdvice[] = {
     {"kms/key/create", "Use `hamster kms key create NAME`."},
     {"kms", "Use `hamster kms key list`."},
     {"export-iam export-bucket-metadata", "For a backup, use `hamster backup-metadata FILE`."},
-    {"site-replication replication set-remote-target list-remote-targets remove-remote-target tier "
-     "start-job list-jobs status-job describe-job cancel-job",
-     "It has no replication, tiers or batch jobs. Copy with `mc mirror` or rclone."},
+    {"site-replication replication set-remote-target list-remote-targets remove-remote-target",
+     "To replicate a bucket, use `hamster remote add NAME URL` and `hamster replication add BUCKET "
+     "NAME`."},
+    {"tier start-job list-jobs status-job describe-job cancel-job",
+     "It has no tiers or batch jobs. Copy with `mc mirror` or rclone."},
 };
 
 bool is_about(const MinioAdvice& advice, std::string_view operation) {

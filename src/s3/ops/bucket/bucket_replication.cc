@@ -1,11 +1,13 @@
 #include "s3/ops/bucket/bucket_replication.h"
 
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "meta/view/links.h"
+#include "s3/auth/authorize.h"
 #include "s3/ops/access.h"
 #include "s3/ops/bucket/bucket_setting.h"
 #include "s3/ops/bucket/replication_xml.h"
@@ -33,6 +35,29 @@ S3Result<> complete_replication(const BucketAccess& access, runtime::Random& ran
     return {};
 }
 
+// The key of a remote reaches the copies of other people's buckets too. So a new destination needs
+// the permission for a bucket of its name, wherever that is.
+S3Result<> authorize_destinations(const BucketAccess& access, const proto::Replication& rules) {
+    const auto present = access.view.setting(access.id, kReplicationKind);
+    if (!present) return std::unexpected(from_error(present.error()));
+    const proto::BucketSetting before = present->value_or(proto::BucketSetting());
+    std::set<std::pair<std::string, std::string>> judged;
+    for (const auto& rule : before.replication().rules())
+        judged.emplace(rule.remote(), rule.bucket());
+    for (const auto& rule : rules.rules()) {
+        if (rule.bucket() == access.bucket.name() ||
+            !judged.emplace(rule.remote(), rule.bucket()).second ||
+            authorize_without_bucket(access.context, access.view, *access.request, rule.bucket())) {
+            continue;
+        }
+        return refuse(ErrorCode::kAccessDenied,
+                      "A destination with another name needs s3:PutReplicationConfiguration for "
+                      "that name too: arn:aws:s3:::" +
+                          rule.bucket());
+    }
+    return {};
+}
+
 }  // namespace
 
 runtime::Task<S3Result<Reply>> get_bucket_replication(Context* context,
@@ -54,6 +79,7 @@ runtime::Task<S3Result<Reply>> put_bucket_replication(Context* context,
     auto opened = co_await open_bucket(context, request);
     CO_TRY(opened);
     CO_TRY(complete_replication(*opened, context->world->random, setting->mutable_replication()));
+    CO_TRY(authorize_destinations(*opened, setting->replication()));
     auto written =
         co_await write_setting(context, request, kReplicationKind, std::move(setting), 200);
     co_return written;

@@ -40,7 +40,8 @@ constexpr std::array kReplicationXml = {
     XmlRule{"DeleteReplication", "Status"},
     XmlRule{"Destination",
             "Bucket Account StorageClass ReplicationTime Metrics AccessControlTranslation! "
-            "EncryptionConfiguration!"},
+            "EncryptionConfiguration"},
+    XmlRule{"EncryptionConfiguration", "ReplicaKmsKeyID"},
     XmlRule{"ReplicationTime", "Status Time"},
     XmlRule{"Time", "Minutes"},
     XmlRule{"Metrics", "Status EventThreshold"},
@@ -188,6 +189,12 @@ S3Result<> check_copy_wishes(const XmlElement& element) {
         return refuse(ErrorCode::kNotImplemented,
                       "ReplicaModifications is not implemented: replication goes one way. Set it "
                       "to Disabled.");
+    }
+    const XmlElement* const destination = element.child("Destination");
+    if (destination != nullptr && destination->child("EncryptionConfiguration") != nullptr) {
+        return refuse(ErrorCode::kNotImplemented,
+                      "EncryptionConfiguration is not implemented: a rule cannot name a key of the "
+                      "remote. Leave it out: encrypted objects are copied like all others.");
     }
     if (!encrypted.value_or(true)) {
         return refuse(ErrorCode::kNotImplemented,
