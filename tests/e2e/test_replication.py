@@ -16,7 +16,7 @@ import pytest
 from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
 from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, Hamster, environment
-from other_stores import put_in_parts
+from other_stores import client_of, put_in_parts
 from s3_client import Client
 
 from cluster import CLI_LIMIT_S, wait_for
@@ -187,6 +187,9 @@ def test_versions_arrive_as_they_are_and_changes_follow(sites):
     first.hold("large", "OFF")
     first.catch_up()
     assert second.head("large").get("ObjectLockLegalHoldStatus") != "ON"
+    first.run("replication verify data -mend")
+    first.catch_up()
+    assert second.head("old").get("ObjectLockLegalHoldStatus") != "ON"
 
 
 def test_markers_follow_by_rule_and_deleted_versions_never(sites):
@@ -224,6 +227,53 @@ def test_both_ways_make_no_loop(sites):
     first.catch_up()
     assert first.listing() == second.listing() and len(first.listing()) == 2
     assert [site.link()["copied"] for site in sites] == [1, 1]
+    assert "0 left out" in first.run("replication verify data")
+
+
+def test_verify_names_what_is_not_sent(sites):
+    first, second = sites
+    connect(first, second)
+    first.put("replica")
+    first.catch_up()
+    with Site() as third:
+        third.s3.create_bucket(Bucket="data", ObjectLockEnabledForBucket=True)
+        connect(second, third)
+        second.catch_up()
+        assert "1 left out" in second.run("replication verify data")
+        assert "replicas are not sent on" in second.run("replication verify data -all")
+
+    rules = first.rules()
+    rules["Rules"][0]["Status"] = "Disabled"
+    first.s3.put_bucket_replication(Bucket="data", ReplicationConfiguration=rules)
+    assert "DISABLED" in first.run("replication status data")
+    assert "0 left out" in first.run("replication verify data")
+    first.hold("replica", "ON")
+    assert "legal hold: no rule selects it" in first.run("replication verify data -all")
+
+
+def test_a_rule_reaches_only_destinations_that_its_author_may_name(sites):
+    first, second = sites
+    connect(first, second)
+    first.s3.create_bucket(Bucket="bobs", ObjectLockEnabledForBucket=True)
+    pair = json.loads(first.run("user create bob -json"))
+    keys = pair["access_key_id"], pair["secret_access_key"]
+    bob = client_of(first.endpoint, *keys)
+    iam = boto3.Session(ACCESS_KEY, SECRET_KEY, region_name="us-east-1").client(
+        "iam", endpoint_url=first.endpoint
+    )
+    own = {"Effect": "Allow", "Action": "s3:*", "Resource": "arn:aws:s3:::bobs*"}
+    policy = json.dumps({"Version": "2012-10-17", "Statement": [own]})
+    iam.put_user_policy(UserName="bob", PolicyName="own", PolicyDocument=policy)
+
+    def send_to(s3, bucket):
+        rules = first.rules()
+        rules["Rules"][0]["Destination"]["Bucket"] = f"arn:hamster:replication::far:{bucket}"
+        s3.put_bucket_replication(Bucket="bobs", ReplicationConfiguration=rules)
+
+    with pytest.raises(ClientError, match=r"AccessDenied.*arn:aws:s3:::data"):
+        send_to(bob, "data")
+    for s3, bucket in (bob, "bobs"), (bob, "bobs-copy"), (first.s3, "other"), (bob, "other"):
+        send_to(s3, bucket)
 
 
 def test_the_receiver_must_accept_and_the_key_can_do_nothing_else(sites):
@@ -340,6 +390,8 @@ def test_a_null_version_fails_while_another_one_is_there():
         wait_for(first.link, lambda: first.link()["failed"] == 1)
         assert "another version has its id" in first.run("replication status data")
         assert second.contents() == before
+        first.run("replication skip data")
+        assert "given up" in first.run("replication verify data -all")
 
         second.s3.delete_object(Bucket="data", Key="a", VersionId="null")
         tags = {"TagSet": [{"Key": "a", "Value": "b"}]}

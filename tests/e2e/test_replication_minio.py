@@ -7,7 +7,8 @@ import boto3
 import pytest
 from botocore.config import Config
 from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, Hamster, environment
-from other_stores import minio
+from other_stores import minio, put_in_parts
+from test_replication import Site
 
 from cluster import wait_for
 
@@ -55,10 +56,10 @@ def linked(tmp_path):
         yield node, here, there
 
 
-def history(s3):
+def history(s3, bucket=BUCKET):
     """For each key: its ETags, newest first, how many markers it has, and if one is on top."""
     keys = {}
-    for page in s3.get_paginator("list_object_versions").paginate(Bucket=BUCKET):
+    for page in s3.get_paginator("list_object_versions").paginate(Bucket=bucket):
         for one in page.get("Versions", []) + page.get("DeleteMarkers", []):
             key = keys.setdefault(one["Key"], {"etags": [], "markers": 0, "deleted": False})
             if "ETag" in one:
@@ -167,3 +168,30 @@ def test_a_key_with_a_leading_slash_does_not_cover_another_one(linked):
     wait_for(node.log, lambda: status() != "PENDING")
     assert status() == "FAILED"
     assert there.get_object(Bucket=BUCKET, Key="a")["Body"].read() == b"real"
+
+
+def test_what_was_imported_from_minio_is_not_sent_back(tmp_path):
+    with Site() as site, minio(tmp_path) as store:
+        there = store.client()
+        pair = {"access_key_id": store.access_key, "secret_access_key": store.secret_key}
+        there.create_bucket(Bucket="data")
+        there.put_object(Bucket="data", Key="a", Body=b"has no id")
+        there.put_bucket_versioning(Bucket="data", VersioningConfiguration={"Status": "Enabled"})
+        for key in "a", "b", "c":
+            there.put_object(Bucket="data", Key=key, Body=b"1", Metadata={"hamster-version": "old"})
+            there.delete_object(Bucket="data", Key=key)
+        there.put_object(Bucket="data", Key="a", Body=b"2", ServerSideEncryption="AES256")
+        put_in_parts(there, "data", "large", [5 << 20, 3])
+        site.run(f"import -from {store.url}", pair=pair, of="SOURCE")
+
+        site.put("b", b"new")
+        site.s3.delete_object(Bucket="data", Key="large")
+        tags = {"TagSet": [{"Key": "a", "Value": "b"}]}
+        site.s3.put_object_tagging(Bucket="data", Key="a", Tagging=tags)
+        site.run(f"remote add far {store.url}", pair=pair)
+        site.run("replication add data far -markers")
+        site.catch_up()
+        assert history(there, "data") == history(site.s3, "data")
+        assert there.get_object_tagging(Bucket="data", Key="a")["TagSet"] == tags["TagSet"]
+        said = site.run("replication verify data")
+        assert "11 equal" in said and "0 only there" in said

@@ -9,7 +9,9 @@ namespace hamster::cli {
 
 std::string link_lines(const admin::LinkStatus& link, std::string_view indent) {
     std::string text = shown_text(link.name()) + ": ";
-    if (link.owed == 0) {
+    if (link.is_disabled) {
+        text += "its rules are DISABLED, so nothing is copied";
+    } else if (link.owed == 0) {
         text += "nothing waits";
     } else {
         text +=

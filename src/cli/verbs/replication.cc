@@ -36,7 +36,8 @@ int run_replication_add(const Args& args, Terminal& terminal) {
     const auto text_of = [&](const admin::AddedReplicationRule& rule) {
         return fmt::format(
             "rule  {}\narn   {}\n\n{}\nDelete markers {}. Deleting a version never follows.\n\n"
-            "What the bucket has already is copied too. Watch it:\n"
+            "What the bucket has already is copied too, but no replica from another site.\n"
+            "Watch it:\n"
             "  hamster replication status {} {}",
             rule.id, rule.arn,
             rule.is_hamster ? "The remote is a Hamster: version ids, dates and ETags are kept."
@@ -84,9 +85,14 @@ int run_replication_status(const Args& args, Terminal& terminal) {
                         replication_report_text);
 }
 
-// Prints each page as it comes: with -json, one line for each. Answers whether it has found a
-// fault.
-Result<bool> verify_one_link(const Args& args, Terminal& terminal, const admin::LinkStatus& link) {
+struct Verified {
+    bool has_fault = false;
+    bool has_more_to_offer = false;  // versions that were skipped, or whose locks were lifted here
+};
+
+// Prints each page as it comes: with -json, one line for each.
+Result<Verified> verify_one_link(const Args& args, Terminal& terminal,
+                                 const admin::LinkStatus& link) {
     admin::LinkComparisonRequest request{.link = {link.bucket, link.remote, link.remote_bucket}};
     const std::string name = shown_text(link.name());
     const bool is_json = args.is_on("json");
@@ -114,13 +120,19 @@ Result<bool> verify_one_link(const Args& args, Terminal& terminal, const admin::
         goes_on = !request.after.empty();
         if (goes_on) progress.show(fmt::format("{}: {} equal so far", name, equal));
     }
-    if (is_json) return has_fault;
+    const Verified verified{has_fault, counts["left-out"] + counts["kept"] > 0};
+    if (is_json) return verified;
     terminal.out << fmt::format(
         "{}: {} equal ({}), {} missing, {} different, {} not sent yet, {} only there, {} kept "
-        "otherwise\n",
+        "otherwise, {} left out\n",
         name, equal, base::bytes_text(equal_bytes), counts["missing"], counts["different"],
-        counts["owed"], counts["only-there"] + counts["covers"], counts["kept"]);
-    return has_fault;
+        counts["owed"], counts["only-there"] + counts["covers"], counts["kept"],
+        counts["left-out"]);
+    if (link.is_disabled) terminal.out << "Its rules are DISABLED, so new versions do not count.\n";
+    if (counts["left-out"] > 0 && !args.is_on("all")) {
+        terminal.out << "What is left out is NOT protected there. -all names it, and says why.\n";
+    }
+    return verified;
 }
 
 int run_replication_verify(const Args& args, Terminal& terminal) {
@@ -137,14 +149,15 @@ int run_replication_verify(const Args& args, Terminal& terminal) {
             continue;
         }
         has_link = true;
-        const auto has_fault = verify_one_link(args, terminal, link);
-        if (!has_fault) code = report_failure(terminal, has_fault.error());
-        if (!has_fault.value_or(false)) continue;
-        code = kExitFailed;
+        const auto compared = verify_one_link(args, terminal, link);
+        if (!compared) code = report_failure(terminal, compared.error());
+        const Verified found = compared.value_or(Verified{});
+        if (found.has_fault) code = kExitFailed;
         if (!args.is_on("mend")) {
-            terminal.err << "With -mend, the versions are sent again.\n";
+            if (found.has_fault) terminal.err << "With -mend, the versions are sent again.\n";
             continue;
         }
+        if (!found.has_fault && !found.has_more_to_offer) continue;
         const auto begun =
             ask(args, admin::mend_replication, {link.bucket, link.remote, link.remote_bucket});
         if (!begun) return report_failure(terminal, begun.error());
@@ -210,7 +223,7 @@ constexpr Flag kReplicationVerifyFlags[] = {
     kAskedNode,
     kReplicationTo,
     {"all", "", "also list the differences that are no faults", ""},
-    {"mend", "", "if there is a fault, offer every version to the remote again", ""},
+    {"mend", "", "if something is missing or differs, offer every version again", ""},
     kJson};
 constexpr Flag kReplicationSkipFlags[] = {
     kAskedNode, kReplicationTo, {"key", "KEY", "only the failed versions of this key", ""}, kJson};
@@ -230,7 +243,9 @@ constexpr std::string_view kReplicationAddLesson =
     "If the remote is a Hamster, run `hamster replication accept photos` there first.\n";
 constexpr std::string_view kReplicationVerifyLesson =
     "The exit code is 1 if a version is missing at the remote, or differs. What is not sent yet,\n"
-    "and what only the remote has, is no fault. With -json, each page is one line.\n";
+    "what is left out on purpose, and what only the remote has, is no fault. With -json, each "
+    "page\n"
+    "is one line.\n";
 constexpr std::string_view kReplicationSkipLesson =
     "`hamster replication status` names the failed versions. They are tried again and again, and\n"
     "lifecycle rules wait for them. One call gives up 1,000 of each link at most. The audit log\n"

@@ -49,6 +49,7 @@ struct Difference {
         kOnlyThere,  // it was deleted here, or written there: no fault
         kCovers,     // the same, and it lies on top of an object that is current here
         kKept,       // the remote has a longer lock, or cannot hold something: no fault
+        kLeftOut,    // it is missing or differs, and is not to be sent: no fault
     };
     Kind kind = Kind::kMissing;
     std::string key = {};
@@ -58,6 +59,10 @@ struct Difference {
 inline constexpr std::string_view kCoversText =
     "only the remote has it, and there it hides the object that is current here. Delete this "
     "version there";
+// Why the link does not send a version that people may expect at the remote. Empty: it does, or no
+// rule has ever asked for it.
+std::string_view why_left_out(const proto::Version& version, std::uint64_t link, bool is_wanted);
+
 struct ComparedPage {
     std::uint64_t equal = 0;  // versions
     std::uint64_t equal_bytes = 0;

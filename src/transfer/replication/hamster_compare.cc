@@ -108,15 +108,15 @@ class Comparison {
                                          s3::ops::kMaxReplicaEntries)) {}
 
     Task<Outcome<ComparedPage>> from_here() {
-        CO_TRY_ASSIGN(const auto wanted, next_wanted());
+        CO_TRY_ASSIGN(const auto expected, next_expected());
         proto::ReplicaQuery query;
-        for (const meta::VersionEntry& entry : wanted) {
+        for (const meta::VersionEntry& entry : expected) {
             proto::ReplicaQuery::Name* const name = query.add_names();
             name->set_key(entry.key);
             name->set_id(meta::shown_id_of(entry.version));
         }
         proto::ReplicaPage found;
-        if (!wanted.empty()) {
+        if (!expected.empty()) {
             auto asked = co_await ask(std::move(query), &found);
             CO_TRY(asked);
         }
@@ -124,12 +124,12 @@ class Comparison {
         for (const Entry& entry : found.entries()) by_name[{entry.key(), entry.id()}] = &entry;
         std::string key = cursor_.after().key();
         std::string newer_place = cursor_.newer_place();
-        for (const meta::VersionEntry& entry : wanted) {
+        for (const meta::VersionEntry& entry : expected) {
             if (std::exchange(key, entry.key) != entry.key) newer_place.clear();
             const auto at = by_name.find({entry.key, meta::shown_id_of(entry.version)});
             const Entry* const there = at == by_name.end() ? nullptr : at->second;
             CO_TRY(judge(entry, there, newer_place));
-            if (there != nullptr) newer_place = there->place();
+            if (there != nullptr && is_wanted(entry)) newer_place = there->place();
         }
         if (next_.after().key() == key) next_.set_newer_place(newer_place);
         page_.next = base::hex_encode(base::as_bytes(next_.SerializeAsString()));
@@ -175,7 +175,7 @@ class Comparison {
     }
 
     // Also notes where the next page begins.
-    Outcome<std::vector<meta::VersionEntry>> next_wanted() {
+    Outcome<std::vector<meta::VersionEntry>> next_expected() {
         TRY_ASSIGN(const auto setting,
                    for_link(view_.setting(parts_->bucket, proto::BucketSetting::kReplication)));
         meta::ListQuery list;
@@ -190,11 +190,15 @@ class Comparison {
         } else {
             next_.set_is_there(true);
         }
-        std::erase_if(listed.entries, [&](const meta::VersionEntry& entry) {
-            return !setting ||
-                   !meta::is_wanted(setting->replication(), parts_->link, entry.key, entry.version);
+        if (setting) rules_ = setting->replication();
+        std::erase_if(listed.entries, [this](const meta::VersionEntry& entry) {
+            return !is_wanted(entry) && why_left_out(entry.version, parts_->link, false).empty();
         });
         return std::move(listed.entries);
+    }
+
+    [[nodiscard]] bool is_wanted(const meta::VersionEntry& entry) const {
+        return meta::is_wanted(rules_, parts_->link, entry.key, entry.version);
     }
 
     Outcome<bool> is_owed(const meta::VersionEntry& entry) {
@@ -214,9 +218,10 @@ class Comparison {
                               "it is not there"};
         if (there != nullptr) {
             Verdict verdict = verdict_on(entry.version, there->version());
-            if (!newer_place.empty() && there->place() >= newer_place) {
+            if (is_wanted(entry) && !newer_place.empty() && there->place() >= newer_place) {
                 verdict.faults += verdict.faults.empty() ? "order" : ", order";
             }
+            if (verdict.faults.empty() && !is_wanted(entry)) return {};
             if (verdict.faults.empty() && verdict.kept.empty()) {
                 ++page_.equal;
                 page_.equal_bytes += entry.version.size();
@@ -227,9 +232,13 @@ class Comparison {
                 verdict.faults.empty() ? verdict.kept : "it differs in " + verdict.faults;
         }
         TRY_ASSIGN(const bool is_on_its_way, is_owed(entry));
+        const std::string_view why = why_left_out(entry.version, parts_->link, is_wanted(entry));
         if (is_on_its_way) {
             difference.kind = Kind::kOwed;
             difference.text = "it is on its way, or has failed";
+        } else if (!why.empty()) {
+            difference.kind = Kind::kLeftOut;
+            difference.text.append(": ").append(why);
         }
         page_.differences.push_back(std::move(difference));
         return {};
@@ -240,6 +249,7 @@ class Comparison {
     const std::string epoch_;
     const proto::ReplicaCursor cursor_;
     const std::size_t limit_;
+    proto::Replication rules_;
     proto::ReplicaCursor next_;
     ComparedPage page_;
     std::string owed_key_;

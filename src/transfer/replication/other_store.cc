@@ -242,7 +242,13 @@ class OtherStore final : public Destination {
         const auto described = co_await describe_there(&parts_, name);
         CO_TRY(described);
         const std::optional<s3client::Described>& there = *described;
-        if (!there || mark_in(there->version) != mark_of(version)) co_return false;
+        if (!there) co_return false;
+        // An id was judged by the listing. Null may have been overwritten since.
+        const bool is_original = name.id == "null"
+                                     ? is_original_of(version, {.etag = there->version.etag(),
+                                                                .size = there->version.size()})
+                                     : version.origin().version() == name.id;
+        if (!is_original && mark_in(there->version) != mark_of(version)) co_return false;
         const auto tags = co_await s3client::tags_of(parts_.client, name);
         CO_TRY(tags);
         std::vector<std::pair<std::string, std::string>> changes;  // sub-resource and document

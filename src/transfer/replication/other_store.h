@@ -3,6 +3,7 @@
 //
 // Each copy carries a mark in its metadata, by which it is found again after a lost answer. A
 // delete marker has no metadata. It is known by its id there, or by its position among the copies.
+// A version that was imported from this store needs no copy: it is known by its id.
 #pragma once
 
 #include <cstddef>
@@ -26,6 +27,8 @@ inline constexpr std::size_t kMostVersionsOfKey = 20'000;         // that are lo
 std::string mark_of(const proto::Version& version);
 // Of a version there; empty: it is no copy.
 std::string mark_in(const proto::Version& there);
+// Whether `here` was imported from that entry.
+bool is_original_of(const proto::Version& here, const s3client::ListedVersion& there);
 // As in ?versionId=.
 inline std::string id_there(const s3client::ListedVersion& listed) {
     return listed.id.empty() ? "null" : listed.id;

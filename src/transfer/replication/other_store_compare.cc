@@ -113,8 +113,10 @@ std::vector<std::size_t> match_copies(std::uint64_t link, KeySides* sides) {
     const std::size_t none = there.size();
     std::map<std::string, std::size_t> by_mark;
     std::map<std::string, std::size_t> markers;
+    std::map<std::string, std::size_t> by_id;
     for (std::size_t at = 0; at < none; ++at) {
         const VersionThere& one = there[at];
+        by_id[one.listed.id] = at;
         if (one.described) by_mark[mark_in(one.described->version)] = at;
         if (one.listed.is_marker) markers[id_there(one.listed)] = at;
     }
@@ -125,8 +127,14 @@ std::vector<std::size_t> match_copies(std::uint64_t link, KeySides* sides) {
         const auto& index = is_marker ? markers : by_mark;
         const std::string noted = copy == nullptr ? "" : copy->remote_version();
         const auto found = index.find(is_marker ? noted : mark_of(here.version));
-        copies.push_back(found == index.end() ? none : found->second);
-        if (found != index.end()) there[found->second].is_matched = true;
+        std::size_t at = found == index.end() ? none : found->second;
+        const auto namesake = by_id.find(meta::shown_id_of(here.version));
+        if (at == none && namesake != by_id.end() &&
+            is_original_of(here.version, there[namesake->second].listed)) {
+            at = namesake->second;
+        }
+        copies.push_back(at);
+        if (at != none) there[at].is_matched = true;
     }
     // Other markers by their position: directly above the copy of what is below them.
     std::size_t below = none;
@@ -192,7 +200,6 @@ Task<Outcome<Difference>> judge_version(const LinkParts* parts, const VersionHer
     using Kind = Difference::Kind;
     if (here->is_owed)
         co_return Difference{.kind = Kind::kOwed, .text = "it is on its way, or has failed"};
-    if (!here->is_wanted) co_return Difference{};
     if (copy == nullptr) {
         const proto::Copy* noted = meta::copy_of(here->version, parts->link);
         if (here->version.delete_marker() && noted != nullptr &&
@@ -241,8 +248,16 @@ Task<Outcome<>> compare_key(const LinkParts* parts, std::string key, KeySides* s
         const VersionHere& here = sides->here[at];
         const VersionThere* copy =
             copies[at] < sides->there.size() ? &sides->there[copies[at]] : nullptr;
-        auto judged = co_await judge_version(parts, &here, copy);
-        CO_TRY_ASSIGN(Difference difference, judged);
+        const std::string_view why = why_left_out(here.version, parts->link, here.is_wanted);
+        Difference difference;
+        if (here.is_owed || here.is_wanted || !why.empty()) {
+            auto judged = co_await judge_version(parts, &here, copy);
+            CO_TRY_ASSIGN(difference, judged);
+        }
+        if (!why.empty() && !difference.text.empty() && difference.kind != Kind::kOwed) {
+            difference.kind = Kind::kLeftOut;
+            difference.text.append(": ").append(why);
+        }
         if (copy != nullptr && std::exchange(above, copies[at]) > copies[at]) {
             difference = {.kind = Kind::kDifferent,
                           .text = "its copy is above that of a newer version"};

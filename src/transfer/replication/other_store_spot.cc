@@ -46,9 +46,33 @@ Result<Marked> marked_version(const LinkParts& parts, const std::string& key,
     return Marked{std::move(place), false};
 }
 
+// An entry there stands for another version of the key. False: nothing below it matters.
+bool take_other_version(const Marked& other, const Shipment& shipment, Above* above) {
+    if (other.place.empty()) return true;
+    if (other.place < meta::place_of(shipment.version)) {
+        above->floor = other.place;
+        return false;
+    }
+    if (other.is_here) {
+        above->spot.is_overtaken = true;
+        above->markers.clear();
+    }
+    return true;
+}
+
 // False: nothing below this entry matters.
 Task<Outcome<bool>> look_at_entry(const LinkParts* parts, const Shipment* shipment,
                                   s3client::ListedVersion listed, Above* above) {
+    if (is_original_of(shipment->version, listed)) {
+        above->spot.found = id_there(listed);
+        co_return false;
+    }
+    const auto namesake = meta::named_version(parts->context->metadata->here(), parts->bucket,
+                                              shipment->key, meta::name_of_origin(listed.id));
+    if (!namesake) co_return failure_here(namesake.error());
+    if (*namesake && is_original_of(**namesake, listed)) {
+        co_return take_other_version({meta::place_of(**namesake), true}, *shipment, above);
+    }
     if (listed.is_marker) {
         above->markers.push_back(id_there(listed));
         co_return true;
@@ -67,16 +91,7 @@ Task<Outcome<bool>> look_at_entry(const LinkParts* parts, const Shipment* shipme
     }
     const auto marked = marked_version(*parts, shipment->key, mark);
     if (!marked) co_return failure_here(marked.error());
-    if (marked->place.empty()) co_return true;
-    if (marked->place < meta::place_of(shipment->version)) {
-        above->floor = marked->place;
-        co_return false;
-    }
-    if (marked->is_here) {
-        above->spot.is_overtaken = true;
-        above->markers.clear();
-    }
-    co_return true;
+    co_return take_other_version(*marked, *shipment, above);
 }
 
 // MinIO lists nothing of `a/b` while there is an object `a`. But it shows the newest version.
@@ -88,7 +103,9 @@ Task<Outcome<>> look_at_hidden(const LinkParts* parts, const Shipment* shipment,
     s3client::ListedVersion newest{
         .key = shipment->key,
         .id = s3client::one_line(answer->head.find("x-amz-version-id").value_or("")),
+        .etag = s3client::one_line(answer->head.find("etag").value_or("")),
         .size = base::parse_u64(answer->head.find("content-length").value_or("")).value_or(0)};
+    std::erase(newest.etag, '"');
     const auto looked = co_await look_at_entry(parts, shipment, std::move(newest), above);
     CO_TRY(looked);
     co_return Outcome<>();
@@ -209,6 +226,14 @@ std::string mark_of(const proto::Version& version) {
     const std::string id = meta::shown_id_of(version);
     if (!id.empty()) return id;
     return std::string(kNullMark) + base::hex_encode(base::as_bytes(meta::place_of(version)));
+}
+
+bool is_original_of(const proto::Version& here, const s3client::ListedVersion& there) {
+    if (!here.has_origin() || here.origin().version() != there.id ||
+        here.delete_marker() != there.is_marker) {
+        return false;
+    }
+    return there.is_marker || (here.size() == there.size && here.etag() == there.etag);
 }
 
 std::string mark_in(const proto::Version& there) {

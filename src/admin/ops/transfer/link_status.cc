@@ -19,6 +19,15 @@ std::uint64_t link_seconds_since(std::uint64_t then_ms, std::uint64_t now_ms) {
     return then_ms == 0 ? 0 : (now_ms - std::min(then_ms, now_ms)) / 1000;
 }
 
+bool has_only_disabled_rules(const meta::View& view, const proto::Link& link) {
+    const auto bucket = base::BucketId::from_bytes(link.bucket_id()).value_or(base::BucketId{});
+    const auto setting =
+        view.setting(bucket, proto::BucketSetting::kReplication).value_or(std::nullopt);
+    return setting && std::ranges::none_of(setting->replication().rules(), [&](const auto& rule) {
+               return rule.link() == link.number() && rule.is_enabled();
+           });
+}
+
 // A bucket can have several links to one remote. They share a series.
 base::Collector of_links(const std::vector<LinkStatus>* links, std::uint64_t LinkStatus::* figure) {
     return [=](base::Collected& out) {
@@ -46,6 +55,7 @@ LinkStatus link_status(const meta::View& view, const proto::Link& link, std::uin
                       .copied = link.copied(),
                       .skipped = link.given_up(),
                       .is_sweeping = link.sweep() != proto::Link::NO_SWEEP,
+                      .is_disabled = has_only_disabled_rules(view, link),
                       .last_arrived = time_if_set(link.copied_ms()),
                       .error = link.error(),
                       .failing_seconds = link_seconds_since(link.failing_since_ms(), now_ms)};

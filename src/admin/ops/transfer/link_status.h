@@ -34,6 +34,7 @@ struct LinkStatus {
     std::uint64_t copied = 0;
     std::uint64_t skipped = 0;
     bool is_sweeping = false;  // it still looks for versions to copy, so more may be owed
+    bool is_disabled = false;  // all its rules are, so nothing is copied
     std::optional<std::string> last_arrived{};
     std::string error{};  // why nothing arrives; empty: it does
     std::uint64_t failing_seconds = 0;
@@ -52,6 +53,7 @@ struct LinkStatus {
                 {"copied", &copied},
                 {"skipped", &skipped},
                 {"is_sweeping", &is_sweeping},
+                {"is_disabled", &is_disabled},
                 {"last_arrived", &last_arrived, kOrNull},
                 {"error", &error},
                 {"failing_seconds", &failing_seconds}};

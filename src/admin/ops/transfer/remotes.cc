@@ -140,6 +140,16 @@ Task<Result<RemoteDraft>> draft_remote(Backend* node, const RemoteRequest* reque
     co_return draft;
 }
 
+// For the words of OpenSSL and of the HTTP client.
+const char* advice_on_tls(std::string_view url, std::string_view failure) {
+    if (failure.contains("issuer certificate") || failure.contains("self-signed certificate")) {
+        return ". If it has a CA of its own, give that one (-ca)";
+    }
+    if (failure.contains("wrong version number")) return ". It may not speak TLS: try http://";
+    const bool may_be_tls = url.starts_with("http:") && failure.contains("without an answer");
+    return may_be_tls ? ". It may speak only TLS: try https://" : "";
+}
+
 // Empty if all is well. A key pair that may not list buckets is a good one.
 Task<std::string> warning_about_remote(const transfer::Context* context, proto::Remote remote) {
     const auto client = transfer::client_for(*context, remote);
@@ -150,7 +160,8 @@ Task<std::string> warning_about_remote(const transfer::Context* context, proto::
         co_return s3client::not_s3("list of buckets").error().text();
     }
     if (answer || answer.error().code == "AccessDenied") co_return std::string();
-    co_return base::as_valid_utf8(answer.error().text());
+    const std::string text = base::as_valid_utf8(answer.error().text());
+    co_return text + advice_on_tls(remote.url(), text);
 }
 
 Task<Result<SavedRemote>> save_remote(Backend* node, RemoteRequest request, bool is_new) {

@@ -149,6 +149,10 @@ Task<Result<void>> meet_for_admin(Backend* node, const ReplicatedBucket* found,
 
 Result<void> check_replication_rule(const ReplicationRuleRequest& request) {
     TRY(check_remote_name(request.link.remote));
+    if (request.link.bucket.contains('/')) {
+        return fail(Code::kInvalid,
+                    "name the bucket without s3:// or a folder. For a folder, give a prefix");
+    }
     const std::string& bucket = request.link.remote_bucket;
     const auto is_allowed = [](char c) {
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
@@ -248,6 +252,8 @@ std::string link_difference_name(transfer::Difference::Kind kind) {
             return "covers";
         case Kind::kKept:
             return "kept";
+        case Kind::kLeftOut:
+            return "left-out";
     }
     return "different";
 }

@@ -82,7 +82,8 @@ struct LinkComparisonRequest {
     }
 };
 struct LinkDifference {
-    std::string kind{};  // missing, different; and no faults: owed, only-there, covers, kept
+    // missing, different; and no faults: owed, only-there, covers, kept, left-out
+    std::string kind{};
     std::string key{};
     std::string version_id{};
     std::string text{};

@@ -35,6 +35,7 @@ interface Compared {
   bytes: number;
   faults: number;
   owed: number;
+  leftOut: number;
   others: number;
   /** The first ones; faults push the others out. */
   shown: LinkDifference[];
@@ -47,6 +48,7 @@ const AT_START: Compared = {
   bytes: 0,
   faults: 0,
   owed: 0,
+  leftOut: 0,
   others: 0,
   shown: [],
   next: "",
@@ -66,6 +68,7 @@ function joined(
     bytes: had.bytes + equal_bytes,
     faults: had.faults + faults,
     owed: had.owed + differences.filter(({ kind }) => kind === "owed").length,
+    leftOut: had.leftOut + differences.filter(({ kind }) => kind === "left-out").length,
     others: had.others + differences.length - faults,
     shown: [...all.filter(matters), ...all.filter((one) => !matters(one))].slice(0, MOST_SHOWN),
     next: next || undefined,
@@ -90,7 +93,7 @@ function Verdict({ link, got }: { link: LinkName; got: Compared }) {
     toast(t.replication.mending);
   });
   const equal = t.replication.equal(got.equal, formatBytes(got.bytes));
-  if (got.faults === 0) {
+  if (got.faults === 0 && got.leftOut === 0) {
     const title = got.owed > 0 ? t.replication.noFaultButOwed : t.replication.noFault;
     return (
       <Notice alert tone="ok" title={title}>
@@ -100,7 +103,11 @@ function Verdict({ link, got }: { link: LinkName; got: Compared }) {
   }
   return (
     <>
-      <Notice alert tone="danger" title={t.replication.faults(got.faults)}>
+      <Notice
+        alert
+        tone={got.faults > 0 ? "danger" : "warning"}
+        title={got.faults > 0 ? t.replication.faults(got.faults) : t.replication.noFaultButLeftOut}
+      >
         {equal}
       </Notice>
       {may("admin:SetReplication") && (
