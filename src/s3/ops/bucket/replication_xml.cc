@@ -41,7 +41,7 @@ constexpr std::array kReplicationXml = {
     XmlRule{"Destination",
             "Bucket Account StorageClass ReplicationTime Metrics AccessControlTranslation! "
             "EncryptionConfiguration"},
-    XmlRule{"EncryptionConfiguration", "ReplicaKmsKeyID"},
+    XmlRule{"EncryptionConfiguration", "ReplicaKmsKeyID UseSourceMultiRegionKey"},
     XmlRule{"ReplicationTime", "Status Time"},
     XmlRule{"Time", "Minutes"},
     XmlRule{"Metrics", "Status EventThreshold"},
