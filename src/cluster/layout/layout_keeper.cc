@@ -167,8 +167,10 @@ Task<void> LayoutKeeper::keep_loop() {
         if (leads()) {
             const runtime::Time begun = control_->clock.now();
             auto kept = co_await keep_once();
+            // A first refusal may only mean that a node was drained or removed at that moment.
+            const bool is_repeated = !kept && kept.error().context == trouble_;
             note_trouble(kept ? std::string() : kept.error().context);
-            if (!kept && !is_passing(kept.error().code)) {
+            if (is_repeated && !is_passing(kept.error().code)) {
                 rest = std::max(rest, (control_->clock.now() - begun) * kRefusedPart);
             }
             if (kept && *kept) rest = Micros(0);

@@ -303,6 +303,25 @@ TEST(LayoutKeeper, CountsBlobsBeforeASecondNodeComes) {
     EXPECT_TRUE(scene.run(counts_while_alone(&scene)));
 }
 
+// The first table names a node that is removed at that moment, on a disk that is slow.
+Task<void> refused_once(Scene* scene) {
+    co_await open(scene, 1);
+    for (std::uint64_t i = 2; i <= 3; ++i) co_await admit(scene, i);
+    scene->ready = 3;
+    scene->machine.set_faults({.extra_latency = std::chrono::seconds(2)});
+    co_await change_leader(scene);
+    co_await propose(scene, remove_node(3));
+    scene->ready = 2;
+    scene->machine.set_faults({});
+    co_await scene->world->clock.sleep(std::chrono::seconds(15));
+    EXPECT_TRUE(scene->has_places(2));
+    co_await close(scene);
+}
+TEST(LayoutKeeper, DecidesAgainSoonAfterOneRefusal) {
+    Scene scene(8);
+    EXPECT_TRUE(scene.run(refused_once(&scene)));
+}
+
 TEST(LayoutKeeper, AReplacedNodeGoes) {
     Scene scene(4);
     EXPECT_TRUE(scene.run(replaces(&scene)));
