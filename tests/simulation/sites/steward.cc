@@ -30,6 +30,20 @@ S3Request link_operation(std::string_view path, std::string_view more = {}) {
     return operation(path, fmt::format(R"({{"bucket":"{}"{}}})", kSharedBucket, more));
 }
 
+// An import follows no deletion. Where that leaves a marker on top, it says that the key differs.
+bool lacks_only_deletions(const std::string& job, const std::string& findings) {
+    constexpr std::string_view kRemoved = "the source has removed this delete marker";
+    std::uint64_t markers = 0;
+    for (std::size_t at = findings.find(kRemoved); at != std::string::npos;
+         at = findings.find(kRemoved, at + 1)) {
+        ++markers;
+    }
+    const Document told(job);
+    return markers > 0 && told.number("/import/counts/different") == markers &&
+           told.number("/import/counts/missing") == 0 &&
+           told.number("/import/counts/left_out") == 0;
+}
+
 }  // namespace
 
 Task<void> Steward::make_buckets() {
@@ -181,9 +195,16 @@ Task<void> Steward::catch_up() {
     S3Request hurry = operation("imports/limit", R"({"limit_bytes_per_s":0})");
     (void)co_await stage_->insist(from_->other, std::move(hurry));
     (void)co_await wait_for_import();
-    (void)co_await stage_->demand(from_->other, begin_import());
-    const std::string last = co_await wait_for_import();
-    if (!last.contains(R"("complete":true)")) {
+    std::string last;
+    std::string findings;
+    // A source that has none of its earlier versions any more is taken only at its earlier address.
+    do {
+        (void)co_await stage_->demand(from_->other, begin_import());
+        last = co_await wait_for_import();
+        S3Reply reply = co_await stage_->demand(from_->other, operation("imports/findings", "{}"));
+        findings = std::move(reply.body);
+    } while (findings.contains("has filled this bucket from") && !stage_->report.failed());
+    if (!last.contains(R"("complete":true)") && !lacks_only_deletions(last, findings)) {
         std::string account = "the last import is not complete: " + last;
         for (const Site& site : stage_->sites) {
             const S3Reply listing =
