@@ -42,6 +42,7 @@ constexpr std::array kReplicationXml = {
             "Bucket Account StorageClass ReplicationTime Metrics AccessControlTranslation! "
             "EncryptionConfiguration"},
     XmlRule{"EncryptionConfiguration", "ReplicaKmsKeyID UseSourceMultiRegionKey"},
+    XmlRule{"UseSourceMultiRegionKey", "Status"},
     XmlRule{"ReplicationTime", "Status Time"},
     XmlRule{"Time", "Minutes"},
     XmlRule{"Metrics", "Status EventThreshold"},
