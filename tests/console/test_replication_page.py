@@ -89,6 +89,12 @@ def test_a_second_site_from_its_consent_to_its_removal(s3, fresh, console, open_
     console.button("Give up <b>sealed").click()
     submit(console, "Give up")
     expect(panel).to_contain_text("Up to date")
+    console.button("Compare both sides").click()
+    expect(panel.get_by_role("alert")).to_contain_text("Some versions are left out")
+    rules = s3.get_bucket_replication(Bucket="photos")["ReplicationConfiguration"]
+    rules["Rules"][0]["Status"] = "Disabled"
+    s3.put_bucket_replication(Bucket="photos", ReplicationConfiguration=rules)
+    expect(panel).to_contain_text("Switched off")
 
     console.button("Stop replicating").click()
     submit(console, "Stop replicating")

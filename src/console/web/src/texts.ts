@@ -3092,7 +3092,6 @@ export const t = {
     failedVersions: "Failed versions",
     failedHint: "They are tried again every 5 minutes. The others go on.",
     failing: "Failing",
-    disabled: "Rules disabled",
     failingFor: (time: string) => `Nothing has arrived for ${time}`,
     faults: (number: number) =>
       `${count(number, "version is", "versions are")} missing or different`,
