@@ -87,7 +87,7 @@ def test_a_clock_that_leaps_ends_no_lock(tmp_path):
         make_bucket(client)
         version = put_locked(client, "key", "COMPLIANCE", 10)
         node.stop()
-        leap_s = 30 * DAY_S
+        leap_s = 30 * DAY_S + 1800  # not at the edge of an hour: the clocks count whole ms
         node.prefix = [
             sys.executable,
             os.path.join(os.path.dirname(__file__), "wrong_clock.py"),
@@ -99,7 +99,8 @@ def test_a_clock_that_leaps_ends_no_lock(tmp_path):
             client.request("PUT", "/records/other", body=b"x")[0] == 200
         )  # cluster time leaps with it
         assert purge(client, "key", version) == 403
-        assert "locks have not counted 30 d" in node.verb("status").stdout
+        assert abs(node.status()["lock_seconds_behind"] - leap_s) < 60
+        assert "locks have not counted 30 d 0 h" in node.verb("status").stdout
         refused = node.verb("accept-time")
         assert refused.returncode == 1 and "-force" in refused.stderr, refused
         assert purge(client, "key", version) == 403
