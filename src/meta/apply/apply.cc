@@ -362,10 +362,20 @@ Result<Answer> apply_membership(Staging& staging, const EntryMark& mark,
     return Answer{};
 }
 
+// A RaiseLevel that misses a member is refused in the same way by every release. That member has
+// joined after the promises, perhaps with an older release, and must be able to go on.
+Result<std::uint32_t> level_to_apply(Staging& staging, const Command& command,
+                                     const EntryMark& mark) {
+    if (command.raise_level().level() <= staging.level()) return command.level();
+    const Txn txn(staging, mark.index, 0);
+    TRY_ASSIGN(const bool have_all, are_all_members(txn, command.raise_level().members()));
+    return have_all ? command.raise_level().level() : command.level();
+}
+
 // A command or field of a later release would be skipped, and this replica would differ from then
 // on. Before it comes RaiseLevel, which says who knows it.
-Result<void> check_known(const Staging& staging, const Command& command, const EntryMark& mark) {
-    const std::uint32_t needed = std::max(command.level(), command.raise_level().level());
+Result<void> check_known(Staging& staging, const Command& command, const EntryMark& mark) {
+    TRY_ASSIGN(const std::uint32_t needed, level_to_apply(staging, command, mark));
     const bool has_unknown_body =
         !is_known(command) && !command.GetReflection()->GetUnknownFields(command).empty();
     if (needed <= staging.level() && !has_unknown_body) return {};

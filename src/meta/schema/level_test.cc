@@ -138,5 +138,20 @@ TEST(LaterRelease, StopsAReplicaBeforeIt) {
     EXPECT_TRUE(twins.is_new());
 }
 
+TEST(LaterRelease, StopsNobodyWithARaiseThatMissesAMember) {
+    Twins twins;
+    std::uint64_t requests = 0;
+    const auto answer_to = [&](Command command) {
+        constexpr std::uint64_t kNowMs = 1'800'000'000'000;
+        command.set_stamp_ms(kNowMs);
+        const auto salt = as_id<base::RequestId>(id16('q', ++requests));
+        command.set_request_id(std::string(mint_request_id(kNowMs, salt).view()));
+        return twins.apply(Entry::COMMAND, command.SerializeAsString(), true).status();
+    };
+    ASSERT_EQ(answer_to(found_trust()), Answer::OK);
+    EXPECT_EQ(answer_to(raise_level(kLevel + 1, {2})), Answer::INVALID_REQUEST);
+    EXPECT_EQ(answer_to(raise_level(kLevel + 1, {1})), Answer::UNKNOWN_COMMAND);
+}
+
 }  // namespace
 }  // namespace hamster::meta
