@@ -18,6 +18,7 @@ hamster_room(admin
         ops/unsafe_objects.cc ops/usage.cc ops/users.cc
         ops/feed/target_status.cc ops/feed/webhooks.cc
         ops/transfer/link_status.cc ops/transfer/remotes.cc ops/transfer/replication.cc
+        ops/transfer/replica_consent.cc
         ops/metrics.cc metrics/activity.cc metrics/disk_trend.cc metrics/history.cc metrics/recorder.cc
         metrics/status_gauges.cc metrics/totals.cc metrics/vitals.cc
     DEPS hamster_transfer hamster_feed hamster_iam hamster_cluster hamster_reconcile ext_boost_json)

@@ -307,7 +307,7 @@ const Operation kOperations[] = {
         kChanges | kAfterStart, remove_remote, "Remove a remote that no bucket uses"),
     row("GetReplication", "POST /v1/replication", "admin:GetReplication", kCluster,
         kReads | kAfterStart | kLongAnswer, get_replication,
-        "Show what each link owes its remote, and the versions that have failed"),
+        "Show what each link owes its remote, what has failed, and which buckets take replicas"),
     row("VerifyReplication", "POST /v1/replication/verify", "admin:GetReplication", kCluster,
         kReads | kAfterStart | kLongAnswer, verify_replication,
         "Compare one page of a bucket with its copy at a remote"),

@@ -41,6 +41,7 @@ def test_the_paths_yield_to_a_bucket(fresh):
         "admin/v3/add-user?accessKey=app": "hamster user create",
         "admin/v4/info-canned-policy": "hamster policy show",
         "admin/v3/update-group-members": "hamster group add",
+        "admin/v3/set-remote-target?bucket=photos": "hamster replication add",
         "admin/v3/novelty": "hamster help",
         "admin/v3": "hamster help",
         "kms/v1/key/create": "hamster kms key create",

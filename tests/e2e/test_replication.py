@@ -18,6 +18,7 @@ from botocore.exceptions import BotoCoreError, ClientError
 from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, Hamster, environment
 from other_stores import client_of, put_in_parts
 from s3_client import Client
+from stand_ins import certificate
 
 from cluster import CLI_LIMIT_S, wait_for
 
@@ -283,6 +284,7 @@ def test_the_receiver_must_accept_and_the_key_can_do_nothing_else(sites):
     assert "-keys" in first.run(f"remote set far -url {first.endpoint}", code=1)
     pair = second.accept()
     first.run("remote set far -keys", pair=pair)
+    assert "without s3://" in first.run("replication add s3://data far", code=1)
     first.run("replication add data far")
     assert "replication remove data far" in first.run("remote remove far", code=1)
     assert pair["secret_access_key"] not in first.run("remote list -json") + first.log()
@@ -342,6 +344,40 @@ def test_the_port_of_the_console_is_warned_about(sites):
     first, second = sites
     said = first.run(f"remote add far {second.admin}", pair=ROOT_PAIR)
     assert "WARNING" in said and "address of an S3 API" in said
+
+
+def test_a_remote_with_the_wrong_scheme_or_an_unknown_ca_gets_advice(tmp_path):
+    ca, private = certificate(tmp_path, "localhost")
+    tls = ["-tls-cert", str(ca), "-tls-key", str(private)]
+    with Site() as site, contextlib.closing(Hamster(extra=tls)) as far:
+        far.start(wait=False)
+        wait_for(far.log, lambda: " ready: " in far.log())
+        advice = {
+            f"https://127.0.0.1:{site.port}": "try http://",
+            f"http://127.0.0.1:{far.port}": "try https://",
+            f"https://localhost:{far.port}": "(-ca)",
+        }
+        for number, (url, words) in enumerate(advice.items()):
+            assert words in site.run(f"remote add far{number} {url}", pair=ROOT_PAIR)
+        right = f"remote add far https://localhost:{far.port} -ca {ca}"
+        assert "WARNING" not in site.run(right, pair=ROOT_PAIR)
+
+
+def test_status_names_the_buckets_that_take_replicas():
+    with Site() as site:
+        for bucket in ("data", "data-too", "plain"):
+            site.s3.create_bucket(Bucket=bucket, ObjectLockEnabledForBucket=True)
+        site.accept()
+        site.run("replication accept data-too -unlocks")
+        assert site.run("replication status").splitlines() == [
+            "data takes replicas from the user replication; unlocks do not follow",
+            "data-too takes replicas from the user replication; unlocks follow",
+        ]
+        assert json.loads(site.run("replication status data -json"))["receiving"] == [
+            {"bucket": "data", "user": "replication", "unlocks": False}
+        ]
+        site.accept("-off")
+        assert "Nothing is replicated" in site.run("replication status data")
 
 
 def test_no_client_makes_a_replica(sites):
@@ -465,3 +501,21 @@ def test_lose_the_first_site_work_on_the_second_and_come_back():
         second.s3.delete_object(Bucket="data", Key="early", VersionId="null")
         new.run("replication verify data -mend", code=1)  # offers all versions again
         assert_alike(new, second, 29)
+
+
+def test_after_a_loss_a_third_site_gets_the_replicas_by_import_and_the_rest_by_rule(sites):
+    """The steps of docs/guides/replication.md."""
+    first, second = sites
+    connect(first, second, "-markers")
+    write_all_kinds(first, b"first")
+    first.catch_up()
+    first.kill()
+    second.accept("-off")
+    with Site() as third:
+        third.run(f"import -from {second.endpoint}", pair=ROOT_PAIR, of="SOURCE")
+        write_all_kinds(second, b"second")
+        connect(second, third, "-markers")
+        second.catch_up()
+        assert third.contents() == second.contents() and len(third.listing()) == 16
+        assert third.descriptions() == second.descriptions()
+        second.run("replication verify data")

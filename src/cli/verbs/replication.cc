@@ -74,6 +74,11 @@ std::string replication_report_text(const admin::ReplicationReport& report) {
                                 link.status.failed - link.failed_versions.size());
         }
     }
+    for (const admin::ReceivingBucket& one : report.receiving) {
+        text += fmt::format("{} takes replicas from the user {}; unlocks {}\n",
+                            shown_text(one.bucket), shown_text(one.consent.user),
+                            one.consent.unlocks ? "follow" : "do not follow");
+    }
     if (text.empty()) return "Nothing is replicated. See `hamster help replication add`.";
     text.pop_back();
     return text;
@@ -243,9 +248,8 @@ constexpr std::string_view kReplicationAddLesson =
     "If the remote is a Hamster, run `hamster replication accept photos` there first.\n";
 constexpr std::string_view kReplicationVerifyLesson =
     "The exit code is 1 if a version is missing at the remote, or differs. What is not sent yet,\n"
-    "what is left out on purpose, and what only the remote has, is no fault. With -json, each "
-    "page\n"
-    "is one line.\n";
+    "what is left out on purpose, and what only the remote has, is no fault. With -json, each\n"
+    "page is one line.\n";
 constexpr std::string_view kReplicationSkipLesson =
     "`hamster replication status` names the failed versions. They are tried again and again, and\n"
     "lifecycle rules wait for them. One call gives up 1,000 of each link at most. The audit log\n"

@@ -29,16 +29,6 @@ std::vector<NamedPlace> places_of_all(const s3::PolicyList& policies, const s3::
     return places;
 }
 
-Result<ReplicaConsent> replica_consent_of(const meta::View& view, const base::BucketId& bucket) {
-    TRY_ASSIGN(const auto setting, view.setting(bucket, proto::BucketSetting::kReplicas));
-    if (!setting) return ReplicaConsent{};
-    const auto user = base::UserId::from_bytes(setting->replicas().user_id());
-    if (!user) return ReplicaConsent{};
-    TRY_ASSIGN(std::string name, meta::name_of_owner(view, *user));
-    return ReplicaConsent{.user = std::move(name),
-                          .unlocks = setting->replicas().follows_unlocks()};
-}
-
 bool is_in_folder(const std::string& prefix, const std::vector<std::string>& folders) {
     return std::ranges::any_of(folders, [&prefix](const std::string& folder) {
         return (folder.empty() || folder.ends_with('/')) && prefix.starts_with(folder);
@@ -279,7 +269,7 @@ Result<BucketDetails> BucketCards::details_of(const proto::Bucket& bucket,
         details.encrypted_by = own ? "bucket" : other;
     }
     if (details.may.replication.read) {
-        TRY_ASSIGN(details.replicas, replica_consent_of(*view_, id_of(bucket)));
+        TRY_ASSIGN(details.replicas, admin::replica_consent_of(*view_, bucket));
     }
     return details;
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "admin/fields.h"
+#include "admin/ops/transfer/replica_consent.h"
 #include "iam/fault.h"
 #include "runtime/task.h"
 
@@ -135,12 +136,6 @@ struct DefaultRetention {
     admin::Fields fields() { return {{"mode", &mode}, {"days", &days}, {"years", &years}}; }
 };
 
-struct ReplicaConsent {
-    std::string user;  // who may send replicas; empty: nobody
-    bool unlocks = false;
-    admin::Fields fields() { return {{"user", &user}, {"unlocks", &unlocks}}; }
-};
-
 struct BucketRequest {
     std::string bucket;
     std::string prefix;
@@ -152,7 +147,7 @@ struct BucketDetails {
     std::optional<DefaultRetention> default_retention;
     // Who has new files encrypted: bucket, cluster or nobody. S3 says AES256 in all three cases.
     std::optional<std::string> encrypted_by;
-    std::optional<ReplicaConsent> replicas;  // for who may read the rules of replication
+    std::optional<admin::ReplicaConsent> replicas;  // for who may read the rules of replication
     Hints may;
     admin::Fields fields() {
         return {admin::flattened(&card),

@@ -175,8 +175,7 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::follow(proto::Version here) {
     if (outlasts_compliance(here, version_.version, place_->run->context().metadata->stamp_now())) {
         left_out_ = fmt::format(
             "its retention is COMPLIANCE until {} at the source. Here it is GOVERNANCE until a "
-            "later "
-            "date, which an import never shortens. Give it that date here, and import again",
+            "later date, which an import never shortens. Give it that date here, and import again",
             base::iso8601(version_.version.retention().until_ms()));
     }
     proven_method_ = "HEAD";

@@ -228,6 +228,7 @@ Result<ReplicationReport> replication_report(const meta::View& view, const std::
         links = std::move(found.links);
     }
     ReplicationReport report;
+    TRY_ASSIGN(report.receiving, receiving_buckets(view, bucket));
     std::size_t room = kFailedNamedInAll;
     for (const proto::Link& link : links) {
         TRY_ASSIGN(auto failed, failed_versions_of(view, link, std::min(room, kFailedNamedOfLink)));

@@ -10,6 +10,7 @@
 
 #include "admin/operation.h"
 #include "admin/ops/transfer/link_status.h"
+#include "admin/ops/transfer/replica_consent.h"
 
 namespace hamster::admin {
 
@@ -69,7 +70,8 @@ struct LinkReport {
 };
 struct ReplicationReport {
     std::vector<LinkReport> links{};  // the oldest first
-    Fields fields() { return {{"links", &links}}; }
+    std::vector<ReceivingBucket> receiving{};
+    Fields fields() { return {{"links", &links}, {"receiving", &receiving}}; }
 };
 runtime::Task<Result<ReplicationReport>> get_replication(Backend* node, ReplicationQuery request);
 
