@@ -73,15 +73,17 @@ def test_all_is_kept_and_a_second_run_fetches_only_changes(old, fresh, tmp_path)
     assert len(importing(fresh, "list").stdout.splitlines()) == 3
 
 
-def test_an_object_that_the_source_has_brought_back_is_named(old, fresh):
+@pytest.mark.parametrize("is_marker", [True, False])
+def test_an_object_that_the_source_has_brought_back_is_named(old, fresh, is_marker):
     there, here, at = s3_of(old), s3_of(fresh), {"Bucket": "files", "Key": "back"}
     there.create_bucket(Bucket="files", ObjectLockEnabledForBucket=True)
     there.put_object(**at, Body=b"1")
-    marker = there.delete_object(**at)["VersionId"]
+    top = there.delete_object(**at) if is_marker else there.put_object(**at, Body=b"2")
     importing(fresh, "-from", old.endpoint)
-    there.delete_object(**at, VersionId=marker)
-    assert "still hides the object" in importing(fresh, "-from", old.endpoint, codes=[4]).stdout
-    here.delete_object(**at, VersionId=marker)
+    there.delete_object(**at, VersionId=top["VersionId"])
+    told = importing(fresh, "-from", old.endpoint, codes=[4]).stdout
+    assert ("still hides the object" if is_marker else "still the current one") in told
+    here.delete_object(**at, VersionId=top["VersionId"])
     assert job_of(fresh, "-from", old.endpoint)["complete"]
 
 
@@ -100,10 +102,50 @@ def test_a_rule_here_does_not_hide_what_the_source_has_written_since(old):
         wait_for("both expire", lambda: here.list_objects_v2(Bucket="files")["KeyCount"] == 0)
         here.delete_bucket_lifecycle(Bucket="files")
 
-        told = importing(new, "-from", old.endpoint).stdout
+        told = importing(new, "-from", old.endpoint, codes=[4]).stdout
         assert here.get_object(**at)["Body"].read() == b"fresh"
         assert here.list_objects_v2(Bucket="files")["KeyCount"] == 1
+        assert "At the source no such rule expires it" in told
+
+
+def test_a_marker_of_an_imported_rule_differs_once_the_source_keeps_the_object(old):
+    there, at = s3_of(old), {"Bucket": "files", "Key": "draft"}
+    there.create_bucket(Bucket="files", ObjectLockEnabledForBucket=True)
+    there.put_object(**at, Body=b"1", Tagging="tmp=1")
+    rule = EXPIRY | {"Filter": {"Tag": {"Key": "tmp", "Value": "1"}}, "Expiration": {"Days": 2}}
+    rules = {"Rules": [rule]}
+    there.put_bucket_lifecycle_configuration(Bucket="files", LifecycleConfiguration=rules)
+    with Hamster(extra=["-lifecycle-day", "1s"]) as new:
+        importing(new, "-from", old.endpoint)
+        wait_for("it expires", lambda: s3_of(new).list_objects_v2(Bucket="files")["KeyCount"] == 0)
+        told = importing(new, "-from", old.endpoint).stdout
         assert "a lifecycle rule has made this delete marker here" in told
+        there.delete_object_tagging(**at)
+        told = importing(new, "-from", old.endpoint, codes=[4]).stdout
+        assert "At the source no such rule expires it" in told
+
+
+def test_later_runs_name_a_bucket_that_has_gone_and_a_policy_that_stays_public(old, fresh):
+    there = s3_of(old)
+
+    def publish(keys):
+        allow = {"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject"}
+        statement = allow | {"Resource": f"arn:aws:s3:::site/{keys}"}
+        policy = json.dumps({"Version": "2012-10-17", "Statement": [statement]})
+        there.put_bucket_policy(Bucket="site", Policy=policy)
+
+    for bucket in "site", "dropped":
+        there.create_bucket(Bucket=bucket)
+        there.put_object(Bucket=bucket, Key="a", Body=b"1")
+    there.delete_public_access_block(Bucket="site")
+    publish("*")
+    importing(fresh, "-from", old.endpoint)
+    publish("open/*")
+    there.delete_object(Bucket="dropped", Key="a")
+    there.delete_bucket(Bucket="dropped")
+    told = importing(fresh, "-from", old.endpoint).stdout
+    assert "dropped: the source does not list this bucket" in told and "it is PUBLIC" in told
+    assert "No import is running" in importing(fresh, "stop").stderr
 
 
 def test_another_store_does_not_replace_what_the_first_one_brought(old, fresh):
@@ -122,6 +164,30 @@ def test_another_store_does_not_replace_what_the_first_one_brought(old, fresh):
     assert job_of(fresh, "-from", old.endpoint)["complete"]
     s3_of(old).put_object(Bucket="backups", Key="more", Body=b"1")
     assert job_of(fresh, "-from", old.endpoint.replace("127.0.0.1", "localhost"))["complete"]
+
+
+def test_neither_an_empty_twin_nor_a_forgotten_import_lets_another_store_in(old, fresh):
+    at, twin = {"Bucket": "backups", "Key": "db.sql"}, {"Bucket": "backups", "Key": ".keep"}
+    with Hamster() as other:
+        stores = s3_of(old), s3_of(other)
+        for s3, body in zip(stores, (b"production", b"staging"), strict=True):
+            s3.create_bucket(Bucket="backups")
+            s3.put_object(**at, Body=body)
+
+        def write_twins():
+            for s3 in stores:
+                s3.put_object(**twin)
+            return len({s3.head_object(**twin)["LastModified"] for s3 in stores}) == 1
+
+        wait_for("both are of one second", write_twins)
+        importing(fresh, "-from", old.endpoint)
+        importing(fresh, "-from", other.endpoint, codes=[4])
+        for _ in range(20):
+            importing(fresh, "-from", other.endpoint, "-dry-run", "-detach", codes=[0, 4])
+            importing(fresh, "stop")
+        assert "no longer listed" in importing(fresh, "-from", other.endpoint, codes=[4]).stdout
+    assert s3_of(fresh).get_object(**at)["Body"].read() == b"production"
+    importing(fresh, "-from", old.endpoint)
 
 
 def test_compliance_that_cannot_follow_is_named(old, fresh):
@@ -154,6 +220,17 @@ def test_a_dry_run_knows_the_quota(old, fresh):
         importing(fresh, "-from", old.endpoint)
     s3_of(old).put_object(Bucket="files", Key="b", Body=os.urandom(2 * MIB))
     assert "quota" in importing(fresh, "-from", old.endpoint, "-dry-run", codes=[4]).stdout
+
+
+def test_a_dry_run_adds_all_buckets_up_for_the_quota_of_root(old, fresh):
+    for bucket in "one", "two":
+        s3_of(old).create_bucket(Bucket=bucket)
+        s3_of(old).put_object(Bucket=bucket, Key="a", Body=bytes(2 * MIB))
+    quota = "quota", "set", "user", "root", "-bytes", "3MiB"
+    assert fresh.cli(*quota, "-data-dir", fresh.data_dir).returncode == 0
+    importing(fresh, "-from", old.endpoint, "-dry-run", "-bucket", "two")
+    told = importing(fresh, "-from", old.endpoint, "-dry-run", codes=[4]).stdout
+    assert "two: not all of it fits" in told and "one: " not in told
 
 
 def test_what_cannot_be_read_is_named(old, fresh):

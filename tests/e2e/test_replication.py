@@ -284,7 +284,10 @@ def test_the_receiver_must_accept_and_the_key_can_do_nothing_else(sites):
     assert "-keys" in first.run(f"remote set far -url {first.endpoint}", code=1)
     pair = second.accept()
     first.run("remote set far -keys", pair=pair)
-    assert "without s3://" in first.run("replication add s3://data far", code=1)
+    for line in ("add s3://data far", "status s3://data", "verify s3://data", "accept s3://data"):
+        assert "without s3://" in first.run(f"replication {line}", code=1)
+    first.run("remote add wrong " + second.endpoint, pair=pair | {"secret_access_key": "mistyped"})
+    assert "remote set NAME -keys" in first.run("replication add data wrong", code=1)
     first.run("replication add data far")
     assert "replication remove data far" in first.run("remote remove far", code=1)
     assert pair["secret_access_key"] not in first.run("remote list -json") + first.log()
@@ -509,6 +512,7 @@ def test_after_a_loss_a_third_site_gets_the_replicas_by_import_and_the_rest_by_r
     connect(first, second, "-markers")
     write_all_kinds(first, b"first")
     first.catch_up()
+    first_rows = first.listing()
     first.kill()
     second.accept("-off")
     with Site() as third:
@@ -518,4 +522,11 @@ def test_after_a_loss_a_third_site_gets_the_replicas_by_import_and_the_rest_by_r
         second.catch_up()
         assert third.contents() == second.contents() and len(third.listing()) == 16
         assert third.descriptions() == second.descriptions()
-        second.run("replication verify data")
+        assert "16 equal" in second.run("replication verify data")
+
+        replica = next(row[1] for row in first_rows if row[0] == "record")
+        hold = {"Bucket": "data", "Key": "record", "VersionId": replica}
+        second.s3.put_object_legal_hold(**hold, LegalHold={"Status": "ON"})
+        assert "`hamster import`" in second.run("replication verify data -all")
+        third.run(f"import -from {second.endpoint}", pair=ROOT_PAIR, of="SOURCE")
+        assert_alike(second, third, 16)

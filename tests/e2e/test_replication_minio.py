@@ -195,3 +195,8 @@ def test_what_was_imported_from_minio_is_not_sent_back(tmp_path):
         assert there.get_object_tagging(Bucket="data", Key="a")["TagSet"] == tags["TagSet"]
         said = site.run("replication verify data")
         assert "11 equal" in said and "0 only there" in said
+
+        for _ in range(2):  # nor does a further import bring the copies back
+            site.run(f"import -from {store.url}", pair=pair, of="SOURCE")
+            assert history(there, "data") == history(site.s3, "data")
+            there.put_object(Bucket="data", Key="b", Body=b"later")

@@ -231,7 +231,7 @@ int exit_code_of_import(const admin::ImportJob& job, const std::optional<admin::
 Result<void> print_import(const Args& args, std::ostream& out, const admin::ImportJob& job,
                           const std::optional<admin::ImportRoom>& room) {
     out << import_summary_text(job);
-    if (room) out << import_room_text(*room);
+    if (room && !(job.is_running() && job.stage == "survey")) out << import_room_text(*room);
     if (job.findings > 0) {
         out << "\nFindings: " << job.findings << "\n";
         TRY(each_import_finding(
@@ -244,7 +244,9 @@ Result<void> print_import(const Args& args, std::ostream& out, const admin::Impo
         TRY(each_import_bucket(args, job.number, [&](const admin::ImportedBucket& bucket) {
             if (!bucket.lifecycle_rests) return;
             out << fmt::format(
-                "Lifecycle rules of {} rest until the next import, or: hamster import wake {} {}\n",
+                "No lifecycle rule acts on {} until an import completes it, or: hamster import "
+                "wake "
+                "{} {}\n",
                 shown_text(bucket.name), shell_word(bucket.name), flags_of_node(args));
         }));
     }
@@ -386,6 +388,9 @@ int run_import_report(const Args& args, Terminal& terminal) {
 int run_import_stop(const Args& args, Terminal& terminal) {
     const auto state = ask(args, admin::stop_import);
     if (!state) return report_failure(terminal, state.error());
+    if (state->job && state->job->state != "stopped") {
+        terminal.err << "No import is running. The last one:\n";
+    }
     show_import(args, terminal, *state);
     return kExitOk;
 }

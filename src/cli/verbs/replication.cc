@@ -166,8 +166,8 @@ int run_replication_verify(const Args& args, Terminal& terminal) {
         const auto begun =
             ask(args, admin::mend_replication, {link.bucket, link.remote, link.remote_bucket});
         if (!begun) return report_failure(terminal, begun.error());
-        terminal.err << "The mending has begun. When `hamster replication status` says that "
-                        "nothing waits, verify again.\n";
+        terminal.err << "The mending has begun; it sends no replicas. When `hamster replication "
+                        "status` says that nothing waits, verify again.\n";
     }
     if (has_link) return code;
     return report_error(

@@ -213,11 +213,15 @@ TEST(MinioIamPlan, TakesOverARealFileOnce) {
     EXPECT_TRUE(outcomes(again).contains("user alice unchanged"));
 }
 
-TEST(MinioIamPlan, NamesUsersAndKeysThatHaveGoneThere) {
+MinioIam two_users_and_a_job() {
     MinioIam from{.policies = {{"all", policy(kAll)}}};
     for (const char* name : {"ada", "bob"})
         from.users[name] = {.secret = "s", .is_enabled = true, .policies = {"all"}};
     from.service_accounts["job"] = {.parent = "ada", .is_enabled = true};
+    return from;
+}
+
+IamHere after_import_of(const MinioIam& from) {
     IamHere here = empty_cluster();
     const IamPlan first = plan_minio_iam(from, here);
     here.entities = first.entities;
@@ -225,6 +229,37 @@ TEST(MinioIamPlan, NamesUsersAndKeysThatHaveGoneThere) {
         here.keys[key.pair.access_key_id].secret = key.pair.secret_access_key;
         here.keys[key.pair.access_key_id].row.set_user_id(key.user_id);
     }
+    return here;
+}
+
+TEST(MinioIamPlan, AKeyThatMinioRefusesEndsWhateverElseHasChanged) {
+    const IamHere here = after_import_of(two_users_and_a_job());
+    std::vector<MinioIam> later(5, two_users_and_a_job());
+    for (MinioIam& from : later) from.service_accounts["job"].is_enabled = false;
+    later[0].users["ada"].policies.clear();
+    later[1].service_accounts["job"].policy = policy(R"({"Effect":"Allow","Action":"admin:*"})");
+    later[2].service_accounts["job"].secret = "new";
+    later[3].users["ada"].secret = "new";
+    later[4].service_accounts["job"] = {.parent = "ada", .is_enabled = true, .expires_ms = 1};
+    for (const MinioIam& from : later) {
+        const IamPlan plan = plan_minio_iam(from, here);
+        EXPECT_EQ(plan.keys_to_deactivate, std::vector<std::string>{"job"}) << outcomes(plan);
+    }
+}
+
+TEST(MinioIamPlan, ANamesakeFromAnotherStoreAddsNoKeyToAUser) {
+    MinioIam from = two_users_and_a_job();
+    const IamHere here = after_import_of(from);
+    from.users["ada"].secret = "other";
+    from.service_accounts["theirs"] = {.parent = "ada", .is_enabled = true};
+    const IamPlan plan = plan_minio_iam(from, here);
+    EXPECT_TRUE(plan.keys.empty());
+    EXPECT_TRUE(outcomes(plan).contains("user ada left_out")) << outcomes(plan);
+}
+
+TEST(MinioIamPlan, NamesUsersAndKeysThatHaveGoneThere) {
+    MinioIam from = two_users_and_a_job();
+    const IamHere here = after_import_of(from);
     from.users.erase("bob");
     from.service_accounts.clear();
     EXPECT_EQ(outcomes(plan_minio_iam(from, here)),

@@ -66,6 +66,12 @@ class BucketSettingsPlanner {
         return setting.has_cors() ? "cors" : "tags";
     }
 
+    static const char* warning_if_public(const Setting& setting) {
+        const auto policy =
+            access::parse_policy(setting.policy().document(), access::PolicyKind::kBucket);
+        return policy && access::is_public(*policy) ? ", and it is PUBLIC" : "";
+    }
+
     void say(proto::Finding::Kind kind, std::string text) {
         plan.findings.push_back(finding_about_bucket(kind, source_->name, std::move(text)));
     }
@@ -157,13 +163,10 @@ class BucketSettingsPlanner {
             if (std::ranges::count(source_->settings, kind, &Setting::setting_case) > 0) continue;
             TRY_ASSIGN(const auto own, present(kind));
             if (!own) continue;
-            const auto policy =
-                access::parse_policy(own->policy().document(), access::PolicyKind::kBucket);
             say(proto::Finding::NOTE,
                 fmt::format("{}: the bucket here has this setting, but none comes from the source. "
                             "It stays{}. If the source has removed it, delete it here too",
-                            name_of(*own),
-                            policy && access::is_public(*policy) ? ", and it is PUBLIC" : ""));
+                            name_of(*own), warning_if_public(*own)));
         }
         return {};
     }
@@ -186,7 +189,10 @@ class BucketSettingsPlanner {
             if (setting.policy().document().empty()) return {};
         }
         if (own && own->SerializeAsString() != setting.SerializeAsString()) {
-            lose(name + ": the bucket here has another setting, which stays");
+            lose(
+                fmt::format("{}: the bucket here has another setting. It stays{}. If the source "
+                            "has changed it, change it here too",
+                            name, warning_if_public(*own)));
         } else if (!own && setting.has_lifecycle() && has_objects_) {
             lose("lifecycle: the rules would delete objects that are here already");
         } else {

@@ -19,7 +19,7 @@ class ListingMerge {
         : run_(run),
           ledger_(ledger),
           source_(run, ledger->bucket(), ledger->progress().done_to()),
-          own_(run, id, ledger->progress().done_to()),
+          own_(run, ledger->bucket(), id, ledger->progress().done_to()),
           digests_{.source = ledger->bucket().source_digest(),
                    .own = ledger->bucket().own_digest()} {}
 
@@ -102,8 +102,8 @@ Task<void> compare_bucket(ImportRun* run, ImportLedger* ledger) {
     const proto::ImportCounts& counts = ledger->bucket().counts();
     if (counts.left_out() > 0 || counts.missing() > 0 || counts.different() > 0) {
         std::string text = fmt::format(
-            "the bucket is not complete, so its lifecycle rules go on resting. Import it again, "
-            "or let them act: hamster import wake {}",
+            "the bucket is not complete, so no lifecycle rule acts on it. Import it again, or let "
+            "rules act: hamster import wake {}",
             ledger->bucket().name());
         co_await ledger->find_of_bucket(proto::Finding::NOTE, std::move(text));
         co_return;

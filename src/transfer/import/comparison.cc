@@ -58,7 +58,16 @@ void judge_namesakes(const s3client::ListedVersion& there, const ComparedVersion
 void judge_only_here(const ComparedVersion& here, bool is_live_there, ImportTally* tally) {
     proto::ImportCounts& counts = tally->counts;
     const bool covers = is_live_there && here.listed.is_latest;
-    if (here.is_written_here) {
+    const auto differs = [&](std::string_view why) {
+        counts.set_different(counts.different() + 1);
+        tally->find(proto::Finding::DIFFERENT, here.listed, why);
+    };
+    if (covers && here.expires_only_here) {
+        differs(
+            "this delete marker of a lifecycle rule hides the object here. At the source no such "
+            "rule expires it. Give the bucket the rules of the source, and delete this version "
+            "here");
+    } else if (here.is_written_here) {
         counts.set_written_here(counts.written_here() + 1);
         tally->find(
             proto::Finding::WRITTEN_HERE, here.listed,
@@ -67,16 +76,17 @@ void judge_only_here(const ComparedVersion& here, bool is_live_there, ImportTall
                                              : "a client has written it here",
                         covers ? ". It covers the current version of the source" : ""));
     } else if (covers && here.listed.is_marker) {
-        counts.set_different(counts.different() + 1);
-        tally->find(proto::Finding::DIFFERENT, here.listed,
-                    "the source has removed this delete marker. Here it still hides the object: "
-                    "delete this version here");
+        differs(
+            "the source has removed this delete marker. Here it still hides the object: delete "
+            "this version here");
+    } else if (covers) {
+        differs(
+            "the source has removed this version, and serves an older one. Here it is still the "
+            "current one: delete this version here");
     } else {
         counts.set_deleted_at_source(counts.deleted_at_source() + 1);
         tally->find(proto::Finding::DELETED_AT_SOURCE, here.listed,
-                    covers ? "the source has gone back to an older version. Here this one stays "
-                             "the current one, until you delete it"
-                           : "the source does not have it any more; it stays here");
+                    "the source does not have it any more; it stays here");
     }
 }
 

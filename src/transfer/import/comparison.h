@@ -13,6 +13,7 @@ struct ComparedVersion {
     s3client::ListedVersion listed = {};
     bool is_written_here = false;
     bool is_of_lifecycle = false;
+    bool expires_only_here = false;  // such a marker, which the source's rules would not make
 };
 // The next versions of the key on one side, newest first.
 struct ComparedSide {

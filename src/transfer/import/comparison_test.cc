@@ -7,6 +7,8 @@
 
 #include "meta/schema/limits.h"
 #include "meta/schema/origin.h"
+#include "s3/ops/foreign/judging.h"
+#include "transfer/import/fetch.h"
 #include "transfer/import/listed.h"
 
 namespace hamster::transfer::comparison_test {
@@ -88,6 +90,26 @@ TEST(ImportComparison, WhatIsADifferenceChangesTheChain) {
         EXPECT_EQ(tally.counts.different(), 1U);
         EXPECT_NE(chained("", here.listed), chained("", version('a').listed));
     }
+}
+
+TEST(ImportComparison, ASecondWriteInTheSameSecondShowsInItsMetadata) {
+    const auto written = [](std::uint64_t ms, const char* state) {
+        s3::ops::ForeignVersion there{
+            .key = "k", .foreign = foreign_of_listed({.modified_ms = ms, .etag = "e"})};
+        proto::Pair& pair = *there.version.mutable_headers()->add_user_metadata();
+        pair.set_name("state");
+        pair.set_value(state);
+        return there;
+    };
+    s3::ops::ForeignVersion first = written(5'100, "draft");
+    ASSERT_TRUE(s3::ops::judge_foreign(&first, false));
+    proto::Version here = first.version;
+    *here.mutable_origin() = first.foreign.origin();
+    here.set_modified_ms(first.foreign.modified_ms());
+    here.mutable_headers()->add_tags()->set_name("tags follow");
+    EXPECT_FALSE(is_rewritten(here, written(5'100, "draft")));
+    EXPECT_FALSE(is_rewritten(here, written(5'900, "draft")));
+    EXPECT_TRUE(is_rewritten(here, written(5'900, "final")));
 }
 
 TEST(ImportChunks, EachVersionIsStoredNextToOneThatIsHere) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "s3/ops/foreign/judging.h"
 #include "transfer/import/listed.h"
 #include "transfer/import/source_body.h"
 
@@ -24,6 +25,19 @@ bool outlasts_compliance(const proto::Version& here, const proto::Version& there
 }
 
 }  // namespace
+
+bool is_rewritten(const proto::Version& here, const s3::ops::ForeignVersion& there) {
+    if (!here.origin().shows_ms() || !here.origin().version().empty() ||
+        here.modified_ms() == there.foreign.modified_ms()) {
+        return false;
+    }
+    s3::ops::ForeignVersion judged = there;
+    if (!s3::ops::judge_foreign(&judged, false)) return false;
+    proto::ObjectHeaders ours = here.headers();
+    ours.clear_tags();
+    judged.version.mutable_headers()->clear_tags();
+    return ours.SerializeAsString() != judged.version.headers().SerializeAsString();
+}
 
 VersionFetch::VersionFetch(const FetchPlace* place, const s3client::ListedVersion& listed,
                            proto::Foreign foreign)
@@ -175,8 +189,14 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::follow(proto::Version here) {
     if (outlasts_compliance(here, version_.version, place_->run->context().metadata->stamp_now())) {
         left_out_ = fmt::format(
             "its retention is COMPLIANCE until {} at the source. Here it is GOVERNANCE until a "
-            "later date, which an import never shortens. Give it that date here, and import again",
+            "later date, which an import never shortens. Give it the date of the source here, and "
+            "import again",
             base::iso8601(version_.version.retention().until_ms()));
+    }
+    if (is_rewritten(here, version_)) {
+        left_out_ =
+            "the source has written it again in the same second, with other metadata. Delete it "
+            "here, and import again";
     }
     proven_method_ = "HEAD";
     auto taken = co_await place_->intake->follow(version_);

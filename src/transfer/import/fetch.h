@@ -33,6 +33,10 @@ struct FetchPlace {
     bool head_counts_tags = false;  // else a HEAD does not show whether there are any
 };
 
+// Within one second, a null version with the same bytes counts as the same one. Whether the source
+// has written it again all the same, with other headers or metadata.
+bool is_rewritten(const proto::Version& here, const s3::ops::ForeignVersion& there);
+
 class VersionFetch {
   public:
     VersionFetch(const FetchPlace* place, const s3client::ListedVersion& listed,

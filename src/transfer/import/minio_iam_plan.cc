@@ -58,6 +58,7 @@ class MinioIamPlanner {
         Entity entity = {};
         Notes losses = {};
         std::string obstacle = {};
+        std::string lacks = {};  // a policy or a group that is left out
         bool denies = false;
     };
 
@@ -154,6 +155,7 @@ class MinioIamPlanner {
         if (!fate.entity) {
             if (fate.denies) holder->obstacle = what + " limits it, and is left out";
             holder->losses.push_back("without " + what);
+            holder->lacks = what;
             return;
         }
         const auto given = fate.entity->kind() == Entity::GROUP
@@ -208,6 +210,12 @@ class MinioIamPlanner {
             }
             gets_disabled = !is_enabled && !here_->disabled_users.contains(old->second.id());
             was_here = true;
+            const auto own = here_->keys.find(name);
+            if (own != here_->keys.end() && own->second.secret != user.secret) {
+                holder.obstacle =
+                    "it has another secret here, so it may be the user of another store, and gets "
+                    "no new keys. If it is the same user, revoke its key here and import again";
+            }
         }
         const auto is_new =
             holder.obstacle.empty() ? settle(&holder.entity) : std::unexpected(holder.obstacle);
@@ -216,8 +224,12 @@ class MinioIamPlanner {
         if (is_new) user_ids_[name] = holder.entity.id();
         Notes notes = is_new ? holder.losses : Notes{is_new.error()};
         const char* const outcome = is_new ? outcome_of(*is_new, notes) : kLeftOut;
+        if (!is_new && holder.obstacle.empty() && !holder.lacks.empty()) {
+            notes = {holder.lacks +
+                     " is left out: mend that first. The user keeps its rights here"};
+        }
         if (!is_enabled) {
-            notes.emplace_back("it is disabled");
+            notes.emplace_back(gets_disabled ? "it is disabled now" : "it is disabled");
         } else if (was_here && !holder.obstacle.empty()) {
             notes.emplace_back("it keeps the rights that it has here from an earlier import");
         } else if (here_->disabled_users.contains(holder.entity.id())) {
@@ -238,12 +250,28 @@ class MinioIamPlanner {
         }
         if (!user_ids_.contains(account.parent))
             return fmt::format("its user `{}` is left out", parent);
-        if (account.expires_ms != 0 && account.expires_ms <= here_->now_ms) return "it has ended";
-        return {};
+        return has_ended(account) ? "it has ended" : "";
     }
 
-    void leave_key_out(const std::string& id, Notes notes) {
-        if (here_->keys.contains(id)) notes.emplace_back("it exists here, and stays as it is");
+    [[nodiscard]] bool has_ended(const MinioIam::ServiceAccount& account) const {
+        return account.expires_ms != 0 && account.expires_ms <= here_->now_ms;
+    }
+
+    // A pair that MinIO refuses stops working here, whatever else has changed.
+    void leave_key_out(const std::string& id, const MinioIam::ServiceAccount& account,
+                       Notes notes) {
+        if (const auto old = here_->keys.find(id); old != here_->keys.end()) {
+            const auto user = taken_.find(place_of(blank(Entity::USER, account.parent)));
+            const bool is_same_key =
+                old->second.secret == account.secret ||
+                (user != taken_.end() && iam::place_of(user->second.tags(), kMark) >= 0 &&
+                 user->second.id() == old->second.row.user_id());
+            const bool ends = (!account.is_enabled || has_ended(account)) && is_same_key &&
+                              !old->second.row.is_inactive();
+            if (ends) plan_.keys_to_deactivate.push_back(id);
+            notes.emplace_back(ends ? "it exists here, and is inactive now"
+                                    : "it exists here, and stays as it is");
+        }
         say("key", id, kLeftOut, notes);
     }
 
@@ -276,7 +304,7 @@ class MinioIamPlanner {
         std::string obstacle = obstacle_to(account);
         if (obstacle.empty() && !key_ids_.insert(id).second) obstacle = "a user has this name";
         if (!obstacle.empty()) {
-            leave_key_out(id, {obstacle});
+            leave_key_out(id, account, {obstacle});
             return;
         }
         NarrowedPolicy limit;
@@ -284,7 +312,7 @@ class MinioIamPlanner {
         // A key without a policy would have all rights of its user.
         if (account.policy && limit.document.empty()) {
             limit.losses.emplace_back("nothing is left of its policy");
-            leave_key_out(id, limit.losses);
+            leave_key_out(id, account, limit.losses);
             return;
         }
         IamPlan::NewKey key{.pair = {id, account.secret},
@@ -306,7 +334,8 @@ class MinioIamPlanner {
         const std::string& id = key.pair.access_key_id;
         const bool is_same_pair =
             old.row.user_id() == key.user_id && old.secret == key.pair.secret_access_key;
-        if (is_same_pair && key.is_inactive && !old.row.is_inactive()) {
+        // Also if its secret has changed there: MinIO refuses the old one too.
+        if (old.row.user_id() == key.user_id && key.is_inactive && !old.row.is_inactive()) {
             plan_.keys_to_deactivate.push_back(id);
             say("key", id, "changed", {"it is inactive"});
         } else if (is_same_pair && old.row.policy() == key.policy &&

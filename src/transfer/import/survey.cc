@@ -181,7 +181,7 @@ class SourceSurvey {
         if (!view) co_return;
         const proto::ImportBucket bucket = ledger_->bucket();
         const auto stranger = from_another_store(*view, run_->job(), bucket);
-        const auto excess = beyond_quota(*view, bucket);
+        const auto excess = beyond_quota(*view, bucket, &growth_);
         view.reset();
         if (!stranger || !excess) {
             const Error& error = stranger ? excess.error() : stranger.error();
@@ -229,6 +229,7 @@ class SourceSurvey {
 
     ImportRun* run_;
     ImportLedger* ledger_;
+    meta::Stock growth_;  // of the buckets that this run has counted
 };
 
 }  // namespace

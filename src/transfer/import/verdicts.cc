@@ -11,11 +11,32 @@
 
 namespace hamster::transfer {
 
+namespace {
+
+bool has_filled(const proto::ImportBucket& row) {
+    return row.counts().copied() + row.counts().updated() + row.counts().unchanged() > 0;
+}
+
+// Such an object is the only kind that an import replaces. It looks at the first ones.
+Result<bool> has_imported_null(const meta::View& view, const base::BucketId& bucket) {
+    meta::ListQuery query;
+    query.limit = 1000;
+    TRY_ASSIGN(const auto page, view.list_versions(bucket, query, std::nullopt));
+    return std::ranges::any_of(page.entries, [](const meta::VersionEntry& entry) {
+        const proto::Origin& origin = entry.version.origin();
+        return entry.version.has_origin() && origin.way() == proto::Origin::IMPORT &&
+               origin.version().empty();
+    });
+}
+
+}  // namespace
+
 Result<std::optional<std::string>> from_another_store(const meta::View& view,
                                                       const proto::Import& job,
                                                       const proto::ImportBucket& bucket) {
+    // Empty objects prove nothing: two stores can have the same one, from the same second.
     const proto::ImportCounts& counts = bucket.counts();
-    if (counts.versions() == 0 || counts.new_versions() < counts.versions()) return std::nullopt;
+    if (counts.new_versions() == 0 || counts.new_bytes() < counts.bytes()) return std::nullopt;
     TRY_ASSIGN(const auto here, view.bucket(bucket.name()));
     if (!here) return std::nullopt;
     const auto id = base::BucketId::from_bytes(here->bucket_id()).value_or(base::BucketId{});
@@ -25,34 +46,69 @@ Result<std::optional<std::string>> from_another_store(const meta::View& view,
     for (const proto::Import& earlier : imports) {
         if (earlier.is_dry_run() || earlier.ended_ms() < here->created_ms()) continue;
         TRY_ASSIGN(const auto row, meta::import_bucket(view, earlier.number(), bucket.name()));
-        if (!row) continue;
-        const proto::ImportCounts& had = row->counts();
-        if (had.copied() + had.updated() + had.unchanged() == 0) continue;
-        if (earlier.url() == job.url()) break;
+        if (!row || !has_filled(*row)) continue;
+        if (earlier.url() == job.url()) return std::nullopt;
         return fmt::format(
-            "import {} has filled this bucket from {}, and this source has none of those "
-            "versions. If it is the same store, use that address. Else empty the bucket here "
-            "first, or copy with an S3 client into another bucket",
+            "import {} has filled this bucket from {}, and this source has none of that data. If "
+            "it is the same store, use that address. Else copy with an S3 client into another "
+            "bucket",
             earlier.number(), earlier.url());
     }
-    return std::nullopt;
+    if (job.number() <= meta::kKeptImports) return std::nullopt;
+    TRY_ASSIGN(const bool may_replace, has_imported_null(view, id));
+    if (!may_replace) return std::nullopt;
+    return "an import that is no longer listed has filled this bucket, and this source has none of "
+           "that data. If it is the same store, delete the old objects here. Else copy with an S3 "
+           "client into another bucket";
 }
 
 Result<std::optional<std::string>> beyond_quota(const meta::View& view,
-                                                const proto::ImportBucket& bucket) {
+                                                const proto::ImportBucket& bucket,
+                                                meta::Stock* growth) {
     TRY_ASSIGN(const auto id, own_bucket_id(view, bucket.name()));
-    if (!id) return std::nullopt;
-    TRY_ASSIGN(const proto::BucketCounters held, view.counters(*id));
-    TRY_ASSIGN(const proto::Quota quota, meta::quota_of(view, *id));
+    proto::BucketCounters held;
+    proto::Quota quota;
+    if (id) {
+        TRY_ASSIGN(held, view.counters(*id));
+        TRY_ASSIGN(quota, meta::quota_of(view, *id));
+    }
     const proto::ImportCounts& counts = bucket.counts();
     const meta::Stock used = meta::stock_of(meta::usage_of(held));
     // The least growth: new versions can be markers, and without versioning they replace old ones.
     const std::uint64_t markers = std::min(counts.markers(), counts.new_versions());
-    meta::Stock growth{counts.new_bytes(), counts.new_versions() - markers};
+    meta::Stock more{counts.new_bytes(), counts.new_versions() - markers};
     if (held.versioning() != proto::VERSIONING_ENABLED) {
-        growth = meta::growth_of(used, {counts.bytes(), counts.versions() - counts.markers()});
+        more = meta::growth_of(used, {counts.bytes(), counts.versions() - counts.markers()});
     }
-    return meta::quota_refusal(meta::QuotaOf::kBucket, quota, used, growth);
+    if (more == meta::Stock()) return std::nullopt;
+    growth->bytes += more.bytes;
+    growth->objects += more.objects;
+    if (auto why = meta::quota_refusal(meta::QuotaOf::kBucket, quota, used, more)) return why;
+    const base::UserId root{};
+    TRY_ASSIGN(const proto::Quota of_root, meta::quota_of(view, root));
+    TRY_ASSIGN(const proto::Usage by_root, meta::usage_of_owner(view, root));
+    return meta::quota_refusal(meta::QuotaOf::kUser, of_root, meta::stock_of(by_root), *growth);
+}
+
+Result<std::set<std::string>> gone_at_source(const meta::View& view, const std::string& url,
+                                             const std::vector<std::string>& names) {
+    constexpr std::size_t kPage = 1000;
+    std::set<std::string> gone;
+    TRY_ASSIGN(const auto imports, meta::imports(view, meta::kKeptImports));
+    for (const proto::Import& earlier : imports) {
+        if (earlier.is_dry_run() || earlier.url() != url) continue;
+        for (std::string after;;) {
+            TRY_ASSIGN(const auto rows, meta::import_buckets(view, earlier.number(), after, kPage));
+            for (const proto::ImportBucket& row : rows) {
+                if (!has_filled(row) || std::ranges::binary_search(names, row.name())) continue;
+                TRY_ASSIGN(const auto here, view.bucket(row.name()));
+                if (here && here->created_ms() <= earlier.ended_ms()) gone.insert(row.name());
+            }
+            if (rows.size() < kPage) break;
+            after = rows.back().name();
+        }
+    }
+    return gone;
 }
 
 std::optional<std::string> doubt_of_listing(const std::string& source_kind,

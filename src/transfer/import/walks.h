@@ -20,6 +20,7 @@ inline bool lists_versions(const proto::ImportBucket& bucket) {
     return bucket.versioning() != proto::VERSIONING_NEVER;
 }
 
+// It leaves out the copies that replication has made of versions here.
 class SourceWalk {
   public:
     // Behind all versions of the key `after`.
@@ -37,6 +38,7 @@ class SourceWalk {
   private:
     ImportRun* run_;
     s3client::Listing listing_;
+    bool may_have_copies_;
     std::deque<s3client::ListedVersion> page_;
     bool has_more_ = true;
     std::string obstacle_;
@@ -45,7 +47,8 @@ class SourceWalk {
 
 class OwnWalk {
   public:
-    OwnWalk(ImportRun* run, const base::BucketId& bucket, std::string after);
+    OwnWalk(ImportRun* run, const proto::ImportBucket& bucket, const base::BucketId& id,
+            std::string after);
 
     // Null: the end, or the run is over.
     runtime::Task<const ComparedVersion*> peek();
@@ -54,6 +57,7 @@ class OwnWalk {
   private:
     ImportRun* run_;
     base::BucketId bucket_;
+    bool has_rules_of_source_;
     meta::ListQuery query_;
     std::optional<base::VersionId> after_version_;
     std::deque<ComparedVersion> page_;

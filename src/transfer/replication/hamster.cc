@@ -82,15 +82,17 @@ Outcome<> judge_greeting(const LinkParts& parts, const proto::ReplicaGreeting& g
         return failure_of("the destination is this very bucket: name another one");
     }
     if (greeting.versioning() != proto::VERSIONING_ENABLED) {
-        return failure_of(fmt::format("the bucket {} keeps no versions: enable its versioning",
-                                      parts.remote_bucket));
+        return failure_of(
+            fmt::format("the bucket {} of the remote keeps no versions: enable versioning there",
+                        parts.remote_bucket));
     }
     const auto counters = parts.context->metadata->here().counters(parts.bucket);
     if (!counters) return failure_of(counters.error().context);
     if (counters->has_lock() && !greeting.has_lock()) {
-        return failure_of(fmt::format(
-            "this bucket has object lock, and the bucket {} has not: enable object lock there",
-            parts.remote_bucket));
+        return failure_of(
+            fmt::format("the bucket here has object lock, and the bucket {} of the remote has not: "
+                        "enable object lock there",
+                        parts.remote_bucket));
     }
     return {};
 }

@@ -221,7 +221,6 @@ class Comparison {
             if (is_wanted(entry) && !newer_place.empty() && there->place() >= newer_place) {
                 verdict.faults += verdict.faults.empty() ? "order" : ", order";
             }
-            if (verdict.faults.empty() && !is_wanted(entry)) return {};
             if (verdict.faults.empty() && verdict.kept.empty()) {
                 ++page_.equal;
                 page_.equal_bytes += entry.version.size();
@@ -236,7 +235,7 @@ class Comparison {
         if (is_on_its_way) {
             difference.kind = Kind::kOwed;
             difference.text = "it is on its way, or has failed";
-        } else if (!why.empty()) {
+        } else if (!why.empty() && difference.kind != Kind::kKept) {
             difference.kind = Kind::kLeftOut;
             difference.text.append(": ").append(why);
         }

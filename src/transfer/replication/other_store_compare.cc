@@ -267,7 +267,7 @@ Task<Outcome<>> compare_key(const LinkParts* parts, std::string key, KeySides* s
             difference.key = key;
             difference.version = id.empty() ? "null" : id;
             page->differences.push_back(std::move(difference));
-        } else if (here.is_wanted) {
+        } else if (here.is_wanted || !why.empty()) {
             ++page->equal;
             page->equal_bytes += here.version.size();
         }

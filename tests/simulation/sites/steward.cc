@@ -30,16 +30,16 @@ S3Request link_operation(std::string_view path, std::string_view more = {}) {
     return operation(path, fmt::format(R"({{"bucket":"{}"{}}})", kSharedBucket, more));
 }
 
-// An import follows no deletion. Where that leaves a marker on top, it says that the key differs.
+// An import follows no deletion. Where that leaves a version on top, it says that the key differs.
 bool lacks_only_deletions(const std::string& job, const std::string& findings) {
-    constexpr std::string_view kRemoved = "the source has removed this delete marker";
-    std::uint64_t markers = 0;
+    constexpr std::string_view kRemoved = "the source has removed this ";
+    std::uint64_t removed = 0;
     for (std::size_t at = findings.find(kRemoved); at != std::string::npos;
          at = findings.find(kRemoved, at + 1)) {
-        ++markers;
+        ++removed;
     }
     const Document told(job);
-    return markers > 0 && told.number("/import/counts/different") == markers &&
+    return removed > 0 && told.number("/import/counts/different") == removed &&
            told.number("/import/counts/missing") == 0 &&
            told.number("/import/counts/left_out") == 0;
 }

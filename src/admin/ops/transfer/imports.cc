@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <limits>
 #include <ranges>
+#include <set>
 #include <utility>
 
 #include "admin/backend.h"
@@ -17,6 +18,7 @@
 #include "meta/view/imports.h"
 #include "s3client/listings.h"
 #include "shards/kept_free.h"
+#include "transfer/import/verdicts.h"
 #include "transfer/jobs.h"
 #include "transfer/remotes.h"
 
@@ -268,16 +270,24 @@ Error refusal_of_source(const std::string& what, const s3client::Failure& failur
             fmt::format("{}: {}{} Nothing was begun", what, failure.sentence(), advice)};
 }
 
-Task<Result<void>> try_source_of_import(Backend* node, proto::Remote source, proto::Import job) {
+// Answers the buckets here that came from this source, and that it does not list any more.
+Task<Result<std::set<std::string>>> try_source_of_import(Backend* node, proto::Remote source,
+                                                         proto::Import job) {
     transfer::Context context = node->transfers->context_for_admin();
     context.options.answer_within_ms =
         std::min(context.options.answer_within_ms, kSourceAnswersWithinMs);
     CO_TRY_ASSIGN(const auto client, transfer::client_for(context, source));
     if (job.buckets().empty()) {
         const auto listed = co_await s3client::list_buckets(client.get());
-        if (listed) co_return Result<void>();
-        co_return std::unexpected(
-            refusal_of_source("cannot list the buckets of " + source.url(), listed.error()));
+        if (!listed) {
+            co_return std::unexpected(
+                refusal_of_source("cannot list the buckets of " + source.url(), listed.error()));
+        }
+        auto read = [&](const meta::View& view) {
+            return transfer::gone_at_source(view, source.url(), listed->names);
+        };
+        auto gone = co_await read_on_pool<std::set<std::string>>(node, read);
+        co_return gone;
     }
     std::size_t tried = 0;
     for (const std::string& bucket : job.buckets()) {
@@ -288,7 +298,7 @@ Task<Result<void>> try_source_of_import(Backend* node, proto::Remote source, pro
         co_return std::unexpected(refusal_of_source(
             fmt::format("cannot list bucket {} of {}", bucket, source.url()), page.error()));
     }
-    co_return Result<void>();
+    co_return std::set<std::string>();
 }
 
 // A store does not say who it is, so this is no proof.
@@ -395,9 +405,16 @@ Task<Result<ImportJob>> begin_import(Backend* node, BeginImportRequest request) 
     if (running) co_return *running;
     const transfer::Context* const context = &node->transfers->context_for_admin();
     transfer::seal_remote_secret(*context, request.secret_access_key, &source);
-    const auto tried = co_await try_source_of_import(node, source, job);
-    CO_TRY(tried);
+    auto tried = co_await try_source_of_import(node, source, job);
+    CO_TRY_ASSIGN(const std::set<std::string> gone, std::move(tried));
     std::vector<proto::Finding> findings = findings_of_iam(request.iam);
+    for (const std::string& bucket : gone) {
+        if (std::ssize(findings) + 1 >= meta::kMaxRowsOfStep) break;
+        proto::Finding& finding = findings.emplace_back();
+        finding.set_kind(proto::Finding::DELETED_AT_SOURCE);
+        finding.set_bucket(bucket);
+        finding.set_text("the source does not list this bucket any more; it stays here");
+    }
     const bool is_itself = co_await source_looks_like_this_cluster(node, source);
     if (is_itself) {
         findings.emplace_back().set_kind(proto::Finding::NOTE);

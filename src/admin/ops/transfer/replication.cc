@@ -48,7 +48,14 @@ bool is_chosen_link(const LinkChoice& choice, std::string_view remote, std::stri
            (choice.remote_bucket.empty() || choice.remote_bucket == bucket);
 }
 
+Result<void> check_replicated_name(const std::string& bucket) {
+    if (!bucket.contains('/')) return {};
+    return fail(Code::kInvalid,
+                "name the bucket without s3:// or a folder. For a folder, give the rule a prefix");
+}
+
 Result<ReplicatedBucket> replicated_bucket(const meta::View& view, const LinkChoice& choice) {
+    TRY(check_replicated_name(choice.bucket));
     TRY(needs_replication_level(view));
     TRY_ASSIGN(auto bucket, view.bucket(choice.bucket));
     if (!bucket) return fail(Code::kNotFound, "there is no bucket " + choice.bucket);
@@ -149,10 +156,7 @@ Task<Result<void>> meet_for_admin(Backend* node, const ReplicatedBucket* found,
 
 Result<void> check_replication_rule(const ReplicationRuleRequest& request) {
     TRY(check_remote_name(request.link.remote));
-    if (request.link.bucket.contains('/')) {
-        return fail(Code::kInvalid,
-                    "name the bucket without s3:// or a folder. For a folder, give a prefix");
-    }
+    TRY(check_replicated_name(request.link.bucket));
     const std::string& bucket = request.link.remote_bucket;
     const auto is_allowed = [](char c) {
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||

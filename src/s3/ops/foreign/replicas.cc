@@ -49,7 +49,8 @@ Task<S3Result<BucketAccess>> open_for_sender(Context* context, const VerifiedReq
     }
     co_return refuse(ErrorCode::kAccessDenied,
                      fmt::format("The bucket takes no replicas from this user. Run `hamster "
-                                 "replication accept {}` at the receiving site.",
+                                 "replication accept {}` at the receiving site, and use a key pair "
+                                 "of the user that it names.",
                                  request->bucket()));
 }
 
