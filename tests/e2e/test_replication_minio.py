@@ -196,7 +196,27 @@ def test_what_was_imported_from_minio_is_not_sent_back(tmp_path):
         said = site.run("replication verify data")
         assert "11 equal" in said and "0 only there" in said
 
-        for _ in range(2):  # nor does a further import bring the copies back
+        old = site.put("doc", b"old")
+        site.put("doc", b"new")
+        site.catch_up()
+        site.s3.delete_object(Bucket="data", Key="doc", VersionId=old)
+        before = site.listing()
+        said = site.run(f"import -from {store.url}", pair=pair, of="SOURCE", code=4)
+        assert "has been replicated to the source" in said and site.listing() == before
+
+
+def test_a_rule_back_to_minio_hinders_no_import_before_it_has_made_a_copy(tmp_path):
+    with Site() as site, minio(tmp_path) as store:
+        there = store.client()
+        pair = {"access_key_id": store.access_key, "secret_access_key": store.secret_key}
+        there.create_bucket(Bucket="data")
+        there.put_object(Bucket="data", Key="a", Body=b"has no id")
+        there.put_bucket_versioning(Bucket="data", VersioningConfiguration={"Status": "Enabled"})
+        site.run(f"remote add far {store.url}", pair=pair)
+        for _ in range(3):
+            there.put_object(Bucket="data", Key="a", Body=b"1")
+            there.delete_object(Bucket="data", Key="a")
             site.run(f"import -from {store.url}", pair=pair, of="SOURCE")
-            assert history(there, "data") == history(site.s3, "data")
-            there.put_object(Bucket="data", Key="b", Body=b"later")
+            site.run("replication add data far -markers")
+            site.catch_up()
+        assert history(there, "data") == history(site.s3, "data")

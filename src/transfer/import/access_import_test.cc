@@ -245,6 +245,7 @@ TEST(MinioIamPlan, AKeyThatMinioRefusesEndsWhateverElseHasChanged) {
         const IamPlan plan = plan_minio_iam(from, here);
         EXPECT_EQ(plan.keys_to_deactivate, std::vector<std::string>{"job"}) << outcomes(plan);
     }
+    EXPECT_FALSE(outcomes(plan_minio_iam(later[4], empty_cluster())).contains("left_out"));
 }
 
 TEST(MinioIamPlan, ANamesakeFromAnotherStoreAddsNoKeyToAUser) {

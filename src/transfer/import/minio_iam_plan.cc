@@ -260,6 +260,8 @@ class MinioIamPlanner {
     // A pair that MinIO refuses stops working here, whatever else has changed.
     void leave_key_out(const std::string& id, const MinioIam::ServiceAccount& account,
                        Notes notes) {
+        // One that has ended is no loss.
+        const char* outcome = has_ended(account) ? "unchanged" : kLeftOut;
         if (const auto old = here_->keys.find(id); old != here_->keys.end()) {
             const auto user = taken_.find(place_of(blank(Entity::USER, account.parent)));
             const bool is_same_key =
@@ -269,10 +271,11 @@ class MinioIamPlanner {
             const bool ends = (!account.is_enabled || has_ended(account)) && is_same_key &&
                               !old->second.row.is_inactive();
             if (ends) plan_.keys_to_deactivate.push_back(id);
+            if (ends && has_ended(account)) outcome = "changed";
             notes.emplace_back(ends ? "it exists here, and is inactive now"
                                     : "it exists here, and stays as it is");
         }
-        say("key", id, kLeftOut, notes);
+        say("key", id, outcome, notes);
     }
 
     // MinIO may have deleted them since an earlier import. Or they are of another MinIO.
@@ -325,7 +328,9 @@ class MinioIamPlanner {
         } else if (const std::string why = here_->judge_pair(key.pair); !why.empty()) {
             say("key", id, kLeftOut, {why});
         } else {
-            say("key", id, outcome_of(true, limit.losses), limit.losses);
+            const char* const outcome = outcome_of(true, limit.losses);
+            if (key.is_inactive) limit.losses.emplace_back("it is inactive");
+            say("key", id, outcome, limit.losses);
             plan_.keys.push_back(std::move(key));
         }
     }
@@ -344,8 +349,8 @@ class MinioIamPlanner {
             say("key", id, "unchanged", {});
         } else {
             say("key", id, kLeftOut,
-                {"this access key exists here with another user, secret or limit, and stays as it "
-                 "is. Revoke it and import again"});
+                {"this access key exists here with another user, secret, limit or state, and stays "
+                 "as it is. Revoke it and import again"});
         }
     }
 

@@ -18,6 +18,10 @@ using runtime::Task;
 
 namespace {
 
+constexpr const char* kSourceHasOwnCopies =
+    "this bucket has been replicated to the source. Its copies there would come back on top of "
+    "newer versions. Fetch what you need with an S3 client";
+
 class SourceSurvey {
   public:
     SourceSurvey(ImportRun* run, ImportLedger* ledger) : run_(run), ledger_(ledger) {}
@@ -165,6 +169,13 @@ class SourceSurvey {
         for (;;) {
             const KeyChunk chunk = co_await walk.next_chunk();
             if (chunk.versions.empty()) break;
+            if (*id && lists_versions(ledger_->bucket())) {
+                const auto is_copy = has_own_copy(run_->context().metadata->here(), **id, chunk);
+                if (!is_copy) {
+                    co_return run_->fail("cannot read the bucket here: " + is_copy.error().context);
+                }
+                if (*is_copy) co_return co_await ledger_->leave_out_bucket(kSourceHasOwnCopies);
+            }
             for (const auto& version : chunk.versions) count(*id, version, &tally);
             co_await rights.look_at(&chunk, &tally);
             if (chunk.older) continue;

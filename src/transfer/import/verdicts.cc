@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "meta/schema/origin.h"
 #include "meta/schema/replication.h"
 #include "meta/view/imports.h"
 #include "meta/view/usage.h"
@@ -60,6 +61,27 @@ Result<std::optional<std::string>> from_another_store(const meta::View& view,
     return "an import that is no longer listed has filled this bucket, and this source has none of "
            "that data. If it is the same store, delete the old objects here. Else copy with an S3 "
            "client into another bucket";
+}
+
+Result<bool> has_own_copy(const meta::View& view, const base::BucketId& bucket,
+                          const KeyChunk& chunk) {
+    constexpr std::size_t kNewestLookedAt = 16;
+    if (!obstacle_of(chunk.versions.front()).empty()) return false;
+    meta::ListQuery query;
+    query.prefix = chunk.versions.front().key;
+    query.limit = kNewestLookedAt;
+    TRY_ASSIGN(const auto page, view.list_versions(bucket, query, std::nullopt));
+    for (const meta::VersionEntry& entry : page.entries) {
+        if (entry.key != query.prefix) break;
+        for (const proto::Copy& copy : entry.version.copies()) {
+            if (copy.remote_version().empty()) continue;
+            const std::string id = copy.remote_version() == "null" ? "" : copy.remote_version();
+            if (id == meta::shown_id_of(entry.version)) continue;  // it came from there
+            if (std::ranges::count(chunk.versions, id, &s3client::ListedVersion::id) > 0)
+                return true;
+        }
+    }
+    return false;
 }
 
 Result<std::optional<std::string>> beyond_quota(const meta::View& view,

@@ -1,4 +1,4 @@
-// What the survey says about a bucket once its versions are counted. Pure.
+// What the survey says about a bucket. Pure.
 #pragma once
 
 #include <cstddef>
@@ -10,6 +10,7 @@
 #include "meta/schema/quota.h"
 #include "meta/view/view.h"
 #include "proto/transfer.pb.h"
+#include "transfer/import/listed.h"
 
 namespace hamster::transfer {
 
@@ -18,6 +19,10 @@ namespace hamster::transfer {
 Result<std::optional<std::string>> from_another_store(const meta::View& view,
                                                       const proto::Import& job,
                                                       const proto::ImportBucket& bucket);
+// Whether replication has made one of these versions of the source from a version here. A copy has
+// a later date than its original, so it would come back on top of newer versions.
+Result<bool> has_own_copy(const meta::View& view, const base::BucketId& bucket,
+                          const KeyChunk& chunk);
 // How the new versions would exceed the quota of the bucket here, or that of root. nullopt: they
 // would not. `growth`: that of the buckets before; this one is added.
 Result<std::optional<std::string>> beyond_quota(const meta::View& view,

@@ -3,9 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 #include <utility>
-#include <vector>
 
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/origin.h"
@@ -15,53 +13,6 @@ namespace hamster::transfer {
 using runtime::Task;
 
 namespace {
-
-// The ids that other stores have given to the copies of the newest versions of the key.
-Result<std::set<std::string>> ids_of_copies(const meta::View& view, const base::BucketId& bucket,
-                                            const std::string& key) {
-    constexpr std::size_t kMostVersions = 1024;
-    std::set<std::string> ids;
-    meta::ListQuery query;
-    query.prefix = key;
-    std::optional<base::VersionId> marker;
-    // Most keys have few versions, and the listing goes on with the keys behind them.
-    for (query.limit = 2; query.limit < kMostVersions; query.limit *= 2) {
-        TRY_ASSIGN(const auto page, view.list_versions(bucket, query, marker));
-        for (const meta::VersionEntry& entry : page.entries) {
-            if (entry.key != key) return ids;
-            for (const proto::Copy& copy : entry.version.copies()) {
-                const std::string& id = copy.remote_version();
-                if (!id.empty() && id != meta::shown_id_of(entry.version)) ids.insert(id);
-            }
-            marker = meta::marker_of(entry);
-        }
-        if (!page.truncated) break;
-        query.after = key;
-    }
-    return ids;
-}
-
-// Else each would come back as a further version of its key.
-Result<void> drop_own_copies(const meta::View& view, const std::string& bucket,
-                             std::vector<s3client::ListedVersion>* versions) {
-    TRY_ASSIGN(const auto id, own_bucket_id(view, bucket));
-    if (!id) return {};
-    std::vector<s3client::ListedVersion> others;
-    std::string key;
-    std::set<std::string> copies;
-    for (s3client::ListedVersion& version : *versions) {
-        if (version.key != key) {
-            key = version.key;
-            copies.clear();
-            if (obstacle_of(version).empty()) {
-                TRY_ASSIGN(copies, ids_of_copies(view, *id, key));
-            }
-        }
-        if (!copies.contains(version.id)) others.push_back(std::move(version));
-    }
-    *versions = std::move(others);
-    return {};
-}
 
 // Whether the rules of the bucket, as they are now, would make this marker again.
 Result<bool> is_marker_due(const meta::View& view, const base::BucketId& bucket,
@@ -100,8 +51,7 @@ SourceWalk::SourceWalk(ImportRun* run, const proto::ImportBucket& bucket, std::s
       listing_{.bucket = bucket.name(),
                .after = {.key = std::move(after)},
                .limit = run->context().options.page_size,
-               .has_versions = lists_versions(bucket)},
-      may_have_copies_(bucket.was_here() && lists_versions(bucket)) {}
+               .has_versions = lists_versions(bucket)} {}
 
 Task<const s3client::ListedVersion*> SourceWalk::peek() {
     std::uint32_t failures = 0;
@@ -112,11 +62,6 @@ Task<const s3client::ListedVersion*> SourceWalk::peek() {
         if (page) {
             failures = strikes = 0;
             run_->note_success();
-            const auto dropped = may_have_copies_
-                                     ? drop_own_copies(run_->context().metadata->here(),
-                                                       listing_.bucket, &page->versions)
-                                     : Result<void>();
-            if (!dropped) run_->fail("cannot list the versions here: " + dropped.error().context);
             for (auto& version : page->versions) page_.push_back(std::move(version));
             has_more_ = page->is_truncated;
             listing_.after = std::move(page->next);

@@ -20,7 +20,6 @@ inline bool lists_versions(const proto::ImportBucket& bucket) {
     return bucket.versioning() != proto::VERSIONING_NEVER;
 }
 
-// It leaves out the copies that replication has made of versions here.
 class SourceWalk {
   public:
     // Behind all versions of the key `after`.
@@ -38,7 +37,6 @@ class SourceWalk {
   private:
     ImportRun* run_;
     s3client::Listing listing_;
-    bool may_have_copies_;
     std::deque<s3client::ListedVersion> page_;
     bool has_more_ = true;
     std::string obstacle_;
