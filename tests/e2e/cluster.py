@@ -182,7 +182,8 @@ def counts_of(node):
 
 
 class Cluster:
-    """n1 founds it, the others join. Use as a context manager."""
+    """n1 founds it, the others join. Use as a context manager: it begins once the layout has all
+    nodes."""
 
     def __init__(self, home, size=3, binary=BINARY):
         self.binary = binary     # of new nodes
@@ -198,6 +199,8 @@ class Cluster:
             while len(self.nodes) < self.size:
                 self.grow()
             self.wait_voters({1: 1, 2: 2, 3: 3, 4: 3}.get(self.size, 5))
+            if self.size > 1:
+                self.wait_placed()
         except BaseException:
             self.close()
             raise
@@ -257,6 +260,17 @@ class Cluster:
         """What the leader says of the layout; None while there is no leader."""
         status = (of or self.any()).status()
         return ((status or {}).get("cluster") or {}).get("layout")
+
+    def wait_placed(self):
+        """Until every node has slots, and none moves. The layout follows the voters a moment later:
+        three nodes may still have that of two, which takes no write while one of these is down."""
+        told = {}
+        def placed():
+            told.update((self.any().status() or {}).get("cluster") or {})
+            layout, members = told.get("layout"), told.get("members")
+            return (layout and members and layout["slots_moving"] == 0
+                    and all(m["slots"] for m in members))
+        wait_for(lambda: f"slots on all nodes: {told}", placed)
 
     def wait_profile(self, profile, limit_s=LIMIT_S):
         """Until new bodies get this profile, and every shard is where the layout has it."""

@@ -19,13 +19,6 @@ def three(tmp_path):
         yield cluster
 
 
-@pytest.fixture
-def settled(three):
-    """Three nodes whose layout is made: before that, no node can be stopped or taken out."""
-    three.wait_profile("2+1")
-    return three
-
-
 def drain(cluster, node):
     asked = next(n for n in cluster.running() if n is not node)
     run = asked.verb("drain", node.name, "-reencode", "-wait", limit_s=120)
@@ -41,6 +34,12 @@ def serves(cluster, but=()):
         assert status == 200, (writer.name, body)
         for reader in nodes:
             assert reader.client().request("GET", key)[2] == key.encode(), reader.name
+
+
+def test_a_new_cluster_serves_without_its_founder(three):
+    assert (three.layout()["profile"], three.layout()["slots_moving"]) == ("2+1", 0)
+    three.nodes[0].kill()
+    serves(three)
 
 
 # ---- status ---------------------------------------------------------------------------------
@@ -151,15 +150,15 @@ def test_status_watch_goes_on_through_an_outage(three, tmp_path):
 
 # ---- can-stop -------------------------------------------------------------------------------
 
-def test_can_stop(settled):
-    for asked in settled.nodes:
-        for node in settled.nodes:
+def test_can_stop(three):
+    for asked in three.nodes:
+        for node in three.nodes:
             run = asked.verb("can-stop", "-node", node.name)
             assert (run.returncode, run.stdout[:3]) == (0, "Yes"), (asked.name, node.name, run)
-    victim = settled.followers()[0]
+    victim = three.followers()[0]
     victim.kill()  # asked at once: the leader must look, not remember
-    for asked in settled.running():
-        for node in settled.running():
+    for asked in three.running():
+        for node in three.running():
             run = asked.verb("can-stop", "-node", node.name)
             assert run.returncode == 1 and run.stdout.startswith("No: "), (asked.name, run)
             assert "voters are left" in run.stdout or victim.name in run.stdout, run.stdout
@@ -170,13 +169,13 @@ def test_can_stop(settled):
         run = asked.verb("can-stop", "-node", "nobody")
         assert run.returncode == 1 and "nobody" in run.stderr and run.stdout == "", run
     victim.start()
-    settled.wait_voters(3)
-    settled.wait_redundant()
-    assert settled.any().verb("can-stop", "-node", victim.name).returncode == 0
+    three.wait_voters(3)
+    three.wait_redundant()
+    assert three.any().verb("can-stop", "-node", victim.name).returncode == 0
 
 
-def test_can_stop_waits_for_a_yes(settled):
-    victim, asked = settled.followers()
+def test_can_stop_waits_for_a_yes(three):
+    victim, asked = three.followers()
     for flags in (("-self", "-node", asked.name), ("-self", "-wait", "soon"), ("-self", "-delay", "x")):
         assert asked.verb("can-stop", *flags).returncode == 2, flags
     victim.kill()
@@ -191,10 +190,10 @@ def test_can_stop_waits_for_a_yes(settled):
         assert waiting.communicate()[0].startswith("Yes") and waiting.returncode == 0
 
 
-def test_a_node_that_can_be_stopped_can_be_stopped(settled):
+def test_a_node_that_can_be_stopped_can_be_stopped(three):
     """The maintenance of every node in turn, under can-stop, with no write refused for long."""
-    for node in settled.nodes:
-        asked = next(n for n in settled.nodes if n is not node)
+    for node in three.nodes:
+        asked = next(n for n in three.nodes if n is not node)
         wait_for(f"{node.name} can be stopped",
                  lambda a=asked, n=node: a.verb("can-stop", "-node", n.name).returncode == 0)
         assert node.stop() == 0
@@ -202,8 +201,8 @@ def test_a_node_that_can_be_stopped_can_be_stopped(settled):
         status, _, body = asked.client().request("PUT", "/bucket/while", body=b"x")
         assert status == 200 and time.monotonic() - begun < 2, (status, body)
         node.start()
-    settled.wait_voters(3)
-    serves(settled)
+    three.wait_voters(3)
+    serves(three)
 
 
 # ---- transfer-leadership --------------------------------------------------------------------
@@ -272,43 +271,43 @@ def test_an_empty_node_is_removed_online(tmp_path, size):
 
 
 @pytest.mark.parametrize("asked_at", ["leader", "follower"])
-def test_the_leader_is_removed_online(settled, asked_at):
-    leader = settled.leader()
-    others = settled.followers()
+def test_the_leader_is_removed_online(three, asked_at):
+    leader = three.leader()
+    others = three.followers()
     run = others[0].verb("remove", leader.name)
     assert run.returncode == 1 and f"drain {leader.name}" in run.stderr, run
-    drain(settled, leader)
+    drain(three, leader)
     run = (leader if asked_at == "leader" else others[0]).verb("remove", leader.name)
     assert run.returncode == 0, run.stderr
     wait_for("another leads", lambda: len(others[0].members() or ()) == 2)
-    cut_off(settled, leader, others)
-    serves(settled, but=[leader])
+    cut_off(three, leader, others)
+    serves(three, but=[leader])
 
 
-def test_a_dead_node_is_removed(settled):
-    node = settled.followers()[0]
+def test_a_dead_node_is_removed(three):
+    node = three.followers()[0]
     node.kill()
-    others = settled.running()
-    drain(settled, node)
+    others = three.running()
+    drain(three, node)
     answer = others[0].json("remove", node.name)
     assert answer["removed"] == node.name
-    serves(settled)
+    serves(three)
     # It was not there when it happened.
     node.start(wait=False)
     code = node.wait_end(20)
     assert code == 1 and "removed" in node.log(), (code, node.log())
 
 
-def test_a_node_that_holds_objects_is_not_removed(settled):
+def test_a_node_that_holds_objects_is_not_removed(three):
     """How it is drained and then removed: test_erasure_lifecycle.py."""
-    node = settled.followers()[0]
+    node = three.followers()[0]
     assert node.client().request("PUT", "/bucket/held", body=b"x" * 100_000)[0] == 200
-    for asked in settled.nodes:
+    for asked in three.nodes:
         run = asked.verb("remove", node.name)
         assert run.returncode == 1, run
         assert f"drain {node.name}" in run.stderr, run.stderr
         assert asked.members()[node.name]["state"] == "up"
-    serves(settled)
+    serves(three)
 
 
 def test_remove_refuses_what_makes_no_sense(three):
