@@ -36,6 +36,9 @@ def test_whole_job(run, endpoint, new_bucket, tmp_path):
 
 
 def test_s3_commands(run, tree, tmp_path):
+    for path in tree.rglob("*"):  # objects have whole seconds: a file of the same one looks newer
+        second = path.stat().st_mtime_ns // 10**9
+        os.utime(path, (second, second))
     run(AWS, "s3", "mb", "s3://aws-high")
     run(AWS, "s3", "cp", tree, "s3://aws-high/tree", "--recursive")
     assert "big.bin" in run(AWS, "s3", "ls", "s3://aws-high", "--recursive")

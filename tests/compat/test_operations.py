@@ -2,11 +2,11 @@
 
 import os
 import re
-import time
 
 from hamster_process import ROOT
 from s3_client import Client
 from s3_model import MODEL, request_of, table
+from waiting import wait_for
 
 
 def test_the_table_has_every_operation():
@@ -17,7 +17,9 @@ def test_each_is_answered_as_the_table_says(fresh):
     client = Client(fresh.port)  # it counts requests: no other client may come
     for name, answer in table().items():
         assert client.request("PUT", "/bkt")[0] == 200
+        puts = counted(fresh, "PutObject")
         assert client.request("PUT", "/bkt/key", body=b"precious")[0] == 200
+        wait_for_one_more(fresh, "PutObject", puts, "the PUT of the key")
         served = {"served": name}.get(answer, answer.removeprefix("as "))
         before = counted(fresh, served)
         method, path, params, headers = request_of(name)
@@ -27,16 +29,12 @@ def test_each_is_answered_as_the_table_says(fresh):
             assert client.request("GET", "/bkt/key")[2] == b"precious", name
         else:
             assert status != 501 and status != 500, (name, status, body)
-            assert rises(fresh, served, before), (name, status, body)
+            wait_for_one_more(fresh, served, before, (name, status, body))
 
 
-def rises(hamster, operation, before):
+def wait_for_one_more(hamster, operation, before, what):
     """A request is counted when its answer has gone out, which may be a moment later."""
-    for _ in range(100):
-        if counted(hamster, operation) == before + 1:
-            return True
-        time.sleep(0.02)
-    return False
+    wait_for(f"{what} as {operation}", lambda: counted(hamster, operation) == before + 1)
 
 
 def counted(hamster, operation):
