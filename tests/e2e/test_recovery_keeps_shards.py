@@ -54,6 +54,14 @@ def notes(node):
     return " ".join(((node.status() or {}).get("cluster") or {}).get("notes", []))
 
 
+def wait_metadata(node):
+    """A node that comes back tells who leads before it has got the metadata."""
+    wait_for(
+        f"{node.name} has the metadata",
+        lambda: node.client(30).request("HEAD", "/bucket")[0] == 200,
+    )
+
+
 def test_objects_survive_the_zone_that_had_most_voters(tmp_path):
     cluster = Cluster(tmp_path)
     try:
@@ -78,6 +86,7 @@ def test_objects_survive_the_zone_that_had_most_voters(tmp_path):
         assert all(node.name in told for node in (first, other, *zone_a)), told
         kept.start()
         other.wait_ready()  # it has been running all the time
+        wait_metadata(other)
         all_there(kept, stored)
         all_there(other, stored)
         assert "not back since the recovery" in notes(kept)
@@ -137,12 +146,13 @@ def test_it_names_the_survivor_with_newer_metadata(tmp_path):
     with Cluster(tmp_path, size=4) as cluster:
         roles = cluster.members()
         learner = next(n for n in cluster.nodes if roles[n.name]["role"] == "learner")
-        stale, *others = (n for n in cluster.followers() if n is not learner)
+        stale = next(n for n in cluster.followers() if n is not learner)
         cluster.wait_profile("2+1")
         stale.kill()
         stored = wait_for("writes go on", lambda: fill(learner))
-        for node in (*others, cluster.leader(learner)):
-            node.kill()
+        for node in cluster.running():
+            if node is not learner:
+                node.kill()
         wait_for("no leader", lambda: "no leader" in learner.verb("status").stdout)
         run = recover(stale, answer="no\n")
         assert run.returncode == 1 and f"recover on {learner.name} instead" in run.stderr, run
@@ -154,6 +164,7 @@ def test_it_names_the_survivor_with_newer_metadata(tmp_path):
         for node in cluster.nodes:
             if not node.is_running():
                 node.start()
+        wait_metadata(stale)
         all_there(stale, stored)
 
 

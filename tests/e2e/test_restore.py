@@ -238,7 +238,8 @@ def keys_done_by(nodes):
 def restore_with_a_kill(cluster, bucket, then, was):
     """True if the next leader had to go on with it."""
     cluster.wait_voters(3)
-    leader, others = cluster.leader(), cluster.followers()
+    leader = cluster.leader()
+    others = [node for node in cluster.nodes if node is not leader]
     bucket.node, bucket.client = others[0], others[0].client(60)
     before = keys_done_by(others)
 

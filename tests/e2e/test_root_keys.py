@@ -74,7 +74,8 @@ def test_the_key_pair_of_root_changes_while_clients_go_on(tmp_path):
         assert answers(cluster, NEW) == {200}
 
         def notes() -> str:
-            return "\n".join(first.status()["cluster"]["notes"])
+            told = wait_for("a leader", lambda: "notes" in (it := first.status()["cluster"]) and it)
+            return "\n".join(told["notes"])
 
         wait_for("no note", lambda: "key pair of root" not in notes())
         cluster.write(first, NEW, OLD)

@@ -4,10 +4,10 @@ opens nothing, an old certificate opens no connection, and the new ones everythi
 import os
 import shutil
 import subprocess
-import threading
+from pathlib import Path
 
 from every_kind import EveryKind, Headers, ask
-from hamster_process import Hamster
+from hamster_process import Hamster, environment
 from s3_client import Client
 from steady_load import SteadyClient
 from test_encryption import own_key
@@ -41,24 +41,30 @@ class Encrypting:
         return answer
 
 
-class Verb(threading.Thread):
+class Verb:
     """A command that runs until the cluster has done what it asks for."""
 
-    def __init__(self, node: Node, *args: str) -> None:
-        super().__init__(daemon=True)
-        self.node = node
-        self.args = args
-        self.answer: subprocess.CompletedProcess[str] | None = None
-        self.start()
+    def __init__(self, node: Node, verb: str) -> None:
+        self.output = Path(node.log_path).with_name(verb + ".log")
+        with self.output.open("wb") as file:
+            command = [node.binary, verb, "-data-dir", node.data_dir]
+            self.process = subprocess.Popen(
+                command, env=environment(), stdout=subprocess.DEVNULL, stderr=file
+            )
 
-    def run(self) -> None:
-        self.answer = self.node.verb(*self.args, limit_s=240)
+    def said(self) -> str:
+        """On the way, so far."""
+        return self.output.read_text()
 
-    def finish(self) -> str:
-        """What it has said on the way."""
-        self.join(240)
-        assert self.answer is not None and self.answer.returncode == 0, self.answer
-        return self.answer.stderr
+    def finish(self) -> None:
+        assert self.process.wait(240) == 0, self.said()
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_) -> None:
+        self.process.kill()
+        self.process.wait()
 
 
 def read(node: Node, name: str) -> bytes:
@@ -86,14 +92,16 @@ def replace_with_crashes(cluster: Cluster, verb: str) -> None:
     leader = cluster.leader()
     down, asked = (node for node in cluster.nodes if node is not leader)
     down.kill()
-    running = Verb(asked, verb)
-    wait_for(f"{verb} waits for {down.name}", lambda: f"waits for {down.name}" in notes(asked))
-    leader.kill()
-    down.start(wait=False)
-    leader.start(wait=False)
-    down.wait_ready()
-    leader.wait_ready()
-    assert "waiting for" in running.finish()
+    with Verb(asked, verb) as running:
+        wait_for(f"{verb} waits for {down.name}", lambda: f"waits for {down.name}" in notes(asked))
+        # It looks once a second, and only a leader can tell it.
+        wait_for(f"{verb} says that it waits", lambda: "waiting for" in running.said())
+        leader.kill()
+        down.start(wait=False)
+        leader.start(wait=False)
+        down.wait_ready()
+        leader.wait_ready()
+        running.finish()
 
 
 def rotate_key_with_a_crash(cluster: Cluster) -> None:

@@ -212,7 +212,10 @@ def test_the_settings_outlast_other_changes_and_a_new_cluster_secret(site):
     arn = f"arn:aws:iam::000000000000:oidc-provider/{site.provider.name}"
     site.iam("AddClientIDToOpenIDConnectProvider", OpenIDConnectProviderArn=arn, ClientID="more")
     site.node.json("rotate-secret")
-    wait_for("the end of the rotation", lambda: "nothing needs the cluster" in site.node.log())
+    wait_for(
+        "the end of the rotation, in the log of the node that leads",
+        lambda: any("nothing needs the cluster" in node.log() for node in site.nodes),
+    )
     site.sign_on(site.page(), "ada").ok()
     listed = site.node.json("oidc", "list")
     assert listed["providers"][0]["sign_on"]["has_client_secret"]

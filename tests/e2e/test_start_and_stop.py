@@ -9,6 +9,7 @@ import subprocess
 import threading
 
 import pytest
+from cluster import wait_for
 from hamster_process import BINARY, Hamster, environment
 from ports import free_port
 from s3_client import Client
@@ -121,6 +122,8 @@ def test_sigterm_lets_a_running_request_finish():
     with Hamster() as node:
         client = Client(node.port)
         assert client.request("PUT", "/bucket")[0] == 200
+        # A request is still counted for a moment after its answer.
+        wait_for("no request", lambda: node.metric("hamster_s3_requests_in_flight") == 0)
         data = os.urandom(1 << 20)
         target, headers = client.sign("PUT", "/bucket/slow", {}, {}, "UNSIGNED-PAYLOAD")
         import http.client

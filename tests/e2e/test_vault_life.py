@@ -1,5 +1,6 @@
 """What happens to Vault over the years: its tokens end, and it is replaced by another one."""
 
+import json
 import urllib.request
 
 from stand_ins import Vault, certificate
@@ -21,7 +22,8 @@ def metric(one: Node, name: str) -> int:
 def test_real_tokens(tmp_path, node, real_vault, monkeypatch):  # noqa: F811
     rights = 'path "transit/+/hamster" { capabilities = ["update"] }'
     real_vault.ask("sys/policies/acl/hamster", {"policy": rights})
-    file = tmp_path / "token"
+    file, audit = tmp_path / "token", tmp_path / "vault-audit"
+    real_vault.ask("sys/audit/file", {"type": "file", "options": {"file_path": str(audit)}})
 
     def give(**kind) -> str:
         made = real_vault.ask("auth/token/create", {"policies": ["hamster"], **kind})
@@ -32,16 +34,22 @@ def test_real_tokens(tmp_path, node, real_vault, monkeypatch):  # noqa: F811
     def facts(token: str) -> dict:
         return real_vault.ask("auth/token/lookup", {"token": token})["data"]
 
+    def renewals() -> int:
+        """By Vault's log: the facts have only the last one, and the first two are 3 s apart."""
+        entries = map(json.loads, audit.read_text().split("\n")[:-1])
+        granted = (one for one in entries if one["type"] == "response" and not one.get("error"))
+        return sum(one["request"]["path"] == "auth/token/renew-self" for one in granted)
+
     def expect(text: str) -> None:
         wait_for(lambda: f"{text}, not {alarm(node)}", lambda: text in alarm(node))
 
     periodic = give(period="1h")
     monkeypatch.setenv("VAULT_TOKEN_FILE", str(file))
     node.start("-master-key-vault", real_vault.key_url)
-    first = wait_for("a renewal", lambda: facts(periodic).get("last_renewal_time"))
-    wait_for("the next", lambda: facts(periodic)["last_renewal_time"] > first)
+    wait_for("two renewals", lambda: renewals() >= 2)
+    renewed = facts(periodic)["last_renewal_time"]
     assert alarm(node) == "" and metric(node, "hamster_key_service_alarm") == 0
-    assert metric(node, "hamster_key_service_token_end_seconds") > first
+    assert metric(node, "hamster_key_service_token_end_seconds") > renewed
 
     give(period="1h", no_default_policy=True)
     expect("can neither renew")

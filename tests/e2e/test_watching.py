@@ -55,7 +55,8 @@ def test_any_node_answers_for_the_cluster_while_others_are_down(tmp_path):
         for count, node in enumerate(cluster.nodes, 1):
             for i in range(count):
                 assert node.client().request("PUT", f"/bucket/{node.name}{i}", body=b"x")[0] == 200
-        leader, (asked, other) = cluster.leader(), cluster.followers()
+        leader = cluster.leader()
+        asked, other = (node for node in cluster.nodes if node is not leader)
         puts = {"operation": "PutObject"}
 
         def has_all(answer):
@@ -87,8 +88,9 @@ def test_any_node_answers_for_the_cluster_while_others_are_down(tmp_path):
         assert f"Without {other.name}: " in asked.verb("metrics", "-name", "raft_term").stdout
         assert asked.verb("metrics", "-node", other.name).returncode == 1
         leader.kill()
-        answer = asked.json("metrics")
-        assert (answer["leader"], silent(answer)) == (None, {leader.name, other.name})
+        # If it has been elected meanwhile, it leads for a moment longer.
+        answer = metrics_when(asked, "nobody leads", lambda a: a["leader"] is None)
+        assert silent(answer) == {leader.name, other.name}
         assert total(answer, "hamster_objects") == 6
         history = asked.json("metrics", "-history", "24h")
         assert (history["step_seconds"], silent(history)) == (60, silent(answer))

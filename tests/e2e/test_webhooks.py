@@ -108,7 +108,8 @@ def test_a_receiver_that_was_down_gets_all_although_leaders_are_killed(tmp_path)
     objects, writers, hot_every = 10_000, 8, 25
     with Cluster(tmp_path) as cluster, Receiver(is_up=False) as receiver:
         cluster.wait_profile("2+1")
-        first, others = cluster.leader(), cluster.followers()
+        first = cluster.leader()
+        others = [node for node in cluster.nodes if node is not first]
         first.json("webhook", "add", "photos", receiver.url)
         subscribe(first.client(), "photos")
 
@@ -126,6 +127,8 @@ def test_a_receiver_that_was_down_gets_all_although_leaders_are_killed(tmp_path)
             list(pool.map(write, range(writers)))
         first.start()
         cluster.wait_voters(3)
+        # All logs are whole now. But status tells what a node has applied: a read waits for that.
+        wait_for("all is applied", lambda: cluster.any().verb("webhook", "list").returncode == 0)
 
         def target():
             (one,) = cluster.any().json("status")["targets"]
@@ -322,12 +325,13 @@ def test_a_node_stops_while_a_request_hangs_and_sends_it_again(fresh, receiver):
 
 def test_a_leader_that_steps_down_ends_its_request_and_the_next_one_sends(tmp_path, receiver):
     with Cluster(tmp_path) as cluster:
-        old, new = cluster.leader(), cluster.followers()[0]
-        hook = Hook(new)
+        hook = Hook(cluster.followers()[0])
         hook.add(receiver.url, "-dialect", "minio")
         receiver.hangs = True
         hook.put("a")
         wait_for("the request", lambda: receiver.heard)
+        old = cluster.leader()
+        new = next(node for node in cluster.nodes if node is not old)
         receiver.hangs = False
         assert old.verb("transfer-leadership", "-to", new.name).returncode == 0
         wait_for("the end of its connection", lambda: receiver.connections[0].fileno() < 0)
