@@ -97,6 +97,7 @@ def test_a_member_gets_its_metadata_from_the_others(tmp_path, damage, is_founder
         read_all(victim, stored)
         # With another node dead its vote counts, and no body can do without its shards.
         next(n for n in cluster.nodes if n is not victim).kill()
+        cluster.members()  # it may have led, and a read waits only 5 s for the next leader
         for node in cluster.running():
             read_all(node, stored)
         # And it starts like any other.

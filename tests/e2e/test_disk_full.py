@@ -164,4 +164,5 @@ def test_new_nodes_relieve_a_full_one(small_disk, tmp_path):
         wait_for("space comes back", lambda: shutil.disk_usage(small_disk).free > free + 64 * MIB, limit_s=300)
         assert client.request("PUT", "/full/again", body=data)[0] == 200
         founder.kill()
+        cluster.members()  # it may have led, and a read waits only 5 s for the next leader
         all_there(cluster.any(), stored | {"/full/again": data})

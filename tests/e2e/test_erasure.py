@@ -9,7 +9,7 @@ import random
 
 import pytest
 from bodies import MIB, Writer, fill, put_until_known, read_all, read_or_refuse
-from cluster import Cluster
+from cluster import Cluster, counts_of, wait_for
 
 ROUNDS = os.environ.get("ROUNDS", "3")
 
@@ -38,6 +38,12 @@ def test_any_m_nodes_may_die(tmp_path, size, profile, m):
     let_die(tmp_path, size, profile, sets_of(size, m, seed=size), big_bytes=256 * MIB)
 
 
+def wait_all_survive(cluster, m):
+    """A write goes on without a node that stands still, and its shard comes later."""
+    wait_for(f"that all objects survive {m} nodes", lambda: not any(
+        some["objects"] for some in counts_of(cluster.any())["nodes"]["survives"][:m]))
+
+
 def let_die(tmp_path, size, profile, sets, big_bytes):
     with Cluster(tmp_path, size) as cluster:
         cluster.wait_profile(profile)
@@ -47,10 +53,12 @@ def let_die(tmp_path, size, profile, sets, big_bytes):
         put_until_known([cluster.any().client(120)], big, stored.body(big))
         for number, dead in enumerate(sets):
             print("down:", [cluster.nodes[n].name for n in dead], flush=True)
+            wait_all_survive(cluster, len(dead))
             writer = Writer(cluster, stored, number)
             writer.start()
             for n in dead:
                 cluster.nodes[n].kill()
+            cluster.members()  # one may have led, and a read waits only 5 s for the next leader
             paths = [p for p in list(stored.sizes) if p != big or number == 0]
             for node in cluster.running():
                 read_all(node, stored, paths)

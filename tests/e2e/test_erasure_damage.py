@@ -43,6 +43,7 @@ def scrub(node):
 def read_with_its_shards(cluster, restored, stored):
     """One other node is down: the rest is not enough for any body without what was restored."""
     next(n for n in cluster.nodes if n is not restored).kill()
+    cluster.members()  # it may have led, and a read waits only 5 s for the next leader
     for node in cluster.running():
         read_all(node, stored)
 

@@ -138,10 +138,11 @@ def test_nobody_comes_for_two_lost_disks(tmp_path):
         lost = pick_lost(cluster)
         wait_down(cluster, *lost)
         refused = refused_by_all(cluster, stored)
+        wide = wide_blobs(wait_for("the layout", cluster.layout))
         for node in lost:
             run = cluster.any().verb("drain", node.name, "-reencode")
             assert run.returncode == 0, run
-        wait_until_steady(cluster)
+        wait_until_steady(cluster, wide)
         for node in lost:
             run = remove(cluster, node, "-lost", "-force")
             assert run.returncode == 0, run
@@ -160,7 +161,11 @@ def test_nobody_comes_for_two_lost_disks(tmp_path):
             read_all(node, later)
 
 
-def wait_until_steady(cluster, looks=20):
+def wide_blobs(layout):
+    return sum(s["blobs"] for s in layout["stored"] if s["profile"] == "2+1")
+
+
+def wait_until_steady(cluster, wide_before, looks=20):
     """What can be read is stored for two nodes: the number of wide bodies does not change any more."""
     counts = []
 
@@ -168,6 +173,6 @@ def wait_until_steady(cluster, looks=20):
         layout = cluster.layout()
         if layout is None or layout["profile"] != "1+1" or layout["reencode"] is None:
             return False
-        counts.append(sum(s["blobs"] for s in layout["stored"] if s["profile"] == "2+1"))
-        return len(counts) > looks and len(set(counts[-looks:])) == 1 and counts[-1] < counts[0]
+        counts.append(wide_blobs(layout))
+        return len(counts) > looks and len(set(counts[-looks:])) == 1 and counts[-1] < wide_before
     wait_for(lambda: f"wide bodies become narrow: {counts}", is_steady, LIMIT_S, every_s=0.5)

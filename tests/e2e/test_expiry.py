@@ -44,6 +44,7 @@ def test_what_is_due_goes_and_the_rest_stays(tmp_path):
         last = cluster.nodes[2]
         wait_for("a delete marker", lambda: keys_of(last.client(30), "tmp/") != MANY, every_s=0.05)
         first.kill()
+        cluster.members()  # it may have led, and a read waits only 5 s for the next leader
         wait_for("the last one to go", lambda: keys_of(last.client(30), "tmp/") == 0)
         assert keys_of(last.client(30), "kept/") == MANY
         first.start(*DAY)

@@ -1,6 +1,5 @@
 """What a lone node has stored becomes as safe as new objects when others join, by itself."""
 
-import concurrent.futures
 import random
 
 from cluster import Cluster, all_there, wait_for
@@ -16,23 +15,16 @@ def test_old_objects_survive_any_dead_disk_after_growing(tmp_path):
             path = f"/bucket/{number}"
             stored[path] = random.Random(number).randbytes(size)
             assert client.request("PUT", path, body=stored[path])[0] == 200
-        shown = []
 
         def has_no_bare_objects():
-            shown.append(founder.verb("status").stdout)
             layout = cluster.layout(founder)
             if layout is None or layout["profile"] != "2+1":
                 return False
             return not any(kind["profile"].endswith("+0") for kind in layout["stored"])
 
-        # It looks from the start: the objects may have their parity before the last node is ready.
-        with concurrent.futures.ThreadPoolExecutor() as pool:
-            looks = pool.submit(wait_for, "all objects have redundancy", has_no_bare_objects)
-            while len(cluster.nodes) < 3:
-                cluster.grow()
-            looks.result()
-        # Until then status says so first, and nobody is told that all is well.
-        assert any("on one disk only" in text for text in shown), shown[-1]
+        while len(cluster.nodes) < 3:
+            cluster.grow()
+        wait_for("all objects have redundancy", has_no_bare_objects)
         assert "on one disk only" not in founder.verb("status").stdout
         cluster.wait_redundant()
         for node in cluster.nodes:
@@ -44,3 +36,25 @@ def test_old_objects_survive_any_dead_disk_after_growing(tmp_path):
                 all_there(other, stored)
             node.start()
             cluster.wait_redundant()
+
+
+def test_status_tells_of_objects_that_wait_for_their_parity(tmp_path):
+    """They wait as long as the third node is down. With all nodes up it is over in a moment."""
+    with Cluster(tmp_path) as cluster:
+        first, _, last = cluster.nodes
+        first.json("set-profile", "1+0")
+        cluster.wait_profile("1+0")
+        client = first.client(30)
+        assert client.request("PUT", "/bucket")[0] == 200
+
+        def stores_it_bare():
+            """For a moment, writes may still follow the layout before."""
+            assert client.request("PUT", "/bucket/bare", body=bytes(200_000))[0] == 200
+            stored = (cluster.layout() or {}).get("stored", [])
+            return any(kind["profile"] == "1+0" and kind["blobs"] for kind in stored)
+
+        wait_for("an object without parity", stores_it_bare)
+        last.kill()
+        cluster.members()  # it may have led
+        first.json("set-profile", "auto")
+        wait_for("the alarm", lambda: "on one disk only" in first.verb("status").stdout)

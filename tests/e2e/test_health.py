@@ -1,5 +1,6 @@
 """What load balancers and supervisors are told while nodes come and go."""
 
+import concurrent.futures
 import http.client
 import re
 import threading
@@ -7,14 +8,12 @@ import time
 
 import pytest
 
-from cluster import Cluster, wait_for
-
-AT_ONCE_S = 2  # an answer that waits for nobody
+from cluster import LIMIT_S, Cluster, wait_for
 
 
 def ask(port, path, method="GET"):
     """Status and body."""
-    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=AT_ONCE_S)
+    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=LIMIT_S)
     try:
         connection.request(method, path)
         answer = connection.getresponse()
@@ -38,6 +37,17 @@ def healthy(node):
 
 def list_buckets(node):
     return node.client(30).request("GET", "/")[0]
+
+
+def probes_overtake_a_request(node):
+    """Without a leader: the request waits for one, and probes wait for nobody."""
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        request = pool.submit(list_buckets, node)
+        for probe in [ready, ready_by_s3, healthy] * 5:
+            probe(node)
+        is_waiting = not request.done()
+    assert request.result() == 503
+    return is_waiting
 
 
 class Watch(threading.Thread):
@@ -88,7 +98,7 @@ def test_ready_means_that_requests_are_answered(cluster):
     other.kill()
     _, text = wait_for("it is not ready", lambda: (told := ready(last))[0] == 503 and told)
     assert text.startswith("not ready: "), text
-    assert list_buckets(last) == 503
+    wait_for("probes that do not wait", lambda: probes_overtake_a_request(last))
     assert (ready(last)[0], healthy(last)) == (503, (200, "ok\n"))
     assert ready_by_s3(last) == ready_by_s3(last, "HEAD") == (503, "")
 

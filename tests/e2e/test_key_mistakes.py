@@ -55,7 +55,7 @@ def test_different_master_keys_are_an_alarm(tmp_path, monkeypatch):
         for one in cluster.nodes:
             assert DIFFER in one.log() and CLEAR in one.log()
             assert DIFFER in one.status()["cluster"]["key_difference"]
-            assert f"on {one.name}: this node has a master key" in first.verb("status").stdout
+            wait_for_status(first, f"on {one.name}: this node has a master key")
 
         restart(second, "-master-key-vault", other.key_url)
         wait_for_status(first, "n2 has the key hamster of Vault")
@@ -64,6 +64,7 @@ def test_different_master_keys_are_an_alarm(tmp_path, monkeypatch):
 
         # No request has come to the leader, and yet the other node encrypts.
         restart(second, "-master-key-vault", vault.key_url)
+        wait_for("readiness", lambda: is_ready(second))  # until then it has no alarm of clear text
         wait_for_metric(cluster.nodes, "hamster_master_keys_differ", 0)
         wait_for_metric(cluster.nodes, "hamster_master_key_unused", 0)
         follower = cluster.followers()[0]

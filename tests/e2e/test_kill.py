@@ -12,6 +12,8 @@ from hamster_process import Hamster
 from marks import only_full
 from s3_client import Client
 
+from cluster import wait_for
+
 ROUNDS = int(os.environ.get("KILL_ROUNDS", "20"))
 CLIENTS = 64
 
@@ -90,6 +92,7 @@ def test_kill_under_load(rounds):
             writers = [Writer(node.port, n, truths[n]) for n in range(CLIENTS)]
             for writer in writers:
                 writer.start()
+            wait_for("an answer", lambda ws=writers: any(w.acknowledged or w.problem for w in ws))
             time.sleep(0.5 + random.random())  # how long the load runs; nothing is asserted on it
             node.kill(signal.SIGKILL)
             for writer in writers:

@@ -113,11 +113,12 @@ def test_a_clock_that_leaps_ends_no_lock(tmp_path):
 def test_no_restart_makes_locks_longer(tmp_path):
     with Cluster(tmp_path, size=1) as cluster:
         node = cluster.nodes[0]
+        before = node.status()["lock_seconds_behind"]  # as long as the very first commit took
         for end in node.kill, node.stop:
             end()
             time.sleep(1.2)
             node.start()
-        assert node.status()["lock_seconds_behind"] == 0
+        assert node.status()["lock_seconds_behind"] <= before
 
 
 def test_older_metadata_lifts_no_lock(tmp_path):

@@ -128,7 +128,9 @@ def after_the_fire(tmp_path):
         run = node.verb("recover", "-force")
         assert run.returncode == 0, run
         node.start(OVER_HTTP)
-        down = [name for name, m in cluster.members().items() if m["state"] == "down"]
+        down = [other.name for other in others]
+        # A new leader gives each member some time to answer.
+        wait_for("two are down", lambda: all(cluster.members()[n]["state"] == "down" for n in down))
         for name in down:
             # A node that is only down has lost nothing.
             told = refusal(node, "accept-loss", "-force", *named("plain", versions["plain"]))
