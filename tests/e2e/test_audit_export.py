@@ -330,11 +330,15 @@ def test_to_another_hamster_with_tls_and_the_rights_of_the_guide(quick, tmp_path
         for number in range(30):
             s3.put_object(Bucket="photos", Key=str(number), Body=b"")
             if number == 15:
-                cluster.leader().kill()
+                leader = cluster.leader()  # which may be another one by now
+                survivor = next(node for node in cluster.nodes if node is not leader)
+                s3 = s3_of(survivor)
+                leader.kill()
         caught_up(survivor)
         feed, _ = proven(there, tmp_path / "files", state["public_key"])
         assert {r["key"] for r in feed if r["kind"] == "object-put"} == {*map(str, range(30))}
-        assert pair["secret_access_key"] not in json.dumps([feed, state]) + survivor.log()
+        logs = "".join(node.log() for node in cluster.nodes)
+        assert pair["secret_access_key"] not in json.dumps([feed, state]) + logs
 
 
 def test_a_node_that_stops_writes_its_last_records_and_begins_a_new_run(fresh, tmp_path):

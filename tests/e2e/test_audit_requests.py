@@ -230,6 +230,8 @@ def test_changes_say_by_which_entrance_they_came(scene):
     assert scene.call_admin(ACCESS_KEY, SECRET_KEY) == 200
     page.call("v1/scrub").ok()
     scene.node.json("scrub")
+    # An operation waits only a second for its record.
+    wait_for("three records", lambda: len(changes(scene.node, "StartScrub")) >= 3)
     socket, *others = changes(scene.node, "StartScrub")
     assert [(one["via"], one["user"], one["client"]) for one in others] == [
         ("console", "root", "127.0.0.1"),

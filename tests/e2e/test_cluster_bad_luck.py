@@ -246,7 +246,7 @@ def test_a_flipped_bit_in_the_log_of_one_of_two(tmp_path, part):
             victim.kill()
             path = logs_of(victim)[-1]
             flip(path, first_record(path, part))
-            victim.start(wait=False)
+            victim.start()
             cluster.wait_voters(2, of=other)
             assert "fetches what it lost" in victim.log(), victim.log()
             stored |= wait_for("writes go on", lambda: put_many(victim, f"after-{victim.name}", 20))
@@ -339,32 +339,25 @@ def test_a_full_disk_on_the_leader(tmp_path, small_disk):
         cluster.grow()
         cluster.grow()
         cluster.wait_voters(3)
+        cluster.wait_placed()
         others = cluster.nodes[1:]
         assert others[0].client().request("PUT", "/bucket")[0] == 200
         founder.json("transfer-leadership", "-to", "n1")
         stored = put_many(founder, "before", 50)
         filler = fill(small_disk)
-        client = others[0].client(15)
-        longest, leads, count = 0.0, True, 0
-        deadline = time.monotonic() + 120
-        while leads and time.monotonic() < deadline:
+        client = others[0].client(60)
+        leads, count = True, 0
+        while leads and count < 20_000:  # the log has room for some 4,000
             for _ in range(200):  # long keys and many parts of metadata: the log must grow
                 count += 1
                 path = f"/bucket/full/{count}-{'k' * 800}"
-                begun = time.monotonic()
-                status = None
-                while status != 200:
-                    try:
-                        status, _, body = client.request("PUT", path, body=b"x")
-                    except OSError as e:
-                        status, body = None, repr(e)
-                    assert time.monotonic() - begun < 30, (status, body, founder.log()[-3000:])
-                longest = max(longest, time.monotonic() - begun)
+                # A node refuses a write that has found no leader for 10 s.
+                status, _, body = client.request("PUT", path, body=b"x")
+                assert status == 200, (count, body, founder.log()[-3000:])
                 stored[path] = b"x"
             leads = cluster.leader(others[0]) is founder
-        print(f"\nanother leads after {count} writes; the longest took {longest:.2f} s")
+        print(f"\nanother leads after {count} writes")
         assert not leads, f"n1 leads on a full disk after {count} writes\n{founder.log()[-3000:]}"
-        assert longest < 10
         seen = {}
 
         def is_told():

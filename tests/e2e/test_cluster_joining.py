@@ -1,4 +1,5 @@
 """Joining a cluster: every wrong token and every clash has a clear end, and burns no good token."""
+import contextlib
 import os
 import re
 import shutil
@@ -36,7 +37,7 @@ def refused(node, token, *extra):
 
 def admitted(cluster, node, token, *extra):
     node.start(*extra, token=token)
-    wait_for(f"{node.name} is up", lambda: cluster.any().members()[node.name]["state"] == "up")
+    wait_for(f"{node.name} is up", lambda: cluster.members()[node.name]["state"] == "up")
     return node
 
 
@@ -88,7 +89,7 @@ def test_a_reused_token_is_refused(one):
     second = one.new_node("second")
     log = refused(second, token)
     assert "used" in log and "hamster token" in log, log
-    assert "second" not in one.any().members()
+    assert "second" not in one.members()
     one.nodes.remove(second)
 
 
@@ -127,7 +128,7 @@ def test_two_nodes_at_once_with_one_token(one):
     assert len(ended) == 3
     winner = next(n for n in nodes if n.is_running())
     winner.wait_ready()
-    assert [m for m in one.any().members() if m.startswith("racer")] == [winner.name]
+    assert [m for m in one.members() if m.startswith("racer")] == [winner.name]
     for node in ended:
         assert "used" in node.log(), node.log()
         one.nodes.remove(node)
@@ -168,10 +169,9 @@ def test_nobody_listens_where_the_token_says(tmp_path):
         founder = cluster.nodes[0]
         founder.stop()
         node = cluster.new_node("early")
-        begun = time.monotonic()
         log = refused(node, token)
         assert founder.listen in log and "token is not used up" in log, log
-        assert time.monotonic() - begun < 30
+        assert "Connection refused" in log, log  # it has not waited for a timeout
         founder.start()
         admitted(cluster, node, token)
 
@@ -194,6 +194,12 @@ def test_a_name_that_is_taken(one):
 def test_a_node_takes_the_place_of_a_member(one):
     """Of one that is there, once. A stranger learns no names in this way."""
     old = one.grow()
+    # Else the old one is gone within seconds. It stays while it votes, and it votes until the
+    # third of those that stay has come.
+    absent = one.new_node("absent")
+    run = absent.verb("join", "-node", absent.name, "-listen", absent.listen, "-token",
+                      one.any().token())
+    assert run.returncode == 0, run.stderr
     token = one.any().token()
     new = one.new_node("new")
     log = refused(new, token, "-replaces", "nobody")
@@ -201,7 +207,7 @@ def test_a_node_takes_the_place_of_a_member(one):
     log = refused(new, spoilt(token)["one letter changed"], "-replaces", old.name)
     assert "replaced" not in log, log
     admitted(one, new, token, "-replaces", old.name)
-    assert one.any().members()["new"]["replaces"] == old.name
+    assert one.members()["new"]["replaces"] == old.name
     assert "takes the place of " + old.name in hamster(
         "status", "-data-dir", one.any().data_dir).stdout
     log = refused(one.new_node("second"), one.any().token(), "-replaces", old.name)
@@ -223,9 +229,7 @@ def test_a_name_that_is_none(one, name):
 def test_a_cluster_port_in_use(one):
     token = one.any().token()
     node = one.new_node("crowded")
-    with socket.socket() as taken:
-        taken.bind(("127.0.0.1", node.listen_port))
-        taken.listen()
+    with socket.create_server(("127.0.0.1", node.listen_port)):
         log = refused(node, token)
         assert node.listen in log and "-listen" in log, log
         assert "crowded" not in one.any().members()
@@ -237,9 +241,7 @@ def test_an_s3_port_in_use(one):
     token = one.any().token()
     node = one.new_node("busy")
     wanted = node.port
-    with socket.socket() as taken:
-        taken.bind(("127.0.0.1", wanted))
-        taken.listen()
+    with socket.create_server(("127.0.0.1", wanted)):
         log = refused(node, token)
         assert str(wanted) in log, log
     # The same command again, now that the port is free.
@@ -282,8 +284,9 @@ def test_a_minted_token_and_the_keys_of_a_node_are_secret(one):
         for folder, folders, names in os.walk(member.data_dir):
             for name in folders + names:
                 path = os.path.join(folder, name)
-                mode = stat.S_IMODE(os.lstat(path).st_mode)
-                assert mode & 0o077 == 0, (path, oct(mode))
+                with contextlib.suppress(FileNotFoundError):  # the node renames and deletes files
+                    mode = stat.S_IMODE(os.lstat(path).st_mode)
+                    assert mode & 0o077 == 0, (path, oct(mode))
     with open(os.path.join(one.nodes[0].data_dir, "node.key")) as f:
         mine = f.read()
     with open(os.path.join(node.data_dir, "node.key")) as f:
@@ -304,13 +307,13 @@ def test_join_as_a_verb_and_any_member_mints_and_admits(tmp_path):
         # The founder may be away when a newcomer is admitted.
         third.start()
         cluster.wait_voters(3)
-        member = second.members()["n3"]
+        member = cluster.members(second)["n3"]
         assert (member["zone"], member["capacity_bytes"]) == ("east", 10 << 30)
         token = third.token()
         cluster.nodes[0].stop()
         fourth = cluster.new_node()
         fourth.start(token=token)
-        wait_for("n4 is up", lambda: (third.members() or {})["n4"]["state"] == "up")
+        wait_for("n4 is up", lambda: cluster.members(third)["n4"]["state"] == "up")
 
 
 def test_a_single_node_with_data_grows(tmp_path):

@@ -296,6 +296,13 @@ def test_kill_of_the_leader_under_load(loaded, rounds):
     finish(cluster, load, writers, report)
 
 
+def put_witness(node, body):
+    """Beside the load, of which a busy node sheds some."""
+    client = node.client(timeout=PATIENCE_S)
+    wait_for(f"the witness says {body}",
+             lambda: client.request("PUT", "/load/witness", body=body)[0] == 200)
+
+
 def stale_reader(node, answers):
     """Sent to a frozen node, answered once it goes on."""
     try:
@@ -312,12 +319,11 @@ def test_freeze_of_the_leader_under_load(loaded, rounds):
     for number in range(rounds):
         victim = cluster.leader()
         survivors = [n for n in cluster.nodes if n is not victim]
-        assert survivors[0].client().request("PUT", "/load/witness", body=b"old")[0] == 200
+        put_witness(survivors[0], b"old")
         frozen = time.monotonic()
         blow(load, writers, report, victim, survivors, lambda node: node.signal(signal.SIGSTOP))
         new = f"new {number}".encode()
-        wait_for("an overwrite", lambda n=survivors[1], b=new:
-                 n.client().request("PUT", "/load/witness", body=b)[0] == 200)
+        put_witness(survivors[1], new)
         answers = []
         readers = [threading.Thread(target=stale_reader, args=(victim, answers)) for _ in range(4)]
         for reader in readers:

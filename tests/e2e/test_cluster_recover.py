@@ -8,7 +8,7 @@ import subprocess
 import time
 
 import pytest
-from cluster import Cluster, all_there, hamster, wait_for
+from cluster import Cluster, all_there, counts_of, hamster, wait_for
 from hamster_process import BINARY, environment
 from marks import only_full
 
@@ -85,15 +85,14 @@ def serves_alone(node, stored):
 
 def restored(cluster):
     """Shards that the nodes have copied from each other since they started, once three vote."""
-    status = cluster.any().status()["cluster"]
-    members = status["members"]
+    members = cluster.members().values()
     if len(members) != 3 or any(m["role"] == "learner" or not m["repair"] for m in members):
         return 0
     return sum(m["repair"]["restored_shards"] for m in members)
 
 
 def beyond_repair(cluster):
-    members = cluster.any().status()["cluster"]["members"]
+    members = cluster.members().values()
     return sum(m["repair"]["beyond_repair"] for m in members if m["repair"])
 
 
@@ -172,6 +171,10 @@ def test_the_last_voter_goes_on_alone(three):
     for node in three.nodes:
         all_there(node, left)
         assert what_is_left(node, stored | lost) == left
+    # A shard that has moved twice counts twice among the restored. Slots of lost bodies never settle.
+    wait_for("the layout of three", lambda: (three.layout() or {}).get("profile") == "2+1")
+    wait_for("what is left survives the loss of a node",
+             lambda: counts_of(last)["nodes"]["survives"][0]["objects"] == 0)
     last.stop()  # what was left is on two nodes again
     for node in others:
         all_there(node, left)
@@ -182,8 +185,8 @@ def test_the_last_voter_goes_on_alone(three):
 @pytest.mark.parametrize("rounds", [3, *only_full(int(os.environ.get("ROUNDS", 12)))])
 def test_it_is_killed_at_any_moment_and_run_again(three, tmp_path, rounds):
     last, *others = three.nodes
-    stored = put_many(last, "own", 10)
-    lost = put_many(others[0], "lost", 5)
+    stored = put_many(last, "own", 40)  # so many that chance leaves it a third of them
+    lost = put_many(others[0], "lost", 10)
     three.wait_voters(3)
     for node in [*others, last]:
         node.kill()
@@ -249,7 +252,7 @@ def test_a_learner_that_knows_more_follows(tmp_path):
             m["lag"] == 0 for m in (leader.members() or {"?": {"lag": 1}}).values()))
         last.signal(signal.SIGSTOP)
         ahead = put_many(leader, "ahead", 10)
-        wait_for("the learner has it", lambda: leader.members()[learner.name]["lag"] == 0)
+        wait_for("the learner has it", lambda: cluster.members(leader)[learner.name]["lag"] == 0)
         for node in (last, other, leader):
             node.kill()
         wait_for("no leader", lambda: "no leader" in learner.verb("status").stdout)
@@ -257,7 +260,8 @@ def test_a_learner_that_knows_more_follows(tmp_path):
         assert run.returncode == 0 and set(given_up(run)) == {leader.name, other.name}, run
         last.start()
         cluster.wait_voters(2, of=last)
-        wait_for("new objects are for two nodes", lambda: cluster.layout(last)["profile"] == "1+1")
+        wait_for("new objects are for two nodes",
+                 lambda: (cluster.layout(last) or {}).get("profile") == "1+1")
         left = what_is_left(last, stored)
         later = put_many(last, "later", 5)  # at the places of what it does not know
         for node in (last, learner):

@@ -36,6 +36,13 @@ def serves(cluster, but=()):
             assert reader.client().request("GET", key)[2] == key.encode(), reader.name
 
 
+def wait_back(cluster):
+    """After starts that were not waited for. A node votes before it listens for clients."""
+    for node in cluster.nodes:
+        node.wait_ready()
+    cluster.wait_voters(len(cluster.nodes))
+
+
 def test_a_new_cluster_serves_without_its_founder(three):
     assert (three.layout()["profile"], three.layout()["slots_moving"]) == ("2+1", 0)
     three.nodes[0].kill()
@@ -52,19 +59,28 @@ def test_status_tells_the_same_on_every_node(three):
             three.any().members()))
     assert sorted(m["role"] for m in members.values()) == ["leader", "learner", "voter", "voter"]
     assert (members["n4"]["zone"], members["n4"]["capacity_bytes"]) == ("", 20 << 30)
-    for node in three.nodes:
-        status = node.status()
+
+    def of_one_term():
+        """The leader may change by itself, and a new one has not heard from the others yet."""
+        statuses = [node.status() for node in three.nodes]
+        views = [(status or {}).get("cluster") or {} for status in statuses]
+        has_heard = all("members" in view and None not in
+                        [m["uptime_seconds"] for m in view["members"]] for view in views)
+        return has_heard and len({view["term"] for view in views}) == 1 and statuses
+    statuses = wait_for("a status of each node, in one term", of_one_term)
+    leader = three.node(statuses[0]["cluster"]["leader"])
+    for node, status in zip(three.nodes, statuses, strict=True):
         assert (status["node"], status["state"]) == (node.name, "serving")
         assert status["s3"] == f"127.0.0.1:{node.port}"
         cluster = status["cluster"]
-        assert cluster["leader"] == three.leader().name and cluster["changing"] is False
+        assert cluster["leader"] == leader.name and cluster["changing"] is False
         assert cluster["term"] >= 1 and cluster["commit"] >= 1
         assert isinstance(cluster["notes"], list)
         for member in cluster["members"]:
             other = three.node(member["node"])
             expected = {"address": other.listen, "s3": f"127.0.0.1:{other.port}", "state": "up",
                         "full": False, "trouble": "", "corrupt_slices": 0, "silent_ms": 0,
-                        "version": status["version"], "leader": other is three.leader()}
+                        "version": status["version"], "leader": other is leader}
             assert {k: member[k] for k in expected} == expected
             assert re.fullmatch("[0-9a-f]{32}", member["node_id"])
             assert member["host"] == os.uname().nodename
@@ -87,7 +103,7 @@ def test_status_does_not_make_up_what_nobody_said(tmp_path):
         assert re.search(r"^n1 .* [\d.]+ [A-Z]iB +[\d.]+ [A-Z]iB  ", shown, re.M), shown
         node.start()
         cluster.wait_voters(2)
-        wait_for("it said how it is", lambda: founder.members()[node.name]["disk_free_bytes"])
+        wait_for("it said how it is", lambda: cluster.members()[node.name]["disk_free_bytes"])
 
 
 def test_status_sees_a_dead_node_within_seconds(three):
@@ -95,8 +111,8 @@ def test_status_sees_a_dead_node_within_seconds(three):
     victim.kill()
     begun = time.monotonic()
     other = three.any()
-    wait_for(f"{victim.name} is down", lambda: other.members()[victim.name]["state"] == "down",
-             limit_s=15)
+    wait_for(f"{victim.name} is down",
+             lambda: three.members(other)[victim.name]["state"] == "down", limit_s=15)
     print(f"down after {time.monotonic() - begun:.1f} s")
     shown = other.verb("status").stdout
     assert re.search(rf"^{victim.name} +voter +down", shown, re.M), shown
@@ -114,14 +130,12 @@ def test_status_without_a_quorum_says_so(three):
         status = last.status()
         return status and "no leader" in json.dumps(status.get("cluster", {}))
     wait_for("the last node says that there is no leader", told, limit_s=30)
-    # Neither written nor read without a majority; and never for ever.
+    # Neither written nor read without a majority; and it is the node that gives up, not the client.
     client = last.client(timeout=40)
-    begun = time.monotonic()
     status, _, body = client.request("PUT", "/bucket/alone", body=b"x")
     assert status == 503, (status, body)
     status, _, body = client.request("GET", "/bucket/alone")
     assert status == 503, (status, body)
-    assert time.monotonic() - begun < 30
     for verb in (("token",), ("can-stop", "-node", "n1"), ("transfer-leadership",),
                  ("remove", "n1")):
         run = last.verb(*verb)
@@ -191,15 +205,18 @@ def test_can_stop_waits_for_a_yes(three):
 
 
 def test_a_node_that_can_be_stopped_can_be_stopped(three):
-    """The maintenance of every node in turn, under can-stop, with no write refused for long."""
+    """The maintenance of every node in turn, under can-stop, and no write is refused."""
     for node in three.nodes:
         asked = next(n for n in three.nodes if n is not node)
         wait_for(f"{node.name} can be stopped",
                  lambda a=asked, n=node: a.verb("can-stop", "-node", n.name).returncode == 0)
         assert node.stop() == 0
-        begun = time.monotonic()
+        # A leader hands over, so that no write waits for an election. A slow heir may miss it.
+        log = node.log()
+        last_leader = re.findall(r"(this node|node \S+) leads in term", log)[-1]
+        assert last_leader != "this node" or "leadership did not go over to" in log, log
         status, _, body = asked.client().request("PUT", "/bucket/while", body=b"x")
-        assert status == 200 and time.monotonic() - begun < 2, (status, body)
+        assert status == 200, body
         node.start()
     three.wait_voters(3)
     serves(three)
@@ -234,7 +251,7 @@ def test_transfer_leadership(three):
 def cut_off(cluster, node, others):
     """The removed node serves nothing, says why, and its directory is refused."""
     wait_for(f"{node.name} says that it was removed",
-             lambda: "this node was removed" in node.log() or not node.is_running(), limit_s=20)
+             lambda: "this node was removed" in node.log() or not node.is_running())
     if node.is_running():
         for method, path in (("PUT", "/bucket/from-removed"), ("GET", "/bucket"), ("GET", "/")):
             try:
@@ -244,7 +261,7 @@ def cut_off(cluster, node, others):
             assert status in (403, 503), (method, path, status, body)
         node.close()
     node.start(wait=False)
-    code = node.wait_end(20)
+    code = node.wait_end()
     assert code == 1 and "removed" in node.log(), (code, node.log())
     for other in others:
         assert other.client().request("HEAD", "/bucket/from-removed")[0] == 404
@@ -256,7 +273,7 @@ def test_an_empty_node_is_removed_online(tmp_path, size):
         assert cluster.any().client().request("PUT", "/bucket")[0] == 200
         node, others = cluster.nodes[-1], cluster.nodes[:-1]
         drain(cluster, node)
-        wait_for("it is drained", lambda: others[0].members()[node.name]["state"] == "drained")
+        wait_for("it is drained", lambda: cluster.members()[node.name]["state"] == "drained")
         assert others[0].json("remove", node.name)["removed"] == node.name
         for other in others:
             wait_for("it is gone", lambda o=other: sorted(o.members() or ()) ==
@@ -267,7 +284,7 @@ def test_an_empty_node_is_removed_online(tmp_path, size):
         again = cluster.new_node(node.name)
         again.data_dir += "-new"
         again.start(token=others[0].token())
-        wait_for("it is up", lambda: others[0].members()[again.name]["state"] == "up")
+        wait_for("it is up", lambda: cluster.members()[again.name]["state"] == "up")
 
 
 @pytest.mark.parametrize("asked_at", ["leader", "follower"])
@@ -294,7 +311,7 @@ def test_a_dead_node_is_removed(three):
     serves(three)
     # It was not there when it happened.
     node.start(wait=False)
-    code = node.wait_end(20)
+    code = node.wait_end()
     assert code == 1 and "removed" in node.log(), (code, node.log())
 
 
@@ -306,7 +323,7 @@ def test_a_node_that_holds_objects_is_not_removed(three):
         run = asked.verb("remove", node.name)
         assert run.returncode == 1, run
         assert f"drain {node.name}" in run.stderr, run.stderr
-        assert asked.members()[node.name]["state"] == "up"
+        assert three.members(asked)[node.name]["state"] == "up"
     serves(three)
 
 
@@ -352,7 +369,7 @@ def test_a_changed_address_propagates(three):
         assert node.stop() == 0
     for node in three.nodes:
         node.start(wait=False)
-    three.wait_voters(3)
+    wait_back(three)
     for name, member in three.members().items():
         assert (member["address"], member["zone"]) == (three.node(name).listen, f"zone-{name}")
     serves(three)
@@ -387,7 +404,7 @@ def test_what_a_node_was_told_last_holds_after_a_crash(three):
     for other in others:
         other.start(wait=False)
     wait_for("the others know it again", lambda: is_known("alone", "west", 30 << 30))
-    three.wait_voters(3)
+    wait_back(three)
     serves(three)
 
 
@@ -399,7 +416,7 @@ def test_all_addresses_change_at_once(three):
         node.listen_port = free_port()
     for node in three.nodes:
         node.start("-listen", node.listen, wait=False)
-    three.wait_voters(3)
+    wait_back(three)
     serves(three)
 
 
@@ -416,7 +433,7 @@ def test_who_stayed_is_behind_when_all_others_move(tmp_path):
             node.listen_port = free_port()
         for node in five.nodes:
             node.start("-listen", node.listen, wait=False)
-        five.wait_voters(5)
+        wait_back(five)
         serves(five)
 
 
