@@ -37,6 +37,13 @@ OVERFLOWS = """async () => {
         .map((box) => `<${box.localName} class="${box.className}"> ${box.innerText.slice(0, 80)}`);
 }"""
 
+# A toast does not go while it takes itself to have the focus.
+HOLD_TOASTS = """new MutationObserver(() => {
+    for (const toast of document.querySelectorAll(".toast")) {
+        toast.dispatchEvent(new FocusEvent("focusin"));
+    }
+}).observe(document, {childList: true, subtree: true})"""
+
 
 def origin_of(url):
     parts = urllib.parse.urlsplit(url.removeprefix("blob:"))
@@ -77,6 +84,10 @@ class ConsolePage:
     def visits(self, url):
         """The test leads the browser to this host too, as to a provider."""
         self.hosts.add(origin_of(url))
+
+    def holds_toasts(self):
+        """In pages that are loaded from here on, a toast does not go by itself after 6 seconds."""
+        self.context.add_init_script(HOLD_TOASTS)
 
     def go(self, place=""):
         """`place` is what follows "#/", as it stands in the URL."""

@@ -129,7 +129,8 @@ def test_a_cluster_is_watched_while_its_nodes_die(cluster, open_console):
     expect(verdict(console)).to_contain_text(
         f"Your data is safe: every object survives the loss of {losses}, or any zone."
     )
-    expect(verdict(console).get_by_role("heading")).to_have_text(first.status()["summary"])
+    heading = verdict(console).get_by_role("heading")
+    wait_for("the same summary", lambda: heading.inner_text() == first.status()["summary"])
     expect(setting(console, "Nodes up")).to_contain_text(f"{size} of {size}")
     expect(page.get_by_role("slider")).to_have_count(6)
     page.set_viewport_size(DESKTOP | {"height": 1100})  # all of it in one picture
@@ -169,7 +170,9 @@ def test_a_cluster_is_watched_while_its_nodes_die(cluster, open_console):
     console.link("Health").click()
     alarms = page.get_by_role("region", name="Alarms")
     expect(alarms.get_by_role("heading", name="n3 is down")).to_be_visible()
-    told = wait_for("the alarm", lambda: first.status()["alarms"])[0]
+    [told, *_] = wait_for(
+        "the alarm", lambda: [one for one in first.status()["alarms"] if one["name"] == "node_down"]
+    )
     for part in ("name", "meaning", "action", "manual"):
         expect(alarms.get_by_role("listitem").first).to_contain_text(told[part])
     expect(verdict(console)).to_contain_text("Something needs your attention.")
@@ -257,7 +260,7 @@ def test_a_node_is_added_and_drained_under_a_sub_path(
     cluster.nodes.append(third)
     add_by_the_command(console, third, tmp_path)
     cluster.wait_profile("2+1")
-    assert third.members()["n3"]["address"] == third.listen
+    assert cluster.members(third)["n3"]["address"] == third.listen
 
     profile = page.get_by_role("region", name="Storage profile")
     console.button("Change profile").click()
@@ -266,7 +269,8 @@ def test_a_node_is_added_and_drained_under_a_sub_path(
     console.look("profile")
     answer(console, "Save")
     expect(profile).to_contain_text("Chosen")
-    assert cluster.layout()["pinned"] == "1+1"
+    assert wait_for("the layout", cluster.layout)["pinned"] == "1+1"
+    cluster.wait_profile("1+1")  # or it may come after the wait for 2+1 below
     console.button("Change profile").click()
     page.get_by_role("radio", name="Automatic").check()
     answer(console, "Save")
@@ -278,7 +282,7 @@ def test_a_node_is_added_and_drained_under_a_sub_path(
     answer(console, "Optimize")
 
     def is_optimized():
-        layout = cluster.layout()
+        layout = wait_for("the layout", cluster.layout)
         blobs = {some["profile"]: some["blobs"] for some in layout["stored"]}
         return blobs.get("2+1") == len(stored) and not layout["reencode"]
 
@@ -290,7 +294,7 @@ def test_a_node_is_added_and_drained_under_a_sub_path(
         answer(console, "Drain")
         expect(console.dialog).to_contain_text("Without n3, objects have 2 nodes.")
         expect(console.dialog).to_contain_text("1+1: 50% of the capacity is usable")
-        assert not alone.members()["n3"]["leaving"]
+        assert not cluster.members(alone)["n3"]["leaving"]
         if agrees:
             console.look("drain-question")
         answer(console, "Drain and use 1+1" if agrees else "Cancel")
@@ -298,7 +302,7 @@ def test_a_node_is_added_and_drained_under_a_sub_path(
     expect(panel(console).get_by_role("button", name="Cancel the drain")).to_be_visible()
     console.look("draining")
 
-    wait_for("n3 is empty", lambda: alone.members()["n3"]["state"] == "drained", limit_s=180)
+    wait_for("n3 is empty", lambda: cluster.members(alone)["n3"]["state"] == "drained", limit_s=180)
     panel(console).get_by_role("button", name="Remove").click()
     expect(console.dialog).to_contain_text("still holds the metadata, the cluster secret")
     answer(console, "Remove")

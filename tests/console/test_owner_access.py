@@ -230,6 +230,7 @@ def test_the_policy_editor(s3, root, console):
     s3.delete_public_access_block(Bucket="ruled")
     new_user(root, "paul")
     console.provokes(404)
+    console.holds_toasts()
     console.sign_in(at="buckets/ruled/settings/policy")
     editor = page.get_by_role("textbox", name="The policy as JSON")
     findings = page.get_by_role("status", name="Result of the check")

@@ -67,6 +67,7 @@ def test_a_bucket_is_restored_and_that_is_undone(root, s3, console):
 def test_an_owner_brings_old_files_back(root, s3, console):
     at = spoil(root, s3, "owned")
     root.call("v1/policies/put", name="files", document=allowing("s3:*")).ok()
+    console.holds_toasts()
     console.sign_in(*user_with(root, "olga", "files"), at=f"buckets/owned?prefix=docs/&at={at}")
     console.button("Restore this folder").click()
     expect(console.dialog.get_by_role("radio", name="Exactly as it was")).to_be_disabled()

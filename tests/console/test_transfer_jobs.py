@@ -4,6 +4,7 @@ import json
 import random
 import re
 
+import pytest
 from playwright.sync_api import expect
 from transfer_steps import MIB, contents, ends_with, open_file, tray, upload
 
@@ -26,6 +27,12 @@ DESCRIBED = {
     "StorageClass": "STANDARD_IA",
     "ServerSideEncryption": "AES256",
 }
+
+
+@pytest.fixture(autouse=True)
+def toasts_stay(console):
+    """Only a toast tells how a short job has ended."""
+    console.holds_toasts()
 
 
 def fill(s3, bucket, files, prefix="", versioning=None):

@@ -62,8 +62,13 @@ def test_a_folder_of_200_files_and_files_that_exist(s3, console, tmp_path):
     write_tree(tmp_path / "photos", files)
     console.sign_in(at="buckets/trip")
     expect(console.button("Upload")).to_be_visible()
-    drag(console, [tmp_path / "photos"], "dragEnter", "dragOver")
-    expect(console.page.get_by_text("Drop to upload to")).to_be_visible()
+
+    def takes_drops():
+        """The page begins to do so a frame after it shows the button."""
+        drag(console, [tmp_path / "photos"], "dragEnter", "dragOver")
+        return console.page.get_by_text("Drop to upload to").is_visible()
+
+    wait_for("the page offers to take the folder", takes_drops)
     console.look("transfer-drop")
     drag(console, [tmp_path / "photos"], "drop")
     ends_with(console, "Uploaded 200 files")
@@ -168,7 +173,9 @@ def test_a_changed_file_is_sent_anew_and_a_cancel_leaves_nothing(s3, console, tm
     ends_with(console, "Cancelled: Uploading “other.bin”")
     assert uploads_in(s3, "drafts") == []
 
-    upload(console, other)
+    # An upload of which no part has arrived would be discarded without a question.
+    with console.page.expect_response(re.compile("partNumber=2")):
+        upload(console, other)
     expect(tray(console)).to_contain_text("This will continue by itself")
     other.write_bytes(b"changed while it is uploaded")
     os.utime(other, (1, 1))

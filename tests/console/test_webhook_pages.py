@@ -113,6 +113,8 @@ def test_an_owner_keeps_the_rules_of_other_tools(root, s3, console):
         submit(console, "Save")
         topic["Events"].append("s3:ObjectTagging:*")
         assert rules()["TopicConfigurations"] == [topic]
+        # Until the list is read again, its menu stands for the rule as it was.
+        expect(console.page.get_by_role("main")).to_contain_text("tagged or untagged")
         console.choose("Actions for <theirs>", "Remove")
         submit(console, "Remove")
         assert list(rules()) == ["QueueConfigurations"]
