@@ -181,6 +181,7 @@ struct Database {
     std::shared_ptr<HealthListener> listener;
     std::unique_ptr<rocksdb::DB> db;
     std::atomic<bool> resuming{false};
+    std::mutex flushing;  // held by flush(), for the reason given at resume()
 
     // The outcome of a read.
     Result<void> judge(const rocksdb::Status& status) const {
@@ -190,6 +191,9 @@ struct Database {
         return to_result(status);
     }
     // Blocking. After a full disk: tries whether there is space again.
+    // RocksDB 7.8 forgets a flush that is scheduled during a Resume() and begins after that has
+    // failed. It schedules no other one then, and the next Resume() never returns. So the flush of
+    // Resume() must be the only one: none is asked for meanwhile, and none is left from before.
     Result<void> resume() {
         switch (listener->health()) {
             case Health::kGood:
@@ -199,6 +203,8 @@ struct Database {
             case Health::kFull:
                 break;
         }
+        TRY(to_result(db->PauseBackgroundWork()));  // waits for what runs
+        TRY(to_result(db->ContinueBackgroundWork()));
         // Before Resume(), so that an error it meets on its way is not forgotten.
         listener->change_health(Health::kGood);
         const rocksdb::Status status = db->Resume();
@@ -212,6 +218,7 @@ struct Database {
     // table exists. Log records are dropped on this answer, so what counts is that a completed
     // flush covered the last write.
     Result<void> flush() {
+        const std::lock_guard lock(flushing);
         TRY(resume());
         const rocksdb::SequenceNumber last = db->GetLatestSequenceNumber();
         TRY(to_result(db->Flush(rocksdb::FlushOptions())));

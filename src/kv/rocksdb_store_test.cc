@@ -13,6 +13,7 @@
 #include <filesystem>
 #include <fstream>
 #include <set>
+#include <thread>
 
 #include "base/assert.h"
 #include "runtime/prng.h"
@@ -25,7 +26,7 @@ namespace fs = std::filesystem;
 using runtime::Task;
 using runtime::sim::Simulator;
 
-enum class Fault { kNone, kNoSpace, kIo, kSlow };
+enum class Fault { kNone, kNoSpace, kNoSpaceSlowly, kIo, kSlow };
 
 class FaultyFile final : public rocksdb::FSWritableFileOwnerWrapper {
   public:
@@ -34,16 +35,17 @@ class FaultyFile final : public rocksdb::FSWritableFileOwnerWrapper {
     using FSWritableFileOwnerWrapper::Append;
     rocksdb::IOStatus Append(const rocksdb::Slice& data, const rocksdb::IOOptions& options,
                              rocksdb::IODebugContext* context) override {
-        if (fault_->load() == Fault::kNoSpace) {
+        const Fault fault = fault_->load();
+        if (fault == Fault::kSlow || fault == Fault::kNoSpaceSlowly) {
+            ::usleep(20'000);
+        }
+        if (fault == Fault::kNoSpace || fault == Fault::kNoSpaceSlowly) {
             auto status = rocksdb::IOStatus::NoSpace("injected");
             status.SetRetryable(true);
             return status;
         }
-        if (fault_->load() == Fault::kIo) {
+        if (fault == Fault::kIo) {
             return rocksdb::IOStatus::IOError("injected");
-        }
-        if (fault_->load() == Fault::kSlow) {
-            ::usleep(20'000);
         }
         return FSWritableFileOwnerWrapper::Append(data, options, context);
     }
@@ -204,6 +206,66 @@ TEST_F(RocksDbTest, WritesTryAFullDiskAgain) {
         },
         std::chrono::seconds(10));
     EXPECT_TRUE(recovered);
+}
+
+// A flush that never returns ends the process, and so fails the test.
+class RocksDbResumeTest : public RocksDbTest {
+  public:
+    ~RocksDbResumeTest() override { ::alarm(0); }
+
+  protected:
+    static constexpr int kRounds = 2;  // RocksDB's threads do not meet in each one
+    RocksDbResumeTest() { ::alarm(600); }
+    void let_space_come_back() {
+        ::usleep(1'200'000);  // RocksDB's thread rests for a second after a failure
+        files_->fault = Fault::kNone;
+        ASSERT_TRUE(flush());
+        ASSERT_TRUE(put("after", "1"));
+    }
+};
+
+TEST_F(RocksDbResumeTest, AMemtableFillsWhileTheFlushBeforeItFails) {
+    Options options;
+    options.write_buffer_bytes = 64 << 10;
+    for (int round = 0; round < kRounds; ++round) {
+        ASSERT_TRUE(open(options));
+        files_->fault = Fault::kNoSpaceSlowly;
+        while (put("key", std::string(100 << 10, 'v'))) {
+        }
+        EXPECT_EQ(flush().error().code, Code::kNoSpace);
+        let_space_come_back();
+    }
+}
+
+// Runs the next work on a thread of its own, if it is told to.
+struct ForkingPool final : runtime::BlockingPool {
+    explicit ForkingPool(runtime::BlockingPool* of) : usual(of) {}
+    void post(std::move_only_function<void()> work, runtime::WorkKind kind) override {
+        if (!std::exchange(forks, false)) return usual->post(std::move(work), kind);
+        thread = std::thread(std::move(work));
+    }
+    runtime::BlockingPool* usual;
+    bool forks = false;
+    std::thread thread;
+};
+
+TEST_F(RocksDbResumeTest, AFlushComesWhileAWriteTriesTheDiskAgain) {
+    const runtime::World& sim = sim_.harness();
+    ForkingPool pool(&sim.pool);
+    runtime::World world{sim.executor, sim.clock, sim.random, sim.disk, sim.network, pool};
+    for (int round = 0; round < kRounds; ++round) {
+        store_ = open_rocksdb(&world, dir_.string(), {}, env_.get()).value();
+        ASSERT_TRUE(put("before", "1"));
+        files_->fault = Fault::kNoSpace;
+        EXPECT_EQ(flush().error().code, Code::kNoSpace);
+        pool.forks = true;
+        EXPECT_EQ(put("during", "1").error().code, Code::kNoSpace);
+        ::usleep(200'000);  // into the rest of RocksDB's thread, for which that try waits
+        EXPECT_EQ(flush().error().code, Code::kNoSpace);
+        pool.thread.join();
+        let_space_come_back();
+        store_.reset();
+    }
 }
 
 TEST_F(RocksDbTest, AFailedFlushIsFinal) {
