@@ -27,10 +27,15 @@ void Space::ran_out() { update(inside_reserve_, true); }
 
 void Space::gained() { update(inside_reserve_, false); }
 
+void Space::note_index(bool takes_rows) {
+    index_takes_rows_ = takes_rows;
+    update(inside_reserve_, exhausted_);
+}
+
 void Space::update(bool inside_reserve, bool exhausted) {
     inside_reserve_ = inside_reserve;
     exhausted_ = exhausted;
-    const bool full = inside_reserve_ || exhausted_;
+    const bool full = inside_reserve_ || exhausted_ || !index_takes_rows_;
     if (full == full_) return;
     full_ = full;
     if (full) {

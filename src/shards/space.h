@@ -26,6 +26,8 @@ class Space {
     void ran_out();
     // A prepared segment became free for reuse: room without asking the disk.
     void gained();
+    // After a flush that found no space the index takes no rows, also if the disk has space again.
+    void note_index(bool takes_rows);
 
   private:
     void update(bool inside_reserve, bool exhausted);
@@ -35,6 +37,7 @@ class Space {
     bool inside_reserve_ = false;
     bool is_near_reserve_ = false;
     bool exhausted_ = false;
+    bool index_takes_rows_ = true;
     std::uint64_t taken_ = 0;  // since asked_
     runtime::Time asked_{INT64_MIN / 2};
     std::atomic<bool> full_{false};

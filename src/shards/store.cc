@@ -268,17 +268,27 @@ runtime::Task<void> StoreImpl::housekeeping() {
     }
 }
 
+// Only a write makes the index try a full disk again. That must not be the first new shard.
+void StoreImpl::look_at_space() {
+    if (core_.space.is_full()) {
+        kv::Store* const index = core_.index->store();
+        const auto written = index->write(*index->batch());
+        core_.space.note_index(written || written.error().code != Code::kNoSpace);
+    }
+    core_.space.refresh();
+}
+
 runtime::Task<void> StoreImpl::do_chores() {
     sweep_abandoned();
     const bool was_full = core_.space.is_full();
-    core_.space.refresh();
+    look_at_space();
     const runtime::Time now = core_.world->clock.now();
     const bool due = was_full || now - reclaimed_ >= kReclaimEvery ||
                      reclaimer_.pending_bytes() >= kReclaimBytes;
     if (reclaimer_.has_work() && due) {
         co_await reclaimer_.run();
         reclaimed_ = core_.world->clock.now();
-        core_.space.refresh();
+        look_at_space();
     }
     if (was_full && !core_.space.is_full()) small_.retry_prepare();
     if (small_.rollovers() >= kFlushRollovers) {

@@ -65,6 +65,7 @@ class StoreImpl final : public Store {
     [[nodiscard]] bool has_chores() const;
     runtime::Task<void> do_chores();
     void sweep_abandoned();
+    void look_at_space();
     Result<void> check_space(std::size_t bytes);
 
     Core core_;

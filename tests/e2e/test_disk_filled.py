@@ -151,6 +151,23 @@ def test_deletes_go_on_after_a_flush_has_found_no_space(on_small_disk):
     assert node.client().request("GET", second)[0] == 404
 
 
+def test_the_first_write_succeeds_after_the_index_has_found_no_space(on_small_disk):
+    node = on_small_disk("n1")
+    stored = start_with_objects(node, 2)
+    client = node.client()
+    with kept_full(node):
+        wait_for("the reserve has given what it may", lambda: reserve_of(node) <= 21 * MIB)
+    take_every_byte(node)
+    with kept_full(node):
+        # Before the space of a body is given back, the index is flushed.
+        assert client.request("DELETE", stored.popitem()[0])[0] == 204
+        wait_for("a flush fails", lambda: "index not flushed" in node.log())
+    os.unlink(filler_of(node))
+    wait_for("it takes data", lambda: not node.status()["full"])
+    assert client.request("PUT", "/records/new", body=bytes(300_000))[0] == 200
+    all_there(node, stored)
+
+
 def delete_until_the_log_has_a_new_file(node):
     client = node.client()
     # A file of the log has 16 MiB here, and each of these requests writes 200 KB to it.
