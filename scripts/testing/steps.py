@@ -43,9 +43,10 @@ def build(preset: str, targets: str = "all") -> str:
 
 
 def pytest(arguments: str) -> str:
+    """Two tests for each core keep it busy. With more, clients starve and leaders change."""
     return (
         "build/venv/bin/pytest -q -rs -p no:cacheprovider -o tmp_path_retention_policy=failed "
-        f"--durations=15 -n {setting('E2E_JOBS', 4 * JOBS)} {arguments}"
+        f"--durations=15 -n {setting('E2E_JOBS', 2 * JOBS)} {arguments}"
     )
 
 

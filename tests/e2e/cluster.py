@@ -132,7 +132,8 @@ class Node:
 
     # ---- asking it --------------------------------------------------------------------------
 
-    def client(self, timeout=10):
+    def client(self, timeout=30):
+        """It waits longer than a node, which tries a write for 10 s."""
         return Client(self.port, timeout=timeout, tls=self.tls)
 
     def verb(self, *args, limit_s=CLI_LIMIT_S):
