@@ -35,6 +35,7 @@ constexpr std::size_t kTableBlockBytes = 8 << 10;      // fewer index entries th
 constexpr double kBloomBits = 10;                      // per key: about 1 % false positives
 constexpr double kMemtableBloomShare = 0.02;           // of a memtable: about 10 bits per row
 constexpr std::size_t kLogLineBytes = 1024;  // of what RocksDB says at once; the rest is cut
+constexpr int kSlowingTables = 20;           // in level 0: from so many on, RocksDB slows writes
 constexpr runtime::Micros kResumeEvery = std::chrono::seconds(1);
 constexpr runtime::Micros kShortestStall = std::chrono::milliseconds(1);  // RocksDB sleeps so long
 
@@ -57,11 +58,12 @@ std::string text_of(const rocksdb::Status& status) {
 
 Error to_error(const rocksdb::Status& status) {
     Code code = Code::kIo;
-    if (status.IsNoSpace()) {
+    // Incomplete: once a compaction has found no space, RocksDB refuses writes that it would stall.
+    if (status.IsNoSpace() || status.IsIncomplete()) {
         code = Code::kNoSpace;
     } else if (is_damage(status)) {
         code = Code::kCorrupt;
-    } else if (status.IsIncomplete() || status.IsBusy() || status.IsTryAgain()) {
+    } else if (status.IsBusy() || status.IsTryAgain()) {
         code = Code::kUnavailable;
     }
     return Error{code, "metadata store: " + text_of(status)};
@@ -101,6 +103,17 @@ class HealthListener final : public rocksdb::EventListener {
             change_health(Health::kFull);
             LOG_WARN("kv", "no space for the metadata store ({})", static_cast<int>(reason));
         }
+        using Reason = rocksdb::BackgroundErrorReason;
+        if (reason == Reason::kCompaction || reason == Reason::kManifestWrite) {
+            has_failed_to_compact_.store(true);
+        }
+        // A compaction could not write the manifest. A hard error would make RocksDB forget a flush
+        // that is scheduled (see Database::resume()). It deletes no files now, because the manifest
+        // may name them; the next flush writes a new one.
+        if (reason == Reason::kManifestWrite) {
+            *status = rocksdb::Status(*status, Severity::kSoftError);
+            ++deletion_bans_;
+        }
         // The unflushed data stays in memory, so this is never more than RocksDB can resume from;
         // without a log of its own it would call it fatal.
         if (status->severity() > Severity::kHardError) {
@@ -112,8 +125,14 @@ class HealthListener final : public rocksdb::EventListener {
         status.PermitUncheckedError();
         *automatic = false;
     }
+    void OnFlushBegin(rocksdb::DB* /*db*/, const rocksdb::FlushJobInfo& /*info*/) override {
+        bans_before_flush_ += deletion_bans_.exchange(0);
+    }
     // After the tables are on stable storage and the manifest names them.
-    void OnFlushCompleted(rocksdb::DB* /*db*/, const rocksdb::FlushJobInfo& info) override {
+    void OnFlushCompleted(rocksdb::DB* db, const rocksdb::FlushJobInfo& info) override {
+        for (int bans = bans_before_flush_.exchange(0); bans > 0; --bans) {
+            db->EnableFileDeletions(/*force=*/false).PermitUncheckedError();
+        }
         note_flushed(info.largest_seqno);
     }
 
@@ -131,6 +150,7 @@ class HealthListener final : public rocksdb::EventListener {
         return flushed_ >= seq;
     }
     [[nodiscard]] Health health() const { return health_.load(); }
+    [[nodiscard]] bool has_failed_to_compact() const { return has_failed_to_compact_.load(); }
     void note_damage() { is_damaged_.store(true); }
     [[nodiscard]] bool is_damaged() const { return is_damaged_.load(); }
     void change_health(Health to) {
@@ -144,6 +164,9 @@ class HealthListener final : public rocksdb::EventListener {
   private:
     std::atomic<Health> health_{Health::kGood};
     std::atomic<bool> is_damaged_{false};
+    std::atomic<bool> has_failed_to_compact_{false};  // for lack of space, since it was opened
+    std::atomic<int> deletion_bans_{0};               // RocksDB counts them, and so must we
+    std::atomic<int> bans_before_flush_{0};           // that the flush which has begun will end
     std::mutex mutex_;
     std::condition_variable changed_;
     rocksdb::SequenceNumber flushed_ = 0;
@@ -214,12 +237,24 @@ struct Database {
         }
         return to_result(status);
     }
+    // Flush() would wait for a compaction that may lack space, and deletes that make some wait for
+    // the flush.
+    [[nodiscard]] bool waits_for_space() const {
+        std::string text;
+        int tables = 0;
+        if (listener->has_failed_to_compact() &&
+            db->GetProperty(rocksdb::DB::Properties::kNumFilesAtLevelPrefix + "0", &text)) {
+            (void)std::from_chars(text.data(), text.data() + text.size(), tables);
+        }
+        return tables + kMaxWriteBuffers >= kSlowingTables;
+    }
     // Blocking. Flush() alone is not believed: after a resume RocksDB 7.8 answers OK before the
     // table exists. Log records are dropped on this answer, so what counts is that a completed
     // flush covered the last write.
     Result<void> flush() {
         const std::lock_guard lock(flushing);
         TRY(resume());
+        if (waits_for_space()) return fail(Code::kNoSpace, "metadata store: no space to compact");
         const rocksdb::SequenceNumber last = db->GetLatestSequenceNumber();
         TRY(to_result(db->Flush(rocksdb::FlushOptions())));
         if (!listener->wait_flushed(last)) {
@@ -418,6 +453,7 @@ rocksdb::Options tuned(const Options& options, rocksdb::Env* env) {
     out.max_background_jobs = kBackgroundJobs;
     out.write_buffer_size = options.write_buffer_bytes;
     out.max_write_buffer_number = kMaxWriteBuffers;
+    out.level0_slowdown_writes_trigger = kSlowingTables;
     // Most gets ask for rows that are new and cannot be there: no search for them.
     out.memtable_whole_key_filtering = true;
     out.memtable_prefix_bloom_size_ratio = kMemtableBloomShare;

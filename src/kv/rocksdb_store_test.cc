@@ -28,18 +28,28 @@ using runtime::sim::Simulator;
 
 enum class Fault { kNone, kNoSpace, kNoSpaceSlowly, kIo, kSlow };
 
+struct Faults {
+    std::atomic<Fault> fault{Fault::kNone};  // of all tables
+    std::atomic<bool> are_compactions_full{false};
+    std::atomic<bool> is_manifest_full{false};
+    std::atomic<bool> holds_compactions{false};
+    std::atomic<bool> has_held{false};
+    std::atomic<bool> has_refused{false};
+};
+
 class FaultyFile final : public rocksdb::FSWritableFileOwnerWrapper {
   public:
-    FaultyFile(std::unique_ptr<rocksdb::FSWritableFile> file, std::atomic<Fault>* fault)
-        : FSWritableFileOwnerWrapper(std::move(file)), fault_(fault) {}
+    FaultyFile(std::unique_ptr<rocksdb::FSWritableFile> file, Faults* faults, bool is_table)
+        : FSWritableFileOwnerWrapper(std::move(file)), faults_(faults), is_table_(is_table) {}
     using FSWritableFileOwnerWrapper::Append;
     rocksdb::IOStatus Append(const rocksdb::Slice& data, const rocksdb::IOOptions& options,
                              rocksdb::IODebugContext* context) override {
-        const Fault fault = fault_->load();
+        const Fault fault = meet_fault();
         if (fault == Fault::kSlow || fault == Fault::kNoSpaceSlowly) {
             ::usleep(20'000);
         }
         if (fault == Fault::kNoSpace || fault == Fault::kNoSpaceSlowly) {
+            faults_->has_refused = true;
             auto status = rocksdb::IOStatus::NoSpace("injected");
             status.SetRetryable(true);
             return status;
@@ -51,11 +61,23 @@ class FaultyFile final : public rocksdb::FSWritableFileOwnerWrapper {
     }
 
   private:
-    std::atomic<Fault>* fault_;
+    Fault meet_fault() {
+        if (!is_table_) return faults_->is_manifest_full ? Fault::kNoSpace : Fault::kNone;
+        const bool is_compaction = GetIOPriority() == rocksdb::Env::IO_LOW;
+        while (is_compaction && faults_->holds_compactions) {
+            faults_->has_held = true;
+            ::usleep(1000);
+        }
+        if (is_compaction && faults_->are_compactions_full) return Fault::kNoSpace;
+        return faults_->fault;
+    }
+
+    Faults* faults_;
+    bool is_table_;
 };
 
-// Table files fail to be written while `fault` says so.
-class FaultyFileSystem final : public rocksdb::FileSystemWrapper {
+// Tables and manifests fail to be written while the faults say so.
+class FaultyFileSystem final : public rocksdb::FileSystemWrapper, public Faults {
   public:
     FaultyFileSystem() : FileSystemWrapper(rocksdb::FileSystem::Default()) {}
     static const char* kClassName() { return "FaultyFileSystem"; }
@@ -64,12 +86,12 @@ class FaultyFileSystem final : public rocksdb::FileSystemWrapper {
                                       std::unique_ptr<rocksdb::FSWritableFile>* out,
                                       rocksdb::IODebugContext* context) override {
         auto status = FileSystemWrapper::NewWritableFile(name, options, out, context);
-        if (status.ok() && name.ends_with(".sst")) {
-            *out = std::make_unique<FaultyFile>(std::move(*out), &fault);
+        const bool is_table = name.ends_with(".sst");
+        if (status.ok() && (is_table || name.contains("MANIFEST"))) {
+            *out = std::make_unique<FaultyFile>(std::move(*out), this, is_table);
         }
         return status;
     }
-    std::atomic<Fault> fault{Fault::kNone};
 };
 
 class RocksDbTest : public testing::Test {
@@ -219,22 +241,108 @@ class RocksDbResumeTest : public RocksDbTest {
     void let_space_come_back() {
         ::usleep(1'200'000);  // RocksDB's thread rests for a second after a failure
         files_->fault = Fault::kNone;
-        ASSERT_TRUE(flush());
+        while (!flush()) ::usleep(10'000);  // it may be refused until a compaction has run
         ASSERT_TRUE(put("after", "1"));
+        sim_.run_for(std::chrono::seconds(1));  // a try that a write has posted holds the store
     }
+    Result<void> open_with_small_memtables() { return open({.write_buffer_bytes = 64 << 10}); }
+    Result<void> fill_memtable() { return put("key", std::string(100 << 10, 'v')); }
+    Result<void> add_table() {
+        TRY(put("key", "value"));
+        return flush();
+    }
+    // Enough tables for one that writes a file, and too few to slow writes down.
+    void hold_a_compaction() {
+        files_->holds_compactions = true;
+        for (int i = 0; i < 15; ++i) ASSERT_TRUE(add_table());
+        wait_until(files_->has_held);
+    }
+    void let_it_find_no_space(std::atomic<bool>* where) {
+        *where = true;
+        files_->holds_compactions = false;
+        wait_until(files_->has_refused);
+        ::usleep(200'000);  // for RocksDB to note it
+    }
+    static void wait_until(const std::atomic<bool>& is_so) {
+        while (!is_so) ::usleep(1000);
+    }
+    // The same thread flushes for all stores, so a flush may begin late.
+    void hold_flushes() {
+        const auto wait = [](void* is_free) {
+            wait_until(*static_cast<std::atomic<bool>*>(is_free));
+        };
+        may_flush_ = false;
+        env_->Schedule(wait, &may_flush_, rocksdb::Env::HIGH);
+    }
+    [[nodiscard]] std::uint64_t bytes_of_table_files() const {
+        std::uint64_t bytes = 0;
+        for (const auto& entry : fs::directory_iterator(dir_)) {
+            std::error_code gone;
+            const std::uint64_t size = entry.file_size(gone);
+            if (!gone && entry.path().extension() == ".sst") bytes += size;
+        }
+        return bytes;
+    }
+
+    std::atomic<bool> may_flush_{true};
 };
 
 TEST_F(RocksDbResumeTest, AMemtableFillsWhileTheFlushBeforeItFails) {
-    Options options;
-    options.write_buffer_bytes = 64 << 10;
     for (int round = 0; round < kRounds; ++round) {
-        ASSERT_TRUE(open(options));
+        ASSERT_TRUE(open_with_small_memtables());
         files_->fault = Fault::kNoSpaceSlowly;
-        while (put("key", std::string(100 << 10, 'v'))) {
+        while (fill_memtable()) {
         }
         EXPECT_EQ(flush().error().code, Code::kNoSpace);
         let_space_come_back();
     }
+}
+
+TEST_F(RocksDbResumeTest, TheManifestFindsNoSpaceWhileAFlushIsScheduled) {
+    ASSERT_TRUE(open_with_small_memtables());
+    hold_a_compaction();
+    hold_flushes();
+    ASSERT_TRUE(fill_memtable());
+    ASSERT_TRUE(put("last", "1"));
+    let_it_find_no_space(&files_->is_manifest_full);
+    files_->is_manifest_full = false;
+    may_flush_ = true;
+    let_space_come_back();
+    while (bytes_of_table_files() != store_->disk_bytes()) {  // old ones are deleted again
+        const auto added = add_table();
+        ASSERT_TRUE(added || added.error().code == Code::kNoSpace);
+        ::usleep(50'000);
+    }
+    ASSERT_TRUE(open());
+    EXPECT_EQ(*store_->get("last"), "1");
+}
+
+TEST_F(RocksDbResumeTest, AFlushDoesNotWaitForACompactionThatLacksSpace) {
+    ASSERT_TRUE(open());
+    hold_a_compaction();
+    let_it_find_no_space(&files_->are_compactions_full);
+    Result<void> added;
+    while (added) added = add_table();
+    EXPECT_EQ(added.error().code, Code::kNoSpace);
+    EXPECT_TRUE(put("last", "1"));
+    files_->are_compactions_full = false;
+    let_space_come_back();
+    ASSERT_TRUE(open());
+    EXPECT_EQ(*store_->get("last"), "1");
+}
+
+// Its caller then waits and tries again. Another error would end the store.
+TEST_F(RocksDbResumeTest, AStallAfterACompactionHasLackedSpaceCountsAsNoSpace) {
+    ASSERT_TRUE(open_with_small_memtables());
+    hold_a_compaction();
+    let_it_find_no_space(&files_->are_compactions_full);
+    hold_flushes();
+    Result<void> written;
+    while (written) written = fill_memtable();
+    EXPECT_EQ(written.error().code, Code::kNoSpace);
+    files_->are_compactions_full = false;
+    may_flush_ = true;
+    let_space_come_back();
 }
 
 // Runs the next work on a thread of its own, if it is told to.
