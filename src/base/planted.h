@@ -51,6 +51,7 @@ enum class Bug {
     kReaderJoinsLate,       // a reader joins a round of confirmation that began before it came
     kEventLostAtNewLeader,  // a new leader takes what the one before was sending as delivered
     kCursorAhead,           // the cursor of a webhook moves before its events have arrived
+    kScanTrusted,           // a scan that ends without an error counts as whole
     // Of consensus; found by the tests of raft/core.h.
     kRaftVoteLost,        // a vote is given before it is durable
     kRaftAckBeforeSync,   // a follower answers for entries that are not durable

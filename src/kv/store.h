@@ -50,8 +50,17 @@ class Snapshot {
     [[nodiscard]] virtual Result<std::optional<std::string>> get(std::string_view key) const = 0;
     // Sees only the keys below `end`; empty: all. Name the end of a range here: else the step
     // behind its last row goes through all rows that were erased behind it, which may be millions.
+    // In a store from open(), a second read confirms each move (checked_store.h).
     [[nodiscard]] virtual std::unique_ptr<Iterator> iterate_below(std::string_view end) const = 0;
     [[nodiscard]] std::unique_ptr<Iterator> iterate() const { return iterate_below({}); }
+    // Several times faster: only the end is confirmed. For scans by which nothing is deleted, or
+    // whose rows are checked against a sum.
+    [[nodiscard]] virtual std::unique_ptr<Iterator> skim_below(std::string_view end) const {
+        return iterate_below(end);
+    }
+    // The reader has found that rows are missing. A store from open() is damaged from then on.
+    virtual void note_damage() const {}
+    [[nodiscard]] virtual bool is_store_damaged() const { return false; }
 };
 
 // One writer at a time (the control loop); reads and snapshots from any thread.
@@ -81,6 +90,8 @@ struct Stalls {
     std::atomic<std::uint64_t> us{0};  // for which they were held
 };
 
+class ScanFaults;  // scan_faults.h
+
 struct Options {
     std::uint64_t cache_bytes = 64ULL << 20;         // of rows and of blocks, together
     std::uint64_t write_buffer_bytes = 16ULL << 20;  // memtable; flushed when full
@@ -93,6 +104,8 @@ struct Options {
     bool opens_damaged = false;
     // The same: it grows by one with each row that is read. Outlives the store; null: none.
     std::uint64_t* rows_read = nullptr;
+    // The same: it makes scans miss rows. Outlives the store; null: none.
+    ScanFaults* scan_faults = nullptr;
 };
 
 // Opens `dir` (relative to the data directory), creating it if absent. kCorrupt when the files are

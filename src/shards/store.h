@@ -51,7 +51,8 @@ struct Options {
     // Opens without segments that are missing: their shards are no longer in the index, so that
     // they can be written anew. Else kInvalid.
     bool accept_lost_segments = false;
-    kv::Stalls* index_stalls = nullptr;  // as in kv::Options
+    kv::Stalls* index_stalls = nullptr;  // these two as in kv::Options
+    kv::ScanFaults* scan_faults = nullptr;
 };
 
 struct Stats {
