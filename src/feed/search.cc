@@ -9,7 +9,7 @@ Result<FoundRecords> search(const meta::View& view, const RecordFilter& filter, 
     FoundRecords found;
     if (among.from >= among.end) return found;
     const bool is_forward = order == meta::FeedWalk::Order::kOldestFirst;
-    meta::FeedWalk walk(view, is_forward ? among.from : among.end - 1, order);
+    meta::FeedWalk walk(view, is_forward ? among.from : among.end - 1, order, /*skims=*/true);
     const std::string_view telltale = filter.telltale();
     std::size_t bytes = 0;
     for (std::size_t looked_at = 0;; ++looked_at) {

@@ -6,6 +6,7 @@
 
 #include "base/encoding.h"
 #include "base/hash.h"
+#include "meta/replica/part_reader.h"
 
 namespace hamster::meta {
 

@@ -66,7 +66,7 @@ class CheckpointReader {
     CheckpointInfo info_;
 };
 
-// Reads all of it. Errors as the reader's.
+// Reads all of it. Errors as the reader's; kCorrupt also if it was written without some rows.
 runtime::Task<Result<CheckpointInfo>> verify_checkpoint(runtime::World* world, runtime::Disk* disk,
                                                         std::string path, Pace pace = {});
 

@@ -23,6 +23,7 @@ struct Checkpoint {
     std::string path;
     raft::Tail at;
     std::uint64_t stamp_ms = 0;
+    bool is_verified = false;  // all of it was read since the start
 };
 
 // The newest first. Those whose head cannot be read are left out.
@@ -65,6 +66,7 @@ class Checkpoints {
     [[nodiscard]] std::size_t affordable() const;  // how many the disk has room for
     runtime::Task<void> keep(std::size_t count);   // the newest ones
     runtime::Task<Result<void>> write(OutgoingSnapshot from, const std::atomic<bool>* is_over);
+    runtime::Task<void> drop_damaged(Pace pace);
     [[nodiscard]] std::string dir() const { return std::string(options_.dir); }
 
     runtime::World* world_;

@@ -5,6 +5,7 @@
 #include "base/assert.h"
 #include "base/planted.h"
 #include "meta/apply/apply.h"
+#include "meta/replica/part_reader.h"
 #include "meta/schema/keyspace.h"
 
 namespace hamster::meta {

@@ -1,5 +1,5 @@
-// Reads a snapshot of the rows in parts of bounded size, and writes such parts into a new store.
-// Both run on the pool, so the control loop never waits for them.
+// Takes a snapshot of the rows, and writes its parts (part_reader.h) into a new store. That runs on
+// the pool, so the control loop never waits for it.
 //
 // Two replicas at the same entry hold the same rows. So a transfer that broke off can go on where
 // it stopped, as long as the sender still has the snapshot.
@@ -17,6 +17,8 @@
 
 namespace hamster::meta {
 
+class RowCheck;
+
 // Rows in one part, in bytes; at least one row.
 inline constexpr std::size_t kSnapshotPartBytes = 512U << 10U;
 
@@ -32,9 +34,6 @@ struct OutgoingSnapshot {
 // that was always alone. kUnavailable while nobody is known to vote.
 Result<OutgoingSnapshot> take_snapshot(std::shared_ptr<const kv::Snapshot> rows,
                                        std::optional<proto::Membership> otherwise = std::nullopt);
-// The part behind `after`, which is row number `rows_before`; nothing in front of the first one.
-runtime::Task<Result<proto::SnapshotPart>> read_part(runtime::World* world, OutgoingSnapshot from,
-                                                     std::uint64_t rows_before, std::string after);
 
 // A snapshot that is being received, into a store of its own.
 class IncomingSnapshot {
@@ -63,6 +62,7 @@ class IncomingSnapshot {
     raft::Members members_;
     std::string name_;
     std::shared_ptr<kv::Store> store_;
+    std::shared_ptr<RowCheck> check_;  // of the rows so far
     std::uint64_t rows_ = 0;
     std::string last_;
     bool is_complete_ = false;

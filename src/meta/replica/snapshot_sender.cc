@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "meta/replica/part_reader.h"
 #include "meta/replica/replica.h"
 
 namespace hamster::meta {

@@ -50,8 +50,9 @@ Result<std::optional<FeedEntry>> feed_entry(const View& view, std::uint64_t sequ
     return entry_in(row, *value);
 }
 
-FeedWalk::FeedWalk(const View& view, std::uint64_t from, Order order)
-    : it_(view.rows().iterate_below(after_prefix(table_prefix(Table::kFeed)))), order_(order) {
+FeedWalk::FeedWalk(const View& view, std::uint64_t from, Order order, bool skims) : order_(order) {
+    const std::string end = after_prefix(table_prefix(Table::kFeed));
+    it_ = skims ? view.rows().skim_below(end) : view.rows().iterate_below(end);
     if (order == Order::kOldestFirst) {
         it_->seek(feed_row(from));
     } else {

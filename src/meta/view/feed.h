@@ -31,7 +31,9 @@ class FeedWalk {
   public:
     enum class Order : std::uint8_t { kOldestFirst, kNewestFirst };
     // It stands at `from`, or at the next record in its order. `view` outlives it.
-    FeedWalk(const View& view, std::uint64_t from, Order order = Order::kOldestFirst);
+    // `skims`: as kv::Snapshot::skim_below().
+    FeedWalk(const View& view, std::uint64_t from, Order order = Order::kOldestFirst,
+             bool skims = false);
 
     // Of the record where it stands; nullopt: at the end.
     [[nodiscard]] Result<std::optional<std::uint64_t>> sequence() const;
