@@ -104,6 +104,7 @@ inline constexpr std::array kPlantedBugs = {
     PlantedBug{Bug::kCommitUnverified, "commit-unverified"},
     PlantedBug{Bug::kDeleteForgotten, "delete-forgotten"},
     PlantedBug{Bug::kUnreadString, "unread-string"},
+    PlantedBug{Bug::kScanTrusted, "scan-trusted"},
 };
 
 // Any thread. The simulator's own definition stands in tests/simulation/planted.cc.
