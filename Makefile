@@ -30,8 +30,8 @@ check: tools ## format, rules, and the tests of the modules that changed: a few 
 test: tools ## install, build and run the tests that every change must pass
 	@scripts/test gate
 
-test-full: tools ## also the slow ones: sanitizers, more seeds, fuzzing, older releases
-	@scripts/test gate slow
+test-full: tools ## also the slow ones: sanitizers, more seeds, fuzzing, older releases. Goes on where it was stopped, unless ANEW=1
+	@scripts/test --resume $(if $(filter-out 0,$(ANEW)),--anew) gate slow
 
 test-unit: tools ## unit tests of every module
 	@scripts/test unit

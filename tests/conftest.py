@@ -7,6 +7,7 @@ import pytest
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 
 from hamster_process import BINARY, MORE_ENVIRONMENT, Hamster  # noqa: E402
+from passed_earlier import shares_a_fixture  # noqa: E402
 
 # Else garbage stays for a minute, the reconciler rests for 5 s, and each new node writes 128 MiB.
 TIMERS = "garbage=6s,round=2s"
@@ -17,11 +18,6 @@ BROWSERS = 3  # for the tests of the console, at most
 def pytest_configure():
     if not os.access(BINARY, os.X_OK):
         pytest.exit(f"{BINARY} is missing: run `make build` first", returncode=3)
-
-
-def shares_a_fixture(item):
-    used = item._fixtureinfo.name2fixturedefs.values()
-    return any(overrides[-1].scope == "module" for overrides in used)
 
 
 @pytest.hookimpl(tryfirst=True)

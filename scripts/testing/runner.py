@@ -3,15 +3,21 @@
 The steps of one lane run one after the other, the lanes side by side. The first step that fails
 ends all others, unless the run is to keep going. What a step prints goes to a file, which is shown
 if the step fails.
+
+With a Progress, a step that has passed in an earlier run is counted and not run. Steps that others
+need always run: what they built or installed may have been replaced since.
 """
 
 import os
 import re
+import shutil
 import signal
 import subprocess
 import time
 from dataclasses import dataclass, field
 from pathlib import Path
+
+from testing.progress import Progress, Record
 
 LOGS = Path("build/logs")
 PROGRESS_SECONDS = 30
@@ -41,6 +47,8 @@ class Run:
     step: Step
     pid: int
     log: Path
+    record: Record | None = None
+    is_earlier: bool = False  # it has passed in an earlier run, and has no process
     began: float = field(default_factory=time.monotonic)
     seconds: float = 0
     cpu_seconds: float = 0
@@ -85,7 +93,11 @@ def clock(seconds: float) -> str:
 
 
 class Runner:
-    def __init__(self, steps: list[Step], keep_going: bool = False) -> None:
+    def __init__(
+        self, steps: list[Step], keep_going: bool = False, progress: Progress | None = None
+    ) -> None:
+        self.steps = steps
+        self.progress = progress
         self.keep_going = keep_going
         self.waiting = list(steps)
         self.running: list[Run] = []
@@ -101,10 +113,11 @@ class Runner:
         try:
             self.run_steps()
         except KeyboardInterrupt:
-            self.say("interrupted")
+            self.say("interrupted" + ("; the next run goes on from here" if self.progress else ""))
             return 130
         finally:
             self.end_all()
+            self.keep_tests(self.running)
         self.print_minutes()
         failed = [run for run in self.ended if run.has_failed()]
         for run in failed:
@@ -113,8 +126,41 @@ class Runner:
             print(f"  {run.step.command}\n")
         if failed:
             return 1
+        if self.progress and not self.progress.is_valid():
+            print(f"NO VERDICT: {self.progress.changed} has changed during the run. Run it again.")
+            return 1
         self.print_counts()
+        if self.progress:
+            self.conclude()
         return 0
+
+    def conclude(self) -> None:
+        """The next run begins anew."""
+        for run in self.ended:
+            if run.record and run.record.failed.exists():
+                log = run.record.failed.replace(run.log.with_suffix(".failed.log"))
+                print(f"UNSTEADY: {run.step.name} had failed with the same inputs. See {log}")
+            if run.record:
+                shutil.rmtree(run.record.folder)
+        earlier = sum(run.is_earlier for run in self.ended)
+        print(f"PASSED: all {len(self.ended)} steps, {earlier} of them in earlier runs")
+
+    def record_of(self, step: Step) -> Record | None:
+        if not self.progress or any(step.name in other.needs for other in self.steps):
+            return None
+        commands = [each.command for each in with_needs(self.steps, {step.name})]
+        return self.progress.record(step.name, commands)
+
+    def keep_tests(self, runs: list[Run]) -> None:
+        for run in runs:
+            if self.progress and run.record:
+                self.progress.keep(run.record.journal, run.record.tests)
+
+    def keep_result(self, run: Run) -> None:
+        if not self.progress or not run.record:
+            return
+        self.progress.keep(run.log, run.record.failed if run.has_failed() else run.record.passed)
+        self.keep_tests([run])
 
     def run_steps(self) -> None:
         shown = time.monotonic()
@@ -124,6 +170,7 @@ class Runner:
             for run in [run for run in self.running if run.has_ended()]:
                 self.running.remove(run)
                 self.ended.append(run)
+                self.keep_result(run)
                 self.report(run)
                 if run.has_failed() and not self.keep_going:
                     return
@@ -131,6 +178,7 @@ class Runner:
                     self.leave_out_what_needs(run.step)
             if time.monotonic() - shown >= PROGRESS_SECONDS:
                 shown = time.monotonic()
+                self.keep_tests(self.running)
                 for run in self.running:
                     self.say(f"  {run.step.name}: {''.join(run.lines()[-1:])[-90:]}")
 
@@ -139,9 +187,8 @@ class Runner:
             if line.startswith("SKIPPED"):
                 self.say(f"  {line}")
         verdict = f"{run.count()} passed" if run.step.counts else "done"
-        self.say(
-            f"{run.step.name}: {'FAILED' if run.has_failed() else verdict} in {clock(run.seconds)}"
-        )
+        took = "an earlier run" if run.is_earlier else clock(run.seconds)
+        self.say(f"{run.step.name}: {'FAILED' if run.has_failed() else verdict} in {took}")
 
     def leave_out_what_needs(self, failed: Step) -> None:
         lacking = {failed.name}
@@ -161,16 +208,24 @@ class Runner:
             taken.add(step.lane)
 
     def begin(self, step: Step) -> None:
-        self.say(f"{step.name} ...")
         log = LOGS / (re.sub(r"\W+", "-", step.name.lower()) + ".log")
+        log.unlink(missing_ok=True)  # the step of a run that was killed may still write to it
+        record = self.record_of(step)
+        if record and record.passed.exists():
+            shutil.copy(record.passed, log)
+            self.ended.append(Run(step, 0, log, record, is_earlier=True, exit_code=0))
+            self.report(self.ended[-1])
+            return
+        self.say(f"{step.name} ...")
+        env = os.environ | {"TEST_JOURNAL": str(record.journal.resolve()) if record else ""}
         command = ["nice", "-n", str(step.lane.nice), "bash", "-eo", "pipefail", "-c", step.command]
         # A process group of its own. With a session of its own, nice would count for nothing.
         with log.open("wb") as out:
             process = subprocess.Popen(
-                command, stdin=subprocess.DEVNULL, stdout=out, stderr=out, process_group=0
+                command, stdin=subprocess.DEVNULL, stdout=out, stderr=out, env=env, process_group=0
             )
         self.processes.append(process)
-        self.running.append(Run(step, process.pid, log))
+        self.running.append(Run(step, process.pid, log, record))
 
     def end_all(self) -> None:
         for run in self.running:
@@ -192,7 +247,8 @@ class Runner:
         print("\n" + row("step (minutes:seconds)", "began", "took", "CPU", "passed"))
         for run in sorted(self.ended, key=lambda run: run.began):
             times = map(clock, [run.began - self.began, run.seconds, run.cpu_seconds])
-            print(row(run.step.name, *times, run.count() if run.step.counts else ""))
+            shown = ["", "earlier", ""] if run.is_earlier else list(times)
+            print(row(run.step.name, *shown, run.count() if run.step.counts else ""))
         cpu_seconds = sum(run.cpu_seconds for run in self.ended)
         print(row("all", "", clock(time.monotonic() - self.began), clock(cpu_seconds), "") + "\n")
 
