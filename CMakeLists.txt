@@ -1,17 +1,22 @@
 cmake_minimum_required(VERSION 3.25)
-project(hamster VERSION 0.12.0 LANGUAGES C CXX)
+set(CMAKE_TOOLCHAIN_FILE ${CMAKE_CURRENT_LIST_DIR}/cmake/toolchain.cmake)
+set(CMAKE_BUILD_TYPE Release CACHE STRING "Release or Debug")
+set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1" CACHE STRING "How a release is optimized")
+project(hamster VERSION 0.12.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
+option(BUILD_TESTING "Also build tests, the simulator and benchmarks" OFF)
+option(HAMSTER_QUICK "Compile in less time: optimize only what requests run through" OFF)
 option(HAMSTER_STATIC "Link everything statically" ON)
 option(HAMSTER_FUZZ "Build the libFuzzer targets" OFF)
 set(HAMSTER_SANITIZE "" CACHE STRING "Sanitizers to build with, e.g. address,undefined")
 
 include(cmake/hamster.cmake)
-enable_testing()
 
 # The rooms, bottom up; see docs/architecture.md. A room may link only rooms above it here.
 add_subdirectory(src/base)
@@ -45,4 +50,6 @@ add_subdirectory(src/node)
 add_subdirectory(src/bench)
 add_subdirectory(src/cli)
 add_subdirectory(src)
-add_subdirectory(tests)
+if(BUILD_TESTING)
+    add_subdirectory(tests)
+endif()

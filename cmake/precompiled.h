@@ -1,21 +1,57 @@
-// What nearly every source includes, compiled once; see hamster_precompile() in hamster.cmake.
+// What nearly every source includes, compiled once; see hamster_precompiled() in hamster.cmake.
 #pragma once
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
-#include <boost/asio/any_io_executor.hpp>
-#include <boost/asio/awaitable.hpp>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/post.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
+#include <algorithm>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+#include <charconv>
 #include <deque>
-#include <expected>
 #include <functional>
+#include <list>
 #include <map>
-#include <memory>
-#include <optional>
-#include <string>
-#include <string_view>
-#include <utility>
-#include <vector>
+#include <mutex>
+#include <set>
+#include <span>
+#include <variant>
+
+#include "base/bytes.h"
+#include "base/ids.h"
+#include "base/log.h"
+#include "base/metrics.h"
+#include "crypto/wipe.h"
+#include "kv/store.h"
+#include "proto/cluster.pb.h"
+#include "proto/commands.pb.h"
+#include "proto/objects.pb.h"
+#include "proto/raft.pb.h"
+#include "proto/replica.pb.h"
+#include "runtime/sync.h"
+#include "runtime/world.h"
+
+// Never called. The templates that it uses are instantiated here, and not again in each unit.
+namespace hamster::precompiled {
+
+template <class T>
+runtime::Task<Result<T>> instantiate(runtime::Task<Result<T>> task, std::vector<T> list,
+                                     std::map<std::string, T> map, std::set<T> set) {
+    Result<T> result = co_await std::move(task);
+    CO_TRY_ASSIGN(std::optional<T> value, result);
+    list.push_back(*value);
+    list.push_back(T(map[fmt::format("{}", *value)]));
+    set.insert(*value);
+    co_return std::move(*value);
+}
+
+inline runtime::Task<Result<void>> instantiate(runtime::Task<Result<void>> task) {
+    (void)co_await instantiate<std::string>({}, {}, {}, {});
+    (void)co_await instantiate<std::uint64_t>({}, {}, {}, {});
+    co_await runtime::yield();
+    Result<void> result = co_await std::move(task);
+    CO_TRY(result);
+    co_return Result<void>();
+}
+
+}  // namespace hamster::precompiled

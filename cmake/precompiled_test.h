@@ -1,6 +1,7 @@
-// The same for tests; see hamster_precompile_test() in hamster.cmake.
+// The same for tests.
 #pragma once
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "precompiled.h"

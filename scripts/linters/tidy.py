@@ -4,7 +4,7 @@ A unit is what the compiler is given at once: mostly all sources of a module. Fo
 passed, a mark is kept outside the clone. Its name is a hash of all that the verdict depends on: the
 sources, every header of ours that they include, the schemas, the flags, the checks, and the
 versions of clang-tidy and the libraries. So a unit is checked again exactly when one of these has
-changed, whatever git says. Fuzzers are in no unit of the release build, and are not checked.
+changed, whatever git says. Fuzzers are not checked.
 """
 
 import concurrent.futures
@@ -19,13 +19,9 @@ from pathlib import Path
 
 TIDY = "clang-tidy-19"
 BUILD = "build/release"
-# What clang-tidy reads besides the sources. A stale one fails every unit.
-GENERATED = [
-    "hamster_proto",
-    "src/runtime/CMakeFiles/hamster_runtime.dir/cmake_pch.hxx.pch",
-    "src/runtime/CMakeFiles/runtime_test.dir/cmake_pch.hxx.pch",
-]
-EVERY_UNIT_READS = [".clang-tidy", "cmake/precompiled.h", "cmake/precompiled_test.h"]
+DATABASE = Path(BUILD, "tidy", "compile_commands.json")
+# Without the precompiled headers there is less to look at, and they hide no missing include.
+PRECOMPILED = re.compile(r" -Xclang -include(-pch)? -Xclang \S+")
 
 
 def output_of(*command: str) -> str:
@@ -59,7 +55,7 @@ def files_of(unit: str) -> set[str]:
 def fingerprint(unit: str, command: str, tool: str) -> str:
     """The same in every clone."""
     digest = hashlib.sha256((tool + command.replace(os.getcwd(), "")).encode())
-    for path in sorted(files_of(unit)) + EVERY_UNIT_READS:
+    for path in sorted(files_of(unit)) + [".clang-tidy"]:
         digest.update(path.encode() + b"\0")
         digest.update(Path(path).read_bytes().replace(os.getcwd().encode(), b"") + b"\0")
     return digest.hexdigest()
@@ -68,7 +64,7 @@ def fingerprint(unit: str, command: str, tool: str) -> str:
 def findings(unit: str, mark_of: Callable[[str], Path]) -> list[str]:
     mark = mark_of(unit)
     mark.unlink(missing_ok=True)
-    command = [TIDY, "-p", BUILD, "--quiet", unit]
+    command = [TIDY, "-p", str(DATABASE.parent), "--quiet", unit]
     run = subprocess.run(command, capture_output=True, text=True, check=False)
     if run.returncode != 0:
         return [run.stdout.strip() or f"{unit}: {run.stderr.strip()[-500:]}"]
@@ -79,18 +75,22 @@ def findings(unit: str, mark_of: Callable[[str], Path]) -> list[str]:
 
 def check(files: list[str], again: bool) -> list[str]:
     """Findings in the units that hold these files. `again`: also in those that have passed."""
-    build = ["scripts/build", "release", *GENERATED]
+    build = ["scripts/build", "release", "schemas"]
     built = subprocess.run(build, capture_output=True, text=True, check=False)
     if built.returncode != 0:
         return [f"{' '.join(build)}: {(built.stdout + built.stderr).strip()[-1000:]}"]
     entries = json.loads(Path(BUILD, "compile_commands.json").read_text())
+    for entry in entries:
+        entry["command"] = PRECOMPILED.sub("", entry["command"])
+    DATABASE.parent.mkdir(exist_ok=True)
+    DATABASE.write_text(json.dumps(entries))
     commands = {os.path.relpath(entry["file"]): entry["command"] for entry in entries}
     sources = {path for path in files if path.endswith(".cc") and "_fuzz" not in path}
     units = [unit for unit in commands if os.path.exists(unit) and files_of(unit) & sources]
     unchecked = sources.difference(*map(files_of, units))
 
     marks = Path(output_of("scripts/cache", "tidy").strip())
-    tool = output_of("dpkg-query", "--show", TIDY, "lib*-dev")
+    tool = output_of(TIDY, "--version")  # the commands name the libraries
 
     def mark_of(unit: str) -> Path:
         return marks / fingerprint(unit, commands[unit], tool)

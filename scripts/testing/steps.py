@@ -90,8 +90,9 @@ BUILD_BINARY = Step(BINARY, RELEASE, build("release", "hamster"))
 INSTALL_CLIENTS = Step(CLIENTS, PROCESSES, "scripts/setup test")
 INSTALL_PROGRAMS = Step(PROGRAMS, PROCESSES, "scripts/setup full", (CLIENTS,))
 UNIT = [
-    Step(UNIT_BINARIES, RELEASE, build("release", "unit_tests")),
+    Step(UNIT_BINARIES, RELEASE, build("release", "unit_tests fuzzers")),
     Step("unit tests", RELEASE, "scripts/unit-tests release", (UNIT_BINARIES,), "tests"),
+    Step("corpus of the fuzzers", RELEASE, "scripts/fuzz 0 release", (UNIT_BINARIES,), "tests"),
 ]
 SIM = [
     Step(SIMULATOR, RELEASE, build("release", "hamster-sim")),
@@ -119,7 +120,7 @@ COMPAT = [processes("clients", "tests/compat", PROGRAMS)]
 CONSOLE = [processes("console", "tests/console", PROGRAMS)]
 ASAN = [
     Step(ASAN_BINARIES, SANITIZERS, build("asan", "hamster-sim fuzzers")),
-    Step("corpus of the fuzzers", SANITIZERS, "scripts/fuzz 0", (ASAN_BINARIES,), "tests"),
+    Step("corpus under ASan", SANITIZERS, "scripts/fuzz 0", (ASAN_BINARIES,), "tests"),
     under_asan("seeds under ASan", seeds(ASAN_SEEDS)),
     under_asan("cluster seeds under ASan", f"--cluster {seeds(ASAN_CLUSTER_SEEDS)}"),
     under_asan("forming seeds under ASan", f"--forming {seeds(ASAN_FORMING_SEEDS)}"),
@@ -207,8 +208,8 @@ STEPS += [INSTALL_PROGRAMS] + E2E + COMPAT + CONSOLE + ASAN
 STEPS += SLOW_REAL + TSAN + SLOW_SIM + ARM64 + SLOW_ASAN + TIDY
 
 LAYERS = {
-    "gate": UNIT + SIM + REAL + ASAN,
-    "slow": SLOW_REAL + TSAN + SLOW_SIM + ARM64 + SLOW_ASAN + TIDY,
+    "gate": UNIT + SIM + REAL,
+    "slow": ASAN + SLOW_REAL + TSAN + SLOW_SIM + ARM64 + SLOW_ASAN + TIDY,
     "unit": UNIT,
     "sim": SIM + SLOW_SIM,
     "e2e": E2E,

@@ -4,11 +4,14 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
     set_source_files_properties(hash_avx2.cc PROPERTIES COMPILE_OPTIONS -mavx2)
     set_source_files_properties(hash_avx512.cc PROPERTIES COMPILE_OPTIONS -mavx512f)
 endif()
-hamster_room(base
-    SOURCES address.cc assert.cc assignments.cc bytes.cc dates.cc encoding.cc hash.cc hash_baseline.cc ${hash_wide} ids.cc partitions.cc planted.cc
-            log.cc metrics.cc moments.cc node_names.cc result.cc slice_memory.cc text.cc units.cc fmt_impl.cc)
+hamster_room(base PLAIN
+    SOURCES address.cc assert.cc assignments.cc bytes.cc dates.cc encoding.cc hash.cc hash_baseline.cc ${hash_wide} ids.cc
+            log.cc metrics.cc moments.cc node_names.cc result.cc slice_memory.cc text.cc units.cc fmt_impl.cc
+    DEPS hamster_base_defaults)
 # What another binary may bring its own of comes alone: see partitions.h and planted.h.
-set_source_files_properties(partitions.cc planted.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+add_library(hamster_base_defaults STATIC partitions.cc planted.cc)
+hamster_compile_as(hamster_base_defaults plain)
+set_target_properties(hamster_base_defaults PROPERTIES UNITY_BUILD OFF)
 set_source_files_properties(fmt_impl.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 hamster_test(base
     SOURCES address_test.cc bytes_test.cc dates_test.cc encoding_test.cc hash_test.cc ids_test.cc log_test.cc

@@ -10,5 +10,6 @@ template dragonbox::decimal_fp<float> dragonbox::to_decimal<float>(float) noexce
 template dragonbox::decimal_fp<double> dragonbox::to_decimal<double>(double) noexcept;
 template std::locale locale_ref::get<std::locale>() const;
 template thousands_sep_result<char> thousands_sep_impl<char>(locale_ref);
+template void vformat_to(buffer<char>&, string_view, vformat_args<>::type, locale_ref);
 template char decimal_point_impl<char>(locale_ref);
 }  // namespace fmt::detail

@@ -25,6 +25,7 @@ hamster_room(cli
         verbs/restore.cc text/restore_text.cc
         verbs/settings.cc verbs/status.cc verbs/token.cc verbs/usage.cc verbs/users.cc
         verbs/webhooks.cc
+    COLD .
     DEPS hamster_bench hamster_console_files hamster_http hamster_node)
 hamster_test(cli
     SOURCES

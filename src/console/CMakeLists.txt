@@ -8,6 +8,7 @@ hamster_room(console
         app_policy.cc openid.cc policy_review.cc sign_ons.cc
         ops/my_keys.cc ops/policies.cc ops/sign_on.cc
         ops/session.cc
+    COLD .
     DEPS hamster_admin)
 hamster_test(console
     SOURCES

@@ -9,6 +9,7 @@ hamster_room(feed
         webhooks/address.cc webhooks/proofs.cc webhooks/receiver.cc webhooks/sender.cc
         webhooks/senders.cc webhooks/window.cc
         operation_notes.cc
+    COLD .
     DEPS hamster_s3 hamster_s3client hamster_http ext_boost_json)
 hamster_fuzz(audit_file SOURCE export/audit_file_fuzz.cc DEPS hamster_feed)
 hamster_test(feed

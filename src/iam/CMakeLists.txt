@@ -3,5 +3,6 @@ hamster_room(iam
             held_policies.cc
             keys.cc logged.cc managed_policies.cc operations.cc provider_keys.cc providers.cc rules.cc service.cc
             sessions.cc sts.cc tags.cc web_token.cc
+    COLD .
     DEPS hamster_s3 ext_boost_json)
 hamster_fuzz(web_token SOURCE web_token_fuzz.cc DEPS hamster_iam)

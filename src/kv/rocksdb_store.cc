@@ -131,7 +131,7 @@ class HealthListener final : public rocksdb::EventListener {
     // After the tables are on stable storage and the manifest names them.
     void OnFlushCompleted(rocksdb::DB* db, const rocksdb::FlushJobInfo& info) override {
         for (int bans = bans_before_flush_.exchange(0); bans > 0; --bans) {
-            db->EnableFileDeletions(/*force=*/false).PermitUncheckedError();
+            db->EnableFileDeletions().PermitUncheckedError();
         }
         note_flushed(info.largest_seqno);
     }

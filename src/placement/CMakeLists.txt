@@ -1,18 +1,15 @@
-hamster_room(placement
+hamster_room(placement PLAIN
     SOURCES balance.cc draft.cc encoding.cc even.cc fill.cc layout.cc movement.cc profile.cc score.cc table.cc
             tolerance.cc tree.cc
     DEPS hamster_erasure)
-# Nothing of the precompiled header is used here.
-set_target_properties(hamster_placement PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
-hamster_test(placement
-    SOURCES encoding_test.cc layout_property_test.cc layout_test.cc profile_test.cc score_test.cc
-            table_test.cc
-    DEPS ext_rapidcheck)
 # A case is a whole table, or a dozen: a hundred of each property take minutes.
 set(placement_cases 20)
 if(HAMSTER_SANITIZE)
     set(placement_cases 3)
 endif()
-set_tests_properties(placement PROPERTIES
-    ENVIRONMENT "RC_PARAMS=seed=20261122 max_success=${placement_cases}")
+hamster_test(placement PLAIN
+    SOURCES encoding_test.cc layout_property_test.cc layout_test.cc profile_test.cc score_test.cc
+            table_test.cc
+    ENVIRONMENT "RC_PARAMS=seed=20261122 max_success=${placement_cases}"
+    DEPS ext_rapidcheck)
 hamster_fuzz(layout SOURCE layout_fuzz.cc DEPS hamster_placement)

@@ -1,16 +1,17 @@
-set(outputs)
-foreach(name records transfer replica commands raft objects metrics cluster)
-    add_custom_command(
-        OUTPUT ${CMAKE_BINARY_DIR}/generated/proto/${name}.pb.cc
-               ${CMAKE_BINARY_DIR}/generated/proto/${name}.pb.h
-        COMMAND ${CMAKE_COMMAND} -E make_directory ${CMAKE_BINARY_DIR}/generated
-        COMMAND protobuf::protoc --cpp_out=${CMAKE_BINARY_DIR}/generated -I${HAMSTER_ROOT}/src
-                proto/${name}.proto
-        WORKING_DIRECTORY ${HAMSTER_ROOT}/src
-        DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}.proto)
-    list(APPEND outputs ${CMAKE_BINARY_DIR}/generated/proto/${name}.pb.cc)
-endforeach()
-add_library(hamster_proto STATIC ${outputs})
-target_include_directories(hamster_proto SYSTEM PUBLIC ${CMAKE_BINARY_DIR}/generated)
-target_link_libraries(hamster_proto PUBLIC ext_protobuf)
-set_target_properties(hamster_proto PROPERTIES UNITY_BUILD OFF)  # generated names repeat
+set(generated ${CMAKE_BINARY_DIR}/generated)
+set(schemas records transfer replica commands raft objects metrics cluster)
+list(TRANSFORM schemas REPLACE .+ ${CMAKE_CURRENT_SOURCE_DIR}/\\0.proto OUTPUT_VARIABLE inputs)
+list(TRANSFORM schemas REPLACE .+ ${generated}/proto/\\0.pb.h OUTPUT_VARIABLE headers)
+list(TRANSFORM schemas REPLACE .+ ${generated}/proto/\\0.pb.cc OUTPUT_VARIABLE sources)
+add_custom_command(
+    OUTPUT ${headers} ${sources}
+    COMMAND ${CMAKE_COMMAND} -E env SYSROOT=${HAMSTER_HOST_SYSROOT}
+            ${HAMSTER_ROOT}/cmake/protoc --cpp_out=${generated} -I${HAMSTER_ROOT}/src ${inputs}
+    DEPENDS ${inputs}
+    COMMENT "Generating the code of the schemas"
+    VERBATIM)
+add_custom_target(schemas DEPENDS ${headers})
+
+set_source_files_properties(${sources} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # generated names repeat
+set(HAMSTER_WARNINGS -w)
+hamster_room(proto SOURCES ${sources} COLD ".*/(cluster|metrics|transfer).pb.cc" DEPS ext_protobuf)

@@ -4,6 +4,7 @@ hamster_room(reconcile
         scrub.cc usage_counter.cc walker.cc walker_gaps.cc walker_repair.cc
         losses/file_feed.cc losses/losses.cc losses/lost_version.cc
         losses/part_check.cc losses/put_back.cc losses/risk.cc losses/risk_survey.cc
+    COLD losses/
     DEPS hamster_objects)
 hamster_test(reconcile
     SOURCES ../../tests/simulation/partitions.cc batch_size_test.cc before_layout_test.cc

@@ -5,9 +5,14 @@ hamster_room(runtime
         real/network.cc real/node_tls.cc
         real/os.cc real/pem_files.cc real/pool.cc real/priority.cc real/program.cc real/resolver.cc
         real/socket.cc real/supervisor.cc real/text_file.cc real/tls.cc real/tls_context.cc real/unix_socket.cc
-        sim/connection.cc sim/disk.cc sim/disk_state.cc sim/file_state.cc sim/image.cc
-        sim/network.cc sim/scheduler.cc sim/simulator.cc
     DEPS hamster_base ext_cares ext_openssl)
+if(BUILD_TESTING)
+    hamster_room(runtime_sim
+        SOURCES
+            sim/connection.cc sim/disk.cc sim/disk_state.cc sim/file_state.cc sim/image.cc
+            sim/network.cc sim/scheduler.cc sim/simulator.cc
+        DEPS hamster_runtime)
+endif()
 hamster_test(runtime
     SOURCES
         sync_test.cc

@@ -40,6 +40,8 @@ hamster_room(s3
         wire/aws_chunked_source.cc wire/aws_chunks.cc wire/checksum_names.cc wire/error.cc wire/form_fields.cc
         wire/form_reader.cc wire/http_body.cc wire/http_parser.cc wire/reply.cc wire/reply_head.cc
         wire/rfc2047.cc wire/transfer_chunks.cc wire/xml.cc
+    COLD minio/|ops/bucket/
+    UNITS front/ auth/|audit/ ops/object/|ops/multipart/ ops/|minio/
     DEPS hamster_access hamster_limit hamster_objects hamster_crypto ext_pugixml ext_boost_json)
 hamster_test(s3
     SOURCES

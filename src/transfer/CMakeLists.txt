@@ -22,6 +22,7 @@ hamster_room(transfer
         replication/other_store.cc replication/other_store_compare.cc
         replication/other_store_spot.cc
 
+    COLD .
     DEPS hamster_feed hamster_iam ext_boost_json ext_zlib ext_pugixml)
 hamster_test(transfer
     SOURCES

@@ -17,7 +17,7 @@ from hamster_process import ROOT
 from cluster import wait_for
 
 COVERED = ["/etc", "/usr/local", "/var/lib", os.path.join(ROOT, "build", "release")]
-PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/snap/bin"
 
 
 class OwnMachine:

@@ -1,10 +1,6 @@
 # What judges a history. Apart from the simulator, so that it has tests of its own.
-add_library(hamster_simulation STATIC history.cc linearizability.cc)
+hamster_room(simulation SOURCES history.cc linearizability.cc DEPS hamster_runtime_sim)
 target_include_directories(hamster_simulation PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
-target_compile_options(hamster_simulation PRIVATE ${HAMSTER_WARNINGS})
-hamster_precompile(hamster_simulation simulation)
-hamster_unfuzzed(hamster_simulation)
-target_link_libraries(hamster_simulation PUBLIC hamster_runtime)
 hamster_test(simulation SOURCES linearizability_test.cc)
 
 add_executable(hamster-sim
@@ -14,9 +10,7 @@ add_executable(hamster-sim
     events/calls.cc events/events.cc events/events_client.cc events/export_client.cc events/feed_reader.cc events/feed_watch.cc events/ledger.cc events/receiver.cc events/restore_client.cc events/rules.cc
     forming/fleet.cc forming/forming_plan.cc forming/forming_scenario.cc forming/outcome.cc forming/peer.cc forming/troubles.cc forming/writers.cc
     sites/author.cc sites/inspector.cc sites/outages.cc sites/sites_plan.cc sites/sites_scenario.cc sites/stage.cc sites/steward.cc)
-target_include_directories(hamster-sim PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
-target_compile_options(hamster-sim PRIVATE ${HAMSTER_WARNINGS})
-hamster_precompile(hamster-sim simulation)
+hamster_compile_as(hamster-sim hot)
 hamster_unfuzzed(hamster-sim)
 target_link_libraries(hamster-sim PRIVATE hamster_node hamster_simulation ext_boost_json ext_malloc)
 set_target_properties(hamster-sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})

@@ -10,5 +10,4 @@ add_custom_command(
     COMMENT "Bundling the web console"
     VERBATIM)
 add_library(hamster_console_files STATIC ${built})
-target_include_directories(hamster_console_files PRIVATE ${HAMSTER_ROOT}/src)
 set_target_properties(hamster_console_files PROPERTIES UNITY_BUILD OFF EXPORT_COMPILE_COMMANDS OFF)
