@@ -5,11 +5,14 @@
 
 namespace hamster::base {
 
-void assertion_failed(std::string_view condition, std::string_view file, int line,
-                      const std::string& values) {
-    std::fprintf(stderr, "hamster: assertion failed: %.*s at %.*s:%d %s\n",
-                 static_cast<int>(condition.size()), condition.data(),
-                 static_cast<int>(file.size()), file.data(), line, values.c_str());
+void report_assertion(const char* condition, const char* file, int line, const char* names,
+                      fmt::format_args values) {
+    std::string text = *names == 0 ? "" : fmt::format("({}) =", names);
+    for (int i = 0; values.get(i); ++i) {
+        text += fmt::vformat(fmt::format(" {{{}}}", i), values);
+    }
+    std::fprintf(stderr, "hamster: assertion failed: %s at %s:%d %s\n", condition, file, line,
+                 text.c_str());
     std::fflush(stderr);
     std::abort();
 }

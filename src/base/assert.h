@@ -10,28 +10,24 @@
 namespace hamster::base {
 
 // Prints where, what and the values to stderr, then aborts. Any thread.
-[[noreturn]] void assertion_failed(std::string_view condition, std::string_view file, int line,
-                                   const std::string& values);
+[[noreturn]] void report_assertion(const char* condition, const char* file, int line,
+                                   const char* names, fmt::format_args values);
 
 template <class... Values>
-std::string format_values(std::string_view names, const Values&... values) {
-    if constexpr (sizeof...(values) == 0) {
-        return {};
-    } else {
-        std::string text = fmt::format("({}) =", names);
-        ((text += fmt::format(" {}", values)), ...);
-        return text;
-    }
+[[noreturn, gnu::cold, gnu::noinline]] void assertion_failed(const char* condition,
+                                                             const char* file, int line,
+                                                             const char* names,
+                                                             const Values&... values) {
+    report_assertion(condition, file, line, names, fmt::make_format_args(values...));
 }
 
 }  // namespace hamster::base
 
 // HAMSTER_ASSERT(condition, values...): the values must be formattable by fmt.
-#define HAMSTER_ASSERT(condition, ...)                                                    \
-    do {                                                                                  \
-        if (!(condition)) [[unlikely]] {                                                  \
-            ::hamster::base::assertion_failed(                                            \
-                #condition, __FILE__, __LINE__,                                           \
-                ::hamster::base::format_values(#__VA_ARGS__ __VA_OPT__(, ) __VA_ARGS__)); \
-        }                                                                                 \
+#define HAMSTER_ASSERT(condition, ...)                                                  \
+    do {                                                                                \
+        if (!(condition)) [[unlikely]] {                                                \
+            ::hamster::base::assertion_failed(#condition, __FILE__, __LINE__,           \
+                                              #__VA_ARGS__ __VA_OPT__(, ) __VA_ARGS__); \
+        }                                                                               \
     } while (false)

@@ -154,6 +154,11 @@ bool log_enabled(LogLevel level) {
     return level != LogLevel::kOff && level >= g_level.load(std::memory_order_relaxed);
 }
 
+void log_formatted(LogLevel level, std::string_view room, fmt::string_view format,
+                   fmt::format_args args) {
+    if (log_enabled(level)) log_line(level, room, fmt::vformat(format, args));
+}
+
 void log_line(LogLevel level, std::string_view room, std::string_view text) {
     if (!log_enabled(level)) return;
     const std::string message = with_node_names(text);

@@ -27,12 +27,12 @@ void log_line(LogLevel level, std::string_view room, std::string_view message);
 std::string format_log_line(LogFormat format, std::uint64_t unix_ms, LogLevel level,
                             std::string_view room, std::string_view message);
 
+void log_formatted(LogLevel level, std::string_view room, fmt::string_view format,
+                   fmt::format_args args);
 template <class... Args>
 void log(LogLevel level, std::string_view room, fmt::format_string<Args...> format,
          Args&&... args) {
-    if (log_enabled(level)) {
-        log_line(level, room, fmt::format(format, std::forward<Args>(args)...));
-    }
+    log_formatted(level, room, format, fmt::make_format_args(args...));
 }
 
 }  // namespace hamster::base

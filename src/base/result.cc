@@ -40,4 +40,13 @@ std::string_view to_string(Code code) {
     return "unknown";
 }
 
+std::unexpected<Error> fail(Code code, std::string context) {
+    return std::unexpected<Error>(Error{code, std::move(context)});
+}
+
+std::unexpected<Error> fail(Error error, std::string_view where) {
+    error.context = std::string(where) + ": " + error.context;
+    return std::unexpected<Error>(std::move(error));
+}
+
 }  // namespace hamster::base

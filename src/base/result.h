@@ -41,14 +41,9 @@ struct [[nodiscard]] Error {
 template <class T = void>
 using Result = std::expected<T, Error>;
 
-inline std::unexpected<Error> fail(Code code, std::string context) {
-    return std::unexpected<Error>(Error{code, std::move(context)});
-}
+std::unexpected<Error> fail(Code code, std::string context);
 // Passes an error on, with where it came from in front of its context.
-inline std::unexpected<Error> fail(Error error, std::string_view where) {
-    error.context = std::string(where) + ": " + error.context;
-    return std::unexpected<Error>(std::move(error));
-}
+std::unexpected<Error> fail(Error error, std::string_view where);
 
 }  // namespace hamster::base
 

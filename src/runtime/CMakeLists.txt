@@ -1,6 +1,6 @@
 hamster_room(runtime
     SOURCES
-        asio_impl.cc beast_impl.cc lent_stream.cc sync.cc waiter.cc world.cc
+        asio_impl.cc beast_impl.cc lent_stream.cc sync.cc task.cc waiter.cc world.cc
         real/descriptors.cc real/disk.cc real/file.cc real/local_process.cc real/loops.cc
         real/network.cc real/node_tls.cc
         real/os.cc real/pem_files.cc real/pool.cc real/priority.cc real/program.cc real/resolver.cc

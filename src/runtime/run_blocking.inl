@@ -1,34 +1,37 @@
 // Implementation of run_blocking(); included by world.h.
 #pragma once
 
-#include <boost/asio/associated_executor.hpp>
-#include <boost/asio/async_result.hpp>
-#include <boost/asio/post.hpp>
 #include <optional>
 #include <type_traits>
 #include <utility>
 
 namespace hamster::runtime {
 
+namespace detail {
+// The part that is the same for every `fn`. The pool's job owns the caller's frames until it ends,
+// so `state` may lie in one of them.
+Task<void> call_on_pool(BlockingPool* pool, void (*call)(void*), void* state, WorkKind kind);
+
+template <class Fn>
+struct BlockingCall {
+    Fn* fn;
+    std::optional<std::invoke_result_t<Fn>> result;
+
+    static void run(void* state) {
+        auto* const self = static_cast<BlockingCall*>(state);
+        // It ends here. The caller may count on that: a store is closed when nobody holds it.
+        Fn work = std::move(*self->fn);
+        self->result.emplace(work());
+    }
+};
+}  // namespace detail
+
 template <class Fn>
 Task<std::invoke_result_t<Fn>> run_blocking(BlockingPool* pool, Fn fn, WorkKind kind) {
-    using R = std::invoke_result_t<Fn>;
-    static_assert(!std::is_void_v<R>, "return a Result<void> instead");
-    co_return co_await asio::async_initiate<const asio::use_awaitable_t<>, void(R)>(
-        [kind](auto handler, BlockingPool* on, Fn work) {
-            auto job = [handler = std::move(handler),
-                        work = std::optional<Fn>(std::move(work))]() mutable {
-                R result = (*work)();
-                work.reset();  // the caller may count on it: a store is closed when nobody holds it
-                auto executor = asio::get_associated_executor(handler);
-                asio::post(executor,
-                           [handler = std::move(handler), result = std::move(result)]() mutable {
-                               std::move(handler)(std::move(result));
-                           });
-            };
-            on->post(std::move(job), kind);
-        },
-        asio::use_awaitable, pool, std::move(fn));
+    static_assert(!std::is_void_v<std::invoke_result_t<Fn>>, "return a Result<void> instead");
+    detail::BlockingCall<Fn> call{&fn, std::nullopt};
+    co_await detail::call_on_pool(pool, &call.run, &call, kind);
+    co_return std::move(*call.result);
 }
 
 }  // namespace hamster::runtime

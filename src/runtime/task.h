@@ -11,6 +11,8 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <optional>
+#include <utility>
 
 namespace hamster::runtime {
 
@@ -22,13 +24,23 @@ template <class T = void>
 using Task = asio::awaitable<T>;
 
 // Lets everything run that is already waiting for its turn on this loop.
-inline Task<void> yield() { co_await asio::post(asio::use_awaitable); }
+Task<void> yield();
+
+namespace detail {
+template <class T>
+Task<void> store_result(std::optional<T>* out, Task<T> task) {
+    out->emplace(co_await std::move(task));
+}
+}  // namespace detail
 
 // Runs `task` on another loop and resumes the caller on its own loop with the result. Both loops
 // must outlive the call. An exception that escapes `task` aborts the process.
+Task<void> run_on(Executor executor, Task<void> task);
 template <class T>
 Task<T> run_on(Executor executor, Task<T> task) {
-    co_return co_await asio::co_spawn(executor, std::move(task), asio::use_awaitable);
+    std::optional<T> result;  // so that co_spawn() is compiled once, and not for each T
+    co_await run_on(std::move(executor), detail::store_result<T>(&result, std::move(task)));
+    co_return std::move(*result);
 }
 
 }  // namespace hamster::runtime

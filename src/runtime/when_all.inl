@@ -3,13 +3,6 @@
 
 namespace hamster::runtime {
 
-namespace detail {
-template <class T>
-Task<void> store_result(std::optional<T>* out, Task<T> task) {
-    out->emplace(co_await std::move(task));
-}
-}  // namespace detail
-
 template <class T>
 Task<std::vector<T>> when_all(std::vector<Task<T>> tasks) {
     auto executor = co_await asio::this_coro::executor;

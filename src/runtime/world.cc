@@ -62,6 +62,21 @@ Task<Result<std::unique_ptr<Stream>>> Network::connect_node(std::string address,
     co_return fail(Code::kUnsupported, "this network knows no nodes");
 }
 
+Task<void> detail::call_on_pool(BlockingPool* pool, void (*call)(void*), void* state,
+                                WorkKind kind) {
+    return asio::async_initiate<const asio::use_awaitable_t<>, void()>(
+        [pool, call, state, kind](auto handler) {
+            auto job = [handler = std::move(handler), call, state]() mutable {
+                call(state);
+                auto executor = asio::get_associated_executor(handler);
+                asio::post(executor,
+                           [handler = std::move(handler)]() mutable { std::move(handler)(); });
+            };
+            pool->post(std::move(job), kind);
+        },
+        asio::use_awaitable);
+}
+
 Task<Result<std::string>> read_file(Disk* disk, std::string path, std::size_t limit) {
     auto opened = co_await disk->open(path, Disk::Mode::kRead);
     CO_TRY_ASSIGN(auto file, std::move(opened));

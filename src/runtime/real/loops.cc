@@ -92,7 +92,7 @@ class NoDisk final : public Disk {
 
   private:
     [[noreturn]] static void none() {
-        base::assertion_failed("a process without a data directory", __FILE__, __LINE__, {});
+        base::assertion_failed("a process without a data directory", __FILE__, __LINE__, "");
     }
 };
 
