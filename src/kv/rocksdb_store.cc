@@ -1,42 +1,31 @@
 #include "kv/rocksdb_store.h"
 
-#include <rocksdb/cache.h>
+#include <rocksdb/convenience.h>
 #include <rocksdb/db.h>
 #include <rocksdb/env.h>
-#include <rocksdb/filter_policy.h>
 #include <rocksdb/listener.h>
-#include <rocksdb/sst_file_reader.h>
-#include <rocksdb/table.h>
 #include <rocksdb/write_batch.h>
 
 #include <algorithm>
-#include <array>
 #include <atomic>
 #include <charconv>
 #include <condition_variable>
-#include <cstdarg>
-#include <cstdio>
 #include <map>
 #include <mutex>
 #include <utility>
+#include <vector>
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "kv/rocksdb_files.h"
+#include "kv/rocksdb_options.h"
 #include "runtime/real/priority.h"
 
 namespace hamster::kv {
 namespace {
 
-constexpr int kBackgroundJobs = 2;   // flushes and compactions at once
-constexpr int kMaxWriteBuffers = 3;  // memtables: one filling, two being flushed
-constexpr int kCacheShardBits = 2;   // four shards, against contention of a few loops
-constexpr std::size_t kMetadataBlockBytes = 16 << 10;  // of partitioned filters and indexes
-constexpr std::size_t kTableBlockBytes = 8 << 10;      // fewer index entries than with 4 KiB
-constexpr double kBloomBits = 10;                      // per key: about 1 % false positives
-constexpr double kMemtableBloomShare = 0.02;           // of a memtable: about 10 bits per row
-constexpr std::size_t kLogLineBytes = 1024;  // of what RocksDB says at once; the rest is cut
-constexpr int kSlowingTables = 20;           // in level 0: from so many on, RocksDB slows writes
 constexpr runtime::Micros kResumeEvery = std::chrono::seconds(1);
+constexpr runtime::Micros kCompactionPoll = std::chrono::milliseconds(10);
 constexpr runtime::Micros kShortestStall = std::chrono::milliseconds(1);  // RocksDB sleeps so long
 
 rocksdb::Slice slice(std::string_view text) { return {text.data(), text.size()}; }
@@ -79,97 +68,113 @@ Result<void> to_result(const rocksdb::Status& status) {
 // How the store is doing, as RocksDB's threads report it.
 enum class Health : int {
     kGood,
-    kFull,    // a flush or compaction found no space; resumed once there is some
+    kFull,    // the last flush found no space: no write is accepted until one succeeds
     kFailed,  // anything else: no write is accepted until the store is opened again
 };
 
-// RocksDB resumes by itself only for some errors, on a thread of its own and while writers may
-// block on it. Here nothing resumes by itself: a full disk is tried again by the next flush() or
-// write(), and every other error is final.
+Result<void> to_result(Health health) {
+    if (health == Health::kFull) return fail(Code::kNoSpace, "metadata store: no space to flush");
+    if (health == Health::kFailed) return fail(Code::kIo, "metadata store: it could not write");
+    return {};
+}
+
+// A full disk must not stop RocksDB, because its Resume() can hang (ADR 0056). The rows stay in
+// memory, and the next flush() or write() tries again with new files. Every other error is final.
 class HealthListener final : public rocksdb::EventListener {
   public:
     void OnBackgroundError(rocksdb::BackgroundErrorReason reason,
                            rocksdb::Status* status) override {
-        using Severity = rocksdb::Status::Severity;
-        if (!status->IsNoSpace()) {
-            if (is_damage(*status)) {
-                note_damage();
+        using enum rocksdb::BackgroundErrorReason;
+        const std::lock_guard lock(mutex_);
+        if (status->IsNoSpace() && (reason == kFlushNoWAL || reason == kManifestWriteNoWAL)) {
+            *status = rocksdb::Status::OK();
+            ++failed_flushes_;
+            if (health() == Health::kGood) {
+                health_ = Health::kFull;
+                LOG_WARN("kv", "no space for the metadata store (flush)");
             }
-            change_health(Health::kFailed);
+        } else if (status->IsNoSpace() && (reason == kCompaction || reason == kManifestWrite)) {
+            // With this, RocksDB tries a compaction again whenever the disk has space for it.
+            *status = rocksdb::Status(*status, rocksdb::Status::Severity::kSoftError);
+            if (!has_failed_to_compact_.exchange(true)) {
+                LOG_WARN("kv", "no space for the metadata store (compaction)");
+            }
+        } else {
+            if (is_damage(*status)) note_damage();
+            health_ = Health::kFailed;
             LOG_ERROR("kv", "the metadata store stops taking writes: {}", text_of(*status));
-            return;
         }
-        if (health() == Health::kGood) {
-            change_health(Health::kFull);
-            LOG_WARN("kv", "no space for the metadata store ({})", static_cast<int>(reason));
-        }
-        using Reason = rocksdb::BackgroundErrorReason;
-        if (reason == Reason::kCompaction || reason == Reason::kManifestWrite) {
-            has_failed_to_compact_.store(true);
-        }
-        // A compaction could not write the manifest. A hard error would make RocksDB forget a flush
-        // that is scheduled (see Database::resume()). It deletes no files now, because the manifest
-        // may name them; the next flush writes a new one.
-        if (reason == Reason::kManifestWrite) {
-            *status = rocksdb::Status(*status, Severity::kSoftError);
-            ++deletion_bans_;
-        }
-        // The unflushed data stays in memory, so this is never more than RocksDB can resume from;
-        // without a log of its own it would call it fatal.
-        if (status->severity() > Severity::kHardError) {
-            *status = rocksdb::Status(*status, Severity::kHardError);
-        }
+        changed_.notify_all();
     }
     void OnErrorRecoveryBegin(rocksdb::BackgroundErrorReason /*reason*/, rocksdb::Status status,
                               bool* automatic) override {
         status.PermitUncheckedError();
         *automatic = false;
     }
-    void OnFlushBegin(rocksdb::DB* /*db*/, const rocksdb::FlushJobInfo& /*info*/) override {
-        bans_before_flush_ += deletion_bans_.exchange(0);
+    void OnMemTableSealed(const rocksdb::MemTableInfo& info) override {
+        const std::lock_guard lock(mutex_);
+        if (info.first_seqno > flushed_) sealed_.push_back(info.first_seqno);
     }
     // After the tables are on stable storage and the manifest names them.
-    void OnFlushCompleted(rocksdb::DB* db, const rocksdb::FlushJobInfo& info) override {
-        for (int bans = bans_before_flush_.exchange(0); bans > 0; --bans) {
-            db->EnableFileDeletions().PermitUncheckedError();
-        }
+    void OnFlushCompleted(rocksdb::DB* /*db*/, const rocksdb::FlushJobInfo& info) override {
         note_flushed(info.largest_seqno);
     }
 
     void note_flushed(rocksdb::SequenceNumber seq) {
-        {
-            const std::lock_guard lock(mutex_);
-            flushed_ = std::max(flushed_, seq);
-        }
+        const std::lock_guard lock(mutex_);
+        flushed_ = std::max(flushed_, seq);
+        std::erase_if(sealed_, [seq](rocksdb::SequenceNumber first) { return first <= seq; });
+        if (health() == Health::kFull) health_ = Health::kGood;
         changed_.notify_all();
     }
-    // Blocks until everything up to `seq` is flushed (true) or the health is no longer good.
-    bool wait_flushed(rocksdb::SequenceNumber seq) {
+    // Blocks until everything up to `seq` is flushed, or more than `failed` flushes have failed.
+    Result<void> wait_flushed(rocksdb::SequenceNumber seq, std::uint64_t failed) {
         std::unique_lock lock(mutex_);
-        changed_.wait(lock, [&] { return flushed_ >= seq || health() != Health::kGood; });
-        return flushed_ >= seq;
+        changed_.wait(lock, [&] {
+            return flushed_ >= seq || failed_flushes_ > failed || health() == Health::kFailed;
+        });
+        if (flushed_ >= seq) return {};
+        return to_result(health() == Health::kFailed ? Health::kFailed : Health::kFull);
+    }
+    [[nodiscard]] bool has_free_memtable() {
+        const std::lock_guard lock(mutex_);
+        return sealed_.size() < kMaxWriteBuffers;
+    }
+    Result<void> wait_for_memtable() {
+        std::unique_lock lock(mutex_);
+        while (sealed_.size() >= kMaxWriteBuffers) {
+            TRY(to_result(health()));
+            if (has_failed_to_compact()) return to_result(Health::kFull);
+            changed_.wait(lock);
+        }
+        return {};
+    }
+    // Blocks for a moment. It does not wait for one that may lack space: the deletes that would
+    // make some wait for the caller.
+    Result<void> wait_for_compaction() {
+        std::unique_lock lock(mutex_);
+        if (has_failed_to_compact()) {
+            return fail(Code::kNoSpace, "metadata store: no space to compact");
+        }
+        changed_.wait_for(lock, kCompactionPoll);
+        return {};
     }
     [[nodiscard]] Health health() const { return health_.load(); }
-    [[nodiscard]] bool has_failed_to_compact() const { return has_failed_to_compact_.load(); }
+    [[nodiscard]] std::uint64_t failed_flushes() const { return failed_flushes_.load(); }
     void note_damage() { is_damaged_.store(true); }
     [[nodiscard]] bool is_damaged() const { return is_damaged_.load(); }
-    void change_health(Health to) {
-        {
-            const std::lock_guard lock(mutex_);
-            health_.store(to);
-        }
-        changed_.notify_all();
-    }
 
   private:
-    std::atomic<Health> health_{Health::kGood};
+    [[nodiscard]] bool has_failed_to_compact() const { return has_failed_to_compact_.load(); }
+
     std::atomic<bool> is_damaged_{false};
-    std::atomic<bool> has_failed_to_compact_{false};  // for lack of space, since it was opened
-    std::atomic<int> deletion_bans_{0};               // RocksDB counts them, and so must we
-    std::atomic<int> bans_before_flush_{0};           // that the flush which has begun will end
-    std::mutex mutex_;
+    std::mutex mutex_;  // held to change what follows
     std::condition_variable changed_;
+    std::atomic<Health> health_{Health::kGood};
+    std::atomic<bool> has_failed_to_compact_{false};  // for lack of space, since it was opened
+    std::atomic<std::uint64_t> failed_flushes_{0};    // the same
     rocksdb::SequenceNumber flushed_ = 0;
+    std::vector<rocksdb::SequenceNumber> sealed_;  // where the memtables begin that await a flush
 };
 
 // Flushes and compactions keep a core busy for seconds, on all nodes at the same time.
@@ -185,26 +190,12 @@ class YieldingListener final : public rocksdb::EventListener {
     }
 };
 
-// RocksDB's own log is a file beside the tables, and it aborts the process at the second line that
-// the disk does not take. Errors that matter are reported by HealthListener and by the calls.
-class ForwardingLogger final : public rocksdb::Logger {
-  public:
-    ForwardingLogger() : rocksdb::Logger(rocksdb::WARN_LEVEL) {}
-    using rocksdb::Logger::Logv;
-    void LogHeader(const char* /*format*/, va_list /*arguments*/) override {}
-    [[gnu::format(printf, 2, 0)]] void Logv(const char* format, va_list arguments) override {
-        std::array<char, kLogLineBytes> line{};
-        (void)std::vsnprintf(line.data(), line.size(), format, arguments);
-        LOG_DEBUG("kv", "{}", line.data());
-    }
-};
-
 // What outlives the Store while work for it is on the pool.
 struct Database {
     std::shared_ptr<HealthListener> listener;
+    std::unique_ptr<rocksdb::Env> env;
     std::unique_ptr<rocksdb::DB> db;
     std::atomic<bool> resuming{false};
-    std::mutex flushing;  // held by flush(), for the reason given at resume()
 
     // The outcome of a read.
     Result<void> judge(const rocksdb::Status& status) const {
@@ -213,56 +204,46 @@ struct Database {
         }
         return to_result(status);
     }
-    // Blocking. After a full disk: tries whether there is space again.
-    // RocksDB 7.8 forgets a flush that is scheduled during a Resume() and begins after that has
-    // failed. It schedules no other one then, and the next Resume() never returns. So the flush of
-    // Resume() must be the only one: none is asked for meanwhile, and none is left from before.
-    Result<void> resume() {
-        switch (listener->health()) {
-            case Health::kGood:
-                return {};
-            case Health::kFailed:
-                return fail(Code::kIo, "metadata store: it failed earlier");
-            case Health::kFull:
-                break;
-        }
-        TRY(to_result(db->PauseBackgroundWork()));  // waits for what runs
-        TRY(to_result(db->ContinueBackgroundWork()));
-        // Before Resume(), so that an error it meets on its way is not forgotten.
-        listener->change_health(Health::kGood);
-        const rocksdb::Status status = db->Resume();
-        if (!status.ok()) {
-            listener->change_health(status.IsNoSpace() || status.IsBusy() ? Health::kFull
-                                                                          : Health::kFailed);
-        }
-        return to_result(status);
-    }
-    // Flush() would wait for a compaction that may lack space, and deletes that make some wait for
-    // the flush.
-    [[nodiscard]] bool waits_for_space() const {
+    // Whether more tables would soon slow writes down.
+    [[nodiscard]] bool is_crowded() const {
         std::string text;
         int tables = 0;
-        if (listener->has_failed_to_compact() &&
-            db->GetProperty(rocksdb::DB::Properties::kNumFilesAtLevelPrefix + "0", &text)) {
+        if (db->GetProperty(rocksdb::DB::Properties::kNumFilesAtLevelPrefix + "0", &text)) {
             (void)std::from_chars(text.data(), text.data() + text.size(), tables);
         }
         return tables + kMaxWriteBuffers >= kSlowingTables;
     }
-    // Blocking. Flush() alone is not believed: after a resume RocksDB 7.8 answers OK before the
-    // table exists. Log records are dropped on this answer, so what counts is that a completed
-    // flush covered the last write.
-    Result<void> flush() {
-        const std::lock_guard lock(flushing);
-        TRY(resume());
-        if (waits_for_space()) return fail(Code::kNoSpace, "metadata store: no space to compact");
+    // Blocking. RocksDB itself must not wait: it is not told that a flush has found no space.
+    Result<void> flush() const {
+        rocksdb::FlushOptions at_once;
+        at_once.wait = false;
+        at_once.allow_write_stall = true;
         const rocksdb::SequenceNumber last = db->GetLatestSequenceNumber();
-        TRY(to_result(db->Flush(rocksdb::FlushOptions())));
-        if (!listener->wait_flushed(last)) {
-            return listener->health() == Health::kFull
-                       ? fail(Code::kNoSpace, "metadata store: no space to flush")
-                       : fail(Code::kIo, "metadata store: the flush failed");
+        while (listener->health() != Health::kFailed) {
+            if (listener->health() == Health::kFull || !is_crowded()) {
+                const std::uint64_t failed = listener->failed_flushes();
+                const rocksdb::Status asked = db->Flush(at_once);
+                if (asked.ok()) return listener->wait_flushed(last, failed);
+                if (!asked.IsTryAgain()) return to_result(asked);
+            }
+            TRY(listener->wait_for_compaction());
         }
-        return {};
+        return to_result(Health::kFailed);
+    }
+    // Blocking. DB::VerifyChecksum() leaves out the filters, and what the cache has of an index.
+    Result<void> verify() const {
+        TRY(to_result(db->DisableFileDeletions()));
+        std::vector<rocksdb::LiveFileMetaData> tables;
+        db->GetLiveFilesMetaData(&tables);
+        const rocksdb::Options options = tuned_to_verify(env.get());
+        rocksdb::Status status;
+        for (const rocksdb::LiveFileMetaData& table : tables) {
+            const std::string path = table.directory + "/" + table.relative_filename;
+            status = rocksdb::VerifySstFileChecksum(options, rocksdb::EnvOptions(), path);
+            if (!status.ok()) break;
+        }
+        status.UpdateIfOk(db->EnableFileDeletions());
+        return judge(status);
     }
 };
 
@@ -294,6 +275,7 @@ class RocksIterator final : public Iterator {
     RocksIterator(const Database* database, rocksdb::ReadOptions options, std::string_view end)
         : database_(database), end_(end), bound_(end_) {
         if (!end_.empty()) options.iterate_upper_bound = &bound_;
+        options.auto_readahead_size = false;  // it is made for scans that never turn back
         it_.reset(database->db->NewIterator(options));
     }
     void seek(std::string_view key) override { it_->Seek(slice(key)); }
@@ -353,11 +335,10 @@ class RocksStore final : public Store {
 
     Result<void> write(Batch& batch) override {
         const Health health = database_->listener->health();
-        if (health == Health::kFailed) {
-            return fail(Code::kIo, "metadata store: it failed earlier");
-        }
-        if (health == Health::kFull) {
-            resume_in_background();
+        if (health == Health::kFull) resume_in_background();
+        TRY(to_result(health));
+        if (!database_->listener->has_free_memtable()) {
+            TRY(stall());
         }
         rocksdb::WriteOptions options;
         options.disableWAL = true;
@@ -387,9 +368,7 @@ class RocksStore final : public Store {
     }
 
     runtime::Task<Result<void>> verify() override {
-        auto work = [database = database_] {
-            return database->judge(database->db->VerifyChecksum());
-        };
+        auto work = [database = database_] { return database->verify(); };
         co_return co_await runtime::run_blocking(&world_->pool, std::move(work),
                                                  runtime::WorkKind::kBackground);
     }
@@ -406,6 +385,15 @@ class RocksStore final : public Store {
     [[nodiscard]] std::uint64_t property(const char* name) const {
         std::uint64_t value = 0;
         return database_->db->GetIntProperty(name, &value) ? value : 0;
+    }
+    Result<void> stall() {
+        const runtime::Time began = world_->clock.now();
+        auto waited = database_->listener->wait_for_memtable();
+        if (stalls_ != nullptr) {
+            ++stalls_->writes;
+            stalls_->us += static_cast<std::uint64_t>((world_->clock.now() - began).count());
+        }
+        return waited;
     }
     // A write was slow. RocksDB knows whether it has held it back.
     void note_stall() {
@@ -442,58 +430,6 @@ class RocksStore final : public Store {
     runtime::Time next_resume_{INT64_MIN};
 };
 
-rocksdb::Options tuned(const Options& options, rocksdb::Env* env) {
-    rocksdb::Options out;
-    if (env != nullptr) {
-        out.env = env;
-    }
-    out.create_if_missing = true;
-    out.paranoid_checks = true;
-    out.max_open_files = options.open_tables;
-    out.max_background_jobs = kBackgroundJobs;
-    out.write_buffer_size = options.write_buffer_bytes;
-    out.max_write_buffer_number = kMaxWriteBuffers;
-    out.level0_slowdown_writes_trigger = kSlowingTables;
-    // Most gets ask for rows that are new and cannot be there: no search for them.
-    out.memtable_whole_key_filtering = true;
-    out.memtable_prefix_bloom_size_ratio = kMemtableBloomShare;
-    out.avoid_flush_during_shutdown = true;  // a destructor does no I/O; flush() does
-    out.max_bgerror_resume_count = 0;        // see HealthListener
-    out.level_compaction_dynamic_level_bytes = true;
-    // Each memtable has keys from everywhere, so every fourth flush rewrites the whole first level.
-    // RocksDB's own size for it, 256 MiB, would make a write dearer with each object.
-    out.max_bytes_for_level_base = 2 * options.write_buffer_bytes;
-    // Small tables above, so that a compaction takes little with it; few in the largest level.
-    out.target_file_size_base = options.write_buffer_bytes;
-    out.target_file_size_multiplier = 2;
-    out.compression = rocksdb::kLZ4Compression;
-    out.bottommost_compression = rocksdb::kZSTD;
-    out.bytes_per_sync = 1 << 20;  // spreads the write-back of large tables
-    // It would ask for 4 MiB ahead for a manifest. ext4 gives it all that is left of a disk that is
-    // nearly full, and the next file gets nothing.
-    out.allow_fallocate = false;
-    out.info_log_level = rocksdb::WARN_LEVEL;
-    out.info_log = std::make_shared<ForwardingLogger>();
-    out.stats_dump_period_sec = 0;
-    out.stats_persist_period_sec = 0;
-    rocksdb::BlockBasedTableOptions table;
-    // Few shards and partitioned filters and indexes: by default the cache splits into pieces of
-    // about 1 MiB, and a whole filter that fits none of them is read and checked again by every
-    // get.
-    table.block_cache = rocksdb::NewLRUCache(options.cache_bytes, kCacheShardBits);
-    table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
-    table.partition_filters = true;
-    table.metadata_block_size = kMetadataBlockBytes;
-    table.cache_index_and_filter_blocks = true;  // inside the cache's bound
-    table.pin_l0_filter_and_index_blocks_in_cache = true;
-    table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(kBloomBits));
-    table.block_size = kTableBlockBytes;
-    table.format_version = 5;
-    table.checksum = rocksdb::kXXH3;
-    out.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
-    return out;
-}
-
 // With create_if_missing RocksDB would start afresh beside the tables of a store that lost its
 // CURRENT file.
 Result<void> refuse_headless(rocksdb::Env* env, const std::string& path) {
@@ -515,30 +451,14 @@ Result<void> refuse_headless(rocksdb::Env* env, const std::string& path) {
     return {};
 }
 
-// For some damage of a table RocksDB names only the manifest, which lists it. Reads the end of each
-// table, and changes nothing.
-void name_damaged_table(const rocksdb::Options& tuning, const std::string& path, Error* error) {
-    std::vector<std::string> names;
-    if (error->context.contains(".sst") || !tuning.env->GetChildren(path, &names).ok()) {
-        return;
-    }
-    std::ranges::sort(names);  // the newest one may be unfinished, and then does not count
-    for (const std::string& name : names) {
-        const std::string table = fmt::format("{}/{}", path, name);
-        if (name.ends_with(".sst") && rocksdb::SstFileReader(tuning).Open(table).IsCorruption()) {
-            error->context += fmt::format("; the table {} is damaged", table);
-            return;
-        }
-    }
-}
-
 }  // namespace
 
 Result<std::unique_ptr<Store>> open_rocksdb(runtime::World* world, const std::string& path,
                                             Options options, rocksdb::Env* env) {
     auto database = std::make_shared<Database>();
     database->listener = std::make_shared<HealthListener>();
-    rocksdb::Options tuning = tuned(options, env);
+    database->env = guarded_env(env);
+    rocksdb::Options tuning = tuned(options, database->env.get());
     tuning.listeners.push_back(database->listener);
     tuning.listeners.push_back(std::make_shared<YieldingListener>());
     TRY(refuse_headless(tuning.env, path));
@@ -550,7 +470,6 @@ Result<std::unique_ptr<Store>> open_rocksdb(runtime::World* world, const std::st
         if (opened.IsPathNotFound() || opened.IsNotFound() || opened.IsInvalidArgument()) {
             error.code = Code::kCorrupt;
         }
-        if (opened.IsCorruption()) name_damaged_table(tuning, path, &error);
         return std::unexpected(std::move(error));
     }
     database->db.reset(db);

@@ -230,6 +230,28 @@ TEST_F(RocksDbTest, WritesTryAFullDiskAgain) {
     EXPECT_TRUE(recovered);
 }
 
+TEST_F(RocksDbTest, TriesOnAFullDiskTakeNoMemory) {
+    ASSERT_TRUE(open());
+    ASSERT_TRUE(put("before", "1"));
+    files_->fault = Fault::kNoSpace;
+    EXPECT_EQ(flush().error().code, Code::kNoSpace);
+    const std::uint64_t bytes = store_->unflushed_bytes();
+    EXPECT_EQ(flush().error().code, Code::kNoSpace);
+    EXPECT_EQ(store_->unflushed_bytes(), bytes);
+}
+
+TEST_F(RocksDbTest, AFlushWhoseManifestFindsNoSpaceIsTriedAgain) {
+    ASSERT_TRUE(open());
+    ASSERT_TRUE(put("before", "1"));
+    files_->is_manifest_full = true;
+    EXPECT_EQ(flush().error().code, Code::kNoSpace);
+    EXPECT_EQ(flush().error().code, Code::kNoSpace);  // for a new manifest
+    files_->is_manifest_full = false;
+    ASSERT_TRUE(flush());
+    ASSERT_TRUE(open());
+    EXPECT_EQ(*store_->get("before"), "1");
+}
+
 // A flush that never returns ends the process, and so fails the test.
 class RocksDbResumeTest : public RocksDbTest {
   public:
@@ -428,8 +450,7 @@ TEST_F(RocksDbTest, ATableThatKeepsItFromOpeningIsNamed) {
         file.seekp(static_cast<std::streamoff>(at)).put(static_cast<char>(~byte));
     };
     int refused = 0;
-    // Not every byte: with the last one of the table's properties flipped, RocksDB aborts.
-    for (std::uintmax_t behind = 1; behind < fs::file_size(table); behind += 11) {
+    for (std::uintmax_t behind = 1; behind < fs::file_size(table); ++behind) {
         const std::uintmax_t at = fs::file_size(table) - behind;
         flip(at);
         const auto opened = open();
@@ -440,7 +461,7 @@ TEST_F(RocksDbTest, ATableThatKeepsItFromOpeningIsNamed) {
         const std::string& said = opened.error().context;
         EXPECT_NE(said.find(table.filename().string()), std::string::npos) << at << ": " << said;
     }
-    EXPECT_GT(refused, 50);
+    EXPECT_GT(refused, 550);
 }
 
 TEST_F(RocksDbTest, MissingFilesAreCorrupt) {

@@ -1,0 +1,101 @@
+#include "kv/rocksdb_files.h"
+
+#include <rocksdb/file_system.h>
+
+#include <utility>
+
+#include "kv/rocksdb_formats.h"
+
+namespace hamster::kv {
+namespace {
+
+using rocksdb::IODebugContext;
+using rocksdb::IOOptions;
+using rocksdb::IOStatus;
+
+// Holds bytes back until they are synced. RocksDB syncs each change, and only whole records.
+class PortableManifest final : public rocksdb::FSWritableFileOwnerWrapper {
+  public:
+    using FSWritableFileOwnerWrapper::FSWritableFileOwnerWrapper;
+    IOStatus Append(const rocksdb::Slice& data, const IOOptions& /*options*/,
+                    IODebugContext* /*context*/) override {
+        held_.append(data.data(), data.size());
+        return IOStatus::OK();
+    }
+    IOStatus Append(const rocksdb::Slice& data, const IOOptions& options,
+                    const rocksdb::DataVerificationInfo& /*checksum*/,
+                    IODebugContext* context) override {
+        return Append(data, options, context);
+    }
+    IOStatus Sync(const IOOptions& options, IODebugContext* context) override {
+        const IOStatus written = write_held(options, context);
+        return written.ok() ? target()->Sync(options, context) : written;
+    }
+    IOStatus Fsync(const IOOptions& options, IODebugContext* context) override {
+        const IOStatus written = write_held(options, context);
+        return written.ok() ? target()->Fsync(options, context) : written;
+    }
+
+  private:
+    // After a failure RocksDB begins another manifest.
+    IOStatus write_held(const IOOptions& options, IODebugContext* context) {
+        std::string records = std::exchange(held_, {});
+        make_manifest_portable(offset_, &records);
+        offset_ += records.size();
+        return target()->Append(records, options, context);
+    }
+
+    std::string held_;
+    std::uint64_t offset_ = 0;  // at which held_ will lie
+};
+
+class GuardedFiles final : public rocksdb::FileSystemWrapper {
+  public:
+    using FileSystemWrapper::FileSystemWrapper;
+    [[nodiscard]] const char* Name() const override { return "GuardedFiles"; }
+
+    IOStatus NewWritableFile(const std::string& path, const rocksdb::FileOptions& options,
+                             std::unique_ptr<rocksdb::FSWritableFile>* out,
+                             IODebugContext* context) override {
+        IOStatus status = target()->NewWritableFile(path, options, out, context);
+        if (status.ok() && path.substr(path.rfind('/') + 1).starts_with("MANIFEST-")) {
+            *out = std::make_unique<PortableManifest>(std::move(*out));
+        }
+        return status;
+    }
+
+    IOStatus NewRandomAccessFile(const std::string& path, const rocksdb::FileOptions& options,
+                                 std::unique_ptr<rocksdb::FSRandomAccessFile>* out,
+                                 IODebugContext* context) override {
+        IOStatus status = target()->NewRandomAccessFile(path, options, out, context);
+        if (status.ok() && path.ends_with(".sst")) status = check_table(path, **out);
+        if (!status.ok()) out->reset();
+        return status;
+    }
+
+  private:
+    IOStatus check_table(const std::string& path, const rocksdb::FSRandomAccessFile& file) {
+        std::uint64_t table_bytes = 0;
+        IOStatus status = GetFileSize(path, IOOptions(), &table_bytes, nullptr);
+        const auto read = [&](std::uint64_t offset, std::uint64_t bytes) {
+            std::string space(bytes, '\0');
+            rocksdb::Slice got;
+            if (status.ok()) {
+                status = file.Read(offset, bytes, IOOptions(), &got, space.data(), nullptr);
+            }
+            return got.ToString();
+        };
+        const std::string_view part = damaged_end_of_table(table_bytes, read);
+        if (!status.ok() || part.empty()) return status;  // an error of the device is no damage
+        return IOStatus::Corruption("the table " + path + " is damaged", part);
+    }
+};
+
+}  // namespace
+
+std::unique_ptr<rocksdb::Env> guarded_env(rocksdb::Env* below) {
+    return rocksdb::NewCompositeEnv(std::make_shared<GuardedFiles>(
+        below == nullptr ? rocksdb::FileSystem::Default() : below->GetFileSystem()));
+}
+
+}  // namespace hamster::kv

@@ -1,0 +1,15 @@
+// RocksDB's way to its files, with the two guards of rocksdb_formats.h: a table whose end is
+// damaged is not opened, and manifests are written so that older releases read them. Private to the
+// room.
+#pragma once
+
+#include <rocksdb/env.h>
+
+#include <memory>
+
+namespace hamster::kv {
+
+// On the files of `below`; null: the system's.
+std::unique_ptr<rocksdb::Env> guarded_env(rocksdb::Env* below);
+
+}  // namespace hamster::kv

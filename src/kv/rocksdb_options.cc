@@ -1,0 +1,113 @@
+#include "kv/rocksdb_options.h"
+
+#include <rocksdb/cache.h>
+#include <rocksdb/filter_policy.h>
+#include <rocksdb/table.h>
+#include <rocksdb/version.h>
+
+#include <array>
+#include <cstdarg>
+#include <cstdio>
+
+#include "base/log.h"
+#include "kv/rocksdb_formats.h"
+
+static_assert(ROCKSDB_MAJOR * 100 + ROCKSDB_MINOR >= 910,
+              "RocksDB 9.10 or later is needed: older ones can hide damage. Use `make build`");
+
+namespace hamster::kv {
+namespace {
+
+constexpr int kBackgroundJobs = 2;  // flushes and compactions at once
+constexpr int kCacheShardBits = 2;  // four shards, against contention of a few loops
+constexpr std::size_t kMetadataBlockBytes = 16 << 10;  // of partitioned filters and indexes
+constexpr std::size_t kTableBlockBytes = 8 << 10;      // fewer index entries than with 4 KiB
+constexpr double kBloomBits = 10;                      // per key: about 1 % false positives
+constexpr double kMemtableBloomShare = 0.02;           // of a memtable: about 10 bits per row
+constexpr std::size_t kLogLineBytes = 1024;  // of what RocksDB says at once; the rest is cut
+
+// RocksDB's own log is a file beside the tables, and it aborts the process at the second line that
+// the disk does not take. Errors that matter are reported by HealthListener and by the calls.
+class ForwardingLogger final : public rocksdb::Logger {
+  public:
+    ForwardingLogger() : rocksdb::Logger(rocksdb::WARN_LEVEL) {}
+    using rocksdb::Logger::Logv;
+    void LogHeader(const char* /*format*/, va_list /*arguments*/) override {}
+    [[gnu::format(printf, 2, 0)]] void Logv(const char* format, va_list arguments) override {
+        std::array<char, kLogLineBytes> line{};
+        (void)std::vsnprintf(line.data(), line.size(), format, arguments);
+        LOG_DEBUG("kv", "{}", line.data());
+    }
+};
+
+rocksdb::BlockBasedTableOptions table_options(std::uint64_t cache_bytes) {
+    rocksdb::BlockBasedTableOptions table;
+    // Few shards and partitioned filters and indexes: by default the cache splits into pieces of
+    // about 1 MiB, and a whole filter that fits none of them is read and checked again by every
+    // get.
+    table.block_cache = rocksdb::NewLRUCache(cache_bytes, kCacheShardBits);
+    table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
+    table.partition_filters = true;
+    table.metadata_block_size = kMetadataBlockBytes;
+    table.cache_index_and_filter_blocks = true;  // inside the cache's bound
+    table.pin_l0_filter_and_index_blocks_in_cache = true;
+    table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(kBloomBits));
+    table.block_size = kTableBlockBytes;
+    table.format_version = kTableFormat;
+    table.checksum = rocksdb::kXXH3;
+    return table;
+}
+
+}  // namespace
+
+rocksdb::Options tuned(const Options& options, rocksdb::Env* env) {
+    rocksdb::Options out;
+    out.env = env;
+    out.create_if_missing = true;
+    out.paranoid_checks = true;
+    out.flush_verify_memtable_count = true;
+    out.compaction_verify_record_count = true;  // a scan that ends early replaces no table
+    out.verify_sst_unique_id_in_manifest = true;
+    out.fail_if_options_file_error = false;  // nobody reads that file, and the disk may be full
+    out.max_open_files = options.open_tables;
+    out.max_background_jobs = kBackgroundJobs;
+    out.write_buffer_size = options.write_buffer_bytes;
+    // Never reached, because the store holds writes back itself. While RocksDB does so, it cannot
+    // be asked to try a flush again.
+    out.max_write_buffer_number = 3 * kMaxWriteBuffers;
+    out.level0_slowdown_writes_trigger = kSlowingTables;
+    // Most gets ask for rows that are new and cannot be there: no search for them.
+    out.memtable_whole_key_filtering = true;
+    out.memtable_prefix_bloom_size_ratio = kMemtableBloomShare;
+    out.avoid_flush_during_shutdown = true;  // a destructor does no I/O; flush() does
+    out.max_bgerror_resume_count = 0;        // see HealthListener
+    out.level_compaction_dynamic_level_bytes = true;
+    // Each memtable has keys from everywhere, so every fourth flush rewrites the whole first level.
+    // RocksDB's own size for it, 256 MiB, would make a write dearer with each object.
+    out.max_bytes_for_level_base = 2 * options.write_buffer_bytes;
+    // Small tables above, so that a compaction takes little with it; few in the largest level.
+    out.target_file_size_base = options.write_buffer_bytes;
+    out.target_file_size_multiplier = 2;
+    out.compression = rocksdb::kLZ4Compression;
+    out.bottommost_compression = rocksdb::kZSTD;
+    out.bytes_per_sync = 1 << 20;  // spreads the write-back of large tables
+    // It would ask for 4 MiB ahead for a manifest. ext4 gives it all that is left of a disk that is
+    // nearly full, and the next file gets nothing.
+    out.allow_fallocate = false;
+    out.info_log_level = rocksdb::WARN_LEVEL;
+    out.info_log = std::make_shared<ForwardingLogger>();
+    out.stats_dump_period_sec = 0;
+    out.stats_persist_period_sec = 0;
+    out.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table_options(options.cache_bytes)));
+    return out;
+}
+
+rocksdb::Options tuned_to_verify(rocksdb::Env* env) {
+    rocksdb::Options out = tuned({}, env);
+    rocksdb::BlockBasedTableOptions table = table_options(0);
+    table.metadata_cache_options.partition_pinning = rocksdb::PinningTier::kAll;
+    out.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
+    return out;
+}
+
+}  // namespace hamster::kv

@@ -1,0 +1,19 @@
+// How RocksDB is set up. ADR 0056 says which faults that avoids. Private to the room.
+#pragma once
+
+#include <rocksdb/options.h>
+
+#include "kv/store.h"
+
+namespace hamster::kv {
+
+inline constexpr int kMaxWriteBuffers = 3;  // full memtables, at which a write waits for a flush
+inline constexpr int kSlowingTables = 20;   // in level 0: from so many on, RocksDB slows writes
+
+// `env` outlives what is opened with them.
+rocksdb::Options tuned(const Options& options, rocksdb::Env* env);
+
+// A table that is opened with them reads all of its index and filter from the disk.
+rocksdb::Options tuned_to_verify(rocksdb::Env* env);
+
+}  // namespace hamster::kv
