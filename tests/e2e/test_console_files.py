@@ -4,7 +4,6 @@ import http.client
 import io
 import json
 import random
-import shutil
 import socket
 import subprocess
 import urllib.parse
@@ -346,9 +345,8 @@ def test_a_zip_has_every_byte_under_a_harmless_name(store, tmp_path):
     made = store.s3.head_object(Bucket=bucket, Key="d/large")["LastModified"]
     written = zipfile.ZipFile(io.BytesIO(answer.body)).getinfo("large").date_time
     assert written == (*made.timetuple()[:5], made.second // 2 * 2)
-    if shutil.which("unzip"):
-        (tmp_path / "d.zip").write_bytes(answer.body)
-        subprocess.run(["unzip", "-tq", tmp_path / "d.zip"], check=True)
+    (tmp_path / "d.zip").write_bytes(answer.body)
+    subprocess.run(["unzip", "-tq", tmp_path / "d.zip"], check=True)
 
     with begin_download(store.root, bucket, "HTTP/1.0") as old:
         assert not old.chunked
