@@ -54,6 +54,7 @@ fi
 /usr/share/hamster
 %doc /usr/share/man/man1/hamster.1.gz
 %doc /usr/share/doc/hamster
+%license /usr/share/licenses/hamster
 
 %changelog
 * %{hamster_date} %{hamster_maintainer} - %{version}-%{release}

@@ -1,3 +1,4 @@
+include(${HAMSTER_ROOT}/cmake/versions.cmake)
 hamster_room(cli
     SOURCES
         args.cc bench_options.cc chosen_secret.cc control_client.cc document_file.cc file_watch.cc
@@ -26,7 +27,7 @@ hamster_room(cli
         verbs/settings.cc verbs/status.cc verbs/token.cc verbs/usage.cc verbs/users.cc
         verbs/webhooks.cc
     COLD .
-    DEPS hamster_bench hamster_console_files hamster_http hamster_node)
+    DEPS hamster_bench hamster_console_files hamster_http hamster_node hamster_versions)
 hamster_test(cli
     SOURCES
         args_test.cc memory_limit_test.cc run_test.cc

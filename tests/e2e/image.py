@@ -29,7 +29,7 @@ def version():
 
 
 def architecture():
-    return output("dpkg", "--print-architecture").strip()
+    return output(Path(ROOT, "scripts/arch")).strip()
 
 
 class Image:

@@ -9,6 +9,7 @@ import pytest
 from compose import resolved
 from hamster_process import MORE_ENVIRONMENT
 from image import PACKAGING, Image, architecture, output, version
+from licences import assert_licences_in
 
 from cluster import wait_for
 
@@ -34,6 +35,12 @@ def test_it_has_one_program_and_is_not_root(image):
     assert (data.st_uid, data.st_gid, data.st_mode & 0o777) == (10001, 10001, 0o700)
     assert image.config["Labels"]["org.opencontainers.image.version"] == version()
     assert version() in output(*image.command(["version"]))
+
+
+def test_it_has_all_licences(image):
+    folder = image.root / "usr/share/doc/hamster"
+    assert_licences_in(folder)
+    assert "Mozilla Public License" in (folder / "licences/ca-certificates").read_text()
 
 
 def test_the_archive_for_engines_has_the_same_image(image, tmp_path):

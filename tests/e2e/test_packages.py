@@ -12,6 +12,7 @@ import pytest
 from debian_machine import DebianMachine
 from hamster_process import BINARY, ROOT
 from image import PACKAGING, architecture, output, version
+from licences import assert_licences_in
 
 from cluster import wait_for
 
@@ -343,14 +344,19 @@ sys.exit(JsonStrictValidator(SchemaVersion.V1_5).validate_str(open(sys.argv[1]).
     assert (
         bill["metadata"]["component"]["hashes"][0]["content"] == hashlib.sha256(binary).hexdigest()
     )
-    versions = {each["name"]: each["version"] for each in bill["components"]}
-    assert versions["libssl-dev"].split("-")[0].encode() + b"\0" in binary
-    console = json.loads(Path(ROOT, "src/console/web/package.json").read_text())
-    assert console["dependencies"].items() <= versions.items()
+    versions = {
+        each.get("description", each["name"]): each["version"] for each in bill["components"]
+    }
+    assert versions == json.loads(output(BINARY, "version", "-json"))["libraries"]
+    sources = output("dpkg-deb", "--field", one(dist, "*.deb"), "Built-Using")
+    assert f", glibc (= {versions['glibc']}), " in sources
 
-    cmake = Path(ROOT, "cmake/hamster.cmake").read_text()
-    lists = re.findall(r"hamster_archive\(ext_\w+ LIBS (.*?)(?: DEPS|\))", cmake)
-    archives = {name for names in lists for name in names.split()} - {"rapidcheck"}  # for tests
-    assert "rocksdb" in archives
-    owners = output("dpkg-query", "-S", *(f"/usr/lib/*-linux-gnu/lib{name}.a" for name in archives))
-    assert {line.split(":")[0] for line in owners.splitlines()} <= versions.keys()
+
+def test_each_package_has_all_licences(dist, tmp_path):
+    output("tar", "-C", tmp_path, "-xf", one(dist, "*.tar.gz"))
+    assert_licences_in(next(tmp_path.iterdir()))
+    output("dpkg-deb", "--extract", one(dist, "*.deb"), tmp_path / "deb")
+    assert_licences_in(tmp_path / "deb/usr/share/doc/hamster")
+    small = ["--nodeps", "--noscripts", "--excludedocs"]
+    output("rpm", "--root", tmp_path / "rpm", "-i", *small, one(dist, "*.rpm"))
+    assert_licences_in(tmp_path / "rpm/usr/share/licenses/hamster")

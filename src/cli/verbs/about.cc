@@ -5,6 +5,7 @@
 
 #include "admin/openapi.h"
 #include "cli/help.h"
+#include "cli/libraries.h"
 #include "cli/text/man_page.h"
 #include "cli/verbs.h"
 #include "console/operation.h"
@@ -38,7 +39,8 @@ int run_openapi(const Args& args, Terminal& terminal) {
 
 int run_version(const Args& args, Terminal& terminal) {
     if (args.is_on("json")) {
-        terminal.out << fmt::format("{{\"version\":\"{}\"}}\n", node::version());
+        terminal.out << fmt::format("{{\"version\":\"{}\",\"libraries\":{}}}\n", node::version(),
+                                    libraries_json());
     } else {
         terminal.out << fmt::format("hamster {}\n", node::version());
     }
@@ -62,7 +64,8 @@ constexpr Verb kAboutVerbs[] = {
      "To read it: `hamster manual | man -l -`\n"},
     {"openapi", "", "Print the description of the admin API", kOpenApiFlags, run_openapi,
      kOpenApiLesson},
-    {"version", "", "Print the version", kVersionFlags, run_version},
+    {"version", "", "Print the version", kVersionFlags, run_version,
+     "With -json, `libraries` has the version of each Debian or npm package in the binary.\n"},
 };
 
 }  // namespace
