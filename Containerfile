@@ -1,0 +1,28 @@
+# Builds the image from the source; see docs/guides/containers.md.
+#   docker build -f Containerfile -t hamster:0.12.0 .
+#   podman build --format docker -t hamster:0.12.0 .
+ARG BASE=debian:13
+FROM $BASE AS build
+RUN apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends python3
+WORKDIR /source
+COPY . .
+ARG JOBS
+# Windows and ZIP files lose the executable bits.
+RUN chmod -R +x cmake packaging scripts && packaging/in-container /image
+
+# The configuration is that of packaging/image. A test compares them.
+FROM scratch
+COPY --from=build /image/ /
+LABEL org.opencontainers.image.title="Hamster" \
+      org.opencontainers.image.description="Self-hosted, S3-compatible object store" \
+      org.opencontainers.image.version="0.12.0" \
+      org.opencontainers.image.licenses="Apache-2.0"
+ENV PATH=/usr/bin HAMSTER_DATA_DIR=/data HAMSTER_INIT=true HAMSTER_S3=:9000 HAMSTER_ADMIN=:10000
+WORKDIR /
+USER 10001:10001
+VOLUME /data
+EXPOSE 7946/tcp 9000/tcp 10000/tcp
+STOPSIGNAL SIGTERM
+HEALTHCHECK --interval=10s --timeout=10s --start-period=120s --retries=3 CMD ["/usr/bin/hamster", "health"]
+ENTRYPOINT ["/usr/bin/hamster"]
+CMD ["serve"]
