@@ -1,5 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
 set(CMAKE_TOOLCHAIN_FILE ${CMAKE_CURRENT_LIST_DIR}/cmake/toolchain.cmake)
+include(${CMAKE_TOOLCHAIN_FILE})  # inside project(), its errors would bring others with them
 set(CMAKE_BUILD_TYPE Release CACHE STRING "Release or Debug")
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1" CACHE STRING "How a release is optimized")
 project(hamster VERSION 0.12.0 LANGUAGES CXX)

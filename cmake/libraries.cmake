@@ -29,6 +29,8 @@ if(HAMSTER_SANITIZE)
     hamster_archive(ext_malloc)
 else()
     hamster_archive(ext_malloc jemalloc)
+    # Before cold code, from which RocksDB would else get std::string. After jemalloc, for operator new.
+    target_link_options(ext_malloc INTERFACE -lstdc++)
 endif()
 
 if(BUILD_TESTING)

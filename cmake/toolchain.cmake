@@ -3,13 +3,14 @@
 #   HAMSTER_SYSROOT  the root; default: build/ARCH-root. On Debian 13 with the packages installed, / works too
 set(CMAKE_TRY_COMPILE_PLATFORM_VARIABLES HAMSTER_ARCH HAMSTER_SYSROOT CMAKE_CXX_COMPILER)
 
-if(NOT "${CMAKE_HOST_SYSTEM_NAME} ${CMAKE_HOST_SYSTEM_PROCESSOR}" MATCHES "^Linux (x86_64|aarch64)$")
+cmake_host_system_information(RESULT host_processor QUERY OS_PLATFORM)
+if(NOT "${CMAKE_HOST_SYSTEM_NAME} ${host_processor}" MATCHES "^Linux (x86_64|aarch64)$")
     message(FATAL_ERROR "Hamster is built on Linux for x86-64 or arm64: on this machine, use the Containerfile.")
 endif()
 set(processor_amd64 x86_64)
 set(processor_arm64 aarch64)
 set(host_arch amd64)
-if(CMAKE_HOST_SYSTEM_PROCESSOR STREQUAL aarch64)
+if(host_processor STREQUAL aarch64)
     set(host_arch arm64)
 endif()
 if(NOT HAMSTER_ARCH)
