@@ -8,6 +8,7 @@ import socket
 import ssl
 import subprocess
 import threading
+import time
 import uuid
 from pathlib import Path
 
@@ -145,19 +146,28 @@ class Proxy(Web):
                 other[ready].sendall(data)
 
 
-def serve_names(addresses: list[str]) -> None:
-    """On 127.0.0.1, until the process ends: every name has these IPv4 addresses."""
+def serve_names(addresses: list[str], delay_s: float = 0) -> None:
+    """On 127.0.0.1, until the process ends: every name has these IPv4 addresses. Names below
+    .invalid are refused at once, and the first other answer takes `delay_s`. Like some routers, it
+    drops questions with EDNS."""
     server = socket.socket(type=socket.SOCK_DGRAM)
     server.bind(("127.0.0.1", 53))
 
-    def serve():
+    def serve(wait_s=delay_s):
         while True:
             query, peer = server.recvfrom(512)
             end = query.index(0, 12) + 5
+            if len(query) > end:
+                continue
+            if query[: end - 5].endswith(b"\x07invalid"):
+                server.sendto(query[:2] + bytes.fromhex("8183") + query[4:], peer)
+                continue
             known = addresses if query[end - 3] == 1 else []  # type A
             head = query[:2] + bytes.fromhex(f"8180 0001 {len(known):04x} 0000 0000")
             start = bytes.fromhex("c00c 0001 0001 00000001 0004")
             rows = b"".join(start + socket.inet_aton(one) for one in known)
+            time.sleep(wait_s)
+            wait_s = 0
             server.sendto(head + query[12:end] + rows, peer)
 
     threading.Thread(target=serve, daemon=True).start()

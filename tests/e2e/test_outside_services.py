@@ -51,10 +51,10 @@ def apart(test):
     return pytest.mark.skipif(os.geteuid() != 0, reason="only root can make namespaces")(run)
 
 
-def own_names(home: Path, addresses: list[str]) -> None:
+def own_names(home: Path, addresses: list[str], delay_s: float = 0) -> None:
     (home / "resolv.conf").write_text("nameserver 127.0.0.1\n")
     subprocess.run(["mount", "--bind", home / "resolv.conf", "/etc/resolv.conf"], check=True)
-    serve_names(addresses)
+    serve_names(addresses, delay_s)
 
 
 def complaint_about(vault: Vault, home: Path) -> str:
@@ -91,6 +91,17 @@ def test_a_busy_node_finds_a_provider_at_its_last_address(tmp_path, node):  # no
         idle = [socket.create_connection(("127.0.0.1", node.port)) for _ in range(1100)]
         wait_for("all of them", lambda: len(os.listdir(f"/proc/{node.process.pid}/fd")) > len(idle))
         assert has_keys_of(provider, node), node.log()
+
+
+@apart
+def test_a_slow_answer_after_the_quick_ones_for_a_search_list(tmp_path, monkeypatch):
+    own_names(tmp_path, ["127.0.0.1"], delay_s=2.5)
+    with (tmp_path / "resolv.conf").open("a") as file:  # as in a pod
+        file.write("search a.invalid b.invalid c.invalid\noptions ndots:5\n")
+    tls = certificate(tmp_path, "vault.test")
+    monkeypatch.setenv("VAULT_CACERT", str(tls[0]))
+    with Vault(tls=tls, host="vault.test") as vault:
+        assert complaint_about(vault, tmp_path) == ""
 
 
 @apart

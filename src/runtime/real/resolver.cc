@@ -16,10 +16,16 @@ namespace hamster::runtime::real {
 
 namespace {
 
-// Until the next name server is asked. The 5 s of c-ares would leave no time for a third one.
+// Until the next name server is asked. It leaves time for a third one.
 constexpr int kNameServerPatienceMs = 1500;
+// After quick answers, as for the domains of a search list, c-ares waits only 250 ms, and up to
+// twice as long with each try. With its own three tries it would give up within 2 s.
+constexpr int kNameServerTries = 8;
+constexpr int kChosenOptions =
+    ARES_OPT_FLAGS | ARES_OPT_TIMEOUTMS | ARES_OPT_TRIES | ARES_OPT_SOCK_STATE_CB;
 
-// One lookup. Its sockets come and go; they are in an epoll set, and the loop waits for that.
+// One lookup, with a channel of its own: so no answer is cached.
+// Its sockets come and go; they are in an epoll set, and the loop waits for that.
 class Lookup {
   public:
     Lookup(LoopExecutor loop, Fd set, std::uint16_t port)
@@ -33,13 +39,14 @@ class Lookup {
     void start(const std::string& host) {
         static const int initialized = ares_library_init(ARES_LIB_INIT_ALL);
         ares_options options{};
+        options.flags = 0;  // no EDNS, as with glibc: some name servers drop such questions
         options.timeout = kNameServerPatienceMs;
+        options.tries = kNameServerTries;
         options.sock_state_cb = on_socket;
         options.sock_state_cb_data = this;
         const int opened = initialized != ARES_SUCCESS
                                ? initialized
-                               : ares_init_options(&channel_, &options,
-                                                   ARES_OPT_TIMEOUTMS | ARES_OPT_SOCK_STATE_CB);
+                               : ares_init_options(&channel_, &options, kChosenOptions);
         if (opened != ARES_SUCCESS) {
             status = opened;
             return;

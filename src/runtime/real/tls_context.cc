@@ -33,6 +33,8 @@ Result<SslContextPtr> make_tls_context(const SSL_METHOD* method) {
     HAMSTER_ASSERT(SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION) == 1);
     HAMSTER_ASSERT(SSL_CTX_set_cipher_list(context.get(), kCiphers) == 1);
     SSL_CTX_set_options(context.get(), SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE);
+    // Nothing is unpacked for a peer that has not proved who it is.
+    SSL_CTX_set_options(context.get(), SSL_OP_NO_RX_CERTIFICATE_COMPRESSION);
     // Whole records per system call, several when they come fast.
     SSL_CTX_set_read_ahead(context.get(), 1);
     SSL_CTX_set_default_read_buffer_len(context.get(), 2 * kTlsRecord);
