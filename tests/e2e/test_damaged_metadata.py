@@ -6,6 +6,7 @@ import os
 
 import pytest
 from bodies import fill, read_all
+from tables import folder_of
 
 from cluster import Cluster, wait_for
 
@@ -13,14 +14,7 @@ SIZES = [0, 100, 4096, 128 * 1024 + 1, (1 << 20) + 1, (4 << 20) + 1]
 
 
 def store_of(node):
-    """The directory of the store that is in use."""
-    folder = os.path.join(node.data_dir, "meta")
-    try:
-        with open(os.path.join(folder, "current"), encoding="ascii") as f:
-            name = f.readline().split()[0]
-    except FileNotFoundError:
-        name = "store"
-    return os.path.join(folder, name)
+    return folder_of(node, "metadata")
 
 
 def tables_of(node):

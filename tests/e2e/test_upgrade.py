@@ -9,8 +9,10 @@ from every_kind import EveryKind, ask, ask_list
 from hamster_process import ROOT
 from s3_client import Client
 from steady_load import SteadyClient
+from tables import STORES, folder_of, tables_in
 
 RELEASE = "4c1e2eb"
+WITH_ROCKSDB_7 = "8edd5ea"  # the last such release
 LEVEL = 12  # that the cluster rises to
 CLIENTS = 4
 
@@ -18,15 +20,19 @@ CLIENTS = 4
 pytestmark = [pytest.mark.full, pytest.mark.long, pytest.mark.usefixtures("defaults")]
 
 
-@pytest.fixture(scope="module")
-def released():
+def binary_of(commit):
     """The binary of that release. Other tests run while it is built, and come first."""
     script = os.path.join(ROOT, "scripts", "released")
-    run = subprocess.run(["nice", script, RELEASE], stdout=subprocess.PIPE, text=True)
+    run = subprocess.run(["nice", script, commit], stdout=subprocess.PIPE, text=True)
     if run.returncode == 3:
-        pytest.skip(f"this clone is shallow: without {RELEASE} in its history there is nothing to upgrade from")
-    assert run.returncode == 0, f"there is no binary of {RELEASE}: see above"
+        pytest.skip(f"this clone is shallow: without {commit} in its history there is nothing to upgrade from")
+    assert run.returncode == 0, f"there is no binary of {commit}: see above"
     return os.path.join(ROOT, run.stdout.strip())
+
+
+@pytest.fixture(scope="module")
+def released():
+    return binary_of(RELEASE)
 
 
 class Upgrade:
@@ -56,12 +62,13 @@ class Upgrade:
         assert self.client(node, "anns").request("GET", "/roots")[0] == 403
         return told
 
-    def roll(self, binary):
+    def roll(self, binary, may_change=lambda node: True):
         """Each node is stopped when the others say that it can be, and goes on with this binary."""
         for number, node in enumerate(self.cluster.nodes):
             self.wait_can_stop(node, self.cluster.nodes[number - 1])
             assert node.stop() == 0, node.log()
-            node.binary = binary
+            if may_change(node):
+                node.binary = binary
             node.start()
         self.wait_can_stop(self.cluster.nodes[0], self.cluster.nodes[1])
         for node in self.cluster.nodes:
@@ -183,3 +190,61 @@ def test_a_node_alone_goes_back_while_it_holds_the_level(released, tmp_path):
         assert kinds.check(node.client()) == before
     finally:
         node.close()
+
+
+class StoreWatch:
+    """Looks at the stores of each node that has stopped. They must stay the same ones: a node that cannot open a store
+    makes a new one, and its clients notice nothing."""
+
+    def __init__(self):
+        self.identities = {}
+
+    def has_own_tables(self, node):
+        """Whether each store has a table that the node's binary has flushed, and one that it has compacted."""
+        for sign in ("is damaged", "Corruption", "receiving a snapshot"):
+            assert sign not in node.log(), node.log()
+        for store in STORES:
+            identity = (folder_of(node, store) / "IDENTITY").read_text()
+            assert self.identities.setdefault((node.name, store), identity) == identity, node.log()
+        is_old = node.binary != BINARY
+        return all({table.is_compacted() for table in tables_in(node, store) if table.is_of_rocksdb_7() == is_old}
+                   == {False, True} for store in STORES)
+
+
+def forth_and_back(nodes, old, roll):
+    """A node is restarted until it has tables for the other binary: each stop flushes one, and four are compacted."""
+    if LEVEL > 12:  # else there is none to rise to, and `hold-level` refuses
+        hold_level(nodes[0])
+    watch = StoreWatch()
+    for binary in (BINARY, old, BINARY):
+        for _ in range(20):
+            if any(node.binary != binary for node in nodes):
+                roll(binary, watch.has_own_tables)
+        assert all(node.binary == binary for node in nodes)
+    roll(BINARY, watch.has_own_tables)
+
+
+def test_a_cluster_goes_back_to_rocksdb_7(tmp_path):
+    old = binary_of(WITH_ROCKSDB_7)
+    with Cluster(tmp_path, binary=old) as cluster:
+        upgrade = Upgrade(cluster)
+        forth_and_back(cluster.nodes, old, upgrade.roll)
+        upgrade.finish()
+
+
+def test_a_node_alone_goes_back_to_rocksdb_7(tmp_path):
+    old = binary_of(WITH_ROCKSDB_7)
+    with Cluster(tmp_path, 1, binary=old) as cluster:
+        node = cluster.nodes[0]
+        ask(node.client(), "PUT", "/load")
+        load = SteadyClient([node], "load", 0)
+
+        def restart(binary, may_change):
+            for step in [load.put, load.put, load.delete] * 20:
+                step()
+            assert node.stop() == 0
+            if may_change(node):
+                node.binary = binary
+            load.check_all(node.start())
+
+        forth_and_back([node], old, restart)
