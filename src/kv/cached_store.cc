@@ -72,6 +72,11 @@ class CachedSnapshot final : public Snapshot {
     [[nodiscard]] std::unique_ptr<Iterator> iterate_below(std::string_view end) const override {
         return inner_->iterate_below(end);
     }
+    [[nodiscard]] std::unique_ptr<Iterator> skim_below(std::string_view end) const override {
+        return inner_->skim_below(end);
+    }
+    void note_damage() const override { inner_->note_damage(); }
+    [[nodiscard]] bool is_store_damaged() const override { return inner_->is_store_damaged(); }
 
   private:
     std::shared_ptr<const Snapshot> inner_;

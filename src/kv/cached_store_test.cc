@@ -23,7 +23,7 @@ constexpr std::uint64_t kRoomyBytes = 8 << 20;
 
 // Never flushed, so it needs no world.
 std::unique_ptr<Store> in_memory(std::uint64_t* rows_read = nullptr) {
-    return std::make_unique<MemoryStore>(nullptr, "", false, rows_read);
+    return std::make_unique<MemoryStore>(nullptr, "", Options{.rows_read = rows_read});
 }
 
 void put(Store& store, std::string_view key, std::string_view value) {

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/assert.h"
+#include "kv/scan_faults.h"
 
 namespace hamster::kv {
 namespace {
@@ -97,19 +98,22 @@ void count_row(std::uint64_t* rows_read) {
 
 class MemoryIterator final : public Iterator {
   public:
-    MemoryIterator(Tree tree, std::string_view end, std::uint64_t* rows_read)
-        : tree_(std::move(tree)), end_(end), rows_read_(rows_read) {}
-    void seek(std::string_view key) override { go_to(find_above(tree_.get(), TreeKey(key), true)); }
+    MemoryIterator(Tree tree, std::string_view end, std::uint64_t* rows_read,
+                   const ScanFaults* faults)
+        : tree_(std::move(tree)), end_(end), rows_read_(rows_read), faults_(faults) {}
+    void seek(std::string_view key) override {
+        go_to(find_above(tree_.get(), TreeKey(key), true), find_above);
+    }
     void seek_for_prev(std::string_view key) override {
-        go_to(find_below(tree_.get(), TreeKey(sees(key) ? key : end_), sees(key)));
+        go_to(find_below(tree_.get(), TreeKey(sees(key) ? key : end_), sees(key)), find_below);
     }
     void next() override {
         HAMSTER_ASSERT(at_ != nullptr);
-        go_to(find_above(at_->right ? at_ : tree_.get(), at_->key, false));
+        go_to(find_above(at_->right ? at_ : tree_.get(), at_->key, false), find_above);
     }
     void prev() override {
         HAMSTER_ASSERT(at_ != nullptr);
-        go_to(find_below(tree_.get(), at_->key, false));
+        go_to(find_below(tree_.get(), at_->key, false), find_below);
     }
     [[nodiscard]] bool valid() const override { return at_ != nullptr && sees(key()); }
     [[nodiscard]] std::string_view key() const override { return at_->key.bytes; }
@@ -118,32 +122,41 @@ class MemoryIterator final : public Iterator {
 
   private:
     [[nodiscard]] bool sees(std::string_view key) const { return end_.empty() || key < end_; }
-    void go_to(const TreeNode* node) {
+    // `find_next` looks further in the direction of the move.
+    void go_to(const TreeNode* node, decltype(&find_above) find_next) {
         count_row(rows_read_);
         at_ = node;
+        while (faults_ != nullptr && faults_->at_row && valid()) {
+            const ScanFaults::Fault fault = faults_->at_row(key());
+            if (fault == ScanFaults::Fault::kNone) return;
+            at_ = fault == ScanFaults::Fault::kEnds ? nullptr
+                                                    : find_next(tree_.get(), at_->key, false);
+        }
     }
 
     Tree tree_;
     std::string end_;
     std::uint64_t* rows_read_;
+    const ScanFaults* faults_;
     const TreeNode* at_ = nullptr;
 };
 
 class MemorySnapshot final : public Snapshot {
   public:
-    MemorySnapshot(Tree tree, std::uint64_t* rows_read)
-        : tree_(std::move(tree)), rows_read_(rows_read) {}
+    MemorySnapshot(Tree tree, std::uint64_t* rows_read, const ScanFaults* faults)
+        : tree_(std::move(tree)), rows_read_(rows_read), faults_(faults) {}
     [[nodiscard]] Result<std::optional<std::string>> get(std::string_view key) const override {
         count_row(rows_read_);
         return find(tree_, key);
     }
     [[nodiscard]] std::unique_ptr<Iterator> iterate_below(std::string_view end) const override {
-        return std::make_unique<MemoryIterator>(tree_, end, rows_read_);
+        return std::make_unique<MemoryIterator>(tree_, end, rows_read_, faults_);
     }
 
   private:
     Tree tree_;
     std::uint64_t* rows_read_;
+    const ScanFaults* faults_;
 };
 
 }  // namespace
@@ -172,7 +185,7 @@ Result<std::optional<std::string>> MemoryStore::get(std::string_view key) const 
 }
 
 std::shared_ptr<const Snapshot> MemoryStore::snapshot() const {
-    return std::make_shared<MemorySnapshot>(tree(), rows_read_);
+    return std::make_shared<MemorySnapshot>(tree(), rows_read_, scan_faults_);
 }
 
 runtime::Task<Result<void>> MemoryStore::read_back() {

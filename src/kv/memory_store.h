@@ -48,12 +48,12 @@ inline constexpr std::size_t kMaxMemoryFileBytes = 1ULL << 30;
 
 class MemoryStore final : public Store {
   public:
-    MemoryStore(runtime::World* world, std::string path, bool reads_at_flush = false,
-                std::uint64_t* rows_read = nullptr)
+    MemoryStore(runtime::World* world, std::string path, const Options& options = {})
         : world_(world),
           path_(std::move(path)),
-          reads_at_flush_(reads_at_flush),
-          rows_read_(rows_read) {}
+          reads_at_flush_(options.reads_at_flush),
+          rows_read_(options.rows_read),
+          scan_faults_(options.scan_faults) {}
 
     std::unique_ptr<Batch> batch() override;
     Result<void> write(Batch& batch) override;
@@ -80,7 +80,8 @@ class MemoryStore final : public Store {
     runtime::World* world_;
     std::string path_;
     const bool reads_at_flush_;
-    std::uint64_t* const rows_read_;  // as in Options
+    std::uint64_t* const rows_read_;  // these two as in Options
+    const ScanFaults* const scan_faults_;
     std::atomic<bool> is_damaged_{false};
     mutable std::mutex mutex_;  // reads come from any thread
     Tree tree_;

@@ -1,6 +1,7 @@
 #include <utility>
 
 #include "kv/cached_store.h"
+#include "kv/checked_store.h"
 #include "kv/memory_store.h"
 #include "kv/rocksdb_store.h"
 
@@ -14,8 +15,7 @@ constexpr std::uint64_t kSimulatedRowCacheBytes = 512 << 10;
 runtime::Task<Result<std::unique_ptr<Store>>> open_memory(runtime::World* world, std::string dir,
                                                           Options options) {
     const std::string path = dir + "/content";
-    auto store =
-        std::make_unique<MemoryStore>(world, path, options.reads_at_flush, options.rows_read);
+    auto store = std::make_unique<MemoryStore>(world, path, options);
     auto content = co_await runtime::read_file(&world->disk, path, kMaxMemoryFileBytes);
     if (content) {
         auto loaded = store->load(*content, options.opens_damaged);
@@ -25,9 +25,9 @@ runtime::Task<Result<std::unique_ptr<Store>>> open_memory(runtime::World* world,
     } else if (content.error().code != Code::kNotFound) {
         co_return std::unexpected(std::move(content).error());
     }
-    // Who counts the rows that are read must see every read.
+    // Who counts the rows that are read must see every read, and each one once.
     if (options.rows_read != nullptr) co_return std::unique_ptr<Store>(std::move(store));
-    co_return cached_store(std::move(store), kSimulatedRowCacheBytes);
+    co_return cached_store(checked_store(std::move(store)), kSimulatedRowCacheBytes);
 }
 
 }  // namespace
@@ -49,7 +49,7 @@ runtime::Task<Result<std::unique_ptr<Store>>> open(runtime::World* world, std::s
     auto work = [world, path, options] { return open_rocksdb(world, path, options, nullptr); };
     auto opened = co_await runtime::run_blocking(&world->pool, std::move(work));
     CO_TRY_ASSIGN(std::unique_ptr<Store> store, opened);
-    co_return cached_store(std::move(store), row_bytes);
+    co_return cached_store(checked_store(std::move(store)), row_bytes);
 }
 
 }  // namespace hamster::kv

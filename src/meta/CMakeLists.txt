@@ -19,7 +19,7 @@ hamster_room(meta
         replica/proposal.cc replica/proposer.cc replica/replica_clock.cc replica/replica_impl.cc replica/sealed_proposal.cc
         replica/snapshot.cc replica/snapshot_receiver.cc replica/snapshot_sender.cc replica/stamp_clock.cc
         replica/state_sum.cc replica/store_dirs.cc replica/store_state.cc replica/sum_audit.cc
-        replica/time_note.cc
+        replica/part_reader.cc replica/row_check.cc replica/time_note.cc
         schema/command_level.cc schema/composite.cc schema/feed.cc schema/held_buckets.cc schema/keyspace.cc
         schema/layout.cc schema/level.cc schema/level_table.cc schema/lifecycle.cc schema/node_rules.cc
         schema/object_lock.cc schema/quota.cc schema/restore.cc schema/retention_limit.cc schema/steady_time.cc
@@ -44,7 +44,7 @@ hamster_test(meta
         recovery/rebuild_store_test.cc recovery/sole_voter_test.cc
         replica/blob_census_test.cc replica/proposal_test.cc replica/replica_test.cc
         replica/stamp_clock_test.cc replica/store_state_test.cc
-        replica/time_note_test.cc
+        replica/row_check_test.cc replica/time_note_test.cc
         schema/held_buckets_test.cc schema/keyspace_test.cc schema/layout_test.cc schema/level_test.cc
         schema/level_table_test.cc schema/lifecycle_test.cc schema/object_lock_test.cc
         schema/retention_limit_test.cc schema/steady_time_test.cc

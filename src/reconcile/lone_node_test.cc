@@ -138,6 +138,18 @@ Task<void> orphans_go(SimNode* node) {
 
 TEST(LoneNode, OrphansAreCollectedAfterTheirGrace) { on_node(7, orphans_go, {}, false, quiet()); }
 
+Task<void> orphans_stay(SimNode* node) {
+    auto body = co_await node->store(2, 1000, 1000U);
+    EXPECT_TRUE(body);
+    node->own_group->here().rows().note_damage();
+    co_await reconciler_of(node).run_once();
+    co_await sleep_ms(node, kGraceMs + 1000);
+    co_await reconciler_of(node).run_once();
+    EXPECT_EQ(node->shards->stats().shards, 1U);
+}
+
+TEST(LoneNode, ADamagedStoreMakesNothingAnOrphan) { on_node(7, orphans_stay, {}, false, quiet()); }
+
 // While a body is on its way between its node and its commit, the node's clock is put right.
 Task<void> put_a_clock_right(SimNode* node, runtime::sim::Machine* machine) {
     auto before = co_await node->put("before", 1, 1000);

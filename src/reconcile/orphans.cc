@@ -93,6 +93,7 @@ Task<Result<void>> OrphanScan::scan() {
 
 Result<OrphanScan::Fate> OrphanScan::fate_of(const meta::View& view, const ShardId& shard) const {
     if (context_->options->keeps_unknown_shards) return Fate::kStays;
+    if (view.rows().is_store_damaged()) return Fate::kStays;  // it may have lost the row
     TRY_ASSIGN(const bool is_needed, context_->needs(view, shard));
     if (is_needed) return Fate::kStays;
     TRY_ASSIGN(const auto blob, view.blob(shard.blob));

@@ -44,6 +44,7 @@ struct Core {
     std::unique_ptr<Index> index;  // set by open, then never changed
     runtime::Gate gate;
     runtime::Semaphore write_budget{kWriteBudget};
+    bool is_index_suspect = false;  // the next start knows of its damage
     bool stopping = false;
     std::uint32_t next_segment = 1;
     std::uint64_t next_sequence = 1;

@@ -80,6 +80,19 @@ bool get_u32(std::string_view& in, std::uint32_t& out) {
 constexpr char kSingleRow = 1;
 constexpr char kLargeRow = 2;
 
+// Calls `visit(segment, bytes)` for the home and for each extent.
+template <class Visit>
+void visit_spans(const Row& row, Visit visit) {
+    visit(row.home.segment, small_span(row.home.length));
+    if (!row.large) return;
+    std::uint64_t stripe = 0;
+    for (std::size_t i = 0; i < row.large->extents.size(); ++i) {
+        const Extent& extent = row.large->extents[i];
+        visit(extent.segment, row.large->extent_span(i, stripe));
+        stripe += extent.slices;
+    }
+}
+
 }  // namespace
 
 std::string encode_row(const Row& row) {
@@ -153,7 +166,7 @@ Result<std::vector<std::pair<ShardId, Row>>> Index::rows(std::optional<ShardId> 
         if (!id) return damaged("index key");
         TRY_ASSIGN(Row row, decode_row(it->value()));
         out.emplace_back(*id, std::move(row));
-        it->next();
+        if (out.size() < limit) it->next();
     }
     TRY(it->status());
     return out;
@@ -196,6 +209,38 @@ Result<std::map<std::uint32_t, SegmentRow>> Index::segments() const {
     }
     TRY(it->status());
     return out;
+}
+
+Result<void> Index::check_unknown(std::uint32_t segment) const {
+    TRY_ASSIGN(const auto state, store_->get(segment_key(kSegments, segment)));
+    TRY_ASSIGN(const auto shards, in_segment(segment, std::nullopt, 1));
+    if (state || !shards.empty()) return damaged("the row of a segment is missing");
+    return {};
+}
+
+Result<void> Index::check_counts() const {
+    TRY_ASSIGN(auto left, segments());
+    std::uint64_t links = 0;  // rows of kExtents that are still to be found
+    const auto snapshot = store_->snapshot();
+    auto it = snapshot->skim_below(after_table(kRows));
+    for (it->seek(std::string(1, kRows)); it->valid(); it->next()) {
+        TRY_ASSIGN(const Row row, decode_row(it->value()));
+        std::set<std::uint32_t> linked;
+        visit_spans(row, [&](std::uint32_t segment, std::uint64_t bytes) {
+            left[segment].live -= bytes;
+            if (segment != row.home.segment) linked.insert(segment);
+        });
+        links += linked.size();
+    }
+    TRY(it->status());
+    it = snapshot->skim_below(after_table(kExtents));
+    for (it->seek(std::string(1, kExtents)); it->valid(); it->next()) --links;
+    TRY(it->status());
+    if (links != 0) return damaged("the rows of shards and of extents do not fit each other");
+    for (const auto& [id, segment] : left) {
+        if (segment.live != 0) return damaged("the rows of a segment do not add up");
+    }
+    return {};
 }
 
 Result<std::vector<Hole>> Index::holes() const {
@@ -243,17 +288,10 @@ Result<std::optional<Row>> Change::lookup(ShardId id) const {
 
 void Change::count(const Row& row, std::int64_t sign) {
     HAMSTER_ASSERT(sign == 1 || sign == -1, sign);
-    Delta& home = deltas_[row.home.segment];
-    home.live += sign * small_span(row.home.length);
-    home.records += sign;
-    if (!row.large) return;
-    std::uint64_t stripe = 0;
-    for (std::size_t i = 0; i < row.large->extents.size(); ++i) {
-        const Extent& extent = row.large->extents[i];
-        const auto span = static_cast<std::int64_t>(row.large->extent_span(i, stripe));
-        deltas_[extent.segment].live += sign * span;
-        stripe += extent.slices;
-    }
+    deltas_[row.home.segment].records += sign;
+    visit_spans(row, [&](std::uint32_t segment, std::uint64_t bytes) {
+        deltas_[segment].live += sign * static_cast<std::int64_t>(bytes);
+    });
 }
 
 void Change::link(ShardId id, const Row& row, bool add) {

@@ -82,6 +82,10 @@ class Index {
     [[nodiscard]] Result<bool> exists() const;
     Result<void> mark_created();
     [[nodiscard]] Result<std::map<std::uint32_t, SegmentRow>> segments() const;
+    // For a segment that segments() did not name. kCorrupt: the index has rows about it.
+    [[nodiscard]] Result<void> check_unknown(std::uint32_t segment) const;
+    // Reads all rows. kCorrupt: they do not add up to what the rows of the segments count.
+    [[nodiscard]] Result<void> check_counts() const;
     [[nodiscard]] Result<std::vector<Hole>> holes() const;
     // Up to `limit` shards with an extent in the segment, in id order.
     [[nodiscard]] Result<std::vector<ShardId>> in_segment(std::uint32_t segment,

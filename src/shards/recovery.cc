@@ -5,6 +5,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "shards/index_check.h"
 #include "shards/window.h"
 
 namespace hamster::shards {
@@ -94,6 +95,8 @@ runtime::Task<Result<void>> Recovery::attempt() {
     CO_TRY(segments);
     CO_TRY(check_missing());
     CO_TRY(adopt_states());
+    auto whole = co_await check_index(core_);
+    CO_TRY(whole);
     auto replayed = co_await replay_all();
     CO_TRY(replayed);
     auto settled = co_await settle_all();
@@ -119,6 +122,7 @@ runtime::Task<Result<void>> Recovery::open_index() {
     options.write_buffer_bytes = 8ULL << 20;
     options.open_tables = core_->options.open_tables;
     options.stalls = core_->options.index_stalls;
+    options.scan_faults = core_->options.scan_faults;
     auto opened = co_await kv::open(core_->world, core_->index_dir, options);
     CO_TRY_ASSIGN(std::unique_ptr<kv::Store> store, opened);
     core_->index = std::make_unique<Index>(std::move(store));
@@ -175,6 +179,9 @@ runtime::Task<Result<void>> Recovery::open_segment(std::string file_name) {
     auto read = co_await read_segment_header(open.get());
     CO_TRY_ASSIGN(const std::optional<Header> header, read);
     const auto state = states_.find(name->id);
+    if (state == states_.end()) {  // it would count as empty, and be deleted
+        CO_TRY(core_->index->check_unknown(name->id));
+    }
     std::uint64_t epoch = 0;
     if (header && header->segment == name->id) {
         epoch = header->epoch;
@@ -364,6 +371,10 @@ runtime::Task<Result<void>> Recovery::apply(Change* change, Header header, std::
     HAMSTER_ASSERT(segment != nullptr, header.segment);
     segment->last_sequence = std::max(segment->last_sequence, header.sequence);
     CO_TRY_ASSIGN(const std::optional<Row> before, change->lookup(id));
+    if (before && before->home.segment == segment->id && before->home.offset == header.offset &&
+        !states_.contains(segment->id)) {
+        co_return fail(Code::kCorrupt, "the row of a segment is missing");
+    }
     if (before && before->sequence >= header.sequence) co_return Result<void>();
     Row row;
     row.sequence = header.sequence;
@@ -466,18 +477,21 @@ runtime::Task<Result<void>> Recovery::settle_large(SegmentRef segment) {
             if (extent.segment == segment->id) used.emplace_back(extent.offset, span);
         }
     }
+    std::uint64_t bytes = 0;
+    for (const auto& [offset, span] : used) bytes += span;
+    if (bytes != kSegmentStart + segment->live) {
+        co_return fail(Code::kCorrupt, "rows of the shards in a segment are missing");
+    }
     std::ranges::sort(used);
     auto opened = co_await core_->files.open(segment->file);
     CO_TRY_ASSIGN(const OpenFile file, opened);
     std::uint64_t end = 0;
-    std::uint64_t bytes = 0;
     for (const auto& [offset, span] : used) {
         if (offset > end) {
             auto punched = co_await file->punch(end, offset - end);
             CO_TRY(punched);
         }
         end = std::max(end, offset + span);
-        bytes += span;
     }
     if (end < size_[segment->id]) {
         auto cut = co_await file->truncate(end);

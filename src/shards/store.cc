@@ -5,6 +5,7 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "base/planted.h"
+#include "shards/index_check.h"
 #include "shards/reader.h"
 #include "shards/recovery.h"
 #include "shards/store_impl.h"
@@ -228,7 +229,8 @@ runtime::Task<Result<void>> StoreImpl::remove_here(std::vector<ShardId> ids) {
 
 // What it leaves is deleted even if nobody writes or removes anything afterwards.
 runtime::Task<Result<bool>> StoreImpl::compact_here() {
-    core_.space.refresh();  // others fill the disk too, while nobody writes here
+    co_await note_index_damage(&core_);  // the one call that comes regularly
+    core_.space.refresh();               // others fill the disk too, while nobody writes here
     auto done = co_await compactor_.run();
     if (has_chores()) chores_.notify_all();
     co_return done;
@@ -315,6 +317,7 @@ runtime::Task<void> StoreImpl::stop() {
     // Writers that wait for the budget may wait for slices that are not written any more.
     core_.write_budget.release(1ULL << 40);
     co_await core_.gate.close();
+    co_await note_index_damage(&core_);
     auto flushed = co_await reclaimer_.flush();
     (void)flushed;  // logged; the next start scans more
     writes_.clear();

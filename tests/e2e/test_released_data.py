@@ -87,6 +87,9 @@ def open_whole(archive, tmp_path, make_node=Node):
             assert node.client().request("PUT", f"/{contents.BUCKET}/by-{node.name}", body=b"new")[0] == 200
             assert node.status()["contradictions"]["count"] == 0
         check_usage(cluster.nodes[0])
+        cluster.nodes[0].json("backup-metadata", str(tmp_path / "backup"))  # only whole rows give one
+        for node in cluster.nodes:
+            assert "is not whole" not in node.log() and "index is damaged" not in node.log()
     finally:
         cluster.close()
 

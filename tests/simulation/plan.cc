@@ -7,6 +7,7 @@
 
 #include "runtime/prng.h"
 #include "s3_client.h"
+#include "scan_cutter.h"
 
 namespace hamster::simulation {
 
@@ -58,6 +59,8 @@ std::string_view name_of(Fault fault) {
             return "clock-jump";
         case Fault::kNetworkReset:
             return "network-reset";
+        case Fault::kShortScan:
+            return "short-scan";
         case Fault::kBitRot:
             return "bit-rot";
     }
@@ -110,6 +113,9 @@ Plan draw_plan(std::uint64_t seed) {
         plan.options.meta.flush_after_bytes = 1ULL << 30;
         // In half of them it is the only one: then nothing but the damage itself tells of it.
         plan.options.meta.wal_file_bytes = chance(50) ? 64 * 1024 : 1024 * 1024;
+    }
+    if (plan.faults > 0 && chance(15) && ScanCutter::is_allowed()) {
+        plan.kinds.push_back(Fault::kShortScan);
     }
     return plan;
 }

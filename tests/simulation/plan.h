@@ -19,6 +19,7 @@ enum class Fault {
     kFullDisk,      // for a while
     kClockJump,     // either way, seconds to years
     kNetworkReset,  // for a while
+    kShortScan,     // a scan of the metadata or of the shard index ends early, without an error
     kBitRot,        // of a segment: that body may be lost, and nothing else
 };
 

@@ -18,7 +18,7 @@ base::Bug simulation::what_is_planted() { return planted_bug; }
 
 std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
     using base::Bug;
-    constexpr std::array<std::pair<Bug, std::uint64_t>, 10> kAlone{{
+    constexpr std::array<std::pair<Bug, std::uint64_t>, 11> kAlone{{
         {Bug::kWalRetrySync, 214},
         {Bug::kWalTruncateOnDamage, 532},
         {Bug::kWalStaleRecord, 17},
@@ -29,6 +29,7 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kPreconditionTooEarly, 219},
         {Bug::kListSkipsAtBorder, 5},
         {Bug::kDeleteForgotten, 5},
+        {Bug::kScanTrusted, 27},
     }};
     constexpr std::array<std::pair<Bug, std::uint64_t>, 32> kClusters{{
         {Bug::kRaftVoteLost, 250},       {Bug::kRaftAckBeforeSync, 76},

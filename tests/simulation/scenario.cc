@@ -15,6 +15,7 @@
 #include "reconcile/reconciler.h"
 #include "runtime/sim/simulator.h"
 #include "runtime/sync.h"
+#include "scan_cutter.h"
 #include "shards/record.h"
 #include "workload.h"
 
@@ -51,6 +52,8 @@ class Scenario {
         stage_.two_part_uploads = plan_.two_part_uploads;
         stage_.max_bytes = plan_.max_bytes;
         disk_.capacity_bytes = kCapacity;
+        plan_.options.meta.store.scan_faults = metadata_scans_.faults();
+        plan_.options.shards.scan_faults = index_scans_.faults();
     }
 
     RunResult run();
@@ -102,6 +105,8 @@ class Scenario {
     Task<void> then_flag(Task<void> task, bool* done);
     void reached(std::string_view point) { report_.reached(point); }
 
+    ScanCutter metadata_scans_;
+    ScanCutter index_scans_;
     Plan plan_;
     bool verbose_;
     Report report_;
@@ -121,6 +126,7 @@ class Scenario {
     bool lingers_ =
         false;  // slow operations may still be under way; a node notices free space late
     runtime::Event bucket_made_;
+    bool cuts_scans_ = false;
     bool rotten_ = false;
     bool refused_for_good_ = false;
     int working_ = 0;
@@ -155,6 +161,8 @@ Task<void> Scenario::init_here(runtime::World* world, bool* done) {
 }
 
 Task<void> Scenario::open_here(runtime::World* world) {
+    metadata_scans_.note_process();
+    index_scans_.note_process();
     std::vector<runtime::World*> io{world};
     auto opened = co_await node::Node::open(world, std::move(io), &*keys_, plan_.options);
     if (opened) {
@@ -215,6 +223,7 @@ void Scenario::init() {
 // Errors that the faults of this moment explain.
 bool Scenario::excused_refusal(const Error& error) {
     if (error.code == Code::kNoSpace) return disk_.capacity_bytes < kCapacity;
+    if (error.context.contains("a scan has missed rows")) return cuts_scans_;
     if (error.code == Code::kIo)
         return disk_.read_eio_ppm + disk_.write_eio_ppm + disk_.sync_eio_ppm > 0;
     return false;
@@ -237,7 +246,8 @@ bool Scenario::try_start() {
     machine_.disarm_crash();
     if (node_) {
         is_down_ = false;
-        poisonable_ = disk_.read_eio_ppm + disk_.write_eio_ppm + disk_.sync_eio_ppm > 0;
+        poisonable_ =
+            cuts_scans_ || disk_.read_eio_ppm + disk_.write_eio_ppm + disk_.sync_eio_ppm > 0;
         tell();
         say("up");
         return true;
@@ -416,6 +426,9 @@ bool Scenario::rot_log() {
 }
 
 void Scenario::end_windows() {
+    metadata_scans_.arm(0);
+    index_scans_.arm(0);
+    cuts_scans_ = false;
     disk_ = DiskFaults{};
     disk_.capacity_bytes = kCapacity;
     set_disk();
@@ -462,6 +475,12 @@ void Scenario::inject() {
         }
         case Fault::kNetworkReset:
             sim_.set_network_faults({static_cast<std::uint32_t>(random_.below(20'000)), 5000});
+            break;
+        case Fault::kShortScan:
+            metadata_scans_.arm(random_.below(chance(70) ? 20 : 300));
+            index_scans_.arm(random_.below(60));
+            cuts_scans_ = errors_happened_ = poisonable_ = true;
+            if (chance(30)) down();  // a start frees what the index does not name
             break;
         case Fault::kBitRot:
             return rot_segment();
@@ -696,6 +715,7 @@ const std::set<std::string, std::less<>>& expected_points() {
                                                               "fault.network-reset",
                                                               "fault.bit-rot",
                                                               "fault.log-rot",
+                                                              "fault.short-scan",
                                                               "fault.misdirected-write",
                                                               "fault.refused-full",
                                                               "crash.at-io",

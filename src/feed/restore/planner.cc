@@ -110,7 +110,8 @@ Result<RestorePage> RestorePlanner::plan_keys(const meta::View& view, const std:
         if (is_at_end) break;
         const Removal* const removal = is_removed ? &(removed++)->second : nullptr;
         auto judged = judge(view, stored == key ? &walk : nullptr, key, removal);
-        if (!judged && judged.error().code == Code::kCorrupt) {  // the other keys go on
+        // The other keys go on. But what a damaged store lacks, a mended one has.
+        if (!judged && judged.error().code == Code::kCorrupt && !view.rows().is_store_damaged()) {
             walk.skip_key(key);
             judged = PlannedKey{.key = key, .outcome = Restore::LOST};
         }

@@ -5,6 +5,7 @@
 #include <csignal>
 #include <cstdlib>
 
+#include "meta/replica/row_check.h"
 #include "meta/testing/feed_replay.h"
 #include "meta/testing/odd_commands.h"
 #include "meta/testing/row_rules.h"
@@ -202,6 +203,10 @@ void run(std::uint64_t seed, Seen& seen) {
     if (!damages) {
         twins.check_sum();
         ASSERT_EQ(flaw_of_rows(twins.store()), "") << running;
+        RowCheck check;
+        for (const auto& [row, value] : rows_of(twins.store())) check.add(row, value);
+        const Result<void> whole = check.verdict("the state");
+        ASSERT_TRUE(whole) << whole.error().context << running;
     }
 }
 

@@ -109,11 +109,12 @@ Task<Result<void>> write_frames(runtime::World* world, runtime::File* file, Outg
     CO_TRY(begun);
     auto headed = co_await out.add(FrameKind::kHead, head_of(from).SerializeAsString());
     CO_TRY(headed);
+    PartReader reader(world, std::move(from), pace.is_over);
     std::uint64_t rows = 0;
     std::string after;
     for (bool is_last = false; !is_last;) {
         const runtime::Time since = world->clock.now();
-        auto read = co_await read_part(world, from, rows, after);
+        auto read = co_await reader.read(rows, after);
         CO_TRY_ASSIGN(const SnapshotPart part, read);
         if (part.rows().empty()) co_return fail(Code::kCorrupt, "the metadata has lost its rows");
         rows += static_cast<std::uint64_t>(part.rows_size());
@@ -244,16 +245,19 @@ Task<Result<void>> CheckpointReader::read_end() {
 
 Task<Result<CheckpointInfo>> verify_checkpoint(runtime::World* world, runtime::Disk* disk,
                                                std::string path, Pace pace) {
-    auto opened = co_await CheckpointReader::open(disk, std::move(path));
+    auto opened = co_await CheckpointReader::open(disk, path);
     CO_TRY_ASSIGN(const std::unique_ptr<CheckpointReader> reader, opened);
+    RowCheck check;
     for (bool is_last = false; !is_last;) {
         const runtime::Time since = world->clock.now();
         auto part = co_await reader->next();
         CO_TRY(part);
+        for (const SnapshotPart::Row& row : part->rows()) check.add(row.key(), row.value());
         is_last = part->is_last();
         auto paused = co_await pause_after(world, pace, since);
         CO_TRY(paused);
     }
+    CO_TRY(check.verdict(path));
     co_return reader->info();
 }
 

@@ -109,7 +109,8 @@ Task<Result<void>> Checkpoints::make(OutgoingSnapshot from, const std::atomic<bo
 }
 
 Task<Result<void>> Checkpoints::write(OutgoingSnapshot from, const std::atomic<bool>* is_over) {
-    const Checkpoint made{dir() + "/" + checkpoint_name(from.at.index), from.at, from.stamp_ms};
+    const Checkpoint made{dir() + "/" + checkpoint_name(from.at.index), from.at, from.stamp_ms,
+                          true};
     auto there = co_await world_->disk.make_dir(dir());
     CO_TRY(there);
     auto known = co_await world_->disk.sync_dir("");
@@ -125,6 +126,7 @@ Task<Result<void>> Checkpoints::write(OutgoingSnapshot from, const std::atomic<b
         co_await remove_checkpoint(&world_->disk, unfinished);
         co_return written;
     }
+    co_await drop_damaged(pace);
     auto renamed = co_await world_->disk.rename(unfinished, made.path);
     CO_TRY(renamed);
     auto synced = co_await world_->disk.sync_dir(dir());
@@ -134,6 +136,18 @@ Task<Result<void>> Checkpoints::write(OutgoingSnapshot from, const std::atomic<b
     kept_.insert(kept_.begin(), made);
     co_await keep(kCheckpointsKept);
     co_return Result<void>{};
+}
+
+// One from an earlier run may lack rows. It must not stay in the place of an older, whole one.
+Task<void> Checkpoints::drop_damaged(Pace pace) {
+    while (!kept_.empty() && !kept_.front().is_verified) {
+        const std::string path = kept_.front().path;
+        auto verified = co_await verify_checkpoint(world_, &world_->disk, path, pace);
+        if (verified || verified.error().code != Code::kCorrupt) co_return;
+        LOG_WARN("meta", "a checkpoint is given up: {}", verified.error().context);
+        std::erase_if(kept_, [&path](const Checkpoint& kept) { return kept.path == path; });
+        co_await remove_checkpoint(&world_->disk, path);
+    }
 }
 
 Task<void> Checkpoints::keep(std::size_t count) {

@@ -9,6 +9,7 @@
 #include "meta/recovery/checkpoints.h"
 #include "meta/recovery/log_check.h"
 #include "meta/recovery/restore_older.h"
+#include "meta/replica/row_check.h"
 
 namespace hamster::meta {
 
@@ -18,16 +19,17 @@ namespace {
 
 constexpr std::string_view kSuspectFile = "/suspect";  // what is known of the damage, as text
 constexpr std::size_t kMaxSuspectBytes = 4096;
-// A store of this size is read at every start: a second or two. A larger one when there is a
+// A store of this size is read at every start: a few seconds. A larger one when there is a
 // reason.
 constexpr std::uint64_t kAlwaysReadBytes = 256ULL << 20;
 
-Task<Result<void>> read_store(runtime::Disk* disk, std::string dir, kv::Store* store) {
+Task<Result<void>> read_store(runtime::World* control, std::string dir, kv::Store* store) {
+    runtime::Disk* const disk = &control->disk;
     const std::string path = dir + std::string(kSuspectFile);
     auto noted = co_await runtime::read_file(disk, path, 1);
     const bool is_suspect = noted || noted.error().code != Code::kNotFound;
     if (!is_suspect && store->disk_bytes() > kAlwaysReadBytes) co_return Result<void>{};
-    auto read = co_await store->verify();
+    auto read = co_await verify_store(control, store);
     CO_TRY(read);
     if (!is_suspect) co_return Result<void>{};
     auto removed = co_await disk->remove(path);
@@ -63,7 +65,7 @@ Task<Result<void>> check_sound(runtime::World* control, std::string dir, GroupFi
     const raft::Tail end{files->log->last_index(), files->log->last_term(), 0};
     auto ended = co_await check_end(&control->disk, end, options);
     CO_TRY(ended);
-    auto read = co_await read_store(&control->disk, std::move(dir), files->store.get());
+    auto read = co_await read_store(control, std::move(dir), files->store.get());
     if (read) co_return read;
     auto members = co_await members_at_log_end(files->log.get(), at, files->members);
     const bool have_others_come = members && !members->is_lone_voter(options.self);
@@ -172,6 +174,7 @@ Task<Result<GroupFiles>> open_or_rebuild_files(runtime::World* control, std::str
     }
     co_await note_outcome(&control->disk, dir, mended.is_done, *damage);
     opened = co_await open_files(control, dir, options, metrics);
+    if (opened && !mended.is_done) opened->store->snapshot()->note_damage();
     co_return opened;
 }
 

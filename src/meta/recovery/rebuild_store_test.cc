@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "base/hash.h"
+#include "kv/scan_faults.h"
 #include "meta/recovery/restore_older.h"
 #include "meta/replica/log_anchor.h"
 #include "meta/replica/replica.h"
@@ -277,6 +279,92 @@ TEST(Mend, APartThatNothingCanReplaceDoesNotStopTheNode) {
     std::string known;
     ASSERT_TRUE(scene.run(look_at_damage(&scene, &known)));
     EXPECT_NE(known.find("damaged"), std::string::npos) << known;
+}
+
+// ---- rows that are missing, under good checksums ----------------------------------------------
+
+Task<void> lose_a_version(Scene* scene) {
+    auto store = co_await kv::open(scene->world, "meta/store", {});
+    const auto batch = store.value()->batch();
+    batch->erase(version_row(as_id<BucketId>(kBucket), "k7", {}));
+    EXPECT_TRUE((*store)->write(*batch));
+    auto flushed = co_await (*store)->flush();
+    EXPECT_TRUE(flushed);
+}
+
+// As a release without the check writes it after a short scan.
+Task<void> shorten(Scene* scene, std::string path) {
+    const std::string whole = scene->machine.durable_content(path).value();
+    auto reader = co_await CheckpointReader::open(&scene->world->disk, path);
+    auto part = co_await reader.value()->next();
+    part.value().mutable_rows()->RemoveLast();
+    std::string out = whole.substr(0, 16);
+    proto::CheckpointEnd end;
+    end.set_rows(static_cast<std::uint64_t>(part->rows_size()));
+    const auto add_frame = [&](std::uint64_t kind, const std::string& payload) {
+        std::array<std::byte, 8> word{};
+        base::store_le64(word.data(), kind << 32U | payload.size());
+        const std::string frame = std::string(base::as_text(word)) + payload;
+        base::store_le64(word.data(), base::xxh3_64(base::as_bytes(frame), out.size()));
+        out.append(frame).append(base::as_text(word));
+        end.set_checksum(base::xxh3_64(word, end.checksum()));
+    };
+    add_frame(1, whole.substr(24, base::load_le32(base::as_bytes(whole).data() + 16)));
+    add_frame(2, part->SerializeAsString());
+    add_frame(3, end.SerializeAsString());
+    auto written = co_await runtime::write_file(&scene->world->disk, path, out);
+    EXPECT_TRUE(written);
+    auto verified = co_await verify_checkpoint(scene->world, &scene->world->disk, path);
+    EXPECT_TRUE(!verified && verified.error().context.contains("is not whole"));
+}
+
+TEST(Mend, AShortStoreIsMadeAnewButNotFromAShortCheckpoint) {
+    Scene scene(1);
+    ASSERT_NO_FATAL_FAILURE(prepare(scene));
+    ASSERT_TRUE(scene.run(lose_a_version(&scene)));
+    ASSERT_TRUE(scene.run(shorten(&scene, checkpoints(scene).back())));
+    ASSERT_NO_FATAL_FAILURE(expect_everything(scene));
+    EXPECT_FALSE(scene.group->here().rows().is_store_damaged());
+}
+
+TEST(Mend, AShortStoreThatNothingCanReplaceCountsAsDamaged) {
+    Scene scene(1);
+    ASSERT_NO_FATAL_FAILURE(prepare(scene));
+    ASSERT_TRUE(scene.run(lose_a_version(&scene)));
+    for (const auto& path : checkpoints(scene)) ASSERT_TRUE(scene.run(shorten(&scene, path)));
+    ASSERT_TRUE(scene.run(open(&scene)));
+    ASSERT_FALSE(scene.error) << scene.error->context;
+    EXPECT_TRUE(scene.group->here().rows().is_store_damaged());
+}
+
+TEST(Mend, AShortCheckpointGoesBeforeAnOlderWholeOne) {
+    Scene scene(1);
+    ASSERT_NO_FATAL_FAILURE(prepare(scene));
+    const std::vector<std::string> before = checkpoints(scene);
+    ASSERT_TRUE(scene.run(shorten(&scene, before.back())));
+    ASSERT_TRUE(scene.run(open(&scene)));
+    for (int i = 0; i < 100 && checkpoints(scene).back() == before.back(); ++i) {
+        ASSERT_TRUE(scene.run(put_more(&scene, 1)));
+        scene.sim.run_for(std::chrono::seconds(1));
+    }
+    EXPECT_EQ(scene.machine.size_of(before.back()), 0U);
+    EXPECT_GT(scene.machine.size_of(before[before.size() - 2]), 0U);
+}
+
+TEST(Mend, AShortScanReplacesNoCheckpoint) {
+    kv::ScanFaults faults;
+    Scene scene(1);
+    scene.options.store.scan_faults = &faults;
+    ASSERT_NO_FATAL_FAILURE(prepare(scene));
+    ASSERT_TRUE(scene.run(open(&scene)));
+    scene.sim.run_for(std::chrono::seconds(10));  // none is being written
+    const std::string newest = checkpoints(scene).back();
+    faults.at_row = [](std::string_view key) {
+        return key.contains("k7") ? kv::ScanFaults::Fault::kSkips : kv::ScanFaults::Fault::kNone;
+    };
+    ASSERT_TRUE(scene.run(put_more(&scene, 100)));
+    EXPECT_EQ(checkpoints(scene).back(), newest);
+    EXPECT_TRUE(scene.machine.durable_content("meta/suspect"));
 }
 
 // ---- checkpoints that are newer than the store ------------------------------------------------

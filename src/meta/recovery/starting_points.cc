@@ -6,6 +6,7 @@
 #include "meta/apply/apply.h"
 #include "meta/recovery/checkpoints.h"
 #include "meta/replica/group_files.h"
+#include "meta/replica/row_check.h"
 
 namespace hamster::meta {
 
@@ -86,7 +87,7 @@ Task<Result<StartingPoint>> examine_store(runtime::World* control, std::string d
     CO_TRY(files);
     auto opened = co_await kv::open(control, path, options.store);
     CO_TRY_ASSIGN(const std::unique_ptr<kv::Store> store, opened);
-    auto verified = co_await store->verify();
+    auto verified = co_await verify_store(control, store.get());
     CO_TRY(verified);
     CO_TRY(check_belongs(*store, options));
     CO_TRY_ASSIGN(const proto::Applied state, applied(*store));

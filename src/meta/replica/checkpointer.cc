@@ -86,6 +86,12 @@ Task<Result<CheckpointInfo>> Checkpointer::write_backup(std::string path) {
     const Pace pace{&context_->is_closing, context_->options.checkpoints.reserve_bytes, 0};
     auto written =
         co_await write_checkpoint(context_->control, std::move(path), std::move(taken), pace);
+    if (!written && parts_.store->get()->is_damaged()) {
+        if (!context_->others_vote()) parts_.damage->suspect_store(written.error());
+        written.error().context +=
+            context_->others_vote() ? ". Take the backup on another node"
+                                    : ". Restart this node, which mends its store, and try again";
+    }
     CO_TRY(written);
     co_return info;
 }

@@ -5,7 +5,7 @@
 #include "base/assert.h"
 #include "base/planted.h"
 #include "meta/apply/apply.h"
-#include "meta/replica/part_reader.h"
+#include "meta/replica/row_check.h"
 #include "meta/schema/keyspace.h"
 
 namespace hamster::meta {
@@ -27,37 +27,16 @@ Result<std::optional<Message>> load_row(const kv::Snapshot& rows, std::string_vi
     return message;
 }
 
-Result<SnapshotPart> fill(const OutgoingSnapshot& from, std::uint64_t rows_before,
-                          const std::string& after) {
-    SnapshotPart part;
-    part.set_index(from.at.index.value);
-    part.set_term(from.at.term.value);
-    part.set_chain(from.at.chain);
-    *part.mutable_members() = from.members;
-    part.set_rows_before(rows_before);
-    const auto iterator = from.rows->iterate();
-    iterator->seek(rows_before == 0 ? after : after + '\0');
-    std::size_t bytes = 0;
-    for (; iterator->valid() && bytes < kSnapshotPartBytes; iterator->next()) {
-        SnapshotPart::Row& row = *part.add_rows();
-        row.set_key(std::string(iterator->key()));
-        row.set_value(std::string(iterator->value()));
-        bytes += iterator->key().size() + iterator->value().size();
-    }
-    TRY(iterator->status());
-    part.set_is_last(!iterator->valid());
-    return part;
-}
-
 bool is_marker(const SnapshotPart::Row& row) {
     proto::Version version;
     return row.key().front() == static_cast<char>(Table::kVersion) &&
            version.ParseFromString(row.value()) && version.delete_marker();
 }
 
-Result<void> store_rows(kv::Store& store, const SnapshotPart& part) {
+Result<void> store_rows(kv::Store& store, RowCheck& check, const SnapshotPart& part) {
     const auto batch = store.batch();
     for (const SnapshotPart::Row& row : part.rows()) {
+        check.add(row.key(), row.value());
         if (base::planted(base::Bug::kMarkerLost) && is_marker(row)) continue;
         batch->put(row.key(), row.value());
     }
@@ -76,18 +55,12 @@ Result<OutgoingSnapshot> take_snapshot(std::shared_ptr<const kv::Snapshot> rows,
     return OutgoingSnapshot{std::move(rows), at, std::move(*members), applied->stamp_ms()};
 }
 
-Task<Result<SnapshotPart>> read_part(runtime::World* world, OutgoingSnapshot from,
-                                     std::uint64_t rows_before, std::string after) {
-    auto part = co_await runtime::run_blocking(
-        &world->pool, [from, rows_before, after] { return fill(from, rows_before, after); });
-    co_return part;
-}
-
 Task<Result<std::unique_ptr<IncomingSnapshot>>> IncomingSnapshot::begin(runtime::World* world,
                                                                         std::string dir,
                                                                         kv::Options options,
                                                                         SnapshotPart first) {
     auto incoming = std::unique_ptr<IncomingSnapshot>(new IncomingSnapshot(world));
+    incoming->check_ = std::make_shared<RowCheck>();
     incoming->at_ = {{first.index()}, {first.term()}, first.chain()};
     auto members = raft::members_from(first.members());
     if (!members || first.index() == 0) {
@@ -118,15 +91,17 @@ Task<Result<SnapshotReply>> IncomingSnapshot::take(SnapshotPart part) {
     }
     rows_ += static_cast<std::uint64_t>(part.rows_size());
     is_complete_ = part.is_last();
-    auto stored = co_await runtime::run_blocking(
-        &world_->pool,
-        [store = store_, part = std::move(part)] { return store_rows(*store, part); });
+    auto work = [store = store_, check = check_, part = std::move(part)] {
+        return store_rows(*store, *check, part);
+    };
+    auto stored = co_await runtime::run_blocking(&world_->pool, std::move(work));
     CO_TRY(stored);
     co_return reply();
 }
 
 Task<Result<void>> IncomingSnapshot::finish() {
     HAMSTER_ASSERT(is_complete_);
+    CO_TRY(check_->verdict("the snapshot"));
     auto flushed = co_await store_->flush();
     CO_TRY(flushed);
     CO_TRY_ASSIGN(const auto state, applied(*store_));

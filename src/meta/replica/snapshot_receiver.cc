@@ -85,6 +85,12 @@ Task<Result<bool>> SnapshotReceiver::prepare_incoming(const SnapshotPart* part) 
 
 Task<Result<void>> SnapshotReceiver::finish_incoming() {
     auto finished = co_await incoming_->finish();
+    if (!finished && finished.error().code == Code::kCorrupt) {
+        LOG_ERROR("meta",
+                  "{}. It is not installed. If that happens again, let another node lead, and "
+                  "check the disk of the one that leads now",
+                  finished.error().context);
+    }
     CO_TRY(finished);
     CO_TRY(check_level(incoming_->store(), context_->options.level));
     auto installed = co_await context_->driver->install(incoming_->at(), incoming_->members());

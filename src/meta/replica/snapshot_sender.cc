@@ -110,6 +110,7 @@ Task<Result<LogIndex>> SnapshotSender::stream_parts(base::NodeId to) {
     LOG_INFO("meta", "a snapshot up to entry {} for node {}", from.at.index.value, to.hex());
     const bool needs_log = context_->driver->snapshot_began(to, from.at.index);
     auto reply = co_await send_part(to, std::move(question));
+    PartReader reader(context_->control, from, &context_->is_closing);
     while (reply && !reply->is_installed()) {
         if (!context_->gate.is_open()) co_return std::unexpected(kStopping);
         if (state_->is_in_doubt()) co_return fail(Code::kUnavailable, "these rows are in doubt");
@@ -117,7 +118,7 @@ Task<Result<LogIndex>> SnapshotSender::stream_parts(base::NodeId to) {
             co_return fail(Code::kUnavailable, "the log has gone on without it; a new one begins");
         }
         const std::uint64_t rows = reply->rows();
-        auto part = co_await read_part(context_->control, from, rows, reply->after());
+        auto part = co_await reader.read(rows, reply->after());
         CO_TRY(part);
         const auto sent = static_cast<std::uint64_t>(part->rows_size());
         const bool is_last = part->is_last();

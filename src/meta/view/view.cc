@@ -61,9 +61,15 @@ Result<std::optional<proto::Version>> View::newest(const BucketId& bucket,
     TRY_ASSIGN(auto null, load<proto::Version>(*snapshot_, version_row(bucket, key, VersionId{})));
     if (null && !null->noncurrent()) return null;
     const std::string prefix = version_prefix(bucket, key);
-    TRY_ASSIGN(auto first, load_all<proto::Version>(*snapshot_, prefix, after_prefix(prefix), 1));
-    if (first.empty()) return std::nullopt;
-    return std::move(first.front());
+    const auto it = snapshot_->skim_below(after_prefix(prefix));
+    it->seek(prefix);
+    TRY(it->status());
+    if (!it->valid()) return std::nullopt;
+    proto::Version first;
+    if (!first.ParseFromArray(it->value().data(), static_cast<int>(it->value().size()))) {
+        return corrupt_view_row(it->key());
+    }
+    return first;
 }
 
 Result<std::optional<proto::Version>> View::version(const BucketId& bucket, std::string_view key,

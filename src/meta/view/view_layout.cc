@@ -57,7 +57,7 @@ Result<PartitionPlaces> View::places(std::uint16_t partition) const {
 std::vector<Result<PartitionPlaces>> View::places_of(std::uint16_t first, std::uint16_t end) const {
     std::vector<Result<PartitionPlaces>> all;
     all.reserve(end - first);
-    const auto it = snapshot_->iterate_below(after_prefix(table_prefix(Table::kLayout)));
+    const auto it = snapshot_->skim_below(after_prefix(table_prefix(Table::kLayout)));
     it->seek(layout_row(first));
     for (std::uint16_t partition = first; partition < end; ++partition) {
         // A get tells a row that is absent from one that is damaged.

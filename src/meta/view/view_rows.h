@@ -35,18 +35,19 @@ Result<void> each(const kv::Snapshot& snapshot, std::string_view from, std::stri
     std::size_t count = 0;
     for (it->seek(from); count < limit && it->valid(); it->next()) {
         TRY(take(it->key(), it->value()));
-        ++count;
+        if (++count == limit) break;
     }
     return it->status();
 }
 
 // For loops that must get past a row that cannot be read: such rows are left out, and do not count.
-// `read(row, value)` answers an entry; kCorrupt: it is such a row.
+// `read(row, value)` answers an entry; kCorrupt: it is such a row. So nothing may be deleted
+// because it is not among them.
 template <class Entry, class Read>
 Result<std::vector<Entry>> load_readable(const kv::Snapshot& snapshot, std::string_view from,
                                          std::string_view to, std::size_t limit, Read read) {
     std::vector<Entry> out;
-    const auto it = snapshot.iterate_below(to);
+    const auto it = snapshot.skim_below(to);
     for (it->seek(from); out.size() < limit && it->valid(); it->next()) {
         Result<Entry> entry = read(it->key(), it->value());
         if (!entry && entry.error().code != Code::kCorrupt) {

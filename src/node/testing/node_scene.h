@@ -13,7 +13,10 @@
 #include <vector>
 
 #include "base/encoding.h"
+#include "meta/apply/apply.h"
+#include "meta/replica/state_sum.h"
 #include "meta/replica/store_dirs.h"
+#include "meta/schema/keyspace.h"
 #include "meta/view/feed.h"
 #include "node/node.h"
 #include "runtime/sim/simulator.h"
@@ -203,7 +206,16 @@ class Scene {
         const std::string dir = fmt::format("{}/{}", kMetaDir, place.value().store);
         const auto store = co_await kv::open(&*world_, dir, options.meta.store);
         const auto batch = store.value()->batch();
-        for (const auto& [row, value] : rows) batch->put(row, value);
+        proto::Applied state = meta::applied(**store).value();
+        std::uint64_t sum = state.own().sum();
+        for (const auto& [row, value] : rows) {
+            batch->put(row, value);
+            if (!meta::is_counted(row)) continue;
+            const auto old = (*store)->get(row).value();
+            sum += meta::sum_of_row(row, value) - (old ? meta::sum_of_row(row, *old) : 0);
+        }
+        state.mutable_own()->set_sum(sum);
+        batch->put(meta::system_row("applied"), state.SerializeAsString());
         EXPECT_TRUE((*store)->write(*batch));
         const auto flushed = co_await (*store)->flush();
         EXPECT_TRUE(flushed);

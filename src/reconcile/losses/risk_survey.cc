@@ -164,7 +164,9 @@ Result<void> Surveyor::add_blob(const proto::Part& part) {
     const auto named = base::BlobId::from_bytes(part.blob_id());
     if (!named) return {};
     auto found = view_->find_blob(*named);
-    if (!found && found.error().code != Code::kCorrupt) return std::unexpected(found.error());
+    if (!found && (found.error().code != Code::kCorrupt || view_->rows().is_store_damaged())) {
+        return std::unexpected(found.error());
+    }
     if (!found || !*found) return {};
     const meta::BlobEntry& entry = **found;
     const proto::Seal& seal = entry.blob.seal();

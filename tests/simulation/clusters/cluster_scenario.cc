@@ -622,6 +622,7 @@ static const std::set<std::string, std::less<>> kPointsBesideFaults = {"op.put",
                                                                        "state.damaged",
                                                                        "checkpoint.verified",
                                                                        "rot.metadata",
+                                                                       "rot.short-scan",
                                                                        "rot.metadata-mended"};
 
 const std::set<std::string, std::less<>>& expected_cluster_points() {

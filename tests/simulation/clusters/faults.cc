@@ -106,6 +106,7 @@ void ClusterFaults::end_all() {
         good.capacity_bytes = kMemberCapacity;
         member->set_disk(good);
         member->set_clock(0);
+        member->scans.arm(0);
     }
 }
 

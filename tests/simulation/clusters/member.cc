@@ -8,7 +8,9 @@ namespace hamster::simulation {
 
 namespace {
 
-Task<void> live(Process* process, node::Options options, Start how, std::string token) {
+Task<void> live(Process* process, node::Options options, Start how, std::string token,
+                ScanCutter* scans) {
+    scans->note_process();
     if (how != Start::kOpen) {
         auto task = how == Start::kInit
                         ? node::init_data_dir(process->world, &process->keys, options)
@@ -47,6 +49,7 @@ Member::Member(runtime::sim::Simulator* sim, std::string name, node::Options opt
     options_.hostname = name_;
     options_.listen = cluster_address();
     options_.s3_address = s3_address();
+    options_.meta.store.scan_faults = scans.faults();
     disk_.capacity_bytes = kMemberCapacity;
     machine_->set_faults(disk_);
 }
@@ -58,7 +61,7 @@ void Member::start(Start how, std::string shown) {
     is_stopping = false;
     process_ = std::make_unique<Process>(&machine_->boot());
     runtime::spawn(process_->world->executor, process_->gate, "process",
-                   live(process_.get(), options_, how, std::move(shown)));
+                   live(process_.get(), options_, how, std::move(shown), &scans));
 }
 
 void Member::start(const Work& work, std::shared_ptr<bool> is_done) {

@@ -13,6 +13,7 @@
 #include "runtime/prng.h"
 #include "runtime/sim/simulator.h"
 #include "runtime/sync.h"
+#include "scan_cutter.h"
 
 namespace hamster::simulation {
 
@@ -85,6 +86,8 @@ class Member {
     [[nodiscard]] const std::int64_t* clock_offset_ms() const { return &offset_ms_; }
     [[nodiscard]] std::uint64_t lives() const { return lives_; }
     [[nodiscard]] runtime::sim::Machine& machine() { return *machine_; }
+
+    ScanCutter scans;  // of its metadata
 
     // --- what the harness knows of it
     bool has_begun = false;   // it is to be a member

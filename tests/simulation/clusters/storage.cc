@@ -351,8 +351,15 @@ bool ClusterStorage::rot_metadata(Member& member) {
     const auto content = member.machine().durable_content(path);
     const bool is_there = content && member.machine().size_of(path) == content->size();
     if (!is_there || content->empty() || !knows_voters(member.machine())) return false;
-    member.machine().flip_bit(path, cluster_->below(content->size() * 8));
     member.has_rotten_metadata = member.had_rotten_metadata = true;
+    if (ScanCutter::is_allowed() && member.node() != nullptr && cluster_->chance(30)) {
+        member.scans.arm(1 + cluster_->below(cluster_->chance(50) ? 50 : 2000));
+        cluster_->disks_failed = true;
+        cluster_->say(member.name() + ": a scan of its metadata will end early");
+        cluster_->report().reached("rot.short-scan");
+        return true;
+    }
+    member.machine().flip_bit(path, cluster_->below(content->size() * 8));
     cluster_->say(member.name() + ": a bit of its metadata store rots");
     cluster_->report().reached("rot.metadata");
     return true;
@@ -362,6 +369,8 @@ bool ClusterStorage::rot_metadata(Member& member) {
 void ClusterStorage::look_at_rotten() {
     for (const auto& member : cluster_->members()) {
         if (!member->has_rotten_metadata || member->node() == nullptr) continue;
+        if (member->scans.is_armed() || member->node()->metadata().here().rows().is_store_damaged())
+            continue;
         const auto content = member->machine().durable_content(metadata_file(member->machine()));
         const bool is_good = content && kv::decode_tree(*content).has_value();
         if (!is_good || member->node()->metadata().is_in_doubt()) continue;

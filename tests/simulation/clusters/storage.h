@@ -51,7 +51,8 @@ class ClusterStorage {
     int rot_shards(int most);
     // Bits flip anywhere in the segments of a member; they count as lost altogether.
     bool rot_disk(Member& member);
-    // A bit flips in the metadata store of a member; enough others have good ones.
+    // A bit flips in the metadata store of a member, or a scan of it ends early. Enough others have
+    // good ones.
     bool rot_metadata(Member& member);
     // The same without asking whether it is too much. Metadata always survive.
     void lose_too_much();

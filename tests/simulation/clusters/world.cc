@@ -263,7 +263,9 @@ void SimCluster::failed_to_start(Member& member, const Error& error) {
                                  base::to_string(error.code)));
     const bool is_full =
         error.code == Code::kNoSpace && member.disk().capacity_bytes < kMemberCapacity;
-    const bool is_excused = is_full || (error.code == Code::kIo && member.is_suspect);
+    const bool is_cut =
+        member.has_rotten_metadata && error.context.contains("a scan has missed rows");
+    const bool is_excused = is_full || is_cut || (error.code == Code::kIo && member.is_suspect);
     if (was_joining && !is_excused) {
         join_failed(member, error);
     } else if (!is_excused) {

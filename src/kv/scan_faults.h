@@ -1,0 +1,22 @@
+// Makes scans of the store in memory miss rows without an error, as a faulty library does. Point
+// reads still find these rows. For tests and the simulator.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string_view>
+
+namespace hamster::kv {
+
+class ScanFaults {
+  public:
+    enum class Fault : std::uint8_t {
+        kNone,
+        kEnds,   // the scan ends in front of the row
+        kSkips,  // it goes on behind the row
+    };
+    // Asked each time that an iterator is about to stand on a row. Empty: no faults.
+    std::function<Fault(std::string_view key)> at_row;
+};
+
+}  // namespace hamster::kv

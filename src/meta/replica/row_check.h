@@ -1,0 +1,64 @@
+// Tells from the rows of a state alone whether they are all there (docs/adr/0055). Most rows must
+// add up to the sum that one of them keeps (state_sum.h). The tables outside of the sum must fit
+// what summed rows say of them. docs/formats/keyspace.md has the rules.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "kv/store.h"
+
+namespace hamster::meta {
+
+class RowCheck {
+  public:
+    // In the order of their keys.
+    void add(std::string_view key, std::string_view value);
+    // After the last row. kCorrupt. `what` names the rows, for people.
+    [[nodiscard]] Result<void> verdict(std::string_view what) const;
+    // The same of rows that were read from `source`. The tables that no other row counts are read
+    // once more. An error leaves its store damaged.
+    [[nodiscard]] Result<void> verdict_on(const kv::Snapshot& source) const;
+
+    [[nodiscard]] std::uint64_t rows() const { return rows_; }
+
+  private:
+    struct Count {
+        std::uint64_t found = 0;
+        std::uint64_t wanted = 0;
+        [[nodiscard]] bool is_short() const { return found < wanted; }
+    };
+    struct Record {
+        std::uint64_t sequence = 0;
+        std::string row;  // a FeedRow
+    };
+    void add_record(std::string_view key, std::string_view value);
+    void add_cursor(std::string_view key, std::string_view value);
+    void add_delivery(std::string_view key, std::string_view value);
+    [[nodiscard]] bool has_all_records() const;
+    [[nodiscard]] std::string_view what_is_missing() const;  // empty: nothing
+
+    std::uint64_t rows_ = 0;
+    std::uint64_t sum_ = 0;
+    std::optional<std::string> applied_;
+    std::optional<std::string> feed_head_;
+    std::uint32_t level_ = 0;
+    // Of the newest records of the feed that follow each other without a gap.
+    std::optional<Record> first_record_;
+    Record last_record_;
+    std::map<std::string, std::uint64_t, std::less<>> delivered_;  // by deliveries_of()
+    Count deliveries_;                                             // that wait
+    Count owed_;
+    Count turns_;
+    Count findings_;
+    std::uint64_t read_twice_ = 0;  // rows that verdict_on() counts again
+};
+
+// Reads all files and all rows of a store that is not in use yet. kCorrupt, kIo.
+runtime::Task<Result<void>> verify_store(runtime::World* world, kv::Store* store);
+
+}  // namespace hamster::meta

@@ -1,0 +1,50 @@
+#include "shards/index_check.h"
+
+#include "base/log.h"
+
+namespace hamster::shards {
+
+namespace {
+
+constexpr const char* kSuspectIndexFile = "/suspect";  // empty; it goes with the index
+// Such an index is checked within milliseconds, without the pool.
+constexpr std::uint64_t kTinyIndexBytes = 1ULL << 20;
+constexpr std::uint64_t kSmallIndexBytes = 64ULL << 20;  // two million shards, about a second
+
+}  // namespace
+
+runtime::Task<Result<void>> check_index(Core* core) {
+    const Index* const index = core->index.get();
+    const std::uint64_t bytes = index->store()->disk_bytes();
+    const std::string note = core->index_dir + kSuspectIndexFile;
+    if (bytes > kSmallIndexBytes) {
+        auto noted = co_await runtime::read_file(&core->world->disk, note, 1);
+        if (!noted && noted.error().code == Code::kNotFound) co_return Result<void>();
+    }
+    auto read = co_await index->store()->verify();
+    // Also if the disk cannot read a block: the segments have all that it held.
+    if (!read && read.error().code == Code::kIo)
+        co_return fail(Code::kCorrupt, read.error().context);
+    CO_TRY(read);
+    auto work = [index] { return index->check_counts(); };
+    if (bytes <= kTinyIndexBytes) co_return work();
+    auto counted =
+        co_await runtime::run_blocking(&core->world->pool, work, runtime::WorkKind::kBackground);
+    CO_TRY(counted);
+    auto removed = co_await core->world->disk.remove(note);
+    (void)removed;  // mostly there is none; else the next start reads the index again
+    co_return Result<void>();
+}
+
+runtime::Task<void> note_index_damage(Core* core) {
+    if (core->is_index_suspect || !core->index->store()->is_damaged()) co_return;
+    core->is_index_suspect = true;
+    LOG_ERROR("shards",
+              "the index is damaged: restart this node, which rebuilds it from the segments. Check "
+              "the disk");
+    auto noted =
+        co_await runtime::write_file(&core->world->disk, core->index_dir + kSuspectIndexFile, "");
+    core->is_index_suspect = noted.has_value();
+}
+
+}  // namespace hamster::shards
