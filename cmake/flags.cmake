@@ -56,7 +56,8 @@ endif()
 # By kind of code; see hamster_compile_as().
 set(HAMSTER_FLAGS_test -O0 -Werror)
 if(HAMSTER_QUICK)
-    set(HAMSTER_FLAGS_hot -g0 -mllvm=-inline-threshold=50 -mllvm=-inlinehint-threshold=50)
+    # A third to half of clang's own limits. With less, requests get slower.
+    set(HAMSTER_FLAGS_hot -g0 -mllvm=-inline-threshold=100 -mllvm=-inlinehint-threshold=100)
     set(HAMSTER_FLAGS_cold -g0 -O0)
     list(APPEND HAMSTER_FLAGS_test -g0)
 endif()

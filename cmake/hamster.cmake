@@ -60,19 +60,23 @@ function(hamster_units target)
     endforeach()
 endfunction()
 
-# hamster_room(name SOURCES a.cc ... DEPS room ext ... [PLAIN] [COLD pattern] [UNITS pattern ...])
+# hamster_room(name SOURCES a.cc ... DEPS room ext ... [PLAIN] [COLD pattern [BUT pattern]] [UNITS pattern ...])
 #   PLAIN  it calculates, and needs neither coroutines nor protobuf
-#   COLD   how the sources begin that do no work for each S3 request or object; "." for all
+#   COLD   how the sources begin that do no work for each S3 request, byte or partition; "." for all
+#   BUT    those of them that do
 #   UNITS  see hamster_units()
 function(hamster_room name)
-    cmake_parse_arguments(R "PLAIN" "COLD" "SOURCES;DEPS;UNITS" ${ARGN})
+    cmake_parse_arguments(R "PLAIN" "COLD;BUT" "SOURCES;DEPS;UNITS" ${ARGN})
     set(room hamster_${name})
     set(hot ${R_SOURCES})
     set(cold)
     if(R_COLD)
         set(cold ${R_SOURCES})
         list(FILTER cold INCLUDE REGEX "^(${R_COLD})")
-        list(FILTER hot EXCLUDE REGEX "^(${R_COLD})")
+        if(R_BUT)
+            list(FILTER cold EXCLUDE REGEX "^(${R_BUT})")
+        endif()
+        list(REMOVE_ITEM hot ${cold})
     endif()
     set(parts ${room})
     if(NOT hot)

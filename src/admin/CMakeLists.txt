@@ -21,7 +21,7 @@ hamster_room(admin
         ops/transfer/replica_consent.cc
         ops/metrics.cc metrics/activity.cc metrics/disk_trend.cc metrics/history.cc metrics/recorder.cc
         metrics/status_gauges.cc metrics/totals.cc metrics/vitals.cc
-    COLD .
+    COLD . BUT credentials|root_pairs
     UNITS ops/feed/|ops/transfer/ ops/ operation.cc
     DEPS hamster_transfer hamster_feed hamster_iam hamster_cluster hamster_reconcile ext_boost_json)
 hamster_test(admin SOURCES

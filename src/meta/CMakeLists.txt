@@ -28,7 +28,8 @@ hamster_room(meta
         view/feed.cc view/feed_targets.cc view/imports.cc view/links.cc view/named_versions.cc
         view/version_walk.cc view/view.cc view/view_access.cc view/view_cluster.cc view/view_layout.cc
         view/past_walk.cc view/restores.cc view/temporary_keys.cc view/usage.cc view/view_list.cc view/view_secrets.cc
-    COLD recovery/
+    COLD "recovery/|apply/apply_(access|bucket|cluster|identity|level|loss|quota|recovery|rotation)|transfer/(imports|remotes)"
+    BUT recovery/checkpoint_file
     UNITS apply/|feed/|transfer/
     DEPS hamster_raft hamster_shards hamster_placement hamster_crypto)
 hamster_test(meta
