@@ -104,13 +104,17 @@ Contradictions contradictions_of(const Backend& node, const Result<void>& counte
     const auto is_damage = [](const auto& read) {
         return !read && read.error().code != Code::kUnavailable;
     };
-    if (!is_damage(counted) && !is_damage(met) && node.facts.store_damage.empty()) return out;
+    std::string in_store = node.facts.store_damage;
+    if (in_store.empty() && !node.metadata->is_in_doubt() &&
+        node.metadata->here().rows().is_store_damaged()) {
+        in_store = "a read has failed";
+    }
+    if (!is_damage(counted) && !is_damage(met) && in_store.empty()) return out;
     out.recent = true;
     out.count = 0;
     out.detail = is_damage(counted) ? counted.error().context
-                 : is_damage(met)
-                     ? met.error().context
-                     : "a part of the metadata store is damaged: " + node.facts.store_damage;
+                 : is_damage(met)   ? met.error().context
+                                    : "a part of the metadata store is damaged: " + in_store;
     return out;
 }
 
