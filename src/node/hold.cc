@@ -48,8 +48,9 @@ Task<Result<std::uint32_t>> hold_level(runtime::World* control, bool is_held) {
     auto removed = co_await control->disk.remove(std::string(kHoldFile));
     CO_TRY(removed);
     co_return fail(Code::kPrecondition,
-                   fmt::format("the node has agreed to level {} already, the newest that this "
-                               "release knows: releases before {} cannot use its data any more",
+                   fmt::format("the node has agreed to level {0} already, the newest that this "
+                               "release knows: releases before {1} cannot use its data any more. "
+                               "To {1} and later ones you can go back without a hold",
                                *after, meta::release_of(meta::kLevel)));
 }
 
