@@ -23,7 +23,7 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kWalTruncateOnDamage, 532},
         {Bug::kWalStaleRecord, 17},
         {Bug::kShardNoAddress, 560},
-        {Bug::kCollectPinned, 517},
+        {Bug::kCollectPinned, 636},
         {Bug::kOrphanInFlight, 291},
         {Bug::kDropBeforeFlush, 29},
         {Bug::kPreconditionTooEarly, 219},
