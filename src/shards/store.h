@@ -61,6 +61,7 @@ struct Stats {
     std::uint64_t disk_bytes = 0;  // allocated by segments
     std::uint64_t segments = 0;
     std::uint64_t corrupt_slices = 0;  // found since start
+    bool is_index_damaged = false;     // the next start rebuilds it
 };
 
 struct ShardInfo {

@@ -32,7 +32,11 @@ class StoreImpl final : public Store {
     [[nodiscard]] Result<std::vector<ShardInfo>> list(std::optional<ShardId> after,
                                                       std::size_t limit) const override;
     runtime::Task<Result<bool>> compact_one() override;
-    [[nodiscard]] Stats stats() const override { return core_.meters.stats(); }
+    [[nodiscard]] Stats stats() const override {
+        Stats out = core_.meters.stats();
+        out.is_index_damaged = core_.index->store()->is_damaged();
+        return out;
+    }
     [[nodiscard]] bool is_full() const override { return core_.space.is_full(); }
     [[nodiscard]] bool hangs() const override {
         return core_.hang_watch.hangs(core_.world->clock.now());

@@ -37,7 +37,7 @@ constexpr AlarmKind kAlarmKinds[] = {
     {AlarmId::kMetadataDamaged, "metadata_damaged", kCritical,
      "Requests to this node can fail. In a cluster the other nodes have the metadata.",
      "Check the disk. A member of a cluster gets the metadata anew by itself. Restart a node "
-     "alone; if the alarm stays, restore a backup.",
+     "alone; if the alarm stays, restore a backup. A damaged shard index always needs a restart.",
      "docs/guides/recover-node.md#a-node-does-not-start"},
     {AlarmId::kMetadataFailed, "metadata_failed", kCritical,
      "The node takes no writes until it is started again. What was acknowledged is safe.",

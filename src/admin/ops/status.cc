@@ -85,6 +85,19 @@ void add_times(const Backend& node, NodeStatus* status) {
     }
 }
 
+// Empty: none is known.
+std::string damage_of_stores(const Backend& node) {
+    const std::string of_metadata = "a part of the metadata store is damaged: ";
+    if (!node.facts.store_damage.empty()) return of_metadata + node.facts.store_damage;
+    if (!node.metadata->is_in_doubt() && node.metadata->here().rows().is_store_damaged()) {
+        return of_metadata + "a read has failed";
+    }
+    if (node.shards->stats().is_index_damaged) {
+        return "the shard index is damaged: restart this node, which rebuilds it";
+    }
+    return {};
+}
+
 }  // namespace
 
 // Metadata that cannot be read is an alarm here, not an error: the operator needs the rest of the
@@ -104,17 +117,13 @@ Contradictions contradictions_of(const Backend& node, const Result<void>& counte
     const auto is_damage = [](const auto& read) {
         return !read && read.error().code != Code::kUnavailable;
     };
-    std::string in_store = node.facts.store_damage;
-    if (in_store.empty() && !node.metadata->is_in_doubt() &&
-        node.metadata->here().rows().is_store_damaged()) {
-        in_store = "a read has failed";
-    }
+    const std::string in_store = damage_of_stores(node);
     if (!is_damage(counted) && !is_damage(met) && in_store.empty()) return out;
     out.recent = true;
     out.count = 0;
     out.detail = is_damage(counted) ? counted.error().context
                  : is_damage(met)   ? met.error().context
-                                    : "a part of the metadata store is damaged: " + in_store;
+                                    : in_store;
     return out;
 }
 
