@@ -1,6 +1,7 @@
 // The cache of rows never changes an answer, spares the store, and stays within its bytes.
 #include "kv/cached_store.h"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <atomic>

@@ -183,7 +183,7 @@ TEST(FolderScan, APageCostsWhatItShows) {
     const std::uint64_t keys = base::parse_u64(wanted == nullptr ? "" : wanted).value_or(30'000);
     runtime::sim::Simulator sim(1);
     std::uint64_t rows_read = 0;
-    kv::MemoryStore store(&sim.harness(), "store", false, &rows_read);
+    kv::MemoryStore store(&sim.harness(), "store", {.rows_read = &rows_read});
     const auto batch = store.batch();
     std::uint64_t index = 0;
     const auto put = [&](const std::string& key, std::uint64_t at_ms, bool is_marker) {
