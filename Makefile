@@ -18,8 +18,9 @@ setup: ## install all that building and testing needs
 	@scripts/setup test
 
 build: ## the release binary: build/release/hamster
-	@scripts/setup build
-	@scripts/build release hamster
+	@scripts/packages build
+	@scripts/as-builder scripts/setup build
+	@scripts/as-builder scripts/build release hamster
 
 run: build ## install, build, make a store in ./data and serve it on 127.0.0.1:9000
 	@scripts/run build/release/hamster $(DATA)
@@ -99,7 +100,7 @@ dist: ## tarballs, .deb, .rpm and images in dist/; only for one processor: ARCH=
 install: build ## install under PREFIX (/usr/local) and DESTDIR; in /usr/local also the service
 	@rm -rf build/release/staged
 	@packaging/stage build/release/staged build/release/hamster
-	@build/release/staged/install
+	@trap "rm -rf build/release/staged" EXIT; build/release/staged/install
 
 uninstall: ## remove that again; data and settings stay
 	@packaging/uninstall

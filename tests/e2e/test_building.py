@@ -139,6 +139,29 @@ def test_plain_cmake_names_missing_libraries(tmp_path):
     assert code == 1 and "run `scripts/setup build`" in said and said.count("CMake Error") == 1
 
 
+def test_a_copy_of_a_clone_builds_its_own_sources_with_our_flags(tmp_path):
+    first, copy = tmp_path / "first", tmp_path / "copy"
+    (first / "build").mkdir(parents=True)
+    (first / "build" / f"{ARCH}-root").symlink_to(LIBRARIES)
+    shutil.copytree(f"{ROOT}/scripts", first / "scripts")
+    for name in "CMakeLists.txt", "CMakePresets.json", "cmake", "packaging", "src", "tests":
+        (first / name).symlink_to(Path(ROOT, name))
+    ask = ["scripts/build", "release", "-t", "commands", "hamster_base_defaults"]
+    code, said = run(*ask, cwd=first, CXXFLAGS="-march=native")
+    assert code == 0 and f"{first}/src/base/planted.cc" in said and "native" not in said
+    shutil.copytree(first, copy, symlinks=True)
+    assert f"{copy}/src/base/planted.cc" in run(*ask, cwd=copy)[1]
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
+def test_root_builds_as_the_user_who_has_built_before(tmp_path):
+    ask = [f"{ROOT}/scripts/as-builder", "id", "-un"]
+    assert run(*ask, cwd=tmp_path) == (0, "root")
+    (tmp_path / "build").mkdir()
+    shutil.chown(tmp_path / "build", "nobody")
+    assert run(*ask, cwd=tmp_path) == (0, "nobody")
+
+
 def test_no_library_gets_a_function_from_cold_code(tmp_path):
     """With a wrong order for the linker, RocksDB runs a std::string that is not optimized."""
     build = Path(ROOT, "build/release")
