@@ -99,8 +99,8 @@ dist: ## tarballs, .deb, .rpm and images in dist/; only for one processor: ARCH=
 
 install: build ## install under PREFIX (/usr/local) and DESTDIR; in /usr/local also the service
 	@rm -rf build/release/staged
-	@packaging/stage build/release/staged build/release/hamster
-	@trap "rm -rf build/release/staged" EXIT; build/release/staged/install
+	@scripts/as-builder packaging/stage build/release/staged build/release/hamster
+	@build/release/staged/install
 
 uninstall: ## remove that again; data and settings stay
 	@packaging/uninstall
