@@ -88,6 +88,23 @@ Task<void> one_slot_moves(SimCluster* cluster) {
 }
 TEST(FollowLayout, ANodeFetchesTheShardOfTheSlotItGot) { run_scene({.nodes = 4}, one_slot_moves); }
 
+Task<void> redundancy_comes(SimCluster* cluster) {
+    auto before = co_await store_on(cluster->node(1), 1, 100);
+    EXPECT_EQ(before.value().nodes.size(), 1U);
+    auto table = placement::Table::of_width(2);
+    for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
+        table.set({partition, 0}, node_id(1));
+        table.set({partition, 1}, node_id(2));
+    }
+    const auto laid = co_await cluster->propose(meta::testing::set_layout(0, 1, 1, table));
+    EXPECT_EQ(laid, proto::Answer::OK);
+    auto after = co_await store_on(cluster->node(1), 2, 100);
+    EXPECT_EQ(after.value().nodes.size(), 2U);
+}
+TEST(FollowLayout, TheFirstBodyAfterALayoutWithRedundancyHasSome) {
+    run_scene({.nodes = 2}, redundancy_comes);
+}
+
 Task<void> some_cannot(SimCluster* cluster) {
     Pulls pulls;
     pulls.listen(cluster);

@@ -23,7 +23,11 @@ Task<Result<Target>> TargetChooser::choose_target(bool is_small, Width width) {
         const auto layout = node_->metadata->here().layout();
         return layout && layout->version() > used.version();
     };
-    if (!target && is_outdated(*table)) {  // the new one may be for the nodes that are left
+    // A newer layout may be for the nodes that are left. Or it gives redundancy: `status` says so
+    // at once, and apply would take a single copy all the same.
+    const bool is_poor = !target || (target->profile.m == 0 && node_->is_shared());
+    if (is_poor && is_outdated(*table)) {
+        if (target) layout_->age();
         auto again = co_await layout_->read();
         CO_TRY_ASSIGN(table, again);
         target = choose_from(*table, is_small, width);
