@@ -146,7 +146,9 @@ const char* advice_on_tls(std::string_view url, std::string_view failure) {
         return ". If it has a CA of its own, give that one (-ca)";
     }
     if (failure.contains("wrong version number")) return ". It may not speak TLS: try http://";
-    const bool may_be_tls = url.starts_with("http:") && failure.contains("without an answer");
+    // A server that hangs up before it has read the whole request resets the connection.
+    const bool has_hung_up = failure.contains("without an answer") || failure.contains("reset by");
+    const bool may_be_tls = url.starts_with("http:") && has_hung_up;
     return may_be_tls ? ". It may speak only TLS: try https://" : "";
 }
 
