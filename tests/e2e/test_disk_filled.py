@@ -155,6 +155,14 @@ def test_the_first_write_succeeds_after_the_index_has_found_no_space(on_small_di
     node = on_small_disk("n1")
     stored = start_with_objects(node, 2)
     client = node.client()
+
+    def has_given_up_checkpoints():
+        assert client.request("DELETE", "/records/none")[0] == 204
+        return "the metadata has no checkpoint until" in node.log()
+
+    # That flushes the metadata once. It must happen now: only the index is to find no space.
+    take_what_is_free(node, but=4 * MIB)
+    wait_for(node.log, has_given_up_checkpoints)
     with kept_full(node):
         wait_for("the reserve has given what it may", lambda: reserve_of(node) <= 21 * MIB)
     take_every_byte(node)

@@ -1,6 +1,7 @@
 """Mistakes of the first minutes: wrong addresses, and the wrong user."""
 
 import os
+import shutil
 import subprocess
 
 import pytest
@@ -21,9 +22,9 @@ def node(tmp_path):
     made.close()
 
 
-def serve(node, *flags, user=None):
+def serve(node, *flags, user=None, binary=BINARY):
     return subprocess.run(
-        [BINARY, "serve", "-data-dir", node.data_dir, *flags],
+        [binary, "serve", "-data-dir", node.data_dir, *flags],
         env=environment(),
         capture_output=True,
         text=True,
@@ -93,6 +94,7 @@ def give_to(user, directory):
 def test_root_does_not_break_the_directory_of_another_user(node, tmp_path):
     for folder in (tmp_path, *list(tmp_path.parents)[:-2]):
         folder.chmod(folder.stat().st_mode | 0o011)  # others may pass
+    binary = shutil.copy(BINARY, tmp_path)  # the clone may lie in root's home
     give_to(SERVICE, node.data_dir)
     before = everything_in(node.data_dir)
     for command in (["serve"], ["hold-level"], ["recover", "-force"]):
@@ -105,7 +107,7 @@ def test_root_does_not_break_the_directory_of_another_user(node, tmp_path):
     flags = ["-s3", f"127.0.0.1:{free_port()}", "-listen", node.listen, "-admin", "none"]
     with open(node.log_path, "ab") as log:
         process = subprocess.Popen(
-            [BINARY, "serve", "-data-dir", node.data_dir, *flags],
+            [binary, "serve", "-data-dir", node.data_dir, *flags],
             env=environment(),
             stdout=log,
             stderr=log,
@@ -115,7 +117,7 @@ def test_root_does_not_break_the_directory_of_another_user(node, tmp_path):
         )
     try:
         wait_for("the node is ready", lambda: " ready: " in node.log())
-        command = [BINARY, "status", "-data-dir", node.data_dir]
+        command = [binary, "status", "-data-dir", node.data_dir]
         run = subprocess.run(
             command,
             user=OTHER,
@@ -139,7 +141,7 @@ def test_root_does_not_break_the_directory_of_another_user(node, tmp_path):
     os.chown(segment, 0, 0)
     os.chmod(segment, 0o600)
     before = everything_in(node.data_dir)
-    run = serve(node, *flags, user=SERVICE)
+    run = serve(node, *flags, user=SERVICE, binary=binary)
     assert run.returncode == 1
     assert f"{segment} belongs to user root" in run.stderr
     assert f"chown -R {SERVICE}:{SERVICE} {node.data_dir}" in run.stderr

@@ -88,7 +88,8 @@ def test_a_node_without_the_key_counts_as_down(tmp_path):
         assert not any(CLEAR in one.log() for one in cluster.nodes)  # also not while they joined
         restart(last, "-master-key-file", new)
         wait_for_status(last, "clients get 503 there: it cannot encrypt new objects")
-        assert not is_ready(last) and metric(last, "hamster_master_key_locked") == 1
+        assert not is_ready(last)
+        wait_for("the gauge", lambda: metric(last, "hamster_master_key_locked") == 1)
         wait_for(
             "the refusal",
             lambda: "n3 counts as down" in first.verb("can-stop", "-node", "n2").stdout,
