@@ -45,6 +45,8 @@ class DiskTraffic {
                 std::max(mark.begun.bytes, now.bytes) - mark.ended.bytes};
     }
 
+    void note_durable_write() { ++durable_writes_; }
+    [[nodiscard]] std::uint64_t durable_writes() const { return durable_writes_; }
     void note_error() { ++errors_; }
     [[nodiscard]] std::uint64_t errors() const { return errors_; }
 
@@ -62,6 +64,7 @@ class DiskTraffic {
 
     Count begun_;
     Count ended_;
+    std::atomic<std::uint64_t> durable_writes_{0};
     std::atomic<std::uint64_t> errors_{0};
 };
 

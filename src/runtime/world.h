@@ -74,7 +74,7 @@ struct TimedWrite {
 };
 
 // An open file. Calls may overlap; each resumes on its caller's loop. Offsets and lengths of
-// write_durable must be multiples of base::kBlock, and its memory aligned to it.
+// write_durable and write_direct must be multiples of base::kBlock, and their memory aligned to it.
 // A File is closed by its destructor.
 class File {
   public:
@@ -86,11 +86,15 @@ class File {
     virtual Task<Result<void>> write_durable(std::uint64_t offset, std::vector<Bytes> pieces) = 0;
     // As write_durable(), to measure the disk.
     virtual Task<Result<TimedWrite>> write_timed(std::uint64_t offset, Bytes block) = 0;
+    // Handed to the device, past the page cache; durable after a later sync() of this file, through
+    // any File. Only one of several syncs may learn that it is lost.
+    virtual Task<Result<void>> write_direct(std::uint64_t offset, std::vector<Bytes> pieces) = 0;
     // Written to the cache only; durable after a later sync().
     virtual Task<Result<void>> write(std::uint64_t offset, std::vector<Bytes> pieces) = 0;
     virtual Task<Result<void>> sync() = 0;
     // Reserves space; `zeroed` also writes zeros (pre-written: later durable writes need no
-    // metadata update). Extends the size. kNoSpace when it does not fit.
+    // metadata update). Extends the size. kNoSpace when it does not fit. It reserves nothing where
+    // Disk::copies_on_write().
     virtual Task<Result<void>> allocate(std::uint64_t offset, std::uint64_t length,
                                         bool zeroed) = 0;
     // Gives the space back; the range reads as zeros. Not durable until sync().
@@ -115,12 +119,20 @@ class Disk {
     virtual Task<Result<void>> rename(std::string from, std::string to) = 0;
     virtual Task<Result<void>> make_dir(std::string path) = 0;  // parents too; existing is fine
     virtual Task<Result<void>> sync_dir(std::string path) = 0;  // "" is the data directory
-    // Names in a directory, sorted. kNotFound when it does not exist.
+    // Names in a directory, sorted, without what file managers leave everywhere, such as .DS_Store.
+    // kNotFound when it does not exist.
     virtual Task<Result<std::vector<std::string>>> list(std::string path) = 0;
     // Exclusive lock on a file for the life of this Disk, which may ask for it again; kConflict
     // when another process has it.
     virtual Result<void> lock(std::string path) = 0;
     virtual Result<DiskSpace> space() = 0;
+    // As btrfs and ZFS do. Then each write needs free space, also over old bytes; zeros may take
+    // none; and what one call wrote may come back only as a whole.
+    virtual bool copies_on_write() = 0;
+    // Hastens the moment at which space() shows what was freed. It may take seconds.
+    virtual Task<Result<void>> settle_space() = 0;
+    // Calls of write_durable() on its files. It only grows.
+    virtual std::uint64_t durable_writes() = 0;
     // Reads, writes and syncs of its files that ended with kIo. It only grows.
     virtual std::uint64_t errors() = 0;
     // Absolute path for libraries that open files themselves (RocksDB); empty in simulation.

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/statvfs.h>
 
 #include <algorithm>
@@ -23,6 +24,16 @@ namespace {
 constexpr mode_t kFileMode = 0600;
 constexpr mode_t kDirMode = 0700;
 
+bool is_copy_on_write(const Fd& directory) {
+    constexpr std::uint32_t kBtrfs = 0x9123683E;
+    constexpr std::uint32_t kZfs = 0x2FC12FC1;
+    constexpr std::uint32_t kBcachefs = 0xCA451A4E;
+    struct statfs status{};
+    if (::fstatfs(directory.get(), &status) != 0) return false;
+    const auto type = static_cast<std::uint32_t>(status.f_type);
+    return type == kBtrfs || type == kZfs || type == kBcachefs;
+}
+
 // The data directory; shared with operations in flight. All calls block; any thread.
 struct Root {
     Root(std::string at, Fd opened) : path(std::move(at)), fd(std::move(opened)) {}
@@ -37,6 +48,7 @@ struct Root {
 
     const std::string path;
     const Fd fd;
+    const bool copies_on_write = is_copy_on_write(fd);
     const std::shared_ptr<DiskTraffic> traffic = std::make_shared<DiskTraffic>();
 };
 
@@ -146,6 +158,15 @@ class RealDisk final : public Disk {
     }
     Result<void> lock(std::string path) override;
     Result<DiskSpace> space() override;
+    bool copies_on_write() override { return root_->copies_on_write; }
+    // btrfs hands blocks out again when its transaction ends, which no fsync brings about.
+    Task<Result<void>> settle_space() override {
+        return run_blocking(pool_, [root = root_]() -> Result<void> {
+            if (!root->copies_on_write || ::syncfs(root->fd.get()) == 0) return {};
+            return os_error(errno, "sync the file system");
+        });
+    }
+    std::uint64_t durable_writes() override { return root_->traffic->durable_writes(); }
     std::uint64_t errors() override { return root_->traffic->errors(); }
     std::string real_path(std::string_view path) override {
         return path.empty() ? root_->path : root_->path + "/" + std::string(path);

@@ -129,6 +129,7 @@ Result<void> OpenFile::write_durable(std::uint64_t offset, const std::vector<Byt
     std::uint64_t bytes = 0;
     for (const Bytes piece : pieces) bytes += piece.size();
     const DiskTraffic::Operation counted(traffic.get(), bytes);
+    traffic->note_durable_write();
     return write_to_device(*this, offset, pieces);
 }
 
@@ -256,6 +257,9 @@ class RealFile final : public File {
         return run_blocking(pool, [file = file_, offset, pieces = std::move(pieces)] {
             return file->write_durable(offset, pieces);
         });
+    }
+    Task<Result<void>> write_direct(std::uint64_t offset, std::vector<Bytes> pieces) override {
+        return write_durable(offset, std::move(pieces));
     }
     Task<Result<TimedWrite>> write_timed(std::uint64_t offset, Bytes block) override {
         return run_blocking(

@@ -87,6 +87,9 @@ class NoDisk final : public Disk {
     Task<Result<std::vector<std::string>>> list(std::string) override { none(); }
     Result<void> lock(std::string) override { none(); }
     Result<DiskSpace> space() override { none(); }
+    bool copies_on_write() override { none(); }
+    Task<Result<void>> settle_space() override { none(); }
+    std::uint64_t durable_writes() override { none(); }
     std::uint64_t errors() override { none(); }
     std::string real_path(std::string_view) override { none(); }
 

@@ -64,6 +64,10 @@ void cut_to_fit(const Handle& handle, FileChange& change) {
 }
 
 bool fits(const Handle& handle, const FileChange& change) {
+    if (handle.disk->faults().copies_on_write &&
+        change.length > handle.disk->free_pages() * kPage) {
+        return false;
+    }
     return handle.node->file.cached().missing_pages(change.offset, change.length) <=
            handle.disk->free_pages();
 }
@@ -74,7 +78,7 @@ void apply(const Handle& handle, FileChange change) {
 
 // A full disk: nothing, or what fits, was written to the cache.
 std::unexpected<Error> no_space(const Handle& handle, FileChange change) {
-    if (handle.disk->random().below(2) == 0) {
+    if (!handle.disk->faults().copies_on_write && handle.disk->random().below(2) == 0) {
         cut_to_fit(handle, change);
         if (change.length != 0) apply(handle, std::move(change));
     }
@@ -122,6 +126,33 @@ Task<Result<void>> change_file(HandlePtr handle, FileChange change, const char* 
     if (handle->alive() && disk.boundary()) co_await disk.halted().wait();
     if (!handle->alive()) co_return halted();
     co_return Result<void>();
+}
+
+Task<Result<void>> write_to_device(HandlePtr handle, std::uint64_t offset,
+                                   std::vector<Bytes> pieces) {
+    DiskState& disk = *handle->disk;
+    check_aligned(offset, pieces);
+    if (!handle->alive()) co_return halted();
+    FileChange change = make_write(offset, pieces);
+    const DiskTraffic::Operation counted(disk.traffic(), change.length);
+    co_await disk.sleep(disk.queue_write(change.length) + disk.delay(20, 200));
+    if (!handle->alive()) co_return halted();
+    check_unchanged(change.data, pieces);
+    auto written = co_await change_file(handle, std::move(change), "write_direct");
+    co_return written;
+}
+
+Task<Result<void>> extend_file(HandlePtr handle, std::uint64_t offset, std::uint64_t length,
+                               bool zeroed) {
+    const std::uint64_t size = handle->node->file.cached().size();
+    if (zeroed && offset < size) {
+        FileChange hole{FileChange::Kind::kPunch, offset, length, {}};
+        auto punched = co_await change_file(handle, std::move(hole), "allocate");
+        CO_TRY(punched);
+    }
+    FileChange growth{FileChange::Kind::kTruncate, std::max(size, offset + length), 0, {}};
+    auto grown = co_await change_file(handle, std::move(growth), "allocate");
+    co_return grown;
 }
 
 // `timed` may be null.
@@ -225,7 +256,11 @@ class SimFile final : public File {
         return read_file_at(handle_, offset, out);
     }
     Task<Result<void>> write_durable(std::uint64_t offset, std::vector<Bytes> pieces) override {
+        handle_->disk->traffic()->note_durable_write();
         return write_through(handle_, offset, std::move(pieces), nullptr);
+    }
+    Task<Result<void>> write_direct(std::uint64_t offset, std::vector<Bytes> pieces) override {
+        return write_to_device(handle_, offset, std::move(pieces));
     }
     Task<Result<TimedWrite>> write_timed(std::uint64_t offset, Bytes block) override {
         return write_and_time(handle_, offset, block);
@@ -235,6 +270,9 @@ class SimFile final : public File {
     }
     Task<Result<void>> sync() override { return sync_file(handle_); }
     Task<Result<void>> allocate(std::uint64_t offset, std::uint64_t length, bool zeroed) override {
+        if (handle_->disk->faults().copies_on_write) {
+            return extend_file(handle_, offset, length, zeroed);
+        }
         const auto kind = zeroed ? FileChange::Kind::kZero : FileChange::Kind::kReserve;
         return change_file(handle_, {kind, offset, length, {}}, "allocate");
     }
@@ -383,6 +421,9 @@ class SimDisk final : public Disk {
     Result<DiskSpace> space() override {
         return DiskSpace{state_->free_pages() * kPage, state_->faults().capacity_bytes};
     }
+    bool copies_on_write() override { return state_->faults().copies_on_write; }
+    Task<Result<void>> settle_space() override { co_return Result<void>(); }  // never late here
+    std::uint64_t durable_writes() override { return state_->traffic()->durable_writes(); }
     std::uint64_t errors() override { return state_->traffic()->errors(); }
     std::string real_path(std::string_view) override { return {}; }
 

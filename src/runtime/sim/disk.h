@@ -3,6 +3,7 @@
 // The fault model
 // - write(), allocate(), punch(), truncate() change a cache. A later sync() that succeeds makes
 //   what was issued before it durable. write_durable() is durable when it returns.
+//   write_direct() changes the cache at its end: a sync that began before that does not cover it.
 // - A crash decides for every change that is not durable by itself, in any combination: kept, lost
 //   or torn. A torn write leaves any subset of its 512-byte sectors, or a prefix that ends at any
 //   byte; the file may have its new size although the data never came (zeros). This includes

@@ -97,9 +97,10 @@ struct DiskFaults {
     std::uint32_t slow_ppm = 0;     // an operation takes up to 10 s
     Micros extra_latency{0};        // of every operation that begins
     std::uint32_t slowdown = 1;     // every operation takes so many times as long
-    // Not 0: durable writes pass at this rate, one behind the other.
+    // Not 0: durable and direct writes pass at this rate, one behind the other.
     std::uint64_t written_bytes_per_s = 0;
     std::uint64_t capacity_bytes = 1ULL << 40;
+    bool copies_on_write = false;  // allocate() reserves nothing, and overwriting needs space
     // Opening more answers kUnavailable, as out of descriptors.
     std::size_t max_open_files = SIZE_MAX;
 };
