@@ -72,6 +72,10 @@ enum class Bug {
     kParityWrong,         // parity is computed wrongly, and sealed like any other
     kReplaceBeforeSync,   // a repaired shard is cached, not durable, when it takes the old one's
                           // place
+    // Of verdicts.
+    kStopIgnoresLinks,  // can-stop says yes although those that remain do not reach each other
+    kWellIgnoresLinks,  // all is well although a link is missing
+    kDownCounted,       // the shards of a node that is down count as there
     // Of nodes that form a cluster by themselves.
     kFoundsUnasked,   // a peer that does not answer counts as empty
     kServesUnformed,  // clients are served before all peers are members

@@ -86,6 +86,7 @@ class NodeImpl final : public Node {
     cluster::Cluster& cluster() override { return *cluster_; }
     meta::Replica& metadata() override { return *group_; }
     admin::Identities& identities() override { return *identities_; }
+    admin::Backend& backend() override { return backend_; }
     base::Metrics& metrics() override { return metrics_; }
 
   private:

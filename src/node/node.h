@@ -28,6 +28,9 @@
 #include "s3/front/context.h"
 #include "shards/store.h"
 
+namespace hamster::admin {
+struct Backend;
+}  // namespace hamster::admin
 namespace hamster::reconcile {
 class Reconciler;
 }  // namespace hamster::reconcile
@@ -138,6 +141,7 @@ class Node {
     virtual Result<void> set_root(admin::RootCredentials pairs) = 0;
     [[nodiscard]] virtual const Identity& identity() const = 0;
     virtual admin::Identities& identities() = 0;
+    virtual admin::Backend& backend() = 0;
     virtual reconcile::Reconciler& reconciler() = 0;
     virtual keys::KeyRing& key_ring() = 0;
     virtual shards::Store& shards() = 0;

@@ -26,6 +26,8 @@ struct ReconcileReport {
     std::uint64_t degraded_blobs = 0;
     // Shards of this node that cannot be restored: an alarm.
     std::uint64_t beyond_repair = 0;
+    // Of the shards that belong here, those that were not looked for since the start.
+    std::uint32_t unchecked_percent = 0;
     // Since start.
     std::uint64_t restored_blobs = 0;
     std::uint64_t restored_bytes = 0;

@@ -78,6 +78,10 @@ class Walker {
     // Looks for the shards of a few blobs. The first walk can take an hour, and an empty disk must
     // not pass for a full one for so long.
     runtime::Task<void> take_sample(meta::View view);
+    // The same from a view that is up to date, if that is due.
+    runtime::Task<void> renew_sample();
+    // As in ReconcileReport.
+    [[nodiscard]] std::uint32_t unchecked_percent() const;
 
   private:
     // Shards that are restored together. They share a view, their syncs, and the command that
@@ -156,12 +160,12 @@ class Walker {
     struct Sample {
         std::vector<shards::ShardId> lost;
         bool is_in_doubt = false;  // so many that the disk may lack whatever no walk has found
+        bool is_all = false;       // no walk would look at more
     };
 
     // walker_gaps.cc
     [[nodiscard]] Result<Sample> sample_of(const meta::View& view,
                                            std::span<const meta::BlobEntry> blobs) const;
-    runtime::Task<void> renew_sample();
     void retire_sample();
     // walker.cc
     runtime::Task<Result<void>> survey(bool all);

@@ -68,6 +68,11 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Bring the target back, or raise the setting feed-size. Let its application list the bucket "
      "to find what it has missed. The alarm ends 24 hours after the last loss.",
      "docs/reference/alarms.md#target_has_lost"},
+    {AlarmId::kLinkMissing, "link_missing", kWarning,
+     "Both nodes run. If another one stops, reads and writes can fail. No data is lost.",
+     "Stop no node. Let every node connect to this address and port: check firewalls, routes, and "
+     "the node's -advertise.",
+     "docs/reference/alarms.md#link_missing"},
     {AlarmId::kNodeDown, "node_down", kWarning,
      "Until it is back, objects survive fewer losses. No data is moved meanwhile.",
      "Start it. If its disk is lost, replace it.",

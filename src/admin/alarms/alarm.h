@@ -35,6 +35,7 @@ enum class AlarmId : std::uint8_t {
     kDiskFailed,
     kNotReady,
     kTargetHasLost,
+    kLinkMissing,
     kNodeDown,
     kObjectsAtRisk,
     kDiskDying,

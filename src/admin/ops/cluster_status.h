@@ -34,6 +34,7 @@ struct RepairStatus {
     std::uint64_t seconds_left = 0;
     std::uint32_t scrub_percent = 0;
     std::uint64_t scrub_passes = 0;
+    std::uint32_t unchecked_percent = 0;  // of its shards, not looked for since its start
     Fields fields() {
         return {{"missing", &missing},
                 {"moving", &moving},
@@ -46,7 +47,8 @@ struct RepairStatus {
                 {"bytes_per_second", &bytes_per_second},
                 {"seconds_left", &seconds_left},
                 {"scrub_percent", &scrub_percent},
-                {"scrub_passes", &scrub_passes}};
+                {"scrub_passes", &scrub_passes},
+                {"unchecked_percent", &unchecked_percent}};
     }
 };
 
@@ -136,6 +138,8 @@ struct MemberStatus {
     std::string refusal{};                 // why it takes no new shards
     bool wants_metadata = false;           // it waits for the metadata of the others
     std::optional<MemberVitals> vitals{};  // null also if it runs a release before 0.8.0
+    // Why clients get no answers there, also while it starts or stops. Null: an older release.
+    std::optional<std::string> not_serving{};
 
     [[nodiscard]] bool is_down() const { return state == "down"; }
     Fields fields() {
@@ -173,11 +177,28 @@ struct MemberStatus {
                 {"disk_total_bytes", &disk_total_bytes, kOrNull},
                 {"refusal", &refusal},
                 {"wants_metadata", &wants_metadata},
-                {"vitals", &vitals, kOrNull}};
+                {"vitals", &vitals, kOrNull},
+                {"not_serving", &not_serving, kOrNull}};
     }
 };
 // Fills in what a member says about itself. `now_ms`: by the clocks of the cluster.
 void add_health(const proto::Health& health, std::uint64_t now_ms, MemberStatus* member);
+
+// Two members that run, of which one is not known to reach the other.
+struct MissingLink {
+    std::string from{};
+    std::string to{};
+    std::string address{};  // of `to`
+    std::string error{};    // empty: it has not been tried yet
+    std::uint64_t seconds = 0;
+    Fields fields() {
+        return {{"from", &from},
+                {"to", &to},
+                {"address", &address},
+                {"error", &error},
+                {"seconds", &seconds}};
+    }
+};
 
 struct LeaderView {
     std::string leader{};
@@ -190,12 +211,19 @@ struct LeaderView {
     std::string key_difference{};
     std::vector<std::string> notes{};
     Releases upgrade{};
+    std::vector<MissingLink> missing_links{};
     Fields fields() {
-        return {{"leader", &leader},         {"term", &term},
-                {"commit", &commit},         {"changing", &changing},
-                {"members", &members},       {"layout", &layout},
-                {"durability", &durability}, {"key_difference", &key_difference},
-                {"notes", &notes},           flattened(&upgrade)};
+        return {{"leader", &leader},
+                {"term", &term},
+                {"commit", &commit},
+                {"changing", &changing},
+                {"members", &members},
+                {"layout", &layout},
+                {"durability", &durability},
+                {"key_difference", &key_difference},
+                {"notes", &notes},
+                flattened(&upgrade),
+                {"missing_links", &missing_links}};
     }
 };
 

@@ -63,9 +63,13 @@ struct StopVerdict {
     std::string reason{};
     std::vector<std::string> nodes{};   // that would be stopped; empty if the leader did not say
     std::optional<Releases> upgrade{};  // absent if the leader did not say
+    std::string not_checked{};          // what a yes does not cover
     Fields fields() {
-        return {
-            {"can_stop", &can_stop}, {"reason", &reason}, {"nodes", &nodes}, flattened(&upgrade)};
+        return {{"can_stop", &can_stop},
+                {"reason", &reason},
+                {"nodes", &nodes},
+                flattened(&upgrade),
+                {"not_checked", &not_checked}};
     }
 };
 runtime::Task<Result<StopVerdict>> can_stop_node(Backend* node, StopRequest request);

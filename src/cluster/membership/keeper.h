@@ -19,6 +19,7 @@
 #include "cluster/membership/state_keeper.h"
 #include "cluster/membership/topology.h"
 #include "cluster/membership/voter_policy.h"
+#include "cluster/transport/link_watch.h"
 #include "cluster/transport/links.h"
 #include "cluster/transport/roster.h"
 #include "meta/replica/replica.h"
@@ -75,6 +76,7 @@ class Keeper {
     runtime::Task<Result<void>> tell();
     runtime::Task<void> ask_all();
     runtime::Task<void> ask_all_now();
+    runtime::Task<void> ask_unsettled();
     runtime::Task<void> ask_one(NodeId node);
     runtime::Task<bool> ask_health(NodeId node);
     runtime::Task<Result<std::string>> answer_health(NodeId from, std::string payload);
@@ -96,6 +98,7 @@ class Keeper {
     [[nodiscard]] Facts facts() const;
     [[nodiscard]] bool is_reachable(NodeId node) const;
     runtime::Task<Result<void>> judge_stop(Outage outage);
+    runtime::Task<std::string> who_lags(Outage outage);
     runtime::Task<Result<bool>> answers_somebody(NodeId node);
     runtime::Task<Result<proto::ClusterStatus>> status_here(LiveFrom live_from);
     runtime::Task<Result<std::string>> answer_status();
@@ -121,6 +124,7 @@ class Keeper {
     LevelKeeper level_;
     StateKeeper states_;
     MixupKeeper mixups_;
+    LinkWatch link_watch_{control_, links_, roster_, self_id_};
     std::string key_difference_;  // as the leader has found it
     bool changing_ = false;
     bool stopping_ = false;

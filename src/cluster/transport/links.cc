@@ -275,6 +275,30 @@ std::string Links::trouble_with(NodeId node) const {
     return error ? error->context : std::string();
 }
 
+void Links::connect(NodeId node) {
+    for (const rpc::Lane lane : {rpc::Lane::kControl, rpc::Lane::kBulk}) {
+        if (!peers_->is_connected(node, lane)) (void)peers_->post(node, lane, kKnock, {});
+    }
+}
+
+Result<void> Links::connected(NodeId node) const {
+    for (const rpc::Lane lane : {rpc::Lane::kControl, rpc::Lane::kBulk}) {
+        if (peers_->is_connected(node, lane)) continue;
+        return std::unexpected(peers_->trouble(node, lane).value_or(Error{Code::kUnavailable, ""}));
+    }
+    return {};
+}
+
+Task<Result<void>> Links::try_port(NodeId node) {
+    auto stream = co_await dial(node);
+    CO_TRY(stream);
+    const Result<NodeId> found = verify(**stream);
+    (*stream)->close();
+    CO_TRY(found);
+    if (*found == node) co_return Result<void>{};
+    co_return fail(Code::kUnavailable, roster_->name_of(*found) + " answers there");
+}
+
 void Links::forget(NodeId node) {
     peers_->forget(node);
     bodies_->forget(node);

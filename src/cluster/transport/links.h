@@ -46,6 +46,7 @@ inline constexpr rpc::Method kSecret{11};    // SecretRequest -> a cluster secre
 inline constexpr rpc::Method kReturn{12};    // ReturnRequest -> nothing, from the leader
 inline constexpr rpc::Method kMetrics{15};   // MetricsRequest -> MetricsReply
 inline constexpr rpc::Method kHistory{16};   // HistoryRequest -> HistoryReply
+inline constexpr rpc::Method kKnock{19};     // post: nothing; it only makes a connection
 // Of objects::RemoteMethod those behind kKeep: this and their own number.
 inline constexpr std::uint16_t kRemoteBase = 20;
 
@@ -111,6 +112,12 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     [[nodiscard]] Sightings& sightings() { return sightings_; }
     // Why a node cannot be reached, for messages; empty when it can.
     [[nodiscard]] std::string trouble_with(NodeId node) const;
+    // Dials the control lane and the bulk lane, unless they stand.
+    void connect(NodeId node);
+    // Whether both stand, whoever has dialled. The context is empty while no dial has failed.
+    [[nodiscard]] Result<void> connected(NodeId node) const;
+    // Whether a new connection to its address, as bodies need them, leads to that node.
+    runtime::Task<Result<void>> try_port(NodeId node);
     // Shows strangers that this node is run by the same people: root_keys.h.
     void set_mark(WrongCluster::Mark mark);
     // Why clients must not be served here: wrong_cluster.h. Empty: they may.
