@@ -90,6 +90,9 @@ struct Options {
     // Called once when the node learns that its cluster was recovered without it. It takes no part
     // any more: stop it and open it again.
     std::function<void()> on_superseded;
+    // Called again and again while the shard index is damaged and the cluster can do without this
+    // node. To have the index rebuilt, stop the node and open it again.
+    std::function<void()> on_damaged_index;
     // A start that waits for other nodes asks this, and ends with kClosed if it is true.
     std::function<bool()> is_stop_asked;
     // Called when the reason changes for which a start waits.

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "runtime/sync.h"
@@ -44,6 +45,7 @@ struct Core {
     std::unique_ptr<Index> index;  // set by open, then never changed
     runtime::Gate gate;
     runtime::Semaphore write_budget{kWriteBudget};
+    std::set<ShardId> damaged;      // for Store::take_damaged()
     bool is_index_suspect = false;  // the next start knows of its damage
     bool stopping = false;
     std::uint32_t next_segment = 1;

@@ -149,6 +149,15 @@ Result<std::vector<ShardInfo>> StoreImpl::list(std::optional<ShardId> after,
     return core_.index->list(after, limit);
 }
 
+std::vector<ShardId> StoreImpl::take_damaged(std::size_t limit) {
+    std::vector<ShardId> taken;
+    while (taken.size() < limit && !core_.damaged.empty()) {
+        taken.push_back(*core_.damaged.begin());
+        core_.damaged.erase(core_.damaged.begin());
+    }
+    return taken;
+}
+
 Result<void> StoreImpl::check_space(std::size_t bytes) {
     core_.space.refresh(bytes);
     if (!core_.space.is_full()) return {};

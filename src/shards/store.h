@@ -49,7 +49,7 @@ struct Options {
     std::uint64_t reserve_bytes = 0;  // free space kept for metadata and deletes; see kNoSpace
     bool must_exist = false;          // open() refuses a place where no store was ever made
     // Opens without segments that are missing: their shards are no longer in the index, so that
-    // they can be written anew. Else kInvalid.
+    // they can be written anew. Else kInvalid. Also gives up what starts could not read.
     bool accept_lost_segments = false;
     kv::Stalls* index_stalls = nullptr;  // these two as in kv::Options
     kv::ScanFaults* scan_faults = nullptr;
@@ -114,6 +114,9 @@ class Store {
     // Up to `limit` finished shards in id order, starting after `after` (nullopt: the first).
     [[nodiscard]] virtual Result<std::vector<ShardInfo>> list(std::optional<ShardId> after,
                                                               std::size_t limit) const = 0;
+    // Up to `limit` shards that a start or a compaction has found cut off, unreadable or damaged,
+    // each once. Whether anybody needs them is not known here. Control loop.
+    virtual std::vector<ShardId> take_damaged(std::size_t limit) = 0;
     // Rewrites at most one sparse segment; false when there was none. Driven by the reconciler.
     virtual runtime::Task<Result<bool>> compact_one() = 0;
     [[nodiscard]] virtual Stats stats() const = 0;

@@ -31,6 +31,7 @@ class StoreImpl final : public Store {
     [[nodiscard]] Result<std::optional<ShardInfo>> find(ShardId id) const override;
     [[nodiscard]] Result<std::vector<ShardInfo>> list(std::optional<ShardId> after,
                                                       std::size_t limit) const override;
+    std::vector<ShardId> take_damaged(std::size_t limit) override;
     runtime::Task<Result<bool>> compact_one() override;
     [[nodiscard]] Stats stats() const override {
         Stats out = core_.meters.stats();

@@ -238,6 +238,10 @@ Task<Result<std::size_t>> read_file_at(HandlePtr handle, std::uint64_t offset, M
     const std::uint64_t size = file.cached().size();
     const std::uint64_t length =
         offset < size ? std::min<std::uint64_t>(out.size(), size - offset) : 0;
+    if (!file.cached().is_readable(offset, length)) {
+        disk.trace("unreadable", offset, length);
+        co_return device_error(disk, "simulated unreadable sector");
+    }
     if (length > 0 && disk.draw(disk.faults().bit_rot_ppm)) {
         const std::uint64_t bit = offset * 8 + disk.random().below(length * 8);
         disk.trace("bit rot", bit, 0);

@@ -36,6 +36,22 @@ Result<NodePtr> walk(NodePtr node, std::string_view path, Node::Entries Node::* 
     return node;
 }
 
+// Copies what is durable of a tree. A crash may have left a file with two names.
+struct TreeCopy {
+    NodePtr of(const NodePtr& node) {
+        NodePtr& copy = copies[node.get()];
+        if (copy != nullptr) return copy;
+        copy = std::make_shared<Node>(node->is_directory);
+        made.push_back(copy);
+        copy->file = node->file.copy();
+        for (const auto& [name, child] : node->durable) copy->durable.emplace(name, of(child));
+        return copy;
+    }
+
+    std::map<const Node*, NodePtr> copies;
+    std::vector<std::weak_ptr<Node>> made;
+};
+
 }  // namespace
 
 DiskState::DiskState(Scheduler* scheduler, std::string name)
@@ -260,6 +276,23 @@ void DiskState::swap_disks() {
     std::swap(nodes_, second_.nodes);
     std::swap(used_pages_, second_.used_pages);
     if (root_ == nullptr) empty();
+}
+
+DiskImage DiskState::take_image() const { return {TreeCopy().of(root_)}; }
+
+void DiskState::set_back(const DiskImage& image) {
+    HAMSTER_ASSERT(changes_.empty(), changes_.size());
+    TreeCopy copy;
+    root_ = copy.of(image.root);
+    nodes_ = std::move(copy.made);
+    used_pages_ = 0;
+    recount(*root_);
+}
+
+void DiskState::make_readable() {
+    for (const auto& held : nodes_) {
+        if (const NodePtr node = held.lock()) node->file.make_readable();
+    }
 }
 
 }  // namespace hamster::runtime::sim

@@ -31,6 +31,10 @@ struct Node {
 };
 using NodePtr = std::shared_ptr<Node>;
 
+struct DiskImage {
+    NodePtr root;
+};
+
 class DiskState {
   public:
     DiskState(Scheduler* scheduler, std::string name);
@@ -95,6 +99,9 @@ class DiskState {
     void empty();
     // Changes places with a second disk, which is empty at first. Only between incarnations.
     void swap_disks();
+    [[nodiscard]] DiskImage take_image() const;
+    void set_back(const DiskImage& image);  // only between incarnations
+    void make_readable();                   // every sector
 
   private:
     struct EntryChange {

@@ -175,4 +175,27 @@ void FileState::flip_bit(std::uint64_t bit) {
     durable_.flip_bit(bit);
 }
 
+bool FileState::make_unreadable(std::uint64_t offset) {
+    if (!cached_.make_unreadable(offset)) return false;
+    durable_.make_unreadable(offset);
+    return true;
+}
+
+void FileState::make_readable() {
+    cached_.make_readable();
+    durable_.make_readable();
+}
+
+void FileState::cut(std::uint64_t size) {
+    cached_.resize(std::min(size, cached_.size()));
+    durable_.resize(std::min(size, durable_.size()));
+}
+
+FileState FileState::copy() const {
+    FileState out;
+    out.durable_ = certain();
+    out.cached_ = out.durable_;
+    return out;
+}
+
 }  // namespace hamster::runtime::sim

@@ -12,8 +12,6 @@
 
 namespace hamster::runtime::sim {
 
-inline constexpr std::uint64_t kSector = 512;
-
 struct FileChange {
     enum class Kind : std::uint8_t { kWrite, kReserve, kZero, kPunch, kTruncate };
     Kind kind = Kind::kWrite;
@@ -48,6 +46,12 @@ class FileState {
     // Each change that is not durable is kept, lost or torn.
     void crash(Random& random);
     void flip_bit(std::uint64_t bit);
+    // These three change what is cached and what is durable at once.
+    bool make_unreadable(std::uint64_t offset);
+    void make_readable();
+    void cut(std::uint64_t size);
+    // With what is certain() of this one, and nothing pending.
+    [[nodiscard]] FileState copy() const;
 
   private:
     enum class Stage : std::uint8_t { kCached, kInFlight, kDurable };

@@ -64,9 +64,11 @@ void Image::write(std::uint64_t offset, base::Bytes bytes) {
                   from += end - begin;
               });
     grow(offset + bytes.size());
+    renew_sectors(offset, bytes.size());
 }
 
 void Image::zero(std::uint64_t offset, std::uint64_t length) {
+    renew_sectors(offset, length);
     for_pages(offset, length, [&](std::uint64_t page, std::uint64_t begin, std::uint64_t end) {
         const auto found = pages_.find(page);
         if (found == pages_.end() || found->second == nullptr) return;
@@ -98,6 +100,7 @@ void Image::resize(std::uint64_t size) {
         const std::uint64_t last = (size + kPage - 1) / kPage * kPage;
         zero(size, last - size);
         pages_.erase(pages_.lower_bound(last / kPage), pages_.end());
+        unreadable_.erase(unreadable_.lower_bound(size), unreadable_.end());
     }
     size_ = size;
 }
@@ -108,6 +111,23 @@ void Image::flip_bit(std::uint64_t bit) {
     const std::uint64_t page = bit / 8 / kPage;
     if (!pages_.contains(page)) return;
     own(page)[bit / 8 % kPage] ^= static_cast<std::byte>(1U << (bit % 8));
+}
+
+bool Image::make_unreadable(std::uint64_t offset) {
+    if (offset >= size_ || !pages_.contains(offset / kPage)) return false;
+    unreadable_.insert(offset / kSector * kSector);
+    return true;
+}
+
+bool Image::is_readable(std::uint64_t offset, std::uint64_t length) const {
+    const auto next = unreadable_.lower_bound(offset / kSector * kSector);
+    return length == 0 || next == unreadable_.end() || *next >= offset + length;
+}
+
+void Image::renew_sectors(std::uint64_t offset, std::uint64_t length) {
+    std::erase_if(unreadable_, [&](std::uint64_t sector) {
+        return sector >= offset && std::min(sector + kSector, size_) <= offset + length;
+    });
 }
 
 }  // namespace hamster::runtime::sim

@@ -7,12 +7,14 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 
 #include "base/bytes.h"
 
 namespace hamster::runtime::sim {
 
 inline constexpr std::uint64_t kPage = 4096;
+inline constexpr std::uint64_t kSector = 512;
 
 class Image {
   public:
@@ -31,12 +33,20 @@ class Image {
     void grow(std::uint64_t size);     // never shrinks
     void flip_bit(std::uint64_t bit);  // of mapped data; a hole stays a hole
 
+    // The sector with this byte, until all of it is written, zeroed, punched or cut off. False: it
+    // lies in a hole or behind the end.
+    bool make_unreadable(std::uint64_t offset);
+    void make_readable() { unreadable_.clear(); }
+    [[nodiscard]] bool is_readable(std::uint64_t offset, std::uint64_t length) const;
+
   private:
     using Page = std::array<std::byte, kPage>;
     std::byte* own(std::uint64_t page);  // for writing
+    void renew_sectors(std::uint64_t offset, std::uint64_t length);
 
     std::uint64_t size_ = 0;
     std::map<std::uint64_t, std::shared_ptr<Page>> pages_;
+    std::set<std::uint64_t> unreadable_;  // offsets of sectors
 };
 
 }  // namespace hamster::runtime::sim

@@ -339,6 +339,34 @@ void Machine::flip_bit(const std::string& path, std::uint64_t bit) {
     (*node)->file.flip_bit(bit);
 }
 
+bool Machine::make_unreadable(const std::string& path, std::uint64_t offset) {
+    const auto node = impl_->disk->find(path);
+    return node && (*node)->file.make_unreadable(offset);
+}
+
+void Machine::make_readable() { impl_->disk->make_readable(); }
+
+bool Machine::is_readable(const std::string& path) const {
+    const auto node = impl_->disk->find(path);
+    return !node || (*node)->file.cached().is_readable(0, size_of(path));
+}
+
+void Machine::cut_file(const std::string& path, std::uint64_t size) {
+    const auto node = impl_->disk->find(path);
+    HAMSTER_ASSERT(node.has_value() && !(*node)->is_directory, path);
+    impl_->disk->account(**node, [&] { (*node)->file.cut(size); });
+}
+
+std::shared_ptr<const DiskImage> Machine::take_image() const {
+    return std::make_shared<const DiskImage>(impl_->disk->take_image());
+}
+
+void Machine::set_back(const DiskImage& image) {
+    HAMSTER_ASSERT(impl_->life == nullptr, impl_->name);
+    impl_->scheduler->trace("set back");
+    impl_->disk->set_back(image);
+}
+
 std::uint64_t Machine::size_of(const std::string& path) const {
     const auto node = impl_->disk->find(path);
     return !node || (*node)->is_directory ? 0 : (*node)->file.cached().size();

@@ -24,6 +24,7 @@
 namespace hamster::runtime::sim {
 
 class Machine;
+struct DiskImage;
 
 // Faults of the whole network, drawn by the scheduler's stream. All zero resets: only latency and
 // arbitrary chunking.
@@ -138,6 +139,19 @@ class Machine {
     // Direct access for tests that damage or inspect files: durable content as of now.
     [[nodiscard]] Result<std::string> durable_content(const std::string& path) const;
     void flip_bit(const std::string& path, std::uint64_t bit);
+    // Reads that touch the 512 bytes around `offset` answer kIo, also after a crash, until all of
+    // them are written again or given back. False: there is no such file, or no sector there.
+    bool make_unreadable(const std::string& path, std::uint64_t offset);
+    // It was the cable: all sectors can be read again, with what they held.
+    void make_readable();
+    // Whether no sector of the file is unreadable; true if there is no such file.
+    [[nodiscard]] bool is_readable(const std::string& path) const;
+    // The file loses what lies behind `size`, durably.
+    void cut_file(const std::string& path, std::uint64_t size);
+    // What is durable on the disk now, like a snapshot of a volume. Also while the machine runs.
+    [[nodiscard]] std::shared_ptr<const DiskImage> take_image() const;
+    // The disk is as in the image, which can be used again. Asserts that no incarnation is running.
+    void set_back(const DiskImage& image);
     // Of a file as the running incarnation sees it; 0: there is none.
     [[nodiscard]] std::uint64_t size_of(const std::string& path) const;
     void remove_file(const std::string& path);
