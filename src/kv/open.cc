@@ -17,11 +17,16 @@ runtime::Task<Result<std::unique_ptr<Store>>> open_memory(runtime::World* world,
     const std::string path = dir + "/content";
     auto store = std::make_unique<MemoryStore>(world, path, options);
     auto content = co_await runtime::read_file(&world->disk, path, kMaxMemoryFileBytes);
+    if (!content && content.error().code == Code::kIo) {  // as the kernel, it tries twice
+        content = co_await runtime::read_file(&world->disk, path, kMaxMemoryFileBytes);
+    }
     if (content) {
         auto loaded = store->load(*content, options.opens_damaged);
         if (!loaded) {
             co_return fail(std::move(loaded).error(), path);
         }
+    } else if (content.error().code == Code::kIo) {
+        co_return fail(Code::kCorrupt, path + " cannot be read: " + content.error().context);
     } else if (content.error().code != Code::kNotFound) {
         co_return std::unexpected(std::move(content).error());
     }

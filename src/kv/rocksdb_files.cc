@@ -49,6 +49,31 @@ class PortableManifest final : public rocksdb::FSWritableFileOwnerWrapper {
     std::uint64_t offset_ = 0;  // at which held_ will lie
 };
 
+// What the device cannot read is as lost as what does not verify. Not so a file that cannot be
+// opened: that may be for want of descriptors or rights.
+IOStatus as_damage(IOStatus read) {
+    if (!read.IsIOError()) return read;
+    return IOStatus::Corruption("a part of a file cannot be read", read.ToString());
+}
+
+class JudgedTable final : public rocksdb::FSRandomAccessFileOwnerWrapper {
+  public:
+    using FSRandomAccessFileOwnerWrapper::FSRandomAccessFileOwnerWrapper;
+    IOStatus Read(std::uint64_t offset, std::size_t bytes, const IOOptions& options,
+                  rocksdb::Slice* got, char* space, IODebugContext* context) const override {
+        return as_damage(target()->Read(offset, bytes, options, got, space, context));
+    }
+};
+
+class JudgedSequence final : public rocksdb::FSSequentialFileOwnerWrapper {
+  public:
+    using FSSequentialFileOwnerWrapper::FSSequentialFileOwnerWrapper;
+    IOStatus Read(std::size_t bytes, const IOOptions& options, rocksdb::Slice* got, char* space,
+                  IODebugContext* context) override {
+        return as_damage(target()->Read(bytes, options, got, space, context));
+    }
+};
+
 class GuardedFiles final : public rocksdb::FileSystemWrapper {
   public:
     using FileSystemWrapper::FileSystemWrapper;
@@ -64,10 +89,19 @@ class GuardedFiles final : public rocksdb::FileSystemWrapper {
         return status;
     }
 
+    IOStatus NewSequentialFile(const std::string& path, const rocksdb::FileOptions& options,
+                               std::unique_ptr<rocksdb::FSSequentialFile>* out,
+                               IODebugContext* context) override {
+        IOStatus status = target()->NewSequentialFile(path, options, out, context);
+        if (status.ok()) *out = std::make_unique<JudgedSequence>(std::move(*out));
+        return status;
+    }
+
     IOStatus NewRandomAccessFile(const std::string& path, const rocksdb::FileOptions& options,
                                  std::unique_ptr<rocksdb::FSRandomAccessFile>* out,
                                  IODebugContext* context) override {
         IOStatus status = target()->NewRandomAccessFile(path, options, out, context);
+        if (status.ok()) *out = std::make_unique<JudgedTable>(std::move(*out));
         if (status.ok() && path.ends_with(".sst")) status = check_table(path, **out);
         if (!status.ok()) out->reset();
         return status;
@@ -86,7 +120,7 @@ class GuardedFiles final : public rocksdb::FileSystemWrapper {
             return got.ToString();
         };
         const std::string_view part = damaged_end_of_table(table_bytes, read);
-        if (!status.ok() || part.empty()) return status;  // an error of the device is no damage
+        if (!status.ok() || part.empty()) return status;
         return IOStatus::Corruption("the table " + path + " is damaged", part);
     }
 };
