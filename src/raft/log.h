@@ -47,7 +47,7 @@ class Log {
         runtime::World* world, std::string dir, wal::Options options, base::Metrics* metrics,
         std::optional<Tail> base = std::nullopt);
     // The same for a node whose entries other voters have as well. A log that does not verify is
-    // emptied and begins anew behind `base`, which is what is durably applied; the vote says so
+    // set aside and begins anew behind `base`, which is what is durably applied; the vote says so
     // first, in a new term (Vote::rejoin). Who applied nothing gives {}. A vote that is lost stays
     // an error: such a node has to leave the membership before it comes back.
     static runtime::Task<Result<std::unique_ptr<Log>>> open_or_rejoin(runtime::World* world,

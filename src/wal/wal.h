@@ -27,8 +27,9 @@ inline constexpr std::uint64_t kMaxRecordBytes = 8ULL << 20;
 class Wal {
   public:
     // Opens or creates the log in `dir` and recovers: a torn tail (a write that was never
-    // acknowledged) is dropped; damage before the last valid record answers kCorrupt and names file
-    // and offset; files written by a newer version answer kUnsupported.
+    // acknowledged) is dropped; whatever may have cost an acknowledged record (wrong bytes, a block
+    // that cannot be read, a file that is cut or missing) answers kCorrupt and names file and
+    // offset; files written by a newer version answer kUnsupported.
     static runtime::Task<Result<std::unique_ptr<Wal>>> open(runtime::World* world, std::string dir,
                                                             Options options,
                                                             base::Metrics* metrics);

@@ -31,7 +31,8 @@ class StateMachine {
     virtual ~StateMachine() = default;
     // Committed entries, contiguous, in order, each once. For those in `wanted` a proposer of this
     // node waits: it looks for its answer when it resumes. An error ends this node's part, unless
-    // the state was given up (distrust_state), or it is kConflict: none is applied, ask again.
+    // the state was given up (distrust_state), or it is kConflict: ask again with the same ones.
+    // kNoSpace: the same, but nobody is to wait for it any longer.
     virtual Result<void> apply(const std::vector<proto::Entry>& entries,
                                const std::vector<bool>& wanted) = 0;
     // Puts the snapshot that was received in place of the state, durably and at once: a crash
@@ -143,6 +144,8 @@ class Driver {
 
     // A write waits for space: a snapshot would be refused, and need not be sent.
     [[nodiscard]] bool waits_for_space() const { return fitness_.is_disk_full(); }
+    // The state machine has answered kNoSpace, and has applied nothing since.
+    [[nodiscard]] bool is_store_full() const { return fitness_.is_store_full(); }
 
     // With a dying disk this node lets the others campaign first. Once has_begun().
     void set_disk_degraded(bool is_degraded) { fitness_.set_degraded(core_.get(), is_degraded); }

@@ -15,9 +15,13 @@ class Fitness {
 
     // A write waits for space.
     [[nodiscard]] bool is_disk_full() const { return is_disk_full_; }
+    // Apply has been waiting for space for long.
+    [[nodiscard]] bool is_store_full() const { return is_store_full_; }
     [[nodiscard]] bool is_distrusted() const { return is_distrusted_; }
     // It leaves elections to the others for a while.
-    [[nodiscard]] bool holds_back() const { return is_distrusted_ || is_degraded_; }
+    [[nodiscard]] bool holds_back() const {
+        return is_distrusted_ || is_degraded_ || is_store_full_;
+    }
 
     // The core learns of these two with the next tell().
     void note_full_disk() { is_disk_full_ = true; }
@@ -41,6 +45,9 @@ class Fitness {
         if (!is_distrusted_) ticks_unled_ = 0;
         tell(core);
     }
+    void set_store_full(Core* core, bool is_full) {
+        if (std::exchange(is_store_full_, is_full) != is_full) tell(core);
+    }
     // The leader hands over to this node. It knows of the dying disk, and has nobody better.
     void note_asked_to_lead(Core* core) {
         if (!is_degraded_ || is_distrusted_) return;
@@ -58,6 +65,7 @@ class Fitness {
 
     const int most_ticks_unled_;
     bool is_disk_full_ = false;
+    bool is_store_full_ = false;
     bool is_distrusted_ = false;
     bool is_degraded_ = false;
     int ticks_unled_ = 0;  // while it holds back
