@@ -67,6 +67,7 @@ enum class Bug {
     kAckBelowFloor,       // a body is acknowledged with no shard to spare
     kLayoutFenceIgnored,  // a body is committed as if it lay where the layout says by now
     kSettleUnfetched,     // the node of a slot says that it has all, before it has
+    kLastShardRemoved,    // a surplus shard goes without a look at the other shards of its blob
     kRepairUnverified,    // damaged slices count as good ones where a shard is rebuilt
     kReadWrongSlot,       // a node answers with another slot's shard, and nobody notices
     kParityWrong,         // parity is computed wrongly, and sealed like any other

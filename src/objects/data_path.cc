@@ -39,6 +39,7 @@ DataPath::DataPath(runtime::World* control, meta::Group* metadata, shards::Store
                .client = &client_,
                .health = &health_,
                .memory = &memory_,
+               .search = &search_,
                .unreadable_stripes = &metrics->counter(
                    "hamster_unreadable_stripes_total",
                    "Reads of a stripe that found too few of its slices on any node"),

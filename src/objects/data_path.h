@@ -22,6 +22,7 @@
 #include "objects/peers/shard_server.h"
 #include "objects/read_path.h"
 #include "objects/service.h"
+#include "objects/shard_search.h"
 #include "objects/write_path.h"
 
 namespace hamster::objects {
@@ -68,6 +69,7 @@ class DataPath final : public Service {
     PeerHealth& health() { return health_; }
     Overload& overload() { return overload_; }
     ShardClient& client() { return client_; }
+    ShardSearch& search() { return search_; }
     ShardServer& server() { return server_; }
     WritePath& writer() { return writer_; }
     ReadPath& reader() { return reader_; }
@@ -83,6 +85,7 @@ class DataPath final : public Service {
     PeerHealth health_;
     Overload overload_{&node_};
     ShardClient client_;
+    ShardSearch search_{&node_, &client_};
     ShardServer server_;
     KeepSender keep_sender_;
     WritePath writer_;

@@ -8,7 +8,6 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "base/planted.h"
-#include "objects/misplaced_shards.h"
 
 namespace hamster::objects {
 
@@ -52,8 +51,8 @@ std::span<const base::NodeId> StripeFetch::holders_of(std::uint32_t slot) const 
 std::vector<base::NodeId> StripeFetch::places_of(std::uint32_t slot) const {
     const std::span<const base::NodeId> holders = holders_of(slot);
     std::vector<base::NodeId> all(holders.begin(), holders.end());
-    for (const base::NodeId& node : searched_nodes_) {
-        if (std::ranges::count(all, node) == 0) all.push_back(node);
+    for (const BlobPlace::Shard& shard : elsewhere_.shards) {
+        if (shard.slot.value == slot) all.insert(all.begin(), shard.node);
     }
     if (all.size() < 2) return all;
     // Ranks may change meanwhile, so each is asked for once.
@@ -69,7 +68,7 @@ std::vector<base::NodeId> StripeFetch::places_of(std::uint32_t slot) const {
 // A slot that moves has several places, and the shard may be only at the degraded one.
 ReadRank StripeFetch::rank_of(std::uint32_t slot) const {
     const std::span<const base::NodeId> holders = holders_of(slot);
-    if (holders.size() == 1 && searched_nodes_.empty()) {
+    if (holders.size() == 1 && !has_searched_) {
         return context_->health->read_rank(holders.front());
     }
     const std::vector<base::NodeId> places = places_of(slot);
@@ -157,16 +156,15 @@ void StripeFetch::ask_others() {
 }
 
 // When nothing is under way. False: there is nobody else to ask.
-bool StripeFetch::search_all_nodes() {
-    if (!searched_nodes_.empty()) return false;
-    searched_nodes_ =
-        nodes_to_search(context_->node->metadata->here(),
-                        [this](const base::NodeId& node) { return context_->node->is_up(node); });
-    if (searched_nodes_.empty()) return false;
-    for (Part& part : parts_) {
-        if (part.state == State::kFailed) part = {};
-    }
-    return true;
+Task<bool> StripeFetch::search_all_nodes() {
+    if (!context_->node->is_shared() || std::exchange(has_searched_, true)) co_return false;
+    elsewhere_ = co_await context_->search->find(read_.blob->id, read_.blob->shape.width());
+    std::erase_if(elsewhere_.shards, [this](const BlobPlace::Shard& shard) {
+        return parts_[shard.slot.value].state != State::kFailed ||
+               std::ranges::count(holders_of(shard.slot.value), shard.node) > 0;
+    });
+    for (const BlobPlace::Shard& shard : elsewhere_.shards) parts_[shard.slot.value] = {};
+    co_return !elsewhere_.shards.empty();
 }
 
 void StripeFetch::ask(std::uint32_t slot) {
@@ -239,7 +237,8 @@ Task<Result<void>> StripeFetch::gather() {
         }
         if (count(State::kAsked) + count(State::kSlow) == 0) {
             CO_TRY(room);
-            if (search_all_nodes()) continue;
+            const bool has_found = co_await search_all_nodes();
+            if (has_found) continue;
             co_return std::unexpected(failure());
         }
         co_await changed_.wait();
@@ -252,8 +251,10 @@ Task<Result<void>> StripeFetch::gather() {
 Task<Result<void>> StripeFetch::fetch_only() {
     wanted_.push_back(0);
     co_await fetch(shared_from_this(), 0);
-    if (parts_[0].state != State::kHere && search_all_nodes())
-        co_await fetch(shared_from_this(), 0);
+    if (parts_[0].state != State::kHere) {
+        const bool has_found = co_await search_all_nodes();
+        if (has_found) co_await fetch(shared_from_this(), 0);
+    }
     if (parts_[0].state != State::kHere) co_return std::unexpected(failure());
     co_return Result<void>{};
 }
@@ -267,6 +268,10 @@ Error StripeFetch::failure() const {
         if (part.error->context != why) why += (why.empty() ? "" : "; ") + part.error->context;
     }
     if (parts_.size() == 1 && parts_[0].error->code == Code::kIo) code = Code::kIo;
+    if (code != Code::kUnavailable && elsewhere_.unknown) {
+        code = Code::kUnavailable;
+        why += "; " + elsewhere_.unknown->context;
+    }
     if (code == Code::kCorrupt) {
         context_->unreadable_stripes->add();
         LOG_ERROR("objects", "stripe {} of blob {} cannot be read: {}", read_.stripe,

@@ -1,7 +1,7 @@
 // Fetches the wanted bytes of one stripe. It asks for the data slices that hold them. When one of
 // these fails or is slow, it fetches other slices until it has any k, and rebuilds the wanted ones
 // from them. Of copies (k = 1) it asks for the nearest first. A dying disk is asked only when the
-// others do not suffice.
+// others do not suffice. Before it gives up, it searches all members.
 //
 // Every slice is verified, with its address, on its disk and again after the network. So the result
 // is the right bytes or an Error. Used on the loop that made it.
@@ -23,6 +23,7 @@
 #include "objects/loop_state.h"
 #include "objects/peers/peer_health.h"
 #include "objects/peers/shard_client.h"
+#include "objects/shard_search.h"
 #include "runtime/sync.h"
 
 namespace hamster::objects {
@@ -42,6 +43,7 @@ class StripeFetch final : public Watched, public std::enable_shared_from_this<St
         ShardClient* client;
         const PeerHealth* health;
         BodyMemory* memory;
+        ShardSearch* search;
         base::Counter* unreadable_stripes;
         base::Counter* rebuilt_slices;
         base::Counter* hedged_reads;
@@ -79,7 +81,7 @@ class StripeFetch final : public Watched, public std::enable_shared_from_this<St
     [[nodiscard]] bool needs_others() const;
     [[nodiscard]] std::optional<std::uint32_t> next_untried() const;
     void ask_others();
-    bool search_all_nodes();
+    runtime::Task<bool> search_all_nodes();
     void ask(std::uint32_t slot);
     static runtime::Task<void> fetch(std::shared_ptr<StripeFetch> self, std::uint32_t slot);
     runtime::Task<Result<base::Buffer>> fetch_from(base::NodeId node, std::uint32_t slot);
@@ -96,7 +98,8 @@ class StripeFetch final : public Watched, public std::enable_shared_from_this<St
     std::vector<Part> parts_;            // by slot
     Lease scratch_;                      // for slices that are not wanted themselves
     std::unique_ptr<Watch> watch_;
-    std::vector<base::NodeId> searched_nodes_;  // asked for every slot, once its places have failed
+    ShardSearch::Found elsewhere_;  // than the layout says
+    bool has_searched_ = false;
     bool is_over_ = false;
     runtime::Signal changed_;
 };

@@ -44,6 +44,7 @@ constexpr std::uint64_t kFullScanShare = 10;
 OrphanScan::OrphanScan(const ReconcileContext* context, runtime::Semaphore* turns, base::Metrics* m)
     : context_(context),
       turns_(turns),
+      pacer_(context, Pacer::Work::kRepair, m),
       counters_{
           m->counter("hamster_orphans_removed_total", "Shards of uncommitted writes removed"),
           m->counter("hamster_orphans_removed_bytes_total", "Bytes of such shards"),

@@ -1,6 +1,7 @@
 // Removes the shards of this node that nothing needs: orphans, which no row names, and extra
 // shards, whose slot has moved to another node. A shard that a command under way could still name
-// is never removed. The top of orphans.cc has the proof. Control loop.
+// is never removed, nor one whose blob is not known to be whole without it. The top of orphans.cc
+// has the proof. Control loop.
 #pragma once
 
 #include <cstdint>
@@ -11,6 +12,7 @@
 #include "base/metrics.h"
 #include "meta/view/view.h"
 #include "reconcile/context.h"
+#include "reconcile/pacer.h"
 #include "reconcile/report.h"
 #include "runtime/sync.h"
 
@@ -26,7 +28,7 @@ class OrphanScan {
     runtime::Task<void> round();
     // Whether the next round should begin: soon where space is needed, otherwise seldom.
     [[nodiscard]] bool is_due() const;
-    // Extra shards that the last round has met and left.
+    // Extra shards that the last round has met, and that are about to go.
     [[nodiscard]] Backlog extra() const { return extra_; }
 
   private:
@@ -38,18 +40,24 @@ class OrphanScan {
         const meta::View* view, const std::vector<shards::ShardInfo>* listed, bool hurries);
     Result<Fate> fate_of(const meta::View& view, const shards::ShardId& shard) const;
     bool note_unneeded(const shards::ShardId& shard, Fate fate, std::uint64_t now_ms);
+    [[nodiscard]] Result<bool> keeps_extra(const meta::View& view) const;
+    runtime::Task<Result<void>> hold_back_needed(meta::View view,
+                                                 std::vector<shards::ShardInfo>* suspects);
     runtime::Task<Result<void>> remove_unneeded(std::vector<shards::ShardInfo> suspects);
     Result<std::vector<shards::ShardId>> still_unneeded(
         const meta::View& view, const std::vector<shards::ShardInfo>& suspects);
 
     const ReconcileContext* context_;
     runtime::Semaphore* turns_;
+    Pacer pacer_;
     runtime::Semaphore one_round_{1};
     // Shards that were not needed when they were last listed.
     struct Unneeded {
         Fate fate = Fate::kOrphan;
         std::uint64_t since_ms = 0;  // cluster time when that was first seen
         std::uint64_t scan = 0;      // the last one that saw it
+        // Of an extra shard: the version of its partition under which the blob was found whole.
+        std::uint64_t whole_under = 0;
     };
     std::map<shards::ShardId, Unneeded> unneeded_;
     std::uint64_t scan_ = 0;

@@ -264,7 +264,7 @@ Task<void> Reencoder::resolve_contradictions() {
         if (resolved) {
             LOG_WARN("objects", "blob {} was stored anew: its shards contradicted each other",
                      blob.hex());
-        } else if (is_over || std::exchange(warned_of_, blob) != blob) {
+        } else if (is_over || told_of_contradiction_.is_due(context_->now())) {
             LOG_ERROR("objects", "the shards of blob {} contradict each other: {}", blob.hex(),
                       resolved.error().context);
         }
@@ -287,11 +287,10 @@ Task<Result<void>> Reencoder::resolve(base::BlobId blob) {
     co_return replaced;
 }
 
-// Tried again in each round, said once.
 void Reencoder::note_failure(base::BlobId blob, const Error& error) {
     const bool is_unreadable = error.code == Code::kCorrupt || error.code == Code::kNotFound;
-    if (is_unreadable && unreadable_.size() < kMaxUnreadable) unreadable_.insert(blob);
-    if (std::exchange(warned_of_, blob) == blob) return;
+    if (is_unreadable && unreadable_.size() < kMaxUnreadable) unreadable_.try_emplace(blob);
+    if (!told_of_failure_[error.code].is_due(context_->now())) return;
     LOG_WARN("objects", "re-encoding blob {}: {}", blob.hex(), error.context);
 }
 

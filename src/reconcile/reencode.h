@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -19,6 +20,7 @@
 #include "meta/view/view.h"
 #include "reconcile/context.h"
 #include "reconcile/pacer.h"
+#include "reconcile/seldom.h"
 
 namespace hamster::reconcile {
 
@@ -70,6 +72,7 @@ class Reencoder {
     runtime::Task<Result<void>> replace_by(objects::StoredBody body, const meta::BlobEntry* entry,
                                            Wanted wanted);
     void note_failure(base::BlobId blob, const Error& error);
+    runtime::Task<bool> is_worth_a_try(const meta::BlobEntry* entry);
     runtime::Task<void> resolve_contradictions();
     runtime::Task<Result<void>> resolve(base::BlobId blob);
     struct Copy {
@@ -89,9 +92,14 @@ class Reencoder {
     base::Counter& blobs_;
     base::Counter& bytes_;
     std::set<base::BlobId> contradicting_;
-    std::set<base::BlobId> hopeless_;        // whose body is wrong, whatever is left out; bounded
-    std::set<base::BlobId> unreadable_;      // bounded: of more than that nobody knows
-    std::optional<base::BlobId> warned_of_;  // the last one that failed
+    std::set<base::BlobId> hopeless_;  // whose body is wrong, whatever is left out; bounded
+    struct LastTry {
+        std::uint64_t mark = 0;  // as in ShardSearch::Found
+        Seldom anyway;
+    };
+    std::map<base::BlobId, LastTry> unreadable_;  // bounded: of more than that nobody knows
+    std::map<Code, Seldom> told_of_failure_;
+    Seldom told_of_contradiction_;
 };
 
 }  // namespace hamster::reconcile

@@ -275,7 +275,7 @@ Task<void> Walker::propose_settled_slots() {
 }
 
 void Walker::tell(const Troubles& troubles) {
-    if (troubles.failed == 0) return;
+    if (!troubles.first || !told_[troubles.first->code].is_due(context_->now())) return;
     LOG_WARN("objects", "{} shards could not be restored yet: {}", troubles.failed,
              troubles.first->context);
 }

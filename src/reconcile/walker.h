@@ -23,6 +23,7 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -37,6 +38,7 @@
 #include "reconcile/reencode.h"
 #include "reconcile/repairer.h"
 #include "reconcile/report.h"
+#include "reconcile/seldom.h"
 #include "reconcile/suspects.h"
 
 namespace hamster::reconcile {
@@ -176,7 +178,7 @@ class Walker {
     [[nodiscard]] std::ptrdiff_t slots_in_reach(const meta::PartitionPlaces& places) const;
     runtime::Task<Result<Batch>> next_batch(Route* route);
     Result<Batch> read_batch(const meta::View& view, Route* route) const;
-    static void tell(const Troubles& troubles);
+    void tell(const Troubles& troubles);
     Result<Page> read_page(const meta::View& view, std::uint16_t partition,
                            std::optional<base::BlobId> after, std::size_t limit) const;
     // Nullopt: nothing is to be done.
@@ -187,6 +189,7 @@ class Walker {
     runtime::Task<void> propose_settled_slots();
     // walker_repair.cc
     runtime::Task<void> forget_deleted();
+    runtime::Task<void> retry_if_changed(Jobs hopeless);
     enum class Which : std::uint8_t { kAtRisk, kOthers };
     runtime::Task<Result<void>> fill_degraded(Which which, Troubles* troubles);
     // What is to be done of one page of degraded blobs.
@@ -248,6 +251,9 @@ class Walker {
     std::uint64_t degraded_ = 0;
     std::set<shards::ShardId> beyond_repair_;
     std::optional<shards::ShardId> rechecked_;  // the last one of those
+    // Of those, ShardSearch::Found::mark when they were rechecked last.
+    std::map<shards::ShardId, std::uint64_t> marks_;
+    std::map<Code, Seldom> told_;
     base::Counter& settled_;
     base::Counter& lost_;
     base::Gauge& beyond_gauge_;

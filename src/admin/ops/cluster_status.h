@@ -25,7 +25,8 @@ struct RepairStatus {
     ShardBacklog missing{};
     ShardBacklog moving{};
     ShardBacklog damaged{};
-    ShardBacklog extra{};  // other nodes have them by now, and they go soon
+    ShardBacklog extra{};                // other nodes have them by now, and they go soon
+    std::optional<ShardBacklog> held{};  // all that lies on the member; null: an older release
     std::uint64_t beyond_repair = 0;
     std::uint64_t degraded_objects = 0;
     std::uint64_t restored_shards = 0;
@@ -40,6 +41,7 @@ struct RepairStatus {
                 {"moving", &moving},
                 {"damaged", &damaged},
                 {"extra", &extra},
+                {"held", &held, kOrNull},
                 {"beyond_repair", &beyond_repair},
                 {"degraded_objects", &degraded_objects},
                 {"restored_shards", &restored_shards},
@@ -129,6 +131,7 @@ struct MemberStatus {
     bool leaving = false;
     std::uint32_t slots = 0;
     std::uint32_t slots_owed = 0;  // that have moved away, but are not copied yet
+    std::string needed{};          // why it cannot be removed yet, although it is drained
     std::optional<RepairStatus> repair{};
     std::string replaces{};  // the member whose place it takes
     bool holds_level = false;
@@ -169,6 +172,7 @@ struct MemberStatus {
                 {"leaving", &leaving},
                 {"slots", &slots},
                 {"slots_owed", &slots_owed},
+                {"needed", &needed},
                 {"repair", &repair, kOrNull},
                 {"replaces", &replaces},
                 {"holds_level", &holds_level},

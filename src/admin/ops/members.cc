@@ -117,6 +117,7 @@ Task<Result<Removal>> remove_node(Backend* node, RemoveRequest request) {
     } else {
         node->waive_record();
         lost.question = LossQuestion{.slots = loss.slots, .blobs = loss.blobs};
+        if (!loss.needed.empty()) lost.question->needed = loss.needed;
     }
     co_return Removal{.lost = std::move(lost)};
 }

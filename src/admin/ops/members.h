@@ -98,7 +98,8 @@ struct EmptyNodeRemoval {
 struct LossQuestion {
     std::uint32_t slots = 0;
     std::uint64_t blobs = 0;
-    Fields fields() { return {{"slots", &slots}, {"blobs", &blobs}}; }
+    std::optional<std::string> needed{};  // of a drained node: as in MemberStatus
+    Fields fields() { return {{"slots", &slots}, {"blobs", &blobs}, {"needed", &needed}}; }
 };
 // It has either `removed` or `question`. With a question, nothing has been done.
 struct LostNodeRemoval {

@@ -35,6 +35,7 @@ struct LayoutNode {
     bool holds_blobs = false;  // blobs that lie nowhere else and do not follow the layout yet
     NodeId replaces{};         // the node whose places it is to take; zero: none
     bool is_awaited = false;   // it has not come back since a recovery
+    bool is_needed = false;    // it is leaving, and others may need the shards that it keeps
     bool operator==(const LayoutNode&) const = default;
 };
 

@@ -56,8 +56,10 @@ Keeper::Keeper(runtime::World* control, meta::Replica* replica, Links* links, co
       host_(std::move(host)),
       layout_(control, replica, [this] { return facts(); }),
       durability_(control, replica, &host_, [this] { return facts(); }),
-      removal_(control, replica, roster, &layout_, self_id_,
-               [this](NodeId node) { return answers_somebody(node); }),
+      removal_(
+          control, replica, roster, &layout_, self_id_,
+          [this](NodeId node) { return answers_somebody(node); },
+          [this] { return status(LiveFrom::kCensus); }),
       level_(replica, links, roster, self_id_, &host_),
       states_(replica, roster),
       mixups_(roster, self_id_, new_process_id(control), host_.root_marks) {

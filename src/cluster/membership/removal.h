@@ -4,12 +4,14 @@
 
 #include <cstdint>
 #include <functional>
+#include <string>
 #include <utility>
 
 #include "base/result.h"
 #include "cluster/layout/layout_keeper.h"
 #include "cluster/transport/roster.h"
 #include "meta/replica/replica.h"
+#include "proto/cluster.pb.h"
 #include "runtime/world.h"
 
 namespace hamster::cluster {
@@ -19,28 +21,33 @@ struct NodeLoss {
     bool is_removed = false;
     std::uint32_t slots = 0;  // that are not complete elsewhere
     std::uint64_t blobs = 0;  // that lie nowhere else
+    std::string needed{};     // of a drained node: why others may need the shards that it keeps
 };
 
 class Removal {
   public:
     // Whether a node answers this node or the leader right now.
     using AnswersSomebody = std::function<runtime::Task<Result<bool>>(NodeId)>;
+    // What the leader knows of the members.
+    using AskStatus = std::function<runtime::Task<Result<proto::ClusterStatus>>()>;
 
     // The pointers outlive it.
     Removal(runtime::World* control, meta::Replica* replica, const Roster* roster,
-            LayoutKeeper* layout, NodeId self, AnswersSomebody answers_somebody)
+            LayoutKeeper* layout, NodeId self, AnswersSomebody answers_somebody, AskStatus status)
         : control_(control),
           replica_(replica),
           roster_(roster),
           layout_(layout),
           self_id_(self),
-          answers_somebody_(std::move(answers_somebody)) {}
+          answers_somebody_(std::move(answers_somebody)),
+          status_(std::move(status)) {}
 
-    // Takes a node out of the cluster for good. kPrecondition: something lies on it, or its absence
-    // would take the quorum away. Waits until it votes no more.
+    // Takes a node out of the cluster for good. kPrecondition: it is not drained, others may need
+    // the shards that it keeps, or its absence would take the quorum away. Waits until it votes no
+    // more.
     runtime::Task<Result<void>> remove(NodeId node, meta::Group* through = nullptr);
     // The same with a node that never comes back and is drained as far as can be: what others have
-    // too little of is lost with it. Only looks, unless `agreed` or nothing lies on the node.
+    // too little of is lost with it. Only looks, unless `agreed` or nothing needs the node.
     // kPrecondition: it answers this node or the leader, or was not told to leave.
     runtime::Task<Result<NodeLoss>> remove_lost(NodeId node, bool agreed,
                                                 meta::Group* through = nullptr);
@@ -54,6 +61,8 @@ class Removal {
   private:
     runtime::Task<Result<void>> set_leaving(NodeId node, bool leaving, meta::Group* through);
     runtime::Task<Result<void>> wait_until_it_votes_no_more(NodeId node);
+    runtime::Task<Result<std::string>> why_still_needed(NodeId node);
+    runtime::Task<Result<void>> remove_drained(NodeId node, bool is_given_up, meta::Group* through);
     runtime::Task<Result<void>> judge_removal(NodeId node, bool* was_leaving);
     runtime::Task<Result<void>> let_go(NodeId node, bool lost, meta::Group* through);
 
@@ -63,6 +72,7 @@ class Removal {
     LayoutKeeper* layout_;
     const NodeId self_id_;
     const AnswersSomebody answers_somebody_;
+    const AskStatus status_;
     bool is_removed_itself_ = false;
     bool stopping_ = false;
 };

@@ -35,6 +35,9 @@ struct NodeFacts {
     bool is_returning = false;
     bool is_degraded = false;  // its disk is dying
     bool has_told = true;      // this leader how it is; else its disk may be in any state
+    // These two: as in cluster/layout/kept_shards.h.
+    bool may_lack_shards = false;
+    bool may_hold_shards = true;
 };
 
 // What messages call it.

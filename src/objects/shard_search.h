@@ -1,0 +1,51 @@
+// Asks every member which shards of a blob it has. A shard may lie where the layout does not say:
+// on a drained member, on the node that had its slot before, or anywhere after a recovery. So reads
+// and repair search before they give up (docs/adr/0061).
+//
+// One request is under way to each member at most. Searches that begin meanwhile share the next.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "base/ids.h"
+#include "base/result.h"
+#include "meta/view/view.h"
+#include "objects/local_node.h"
+#include "objects/peers/exchange.h"
+#include "objects/peers/shard_client.h"
+#include "runtime/sync.h"
+
+namespace hamster::objects {
+
+// All members, up or down, this node included.
+Result<std::vector<base::NodeId>> members_to_search(const meta::View& view);
+
+class ShardSearch {
+  public:
+    struct Found {
+        std::vector<BlobPlace::Shard> shards;  // that may be there, whole or not
+        std::optional<Error> unknown;          // kUnavailable: why there may be more
+        std::uint64_t mark = 0;                // changes when an answer does
+    };
+
+    // The pointers outlive it.
+    ShardSearch(const LocalNode* node, ShardClient* client) : node_(node), client_(client) {}
+
+    // `width`: the slots of the blob. Any loop.
+    runtime::Task<Found> find(base::BlobId blob, std::uint32_t width);
+
+  private:
+    struct Inquiry;
+    runtime::Task<Found> find_here(base::BlobId blob, std::uint32_t width);
+    runtime::Task<void> ask(Inquiry* inquiry);
+
+    const LocalNode* node_;
+    ShardClient* client_;
+    std::shared_ptr<Inquiry> next_;  // not sent yet. Control loop
+    runtime::Semaphore turn_{1};
+};
+
+}  // namespace hamster::objects

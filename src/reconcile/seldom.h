@@ -1,0 +1,26 @@
+// Keeps what fails in every round from filling the log.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+
+#include "runtime/world.h"
+
+namespace hamster::reconcile {
+
+class Seldom {
+  public:
+    static constexpr runtime::Micros kEvery = std::chrono::minutes(10);
+
+    // True the first time, and then once in kEvery.
+    bool is_due(runtime::Time now) {
+        if (now - last_ < kEvery) return false;
+        last_ = now;
+        return true;
+    }
+
+  private:
+    runtime::Time last_{INT64_MIN / 2};
+};
+
+}  // namespace hamster::reconcile
