@@ -31,6 +31,9 @@
 #include "s3/front/node_limits.h"
 #include "shards/store.h"
 
+namespace hamster::cluster {
+class Witness;
+}
 namespace hamster::feed {
 class Readers;
 }
@@ -81,6 +84,7 @@ struct Backend {
     Recorder* recorder = nullptr;
     meta::Replica* metadata = nullptr;
     cluster::Cluster* cluster = nullptr;
+    const cluster::Witness* witness = nullptr;
     shards::Store* shards = nullptr;
     disks::Watch* disk_watch = nullptr;
     objects::DataPath* data_path = nullptr;

@@ -15,8 +15,12 @@
 // - It may lose, delay, repeat and reorder messages; it never alters them.
 // - After a restart it hands in what was durable, nothing less. A node that lost its vote must not
 //   come back under its old id.
+// - If that was broken from outside, as by a snapshot of the machine, come_back() is called as soon
+//   as it is known.
 #pragma once
 
+#include <algorithm>
+#include <compare>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -79,6 +83,15 @@ struct Restored {
     std::vector<std::pair<LogIndex, Members>> memberships;
 };
 
+// How far a node has come, durably. What Core::promised() has said once, Core::reached() is never
+// below, also after a crash: unless the node was set back in time.
+struct Mark {
+    Term term;
+    bool has_voted = false;
+    LogIndex index;
+    auto operator<=>(const Mark&) const = default;
+};
+
 // Append entries [first, last] behind `message` and send it; fewer when they are many. Empty when
 // first > last. Then call sent(). Answer sent() with first - 1 when they could not be read.
 struct Send {
@@ -137,6 +150,19 @@ class Core {
     // This node has lost its log, and was taken out of the membership at or before `index`. Until
     // it has that entry it neither votes nor campaigns, whatever older entries say of it.
     void set_floor(LogIndex index) { floor_ = index; }
+
+    // Nodes that were set back in time: core_past.cc, docs/adr/0060.
+    // This node has forgotten votes and entries of terms before `term`. Until it has caught up, its
+    // vote counts only where all voters agree, and it does not lead with a log that ends before
+    // `needed`. To be said again after a restart.
+    void come_back(Term term, LogIndex needed);
+    // This entry was committed before the start. If the log has it, no leader may replace it.
+    void keep(Position committed);
+    // Committed and durable here, as far as is known.
+    [[nodiscard]] LogIndex kept() const { return std::max(kept_, can_apply()); }
+    [[nodiscard]] Mark promised() const;
+    [[nodiscard]] Mark reached() const;
+    [[nodiscard]] const Mark& reached_at_start() const { return reached_at_start_; }
 
     // Leads, but another voter is to take over, since this node's disk is behind the others'.
     [[nodiscard]] bool is_making_way() const { return role_ == Role::kLeader && is_making_way_; }
@@ -205,6 +231,8 @@ class Core {
     void reset_election_timer();
     [[nodiscard]] bool may_campaign() const;
     [[nodiscard]] bool is_majority(const std::set<NodeId>& ids) const;
+    [[nodiscard]] bool elects(const std::set<NodeId>& ids, const std::set<NodeId>& weak) const;
+    [[nodiscard]] bool votes_weakly() const;
     bool step_up_to(const NodeId& from, const proto::RaftMessage& message);
     [[nodiscard]] bool is_bound_to_leader(const proto::RaftMessage& message) const;
 
@@ -281,6 +309,15 @@ class Core {
     std::set<NodeId> votes_;
     bool is_kept_from_leading_ = false;
     LogIndex floor_ = options_.floor;
+
+    // Those of granted_ and of votes_ that come from nodes which were set back.
+    std::set<NodeId> weak_granted_;
+    std::set<NodeId> weak_votes_;
+    Term back_in_;                   // as of come_back()
+    LogIndex needed_;                // the same
+    LogIndex kept_;                  // as of keep()
+    LogIndex unchanged_ = durable_;  // up to here the log is as it was at the start
+    Mark reached_at_start_{vote_.term, !vote_.voted_for.is_zero(), durable_};
 
     LogIndex received_;  // equal to this term's leader's log up to here
     std::uint64_t round_seen_ = 0;

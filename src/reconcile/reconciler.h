@@ -52,6 +52,9 @@ class Reconciler final : public objects::Repair {
     [[nodiscard]] ReconcileReport report();
     // For the counts of what survives.
     [[nodiscard]] proto::ShardGaps gaps() const { return walker_.gaps(); }
+    // As Walker's.
+    void doubt_all() { walker_.doubt_all(); }
+    [[nodiscard]] bool doubts_all() const { return walker_.doubts_all(); }
     // For the operator: which versions are at risk or lost, and what can be done about lost ones.
     RiskSurvey& risk_survey() { return risk_survey_; }
     Losses& losses() { return losses_; }

@@ -80,6 +80,9 @@ class Walker {
     // Looks for the shards of a few blobs. The first walk can take an hour, and an empty disk must
     // not pass for a full one for so long.
     runtime::Task<void> take_sample(meta::View view);
+    // Any shard may be gone: all are gaps until a walk has ended that begins after this.
+    void doubt_all() { ++doubts_; }
+    [[nodiscard]] bool doubts_all() const { return doubts_walked_ != doubts_; }
     // The same from a view that is up to date, if that is due.
     runtime::Task<void> renew_sample();
     // As in ReconcileReport.
@@ -239,6 +242,8 @@ class Walker {
     std::optional<std::uint64_t> surveyed_layout_;  // its version
     runtime::Time surveyed_at_{INT64_MIN / 2};      // all of it
     bool wants_survey_ = false;                     // shards were found to be missing
+    std::uint64_t doubts_ = 0;                      // calls of doubt_all()
+    std::uint64_t doubts_walked_ = 0;               // those before the last whole walk
     Sample sample_;
     bool is_sampled_ = false;  // from a view that was up to date
     // How far each search through the degraded blobs is.

@@ -46,9 +46,20 @@ inline constexpr rpc::Method kSecret{11};    // SecretRequest -> a cluster secre
 inline constexpr rpc::Method kReturn{12};    // ReturnRequest -> nothing, from the leader
 inline constexpr rpc::Method kMetrics{15};   // MetricsRequest -> MetricsReply
 inline constexpr rpc::Method kHistory{16};   // HistoryRequest -> HistoryReply
+inline constexpr rpc::Method kCompare{18};   // CompareRequest -> CompareReply
 inline constexpr rpc::Method kKnock{19};     // post: nothing; it only makes a connection
 // Of objects::RemoteMethod those behind kKeep: this and their own number.
 inline constexpr std::uint16_t kRemoteBase = 20;
+
+// Sees the messages of Raft before they leave or arrive. False: the message is dropped.
+class RaftScreen {
+  public:
+    virtual ~RaftScreen() = default;
+    virtual bool lets_out(const NodeId& to, proto::RaftMessage* message) = 0;
+    virtual bool lets_in(const NodeId& from, const proto::RaftMessage& message) = 0;
+    // Neither commands nor snapshots are taken from such a node.
+    [[nodiscard]] virtual bool shuns(const NodeId& node) const = 0;
+};
 
 class Links final : public meta::Wire, public objects::Remote, public rpc::Handler {
   public:
@@ -67,6 +78,7 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     // Who answers; until then requests are refused. They must live until stop() has returned.
     void attach(meta::Replica* replica) { replica_ = replica; }
     void attach(objects::ShardServer* server) { shard_server_ = server; }
+    void attach(RaftScreen* screen) { screen_ = screen; }
     void answer(rpc::Method method, Answerer answerer);
 
     // meta::Wire
@@ -166,6 +178,7 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     mutable std::mutex down_mutex_;  // any loop asks; held for a moment
     std::set<NodeId> down_;
     meta::Replica* replica_ = nullptr;
+    RaftScreen* screen_ = nullptr;
     objects::ShardServer* shard_server_ = nullptr;  // set before there is any connection
     std::map<rpc::Method, Answerer> answerers_;
     std::unique_ptr<rpc::Peers> peers_;

@@ -94,6 +94,9 @@ class Replica : public Group {
     virtual Result<void> transfer(base::NodeId to) = 0;
     // As raft::Driver's.
     virtual void set_disk_degraded(bool is_degraded) = 0;
+    virtual bool come_back(base::Term term, base::LogIndex needed) = 0;
+    virtual void keep(raft::Position committed) = 0;
+    virtual runtime::Task<std::uint64_t> chain_at(base::LogIndex index) = 0;
     // As GroupOptions::floor, from now on.
     virtual void set_floor(base::LogIndex index) = 0;
 };

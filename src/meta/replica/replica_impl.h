@@ -86,6 +86,13 @@ class ReplicaImpl final : public Replica {
         context_.driver->set_disk_degraded(is_degraded);
     }
     void set_floor(base::LogIndex index) override { context_.driver->set_floor(index); }
+    bool come_back(base::Term term, base::LogIndex needed) override {
+        return context_.driver->come_back(term, needed);
+    }
+    void keep(raft::Position committed) override { context_.driver->keep(committed); }
+    runtime::Task<std::uint64_t> chain_at(base::LogIndex index) override {
+        return context_.driver->chain_at(index);
+    }
 
   private:
     ReplicaContext context_;

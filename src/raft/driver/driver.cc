@@ -216,6 +216,29 @@ void Driver::distrust_state() {
     pump();
 }
 
+bool Driver::come_back(Term term, LogIndex needed) {
+    next_pump_.hurry();  // entries that are to be sent may be cut off
+    if (failed_ || stopping_ || installing_) return false;
+    core_->come_back(term, needed);
+    pump();
+    return true;
+}
+
+Task<std::uint64_t> Driver::chain_at(LogIndex index) {
+    std::uint64_t chain = 0;
+    const bool is_there = index >= log_->first_index() && index <= core_->kept();
+    if (failed_ || stopping_ || installing_ || !is_there) co_return chain;
+    auto visit = [&chain](const Entry& entry) -> Result<void> {
+        chain = entry.chain();
+        return {};
+    };
+    const LogIndex behind{index.value + 1};
+    gate_.enter();
+    auto read = co_await log_->read(index, behind, std::move(visit));
+    gate_.leave();
+    co_return read ? chain : 0;
+}
+
 void Driver::give_up(const Error& error) {
     if (failed_ || stopping_) return;
     failed_ = error;

@@ -1,0 +1,66 @@
+// A node that was set back in time, as by a snapshot of its machine: docs/adr/0060.
+#include <algorithm>
+#include <set>
+
+#include "base/assert.h"
+#include "raft/core.h"
+
+namespace hamster::raft {
+
+// Within one term, entries that are equal to its leader's are never cut off.
+Mark Core::promised() const {
+    Mark mark = reached();
+    if (durable_vote_.term != vote_.term) {
+        mark.index = LogIndex{};
+    } else if (role_ != Role::kLeader) {
+        mark.index = std::min(std::max(received_, commit_), durable_);
+    }
+    return mark;
+}
+
+Mark Core::reached() const {
+    const bool has_voted = !durable_vote_.voted_for.is_zero();
+    return {durable_vote_.term, has_voted, durable_};
+}
+
+void Core::keep(Position committed) {
+    if (committed.index <= durable_ && log_.term_at(committed.index) == committed.term) {
+        kept_ = std::max(kept_, committed.index);
+    }
+}
+
+// As after damage to the log (docs/adr/0011), but the log stays: others may be set back as well.
+void Core::come_back(Term term, LogIndex needed) {
+    HAMSTER_ASSERT(term.value > 0);
+    back_in_ = term;
+    needed_ = needed;
+    if (term <= vote_.term) return;
+    // A leader that goes on from the past makes other entries with the same index and term as those
+    // it has forgotten. No leader could tell them apart, so whatever may be of that kind goes.
+    const bool has_led = vote_.voted_for == options_.self && log_.last().term == vote_.term;
+    const LogIndex sure = std::max({commit_, kept_, has_led ? LogIndex{} : unchanged_});
+    become_follower(term, NodeId{});
+    vote_.rejoin = term;
+    vote_.only_peer = NodeId{};  // there may have been more voters since
+    messages_.clear();
+    sends_.clear();
+    snapshots_.clear();
+    if (sure < log_.last().index) drop_from(LogIndex{sure.value + 1});
+    HAMSTER_ASSERT(!vote_is_given_ && commit_ <= log_.last().index, commit_.value);
+}
+
+// Not if the log was damaged since: that has raised `rejoin`.
+bool Core::votes_weakly() const {
+    return !has_caught_up() && durable_ >= floor_ && vote_.rejoin == back_in_;
+}
+
+// A weak vote does not show that the candidate has what this voter once acknowledged. But if all
+// voters agree, no log that is left has more than the candidate's: waiting would bring nothing.
+bool Core::elects(const std::set<NodeId>& ids, const std::set<NodeId>& weak) const {
+    std::set<NodeId> full = ids;
+    for (const NodeId& id : weak) full.erase(id);
+    if (is_majority(full) && !votes_weakly()) return true;
+    return !ids.empty() && std::ranges::includes(ids, members().voters);
+}
+
+}  // namespace hamster::raft
