@@ -15,6 +15,9 @@ namespace {
 
 constexpr Micros kNap = std::chrono::milliseconds(100);  // how late end() may be noticed
 constexpr Micros kAcceptedWithin = std::chrono::seconds(10);
+// Longer than a sleeping disk needs to spin up.
+constexpr Micros kProbeHangsAfter = std::chrono::seconds(15);
+constexpr std::uint64_t kFailsAfterProbes = 2;
 
 base::Gauge& degraded_gauge(base::Metrics* metrics, const char* reason) {
     return metrics->gauge("hamster_disk_degraded",
@@ -71,7 +74,9 @@ Task<void> Watch::probe_loop() {
 
 Task<void> Watch::probe() {
     const std::uint64_t number = ++probes_begun_;
+    probing_since_ = control_->clock.now();
     const auto written = co_await file_.write(judge_->record());
+    probing_since_.reset();
     if (written) {
         last_durable_probe_ = number;
         judge_->note_probe(*written, links_.others());
@@ -79,10 +84,19 @@ Task<void> Watch::probe() {
     const std::uint64_t before = std::exchange(disk_errors_, control_->disk.errors());
     // A file system that meets errors makes itself read-only. Then no write reaches the device.
     const bool is_read_only = !written && written.error().code == Code::kDenied;
+    const bool has_failed = is_read_only || (!written && written.error().code == Code::kIo);
+    failed_probes_ = has_failed ? failed_probes_ + 1 : 0;
     const std::uint64_t errors = disk_errors_ - before + (is_read_only ? 1 : 0);
     errors_.add(errors);
     judge_->note_errors(errors, control_->clock.now());
     publish();
+}
+
+std::string Watch::failure() const {
+    if (probing_since_ && control_->clock.now() - *probing_since_ >= kProbeHangsAfter) {
+        return "its disk hangs";
+    }
+    return failed_probes_ >= kFailsAfterProbes ? "its disk fails" : "";
 }
 
 void Watch::publish() {

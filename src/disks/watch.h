@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -39,6 +40,8 @@ class Watch {
 
     // Why the disk counts as dying, for people; empty: it does not.
     [[nodiscard]] std::string reason() const { return judge_->reason(); }
+    // "its disk hangs" or "its disk fails" while the probes do, also on an idle node; else empty.
+    [[nodiscard]] std::string failure() const;
     // As Judge's; returns when that is durable. After an error it is in force all the same, until
     // the node stops.
     runtime::Task<Result<void>> accept();
@@ -61,6 +64,8 @@ class Watch {
     std::uint64_t disk_errors_ = 0;  // as Disk::errors() was last
     std::uint64_t probes_begun_ = 0;
     std::uint64_t last_durable_probe_ = 0;
+    std::optional<runtime::Time> probing_since_;
+    std::uint64_t failed_probes_ = 0;  // in a row
     bool is_told_ = false;  // the log says that the disk is dying
     bool is_ending_ = false;
     runtime::Gate gate_;
