@@ -538,13 +538,15 @@ std::unique_ptr<Front> NodeImpl::make_front(runtime::World* world, const s3::Ser
 }
 
 Task<void> NodeImpl::stop() {
+    const bool has_served = backend_.state == State::kServing;
     backend_.state = State::kDraining;
     if (recorder_) recorder_->end();
     if (checks_) checks_->end();
     if (transfers_) transfers_->end();
     if (disk_watch_) disk_watch_->end();
     std::vector<Task<bool>> drains;
-    drains.reserve(fronts_.size() + 1);
+    drains.reserve(fronts_.size() + 2);
+    if (has_served) drains.push_back(data_path_->drain(options_.drain));
     if (console_ && options_.console.is_on) drains.push_back(console_->drain(options_.drain));
     for (const auto& front : fronts_) drains.push_back(front->drain(options_.drain));
     auto drained = co_await runtime::when_all(std::move(drains));

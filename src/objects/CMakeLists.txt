@@ -4,12 +4,12 @@ hamster_room(objects
         placing.cc read_path.cc sealed_body.cc shape.cc shard_write.cc stored_source.cc
         stripe_fetch.cc target_chooser.cc write_path.cc peers/exchange.cc peers/incoming_writes.cc
         peers/keep_sender.cc peers/overload.cc peers/peer_health.cc peers/shard_client.cc
-        peers/shard_server.cc
+        peers/shard_server.cc peers/departure.cc
     DEPS hamster_disks hamster_erasure hamster_placement hamster_keys)
 hamster_test(objects
     SOURCES ../../tests/simulation/partitions.cc ahead_reader_test.cc body_write_test.cc
         dying_disk_test.cc extent_test.cc layout_follower_test.cc placing_test.cc sealed_body_test.cc service_test.cc
         stripe_fetch_test.cc peers/exchange_test.cc peers/incoming_writes_test.cc
-        peers/remote_test.cc
+        peers/remote_test.cc peers/departure_test.cc
     DEPS ext_rapidcheck)
 hamster_fuzz(objects_exchange SOURCE peers/exchange_fuzz.cc DEPS hamster_objects)

@@ -15,6 +15,7 @@
 #include "objects/local_node.h"
 #include "objects/local_shards.h"
 #include "objects/loop_state.h"
+#include "objects/peers/departure.h"
 #include "objects/peers/keep_sender.h"
 #include "objects/peers/overload.h"
 #include "objects/peers/peer_health.h"
@@ -35,6 +36,8 @@ class DataPath final : public Service {
 
     // Once, before any request. `repair` must live until stop() has returned. Control loop.
     void start(Repair* repair);
+    // Before an orderly stop(), while other nodes are still served: Departure::run().
+    runtime::Task<bool> drain(runtime::Micros limit) { return departure_.run(limit); }
     // After the last request. Ends all that runs in node().background(), the reconciler included.
     // Control loop.
     runtime::Task<void> stop();
@@ -87,6 +90,7 @@ class DataPath final : public Service {
     ShardClient client_;
     ShardSearch search_{&node_, &client_};
     ShardServer server_;
+    Departure departure_{&node_, &health_, &server_};
     KeepSender keep_sender_;
     WritePath writer_;
     ReadPath reader_;

@@ -4,6 +4,7 @@
 #include <deque>
 #include <functional>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "base/assert.h"
@@ -40,6 +41,7 @@ struct ReadState {
     Lease lease;
     std::unique_ptr<const Pins> pins;
     std::unique_ptr<const AwayPins> away;
+    std::unique_ptr<const Need> need;
     std::uint64_t stripe_bytes = 0;  // of the largest stripe, what its data slices take
     std::size_t most_ahead = 0;
     std::deque<Pending> ahead;  // in the order of the body
@@ -182,6 +184,21 @@ void add_away_blobs(const LocalNode& here, const BlobMap& blob, std::vector<Away
             if (!here.is_self(node)) away->push_back({node, blob.id});
         }
     }
+}
+
+// The holders of the blobs that have no shard to spare.
+std::vector<base::NodeId> needed_for(const LocalNode& here, const std::vector<Extent>& extents) {
+    const auto is_up = [&here](const base::NodeId& node) { return here.is_up(node); };
+    const auto is_there = [&is_up](const std::vector<base::NodeId>& slot) {
+        return !slot.empty() && std::ranges::all_of(slot, is_up);
+    };
+    std::set<base::NodeId> nodes;
+    for (const Extent& extent : extents) {
+        const BlobMap& blob = *extent.blob;
+        if (std::ranges::count_if(blob.holders, is_there) > blob.shape.k()) continue;
+        for (const auto& slot : blob.holders) nodes.insert(slot.begin(), slot.end());
+    }
+    return {nodes.begin(), nodes.end()};
 }
 
 Result<std::shared_ptr<const BlobMap>> map_blob(const LocalNode& here, const meta::View& view,
@@ -352,6 +369,8 @@ Task<ReadPath::Opened> ReadPath::open_long(StripeRead first, StripeCursor rest) 
     std::vector<AwayBlob> away;
     for (const Extent& extent : extents) add_away_blobs(*node_, *extent.blob, &away);
     if (!away.empty()) state->away = keep_sender_->pin(std::move(away));
+    state->need =
+        std::make_unique<const Need>(context_.health->needed(), needed_for(*node_, extents));
     state->stripe_bytes = largest_stripe(extents);
     state->most_ahead = state->stripe_bytes <= shards::kSliceBytes ? kSlicesAhead : kStripesAhead;
     auto room = co_await memory_->grow(&state->lease, state->stripe_bytes);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 #include <utility>
+#include <vector>
 
 #include "base/assert.h"
 #include "base/log.h"
@@ -61,6 +62,14 @@ void copy_into(erasure::StripeBuilder* stripe, base::Bytes bytes) {
         stripe->filled(n);
         bytes = bytes.subspan(n);
     }
+}
+
+std::vector<base::NodeId> receivers_of(const Target& target) {
+    std::vector<base::NodeId> nodes;
+    for (std::size_t slot = 0; slot < target.nodes.size(); ++slot) {
+        if (target.has(slot)) nodes.push_back(target.nodes[slot]);
+    }
+    return nodes;
 }
 
 }  // namespace
@@ -220,6 +229,14 @@ Task<Result<StoredBody>> WritePath::store_stream(BodySource* source, base::Buffe
                                                  std::uint64_t expected, Width width) {
     auto chosen = co_await chooser_.choose_target(false, width);
     CO_TRY_ASSIGN(Target target, chosen);
+    auto need = std::make_unique<Need>(context_.health->needed(), receivers_of(target));
+    const auto stops = [this](const base::NodeId& node) { return context_.health->stops(node); };
+    if (std::ranges::any_of(receivers_of(target), stops)) {
+        // It may have asked between the choice and the need, and is gone in a moment.
+        auto again = co_await chooser_.choose_target(false, width);
+        CO_TRY_ASSIGN(target, again);
+        need = std::make_unique<Need>(context_.health->needed(), receivers_of(target));
+    }
     // Its whole share at once: nobody holds a part of it and waits for the rest.
     Lease lease(memory_->bodies());
     const std::uint64_t stripe_share = target.profile.width() * std::uint64_t{shards::kSliceBytes};

@@ -1,6 +1,6 @@
-// The nodes that failed to take a shard a moment ago: they were gone or stuck, or their disk was
-// full, failed or hangs. New bodies avoid them for some seconds if there is a choice; reads do not.
-// This node can be one of them. Any thread; the mutex is held for a moment.
+// The nodes that failed to take a shard a moment ago: they were gone, stuck or stopping, or their
+// disk was full, failed or hangs. New bodies avoid them for some seconds if there is a choice;
+// reads do not. This node can be one of them. Any thread; the mutex is held for a moment.
 #pragma once
 
 #include <algorithm>
@@ -21,6 +21,8 @@ class AvoidedNodes {
     // So long a full node gets nothing even if there is no choice. Every node is asked each second,
     // so this one has room again unless it is heard to be full.
     static constexpr runtime::Micros kSurelyFull = std::chrono::seconds(3);
+    // A node that stops says so each second.
+    static constexpr runtime::Micros kStopping = std::chrono::seconds(5);
 
     void add_stuck(const base::NodeId& node, runtime::Time now) { add(node, now + kStuck, {}); }
     void add_gone(const base::NodeId& node, runtime::Time now) { add(node, now + kGone, {}); }
@@ -35,9 +37,16 @@ class AvoidedNodes {
         const std::lock_guard lock(mutex_);
         nodes_[node].hangs = hangs;
     }
+    void set_stops(const base::NodeId& node, bool stops, runtime::Time now) {
+        const std::lock_guard lock(mutex_);
+        nodes_[node].stops_until = stops ? now + kStopping : runtime::Time{};
+    }
+    [[nodiscard]] bool stops(const base::NodeId& node, runtime::Time now) const {
+        return now < find(node).stops_until;
+    }
     [[nodiscard]] bool has(const base::NodeId& node, runtime::Time now) const {
         const Avoided it = find(node);
-        return it.hangs || now < it.until;
+        return it.hangs || now < it.until || now < it.stops_until;
     }
     [[nodiscard]] bool hangs(const base::NodeId& node) const { return find(node).hangs; }
     [[nodiscard]] bool is_full(const base::NodeId& node, runtime::Time now) const {
@@ -53,6 +62,7 @@ class AvoidedNodes {
         runtime::Time until{};
         runtime::Time full_until{};
         runtime::Time failing_until{};
+        runtime::Time stops_until{};
         bool hangs = false;
     };
     // What lasts longer counts.

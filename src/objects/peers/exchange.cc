@@ -139,6 +139,16 @@ bool says_overloaded(std::string_view payload) {
     return request && request->is_overloaded();
 }
 
+std::string encode_stopping() {
+    proto::KeepBlobs request;
+    request.set_is_stopping(true);
+    return request.SerializeAsString();
+}
+bool says_stopping(std::string_view payload) {
+    const auto request = parse<proto::KeepBlobs>(payload);
+    return request && request->is_stopping();
+}
+
 // The slice goes behind the message as its field 8, which is where the encoding has it anyway, so
 // that it is not copied.
 base::Parcel encode_write(const SliceWrite& write, base::Buffer slice) {
@@ -192,7 +202,10 @@ std::string encode_abandon(const shards::ShardId& shard) {
 std::string encode_intake(const Intake& intake) {
     proto::KeepBlobsReply reply;
     reply.set_is_full(intake.is_full);
-    reply.set_is_failing(intake.is_failing);
+    // Older releases know nothing of a stop, but they avoid a failing disk.
+    reply.set_is_failing(intake.is_failing || intake.is_stopping);
+    reply.set_is_stopping(intake.is_stopping);
+    if (intake.needs_asker.has_value()) reply.set_needs_asker(*intake.needs_asker);
     reply.set_hangs(intake.hangs);
     reply.set_is_degraded(intake.disk.is_degraded);
     reply.set_disk_latency_us(static_cast<std::uint64_t>(intake.disk.latency.count()));
@@ -203,7 +216,10 @@ Result<Intake> decode_intake(std::string_view answer) {
     TRY_ASSIGN(const auto reply, parse<proto::KeepBlobsReply>(answer));
     const disks::Vitals disk{disks::bounded_time(reply.disk_latency_us()),
                              disks::bounded_time(reply.disk_baseline_us()), reply.is_degraded()};
-    return Intake{reply.is_full(), reply.is_failing(), reply.hangs(), disk};
+    Intake intake{reply.is_full(), reply.is_failing() && !reply.is_stopping(), reply.hangs(), disk,
+                  reply.is_stopping()};
+    if (reply.has_needs_asker()) intake.needs_asker = reply.needs_asker();
+    return intake;
 }
 
 Result<shards::ShardId> decode_abandon(std::string_view payload) {

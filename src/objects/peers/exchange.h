@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -51,6 +52,9 @@ Result<std::vector<base::BlobId>> decode_keep(std::string_view payload);
 // A keep request that names no blob, and says that its sender is overloaded.
 std::string encode_overloaded();
 bool says_overloaded(std::string_view payload);
+// The same for a sender that stops.
+std::string encode_stopping();
+bool says_stopping(std::string_view payload);
 
 // One slice of a shard that is being written. An empty one only says that the shard is whole.
 struct SliceWrite {
@@ -73,6 +77,8 @@ struct Intake {
     bool is_failing = false;  // its disk has just failed to store some
     bool hangs = false;       // its disk finishes no write
     disks::Vitals disk{};
+    bool is_stopping = false;
+    std::optional<bool> needs_asker{};  // only for one that stops; older releases do not say
     bool operator==(const Intake&) const = default;
 };
 std::string encode_intake(const Intake& intake);

@@ -88,6 +88,11 @@ bool IncomingWrites::keep(base::NodeId from, shards::ShardId shard) {
     return true;
 }
 
+bool IncomingWrites::has_from(const base::NodeId& node) const {
+    const auto first = writes_.lower_bound({node, shards::ShardId{}});
+    return first != writes_.end() && first->first.first == node;
+}
+
 void IncomingWrites::sweep() {
     const runtime::Time now = control_->clock.now();
     for (auto at = writes_.begin(); at != writes_.end();) {

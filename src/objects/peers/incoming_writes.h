@@ -48,6 +48,7 @@ class IncomingWrites {
     // Gives up all of them, so that nobody waits for a slice: the node stops.
     void stop();
     [[nodiscard]] std::size_t size() const { return writes_.size(); }
+    [[nodiscard]] bool has_from(const base::NodeId& node) const;
 
   private:
     using Key = std::pair<base::NodeId, shards::ShardId>;

@@ -75,7 +75,7 @@ bool PeerHealth::refuses_bodies() const {
 
 Intake PeerHealth::intake() const {
     return {node_->shards->is_full(), avoided_.is_failing(node_->options.self, node_->now()),
-            node_->shards->hangs(), disks_.of(node_->options.self)};
+            node_->shards->hangs(), disks_.of(node_->options.self), is_stopping_.load()};
 }
 
 // A disk that is nearly full takes something now and then: people hear a little longer that it is.
@@ -116,7 +116,9 @@ Task<bool> PeerHealth::probe_all() {
 }
 
 Task<void> PeerHealth::probe(base::NodeId node) {
-    auto answer = co_await node_->options.remote->call(node, RemoteMethod::kKeep, encode_keep({}));
+    std::string request = is_stopping_ ? encode_stopping() : encode_keep({});
+    auto answer =
+        co_await node_->options.remote->call(node, RemoteMethod::kKeep, std::move(request));
     const Result<Intake> intake =
         answer ? decode_intake(*answer) : std::unexpected(std::move(answer).error());
     if (intake && intake->is_full) avoided_.add_full(node, node_->now());

@@ -4,6 +4,8 @@
 // where said.
 #pragma once
 
+#include <atomic>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -13,6 +15,7 @@
 #include "objects/peers/avoided_nodes.h"
 #include "objects/peers/exchange.h"
 #include "objects/peers/known_disks.h"
+#include "objects/peers/needed_nodes.h"
 
 namespace hamster::objects {
 
@@ -54,6 +57,16 @@ class PeerHealth {
     [[nodiscard]] std::vector<disks::Vitals> other_disks() const;
     void note_own_disk(const disks::Vitals& vitals);
 
+    // Orderly stops (departure.h): of this node, and what another one has said in its probe.
+    void note_own_stop() { is_stopping_ = true; }
+    void note_stop(const base::NodeId& node, bool stops) {
+        avoided_.set_stops(node, stops, node_->now());
+    }
+    [[nodiscard]] bool stops(const base::NodeId& node) const {
+        return avoided_.stops(node, node_->now());
+    }
+    [[nodiscard]] const std::shared_ptr<NeededNodes>& needed() const { return needed_; }
+
     // A node, this one too, failed to take a shard.
     void note_failure(const base::NodeId& node, Code code);
     // Sends a probe to each member that has none under way, and does not wait for the answers.
@@ -67,6 +80,8 @@ class PeerHealth {
     LayoutSource* layout_;
     AvoidedNodes avoided_;
     KnownDisks disks_;
+    std::atomic<bool> is_stopping_{false};
+    std::shared_ptr<NeededNodes> needed_ = std::make_shared<NeededNodes>();
     std::set<base::NodeId> probed_;  // now; control loop
 };
 

@@ -98,7 +98,12 @@ Task<Result<std::string>> ShardServer::serve_keep(base::NodeId from, std::string
     CO_TRY_ASSIGN(const std::vector<base::BlobId> blobs, decode_keep(payload));
     if (blobs.empty() && says_overloaded(payload)) overload_->note(from);
     kept_.keep(blobs, node_->control->clock.now());
-    co_return encode_intake(health_->intake());
+    Intake intake = health_->intake();
+    const bool stops = blobs.empty() && says_stopping(payload);
+    if (stops || payload.empty()) health_->note_stop(from, stops);
+    // Only after the note: a body that is not counted yet will see it.
+    if (stops) intake.needs_asker = health_->needed()->has(from);
+    co_return encode_intake(intake);
 }
 
 Task<Result<base::Parcel>> ShardServer::serve_put(base::NodeId from, base::Parcel request) {

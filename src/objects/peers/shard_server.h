@@ -38,6 +38,10 @@ class ShardServer {
     // Control loop.
     void give_up_silent_writes() { incoming_.sweep(); }
     void give_up_all_writes() { incoming_.stop(); }
+    // Whether that node has an unfinished shard here. Control loop.
+    [[nodiscard]] bool is_written_by(const base::NodeId& node) const {
+        return incoming_.has_from(node);
+    }
 
   private:
     runtime::Task<Result<std::string>> serve_in_one_piece(base::NodeId from, RemoteMethod what,
