@@ -142,7 +142,7 @@ Task<ClusterStatus> ask_for_cluster_status(Backend* node, cluster::LiveFrom live
                     .term = status.term(),
                     .commit = status.commit(),
                     .changing = status.is_changing(),
-                    .layout = layout_status(status.layout()),
+                    .layout = layout_status(status),
                     .durability = durability_status(status),
                     .key_difference = status.key_difference(),
                     .notes = notes_in(status),

@@ -1,11 +1,14 @@
 #include "admin/ops/layout.h"
 
+#include <algorithm>
+#include <map>
 #include <utility>
 
 #include "admin/backend.h"
 #include "base/encoding.h"
 #include "cluster/layout/layout_keeper.h"
 #include "placement/profile.h"
+#include "placement/usable.h"
 
 namespace hamster::admin {
 
@@ -13,10 +16,27 @@ using runtime::Task;
 
 namespace {
 
-ProfileInfo described(placement::Profile profile) {
+using MemberRows = std::map<base::NodeId, proto::Node>;
+
+// `width`: of the layout's table; 0: that of the profile.
+std::optional<placement::Usable> usable_on(const MemberRows& members, placement::Profile profile,
+                                           std::uint32_t width = 0) {
+    if (!erasure::is_valid(profile) || std::max(width, profile.width()) > placement::kMaxWidth ||
+        members.size() > placement::kMaxNodes)
+        return std::nullopt;
+    std::vector<placement::Node> nodes;
+    nodes.reserve(members.size());
+    for (const auto& [id, node] : members) {
+        nodes.push_back({id, node.zone(), node.host(), node.capacity_bytes(), !node.leaving()});
+    }
+    return placement::usable_of(nodes, profile, width);
+}
+
+ProfileInfo described(placement::Profile profile, const std::optional<placement::Usable>& usable) {
     if (!erasure::is_valid(profile)) return {.profile = placement::to_string(profile)};
     return {.profile = placement::to_string(profile),
-            .usable_percent = placement::efficiency_percent(profile),
+            .usable_percent = usable ? usable->percent : placement::efficiency_percent(profile),
+            .usable_bytes = usable ? std::optional(usable->bytes) : std::nullopt,
             .survives = placement::losses_text(profile)};
 }
 
@@ -36,9 +56,16 @@ ReencodeStatus reencode_status(const proto::LayoutStatus& status) {
 
 }  // namespace
 
-LayoutStatus layout_status(const proto::LayoutStatus& status) {
+LayoutStatus layout_status(const proto::ClusterStatus& cluster) {
+    const proto::LayoutStatus& status = cluster.layout();
     const proto::Layout& layout = status.layout();
-    LayoutStatus out{.current = described({layout.k(), layout.m()}),
+    MemberRows members;
+    for (const auto& member : cluster.members()) {
+        const auto id = base::NodeId::from_bytes(member.node().node_id());
+        if (id && !id->is_zero()) members[*id] = member.node();
+    }
+    const auto usable = usable_on(members, {layout.k(), layout.m()}, layout.width());
+    LayoutStatus out{.current = described({layout.k(), layout.m()}, usable),
                      .version = layout.version(),
                      .width = layout.width(),
                      .pinned = layout.pinned(),
@@ -54,6 +81,9 @@ LayoutStatus layout_status(const proto::LayoutStatus& status) {
                               .bytes = geometry.bytes()});
     }
     if (layout.has_reencode()) out.reencode = reencode_status(status);
+    if (!usable) return out;
+    for (const auto& [id, bytes] : usable->unused)
+        out.unused.push_back({members[id].name(), bytes});
     return out;
 }
 
@@ -68,8 +98,11 @@ Task<Result<Drain>> drain_node(Backend* node, DrainRequest request) {
     answer.draining = !plan.must_ask() || request.agreed;
     if (!answer.draining) {
         node->waive_record();
-        answer.question = DrainQuestion{.now = described(plan.from),
-                                        .then = described(plan.to),
+        MemberRows members = node->cluster->roster().nodes();
+        const ProfileInfo now = described(plan.from, usable_on(members, plan.from));
+        members.erase(id);
+        answer.question = DrainQuestion{.now = now,
+                                        .then = described(plan.to, usable_on(members, plan.to)),
                                         .bytes_to_store_anew = plan.bytes};
     }
     co_return answer;
@@ -111,7 +144,8 @@ Task<Result<NewProfile>> set_profile(Backend* node, ProfileRequest request) {
     auto set =
         co_await node->cluster->keeper().layout().set_profile(request.profile, node->changes());
     CO_TRY(set);
-    co_return NewProfile{.info = described(*set), .chosen = request.profile != "auto"};
+    co_return NewProfile{.info = described(*set, usable_on(node->cluster->roster().nodes(), *set)),
+                         .chosen = request.profile != "auto"};
 }
 
 }  // namespace hamster::admin

@@ -16,11 +16,15 @@ namespace hamster::admin {
 // A profile, and what it means if it is one that can be chosen.
 struct ProfileInfo {
     std::string profile{};  // "4+2"
+    // What large objects can fill on these nodes. Without the bytes: on equal ones.
     std::optional<std::uint32_t> usable_percent{};
+    std::optional<std::uint64_t> usable_bytes{};
     std::optional<std::string> survives{};  // "any 2 nodes"
     Fields fields() {
-        return {
-            {"profile", &profile}, {"usable_percent", &usable_percent}, {"survives", &survives}};
+        return {{"profile", &profile},
+                {"usable_percent", &usable_percent},
+                {"usable_bytes", &usable_bytes},
+                {"survives", &survives}};
     }
 };
 
@@ -59,6 +63,13 @@ struct ReencodeStatus {
     }
 };
 
+// What stays empty of a node when another one is full.
+struct UnusedCapacity {
+    std::string node{};
+    std::uint64_t bytes = 0;
+    Fields fields() { return {{"node", &node}, {"bytes", &bytes}}; }
+};
+
 struct LayoutStatus {
     ProfileInfo current{};  // of new objects
     std::uint64_t version = 0;
@@ -70,15 +81,16 @@ struct LayoutStatus {
     std::vector<StoredInProfile> stored{};
     std::optional<ReencodeStatus> reencode{};
     std::string hindrance{};  // what the layout waits for
+    std::vector<UnusedCapacity> unused{};
     Fields fields() {
         return {
-            flattened(&current),      {"version", &version},     {"width", &width},
-            {"pinned", &pinned},      {"tolerates", &tolerates}, {"slots_moving", &slots_moving},
-            {"degraded", &degraded},  {"stored", &stored},       {"reencode", &reencode, kOrNull},
-            {"hindrance", &hindrance}};
+            flattened(&current),       {"version", &version},     {"width", &width},
+            {"pinned", &pinned},       {"tolerates", &tolerates}, {"slots_moving", &slots_moving},
+            {"degraded", &degraded},   {"stored", &stored},       {"reencode", &reencode, kOrNull},
+            {"hindrance", &hindrance}, {"unused", &unused}};
     }
 };
-LayoutStatus layout_status(const proto::LayoutStatus& status);
+LayoutStatus layout_status(const proto::ClusterStatus& cluster);
 
 struct DrainRequest {
     std::string node{};

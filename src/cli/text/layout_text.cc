@@ -39,6 +39,18 @@ std::string stored_text(const admin::LayoutStatus& layout) {
     return out;
 }
 
+std::string unused_text(const admin::LayoutStatus& layout) {
+    std::string nodes;
+    for (const admin::UnusedCapacity& unused : layout.unused) {
+        nodes += fmt::format("{}{} of {}", nodes.empty() ? "" : ", ",
+                             base::bytes_text(unused.bytes), unused.node);
+    }
+    return fmt::format(
+        "Unequal sizes: {} of objects fit; {} cannot be filled until the smaller nodes, hosts or "
+        "zones grow\n",
+        base::bytes_text(layout.current.usable_bytes.value_or(0)), nodes);
+}
+
 std::string reencode_text(const admin::ReencodeStatus& reencode) {
     const bool is_narrow = reencode.only_without_redundancy;
     std::string out = fmt::format("Objects{} are being stored anew as {}",
@@ -107,6 +119,7 @@ std::string layout_text(const admin::LayoutStatus& layout) {
                                   describe(layout.current, "new objects"));
     if (!layout.pinned.empty()) out += " (chosen)";
     out += "\n";
+    if (!layout.unused.empty()) out += unused_text(layout);
     if (layout.slots_moving > 0) {
         out += fmt::format("Shards are being moved: {} to complete\n",
                            count_text(layout.slots_moving, "slot"));

@@ -16,6 +16,7 @@
 #include "meta/schema/level.h"
 #include "meta/schema/replication.h"
 #include "meta/view/imports.h"
+#include "placement/profile.h"
 #include "s3client/listings.h"
 #include "shards/kept_free.h"
 #include "transfer/import/verdicts.h"
@@ -328,7 +329,8 @@ std::optional<ImportRoom> room_for_import(const ClusterStatus& status, const Imp
     const LeaderView& view = *status.view;
     if (!view.layout) return std::nullopt;
     const LayoutStatus& layout = *view.layout;
-    const std::uint64_t percent = layout.current.usable_percent.value_or(0);
+    const auto profile = placement::parse_profile(layout.current.profile);
+    const std::uint64_t percent = profile ? placement::efficiency_percent(*profile) : 0;
     std::vector<std::uint64_t> disks;
     for (const MemberStatus& member : view.members) {
         if (member.leaving || member.state == "down" || !member.disk_free_bytes) continue;

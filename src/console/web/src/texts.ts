@@ -1353,6 +1353,7 @@ export const t = {
     sharedDisks: "Some nodes share a host. A disk that they share is counted once for each.",
     soManyOf: (part: string, whole: string) => `${part} of ${whole}`,
     stored: "Stored",
+    unequalDisks: (size: string) => `The sizes are unequal: ${size} cannot be filled.`,
     usable: (percent: number) => `${percent}% of the capacity is usable`,
     usedSpace: "Space in use",
 
@@ -1731,7 +1732,7 @@ export const t = {
       "An older backup of the metadata cannot restore objects that are stored anew. When this is done, run `hamster backup-metadata FILE` again.",
     profile: "Storage profile",
     profileHint: (nodes: number, percent: number, losses: number) =>
-      `Needs ${nodes} nodes. ${percent}% usable; survives the loss of ${count(losses, "node", "nodes")}.`,
+      `Needs ${nodes} nodes. ${percent}% of equal disks usable; survives the loss of ${count(losses, "node", "nodes")}.`,
     profileMeans: (profile: string, percent: number, losses: string) =>
       `${profile}: ${percent}% of the capacity is usable; objects of this profile survive the loss of ${losses}.`,
     profileSet: (profile: string) =>

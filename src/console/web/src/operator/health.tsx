@@ -37,12 +37,14 @@ function Space({ status }: { status: Status }) {
   const tones = disks.map(toneOfDisk);
   const tone = (["danger", "warning"] as const).find((worst) => tones.includes(worst)) ?? "info";
   const used = formatPercent(1 - free / total);
+  const unused = sum((status.cluster?.layout?.unused ?? []).map((node) => node.bytes));
   return (
     <Stat label={t.operator.freeSpace} value={formatBytes(free)}>
       <Meter label={t.operator.usedSpace} value={total - free} max={total} tone={tone} />
       {known.length > 1 || members.length === 1
         ? t.operator.ofDisks(used, formatBytes(total))
         : t.operator.ofDisk(used, formatBytes(total), members.find(diskOf)?.node ?? status.node)}
+      {unused > 0 && <div>{t.operator.unequalDisks(formatBytes(unused))}</div>}
       {members.some((member) => neighboursOf(member, members).length > 0) && (
         <div>{t.operator.sharedDisks}</div>
       )}

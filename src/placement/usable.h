@@ -1,0 +1,29 @@
+// How much of the nodes' capacity large objects can fill. Shards of one object lie on different
+// nodes, hosts and zones, so a node that is much larger than the others is never filled. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "placement/layout.h"
+#include "placement/profile.h"
+
+namespace hamster::placement {
+
+struct Usable {
+    std::uint64_t bytes = 0;    // of objects, when the first node is full
+    std::uint32_t percent = 0;  // of the capacity of the nodes that may hold
+    struct Unused {
+        NodeId node;
+        std::uint64_t bytes = 0;
+    };
+    std::vector<Unused> unused{};  // the nodes of which more than a twentieth is empty then
+};
+
+// For a table of `width` slots, or of the profile's if that is more. Nullopt: too few nodes may
+// hold, or the capacity of one is not known.
+std::optional<Usable> usable_of(std::span<const Node> nodes, Profile profile, std::uint32_t width);
+
+}  // namespace hamster::placement
