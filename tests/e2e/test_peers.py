@@ -210,3 +210,38 @@ def test_a_mistake_is_named_before_anything_is_made(nodes, monkeypatch, flags, s
     assert run.returncode == 2
     assert said in run.stderr
     assert not os.path.exists(nodes[0].data_dir)
+
+
+def test_a_second_cluster_at_the_same_addresses_is_named_on_every_node(nodes):
+    peers = nodes[:3]
+
+    def start_all():
+        for node in peers:
+            start_by_name(node, peers)
+        for node in peers:
+            node.wait_ready()
+
+    def mount_disk(node):
+        node.kill()
+        os.rename(node.data_dir, node.data_dir + ".below")
+        os.rename(node.data_dir + ".disk", node.data_dir)
+        start_by_name(node, peers)
+
+    def wait_for_sentence(node, words):
+        def said():
+            return node.verb("status", "-check").stdout
+
+        wait_for(said, lambda: said().startswith(words))
+
+    start_all()
+    for node in peers:
+        node.kill()
+        os.rename(node.data_dir, node.data_dir + ".disk")
+    start_all()
+    mount_disk(peers[0])
+    for node in peers:
+        wait_for_sentence(node, "CRITICAL: another cluster answers at the address of ")
+    for node in peers[1:]:
+        mount_disk(node)
+    for node in peers:
+        wait_for_sentence(node, "All is well")

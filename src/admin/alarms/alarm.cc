@@ -15,6 +15,12 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Stop all clients. Choose one side and copy the new objects of the other one. Then stop the "
      "nodes of the other side, and run `hamster recover -rejoin` on each.",
      "docs/guides/recover-cluster.md#two-clusters"},
+    {AlarmId::kOtherCluster, "other_cluster", kCritical,
+     "Two clusters use the same addresses, as after a start without the disks. Clients may write "
+     "to the wrong one.",
+     "Empty no disk, and replace no node. Stop the clients. Check on each machine that the right "
+     "disk is mounted, and compare `cluster` and `holds` in `hamster status`.",
+     "docs/guides/recover-cluster.md#another-cluster-at-the-same-addresses"},
     {AlarmId::kNodeRunsTwice, "node_runs_twice", kCritical,
      "One process uses a copy of the data directory. What one has confirmed, the other one does "
      "not have.",

@@ -23,6 +23,7 @@ inline constexpr std::string_view kInfo = "info";
 // The worst comes first, and a cause before what follows from it.
 enum class AlarmId : std::uint8_t {
     kTwoClusters,
+    kOtherCluster,
     kNodeRunsTwice,
     kNoLeader,
     kShardsBeyondRepair,

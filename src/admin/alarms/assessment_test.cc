@@ -163,6 +163,10 @@ const Case kCasesOfNodes[] = {
 };
 
 const Case kCasesOfTheCluster[] = {
+    {"other_cluster:",
+     [](Scene& s, bool is) {
+         s.concerns().set_other_cluster(is ? "another cluster answers" : "");
+     }},
     {"two_clusters:",
      [](Scene& s, bool is) {
          s.view.notes = {is ? "TWO CLUSTERS: n3 has the metadata of a `hamster recover`"

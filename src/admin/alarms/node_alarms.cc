@@ -175,6 +175,9 @@ void NodeJudge::judge_service() const {
 
 void raise_for_node(const MemberStatus& member, Alarms* alarms) {
     if (member.is_down()) return;
+    if (member.vitals && !member.vitals->other_cluster.empty()) {
+        alarms->raise(AlarmId::kOtherCluster, "", member.vitals->other_cluster);
+    }
     const NodeJudge judge(&member, alarms);
     judge.judge_metadata();
     judge.judge_space();

@@ -31,6 +31,7 @@ void OwnConcerns::look() {
         return fault.recent.update(fault.total->value(), uptime_s);
     };
     found_.set_not_ready(why_clients_fail(*node_));
+    found_.set_other_cluster(node_->cluster->links().other_cluster());
     found_.set_corrupt_slices(recent(corrupt_slices_));
     found_.set_missing_slices(recent(missing_slices_));
     found_.set_failed_writes(recent(failed_writes_));

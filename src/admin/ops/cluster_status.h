@@ -62,6 +62,7 @@ struct MemberVitals {
     std::string metadata_damage{};
     std::string contradictions{};
     std::string recovered_to{};
+    std::string other_cluster{};
     // These four: in the last 24 hours.
     std::uint64_t corrupt_slices = 0;
     std::uint64_t missing_slices = 0;
@@ -85,6 +86,7 @@ struct MemberVitals {
                 {"metadata_damage", &metadata_damage},
                 {"contradictions", &contradictions},
                 {"recovered_to", &recovered_to},
+                {"other_cluster", &other_cluster},
                 {"corrupt_slices", &corrupt_slices},
                 {"missing_slices", &missing_slices},
                 {"failed_writes", &failed_writes},

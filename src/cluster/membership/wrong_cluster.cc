@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "base/log.h"
 #include "cluster/membership/labels.h"
 #include "cluster/trust/root_keys.h"
 
@@ -13,9 +12,12 @@ void WrongCluster::hear(const rpc::Hello& hello, runtime::Time now) {
     if (!is_same_mark(hello.sought->mark, mark_(hello.cluster, hello.sought->node))) return;
     const auto name = parse_node_name(hello.sought->name);
     name_ = name ? *name : hello.sought->node.hex();
-    const bool is_new = notice(now).empty();
     heard_at_ = now;
-    if (is_new) LOG_ERROR("cluster", "{}", notice(now));
+}
+
+std::string WrongCluster::sought(runtime::Time now) const {
+    constexpr runtime::Micros kDialsAgainWithin = std::chrono::seconds(10);
+    return now - heard_at_ > kDialsAgainWithin ? std::string() : name_;
 }
 
 std::string WrongCluster::notice(runtime::Time now) const {

@@ -2,8 +2,8 @@
 // when a member's data directory is not mounted, and somebody runs `init` in the empty folder. With
 // the same key pair of root, the node would take writes that the real cluster never sees.
 //
-// Only a node that is alone is suspected. It believes another node only if that shows the mark of
-// the same key pair (root_keys.h). Control loop.
+// Only a node that is alone stops serving; others raise an alarm. It believes another node only if
+// that shows the mark of the same key pair (root_keys.h). Control loop.
 #pragma once
 
 #include <functional>
@@ -26,6 +26,8 @@ class WrongCluster {
     void hear(const rpc::Hello& hello, runtime::Time now);
     // For people: whom they look for, and what to do. Empty: nobody is sought here.
     [[nodiscard]] std::string notice(runtime::Time now) const;
+    // The name of the member that was sought in the last seconds. Empty: none.
+    [[nodiscard]] std::string sought(runtime::Time now) const;
 
   private:
     const Mark mark_;

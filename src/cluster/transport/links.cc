@@ -1,5 +1,7 @@
 #include "cluster/transport/links.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -136,14 +138,38 @@ void Links::on_greeting(const rpc::Hello& hello) {
     if (on_meeting_) on_meeting_(hello.node, hello.epoch);
 }
 
-// Where there are other members, they know this one.
 void Links::on_stranger(const rpc::Hello& hello) {
-    if (wrong_cluster_ && !has_others()) wrong_cluster_->hear(hello, control_->clock.now());
+    if (!wrong_cluster_) return;
+    const bool was_fine = mistaken().empty();
+    wrong_cluster_->hear(hello, control_->clock.now());
+    if (was_fine && !mistaken().empty()) LOG_ERROR("cluster", "{}", mistaken());
 }
 
+// Where there are other members, they know this one.
 std::string Links::mistaken() const {
     return wrong_cluster_ && !has_others() ? wrong_cluster_->notice(control_->clock.now())
                                            : std::string();
+}
+
+// Every member is asked each second on the bulk lane, so what is known of that one is fresh.
+// Without a layout only the control lane is used.
+std::string Links::other_cluster() const {
+    std::string places;
+    for (const auto& [id, node] : roster_->nodes()) {
+        if (peers_->is_connected(id, rpc::Lane::kControl) ||
+            peers_->is_connected(id, rpc::Lane::kBulk))
+            continue;
+        auto trouble = peers_->trouble(id, rpc::Lane::kBulk);
+        if (!trouble) trouble = peers_->trouble(id, rpc::Lane::kControl);
+        if (!trouble || !trouble->context.contains(" belongs to cluster ")) continue;
+        places += fmt::format("{}{} ({})", places.empty() ? "" : ", ", node.name(), node.address());
+    }
+    if (!places.empty()) return "another cluster answers at the address of " + places;
+    if (!wrong_cluster_ || !has_others()) return {};
+    const std::string sought = wrong_cluster_->sought(control_->clock.now());
+    if (sought.empty()) return {};
+    return fmt::format("another cluster looks for its node {} at the address of {}", sought,
+                       roster_->name_of(self_));
 }
 
 const proto::Node* Links::heir_at(NodeId old, const std::string& address) const {

@@ -134,6 +134,8 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     void set_mark(WrongCluster::Mark mark);
     // Why clients must not be served here: wrong_cluster.h. Empty: they may.
     [[nodiscard]] std::string mistaken() const;
+    // For people: where another cluster uses the addresses of this one. Empty: nowhere.
+    [[nodiscard]] std::string other_cluster() const;
     // Cluster time as far as it is known: what certificates are judged by.
     void set_time(std::function<std::uint64_t()> now_ms) { now_ms_ = std::move(now_ms); }
 
