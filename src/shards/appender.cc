@@ -189,7 +189,6 @@ runtime::Task<void> SmallLane::write_group() {
         outcome = commit(group, placed, bytes);
     } else {
         // What reached the disk is unknown; blocks behind `end` are never written again.
-        if (written.error().code == Code::kNoSpace) core_->space.ran_out();
         core_->poison(segment.get(), written.error());
         seal_active();
     }

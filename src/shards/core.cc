@@ -10,10 +10,38 @@ void Core::note_written(std::uint64_t bytes, runtime::Time begun, std::uint64_t 
     hang_watch.wrote(now);
 }
 
+runtime::Task<Result<void>> Core::sync(SegmentRef segment, OpenFile file) {
+    const std::uint64_t needed =
+        segment->syncs_begun + 1;  // one that runs may have begun too early
+    while (segment->syncs_ended < needed && !segment->poisoned) {
+        if (segment->syncs_ended < segment->syncs_begun) {
+            co_await sync_ended.wait();
+            continue;
+        }
+        ++segment->syncs_begun;
+        const runtime::Time begun = world->clock.now();
+        const auto synced = co_await file->sync();
+        if (synced) {
+            note_written(0, begun, 0);
+        } else {
+            poison(segment.get(), synced.error());
+        }
+        ++segment->syncs_ended;
+        sync_ended.notify_all();
+    }
+    if (segment->poisoned) co_return fail(segment->poisoned_by, "a write to this segment failed");
+    co_return Result<void>();
+}
+
 void Core::poison(Segment* segment, const Error& error) {
     if (segment->poisoned) return;
     segment->poisoned = true;
     segment->sealed = true;
+    if (error.code == Code::kNoSpace) {
+        segment->poisoned_by = Code::kNoSpace;
+        space.ran_out();
+        return;
+    }
     meters.poisoned_segment();
     LOG_ERROR("shards", "segment {} is not written any more: {}", segment->id, error.context);
 }

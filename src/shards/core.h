@@ -16,7 +16,7 @@
 
 namespace hamster::shards {
 
-// Bytes accepted for large shards and not durable yet, over all writers.
+// Bytes accepted for large shards and not written yet, over all writers.
 inline constexpr std::size_t kWriteBudget = 64 << 20;
 
 struct Core {
@@ -44,6 +44,7 @@ struct Core {
     HangWatch hang_watch;
     std::unique_ptr<Index> index;  // set by open, then never changed
     runtime::Gate gate;
+    runtime::Signal sync_ended;
     runtime::Semaphore write_budget{kWriteBudget};
     std::set<ShardId> damaged;      // for Store::take_damaged()
     bool is_index_suspect = false;  // the next start knows of its damage
@@ -54,7 +55,11 @@ struct Core {
     [[nodiscard]] Change change() { return {index.get(), &table, &meters}; }
     // A durable write of so many small records has ended well.
     void note_written(std::uint64_t bytes, runtime::Time begun, std::uint64_t records);
-    // Takes it out of use after a failed write. Logged and counted.
+    // Makes durable what was written to it before the call; those who wait share a sync. The
+    // kernel tells a failure only once, so each sync of a segment in use must go through here: then
+    // it fails all who had written something.
+    runtime::Task<Result<void>> sync(SegmentRef segment, OpenFile file);
+    // Takes it out of use after a failed write. Logged and counted, unless the disk was only full.
     void poison(Segment* segment, const Error& error);
 };
 

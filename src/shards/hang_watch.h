@@ -23,7 +23,7 @@ class HangWatch {
         HAMSTER_ASSERT(waiting_ > 0);
         if (--waiting_ == 0) since_us_ = kNobodyWaits;
     }
-    // A durable write has ended, for whomever.
+    // A write or a sync has ended, for whomever.
     void wrote(runtime::Time now) {
         if (waiting_ > 0) since_us_ = now.us;
     }

@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <deque>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -45,9 +46,12 @@ class LargeLane {
 
 class LargeWrite : public std::enable_shared_from_this<LargeWrite> {
   public:
-    // Bytes of one durable write; writes of one shard in flight.
+    // Bytes of one write; writes of one shard in flight.
     static constexpr std::size_t kWriteBytes = 4 * std::size_t{kMaxSpan};
     static constexpr std::size_t kInFlight = 2;
+    // A longer shard is also synced on its way: where direct writes wait in memory (ZFS, a virtual
+    // machine), one sync of all would take so long that the disk seems to hang.
+    static constexpr std::uint64_t kMaxUnsyncedBytes = 32 << 20;
     // The most one shard reserves at a time, so that many slow uploads do not fill a disk.
     static constexpr std::uint64_t kMaxReserve = 64 << 20;
 
@@ -87,6 +91,7 @@ class LargeWrite : public std::enable_shared_from_this<LargeWrite> {
     void pump();
     static runtime::Task<void> write(std::shared_ptr<LargeWrite> self, std::vector<Piece> pieces);
     runtime::Task<Result<void>> write_pieces(const std::vector<Piece>* pieces);
+    runtime::Task<void> sync_written();
     base::Buffer make_tail(const base::Buffer& slice, std::uint64_t hash) const;
     void give_back_room();
     void free_ranges(std::vector<Hole> holes);
@@ -106,6 +111,8 @@ class LargeWrite : public std::enable_shared_from_this<LargeWrite> {
     LargeLane::Room room_;           // not used yet
     std::uint64_t want_slices_ = 4;  // of the next reservation; doubles
     std::set<SegmentRef> pinned_;
+    std::map<std::uint32_t, SegmentRef> unsynced_;  // by id: where writes have ended since a sync
+    std::uint64_t unsynced_bytes_ = 0;
     std::deque<Piece> queue_;
     std::size_t queued_bytes_ = 0;
     std::size_t in_flight_ = 0;

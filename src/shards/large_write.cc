@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <cstring>
+#include <utility>
 
 #include "base/assert.h"
 #include "base/log.h"
@@ -32,6 +33,7 @@ runtime::Task<Result<void>> LargeWrite::add(base::Buffer slice, std::uint64_t ha
     if (geometry_.slice_bytes == 0) {
         geometry_.slice_bytes = static_cast<std::uint32_t>(slice.size());
     }
+    if (unsynced_bytes_ >= kMaxUnsyncedBytes) co_await sync_written();
     while (queued_bytes_ >= kWriteBytes && !error_) {
         co_await changed_.wait();
     }
@@ -116,7 +118,7 @@ void LargeWrite::place(Piece piece) {
     queue_.push_back(std::move(piece));
 }
 
-// Slices gather while the disk is busy anyway: each write costs a sync. Those of a slow client may
+// Slices gather while the disk is busy anyway: a write may cost a seek. Those of a slow client may
 // then lie here for long, so they never hold more than half of the budget.
 bool LargeWrite::should_write() const {
     if (draining_ || queued_bytes_ >= kWriteBytes) return true;
@@ -155,7 +157,7 @@ runtime::Task<Result<void>> LargeWrite::write_pieces(const std::vector<Piece>* p
     // only.
     auto opened = co_await core_->files.open(segment->file);
     CO_TRY_ASSIGN(const OpenFile file, opened);
-    if (segment->poisoned) co_return fail(Code::kIo, "an earlier write to this segment failed");
+    if (segment->poisoned) co_return fail(segment->poisoned_by, "a write to this segment failed");
     std::vector<base::Bytes> parts;
     std::uint64_t bytes = 0;
     for (const Piece& piece : *pieces) {
@@ -164,10 +166,12 @@ runtime::Task<Result<void>> LargeWrite::write_pieces(const std::vector<Piece>* p
         parts.push_back(piece.tail.bytes());
         bytes += piece.span;
     }
-    const runtime::Time begun = core_->world->clock.now();
-    auto written = co_await file->write_durable(pieces->front().offset, std::move(parts));
+    auto written = co_await file->write_direct(pieces->front().offset, std::move(parts));
     if (written) {
-        core_->note_written(bytes, begun, 0);
+        unsynced_.emplace(segment->id, segment);
+        unsynced_bytes_ += bytes;
+        core_->meters.wrote_unsynced(bytes);
+        core_->hang_watch.wrote(core_->world->clock.now());
     } else if (written.error().code == Code::kNoSpace) {
         core_->space.ran_out();
     } else {
@@ -190,14 +194,30 @@ runtime::Task<void> LargeWrite::write(std::shared_ptr<LargeWrite> self, std::vec
     self->changed_.notify_all();
 }
 
+runtime::Task<void> LargeWrite::sync_written() {
+    const auto segments = std::exchange(unsynced_, {});
+    unsynced_bytes_ = 0;
+    for (const auto& [id, segment] : segments) {
+        if (error_) break;
+        auto opened = co_await core_->files.open(segment->file);
+        if (!opened) {
+            error_ = opened.error();
+            break;
+        }
+        const auto synced = co_await core_->sync(segment, std::move(*opened));
+        if (!synced) error_ = synced.error();
+    }
+}
+
 runtime::Task<Result<void>> LargeWrite::drain() {
     draining_ = true;
     pump();
     while (in_flight_ > 0) {
         co_await changed_.wait();
     }
+    co_await sync_written();
     if (error_) co_return std::unexpected(*error_);
-    HAMSTER_ASSERT(queue_.empty(), queue_.size());
+    HAMSTER_ASSERT(queue_.empty() && unsynced_.empty(), queue_.size(), unsynced_.size());
     give_back_room();
     co_return Result<void>();
 }

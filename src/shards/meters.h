@@ -15,6 +15,7 @@ class Meters {
 
     // Of one durable write of `records` records.
     void wrote(std::uint64_t bytes, std::uint64_t micros, std::uint64_t records);
+    void wrote_unsynced(std::uint64_t bytes) { written_.add(bytes); }
     void corrupt_slice();
     void poisoned_segment() { poisoned_.add(); }
     void opened_segment() { opened_.add(); }  // one that was closed

@@ -116,8 +116,7 @@ runtime::Task<bool> Reclaimer::punch_segment(SegmentRef segment, const std::vect
         is_changed = true;
     }
     if (!is_changed) co_return true;
-    auto synced = co_await file->sync();
-    if (!synced) core_->poison(segment.get(), synced.error());
+    (void)co_await core_->sync(segment, file);  // a failure poisons it
     co_return true;
 }
 

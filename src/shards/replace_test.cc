@@ -202,7 +202,7 @@ TEST_F(ReplaceTest, ASealInDoubtLosesNothing) {
             ASSERT_TRUE(is_ok(one.call<void>((*created)->append(buffer_of(bytes)))));
         }
         one.sleep(1000);
-        one.machine.set_faults({.sync_eio_ppm = 1'000'000});
+        one.machine.set_faults({.write_eio_ppm = 1'000'000});  // the slices are still synced
         EXPECT_FALSE(one.call<void>((*created)->finish()).has_value());
         one.machine.set_faults({});
         created->reset();
@@ -302,7 +302,7 @@ TEST_F(ReplaceTest, AMoveAfterASealInDoubtLosesNothing) {
         ASSERT_TRUE(is_ok(created));
         ASSERT_TRUE(is_ok(one.call<void>((*created)->append(buffer_of(pattern(200, 30'000))))));
         one.sleep(3000);
-        one.machine.set_faults({.sync_eio_ppm = 1'000'000});
+        one.machine.set_faults({.write_eio_ppm = 1'000'000});
         EXPECT_FALSE(one.call<void>((*created)->finish()).has_value());
         one.machine.set_faults({});
         created->reset();

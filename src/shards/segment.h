@@ -36,6 +36,9 @@ struct Segment {
     std::uint64_t live = 0;             // bytes of records the index points at
     std::uint64_t records = 0;          // of them, homes of shards
     std::uint64_t last_sequence = 0;
+    std::uint64_t syncs_begun = 0;  // by Core::sync(), one at a time
+    std::uint64_t syncs_ended = 0;
+    Code poisoned_by = Code::kIo;
     std::uint32_t pins = 0;  // unfinished writers with an extent here
     bool sealed = false;     // gives no more room; large: reserved extents are still filled
     bool poisoned = false;   // a write failed: never written again

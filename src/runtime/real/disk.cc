@@ -69,7 +69,8 @@ Result<std::shared_ptr<OpenFile>> Root::open(const std::string& name, Disk::Mode
         auto opened = open_at(*this, name, O_WRONLY | O_DIRECT);
         if (opened) direct = std::move(*opened);
     }
-    return std::make_shared<OpenFile>(name, std::move(buffered), std::move(direct), traffic);
+    return std::make_shared<OpenFile>(name, std::move(buffered), std::move(direct), traffic,
+                                      copies_on_write);
 }
 
 Result<void> Root::remove(const std::string& name) const {

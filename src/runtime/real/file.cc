@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <chrono>
 #include <climits>
+#include <optional>
 #include <utility>
 
 #include "base/assert.h"
@@ -54,6 +55,12 @@ int write_fully(int fd, std::uint64_t offset, std::vector<iovec> left, int flags
     return 0;
 }
 
+std::uint64_t size_of(const std::vector<Bytes>& pieces) {
+    std::uint64_t bytes = 0;
+    for (const Bytes piece : pieces) bytes += piece.size();
+    return bytes;
+}
+
 bool is_aligned(const std::vector<Bytes>& pieces) {
     return std::ranges::all_of(pieces, [](Bytes piece) {
         return piece.size() % base::kBlock == 0 &&
@@ -70,20 +77,24 @@ int write_buffered_durably(int fd, std::uint64_t offset, const std::vector<Bytes
     return ::fdatasync(fd) == 0 ? 0 : errno;
 }
 
-Result<void> write_to_device(OpenFile& file, std::uint64_t offset,
-                             const std::vector<Bytes>& pieces) {
+// 0 or an errno; nullopt: the file system cannot do that.
+std::optional<int> write_past_cache(OpenFile& file, std::uint64_t offset,
+                                    const std::vector<Bytes>& pieces, int flags) {
     HAMSTER_ASSERT(offset % base::kBlock == 0, offset);
     HAMSTER_ASSERT(is_aligned(pieces), file.path, offset);
-    int error = EINVAL;
-    if (file.use_direct.load(std::memory_order_relaxed)) {
-        error = write_fully(file.direct.get(), offset, make_iovecs(pieces), RWF_DSYNC);
-        // Some file systems take O_DIRECT at open and refuse it here.
-        if (error == EINVAL || error == EOPNOTSUPP) file.use_direct = false;
-    }
-    if (error == EINVAL || error == EOPNOTSUPP) {
-        error = write_buffered_durably(file.buffered.get(), offset, pieces);
-    }
-    if (error != 0) return file.failed(error, "write ");
+    if (!file.use_direct.load(std::memory_order_relaxed)) return std::nullopt;
+    const int error = write_fully(file.direct.get(), offset, make_iovecs(pieces), flags);
+    if (error != EINVAL && error != EOPNOTSUPP) return error;
+    // Some file systems take O_DIRECT at open and refuse it here.
+    file.use_direct = false;
+    return std::nullopt;
+}
+
+Result<void> write_to_device(OpenFile& file, std::uint64_t offset,
+                             const std::vector<Bytes>& pieces) {
+    std::optional<int> error = write_past_cache(file, offset, pieces, RWF_DSYNC);
+    if (!error) error = write_buffered_durably(file.buffered.get(), offset, pieces);
+    if (*error != 0) return file.failed(*error, "write ");
     return {};
 }
 
@@ -125,11 +136,35 @@ Result<void> OpenFile::write(std::uint64_t offset, const std::vector<Bytes>& pie
     return {};
 }
 
+std::shared_lock<std::shared_mutex> OpenFile::share() const {
+    const std::lock_guard first(entrance_);
+    return std::shared_lock(writing_);
+}
+
+std::unique_lock<std::shared_mutex> OpenFile::exclude() const {
+    const std::lock_guard first(entrance_);
+    return std::unique_lock(writing_);
+}
+
+Result<void> OpenFile::write_direct(std::uint64_t offset, const std::vector<Bytes>& pieces) {
+    const DiskTraffic::Operation counted(traffic.get(), size_of(pieces));
+    auto shared = share();
+    std::optional<int> error = write_past_cache(*this, offset, pieces, 0);
+    shared.unlock();
+    if (!error) {
+        // Pages that fail later would tell only one sync, and perhaps none through another
+        // descriptor. So this write waits for its own, alone.
+        const auto alone = exclude();
+        error = write_buffered_durably(buffered.get(), offset, pieces);
+    }
+    if (*error != 0) return failed(*error, "write ");
+    return {};
+}
+
 Result<void> OpenFile::write_durable(std::uint64_t offset, const std::vector<Bytes>& pieces) {
-    std::uint64_t bytes = 0;
-    for (const Bytes piece : pieces) bytes += piece.size();
-    const DiskTraffic::Operation counted(traffic.get(), bytes);
+    const DiskTraffic::Operation counted(traffic.get(), size_of(pieces));
     traffic->note_durable_write();
+    const auto alone = exclude();
     return write_to_device(*this, offset, pieces);
 }
 
@@ -145,6 +180,8 @@ Result<TimedWrite> OpenFile::write_timed(std::uint64_t offset, Bytes block) {
 
 Result<void> OpenFile::sync() const {
     const DiskTraffic::Operation counted(traffic.get(), 0);
+    std::unique_lock<std::shared_mutex> alone;
+    if (copies_on_write || !use_direct) alone = exclude();
     if (::fdatasync(buffered.get()) != 0) return failed(errno, "sync ");
     return {};
 }
@@ -251,15 +288,16 @@ class RealFile final : public File {
         return read_at(file_, pool_, offset, out);
     }
     Task<Result<void>> write_durable(std::uint64_t offset, std::vector<Bytes> pieces) override {
-        std::size_t bytes = 0;
-        for (const Bytes piece : pieces) bytes += piece.size();
-        BlockingPool* const pool = bytes >= kBulkWriteBytes ? bulk_ : pool_;
+        BlockingPool* const pool = pool_for(pieces);
         return run_blocking(pool, [file = file_, offset, pieces = std::move(pieces)] {
             return file->write_durable(offset, pieces);
         });
     }
     Task<Result<void>> write_direct(std::uint64_t offset, std::vector<Bytes> pieces) override {
-        return write_durable(offset, std::move(pieces));
+        BlockingPool* const pool = pool_for(pieces);
+        return run_blocking(pool, [file = file_, offset, pieces = std::move(pieces)] {
+            return file->write_direct(offset, pieces);
+        });
     }
     Task<Result<TimedWrite>> write_timed(std::uint64_t offset, Bytes block) override {
         return run_blocking(
@@ -288,6 +326,10 @@ class RealFile final : public File {
     Result<std::uint64_t> size() override { return file_->size(); }
 
   private:
+    [[nodiscard]] BlockingPool* pool_for(const std::vector<Bytes>& pieces) const {
+        return size_of(pieces) >= kBulkWriteBytes ? bulk_ : pool_;
+    }
+
     FilePtr file_;
     BlockingPool* pool_;
     BlockingPool* bulk_;
