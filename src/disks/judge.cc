@@ -99,6 +99,11 @@ Micros Judge::latency() const {
 
 Vitals Judge::vitals() const { return {latency(), baseline(), is_slow() || has_errors()}; }
 
+bool Judge::is_content() const {
+    if (samples_.size() < kFirstBaseline || is_slow() || !errors_.empty()) return false;
+    return samples_.front().took < std::max(kHarmless, kTimesSlower * baseline());
+}
+
 void Judge::note_probe(const runtime::TimedWrite& probe, std::span<const Vitals> others) {
     const std::int64_t count = std::min(1 + probe.took / interval_, kMostSamplesOfProbe);
     for (std::int64_t i = 0; i < count; ++i) {

@@ -32,6 +32,8 @@ class Judge {
 
     [[nodiscard]] bool is_slow() const { return record_.has_slowness(); }
     [[nodiscard]] bool has_errors() const { return record_.errors() > 0; }
+    // The disk is known, and neither the last probe nor a recent error speaks against it.
+    [[nodiscard]] bool is_content() const;
     // Why the disk counts as dying, for people; empty: it does not.
     [[nodiscard]] std::string reason() const;
     [[nodiscard]] Vitals vitals() const;

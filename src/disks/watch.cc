@@ -18,6 +18,7 @@ constexpr Micros kAcceptedWithin = std::chrono::seconds(10);
 // Longer than a sleeping disk needs to spin up.
 constexpr Micros kProbeHangsAfter = std::chrono::seconds(15);
 constexpr std::uint64_t kFailsAfterProbes = 2;
+constexpr int kMostIntervalsOfRest = 60;
 
 base::Gauge& degraded_gauge(base::Metrics* metrics, const char* reason) {
     return metrics->gauge("hamster_disk_degraded",
@@ -67,12 +68,24 @@ Task<void> Watch::probe_loop() {
             co_await control_->clock.sleep(std::min(due - now, kNap));
             continue;
         }
-        co_await probe();
+        if (!may_rest()) co_await probe();
         due = std::max(now + interval_, control_->clock.now() + interval_ / 2);
     }
 }
 
+// Where the disk copies on write, a probe costs the device over 100 KiB. An idle node spares it
+// most of them, while there is no doubt.
+bool Watch::may_rest() const {
+    runtime::Disk& disk = control_->disk;
+    return disk.copies_on_write() && disk.durable_writes() == durable_writes_ &&
+           disk.errors() == disk_errors_ && last_durable_probe_ == probes_begun_ &&
+           judge_->is_content() &&
+           control_->clock.now() - probed_ < kMostIntervalsOfRest * interval_;
+}
+
 Task<void> Watch::probe() {
+    probed_ = control_->clock.now();
+    durable_writes_ = control_->disk.durable_writes();
     const std::uint64_t number = ++probes_begun_;
     probing_since_ = control_->clock.now();
     const auto written = co_await file_.write(judge_->record());

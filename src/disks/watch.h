@@ -49,6 +49,7 @@ class Watch {
   private:
     runtime::Task<void> probe_loop();
     runtime::Task<void> probe();
+    [[nodiscard]] bool may_rest() const;
     void publish();
 
     runtime::World* control_;
@@ -61,7 +62,9 @@ class Watch {
     base::Counter& errors_;
     std::atomic<std::int64_t> latency_us_{0};  // for the metrics, on any thread
     std::atomic<std::int64_t> baseline_us_{0};
-    std::uint64_t disk_errors_ = 0;  // as Disk::errors() was last
+    std::uint64_t disk_errors_ = 0;     // as Disk::errors() was last
+    std::uint64_t durable_writes_ = 0;  // of the disk, when the last probe began
+    runtime::Time probed_;
     std::uint64_t probes_begun_ = 0;
     std::uint64_t last_durable_probe_ = 0;
     std::optional<runtime::Time> probing_since_;

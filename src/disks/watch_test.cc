@@ -36,6 +36,12 @@ Task<void> begin(Watch* watch) {
 
 Task<void> accept(Watch* watch, Result<void>* out) { *out = co_await watch->accept(); }
 
+Task<void> count_probes(runtime::Disk* disk, std::uint64_t* out) {
+    ProbeFile file(disk);
+    const proto::DiskRecord record = co_await file.read();
+    *out = record.sequence();
+}
+
 Task<void> write_for_ever(runtime::World* world, std::string name, std::size_t bytes) {
     auto file = co_await world->disk.open(std::move(name), runtime::Disk::Mode::kCreate);
     base::Buffer buffer(bytes);
@@ -66,6 +72,14 @@ class WatchTest : public ::testing::Test {
     bool is_named_within(runtime::Micros time) {
         return sim_.run_until([this] { return process_->told.is_degraded; }, time);
     }
+    std::uint64_t probes_within(runtime::Micros time) {
+        std::uint64_t before = 0;
+        std::uint64_t after = 0;
+        EXPECT_TRUE(sim_.run_on(machine_, count_probes(&machine_.world().disk, &before)));
+        sim_.run_for(time);
+        EXPECT_TRUE(sim_.run_on(machine_, count_probes(&machine_.world().disk, &after)));
+        return after - before;
+    }
     [[nodiscard]] bool shows(const std::string& line) const {
         return process_->metrics.render().contains("\n" + line + "\n");
     }
@@ -88,6 +102,24 @@ TEST_F(WatchTest, TheVerdictOutlivesACrashInTheMiddleOfAProbe) {
         start();
         ASSERT_EQ(process_->told, (Vitals{0us, baseline, true})) << boundary;
     }
+}
+
+TEST_F(WatchTest, ADiskThatCopiesOnWriteIsSparedOnlyWhileItIsIdle) {
+    machine_.set_faults({.extra_latency = 1ms, .copies_on_write = true});
+    EXPECT_LE(probes_within(10min), 11U);
+    runtime::spawn(machine_.world().executor, process_->gate, "writer",
+                   write_for_ever(&machine_.world(), "other", base::kBlock));
+    EXPECT_GE(probes_within(10s), 9U);
+}
+
+TEST_F(WatchTest, ASparedDiskThatSlowsDownIsNamed) {
+    machine_.set_faults({.extra_latency = 200ms, .copies_on_write = true});
+    EXPECT_TRUE(is_named_within(90s));
+}
+
+TEST_F(WatchTest, ASparedDiskThatFailsIsNamed) {
+    machine_.set_faults({.write_eio_ppm = 1'000'000, .copies_on_write = true});
+    EXPECT_TRUE(is_named_within(65s));
 }
 
 TEST_F(WatchTest, AcceptingIsDurableOrSaysThatItIsNot) {

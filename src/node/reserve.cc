@@ -1,10 +1,13 @@
 #include "node/reserve.h"
 
 #include <algorithm>
+#include <array>
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "base/bytes.h"
 #include "base/log.h"
 #include "node/data_dir.h"
 
@@ -24,8 +27,26 @@ constexpr std::uint64_t kWorkBytes = 8ULL << 20U;
 constexpr std::uint64_t kLogSlackBytes = 1ULL << 20U;
 // All who waited for that file ask, also those who hear late that it could not be made.
 constexpr runtime::Micros kLogTakesWithin = std::chrono::seconds(5);
+constexpr std::uint64_t kNoisePieceBytes = kStartBytes;
+// ZFS frees blocks after a few transaction groups, each of which may take 5 s.
+constexpr runtime::Micros kSpaceShowsWithin = std::chrono::seconds(15);
+
+// Where the whole pieces of noise end, from `at` on. An older release has put zeros behind them.
+Task<std::uint64_t> end_of_noise(runtime::File* file, std::uint64_t at) {
+    constexpr std::array<std::byte, 16> kZeros{};
+    for (;; at += kNoisePieceBytes) {
+        auto last = kZeros;
+        const auto read = co_await file->read(at + kNoisePieceBytes - last.size(), last);
+        if (read.value_or(0) < last.size() || last == kZeros) co_return at;
+    }
+}
 
 }  // namespace
+
+Reserve::Reserve(runtime::World* control, std::uint64_t bytes, std::uint64_t log_file_bytes)
+    : control_(control),
+      bytes_(control->disk.copies_on_write() ? base::round_up(bytes, kNoisePieceBytes) : bytes),
+      log_file_bytes_(log_file_bytes) {}
 
 std::uint64_t Reserve::free_bytes() const {
     const auto space = control_->disk.space();
@@ -38,7 +59,9 @@ Task<bool> Reserve::make_room_for_log() {
     if (bytes_ == 0) co_return false;
     co_await one_for_log_.acquire(1);
     if (control_->clock.now() >= next_for_log_) {
-        co_await give(log_file_bytes_ + kLogSlackBytes, kForStartsBytes);
+        // Where the disk copies on write, the log takes its space write by write.
+        const std::uint64_t bytes = control_->disk.copies_on_write() ? kWorkBytes : log_file_bytes_;
+        co_await give(bytes + kLogSlackBytes, kForStartsBytes);
         next_for_log_ = control_->clock.now() + kLogTakesWithin;
     }
     one_for_log_.release(1);
@@ -86,9 +109,14 @@ Task<Result<void>> Reserve::shrink(std::uint64_t wanted, std::uint64_t floor) {
     CO_TRY_ASSIGN(const std::uint64_t size, file->size());
     // Too little for a file of the log is not kept for it: a flush can still use that.
     if (size < log_file_bytes_) floor = std::min(floor, kForStartsBytes);
-    const std::uint64_t lacking = wanted - std::min(wanted, free_bytes());
-    const std::uint64_t piece = std::min(lacking, size - std::min(size, floor));
+    const std::uint64_t free = free_bytes();
+    const std::uint64_t lacking = wanted - std::min(wanted, free);
+    std::uint64_t piece = std::min(lacking, size - std::min(size, floor));
     if (piece == 0) co_return Result<void>{};
+    if (control_->disk.copies_on_write()) {
+        const std::uint64_t noise = co_await end_of_noise(file.get(), held_);
+        piece = size - std::min(noise, (size - piece) / kNoisePieceBytes * kNoisePieceBytes);
+    }
     auto cut = co_await file->truncate(size - piece);
     CO_TRY(cut);
     held_ = std::min(held_, size - piece);
@@ -97,6 +125,33 @@ Task<Result<void>> Reserve::shrink(std::uint64_t wanted, std::uint64_t floor) {
              piece >> 10U, (size - piece) >> 10U);
     // Some file systems hand the blocks out again only when this is durable.
     auto synced = co_await file->sync();
+    if (control_->disk.copies_on_write()) co_await wait_for_space(free);
+    co_return synced;
+}
+
+// Without this it would give piece after piece before the first one shows.
+Task<void> Reserve::wait_for_space(std::uint64_t free_before) {
+    const runtime::Time deadline = control_->clock.now() + kSpaceShowsWithin;
+    (void)co_await control_->disk.settle_space();  // or it shows later
+    while (free_bytes() <= free_before && control_->clock.now() < deadline && !is_stopping_) {
+        co_await control_->clock.sleep(kFollowEvery);
+    }
+}
+
+Task<Result<void>> Reserve::fill_with_noise(runtime::File* file, std::uint64_t size) {
+    std::uint64_t end = co_await end_of_noise(file, held_);
+    auto cut = co_await file->truncate(end);
+    CO_TRY(cut);
+    base::Buffer noise(kNoisePieceBytes);
+    noise.resize(kNoisePieceBytes);
+    for (; end + kNoisePieceBytes <= size && !is_stopping_; end += kNoisePieceBytes) {
+        control_->random.fill(noise.writable());
+        std::vector<base::Bytes> pieces{noise.bytes()};
+        auto written = co_await file->write_direct(end, std::move(pieces));
+        CO_TRY(written);
+    }
+    auto synced = co_await file->sync();
+    if (synced) held_ = std::min(end, bytes_);
     co_return synced;
 }
 
@@ -109,9 +164,14 @@ Task<Result<void>> Reserve::grow() {
         co_await control_->disk.open(std::string(kReserveFile), runtime::Disk::Mode::kCreate);
     CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file, opened);
     const std::uint64_t size = held_ + std::min(spare, bytes_ - held_);
-    auto taken = co_await file->allocate(held_, size - held_, false);
-    CO_TRY(taken);
-    held_ = size;
+    if (control_->disk.copies_on_write()) {
+        auto filled = co_await fill_with_noise(file.get(), size);
+        CO_TRY(filled);
+    } else {
+        auto taken = co_await file->allocate(held_, size - held_, false);
+        CO_TRY(taken);
+        held_ = size;
+    }
     if (held_ == bytes_ && std::exchange(has_given_, false)) {
         LOG_INFO("node", "the reserve is whole again");
     }

@@ -3,6 +3,9 @@
 // grows again. It shrinks in pieces, because the other program may take each piece, too: the last
 // pieces are only for the metadata's log, and the very last only for starts. Its content means
 // nothing, and the node works without it. Control loop.
+//
+// Where the disk copies on write, the file is noise, written in small pieces: ZFS allocates nothing
+// ahead and compresses zeros, and btrfs frees what it allocated at once only as a whole.
 #pragma once
 
 #include <cstdint>
@@ -18,8 +21,7 @@ class Reserve {
   public:
     // `bytes`: its whole size; 0: there is none, and nothing is done. `log_file_bytes`: what the
     // log takes at once.
-    Reserve(runtime::World* control, std::uint64_t bytes, std::uint64_t log_file_bytes)
-        : control_(control), bytes_(bytes), log_file_bytes_(log_file_bytes) {}
+    Reserve(runtime::World* control, std::uint64_t bytes, std::uint64_t log_file_bytes);
 
     // Before the stores are opened.
     runtime::Task<void> make_room_to_start();
@@ -36,6 +38,8 @@ class Reserve {
     runtime::Task<void> give(std::uint64_t wanted, std::uint64_t floor);
     runtime::Task<Result<void>> shrink(std::uint64_t wanted, std::uint64_t floor);
     runtime::Task<Result<void>> grow();
+    runtime::Task<Result<void>> fill_with_noise(runtime::File* file, std::uint64_t size);
+    runtime::Task<void> wait_for_space(std::uint64_t free_before);
     // A disk that does not say counts as having space.
     [[nodiscard]] std::uint64_t free_bytes() const;
 

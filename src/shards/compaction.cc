@@ -56,17 +56,19 @@ SegmentRef Compactor::choose() const {
 
 runtime::Task<Result<bool>> Compactor::run() {
     if (running_) co_return false;
-    const SegmentRef segment = choose();
-    if (segment == nullptr) co_return false;
     running_ = true;
-    auto done = co_await rewrite(segment);
+    SegmentRef segment = choose();
+    if (segment == nullptr) segment = co_await trapped_.choose();
+    Result<void> done;
+    if (segment != nullptr) done = co_await rewrite(segment);
     running_ = false;
     CO_TRY(done);
-    co_return true;
+    co_return segment != nullptr;
 }
 
 runtime::Task<Result<void>> Compactor::rewrite(SegmentRef segment) {
     const std::uint64_t before = segment->live;
+    LOG_DEBUG("shards", "compacting segment {}", segment->id);
     if (segment->lane == Lane::kSmall) {
         auto done = co_await rewrite_small(segment);
         CO_TRY(done);

@@ -9,6 +9,7 @@
 #include "shards/appender.h"
 #include "shards/large.h"
 #include "shards/reader.h"
+#include "shards/trapped_space.h"
 
 namespace hamster::shards {
 
@@ -41,6 +42,7 @@ class Compactor {
     SmallLane* small_;
     LargeLane* large_;
     Reclaimer* reclaimer_;
+    TrappedSpace trapped_{core_};
     bool running_ = false;
 };
 

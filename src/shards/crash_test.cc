@@ -375,6 +375,11 @@ TEST_F(StoreCrash, ASmallDisk) {
     campaign({.faults = {.capacity_bytes = 9 * kTinySegment}}, 4000, 12, {"compacted"});
 }
 
+TEST_F(StoreCrash, ASmallDiskThatCopiesOnWrite) {
+    campaign({.faults = {.capacity_bytes = 9 * kTinySegment, .copies_on_write = true}}, 4500, 12,
+             {"compacted"});
+}
+
 TEST_F(StoreCrash, SlowDisk) { campaign({.faults = {.slow_ppm = 5000}}, 5000, 8, {"compacted"}); }
 
 TEST_F(StoreCrash, BitRot) {

@@ -29,6 +29,7 @@ void Reclaimer::give_back(SegmentRef segment) {
 }
 
 bool Reclaimer::is_recyclable(const Segment& segment) const {
+    if (core_->world->disk.copies_on_write()) return false;  // its blocks would not be used again
     return segment.lane == Lane::kSmall && !segment.poisoned && !segment.stuck &&
            segment.disk == core_->options.small_segment_bytes && pool_.size() < kPoolLimit;
 }
@@ -70,6 +71,8 @@ runtime::Task<void> Reclaimer::run() {
     } else {
         co_await empty(std::move(dead));
     }
+    if (core_->space.is_full())
+        (void)co_await core_->world->disk.settle_space();  // or it shows later
     core_->meters.publish();
 }
 

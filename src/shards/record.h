@@ -32,6 +32,7 @@ enum class Kind : std::uint8_t {
 };
 
 inline constexpr std::uint8_t kGroupStart = 1;  // first record of a group write
+inline constexpr std::uint8_t kSparse = 2;      // a segment whose space was not allocated ahead
 
 struct Header {
     Kind kind = Kind::kSlice;

@@ -48,13 +48,14 @@ void SegmentTable::set_disk(Segment* segment, std::uint64_t bytes) {
 namespace {
 
 // Two copies, so that one damaged block does not cost the segment.
-base::Buffer header_blocks(std::uint32_t id, Lane lane, std::uint64_t epoch,
-                           std::uint64_t sequence) {
+base::Buffer header_blocks(std::uint32_t id, Lane lane, std::uint64_t epoch, std::uint64_t sequence,
+                           std::uint8_t flags) {
     base::Buffer blocks(kSegmentStart);
     blocks.resize(kSegmentStart);
     std::memset(blocks.data(), 0, kSegmentStart);
     Header header;
     header.kind = Kind::kSegment;
+    header.flags = flags;
     header.segment = id;
     header.epoch = epoch;
     header.stripe = static_cast<std::uint32_t>(lane);
@@ -67,8 +68,8 @@ base::Buffer header_blocks(std::uint32_t id, Lane lane, std::uint64_t epoch,
 }
 
 runtime::Task<Result<void>> write_header(runtime::File* file, SegmentName name, std::uint64_t epoch,
-                                         std::uint64_t sequence) {
-    const base::Buffer blocks = header_blocks(name.id, name.lane, epoch, sequence);
+                                         std::uint64_t sequence, std::uint8_t flags = 0) {
+    const base::Buffer blocks = header_blocks(name.id, name.lane, epoch, sequence, flags);
     std::vector<base::Bytes> pieces{blocks.bytes()};
     auto written = co_await file->write_durable(0, std::move(pieces));
     co_return written;
@@ -81,7 +82,8 @@ runtime::Task<Result<void>> fill_new(runtime::World* world, runtime::File* file,
         auto allocated = co_await file->allocate(0, prewrite, true);
         CO_TRY(allocated);
     }
-    auto written = co_await write_header(file, name, epoch, sequence);
+    const std::uint8_t flags = world->disk.copies_on_write() ? kSparse : 0;
+    auto written = co_await write_header(file, name, epoch, sequence, flags);
     CO_TRY(written);
     const std::string path = segment_path(dir->path(), name.id, name.lane);
     auto renamed = co_await world->disk.rename(path + std::string(kNewSuffix), path);

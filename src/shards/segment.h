@@ -38,6 +38,7 @@ struct Segment {
     std::uint64_t last_sequence = 0;
     std::uint64_t syncs_begun = 0;  // by Core::sync(), one at a time
     std::uint64_t syncs_ended = 0;
+    std::optional<bool> is_sparse;  // as its header says, once that was asked
     Code poisoned_by = Code::kIo;
     std::uint32_t pins = 0;  // unfinished writers with an extent here
     bool sealed = false;     // gives no more room; large: reserved extents are still filled

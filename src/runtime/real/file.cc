@@ -208,10 +208,22 @@ Result<void> write_zeros(OpenFile& file, std::uint64_t offset, std::uint64_t len
     return file.sync();
 }
 
+// Where each write takes new blocks, zeros are written in vain. And btrfs would free no part of an
+// allocated range before all of it is unused.
+Result<void> extend(const OpenFile& file, std::uint64_t offset, std::uint64_t length, bool zeroed) {
+    TRY_ASSIGN(const std::uint64_t size, file.size());
+    if (zeroed && offset < size) {
+        TRY(file.punch(offset, length));
+    }
+    if (offset + length <= size) return {};
+    return file.truncate(offset + length);
+}
+
 }  // namespace
 
 Result<void> OpenFile::allocate(std::uint64_t offset, std::uint64_t length, bool zeroed) {
     if (length == 0) return {};
+    if (copies_on_write) return extend(*this, offset, length, zeroed);
     const int result =
         retry([&] { return ::fallocate(buffered.get(), 0, as_off(offset), as_off(length)); });
     const int error = result == 0 ? 0 : errno;
