@@ -2,7 +2,7 @@ include(${HAMSTER_ROOT}/cmake/versions.cmake)
 hamster_room(cli
     SOURCES
         args.cc bench_options.cc chosen_secret.cc control_client.cc document_file.cc file_watch.cc
-        help.cc key_wrappers.cc memory_limit.cc
+        help.cc key_wrappers.cc
         offline.cc ownership.cc provider_fetch.cc question.cc run.cc serve_options.cc
         test_settings.cc
         terminal.cc verbs.cc
@@ -30,7 +30,7 @@ hamster_room(cli
     DEPS hamster_bench hamster_console_files hamster_http hamster_node hamster_versions)
 hamster_test(cli
     SOURCES
-        args_test.cc memory_limit_test.cc run_test.cc
+        args_test.cc run_test.cc
         config/configure_test.cc config/root_keys_test.cc
         metrics/chart_test.cc metrics/overview_test.cc
         remote/diagnosis_test.cc remote/endpoint_test.cc remote/guarded_output_test.cc

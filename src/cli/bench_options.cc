@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <thread>
 
 #include "base/encoding.h"
+#include "runtime/real/cgroup.h"
 
 namespace hamster::cli {
 
@@ -80,7 +80,7 @@ Result<void> read_load(const Args& args, bench::Options* options) {
     } else if (options->mode == bench::Mode::kDelete) {
         options->requests = options->objects;
     }
-    const std::size_t cores = std::max(1U, std::thread::hardware_concurrency());
+    const std::size_t cores = runtime::real::usable_cores();
     options->threads = std::min(cores, options->clients);
     if (args.was_given("threads")) {
         TRY_ASSIGN(options->threads, bounded_number(args, "threads", 1, 1024));

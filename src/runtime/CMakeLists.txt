@@ -1,7 +1,7 @@
 hamster_room(runtime
     SOURCES
         asio_impl.cc beast_impl.cc lent_stream.cc sync.cc task.cc waiter.cc world.cc
-        real/descriptors.cc real/disk.cc real/file.cc real/local_process.cc real/loops.cc
+        real/cgroup.cc real/descriptors.cc real/disk.cc real/file.cc real/local_process.cc real/loops.cc
         real/network.cc real/node_tls.cc
         real/os.cc real/pem_files.cc real/pool.cc real/priority.cc real/program.cc real/resolver.cc
         real/socket.cc real/supervisor.cc real/text_file.cc real/tls.cc real/tls_context.cc real/unix_socket.cc
@@ -16,6 +16,7 @@ endif()
 hamster_test(runtime
     SOURCES
         sync_test.cc
+        real/cgroup_test.cc
         real/disk_test.cc real/network_test.cc real/node_tls_test.cc real/pool_test.cc real/program_test.cc
         sim/disk_test.cc sim/link_test.cc sim/network_test.cc sim/node_stream_test.cc
         sim/pause_test.cc sim/simulator_test.cc)

@@ -17,12 +17,12 @@
 #include "cli/config/root_keys.h"
 #include "cli/config/warnings.h"
 #include "cli/file_watch.h"
-#include "cli/memory_limit.h"
 #include "cli/ownership.h"
 #include "cli/serve_options.h"
 #include "cli/text/first_commands.h"
 #include "node/form.h"
 #include "node/node.h"
+#include "runtime/real/cgroup.h"
 #include "runtime/real/descriptors.h"
 #include "runtime/real/loops.h"
 #include "runtime/real/supervisor.h"
@@ -118,7 +118,8 @@ void forbid_cores() {
 
 void fit_to_process(node::Options* options) {
     const auto machine_bytes = ::sysconf(_SC_PHYS_PAGES) * ::sysconf(_SC_PAGESIZE);
-    node::fit_to_memory(options, memory_limit(static_cast<std::uint64_t>(machine_bytes)));
+    node::fit_to_memory(options,
+                        runtime::real::memory_limit(static_cast<std::uint64_t>(machine_bytes)));
     const std::int64_t usual = options->max_connections;
     const std::uint64_t most = runtime::real::raise_descriptor_limit();
     node::fit_to_descriptors(options, most);

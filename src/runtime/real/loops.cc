@@ -20,6 +20,7 @@
 
 #include "base/assert.h"
 #include "runtime/prng.h"
+#include "runtime/real/cgroup.h"
 #include "runtime/real/disk.h"
 #include "runtime/real/network.h"
 #include "runtime/real/pool.h"
@@ -237,7 +238,7 @@ int RealLoops::run(Task<int> main, std::function<void(int)> on_signal) {
 }  // namespace
 
 Result<std::unique_ptr<Loops>> Loops::create(Options options) {
-    const std::size_t cores = std::max(1U, std::thread::hardware_concurrency());
+    const std::size_t cores = usable_cores();
     if (options.io_loops == 0) options.io_loops = cores;
     if (options.pool_threads == 0) options.pool_threads = 4 + 2 * cores;
     auto pool =

@@ -1,4 +1,4 @@
-#include "cli/memory_limit.h"
+#include "runtime/real/cgroup.h"
 
 #include <gtest/gtest.h>
 #include <unistd.h>
@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
-namespace hamster::cli {
+namespace hamster::runtime::real::cgroup_test {
 namespace {
 
 class MemoryLimit : public ::testing::Test {
@@ -19,6 +19,7 @@ class MemoryLimit : public ::testing::Test {
         std::ofstream(root_ + path) << text << "\n";
     }
     [[nodiscard]] std::uint64_t limit() const { return memory_limit(1000, root_); }
+    [[nodiscard]] std::size_t cores() const { return core_limit(64, root_); }
 
   private:
     std::string root_ = ::testing::TempDir() + "/hamster-memory-" + std::to_string(::getpid());
@@ -47,5 +48,27 @@ TEST_F(MemoryLimit, IsFoundInAContainerOfVersion1) {
     EXPECT_EQ(limit(), 700U);
 }
 
+using CoreLimit = MemoryLimit;
+
+TEST_F(CoreLimit, IsTheLowestQuotaRoundedUp) {
+    EXPECT_EQ(cores(), 64U);
+    write("/proc/self/cgroup", "0::/pod/cri:hamster");
+    write("/sys/fs/cgroup/pod/cri:hamster/cpu.max", "max 100000");
+    EXPECT_EQ(cores(), 64U);
+    write("/sys/fs/cgroup/pod/cpu.max", "250000 100000");
+    EXPECT_EQ(cores(), 3U);
+    write("/sys/fs/cgroup/pod/cri:hamster/cpu.max", "1000 100000");
+    EXPECT_EQ(cores(), 1U);
+}
+
+TEST_F(CoreLimit, IsFoundInAContainerOfVersion1) {
+    write("/proc/self/cgroup", "6:cpuset:/other\n5:cpuacct,cpu:/docker/1\n0::/");
+    write("/sys/fs/cgroup/cpu/cpu.cfs_period_us", "100000");
+    write("/sys/fs/cgroup/cpu/cpu.cfs_quota_us", "-1");
+    EXPECT_EQ(cores(), 64U);
+    write("/sys/fs/cgroup/cpu/cpu.cfs_quota_us", "200000");
+    EXPECT_EQ(cores(), 2U);
+}
+
 }  // namespace
-}  // namespace hamster::cli
+}  // namespace hamster::runtime::real::cgroup_test

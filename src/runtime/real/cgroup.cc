@@ -1,0 +1,75 @@
+#include "runtime/real/cgroup.h"
+
+#include <fmt/format.h>
+#include <sched.h>
+
+#include <algorithm>
+#include <fstream>
+#include <string_view>
+#include <thread>
+#include <vector>
+
+namespace hamster::runtime::real {
+namespace {
+
+// Of the process's cgroups and of those above them. A container may have only its own cgroup,
+// which is then the top one.
+std::vector<std::string> cgroup_folders(const std::string& root, std::string_view controller) {
+    std::vector<std::string> folders;
+    std::ifstream groups(root + "/proc/self/cgroup");
+    std::string id;
+    std::string controllers;  // of version 1
+    std::string path;
+    while (std::getline(groups, id, ':') && std::getline(groups, controllers, ':') &&
+           std::getline(groups, path)) {
+        const bool has_it =
+            fmt::format(",{},", controllers).contains(fmt::format(",{},", controller));
+        if (!has_it && !controllers.empty()) continue;
+        for (std::size_t end = path.size(); end != std::string::npos; end = path.rfind('/')) {
+            path.resize(end);
+            folders.push_back(
+                fmt::format("{}/sys/fs/cgroup/{}{}/", root, has_it ? controller : "", path));
+        }
+    }
+    return folders;
+}
+
+}  // namespace
+
+std::uint64_t memory_limit(std::uint64_t machine_bytes, const std::string& root) {
+    std::uint64_t most = machine_bytes;
+    for (const std::string& folder : cgroup_folders(root, "memory")) {
+        for (const char* const name : {"memory.max", "memory.high", "memory.limit_in_bytes"}) {
+            std::ifstream file(folder + name);
+            std::uint64_t bytes = 0;
+            if (file >> bytes) most = std::min(most, bytes);  // or it says "max"
+        }
+    }
+    return most;
+}
+
+std::size_t core_limit(std::size_t machine_cores, const std::string& root) {
+    std::size_t most = machine_cores;
+    for (const std::string& folder : cgroup_folders(root, "cpu")) {
+        std::int64_t quota_us = 0;  // without a limit the files say "max" and -1
+        std::int64_t period_us = 0;
+        if (!(std::ifstream(folder + "cpu.max") >> quota_us >> period_us)) {
+            std::ifstream(folder + "cpu.cfs_quota_us") >> quota_us;
+            std::ifstream(folder + "cpu.cfs_period_us") >> period_us;
+        }
+        if (quota_us <= 0 || period_us <= 0) continue;
+        most = std::min(most, static_cast<std::size_t>((quota_us - 1) / period_us) + 1);
+    }
+    return most;
+}
+
+std::size_t usable_cores() {
+    std::size_t cores = std::thread::hardware_concurrency();
+    cpu_set_t allowed{};
+    if (::sched_getaffinity(0, sizeof(allowed), &allowed) == 0) {
+        cores = static_cast<std::size_t>(CPU_COUNT(&allowed));
+    }
+    return core_limit(std::max<std::size_t>(cores, 1));
+}
+
+}  // namespace hamster::runtime::real
