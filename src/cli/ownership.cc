@@ -18,6 +18,7 @@
 
 #include "node/data_dir.h"
 #include "runtime/real/local_process.h"
+#include "runtime/real/strays.h"
 
 namespace hamster::cli {
 
@@ -71,7 +72,7 @@ void walk(const std::string& data_dir, Judge judge) {
         const bool is_directory =
             entry->symlink_status(ignored).type() == std::filesystem::file_type::directory;
         const std::string name = entry->path().filename().string();
-        if (name == "lost+found" || name == node::kControlSocket) {
+        if (name == "lost+found" || name == node::kControlSocket || runtime::real::is_stray(name)) {
             if (is_directory) entry.disable_recursion_pending();
             continue;
         }

@@ -9,13 +9,16 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <map>
 #include <mutex>
+#include <system_error>
 #include <utility>
 
 #include "base/assert.h"
 #include "runtime/real/file.h"
 #include "runtime/real/os.h"
+#include "runtime/real/strays.h"
 
 namespace hamster::runtime::real {
 
@@ -75,7 +78,13 @@ Result<std::shared_ptr<OpenFile>> Root::open(const std::string& name, Disk::Mode
 
 Result<void> Root::remove(const std::string& name) const {
     if (::unlinkat(fd.get(), name.c_str(), 0) == 0) return {};
-    if (errno == EISDIR && ::unlinkat(fd.get(), name.c_str(), AT_REMOVEDIR) == 0) return {};
+    if (errno != EISDIR) return os_error(errno, "remove " + name);
+    for (const std::string& inside : list(name).value_or(std::vector<std::string>())) {
+        if (!is_litter(inside)) continue;
+        std::error_code ignored;  // the directory is not empty then
+        std::filesystem::remove_all(std::filesystem::path(path) / name / inside, ignored);
+    }
+    if (::unlinkat(fd.get(), name.c_str(), AT_REMOVEDIR) == 0) return {};
     return os_error(errno, "remove " + name);
 }
 
@@ -155,7 +164,11 @@ class RealDisk final : public Disk {
         return run_blocking(pool_, [root = root_, path] { return root->sync_dir(path); });
     }
     Task<Result<std::vector<std::string>>> list(std::string path) override {
-        return run_blocking(pool_, [root = root_, path] { return root->list(path); });
+        return run_blocking(pool_, [root = root_, path] {
+            auto names = root->list(path);
+            if (names) std::erase_if(*names, is_stray);
+            return names;
+        });
     }
     Result<void> lock(std::string path) override;
     Result<DiskSpace> space() override;

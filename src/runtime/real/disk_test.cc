@@ -85,6 +85,45 @@ TEST(RealDisk, DurableWritesOfManyPieces) {
     run_main(*loops, write_durably(&loops->control()));
 }
 
+Task<void> list_and_remove_among_strays(World* world) {
+    for (const char* const folder : {"a/@eaDir/f", "b/#snapshot"}) {
+        const auto made = co_await world->disk.make_dir(folder);
+        expect_ok(made);
+    }
+    for (const char* const name : {"a/.DS_Store", "a/._f", "a/.other"}) {
+        (void)co_await create(world, name);
+    }
+    const auto names = co_await world->disk.list("a");
+    EXPECT_EQ(names, std::vector<std::string>{".other"});
+    for (const char* const kept : {"a", "b"}) {
+        const auto removed = co_await world->disk.remove(kept);
+        EXPECT_FALSE(removed) << kept;
+    }
+    for (const char* const path : {"a/.other", "a"}) {
+        const auto removed = co_await world->disk.remove(path);
+        expect_ok(removed);
+    }
+}
+
+TEST(RealDisk, StraysAreNotListedAndOnlyLitterGoesWithItsFolder) {
+    const TempDir dir;
+    auto loops = make_loops(dir.path());
+    run_main(*loops, list_and_remove_among_strays(&loops->control()));
+}
+
+TEST(RealDisk, SparseFilesAndDirectWritesWithoutDirectIo) {
+    const TempDir dir;
+    Fd fd(::open((dir.path() + "/f").c_str(), O_RDWR | O_CREAT, 0600));
+    OpenFile file("f", std::move(fd), Fd(), std::make_shared<DiskTraffic>(), true);
+    const Buffer a = block('a', 2 * kBlock);
+    expect_ok(file.write_direct(0, {a.bytes()}));
+    expect_ok(file.allocate(kBlock, 2 * kBlock, true));
+    expect_ok(file.allocate(0, kBlock, false));
+    std::string content(3 * kBlock, '?');
+    EXPECT_EQ(file.read(0, into(&content)), content.size());
+    EXPECT_EQ(content, std::string(kBlock, 'a') + std::string(2 * kBlock, '\0'));
+}
+
 TEST(RealDisk, DurableWritesWithoutDirectIo) {
     const TempDir dir;
     Fd fd(::open((dir.path() + "/f").c_str(), O_RDWR | O_CREAT, 0600));

@@ -14,6 +14,7 @@ namespace hamster::runtime::real {
 namespace {
 
 constexpr std::string_view kPrefix = "unix:";
+constexpr mode_t kSocketMode = 0600;
 
 struct Endpoint {
     Fd socket;
@@ -55,13 +56,19 @@ std::optional<std::string> unix_path(std::string_view address) {
 Result<Fd> listen_unix(const std::string& path, int backlog) {
     TRY_ASSIGN(Endpoint endpoint, open_endpoint(path));
     struct stat status{};
-    if (::lstat(path.c_str(), &status) == 0 && S_ISSOCK(status.st_mode))
+    // In a folder that a Mac shares, an old socket may refuse to be looked at, and chmod() of a new
+    // one fails. So it gets its mode before it gets its name.
+    if (::lstat(path.c_str(), &status) == 0 ? S_ISSOCK(status.st_mode) : errno == EOPNOTSUPP) {
         (void)::unlink(path.c_str());
+    }
+    const bool has_mode = ::fchmod(endpoint.socket.get(), kSocketMode) == 0;
     if (::bind(endpoint.socket.get(), endpoint.raw(), sizeof(endpoint.address)) != 0) {
         return os_error(errno, "listen on " + path);
     }
-    // Nobody can connect before listen(), so the mode is right for the first who does.
-    if (::chmod(path.c_str(), 0600) != 0 || ::listen(endpoint.socket.get(), backlog) != 0) {
+    // Once more, against rights that it has inherited. Nobody can connect before listen().
+    const bool is_private = ::chmod(path.c_str(), kSocketMode) == 0 ||
+                            (has_mode && (errno == EINVAL || errno == EOPNOTSUPP));
+    if (!is_private || ::listen(endpoint.socket.get(), backlog) != 0) {
         return os_error(errno, "listen on " + path);
     }
     return std::move(endpoint.socket);

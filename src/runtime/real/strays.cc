@@ -1,0 +1,27 @@
+#include "runtime/real/strays.h"
+
+#include <algorithm>
+#include <array>
+
+namespace hamster::runtime::real {
+
+bool is_litter(std::string_view name) {
+    constexpr auto kNames = std::to_array<std::string_view>({
+        ".DS_Store", ".localized", "Icon\r", ".AppleDouble",  // macOS
+        "Thumbs.db", "desktop.ini", ".directory",             // Windows, KDE
+        "@eaDir", ".@__thumb", ".streams",                    // Synology, QNAP
+    });
+    return name.starts_with("._") || std::ranges::contains(kNames, name);
+}
+
+bool is_stray(std::string_view name) {
+    constexpr auto kNames = std::to_array<std::string_view>({
+        ".Spotlight-V100", ".fseventsd", ".TemporaryItems",         // macOS
+        "$RECYCLE.BIN", "System Volume Information",                // Windows
+        "#recycle", "#snapshot", "@Recycle", "@Recently-Snapshot",  // Synology, QNAP
+        ".recycle", ".zfs", ".snapshot", ".snapshots",              // Samba, ZFS, NetApp, Snapper
+    });
+    return is_litter(name) || name.starts_with(".Trash") || std::ranges::contains(kNames, name);
+}
+
+}  // namespace hamster::runtime::real
