@@ -1,0 +1,132 @@
+"""What a node costs a real file system, and what it gives back: flushes, wear and space."""
+
+import contextlib
+import errno
+import os
+import signal
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+from faulty_disk import MIB, ClusterOnDisks, needs_faulty_disks
+from test_disk_filled import reserve_of
+from test_upgrade import WITH_ROCKSDB_7, binary_of
+
+from cluster import BINARY, all_there, wait_for
+
+pytestmark = [needs_faulty_disks, pytest.mark.full]
+
+KINDS = ["ext4", "xfs", "btrfs"]
+ALLOCATES_AHEAD = WITH_ROCKSDB_7  # a release that does so also on btrfs
+
+
+@contextlib.contextmanager
+def node_on(home, kind, mib=512, options="rw", release=None):
+    cluster = ClusterOnDisks(home, [kind], mib, options)
+    cluster.binary = binary_of(release) if release else BINARY
+    with cluster:
+        (node,), (disk,) = cluster.nodes, cluster.disks
+        assert node.client().request("PUT", "/data")[0] == 200
+        wait_for("the reserve is whole", lambda: reserve_of(node) >= 36 * MIB)
+        yield node, disk
+
+
+def put_many(node, count, size):
+    stored = {f"/data/{n}": os.urandom(size) for n in range(count)}
+
+    def put(path):
+        return node.client().request("PUT", path, body=stored[path])[0]
+
+    with ThreadPoolExecutor(4) as pool:
+        assert set(pool.map(put, stored)) == {200}
+    return stored
+
+
+def fill(disk):
+    """To the last block, with what does not compress."""
+    with open(disk.path / "filler", "ab", buffering=0) as filler:
+        while disk.free() > 16 * MIB:
+            os.posix_fallocate(filler.fileno(), filler.seek(0, os.SEEK_END), disk.free() // 2)
+        for _ in range(3):
+            with pytest.raises(OSError) as caught:
+                while True:
+                    filler.write(os.urandom(4096))
+            assert caught.value.errno == errno.ENOSPC
+            disk.sync()
+
+
+def delete_a_third(node, stored):
+    client = node.client()
+    for path in list(stored)[::3]:
+        assert client.request("DELETE", path)[0] == 204, node.log()
+        del stored[path]
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_a_large_put_needs_few_flushes(tmp_path, kind):
+    """The best of some: a new segment and the probe of the disk flush, too."""
+    with node_on(tmp_path, kind, 4096) as (node, disk):
+        flushes = []
+        for _ in range(4):
+            before = disk.counts().flushes
+            put_many(node, 1, 16 * MIB)
+            flushes.append(disk.counts().flushes - before)
+        assert min(flushes) <= 12, flushes
+
+
+@pytest.mark.parametrize("kind, release", [*((k, None) for k in KINDS), ("btrfs", ALLOCATES_AHEAD)])
+def test_deletes_free_space(tmp_path, kind, release):
+    with node_on(tmp_path, kind, 4096, release=release) as (node, disk):
+        stored = put_many(node, 120, MIB)
+        before = disk.free()
+        if release:
+            node.stop()
+            node.binary = BINARY
+            node.start()
+        delete_a_third(node, stored)
+        wait_for(
+            lambda: f"most of 40 MiB, not {(disk.free() - before) // MIB}",
+            lambda: disk.free() >= before + 35 * MIB,
+        )
+        all_there(node, stored)
+
+
+@pytest.mark.parametrize(
+    "kind, options, release",
+    [
+        ("xfs", "rw", None),
+        ("btrfs", "rw", None),
+        ("btrfs", "compress-force=zstd", None),
+        ("btrfs", "rw", ALLOCATES_AHEAD),
+    ],
+)
+def test_the_reserve_gives_space(tmp_path, kind, options, release):
+    with node_on(tmp_path, kind, options=options, release=release) as (node, disk):
+        stored = put_many(node, 30, 5000)
+        node.signal(signal.SIGSTOP)
+        fill(disk)
+        if not release:
+            node.signal(signal.SIGCONT)
+            wait_for(node.log, lambda: disk.free() >= 4 * MIB)
+            delete_a_third(node, stored)
+            assert reserve_of(node) >= 16 * MIB, node.log()
+        node.kill()
+        fill(disk)
+        node.binary = BINARY
+        node.start()
+        delete_a_third(node, stored)
+        all_there(node, stored)
+
+
+@pytest.mark.long
+def test_an_idle_node_spares_btrfs(tmp_path):
+    """It finds ten quiet seconds, in which it would probe another disk ten times."""
+    with node_on(tmp_path, "btrfs") as (_, disk):
+
+        def is_quiet():
+            disk.sync()
+            before = disk.counts().written_bytes
+            time.sleep(10)
+            return disk.counts().written_bytes == before
+
+        wait_for("a time without writes", is_quiet, 120)
