@@ -15,8 +15,8 @@ if(BUILD_TESTING)
 endif()
 hamster_test(runtime
     SOURCES
-        sync_test.cc
         real/cgroup_test.cc
+        sync_test.cc real/stirred_random_test.cc
         real/disk_test.cc real/network_test.cc real/node_tls_test.cc real/pool_test.cc real/program_test.cc
         sim/disk_test.cc sim/link_test.cc sim/network_test.cc sim/node_stream_test.cc
         sim/pause_test.cc sim/simulator_test.cc)

@@ -19,12 +19,12 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "runtime/prng.h"
 #include "runtime/real/cgroup.h"
 #include "runtime/real/disk.h"
 #include "runtime/real/network.h"
 #include "runtime/real/pool.h"
 #include "runtime/real/socket.h"
+#include "runtime/real/stirred_random.h"
 #include "runtime/real/text_file.h"
 #include "runtime/waiter.h"
 
@@ -116,7 +116,7 @@ struct Loop {
     asio::io_context context{1};
     WorkGuard guard;
     RealClock clock;
-    Prng random;
+    StirredRandom random;
     std::unique_ptr<Network> network;
     World world;
     std::thread thread;  // none for the control loop
