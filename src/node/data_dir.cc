@@ -12,6 +12,7 @@
 #include "base/encoding.h"
 #include "base/hash.h"
 #include "cluster/membership/epoch.h"
+#include "cluster/membership/witness_file.h"
 #include "cluster/trust/trust.h"
 #include "node/saved_flags.h"
 
@@ -63,7 +64,8 @@ bool is_ours(std::string_view name) {
                                cluster::kOtherCaFile,
                                cluster::kRenewalFile,
                                cluster::kAcquaintancesFile,
-                               cluster::kEpochFile};
+                               cluster::kEpochFile,
+                               cluster::kWitnessFile};
     return std::ranges::find(kOurs, name) != kOurs.end() || name.ends_with(".tmp");
 }
 

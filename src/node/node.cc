@@ -12,6 +12,8 @@
 #include "admin/ops/durability.h"
 #include "base/assert.h"
 #include "base/log.h"
+#include "cluster/membership/witness.h"
+#include "cluster/membership/witness_file.h"
 #include "feed/export/exporter.h"
 #include "feed/readers.h"
 #include "meta/recovery/rebuild_store.h"
@@ -95,6 +97,7 @@ class NodeImpl final : public Node {
     Task<Result<void>> open_metadata();
     Task<Result<void>> make_sure_it_has_credentials();
     Task<Result<void>> begin_epoch();
+    Task<void> attach_metadata();
     Task<Result<void>> open_stores();
     Task<void> open_disk_watch();
     Task<Result<void>> open_cluster();
@@ -130,6 +133,7 @@ class NodeImpl final : public Node {
     std::unique_ptr<cluster::Secrets> secrets_;
     std::unique_ptr<cluster::Cluster> cluster_;
     std::unique_ptr<meta::Replica> group_;
+    std::unique_ptr<cluster::Witness> witness_;
     std::unique_ptr<admin::HealthChecks> checks_;
     std::unique_ptr<admin::MetadataBackup> backup_;
     std::unique_ptr<FirstBuckets> first_buckets_;
@@ -277,7 +281,7 @@ Task<Result<void>> NodeImpl::open_metadata() {
     }
     auto begun = co_await begin_epoch();
     CO_TRY(begun);
-    cluster_->attach(group_.get());
+    co_await attach_metadata();
     if (!cluster_->has_secret() && group_->driver().is_alone()) {
         co_return fail(Code::kCorrupt,
                        "cluster.secret is not the secret that is in use: `hamster rotate-secret` "
@@ -301,6 +305,14 @@ Task<Result<void>> NodeImpl::begin_epoch() {
     CO_TRY(begun);
     auto forgotten = co_await meta::forget_verdict(&control_->disk, std::string(kMetaDir));
     co_return forgotten;
+}
+
+Task<void> NodeImpl::attach_metadata() {
+    auto seen = co_await cluster::load_witnessed(&control_->disk, cluster_->homecoming().epoch());
+    witness_ = std::make_unique<cluster::Witness>(control_, cluster_.get(), group_.get(),
+                                                  identity_.node, std::move(seen));
+    cluster_->attach(group_.get());
+    witness_->start();
 }
 
 Task<Result<void>> NodeImpl::open_stores() {
@@ -333,6 +345,12 @@ Task<Result<void>> NodeImpl::open_stores() {
     for (const runtime::World* world : io_) loops.push_back(world->executor);
     reconciler_ = std::make_unique<reconcile::Reconciler>(data_path_.get(), options_.reconcile,
                                                           &metrics_, std::move(loops));
+    witness_->watch({[this] { reconciler_->doubt_all(); },
+                     [this] {
+                         const reconcile::ReconcileReport left = reconciler_->report();
+                         return !reconciler_->doubts_all() &&
+                                left.missing.blobs <= left.beyond_repair;
+                     }});
     reconciler_->start();
     data_path_->start(reconciler_.get());
     cluster_->attach(&data_path_->server());
@@ -391,6 +409,7 @@ void NodeImpl::complete_backend(std::string name) {
     facts.keeps_unknown_shards = options_.reconcile.keeps_unknown_shards;
     backend_.metadata = group_.get();
     backend_.cluster = cluster_.get();
+    backend_.witness = witness_.get();
     backend_.shards = shards_.get();
     backend_.disk_watch = disk_watch_.get();
     backend_.data_path = data_path_.get();
@@ -561,6 +580,7 @@ Task<void> NodeImpl::stop() {
     if (alarms_) co_await alarms_->stop();
     if (cluster_) co_await cluster_->stop();
     if (recorder_) co_await recorder_->stop();
+    if (witness_) co_await witness_->stop();
     if (data_path_) co_await data_path_->stop();  // and the reconciler
     if (key_watch_) co_await key_watch_->stop();
     if (disk_watch_) co_await disk_watch_->stop();

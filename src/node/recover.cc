@@ -145,6 +145,13 @@ Awaited awaited_of(const cluster::Surveyed& other, const Draft& draft) {
     return awaited;
 }
 
+// After nodes were set back in time: it answers, but makes no majority with this node.
+bool is_out_of_step(const cluster::Surveyed& other) {
+    if (!other.health) return false;
+    const proto::SetBack& set_back = other.health->set_back();
+    return set_back.state() == proto::SetBack::LACKS_ENTRIES || !set_back.parted().empty();
+}
+
 // Refuses where a recovery would make a second cluster.
 Result<RecoveryPlan> judge(Draft draft, const std::vector<cluster::Surveyed>& others,
                            const base::NodeId& self) {
@@ -165,7 +172,7 @@ Result<RecoveryPlan> judge(Draft draft, const std::vector<cluster::Surveyed>& ot
         const Awaited& awaited = plan.others.emplace_back(awaited_of(other, draft));
         if (other.health) plan.newest_ms = std::max(plan.newest_ms, other.health->stamp_ms());
         const bool has_log = awaited.has >= Awaited::Has::kOlder;
-        if (!awaited.is_voter || !has_log) continue;
+        if (!awaited.is_voter || !has_log || is_out_of_step(other)) continue;
         ++votes;
         voter = &node;
     }

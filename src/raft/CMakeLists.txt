@@ -1,8 +1,9 @@
 hamster_room(raft
     SOURCES core.cc core_election.cc core_follow.cc core_lead.cc core_past.cc driver/catch_up.cc
             driver/cluster_clock.cc driver/driver.cc driver/driver_answers.cc driver/entry_cache.cc
-            driver/messenger.cc driver/waiters.cc driver/write_queue.cc log.cc term_map.cc vote.cc
+            driver/messenger.cc driver/waiters.cc driver/write_queue.cc log.cc standings.cc
+            term_map.cc vote.cc
     DEPS hamster_wal hamster_kv hamster_proto)
-hamster_test(raft SOURCES core_test.cc driver/catch_up_test.cc driver/cluster_clock_test.cc
+hamster_test(raft SOURCES core_past_test.cc core_test.cc driver/catch_up_test.cc driver/cluster_clock_test.cc
                           driver/driver_test.cc log_test.cc)
-set_source_files_properties(core_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # testing/core_scene.h has the words of driver_scene.h
+set_source_files_properties(core_past_test.cc core_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # testing/core_scene.h has the words of driver_scene.h

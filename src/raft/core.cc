@@ -340,7 +340,7 @@ bool Core::install(Position at, const Members& members) {
     // Others voted for the log that goes, and by the members that it names.
     if (role_ != Role::kFollower) become_follower(vote_.term, NodeId{});
     log_ = TermMap(at);
-    durable_ = commit_ = received_ = at.index;
+    durable_ = commit_ = received_ = kept_ = unchanged_ = at.index;
     memberships_ = {{at.index, members}};
     truncate_from_.reset();
     append_.clear();

@@ -26,7 +26,8 @@ void Core::become_follower(Term term, const NodeId& leader) {
 // Learners wait to be told. So does who was removed, but only once that is committed: the others
 // may lack an entry that the membership without it needs (4.2.2).
 bool Core::may_campaign() const {
-    if (is_kept_from_leading_ || is_disk_late() || !has_caught_up()) return false;
+    if (is_kept_from_leading_ || is_disk_late()) return false;
+    if (!has_caught_up() && (!votes_weakly() || durable_ < needed_)) return false;
     if (members().is_voter(options_.self)) return true;
     if (!has_pending_membership() || memberships_.size() < 2) return false;
     return memberships_[memberships_.size() - 2].second.is_voter(options_.self);
@@ -56,6 +57,7 @@ void Core::set_may_campaign(bool may) {
 void Core::campaign(bool pre, bool by_transfer) {
     HAMSTER_ASSERT(role_ != Role::kLeader && may_campaign());
     granted_.clear();
+    weak_granted_.clear();
     leader_ = NodeId{};
     reset_election_timer();
     if (pre) {
@@ -63,6 +65,7 @@ void Core::campaign(bool pre, bool by_transfer) {
         granted_.insert(options_.self);
     } else {
         role_ = Role::kCandidate;
+        weak_votes_.clear();
         set_vote(Term{vote_.term.value + 1}, options_.self);
     }
     ask_for_votes(pre, by_transfer);
@@ -77,6 +80,7 @@ void Core::ask_for_votes(bool pre, bool by_transfer) {
         auto& request = *message.mutable_request_vote();
         request.set_pre(pre);
         request.set_by_transfer(by_transfer);
+        request.set_takes_weak(true);
         request.set_last_index(log_.last().index.value);
         request.set_last_term(log_.last().term.value);
         send(std::move(message));
@@ -90,10 +94,10 @@ void Core::win_if_elected() {
     const bool is_pre = role_ == Role::kPreCandidate;
     if (is_pre && !may_campaign()) return;  // its disk may have come to a halt since
     const bool is_durable = vote_ == durable_vote_ || base::planted(base::Bug::kRaftVoteLost);
-    if (is_majority(votes_) && is_durable) {
+    if (elects(votes_, weak_votes_) && is_durable) {
         role_ = Role::kCandidate;
         become_leader();
-    } else if (is_pre && is_majority(granted_)) {
+    } else if (is_pre && elects(granted_, weak_granted_)) {
         campaign(false, false);
     }
 }
@@ -139,10 +143,12 @@ void Core::on_request_vote(const NodeId& from, const RaftMessage& message) {
     const bool is_current = base::planted(base::Bug::kRaftVoteForShorter) ||
                             theirs.term > ours.term ||
                             (theirs.term == ours.term && theirs.index >= ours.index);
-    const bool may_grant = is_current && (has_caught_up() || from == vote_.only_peer);
+    const bool is_weak = votes_weakly() && request.takes_weak() && theirs.index >= needed_;
+    const bool may_grant = is_current && (has_caught_up() || is_weak || from == vote_.only_peer);
     RaftMessage reply = message_to(from);
     auto& body = *reply.mutable_vote_reply();
     body.set_pre(request.pre());
+    body.set_is_weak(votes_weakly());
     if (request.pre()) {
         // Its term is above ours, or it would not get here.
         const bool grant = may_grant && Term{message.term()} > vote_.term;
@@ -177,6 +183,7 @@ void Core::on_vote_reply(const NodeId& from, const RaftMessage& message) {
         return;
     }
     (reply.pre() ? granted_ : votes_).insert(from);
+    if (reply.is_weak()) (reply.pre() ? weak_granted_ : weak_votes_).insert(from);
     win_if_elected();
 }
 

@@ -62,9 +62,10 @@ bool Core::accept_entries(const RaftMessage::Append& append) {
 // Whether a leader has another entry where this node has a committed one. Terms do not fall along a
 // log, so a later term shows it also where the own entries are gone.
 bool Core::contradicts(LogIndex index, Term term) {
-    if (index > commit_) return false;
-    const auto last = log_.term_at(commit_);
-    HAMSTER_ASSERT(last.has_value(), commit_.value);
+    const LogIndex committed = std::max(commit_, kept_);
+    if (index > committed) return false;
+    const auto last = log_.term_at(committed);
+    HAMSTER_ASSERT(last.has_value(), committed.value);
     const bool has_parted = term > *last || log_.term_at(index).value_or(term) != term;
     if (has_parted && !parted_at_) parted_at_ = index;
     return has_parted;
@@ -76,6 +77,7 @@ void Core::drop_from(LogIndex index) {
     log_.truncate_from(index);
     const LogIndex last = log_.last().index;
     durable_ = std::min(durable_, last);
+    unchanged_ = std::min(unchanged_, last);
     received_ = std::min(received_, last);
     for (PendingWrite& write : writes_) write.last = std::min(write.last, last);
     // Entries that were not handed out yet need no write to go.

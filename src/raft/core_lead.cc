@@ -219,6 +219,13 @@ void Core::on_accepted(const NodeId& from, Progress& peer, const RaftMessage::Ap
 
 void Core::on_refused(Progress& peer, const RaftMessage::AppendReply& reply) {
     const LogIndex refused{reply.refused_index()};
+    // It lacks what it has acknowledged: it was set back in time, and runs a release that does not
+    // notice. If the answer is only late, its next one says again what it has.
+    if (refused == peer.match && reply.index() < refused.value && peer.state != State::kSnapshot) {
+        peer.match = LogIndex{};
+        peer.probe_from(LogIndex{refused.value + 1});
+        return;
+    }
     if (refused <= peer.match || peer.state == State::kSnapshot) return;  // late
     if (peer.state == State::kProbe && refused.value + 1 != peer.next.value) return;
     // Where the logs can still be equal, seen from both: one round for each term that differs.

@@ -9,19 +9,15 @@ namespace hamster::raft {
 
 // Within one term, entries that are equal to its leader's are never cut off.
 Mark Core::promised() const {
-    Mark mark = reached();
-    if (durable_vote_.term != vote_.term) {
-        mark.index = LogIndex{};
-    } else if (role_ != Role::kLeader) {
-        mark.index = std::min(std::max(received_, commit_), durable_);
-    }
+    Mark mark{durable_vote_.term, !durable_vote_.voted_for.is_zero(), {}};
+    if (durable_vote_.term != vote_.term) return mark;
+    const LogIndex equal = role_ == Role::kLeader ? durable_ : std::max(received_, commit_);
+    mark.index = std::min(equal, durable_);
     return mark;
 }
 
-Mark Core::reached() const {
-    const bool has_voted = !durable_vote_.voted_for.is_zero();
-    return {durable_vote_.term, has_voted, durable_};
-}
+// The new term counts at once, because entries are cut off for it at once.
+Mark Core::reached() const { return {vote_.term, !vote_.voted_for.is_zero(), durable_}; }
 
 void Core::keep(Position committed) {
     if (committed.index <= durable_ && log_.term_at(committed.index) == committed.term) {

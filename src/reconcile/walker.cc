@@ -97,6 +97,8 @@ Task<bool> Walker::round(bool all) {
 
 // Walks what is due, and notes what each partition lacks here.
 Task<Result<void>> Walker::survey(bool all) {
+    const std::uint64_t doubts = doubts_;
+    const bool is_doubted = doubts_all();
     auto viewed = co_await view();
     CO_TRY_ASSIGN(const meta::View now_view, viewed);
     CO_TRY_ASSIGN(const proto::Layout layout, now_view.layout());
@@ -105,13 +107,19 @@ Task<Result<void>> Walker::survey(bool all) {
     const auto is_due = [&](std::uint64_t ms) {
         return context_->now() - surveyed_at_ >= millis(ms);
     };
-    all |= is_due(interval_ms) || (wants_survey_ && is_due(interval_ms / kWantedShare));
+    all |=
+        is_doubted || is_due(interval_ms) || (wants_survey_ && is_due(interval_ms / kWantedShare));
     if (!all && (!is_laid_out || surveyed_layout_ == layout.version())) co_return Result<void>{};
     if (all) {
         surveyed_at_ = context_->now();
-        wants_survey_ = false;
+        // Once more soon: a shard may be gone whose command is still on its way.
+        wants_survey_ = is_doubted;
     }
     recheck_beyond_repair(now_view, all);
+    if (!is_laid_out && is_doubted) {
+        co_await take_sample(now_view);
+        doubts_walked_ = doubts;
+    }
     if (!is_laid_out) co_return Result<void>{};  // everything lies where it was taken in
     Cursor cursor;
     while (cursor.partition < base::partitions()) {
@@ -129,6 +137,7 @@ Task<Result<void>> Walker::survey(bool all) {
         if (!go_on) co_return Result<void>{};
     }
     surveyed_layout_ = layout.version();
+    doubts_walked_ = doubts;
     co_return Result<void>{};
 }
 

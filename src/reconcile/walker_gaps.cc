@@ -59,7 +59,8 @@ proto::ShardGaps Walker::gaps() const {
         const auto& [lacks, walked] = partitions_[partition];
         // On a disk in doubt, a shard that seems to be on its way may have been here already.
         const bool is_open = (walked == 0 && lacks.is_empty()) || lacks.moving.blobs > 0;
-        if ((sample_.is_in_doubt && is_open) || lacks.lost > lacks.first_lost.size()) {
+        if (doubts_all() || (sample_.is_in_doubt && is_open) ||
+            lacks.lost > lacks.first_lost.size()) {
             list.add_partition(partition);
             continue;
         }

@@ -56,6 +56,22 @@ Task<void> lost_until_restored(SimCluster* cluster) {
 }
 TEST(Gaps, LostShardsAreToldUntilTheyAreRestored) { run_reconciling({}, lost_until_restored); }
 
+Task<void> doubted_until_walked(SimCluster* cluster) {
+    co_await cluster->lay(1, 1, {1, 2});
+    co_await put_small_ones(cluster, 10);
+    co_await reconcile_all(cluster);
+    const std::vector<ShardId> all = shards_on(cluster->node(2));
+    co_await empty_disk(cluster->node(2));
+    reconciler_of(cluster->node(2)).doubt_all();
+    for (const ShardId& shard : all) EXPECT_TRUE(covers(gaps_of(cluster, 2), shard));
+    co_await reconcile_on(cluster->node(2));
+    EXPECT_EQ(gaps_of(cluster, 2).ByteSizeLong(), 0U);
+    EXPECT_EQ(shards_on(cluster->node(2)), all);
+}
+TEST(Gaps, AllShardsOfANodeInDoubtAreGapsUntilItsNextWalk) {
+    run_reconciling({}, doubted_until_walked);
+}
+
 // Without a layout there is no walk: all that is known comes from the sample.
 Task<void> empty_before_any_walk(SimCluster* cluster) {
     co_await put_small_ones(cluster, kMoreThanASample);

@@ -21,6 +21,12 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Empty no disk, and replace no node. Stop the clients. Check on each machine that the right "
      "disk is mounted, and compare `cluster` and `holds` in `hamster status`.",
      "docs/guides/recover-cluster.md#another-cluster-at-the-same-addresses"},
+    {AlarmId::kHistoriesDiffer, "histories_differ", kCritical,
+     "Nodes were set back in time, and went on before they met one that knew better. Each side "
+     "keeps its own changes, and lacks those of the other.",
+     "Stop all clients, and empty no data directory. Then choose the side that stays, as the "
+     "manual says.",
+     "docs/guides/snapshots.md#two-histories"},
     {AlarmId::kNodeRunsTwice, "node_runs_twice", kCritical,
      "One process uses a copy of the data directory. What one has confirmed, the other one does "
      "not have.",
@@ -83,6 +89,11 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Until it is back, objects survive fewer losses. No data is moved meanwhile.",
      "Start it. If its disk is lost, replace it.",
      "docs/guides/recover-node.md#one-node-is-down-or-lost"},
+    {AlarmId::kNodeSetBack, "node_set_back", kWarning,
+     "It has forgotten what it had confirmed, as after a snapshot, and does not count until it has "
+     "that again.",
+     "Stop no other node, and start all that are down. It catches up by itself.",
+     "docs/guides/snapshots.md#one-node"},
     {AlarmId::kObjectsAtRisk, "objects_at_risk", kWarning,
      "If one more node or disk fails, they cannot be read.",
      "Stop no other node. Start or replace the nodes that are down; missing shards are restored by "
@@ -213,6 +224,11 @@ constexpr AlarmKind kAlarmKinds[] = {
     {AlarmId::kBackupOutdated, "backup_outdated", kWarning,
      "The cluster is in order, but this backup alone does not restore everything.",
      "Make a new one: `hamster backup-metadata FILE`.", "docs/guides/backups.md#copy-the-metadata"},
+    {AlarmId::kNodeWasSetBack, "node_was_set_back", kInfo,
+     "It counts again. If several nodes were set back, what only they had is lost.",
+     "If there were several, run `hamster objects -lost`. If nobody restored a snapshot, check the "
+     "disk: it has lost writes.",
+     "docs/guides/snapshots.md#several-nodes"},
     {AlarmId::kObjectsWithoutRedundancy, "objects_without_redundancy", kInfo,
      "As before, they do not survive the loss of that disk.",
      "Wait. Do not stop or replace a node until this alarm has ended.",

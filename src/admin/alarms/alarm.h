@@ -24,6 +24,7 @@ inline constexpr std::string_view kInfo = "info";
 enum class AlarmId : std::uint8_t {
     kTwoClusters,
     kOtherCluster,
+    kHistoriesDiffer,
     kNodeRunsTwice,
     kNoLeader,
     kShardsBeyondRepair,
@@ -38,6 +39,7 @@ enum class AlarmId : std::uint8_t {
     kTargetHasLost,
     kLinkMissing,
     kNodeDown,
+    kNodeSetBack,
     kObjectsAtRisk,
     kDiskDying,
     kWriteFailed,
@@ -69,6 +71,7 @@ enum class AlarmId : std::uint8_t {
     kBucketsHeld,
     kRecoveryUnfinished,
     kBackupOutdated,
+    kNodeWasSetBack,
     kObjectsWithoutRedundancy,
 };
 

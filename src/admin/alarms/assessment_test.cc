@@ -158,6 +158,18 @@ const Case kCasesOfNodes[] = {
      }},
     {"metadata_stalls:n3", [](Scene& s, bool is) { s.other.set_stalled_ms(is ? 10'000 : 9'999); }},
     {"overloaded:n3", [](Scene& s, bool is) { s.other.set_shedding_s(is ? 30 : 29); }},
+    {"histories_differ:n3",
+     [](Scene& s, bool is) {
+         if (is) s.other.mutable_set_back()->add_parted("n1");
+     }},
+    {"node_set_back:n3",
+     [](Scene& s, bool is) {
+         if (is) s.other.mutable_set_back()->set_state(proto::SetBack::LACKS_SHARDS);
+     }},
+    {"node_was_set_back:n3",
+     [](Scene& s, bool is) {
+         if (is) s.other.mutable_set_back()->set_state(proto::SetBack::CAUGHT_UP);
+     }},
     {"recovery_unfinished:n3",
      [](Scene& s, bool is) { s.concerns().set_recovered_to(is ? "noon" : ""); }},
 };

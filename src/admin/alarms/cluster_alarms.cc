@@ -48,6 +48,7 @@ constexpr NoteOfMistake kNotesOfMistakes[] = {
     {AlarmId::kNodeRunsTwice, kRunsTwiceWords, ": one of the processes"},
     {AlarmId::kRootKeyDiffers, " another key pair of root ", ": give all nodes"},
     {AlarmId::kMetadataDiffers, " differs, and there is no majority", ": please report"},
+    {AlarmId::kNodeSetBack, " was set back in time", ". "},
 };
 
 const NoteOfMistake* mistake_in(std::string_view note) {

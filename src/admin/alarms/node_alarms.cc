@@ -1,12 +1,14 @@
 #include "admin/alarms/node_alarms.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <optional>
 #include <string_view>
 
 #include "base/units.h"
+#include "cluster/membership/witness.h"
 
 namespace hamster::admin {
 
@@ -33,6 +35,7 @@ class NodeJudge {
         : member_(*member), vitals_(member->vitals.value_or(MemberVitals{})), alarms_(alarms) {}
 
     void judge_metadata() const;
+    void judge_past() const;
     void judge_space() const;
     void judge_disk() const;
     void judge_keys() const;
@@ -58,7 +61,8 @@ class NodeJudge {
 };
 
 void NodeJudge::judge_metadata() const {
-    if (!member_.trouble.empty() && !log_lacks_space()) {
+    if (!member_.trouble.empty() && !log_lacks_space() &&
+        member_.trouble != cluster::kSetBackTrouble) {
         raise(member_.wants_metadata ? AlarmId::kMetadataDamaged : AlarmId::kMetadataFailed,
               "takes no part in the metadata: " + member_.trouble);
     }
@@ -66,6 +70,25 @@ void NodeJudge::judge_metadata() const {
     quote(AlarmId::kMetadataContradiction, vitals_.contradictions);
     if (!vitals_.recovered_to.empty()) {
         raise(AlarmId::kRecoveryUnfinished, "went back to the metadata of " + vitals_.recovered_to);
+    }
+}
+
+void NodeJudge::judge_past() const {
+    if (!vitals_.parted_from.empty()) {
+        raise(AlarmId::kHistoriesDiffer, fmt::format("has committed other changes than {}",
+                                                     fmt::join(vitals_.parted_from, ", ")));
+    }
+    std::string what = "was set back in time";
+    if (!vitals_.set_back_found_by.empty()) {
+        what += fmt::format(", as {} found at {}", vitals_.set_back_found_by,
+                            vitals_.set_back_found_at);
+    }
+    if (vitals_.set_back == "lacks_entries") {
+        raise(AlarmId::kNodeSetBack, what + ": it does not vote until it has the metadata again");
+    } else if (vitals_.set_back == "lacks_shards") {
+        raise(AlarmId::kNodeSetBack, what + ": it restores its shards");
+    } else if (vitals_.set_back == "caught_up") {
+        raise(AlarmId::kNodeWasSetBack, what + ", and has caught up");
     }
 }
 
@@ -180,6 +203,7 @@ void raise_for_node(const MemberStatus& member, Alarms* alarms) {
     }
     const NodeJudge judge(&member, alarms);
     judge.judge_metadata();
+    judge.judge_past();
     judge.judge_space();
     judge.judge_disk();
     judge.judge_keys();

@@ -2,6 +2,7 @@
 
 #include "admin/alarms/alarm_watch.h"
 #include "admin/metrics/recorder.h"
+#include "cluster/membership/witness.h"
 #include "feed/export/exporter.h"
 #include "feed/readers.h"
 
@@ -53,6 +54,7 @@ proto::Health own_health(const Backend& node) {
     if (const auto& failure = node.metadata->driver().failure()) {
         health.set_trouble(failure->context);
     }
+    node.witness->fill_in(&health);
     health.set_key_alarm(node.key_watch->alarm());
     health.set_audit_stream_error(node.feed->exporter().stream_error());
     node.key_alarms->fill_in(&health);
@@ -67,6 +69,12 @@ proto::Health own_health(const Backend& node) {
     health.set_corrupt_slices(node.shards->stats().corrupt_slices);
     fill_in(node.reconciler->report(), health.mutable_repair());
     return health;
+}
+
+std::vector<std::string> own_notes(const Backend& node) {
+    std::vector<std::string> notes = node.cluster->keeper().mixups();
+    node.witness->add_notes(&notes);
+    return notes;
 }
 
 }  // namespace hamster::admin

@@ -35,7 +35,8 @@ std::string_view state_text(const proto::ClusterStatus::Member& member) {
     }
     const proto::Health& health = member.health();
     const proto::Repair& repair = health.repair();
-    const bool is_damaged = repair.damaged().blobs() > 0 || repair.beyond_repair() > 0;
+    const bool is_damaged = repair.damaged().blobs() > 0 || repair.beyond_repair() > 0 ||
+                            health.set_back().state() == proto::SetBack::LACKS_SHARDS;
     const bool is_degraded = health.full() || !health.trouble().empty() ||
                              !health.locked_keys().empty() || !health.disk_degraded().empty() ||
                              is_damaged;
@@ -58,6 +59,15 @@ RepairStatus repair_status(const proto::Repair& repair) {
             .seconds_left = repair.left_s(),
             .scrub_percent = repair.scrub_percent(),
             .scrub_passes = repair.scrub_passes()};
+}
+
+void note_set_back(const proto::SetBack& said, MemberVitals* out) {
+    if (said.state() == proto::SetBack::LACKS_ENTRIES) out->set_back = "lacks_entries";
+    if (said.state() == proto::SetBack::LACKS_SHARDS) out->set_back = "lacks_shards";
+    if (said.state() == proto::SetBack::CAUGHT_UP) out->set_back = "caught_up";
+    out->set_back_found_by = said.witness();
+    if (said.at_ms() != 0) out->set_back_found_at = base::iso8601(said.at_ms());
+    out->parted_from.assign(said.parted().begin(), said.parted().end());
 }
 
 MemberVitals vitals_in(const proto::Health& health, std::uint64_t now_ms) {
@@ -89,6 +99,7 @@ MemberVitals vitals_in(const proto::Health& health, std::uint64_t now_ms) {
                      .certificate_seconds_left = seconds_until(health.certificate_end_ms()),
                      .ca_seconds_left = seconds_until(health.ca_end_ms())};
     if (health.disk_full_in_s() > 0) out.disk_full_in_seconds = health.disk_full_in_s();
+    note_set_back(health.set_back(), &out);
     return out;
 }
 

@@ -80,6 +80,11 @@ struct MemberVitals {
     std::optional<std::uint64_t> tls_seconds_left{};
     std::optional<std::uint64_t> certificate_seconds_left{};
     std::optional<std::uint64_t> ca_seconds_left{};
+    // It was set back in time: "lacks_entries", "lacks_shards", or for a day "caught_up".
+    std::string set_back{};
+    std::string set_back_found_by{};
+    std::string set_back_found_at{};
+    std::vector<std::string> parted_from{};  // members that have committed other changes
     Fields fields() {
         return {{"not_ready", &not_ready},
                 {"disk_degraded", &disk_degraded},
@@ -101,7 +106,11 @@ struct MemberVitals {
                 {"disk_full_in_seconds", &disk_full_in_seconds, kOrNull},
                 {"tls_seconds_left", &tls_seconds_left, kOrNull},
                 {"certificate_seconds_left", &certificate_seconds_left, kOrNull},
-                {"ca_seconds_left", &ca_seconds_left, kOrNull}};
+                {"ca_seconds_left", &ca_seconds_left, kOrNull},
+                {"set_back", &set_back},
+                {"set_back_found_by", &set_back_found_by},
+                {"set_back_found_at", &set_back_found_at},
+                {"parted_from", &parted_from}};
     }
 };
 

@@ -4,6 +4,7 @@
 
 #include "admin/alarms/alarm_watch.h"
 #include "admin/alarms/assessment.h"
+#include "admin/alarms/own_health.h"
 #include "admin/backend.h"
 #include "admin/ops/wire_text.h"
 #include "base/node_names.h"
@@ -181,8 +182,7 @@ Task<Result<Status>> get_status(Backend* node, Nothing /*request*/) {
     ClusterStatus cluster = co_await cluster_status(node);
     auto here = co_await node_status(node);
     CO_TRY(here);
-    Assessment assessment =
-        assess(*here, node->alarms->look_at_self(), cluster, node->cluster->keeper().mixups());
+    Assessment assessment = assess(*here, node->alarms->look_at_self(), cluster, own_notes(*node));
     co_return Status{.here = std::move(*here),
                      .cluster = std::move(cluster),
                      .assessment = std::move(assessment)};

@@ -54,6 +54,9 @@ std::string problem_of(const admin::MemberStatus& member) {
                (leaving.empty() ? "" : "; " + leaving);
     }
     if (member.full) return full_text(member);
+    if (member.vitals && member.vitals->set_back.starts_with("lacks")) {
+        return "was set back in time, and catches up";
+    }
     if (!member.trouble.empty()) return "takes no part in the metadata";
     if (!member.locked_keys.empty()) return "cannot open a master key";
     if (member.vitals && !member.vitals->disk_degraded.empty()) return member.vitals->disk_degraded;

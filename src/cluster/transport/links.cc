@@ -203,6 +203,7 @@ void Links::send(proto::RaftMessage message) {
     const auto to = NodeId::from_bytes(message.to());
     HAMSTER_ASSERT(to.has_value());
     if (!homecoming_->takes_part()) return;
+    if (screen_ != nullptr && !screen_->lets_out(*to, &message)) return;
     // Lost when the peer is out of reach: the core copes.
     (void)peers_->post(*to, rpc::Lane::kControl, kRaft, message.SerializeAsString());
 }
@@ -338,6 +339,9 @@ Task<void> Links::stop() {
 Task<Result<std::string>> Links::on_call(NodeId from, rpc::Method method, std::string payload) {
     if (method == kPropose || method == kSnapshot) {
         if (replica_ == nullptr || !homecoming_->takes_part()) co_return std::unexpected(kNotReady);
+        if (screen_ != nullptr && screen_->shuns(from)) {
+            co_return fail(Code::kUnavailable, "the two nodes have committed different changes");
+        }
         const auto what = method == kPropose ? meta::Ask::kPropose : meta::Ask::kSnapshot;
         co_return co_await replica_->serve(from, what, std::move(payload));
     }
@@ -360,6 +364,7 @@ void Links::on_post(NodeId from, rpc::Method method, std::string payload) {
         LOG_WARN("cluster", "node {} sent a raft message that is not its own", from.hex());
         return;
     }
+    if (screen_ != nullptr && !screen_->lets_in(from, message)) return;
     if (message.term() >= homecoming_->epoch().floor_term()) replica_->receive(message);
 }
 

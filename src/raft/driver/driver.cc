@@ -329,11 +329,13 @@ void Driver::receive(const proto::RaftMessage& message) {
         core_->receive(message);
     }
     if (const auto& index = core_->parted_at()) {
-        give_up({Code::kCorrupt,
-                 fmt::format("the leader has another entry {} than was committed here: `recover` "
-                             "went on without what this node knows. Stop it, and run `hamster "
-                             "recover -rejoin`: its shards stay",
-                             index->value)});
+        give_up(
+            {Code::kCorrupt,
+             fmt::format("the leader has another entry {} than was committed here: the others "
+                         "went on without what this node knows, after `recover` or from snapshots. "
+                         "To give that up, stop it and run `hamster recover -rejoin`: its shards "
+                         "stay. To keep it, see docs/guides/snapshots.md#two-histories",
+                         index->value)});
         return;
     }
     messenger_.note_clock(message);
@@ -393,6 +395,9 @@ Task<Result<bool>> Driver::install(Tail at, Members members) {
         if (!was_distrusted) co_return fail(Code::kUnavailable, "the state was given up just now");
         auto replaced = co_await replace_state(at);
         co_return replaced;
+    }
+    if (at.index <= core_->kept()) {
+        co_return fail(Code::kUnavailable, "this node has committed other entries");
     }
     if (core_->role() == Role::kLeader) co_return fail(Code::kUnavailable, "this node leads");
     gate_.enter();

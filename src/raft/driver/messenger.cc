@@ -109,7 +109,7 @@ std::string Messenger::why_no_leader() const {
             silent += (silent.empty() ? "node " : ", node ") + voter.hex();
         }
     }
-    if (silent.empty()) return "no leader is known";
+    if (silent.empty() || !core_->has_caught_up()) return "no leader is known";
     if (2 * reached <= voters.size())
         return "no leader is known, and too few voters answer this node";
     return fmt::format("{}: no answer from {}", kLeaderOutOfReach, silent);

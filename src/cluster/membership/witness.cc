@@ -1,0 +1,173 @@
+#include "cluster/membership/witness.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "cluster/membership/witness_file.h"
+
+namespace hamster::cluster {
+
+using runtime::Task;
+
+namespace {
+
+constexpr runtime::Micros kWitnessNap = std::chrono::milliseconds(100);
+// Members that Raft gives nothing to say to each other know this late how far the other one is.
+constexpr runtime::Micros kStandingEvery = std::chrono::seconds(1);
+// And a power cut makes a node forget this much. A cluster at rest writes nothing.
+constexpr runtime::Micros kStoreWitnessedEvery = std::chrono::seconds(2);
+constexpr runtime::Micros kWeakVoteIsNews = std::chrono::seconds(5);  // several elections
+
+}  // namespace
+
+Witness::Witness(runtime::World* control, Cluster* cluster, meta::Replica* replica, NodeId self,
+                 proto::Witnessed stored)
+    : control_(control),
+      cluster_(cluster),
+      replica_(replica),
+      self_(self),
+      file_(std::move(stored)) {}
+
+void Witness::start() {
+    for (const proto::Witnessed::Member& member : file_.members()) {
+        const auto id = NodeId::from_bytes(member.node_id());
+        if (id) standings_.remember(*id, member.heard());
+    }
+    replica_->keep({{file_.kept_index()}, {file_.kept_term()}});
+    raft::Mark start = core().reached_at_start();
+    const base::Term back_in{file_.last_return().term()};
+    if (is_coming_back() && replica_->come_back(back_in, {file_.last_return().needed()})) {
+        start = std::max(start, raft::Mark{back_in, false, {}});
+    }
+    standings_.begin_run(control_->random.next(), std::max(file_.floor(), file_.life()), start);
+    cluster_->links().attach(this);
+    cluster_->links().answer(kCompare, [this](NodeId from, std::string payload) {
+        return answer_compare(from, std::move(payload));
+    });
+    cluster_->links().answer(kCheckHistory, [this](NodeId, std::string payload) {
+        return answer_check(std::move(payload));
+    });
+    runtime::spawn(control_->executor, gate_, "witness tell", tell_loop());
+    runtime::spawn(control_->executor, gate_, "witness store", store_loop());
+}
+
+void Witness::watch(Shards shards) {
+    shards_ = std::move(shards);
+    if (is_coming_back()) shards_.doubt();
+}
+
+Task<void> Witness::stop() {
+    stopping_ = true;
+    co_await gate_.close();
+    co_await store();
+}
+
+// A node that has returned without its metadata begins with nothing, and rightly so.
+void Witness::follow_floor() {
+    const proto::Epoch& epoch = cluster_->homecoming().epoch();
+    if (epoch.floor_index() == file_.floor()) return;
+    file_ = nothing_witnessed(epoch);
+    standings_.begin_run(control_->random.next(), file_.floor(), {});
+}
+
+bool Witness::lets_out(const NodeId& to, proto::RaftMessage* message) {
+    follow_floor();
+    if (is_mute_ || !standings_.stamp(to, core(), message->mutable_standing())) return false;
+    tell_at_[to] = now() + kStandingEvery;
+    return true;
+}
+
+bool Witness::lets_in(const NodeId& from, const proto::RaftMessage& message) {
+    using Finding = raft::Standings::Finding;
+    follow_floor();
+    if (is_mute_) return false;
+    if (!message.has_standing()) return !shuns(from);
+    const proto::Standing& theirs = message.standing();
+    const bool has_body = message.body_case() != proto::RaftMessage::BODY_NOT_SET;
+    const Finding finding = standings_.hear(from, theirs, core());
+    if (finding == Finding::kSelfIsPast) {
+        suspect_self(from, theirs);
+        return false;
+    }
+    if (theirs.wants_answer() || (has_body && finding == Finding::kSenderIsPast)) tell(from, false);
+    if (finding == Finding::kSenderIsPast) return false;
+    parted_.erase(from);
+    if (message.vote_reply().is_weak()) weak_at_[from] = now();
+    return is_checked(from, theirs) && has_body;
+}
+
+bool Witness::shuns(const NodeId& node) const {
+    const auto peer = standings_.peers().find(node);
+    return parted_.contains(node) ||
+           (peer != standings_.peers().end() && peer->second.heard.is_parted());
+}
+
+// The first round goes out at the start, an election's time before this node asks for votes.
+Task<void> Witness::tell_loop() {
+    while (!stopping_) {
+        const raft::Members& members = core().members();
+        for (const auto& [id, node] : cluster_->roster().nodes()) {
+            const bool matters = members.is_voter(self_) || members.is_voter(id);
+            if (id == self_ || !matters || now() < tell_at_[id]) continue;
+            if (!standings_.is_told(id, core()) || shuns(id)) tell(id, true);
+        }
+        review_return();
+        co_await control_->clock.sleep(kWitnessNap);
+    }
+}
+
+void Witness::tell(const NodeId& to, bool wants_answer) {
+    proto::RaftMessage message;
+    message.set_from(std::string(self_.view()));
+    message.set_to(std::string(to.view()));
+    message.mutable_standing()->set_wants_answer(wants_answer);
+    cluster_->links().send(std::move(message));
+}
+
+Task<void> Witness::store_loop() {
+    runtime::Time store_at{};
+    while (!stopping_) {
+        if (now() >= store_at) {
+            co_await store();
+            store_at = now() + kStoreWitnessedEvery;
+        }
+        co_await control_->clock.sleep(kWitnessNap);
+    }
+}
+
+// A write that fails is tried again with the next call. The log and the shards tell of a bad disk.
+Task<void> Witness::store() {
+    co_await one_store_.acquire(1);
+    file_.clear_members();
+    for (const auto& [id, peer] : standings_.peers()) {
+        if (!peer.heard.has_mark() || cluster_->roster().is_removed(id)) continue;
+        proto::Witnessed::Member& member = *file_.add_members();
+        member.set_node_id(std::string(id.view()));
+        *member.mutable_heard() = peer.heard;
+    }
+    const raft::LogIndex kept = core().kept();
+    const bool has_news = !is_stored_ || stored_changes_ != standings_.changes() ||
+                          (!file_.members().empty() && kept.value > file_.kept_index());
+    if (has_news && cluster_->homecoming().takes_part()) {
+        file_.set_kept_index(kept.value);
+        file_.set_kept_term(core().log().term_at(kept).value_or(base::Term{}).value);
+        stored_changes_ = standings_.changes();
+        is_stored_ = true;
+        auto stored = co_await store_witnessed(&control_->disk, file_);
+        if (!stored) is_stored_ = false;
+    }
+    one_store_.release(1);
+}
+
+void Witness::add_notes(std::vector<std::string>* notes) const {
+    for (const auto& [id, at] : weak_at_) {
+        if (now() - at > kWeakVoteIsNews) continue;
+        notes->push_back(fmt::format("{} was set back in time, so an election needs all voters",
+                                     cluster_->roster().name_of(id)));
+    }
+}
+
+}  // namespace hamster::cluster

@@ -1,0 +1,58 @@
+#include "cluster/membership/witness_file.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "base/encoding.h"
+#include "base/summed.h"
+#include "runtime/sim/simulator.h"
+
+namespace hamster::cluster::witness_file_test {
+namespace {
+
+runtime::Task<void> expect_kept(runtime::Disk* disk, proto::Epoch epoch, std::uint64_t index) {
+    const proto::Witnessed loaded = co_await load_witnessed(disk, epoch);
+    EXPECT_EQ(loaded.kept_index(), index);
+    EXPECT_EQ(loaded.floor(), epoch.floor_index());
+}
+
+runtime::Task<void> store_and_load(runtime::Disk* disk) {
+    const std::string path(kWitnessFile);
+    const proto::Epoch first;
+    co_await expect_kept(disk, first, 0);
+    proto::Witnessed seen = nothing_witnessed(first);
+    seen.set_kept_index(7);
+    seen.add_members()->mutable_heard()->mutable_mark()->set_term(3);
+    seen.mutable_last_return()->set_term(2);
+    const auto stored = co_await store_witnessed(disk, seen);
+    EXPECT_TRUE(stored.has_value());
+    const auto read = co_await runtime::read_file(disk, path, 100);
+    std::string bytes = read.value_or("?");
+    EXPECT_EQ(base::without_sum(bytes), base::hex_decode("2007320612041a0210033a020802"));
+    co_await expect_kept(disk, first, 7);
+
+    proto::Epoch recovered;
+    recovered.add_steps()->set_id(1);
+    co_await expect_kept(disk, recovered, 0);
+    proto::Epoch returning;
+    returning.set_state(proto::Epoch::RETURNING);
+    co_await expect_kept(disk, returning, 0);
+    proto::Epoch returned;
+    returned.set_floor_index(9);
+    co_await expect_kept(disk, returned, 0);
+
+    bytes.pop_back();
+    const auto cut = co_await runtime::write_file(disk, path, bytes);
+    EXPECT_TRUE(cut.has_value());
+    co_await expect_kept(disk, first, 0);
+}
+
+TEST(WitnessFile, CountsOnlyWhileItIsWholeAndOfThisHistory) {
+    runtime::sim::Simulator sim(1);
+    runtime::sim::Machine& machine = sim.machine("n1");
+    EXPECT_TRUE(sim.run_on(machine, store_and_load(&machine.boot().disk)));
+}
+
+}  // namespace
+}  // namespace hamster::cluster::witness_file_test

@@ -1,0 +1,203 @@
+// The part of Witness that compares histories, and brings this node back from the past.
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <utility>
+
+#include "base/log.h"
+#include "cluster/membership/witness.h"
+
+namespace hamster::cluster {
+
+using runtime::Task;
+
+namespace {
+
+constexpr runtime::Micros kCompareWithin = std::chrono::seconds(2);
+constexpr int kCompareTries = 3;
+constexpr runtime::Micros kCompareAgain = std::chrono::seconds(2);
+constexpr runtime::Micros kComeBackAgain = std::chrono::milliseconds(100);
+constexpr std::uint64_t kReturnIsNewsMs = 24ULL * 3600 * 1000;
+
+void log_parting(const std::string& other) {
+    LOG_ERROR("cluster",
+              "this node and {} have committed different changes, because nodes were set back in "
+              "time and went on. Both keep what they have. `hamster status` says what to do",
+              other);
+}
+
+}  // namespace
+
+// Nodes from the past that have gone on, and were restarted, are behind nothing that was heard of
+// them. So before this node follows a process that is ahead of it, the two compare once.
+bool Witness::is_checked(const NodeId& peer, const proto::Standing& theirs) {
+    Check& check = checks_[peer];
+    if (check.is_under_way || check.run == theirs.run()) return !check.is_under_way;
+    check.run = theirs.run();
+    const raft::LogIndex common{std::min(core().kept().value, theirs.kept())};
+    const bool is_ahead = theirs.kept() > common.value || theirs.now().term() > core().term().value;
+    if (!is_ahead || common.value == 0 || stopping_) return true;
+    check.is_under_way = true;
+    runtime::spawn(control_->executor, gate_, "witness check", check_history(peer, common));
+    return false;
+}
+
+// Without an answer it is let in: slow links must not keep a cluster from electing a leader.
+Task<void> Witness::check_history(NodeId peer, raft::LogIndex common) {
+    const std::uint64_t chain = co_await replica_->chain_at(common);
+    proto::CompareRequest request;
+    request.set_index(common.value);
+    request.set_chain(chain);
+    auto answer = co_await cluster_->links().call(peer, kCheckHistory, request.SerializeAsString(),
+                                                  kCompareWithin);
+    proto::CompareReply reply;
+    if (answer && reply.ParseFromString(*answer) && reply.is_parted()) {
+        log_parting(cluster_->roster().name_of(peer));
+        standings_.set_parted(peer, true);
+    }
+    checks_[peer].is_under_way = false;
+}
+
+Task<Result<std::string>> Witness::answer_check(std::string payload) {
+    proto::CompareRequest request;
+    if (!request.ParseFromString(payload)) co_return fail(Code::kInvalid, "unreadable request");
+    const raft::LogIndex common{request.index()};
+    const std::uint64_t chain = co_await replica_->chain_at(common);
+    proto::CompareReply reply;
+    reply.set_is_parted(chain != 0 && request.chain() != 0 && chain != request.chain());
+    co_return reply.SerializeAsString();
+}
+
+// A side that is known to have parted goes on: it may be the one that serves the clients.
+void Witness::suspect_self(const NodeId& witness, const proto::Standing& shown) {
+    if (is_examining_ || stopping_ || replica_->driver().failure()) return;
+    const auto parted = parted_.find(witness);
+    if (parted != parted_.end() && now() < parted->second) return;
+    is_examining_ = true;
+    is_mute_ = !shown.yours().is_parted();
+    runtime::spawn(control_->executor, gate_, "witness examine", examine_self(witness, shown));
+}
+
+Task<void> Witness::examine_self(NodeId witness, proto::Standing shown) {
+    const bool has_parted = co_await has_parted_from(witness, shown);
+    if (has_parted) {
+        if (!parted_.contains(witness)) log_parting(cluster_->roster().name_of(witness));
+        parted_[witness] = now() + kCompareAgain;
+    } else {
+        parted_.erase(witness);
+        is_mute_ = true;
+        co_await come_back(witness, std::move(shown));
+    }
+    is_mute_ = is_mute_ && stopping_;
+    is_examining_ = false;
+}
+
+// Terms do not show it: a node from the past may use them a second time. Chains do.
+Task<bool> Witness::has_parted_from(NodeId witness, proto::Standing shown) {
+    const raft::LogIndex common{std::min(core().kept().value, shown.kept())};
+    proto::CompareRequest request;
+    request.set_index(common.value);
+    request.set_has_gone_on(shown.yours().is_parted() || standings_.has_gone_on(witness, core()));
+    request.set_is_lone(core().members().is_lone_voter(self_));
+    const std::uint64_t chain = co_await replica_->chain_at(common);
+    request.set_chain(chain);
+    for (int i = 0; i < kCompareTries && !stopping_; ++i) {
+        auto answer = co_await cluster_->links().call(witness, kCompare,
+                                                      request.SerializeAsString(), kCompareWithin);
+        proto::CompareReply reply;
+        if (answer && reply.ParseFromString(*answer)) co_return reply.is_parted();
+        if (!request.has_gone_on()) break;
+        co_await control_->clock.sleep(kComeBackAgain);
+    }
+    co_return shown.yours().is_parted();
+}
+
+// If a log no longer has the entry: who has gone on, while this node has a leader, has had its
+// entries from that leader, unless it needs none.
+Task<Result<std::string>> Witness::answer_compare(NodeId from, std::string payload) {
+    proto::CompareRequest request;
+    if (!request.ParseFromString(payload)) co_return fail(Code::kInvalid, "unreadable request");
+    const raft::LogIndex common{request.index()};
+    const std::uint64_t chain = co_await replica_->chain_at(common);
+    const bool may_have_parted = common.value > 0 && request.has_gone_on() &&
+                                 (request.is_lone() || core().leader().is_zero());
+    const bool is_known = chain != 0 && request.chain() != 0;
+    proto::CompareReply reply;
+    reply.set_is_parted(is_known ? chain != request.chain() : may_have_parted);
+    const std::string name = cluster_->roster().name_of(from);
+    if (!reply.is_parted()) {
+        LOG_WARN("cluster", "{} was set back in time: this node knows a later state of it", name);
+    } else if (!shuns(from)) {
+        log_parting(name);
+    }
+    standings_.set_parted(from, reply.is_parted());
+    co_return reply.SerializeAsString();
+}
+
+// The file comes first: once the vote has its new term, no witness would tell a second time that
+// shards are missing.
+Task<void> Witness::come_back(NodeId witness, proto::Standing shown) {
+    const proto::Mark& known = shown.yours().mark();
+    const std::uint64_t needed = is_coming_back() ? file_.last_return().needed() : 0;
+    proto::Witnessed::Return back;
+    back.set_needed(std::max(needed, shown.kept()));
+    back.set_witness(cluster_->roster().name_of(witness));
+    back.set_at_ms(control_->clock.unix_ms());
+    LOG_WARN("cluster",
+             "this node was set back in time, as by a snapshot: {} knows it with entry {} in term "
+             "{}. It fetches the entries and shards that it lacks, and does not count until then",
+             back.witness(), known.index(), known.term());
+    file_.set_life(std::max(standings_.life(), known.life()));
+    if (shards_.doubt) shards_.doubt();
+    while (!stopping_ && !replica_->driver().failure()) {
+        const base::Term term{std::max(core().term().value, known.term()) + 1};
+        if (back.term() != term.value) {
+            back.set_term(term.value);
+            *file_.mutable_last_return() = back;
+            is_stored_ = false;
+            co_await store();
+        } else if (replica_->come_back(term, {back.needed()})) {
+            standings_.begin_run(control_->random.next(), file_.life(), {term, false, {}});
+            // A view that was confirmed before now may be one of the past.
+            if (shards_.doubt) shards_.doubt();
+            break;
+        } else {
+            co_await control_->clock.sleep(kComeBackAgain);
+        }
+    }
+}
+
+bool Witness::is_coming_back() const {
+    return file_.last_return().term() != 0 && !file_.last_return().is_over();
+}
+
+void Witness::review_return() {
+    if (!is_coming_back() || is_mute_ || !core().has_caught_up()) return;
+    if (!shards_.are_back || !shards_.are_back()) return;
+    LOG_INFO("cluster", "this node has caught up after it was set back in time");
+    file_.mutable_last_return()->set_is_over(true);
+    is_stored_ = false;
+}
+
+void Witness::fill_in(proto::Health* health) const {
+    for (const auto& [id, peer] : standings_.peers()) {
+        if (!shuns(id) || cluster_->roster().is_removed(id)) continue;
+        health->mutable_set_back()->add_parted(cluster_->roster().name_of(id));
+    }
+    const proto::Witnessed::Return& last = file_.last_return();
+    const bool is_news =
+        last.is_over() && control_->clock.unix_ms() < last.at_ms() + kReturnIsNewsMs;
+    if (!is_mute_ && !is_coming_back() && !is_news) return;
+    proto::SetBack& out = *health->mutable_set_back();
+    out.set_witness(last.witness());
+    out.set_at_ms(last.at_ms());
+    if (is_mute_ || (is_coming_back() && !core().has_caught_up())) {
+        out.set_state(proto::SetBack::LACKS_ENTRIES);
+        if (health->trouble().empty()) health->set_trouble(std::string(kSetBackTrouble));
+    } else {
+        out.set_state(last.is_over() ? proto::SetBack::CAUGHT_UP : proto::SetBack::LACKS_SHARDS);
+    }
+}
+
+}  // namespace hamster::cluster

@@ -1,0 +1,185 @@
+"""Machines are set back to snapshots of their disks, and start before anybody can intervene."""
+
+import os
+import shutil
+import signal
+import subprocess
+
+import pytest
+from marks import only_full
+
+from cluster import Cluster, all_there, counts_of, wait_for
+
+
+@pytest.fixture
+def three(tmp_path):
+    with Cluster(tmp_path) as cluster:
+        cluster.wait_profile("2+1")
+        assert cluster.any().client().request("PUT", "/bucket")[0] == 200
+        yield cluster
+
+
+def take_snapshot(cluster, node):
+    node.signal(signal.SIGSTOP)
+    subprocess.run(["cp", "-a", node.data_dir, node.data_dir + ".snapshot"], check=True)
+    node.signal(signal.SIGCONT)
+    cluster.wait_voters(3)
+
+
+def set_back(node):
+    node.close()
+    shutil.rmtree(node.data_dir)
+    os.rename(node.data_dir + ".snapshot", node.data_dir)
+
+
+def put(node, prefix, size=300_000):
+    stored = {f"/bucket/{prefix}{i}": os.urandom(size) for i in range(6)}
+    for path, body in stored.items():
+        assert node.client().request("PUT", path, body=body)[0] == 200
+    return stored
+
+
+def start(*nodes):
+    for node in nodes:
+        node.start(wait=False)
+    for node in nodes:
+        node.wait_ready()
+
+
+def lead_once(cluster, node):
+    """So it has heard how far both others are."""
+    node.json("transfer-leadership", "-to", node.name)
+    cluster.wait_voters(3)
+
+
+def alarms(node):
+    return {(alarm["name"], alarm["subject"]) for alarm in (node.status() or {}).get("alarms", [])}
+
+
+def wait_alarm(node, name, subject):
+    wait_for(
+        lambda: f"{name} of {subject}: {alarms(node)}", lambda: (name, subject) in alarms(node)
+    )
+
+
+@pytest.mark.parametrize("led", [False, *only_full(True)])
+def test_one_node_catches_up_before_another_may_stop(three, led):
+    old = three.leader() if led else three.followers()[0]
+    asked, third = (node for node in three.nodes if node is not old)
+    take_snapshot(three, old)
+    stored = put(asked, "later")
+    lead_once(three, asked)
+    set_back(old)
+    old.start(wait=False)
+    wait_for("a yes", lambda: asked.verb("can-stop", "-node", third.name).returncode == 0)
+    third.kill()
+    three.wait_voters(2, of=asked)
+    all_there(asked, stored)
+    put(asked, "last")
+    wait_alarm(asked, "node_was_set_back", old.name)
+    assert asked.members()[asked.name]["vitals"]["set_back"] == ""
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("comes_back", [True, False])
+def test_it_makes_no_majority_with_a_node_that_is_behind(three, comes_back):
+    old, behind, ahead = three.nodes
+    take_snapshot(three, old)
+    put(ahead, "later")
+    lead_once(three, behind)
+    assert behind.stop() == 0
+    three.wait_voters(2)
+    stored = put(ahead, "last", size=0)
+    ahead.kill()
+    set_back(old)
+    behind.start(wait=False)
+    old.start(wait=False)
+    wait_alarm(old, "node_set_back", old.name)
+    wait_alarm(behind, "node_set_back", "")
+    old.kill()
+    old.start(wait=False)
+    wait_alarm(old, "node_set_back", old.name)
+    assert behind.client().request("GET", "/bucket/last0")[0] == 503
+    if comes_back:
+        ahead.start()
+        wait_alarm(behind, "node_was_set_back", old.name)
+        all_there(behind, stored)
+        assert counts_of(behind)["unreadable"]["objects"] == 0
+    else:
+        assert behind.stop() == 0
+        assert behind.verb("recover", "-force").returncode == 0
+        behind.start()
+        three.wait_voters(2, of=behind)
+
+
+@pytest.mark.full
+def test_two_nodes_follow_the_third(three):
+    first, second, third = three.nodes
+    take_snapshot(three, first)
+    take_snapshot(three, second)
+    stored = put(third, "later", size=0)
+    lead_once(three, third)
+    set_back(first)
+    set_back(second)
+    start(first, second)
+    for node in (first, second):
+        wait_alarm(third, "node_was_set_back", node.name)
+        all_there(node, stored)
+
+
+@pytest.mark.full
+def test_all_nodes_from_different_moments(three):
+    stored = put(three.any(), "before")
+    for node in three.nodes:
+        stored |= put(node, node.name, size=0)
+        lead_once(three, node)
+        assert node.stop() == 0
+        subprocess.run(["cp", "-a", node.data_dir, node.data_dir + ".snapshot"], check=True)
+        node.start()
+        three.wait_voters(3)
+    three.close()
+    for node in three.nodes:
+        set_back(node)
+    start(*three.nodes)
+    for node in three.nodes:
+        all_there(node, stored)
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("keeps_third, restarts", [(True, False), (False, True)])
+def test_two_that_went_on_do_not_overwrite_the_third(three, keeps_third, restarts):
+    """The snapshots are of stopped machines, so both histories have entries of the same terms."""
+    first, second, third = three.nodes
+    three.close()
+    for node in (first, second):
+        subprocess.run(["cp", "-a", node.data_dir, node.data_dir + ".snapshot"], check=True)
+    start(*three.nodes)
+    of_third = put(third, "third", size=0)
+    lead_once(three, third)
+    first.kill()
+    second.kill()
+    assert third.stop() == 0
+    set_back(first)
+    set_back(second)
+    start(first, second)
+    of_two = put(first, "two", size=0) | put(first, "more", size=0)
+    if restarts:
+        for node in (first, second, first):
+            assert node.stop() == 0
+            node.start()
+    third.start(wait=False)
+    wait_alarm(third, "histories_differ", third.name)
+    wait_alarm(first, "histories_differ", first.name)
+    all_there(first, of_two)
+    assert third.stop() == 0
+    if keeps_third:
+        assert first.stop() == 0 and second.stop() == 0
+        assert third.verb("recover", "-force").returncode == 0
+        start(*three.nodes)
+    else:
+        assert third.verb("recover", "-rejoin", "-force").returncode == 0
+        third.start()
+    three.wait_voters(3)
+    for node in three.nodes:
+        all_there(node, of_third if keeps_third else of_two)
+    wait_for("no alarm", lambda: "histories_differ" not in dict(alarms(first)))
