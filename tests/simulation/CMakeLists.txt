@@ -8,6 +8,7 @@ add_executable(hamster-sim
     clusters/member.cc clusters/cluster_plan.cc clusters/promises.cc clusters/quotas.cc clusters/recovery.cc clusters/releases.cc clusters/rotations.cc clusters/cluster_scenario.cc clusters/storage.cc clusters/uploads.cc clusters/verbs.cc clusters/versions.cc clusters/world.cc content.cc main.cc model.cc odd_headers.cc
     plan.cc partitions.cc planted.cc s3_client.cc scenario.cc workload.cc workload_list.cc workload_upload.cc clusters/access.cc
     events/calls.cc events/events.cc events/events_client.cc events/export_client.cc events/feed_reader.cc events/feed_watch.cc events/ledger.cc events/receiver.cc events/restore_client.cc events/rules.cc
+    clusters/past.cc
     forming/fleet.cc forming/forming_plan.cc forming/forming_scenario.cc forming/outcome.cc forming/peer.cc forming/troubles.cc forming/writers.cc
     sites/author.cc sites/inspector.cc sites/outages.cc sites/sites_plan.cc sites/sites_scenario.cc sites/stage.cc sites/steward.cc)
 hamster_compile_as(hamster-sim hot)

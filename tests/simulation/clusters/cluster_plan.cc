@@ -65,6 +65,20 @@ void rot_metadata(ClusterPlan& plan) {
     plan.kinds.insert(plan.kinds.end(), 1 + plan.kinds.size() / 2, ClusterFault::kMetadataRots);
 }
 
+// Not where another member may forget something too, or the old certificate counts no more.
+void draw_set_backs(ClusterPlan& plan) {
+    const bool fits = plan.at_start >= 3 && plan.faults > 0 && !plan.rotates &&
+                      !plan.has(ClusterFault::kDiskLost) &&
+                      !plan.has(ClusterFault::kStateDiffers) &&
+                      !plan.has(ClusterFault::kMetadataRots);
+    if (!fits || runtime::Prng::split(plan.seed, "set back").below(100) >= 35) return;
+    plan.kinds.insert(plan.kinds.end(), 1 + plan.kinds.size() / 2, ClusterFault::kSetBack);
+    // The clients go on until the others know a later state.
+    plan.pace_ms = 300;
+    plan.operations = std::max(plan.operations, 70);
+    plan.faults = std::max(plan.faults, 6);
+}
+
 // Mostly where the cluster has the newest level from the start (SimCluster's constructor): so the
 // feed meets all faults, and no fewer clusters are upgraded.
 void draw_events(ClusterPlan& plan) {
@@ -91,17 +105,18 @@ void draw_events(ClusterPlan& plan) {
 
 std::string_view name_of(ClusterFault fault) {
     constexpr std::array<std::string_view, kClusterFaults> kNames = {
-        "crash-at-io",    "crash-now",    "clean-restart",
-        "power-cut",      "cut-one-way",  "cut-two-ways",
-        "isolate-leader", "flapping",     "pause",
-        "slow-links",     "resets",       "clock-jump",
-        "full-disk",      "slow-disk",    "disk-errors",
-        "grow",           "transfer",     "remove",
-        "bad-token",      "holder-dies",  "coordinator-dies",
-        "slow-node",      "disk-lost",    "disk-rots",
-        "shards-rot",     "slots-move",   "drain",
-        "replace",        "profile",      "optimize",
-        "state-differs",  "metadata-rots"};
+        "crash-at-io",    "crash-now",     "clean-restart",
+        "power-cut",      "cut-one-way",   "cut-two-ways",
+        "isolate-leader", "flapping",      "pause",
+        "slow-links",     "resets",        "clock-jump",
+        "full-disk",      "slow-disk",     "disk-errors",
+        "grow",           "transfer",      "remove",
+        "bad-token",      "holder-dies",   "coordinator-dies",
+        "slow-node",      "disk-lost",     "disk-rots",
+        "shards-rot",     "slots-move",    "drain",
+        "replace",        "profile",       "optimize",
+        "state-differs",  "metadata-rots", "set-back",
+    };
     return kNames[static_cast<std::size_t>(fault)];
 }
 
@@ -194,6 +209,7 @@ ClusterPlan draw_cluster_plan(std::uint64_t seed) {
         plan.is_laid_out = true;
         plan.only_empty_bodies = false;
     }
+    draw_set_backs(plan);
     draw_events(plan);
     return plan;
 }

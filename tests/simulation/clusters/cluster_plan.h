@@ -45,8 +45,9 @@ enum class ClusterFault {
     kOptimize,      // older objects are stored anew in the profile of new ones
     kStateDiffers,  // a replica of the metadata makes other rows of what is written
     kMetadataRots,  // a bit in the store of one replica: it gets the rows from the others
+    kSetBack,       // a machine, to a snapshot of its disk
 };
-inline constexpr int kClusterFaults = 32;
+inline constexpr int kClusterFaults = 33;
 
 std::string_view name_of(ClusterFault fault);
 

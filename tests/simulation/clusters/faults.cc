@@ -191,6 +191,8 @@ void ClusterFaults::apply(ClusterFault fault) {
         case ClusterFault::kDiskLost:
             (void)storage_->lose_disk(*member);
             return;
+        case ClusterFault::kSetBack:
+            return set_back(*member);
         case ClusterFault::kDiskRots:
             (void)storage_->rot_disk(*member);
             return;

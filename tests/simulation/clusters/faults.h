@@ -43,6 +43,7 @@ class ClusterFaults {
     void judge_no_space(const UnderWay& request);
     void note_full_disks();
     void kill_holder();
+    void set_back(Member& member);  // past.cc
     void kill_coordinator();
     void slow_node(Member& member);
     void move_slots();

@@ -95,6 +95,7 @@ class Member {
     runtime::Time boot_at{};  // not before
     bool is_suspect = false;  // its disk has failed since it was started
     bool is_removed = false;
+    bool was_set_back = false;
     bool is_stopping = false;
     bool was_in_doubt = false;  // about its metadata
     bool has_rotten_metadata = false;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "clusters/past.h"
 #include "clusters/world.h"
 #include "meta/replica/replica.h"
 #include "planted.h"
@@ -107,6 +108,7 @@ void SimCluster::watch_state(Member& member) {
             report_->violation("I10", member.name() + " is wrong about how members run: " + note);
         }
         watch_lock_time(member.node()->metadata().here());
+        watch_past(*this, member);
         base::Metrics& metrics = member.node()->metrics();
         if (metrics.counter("hamster_parity_contradictions_total", "").value() > 0) {
             report_->violation("I1", member.name() + " finds parity that does not fit the data");

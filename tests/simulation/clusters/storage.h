@@ -44,6 +44,8 @@ class ClusterStorage {
     // The disk of a member is emptied. Not soon after the last loss: bodies on their way, which
     // nobody can count yet, might lie on both.
     bool lose_disk(Member& member);
+    // It is powered off, and gets the disk that it had before: past.cc.
+    bool set_back(Member& member, const runtime::sim::DiskImage& image);
     // Those of several members, at once. Nothing may be on its way.
     bool lose_disks(const std::vector<Member*>& members);
     // Bits of shards flip, of one or several blobs, on one or several nodes: as many shards of each
