@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "kv/manifest_mark.h"
 #include "kv/rocksdb_formats.h"
 
 namespace hamster::kv {
@@ -13,10 +14,16 @@ using rocksdb::IODebugContext;
 using rocksdb::IOOptions;
 using rocksdb::IOStatus;
 
+bool is_manifest(const std::string& path) {
+    return path.substr(path.rfind('/') + 1).starts_with("MANIFEST-");
+}
+
 // Holds bytes back until they are synced. RocksDB syncs each change, and only whole records.
 class PortableManifest final : public rocksdb::FSWritableFileOwnerWrapper {
   public:
-    using FSWritableFileOwnerWrapper::FSWritableFileOwnerWrapper;
+    PortableManifest(std::unique_ptr<rocksdb::FSWritableFile> file, rocksdb::FileSystem* files,
+                     std::string path)
+        : FSWritableFileOwnerWrapper(std::move(file)), files_(files), path_(std::move(path)) {}
     IOStatus Append(const rocksdb::Slice& data, const IOOptions& /*options*/,
                     IODebugContext* /*context*/) override {
         held_.append(data.data(), data.size());
@@ -29,11 +36,11 @@ class PortableManifest final : public rocksdb::FSWritableFileOwnerWrapper {
     }
     IOStatus Sync(const IOOptions& options, IODebugContext* context) override {
         const IOStatus written = write_held(options, context);
-        return written.ok() ? target()->Sync(options, context) : written;
+        return written.ok() ? mark_if(target()->Sync(options, context)) : written;
     }
     IOStatus Fsync(const IOOptions& options, IODebugContext* context) override {
         const IOStatus written = write_held(options, context);
-        return written.ok() ? target()->Fsync(options, context) : written;
+        return written.ok() ? mark_if(target()->Fsync(options, context)) : written;
     }
 
   private:
@@ -45,6 +52,13 @@ class PortableManifest final : public rocksdb::FSWritableFileOwnerWrapper {
         return target()->Append(records, options, context);
     }
 
+    IOStatus mark_if(IOStatus synced) {
+        if (synced.ok()) mark_manifest(files_, path_, target()->GetFileSize({}, nullptr));
+        return synced;
+    }
+
+    rocksdb::FileSystem* files_;
+    std::string path_;
     std::string held_;
     std::uint64_t offset_ = 0;  // at which held_ will lie
 };
@@ -74,6 +88,17 @@ class JudgedSequence final : public rocksdb::FSSequentialFileOwnerWrapper {
     }
 };
 
+// RocksDB aborts if this file is corrupt, and writes an empty one anew.
+class IdentityOrNothing final : public rocksdb::FSSequentialFileOwnerWrapper {
+  public:
+    using FSSequentialFileOwnerWrapper::FSSequentialFileOwnerWrapper;
+    IOStatus Read(std::size_t bytes, const IOOptions& options, rocksdb::Slice* got, char* space,
+                  IODebugContext* context) override {
+        if (!target()->Read(bytes, options, got, space, context).ok()) got->clear();
+        return IOStatus::OK();
+    }
+};
+
 class GuardedFiles final : public rocksdb::FileSystemWrapper {
   public:
     using FileSystemWrapper::FileSystemWrapper;
@@ -82,9 +107,10 @@ class GuardedFiles final : public rocksdb::FileSystemWrapper {
     IOStatus NewWritableFile(const std::string& path, const rocksdb::FileOptions& options,
                              std::unique_ptr<rocksdb::FSWritableFile>* out,
                              IODebugContext* context) override {
-        IOStatus status = target()->NewWritableFile(path, options, out, context);
-        if (status.ok() && path.substr(path.rfind('/') + 1).starts_with("MANIFEST-")) {
-            *out = std::make_unique<PortableManifest>(std::move(*out));
+        IOStatus status = is_manifest(path) ? unmark_manifest(target(), path) : IOStatus::OK();
+        if (status.ok()) status = target()->NewWritableFile(path, options, out, context);
+        if (status.ok() && is_manifest(path)) {
+            *out = std::make_unique<PortableManifest>(std::move(*out), target(), path);
         }
         return status;
     }
@@ -93,7 +119,12 @@ class GuardedFiles final : public rocksdb::FileSystemWrapper {
                                std::unique_ptr<rocksdb::FSSequentialFile>* out,
                                IODebugContext* context) override {
         IOStatus status = target()->NewSequentialFile(path, options, out, context);
-        if (status.ok()) *out = std::make_unique<JudgedSequence>(std::move(*out));
+        if (status.ok() && is_manifest(path)) status = check_manifest(target(), path);
+        if (status.ok() && path.ends_with("/IDENTITY")) {
+            *out = std::make_unique<IdentityOrNothing>(std::move(*out));
+        } else if (status.ok()) {
+            *out = std::make_unique<JudgedSequence>(std::move(*out));
+        }
         return status;
     }
 

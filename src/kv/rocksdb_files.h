@@ -1,6 +1,6 @@
 // RocksDB's way to its files, with the two guards of rocksdb_formats.h: a table whose end is
-// damaged is not opened, and manifests are written so that older releases read them. A read that the
-// device fails is reported as damage. Private to the room.
+// damaged is not opened, and manifests are written so that older releases read them. A read that
+// the device fails is reported as damage. Private to the room.
 #pragma once
 
 #include <rocksdb/env.h>

@@ -26,6 +26,7 @@ namespace {
 
 constexpr runtime::Micros kResumeEvery = std::chrono::seconds(1);
 constexpr runtime::Micros kCompactionPoll = std::chrono::milliseconds(10);
+constexpr int kMostIdlePolls = 100;  // a compaction that has space begins sooner
 constexpr runtime::Micros kShortestStall = std::chrono::milliseconds(1);  // RocksDB sleeps so long
 
 rocksdb::Slice slice(std::string_view text) { return {text.data(), text.size()}; }
@@ -96,6 +97,7 @@ class HealthListener final : public rocksdb::EventListener {
         } else if (status->IsNoSpace() && (reason == kCompaction || reason == kManifestWrite)) {
             // With this, RocksDB tries a compaction again whenever the disk has space for it.
             *status = rocksdb::Status(*status, rocksdb::Status::Severity::kSoftError);
+            checks_space_ = true;
             if (!has_failed_to_compact_.exchange(true)) {
                 LOG_WARN("kv", "no space for the metadata store (compaction)");
             }
@@ -118,6 +120,18 @@ class HealthListener final : public rocksdb::EventListener {
     // After the tables are on stable storage and the manifest names them.
     void OnFlushCompleted(rocksdb::DB* /*db*/, const rocksdb::FlushJobInfo& info) override {
         note_flushed(info.largest_seqno);
+    }
+    void OnCompactionBegin(rocksdb::DB* /*db*/,
+                           const rocksdb::CompactionJobInfo& /*info*/) override {
+        const std::lock_guard lock(mutex_);
+        ++compactions_;
+        idle_polls_ = 0;
+    }
+    void OnCompactionCompleted(rocksdb::DB* /*db*/,
+                               const rocksdb::CompactionJobInfo& info) override {
+        const std::lock_guard lock(mutex_);
+        --compactions_;
+        if (info.status.ok()) has_failed_to_compact_ = false;
     }
 
     void note_flushed(rocksdb::SequenceNumber seq) {
@@ -153,6 +167,9 @@ class HealthListener final : public rocksdb::EventListener {
     // make some wait for the caller.
     Result<void> wait_for_compaction() {
         std::unique_lock lock(mutex_);
+        if (checks_space_ && compactions_ == 0 && !has_failed_to_compact()) {
+            has_failed_to_compact_ = ++idle_polls_ > kMostIdlePolls;
+        }
         if (has_failed_to_compact()) {
             return fail(Code::kNoSpace, "metadata store: no space to compact");
         }
@@ -171,8 +188,12 @@ class HealthListener final : public rocksdb::EventListener {
     std::mutex mutex_;  // held to change what follows
     std::condition_variable changed_;
     std::atomic<Health> health_{Health::kGood};
-    std::atomic<bool> has_failed_to_compact_{false};  // for lack of space, since it was opened
-    std::atomic<std::uint64_t> failed_flushes_{0};    // the same
+    std::atomic<bool> has_failed_to_compact_{false};  // for lack of space, and none succeeded since
+    std::atomic<std::uint64_t> failed_flushes_{0};    // for lack of space, since it was opened
+    // After one such failure RocksDB begins no compaction that would not fit, and tells nobody.
+    bool checks_space_ = false;
+    int compactions_ = 0;  // that run
+    int idle_polls_ = 0;   // since the last one began
     rocksdb::SequenceNumber flushed_ = 0;
     std::vector<rocksdb::SequenceNumber> sealed_;  // where the memtables begin that await a flush
 };

@@ -35,6 +35,35 @@ struct Faults {
     std::atomic<bool> holds_compactions{false};
     std::atomic<bool> has_held{false};
     std::atomic<bool> has_refused{false};
+    std::atomic<int> reads_until_fault{0};  // of any file; 0: none fails
+    bool fails_read() { return --reads_until_fault == 0; }
+};
+
+struct FaultyTable final : rocksdb::FSRandomAccessFileOwnerWrapper {
+    FaultyTable(std::unique_ptr<rocksdb::FSRandomAccessFile> file, Faults* of)
+        : FSRandomAccessFileOwnerWrapper(std::move(file)), faults(of) {}
+    rocksdb::IOStatus Read(std::uint64_t offset, std::size_t bytes,
+                           const rocksdb::IOOptions& options, rocksdb::Slice* got, char* space,
+                           rocksdb::IODebugContext* context) const override {
+        if (!faults->fails_read())
+            return target()->Read(offset, bytes, options, got, space, context);
+        *got = rocksdb::Slice(space, 0);
+        return rocksdb::IOStatus::IOError("injected");
+    }
+    Faults* faults;
+};
+
+struct FaultySequence final : rocksdb::FSSequentialFileOwnerWrapper {
+    FaultySequence(std::unique_ptr<rocksdb::FSSequentialFile> file, Faults* of)
+        : FSSequentialFileOwnerWrapper(std::move(file)), faults(of) {}
+    rocksdb::IOStatus Read(std::size_t bytes, const rocksdb::IOOptions& options,
+                           rocksdb::Slice* got, char* space,
+                           rocksdb::IODebugContext* context) override {
+        if (!faults->fails_read()) return target()->Read(bytes, options, got, space, context);
+        *got = rocksdb::Slice(space, 0);
+        return rocksdb::IOStatus::IOError("injected");
+    }
+    Faults* faults;
 };
 
 class FaultyFile final : public rocksdb::FSWritableFileOwnerWrapper {
@@ -76,12 +105,28 @@ class FaultyFile final : public rocksdb::FSWritableFileOwnerWrapper {
     bool is_table_;
 };
 
-// Tables and manifests fail to be written while the faults say so.
+// Tables and manifests fail to be written or read while the faults say so.
 class FaultyFileSystem final : public rocksdb::FileSystemWrapper, public Faults {
   public:
     FaultyFileSystem() : FileSystemWrapper(rocksdb::FileSystem::Default()) {}
     static const char* kClassName() { return "FaultyFileSystem"; }
     [[nodiscard]] const char* Name() const override { return kClassName(); }
+    rocksdb::IOStatus NewRandomAccessFile(const std::string& name,
+                                          const rocksdb::FileOptions& options,
+                                          std::unique_ptr<rocksdb::FSRandomAccessFile>* out,
+                                          rocksdb::IODebugContext* context) override {
+        auto status = target()->NewRandomAccessFile(name, options, out, context);
+        if (status.ok()) *out = std::make_unique<FaultyTable>(std::move(*out), this);
+        return status;
+    }
+    rocksdb::IOStatus NewSequentialFile(const std::string& name,
+                                        const rocksdb::FileOptions& options,
+                                        std::unique_ptr<rocksdb::FSSequentialFile>* out,
+                                        rocksdb::IODebugContext* context) override {
+        auto status = target()->NewSequentialFile(name, options, out, context);
+        if (status.ok()) *out = std::make_unique<FaultySequence>(std::move(*out), this);
+        return status;
+    }
     rocksdb::IOStatus NewWritableFile(const std::string& name, const rocksdb::FileOptions& options,
                                       std::unique_ptr<rocksdb::FSWritableFile>* out,
                                       rocksdb::IODebugContext* context) override {
@@ -196,6 +241,54 @@ TEST_F(RocksDbTest, FlushesAndCompactionsMakeWayForOtherThreads) {
     }
     EXPECT_GE(batch_threads_of_niceness(std::min(own + 5, 19)), 2);
     EXPECT_EQ(::getpriority(PRIO_PROCESS, 0), own);
+}
+
+TEST_F(RocksDbTest, EachReadThatFailsIsDamageOrCostsNothing) {
+    constexpr int kRows = 200;
+    ASSERT_TRUE(open());
+    const auto erasing = store_->batch();
+    erasing->erase_range("x", "y");
+    ASSERT_TRUE(store_->write(*erasing));
+    for (int i = 0; i < kRows; ++i) ASSERT_TRUE(put(std::to_string(i), std::string(100, 'v')));
+    ASSERT_TRUE(flush());
+    const auto read_all = [&]() -> Result<void> {
+        TRY(open());
+        TRY_ASSIGN(const auto row, store_->get("7"));
+        EXPECT_TRUE(row);
+        int rows = 0;
+        const auto snapshot = store_->snapshot();
+        const auto it = snapshot->iterate();
+        for (it->seek(""); it->valid(); it->next()) ++rows;
+        TRY(it->status());
+        EXPECT_EQ(rows, kRows);
+        return verify();
+    };
+    int failures = 0;
+    for (int nth = 1; files_->reads_until_fault <= 0; ++nth) {
+        files_->reads_until_fault = nth;
+        const Result<void> read = read_all();
+        if (read) continue;
+        ++failures;
+        ASSERT_LE(files_->reads_until_fault, 0) << "an earlier fault has destroyed something";
+        EXPECT_EQ(read.error().code, Code::kCorrupt) << read.error().context;
+        EXPECT_TRUE(!store_ || store_->is_damaged()) << nth;
+    }
+    EXPECT_GT(failures, 10);
+}
+
+TEST_F(RocksDbTest, AManifestThatIsCutShortIsDamageAndCostsNoTable) {
+    ASSERT_TRUE(open());
+    ASSERT_TRUE(put("key", "1"));
+    ASSERT_TRUE(flush());
+    store_.reset();
+    for (const auto& entry : fs::directory_iterator(dir_)) {
+        if (entry.path().string().contains("MANIFEST"))
+            fs::resize_file(entry, entry.file_size() - 1);
+    }
+    const Result<void> opened = open();
+    ASSERT_FALSE(opened);
+    EXPECT_EQ(opened.error().code, Code::kCorrupt);
+    EXPECT_FALSE(find_file(".sst").empty());
 }
 
 TEST_F(RocksDbTest, FullDiskIsSurvived) {
@@ -351,6 +444,22 @@ TEST_F(RocksDbResumeTest, AFlushDoesNotWaitForACompactionThatLacksSpace) {
     let_space_come_back();
     ASSERT_TRUE(open());
     EXPECT_EQ(*store_->get("last"), "1");
+}
+
+TEST_F(RocksDbResumeTest, FlushesWaitForCompactionsAgainOnceOneHasSucceeded) {
+    ASSERT_TRUE(open());
+    hold_a_compaction();
+    let_it_find_no_space(&files_->are_compactions_full);
+    const std::uint64_t before = bytes_of_table_files();
+    files_->are_compactions_full = false;
+    let_space_come_back();
+    while (bytes_of_table_files() >= before / 2) ::usleep(10'000);
+    files_->holds_compactions = true;
+    const std::jthread later([this] {
+        ::usleep(1'000'000);
+        files_->holds_compactions = false;
+    });
+    for (int i = 0; i < 40; ++i) ASSERT_TRUE(add_table()) << i;
 }
 
 // Its caller then waits and tries again. Another error would end the store.
