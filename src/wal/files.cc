@@ -6,15 +6,19 @@
 #include "base/assert.h"
 #include "base/encoding.h"
 #include "base/log.h"
+#include "wal/file_walk.h"
 
 namespace hamster::wal {
 namespace {
 
 constexpr std::string_view kLogSuffix = ".wal";
 constexpr std::string_view kFreeSuffix = ".free";
+constexpr std::string_view kFlawedFile = "flawed";
 constexpr std::size_t kEpochDigits = 16;
 
 std::string stem_of(std::uint64_t epoch) { return fmt::format("{:016x}", epoch); }
+
+}  // namespace
 
 std::optional<std::uint64_t> epoch_of(std::string_view name) {
     const auto raw = base::hex_decode(name.substr(0, kEpochDigits));
@@ -25,9 +29,16 @@ std::optional<std::uint64_t> epoch_of(std::string_view name) {
     return stem_of(epoch) + std::string(kLogSuffix) == name ? std::optional(epoch) : std::nullopt;
 }
 
-}  // namespace
-
 std::string file_name(std::uint64_t epoch) { return stem_of(epoch) + std::string(kLogSuffix); }
+
+runtime::Task<Result<void>> set_trailer(const LogFile* file, std::uint64_t offset, bool is_left) {
+    base::Buffer block(base::kBlock);
+    block.resize(base::kBlock);
+    std::ranges::fill(block.writable(), std::byte{0});
+    if (is_left) encode_trailer(file->seed, offset, block.writable());
+    std::vector<base::Bytes> pieces{block.bytes()};
+    co_return co_await file->file->write_durable(offset, std::move(pieces));
+}
 
 Files::Files(runtime::World* world, std::string dir, std::uint64_t file_bytes,
              std::uint32_t spare_files)
@@ -78,7 +89,7 @@ runtime::Task<Result<std::vector<std::uint64_t>>> Files::take_inventory() {
             epochs.push_back(*epoch);
         } else if (name.ends_with(kFreeSuffix) && free_.size() < spare_files_) {
             free_.push_back(name);
-        } else {
+        } else if (name != kFlawedFile) {
             leftovers.push_back(name);
         }
     }
@@ -86,69 +97,43 @@ runtime::Task<Result<std::vector<std::uint64_t>>> Files::take_inventory() {
         auto removed = co_await remove(name);
         CO_TRY(removed);
     }
-    for (std::size_t i = 1; i < epochs.size(); ++i) {
-        if (epochs[i] != epochs[i - 1] + 1) {
-            co_return fail(Code::kCorrupt, path(file_name(epochs[i - 1] + 1)) + " is missing");
-        }
-    }
     co_return epochs;
 }
 
 runtime::Task<Result<Recovered>> Files::recover(std::vector<std::uint64_t> epochs) {
     Recovered out;
-    for (const std::uint64_t epoch : epochs) {
-        const std::string name = path(file_name(epoch));
-        auto opened = co_await world_->disk.open(name, runtime::Disk::Mode::kReadWrite);
-        CO_TRY_ASSIGN(auto file, opened);
-        CO_TRY_ASSIGN(const std::uint64_t size, file->size());
-        base::Buffer block(base::kBlock);
-        block.resize(base::kBlock);
-        auto read = co_await file->read(0, block.writable());
-        CO_TRY_ASSIGN(const std::size_t got, read);
-        auto decoded = decode_file_header(block.bytes().first(got));
-        if (decoded && decoded->epoch != epoch) {
-            decoded = fail(Code::kCorrupt, fmt::format("holds file {}", decoded->epoch));
-        }
-        if (!decoded) {
-            co_return fail(std::move(decoded).error(), name + ": at offset 0");
-        }
-        auto entry = std::make_shared<LogFile>(
-            LogFile{epoch, decoded->seed(), size, false, std::move(file)});
-        auto scanned = co_await scan(entry.get(), *decoded, &out.replay);
-        CO_TRY_ASSIGN(const std::uint64_t end, scanned);
-        if (entry->has_groups || out.files.empty()) {
+    auto walked =
+        co_await walk_files(&world_->disk, dir_, std::move(epochs), file_bytes_, &out.replay);
+    CO_TRY(walked);
+    CO_TRY(out.replay.check_end());
+    for (const WalkedFile& one : *walked) {
+        if (one.file->has_groups || out.files.empty()) {
             out.current = out.files.size();
-            out.offset = end;
+            out.offset = one.end;
         }
-        // A file is recycled only once a later one holds a group, so only file 1 may start empty.
-        if (out.files.empty() && epoch > 1 && !entry->has_groups) {
-            co_return fail(Code::kCorrupt,
-                           fmt::format("{}: damaged at offset {}: no group", name, end));
+        if (!one.file->flaw.empty()) {
+            LOG_WARN("wal",
+                     "{}: {} at offset {}, behind its records: nothing is lost. Check the disk",
+                     path(file_name(one.file->epoch)), one.file->flaw, one.file->size);
         }
-        out.files.push_back(std::move(entry));
+        out.files.push_back(one.file);
+    }
+    if (out.current + 1 < out.files.size()) {  // one is prepared, and a trailer will name it
+        auto done = co_await world_->disk.sync_dir(dir_);
+        if (done && !out.files.back()->flaw.empty()) {
+            const WalkedFile& before = (*walked)[walked->size() - 2];
+            if (before.has_trailer)
+                done = co_await set_trailer(before.file.get(), before.end, false);
+            if (done) done = co_await retire(out.files.back()->epoch);
+            out.files.pop_back();
+        }
+        CO_TRY(done);
     }
     // What a killed process wrote last may have been read from a cache: it counts from here on,
     // so it must be durable before anything is built on it.
     auto synced = co_await out.files[out.current]->file->sync();
     CO_TRY(synced);
     co_return out;
-}
-
-runtime::Task<Result<std::uint64_t>> Files::scan(LogFile* file, FileHeader header, Replay* replay) {
-    FileScan scan(path(file_name(file->epoch)), header, file->size, replay);
-    base::Buffer buffer(FileScan::kWindow);
-    while (!scan.done()) {
-        const FileScan::Range range = scan.want();
-        if (range.length > buffer.capacity()) {
-            buffer = base::Buffer(range.length);
-        }
-        buffer.resize(range.length);
-        auto read = co_await file->file->read(range.offset, buffer.writable());
-        CO_TRY_ASSIGN(const std::size_t got, read);
-        CO_TRY(scan.feed(buffer.bytes().first(got)));
-    }
-    file->has_groups = scan.groups() > 0;
-    co_return scan.end();
 }
 
 runtime::Task<Result<std::shared_ptr<LogFile>>> Files::make(std::uint64_t epoch) {
@@ -165,7 +150,7 @@ runtime::Task<Result<std::shared_ptr<LogFile>>> Files::make(std::uint64_t epoch)
         }
         file = std::move(*blank);
     }
-    const FileHeader header{epoch, world_->random.next()};
+    const FileHeader header{epoch, world_->random.next(), file_bytes_};
     base::Buffer block(base::kBlock);
     block.resize(base::kBlock);
     encode_file_header(header, block.writable());
@@ -221,6 +206,12 @@ runtime::Task<Result<void>> Files::recycle(std::uint64_t epoch) {
     CO_TRY(synced);
     free_.push_back(spare);
     co_return Result<void>{};
+}
+
+runtime::Task<Result<void>> Files::retire(std::uint64_t epoch) {
+    auto renamed = co_await world_->disk.rename(path(file_name(epoch)), path(kFlawedFile));
+    CO_TRY(renamed);
+    co_return co_await world_->disk.sync_dir(dir_);
 }
 
 runtime::Task<Result<void>> Files::remove(std::string name) {

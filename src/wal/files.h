@@ -6,7 +6,9 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "runtime/sync.h"
@@ -18,12 +20,17 @@ namespace hamster::wal {
 struct LogFile {
     std::uint64_t epoch = 0;
     std::uint64_t seed = 0;
-    std::uint64_t size = 0;
+    std::uint64_t size = 0;   // as far as it can be used
     bool has_groups = false;  // at least one group is durable in it
     std::unique_ptr<runtime::File> file;
+    std::string_view flaw{};  // what is wrong at `size`, a literal; empty: it ends there
 };
 
 std::string file_name(std::uint64_t epoch);  // without the directory
+std::optional<std::uint64_t> epoch_of(std::string_view name);
+
+// Durably says at `offset`, behind its groups, whether the log goes on in the next file.
+runtime::Task<Result<void>> set_trailer(const LogFile* file, std::uint64_t offset, bool is_left);
 
 // What opening found. `files` have contiguous epochs; the last may be prepared but unused.
 struct Recovered {
@@ -44,13 +51,14 @@ class Files {
     runtime::Task<Result<std::shared_ptr<LogFile>>> make(std::uint64_t epoch);
     // Takes a file out of the log: kept for reuse, or removed when enough are.
     runtime::Task<Result<void>> recycle(std::uint64_t epoch);
+    // The same for one with a flaw. The last such file stays, so that no other gets its sectors.
+    runtime::Task<Result<void>> retire(std::uint64_t epoch);
 
   private:
     runtime::Task<Result<void>> make_dirs();
     // Epochs of the log's files in order; removes leftovers and remembers free files.
     runtime::Task<Result<std::vector<std::uint64_t>>> take_inventory();
     runtime::Task<Result<Recovered>> recover(std::vector<std::uint64_t> epochs);
-    runtime::Task<Result<std::uint64_t>> scan(LogFile* file, FileHeader header, Replay* replay);
     runtime::Task<Result<std::unique_ptr<runtime::File>>> blank_file(std::string name);
     // A free file of the wanted size, or null.
     runtime::Task<Result<std::unique_ptr<runtime::File>>> reuse(std::string* name);

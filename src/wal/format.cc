@@ -18,6 +18,7 @@ using base::store_le64;
 
 constexpr std::uint64_t kFileMagic = 0x4C41574D41482E01ULL;  // "\x01.HAMWAL", little endian
 constexpr std::uint32_t kGroupMagic = 0x47574148;            // "HAWG", little endian
+constexpr std::uint32_t kTrailerMagic = 0x54574148;          // "HAWT", little endian
 constexpr std::size_t kChecksumBytes = 8;                    // first in every header
 
 static_assert(kGroupHeaderBytes % kRecordAlign == 0);
@@ -38,7 +39,7 @@ std::uint64_t FileHeader::seed() const {
     return base::xxh3_64(raw);
 }
 
-// checksum 0 | magic 8 | version 16 | block size 20 | epoch 24 | salt 32 | zeros
+// checksum 0 | magic 8 | version 16 | block size 20 | epoch 24 | salt 32 | bytes 40 | zeros
 void encode_file_header(const FileHeader& header, base::MutableBytes block) {
     HAMSTER_ASSERT(block.size() == base::kBlock, block.size());
     HAMSTER_ASSERT(header.epoch > 0);
@@ -48,6 +49,7 @@ void encode_file_header(const FileHeader& header, base::MutableBytes block) {
     store_le32(block.data() + 20, base::kBlock);
     store_le64(block.data() + 24, header.epoch);
     store_le64(block.data() + 32, header.salt);
+    store_le64(block.data() + 40, header.bytes);
     store_le64(block.data(), base::xxh3_64(block.subspan(kChecksumBytes)));
 }
 
@@ -64,11 +66,26 @@ Result<FileHeader> decode_file_header(base::Bytes block) {
     if (version != kFormatVersion || load_le32(block.data() + 20) != base::kBlock) {
         return fail(Code::kUnsupported, fmt::format("log format {} is not known here", version));
     }
-    FileHeader header{load_le64(block.data() + 24), load_le64(block.data() + 32)};
+    FileHeader header{load_le64(block.data() + 24), load_le64(block.data() + 32),
+                      load_le64(block.data() + 40)};
     if (header.epoch == 0) {
         return fail(Code::kCorrupt, "its header has no epoch");
     }
     return header;
+}
+
+// checksum 0 | magic 8 | zeros
+void encode_trailer(std::uint64_t seed, std::uint64_t offset, base::MutableBytes block) {
+    HAMSTER_ASSERT(block.size() == base::kBlock, block.size());
+    std::memset(block.data(), 0, block.size());
+    store_le32(block.data() + 8, kTrailerMagic);
+    store_le64(block.data(), checksum_at(block.subspan(kChecksumBytes), seed, offset));
+}
+
+bool is_trailer(base::Bytes bytes, std::uint64_t seed, std::uint64_t offset) {
+    return bytes.size() >= base::kBlock && load_le32(bytes.data() + 8) == kTrailerMagic &&
+           load_le64(bytes.data()) ==
+               checksum_at(bytes.first(base::kBlock).subspan(kChecksumBytes), seed, offset);
 }
 
 GroupWriter::GroupWriter(base::Buffer* out, std::uint64_t seed, std::uint64_t offset,

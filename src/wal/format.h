@@ -23,6 +23,7 @@ inline constexpr std::size_t kRecordAlign = 8;
 struct FileHeader {
     std::uint64_t epoch = 0;  // the file's number in the log; the first is 1, never reused
     std::uint64_t salt = 0;   // random per life of the file
+    std::uint64_t bytes = 0;  // of the file; 0: an earlier release made it
 
     bool operator==(const FileHeader&) const = default;
     [[nodiscard]] std::uint64_t seed() const;  // of every checksum in the file
@@ -32,6 +33,10 @@ struct FileHeader {
 void encode_file_header(const FileHeader& header, base::MutableBytes block);
 // kCorrupt when it does not verify, kUnsupported when it does but its version is not ours.
 Result<FileHeader> decode_file_header(base::Bytes block);
+
+// The block behind the last group of a file that the log has left: the next file exists.
+void encode_trailer(std::uint64_t seed, std::uint64_t offset, base::MutableBytes block);
+bool is_trailer(base::Bytes bytes, std::uint64_t seed, std::uint64_t offset);
 
 enum class RecordKind : std::uint32_t {
     kData = 1,

@@ -58,6 +58,16 @@ TEST(WalFormat, GoldenFileHeader) {
     }
 }
 
+TEST(WalFormat, GoldenSizeAndTrailer) {
+    base::Buffer block = header_block({.epoch = 3, .salt = 1, .bytes = 64U << 20U});
+    EXPECT_EQ(base::hex_encode(block.bytes().subspan(40, 8)), "0000000400000000");
+    encode_trailer(kHeader.seed(), 8192, block.writable());
+    EXPECT_EQ(base::hex_encode(block.bytes().first(16)), "649e57c6657d91354841575400000000");
+    EXPECT_TRUE(is_trailer(block.bytes(), kHeader.seed(), 8192));
+    EXPECT_FALSE(is_trailer(block.bytes(), kHeader.seed(), 4096));
+    EXPECT_FALSE(parse_group_header(block.bytes(), kHeader.seed(), 8192));
+}
+
 TEST(WalFormat, GoldenGroup) {
     const base::Buffer out = group(kHeader, 8192, 7, 41, {"first", "second record"});
     ASSERT_EQ(out.size(), base::kBlock);

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "wal/patient_read.h"
 #include "wal/writer.h"
 
 namespace hamster::wal {
@@ -71,12 +72,13 @@ runtime::Task<Result<void>> Writer::read(
             buffer = base::Buffer(run.bytes());
         }
         buffer.resize(run.bytes());
-        auto read = co_await run.file->file->read(run.groups.front().offset, buffer.writable());
-        CO_TRY_ASSIGN(const std::size_t got, read);
-        auto after = got < run.bytes()
-                         ? fail(Code::kCorrupt,
-                                fmt::format("ends at offset {}", run.groups.front().offset + got))
-                         : visit_run(run, buffer.bytes(), from, to, visit);
+        const std::uint64_t start = run.groups.front().offset;
+        auto read = co_await read_patiently(run.file->file.get(), start, buffer.writable());
+        if (read && *read < run.bytes()) {
+            read = fail(Code::kCorrupt, fmt::format("ends at offset {}", start + *read));
+        }
+        auto after = read ? visit_run(run, buffer.bytes(), from, to, visit)
+                          : std::unexpected(std::move(read).error());
         if (!after && after.error().code == Code::kCorrupt) {
             if (from < index_.first()) {
                 continue;  // its file was recycled meanwhile

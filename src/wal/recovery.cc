@@ -43,16 +43,33 @@ void Index::forget_file(std::uint64_t epoch) {
     first_ = groups_.empty() ? next_ : groups_.front().first_seq;
 }
 
+void Replay::note_doubt(std::string why) {
+    if (doubt_.empty()) doubt_ = std::move(why);
+}
+
+Result<void> Replay::note_damage(std::string why) {
+    note_doubt(std::move(why));
+    return stretches_ == nullptr ? check_end() : Result<void>{};
+}
+
+Result<void> Replay::check_end() const {
+    if (doubt_.empty()) return {};
+    return fail(Code::kCorrupt, doubt_);
+}
+
 Result<void> Replay::take(const GroupHeader& group, const Record& first, const GroupRef& where) {
     // The log's own first group is number 1 in file 1; a later file may be the oldest one left.
-    const bool oldest = last_number_ == 0 && where.epoch > 1;
-    if (group.number == 0 || (!oldest && group.number != last_number_ + 1)) {
+    const bool oldest = last_number_ == 0 && where.epoch > 1 && doubt_.empty();
+    const bool has_gap = group.number == 0 || (!oldest && group.number != last_number_ + 1);
+    if (has_gap && stretches_ == nullptr) {
         return fail(Code::kCorrupt, fmt::format("group {} is found where {} should be",
                                                 group.number, last_number_ + 1));
     }
-    if (oldest) {
+    if (has_gap) stretches_->push_back(index_);
+    if (oldest || has_gap) {
         index_.reset(first.seq);
     }
+    doubt_.clear();
     last_number_ = group.number;
     switch (first.kind) {
         case RecordKind::kReset:
@@ -107,18 +124,37 @@ Result<void> FileScan::feed(base::Bytes bytes) {
     return {};
 }
 
+void FileScan::judge_end(std::uint64_t whole_bytes) {
+    HAMSTER_ASSERT(done());
+    const std::uint64_t needed = std::max(end() + base::kBlock, last_header_ends_);
+    const auto unread = unreadable_.lower_bound(end());
+    if (unread != unreadable_.end() && *unread < needed) {
+        replay_->note_doubt(fmt::format("{}: cannot be read at offset {}", name_, *unread));
+    } else if (last_header_ends_ > size_ || (needed > size_ && size_ < whole_bytes)) {
+        replay_->note_doubt(fmt::format("{}: cut short at offset {}", name_, size_));
+    }
+}
+
 // Looks at the group that should stand at offset_.
 Result<FileScan::Step> FileScan::step(base::Bytes bytes) {
     const auto header = parse_group_header(bytes, seed_, offset_);
-    if (!header) {
+    const bool is_left = is_trailer(bytes, seed_, offset_);
+    if (!header && !is_left) {
         return Step::kNothing;
     }
     if (hole_ && base::planted(base::Bug::kWalTruncateOnDamage)) return Step::kNothing;
     if (hole_) {
-        return fail(Code::kCorrupt,
-                    fmt::format("{}: damaged at offset {}: a later group stands at offset {}",
-                                name_, *hole_, offset_));
+        const bool is_unread = unreadable_.lower_bound(*hole_) != unreadable_.lower_bound(offset_);
+        TRY(replay_->note_damage(
+            fmt::format("{}: {} at offset {}: a later group stands at offset {}", name_,
+                        is_unread ? "cannot be read" : "damaged", *hole_, offset_)));
+        hole_.reset();
     }
+    if (!header) {
+        has_trailer_ = true;
+        return Step::kNothing;
+    }
+    last_header_ends_ = offset_ + std::min(header->bytes, size_);
     if (header->bytes > size_ - offset_) {
         return Step::kNothing;
     }
@@ -140,6 +176,7 @@ Result<FileScan::Step> FileScan::step(base::Bytes bytes) {
     const GroupRef where{first->seq, epoch_, offset_, header->padded()};
     auto taken = replay_->take(*header, *first, where);
     if (!taken) {
+        TRY(replay_->check_end());  // which knows the cause
         return fail(std::move(taken).error(), fmt::format("{}: at offset {}", name_, offset_));
     }
     ++groups_;

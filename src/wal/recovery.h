@@ -5,12 +5,17 @@
 // group should stand and none verifies is the end of the log, unless a group that was written later
 // exists: then something acknowledged is damaged. Group numbers, which count across files, tell a
 // file that was left early from one whose last groups are gone.
+//
+// Only bytes that were read can show that no group stands in a place. Where they are cut off or
+// cannot be read the end is in doubt, until a later group has the next number.
 #pragma once
 
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <set>
 #include <string>
+#include <vector>
 
 #include "wal/format.h"
 
@@ -48,6 +53,17 @@ class Index {
 // State carried from file to file.
 class Replay {
   public:
+    Replay() = default;
+    // Goes on behind damage, with a new index(). Those that have ended go to `stretches`.
+    explicit Replay(std::vector<Index>* stretches) : stretches_(stretches) {}
+
+    // Groups may be missing here.
+    void note_doubt(std::string why);
+    // Groups are missing here. kCorrupt, unless it goes on behind damage.
+    Result<void> note_damage(std::string why);
+    // After the last file. kCorrupt: acknowledged groups may be missing at the end.
+    [[nodiscard]] Result<void> check_end() const;
+
     // Takes the next group in log order. kCorrupt when groups or records are missing before it.
     Result<void> take(const GroupHeader& group, const Record& first, const GroupRef& where);
     [[nodiscard]] bool empty() const { return last_number_ == 0; }
@@ -55,6 +71,8 @@ class Replay {
     [[nodiscard]] Index& index() { return index_; }
 
   private:
+    std::vector<Index>* stretches_ = nullptr;
+    std::string doubt_;  // the first one since the last group
     std::uint64_t last_number_ = 0;
     Index index_;
 };
@@ -73,7 +91,13 @@ class FileScan {
     };
     [[nodiscard]] bool done() const { return offset_ >= size_; }
     [[nodiscard]] Range want() const;
+    // Before feed(), which gets zeros for this block.
+    void note_unreadable(std::uint64_t offset) { unreadable_.insert(offset); }
+    [[nodiscard]] const std::set<std::uint64_t>& unreadable() const { return unreadable_; }
     Result<void> feed(base::Bytes bytes);
+    // Once done(): tells the replay if the end is in doubt. `whole_bytes`: the file had so many.
+    void judge_end(std::uint64_t whole_bytes);
+    [[nodiscard]] bool has_trailer() const { return has_trailer_; }
 
     [[nodiscard]] std::uint64_t groups() const { return groups_; }
     // Where the next group of this file would be written.
@@ -89,9 +113,12 @@ class FileScan {
     std::uint64_t size_;  // in whole blocks
     Replay* replay_;
     std::uint64_t offset_ = base::kBlock;
-    std::uint64_t need_ = 0;             // length of a group that outgrew the window
-    std::optional<std::uint64_t> hole_;  // the first block where no group verified
+    std::uint64_t need_ = 0;              // length of a group that outgrew the window
+    std::optional<std::uint64_t> hole_;   // the first block where no group verified
+    std::uint64_t last_header_ends_ = 0;  // where its group would, whole or not
     std::uint64_t groups_ = 0;
+    std::set<std::uint64_t> unreadable_;
+    bool has_trailer_ = false;
 };
 
 }  // namespace hamster::wal

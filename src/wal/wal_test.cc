@@ -258,10 +258,10 @@ TEST_F(WalTest, DamageInTheMiddleIsNamed) {
 TEST_F(WalTest, DamageAtTheEndOfAnEarlierFileIsSeen) {
     expect_ok(open());
     for (int i = 0; i < 9; ++i) {
-        expect_ok(append("record"));  // the seventh is the last of file 1
+        expect_ok(append("record"));  // the sixth is the last of file 1
     }
     machine_.crash([this] { wal_.reset(); });
-    machine_.flip_bit(kFile1, (7 * base::kBlock + 40) * 8);
+    machine_.flip_bit(kFile1, (6 * base::kBlock + 40) * 8);
     machine_.boot();
     EXPECT_EQ(open().error().code, Code::kCorrupt);
 }
@@ -279,6 +279,63 @@ TEST_F(WalTest, DamagedOrMissingFilesAreSeen) {
     machine_.remove_file(kFile2);
     machine_.boot();
     EXPECT_EQ(open().error().code, Code::kCorrupt);
+}
+
+// File 1 has six records and a trailer, file 2 has four, file 3 is prepared.
+class HurtWalTest : public WalTest {
+  protected:
+    void fill() {
+        machine_.crash([this] { wal_.reset(); });
+        machine_.empty_disk();
+        machine_.boot();
+        expect_ok(open());
+        for (int i = 0; i < 10; ++i) expect_ok(append("record"));
+        close();
+        crash();
+    }
+    void expect_to_go_on() {
+        for (std::size_t records = 10; records < 30; ++records) {
+            ASSERT_EQ(read_all().size(), records);
+            expect_ok(append("more"));
+            crash();
+            ASSERT_TRUE(open()) << error_->context;
+        }
+        expect_ok(call(wal_->drop_before(wal_->next())));
+        EXPECT_GT(wal_->first(), 20U);
+    }
+};
+
+TEST_F(HurtWalTest, OnlyWhatMayHaveHeldARecordIsDamage) {
+    const std::map<std::uint64_t, std::uint64_t> first_spare_block{{1, 7}, {2, 6}, {3, 2}};
+    for (const auto& [epoch, spare] : first_spare_block) {
+        const std::string path = fmt::format("a/log/{:016x}.wal", epoch);
+        for (std::uint64_t at = 0; at < options_.file_bytes; at += base::kBlock / 2) {
+            for (const bool is_cut : {false, true}) {
+                SCOPED_TRACE(fmt::format("{} at {}, cut: {}", path, at, is_cut));
+                fill();
+                if (is_cut) machine_.cut_file(path, at);
+                if (!is_cut) ASSERT_TRUE(machine_.make_unreadable(path, at));
+                const Result<void> opened = open();
+                ASSERT_EQ(opened.has_value(), at >= spare * base::kBlock);
+                if (opened) {
+                    expect_to_go_on();
+                    continue;
+                }
+                EXPECT_EQ(opened.error().code, Code::kCorrupt);
+                EXPECT_TRUE(opened.error().context.contains(path)) << opened.error().context;
+            }
+        }
+    }
+}
+
+TEST_F(HurtWalTest, TheNewestFileIsMissedOnceItWasUsed) {
+    fill();
+    machine_.remove_file("a/log/0000000000000003.wal");
+    expect_ok(open());
+    crash();
+    machine_.remove_file(kFile2);
+    ASSERT_FALSE(open());
+    EXPECT_EQ(error_->context, std::string(kFile2) + " is missing");
 }
 
 TEST_F(WalTest, ReadSeesRot) {
@@ -317,13 +374,13 @@ TEST_F(WalTest, FullDiskFailsAndRecovers) {
         ASSERT_LT(written, 100U);
     }
     EXPECT_EQ(last.error().code, Code::kNoSpace);
-    EXPECT_EQ(written, 7U);
-    EXPECT_EQ(wal_->next(), 8U);
+    EXPECT_EQ(written, 6U);
+    EXPECT_EQ(wal_->next(), 7U);
     machine_.set_faults(DiskFaults{});
-    EXPECT_EQ(append("room"), 8U);
+    EXPECT_EQ(append("room"), 7U);
     crash();
     expect_ok(open());
-    EXPECT_EQ(wal_->next(), 9U);
+    EXPECT_EQ(wal_->next(), 8U);
 }
 
 TEST_F(WalTest, ClosedAfterStop) {

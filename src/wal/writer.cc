@@ -151,13 +151,17 @@ runtime::Task<void> Writer::run() {
     }
 }
 
+// The last block is for the trailer.
+std::uint64_t Writer::room_for_groups() const {
+    return std::max(log_.back()->size - base::kBlock, offset_) - offset_;
+}
+
 // Chooses before it knows whether the group fits the file: the answer is the group's bytes.
 std::uint64_t Writer::take_group() {
     HAMSTER_ASSERT(group_.empty(), group_.size());
     std::uint64_t bytes = kGroupHeaderBytes;
     // A group may always use the rest of this file; a longer first record goes to the next one.
-    const std::uint64_t room = log_.back()->size - offset_;
-    const std::uint64_t limit = std::min(options_.max_group_bytes, room);
+    const std::uint64_t limit = std::min(options_.max_group_bytes, room_for_groups());
     group_seq_ = index_.next();
     while (!queue_.empty()) {
         Pending* item = queue_.front();
@@ -200,7 +204,9 @@ runtime::Task<void> Writer::write_group() {
     if (group_.empty()) {
         co_return;
     }
-    if (base::round_up(bytes, base::kBlock) > log_.back()->size - offset_) {
+    // The longest record fills a file of its own, which the trailer then makes longer.
+    const bool is_new_file = offset_ == base::kBlock && log_.back()->size >= options_.file_bytes;
+    if (bytes > room_for_groups() && !is_new_file) {
         auto advanced = co_await advance();
         if (!advanced) {
             const Error error = std::move(advanced).error();
@@ -332,6 +338,8 @@ runtime::Task<Result<void>> Writer::advance() {
         ready_.push_back(std::move(file));
     }
     HAMSTER_ASSERT(ready_.front()->epoch == log_.back()->epoch + 1);
+    auto left = co_await set_trailer(log_.back().get(), offset_, true);
+    CO_TRY(left);
     log_.push_back(std::move(ready_.front()));
     ready_.pop_front();
     offset_ = base::kBlock;
@@ -346,9 +354,10 @@ runtime::Task<Result<void>> Writer::drop_before(std::uint64_t seq) {
     while (!poisoned_ && !closing_ && log_.size() > 1 && log_[1]->has_groups &&
            index_.all_below(log_.front()->epoch, seq)) {
         const std::uint64_t epoch = log_.front()->epoch;
+        auto leaving = log_.front()->flaw.empty() ? files_.recycle(epoch) : files_.retire(epoch);
         log_.pop_front();
         index_.forget_file(epoch);
-        outcome = co_await files_.recycle(epoch);
+        outcome = co_await std::move(leaving);
         if (!outcome) {
             poison(outcome.error());
         }

@@ -66,6 +66,7 @@ class Writer final : public Wal {
     runtime::Task<void> prepare(std::uint64_t epoch);
     // Moves the next group's records from queue_ to group_; answers those that cannot go.
     std::uint64_t take_group();
+    [[nodiscard]] std::uint64_t room_for_groups() const;  // in the file that is written to
     Result<void> admit(const Pending& item) const;
     void serialise(std::uint64_t bytes);
     void apply_group(std::uint64_t bytes);

@@ -944,6 +944,7 @@ TEST(Driver, ProposalsThatComeTogetherShareTheirMessages) {
     Cluster cluster(1, 3, 0, {.cache_bytes = 1 << 20, .message_bytes = 1 << 20});
     ASSERT_TRUE(work_until(cluster, [&] { return cluster.acknowledged.size() >= 3; }));
     cluster.sim.run_for(Micros(1'000'000));
+    cluster.max_delay_us = 1;  // one that overtakes another is sent again
     std::size_t appends = 0;
     cluster.holds_back = [&appends](const proto::RaftMessage& message) {
         if (message.append().entries_size() > 0) ++appends;

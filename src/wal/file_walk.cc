@@ -1,0 +1,114 @@
+#include "wal/file_walk.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "wal/patient_read.h"
+
+namespace hamster::wal {
+namespace {
+
+using runtime::Task;
+
+// Blocks of one file. Behind so many, a window that fails counts as unreadable as a whole.
+constexpr std::size_t kMostUnreadableBlocks = 256;
+
+Task<Result<FileHeader>> read_header(runtime::File* file, std::uint64_t epoch) {
+    base::Buffer block(base::kBlock);
+    block.resize(base::kBlock);
+    auto read = co_await read_patiently(file, 0, block.writable());
+    CO_TRY(read);
+    auto header = decode_file_header(block.bytes().first(*read));
+    if (header && header->epoch != epoch) {
+        header = fail(Code::kCorrupt, fmt::format("holds file {}", header->epoch));
+    }
+    if (!header) co_return fail(std::move(header).error(), "at offset 0");
+    co_return header;
+}
+
+Task<Result<std::size_t>> read_window(runtime::File* file, std::uint64_t offset,
+                                      base::MutableBytes out, FileScan* scan) {
+    auto whole = co_await read_patiently(file, offset, out);
+    if (whole || whole.error().code != Code::kCorrupt) co_return whole;
+    for (std::size_t at = 0; at < out.size(); at += base::kBlock) {
+        const base::MutableBytes block = out.subspan(at, base::kBlock);
+        if (scan->unreadable().size() < kMostUnreadableBlocks) {
+            auto read = co_await read_patiently(file, offset + at, block);
+            if (read && *read == block.size()) continue;
+            if (!read && read.error().code != Code::kCorrupt) co_return read;
+        }
+        std::ranges::fill(block, std::byte{0});
+        scan->note_unreadable(offset + at);
+    }
+    co_return out.size();
+}
+
+Task<Result<void>> feed_scan(runtime::File* file, FileScan* scan) {
+    base::Buffer buffer(FileScan::kWindow);
+    while (!scan->done()) {
+        const FileScan::Range range = scan->want();
+        if (range.length > buffer.capacity()) buffer = base::Buffer(range.length);
+        buffer.resize(range.length);
+        auto read = co_await read_window(file, range.offset, buffer.writable(), scan);
+        CO_TRY(read);
+        CO_TRY(scan->feed(buffer.bytes().first(*read)));
+    }
+    co_return Result<void>{};
+}
+
+// Without a file where the replay goes on behind a damaged header.
+Task<Result<WalkedFile>> walk_file(runtime::Disk* disk, std::string path, std::uint64_t epoch,
+                                   std::uint64_t file_bytes, Replay* replay) {
+    auto opened = co_await disk->open(path, runtime::Disk::Mode::kReadWrite);
+    CO_TRY_ASSIGN(auto file, opened);
+    CO_TRY_ASSIGN(const std::uint64_t size, file->size());
+    auto header = co_await read_header(file.get(), epoch);
+    if (!header) {
+        if (header.error().code != Code::kCorrupt) co_return fail(header.error(), path);
+        CO_TRY(replay->note_damage(path + ": " + header.error().context));
+        co_return WalkedFile{};
+    }
+    FileScan scan(path, *header, size, replay);
+    auto fed = co_await feed_scan(file.get(), &scan);
+    CO_TRY(fed);
+    scan.judge_end(header->bytes != 0 ? header->bytes : file_bytes);
+    auto entry =
+        std::make_shared<LogFile>(LogFile{epoch, header->seed(), size / base::kBlock * base::kBlock,
+                                          scan.groups() > 0, std::move(file)});
+    if (size < header->bytes) entry->flaw = "cut short";
+    const auto unread = scan.unreadable().lower_bound(scan.end());
+    if (unread != scan.unreadable().end()) {
+        entry->size = *unread;
+        entry->flaw = "cannot be read";
+    }
+    co_return WalkedFile{std::move(entry), scan.end(), scan.has_trailer()};
+}
+
+}  // namespace
+
+Task<Result<std::vector<WalkedFile>>> walk_files(runtime::Disk* disk, std::string dir,
+                                                 std::vector<std::uint64_t> epochs,
+                                                 std::uint64_t file_bytes, Replay* replay) {
+    std::vector<WalkedFile> files;
+    for (const std::uint64_t epoch : epochs) {
+        const std::string path = dir + "/" + file_name(epoch);
+        auto walked = co_await walk_file(disk, path, epoch, file_bytes, replay);
+        CO_TRY(walked);
+        if (!walked->file) continue;
+        // A file is recycled only once a later one holds a group, so only file 1 may start empty.
+        if (epoch == epochs.front() && epoch > 1 && !walked->file->has_groups) {
+            CO_TRY(replay->note_damage(
+                fmt::format("{}: damaged at offset {}: no group", path, walked->end)));
+        }
+        const bool goes_on = walked->has_trailer || epoch != epochs.back();
+        if (goes_on && !std::ranges::binary_search(epochs, epoch + 1)) {
+            CO_TRY(replay->note_damage(fmt::format("{}/{} is missing", dir, file_name(epoch + 1))));
+        }
+        files.push_back(std::move(*walked));
+    }
+    co_return files;
+}
+
+}  // namespace hamster::wal
