@@ -12,7 +12,7 @@ hamster_room(meta
         feed/append.cc feed/command_record.cc feed/targets.cc feed/trim.cc feed/values.cc
         recovery/backup_state.cc recovery/checkpoint_file.cc recovery/checkpoints.cc recovery/log_check.cc
         recovery/open_without_store.cc recovery/rebuild_store.cc recovery/restore_older.cc
-        recovery/sole_voter.cc recovery/starting_points.cc
+        recovery/log_salvage.cc recovery/lone_vote.cc recovery/sole_voter.cc recovery/starting_points.cc
         replica/active_store.cc replica/applier.cc replica/blob_census.cc
         replica/checkpointer.cc replica/confirmed_reader.cc
         replica/damage_handler.cc replica/flusher.cc replica/log_anchor.cc replica/open_group.cc

@@ -2,7 +2,7 @@ hamster_room(node
     SOURCES
         addresses.cc aside.cc console_site.cc data_dir.cc first_buckets.cc form.cc front.cc hold.cc init.cc
         level_promise.cc node.cc recover.cc reserve.cc root_marks.cc saved_flags.cc sizes.cc stop_check.cc
-        version.cc waiting.cc
+        lost_vote.cc version.cc waiting.cc
     COLD .
     DEPS hamster_console)
 set_source_files_properties(version.cc PROPERTIES

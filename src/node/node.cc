@@ -25,6 +25,7 @@
 #include "node/form.h"
 #include "node/front.h"
 #include "node/level_promise.h"
+#include "node/lost_vote.h"
 #include "node/reserve.h"
 #include "node/root_marks.h"
 #include "node/saved_flags.h"
@@ -247,6 +248,8 @@ Task<Result<void>> NodeImpl::open_metadata() {
     CO_TRY_ASSIGN(secrets_, secrets);
     auto acquaintances = co_await cluster::load_acquaintances(&control_->disk);
     CO_TRY(acquaintances);
+    auto rejoined = co_await rejoin_if_vote_is_lost(control_, &identity_);
+    CO_TRY(rejoined);
     auto epoch =
         co_await prepare_epoch(&control_->disk, &identity_, acquaintances->nodes_size() > 1);
     CO_TRY(epoch);

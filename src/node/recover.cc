@@ -265,7 +265,7 @@ Task<Result<RecoveryPlan>> plan_recovery(runtime::World* control, Options option
         draft->plan.is_done =
             is_decided && !is_alone && (*verdict)->source() != proto::Recovery::STORE;
         if (draft->plan.is_done) co_return std::move(draft->plan);
-        if (is_alone || is_decided) {
+        if ((is_alone && verdict) || is_decided) {  // a damaged verdict is written anew
             co_return fail(Code::kPrecondition,
                            "this node votes alone already: there is nothing to recover, start it");
         }

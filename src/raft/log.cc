@@ -8,6 +8,7 @@
 #include "base/encoding.h"
 #include "base/hash.h"
 #include "base/log.h"
+#include "raft/lost_log.h"
 
 namespace hamster::raft {
 namespace {
@@ -113,18 +114,16 @@ runtime::Task<Result<std::unique_ptr<Log>>> Log::open_and_verify(
 
 namespace {
 
-// The newest first, so that what a crash leaves is a first part.
-runtime::Task<Result<void>> remove_files(runtime::Disk* disk, std::string dir) {
-    auto listed = co_await disk->list(dir);
-    CO_TRY_ASSIGN(auto names, listed);
-    std::ranges::sort(names, std::ranges::greater());
-    for (const std::string& name : names) {
-        auto removed = co_await disk->remove(dir + "/" + name);
-        CO_TRY(removed);
-        auto synced = co_await disk->sync_dir(dir);
-        CO_TRY(synced);
-    }
-    co_return Result<void>{};
+// The first file of a log is older than the first vote. A new one would hide the loss.
+runtime::Task<Result<void>> give_up_missing_log(runtime::Disk* disk, std::string dir) {
+    auto has_files = co_await has_log_files(disk, dir);
+    CO_TRY(has_files);
+    if (*has_files) co_return Result<void>{};
+    auto vote = co_await load_vote(disk, dir + "/vote");
+    CO_TRY(vote);
+    if (!*vote) co_return Result<void>{};
+    Error damage{Code::kCorrupt, fmt::format("the log in {}/log/ is missing", dir)};
+    co_return co_await give_up_log(disk, dir, std::move(damage));
 }
 
 }  // namespace
@@ -133,28 +132,18 @@ runtime::Task<Result<std::unique_ptr<Log>>> Log::open_or_rejoin(runtime::World* 
                                                                 std::string dir,
                                                                 wal::Options options,
                                                                 base::Metrics* metrics, Tail base) {
+    auto looked = co_await give_up_missing_log(&world->disk, dir);
+    CO_TRY(looked);
     bool is_damaged = false;
     auto opened = co_await open_and_verify(world, dir, options, metrics, base, &is_damaged);
     if (!opened && is_damaged) {
-        const std::string vote_path = dir + "/vote";
-        auto loaded = co_await load_vote(&world->disk, vote_path);
-        CO_TRY_ASSIGN(const std::optional<Vote> vote, loaded);
-        if (!vote) co_return opened;
-        LOG_ERROR("raft",
-                  "{}; this node fetches what it lost from the others and does not vote "
-                  "before that is done",
-                  opened.error().context);
-        const Term next{vote->term.value + 1};
-        const Vote rejoining{next, base::NodeId{}, next, vote->only_peer};
-        auto stored = co_await store_vote(&world->disk, vote_path, rejoining);
-        CO_TRY(stored);
-        auto removed = co_await remove_files(&world->disk, dir + "/log");
-        CO_TRY(removed);
+        auto given_up = co_await give_up_log(&world->disk, dir, opened.error());
+        CO_TRY(given_up);
         opened = co_await open_and_verify(world, dir, options, metrics, base, &is_damaged);
     }
     CO_TRY_ASSIGN(auto log, opened);
     // Also after a crash in the middle of it.
-    if (log->vote_.rejoin.value != 0 && log->last_index() < base.index) {
+    if (log->vote_.rejoin > base.term && log->last_index() < base.index) {
         auto emptied = co_await log->reset(base);
         if (!emptied) {
             co_await log->stop();

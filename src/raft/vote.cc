@@ -5,6 +5,7 @@
 #include "base/assert.h"
 #include "base/encoding.h"
 #include "base/hash.h"
+#include "wal/patient_read.h"
 
 namespace hamster::raft {
 namespace {
@@ -70,12 +71,11 @@ Result<Vote> decode_vote(std::string_view content) {
 }
 
 runtime::Task<Result<std::optional<Vote>>> load_vote(runtime::Disk* disk, std::string path) {
-    auto content = co_await runtime::read_file(disk, path, kMaxFileBytes);
+    auto content = co_await wal::read_file_patiently(disk, path, kMaxFileBytes);
     if (!content && content.error().code == Code::kNotFound) {
         co_return std::nullopt;
     }
-    CO_TRY_ASSIGN(const std::string bytes, content);
-    auto vote = decode_vote(bytes);
+    auto vote = content ? decode_vote(*content) : std::unexpected(std::move(content).error());
     if (!vote) {
         Error error = std::move(vote).error();
         if (error.code == Code::kCorrupt) error.context += fmt::format("; {}", kLostVoteAdvice);

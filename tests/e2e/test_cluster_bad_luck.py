@@ -270,7 +270,7 @@ def test_a_torn_tail_of_the_log_of_a_follower(three):
 
 
 def test_a_damaged_vote_is_never_believed(three):
-    """It says what to do, and what it says works: it begins anew, with its shards."""
+    """It begins anew by itself, with its shards."""
     victim = three.followers()[-1]
     stored = put_many(three.leader(), "before", 100)
     victim.kill()
@@ -279,11 +279,8 @@ def test_a_damaged_vote_is_never_believed(three):
         content = f.read()
     with open(path, "wb") as f:
         f.write(bytes(b ^ 0xff for b in content))
-    victim.start(wait=False)
-    assert victim.wait_end() == 1
-    assert "meta/vote" in victim.log() and "recover -rejoin" in victim.log(), victim.log()
-    assert victim.verb("recover", "-rejoin", "-force").returncode == 0
     victim.start()
+    assert "meta/vote is damaged" in victim.log() and "set-aside-1" in victim.log(), victim.log()
     three.wait_voters(3)
     for node in three.nodes:
         all_there(node, stored)

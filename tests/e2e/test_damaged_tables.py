@@ -122,19 +122,14 @@ class Scene:
             statuses.add(status)
         return statuses.isdisjoint(UNKNOWN)
 
-    def is_mended(self):
-        """A member gives up a damaged store only under a leader that has taken a write."""
-        status = self.cluster.nodes[-1].client().request("DELETE", "/bucket/deleted")[0]
-        return status == 204 and self.is_whole()
-
     def check_nothing_is_lost(self):
         self.is_whole()
         self.restart()
-        wait_for(self.victim.log, self.is_mended)
+        wait_for(self.victim.log, self.is_whole)
         if len(self.cluster.nodes) > 1:  # now no large body can do without the victim's shards
             self.cluster.wait_redundant()
             assert self.cluster.nodes[1].stop() == 0
-            wait_for(self.victim.log, self.is_mended)
+            wait_for(self.victim.log, self.is_whole)
         self.cluster.close()
 
 

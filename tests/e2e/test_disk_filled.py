@@ -127,7 +127,8 @@ def kept_full(node):
         filling.result()
 
 
-def test_deletes_go_on_after_a_flush_has_found_no_space(on_small_disk):
+@pytest.mark.parametrize("is_long", [False, pytest.param(True, marks=pytest.mark.full)])
+def test_deletes_go_on_after_a_flush_has_found_no_space(on_small_disk, is_long):
     node = on_small_disk("n1")
     stored = start_with_objects(node, 3)
     first, second, _ = stored
@@ -141,7 +142,13 @@ def test_deletes_go_on_after_a_flush_has_found_no_space(on_small_disk):
         # The first change after a start leads to a flush, for the checkpoint.
         assert client.request("DELETE", first)[0] == 204
         wait_for("a flush fails", lambda: "the store was not flushed" in node.log())
+        if is_long:  # it waits until nobody waits for it any more
+            assert client.request("DELETE", "/records/none")[0] == 503
+            assert client.request("DELETE", second)[0] == 507
+            all_there(node, {second: stored[second]})
     os.unlink(filler_of(node))
+    if is_long:
+        wait_for(node.log, lambda: client.request("DELETE", "/records/none")[0] == 204)
     assert client.request("DELETE", second)[0] == 204
     assert "changes wait for space" in node.log()
     del stored[first], stored[second]

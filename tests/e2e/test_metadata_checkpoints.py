@@ -76,9 +76,9 @@ def flip_tables(node):
 
 
 def damage_log(node):
-    """The first group of each file, behind which others stand."""
+    """The header of each file, without which nothing in it can be read."""
     for path in glob.glob(os.path.join(node.data_dir, "meta", "log", "*.wal")):
-        flip(path, BLOCK)
+        flip(path, 0)
 
 
 @pytest.fixture

@@ -47,6 +47,13 @@ proto::Health own_health(const Backend& node) {
     if (node.metadata->driver().waits_for_space()) {
         health.set_trouble("no space for the metadata's log");
     }
+    if (node.metadata->driver().is_store_full()) {
+        health.set_trouble("no space for the metadata store");
+    }
+    // It serves what it can read meanwhile.
+    health.set_wants_state(
+        node.metadata->here().rows().is_store_damaged() &&
+        !node.metadata->driver().core().members().is_lone_voter(node.facts.node));
     if (node.metadata->is_in_doubt()) {
         health.set_trouble(std::string(node.metadata->reason_for_doubt()));
         health.set_wants_state(true);

@@ -58,7 +58,8 @@ std::string source_text(const RecoveryPlan& plan, const Wanted& wanted) {
         return text +
                fmt::format("It is made anew from {} and the log: nothing is lost.\n", source);
     }
-    return text + fmt::format("What is left of it is in {}: {}.\n{}", source, state,
+    return text + fmt::format("What is left of it is in {}{}: {}.\n{}", source,
+                              rescue.origin.rows_at ? " and the log before the damage" : "", state,
                               rescue.knows_voters || !plan.others.empty()
                                   ? ""
                                   : "It is not known who else votes. If other nodes have joined "

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <array>
 #include <utility>
+#include <vector>
 
 #include "base/encoding.h"
 #include "base/hash.h"
 #include "meta/replica/part_reader.h"
+#include "wal/patient_read.h"
 
 namespace hamster::meta {
 
@@ -21,6 +23,7 @@ constexpr std::size_t kFrameHeadBytes = 8;  // length and kind
 constexpr std::size_t kFrameSumBytes = 8;
 // A part ends with the row that fills it; the longest row has some megabytes (kMaxParts).
 constexpr std::uint64_t kMaxFrameBytes = 64ULL << 20;
+constexpr std::uint64_t kMaxEndFrameBytes = 256;
 // So that a sync of the log never waits for more than this.
 constexpr std::uint64_t kSyncEveryBytes = 8ULL << 20;
 constexpr runtime::Micros kLongestPause = std::chrono::seconds(1);  // whoever stops waits for it
@@ -40,6 +43,21 @@ std::string make_frame(FrameKind kind, std::string_view payload, std::uint64_t o
 
 std::uint64_t add_frame(std::uint64_t total, std::string_view frame) {
     return base::xxh3_64(base::as_bytes(frame.substr(frame.size() - kFrameSumBytes)), total);
+}
+
+// Whether an end frame stands at the end, without reading all that is before it.
+Task<Result<void>> check_not_cut(runtime::File* file, std::uint64_t size) {
+    constexpr std::size_t kAround = kFrameHeadBytes + kFrameSumBytes;
+    std::vector<std::byte> tail(std::min(size, kMaxEndFrameBytes));
+    auto read = co_await wal::read_patiently(file, size - tail.size(), tail);
+    CO_TRY(read);
+    for (std::string_view rest = base::as_text(tail); rest.size() >= kAround;
+         rest.remove_prefix(1)) {
+        const std::string_view payload = rest.substr(kFrameHeadBytes, rest.size() - kAround);
+        if (rest == make_frame(FrameKind::kEnd, payload, size - rest.size()))
+            co_return Result<void>{};
+    }
+    co_return fail(Code::kCorrupt, fmt::format("cut short or damaged at offset {}", size));
 }
 
 class FrameWriter {
@@ -164,13 +182,16 @@ Task<Result<std::unique_ptr<CheckpointReader>>> CheckpointReader::open(runtime::
         new CheckpointReader(std::move(path), std::move(file), size));
     auto read = co_await reader->read_head();
     CO_TRY(read);
+    auto whole = co_await check_not_cut(reader->file_.get(), size);
+    if (!whole) co_return fail(std::move(whole).error(), reader->path_);
     co_return reader;
 }
 
 Task<Result<void>> CheckpointReader::read_head() {
     std::string magic(kCheckpointMagic.size(), '\0');
-    auto read = co_await file_->read(
-        0, runtime::MutableBytes(reinterpret_cast<std::byte*>(magic.data()), magic.size()));
+    auto read = co_await wal::read_patiently(
+        file_.get(), 0,
+        runtime::MutableBytes(reinterpret_cast<std::byte*>(magic.data()), magic.size()));
     CO_TRY(read);
     if (magic != kCheckpointMagic) co_return damaged("no checkpoint of metadata");
     offset_ = magic.size();
@@ -194,14 +215,15 @@ Task<Result<void>> CheckpointReader::read_head() {
 Task<Result<CheckpointReader::Frame>> CheckpointReader::read_frame() {
     std::array<std::byte, kFrameHeadBytes> head{};
     if (offset_ + kFrameHeadBytes + kFrameSumBytes > size_) co_return damaged("it ends");
-    auto looked = co_await file_->read(offset_, runtime::MutableBytes(head));
+    auto looked = co_await wal::read_patiently(file_.get(), offset_, runtime::MutableBytes(head));
     CO_TRY(looked);
     const std::uint64_t length = base::load_le32(head.data());
     const std::uint64_t bytes = kFrameHeadBytes + length + kFrameSumBytes;
     if (length > kMaxFrameBytes || bytes > size_ - offset_) co_return damaged("damage");
     std::string frame(bytes, '\0');
-    auto read = co_await file_->read(
-        offset_, runtime::MutableBytes(reinterpret_cast<std::byte*>(frame.data()), frame.size()));
+    auto read = co_await wal::read_patiently(
+        file_.get(), offset_,
+        runtime::MutableBytes(reinterpret_cast<std::byte*>(frame.data()), frame.size()));
     CO_TRY_ASSIGN(const std::size_t got, read);
     const base::Bytes all = base::as_bytes(frame);
     const std::uint64_t sum = base::load_le64(all.last(kFrameSumBytes).data());

@@ -71,9 +71,9 @@ Task<void> Checkpoints::open(raft::Log* log) {
         LOG_WARN("meta", "the checkpoints are not used: {}", found.error().context);
         co_return;
     }
-    for (Checkpoint& checkpoint : *found) {
+    for (const Checkpoint& checkpoint : *found) {
         const bool is_of_use = co_await goes_on_from(log, checkpoint.at);
-        if (is_of_use && kept_.size() < kCheckpointsKept) kept_.push_back(std::move(checkpoint));
+        if (is_of_use && kept_.size() < kCheckpointsKept) kept_.push_back(checkpoint);
     }
     const std::string end = checkpoint_name(log->last_index());
     for (const std::string& name : *names) {
@@ -81,7 +81,11 @@ Task<void> Checkpoints::open(raft::Log* log) {
         if (name.ends_with(kCheckpointSuffix) && name > end) continue;
         const std::string path = dir() + "/" + name;
         const auto is_it = [&path](const Checkpoint& kept) { return kept.path == path; };
-        if (std::ranges::none_of(kept_, is_it)) co_await remove_checkpoint(&world_->disk, path);
+        if (name.ends_with(kCheckpointSuffix) && std::ranges::none_of(*found, is_it)) {
+            unusable_.push_back(path);
+        } else if (std::ranges::none_of(kept_, is_it)) {
+            co_await remove_checkpoint(&world_->disk, path);
+        }
     }
     if (!kept_.empty()) since_ms_ = kept_.front().stamp_ms;
     co_await make_room();
@@ -92,6 +96,7 @@ bool Checkpoints::is_due(std::uint64_t stamp_ms, std::uint64_t log_bytes,
     if (making_ || world_->clock.now() < not_before_) return false;
     // The log of an older release, or one that was given up: nothing is safe until there is one.
     if (kept_.empty() && !has_whole_log_) return true;
+    if (!unusable_.empty()) return true;
     if (since_ms_ == 0) since_ms_ = stamp_ms;
     if (stamp_ms >= since_ms_ + options_.after_ms) return true;
     if (log_bytes <= wanted_bytes_) return false;
@@ -133,6 +138,7 @@ Task<Result<void>> Checkpoints::write(OutgoingSnapshot from, const std::atomic<b
     CO_TRY(synced);
     since_ms_ = made.stamp_ms;
     std::erase_if(kept_, [&made](const Checkpoint& kept) { return kept.path == made.path; });
+    std::erase(unusable_, made.path);
     kept_.insert(kept_.begin(), made);
     co_await keep(kCheckpointsKept);
     co_return Result<void>{};
@@ -158,6 +164,8 @@ Task<void> Checkpoints::keep(std::size_t count) {
         kept_.pop_back();
         co_await remove_checkpoint(&world_->disk, path);
     }
+    const std::vector<std::string> unusable = std::exchange(unusable_, {});
+    for (const std::string& path : unusable) co_await remove_checkpoint(&world_->disk, path);
 }
 
 // Writes stop at the reserve: before they do, they get this space.

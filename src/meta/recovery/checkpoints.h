@@ -26,7 +26,7 @@ struct Checkpoint {
     bool is_verified = false;  // all of it was read since the start
 };
 
-// The newest first. Those whose head cannot be read are left out.
+// The newest first. Those whose head or end cannot be read are left out.
 runtime::Task<Result<std::vector<Checkpoint>>> list_checkpoints(runtime::Disk* disk,
                                                                 std::string dir);
 
@@ -71,9 +71,10 @@ class Checkpoints {
 
     runtime::World* world_;
     CheckpointOptions options_;
-    std::vector<Checkpoint> kept_;  // the newest first
-    bool has_whole_log_ = false;    // from entry 1 on, and it stays
-    bool is_log_too_long_ = false;  // since make_room()
+    std::vector<Checkpoint> kept_;       // the newest first
+    std::vector<std::string> unusable_;  // paths; they stay until there is a new one
+    bool has_whole_log_ = false;         // from entry 1 on, and it stays
+    bool is_log_too_long_ = false;       // since make_room()
     std::optional<raft::Tail> making_;
     std::uint64_t wanted_bytes_;  // of the log, for the next one, as far as is known
     std::uint64_t since_ms_ = 0;  // cluster time of the newest, or when there was none; 0: not yet

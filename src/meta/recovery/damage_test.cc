@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "kv/absent_store.h"
+#include "meta/recovery/sole_voter.h"
 #include "meta/replica/log_anchor.h"
 #include "meta/replica/replica.h"
 #include "meta/testing/scene.h"
@@ -43,6 +44,16 @@ struct Peer final : Wire {
             current ? current->substr(0, current->find_first_of(" \n")) : "store";
         return "meta/" + name + "/content";
     }
+    [[nodiscard]] bool wants_rows() const {
+        return replica->is_in_doubt() || replica->here().rows().is_store_damaged();
+    }
+    [[nodiscard]] std::vector<std::string> log_files() const {
+        std::vector<std::string> paths;
+        for (const std::string& name : machine->durable_names("meta/log")) {
+            if (name.ends_with(".wal")) paths.push_back("meta/log/" + name);
+        }
+        return paths;
+    }
     void flip_a_bit() const {
         const std::string file = store_file();
         machine->flip_bit(file, 4 * machine->size_of(file));  // in the middle
@@ -78,7 +89,7 @@ struct Trio {
     void help() {
         Peer* const head = leader();
         for (Peer& peer : peers) {
-            if (head == nullptr || !peer.runs() || !peer.replica->is_in_doubt()) continue;
+            if (head == nullptr || !peer.runs() || &peer == head || !peer.wants_rows()) continue;
             head->replica->send_state(id_of(peer.number), peer.replica->driver().applied());
         }
     }
@@ -96,6 +107,8 @@ struct Trio {
 
     Simulator sim;
     std::array<Peer, 3> peers;
+    bool opens_damaged = false;
+    std::uint64_t flush_after_bytes = 3000;
     std::string_view checkpoints = "checkpoints";  // of a node alone: rebuild_store_test.cc
 };
 
@@ -154,7 +167,8 @@ void Trio::boot(Peer& peer, const proto::ClusterInfo* found) {
     peer.machine->boot();
     peer.gate = std::make_unique<runtime::Gate>();
     GroupOptions options;
-    options.flush_after_bytes = 3000;
+    options.flush_after_bytes = flush_after_bytes;
+    options.store.opens_damaged = opens_damaged;
     options.wal_file_bytes = 16 * base::kBlock;
     options.keep_log_bytes = 0;
     options.store.reads_at_flush = true;
@@ -425,12 +439,167 @@ TEST(Damage, ARestartKnowsWhyTheRowsAreInDoubt) {
     trio.sim.run_for(Micros(300'000));
     trio.crash(victim);
     EXPECT_EQ(victim.machine->durable_content("meta/in-doubt").value_or("none"), "d");
-    victim.flip_a_bit();  // back: the store opens, as one does where a single block is damaged
+    victim.flip_a_bit();  // back
+    victim.machine->flip_bit(victim.store_file(),
+                             8 * victim.machine->size_of(victim.store_file()) - 1);
+    trio.opens_damaged = true;  // as a store does where a single block is damaged
     trio.boot(victim);
     ASSERT_FALSE(victim.error) << victim.error->context;
     EXPECT_TRUE(victim.replica->is_in_doubt());
     EXPECT_NE(victim.replica->reason_for_doubt().find("damaged"), std::string_view::npos);
 }
+
+TEST(Damage, ADoubtEndsAtTheStartIfTheDamageHasPassed) {
+    Trio trio(5);
+    trio.form(3);
+    trio.write("before", 100);
+    Peer& victim = follower(trio);
+    damage_while_it_runs(trio, victim);
+    trio.sim.run_for(Micros(300'000));
+    trio.crash(victim);
+    victim.flip_a_bit();  // back
+    trio.boot(victim);
+    ASSERT_FALSE(victim.error) << victim.error->context;
+    EXPECT_FALSE(victim.replica->is_in_doubt());
+    EXPECT_TRUE(trio.has("before99"));
+}
+
+TEST(Damage, AnIdleMemberHealsAndServesUntilThen) {
+    for (const bool is_leader : {false, true}) {
+        Trio trio(9);
+        trio.form(3);
+        trio.write("before", 10);
+        Peer& victim = is_leader ? *trio.leader() : follower(trio);
+        victim.replica->here().rows().note_damage();
+        trio.sim.run_for(std::chrono::seconds(10));  // nobody sends rows
+        EXPECT_TRUE(trio.has("before9"));
+        ASSERT_TRUE(trio.wait([&victim] { return !victim.wants_rows(); })) << is_leader;
+        EXPECT_TRUE(trio.has("before9"));
+    }
+}
+
+Task<void> lose_a_row(Peer* peer) {
+    const std::string file = peer->store_file();
+    auto store = co_await kv::open(&peer->machine->world(), file.substr(0, file.rfind('/')), {});
+    const auto batch = store.value()->batch();
+    batch->erase(version_row(as_id<BucketId>(kBucket), "before7", {}));
+    EXPECT_TRUE((*store)->write(*batch));
+    auto flushed = co_await (*store)->flush();
+    EXPECT_TRUE(flushed);
+}
+
+Task<void> fail_to_back_up(Peer* peer) {
+    auto written = co_await peer->replica->back_up("copy");
+    EXPECT_FALSE(written);
+}
+
+TEST(Damage, WhereAllLackTheSameRowsAllServeAndTheLeadStays) {
+    Trio trio(10);
+    trio.form(3);
+    trio.write("before", 200);
+    for (Peer& peer : trio.peers) {
+        trio.crash(peer);
+        peer.machine->boot();
+        ASSERT_TRUE(trio.sim.run_on(*peer.machine, lose_a_row(&peer)));
+        trio.crash(peer);
+        trio.boot(peer);
+    }
+    trio.write("after", 1);
+    Peer& first = follower(trio);
+    const base::Term term = first.replica->driver().core().term();
+    ASSERT_TRUE(trio.sim.run_on(*first.machine, fail_to_back_up(&first)));
+    for (int second = 0; second < 120; ++second) {
+        trio.sim.run_for(std::chrono::seconds(1));
+        trio.write("after", 1);
+        trio.help();
+        ASSERT_TRUE(trio.has("before8")) << second;
+    }
+    EXPECT_TRUE(std::ranges::all_of(trio.peers, &Peer::wants_rows));
+    EXPECT_LE(first.replica->driver().core().term().value, term.value + 2);
+}
+
+// ---- the log ----------------------------------------------------------------------------------
+
+TEST(Damage, AMemberWithADamagedLogVotesOnlyAfterItHasCaughtUp) {
+    for (const std::string_view how : {"unreadable", "cut", "newest gone", "all gone"}) {
+        SCOPED_TRACE(how);
+        Trio trio(11);
+        trio.flush_after_bytes = 1U << 30U;
+        trio.form(3);
+        Peer& head = *trio.leader();
+        Peer& behind = follower(trio);
+        trio.crash(behind);
+        trio.write("before", 60);
+        Peer& victim = follower(trio);
+        trio.crash(victim);
+        trio.crash(head);
+        const std::vector<std::string> files = victim.log_files();
+        if (how == "unreadable") victim.machine->make_unreadable(files[1], 3 * base::kBlock);
+        if (how == "cut") victim.machine->cut_file(files[1], 3 * base::kBlock);
+        for (std::size_t i = how == "all gone" ? 0 : 2; i < files.size(); ++i) {
+            if (how != "unreadable") victim.machine->remove_file(files[i]);
+        }
+        trio.boot(victim);
+        ASSERT_FALSE(victim.error) << victim.error->context;
+        EXPECT_EQ(victim.machine->durable_names("meta/damaged-log").empty(), how == "all gone");
+        trio.boot(behind);
+        EXPECT_FALSE(trio.wait([&trio] { return trio.leader() != nullptr; }));
+        trio.boot(head);
+        ASSERT_TRUE(
+            trio.wait([&victim] { return victim.replica->driver().core().has_caught_up(); }));
+        EXPECT_TRUE(trio.has("before59"));
+    }
+}
+
+TEST(Damage, ALeaderThatCannotReadItsLogSendsASnapshot) {
+    Trio trio(12);
+    trio.flush_after_bytes = 1U << 30U;
+    trio.form(3);
+    Peer& behind = follower(trio);
+    trio.crash(behind);
+    trio.write("before", 60);
+    for (Peer& peer : trio.peers) {
+        if (!peer.runs()) continue;
+        ASSERT_TRUE(trio.sim.run_on(*peer.machine, stop(&peer)));  // which empties its cache
+        trio.crash(peer);
+        trio.boot(peer);
+        ASSERT_TRUE(peer.machine->make_unreadable(peer.log_files()[2], 3 * base::kBlock));
+    }
+    trio.boot(behind);
+    ASSERT_TRUE(trio.wait([&behind] { return behind.replica->driver().applied().value > 60; }));
+    EXPECT_TRUE(trio.has("before59"));
+}
+
+Task<void> recover(Peer* peer) {
+    GroupOptions options;
+    options.self = id_of(peer->number);
+    runtime::World* const world = &peer->machine->world();
+    auto standing = co_await inspect_group(world, "meta", options, &peer->metrics);
+    const PastState state{proto::Recovery::STORE, standing.value().last.index, standing->stamp_ms};
+    auto written = co_await write_verdict(world, "meta", state, 0);
+    EXPECT_TRUE(written);
+}
+
+TEST(Damage, RecoverTakesWhatAMemberCouldNotReadForAWhile) {
+    Trio trio(13);
+    trio.flush_after_bytes = 1U << 30U;
+    trio.form(3);
+    trio.write("before", 60);
+    Peer& victim = *trio.leader();
+    for (Peer& peer : trio.peers) trio.crash(peer);
+    ASSERT_TRUE(victim.machine->make_unreadable(victim.log_files()[1], base::kBlock));
+    trio.boot(victim);
+    trio.crash(victim);
+    victim.machine->make_readable();
+    victim.machine->boot();
+    ASSERT_TRUE(trio.sim.run_on(*victim.machine, recover(&victim)));
+    trio.crash(victim);
+    trio.boot(victim);
+    ASSERT_FALSE(victim.error) << victim.error->context;
+    EXPECT_TRUE(trio.has("before59"));
+}
+
+// ---- nobody can help --------------------------------------------------------------------------
 
 TEST(Damage, WhereNobodyElseVotesTheStartIsRefused) {
     Trio trio(1);

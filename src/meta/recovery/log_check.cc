@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "meta/replica/log_anchor.h"
 #include "meta/replica/store_dirs.h"
+#include "raft/lost_log.h"
 
 namespace hamster::meta {
 
@@ -82,15 +83,6 @@ Task<Result<void>> judge_log(raft::Log* log, const StartingPoint* origin, base::
     if (at.index.value == 0 || at.chain == 0) co_return Result<void>{};
     auto follows = co_await log->check_follows(at.index, at.chain);
     co_return follows;
-}
-
-Task<Result<void>> keep_damaged_log(runtime::Disk* disk, std::string dir) {
-    const std::string kept = dir + "/" + std::string(kDamagedLog);
-    co_await remove_with_files(disk, kept);
-    auto renamed = co_await disk->rename(dir + "/log", kept);
-    CO_TRY(renamed);
-    auto synced = co_await disk->sync_dir(dir);
-    co_return synced;
 }
 
 // As Log::open_or_rejoin() does it where others may count on entries that are gone.
@@ -193,7 +185,7 @@ Task<Result<void>> begin_log_after(runtime::World* control, std::string dir, Gro
     const bool is_full = !opened && opened.error().code == Code::kNoSpace;
     if (!is_full && (!opened || (*opened)->last_index() > at.index)) {
         if (opened) co_await (*opened)->stop();
-        auto kept = co_await keep_damaged_log(&control->disk, dir);
+        auto kept = co_await raft::set_log_aside(&control->disk, dir);
         CO_TRY(kept);
         opened = co_await raft::Log::open(control, dir, wal_options_of(options), metrics, at);
     }

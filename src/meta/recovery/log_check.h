@@ -23,8 +23,9 @@ runtime::Task<Result<raft::Tail>> check_log_after(runtime::World* control, std::
                                                   GroupOptions options, StartingPoint origin,
                                                   base::Metrics* metrics);
 
-// A log loses its end without a trace when its last file is gone. `known`: an entry that was
-// applied. Of an earlier term than the log's end it is from before this node went on without it.
+// The log of an earlier release does not show that its last file is gone. `known`: an entry that
+// was applied. Of an earlier term than the log's end it is from before this node went on without
+// it.
 inline bool has_lost_end(const raft::Tail& end, const raft::Tail& known) {
     return known.index > end.index && known.term >= end.term;
 }
@@ -34,9 +35,8 @@ inline bool has_lost_end(const raft::Tail& end, const raft::Tail& known) {
 runtime::Task<Result<void>> vote_anew(runtime::Disk* disk, std::string dir, StartingPoint origin,
                                       base::NodeId self);
 // The next entry follows `at`, whatever was there: what went on behind it, or cannot be read, is
-// kept as kDamagedLog, until there is another one to keep. To be called again after an
+// kept as raft::kDamagedLog, until there is another one to keep. To be called again after an
 // interruption.
-inline constexpr std::string_view kDamagedLog = "damaged-log";
 runtime::Task<Result<void>> begin_log_after(runtime::World* control, std::string dir,
                                             GroupOptions options, raft::Tail at,
                                             base::Metrics* metrics);

@@ -8,7 +8,9 @@
 #include "base/log.h"
 #include "meta/recovery/checkpoints.h"
 #include "meta/recovery/log_check.h"
+#include "meta/recovery/lone_vote.h"
 #include "meta/recovery/restore_older.h"
+#include "meta/replica/log_anchor.h"
 #include "meta/replica/row_check.h"
 
 namespace hamster::meta {
@@ -36,7 +38,7 @@ Task<Result<void>> read_store(runtime::World* control, std::string dir, kv::Stor
     co_return removed;
 }
 
-// A log that has lost its last file looks whole, but what a checkpoint has was in it.
+// What a checkpoint has was in the log.
 Task<Result<void>> check_end(runtime::Disk* disk, raft::Tail end, GroupOptions options) {
     auto found = co_await list_checkpoints(disk, std::string(options.checkpoints.dir));
     if (!found) co_return Result<void>{};  // Checkpoints::open() says so
@@ -49,18 +51,54 @@ Task<Result<void>> check_end(runtime::Disk* disk, raft::Tail end, GroupOptions o
     co_return Result<void>{};
 }
 
+// A store that knows of its damage asks the others for their rows (DamageHandler).
+Task<Result<void>> read_members_store(runtime::World* control, std::string dir, kv::Store* store) {
+    if (store->disk_bytes() <= kAlwaysReadBytes) {
+        auto read = co_await store->verify();
+        if (!read) LOG_WARN("meta", "{}", read.error().context);
+    }
+    co_return co_await review_noted_damage(control, std::move(dir), store);
+}
+
+// open_files(). Sets *damage where the store cannot be used with what there is of the log.
+Task<Result<GroupFiles>> open_with_store(runtime::World* control, std::string dir,
+                                         GroupOptions options, base::Metrics* metrics,
+                                         std::optional<Error>* damage) {
+    auto opened = co_await open_store(control, dir, options);
+    if (!opened && opened.error().code == Code::kCorrupt) *damage = opened.error();
+    CO_TRY(opened);
+    const raft::LogIndex at{opened->state.index()};
+    const bool was_alone = opened->members.is_lone_voter(options.self);
+    opened = co_await open_log(control, dir, options, metrics, std::move(*opened));
+    if (!opened && opened.error().code == Code::kCorrupt && was_alone) {
+        const bool have_others_come =
+            co_await anchors_other_voters(&control->disk, dir, options.self, at);
+        if (have_others_come) *damage = opened.error();
+    }
+    CO_TRY(opened);
+    // A store that has lost files opens with an older state, or with none.
+    const raft::LogIndex first = opened->log->first_index();
+    if (opened->place.is_installed || at.value + 1 >= first.value) co_return opened;
+    co_await opened->log->stop();
+    const Error behind{
+        Code::kCorrupt,
+        fmt::format("the metadata store ends at entry {}, but the log begins with entry {}",
+                    at.value, first.value)};
+    *damage = behind;
+    co_return std::unexpected(behind);
+}
+
 // Of files that could be opened; they live in the frame that awaits this. Sets *is_usable when a
 // part of the store is damaged that perhaps nobody reads.
 Task<Result<void>> check_sound(runtime::World* control, std::string dir, GroupFiles* files,
                                GroupOptions options, bool* is_usable) {
     const bool is_alone = files->members.is_lone_voter(options.self);
-    if (!is_alone || files->place.is_installed) co_return Result<void>{};
-    const raft::LogIndex first = files->log->first_index();
+    if (files->place.is_installed) co_return Result<void>{};
+    if (!is_alone) co_return co_await read_members_store(control, dir, files->store.get());
     const raft::LogIndex at{files->state.index()};
-    if (at.value == 0 && first.value > 1) {
-        co_return fail(Code::kCorrupt, fmt::format("the metadata store is empty, but the log "
-                                                   "begins with entry {}",
-                                                   first.value));
+    if (at > files->log->last_index()) {
+        co_return fail(Code::kCorrupt, fmt::format("the log ends at entry {}, but had entry {}",
+                                                   files->log->last_index().value, at.value));
     }
     const raft::Tail end{files->log->last_index(), files->log->last_term(), 0};
     auto ended = co_await check_end(&control->disk, end, options);
@@ -81,17 +119,15 @@ struct Mended {
 
 void tell_of_mending(const Rescue& rescue, const std::string& dir) {
     const StartingPoint& origin = rescue.origin;
-    if (rescue.is_complete) {
-        LOG_ERROR("meta",
-                  "{}. The store was made anew from {} and the log: nothing is lost. The damaged "
-                  "one is kept as {}/{}. Check the disk",
-                  rescue.damage, origin.path.empty() ? "nothing" : origin.path, dir, kDamagedStore);
+    if (origin.kind == StartingPoint::Kind::kStore) {
+        LOG_ERROR("meta", "{}. The store has what stood there: nothing is lost. Check the disk",
+                  rescue.damage);
         return;
     }
     LOG_ERROR("meta",
-              "{}. The end of the log is lost. This node goes on from {}, the metadata as it was "
-              "at {}: what was changed later may be missing. Check the disk",
-              rescue.damage, origin.path, base::iso8601(origin.stamp_ms));
+              "{}. The store was made anew from {} and the log: nothing is lost. The damaged "
+              "one is kept as {}/{}. Check the disk",
+              rescue.damage, origin.path.empty() ? "nothing" : origin.path, dir, kDamagedStore);
 }
 
 // An error: it can be mended, but not now.
@@ -104,19 +140,24 @@ Task<Result<Mended>> mend(runtime::World* control, std::string dir, GroupOptions
     std::optional<StartingPoint> store;
     if (examined && examined->kind == StartingPoint::Kind::kStore) store = std::move(*examined);
     auto chosen = co_await choose_starting_point(control, dir, options, std::move(store), metrics);
-    if (!chosen) co_return Mended{};  // other nodes vote
+    if (!chosen) co_return Mended{false, examined ? ". " + chosen.error().context : ""};
     const StartingPoint& origin = chosen->origin;
     // A part of the log was damaged that nothing needs.
-    if (chosen->is_complete && origin.kind == StartingPoint::Kind::kStore)
+    if (chosen->is_complete && origin.kind == StartingPoint::Kind::kStore && !origin.rows_at) {
         co_return Mended{true, {}};
+    }
     if (!chosen->is_complete) {
+        if (origin.at.index.value == 0 && examined) {
+            co_return Mended{false,
+                             ". No earlier state is left. Check the disk; `hamster recover -from` "
+                             "restores a file of `hamster backup-metadata`"};
+        }
         if (origin.at.index.value == 0) co_return Mended{};
         auto alone = co_await check_alone(&control->disk, dir, origin, options.self);
         if (!alone) co_return Mended{false, ". " + alone.error().context};
-    }
-    if (!chosen->is_complete && !chosen->is_end_lost) {
         co_return Mended{false,
-                         fmt::format(". What is left is the metadata as it was at {}: `hamster "
+                         fmt::format(". Check the disk, and start again. If the damage stays, what "
+                                     "is left is the metadata as it was at {}: `hamster "
                                      "recover` says what is lost with it, and asks before it "
                                      "changes anything",
                                      base::iso8601(origin.stamp_ms))};
@@ -148,14 +189,13 @@ Task<void> note_outcome(runtime::Disk* disk, std::string dir, bool is_mended, Er
 Task<Result<GroupFiles>> open_or_rebuild_files(runtime::World* control, std::string dir,
                                                GroupOptions options, base::Metrics* metrics) {
     const bool can_mend = !options.checkpoints.dir.empty();
-    std::optional<Error> damage;
-    auto opened = co_await open_store(control, dir, options);
-    if (opened) {
-        opened = co_await open_log(control, dir, options, metrics, std::move(*opened));
-    } else if (opened.error().code == Code::kCorrupt) {
-        damage = opened.error();
-        opened = co_await open_without_store(control, dir, options, metrics, *damage);
+    if (can_mend) {
+        auto renewed = co_await renew_lone_vote(control, dir, options);
+        CO_TRY(renewed);
     }
+    std::optional<Error> damage;
+    auto opened = co_await open_with_store(control, dir, options, metrics, &damage);
+    if (damage) opened = co_await open_without_store(control, dir, options, metrics, *damage);
     if (!can_mend || (opened && opened->damage)) co_return opened;
     bool is_usable = false;
     if (opened) {

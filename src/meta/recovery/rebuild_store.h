@@ -13,7 +13,6 @@ namespace hamster::meta {
 // node which votes alone is read, and made anew if a checkpoint and the log, or the log alone, hold
 // everything that was acknowledged. Otherwise the error says what is damaged, and what `recover`
 // could restore. A store that opens is used all the same: known_damage() says what it lacks.
-// If the log has lost its end and a checkpoint is newer than all else, the node goes on from that.
 // Without options.checkpoints nothing is read or made anew.
 runtime::Task<Result<GroupFiles>> open_or_rebuild_files(runtime::World* control, std::string dir,
                                                         GroupOptions options,

@@ -147,6 +147,13 @@ void damage_log(Scene& scene, std::size_t files) {
     }
 }
 
+// Nothing of it can be read.
+void ruin_log(Scene& scene) {
+    for (const std::string& name : log_files(scene)) scene.machine.flip_bit("meta/log/" + name, 70);
+}
+
+void rescue_all(Scene& scene, const std::string& backup, const std::string& where = "");
+
 // The power goes at every so many-th write. CRASH_STEP makes it fewer, where each costs a lot.
 std::uint64_t crash_step() {
     const char* text = std::getenv("CRASH_STEP");  // NOLINT(concurrency-mt-unsafe)
@@ -421,6 +428,9 @@ TEST(Mend, ALogThatHasLostItsEndGivesWayToANewerCheckpoint) {
     const std::string newest = checkpoints(scene).back();
     ASSERT_NO_FATAL_FAILURE(lose_end(scene, index_of(newest) - 5));
     ASSERT_TRUE(scene.run(open(&scene)));
+    ASSERT_TRUE(scene.error && scene.error->context.contains("hamster recover"));
+    ASSERT_NO_FATAL_FAILURE(rescue_all(scene, ""));
+    ASSERT_TRUE(scene.run(open(&scene)));
     ASSERT_FALSE(scene.error) << scene.error->context;
     EXPECT_GE(scene.group->driver().applied().value, index_of(newest));
     EXPECT_GT(scene.machine.size_of(newest), 0U);
@@ -523,7 +533,7 @@ Task<void> look_at_rescue(Scene* scene, bool* is_noted) {
     *is_noted = noted && noted->has_value();
 }
 
-void rescue_all(Scene& scene, const std::string& backup, const std::string& where = "") {
+void rescue_all(Scene& scene, const std::string& backup, const std::string& where) {
     ASSERT_TRUE(scene.run(plan(&scene, backup)));
     ASSERT_FALSE(scene.error) << scene.error->context << " " << where;
     if (!scene.rescue) return;  // an interrupted one was nearly done
@@ -535,7 +545,7 @@ TEST(Rescue, GoesOnWithTheNewestCheckpoint) {
     Scene scene(1);
     ASSERT_NO_FATAL_FAILURE(prepare(scene));
     ASSERT_NO_FATAL_FAILURE(damage_store(scene));
-    damage_log(scene, SIZE_MAX);
+    ruin_log(scene);
     ASSERT_TRUE(scene.run(open(&scene)));
     ASSERT_TRUE(scene.error);
     EXPECT_EQ(scene.error->code, Code::kCorrupt);
@@ -568,7 +578,7 @@ TEST(Rescue, CanBeRepeatedFromEveryBoundary) {
         Scene scene(3);
         ASSERT_NO_FATAL_FAILURE(prepare(scene));
         ASSERT_NO_FATAL_FAILURE(damage_store(scene));
-        damage_log(scene, SIZE_MAX);
+        ruin_log(scene);
         ASSERT_TRUE(scene.run(plan(&scene, "")));
         ASSERT_TRUE(scene.rescue) << where;
         scene.machine.crash_at_io(boundary + 1, [&] { scene.crash(); });
@@ -595,7 +605,7 @@ TEST(Rescue, AStartMayFollowAnyInterruption) {
         Scene scene(3);
         ASSERT_NO_FATAL_FAILURE(prepare(scene));
         ASSERT_NO_FATAL_FAILURE(damage_store(scene));
-        damage_log(scene, SIZE_MAX);
+        ruin_log(scene);
         ASSERT_TRUE(scene.run(plan(&scene, "")));
         ASSERT_TRUE(scene.rescue) << where;
         scene.machine.crash_at_io(boundary + 1, [&] { scene.crash(); });
@@ -616,6 +626,78 @@ TEST(Rescue, AStartMayFollowAnyInterruption) {
     }
     EXPECT_GT(static_cast<std::uint64_t>(finished_by_start) * crash_step(), 5U);
 }
+
+// ---- sectors that cannot be read, and files that are cut --------------------------------------
+
+constexpr const char* kFirstLog = "meta/log/0000000000000001.wal";
+
+// One file of the log and no checkpoint. The store has `flushed` keys, the log 20 more.
+void prepare_young(Scene& scene, int flushed) {
+    scene.options.wal_file_bytes = 256 * base::kBlock;
+    scene.options.checkpoints.after_bytes = 1U << 30U;
+    if (flushed > 0) ASSERT_TRUE(scene.run(live(&scene, flushed)));
+    ASSERT_TRUE(scene.run(live_without_flush(&scene, 20)));
+    scene.reboot();
+}
+
+TEST(Mend, ASectorOfTheLogThatTheStoreHasCostsNothingWhereverThePowerGoes) {
+    std::uint64_t boundary = 0;
+    for (bool finished = false; !finished; boundary += crash_step()) {
+        Scene scene(boundary + 1);
+        ASSERT_NO_FATAL_FAILURE(prepare_young(scene, 20));
+        ASSERT_TRUE(scene.machine.make_unreadable(kFirstLog, 10 * base::kBlock));
+        scene.machine.crash_at_io(boundary + 1, [&] { scene.crash(); });
+        finished = scene.run(open(&scene));
+        scene.machine.disarm_crash();
+        scene.reboot();
+        ASSERT_NO_FATAL_FAILURE(expect_everything(scene, std::to_string(boundary)));
+        EXPECT_FALSE(scene.machine.durable_content("meta/rescued"));
+    }
+}
+
+TEST(Rescue, KeepsAllThatStandsBeforeTheDamageOfTheLog) {
+    for (const int flushed : {0, 20}) {
+        for (const bool is_cut : {false, true}) {
+            Scene scene(1);
+            ASSERT_NO_FATAL_FAILURE(prepare_young(scene, flushed));
+            const std::size_t end =
+                scene.machine.durable_content(kFirstLog)->find_last_not_of('\0');
+            const std::size_t at = (end / base::kBlock - 2) * base::kBlock;  // a key has a block
+            if (is_cut) scene.machine.cut_file(kFirstLog, at);
+            if (!is_cut) scene.machine.make_unreadable(kFirstLog, at);
+            ASSERT_TRUE(scene.run(open(&scene)));
+            ASSERT_TRUE(scene.error && scene.error->context.contains("`hamster recover` says"));
+            ASSERT_NO_FATAL_FAILURE(rescue_all(scene, ""));
+            scene.stored -= 3;
+            ASSERT_NO_FATAL_FAILURE(expect_everything(scene));
+            EXPECT_TRUE(scene.machine.durable_content("meta/rescued"));
+            EXPECT_FALSE(scene.machine.durable_names("meta/damaged-log").empty());
+        }
+    }
+}
+
+TEST(Mend, ALoneVoterWritesItsVoteAnewAndUsesNoTermTwice) {
+    Scene scene(1);
+    ASSERT_NO_FATAL_FAILURE(prepare(scene));
+    const base::Term term = raft::decode_vote(*scene.machine.durable_content("meta/vote"))->term;
+    ASSERT_TRUE(scene.machine.make_unreadable("meta/vote", 0));
+    ASSERT_NO_FATAL_FAILURE(expect_everything(scene));
+    EXPECT_GT(scene.group->driver().core().term().value, term.value + 1000);
+}
+
+TEST(Mend, ACutCheckpointIsReplacedAtTheStart) {
+    Scene scene(1);
+    ASSERT_NO_FATAL_FAILURE(prepare(scene));
+    scene.options.checkpoints.after_bytes = 1U << 30U;
+    const std::string newest = checkpoints(scene).back();
+    scene.machine.cut_file(newest, scene.machine.size_of(newest) - 1);
+    ASSERT_NO_FATAL_FAILURE(expect_everything(scene));
+    scene.sim.run_for(std::chrono::seconds(10));
+    EXPECT_GT(index_of(checkpoints(scene).back()), index_of(newest));
+    EXPECT_EQ(scene.machine.size_of(newest), 0U);
+}
+
+// ---- backups ----------------------------------------------------------------------------------
 
 Task<void> back_up(Scene* scene) {
     auto written = co_await scene->group->back_up("copy");
@@ -639,7 +721,7 @@ TEST(Rescue, ABackupIsRestoredWhereNothingElseIsLeft) {
     for (const std::string& path : checkpoints(scene)) {
         ASSERT_NO_FATAL_FAILURE(damage(scene, path));
     }
-    damage_log(scene, SIZE_MAX);
+    ruin_log(scene);
     ASSERT_TRUE(scene.run(plan(&scene, "")));
     ASSERT_TRUE(scene.error);
     EXPECT_NE(scene.error->context.find("-from"), std::string::npos) << scene.error->context;
@@ -673,7 +755,7 @@ TEST(Rescue, AMemberOfAClusterIsNotMadeALoneVoter) {
     ASSERT_TRUE(scene.run(stop(&scene)));
     scene.reboot();
     ASSERT_NO_FATAL_FAILURE(damage_store(scene));
-    damage_log(scene, SIZE_MAX);
+    ruin_log(scene);
     ASSERT_TRUE(scene.run(plan(&scene, "copy")));
     ASSERT_TRUE(scene.rescue) << scene.error->context;
     EXPECT_FALSE(scene.rescue->knows_voters);

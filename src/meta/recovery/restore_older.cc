@@ -6,8 +6,11 @@
 #include "base/dates.h"
 #include "base/encoding.h"
 #include "meta/recovery/log_check.h"
+#include "meta/recovery/log_salvage.h"
+#include "meta/recovery/lone_vote.h"
 #include "meta/replica/log_anchor.h"
 #include "meta/replica/store_dirs.h"
+#include "wal/patient_read.h"
 
 namespace hamster::meta {
 
@@ -55,6 +58,11 @@ Task<Result<void>> consider_backup(runtime::World* control, std::string dir, Gro
     rescue->origin = std::move(backup);
     rescue->origin.is_backup = true;
     rescue->is_complete = goes_on.has_value();
+    if (goes_on) co_return Result<void>{};
+    auto salvaged = co_await salvage_log(&control->disk, dir, options, rescue->origin);
+    CO_TRY(salvaged);
+    rescue->origin = std::move(salvaged->origin);
+    rescue->is_complete = salvaged->is_complete;
     co_return Result<void>{};
 }
 
@@ -79,13 +87,17 @@ Task<Result<ChosenStart>> choose_starting_point(runtime::World* control, std::st
         if (has_lost_end(*end, choice.origin.at)) {
             choice.damage = fmt::format("the log ends at entry {}, but had entry {}",
                                         end->index.value, choice.origin.at.index.value);
-            choice.is_end_lost = choice.origin.kind == StartingPoint::Kind::kCheckpoint;
             co_return choice;
         }
         choice.origin = origin;
         choice.is_complete = true;
         co_return choice;
     }
+    // No older one gets further.
+    auto salvaged = co_await salvage_log(&control->disk, dir, options, choice.origin);
+    CO_TRY(salvaged);
+    choice.origin = std::move(salvaged->origin);
+    choice.is_complete = salvaged->is_complete;
     co_return choice;
 }
 
@@ -117,8 +129,8 @@ Task<Result<std::optional<Rescue>>> plan_rescue(runtime::World* control, std::st
                                                 runtime::Disk* disk, std::string backup) {
     auto ended = co_await finish_interrupted_rescue(control, dir, options, metrics);
     CO_TRY(ended);
-    auto vote = co_await raft::load_vote(&control->disk, dir + "/vote");
-    CO_TRY(vote);  // nothing replaces a damaged one
+    auto vote = co_await renew_lone_vote(control, dir, options);
+    CO_TRY(vote);
     auto examined = co_await examine_store(control, dir, options);
     if (!examined && !is_of_damage(examined.error())) {
         co_return std::unexpected(std::move(examined).error());
@@ -131,7 +143,7 @@ Task<Result<std::optional<Rescue>>> plan_rescue(runtime::World* control, std::st
     if (examined && have_others_come) co_return std::nullopt;
     CO_TRY_ASSIGN(const ChosenStart choice, chosen);
     const bool is_in_use = examined && choice.origin.kind == examined->kind;
-    if (is_in_use && choice.is_complete) co_return std::nullopt;
+    if (is_in_use && choice.is_complete && !choice.origin.rows_at) co_return std::nullopt;
     Rescue rescue{examined ? choice.damage : examined.error().context, choice.origin,
                   choice.is_complete, false};
     if (!backup.empty()) {
@@ -149,9 +161,9 @@ Task<Result<std::optional<Rescue>>> plan_rescue(runtime::World* control, std::st
 
 PastState state_of(const Rescue& rescue) {
     const StartingPoint& origin = rescue.origin;
-    const auto source = origin.is_backup                             ? proto::Recovery::BACKUP
-                        : origin.kind == StartingPoint::Kind::kStore ? proto::Recovery::STORE
-                                                                     : proto::Recovery::CHECKPOINT;
+    const auto source = origin.is_backup      ? proto::Recovery::BACKUP
+                        : origin.path.empty() ? proto::Recovery::STORE
+                                              : proto::Recovery::CHECKPOINT;
     return {source, origin.at.index, origin.stamp_ms};
 }
 
@@ -174,13 +186,16 @@ Task<Result<void>> perform_rescue(runtime::World* control, std::string dir, Grou
         auto made = co_await make_store(control, dir, options, origin);
         CO_TRY_ASSIGN(place.store, made);
     }
-    if (!rescue.is_complete) {
+    auto applied = co_await apply_salvaged(control, dir, options, origin, place.store);
+    CO_TRY(applied);
+    const bool keeps_log = rescue.is_complete && !origin.rows_at;
+    if (!keeps_log) {
         auto voted = co_await vote_anew(disk, dir, origin, options.self);
         CO_TRY(voted);
         place.is_installed = true;  // there is no way back: finish_interrupted_rescue()
     }
     auto used = co_await use_store(disk, dir, std::move(place));
-    if (!used || rescue.is_complete) co_return used;
+    if (!used || keeps_log) co_return used;
     auto emptied = co_await empty_log_behind(control, dir, options, origin.at, metrics);
     co_return emptied;
 }
@@ -203,8 +218,9 @@ Task<Result<void>> finish_interrupted_rescue(runtime::World* control, std::strin
 
 Task<Result<std::optional<std::uint64_t>>> rescued_to(runtime::Disk* disk, std::string dir) {
     auto text =
-        co_await runtime::read_file(disk, dir + std::string(kRescuedFile), kMaxRescuedBytes);
+        co_await wal::read_file_patiently(disk, dir + std::string(kRescuedFile), kMaxRescuedBytes);
     if (!text && text.error().code == Code::kNotFound) co_return std::nullopt;
+    if (!text && text.error().code == Code::kCorrupt) text = "";
     CO_TRY(text);
     // Damaged or not, it is there.
     const std::string_view line = std::string_view(*text).substr(0, text->find('\n'));

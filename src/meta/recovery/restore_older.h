@@ -19,9 +19,7 @@ namespace hamster::meta {
 struct ChosenStart {
     StartingPoint origin;      // from which the log goes on to its end, or else the newest
     bool is_complete = false;  // the first
-    // The log is good as far as it goes, but `origin`, a checkpoint, is newer: its end was lost.
-    bool is_end_lost = false;
-    std::string damage;  // of the log, as it was met first
+    std::string damage;        // of the log, as it was met first
 };
 // `store`: the one in use, if all of it is good. kPrecondition: other nodes vote too. No error is
 // about damage.

@@ -2,13 +2,16 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "base/summed.h"
 #include "meta/apply/apply.h"
 #include "meta/recovery/checkpoint_file.h"
+#include "meta/recovery/log_salvage.h"
 #include "meta/recovery/restore_older.h"
 #include "meta/schema/keyspace.h"
 #include "meta/view/view.h"
+#include "wal/patient_read.h"
 
 namespace hamster::meta {
 
@@ -72,8 +75,22 @@ Task<Result<InspectedGroup>> read_standing(GroupFiles* files) {
     co_return standing;
 }
 
+Task<Result<std::vector<Entry>>> read_given_up(runtime::Disk* disk, std::string dir,
+                                               GroupFiles* files) {
+    if (files->place.is_installed) co_return std::vector<Entry>{};
+    const raft::Tail applied{{files->state.index()}, {files->state.term()}, files->state.chain()};
+    co_return co_await entries_given_up(disk, std::move(dir), files->log.get(), applied);
+}
+
 // It is committed by this node alone.
-Task<Result<void>> append_verdict(GroupFiles* files, base::NodeId self, proto::Recovery recovery) {
+Task<Result<void>> append_verdict(runtime::Disk* disk, std::string dir, GroupFiles* files,
+                                  base::NodeId self, proto::Recovery recovery) {
+    auto more = co_await read_given_up(disk, std::move(dir), files);
+    CO_TRY(more);
+    std::erase_if(
+        *more, [&recovery](const Entry& entry) { return entry.index() > recovery.state_index(); });
+    auto written = co_await files->log->write(std::nullopt, &*more);
+    CO_TRY(written);
     const std::uint64_t has = std::max(files->state.index(), files->log->last_index().value);
     if (files->damage || has < recovery.state_index()) {
         co_return fail(Code::kCorrupt, "`hamster recover` was interrupted: run it again");
@@ -112,10 +129,17 @@ Task<Result<InspectedGroup>> inspect_group(runtime::World* control, std::string 
     auto opened = co_await open_files(control, dir, options, metrics);
     CO_TRY_ASSIGN(GroupFiles files, opened);
     auto standing = co_await read_standing(&files);
+    auto more = co_await read_given_up(&control->disk, dir, &files);
     co_await files.log->stop();
+    CO_TRY(standing);
+    CO_TRY(more);
+    for (const Entry& entry : *more) {
+        note(*standing, entry);
+        standing->last = {{entry.index()}, {entry.term()}, 0};
+    }
     auto in_doubt = co_await is_noted_in_doubt(&control->disk, dir);
     CO_TRY(in_doubt);
-    if (standing) standing->is_in_doubt = *in_doubt;
+    standing->is_in_doubt = *in_doubt;
     co_return standing;
 }
 
@@ -152,8 +176,9 @@ Task<Result<void>> write_verdict(runtime::World* control, std::string dir, PastS
 
 Task<Result<std::optional<proto::Recovery>>> read_verdict(runtime::Disk* disk, std::string dir) {
     const std::string path = dir + std::string(kVerdictFile);
-    auto text = co_await runtime::read_file(disk, path, kMaxVerdictBytes);
+    auto text = co_await wal::read_file_patiently(disk, path, kMaxVerdictBytes);
     if (!text && text.error().code == Code::kNotFound) co_return std::nullopt;
+    if (!text && text.error().code == Code::kCorrupt) text = "";
     CO_TRY(text);
     const auto content = base::without_sum(*text);
     proto::Recovery recovery;
@@ -169,7 +194,7 @@ Task<Result<GroupFiles>> append_verdict(runtime::World* control, std::string dir
     const base::NodeId self = options.self.is_zero() ? files.log->vote().voted_for : options.self;
     Result<void> appended;
     if (verdict) {
-        appended = co_await append_verdict(&files, self, std::move(**verdict));
+        appended = co_await append_verdict(&control->disk, dir, &files, self, std::move(**verdict));
     } else {
         appended = std::unexpected(verdict.error());
     }

@@ -29,9 +29,10 @@ Task<Result<std::string>> store_checkpoint(runtime::World* control, std::string 
     auto opened = co_await CheckpointReader::open(origin.disk, origin.path);
     CO_TRY_ASSIGN(const std::unique_ptr<CheckpointReader> reader, opened);
     proto::SnapshotPart first;
-    first.set_index(origin.at.index.value);
-    first.set_term(origin.at.term.value);
-    first.set_chain(origin.at.chain);
+    const raft::Tail at = origin.rows_at.value_or(origin.at);
+    first.set_index(at.index.value);
+    first.set_term(at.term.value);
+    first.set_chain(at.chain);
     *first.mutable_members() = reader->info().members;
     auto begun = co_await IncomingSnapshot::begin(control, dir, options.store, std::move(first));
     CO_TRY_ASSIGN(const std::unique_ptr<IncomingSnapshot> incoming, begun);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -27,6 +28,8 @@ struct StartingPoint {
     runtime::Disk* disk = nullptr;  // of a checkpoint
     std::string path;
     bool is_backup = false;  // the operator has named the file
+    // The rows end here, and the entries up to `at` come from a damaged log (log_salvage.h).
+    std::optional<raft::Tail> rows_at;
 };
 
 // Each start of a node that votes alone is a term of its own: what it wrote after it had gone back

@@ -17,8 +17,8 @@ using proto::Entry;
 
 namespace {
 
-// On a disk that has just been filled, the node's reserve gives room within a moment. Not longer: a
-// leader that applies nothing holds up the whole cluster.
+// On a disk that has just been filled, the node's reserve gives room within a moment. Then the
+// driver is told: a leader that applies nothing holds up the whole cluster.
 constexpr runtime::Micros kWaitForSpace = std::chrono::seconds(5);
 
 bool changes_members(const Command& command) {
@@ -78,8 +78,16 @@ Result<Answer> Applier::apply_entry(Staging& staging, const Entry& entry) {
 Result<void> Applier::apply(const std::vector<Entry>& entries, const std::vector<bool>& wanted) {
     HAMSTER_ASSERT(entries.size() == wanted.size());
     const std::shared_ptr<kv::Store> store = parts_.store->get();
+    if (waits_since_) {  // it is asked often: first with nothing
+        if (auto tried = store->write(*store->batch()); !tried)
+            return wait_or_fail(tried.error(), entries);
+    }
     Staging staging(*store, context_->options.level, &census_);
     for (std::size_t i = 0; i < entries.size(); ++i) {
+        if (entries[i].index() <= written_to_) {
+            if (!wanted[i]) answers_.erase(entries[i].index());
+            continue;
+        }
         auto answer = apply_entry(staging, entries[i]);
         if (!answer && answer.error().code == Code::kUnsupported) {
             stop_before(answer.error(), staging);
@@ -106,30 +114,33 @@ Result<void> Applier::apply(const std::vector<Entry>& entries, const std::vector
 }
 
 // A store whose flush has met a full disk refuses writes until a flush has succeeded. The entries
-// can be applied again if it has none of them.
+// that it does not have are applied again.
 std::unexpected<Error> Applier::wait_or_fail(Error error, const std::vector<Entry>& entries) {
     const runtime::Time since = waits_since_.value_or(context_->now());
     const auto written = applied_index(*parts_.store->get());
-    const bool has_none = written && written->value < entries.front().index();
-    if (error.code != Code::kNoSpace || !has_none || context_->now() - since >= kWaitForSpace) {
+    if (!written) error = written.error();
+    if (error.code != Code::kNoSpace || !written) {
         parts_.damage->fail_store(error);
         return std::unexpected(std::move(error));
     }
     if (!waits_since_) LOG_WARN("meta", "changes wait for space: {}", error.context);
     waits_since_ = since;
-    for (const Entry& entry : entries) answers_.erase(entry.index());
+    written_to_ = written->value;
+    for (const Entry& entry : entries) {
+        if (entry.index() > written_to_) answers_.erase(entry.index());
+    }
     census_.reset();  // it has heard of rows that were not written
     if (!context_->driver->core().members().learners.empty()) {
         context_->lags_behind_learners = true;
         context_->is_alone = false;
     }
-    return fail(Code::kConflict, std::move(error.context));
+    const bool is_long = context_->now() - since >= kWaitForSpace;
+    return fail(is_long ? Code::kNoSpace : Code::kConflict, std::move(error.context));
 }
 
 void Applier::note_applied(const Entry& entry) {
     const raft::Tail at{{entry.index()}, {entry.term()}, entry.chain()};
     parts_.store->set_last_applied(at);
-    if (entry.kind() == Entry::COMMAND) parts_.damage->note_command(at.term);
     parts_.flusher->add(entry.payload().size());
 }
 
@@ -146,6 +157,7 @@ Answer Applier::take_answer(raft::LogIndex index) {
 }
 
 void Applier::note_new_rows() {
+    written_to_ = 0;
     waits_since_.reset();
     census_.reset();
     if (identities_changed_) identities_changed_();

@@ -68,6 +68,7 @@ class Applier {
     std::uint64_t contradictions_ = 0;          // that were told of
     std::string contradiction_;                 // the last of them
     std::optional<runtime::Time> waits_since_;  // for space
+    std::uint64_t written_to_ = 0;              // the last entry that the store had by then
 
     std::function<void()> changed_;
     std::function<void()> identities_changed_;

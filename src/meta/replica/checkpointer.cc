@@ -89,8 +89,11 @@ Task<Result<CheckpointInfo>> Checkpointer::write_backup(std::string path) {
     if (!written && parts_.store->get()->is_damaged()) {
         if (!context_->others_vote()) parts_.damage->suspect_store(written.error());
         written.error().context +=
-            context_->others_vote() ? ". Take the backup on another node"
-                                    : ". Restart this node, which mends its store, and try again";
+            context_->others_vote()
+                ? ". This node asks the others for their metadata: try again when the alarm "
+                  "metadata_damaged "
+                  "has ended. If all nodes have it, copy the objects to a new cluster"
+                : ". Restart this node, which mends its store, and try again";
     }
     CO_TRY(written);
     co_return info;

@@ -73,7 +73,6 @@ Task<Result<SharedRows>> ConfirmedReader::confirmed_rows(std::function<void()> b
     const runtime::Time deadline = context_->now() + kReadFor;
     for (;;) {
         if (!context_->gate.is_open()) co_return std::unexpected(kStopping);
-        damage_->review_store();
         if (state_->is_in_doubt()) co_return std::unexpected(kInDoubt);
         auto confirmed = co_await driver.read_barrier(before_asking);
         if (confirmed) break;
@@ -91,6 +90,8 @@ Task<Result<void>> ConfirmedReader::catch_up_alone() {
     raft::Driver& driver = *context_->driver;
     for (;;) {
         if (const auto& failure = driver.failure()) co_return std::unexpected(*failure);
+        if (driver.is_store_full())
+            co_return fail(Code::kNoSpace, "no space for the metadata store");
         auto caught_up = co_await driver.read_barrier();
         if (caught_up) break;
         co_await context_->control->clock.sleep(kPoll);

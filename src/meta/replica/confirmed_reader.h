@@ -13,15 +13,13 @@
 #include <vector>
 
 #include "meta/replica/active_store.h"
-#include "meta/replica/damage_handler.h"
 
 namespace hamster::meta {
 
 class ConfirmedReader {
   public:
-    ConfirmedReader(ReplicaContext* context, const StoreState* state, const ActiveStore* store,
-                    DamageHandler* damage)
-        : context_(context), state_(state), store_(store), damage_(damage) {}
+    ConfirmedReader(ReplicaContext* context, const StoreState* state, const ActiveStore* store)
+        : context_(context), state_(state), store_(store) {}
 
     // As Group's.
     runtime::Task<Result<View>> view();
@@ -40,7 +38,6 @@ class ConfirmedReader {
     ReplicaContext* context_;
     const StoreState* state_;
     const ActiveStore* store_;
-    DamageHandler* damage_;
     std::mutex mutex_;                               // guards the list only
     std::vector<std::shared_ptr<Trip>> open_trips_;  // at most one for each loop
 };

@@ -1,10 +1,12 @@
 #include "meta/replica/damage_handler.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/log.h"
 #include "meta/recovery/rebuild_store.h"
 #include "meta/replica/group_files.h"
+#include "meta/replica/row_check.h"
 
 namespace hamster::meta {
 
@@ -17,6 +19,10 @@ constexpr std::string_view kDoubtFile = "/in-doubt";  // beside the log, while a
 constexpr std::string_view kDamageMark = "d";
 
 constexpr runtime::Micros kReviewEvery = std::chrono::seconds(1);
+// By then a new leader has heard who asks for rows.
+constexpr runtime::Micros kHeardAllAfter = std::chrono::seconds(3);
+// Each hand-over holds writes up. The gaps between them double up to this one.
+constexpr runtime::Micros kLongestHandOverGap = std::chrono::minutes(10);
 
 void tell_of_damage(const Error& damage) {
     LOG_ERROR("meta",
@@ -72,10 +78,20 @@ Task<void> DamageHandler::write_doubt_file(Doubt cause) {
 }
 
 Task<Result<bool>> is_noted_in_doubt(runtime::Disk* disk, std::string dir) {
-    auto noted = co_await runtime::read_file(disk, dir + std::string(kDoubtFile), 1);
+    auto noted = co_await disk->open(dir + std::string(kDoubtFile), runtime::Disk::Mode::kRead);
     if (!noted && noted.error().code == Code::kNotFound) co_return false;
     CO_TRY(noted);
     co_return true;
+}
+
+Task<Result<void>> review_noted_damage(runtime::World* control, std::string dir, kv::Store* store) {
+    const std::string path = dir + std::string(kDoubtFile);
+    auto noted = co_await runtime::read_file(&control->disk, path, kDamageMark.size());
+    if (!noted || *noted != kDamageMark) co_return Result<void>{};
+    auto verified = co_await verify_store(control, store);
+    if (!verified) co_return Result<void>{};
+    LOG_WARN("meta", "the metadata store counted as damaged, but all of it can be read now");
+    co_return co_await control->disk.remove(path);
 }
 
 Task<void> DamageHandler::recall_doubt() {
@@ -122,24 +138,28 @@ bool DamageHandler::gives_up_store(const Error& error) {
     return true;
 }
 
-// What can still be read is of use as long as nobody else is known to have it all.
-void DamageHandler::review_store() {
-    const runtime::Time now = context_->now();
-    if (state_->is_in_doubt() || now < next_review_ || !store_->get()->is_damaged() ||
-        !context_->others_vote()) {
-        return;
-    }
-    next_review_ = now + kReviewEvery;
-    const raft::Core& core = context_->driver->core();
-    if (core.role() == raft::Role::kLeader) return hand_over();
-    // A leader that is in doubt itself takes no commands.
-    if (core.leader().is_zero() || proven_term_ != core.term()) return;
-    (void)gives_up_store({Code::kCorrupt, "metadata store: a part of it cannot be read"});
+bool DamageHandler::awaits_whole_rows() const {
+    return !state_->is_in_doubt() && store_->get()->is_damaged() && context_->others_vote();
 }
 
-void DamageHandler::hand_over() {
+// Where all voters ask for rows there is no heir, and the lead stays.
+void DamageHandler::review_lead() {
+    const raft::Core& core = context_->driver->core();
+    if (core.role() != raft::Role::kLeader) return;
+    const runtime::Time now = context_->now();
+    if (std::exchange(led_term_, core.term()) != core.term()) {
+        next_review_ = std::max(next_review_, now + kHeardAllAfter);
+    }
+    if (now < next_review_) return;
+    next_review_ = now + kReviewEvery;
+    if (!awaits_whole_rows()) {
+        hand_over_gap_ = {};
+        return;
+    }
     const base::NodeId heir = context_->driver->hand_over(sender_->nodes_in_doubt());
     if (heir.is_zero()) return;
+    hand_over_gap_ = std::clamp(2 * hand_over_gap_, kHeardAllAfter, kLongestHandOverGap);
+    next_review_ = now + hand_over_gap_;
     LOG_WARN("meta", "the metadata store of this node is damaged: node {} is to lead", heir.hex());
 }
 

@@ -36,11 +36,10 @@ class DamageHandler {
     void fail_flush(const Error& error);
     // Begins to doubt a damaged store. False: it is not damaged, or nobody else votes.
     bool gives_up_store(const Error& error);
-    // Before a read: gives up a store in which an earlier read met damage. A leader hands over
-    // first.
-    void review_store();
-    // A command of this term was applied, which proves that its leader has rows.
-    void note_command(base::Term term) { proven_term_ = term; }
+    // A read has met damage. The other rows are served until a whole snapshot is here.
+    [[nodiscard]] bool awaits_whole_rows() const;
+    // Called often. A leader that awaits whole rows hands over, since only a leader sends them.
+    void review_lead();
 
     // If `error` may come from the disk, the next start reads all of the store.
     void suspect_store(const Error& error);
@@ -49,14 +48,14 @@ class DamageHandler {
   private:
     void begin_doubt(Doubt cause);
     runtime::Task<void> write_doubt_file(Doubt cause);
-    void hand_over();
 
     ReplicaContext* context_;
     StoreState* state_;
     const ActiveStore* store_;
     SnapshotSender* sender_;
-    base::Term proven_term_;
-    runtime::Time next_review_;  // of a store that is damaged, at the earliest
+    base::Term led_term_;
+    runtime::Time next_review_;         // at the earliest
+    runtime::Micros hand_over_gap_{0};  // the last one
 };
 
 }  // namespace hamster::meta

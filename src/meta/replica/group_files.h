@@ -46,5 +46,9 @@ Result<raft::Members> members_in(const kv::Store& store, const GroupOptions& opt
 
 // Whether the replica in `dir` is to get other rows before it is believed.
 runtime::Task<Result<bool>> is_noted_in_doubt(runtime::Disk* disk, std::string dir);
+// Ends such a doubt if it came from damage and `store` is whole. Else a passing fault of the
+// storage under all nodes would leave nobody to get rows from.
+runtime::Task<Result<void>> review_noted_damage(runtime::World* control, std::string dir,
+                                                kv::Store* store);
 
 }  // namespace hamster::meta

@@ -1,5 +1,6 @@
 #include "meta/replica/log_anchor.h"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -7,6 +8,7 @@
 #include "base/hash.h"
 #include "base/log.h"
 #include "meta/schema/keyspace.h"
+#include "wal/patient_read.h"
 
 namespace hamster::meta {
 
@@ -49,12 +51,20 @@ Result<std::optional<Footing>> log_anchor_of(const kv::Snapshot& rows) {
 
 Task<std::optional<Footing>> read_log_anchor(runtime::Disk* disk, std::string dir) {
     const std::string path = dir + std::string(kAnchorFile);
-    auto content = co_await runtime::read_file(disk, path, kMaxAnchorBytes);
+    auto content = co_await wal::read_file_patiently(disk, path, kMaxAnchorBytes);
     if (!content && content.error().code == Code::kNotFound) co_return std::nullopt;
     std::optional<Footing> anchor;
     if (content) anchor = parse_anchor(*content);
     if (!anchor) LOG_WARN("meta", "{} cannot be read", path);
     co_return anchor;
+}
+
+Task<bool> anchors_other_voters(runtime::Disk* disk, std::string dir, base::NodeId self,
+                                base::LogIndex after) {
+    const auto anchor = co_await read_log_anchor(disk, std::move(dir));
+    const auto is_other = [self](const std::string& voter) { return voter != self.view(); };
+    co_return anchor && anchor->index() > after.value && !self.is_zero() &&
+        std::ranges::any_of(anchor->members().voters(), is_other);
 }
 
 Task<Result<void>> write_log_anchor(runtime::Disk* disk, std::string dir, Footing anchor) {

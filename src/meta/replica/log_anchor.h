@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "base/ids.h"
 #include "kv/store.h"
 #include "proto/raft.pb.h"
 #include "runtime/world.h"
@@ -21,6 +22,9 @@ Result<std::optional<proto::Footing>> log_anchor_of(const kv::Snapshot& rows);
 runtime::Task<std::optional<proto::Footing>> read_log_anchor(runtime::Disk* disk, std::string dir);
 runtime::Task<Result<void>> write_log_anchor(runtime::Disk* disk, std::string dir,
                                              proto::Footing anchor);
+// Whether there is one behind entry `after`, by which other nodes than `self` vote.
+runtime::Task<bool> anchors_other_voters(runtime::Disk* disk, std::string dir, base::NodeId self,
+                                         base::LogIndex after);
 // For a log that begins anew.
 runtime::Task<Result<void>> forget_log_anchor(runtime::Disk* disk, std::string dir);
 

@@ -10,8 +10,10 @@
 #include "meta/recovery/restore_older.h"
 #include "meta/recovery/sole_voter.h"
 #include "meta/replica/group_files.h"
+#include "meta/replica/log_anchor.h"
 #include "meta/replica/replica_impl.h"
 #include "meta/schema/keyspace.h"
+#include "raft/lost_log.h"
 
 namespace hamster::meta {
 
@@ -23,7 +25,7 @@ using runtime::Task;
 namespace {
 
 // Nothing is made where metadata is expected: a new log beside an old store would hide the loss.
-Task<Result<void>> check_present(runtime::Disk* disk, std::string dir) {
+Task<Result<void>> check_present(runtime::Disk* disk, std::string dir, base::NodeId self) {
     constexpr std::string_view kWhatToDo =
         "a disk that is not mounted, or files that were deleted; restore the data directory as a "
         "whole from one backup, nothing has been changed";
@@ -38,17 +40,15 @@ Task<Result<void>> check_present(runtime::Disk* disk, std::string dir) {
         co_return fail(Code::kNotFound,
                        fmt::format("there is no metadata in {}/: {}", dir, kWhatToDo));
     }
-    const std::string log = dir + "/log";
-    auto files = co_await disk->list(log);
-    if (!files && files.error().code != Code::kNotFound) {
-        co_return std::unexpected(std::move(files).error());
-    }
-    const auto is_log = [](const std::string& name) { return name.ends_with(".wal"); };
-    if (!files || std::ranges::none_of(*files, is_log)) {
-        co_return fail(Code::kCorrupt,
-                       fmt::format("the log in {}/ is missing: {}", log, kWhatToDo));
-    }
-    co_return Result<void>{};
+    auto has_log = co_await raft::has_log_files(disk, dir);
+    CO_TRY(has_log);
+    if (*has_log) co_return Result<void>{};
+    const bool have_others = co_await anchors_other_voters(disk, dir, self, {});
+    if (have_others) co_return Result<void>{};
+    co_return fail(Code::kCorrupt,
+                   fmt::format("the log in {}/log/ is missing: {}. Without a backup, `hamster "
+                               "recover` says what is left",
+                               dir, kWhatToDo));
 }
 
 // The cluster that the log from `from` on founds; empty when it does not.
@@ -199,6 +199,20 @@ Task<Result<GroupFiles>> open_log(runtime::World* control, std::string dir, Grou
                            : raft::Log::open(control, dir, wal_options, metrics, base);
     auto log = co_await std::move(task);
     CO_TRY_ASSIGN(opened.log, log);
+    // Only durable entries are applied. With an older vote, files of two times were mixed.
+    const LogIndex last = opened.log->last_index();
+    if (!can_rejoin || !base || opened.place.is_installed || last >= base->index ||
+        opened.log->vote().term < base->term) {
+        co_return opened;
+    }
+    co_await opened.log->stop();
+    opened.log.reset();
+    Error damage{Code::kCorrupt, fmt::format("the log ends at entry {}, but had entry {}",
+                                             last.value, base->index.value)};
+    auto given_up = co_await raft::give_up_log(&control->disk, dir, std::move(damage));
+    CO_TRY(given_up);
+    auto anew = co_await raft::Log::open_or_rejoin(control, dir, wal_options, metrics, *base);
+    CO_TRY_ASSIGN(opened.log, anew);
     co_return opened;
 }
 
@@ -253,12 +267,16 @@ Task<Result<std::unique_ptr<Replica>>> open_group(runtime::World* control, std::
         CO_TRY(ended);
     }
     if (found == nullptr && !options.is_newcomer) {
-        auto present = co_await check_present(&control->disk, dir);
+        auto present = co_await check_present(&control->disk, dir, options.self);
         CO_TRY(present);
     }
     auto made = co_await control->disk.make_dir(dir);
     CO_TRY(made);
     auto files = co_await open_or_rebuild_files(control, dir, options, metrics);
+    if (!files && files.error().code == Code::kNoSpace && options.make_room) {  // for a new log
+        const bool has_room = co_await options.make_room();
+        if (has_room) files = co_await open_or_rebuild_files(control, dir, options, metrics);
+    }
     if (files) files = co_await append_verdict(control, dir, options, metrics, std::move(*files));
     CO_TRY_ASSIGN(GroupFiles opened, files);
     raft::Log* const log = opened.log.get();

@@ -16,7 +16,7 @@ ReplicaImpl::ReplicaImpl(runtime::World* control, std::string dir, GroupOptions 
       clock_(&context_),
       sender_(&context_, &state_, &store_),
       damage_(&context_, &state_, &store_, &sender_),
-      reader_(&context_, &state_, &store_, &damage_),
+      reader_(&context_, &state_, &store_),
       sums_(&context_, &state_, &store_, &damage_),
       checkpointer_(&context_, {&state_, &store_, &damage_, &reader_}),
       flusher_(&context_, {&store_, &sender_, &damage_, &checkpointer_}, metrics),
@@ -114,6 +114,7 @@ void ReplicaImpl::receive(const proto::RaftMessage& message) {
     context_.driver->receive(message);
     clock_.note_cluster_time();
     clock_.hear(message);
+    damage_.review_lead();
 }
 
 Task<Result<std::string>> ReplicaImpl::serve(base::NodeId /*from*/, Ask what, std::string payload) {

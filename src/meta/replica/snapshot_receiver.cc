@@ -60,7 +60,7 @@ Task<Result<bool>> SnapshotReceiver::prepare_incoming(const SnapshotPart* part) 
     if (parts_.state->is_in_doubt() && at.index < parts_.store->last_applied().index) {
         co_return fail(Code::kUnavailable, "the snapshot is older than what is here");
     }
-    if (!parts_.state->is_in_doubt() &&
+    if (!parts_.state->is_in_doubt() && !parts_.damage->awaits_whole_rows() &&
         !context_->driver->core().needs_install({at.index, at.term})) {
         auto members = raft::members_from(part->members());
         CO_TRY(members);
@@ -93,6 +93,9 @@ Task<Result<void>> SnapshotReceiver::finish_incoming() {
     }
     CO_TRY(finished);
     CO_TRY(check_level(incoming_->store(), context_->options.level));
+    // Now a whole store is known. If this one has gone on meanwhile, the next snapshot will do.
+    (void)parts_.damage->gives_up_store(
+        {Code::kCorrupt, "metadata store: a part of it cannot be read"});
     auto installed = co_await context_->driver->install(incoming_->at(), incoming_->members());
     CO_TRY(installed);
     if (!*installed) {  // entries came meanwhile

@@ -23,7 +23,7 @@ constexpr Micros kInstallWithin = std::chrono::seconds(120);
 constexpr Micros kAsksWithin = std::chrono::seconds(5);
 
 // From one state for a replica to the next, twice as long each time: a disk that damages them all
-// is not to keep the leader busy.
+// is not to keep the leader busy. Nor is a store of its own that gives no whole one.
 constexpr Micros kFirstGap = std::chrono::seconds(5);
 constexpr Micros kLongestGap = std::chrono::hours(1);
 
@@ -67,8 +67,8 @@ Task<void> SnapshotSender::stream_to_doubter(base::NodeId to) {
     }
     Doubter& doubter = doubters_[to];
     doubter.is_served = false;
-    if (!sent) co_return;
-    if (doubter.gap.count() > 0) {
+    if (!sent && sent.error().code != Code::kCorrupt) co_return;
+    if (sent && doubter.gap.count() > 0) {
         LOG_WARN("meta", "node {} needed the metadata anew once more: check its disk", to.hex());
     }
     doubter.gap = std::clamp(2 * doubter.gap, kFirstGap, kLongestGap);

@@ -7,6 +7,7 @@
 #include "base/encoding.h"
 #include "base/hash.h"
 #include "base/log.h"
+#include "wal/patient_read.h"
 
 namespace hamster::meta {
 
@@ -57,11 +58,21 @@ Task<Result<std::vector<std::string>>> stores_in(runtime::Disk* disk, std::strin
 }  // namespace
 
 Task<Result<StoreDir>> read_store_dir(runtime::Disk* disk, std::string dir) {
-    auto text = co_await runtime::read_file(disk, file_of(dir), kMaxBytes);
+    auto text = co_await wal::read_file_patiently(disk, file_of(dir), kMaxBytes);
     if (!text && text.error().code == Code::kNotFound) co_return StoreDir{};
-    if (!text && text.error().code == Code::kTooLarge) co_return parse_place("");
-    CO_TRY(text);
-    co_return parse_place(*text);
+    if (!text && text.error().code != Code::kCorrupt) co_return std::unexpected(text.error());
+    auto place = parse_place(text.value_or(""));
+    if (place) co_return place;
+    // A single store is the one in use, and not just installed: the one that a snapshot replaces
+    // stays until the log has been emptied.
+    auto names = co_await stores_in(disk, dir);
+    CO_TRY(names);
+    if (names->size() != 1) co_return place;
+    const StoreDir only{names->front(), false};
+    auto written = co_await write_store_dir(disk, dir, only);
+    CO_TRY(written);
+    LOG_WARN("meta", "{} was damaged, and is written anew. Check the disk", file_of(dir));
+    co_return only;
 }
 
 Task<Result<void>> write_store_dir(runtime::Disk* disk, std::string dir, StoreDir place) {

@@ -131,7 +131,8 @@ Task<void> Driver::tick_loop() {
             LOG_WARN("raft",
                      "another node is to lead: this one's disk is far slower than the others'");
         }
-        if (fitness_.is_distrusted() && core_->role() == Role::kLeader) {
+        const bool applies_nothing = fitness_.is_distrusted() || fitness_.is_store_full();
+        if (applies_nothing && core_->role() == Role::kLeader) {
             hand_over({});
         } else if (fitness_.holds_back()) {
             fitness_.tick(core_.get());
@@ -308,6 +309,10 @@ Task<void> Driver::send_backlog(Send send) {
         const Result<LogIndex> loaded = co_await messenger_.load(&send);
         if (stopping_ || failed_) co_return;
         if (!loaded) LOG_WARN("raft", "entries for a follower: {}", loaded.error().context);
+        // A snapshot takes the place of what is damaged. The cache has all that is not applied.
+        if (!loaded && loaded.error().code == Code::kCorrupt && !installing_) {
+            core_->compacted(applied_);
+        }
         const LogIndex last = loaded.value_or(LogIndex{send.first.value - 1});
         messenger_.finish(std::move(send), last);
     }
@@ -319,8 +324,8 @@ void Driver::receive(const proto::RaftMessage& message) {
     if (failed_ || stopping_ || installing_ || core_ == nullptr) return;
     if (message.has_timeout_now()) fitness_.note_asked_to_lead(core_.get());
     // What is not applied stays in memory. The leader keeps the rest until the new state is here.
-    const bool is_full =
-        fitness_.is_distrusted() && cache_.bytes() > kMostWaiting * options_.cache_bytes;
+    const bool is_full = (fitness_.is_distrusted() || fitness_.is_store_full()) &&
+                         cache_.bytes() > kMostWaiting * options_.cache_bytes;
     if (is_full && message.append().entries_size() > 0) {
         proto::RaftMessage heartbeat = message;
         heartbeat.mutable_append()->clear_entries();

@@ -87,7 +87,10 @@ void Driver::apply_committed() {
         }
         auto done = machine_->apply(entries, wanted);
         if (!done && fitness_.is_distrusted()) return;
-        if (!done && done.error().code == Code::kConflict) {  // again, with the next tick or sooner
+        const bool is_full = !done && done.error().code == Code::kNoSpace;
+        fitness_.set_store_full(core_.get(), is_full);
+        if (is_full) proposals_.give_up({Code::kUnknownOutcome, done.error().context});
+        if (is_full || (!done && done.error().code == Code::kConflict)) {  // again, within a tick
             pauses = false;
             break;
         }
@@ -99,6 +102,7 @@ void Driver::apply_committed() {
         proposals_.answer(entries);
         cache_.trim(applied_);
     }
+    if (applied_ >= core_->can_apply()) fitness_.set_store_full(core_.get(), false);  // a snapshot
     if (pauses) next_pump_.ask();
     reads_.answer(applied_);
 }
@@ -139,6 +143,11 @@ Task<Result<Tail>> Driver::propose(std::string command) {
     if (stopping_ || failed_ || fitness_.is_distrusted() ||
         proposals_.size() >= options_.max_waiting) {
         co_return std::unexpected(kNoLeader);
+    }
+    if (fitness_.is_store_full()) {
+        const bool may_another_lead = core_->members().voters.size() > 1;
+        co_return fail(may_another_lead ? Code::kUnavailable : Code::kNoSpace,
+                       "the disk of the metadata store is full");
     }
     const auto at = core_->propose(Entry::COMMAND, std::move(command));
     if (!at) co_return std::unexpected(kNoLeader);

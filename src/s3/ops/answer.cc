@@ -150,6 +150,9 @@ runtime::Task<S3Result<Committed>> commit_and_keep(runtime::World* world, meta::
             co_return std::unexpected(from_error({Code::kUnknownOutcome, "expired meanwhile"}));
         }
         if (answer) co_return std::unexpected(error_of(*answer));
+        if (answer.error().code == Code::kNoSpace && attempt > 1) {  // the first may wait for space
+            co_return std::unexpected(from_error({Code::kUnknownOutcome, answer.error().context}));
+        }
         if (answer.error().code != Code::kUnknownOutcome || attempt == kMaxProposals) {
             co_return std::unexpected(from_error(answer.error()));
         }

@@ -1,0 +1,89 @@
+#include "node/lost_vote.h"
+
+#include <algorithm>
+#include <map>
+#include <string>
+
+#include "base/log.h"
+#include "cluster/membership/survey.h"
+#include "meta/replica/log_anchor.h"
+#include "meta/replica/store_dirs.h"
+#include "node/recover.h"
+#include "raft/vote.h"
+
+namespace hamster::node {
+
+using runtime::Task;
+
+namespace {
+
+constexpr runtime::Micros kOthersStartWithin = std::chrono::minutes(1);
+constexpr runtime::Micros kSurveyEvery = std::chrono::seconds(1);
+// For less than this a leader is remembered that was this node, or needed it.
+constexpr runtime::Micros kLeaderRemembered = std::chrono::seconds(3);
+
+// Its path; empty: there is none.
+Task<std::string> find_lost_file(runtime::Disk* disk) {
+    const std::string dir(kMetaDir);
+    auto vote = co_await raft::load_vote(disk, dir + "/vote");
+    if (!vote && vote.error().code == Code::kCorrupt) co_return dir + "/vote";
+    auto place = co_await meta::read_store_dir(disk, dir);
+    co_return !place && place.error().code == Code::kCorrupt ? dir + "/current" : "";
+}
+
+Task<bool> is_needed_for_majority(runtime::Disk* disk, base::NodeId self) {
+    const auto anchor = co_await meta::read_log_anchor(disk, std::string(kMetaDir));
+    if (!anchor) co_return false;
+    const auto members = raft::members_from(anchor->members());
+    co_return members && members->is_voter(self) && members->voters.size() <= 2;
+}
+
+Task<Result<bool>> wait_for_other_leader(runtime::World* control, base::NodeId self,
+                                         proto::Acquaintances known) {
+    auto credentials = co_await cluster::load_credentials(&control->disk);
+    CO_TRY(credentials);
+    auto epoch = co_await cluster::load_epoch(&control->disk);
+    CO_TRY(epoch);
+    std::map<base::NodeId, proto::Node> nodes;
+    for (const proto::Node& node : known.nodes()) {
+        if (const auto id = base::NodeId::from_bytes(node.node_id())) nodes[*id] = node;
+    }
+    const auto is_led = [](const cluster::Surveyed& other) {
+        return other.has_gone_on || (other.health && other.health->has_leader());
+    };
+    co_await control->clock.sleep(kLeaderRemembered);
+    const runtime::Time deadline = control->clock.now() + kOthersStartWithin;
+    while (control->clock.now() < deadline) {
+        const auto others = co_await cluster::survey(control, self, *credentials, *epoch, nodes);
+        if (std::ranges::any_of(others, is_led)) co_return true;
+        co_await control->clock.sleep(kSurveyEvery);
+    }
+    co_return false;
+}
+
+}  // namespace
+
+Task<Result<void>> rejoin_if_vote_is_lost(runtime::World* control, Identity* identity) {
+    runtime::Disk* const disk = &control->disk;
+    const std::string lost = co_await find_lost_file(disk);
+    if (lost.empty()) co_return Result<void>{};
+    auto known = co_await cluster::load_acquaintances(disk);
+    CO_TRY(known);
+    const bool is_needed = co_await is_needed_for_majority(disk, identity->node);
+    if (known->nodes_size() <= 1 || is_needed) co_return Result<void>{};
+    LOG_ERROR(
+        "node",
+        "{} is damaged. Once the other nodes have a leader, this one gets their metadata, and "
+        "keeps its shards. Check the disk",
+        lost);
+    auto is_led = co_await wait_for_other_leader(control, identity->node, *known);
+    CO_TRY(is_led);
+    if (!*is_led) co_return Result<void>{};
+    auto rejoined = co_await rejoin(control);
+    CO_TRY(rejoined);
+    auto claimed = co_await claim_data_dir(disk);
+    CO_TRY_ASSIGN(*identity, claimed);
+    co_return Result<void>{};
+}
+
+}  // namespace hamster::node
