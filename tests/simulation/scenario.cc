@@ -10,7 +10,9 @@
 #include "base/assert.h"
 #include "crypto/random.h"
 #include "meta/schema/limits.h"
+#include "metadata_damage.h"
 #include "node/node.h"
+#include "node/recover.h"
 #include "plan.h"
 #include "reconcile/reconciler.h"
 #include "runtime/sim/simulator.h"
@@ -35,6 +37,10 @@ constexpr std::uint64_t kCapacity = 512ULL << 20;
 constexpr int kMaxBootsPerStart = 25;
 constexpr Micros kRunLimit = std::chrono::hours(2);
 
+bool hurts_metadata(const Plan& plan) {
+    return !plan.log_rot && runtime::Prng::split(plan.seed, "hurts metadata").below(100) < 25;
+}
+
 class Scenario {
   public:
     Scenario(std::uint64_t seed, bool verbose)
@@ -54,6 +60,10 @@ class Scenario {
         disk_.capacity_bytes = kCapacity;
         plan_.options.meta.store.scan_faults = metadata_scans_.faults();
         plan_.options.shards.scan_faults = index_scans_.faults();
+        if (hurts_metadata(plan_)) {  // else the disk is too small for checkpoints
+            plan_.options.meta.checkpoints.after_bytes = 16 * base::kBlock;
+            plan_.options.meta.checkpoints.reserve_bytes = plan_.options.shards.reserve_bytes;
+        }
     }
 
     RunResult run();
@@ -90,6 +100,7 @@ class Scenario {
     void rot_segment();
     bool misdirect_in(const std::string& path);
     bool rot_log();
+    void hurt_metadata();
     void set_disk() { machine_.set_faults(disk_); }
     // Tells the clients whether errors are to be expected.
     void tell() {
@@ -425,6 +436,51 @@ bool Scenario::rot_log() {
     return true;
 }
 
+Task<void> recover_here(runtime::World* world, node::Options options, Result<void>* done) {
+    auto plan = co_await node::plan_recovery(world, options, nullptr, "");
+    if (plan) {
+        *done = co_await node::perform_recovery(world, options, std::move(*plan));
+    } else {
+        *done = std::unexpected(plan.error());
+    }
+}
+
+// The node starts with everything, or it asks for `recover` and has destroyed nothing.
+void Scenario::hurt_metadata() {
+    runtime::Prng random = runtime::Prng::split(plan_.seed, "metadata damage");
+    end_windows();
+    down();
+    const auto damage = damage_metadata(machine_, random, false);
+    if (!damage) return;
+    say(damage->text);
+    reached(damage->point());
+    const bool was_rotten = std::exchange(rotten_, true);
+    const bool has_started = start();
+    rotten_ = was_rotten;
+    if (has_started) return reached("damage.mended");
+    if (report_.failed() || !open_error_) return;
+    // A full disk takes the space of the checkpoints.
+    const bool may_refuse =
+        damage->kind == "log" || (damage->kind == "store" && plan_.has(Fault::kFullDisk));
+    if (!may_refuse || !open_error_->context.contains("hamster recover")) {
+        return report_.violation("I1", damage->text + ": " + open_error_->context);
+    }
+    if (damage->how == "unreadable" && random.below(2) == 0) {
+        machine_.make_readable();
+        refused_for_good_ = false;
+        return reached("damage.passed");
+    }
+    if (!open_error_->context.contains("what is left is")) return;
+    stage_.stop = true;  // the model does not know what is lost
+    sim_.run_until([this] { return gate_.count() == 0; }, std::chrono::hours(1));
+    Result<void> done;
+    sim_.run_on(machine_, recover_here(&machine_.boot(), plan_.options, &done));
+    if (!done) return report_.violation("I10", "recover fails: " + done.error().context);
+    down();
+    rotten_ = false;
+    if (start()) reached("damage.recovered");
+}
+
 void Scenario::end_windows() {
     metadata_scans_.arm(0);
     index_scans_.arm(0);
@@ -642,6 +698,7 @@ RunResult Scenario::run() {
     if (!report_.failed() && !refused_for_good_ && plan_.log_rot && rot_log()) {
         if (start()) reached("refused.log-rot-survived");
     }
+    if (!report_.failed() && !refused_for_good_ && hurts_metadata(plan_)) hurt_metadata();
     if (!report_.failed() && !refused_for_good_) heal();
     if (!report_.failed() && !refused_for_good_) verify();
     if (!report_.failed() && !refused_for_good_) check_space();
@@ -724,6 +781,9 @@ const std::set<std::string, std::less<>>& expected_points() {
                                                               "crash.after-verify",
                                                               "restart.poisoned",
                                                               "refused.corrupt",
+                                                              "damage.mended",
+                                                              "damage.passed",
+                                                              "damage.recovered",
                                                               "space.counted"};
     return points;
 }

@@ -15,6 +15,7 @@
 #include "erasure/stripe.h"
 #include "kv/memory_store.h"
 #include "meta/replica/replica.h"
+#include "metadata_damage.h"
 #include "objects/shape.h"
 #include "proto/raft.pb.h"
 
@@ -338,7 +339,22 @@ bool knows_voters(const runtime::sim::Machine& machine) {
     proto::Footing footing;
     const bool is_read =
         content && content->size() > 8 && footing.ParseFromString(content->substr(8));
-    return is_read && footing.members().voters_size() >= 3;
+    return is_read && footing.members().voters_size() >= 3 && machine.is_readable("meta/footing");
+}
+
+// In half of all cases. The member is off then.
+bool hurt_metadata_file(SimCluster* cluster, Member& member) {
+    runtime::Prng random = runtime::Prng::split(
+        cluster->plan().seed, fmt::format("metadata damage {}", cluster->now().us));
+    if (member.node() == nullptr || random.below(2) == 0) return false;
+    // Who has left the membership once does not run the oldest releases any more.
+    const bool spares_vote = member.node()->metadata().level() < meta::kRecordsRecoveriesFrom;
+    cluster->power_off(member, std::chrono::milliseconds(random.below(3000)));
+    if (const auto damage = damage_metadata(member.machine(), random, spares_vote)) {
+        cluster->say(member.name() + ": " + damage->text);
+        cluster->report().reached(damage->point());
+    }
+    return true;
 }
 
 }  // namespace
@@ -351,7 +367,9 @@ bool ClusterStorage::rot_metadata(Member& member) {
     const auto content = member.machine().durable_content(path);
     const bool is_there = content && member.machine().size_of(path) == content->size();
     if (!is_there || content->empty() || !knows_voters(member.machine())) return false;
+    const bool was_rotten = member.has_rotten_metadata;
     member.has_rotten_metadata = member.had_rotten_metadata = true;
+    if (!was_rotten && hurt_metadata_file(cluster_, member)) return true;
     if (ScanCutter::is_allowed() && member.node() != nullptr && cluster_->chance(30)) {
         member.scans.arm(1 + cluster_->below(cluster_->chance(50) ? 50 : 2000));
         cluster_->disks_failed = true;
@@ -374,6 +392,8 @@ void ClusterStorage::look_at_rotten() {
         const auto content = member->machine().durable_content(metadata_file(member->machine()));
         const bool is_good = content && kv::decode_tree(*content).has_value();
         if (!is_good || member->node()->metadata().is_in_doubt()) continue;
+        const raft::Core& core = member->node()->metadata().driver().core();
+        if (!core.has_caught_up() || core.members().voters.size() < 3) continue;
         cluster_->say(member->name() + " has a good metadata store again");
         cluster_->report().reached("rot.metadata-mended");
         member->has_rotten_metadata = false;
