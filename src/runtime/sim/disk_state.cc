@@ -278,7 +278,7 @@ void DiskState::swap_disks() {
     if (root_ == nullptr) empty();
 }
 
-DiskImage DiskState::take_image() const { return {TreeCopy().of(root_)}; }
+DiskImage image_of(const NodePtr& root) { return {TreeCopy().of(root)}; }
 
 void DiskState::set_back(const DiskImage& image) {
     HAMSTER_ASSERT(changes_.empty(), changes_.size());
@@ -289,10 +289,9 @@ void DiskState::set_back(const DiskImage& image) {
     recount(*root_);
 }
 
-void DiskState::make_readable() {
-    for (const auto& held : nodes_) {
-        if (const NodePtr node = held.lock()) node->file.make_readable();
-    }
+void make_tree_readable(const NodePtr& root) {
+    root->file.make_readable();
+    for (const auto& [name, child] : root->cached) make_tree_readable(child);
 }
 
 }  // namespace hamster::runtime::sim

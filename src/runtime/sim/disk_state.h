@@ -35,6 +35,10 @@ struct DiskImage {
     NodePtr root;
 };
 
+DiskImage image_of(const NodePtr& root);
+// Every sector of every file in it.
+void make_tree_readable(const NodePtr& root);
+
 class DiskState {
   public:
     DiskState(Scheduler* scheduler, std::string name);
@@ -99,9 +103,7 @@ class DiskState {
     void empty();
     // Changes places with a second disk, which is empty at first. Only between incarnations.
     void swap_disks();
-    [[nodiscard]] DiskImage take_image() const;
     void set_back(const DiskImage& image);  // only between incarnations
-    void make_readable();                   // every sector
 
   private:
     struct EntryChange {

@@ -344,7 +344,7 @@ bool Machine::make_unreadable(const std::string& path, std::uint64_t offset) {
     return node && (*node)->file.make_unreadable(offset);
 }
 
-void Machine::make_readable() { impl_->disk->make_readable(); }
+void Machine::make_readable() { make_tree_readable(*impl_->disk->find("")); }
 
 bool Machine::is_readable(const std::string& path) const {
     const auto node = impl_->disk->find(path);
@@ -358,7 +358,7 @@ void Machine::cut_file(const std::string& path, std::uint64_t size) {
 }
 
 std::shared_ptr<const DiskImage> Machine::take_image() const {
-    return std::make_shared<const DiskImage>(impl_->disk->take_image());
+    return std::make_shared<const DiskImage>(image_of(*impl_->disk->find("")));
 }
 
 void Machine::set_back(const DiskImage& image) {
