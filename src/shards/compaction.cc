@@ -77,7 +77,8 @@ runtime::Task<Result<void>> Compactor::rewrite(SegmentRef segment) {
         CO_TRY(done);
     }
     if (segment->live > 0) {
-        // A header is damaged: the bytes stay where they are until repair replaces the shard.
+        // A header is damaged, or a sector unreadable: the bytes stay where they are until repair
+        // replaces the shard.
         segment->stuck = true;
         LOG_WARN("shards", "segment {} keeps {} bytes that cannot be moved", segment->id,
                  segment->live);
@@ -133,7 +134,13 @@ runtime::Task<Result<void>> Compactor::rewrite_small(SegmentRef segment) {
         if (record) {
             auto move = plan_move(*segment, record->header, record->payload);
             if (move == nullptr) continue;  // removed or replaced: whatever it holds is no damage
-            if (!record->payload_ok) core_->meters.corrupt_slice();
+            if (!record->payload_ok) {
+                core_->meters.corrupt_slice();
+                core_->note_damaged(move->id);
+                const bool is_unread =
+                    touches(window.bad_blocks(), record->header.offset, record->next);
+                if (is_unread && !move->large) continue;  // a seal is made from its row
+            }
             bytes += move->payload.size() + kHeaderBytes;
             appends.push_back(std::move(move));
         }
@@ -182,6 +189,7 @@ runtime::Task<Result<void>> Compactor::move_shard(SegmentRef segment, ShardId id
         }
         stripe += extent.slices;
     }
+    const bool stays = !outcome && outcome.error().code == Code::kCorrupt;
     bool keep = false;
     if (outcome) {
         auto seal = make_seal(id, moved, row->sealed_ms);
@@ -199,15 +207,19 @@ runtime::Task<Result<void>> Compactor::move_shard(SegmentRef segment, ShardId id
             write->give_up();
         }
     }
+    if (stays) co_return Result<void>();
     co_return outcome;
 }
 
 runtime::Task<Result<SliceRead>> Compactor::read_place(SegmentRef segment, SlicePlace place,
                                                        ShardId id, std::uint32_t stripe) {
     auto opened = co_await core_->files.open(segment->file);
-    CO_TRY_ASSIGN(OpenFile file, opened);
-    auto read = co_await read_record(std::move(file), segment, place, id, stripe);
-    co_return read;
+    CO_TRY_ASSIGN(const OpenFile file, opened);
+    auto read = co_await read_record(file, segment, place, id, stripe);
+    if (!read) read = co_await read_record(file, segment, place, id, stripe);  // it may pass
+    if (read || read.error().code != Code::kIo) co_return read;
+    core_->note_damaged(id);
+    co_return fail(Code::kCorrupt, std::move(read).error().context);
 }
 
 runtime::Task<Result<void>> Compactor::copy_extent(SegmentRef segment, ShardId id,
@@ -228,9 +240,9 @@ runtime::Task<Result<void>> Compactor::copy_extent(SegmentRef segment, ShardId i
         }
         std::uint64_t hash = read->header.payload_hash;
         if (!read->payload_ok) {
-            core_->meters.corrupt_slice();
-            LOG_ERROR("shards", "corrupt slice moved as it is: blob {} slot {} stripe {}",
-                      id.blob.hex(), id.slot.value, stripe);
+            // No alarm yet. The shard may have been removed and punched: just now, or on a full
+            // disk before a crash that brought its row back.
+            core_->note_damaged(id);
             if (read->payload.size() != place.length) {
                 read->payload = base::Buffer(place.length);
                 read->payload.resize(place.length);

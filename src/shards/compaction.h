@@ -3,7 +3,8 @@
 // Memory: about one group (1 MiB) or one write in flight. Races with remove() and read(): a move
 // takes effect only if the row has not changed; a reader that lost the old place looks again.
 // Damage travels along: a slice that fails verification is moved with the hash it failed, so it
-// stays exactly as corrupt as it was. Control loop; one at a time.
+// stays exactly as corrupt as it was. What the disk cannot read stays where it is, since it may be
+// readable later. Control loop; one at a time.
 #pragma once
 
 #include "shards/appender.h"
@@ -30,7 +31,8 @@ class Compactor {
     runtime::Task<Result<void>> move_shard(SegmentRef segment, ShardId id);
     runtime::Task<Result<SliceRead>> read_place(SegmentRef segment, SlicePlace place, ShardId id,
                                                 std::uint32_t stripe);
-    // Copies one extent; the new one comes back through `out`, which holds it pinned.
+    // Copies one extent; the new one comes back through `out`, which holds it pinned. kCorrupt: the
+    // disk cannot read it.
     runtime::Task<Result<void>> copy_extent(SegmentRef segment, ShardId id,
                                             const Geometry* geometry, std::uint32_t first_stripe,
                                             Extent extent, LargeWrite* out);

@@ -33,6 +33,11 @@ runtime::Task<Result<void>> Core::sync(SegmentRef segment, OpenFile file) {
     co_return Result<void>();
 }
 
+void Core::note_damaged(ShardId id) {
+    constexpr std::size_t kMostDamaged = 1 << 19;  // 32 MB; the scrub finds the others
+    if (damaged.size() < kMostDamaged) damaged.insert(id);
+}
+
 void Core::poison(Segment* segment, const Error& error) {
     if (segment->poisoned) return;
     segment->poisoned = true;

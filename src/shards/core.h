@@ -59,6 +59,7 @@ struct Core {
     // kernel tells a failure only once, so each sync of a segment in use must go through here: then
     // it fails all who had written something.
     runtime::Task<Result<void>> sync(SegmentRef segment, OpenFile file);
+    void note_damaged(ShardId id);
     // Takes it out of use after a failed write. Logged and counted, unless the disk was only full.
     void poison(Segment* segment, const Error& error);
 };

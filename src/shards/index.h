@@ -6,6 +6,7 @@
 //   x | segment | blob | slot     -> nothing: the shard has an extent in that large segment
 //   s | segment                   -> SegmentRow
 //   h | segment | offset          -> epoch, length: freed, to be punched
+//   u | segment | from | to       -> a range that a start could not read: unread.h
 //   m                             -> format version
 #pragma once
 

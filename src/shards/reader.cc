@@ -73,6 +73,7 @@ runtime::Task<Result<base::Buffer>> read_verified(Core* core, ShardId id,
     std::optional<SlicePlace> tried;
     std::shared_ptr<const Segment> tried_in;
     std::optional<Error> unopened;  // what was tried last
+    std::optional<Error> unread;
     for (;;) {
         CO_TRY_ASSIGN(const std::optional<Row> row, core->index->get(id));
         if (!row) co_return fail(Code::kNotFound, "no such shard");
@@ -86,6 +87,7 @@ runtime::Task<Result<base::Buffer>> read_verified(Core* core, ShardId id,
         tried = place;
         tried_in = segment;
         unopened.reset();
+        unread.reset();
         if (segment == nullptr || (place->epoch != 0 && place->epoch != segment->epoch)) continue;
         auto opened = co_await core->files.open(segment->file);
         if (!opened) {  // most likely the segment is being deleted: the index knows where to look
@@ -93,6 +95,10 @@ runtime::Task<Result<base::Buffer>> read_verified(Core* core, ShardId id,
             continue;
         }
         auto read = co_await read_record(*opened, segment, *place, id, stripe.value_or(0));
+        if (!read && read.error().code == Code::kIo) {
+            unread = read.error();
+            continue;
+        }
         CO_TRY_ASSIGN(SliceRead record, read);
         if (record.payload_ok) co_return std::move(record.payload);
     }
@@ -102,9 +108,10 @@ runtime::Task<Result<base::Buffer>> read_verified(Core* core, ShardId id,
         co_return std::unexpected(*std::move(unopened));
     }
     core->meters.corrupt_slice();
-    LOG_ERROR("shards", "corrupt {}: blob {} slot {} stripe {} in segment {} at {}",
-              tried->kind == Kind::kSeal ? "seal" : "slice", id.blob.hex(), id.slot.value,
-              stripe.value_or(0), tried->segment, tried->offset);
+    LOG_ERROR("shards", "{} {}: blob {} slot {} stripe {} in segment {} at {}",
+              unread ? "unreadable" : "corrupt", tried->kind == Kind::kSeal ? "seal" : "slice",
+              id.blob.hex(), id.slot.value, stripe.value_or(0), tried->segment, tried->offset);
+    if (unread) co_return std::unexpected(*std::move(unread));
     co_return fail(Code::kCorrupt, "a stored slice fails verification");
 }
 

@@ -225,6 +225,15 @@ TEST_F(ScanTest, PassesOverDamageStaleRecordsAndZeros) {
     EXPECT_EQ(scan(), expected);
 }
 
+TEST_F(ScanTest, ADamagedHeaderDoesNotCostTheRestOfItsGroup) {
+    add(std::string(5000, '1'), kGroupStart);
+    add("two");
+    add("three");
+    bytes_[20] ^= 1;
+    const std::vector<std::string> expected{"two", "three"};
+    EXPECT_EQ(scan(), expected);
+}
+
 TEST_F(ScanTest, ATornPayloadIsTold) {
     add("good", kGroupStart);
     add("to be torn");

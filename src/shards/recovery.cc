@@ -5,14 +5,46 @@
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "shards/cut_segments.h"
 #include "shards/index_check.h"
+#include "shards/salvage.h"
 #include "shards/window.h"
 
 namespace hamster::shards {
 
 namespace {
 constexpr std::size_t kBatchRows = 1024;  // rows per index change while replaying
+constexpr std::size_t kFilesTried = 8;    // before the whole disk counts as failed
+
+// The block with the header of the first slice of an extent; zeros behind the end of the file.
+// nullopt: the disk cannot read it.
+runtime::Task<Result<std::optional<base::Buffer>>> read_first_trailer(Files* files,
+                                                                      SegmentFileRef file,
+                                                                      Extent extent,
+                                                                      std::uint32_t length) {
+    base::Buffer block(base::kBlock);
+    block.resize(base::kBlock);
+    auto opened = co_await files->open(std::move(file));
+    CO_TRY_ASSIGN(const OpenFile open, opened);
+    BadBlocks bad;
+    const std::uint64_t at = extent.offset + large_span(length) - base::kBlock;
+    auto got = co_await salvage(open.get(), at, block.writable(), &bad);
+    CO_TRY(got);
+    if (!bad.empty()) co_return std::nullopt;
+    if (*got < base::kBlock) std::ranges::fill(block.writable(), std::byte{0});
+    co_return std::optional(std::move(block));
 }
+
+bool has_hole(const Geometry& geometry, const std::vector<Hole>& holes) {
+    return std::ranges::any_of(geometry.extents, [&](const Extent& extent) {
+        return std::ranges::any_of(holes, [&](const Hole& hole) {
+            return hole.segment == extent.segment && hole.epoch == extent.epoch &&
+                   hole.offset <= extent.offset && extent.offset < hole.offset + hole.length;
+        });
+    });
+}
+
+}  // namespace
 
 runtime::Task<Result<void>> Recovery::run() {
     const std::string dir = core_->segments_dir.substr(0, core_->segments_dir.rfind('/'));
@@ -30,6 +62,8 @@ runtime::Task<Result<void>> Recovery::run() {
     CO_TRY(marked);
     auto done = co_await attempt();
     if (!done && done.error().code == Code::kCorrupt) {
+        auto works = co_await check_disk();
+        CO_TRY(works);
         LOG_WARN("shards", "the index is damaged ({}): rebuilding it", done.error().context);
         core_->index.reset();
         auto wiped = co_await wipe_index();
@@ -76,6 +110,24 @@ runtime::Task<Result<void>> Recovery::make_mark() {
     co_return made;
 }
 
+// kIo: nothing can be read. That is no damage to work around, and no reason to give up an index.
+runtime::Task<Result<void>> Recovery::check_disk() {
+    runtime::Disk& disk = core_->world->disk;
+    auto listed = co_await disk.list(core_->segments_dir);
+    CO_TRY_ASSIGN(const std::vector<std::string> names, listed);
+    Result<void> outcome;
+    for (std::size_t i = 1; i <= std::min(kFilesTried, names.size()); ++i) {
+        const std::string path = core_->segments_dir + "/" + names[names.size() - i];
+        auto opened = co_await disk.open(path, runtime::Disk::Mode::kRead);
+        CO_TRY(opened);
+        std::byte first{};
+        auto got = co_await (*opened)->read(0, base::MutableBytes(&first, 1));
+        if (got || got.error().code != Code::kIo) co_return Result<void>();
+        outcome = fail(std::move(got).error(), "no segment can be read");
+    }
+    co_return outcome;
+}
+
 runtime::Task<Result<void>> Recovery::attempt() {
     while (!core_->table.all().empty()) {
         const SegmentRef segment = core_->table.all().begin()->second;
@@ -84,7 +136,11 @@ runtime::Task<Result<void>> Recovery::attempt() {
         core_->table.erase(segment->id);
     }
     for (const auto& [id, segment] : opened_) core_->files.forget(segment->file);
+    for (const auto& [id, file] : without_epoch_) core_->files.forget(file);
     opened_.clear();
+    without_epoch_.clear();
+    in_doubt_.clear();
+    core_->damaged.clear();
     states_.clear();
     rebuild_ = false;
     purged_ = false;
@@ -97,16 +153,19 @@ runtime::Task<Result<void>> Recovery::attempt() {
     CO_TRY(adopt_states());
     auto whole = co_await check_index(core_);
     CO_TRY(whole);
+    CO_TRY_ASSIGN(holes_, core_->index->holes());
+    CO_TRY(unread_.load());
     auto replayed = co_await replay_all();
     CO_TRY(replayed);
+    CO_TRY(unread_.conclude());
+    CO_TRY(find_cut_shards(core_, size_));
     auto settled = co_await settle_all();
     CO_TRY(settled);
-    CO_TRY_ASSIGN(auto holes, core_->index->holes());
-    reclaimer_->add(std::move(holes));
+    reclaimer_->add(holes_);
     if (rebuild_) {
         CO_TRY(core_->index->mark_created());
     }
-    if (rebuild_ || replayed_ > 0 || purged_) {
+    if (rebuild_ || replayed_ > 0 || purged_ || unread_.has_any()) {
         if (replayed_ > 0) LOG_INFO("shards", "{} records indexed anew", replayed_);
         auto flushed = co_await reclaimer_->flush();
         // Full disk: the next start replays once more.
@@ -175,30 +234,65 @@ runtime::Task<Result<void>> Recovery::open_segment(std::string file_name) {
     core_->next_segment = std::max(core_->next_segment, name->id + 1);
     auto file = std::make_shared<SegmentFile>(*name);
     auto opened = co_await core_->files.open(file);
-    CO_TRY_ASSIGN(const OpenFile open, opened);
-    auto read = co_await read_segment_header(open.get());
-    CO_TRY_ASSIGN(const std::optional<Header> header, read);
     const auto state = states_.find(name->id);
+    const bool is_all_known =
+        state != states_.end() && state->second.sealed && state->second.live > 0;
+    SegmentHead head;
+    if (!opened && opened.error().code == Code::kIo && is_all_known) {
+        head.has_bad_blocks = true;
+        size_[name->id] = state->second.end;
+    } else {
+        CO_TRY_ASSIGN(const OpenFile open, opened);
+        auto read = co_await read_segment_head(open.get(), *name);
+        CO_TRY_ASSIGN(head, read);
+        CO_TRY_ASSIGN(size_[name->id], open->size());
+    }
     if (state == states_.end()) {  // it would count as empty, and be deleted
         CO_TRY(core_->index->check_unknown(name->id));
     }
-    std::uint64_t epoch = 0;
-    if (header && header->segment == name->id) {
-        epoch = header->epoch;
-        core_->next_sequence = std::max(core_->next_sequence, header->sequence + 1);
-    } else if (state != states_.end()) {
-        LOG_ERROR("shards", "{}: header damaged, going on with the index's copy", file_name);
-        epoch = state->second.epoch;
-    } else {
-        LOG_ERROR("shards", "{}: header damaged, its shards are not served", file_name);
+    if (head.has_bad_blocks) {
+        auto works = co_await check_disk();
+        CO_TRY(works);
+        LOG_WARN("shards", "{}: the disk cannot read all of its header. Check the disk", file_name);
+    }
+    if (head.header) {
+        core_->next_sequence = std::max(core_->next_sequence, head.header->sequence + 1);
+        add_segment(*name, head.header->epoch, std::move(file));
         co_return Result<void>();
     }
-    CO_TRY_ASSIGN(const std::uint64_t size, open->size());
-    auto segment = std::make_shared<Segment>(name->id, name->lane, epoch, std::move(file));
-    segment->disk = size;
-    size_[name->id] = size;
-    opened_[name->id] = std::move(segment);
+    LOG_ERROR("shards", "{}: its header is {}", file_name,
+              size_[name->id] < kSegmentStart ? "cut short" : "damaged");
+    if (const auto epoch = epoch_without_header(*name, head)) {
+        add_segment(*name, *epoch, std::move(file));
+    } else if (name->lane == Lane::kLarge) {
+        without_epoch_.emplace(name->id, std::move(file));
+    }
     co_return Result<void>();
+}
+
+// nullopt: the file is left alone.
+std::optional<std::uint64_t> Recovery::epoch_without_header(SegmentName name,
+                                                            const SegmentHead& head) {
+    const auto state = states_.find(name.id);
+    const bool has_row = state != states_.end();
+    // The file may have been recycled since the index was flushed.
+    if (head.first_record &&
+        (!has_row || head.first_record->sequence > state->second.last_sequence)) {
+        return head.first_record->epoch;
+    }
+    const bool is_in_doubt = name.lane == Lane::kSmall && head.has_bad_blocks && !head.first_record;
+    if (is_in_doubt) in_doubt_.push_back(name.id);
+    if (has_row) return state->second.epoch;
+    // The start that can read the true one takes the file for recycled, and replays all of it.
+    if (is_in_doubt) return 0;
+    return std::nullopt;
+}
+
+SegmentRef Recovery::add_segment(SegmentName name, std::uint64_t epoch, SegmentFileRef file) {
+    auto segment = std::make_shared<Segment>(name.id, name.lane, epoch, std::move(file));
+    segment->disk = size_.at(name.id);
+    opened_[name.id] = segment;
+    return segment;
 }
 
 // Emptied on a disk too full to flush the index first, which may still count records in it.
@@ -319,49 +413,129 @@ Result<void> Recovery::commit(Change* change) {
 
 // Here and in settle_all() nobody else changes the table: the store is not open yet.
 runtime::Task<Result<void>> Recovery::replay_all() {
+    for (const std::uint32_t id : in_doubt_) {
+        CO_TRY(unread_.note(*opened_.at(id), kSegmentStart, kSegmentStart));
+    }
+    for (const UnreadRange& range : unread_.earlier()) {
+        const SegmentRef segment = core_->table.find(range.segment);
+        if (segment == nullptr || segment->epoch != range.epoch || !states_.contains(segment->id))
+            continue;
+        auto done = co_await replay(segment, range.from, range.to);
+        CO_TRY(done);
+    }
     for (const auto& [id, segment] : core_->table.all()) {
         if (segment->lane != Lane::kSmall || segment->sealed) continue;
-        auto done = co_await replay(segment);
+        warn_if_short(*segment);
+        auto done = co_await replay(segment, segment->end, size_[id]);
         CO_TRY(done);
     }
     co_return Result<void>();
 }
 
-runtime::Task<Result<void>> Recovery::replay(SegmentRef segment) {
-    Window window(&core_->files, segment, segment->end, size_[segment->id]);
-    std::vector<Replayed> doubtful;
+// Only the metadata can tell whether there were records behind those that the index knows.
+void Recovery::warn_if_short(const Segment& segment) const {
+    const auto state = states_.find(segment.id);
+    const std::uint64_t made =
+        state == states_.end() ? core_->options.small_segment_bytes : state->second.disk;
+    if (rebuild_ || segment.disk >= made || segment.disk <= segment.end) return;
+    LOG_WARN("shards", "{} may be cut short: it has {} of {} bytes",
+             segment_path(core_->segments_dir, segment.id, segment.lane), segment.disk, made);
+}
+
+runtime::Task<Result<void>> Recovery::replay(SegmentRef segment, std::uint64_t from,
+                                             std::uint64_t to) {
+    Replay state{segment, Window(&core_->files, segment, from, to), from, from};
     bool more = true;
     while (more) {
         Change change = core_->change();
         change.touch(segment->id);
         for (std::size_t n = 0; n < kBatchRows; ++n) {
-            auto step = co_await window.next();
+            auto step = co_await state.window.next();
             CO_TRY_ASSIGN(const std::optional<ScanRecord> record, step);
             more = record.has_value();
             if (!record) break;
-            if (!record->payload_ok) {
-                doubtful.push_back({record->header, record->next});
-                continue;
-            }
-            if ((record->header.flags & kGroupStart) != 0) {
-                // Groups are written one after the other: those before this one were complete,
-                // so what does not verify there is damage, not a torn write. It stays indexed,
-                // and reading it tells.
-                for (const Replayed& held : doubtful) {
-                    auto applied = co_await apply(&change, held.header, {});
-                    CO_TRY(applied);
-                }
-                doubtful.clear();
-            }
-            std::string seal;
-            if (record->header.kind == Kind::kSeal) seal = base::as_text(record->payload);
-            segment->end = base::round_up(record->next, base::kBlock);
-            auto applied = co_await apply(&change, record->header, std::move(seal));
-            CO_TRY(applied);
+            auto done = co_await replay_record(&change, &state, *record);
+            CO_TRY(done);
+        }
+        if (!more) {
+            CO_TRY(end_replay(state, to));
         }
         CO_TRY(commit(&change));
     }
     co_return Result<void>();
+}
+
+runtime::Task<Result<void>> Recovery::replay_record(Change* change, Replay* state,
+                                                    ScanRecord record) {
+    Segment& segment = *state->segment;
+    state->seen = record.next;
+    if (!record.payload_ok) {
+        state->doubtful.push_back(record.header);
+        co_return Result<void>();
+    }
+    if (touches(state->window.bad_blocks(), state->gap, record.header.offset)) {
+        CO_TRY(unread_.note(segment, state->gap, record.header.offset));
+    }
+    state->gap = record.next;
+    if ((record.header.flags & kGroupStart) != 0) {
+        // Groups are written one after the other: those before this one were complete, so what
+        // does not verify there is damage, not a torn write. It stays indexed, and reading it
+        // tells.
+        for (const Header& held : state->doubtful) {
+            auto applied = co_await apply(change, held, {});
+            CO_TRY(applied);
+            core_->note_damaged({held.blob, held.slot});
+        }
+        state->doubtful.clear();
+    }
+    segment.end = std::max<std::uint64_t>(segment.end, base::round_up(record.next, base::kBlock));
+    std::string seal;
+    if (record.header.kind == Kind::kSeal) seal = base::as_text(record.payload);
+    if (!seal.empty() && !without_epoch_.empty()) {
+        auto learned = co_await learn_epochs(seal);
+        CO_TRY(learned);
+        if (!*learned) co_return unread_.note(segment, record.header.offset, record.next);
+    }
+    auto applied = co_await apply(change, record.header, std::move(seal));
+    co_return applied;
+}
+
+// Groups follow each other without a gap. So where there is none for the length of a record, the
+// unused end of the file has begun.
+Result<void> Recovery::end_replay(const Replay& state, std::uint64_t to) {
+    Segment& segment = *state.segment;
+    const BadBlocks& bad = state.window.bad_blocks();
+    if (!touches(bad, state.gap, to)) return {};
+    if (to < size_[segment.id] || touches(bad, state.gap, state.seen + kMaxSpan)) {
+        return unread_.note(segment, state.gap, to);
+    }
+    LOG_WARN("shards", "{}: the disk cannot read a part of its unused end. Check the disk",
+             segment_path(core_->segments_dir, segment.id, segment.lane));
+    segment.poisoned = true;  // not recycled
+    return {};
+}
+
+// Of the large segments without header and row that the seal names: it is right if its slices lie
+// there. False: the disk cannot read that either.
+runtime::Task<Result<bool>> Recovery::learn_epochs(std::string seal) {
+    std::string_view in(seal);
+    const auto geometry = decode_geometry(in);
+    if (!geometry) co_return true;
+    std::uint64_t stripe = 0;
+    for (const Extent& extent : geometry->extents) {
+        const std::uint32_t length = geometry->slice_length(stripe);
+        stripe += extent.slices;
+        if (!without_epoch_.contains(extent.segment)) continue;
+        const SegmentFileRef file = without_epoch_.at(extent.segment);
+        auto read = co_await read_first_trailer(&core_->files, file, extent, length);
+        CO_TRY_ASSIGN(const std::optional<base::Buffer> block, read);
+        if (!block) co_return false;
+        const auto header = decode_header(block->bytes().last(kHeaderBytes));
+        if (!header || header->epoch != extent.epoch) continue;
+        without_epoch_.erase(extent.segment);
+        core_->table.put(add_segment({extent.segment, Lane::kLarge}, extent.epoch, file));
+    }
+    co_return true;
 }
 
 runtime::Task<Result<void>> Recovery::apply(Change* change, Header header, std::string seal) {
@@ -399,7 +573,7 @@ runtime::Task<Result<std::optional<Geometry>>> Recovery::check_seal(Header heade
     std::string_view in(seal);
     auto geometry = decode_geometry(in);
     if (!geometry) {
-        LOG_ERROR("shards", "a damaged seal: blob {} is lost here", header.blob.hex());
+        LOG_ERROR("shards", "a damaged seal: blob {} is missing here", header.blob.hex());
         co_return std::optional<Geometry>();
     }
     for (const Extent& extent : geometry->extents) {
@@ -408,21 +582,20 @@ runtime::Task<Result<std::optional<Geometry>>> Recovery::check_seal(Header heade
             co_return std::optional<Geometry>();
         }
     }
-    if (!rebuild_) co_return std::optional<Geometry>(std::move(*geometry));
-    // Without an index nobody remembers removals. A removed shard was punched: where its first
-    // slice's header was there are zeros now, or the end of the file.
+    if (!rebuild_ && unread_.earlier().empty())
+        co_return std::optional<Geometry>(std::move(*geometry));
+    // Without an index nobody remembers removals, and a seal that is read late may be older than
+    // one. A removed shard was punched, or is about to be: where its first slice's header was there
+    // are zeros now, or the end of the file.
+    if (has_hole(*geometry, holes_)) co_return std::optional<Geometry>();
     const Extent first = geometry->extents.front();
     const SegmentRef segment = core_->table.find(first.segment);
-    base::Buffer block(base::kBlock);
-    block.resize(base::kBlock);
-    const std::uint64_t at = first.offset + large_span(geometry->slice_length(0)) - base::kBlock;
-    auto opened = co_await core_->files.open(segment->file);
-    CO_TRY_ASSIGN(const OpenFile file, opened);
-    auto got = co_await file->read(at, block.writable());
-    CO_TRY_ASSIGN(const std::size_t size, got);
+    auto read =
+        co_await read_first_trailer(&core_->files, segment->file, first, geometry->slice_length(0));
+    CO_TRY_ASSIGN(const std::optional<base::Buffer> block, read);
+    if (!block) core_->note_damaged({header.blob, header.slot});
     const bool punched =
-        size < base::kBlock ||
-        std::ranges::all_of(block.bytes(), [](std::byte b) { return b == std::byte{0}; });
+        block && std::ranges::all_of(block->bytes(), [](std::byte b) { return b == std::byte{0}; });
     if (punched) co_return std::optional<Geometry>();
     co_return std::optional<Geometry>(std::move(*geometry));
 }
@@ -432,7 +605,9 @@ runtime::Task<Result<void>> Recovery::settle_all() {
     for (const auto& [id, segment] : core_->table.all()) {
         if (segment->sealed) continue;
         Result<void> settled;
-        if (segment->lane == Lane::kSmall) {
+        if (segment->pins > 0) {  // it may hold what could not be read
+            core_->table.set_disk(segment.get(), size_[id]);
+        } else if (segment->lane == Lane::kSmall) {
             settled = co_await settle_small(segment);
         } else {
             settled = co_await settle_large(segment);

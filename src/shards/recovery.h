@@ -1,7 +1,8 @@
 // Start-up: opens the index and the segments, replays what the segments hold beyond the index,
 // and leaves every old segment sealed; an index that is missing or damaged is rebuilt from the
 // segments. Segments that the index needs and that are not there stop it: most likely a disk is not
-// mounted, and dropping their rows would be final. Control loop, before anything else runs.
+// mounted, and dropping their rows would be final. Unreadable sectors do not stop it (unread.h).
+// Control loop, before anything else runs.
 #pragma once
 
 #include <map>
@@ -13,6 +14,8 @@
 #include "shards/core.h"
 #include "shards/reclaim.h"
 #include "shards/scan.h"
+#include "shards/unread.h"
+#include "shards/window.h"
 
 namespace hamster::shards {
 
@@ -23,23 +26,34 @@ class Recovery {
     runtime::Task<Result<void>> run();
 
   private:
-    struct Replayed {  // a record held back until a later group proves that it was acknowledged
-        Header header;
-        std::uint64_t next = 0;
+    struct Replay {  // of one range of a small segment
+        SegmentRef segment;
+        Window window;
+        std::uint64_t gap = 0;   // the end of the last record that was taken
+        std::uint64_t seen = 0;  // and of the last one whose header verifies
+        // Held back until a later group proves that they were acknowledged.
+        std::vector<Header> doubtful = {};
     };
     runtime::Task<Result<void>> find_mark();
     runtime::Task<Result<void>> make_mark();
+    runtime::Task<Result<void>> check_disk();
     runtime::Task<Result<void>> attempt();
     runtime::Task<Result<void>> open_index();
     runtime::Task<Result<void>> wipe_index();
     runtime::Task<Result<void>> open_segments();
     runtime::Task<Result<void>> open_segment(std::string file_name);
+    std::optional<std::uint64_t> epoch_without_header(SegmentName name, const SegmentHead& head);
+    SegmentRef add_segment(SegmentName name, std::uint64_t epoch, SegmentFileRef file);
     [[nodiscard]] bool is_retired(const Segment& segment, const SegmentRow& row) const;
     [[nodiscard]] Result<void> check_missing() const;
     Result<void> adopt_states();
     Result<void> purge(const std::map<std::uint32_t, SegmentRow>& gone);
     runtime::Task<Result<void>> replay_all();
-    runtime::Task<Result<void>> replay(SegmentRef segment);
+    void warn_if_short(const Segment& segment) const;
+    runtime::Task<Result<void>> replay(SegmentRef segment, std::uint64_t from, std::uint64_t to);
+    runtime::Task<Result<void>> replay_record(Change* change, Replay* state, ScanRecord record);
+    Result<void> end_replay(const Replay& state, std::uint64_t to);
+    runtime::Task<Result<bool>> learn_epochs(std::string seal);
     runtime::Task<Result<void>> apply(Change* change, Header header, std::string seal);
     runtime::Task<Result<std::optional<Geometry>>> check_seal(Header header, std::string seal);
     runtime::Task<Result<void>> settle_all();
@@ -55,9 +69,13 @@ class Recovery {
     bool rebuild_ = false;
     bool purged_ = false;  // rows were dropped: a loss that was accepted once stays accepted
     std::uint64_t replayed_ = 0;
-    std::map<std::uint32_t, SegmentRow> states_;   // as the index has them
-    std::map<std::uint32_t, SegmentRef> opened_;   // files found
-    std::map<std::uint32_t, std::uint64_t> size_;  // of those files
+    Unread unread_{core_};
+    std::vector<Hole> holes_;              // as the index has them
+    std::vector<std::uint32_t> in_doubt_;  // small segments whose epoch cannot be read
+    std::map<std::uint32_t, SegmentFileRef> without_epoch_;  // large ones: a seal may tell it
+    std::map<std::uint32_t, SegmentRow> states_;             // as the index has them
+    std::map<std::uint32_t, SegmentRef> opened_;             // files found
+    std::map<std::uint32_t, std::uint64_t> size_;            // of those files
 };
 
 }  // namespace hamster::shards

@@ -1,23 +1,40 @@
 #include "shards/scan.h"
 
+#include <algorithm>
+
 #include "base/assert.h"
 
 namespace hamster::shards {
 
+namespace {
+
+// To the next place in this block where a header may begin, else to the next block. `rest` begins
+// at `at`.
+ScanSkip skip_from(base::Bytes rest, std::uint64_t at) {
+    const std::size_t in_block = base::kBlock - at % base::kBlock;
+    const std::size_t end = std::min(in_block, rest.size());
+    for (std::size_t i = 8; i + sizeof(kRecordMagic) <= end; i += 8) {
+        if (base::load_le32(rest.data() + i) == kRecordMagic) return {at + i};
+    }
+    return {at + in_block};
+}
+
+}  // namespace
+
 ScanStep scan_step(base::Bytes window, std::uint64_t window_offset, std::uint64_t at, bool last,
                    std::uint32_t segment, std::uint64_t epoch) {
     HAMSTER_ASSERT(at >= window_offset && at - window_offset < window.size(), at, window_offset);
-    const ScanSkip skip{(at / base::kBlock + 1) * base::kBlock};
     const base::Bytes rest = window.subspan(at - window_offset);
     if (rest.size() < kHeaderBytes) {
-        if (last) return skip;
+        if (last) return skip_from(rest, at);
         return ScanMore{};
     }
     auto header = decode_header(rest.first(kHeaderBytes));
-    if (!header || header->kind == Kind::kSegment) return skip;
-    if (header->segment != segment || header->epoch != epoch || header->offset != at) return skip;
+    if (!header || header->kind == Kind::kSegment) return skip_from(rest, at);
+    if (header->segment != segment || header->epoch != epoch || header->offset != at)
+        return skip_from(rest, at);
     if (rest.size() < kHeaderBytes + std::size_t{header->length}) {
-        if (last) return skip;
+        if (last) return skip_from(rest, at);
         return ScanMore{};
     }
     ScanRecord found;

@@ -1,7 +1,7 @@
 // Finds the records of a small segment in its bytes. Pure; any thread.
 // Records are packed inside a group write; group writes start on block boundaries. Whatever does
 // not verify (padding, a torn tail, damage, the file's previous use) is passed over, and the scan
-// takes up again at the next block boundary. A header counts only with its own address and the
+// takes up again at the next header. A header counts only with its own address and the
 // segment's random epoch in it, so payload bytes and stale bytes are never taken for records.
 #pragma once
 

@@ -3,6 +3,7 @@
 #include <cstring>
 
 #include "base/assert.h"
+#include "shards/salvage.h"
 
 namespace hamster::shards {
 
@@ -141,21 +142,32 @@ runtime::Task<Result<SegmentRef>> recycle_segment(runtime::World* world, Files* 
     co_return fresh;
 }
 
-runtime::Task<Result<std::optional<Header>>> read_segment_header(runtime::File* file) {
+runtime::Task<Result<SegmentHead>> read_segment_head(runtime::File* file, SegmentName name) {
+    BadBlocks bad;
     base::Buffer blocks(kSegmentStart);
     blocks.resize(kSegmentStart);
-    auto got = co_await file->read(0, blocks.writable());
+    auto got = co_await salvage(file, 0, blocks.writable(), &bad);
     CO_TRY_ASSIGN(const std::size_t size, got);
-    std::optional<Header> best;
+    SegmentHead head;
     for (std::uint32_t at = 0; at + kHeaderBytes <= size; at += base::kBlock) {
         auto header = decode_header(blocks.bytes().subspan(at, kHeaderBytes));
         if (!header && header.error().code == Code::kUnsupported) {
             co_return std::unexpected(header.error());
         }
         if (!header || header->kind != Kind::kSegment || header->offset != at) continue;
-        if (!best || header->sequence > best->sequence) best = *header;
+        if (header->segment != name.id) continue;
+        if (!head.header || header->sequence > head.header->sequence) head.header = *header;
     }
-    co_return best;
+    if (!head.header && name.lane == Lane::kSmall) {
+        got = co_await salvage(file, kSegmentStart, blocks.writable().first(kHeaderBytes), &bad);
+        CO_TRY(got);
+        const auto first = decode_header(blocks.bytes().first(*got));
+        if (first && first->segment == name.id && first->offset == kSegmentStart) {
+            head.first_record = *first;
+        }
+    }
+    head.has_bad_blocks = !bad.empty();
+    co_return head;
 }
 
 }  // namespace hamster::shards

@@ -40,7 +40,7 @@ struct Segment {
     std::uint64_t syncs_ended = 0;
     std::optional<bool> is_sparse;  // as its header says, once that was asked
     Code poisoned_by = Code::kIo;
-    std::uint32_t pins = 0;  // unfinished writers with an extent here
+    std::uint32_t pins = 0;  // unfinished writers with an extent here; unread.h
     bool sealed = false;     // gives no more room; large: reserved extents are still filled
     bool poisoned = false;   // a write failed: never written again
     bool dying = false;      // dead, and on its way to recycling or deletion
@@ -79,8 +79,17 @@ runtime::Task<Result<SegmentRef>> create_segment(runtime::World* world, Files* f
 // Puts a dead small segment to use again under a new epoch.
 runtime::Task<Result<SegmentRef>> recycle_segment(runtime::World* world, Files* files,
                                                   SegmentRef old, std::uint64_t sequence);
-// The intact copy of a file's own header; of two different ones the younger. nullopt: both are
-// damaged. kUnsupported, kIo.
-runtime::Task<Result<std::optional<Header>>> read_segment_header(runtime::File* file);
+
+// What the beginning of a file says about it.
+struct SegmentHead {
+    // The intact copy of its own header; of two different ones the younger.
+    std::optional<Header> header;
+    // Only without that, in the small lane: the header of the first record, which has the epoch
+    // too. Further on, a client's bytes could pose as one.
+    std::optional<Header> first_record;
+    bool has_bad_blocks = false;
+};
+// kUnsupported.
+runtime::Task<Result<SegmentHead>> read_segment_head(runtime::File* file, SegmentName name);
 
 }  // namespace hamster::shards

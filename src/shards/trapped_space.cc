@@ -58,8 +58,9 @@ runtime::Task<void> TrappedSpace::read_headers() {
     for (const SegmentRef& segment : unread) {
         const auto opened = co_await core_->files.open(segment->file);
         if (!opened) continue;
-        const auto read = co_await read_segment_header(opened->get());
-        const std::optional<Header> header = read.value_or(std::nullopt);
+        const SegmentName name{segment->id, segment->lane};
+        const auto read = co_await read_segment_head(opened->get(), name);
+        const std::optional<Header> header = read ? read->header : std::nullopt;
         segment->is_sparse = header && (header->flags & kSparse) != 0;
     }
 }

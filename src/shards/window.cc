@@ -18,7 +18,7 @@ runtime::Task<Result<void>> Window::load() {
     buffer_.resize(want);
     auto opened = co_await files_->open(segment_->file);
     CO_TRY_ASSIGN(const OpenFile file, opened);
-    auto got = co_await file->read(start_, buffer_.writable());
+    auto got = co_await salvage(file.get(), start_, buffer_.writable(), &bad_);
     CO_TRY_ASSIGN(const std::size_t size, got);
     buffer_.resize(size);
     last_ = size < want || start_ + want >= to_;

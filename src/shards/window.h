@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "runtime/world.h"
+#include "shards/salvage.h"
 #include "shards/scan.h"
 #include "shards/segment.h"
 
@@ -17,8 +18,10 @@ class Window {
     // From `from` to `to` (or the end of the file).
     Window(Files* files, SegmentRef segment, std::uint64_t from, std::uint64_t to);
     // The next record whose header verifies; its payload view lives until the next call. nullopt:
-    // the end. kIo, kUnavailable.
+    // the end. kIo, kUnavailable: the file cannot be opened.
     runtime::Task<Result<std::optional<ScanRecord>>> next();
+    // Met so far. They count as zeros.
+    [[nodiscard]] const BadBlocks& bad_blocks() const { return bad_; }
 
   private:
     runtime::Task<Result<void>> load();
@@ -27,6 +30,7 @@ class Window {
     std::uint64_t at_;
     const std::uint64_t to_;
     base::Buffer buffer_;
+    BadBlocks bad_;
     std::uint64_t start_ = 0;  // file offset of buffer_
     bool last_ = false;        // buffer_ reaches the end of the file, or `to`
 };

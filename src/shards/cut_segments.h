@@ -1,0 +1,15 @@
+// Finds at a start the shards that lie behind the end of their segment's file. They stay in the
+// index, since their other slices are good, and are noted as damaged. Control loop.
+#pragma once
+
+#include <cstdint>
+#include <map>
+
+#include "shards/core.h"
+
+namespace hamster::shards {
+
+// After the replay, before segments are sealed. `sizes`: of the files of all segments.
+Result<void> find_cut_shards(Core* core, const std::map<std::uint32_t, std::uint64_t>& sizes);
+
+}  // namespace hamster::shards
