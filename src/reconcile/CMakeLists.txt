@@ -4,6 +4,7 @@ hamster_room(reconcile
         scrub.cc usage_counter.cc walker.cc walker_gaps.cc walker_repair.cc
         losses/file_feed.cc losses/losses.cc losses/lost_version.cc
         losses/part_check.cc losses/put_back.cc losses/risk.cc losses/risk_survey.cc
+        stocktaking.cc
     COLD losses/
     DEPS hamster_objects)
 hamster_test(reconcile

@@ -82,6 +82,7 @@ void Reconciler::start() {
     runtime::spawn(executor, gate, "orphans", orphans_loop());
     runtime::spawn(executor, gate, "compact", compact_loop());
     runtime::spawn(executor, gate, "scrub", scrubber_.run());
+    runtime::spawn(executor, gate, "stocktaking", stocktaking_.run());
     runtime::spawn(executor, gate, "reencode", reencode_loop());
 }
 

@@ -28,6 +28,7 @@
 #include "reconcile/repairer.h"
 #include "reconcile/resealer.h"
 #include "reconcile/scrub.h"
+#include "reconcile/stocktaking.h"
 #include "reconcile/walker.h"
 #include "runtime/sync.h"
 
@@ -100,6 +101,7 @@ class Reconciler final : public objects::Repair {
     runtime::Semaphore one_compaction_{1};
     ParityCheck parity_;
     Scrubber scrubber_;
+    Stocktaking stocktaking_{&context_, &walker_};
     RiskSurvey risk_survey_{&context_};
     Losses losses_{&context_};
     // What had been restored at times some seconds apart, for the rate.

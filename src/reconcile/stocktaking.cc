@@ -1,0 +1,136 @@
+#include "reconcile/stocktaking.h"
+
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "base/log.h"
+#include "base/partitions.h"
+#include "base/summed.h"
+#include "meta/view/blob_walk.h"
+#include "reconcile/expected_shards.h"
+#include "reconcile/suspects.h"
+
+namespace hamster::reconcile {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kStockPage = 256;  // blobs, or shards
+constexpr const char* kDamagedFile = "damaged";
+constexpr std::size_t kMaxDamagedFileBytes = 1 << 20;
+
+struct StockPage {
+    std::vector<shards::ShardId> absent;
+    std::optional<base::BlobId> last;  // nullopt: there are no more
+};
+
+// Any thread.
+Result<StockPage> read_stock(const ReconcileContext* context, const meta::View& view,
+                             std::optional<base::BlobId> after) {
+    StockPage page;
+    TRY_ASSIGN(const proto::Layout layout, view.layout());
+    if (layout.version() > 0) return page;
+    TRY_ASSIGN(const auto blobs,
+               meta::blobs_between(view, 0, base::partitions(), after, kStockPage));
+    const objects::Options& options = context->node->options;
+    for (const auto& [id, blob] : blobs) {
+        TRY_ASSIGN(const auto places, view.places(base::partition_of(id)));
+        const auto expected =
+            expected_shard_before_layout(blob, places, options.self, options.founder);
+        if (!expected) continue;
+        TRY_ASSIGN(const auto found, context->shards->find({id, expected->slot}));
+        if (!found) page.absent.push_back({id, expected->slot});
+    }
+    if (blobs.size() == kStockPage) page.last = blobs.back().id;
+    return page;
+}
+
+Task<Result<StockPage>> next_stock(const ReconcileContext* context,
+                                   std::optional<base::BlobId> after) {
+    auto viewed = co_await context->metadata->view();
+    CO_TRY(viewed);
+    auto work = [context, view = std::move(*viewed), after] {
+        return read_stock(context, view, after);
+    };
+    auto page = co_await runtime::run_blocking(&context->control->pool, std::move(work),
+                                               runtime::WorkKind::kBackground);
+    co_return page;
+}
+
+}  // namespace
+
+Task<void> Stocktaking::run() {
+    const auto layout = context_->metadata->here().layout();
+    is_counted_ = layout && layout->version() > 0;
+    co_await recall();
+    for (bool go_on = true; go_on;) {
+        const bool has_more = co_await step();
+        go_on = co_await context_->pause(has_more ? kPageGapMs
+                                                  : context_->options->reconcile_interval_ms);
+        if (!has_more || !go_on) co_await remember();
+    }
+}
+
+// The first page is the walker's sample.
+std::uint32_t Stocktaking::unchecked_percent() const {
+    return after_ ? 100U - base::partition_of(*after_) * 100U / base::partitions() : 0;
+}
+
+// False: there is nothing to do now.
+Task<bool> Stocktaking::step() {
+    if (walker_->report().damaged.blobs + 2 * kStockPage > Suspects::kMax) co_return false;
+    std::vector<shards::ShardId> found = context_->shards->take_damaged(kStockPage);
+    if (found.empty()) {
+        if (is_counted_) co_return false;
+        auto page = co_await next_stock(context_, after_);
+        if (!page) {
+            LOG_DEBUG("objects", "looking for lost shards: {}", page.error().context);
+            co_return false;
+        }
+        found = std::move(page->absent);
+        after_ = page->last;
+        is_counted_ = !after_;
+    }
+    for (const shards::ShardId& shard : found) walker_->note_suspect(shard);
+    co_return true;
+}
+
+Task<void> Stocktaking::recall() {
+    auto read =
+        co_await runtime::read_file(&context_->control->disk, kDamagedFile, kMaxDamagedFileBytes);
+    if (!read && read.error().code == Code::kNotFound) co_return;
+    const auto content = base::without_sum(read.value_or(""));
+    remembered_ = content.value_or("to be replaced");
+    proto::ShardGaps known;
+    if (!content || !known.ParseFromString(*content)) {
+        LOG_WARN("objects",
+                 "the file `{}` cannot be read: `hamster scrub` finds damaged shards anew",
+                 kDamagedFile);
+        co_return;
+    }
+    for (const auto& shard : known.shards()) {
+        const auto blob = base::BlobId::from_bytes(shard.blob_id());
+        if (blob)
+            walker_->note_suspect({*blob, base::Slot{static_cast<std::uint8_t>(shard.slot())}});
+    }
+}
+
+// Absent shards are found again without it.
+Task<void> Stocktaking::remember() {
+    const Walker::Report report = walker_->report();
+    if (remembered_.empty() && report.damaged.blobs + report.beyond_repair == 0) co_return;
+    const proto::ShardGaps gaps = walker_->gaps();
+    proto::ShardGaps known;
+    for (const auto& shard : gaps.shards()) {
+        if (shard.kind() != proto::ShardGaps::Shard::ABSENT) *known.add_shards() = shard;
+    }
+    std::string content = known.SerializeAsString();
+    if (content == remembered_) co_return;
+    auto written = co_await runtime::write_file(&context_->control->disk, kDamagedFile,
+                                                base::with_sum(content));
+    if (written) remembered_ = std::move(content);
+}
+
+}  // namespace hamster::reconcile

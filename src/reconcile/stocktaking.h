@@ -1,0 +1,40 @@
+// Tells repair of damage that no reader has met since the start:
+// - what the shard store has found by itself,
+// - what was known before the start, from the file `damaged`,
+// - on a node without a layout, the shards that are gone from its index. With a layout the walk
+//   finds these.
+// Control loop.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "reconcile/context.h"
+#include "reconcile/walker.h"
+
+namespace hamster::reconcile {
+
+class Stocktaking {
+  public:
+    Stocktaking(const ReconcileContext* context, Walker* walker)
+        : context_(context), walker_(walker) {}
+
+    // Until the node stops.
+    runtime::Task<void> run();
+    // Of the blobs whose shards it is looking for.
+    [[nodiscard]] std::uint32_t unchecked_percent() const;
+
+  private:
+    runtime::Task<bool> step();
+    runtime::Task<void> recall();
+    runtime::Task<void> remember();
+
+    const ReconcileContext* context_;
+    Walker* walker_;
+    bool is_counted_ = false;
+    std::optional<base::BlobId> after_;
+    std::string remembered_;  // what the file holds
+};
+
+}  // namespace hamster::reconcile
