@@ -69,7 +69,7 @@ Result<std::shared_ptr<OpenFile>> Root::open(const std::string& name, Disk::Mode
     Fd direct;
     if (writable) {
         // EINVAL: no O_DIRECT here (tmpfs, some overlays). Anything else shows up later, too.
-        auto opened = open_at(*this, name, O_WRONLY | O_DIRECT);
+        auto opened = open_at(*this, name, O_RDWR | O_DIRECT);
         if (opened) direct = std::move(*opened);
     }
     return std::make_shared<OpenFile>(name, std::move(buffered), std::move(direct), traffic,

@@ -98,6 +98,24 @@ Result<void> write_to_device(OpenFile& file, std::uint64_t offset,
     return {};
 }
 
+// The page cache reads many blocks as one, and fails them all for one bad sector. As pread().
+ssize_t read_past_cache(const OpenFile& file, std::uint64_t offset, MutableBytes out) {
+    constexpr std::size_t kMostBytes = 1 << 20;
+    const std::size_t skipped = offset % base::kBlock;
+    const std::size_t size =
+        std::min<std::size_t>(kMostBytes, base::round_up(skipped + out.size(), base::kBlock));
+    base::Buffer blocks(size);
+    blocks.resize(size);
+    const ssize_t n = retry(
+        [&] { return ::pread(file.direct.get(), blocks.data(), size, as_off(offset - skipped)); });
+    if (n < 0) return n;
+    const Bytes got =
+        blocks.bytes().first(std::max(skipped, static_cast<std::size_t>(n))).subspan(skipped);
+    const std::size_t taken = std::min(got.size(), out.size());
+    std::ranges::copy(got.first(taken), out.begin());
+    return static_cast<ssize_t>(taken);
+}
+
 // How long this thread has waited for a processor so far: the second number of the file, in
 // nanoseconds. Zero where the kernel does not say.
 Micros waited_for_processor() {
@@ -119,10 +137,14 @@ Result<std::size_t> OpenFile::read(std::uint64_t offset, MutableBytes out) const
     const DiskTraffic::Operation counted(traffic.get(), out.size());
     std::size_t done = 0;
     while (done < out.size()) {
-        const ssize_t n = retry([&] {
+        ssize_t n = retry([&] {
             return ::pread(buffered.get(), out.data() + done, out.size() - done,
                            as_off(offset + done));
         });
+        if (n < 0 && errno == EIO && use_direct) {
+            n = read_past_cache(*this, offset + done, out.subspan(done));
+            if (n <= 0) return failed(EIO, "read ");
+        }
         if (n < 0) return failed(errno, "read ");
         if (n == 0) break;
         done += static_cast<std::size_t>(n);
