@@ -30,6 +30,12 @@ runtime::Task<Result<Key256>> load_cluster_secret(runtime::Disk* disk, std::stri
                                            "secret; restore it from a backup or copy it from "
                                            "another node");
     }
+    if (!read && read.error().code == Code::kIo) {
+        co_return fail(
+            Code::kIo,
+            read.error().context + ". If only " + path +
+                " stays unreadable, rename it, and copy it from another node or a backup");
+    }
     CO_TRY_ASSIGN(std::string content, std::move(read));
     co_return parse(path, std::move(content));
 }

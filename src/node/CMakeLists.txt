@@ -2,7 +2,7 @@ hamster_room(node
     SOURCES
         addresses.cc aside.cc console_site.cc data_dir.cc first_buckets.cc form.cc front.cc hold.cc init.cc
         level_promise.cc node.cc recover.cc reserve.cc root_marks.cc saved_flags.cc sizes.cc stop_check.cc
-        lost_vote.cc version.cc waiting.cc
+        failed_disk.cc lost_vote.cc spares.cc upkeep.cc version.cc waiting.cc
     COLD .
     DEPS hamster_console)
 set_source_files_properties(version.cc PROPERTIES
@@ -10,6 +10,6 @@ set_source_files_properties(version.cc PROPERTIES
 hamster_test(node
     SOURCES
         addresses_test.cc admin_cost_test.cc admin_race_test.cc admin_rights_test.cc data_dir_test.cc
-        callers_test.cc damaged_index_test.cc
+        callers_test.cc damaged_index_test.cc known_damage_test.cc
         node_test.cc saved_flags_test.cc
-        sessions_test.cc webhooks_test.cc)
+        spares_test.cc sessions_test.cc webhooks_test.cc)

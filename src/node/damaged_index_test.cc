@@ -9,6 +9,8 @@ TEST(DamagedIndex, IsAnAlarmUntilARestart) {
     kv::ScanFaults faults;
     Scene scene;
     scene.options.shards.scan_faults = &faults;
+    int calls = 0;
+    scene.options.on_damaged_index = [&calls] { ++calls; };
     scene.start();
     const auto has_alarm = [&scene] {
         return scene.ask(to_control("/v1/status")).contains("metadata_damaged");
@@ -16,6 +18,9 @@ TEST(DamagedIndex, IsAnAlarmUntilARestart) {
     ASSERT_EQ(status_of(scene.ask(scene.to_s3({}, "s3", "PUT /box", ""))), 200);
     ASSERT_EQ(status_of(scene.ask(scene.to_s3({}, "s3", "PUT /box/a", "body"))), 200);
     EXPECT_FALSE(has_alarm());
+
+    scene.sim.run_for(std::chrono::seconds(11));
+    EXPECT_EQ(calls, 0);
 
     Fault next = Fault::kEnds;
     faults.at_row = [&next](std::string_view /*key*/) { return std::exchange(next, Fault::kNone); };
@@ -25,6 +30,8 @@ TEST(DamagedIndex, IsAnAlarmUntilARestart) {
     ASSERT_EQ(next, Fault::kNone);
     faults.at_row = nullptr;
     EXPECT_TRUE(has_alarm());
+    scene.sim.run_for(std::chrono::seconds(11));
+    EXPECT_GT(calls, 0);
 
     scene.stop();
     scene.start();

@@ -15,6 +15,7 @@
 #include "cluster/membership/witness_file.h"
 #include "cluster/trust/trust.h"
 #include "node/saved_flags.h"
+#include "node/spares.h"
 
 namespace hamster::node {
 
@@ -95,6 +96,10 @@ bool holds(const std::vector<std::string>& names, std::string_view name) {
     return std::ranges::find(names, name) != names.end();
 }
 
+bool has_identity(const std::vector<std::string>& names) {
+    return holds(names, kFormatFile) || holds(names, restored_name(kFormatFile));
+}
+
 // Why a directory without an identity cannot be served.
 Error not_a_node(const std::vector<std::string>& names) {
     if (holds(names, kMinioDir)) return {Code::kInvalid, std::string(kMinioDirAdvice)};
@@ -161,8 +166,10 @@ Task<Result<Identity>> claim_data_dir(runtime::Disk* disk, std::uint32_t known) 
     auto listed = co_await names_in(disk);
     CO_TRY_ASSIGN(const std::vector<std::string> names, listed);
     // Nothing is written, not even a lock, where there is no node.
-    if (!holds(names, kFormatFile)) co_return std::unexpected(not_a_node(names));
+    if (!has_identity(names)) co_return std::unexpected(not_a_node(names));
     CO_TRY(take_lock(disk));
+    auto restored = co_await restore_from_spares(disk);
+    CO_TRY(restored);
     auto text = co_await runtime::read_file(disk, std::string(kFormatFile), kMaxFormatBytes);
     if (!text && text.error().code == Code::kTooLarge)
         co_return std::unexpected(damaged("too long"));
@@ -180,6 +187,8 @@ Task<Result<Identity>> claim_data_dir(runtime::Disk* disk, std::uint32_t known) 
 }
 
 Task<Result<void>> note_format(runtime::Disk* disk, Identity identity) {
+    auto dropped = co_await drop_spare(disk, std::string(kFormatFile));
+    CO_TRY(dropped);
     co_return co_await runtime::write_file(disk, std::string(kFormatFile),
                                            format_identity(identity));
 }

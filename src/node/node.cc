@@ -21,6 +21,7 @@
 #include "node/addresses.h"
 #include "node/aside.h"
 #include "node/console_site.h"
+#include "node/failed_disk.h"
 #include "node/first_buckets.h"
 #include "node/form.h"
 #include "node/front.h"
@@ -30,7 +31,9 @@
 #include "node/root_marks.h"
 #include "node/saved_flags.h"
 #include "node/self.h"
+#include "node/spares.h"
 #include "node/stop_check.h"
+#include "node/upkeep.h"
 #include "node/waiting.h"
 #include "objects/data_path.h"
 #include "reconcile/reconciler.h"
@@ -176,6 +179,7 @@ Task<Result<void>> NodeImpl::start() {
     open_control();
     auto formed = co_await forming_.wait(cluster_.get(), data_path_.get(), identity_);
     CO_TRY(formed);
+    co_await refresh_spares(&control_->disk);
     first_buckets_ = std::make_unique<FirstBuckets>(control_, group_.get(), &options_);
     co_await first_buckets_->start();
     auto fronts = co_await open_fronts();
@@ -187,6 +191,7 @@ Task<Result<void>> NodeImpl::start() {
     checks_->start();
     disk_watch_->start();
     alarms_->start();
+    start_upkeep(&backend_, options_.on_damaged_index);
     reserve_->start([this] { return group_->driver().waits_for_space(); });
     backend_.state = State::kServing;
     co_return Result<void>{};
@@ -617,7 +622,8 @@ Task<Result<std::unique_ptr<Node>>> Node::open(runtime::World* control,
                             "or more on it, but delete nothing in the data directory",
                             started.error().context));
         }
-        co_return std::unexpected(std::move(started).error());
+        Error error = co_await examine_failed_start(&control->disk, std::move(started).error());
+        co_return std::unexpected(std::move(error));
     }
     co_return std::unique_ptr<Node>(std::move(node));
 }

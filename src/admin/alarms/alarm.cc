@@ -111,7 +111,7 @@ constexpr AlarmKind kAlarmKinds[] = {
     {AlarmId::kDataDamaged, "data_damaged", kWarning,
      "No client gets wrong bytes. A cluster restores them; on a node alone the objects are lost.",
      "Check the disk with dmesg and smartctl, and run `hamster scrub` on that node. The alarm ends "
-     "24 hours after the last find, or with a restart of the node.",
+     "24 hours after the last find.",
      "docs/guides/recover-node.md#data-on-a-disk-is-damaged"},
     {AlarmId::kWrongParity, "wrong_parity", kWarning,
      "Some node has computed wrong bytes. The object is repaired, or the log says why not.",

@@ -20,6 +20,7 @@
 #include "cli/ownership.h"
 #include "cli/serve_options.h"
 #include "cli/text/first_commands.h"
+#include "node/failed_disk.h"
 #include "node/form.h"
 #include "node/node.h"
 #include "runtime/real/cgroup.h"
@@ -47,6 +48,16 @@ struct Serving {
     RootKeyReader read_root = {};  // null: root's key pair came from the environment
     bool has_tls = false;
     FileWatch tls_files = FileWatch();
+    runtime::Time next_rebuild{INT64_MIN};
+
+    // Once an hour at most: a disk may spoil each new index.
+    void rebuild_index(runtime::Time now) {
+        if (now < next_rebuild) return;
+        next_rebuild = now + std::chrono::hours(1);
+        LOG_WARN("cli", "the node starts again, to rebuild its shard index");
+        is_superseded = true;
+        changed.notify_all();
+    }
 
     void read_tls_again() {
         tls_files.note_read();
@@ -201,7 +212,9 @@ Task<int> serve_main(Loops* loops, node::Options options, Beginning beginning, S
         serving->supervisor.say_waiting(why);
     };
     auto made = co_await make_node(loops, options, std::move(beginning));
-    if (!made && !serving->has_ended(made.error())) co_return report_error(*terminal, made.error());
+    if (!made && !serving->has_ended(made.error())) {
+        co_return report_error(*terminal, node::name_failed_disk(made.error()));
+    }
     const std::string scheme = options.tls_cert.empty() ? "http" : "https";
     const std::string s3 = options.s3_address;
     const std::string admin = options.admin_address;
@@ -213,6 +226,9 @@ Task<int> serve_main(Loops* loops, node::Options options, Beginning beginning, S
     options.on_superseded = [serving] {
         serving->is_superseded = true;
         serving->changed.notify_all();
+    };
+    options.on_damaged_index = [serving, loops] {
+        serving->rebuild_index(loops->control().clock.now());
     };
     while (!serving->is_stop_asked) {
         const bool is_again = std::exchange(serving->is_superseded, false);
@@ -273,15 +289,16 @@ int run_serve(const Args& args, Terminal& terminal) {
     loop_options.data_dir = args.at("data-dir");
     loop_options.create_data_dir = beginning.makes_node();
     const auto ours = check_ownership(loop_options.data_dir);
-    if (!ours) return report_error(terminal, ours.error());
-    std::error_code ignored;
-    if (!beginning.makes_node() && !std::filesystem::is_directory(loop_options.data_dir, ignored)) {
+    if (!ours) return report_error(terminal, node::name_failed_disk(ours.error()));
+    std::error_code unseen;
+    const bool is_there = std::filesystem::is_directory(loop_options.data_dir, unseen);
+    if (!is_there && !beginning.makes_node() && unseen != std::errc::io_error) {
         return report_error(
             terminal, {Code::kNotFound, fmt::format("there is no data directory {}. {}",
                                                     loop_options.data_dir, node::kNoNodeAdvice)});
     }
     auto loops = Loops::create(loop_options);
-    if (!loops) return report_error(terminal, loops.error());
+    if (!loops) return report_error(terminal, node::name_failed_disk(loops.error()));
     Loops* const raw = loops->get();
     const char* const supervisor = terminal.env("NOTIFY_SOCKET");
     Serving serving{runtime::real::Supervisor(supervisor == nullptr ? "" : supervisor)};

@@ -31,6 +31,13 @@ std::optional<rpc::EpochStep> step_after(const rpc::Epoch& earlier, const rpc::E
 Task<Result<proto::Epoch>> load_epoch(runtime::Disk* disk) {
     auto text = co_await runtime::read_file(disk, std::string(kEpochFile), kMaxEpochBytes);
     if (!text && text.error().code == Code::kNotFound) co_return proto::Epoch{};
+    if (!text && text.error().code == Code::kIo) {
+        co_return fail(
+            Code::kIo,
+            fmt::format("{}. If only {} stays unreadable, run `hamster recover -rejoin` on a "
+                        "member of a cluster, or rename the file on a node alone",
+                        text.error().context, kEpochFile));
+    }
     if (!text && text.error().code != Code::kTooLarge) co_return std::unexpected(text.error());
     const auto content = base::without_sum(text.value_or(""));
     proto::Epoch epoch;

@@ -86,8 +86,20 @@ Task<Result<void>> end_renewal(runtime::Disk* disk) {
     auto text = co_await runtime::read_file(disk, std::string(kRenewalFile),
                                             kRenewed.size() * crypto::kMaxPem);
     if (!text && text.error().code == Code::kNotFound) co_return Result<void>{};
+    if (!text && text.error().code == Code::kIo) {
+        co_return fail(Code::kIo, fmt::format("{}. If only {} stays unreadable, rename it",
+                                              text.error().context, kRenewalFile));
+    }
     CO_TRY(text);
-    auto done = co_await spread(disk, split_pem(*text));
+    std::vector<std::string> blocks = split_pem(*text);
+    // A part of it would replace the key and not its certificate. The files are those from before
+    // the renewal, which is then repeated, unless it had begun to replace them.
+    if (blocks.size() < kRenewed.size() - 1 || !text->ends_with(blocks.back()) ||
+        !text->ends_with("-----\n")) {
+        LOG_ERROR("cluster", "{} is cut short, and is not used", kRenewalFile);
+        co_return Result<void>{};
+    }
+    auto done = co_await spread(disk, std::move(blocks));
     co_return done;
 }
 

@@ -1,0 +1,15 @@
+// What a start says when it fails because of the disk: that first, and no advice that loses data if
+// it was only a cable.
+#pragma once
+
+#include "base/result.h"
+#include "runtime/world.h"
+
+namespace hamster::node {
+
+// Other errors stay as they are. Pure.
+Error name_failed_disk(Error error);
+// The same, and also for what looks like damage of one file on a disk that takes no write.
+runtime::Task<Error> examine_failed_start(runtime::Disk* disk, Error error);
+
+}  // namespace hamster::node

@@ -1,0 +1,164 @@
+#include "node/spares.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+#include "base/log.h"
+#include "base/summed.h"
+#include "cluster/trust/trust.h"
+#include "node/data_dir.h"
+#include "node/saved_flags.h"
+
+namespace hamster::node {
+
+using runtime::Task;
+
+namespace {
+
+constexpr const char* kSpareDir = "spare";
+constexpr std::size_t kMaxSpareBytes = 2U << 20U;
+
+enum class Holds : std::uint8_t { kIdentity, kKey, kCertificate, kSummed };
+
+struct SparedFile {
+    std::string_view name;
+    Holds holds;
+
+    [[nodiscard]] bool is_credential() const {
+        return holds == Holds::kKey || holds == Holds::kCertificate;
+    }
+    [[nodiscard]] bool is_whole(const std::string& content) const {
+        if (holds == Holds::kIdentity) return parse_identity(content).has_value();
+        if (holds == Holds::kSummed) return base::without_sum(content).has_value();
+        if (holds == Holds::kKey) return crypto::SigningKey::from_pem(content).has_value();
+        return crypto::Certificate::from_pem(content).has_value();
+    }
+};
+
+constexpr std::array<SparedFile, 7> kSpared{{{kFormatFile, Holds::kIdentity},
+                                             {cluster::kNodeKeyFile, Holds::kKey},
+                                             {cluster::kNodeCertificateFile, Holds::kCertificate},
+                                             {cluster::kCaFile, Holds::kCertificate},
+                                             {cluster::kOtherCaFile, Holds::kCertificate},
+                                             {cluster::kAcquaintancesFile, Holds::kSummed},
+                                             {kSavedFlagsFile, Holds::kSummed}}};
+
+std::string spare_of(std::string_view name) { return fmt::format("{}/{}", kSpareDir, name); }
+
+struct Copies {
+    SparedFile file;
+    Result<std::string> own;
+    Result<std::string> spare;
+
+    [[nodiscard]] bool is_missing() const { return !own && own.error().code == Code::kNotFound; }
+    [[nodiscard]] bool is_damaged() const {
+        if (!own) return own.error().code == Code::kIo;
+        return spare && own->size() < spare->size() && spare->starts_with(*own);
+    }
+    [[nodiscard]] bool is_spare_old() const {
+        if (!spare) return own && spare.error().code == Code::kNotFound;
+        return !is_damaged() && own != spare && file.is_whole(*spare);
+    }
+};
+
+Task<Copies> read_copies(runtime::Disk* disk, SparedFile file) {
+    auto own = co_await runtime::read_file(disk, std::string(file.name), kMaxSpareBytes);
+    if (!own && own.error().code == Code::kIo) {  // it may pass
+        own = co_await runtime::read_file(disk, std::string(file.name), kMaxSpareBytes);
+    }
+    auto spare = co_await runtime::read_file(disk, spare_of(file.name), kMaxSpareBytes);
+    co_return Copies{file, std::move(own), std::move(spare)};
+}
+
+Task<Result<void>> write_spare(runtime::Disk* disk, std::string name, std::string content) {
+    auto done = co_await runtime::write_file(disk, spare_of(name), content);
+    if (done || done.error().code != Code::kNotFound) co_return done;
+    done = co_await disk->make_dir(kSpareDir);
+    if (done) done = co_await disk->sync_dir("");
+    if (done) done = co_await runtime::write_file(disk, spare_of(name), std::move(content));
+    co_return done;
+}
+
+Task<Result<void>> rename_durably(runtime::Disk* disk, std::string from, std::string to) {
+    auto done = co_await disk->rename(std::move(from), std::move(to));
+    if (done) done = co_await disk->sync_dir("");
+    co_return done;
+}
+
+Task<Result<void>> restore_file(runtime::Disk* disk, std::string name, std::string content) {
+    auto done = co_await runtime::write_file(disk, restored_name(name), std::move(content));
+    if (done) done = co_await rename_durably(disk, name, name + ".damaged");
+    if (done) done = co_await rename_durably(disk, restored_name(name), name);
+    co_return done;
+}
+
+// A crash may have come between the steps of restore_file().
+Task<Result<void>> end_restoring(runtime::Disk* disk) {
+    auto listed = co_await disk->list("");
+    CO_TRY(listed);
+    for (const SparedFile& file : kSpared) {
+        const std::string name(file.name);
+        if (std::ranges::count(*listed, restored_name(name)) == 0) continue;
+        auto step = std::ranges::count(*listed, name) > 0
+                        ? disk->remove(restored_name(name))
+                        : rename_durably(disk, restored_name(name), name);
+        auto done = co_await std::move(step);
+        CO_TRY(done);
+    }
+    co_return Result<void>{};
+}
+
+}  // namespace
+
+std::string restored_name(std::string_view name) { return fmt::format("{}.restored", name); }
+
+Task<void> refresh_spares(runtime::Disk* disk) {
+    for (const SparedFile& file : kSpared) {
+        const Copies copies = co_await read_copies(disk, file);
+        Result<void> done;
+        if (copies.is_missing() && copies.spare && file.name == cluster::kOtherCaFile) {
+            done = co_await drop_spare(disk, std::string(file.name));
+        } else if (copies.own && copies.own != copies.spare && file.is_whole(*copies.own)) {
+            done = co_await write_spare(disk, std::string(file.name), *copies.own);
+        }
+        if (!done) LOG_DEBUG("node", "no copy of {} yet: {}", file.name, done.error().context);
+    }
+}
+
+Task<Result<void>> drop_spare(runtime::Disk* disk, std::string name) {
+    auto done = co_await disk->remove(spare_of(name));
+    if (!done && done.error().code == Code::kNotFound) co_return Result<void>{};
+    if (done) done = co_await disk->sync_dir(kSpareDir);
+    co_return done;
+}
+
+Task<Result<void>> restore_from_spares(runtime::Disk* disk) {
+    auto ended = co_await end_restoring(disk);
+    CO_TRY(ended);
+    std::vector<Copies> all;
+    for (const SparedFile& file : kSpared) {
+        Copies copies = co_await read_copies(disk, file);
+        all.push_back(std::move(copies));
+    }
+    // Key and certificates change together: an old one does not fit the others.
+    const bool was_renewed = std::ranges::any_of(all, [](const Copies& copies) {
+        return copies.file.is_credential() && copies.is_spare_old();
+    });
+    for (const Copies& copies : all) {
+        if (!copies.is_damaged() || !copies.spare || !copies.file.is_whole(*copies.spare)) continue;
+        if (was_renewed && copies.file.is_credential()) continue;
+        const std::string name(copies.file.name);
+        auto restored = co_await restore_file(disk, name, *copies.spare);
+        CO_TRY(restored);
+        LOG_ERROR("node", "{} was {}, and is restored from {}. Check the disk", name,
+                  copies.own ? "cut short" : "unreadable", spare_of(name));
+    }
+    co_return Result<void>{};
+}
+
+}  // namespace hamster::node
