@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "bad_media.h"
 #include "base/assert.h"
 #include "crypto/random.h"
 #include "meta/schema/limits.h"
@@ -97,6 +98,7 @@ class Scenario {
     bool settle_reconciler();
 
     // --- faults
+    void damage_media();
     void rot_segment();
     bool misdirect_in(const std::string& path);
     bool rot_log();
@@ -104,7 +106,7 @@ class Scenario {
     void set_disk() { machine_.set_faults(disk_); }
     // Tells the clients whether errors are to be expected.
     void tell() {
-        stage_.disturbed = is_down_ || windows_open_ || poisonable_ || lingers_;
+        stage_.disturbed = is_down_ || windows_open_ || poisonable_ || lingers_ || has_bad_sectors_;
         if (stage_.disturbed) ++stage_.disturbances;
     }
     [[nodiscard]] Micros some(std::int64_t low_ms, std::int64_t high_ms);
@@ -127,6 +129,9 @@ class Scenario {
     Model model_;
     Stage stage_;
     DiskFaults disk_;
+    BadMedia media_{plan_.seed, &report_};
+    const bool has_bad_media_ = media_.chance(30);
+    bool has_bad_sectors_ = false;  // until heal()
     std::optional<crypto::PredictableKeySource> keys_;
     std::unique_ptr<node::Node> node_;
     std::optional<Error> open_error_;
@@ -392,6 +397,21 @@ bool Scenario::misdirect_in(const std::string& path) {
     return any;
 }
 
+// Unreadable sectors pass, and then nothing may be lost. What is cut off is gone.
+void Scenario::damage_media() {
+    if (media_.chance(50)) {
+        has_bad_sectors_ = errors_happened_ = true;
+        tell();
+        say(media_.spoil_segments(machine_));
+    }
+    if (!is_down_) return;
+    if (media_.chance(60)) say(media_.damage_other_file(machine_));
+    if (plan_.has(Fault::kBitRot) && media_.chance(40)) {
+        stage_.bodies_may_be_lost = true;
+        say(media_.cut_segment(machine_));
+    }
+}
+
 void Scenario::rot_segment() {
     if (is_down_) return;
     std::vector<std::string> names;
@@ -553,6 +573,7 @@ void Scenario::workload() {
     while (working_ > 0 && !report_.failed() && sim_.now() < end) {
         wait([this] { return working_ == 0 || is_down_; }, some(1, 150));
         if (report_.failed()) return;
+        if (has_bad_media_ && media_.chance(is_down_ ? 70 : 15)) damage_media();
         if (is_down_) {
             sim_.run_for(some(0, 300));
             if (!start()) return;
@@ -580,6 +601,7 @@ void Scenario::heal() {
     end_windows();
     machine_.disarm_crash();
     if (!is_down_ && errors_happened_) down();
+    if (std::exchange(has_bad_sectors_, false)) machine_.make_readable();
     // Slow operations end; otherwise what I10 grants.
     sim_.run_for(plan_.has(Fault::kSlowDisk) ? seconds(15) : seconds(4));
     lingers_ = false;
@@ -776,6 +798,10 @@ const std::set<std::string, std::less<>>& expected_points() {
                                                               "fault.misdirected-write",
                                                               "fault.refused-full",
                                                               "crash.at-io",
+                                                              "media.unreadable-segment",
+                                                              "media.cut-segment",
+                                                              "media.index",
+                                                              "media.small-file",
                                                               "crash.in-init",
                                                               "crash.in-recovery",
                                                               "crash.after-verify",

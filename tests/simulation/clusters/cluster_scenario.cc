@@ -76,6 +76,7 @@ class ClusterScenario {
     void outage();
     void calamity();
     void catastrophe();
+    void bad_media();
     void leap();
     void look_at_disks();
     void check_encryption();
@@ -419,6 +420,15 @@ void ClusterScenario::catastrophe() {
     }
 }
 
+// Sectors of one member stay unreadable, and files are cut: it starts, and all is restored.
+void ClusterScenario::bad_media() {
+    if (report_.failed() || plan_.has_catastrophe || !storage_.maybe_damage_media()) return;
+    settle("after bad sectors");
+    let_them_ask();
+    if (!report_.failed()) read_through(cluster_.taking_part(), false);
+    if (!report_.failed()) become_redundant("after bad sectors", Tidiness::kComplete);
+}
+
 // Hours pass, as far as clocks tell: what nobody refers to goes.
 void ClusterScenario::leap() {
     constexpr std::int64_t kHoursMs = static_cast<std::int64_t>(meta::kOrphanGraceMs) + 60'000;
@@ -514,6 +524,7 @@ RunResult ClusterScenario::run() {
     if (!report_.failed() && plan_.has_outage) outage();
     if (!report_.failed() && plan_.has_calamity) calamity();
     if (!report_.failed() && plan_.has_leap) leap();
+    bad_media();
     if (!report_.failed() && plan_.has_catastrophe) catastrophe();
     if (!report_.failed()) settle("at the end");
     cluster_.verify_checkpoints();
@@ -572,6 +583,10 @@ static const std::set<std::string, std::less<>> kPointsBesideFaults = {"op.put",
                                                                        "past.set-back",
                                                                        "past.caught-up",
                                                                        "rot.shard",
+                                                                       "media.unreadable-segment",
+                                                                       "media.cut-segment",
+                                                                       "media.index",
+                                                                       "media.small-file",
                                                                        "rot.disk",
                                                                        "rot.two-shards-of-a-blob",
                                                                        "redundant.15s",

@@ -319,6 +319,25 @@ std::vector<std::size_t> ClusterStorage::shuffled_slots(const PromisedBlob& prom
     return slots;
 }
 
+void ClusterStorage::damage_media(Member& member) {
+    const auto say = [&](const std::string& text) { cluster_->say(member.name() + ": " + text); };
+    if (media_.chance(70)) say(media_.spoil_segments(member.machine()));
+    if (media_.chance(25)) return;
+    cluster_->power_off(member, seconds(1));
+    if (media_.chance(50)) say(media_.cut_segment(member.machine()));
+    say(media_.damage_other_file(member.machine()));
+}
+
+bool ClusterStorage::maybe_damage_media() {
+    for (Member* member : cluster_->taking_part()) {
+        if (!media_.chance(25) || !can_spare({member})) continue;
+        losses_.nodes.insert(member->id);
+        damage_media(*member);
+        return true;
+    }
+    return false;
+}
+
 bool ClusterStorage::rot_disk(Member& member) {
     if (is_too_soon() || !can_spare({&member})) return false;
     const int bits = rot_anywhere(member.machine(), static_cast<int>(1 + cluster_->below(30)),
@@ -326,6 +345,7 @@ bool ClusterStorage::rot_disk(Member& member) {
     if (bits == 0) return false;
     cluster_->say(fmt::format("{}: {} bits rot", member.name(), bits));
     cluster_->report().reached("rot.disk");
+    if (media_.chance(70)) damage_media(member);
     losses_.nodes.insert(member.id);
     last_loss_ = cluster_->now();
     return true;

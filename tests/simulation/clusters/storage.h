@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "bad_media.h"
 #include "clusters/promises.h"
 #include "clusters/world.h"
 #include "report.h"
@@ -51,8 +52,11 @@ class ClusterStorage {
     // Bits of shards flip, of one or several blobs, on one or several nodes: as many shards of each
     // blob as it can spare at most. How many shards.
     int rot_shards(int most);
-    // Bits flip anywhere in the segments of a member; they count as lost altogether.
+    // Bits flip anywhere in the segments of a member, and maybe sectors turn unreadable and files
+    // are cut; they count as lost altogether.
     bool rot_disk(Member& member);
+    // In some seeds, the same without the bits. Nothing may be on its way.
+    bool maybe_damage_media();
     // A bit flips in the metadata store of a member, or a scan of it ends early. Enough others have
     // good ones.
     bool rot_metadata(Member& member);
@@ -88,6 +92,7 @@ class ClusterStorage {
     [[nodiscard]] bool is_too_soon();
     [[nodiscard]] bool is_replacing();
     void empty(Member& member);
+    void damage_media(Member& member);
     bool rot_shard(const PromisedBlob& promised, std::size_t slot);
     std::vector<std::size_t> shuffled_slots(const PromisedBlob& promised);
     [[nodiscard]] std::optional<Violation> find_unnamed(
@@ -99,6 +104,7 @@ class ClusterStorage {
     [[nodiscard]] Member* member_of(const base::NodeId& id);
 
     SimCluster* cluster_;
+    BadMedia media_{cluster_->plan().seed, &cluster_->report()};
     Losses losses_;
     std::set<base::NodeId> dead_;  // whose disks were emptied: they never come back
     std::optional<runtime::Time> last_loss_;
