@@ -117,6 +117,7 @@ Task<void> Reconciler::pressing_loop() {
 
 Task<void> Reconciler::repair_loop() {
     co_await walker_.take_sample(context_.metadata->here());
+    co_await walker_.renew_sample();
     std::uint64_t wait_ms = options_.reconcile_interval_ms;
     std::uint64_t walked_layout = 0;
     while (true) {
@@ -266,6 +267,7 @@ ReconcileReport Reconciler::report() {
     report.scrub_passes = scrub.passes;
     report.scrub_percent = scrub.percent;
     report.scrub_damaged = scrub.damaged;
+    report.unchecked_percent = walker_.unchecked_percent();
     report.reencoded_blobs = reencoded.blobs;
     report.reencoded_bytes = reencoded.bytes;
     missing_gauge_.set(static_cast<std::int64_t>(report.missing.blobs));

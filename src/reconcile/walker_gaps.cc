@@ -103,6 +103,7 @@ Result<Walker::Sample> Walker::sample_of(const meta::View& view,
         }
     }
     const bool has_seen_all = blobs.size() < kSampledBlobs;
+    sample.is_all = has_seen_all;
     sample.is_in_doubt = !has_seen_all && sample.lost.size() * kDoubtOneIn > expected;
     return sample;
 }
@@ -115,6 +116,16 @@ runtime::Task<void> Walker::renew_sample() {
     if (!viewed) co_return;
     co_await take_sample(std::move(*viewed));
     is_sampled_ = true;
+}
+
+std::uint32_t Walker::unchecked_percent() const {
+    if (surveyed_layout_ || (is_sampled_ && sample_.is_all)) return 0;
+    const auto layout = context_->metadata->here().layout();
+    if (is_sampled_ && layout && layout->version() == 0) return 0;  // no walk follows
+    const auto walked = std::ranges::count_if(partitions_, [](const Partition& partition) {
+        return partition.walked > 0 || !partition.lacks.is_empty();
+    });
+    return std::max(1U, 100 - static_cast<std::uint32_t>(walked * 100 / base::partitions()));
 }
 
 // A walk knows better than the sample.

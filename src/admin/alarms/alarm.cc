@@ -30,7 +30,8 @@ constexpr AlarmKind kAlarmKinds[] = {
     {AlarmId::kNodeRunsTwice, "node_runs_twice", kCritical,
      "One process uses a copy of the data directory. What one has confirmed, the other one does "
      "not have.",
-     "Stop the copy at once, and never start it again. Then replace the node.",
+     "Stop the copy at once, and never start it again. Then replace the node. Keep both data "
+     "directories until `hamster objects -lost` lists nothing.",
      "docs/guides/recover-node.md#a-node-runs-twice"},
     {AlarmId::kNoLeader, "no_leader", kCritical,
      "This node can neither read nor write. No data is lost.",
@@ -38,7 +39,8 @@ constexpr AlarmKind kAlarmKinds[] = {
      "docs/guides/recover-cluster.md#most-voters-are-down"},
     {AlarmId::kShardsBeyondRepair, "shards_beyond_repair", kCritical,
      "Some objects are damaged and cannot be read.",
-     "List them with `hamster objects -lost`. Put them back from a copy, or accept the loss.",
+     "Start the nodes that are down, and erase no disk. List the objects with `hamster objects "
+     "-lost`. Put them back from a copy, or accept the loss.",
      "docs/guides/lost-objects.md#shards-are-beyond-repair"},
     {AlarmId::kObjectsUnreadable, "objects_unreadable", kCritical,
      "Reading them fails. They are not lost as long as the disks of the nodes that are down can be "
@@ -49,7 +51,8 @@ constexpr AlarmKind kAlarmKinds[] = {
     {AlarmId::kMetadataDamaged, "metadata_damaged", kCritical,
      "Requests to this node can fail. In a cluster the other nodes have the metadata.",
      "Check the disk. A member of a cluster gets the metadata anew by itself. Restart a node "
-     "alone; if the alarm stays, restore a backup. A damaged shard index always needs a restart.",
+     "alone; if the alarm stays, copy its data directory, and only then restore a backup. A "
+     "damaged shard index always needs a restart.",
      "docs/guides/recover-node.md#a-node-does-not-start"},
     {AlarmId::kMetadataFailed, "metadata_failed", kCritical,
      "The node takes no writes until it is started again. What was acknowledged is safe.",
@@ -57,7 +60,7 @@ constexpr AlarmKind kAlarmKinds[] = {
      "docs/guides/recover-node.md#a-node-has-stopped-taking-writes"},
     {AlarmId::kMetadataDiffers, "metadata_differs", kCritical,
      "The nodes can give different answers to the same request.",
-     "Replace the node that you trust less, and report it with the logs.",
+     "Report it with the logs. Replace the node that you trust less, but keep its data directory.",
      "docs/guides/recover-node.md#other-things-that-status-says"},
     {AlarmId::kMasterKeyLocked, "master_key_locked", kCritical,
      "This node answers 503 for the objects that need this key. They are not damaged.",
@@ -65,11 +68,13 @@ constexpr AlarmKind kAlarmKinds[] = {
      "docs/guides/master-keys.md#alarms"},
     {AlarmId::kDiskFull, "disk_full", kCritical,
      "When too few nodes have space, writes answer 507. Reads and deletes work.",
-     "Delete objects, free or enlarge the file system, or add a node.",
+     "Delete objects, free or enlarge the file system, or add a node. Delete no file in the data "
+     "directory.",
      "docs/guides/recover-node.md#the-disk-is-full"},
     {AlarmId::kDiskFailed, "disk_failed", kCritical,
      "New objects go to the other nodes. On a node alone, writes fail.",
-     "Check the disk with dmesg and smartctl. If it is broken, replace the node.",
+     "Check the disk with dmesg and smartctl. If it is broken, replace the node. Keep its data "
+     "directory until `hamster status` says that all is well.",
      "docs/guides/recover-node.md#data-on-a-disk-is-damaged"},
     {AlarmId::kNotReady, "not_ready", kCritical,
      "Clients of this node are not served. No data is lost.",
@@ -87,7 +92,8 @@ constexpr AlarmKind kAlarmKinds[] = {
      "docs/reference/alarms.md#link_missing"},
     {AlarmId::kNodeDown, "node_down", kWarning,
      "Until it is back, objects survive fewer losses. No data is moved meanwhile.",
-     "Start it. If its disk is lost, replace it.",
+     "Start it. If it runs, check the network. Only if its disk is lost, replace it, and erase no "
+     "disk.",
      "docs/guides/recover-node.md#one-node-is-down-or-lost"},
     {AlarmId::kNodeSetBack, "node_set_back", kWarning,
      "It has forgotten what it had confirmed, as after a snapshot, and does not count until it has "
@@ -96,13 +102,14 @@ constexpr AlarmKind kAlarmKinds[] = {
      "docs/guides/snapshots.md#one-node"},
     {AlarmId::kObjectsAtRisk, "objects_at_risk", kWarning,
      "If one more node or disk fails, they cannot be read.",
-     "Stop no other node. Start or replace the nodes that are down; missing shards are restored by "
-     "themselves. `hamster objects -at-risk` lists the objects.",
+     "Stop no other node, and erase no disk. Start the nodes that are down, or replace those whose "
+     "disk is lost; missing shards are restored by themselves. `hamster objects -at-risk` lists "
+     "the objects.",
      "docs/guides/recover-node.md#one-node-is-down-or-lost"},
     {AlarmId::kDiskDying, "disk_dying", kWarning,
      "Nothing is lost yet. In a cluster, reads and new shards avoid this node where they can.",
-     "Check the disk with dmesg and smartctl, and replace the node. Only if the disk has no errors "
-     "and is meant to be this slow, run `hamster accept-disk` on that node.",
+     "Check the disk with dmesg and smartctl, and replace the node while it runs. Only if the disk "
+     "has no errors and is meant to be this slow, run `hamster accept-disk` on that node.",
      "docs/guides/recover-node.md#a-disk-is-slow-or-dying"},
     {AlarmId::kWriteFailed, "write_failed", kWarning,
      "The write was not acknowledged from this disk. The disk may be dying.",
@@ -127,8 +134,8 @@ constexpr AlarmKind kAlarmKinds[] = {
      "docs/guides/recover-cluster.md#too-many-nodes-are-lost-for-the-profile"},
     {AlarmId::kMetadataContradiction, "metadata_contradiction", kWarning,
      "The change had no effect. Everything else goes on.",
-     "Please report it with the log of this node. If no other node has this alarm, replace the "
-     "node.",
+     "Please report it with the log of this node. If it is the only one of several nodes with this "
+     "alarm, replace it, but keep its data directory.",
      "docs/reference/alarms.md#metadata_contradiction"},
     {AlarmId::kMasterKeysDiffer, "master_keys_differ", kWarning,
      "Encryption does not begin, or some nodes cannot read encrypted objects.",
@@ -155,11 +162,13 @@ constexpr AlarmKind kAlarmKinds[] = {
      "docs/reference/alarms.md#certificate_ends"},
     {AlarmId::kDiskNearlyFull, "disk_nearly_full", kWarning,
      "When it is full, the node takes no new data.",
-     "Delete objects, free or enlarge the file system, or add a node.",
+     "Delete objects, free or enlarge the file system, or add a node. Delete no file in the data "
+     "directory.",
      "docs/guides/recover-node.md#the-disk-is-full"},
     {AlarmId::kDiskFullSoon, "disk_full_soon", kWarning,
      "When it is full, the node takes no new data.",
-     "Delete objects, free or enlarge the file system, or add a node.",
+     "Delete objects, free or enlarge the file system, or add a node. Delete no file in the data "
+     "directory.",
      "docs/guides/recover-node.md#the-disk-is-full"},
     {AlarmId::kClockDiffers, "clock_differs", kWarning,
      "From 15 minutes on, this node refuses signed requests. If most clocks are wrong, so are the "
@@ -167,7 +176,8 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Run NTP on all machines.", "docs/guides/cluster.md#clocks"},
     {AlarmId::kClockLeapt, "clock_leapt", kWarning,
      "Object locks last longer than their dates say.",
-     "Check the clocks. If they are right, run `hamster accept-time`.",
+     "Compare the clocks with one that you trust. Only if they are right, run `hamster "
+     "accept-time`: locks that end by it do not come back.",
      "docs/guides/object-lock.md#when-clocks-are-wrong"},
     {AlarmId::kDescriptorsLow, "descriptors_low", kWarning,
      "At the limit, new connections and requests fail. No data is lost.",
@@ -219,7 +229,8 @@ constexpr AlarmKind kAlarmKinds[] = {
      "docs/guides/object-lock.md#after-the-metadata-went-back"},
     {AlarmId::kRecoveryUnfinished, "recovery_unfinished", kWarning,
      "Later changes are gone. Shards that this metadata does not know are kept, and take space.",
-     "Check what is missing, then run `hamster recover -drop-unknown`.",
+     "Check what is missing, and look for newer metadata. Only if none will be restored, run "
+     "`hamster recover -drop-unknown`: it deletes these shards for good.",
      "docs/guides/recover-cluster.md#after-a-recovery"},
     {AlarmId::kBackupOutdated, "backup_outdated", kWarning,
      "The cluster is in order, but this backup alone does not restore everything.",

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <initializer_list>
 #include <utility>
 
 #include "admin/alarms/cluster_alarms.h"
@@ -17,6 +18,30 @@ namespace {
 
 bool is_node_of(const MemberStatus& member, const NodeStatus& here) {
     return member.node_id == here.node_id || member.node == here.node;
+}
+
+bool is_one_of(const Alarm& alarm, std::initializer_list<AlarmId> ids) {
+    return std::ranges::any_of(ids, [&alarm](AlarmId id) {
+        return alarm.name == alarm_kinds()[std::to_underlying(id)].name;
+    });
+}
+
+// All of these are critical.
+bool explains(const Alarm& cause, const Alarm& symptom) {
+    using enum AlarmId;
+    const bool is_disk = is_one_of(cause, {kDiskFailed});
+    if (is_one_of(symptom, {kObjectsUnreadable})) return is_disk;
+    if (cause.subject != symptom.subject) return false;
+    if (is_one_of(symptom, {kMetadataDamaged, kMetadataFailed})) return is_disk;
+    return is_one_of(symptom, {kNoLeader}) && (is_disk || is_one_of(cause, {kMetadataFailed}));
+}
+
+// The first alarm becomes the first sentence. Its advice is followed first, too.
+std::vector<Alarm> with_cause_first(std::vector<Alarm> alarms) {
+    for (auto at = alarms.begin(); at != alarms.end(); ++at) {
+        if (explains(*at, alarms.front())) std::rotate(alarms.begin(), at, at + 1);
+    }
+    return alarms;
 }
 
 std::vector<Alarm> all_alarms(const NodeStatus& here, MemberStatus self,
@@ -37,11 +62,11 @@ std::vector<Alarm> all_alarms(const NodeStatus& here, MemberStatus self,
     } else if (cluster.error) {
         raise_without_leader(self, *cluster.error, own_notes, &alarms);
     }
-    return alarms.all();
+    return with_cause_first(alarms.all());
 }
 
-// What is amiss, though no alarm says so: the node starts or stops, a leader is being elected, or
-// the leader has no counts of what survives.
+// What is amiss, though no alarm says so: a node starts or stops, a leader is being elected, or
+// shards, links or what survives have not been looked at yet.
 std::string what_is_not_known(const NodeStatus& here, const ClusterStatus& cluster,
                               const std::vector<Alarm>& alarms) {
     const auto is_untold = [&alarms](const std::string& words) {
@@ -56,6 +81,7 @@ std::string what_is_not_known(const NodeStatus& here, const ClusterStatus& clust
     if (cluster.error && is_untold(*cluster.error)) reasons.push_back(*cluster.error);
     if (cluster.view) {
         std::string why = why_risk_is_unknown(*cluster.view);
+        if (why.empty()) why = what_is_unsettled(*cluster.view, here.node);
         if (!why.empty()) reasons.push_back(std::move(why));
     }
     return fmt::format("{}", fmt::join(reasons, "; "));
@@ -65,7 +91,8 @@ std::string well_sentence(const ClusterStatus& cluster) {
     std::vector<std::string> older;
     if (cluster.view) {
         for (const MemberStatus& member : cluster.view->members) {
-            if (member.uptime_seconds && !member.vitals) older.push_back(member.node);
+            const bool tells_all = member.vitals && member.not_serving;
+            if (member.uptime_seconds && !tells_all) older.push_back(member.node);
         }
     }
     if (older.empty()) return "All is well.";

@@ -24,6 +24,7 @@ struct Scene {
             health->set_disk_total_bytes(100 * kGiB);
             health->set_disk_free_bytes(50 * kGiB);
             health->mutable_concerns();
+            health->mutable_links();
         }
         view.notes = {"all voters are on one host (vm): losing it stops writes"};
     }
@@ -216,6 +217,13 @@ const Case kCasesOfTheCluster[] = {
                  .role = "learner",
                  .state = "down",
                  .seconds_since_join = is ? 600 : 599};
+     }},
+    {"link_missing:n2 to n3",
+     [](Scene& s, bool is) { s.view.missing_links = {{"n2", "n3", "c:1", "no", is ? 10U : 9U}}; }},
+    {"link_missing:n2 to n3",
+     [](Scene& s, bool is) {
+         s.view.missing_links = {{"n2", "n3", "c:1", "no", 20}};
+         if (!is) s.other.set_not_serving(std::string(kIsStopping));
      }},
     {"repair_stuck:",
      [](Scene& s, bool is) {
@@ -428,10 +436,10 @@ TEST(Assessment, AnElectionOrAStartIsNeitherWellNorAnAlarm) {
     EXPECT_EQ(scene.assessed().verdict, "unknown");
 }
 
-TEST(Assessment, WithoutCountsAllIsWellOnlyIfNothingElseIsAmiss) {
+TEST(Assessment, WithoutCountsNothingIsWell) {
     Scene scene;
     scene.uncounted = "the leader is still counting";
-    EXPECT_EQ(scene.assessed().verdict, "ok");
+    EXPECT_EQ(scene.assessed().summary, "UNKNOWN: the leader is still counting.");
     scene.other.mutable_repair()->mutable_missing()->set_blobs(1);
     EXPECT_EQ(scene.assessed().summary,
               "UNKNOWN: n3 restores shards, and what the objects survive is not known: the leader "
@@ -442,6 +450,37 @@ TEST(Assessment, WithoutCountsAllIsWellOnlyIfNothingElseIsAmiss) {
     scene.other.clear_repair();
     scene.uncounted = std::string(cluster::kCountHasFailed) + "a row";
     EXPECT_EQ(scene.assessed().summary, "UNKNOWN: the leader cannot count the objects: a row.");
+}
+
+TEST(Assessment, WhatWasNotLookedAtIsUnknown) {
+    Scene scene;
+    scene.view.missing_links = {{"n2", "n3", "c:1"}};
+    EXPECT_EQ(scene.assessed().summary, "UNKNOWN: n2 has not yet reached n3.");
+    scene.view.missing_links = {{"n2", "n3", "c:1", "node at c:1: connect to c:1: refused", 9}};
+    EXPECT_EQ(scene.assessed().summary, "UNKNOWN: n2 does not reach n3 at c:1: refused.");
+    scene.other.mutable_repair()->set_unchecked_percent(7);
+    EXPECT_EQ(scene.assessed().summary, "UNKNOWN: n3 is still checking its shards: 7 % are left.");
+    scene.other.set_not_serving("it is starting");
+    EXPECT_EQ(scene.assessed().summary, "UNKNOWN: n3 is not ready: it is starting.");
+    scene.other.Clear();
+    EXPECT_EQ(scene.assessed().summary, "UNKNOWN: the leader has not heard from n3 yet.");
+}
+
+TEST(Assessment, TheSentenceNamesTheCause) {
+    Scene here;
+    here.lose_leader();
+    here.refuse_clients();
+    here.own.set_trouble("sync: EIO");
+    EXPECT_EQ(names_in(here.assessed()), "metadata_failed:n1 no_leader:n1 not_ready:n1");
+    here.own.set_refusal("its disk fails");
+    EXPECT_EQ(here.assessed().summary,
+              "CRITICAL: n1 takes no new data: its disk fails (and 3 more alarms).");
+    Scene there;
+    there.other = here.own;
+    EXPECT_EQ(names_in(there.assessed()), "disk_failed:n3 metadata_failed:n3 not_ready:n3");
+    there.n3.state = "down";
+    there.counts.unreadable.objects = 1;
+    EXPECT_TRUE(there.assessed().summary.contains("cannot be read now, while n3 is down"));
 }
 
 TEST(Assessment, NothingIsWellWhileObjectsAreCountedAsUnreadable) {

@@ -7,6 +7,7 @@
 #include <span>
 #include <utility>
 
+#include "base/planted.h"
 #include "base/units.h"
 #include "cluster/layout/durability.h"
 #include "meta/schema/feed.h"
@@ -34,6 +35,8 @@ constexpr std::uint64_t kNearlyLosesPercent = 50;
 constexpr std::uint64_t kTargetLossAlarmS = 24ULL * 3600;
 // A burst of writes is caught up sooner.
 constexpr std::uint64_t kLinkLagsS = 3600;
+// Twice as long as a connection with a dead machine seems to stand.
+constexpr std::uint64_t kLinkMissingS = 10;
 
 // Leaders of all releases send these mistakes as notes for people, so they are known by their
 // words. The advice at the end of a note is left out: the kind of the alarm has it.
@@ -83,6 +86,43 @@ std::string heir_text(const LeaderView& cluster, const MemberStatus& member) {
         return fmt::format(". {} is replacing it already: wait until it has left", other.node);
     }
     return {};
+}
+
+bool stops(const LeaderView& cluster, const std::string& node) {
+    const auto member = std::ranges::find(cluster.members, node, &MemberStatus::node);
+    return member != cluster.members.end() && !member->is_down() &&
+           member->not_serving == kIsStopping;
+}
+
+std::string missing_link_text(const MissingLink& link) {
+    if (link.error.empty()) return fmt::format("{} has not yet reached {}", link.from, link.to);
+    // Errors repeat the address before they come to the point.
+    const std::size_t last = link.error.rfind(link.address + ": ");
+    const std::size_t point = last == std::string::npos ? 0 : last + link.address.size() + 2;
+    return fmt::format("{} does not reach {} at {}: {}", link.from, link.to, link.address,
+                       link.error.substr(point));
+}
+
+void raise_for_missing_links(const LeaderView& cluster, Alarms* alarms) {
+    if (base::planted(base::Bug::kWellIgnoresLinks)) return;
+    for (const MissingLink& link : cluster.missing_links) {
+        if (link.seconds < kLinkMissingS || stops(cluster, link.from) || stops(cluster, link.to)) {
+            continue;
+        }
+        alarms->raise(AlarmId::kLinkMissing, fmt::format("{} to {}", link.from, link.to),
+                      missing_link_text(link));
+    }
+}
+
+// To follow what is said of objects. Empty: all members are up.
+std::string who_is_down_text(const LeaderView& cluster) {
+    std::vector<std::string> names;
+    for (const MemberStatus& member : cluster.members) {
+        if (is_missed(member)) names.push_back(member.node);
+    }
+    if (names.empty()) return {};
+    return fmt::format(", while {} {} down", fmt::join(names, ", "),
+                       names.size() == 1 ? "is" : "are");
 }
 
 void raise_for_member(const LeaderView& cluster, const MemberStatus& member, Alarms* alarms) {
@@ -178,7 +218,8 @@ void raise_for_durability(const LeaderView& cluster, const DurabilityCounts& cou
                                   base::count_text(amount.objects, "object"),
                                   base::bytes_text(amount.bytes), predicate));
     };
-    raise(AlarmId::kObjectsUnreadable, counts.unreadable, "cannot be read now");
+    raise(AlarmId::kObjectsUnreadable, counts.unreadable,
+          "cannot be read now" + who_is_down_text(cluster));
     const bool is_growing =
         !lacks_a_node(cluster) && cluster.layout && bytes_without_redundancy(*cluster.layout);
     if (counts.nodes.planned > 0 && !counts.nodes.survives.empty() && !is_growing) {
@@ -251,6 +292,7 @@ void raise_for_link(const LinkStatus& link, Alarms* alarms) {
 
 void raise_for_cluster(const LeaderView& cluster, Alarms* alarms) {
     for (const MemberStatus& member : cluster.members) raise_for_member(cluster, member, alarms);
+    raise_for_missing_links(cluster, alarms);
     if (cluster.layout) raise_for_layout(cluster, *cluster.layout, alarms);
     if (cluster.durability && cluster.durability->counts) {
         raise_for_durability(cluster, *cluster.durability->counts, alarms);
@@ -259,6 +301,29 @@ void raise_for_cluster(const LeaderView& cluster, Alarms* alarms) {
         alarms->raise(AlarmId::kMasterKeysDiffer, "", cluster.key_difference);
     }
     raise_for_notes(cluster.notes, alarms);
+}
+
+std::string what_is_unsettled(const LeaderView& cluster, const std::string& self) {
+    for (const MemberStatus& member : cluster.members) {
+        if (is_missed(member)) continue;
+        if (member.is_down() || !member.uptime_seconds) {
+            return fmt::format("the leader has not heard from {} yet", member.node);
+        }
+        const bool has_alarm = member.vitals && !member.vitals->not_ready.empty();
+        const std::string why = member.not_serving.value_or("");
+        if (!why.empty() && !has_alarm && member.node != self) {
+            return fmt::format("{} is not ready: {}", member.node, why);
+        }
+        if (const auto left = member.repair ? member.repair->unchecked_percent : 0; left > 0) {
+            return fmt::format("{} is still checking its shards: {} % are left", member.node, left);
+        }
+    }
+    for (const MissingLink& link : cluster.missing_links) {
+        const auto to = std::ranges::find(cluster.members, link.to, &MemberStatus::node);
+        const bool is_up = to != cluster.members.end() && !to->is_down();
+        if (is_up && link.seconds < kLinkMissingS) return missing_link_text(link);
+    }
+    return {};
 }
 
 std::string why_risk_is_unknown(const LeaderView& cluster) {
@@ -277,7 +342,7 @@ std::string why_risk_is_unknown(const LeaderView& cluster) {
         return fmt::format("{} restores shards, and what the objects survive is not known: {}",
                            member.node, why);
     }
-    return {};
+    return why;
 }
 
 void keep_while_uncounted(const LeaderView& cluster, const std::vector<Alarm>& standing,

@@ -12,12 +12,18 @@
 
 namespace hamster::admin {
 
+// MemberStatus::not_serving during an orderly stop.
+inline constexpr std::string_view kIsStopping = "it is stopping";
+
 // Without the alarms that raise_for_node() decides for each member.
 void raise_for_cluster(const LeaderView& cluster, Alarms* alarms);
 
-// Why objects may be in danger though no alarm says so: the leader cannot count them, has no counts
-// while a member lacks shards, or counts unreadable ones in the worst case of a move. Empty
-// otherwise, so also while it only counts after its start.
+// The first member or link that is not known to be in order, though it has no alarm yet. Empty:
+// there is none. Whether the member `self` is ready is left to the caller.
+std::string what_is_unsettled(const LeaderView& cluster, const std::string& self);
+
+// Why objects may be in danger though no alarm says so: the leader has no counts, or counts
+// unreadable ones in the worst case of a move. Empty otherwise.
 std::string why_risk_is_unknown(const LeaderView& cluster);
 
 // While the leader has no counts, raises those of `standing` again that follow from counts.

@@ -1,7 +1,12 @@
 #include "admin/alarms/own_health.h"
 
+#include <string>
+#include <utility>
+
 #include "admin/alarms/alarm_watch.h"
+#include "admin/alarms/cluster_alarms.h"
 #include "admin/metrics/recorder.h"
+#include "base/node_names.h"
 #include "cluster/membership/witness.h"
 #include "feed/export/exporter.h"
 #include "feed/readers.h"
@@ -30,8 +35,16 @@ void fill_in(const reconcile::ReconcileReport& report, proto::Repair* out) {
     out->set_scrubbed_bytes(report.scrubbed_bytes);
     out->set_scrub_passes(report.scrub_passes);
     out->set_scrub_percent(report.scrub_percent);
+    out->set_unchecked_percent(report.unchecked_percent);
     out->set_reencoded_blobs(report.reencoded_blobs);
     out->set_reencoded_bytes(report.reencoded_bytes);
+}
+
+std::string why_not_serving(const Backend& node) {
+    if (node.state == State::kStarting) return "it is starting" + node.why_starting();
+    if (node.state == State::kDraining) return std::string(kIsStopping);
+    const Result<void> ready = node.checks->readiness();
+    return ready ? "" : base::with_node_names(ready.error().context);
 }
 
 }  // namespace
@@ -43,6 +56,10 @@ proto::Health own_health(const Backend& node) {
     health.set_applied(node.metadata->driver().applied().value);
     health.set_full(node.shards->is_full());
     health.set_refusal(node.data_path->health().refusal());
+    if (std::string failure = node.disk_watch->failure(); !failure.empty()) {
+        health.set_refusal(std::move(failure));
+    }
+    health.set_not_serving(why_not_serving(node));
     health.set_disk_degraded(node.disk_watch->reason());
     if (node.metadata->driver().waits_for_space()) {
         health.set_trouble("no space for the metadata's log");

@@ -40,7 +40,9 @@ std::string_view state_text(const proto::ClusterStatus::Member& member) {
     const bool is_degraded = health.full() || !health.trouble().empty() ||
                              !health.locked_keys().empty() || !health.disk_degraded().empty() ||
                              is_damaged;
-    return is_degraded ? "degraded" : "up";
+    const bool fails = !health.concerns().not_ready().empty() ||
+                       (!health.refusal().empty() && !health.refusal().ends_with("full"));
+    return is_degraded || fails ? "degraded" : "up";
 }
 
 RepairStatus repair_status(const proto::Repair& repair) {
@@ -58,7 +60,8 @@ RepairStatus repair_status(const proto::Repair& repair) {
             .bytes_per_second = repair.bytes_per_s(),
             .seconds_left = repair.left_s(),
             .scrub_percent = repair.scrub_percent(),
-            .scrub_passes = repair.scrub_passes()};
+            .scrub_passes = repair.scrub_passes(),
+            .unchecked_percent = repair.unchecked_percent()};
 }
 
 void note_set_back(const proto::SetBack& said, MemberVitals* out) {
@@ -144,6 +147,22 @@ std::vector<std::string> notes_in(const proto::ClusterStatus& status) {
     return notes;
 }
 
+std::vector<MissingLink> missing_links_in(const proto::ClusterStatus& status) {
+    std::vector<MissingLink> links;
+    for (const proto::MissingLink& told : status.missing_links()) {
+        MissingLink& link = links.emplace_back();
+        link.error = base::with_node_names(told.error());
+        link.seconds = told.lasted_ms() / 1000;
+        for (const auto& member : status.members()) {
+            if (member.node().node_id() == told.from()) link.from = member.node().name();
+            if (member.node().node_id() != told.to()) continue;
+            link.to = member.node().name();
+            link.address = member.node().address();
+        }
+    }
+    return links;
+}
+
 Task<ClusterStatus> ask_for_cluster_status(Backend* node, cluster::LiveFrom live_from) {
     cluster::Cluster* const cluster = node->cluster;
     auto asked = co_await cluster->keeper().status(live_from);
@@ -158,7 +177,8 @@ Task<ClusterStatus> ask_for_cluster_status(Backend* node, cluster::LiveFrom live
                     .durability = durability_status(status),
                     .key_difference = status.key_difference(),
                     .notes = notes_in(status),
-                    .upgrade = releases_in(*cluster, status)};
+                    .upgrade = releases_in(*cluster, status),
+                    .missing_links = missing_links_in(status)};
     const std::uint64_t now_ms = node->metadata->clocks_now();
     for (const auto& member : status.members()) {
         view.members.push_back(member_status(member, status.leader(), cluster->roster(), now_ms));
@@ -188,6 +208,7 @@ void add_health(const proto::Health& health, std::uint64_t now_ms, MemberStatus*
     if (health.has_repair()) member->repair = repair_status(health.repair());
     if (!health.version().empty()) member->uptime_seconds = health.uptime_s();
     if (health.has_concerns()) member->vitals = vitals_in(health, now_ms);
+    if (health.has_links()) member->not_serving = health.not_serving();
 }
 
 Task<ClusterStatus> cluster_status(Backend* node) {

@@ -82,6 +82,7 @@ Task<Result<StopVerdict>> can_stop_node(Backend* node, StopRequest request) {
     auto judged = co_await node->cluster->keeper().can_stop(std::move(asked));
     CO_TRY(judged);
     StopVerdict answer{.can_stop = judged->yes(), .reason = judged->reason()};
+    answer.not_checked = judged->not_checked();
     answer.nodes.assign(judged->nodes().begin(), judged->nodes().end());
     std::ranges::sort(answer.nodes);
     const auto status = co_await node->cluster->keeper().status();

@@ -96,6 +96,12 @@ int run_can_stop(const Args& args, Terminal& terminal) {
         terminal.out << (answer->can_stop
                              ? fmt::format("Yes: the others keep serving{}.\n", without)
                              : fmt::format("No: {}\n", answer->reason));
+        if (!answer->not_checked.empty()) {
+            terminal.out << fmt::format("Not checked: {}.\n", answer->not_checked);
+        } else if (answer->can_stop && !answer->as_sent.as_object().contains("not_checked")) {
+            terminal.out << "Not checked: this node runs an older release, which does not tell "
+                            "whether the others are ready and reach each other.\n";
+        }
         const admin::Releases upgrade = answer->upgrade.value_or(admin::Releases{});
         const std::string releases = releases_text(upgrade);
         if (!releases.empty()) terminal.out << fmt::format("Releases: {}.\n", releases);

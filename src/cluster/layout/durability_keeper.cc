@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "base/log.h"
+#include "base/partitions.h"
+#include "base/planted.h"
 
 namespace hamster::cluster {
 
@@ -23,6 +25,15 @@ proto::Durability unknown_because(std::string reason) {
     proto::Durability result;
     result.set_unknown(std::move(reason));
     return result;
+}
+
+bool has_failed_disk(const NodeFacts& node) {
+    return !node.refusal.empty() && !node.refusal.ends_with("full");
+}
+
+void doubt_every_shard(proto::ShardGaps* gaps) {
+    gaps->clear_partitions();
+    for (std::uint32_t i = 0; i < base::partitions(); ++i) gaps->add_partitions(i);
 }
 
 }  // namespace
@@ -122,7 +133,8 @@ Result<std::vector<ShardHolder>> DurabilityKeeper::members() const {
     all.reserve(seen.nodes.size());
     for (const NodeFacts& node : seen.nodes) {
         // A node that returns after a recovery has no rows, so it cannot say what it lacks.
-        const bool is_up = node.reachable && !node.is_returning;
+        const bool is_up =
+            (node.reachable && !node.is_returning) || base::planted(base::Bug::kDownCounted);
         ShardHolder& member = all.emplace_back(node.id, node.host, node.zone, is_up);
         if (node.id == seen.leader) member.gaps = host_->gaps();
         if (node.id == seen.leader || !is_up) continue;
@@ -136,6 +148,10 @@ Result<std::vector<ShardHolder>> DurabilityKeeper::members() const {
                         label(node) + " lacks shards, and its release does not say which");
         }
         member.gaps = heard->second.gaps;
+    }
+    // Of a lone node nothing survives anyway, and its alarm says the rest.
+    for (std::size_t i = 0; i < all.size() && all.size() > 1; ++i) {
+        if (has_failed_disk(seen.nodes[i])) doubt_every_shard(&all[i].gaps);
     }
     return all;
 }

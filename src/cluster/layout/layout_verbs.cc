@@ -194,13 +194,17 @@ std::string why_missed_together(const LayoutRows& rows, const Outage& outage,
     if (unreadable.blobs() > 0) return unreadable_text(outage, unreadable);
     const Profile profile = rows.profile();
     const Profile copies = placement::small_copies(profile);
+    std::set<NodeId> gone = outage.nodes;
+    for (const auto& [node, slots] : rows.places->held) {
+        if (rows.find(node) == nullptr) gone.insert(node);  // it was given up as lost
+    }
     std::uint32_t most_gone = 0;
     bool takes_copies = false;  // what a write falls back to, in any partition
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
         const auto gone_of = [&](Profile some) {
-            return static_cast<std::uint32_t>(std::ranges::count_if(
-                rows.places->table.of(partition).first(some.width()),
-                [&outage](const NodeId& node) { return outage.nodes.contains(node); }));
+            return static_cast<std::uint32_t>(
+                std::ranges::count_if(rows.places->table.of(partition).first(some.width()),
+                                      [&gone](const NodeId& node) { return gone.contains(node); }));
         };
         most_gone = std::max(most_gone, gone_of(profile));
         takes_copies |= copies.width() - gone_of(copies) >= objects::floor_of(copies);

@@ -1,6 +1,7 @@
 #include "cluster/membership/keeper.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "base/address.h"
@@ -91,6 +92,7 @@ Task<void> Keeper::stop() {
     removal_.stop();
     co_await durability_.stop();
     co_await layout_.stop();
+    co_await link_watch_.stop();
     co_await gate_.close();
 }
 
@@ -162,7 +164,9 @@ Task<void> Keeper::lead_loop() {
         if (!leads()) {
             seen_.clear();
             states_.forget();
+            link_watch_.forget();
         }
+        link_watch_.tick();
         durability_.tick();
         const bool is_led = !leads() && !replica_->driver().core().leader().is_zero();
         if (!is_led && control_->clock.now() >= ask_at) {
@@ -171,6 +175,7 @@ Task<void> Keeper::lead_loop() {
                 states_.begin_round();
                 mixups_.log_notes(true, control_->clock.now());
                 compare_keys();
+                link_watch_.note_missing();
             }
             co_await ask_all();
         }
@@ -215,6 +220,7 @@ proto::Health Keeper::health() const {
     health.set_log_term(core.log().last().term.value);
     health.set_log_index(core.log().last().index.value);
     health.set_stamp_ms(replica_->last_stamp());
+    health.mutable_links();
     return health;
 }
 
@@ -280,6 +286,7 @@ Task<Result<std::string>> Keeper::answer_health(NodeId from, std::string payload
     if (request.has_returning()) co_await readmit(from, request.returning());
     proto::Health health = this->health();
     states_.answer(request, &health);
+    *health.mutable_links() = link_watch_.report();
     durability_.answer(from, request, &health);
     mixups_.answer(from, request, control_->clock.now(), &health);
     if (!leads()) mixups_.log_notes(false, control_->clock.now());
@@ -318,6 +325,7 @@ Task<bool> Keeper::ask_health(NodeId node) {
     proto::Health health;
     const bool answers = reply && health.ParseFromString(*reply);
     if (!answers) note_refusal(node);
+    link_watch_.hear(node, answers ? &health : nullptr);
     Seen& seen = seen_[node];
     seen.answers = answers;
     if (answers) {
@@ -392,6 +400,21 @@ Task<void> Keeper::ask_all_now() {
     }
     auto answers = co_await runtime::when_all(std::move(asking));
     (void)answers;
+}
+
+// What a node said while it started is soon out of date.
+Task<void> Keeper::ask_unsettled() {
+    std::set<NodeId> nodes;
+    for (const proto::MissingLink& link : link_watch_.missing()) {
+        nodes.insert(NodeId::from_bytes(link.from()).value_or(NodeId{}));
+    }
+    std::vector<Task<bool>> asking;
+    for (const auto& [id, seen] : seen_) {
+        const bool is_unsettled = nodes.contains(id) || !seen.health.not_serving().empty() ||
+                                  seen.health.repair().unchecked_percent() > 0;
+        if (seen.answers && is_unsettled) asking.push_back(ask_health(id));
+    }
+    if (!asking.empty()) (void)co_await runtime::when_all(std::move(asking));
 }
 
 Task<void> Keeper::lead_once() {

@@ -6,6 +6,7 @@
 
 #include "base/units.h"
 #include "cluster/membership/keeper.h"
+#include "cluster/membership/remaining.h"
 #include "cluster/membership/topology.h"
 #include "cluster/trust/rotation_policy.h"
 #include "raft/driver/leaderless.h"
@@ -21,6 +22,10 @@ namespace {
 constexpr Micros kLeaderWithin = std::chrono::seconds(8);
 constexpr Micros kTransferWithin = std::chrono::seconds(5);
 constexpr Micros kLookAgain = std::chrono::milliseconds(100);
+// can-stop gives a node so long to finish its start, and to get what is committed.
+constexpr Micros kSettlesWithin = std::chrono::seconds(2);
+constexpr Micros kFollowsWithin = std::chrono::seconds(1);
+constexpr int kMostLinksInStatus = 256;
 const Error kRunsTwice{Code::kUnavailable,
                        "this node runs twice, and the cluster listens to its other process. One of "
                        "them uses a copy of the data directory: stop the copy, and never start it "
@@ -104,6 +109,26 @@ std::string who_lacks_keys(const ClusterStatus& status, const std::set<NodeId>& 
     return {};
 }
 
+// A leader of an older release passes on what it does not understand of the members' health.
+void judge_for_older_leader(const proto::CanStopRequest& request, const ClusterStatus& status,
+                            proto::CanStopReply* reply) {
+    std::set<NodeId> gone;
+    LinkReports reports;
+    for (const ClusterStatus::Member& member : status.members()) {
+        const NodeId id = NodeId::from_bytes(member.node().node_id()).value_or(NodeId{});
+        const bool is_named = std::ranges::count(reply->nodes(), member.node().name()) > 0;
+        if (is_named || id.view() == request.node_id()) gone.insert(id);
+        if (!member.is_reachable()) continue;
+        auto& report = reports[id];
+        if (member.health().has_links()) report = member.health().links();
+    }
+    std::string why = who_is_unfit(status, gone);
+    if (why.empty()) why = who_is_cut_off(status, missing_links(reports), gone);
+    reply->set_yes(why.empty());
+    if (why.empty()) reply->set_not_checked(what_is_not_checked(status, gone));
+    reply->set_reason(std::move(why));
+}
+
 }  // namespace
 
 Task<Result<std::string>> Keeper::ask_leader(rpc::Method method, std::string payload) {
@@ -176,7 +201,14 @@ ClusterStatus Keeper::members_here() const {
 }
 
 Task<Result<ClusterStatus>> Keeper::status_here(LiveFrom live_from) {
-    auto status = co_await layout_.complete(members_here(), live_from);
+    if (live_from == LiveFrom::kRows) co_await ask_unsettled();
+    if (!leads()) co_return std::unexpected(kNoLeader);
+    ClusterStatus members = members_here();
+    for (proto::MissingLink& link : link_watch_.missing()) {
+        if (members.missing_links_size() == kMostLinksInStatus) break;
+        *members.add_missing_links() = std::move(link);
+    }
+    auto status = co_await layout_.complete(std::move(members), live_from);
     CO_TRY(status);
     proto::Durability durability = co_await durability_.now();
     *status->mutable_durability() = std::move(durability);
@@ -201,6 +233,21 @@ Task<Result<ClusterStatus>> Keeper::status(LiveFrom live_from) {
 
 // ---- can-stop -------------------------------------------------------------------------------
 
+// Who remains, and does not get the entries that are committed now. Empty: nobody.
+Task<std::string> Keeper::who_lags(Outage outage) {
+    const base::LogIndex commit = replica_->driver().core().commit();
+    const runtime::Time deadline = control_->clock.now() + kFollowsWithin;
+    while (true) {
+        std::string why;
+        for (const auto& [id, progress] : replica_->driver().core().progress()) {
+            if (id == self_id_ || outage.nodes.contains(id) || progress.match >= commit) continue;
+            why = roster_->name_of(id) + " is still catching up";
+        }
+        if (why.empty() || stopping_ || control_->clock.now() >= deadline) co_return why;
+        co_await control_->clock.sleep(kLookAgain);
+    }
+}
+
 // kPrecondition: better not, and why.
 Task<Result<void>> Keeper::judge_stop(Outage outage) {
     const Result<void> judged = cluster::can_stop(facts(), outage);
@@ -209,6 +256,8 @@ Task<Result<void>> Keeper::judge_stop(Outage outage) {
     CO_TRY_ASSIGN(const LayoutRows rows, read);
     const ClusterStatus members = members_here();
     std::string why = who_lacks_keys(members, outage.nodes);
+    if (why.empty()) why = who_is_unfit(members, outage.nodes);
+    if (why.empty()) why = who_is_cut_off(members, link_watch_.missing(), outage.nodes);
     for (const NodeId& node : outage.nodes) {
         if (why.empty()) why = why_missed(rows, node);
     }
@@ -218,10 +267,12 @@ Task<Result<void>> Keeper::judge_stop(Outage outage) {
         const auto lost = co_await durability_.unreadable_without(outage.nodes);
         if (outage.nodes.size() == 1) {
             why = why_missed_alone(rows, outage, lost, durability_.gaps());
+            if (why.empty()) why = why_missed_together(rows, outage, {});
         } else {
             why = lost ? why_missed_together(rows, outage, *lost) : lost.error().context;
         }
     }
+    if (why.empty()) why = co_await who_lags(outage);
     if (!why.empty()) co_return fail(Code::kPrecondition, std::move(why));
     co_return Result<void>{};
 }
@@ -231,14 +282,29 @@ Task<Result<std::string>> Keeper::answer_can_stop(std::string payload) {
     if (!leads()) co_return std::unexpected(kNoLeader);
     CO_TRY_ASSIGN(const auto request,
                   parse<proto::CanStopRequest>(Result<std::string>(std::move(payload))));
+    const base::Term term = replica_->driver().core().term();
+    const runtime::Time settled_at = control_->clock.now() + kSettlesWithin;
     co_await ask_all_now();
     CO_TRY_ASSIGN(const Outage outage, outage_of(facts(), request));
+    while (!stopping_ && control_->clock.now() < settled_at && cluster::can_stop(facts(), outage)) {
+        const ClusterStatus members = members_here();
+        const bool is_settled =
+            who_is_unfit(members, outage.nodes).empty() &&
+            who_is_cut_off(members, link_watch_.missing(), outage.nodes).empty();
+        if (is_settled) break;
+        co_await control_->clock.sleep(kLookAgain);
+        co_await ask_unsettled();
+    }
     const Result<void> judged = co_await judge_stop(outage);
+    // Who stops leading forgets what it has heard.
+    if (!leads() || replica_->driver().core().term() != term) co_return std::unexpected(kNoLeader);
     if (!judged && judged.error().code != Code::kPrecondition) {
         co_return std::unexpected(judged.error());
     }
     proto::CanStopReply reply;
     reply.set_yes(judged.has_value());
+    reply.set_knows_links(true);
+    if (judged) reply.set_not_checked(what_is_not_checked(members_here(), outage.nodes));
     if (!judged) reply.set_reason(judged.error().context);
     for (const NodeId& node : outage.nodes) reply.add_nodes(roster_->name_of(node));
     co_return reply.SerializeAsString();
@@ -254,7 +320,12 @@ Task<Result<proto::CanStopReply>> Keeper::can_stop(proto::CanStopRequest request
                        "the leader runs a release that answers only for one node. Upgrade it, or "
                        "let another node lead: `hamster transfer-leadership`");
     }
-    co_return parse<proto::CanStopReply>(answered);
+    CO_TRY_ASSIGN(auto reply, parse<proto::CanStopReply>(answered));
+    if (!reply.yes() || reply.knows_links()) co_return reply;
+    const auto members = co_await status();
+    CO_TRY(members);
+    judge_for_older_leader(request, *members, &reply);
+    co_return reply;
 }
 
 // ---- transfer-leadership --------------------------------------------------------------------

@@ -79,7 +79,7 @@ std::string StateKeeper::note() const {
     return fmt::format(
         "the metadata of {} differs, and there is no majority that says who is right: please "
         "report "
-        "it with their logs, and replace the one that you trust less",
+        "it with their logs, and replace the one that you trust less, but keep its data directory",
         names);
 }
 

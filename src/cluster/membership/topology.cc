@@ -87,7 +87,7 @@ void note_awaited(const Facts& facts, std::vector<std::string>& notes) {
     if (awaited.empty()) return;
     notes.push_back("not back since the recovery: " + names(awaited) +
                     ". Start each with its data directory as it is. If its disk is lost, replace "
-                    "it, or give it up with `hamster remove NAME -lost`");
+                    "it, or give it up with `hamster remove NAME -lost`, and erase no disk");
 }
 
 Result<Outage> outage_in(const Groups& groups, const std::string& what, const std::string& name) {

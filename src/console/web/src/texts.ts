@@ -1657,6 +1657,7 @@ export const t = {
       "The leader asks all nodes whether clients could go on. Nothing is stopped from here.",
     canStopIt: "Can I stop it?",
     canStopMeans: "This does not mean that the cluster survives another failure meanwhile.",
+    canStopUnchecked: (what: string) => `Not checked: ${what}.`,
     choose: "Choose…",
     hostRunsMore: (host: string, nodes: string) =>
       `Its host also runs ${nodes}. Before you stop the whole machine, ask for “Host ${host}”.`,

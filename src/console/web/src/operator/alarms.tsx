@@ -109,7 +109,9 @@ function AlarmCard({ alarms, steps }: { alarms: readonly Alarm[]; steps: readonl
 /** With `node`, only those about it, for its panel. */
 export function Alarms({ status, node }: { status: Status; node?: string }) {
   const isShown = ({ name, subject }: Alarm) =>
-    node === undefined || (subject === node && !["node_down", "quota_nearly_full"].includes(name));
+    node === undefined ||
+    (name === "link_missing" && subject.split(" to ").includes(node)) ||
+    (subject === node && !["node_down", "quota_nearly_full"].includes(name));
   // A webhook may have the name of a node.
   const alarms = (status.alarms ?? []).filter((one) => isShown(one) && !(node && isOfTarget(one)));
   const kinds = [...new Set(alarms.map((alarm) => alarm.name))];

@@ -41,6 +41,7 @@ function Answer({ kind, name }: { kind: (typeof KINDS)[number]; name: string }) 
   return (
     <Notice alert tone="ok" title={t.operator.canStop(formatList(data.nodes) || name)}>
       {t.operator.canStopMeans}
+      {data.not_checked && <p>{t.operator.canStopUnchecked(visible(data.not_checked))}</p>}
     </Notice>
   );
 }

@@ -1,0 +1,89 @@
+#include "cluster/membership/remaining.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <cstdint>
+
+#include "base/planted.h"
+
+namespace hamster::cluster {
+
+namespace {
+
+constexpr std::int64_t kSignaturesAllowMs = 15LL * 60 * 1000;
+
+bool is_gone(const std::string& id, const std::set<base::NodeId>& gone) {
+    return gone.contains(base::NodeId::from_bytes(id).value_or(base::NodeId{}));
+}
+
+// To follow its name; a cause before what follows from it.
+std::string unfitness_of(const proto::Health& health) {
+    // A disk that is only slow still does all the work.
+    if (health.disk_degraded().contains(" errors")) {
+        return "is degraded, because " + health.disk_degraded();
+    }
+    if (!health.trouble().empty()) return "takes no part in the metadata: " + health.trouble();
+    const proto::Concerns& concerns = health.concerns();
+    if (!concerns.metadata_damage().empty()) {
+        return "cannot read everything: " + concerns.metadata_damage();
+    }
+    const std::string& why = health.has_links() ? health.not_serving() : concerns.not_ready();
+    if (!why.empty()) return "is not ready: " + why;
+    const std::int64_t ahead_ms = health.clock_ahead_ms();
+    if (ahead_ms >= kSignaturesAllowMs || ahead_ms <= -kSignaturesAllowMs) {
+        return "refuses signed requests, because its clock is wrong";
+    }
+    if (const std::uint32_t left = health.repair().unchecked_percent(); left > 0) {
+        return fmt::format("is still checking its shards: {} % are left", left);
+    }
+    return {};
+}
+
+const proto::Node& row_in(const proto::ClusterStatus& status, const std::string& id) {
+    for (const auto& member : status.members()) {
+        if (member.node().node_id() == id) return member.node();
+    }
+    return proto::Node::default_instance();
+}
+
+}  // namespace
+
+std::string who_is_unfit(const proto::ClusterStatus& status, const std::set<base::NodeId>& gone) {
+    for (const auto& member : status.members()) {
+        if (is_gone(member.node().node_id(), gone)) continue;
+        const std::string why = unfitness_of(member.health());
+        if (!why.empty()) return fmt::format("{} {}", member.node().name(), why);
+    }
+    return {};
+}
+
+std::string who_is_cut_off(const proto::ClusterStatus& status,
+                           std::span<const proto::MissingLink> links,
+                           const std::set<base::NodeId>& gone) {
+    if (base::planted(base::Bug::kStopIgnoresLinks)) return {};
+    for (const proto::MissingLink& link : links) {
+        if (is_gone(link.from(), gone) || is_gone(link.to(), gone)) continue;
+        const proto::Node& to = row_in(status, link.to());
+        return fmt::format("{} {} {} at {}", row_in(status, link.from()).name(),
+                           link.error().empty() ? "has not yet reached" : "does not reach",
+                           to.name(), to.address());
+    }
+    return {};
+}
+
+std::string what_is_not_checked(const proto::ClusterStatus& status,
+                                const std::set<base::NodeId>& gone) {
+    std::set<std::string> older;
+    for (const auto& member : status.members()) {
+        if (is_gone(member.node().node_id(), gone) || member.health().has_links()) continue;
+        older.insert(member.node().name());
+    }
+    if (older.empty()) return {};
+    return fmt::format(
+        "the older release on {} does not tell whom it reaches, whether it starts or stops, or "
+        "whether it has checked its shards",
+        fmt::join(older, ", "));
+}
+
+}  // namespace hamster::cluster
