@@ -22,6 +22,18 @@ tests:
     promql_expr_test:
       - {expr: &ever 'count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[2h]))', eval_time: 20m, exp_samples: []}
 
+  - name: missing links give one alert
+    interval: 1m
+    input_series:
+      - {series: 'up{job="hamster", instance="n1"}', values: 1x10}
+      - {series: 'hamster_alarm{job="hamster", instance="n1", name="link_missing", severity="warning", subject="n2 to n3"}', values: 1x10}
+      - {series: 'hamster_alarm{job="hamster", instance="n1", name="link_missing", severity="warning", subject="n3 to n2"}', values: 1x10}
+    promql_expr_test:
+      - expr: count by (alertname, name) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="HamsterWarning", name="link_missing"}', value: 1}
+
   - name: a full disk gives one alert, and what follows from it gets one only if it stays
     interval: 1m
     input_series:

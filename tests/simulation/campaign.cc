@@ -37,7 +37,6 @@ std::string packed(std::string_view text) { return base::hex_encode(base::as_byt
 [[noreturn]] void work(const Campaign& campaign, int number, int fd) {
     if (campaign.quiet && std::freopen("/dev/null", "w", stderr) == nullptr) ::_exit(3);
     plant(campaign.bug);
-    std::set<std::string, std::less<>> points;
     const auto step = static_cast<std::size_t>(campaign.jobs);
     const auto began = std::chrono::steady_clock::now();
     const std::chrono::seconds within(campaign.within_s);
@@ -57,7 +56,7 @@ std::string packed(std::string_view text) { return base::hex_encode(base::as_byt
             }
         }
         for (const std::string& point : outcome.points) {
-            if (points.insert(point).second) send_line(fd, "point " + point);
+            send_line(fd, "point " + point);
         }
         if (outcome.violation) {
             send_line(fd, fmt::format("fail {} {} {}", seed, outcome.violation->invariant,
@@ -165,7 +164,7 @@ class Parent {
     void take(Child& child, const std::vector<std::string>& words) {
         if (words[0] == "begin") child.seed = base::parse_u64(words[1]).value_or(0);
         if (words[0] == "end") child.ended = true;
-        if (words[0] == "point") tally_.points.insert(words[1]);
+        if (words[0] == "point") ++tally_.points[words[1]];
         if (words[0] == "pass") {
             ++tally_.passed;
             tally_.requests += base::parse_u64(words[2]).value_or(0);

@@ -3,8 +3,8 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -35,8 +35,8 @@ struct Tally {
     std::uint64_t passed = 0;
     std::uint64_t requests = 0;
     double simulated_s = 0;
-    std::optional<Failure> failure;  // the first; the campaign ends there
-    std::set<std::string, std::less<>> points;
+    std::optional<Failure> failure;                            // the first; the campaign ends there
+    std::map<std::string, std::uint64_t, std::less<>> points;  // how many seeds reached each
 };
 
 Tally run_campaign(const Campaign& campaign);

@@ -186,8 +186,9 @@ int run_many(std::vector<std::uint64_t> seeds, const Arguments& arguments, bool 
         fmt::print("stopped after {} s: {} of {} seeds\n", arguments.within_s, tally.passed,
                    campaign.seeds.size());
     }
-    if (arguments.points) {
-        for (const std::string& point : tally.points) fmt::print("  {}\n", point);
+    for (const auto& [point, count] : tally.points) {
+        if (arguments.points || point.starts_with("verdict."))
+            fmt::print("  {}: {}\n", point, count);
     }
     fmt::print("{:.1f} seeds/s, {} requests, {:.0f} s simulated in {:.1f} s\n",
                static_cast<double>(tally.passed) / took.count(), tally.requests, tally.simulated_s,

@@ -15,6 +15,10 @@ namespace {
 // A slow reader's sleep before each piece of a body.
 constexpr runtime::Micros kReadPause{std::chrono::milliseconds(400)};
 
+bool may_misbehave(const SimCluster& cluster) {
+    return !cluster.has_healed && !cluster.stands_still;
+}
+
 Activity activity_of(const S3Request& request, std::string_view what) {
     if (what == "complete-upload") return Activity::kComplete;
     if (request.method == "GET") return Activity::kRead;
@@ -173,7 +177,7 @@ Task<bool> ClusterClient::put(Member* member, std::string key) {
     request.mode = chance(60) ? BodyMode::kUnsigned : BodyMode::kTrailer;
     request.headers.emplace_back(kTagHeader, std::to_string(asked.tag));
     add_odd_headers(asked.tag, &request);
-    if (chance(4) && !stage_->cluster->has_healed)
+    if (chance(4) && may_misbehave(*stage_->cluster))
         request.abort_after = below(request.body.size() + 1);
     const std::string_view what = add_condition(key, &asked, &request);
     const bool is_conditional = asked.if_none_match || asked.if_match;
@@ -228,7 +232,7 @@ void ClusterClient::settle_write(History::Token token, const S3Reply& reply, boo
 Task<bool> ClusterClient::read(Member* member, std::string key, Kind kind) {
     S3Request request = to_key(kind == Kind::kGet ? "GET" : "HEAD", key);
     std::string_view what = kind == Kind::kGet ? "get" : "head";
-    if (kind == Kind::kGet && chance(5) && !stage_->cluster->has_healed) {
+    if (kind == Kind::kGet && chance(5) && may_misbehave(*stage_->cluster)) {
         request.read_pause = kReadPause;
         what = "get-slowly";
     }
@@ -380,6 +384,15 @@ Task<void> ClusterClient::check_node(Member* member, runtime::Micros limit, Writ
                        fmt::format("{} {} a write and {} a read, in {} ms", member->name(),
                                    wrote ? "answered" : "did not answer",
                                    read_it ? "answered" : "did not answer", took.count() / 1000));
+}
+
+Task<void> ClusterClient::try_out(Member* member, Kind kind, std::shared_ptr<std::string> failed) {
+    for (const std::string& key : stage_->cluster->plan().keys) {
+        auto request = kind == Kind::kPut ? put(member, key) : read(member, key, kind);
+        const bool is_served = co_await std::move(request);
+        if (!is_served) *failed = (kind == Kind::kPut ? "PUT " : "GET ") + key;
+        if (!is_served || kind == Kind::kPut) co_return;
+    }
 }
 
 Task<void> ClusterClient::read_all(Member* member, bool may_fail) {

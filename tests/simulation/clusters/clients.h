@@ -54,6 +54,8 @@ class ClusterClient {
     Task<void> check_node(Member* member, runtime::Micros limit, Writes writes);
     // Every key through one node, which must answer, or may fail to if `may_fail`.
     Task<void> read_all(Member* member, bool may_fail);
+    // GETs every key, or PUTs one. Names in `failed` the first request that is not served.
+    Task<void> try_out(Member* member, Kind kind, std::shared_ptr<std::string> failed);
 
   private:
     // What a key held when last seen.

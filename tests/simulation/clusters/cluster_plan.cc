@@ -79,6 +79,13 @@ void draw_set_backs(ClusterPlan& plan) {
     plan.faults = std::max(plan.faults, 6);
 }
 
+// Mostly where there are shards, and a node can be spared.
+void draw_verdicts(ClusterPlan& plan) {
+    runtime::Prng random = runtime::Prng::split(plan.seed, "verdicts");
+    plan.has_verdicts = random.below(100) < (plan.only_empty_bodies || plan.nodes < 3 ? 10 : 55);
+    if (plan.faults > 0 && random.below(100) < 10) plan.kinds.push_back(ClusterFault::kLinkMissing);
+}
+
 // Mostly where the cluster has the newest level from the start (SimCluster's constructor): so the
 // feed meets all faults, and no fewer clusters are upgraded.
 void draw_events(ClusterPlan& plan) {
@@ -116,6 +123,7 @@ std::string_view name_of(ClusterFault fault) {
         "shards-rot",     "slots-move",    "drain",
         "replace",        "profile",       "optimize",
         "state-differs",  "metadata-rots", "set-back",
+        "link-missing",
     };
     return kNames[static_cast<std::size_t>(fault)];
 }
@@ -132,6 +140,7 @@ std::string ClusterPlan::text() const {
     if (crash_in_init) out += " crash-in-init";
     if (crash_in_start) out += " crash-in-start";
     if (only_empty_bodies) out += " only-empty-bodies";
+    if (has_verdicts) out += " verdicts";
     if (has_webhooks) out += " webhooks";
     if (has_export) out += " export";
     if (has_restores) out += " restores";
@@ -210,6 +219,7 @@ ClusterPlan draw_cluster_plan(std::uint64_t seed) {
         plan.only_empty_bodies = false;
     }
     draw_set_backs(plan);
+    draw_verdicts(plan);
     draw_events(plan);
     return plan;
 }

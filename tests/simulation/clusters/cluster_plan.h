@@ -46,8 +46,9 @@ enum class ClusterFault {
     kStateDiffers,  // a replica of the metadata makes other rows of what is written
     kMetadataRots,  // a bit in the store of one replica: it gets the rows from the others
     kSetBack,       // a machine, to a snapshot of its disk
+    kLinkMissing,   // between followers, for long
 };
-inline constexpr int kClusterFaults = 33;
+inline constexpr int kClusterFaults = 34;
 
 std::string_view name_of(ClusterFault fault);
 
@@ -79,6 +80,7 @@ struct ClusterPlan {
     std::optional<std::size_t> dead_receiver;  // this webhook gets nothing until all has healed
     std::uint64_t feed_bytes = 0;              // what the feed keeps; 0: the default
     std::uint64_t feed_age_ms = 0;
+    bool has_verdicts = false;  // before healing, the faults stand still and the nodes are asked
     // After healing, in this order:
     bool has_outage = false;    // nodes are down, as many as the objects can do without
     bool has_calamity = false;  // the same with disks, for good

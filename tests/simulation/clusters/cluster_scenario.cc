@@ -17,6 +17,7 @@
 #include "clusters/recovery.h"
 #include "clusters/rotations.h"
 #include "clusters/storage.h"
+#include "clusters/verdicts.h"
 #include "clusters/versions.h"
 #include "events/events.h"
 #include "meta/schema/limits.h"
@@ -63,6 +64,7 @@ class ClusterScenario {
   private:
     void grow_up();
     void work();
+    void check_verdicts();
     void heal();
     void settle(std::string_view when);
     void finish_leaving();
@@ -198,6 +200,11 @@ void ClusterScenario::work() {
         --left;
         faults_.inject();
     }
+}
+
+void ClusterScenario::check_verdicts() {
+    stage_.stop = true;
+    hold_verdicts(&cluster_, &faults_, &storage_, waiting());
 }
 
 void ClusterScenario::heal() {
@@ -446,7 +453,14 @@ void ClusterScenario::leap() {
 Waiting ClusterScenario::waiting() {
     return {[this](const std::function<bool()>& done, Micros limit) { return wait(done, limit); },
             [this](std::string_view when) { settle(when); },
-            [this](std::string_view when) { become_redundant(when, Tidiness::kComplete); }};
+            [this](std::string_view when) { become_redundant(when, Tidiness::kComplete); },
+            [this](Member* member, Kind kind) {
+                const auto failed = std::make_shared<std::string>();
+                spawn(new_client().try_out(member, kind, failed));
+                // The request holds the other reference.
+                (void)wait([&failed] { return failed.use_count() == 1; }, seconds(120));
+                return *failed;
+            }};
 }
 
 void ClusterScenario::check_encryption() {
@@ -494,6 +508,7 @@ RunResult ClusterScenario::run() {
     cluster_.say(plan_.text());
     grow_up();
     if (!report_.failed()) work();
+    if (!report_.failed() && plan_.has_verdicts) check_verdicts();
     if (!report_.failed()) heal();
     if (!report_.failed()) settle("after healing");
     // Replicas compare sums of some seconds ago: one that was wrong then finds it out now.
@@ -646,6 +661,7 @@ const std::set<std::string, std::less<>>& expected_cluster_points() {
     static const std::set<std::string, std::less<>> points = [] {
         std::set<std::string, std::less<>> all = kPointsBesideFaults;
         all.insert(kEventPoints.begin(), kEventPoints.end());
+        all.insert(kVerdictPoints.begin(), kVerdictPoints.end());
         for (int i = 0; i < kClusterFaults; ++i) {
             all.insert(fmt::format("fault.{}", name_of(static_cast<ClusterFault>(i))));
         }

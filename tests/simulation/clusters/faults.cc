@@ -100,6 +100,7 @@ void ClusterFaults::end_all() {
     ambushes_.clear();
     cluster_->stop_altering();
     cluster_->sim().heal_links();
+    is_cut_.clear();
     cluster_->sim().set_network_faults({});
     for (const auto& member : cluster_->members()) {
         DiskFaults good;
@@ -128,7 +129,10 @@ Member* ClusterFaults::some_on() {
 
 void ClusterFaults::inject() {
     const auto& kinds = cluster_->plan().kinds;
-    const ClusterFault fault = kinds[below(kinds.size())];
+    inject(kinds[below(kinds.size())]);
+}
+
+void ClusterFaults::inject(ClusterFault fault) {
     cluster_->say(fmt::format("fault: {}", name_of(fault)));
     cluster_->report().reached(fmt::format("fault.{}", name_of(fault)));
     apply(fault);
@@ -157,6 +161,8 @@ void ClusterFaults::apply(ClusterFault fault) {
         }
         case ClusterFault::kIsolateLeader:
             return isolate();
+        case ClusterFault::kLinkMissing:
+            return part_followers();
         case ClusterFault::kFlapping:
             return flap();
         case ClusterFault::kPause: {
@@ -279,8 +285,8 @@ void ClusterFaults::slow_node(Member& member) {
     const auto set_links = [this, name = member.name()](const LinkFaults& as) {
         for (const auto& other : cluster_->members()) {
             if (other->name() == name) continue;
-            cluster_->sim().set_link(name, other->name(), as);
-            cluster_->sim().set_link(other->name(), name, as);
+            set_link(name, other->name(), as);
+            set_link(other->name(), name, as);
         }
     };
     set_links(faults);
@@ -297,10 +303,10 @@ void ClusterFaults::cut(const std::string& from, const std::string& to, Micros f
     cluster_->say(fmt::format("{} -> {} is cut for {} ms", from, to, for_time.count() / 1000));
     LinkFaults faults;
     faults.cut = true;
-    cluster_->sim().set_link(from, to, faults);
+    set_link(from, to, faults);
     at(for_time, [this, from, to] {
         cluster_->say(fmt::format("{} -> {} heals", from, to));
-        cluster_->sim().set_link(from, to, {});
+        set_link(from, to, {});
     });
 }
 
@@ -346,9 +352,8 @@ void ClusterFaults::slow_links() {
     for (const auto& from : cluster_->members()) {
         for (const auto& to : cluster_->members()) {
             if (from == to || chance(50)) continue;
-            cluster_->sim().set_link(from->name(), to->name(), faults);
-            at(time,
-               [this, a = from->name(), b = to->name()] { cluster_->sim().set_link(a, b, {}); });
+            set_link(from->name(), to->name(), faults);
+            at(time, [this, a = from->name(), b = to->name()] { set_link(a, b, {}); });
         }
     }
 }

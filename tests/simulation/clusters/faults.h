@@ -13,11 +13,18 @@
 
 namespace hamster::simulation {
 
+// No operation of it ends; only a power cut helps.
+bool has_hung_disk(const Member& member);
+
 class ClusterFaults {
   public:
     ClusterFaults(SimCluster* cluster, ClusterStorage* storage);
 
     void inject();
+    void inject(ClusterFault fault);
+    // What is wrong now stays so until end_all(), and nothing else begins.
+    void freeze();
+    [[nodiscard]] bool is_cut(const std::string& from, const std::string& to) const;
     // Does what is due in the agenda.
     void tick();
     // Everything ends at once: links heal, clocks and disks are as they should be.
@@ -52,6 +59,9 @@ class ClusterFaults {
     void apply(ClusterFault fault);
     void power_cut();
     void isolate();
+    void part_followers();
+    void set_link(const std::string& from, const std::string& to,
+                  const runtime::sim::LinkFaults& faults);
     void flap();
     void slow_links();
     void reset_links();
@@ -67,6 +77,7 @@ class ClusterFaults {
     ClusterStorage* storage_;
     std::multimap<runtime::Time, std::function<void()>> agenda_;
     std::vector<Ambush> ambushes_;
+    std::map<std::pair<std::string, std::string>, bool> is_cut_;
     std::map<std::string, runtime::Time> full_at_;  // by name: when its disk was last seen full
 };
 

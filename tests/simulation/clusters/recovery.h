@@ -17,6 +17,8 @@ struct Waiting {
     std::function<bool(const std::function<bool()>&, runtime::Micros)> until;
     std::function<void(std::string_view when)> settle;
     std::function<void(std::string_view when)> become_redundant;
+    // Runs ClusterClient::try_out(). Empty: all was served.
+    std::function<std::string(Member*, Kind)> first_failure;
 };
 
 // The cluster is settled, and every shard is in its place.

@@ -462,9 +462,15 @@ std::string ClusterStorage::gap(Tidiness wanted) {
     return gap.empty() ? miscounted(view) : gap;
 }
 
-void ClusterStorage::inspect() {
+bool ClusterStorage::was_intact(const base::NodeId& node, const shards::ShardId& shard) const {
+    const auto there = found_.find(node);
+    return there != found_.end() && there->second.contains(shard) &&
+           there->second.at(shard).is_intact;
+}
+
+void ClusterStorage::inspect(const std::vector<Member*>& members) {
     found_.clear();
-    for (Member* member : cluster_->taking_part()) {
+    for (Member* member : members) {
         ++inspecting_;
         auto errand = std::make_shared<Errand>();
         auto found = std::make_shared<Found>();

@@ -71,7 +71,9 @@ class ClusterStorage {
     // Empty once the metadata say that all is as redundant as it should be.
     [[nodiscard]] std::string gap(Tidiness wanted);
     // Asks every node that serves for all its shards, verified; takes a while.
-    void inspect();
+    void inspect() { inspect(cluster_->taking_part()); }
+    void inspect(const std::vector<Member*>& members);
+    [[nodiscard]] bool was_intact(const base::NodeId& node, const shards::ShardId& shard) const;
     [[nodiscard]] bool is_inspecting() const { return inspecting_ > 0; }
     // Compares what was found with what is promised.
     [[nodiscard]] std::optional<Violation> compare(Tidiness wanted);

@@ -197,7 +197,7 @@ void SimCluster::revive_all() {
 
 void SimCluster::tend() {
     look_after_errands();
-    roll_on();
+    if (!stands_still) roll_on();
     for (const auto& member : members_) tend(*member);
 }
 
@@ -205,6 +205,7 @@ void SimCluster::tend(Member& member) {
     if (member.is_paused()) return;
     Process* const process = member.process();
     if (process == nullptr) {
+        if (stands_still) return;
         if (member.has_begun && member.wants_up && now() >= member.boot_at) boot(member);
         return;
     }
@@ -222,6 +223,7 @@ void SimCluster::tend(Member& member) {
         say(fmt::format("{} serves, node {}", member.name(), member.id.hex().substr(0, 8)));
         if (!member.token.empty()) used_token_ = std::exchange(member.token, {});
     }
+    if (stands_still) return;
     give_up(member);
     const auto& failure = process->node->metadata().driver().failure();
     if (!failure || member.is_stopping) return;

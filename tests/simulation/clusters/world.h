@@ -135,6 +135,7 @@ class SimCluster {
     [[nodiscard]] bool excuses_500() const { return disks_failed || lost_too_much; }
     // While they last, requests may fail.
     bool has_healed = false;
+    bool stands_still = false;  // the operator starts and restarts nothing
     bool lost_too_much = false;
     bool clock_jumped = false;
     bool disks_failed = false;

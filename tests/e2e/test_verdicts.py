@@ -1,0 +1,88 @@
+"""What status and can-stop say when a port is closed between two followers, and when the disk of
+an idle node dies."""
+
+import contextlib
+import fcntl
+import itertools
+import os
+import struct
+
+import pytest
+from own_disk import can_make_disks, frozen, own_disk
+from test_alarms import standing, wait_for_check
+from test_leader_out_of_reach import WiredNode, wire
+
+from cluster import Cluster, wait_for
+
+EXT4_IOC_SHUTDOWN = 0x8004587D
+
+
+def can_stop(asked, node):
+    return asked.verb("can-stop", "-node", node.name).stdout
+
+
+@pytest.mark.long
+def test_a_closed_port_between_followers(tmp_path):
+    if os.geteuid() != 0:
+        pytest.skip("network namespaces need root")
+    with contextlib.ExitStack() as stack:
+        cluster = Cluster(tmp_path)
+        cluster.nodes = [WiredNode(tmp_path, number, stack) for number in (1, 2, 3)]
+        for pair in itertools.combinations(cluster.nodes, 2):
+            wire(*pair)
+        first, *others = cluster.nodes
+        first.init().start()
+        for node in others:
+            node.start(token=first.token())
+        cluster.wait_voters(3)
+        leader, (one, other) = cluster.leader(), cluster.followers()
+        wait_for("a yes", lambda: can_stop(one, leader).startswith("Yes"))
+
+        # In one direction only: what the other one dials still stands.
+        rule = ["to", other.ip, "ipproto", "tcp", "dport", str(other.listen_port), "prohibit"]
+        assert one.stop() == 0
+        one.run("ip", "rule", "add", *rule)
+        one.start()
+        assert not can_stop(leader, leader).startswith("Yes")
+        told = f"{one.name} does not reach {other.name} at {other.listen}"
+        for node in cluster.nodes:
+            wait_for_check(node, 1, f"WARNING: {told}: ")
+            assert can_stop(node, leader) == f"No: {told}\n"
+        assert can_stop(leader, other).startswith("Yes")
+        series = f'subject="{one.name} to {other.name}"}} 1'
+        wait_for("the metric", lambda: series in leader.get(leader.admin_port, "/metrics"))
+
+        one.run("ip", "rule", "del", *rule)
+        wait_for_check(one, 0, "All is well.")
+        assert can_stop(one, leader).startswith("Yes")
+        assert leader.log().count("link_missing begins") == 1
+
+
+@contextlib.contextmanager
+def shut_down(mount):
+    """From here on every write fails."""
+    assert os.path.ismount(mount), "it would hit the file system around it"
+    descriptor = os.open(mount, os.O_RDONLY)
+    fcntl.ioctl(descriptor, EXT4_IOC_SHUTDOWN, struct.pack("I", 1))
+    os.close(descriptor)
+    yield
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("fault", "word"), [(shut_down, "fails"), (frozen, "hangs")])
+def test_the_dead_disk_of_an_idle_node_is_named_first_everywhere(tmp_path, fault, word):
+    if not can_make_disks():
+        pytest.skip("a file system of its own needs root and a loop device")
+    mount = str(tmp_path / "n1")
+    with own_disk(mount, "2G"), Cluster(tmp_path) as cluster:
+        dead, n2, n3 = cluster.nodes
+        wait_for("a yes", lambda: can_stop(n2, n3).startswith("Yes"))
+        told = f"n1 takes no new data: its disk {word}"
+        with fault(mount):
+            wait_for_check(n2, 2, f"CRITICAL: {told}")
+            wait_for("the reason", lambda: can_stop(n2, n3) == f"No: {told}\n")
+            wait_for("a write", lambda: n2.client().request("PUT", "/bucket")[0] in (200, 409))
+            wait_for("the symptom", lambda: ("not_ready", "n1") in standing(dead))
+            for node in cluster.nodes:
+                wait_for_check(node, 2, f"CRITICAL: {told}")
+            wait_for("its own turn", lambda: can_stop(n2, dead).startswith("Yes"))
