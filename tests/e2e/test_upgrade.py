@@ -65,7 +65,11 @@ class Upgrade:
     def roll(self, binary, may_change=lambda node: True):
         """Each node is stopped when the others say that it can be, and goes on with this binary."""
         for number, node in enumerate(self.cluster.nodes):
-            self.wait_can_stop(node, self.cluster.nodes[number - 1])
+            asked = self.cluster.nodes[number - 1]
+            answer = self.wait_can_stop(node, asked)
+            if asked.binary == BINARY:
+                stay = {other.binary for other in self.cluster.nodes if other is not node}
+                assert ("Not checked: " in answer) == (stay != {BINARY}), answer
             assert node.stop() == 0, node.log()
             if may_change(node):
                 node.binary = binary
@@ -83,6 +87,7 @@ class Upgrade:
             told.append(run.stdout + run.stderr)
             return run.returncode == 0
         wait_for(lambda: f"{node.name} can be stopped: {told[-1]}", can_stop)
+        return told[-1]
 
     def finish(self):
         """The clients stop, and uploads that began on the release get their last part. Through every node there

@@ -21,7 +21,7 @@ def can_stop(asked, node):
     return asked.verb("can-stop", "-node", node.name).stdout
 
 
-@pytest.mark.long
+@pytest.mark.full
 def test_a_closed_port_between_followers(tmp_path):
     if os.geteuid() != 0:
         pytest.skip("network namespaces need root")
@@ -68,7 +68,7 @@ def shut_down(mount):
     yield
 
 
-@pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize(("fault", "word"), [(shut_down, "fails"), (frozen, "hangs")])
 def test_the_dead_disk_of_an_idle_node_is_named_first_everywhere(tmp_path, fault, word):
     if not can_make_disks():

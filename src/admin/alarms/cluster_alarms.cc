@@ -329,6 +329,10 @@ std::string what_is_unsettled(const LeaderView& cluster, const std::string& self
 std::string why_risk_is_unknown(const LeaderView& cluster) {
     if (!cluster.durability) return {};
     if (const auto& counts = cluster.durability->counts) {
+        const auto is_moving = [](const MemberStatus& member) { return member.slots_owed > 0; };
+        if (counts->worst_case && std::ranges::none_of(cluster.members, is_moving)) {
+            return "a node cannot say which of its shards it has";
+        }
         if (counts->unreadable.objects == 0 || is_believed(cluster, *counts)) return {};
         return fmt::format("shards are moving, and up to {} may not be readable now",
                            base::count_text(counts->unreadable.objects, "object"));

@@ -22,8 +22,8 @@ void raise_for_cluster(const LeaderView& cluster, Alarms* alarms);
 // there is none. Whether the member `self` is ready is left to the caller.
 std::string what_is_unsettled(const LeaderView& cluster, const std::string& self);
 
-// Why objects may be in danger though no alarm says so: the leader has no counts, or counts
-// unreadable ones in the worst case of a move. Empty otherwise.
+// Why objects may be in danger though no alarm says so: the leader has no counts, a node doubts
+// its shards, or some are unreadable in the worst case of a move. Empty otherwise.
 std::string why_risk_is_unknown(const LeaderView& cluster);
 
 // While the leader has no counts, raises those of `standing` again that follow from counts.

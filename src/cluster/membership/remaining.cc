@@ -24,6 +24,7 @@ std::string unfitness_of(const proto::Health& health) {
         return "is degraded, because " + health.disk_degraded();
     }
     if (!health.trouble().empty()) return "takes no part in the metadata: " + health.trouble();
+    if (health.wants_state()) return "waits for the metadata of the others";
     const proto::Concerns& concerns = health.concerns();
     if (!concerns.metadata_damage().empty()) {
         return "cannot read everything: " + concerns.metadata_damage();
