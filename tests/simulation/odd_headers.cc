@@ -17,9 +17,6 @@ constexpr std::array<std::string_view, 8> kStored = {
     "cache-control", "content-disposition", "content-encoding", "content-language", "content-type",
     "expires",       kRedirectHeader,       kMetadataHeader};
 
-// Every third object has all of them.
-bool has_odd_headers(std::uint64_t number) { return number % 3 == 0; }
-
 std::string value_of(std::uint64_t number, std::string_view name) {
     auto random = runtime::Prng::split(number, name);
     std::string value(name == kRedirectHeader ? "/" : "caf");
@@ -51,6 +48,9 @@ std::string decoded(std::string_view value) {
 }
 
 }  // namespace
+
+// Every third object has all of them.
+bool has_odd_headers(std::uint64_t number) { return number % 3 == 0; }
 
 void add_odd_headers(std::uint64_t number, S3Request* request) {
     if (!has_odd_headers(number)) return;

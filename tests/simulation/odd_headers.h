@@ -13,6 +13,7 @@ namespace hamster::simulation {
 
 inline constexpr std::string_view kRedirectHeader = "x-amz-website-redirect-location";
 
+bool has_odd_headers(std::uint64_t number);
 // Into a PUT, a copy that replaces the metadata, or CreateMultipartUpload. Some numbers have none.
 void add_odd_headers(std::uint64_t number, S3Request* request);
 // A copy takes all of them along but this one.

@@ -168,6 +168,10 @@ Task<bool> ClusterClient::put(Member* member, std::string key) {
     Operation asked;
     asked.kind = Kind::kPut;
     asked.tag = stage_->history.new_tag();
+    // A cluster that stands still in an upgrade may rightly refuse them.
+    while (stage_->cluster->stands_still && has_odd_headers(asked.tag)) {
+        asked.tag = stage_->history.new_tag();
+    }
     Content content;
     if (has_bodies(key)) content.push_back(stage_->bodies.draw());
     const Body& body = stage_->bodies.add(asked.tag, std::move(content), false);
