@@ -18,6 +18,7 @@ constexpr Micros kAcceptedWithin = std::chrono::seconds(10);
 // Longer than a sleeping disk needs to spin up.
 constexpr Micros kProbeHangsAfter = std::chrono::seconds(15);
 constexpr std::uint64_t kFailsAfterProbes = 2;
+constexpr std::uint64_t kMostReadBack = 1U << 16U;  // bytes; the file of the probes has fewer
 constexpr int kMostIntervalsOfRest = 60;
 
 base::Gauge& degraded_gauge(base::Metrics* metrics, const char* reason) {
@@ -89,6 +90,13 @@ Task<void> Watch::probe() {
     const std::uint64_t number = ++probes_begun_;
     probing_since_ = control_->clock.now();
     const auto written = co_await file_.write(judge_->record());
+    // A disk that only fails to read would take every repair, and pass for whole.
+    bool is_unreadable = false;
+    if (written && judge_->has_errors()) {
+        const auto read =
+            co_await runtime::read_file(&control_->disk, std::string(kProbeFile), kMostReadBack);
+        is_unreadable = !read && read.error().code == Code::kIo;
+    }
     probing_since_.reset();
     if (written) {
         last_durable_probe_ = number;
@@ -98,7 +106,7 @@ Task<void> Watch::probe() {
     // A file system that meets errors makes itself read-only. Then no write reaches the device.
     const bool is_read_only = !written && written.error().code == Code::kDenied;
     const bool has_failed = is_read_only || (!written && written.error().code == Code::kIo);
-    failed_probes_ = has_failed ? failed_probes_ + 1 : 0;
+    failed_probes_ = has_failed || is_unreadable ? failed_probes_ + 1 : 0;
     const std::uint64_t errors = disk_errors_ - before + (is_read_only ? 1 : 0);
     errors_.add(errors);
     judge_->note_errors(errors, control_->clock.now());

@@ -104,6 +104,18 @@ TEST_F(WatchTest, TheVerdictOutlivesACrashInTheMiddleOfAProbe) {
     }
 }
 
+TEST_F(WatchTest, AnIdleDiskThatFailsOrHangsIsNamed) {
+    const auto failure_with = [this](const runtime::sim::DiskFaults& faults) {
+        machine_.set_faults(faults);
+        sim_.run_for(20s);
+        return process_->watch.failure();
+    };
+    EXPECT_EQ(failure_with({.write_eio_ppm = 1'000'000}), "its disk fails");
+    EXPECT_EQ(failure_with({}), "");
+    EXPECT_EQ(failure_with({.read_eio_ppm = 1'000'000}), "its disk fails");
+    EXPECT_EQ(failure_with({.extra_latency = 1h}), "its disk hangs");
+}
+
 TEST_F(WatchTest, ADiskThatCopiesOnWriteIsSparedOnlyWhileItIsIdle) {
     machine_.set_faults({.extra_latency = 1ms, .copies_on_write = true});
     EXPECT_LE(probes_within(10min), 11U);

@@ -149,8 +149,7 @@ Result<std::vector<ShardHolder>> DurabilityKeeper::members() const {
         }
         member.gaps = heard->second.gaps;
     }
-    // Of a lone node nothing survives anyway, and its alarm says the rest.
-    for (std::size_t i = 0; i < all.size() && all.size() > 1; ++i) {
+    for (std::size_t i = 0; i < all.size(); ++i) {
         if (has_failed_disk(seen.nodes[i])) doubt_every_shard(&all[i].gaps);
     }
     return all;
