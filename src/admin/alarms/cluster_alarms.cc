@@ -306,7 +306,8 @@ void raise_for_cluster(const LeaderView& cluster, Alarms* alarms) {
 std::string what_is_unsettled(const LeaderView& cluster, const std::string& self) {
     for (const MemberStatus& member : cluster.members) {
         if (is_missed(member)) continue;
-        if (member.is_down() || !member.uptime_seconds) {
+        // The answers of releases that do not count have no uptimes either.
+        if (member.is_down() || (!member.uptime_seconds && cluster.durability)) {
             return fmt::format("the leader has not heard from {} yet", member.node);
         }
         const bool has_alarm = member.vitals && !member.vitals->not_ready.empty();
