@@ -138,7 +138,7 @@ Task<Result<Answer>> Proposer::propose_as_leader(const Proposal* proposal) {
     auto admitted = co_await context_->driver->wait_for_followers(proposal->body_bytes());
     CO_TRY(admitted);
     // A new leader has only its own clock until it has heard a majority.
-    if (!context_->driver->knows_cluster_time()) {
+    if (!context_->driver->messenger().knows_cluster_time()) {
         co_return fail(Code::kUnavailable, "the leader does not know the time yet");
     }
     const std::uint64_t stamp_ms = parts_.clock->next_stamp();

@@ -21,13 +21,15 @@ constexpr std::uint64_t kUnnotedGainMs = 250;
 // or wrong, between two messages of the leader.
 void ReplicaClock::note_cluster_time() {
     const std::int64_t mine = context_->now().us / 1000;
-    const std::uint64_t cluster = std::min(context_->driver->cluster_time_ms(), StampClock::kMaxMs);
+    const std::uint64_t cluster =
+        std::min(context_->driver->messenger().cluster_time_ms(), StampClock::kMaxMs);
     clock_ahead_ms_ = static_cast<std::int64_t>(cluster) - mine;
 }
 
 std::uint64_t ReplicaClock::next_stamp() {
     note_cluster_time();
-    const std::uint64_t now = std::min(context_->driver->cluster_time_ms(), StampClock::kMaxMs);
+    const std::uint64_t now =
+        std::min(context_->driver->messenger().cluster_time_ms(), StampClock::kMaxMs);
     const std::uint64_t stamp = std::max(stamps_.at(context_->now()), now);
     stamps_.note(stamp, context_->now());
     return stamp;

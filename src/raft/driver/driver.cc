@@ -28,6 +28,15 @@ bool has_room_for_others(runtime::Disk& disk, const CatchUpOptions& options) {
     return space && space->free_bytes >= options.keep_bytes / 2;
 }
 
+// False: there is nothing to write.
+bool enqueue(Output& output, EntryCache& cache, WriteQueue& writes) {
+    if (!output.vote && output.write == 0) return false;
+    if (output.truncate_from) cache.drop_from(*output.truncate_from);
+    cache.append(output.append);
+    writes.push({output.vote, output.truncate_from, std::move(output.append), output.write});
+    return true;
+}
+
 }  // namespace
 
 Driver::Driver(runtime::World* world, DriverOptions options, std::unique_ptr<Log> log,
@@ -261,7 +270,7 @@ void Driver::pump() {
         Output output = core_->take();
         // A load from the cache is answered at once, and may make room for the next one.
         again = !output.sends.empty();
-        enqueue(output);
+        if (enqueue(output, cache_, writes_)) write_queued_.notify_all();
         for (proto::RaftMessage& message : output.messages) messenger_.post(std::move(message));
         for (Send& send : output.sends) {
             if (messenger_.fits_at_once(send)) {
@@ -288,14 +297,6 @@ void Driver::pump() {
 bool Driver::is_alone() const {
     if (failed_ || stopping_ || core_ == nullptr || !core_->has_committed_here()) return false;
     return core_->members().is_lone_voter(options_.core.self) && !core_->has_pending_membership();
-}
-
-void Driver::enqueue(Output& output) {
-    if (!output.vote && output.write == 0) return;
-    if (output.truncate_from) cache_.drop_from(*output.truncate_from);
-    cache_.append(output.append);
-    writes_.push({output.vote, output.truncate_from, std::move(output.append), output.write});
-    write_queued_.notify_all();
 }
 
 // One message at a time, with the loop's other work in between: a whole window would keep all
@@ -456,24 +457,19 @@ Task<Result<void>> Driver::replace(Tail at, Members members) {
     auto placed = co_await machine_->install();
     CO_TRY(placed);
     fitness_.trust(core_.get());  // at once: a doubt from here on is of the new state, and stands
-    auto emptied = co_await empty_log(at);
+    auto emptied = co_await log_->reset(at);
+    while (!emptied && emptied.error().code == Code::kNoSpace) {  // there is no way back
+        if (stopping_ || is_ending_) co_return fail(Code::kUnavailable, "the node stops");
+        LOG_WARN("raft", "the log waits for space behind a snapshot: {}", emptied.error().context);
+        co_await world_->clock.sleep(kFullDiskRetry);
+        emptied = co_await log_->reset(at);
+    }
     CO_TRY(emptied);
     const bool replaced = core_->install({at.index, at.term}, members);
     HAMSTER_ASSERT(replaced, at.index.value);
     cache_.clear();
     applied_ = at.index;
     co_return Result<void>{};
-}
-
-// There is no way back: the state is replaced already.
-Task<Result<void>> Driver::empty_log(Tail at) {
-    for (;;) {
-        auto emptied = co_await log_->reset(at);
-        if (emptied || emptied.error().code != Code::kNoSpace) co_return emptied;
-        if (stopping_ || is_ending_) co_return fail(Code::kUnavailable, "the node stops");
-        LOG_WARN("raft", "the log waits for space behind a snapshot: {}", emptied.error().context);
-        co_await world_->clock.sleep(kFullDiskRetry);
-    }
 }
 
 }  // namespace hamster::raft

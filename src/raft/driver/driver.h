@@ -134,12 +134,8 @@ class Driver {
         return log_->bytes_behind(index);
     }
 
-    // ms since 1970: the median of the voters' clocks while this node leads, otherwise what the
-    // leader says. Not monotonic; cluster_clock.h.
-    [[nodiscard]] std::uint64_t cluster_time_ms() { return messenger_.cluster_time_ms(); }
-    // False: cluster_time_ms() may be no better than this node's own clock. True whenever a leader
-    // has committed in its term.
-    [[nodiscard]] bool knows_cluster_time() { return messenger_.knows_cluster_time(); }
+    // For the cluster time, which it learns from the messages.
+    [[nodiscard]] Messenger& messenger() { return messenger_; }
     // Leads as the only voter, and all that was ever acknowledged is applied: a read needs no
     // barrier.
     [[nodiscard]] bool is_alone() const;
@@ -172,7 +168,6 @@ class Driver {
   private:
     runtime::Task<Result<void>> replace(Tail at, Members members);
     runtime::Task<Result<bool>> replace_state(Tail at);
-    runtime::Task<Result<void>> empty_log(Tail at);
     runtime::Task<void> tick_loop();
     runtime::Task<void> write_loop();
     runtime::Task<Result<void>> perform(Write* write);
@@ -181,10 +176,8 @@ class Driver {
 
     // Takes what the core wants done and does what needs no waiting.
     void pump();
-    void enqueue(Output& output);
     runtime::Task<void> send_backlog(Send send);
     void apply_committed();
-    [[nodiscard]] bool is_to_be_told(LogIndex index) const;
     runtime::Task<void> tell_commit(LogIndex index);
 
     runtime::World* world_;

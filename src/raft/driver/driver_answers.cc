@@ -59,12 +59,20 @@ bool may_pause_before(const Entry& entry, const Core& core) {
            (members.voters.size() > 1 || members.learners.empty());
 }
 
+// No message leaves while an entry is applied. So followers would begin a long one only when the
+// leader is done with it, and writes that need them would wait twice.
+bool is_to_be_told(const Entry& entry, LogIndex told, const Core& core,
+                   const DriverOptions& options) {
+    return entry.payload().size() >= options.long_entry_bytes && entry.index() > told.value &&
+           core.role() == Role::kLeader && core.members().voters.size() > 1;
+}
+
 }  // namespace
 
 void Driver::apply_committed() {
     bool pauses = false;
     while (!pauses && !failed_ && !fitness_.is_distrusted() && applied_ < core_->can_apply()) {
-        if (is_to_be_told({applied_.value + 1})) {
+        if (is_to_be_told(cache_.at({applied_.value + 1}), told_, *core_, options_)) {
             if (!std::exchange(is_telling_, true)) {
                 runtime::spawn(world_->executor, gate_, "raft commit",
                                tell_commit(core_->commit()));
@@ -77,8 +85,8 @@ void Driver::apply_committed() {
         while (applied_.value + entries.size() < core_->can_apply().value &&
                bytes < options_.message_bytes) {
             const LogIndex at{applied_.value + entries.size() + 1};
-            if (is_to_be_told(at)) break;
             const Entry& entry = cache_.at(at);
+            if (is_to_be_told(entry, told_, *core_, options_)) break;
             pauses = entries.size() >= kEntriesPerTurn && may_pause_before(entry, *core_);
             if (pauses) break;
             wanted.push_back(proposals_.is_awaited(entry));
@@ -105,13 +113,6 @@ void Driver::apply_committed() {
     if (applied_ >= core_->can_apply()) fitness_.set_store_full(core_.get(), false);  // a snapshot
     if (pauses) next_pump_.ask();
     reads_.answer(applied_);
-}
-
-// No message leaves while an entry is applied. So followers would begin a long one only when the
-// leader is done with it, and writes that need them would wait twice.
-bool Driver::is_to_be_told(LogIndex index) const {
-    return cache_.at(index).payload().size() >= options_.long_entry_bytes && index > told_ &&
-           core_->role() == Role::kLeader && core_->members().voters.size() > 1;
 }
 
 // A follower takes note of a commit only as far as it is known to have the entries. Those to whom

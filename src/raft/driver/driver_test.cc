@@ -749,10 +749,10 @@ TEST(Driver, OneWrongClockMovesNothing) {
             }));
             cluster.sim.run_for(Micros(500'000));
             for (Member& member : cluster.members) {
-                EXPECT_TRUE(member.driver->knows_cluster_time());
+                EXPECT_TRUE(member.driver->messenger().knows_cluster_time());
                 // Of a machine whose own clock is right.
                 const std::uint64_t now = cluster.members[0].machine->world().clock.unix_ms();
-                EXPECT_NEAR(static_cast<double>(member.driver->cluster_time_ms()),
+                EXPECT_NEAR(static_cast<double>(member.driver->messenger().cluster_time_ms()),
                             static_cast<double>(now), 30.0);
             }
             const auto next = static_cast<std::size_t>(round) % 3;

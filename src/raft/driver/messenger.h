@@ -53,9 +53,13 @@ class Messenger {
 
     // Takes the sender's clock from a message that has arrived.
     void note_clock(const proto::RaftMessage& message);
-    // As those of Driver.
+    // ms since 1970: the median of the voters' clocks while this node leads, otherwise what the
+    // leader says. Not monotonic; cluster_clock.h.
     [[nodiscard]] std::uint64_t cluster_time_ms();
+    // False: cluster_time_ms() may be no better than this node's own clock. True whenever a leader
+    // has committed in its term.
     [[nodiscard]] bool knows_cluster_time();
+    // As Driver's.
     [[nodiscard]] std::string why_no_leader() const;
 
   private:
