@@ -89,6 +89,12 @@ def test_a_member_that_runs_twice(three, leads, splits):
         listed = (asked.members() or {}).get(node.name, {}).get("address")
         return {listed, *re.findall(r"(?:also|leads) at ([\d.:]+\d)", notes(asked))} - {None}
 
+    def teller():
+        """The copy is from the past, which costs an election. If the member leads again, the
+        follower that hears both of its processes."""
+        leader = three.leader(of=others[0])
+        return others[1] if leader is node else leader
+
     try:
         copy.start("-listen", copy.listen, wait=False)
         all_say(others, f"{node.name} runs twice, also at ")
@@ -100,7 +106,7 @@ def test_a_member_that_runs_twice(three, leads, splits):
         for process in (node, copy):
             wait_for("its log says so", lambda p=process: "this node runs twice" in p.log())
         if splits:
-            wait_for("so does the follower's", lambda: f"{node.name} runs twice" in others[1].log())
+            wait_for("so does another node's", lambda: f"{node.name} runs twice" in teller().log())
     finally:
         copy.close()
     nobody_says(others, "twice")
