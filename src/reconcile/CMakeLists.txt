@@ -1,7 +1,7 @@
 hamster_room(reconcile
     SOURCES collector.cc context.cc expected_shards.cc expirer.cc fetch_window.cc hashed_source.cc
         orphans.cc pacer.cc parity_check.cc reconciler.cc reencode.cc repairer.cc resealer.cc
-        scrub.cc usage_counter.cc walker.cc walker_gaps.cc walker_repair.cc
+        scrub.cc surplus.cc usage_counter.cc walker.cc walker_gaps.cc walker_repair.cc
         losses/file_feed.cc losses/losses.cc losses/lost_version.cc
         losses/part_check.cc losses/put_back.cc losses/risk.cc losses/risk_survey.cc
         stocktaking.cc
@@ -12,4 +12,5 @@ hamster_test(reconcile
         collector_test.cc data_path_test.cc encryption_test.cc expected_shards_test.cc
         fetch_window_test.cc lone_node_test.cc overload_test.cc parity_check_test.cc
         put_crash_test.cc real_test.cc reconcile_crash_test.cc reconcile_random_test.cc
-        reconcile_test.cc scrub_test.cc urgent_test.cc walker_gaps_test.cc losses/risk_survey_test.cc)
+        reconcile_test.cc scrub_test.cc surplus_test.cc
+        urgent_test.cc walker_gaps_test.cc losses/risk_survey_test.cc)

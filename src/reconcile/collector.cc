@@ -23,6 +23,7 @@
 #include "base/planted.h"
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"
+#include "objects/layout_table.h"
 #include "objects/peers/exchange.h"
 #include "reconcile/age.h"
 #include "reconcile/expected_shards.h"
@@ -72,8 +73,11 @@ class Homes {
         const objects::Options& options = context_->node->options;
         TRY(look_up(base::partition_of(id)));
         const bool is_at_holder = !is_laid_out_ && !blob.placed();
-        const std::vector<NodeId> all = is_at_holder ? std::vector{holder_of(blob, options.founder)}
-                                                     : homes_of(blob, places_, options.founder);
+        std::vector<NodeId> all = is_at_holder ? std::vector{holder_of(blob, options.founder)}
+                                               : homes_of(blob, places_, options.founder);
+        for (const NodeId& node : leaving_) {  // they keep the shards of slots that have moved on
+            if (std::ranges::count(all, node) == 0) all.push_back(node);
+        }
         std::vector<NodeId> homes;
         std::vector<NodeId> leaving;
         for (const NodeId& node : all) {
@@ -98,6 +102,7 @@ class Homes {
         if (!partition_) {
             TRY_ASSIGN(const proto::Layout layout, view_->layout());
             is_laid_out_ = layout.version() > 0;
+            TRY_ASSIGN(leaving_, objects::LayoutTable::leaving_of(*view_));
         }
         TRY_ASSIGN(places_, view_->places(partition));
         partition_ = partition;
@@ -118,6 +123,7 @@ class Homes {
     std::optional<std::uint16_t> partition_;  // whose places these are
     meta::PartitionPlaces places_;
     bool is_laid_out_ = false;
+    std::vector<NodeId> leaving_;
     std::map<NodeId, Member> members_;
 };
 

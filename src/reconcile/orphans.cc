@@ -14,15 +14,20 @@
 // Extra shards: of a live blob, on a node that is neither the slot's nor a source of it. They go
 // after the grace of garbage, which readers with an older view have, by a view that was taken after
 // a barrier. The slot may come back to this node: its walk, and the removal, take turns.
+// Before that their blob must be found whole without them (surplus.h), under the same row of the
+// partition: so no two nodes can each count on the shard of the other. A node that is leaving keeps
+// them, unless it needs the space.
 #include "reconcile/orphans.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "base/log.h"
+#include "base/partitions.h"
 #include "base/planted.h"
 #include "meta/schema/limits.h"
 #include "reconcile/age.h"
+#include "reconcile/surplus.h"
 #include "reconcile/time_slice.h"
 
 namespace hamster::reconcile {
@@ -131,6 +136,8 @@ Task<Result<std::optional<ShardId>>> OrphanScan::page(std::optional<ShardId> aft
     CO_TRY_ASSIGN(const meta::View view, viewed);
     auto looked = co_await suspects_of(&view, &listed, hurries);
     CO_TRY_ASSIGN(auto suspects, looked);
+    auto checked = co_await hold_back_needed(view, &suspects);
+    CO_TRY(checked);
     if (suspects.empty()) co_return next;
     // The barrier of the proof above; it changes nothing.
     proto::Command barrier;
@@ -148,12 +155,14 @@ Task<Result<std::optional<ShardId>>> OrphanScan::page(std::optional<ShardId> aft
 Task<Result<std::vector<shards::ShardInfo>>> OrphanScan::suspects_of(
     const meta::View* view, const std::vector<shards::ShardInfo>* listed, bool hurries) {
     const std::uint64_t now_ms = context_->metadata->stamp_now();
+    CO_TRY_ASSIGN(const bool keeps, keeps_extra(*view));
     std::vector<shards::ShardInfo> suspects;
     TimeSlice time_slice(context_);
     for (const shards::ShardInfo& shard : *listed) {
         if (time_slice.is_over())
             co_await time_slice.renew_after(hurries ? kPageGapMs : time_slice.rest_ms());
         CO_TRY_ASSIGN(const Fate fate, fate_of(*view, shard.id));
+        if (fate == Fate::kExtra && keeps) continue;
         has_met_extra_ |= fate == Fate::kExtra;
         if (fate == Fate::kExtra) extra_so_far_ += {1, shard.bytes};
         if (fate != Fate::kStays && note_unneeded(shard.id, fate, now_ms)) {
@@ -162,6 +171,44 @@ Task<Result<std::vector<shards::ShardInfo>>> OrphanScan::suspects_of(
     }
     rest_ms_ = hurries ? 0 : time_slice.rest_ms();
     co_return suspects;
+}
+
+Result<bool> OrphanScan::keeps_extra(const meta::View& view) const {
+    if (is_making_space_ || base::planted(base::Bug::kLastShardRemoved)) return false;
+    TRY_ASSIGN(const auto member, view.node(context_->node->options.self));
+    return member && member->leaving();
+}
+
+// Takes the extra shards out of `suspects` that cannot go now.
+Task<Result<void>> OrphanScan::hold_back_needed(meta::View view,
+                                                std::vector<shards::ShardInfo>* suspects) {
+    const auto is_extra = [this](const shards::ShardInfo& shard) {
+        return unneeded_.at(shard.id).fate == Fate::kExtra;
+    };
+    std::erase_if(*suspects, [&](const shards::ShardInfo& shard) {
+        return is_extra(shard) && context_->is_read(shard.id.blob);
+    });
+    std::vector<ShardId> extra;
+    for (const shards::ShardInfo& shard : *suspects) {
+        if (!is_extra(shard)) continue;
+        CO_TRY_ASSIGN(const auto places, view.places(base::partition_of(shard.id.blob)));
+        unneeded_.at(shard.id).whole_under = places.version;
+        extra.push_back(shard.id);
+    }
+    if (extra.empty()) co_return Result<void>{};
+    const Wholeness wanted = is_making_space_ ? Wholeness::kReadable : Wholeness::kAllSlots;
+    const auto can_go =
+        co_await dispensable_of(context_, &pacer_, std::move(view), std::move(extra), wanted);
+    CO_TRY(can_go);
+    std::erase_if(*suspects, [&](const shards::ShardInfo& shard) {
+        if (!is_extra(shard) || can_go->contains(shard.id)) return false;
+        --extra_so_far_.blobs;
+        extra_so_far_.bytes -= shard.bytes;
+        // It may stay for long, and must leave room for those that can go.
+        if (unneeded_.size() > kMaxUnneeded / 2) unneeded_.erase(shard.id);
+        return true;
+    });
+    co_return Result<void>{};
 }
 
 // After the barrier, in turn.
@@ -183,7 +230,11 @@ Result<std::vector<ShardId>> OrphanScan::still_unneeded(
         TRY_ASSIGN(const Fate fate, fate_of(view, shard.id));
         const bool is_planted = base::planted(base::Bug::kOrphanInFlight);
         if (fate != noted && !is_planted) continue;
-        if (fate == Fate::kExtra && context_->is_read(shard.id.blob)) continue;
+        if (fate == Fate::kExtra) {
+            TRY_ASSIGN(const auto places, view.places(base::partition_of(shard.id.blob)));
+            const bool is_whole = places.version == unneeded_.at(shard.id).whole_under;
+            if (!is_whole || context_->is_read(shard.id.blob)) continue;
+        }
         ids.push_back(shard.id);
         const bool is_orphan = noted == Fate::kOrphan;
         (is_orphan ? counters_.orphans : counters_.extra).add();

@@ -1,6 +1,7 @@
 #include "reconcile/reencode.h"
 
 #include <algorithm>
+#include <chrono>
 #include <memory>
 #include <string>
 #include <utility>
@@ -152,6 +153,20 @@ Task<Result<std::optional<proto::Blob>>> Reencoder::look(base::BlobId blob,
     co_return to_do(view, blob, wanted);
 }
 
+// What could not be read is read again when the members have other shards of it, and else seldom.
+Task<bool> Reencoder::is_worth_a_try(const meta::BlobEntry* entry) {
+    if (!unreadable_.contains(entry->id)) co_return true;
+    const auto shape = objects::shape_of(entry->blob);
+    const std::uint32_t width = shape ? shape->width() : 0;
+    const auto found = co_await context_->data_path->search().find(entry->id, width);
+    const auto last = unreadable_.find(entry->id);
+    if (last == unreadable_.end()) co_return true;
+    const bool has_changed = std::exchange(last->second.mark, found.mark) != found.mark;
+    const bool is_due = last->second.anyway.is_due(
+        context_->now(), std::chrono::milliseconds(context_->options->full_walk_interval_ms));
+    co_return has_changed || is_due;
+}
+
 // A failure leaves everything as it was. A blob that cannot be opened is no reason to leave the
 // others; what hinders the new one would hinder all of them.
 Task<bool> Reencoder::try_one(meta::BlobEntry entry, proto::Reencode wanted) {
@@ -159,6 +174,8 @@ Task<bool> Reencoder::try_one(meta::BlobEntry entry, proto::Reencode wanted) {
         note_failure(entry.id, {Code::kUnavailable, "too few nodes are up"});
         co_return true;  // smaller ones may find enough, and this one has cost nothing
     }
+    const bool is_worth_it = co_await is_worth_a_try(&entry);
+    if (!is_worth_it) co_return true;
     auto due = co_await look(entry.id, wanted);
     if (!due) note_failure(entry.id, due.error());
     if (!due || !*due) co_return due.has_value();
@@ -170,6 +187,7 @@ Task<bool> Reencoder::try_one(meta::BlobEntry entry, proto::Reencode wanted) {
         note_failure(entry.id, copied.stored.error());
         co_return copied.is_old_at_fault;
     }
+    unreadable_.erase(entry.id);
     auto done = co_await replace_by(std::move(*copied.stored), &entry, std::move(wanted));
     if (!done) note_failure(entry.id, done.error());
     co_return done.has_value();

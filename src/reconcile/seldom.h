@@ -12,9 +12,9 @@ class Seldom {
   public:
     static constexpr runtime::Micros kEvery = std::chrono::minutes(10);
 
-    // True the first time, and then once in kEvery.
-    bool is_due(runtime::Time now) {
-        if (now - last_ < kEvery) return false;
+    // True the first time, and then once in `every`.
+    bool is_due(runtime::Time now, runtime::Micros every = kEvery) {
+        if (now - last_ < every) return false;
         last_ = now;
         return true;
     }

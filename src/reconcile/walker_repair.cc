@@ -5,7 +5,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
-#include "objects/misplaced_shards.h"
+#include "objects/shard_search.h"
 #include "reconcile/walker.h"
 
 namespace hamster::reconcile {
@@ -25,20 +25,25 @@ constexpr std::size_t kPagesOfOthers = 16;
 constexpr std::size_t kMaxBeyondRepair = 64 * 1024;
 constexpr std::size_t kRecheckedAtOnce = 256;
 
-// Nullopt: there is nobody else to ask.
-std::optional<objects::BlobPlace> on_all_nodes(const ReconcileContext* context,
-                                               objects::BlobPlace blob) {
-    const auto nodes = objects::nodes_to_search(
-        context->metadata->here(), [context](const auto& node) { return context->is_up(node); });
-    if (nodes.empty()) return std::nullopt;
-    for (std::uint32_t slot = 0; slot < blob.shape.width(); ++slot) {
-        for (const base::NodeId& node : nodes) {
-            const objects::BlobPlace::Shard shard{base::Slot{static_cast<std::uint8_t>(slot)},
-                                                  node};
-            if (std::ranges::count(blob.shards, shard) == 0) blob.shards.push_back(shard);
-        }
+// For a shard that its places could not restore, with `failure`. It is beyond repair only if all
+// members have answered.
+Task<Result<void>> restore_from_anywhere(const ReconcileContext* context, Repairer* repairer,
+                                         objects::PullOrder wanted, Repairer::Pace pace,
+                                         Error failure) {
+    objects::BlobPlace& blob = wanted.blob;
+    const auto found = co_await context->data_path->search().find(blob.blob, blob.shape.width());
+    const std::size_t tried = blob.shards.size();
+    for (const objects::BlobPlace::Shard& shard : found.shards) {
+        const bool is_own = shard.slot == wanted.slot && context->is_self(shard.node);
+        if (!is_own && std::ranges::count(blob.shards, shard) == 0) blob.shards.push_back(shard);
     }
-    return blob;
+    if (blob.shards.size() > tried) {
+        auto restored = co_await repairer->restore(std::move(blob), wanted.slot, pace);
+        if (restored) co_return restored;
+        failure = std::move(restored).error();
+    }
+    if (failure.code == Code::kCorrupt && found.unknown) co_return std::unexpected(*found.unknown);
+    co_return std::unexpected(std::move(failure));
 }
 
 // Begins the task when there is room for so many bytes.
@@ -92,7 +97,9 @@ Task<bool> Walker::pressing() {
 
 // An alarm ends soon after what it is about: some of the shards beyond repair each time, in turn.
 Task<void> Walker::forget_deleted() {
+    std::erase_if(marks_, [this](const auto& one) { return !beyond_repair_.contains(one.first); });
     if (beyond_repair_.empty()) co_return;
+    Jobs hopeless;
     co_await turns_->acquire(1);
     auto viewed = co_await view();
     for (std::size_t i = 0; viewed && i < kRecheckedAtOnce && !beyond_repair_.empty(); ++i) {
@@ -103,10 +110,35 @@ Task<void> Walker::forget_deleted() {
         }
         rechecked_ = *next;
         const auto job = job_for(*viewed, *next);
-        if (job && (!*job || (*job)->is_given_up)) beyond_repair_.erase(next);
+        if (!job) continue;
+        if (const std::optional<Job>& due = *job; due && !due->is_given_up) {
+            hopeless.push_back(*due);
+        } else {
+            beyond_repair_.erase(next);
+        }
     }
     turns_->release(1);
     beyond_gauge_.set(static_cast<std::int64_t>(beyond_repair_.size()));
+    co_await retry_if_changed(std::move(hopeless));
+}
+
+// Shards turn up, as when a node gets its files back. To ask for them costs little, while another
+// try reads all that is left.
+Task<void> Walker::retry_if_changed(Jobs hopeless) {
+    if (hopeless.empty() || !context_->is_shared()) co_return;
+    std::vector<Task<objects::ShardSearch::Found>> searches;
+    searches.reserve(hopeless.size());
+    for (const Job& job : hopeless) {
+        searches.push_back(
+            context_->data_path->search().find(job.blob.blob, job.blob.shape.width()));
+    }
+    const auto found = co_await runtime::when_all(std::move(searches));
+    Troubles troubles;  // were told of before
+    for (std::size_t i = 0; i < hopeless.size(); ++i) {
+        const bool is_same =
+            std::exchange(marks_[hopeless[i].shard()], found[i].mark) == found[i].mark;
+        if (!is_same) (void)co_await restore(&hopeless[i], &troubles);
+    }
 }
 
 // Some pages of rows; the next round goes on. What is at risk is looked for in many more. A page
@@ -325,8 +357,10 @@ Task<Walker::Restored> Walker::restore(const Job* job, Troubles* troubles) {
     if (!is_whole) restored = co_await repairer_->restore(job->blob, job->slot, pace);
     const bool lacks_shards = !restored && (restored.error().code == Code::kCorrupt ||
                                             restored.error().code == Code::kUnavailable);
-    if (auto anywhere = lacks_shards ? on_all_nodes(context_, job->blob) : std::nullopt) {
-        restored = co_await repairer_->restore(std::move(*anywhere), job->slot, pace);
+    if (lacks_shards && !job->is_given_up && context_->is_shared()) {
+        objects::PullOrder wanted{job->blob, job->slot};
+        restored = co_await restore_from_anywhere(context_, repairer_, std::move(wanted), pace,
+                                                  restored.error());
     }
     if (!restored) {
         bool is_expected = true;

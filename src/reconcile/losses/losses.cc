@@ -20,7 +20,7 @@ constexpr std::size_t kLostAtOnce = 256;           // blobs looked at in one rou
 constexpr std::uint64_t kHeardWithinMs = 1'000;    // other nodes have applied a command by then
 constexpr std::size_t kMaxDamagedLost = 64 * 1024;
 
-// The slots whose shard is where readers look for it.
+// The slots whose shard is where the layout says.
 erasure::Slots slots_in_place(const Remains& remains) {
     erasure::Slots slots;
     for (const objects::BlobPlace::Shard& shard : remains.shards) {
@@ -169,7 +169,8 @@ Task<Result<void>> Losses::look_at_next() {
 // Only a read tells whether the shards that are there are good.
 Task<Result<bool>> Losses::note_if_found(meta::View view, const Remains* remains) {
     const base::BlobId id = remains->entry.id;
-    const erasure::Slots there = slots_in_place(*remains);
+    erasure::Slots there;
+    for (const objects::BlobPlace::Shard& shard : remains->shards) there.add(shard.slot.value);
     if (there.count() < remains->shape.k() || damaged_.contains(id)) co_return false;
     CO_TRY_ASSIGN(const proto::Layout layout, view.layout());
     if (remains->shape.width() > layout.width()) co_return false;

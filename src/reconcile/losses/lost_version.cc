@@ -20,7 +20,6 @@ struct RemainsSurvey {
     std::vector<Remains> blobs;
     std::vector<shards::ShardId> shards;  // all slots of one blob after the other
     std::vector<base::NodeId> members;
-    bool was_recovered = false;  // then the layout may be older than what lies on the disks
 };
 
 Result<RemainsSurvey> survey_remains(const meta::View& view, const objects::Options& options,
@@ -31,8 +30,6 @@ Result<RemainsSurvey> survey_remains(const meta::View& view, const objects::Opti
         if (const auto id = base::NodeId::from_bytes(node.node_id())) survey.members.push_back(*id);
     }
     if (survey.members.empty()) survey.members.push_back(options.self);
-    TRY_ASSIGN(const auto recoveries, view.recoveries());
-    survey.was_recovered = !recoveries.all().empty();
     for (const meta::BlobEntry& entry : blobs) {
         TRY_ASSIGN(const auto places, view.places(base::partition_of(entry.id)));
         TRY_ASSIGN(objects::BlobPlace place,
@@ -49,11 +46,8 @@ void note_holdings(const base::NodeId& node, const std::vector<objects::Holding>
                    RemainsSurvey* survey) {
     auto holding = holdings.begin();
     for (Remains& blob : survey->blobs) {
-        const bool may_have_one =
-            survey->was_recovered || meta::is_accepted_as_lost(blob.entry.blob) ||
-            std::ranges::count(blob.places, node, &objects::BlobPlace::Shard::node) > 0;
         for (std::uint32_t i = 0; i < blob.shape.width(); ++i, ++holding) {
-            if (*holding == objects::Holding::kUnknown && may_have_one) blob.silent = node;
+            if (*holding == objects::Holding::kUnknown) blob.silent = node;
             if (*holding == objects::Holding::kUnknown || *holding == objects::Holding::kNone)
                 continue;
             blob.is_beyond_repair |= *holding == objects::Holding::kBeyondRepair;

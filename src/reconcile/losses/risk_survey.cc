@@ -8,8 +8,8 @@
 #include "base/assert.h"
 #include "base/partitions.h"
 #include "keys/key_ring.h"
-#include "objects/misplaced_shards.h"
 #include "objects/shape.h"
+#include "objects/shard_search.h"
 #include "reconcile/losses/lost_version.h"
 
 namespace hamster::reconcile {
@@ -215,13 +215,13 @@ void note_answer(const std::vector<Inquiry>& inquiries, const std::vector<object
     }
 }
 
-// For the blobs that seem lost: every slot that they lack, of each of `nodes`.
+// For the blobs that seem unreadable: every slot that they lack, of each of `nodes`.
 std::map<base::NodeId, std::vector<Inquiry>> inquiries_of_all_nodes(
     const std::vector<SurveyedBlob>& blobs, const std::vector<base::NodeId>& nodes) {
     std::map<base::NodeId, std::vector<Inquiry>> inquiries;
     for (std::size_t i = 0; i < blobs.size() && !nodes.empty(); ++i) {
         const SurveyedBlob& blob = blobs[i];
-        if (risk_of(blob.k, blob.slots) != Risk::kLost) continue;
+        if (risk_of(blob.k, blob.slots) < Risk::kUnavailable) continue;
         for (std::size_t slot = 0; slot < blob.slots.size(); ++slot) {
             if (blob.slots[slot] == objects::Holding::kWhole) continue;
             const shards::ShardId shard{blob.id, base::Slot{static_cast<std::uint8_t>(slot)}};
@@ -265,8 +265,7 @@ Task<Result<RiskPage>> RiskSurvey::next_page(VersionPlace after) {
     CO_TRY_ASSIGN(Survey survey, surveyed);
     for (const bool is_first : {true, false}) {
         if (!is_first) {
-            const auto nodes = objects::nodes_to_search(
-                view, [this](const auto& id) { return context_->is_up(id); });
+            CO_TRY_ASSIGN(const auto nodes, objects::members_to_search(view));
             survey.inquiries = inquiries_of_all_nodes(survey.blobs, nodes);
         }
         std::vector<Task<std::vector<objects::Holding>>> asking;
