@@ -4,7 +4,7 @@ hamster_room(cluster
         forming/forming_policy.cc forming/lobby.cc forming/peer_desk.cc forming/peer_list.cc forming/peer_talk.cc
         layout/durability.cc layout/durability_keeper.cc
         layout/encryption_verbs.cc layout/layout_facts.cc layout/layout_keeper.cc layout/layout_policy.cc
-        layout/crowding.cc layout/join_cost.cc layout/layout_verbs.cc layout/outlook.cc
+        layout/crowding.cc layout/join_cost.cc layout/kept_shards.cc layout/layout_verbs.cc layout/outlook.cc
         membership/duplicate_nodes.cc membership/epoch.cc membership/homecoming.cc membership/join.cc
         membership/join_server.cc membership/keeper.cc membership/keeper_return.cc membership/keeper_verbs.cc
         membership/labels.cc membership/level_keeper.cc membership/level_policy.cc membership/mixup_keeper.cc
@@ -22,7 +22,7 @@ hamster_test(cluster
     SOURCES
         layout/durability_test.cc
         layout/layout_facts_test.cc layout/layout_keeper_test.cc layout/layout_policy_test.cc
-        layout/join_cost_test.cc
+        layout/join_cost_test.cc layout/kept_shards_test.cc
         membership/epoch_test.cc membership/labels_test.cc membership/level_policy_test.cc
         membership/mixup_keeper_test.cc membership/state_policy_test.cc membership/topology_test.cc
         membership/voter_policy_test.cc membership/witness_file_test.cc

@@ -55,6 +55,8 @@ proto::Health own_health(const Backend& node) {
     health.set_version(node.facts.release);
     health.set_applied(node.metadata->driver().applied().value);
     health.set_full(node.shards->is_full());
+    const shards::Stats held = node.shards->stats();
+    fill_in({held.shards, held.live_bytes}, health.mutable_repair()->mutable_held());
     health.set_refusal(node.data_path->health().refusal());
     if (std::string failure = node.disk_watch->failure(); !failure.empty()) {
         health.set_refusal(std::move(failure));

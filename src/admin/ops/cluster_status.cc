@@ -7,6 +7,7 @@
 #include "admin/backend.h"
 #include "base/encoding.h"
 #include "base/node_names.h"
+#include "cluster/layout/kept_shards.h"
 
 namespace hamster::admin {
 
@@ -53,6 +54,7 @@ RepairStatus repair_status(const proto::Repair& repair) {
             .moving = backlog(repair.moving()),
             .damaged = backlog(repair.damaged()),
             .extra = backlog(repair.extra()),
+            .held = repair.has_held() ? std::optional(backlog(repair.held())) : std::nullopt,
             .beyond_repair = repair.beyond_repair(),
             .degraded_objects = repair.degraded_blobs(),
             .restored_shards = repair.restored_blobs(),
@@ -182,6 +184,8 @@ Task<ClusterStatus> ask_for_cluster_status(Backend* node, cluster::LiveFrom live
     const std::uint64_t now_ms = node->metadata->clocks_now();
     for (const auto& member : status.members()) {
         view.members.push_back(member_status(member, status.leader(), cluster->roster(), now_ms));
+        if (member.node().leaving())
+            view.members.back().needed = cluster::why_needed(status, member);
     }
     std::ranges::sort(view.members, {}, &MemberStatus::node);
     co_return ClusterStatus{.view = std::move(view)};

@@ -111,7 +111,11 @@ std::string leaving_text(const admin::MemberStatus& member) {
     }
     if (member.slots_owed > 0) return count_text(member.slots_owed, "slot") + " left to copy";
     if (member.blobs > 0) return count_text(member.blobs, "blob") + " left to copy";
-    return "empty: it can be removed";
+    if (!member.needed.empty()) return "its shards may be needed: " + member.needed;
+    const auto held = member.repair ? member.repair->held : std::nullopt;
+    if (!held) return "it can be removed";
+    if (held->shards == 0) return "empty: it can be removed";
+    return fmt::format("keeps {}: it can be removed", count_text(held->shards, "spare shard"));
 }
 
 std::string layout_text(const admin::LayoutStatus& layout) {
@@ -155,8 +159,11 @@ std::string loss_text(const admin::LostNodeRemoval& answer) {
     const std::uint64_t blobs = answer.question->blobs;
     std::string what = count_text(answer.question->slots, "slot");
     if (blobs > 0) what += fmt::format(" and {} that lie nowhere else", count_text(blobs, "blob"));
+    const std::optional<std::string>& needed = answer.question->needed;
+    what = needed ? "the shards that it keeps may be needed: " + *needed
+                  : "what lies on it is not complete elsewhere: " + what;
     return fmt::format(
-        "{0} does not answer, and what lies on it is not complete elsewhere: {1}.\n"
+        "{0} does not answer, and {1}.\n"
         "- Nothing has been changed yet. If you answer y, {0} is given up. Objects of which the "
         "other nodes have\n  too few shards are then lost for good: they answer errors until they "
         "are deleted or written again.\n"

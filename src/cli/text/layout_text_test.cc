@@ -79,7 +79,14 @@ TEST(LayoutText, WhatALeavingNodeStillHas) {
     member["slots_owed"] = 1;
     EXPECT_EQ(leaving_text(as<admin::MemberStatus>(member)), "1 slot left to copy");
     member["slots_owed"] = 0;
-    EXPECT_EQ(leaving_text(as<admin::MemberStatus>(member)), "empty: it can be removed");
+    auto drained = as<admin::MemberStatus>(member);
+    EXPECT_EQ(leaving_text(drained), "it can be removed");
+    admin::ShardBacklog& held = drained.repair.emplace().held.emplace();
+    EXPECT_EQ(leaving_text(drained), "empty: it can be removed");
+    held.shards = 7;
+    EXPECT_EQ(leaving_text(drained), "keeps 7 spare shards: it can be removed");
+    drained.needed = "n2 is down";
+    EXPECT_EQ(leaving_text(drained), "its shards may be needed: n2 is down");
 }
 
 TEST(LayoutText, WhatIsToBeRestored) {

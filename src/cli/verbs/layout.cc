@@ -42,7 +42,8 @@ Look<DrainEnd> look_at_drain(const Args& args, ProgressLine& line) {
     const std::string& name = args.operands()[0];
     for (const admin::MemberStatus& member : cluster.members) {
         if (member.node != name && member.node_id != name) continue;
-        if (member.slots + member.slots_owed + member.blobs == 0) return DrainEnd::kDrained;
+        const bool is_drained = member.slots + member.slots_owed + member.blobs == 0;
+        if (is_drained && member.needed.empty()) return DrainEnd::kDrained;
         if (!member.leaving) return DrainEnd::kCancelled;
         line.show(fmt::format("{}: {}{}", name, leaving_text(member), reencoding_in(cluster)));
         return std::nullopt;
@@ -60,7 +61,7 @@ int wait_until_drained(const Args& args, Terminal& terminal) {
         return kExitFailed;
     }
     return show(args, terminal, json::object{{"node", name}, {"drained", true}, {"done", true}},
-                fmt::format("{0} is empty. To take it out of the cluster: hamster remove {0} {1}",
+                fmt::format("{0} is drained. To take it out of the cluster: hamster remove {0} {1}",
                             name, flags_of_node(args)));
 }
 
@@ -156,8 +157,9 @@ constexpr Flag kRemoveFlags[] = {
     {"force", "", "with -lost: do not ask", ""},
     kJson};
 constexpr std::string_view kRemoveLesson =
-    "Drain the node first, and wait until `hamster status` shows it as drained: a node that holds "
-    "objects cannot\nbe removed. To use the machine again, start it with an empty data directory "
+    "Drain the node first, and wait until `hamster status` says that it can be removed: until then "
+    "its "
+    "shards may\nbe needed. To use the machine again, start it with an empty data directory "
     "and "
     "a new token.\n\n"
     "You can also drain a node that is down: the others restore its shards from their own. If they "
@@ -166,7 +168,7 @@ constexpr std::string_view kRemoveLesson =
 constexpr Flag kDrainFlags[] = {
     kAskedNode,
     {"reencode", "", "answer yes to the question about the profile, for scripts", ""},
-    {"wait", "", "wait until the node is empty. You can interrupt and repeat this", ""},
+    {"wait", "", "wait until the node can be removed. You can interrupt and repeat this", ""},
     kJson};
 constexpr std::string_view kDrainLesson =
     "The node gives its shards to the other nodes and takes no new ones. Meanwhile it serves "

@@ -220,6 +220,22 @@ LayoutNode layout_node(const proto::Node& node) {
     return fact;
 }
 
+namespace {
+
+// As in kept_shards.h.
+bool are_all_slots_complete(const LayoutRows& rows, const Facts& seen) {
+    if (rows.layout.version() == 0) return true;
+    std::uint64_t slots = 0;
+    for (const NodeFacts& node : seen.nodes) {
+        if (node.reachable && node.has_told && !node.may_lack_shards)
+            slots += rows.slots_on(node.id);
+    }
+    return rows.layout.unsettled() == 0 &&
+           slots == std::uint64_t{rows.layout.width()} * base::partitions();
+}
+
+}  // namespace
+
 Result<LayoutFacts> layout_facts(const LayoutRows& rows, const Facts& seen, bool is_reencoded) {
     LayoutFacts facts;
     for (const proto::Node& node : rows.nodes) {
@@ -228,6 +244,9 @@ Result<LayoutFacts> layout_facts(const LayoutRows& rows, const Facts& seen, bool
         fact.holds_blobs = rows.blobs.contains(fact.id);
         const auto found = std::ranges::find(seen.nodes, fact.id, &NodeFacts::id);
         fact.ready = found != seen.nodes.end() && found->reachable && found->caught_up;
+        const bool may_hold = found == seen.nodes.end() || found->may_hold_shards;
+        fact.is_needed = node.leaving() && rows.is_empty(fact.id) && may_hold &&
+                         !are_all_slots_complete(rows, seen);
         if (node.leaving() && rows.places->owed.contains(fact.id)) facts.sources.insert(fact.id);
     }
     facts.version = rows.layout.version();

@@ -119,6 +119,22 @@ TEST_F(LayoutFactsTest, ALeavingNodeThatIsASourceIsOne) {
     EXPECT_FALSE(facts->is_settled);
 }
 
+TEST_F(LayoutFactsTest, ADrainedNodeIsNeededWhileOthersMayLackShards) {
+    found(3);
+    lay(1, 1, {1, 2});
+    replica_.apply(set_leaving(3));
+    Facts seen = well(3);
+    const auto is_needed = [&] { return layout_facts(rows(), seen, false)->nodes[2].is_needed; };
+    EXPECT_FALSE(is_needed());
+    seen.nodes[1].may_lack_shards = true;
+    EXPECT_TRUE(is_needed());
+    seen = well(3);
+    seen.nodes[1].reachable = false;
+    EXPECT_TRUE(is_needed());
+    seen.nodes[2].may_hold_shards = false;
+    EXPECT_FALSE(is_needed());
+}
+
 TEST_F(LayoutFactsTest, WhatIsLeftToBeReencodedIsCountedByBlob) {
     found(3);
     lay(2, 1, {1, 2, 3});

@@ -193,13 +193,13 @@ LayoutStep LayoutPolicy::next() const {
     return {};
 }
 
-// Who was replaced goes when nothing lies on it any more, whether it is alive or dead. Its vote
+// Who was replaced goes when nothing needs it any more, whether it is alive or dead. Its vote
 // went to another node before (policy.h). Of a chain the first one goes first: only its heir says
 // that it is to go.
 LayoutStep LayoutPolicy::dismiss_replaced() const {
     for (const auto& [id, node] : nodes_) {
         const bool is_empty = !has_places(id) && !facts_.sources.contains(id) && !node->holds_blobs;
-        if (!node->leaving || node->votes || !is_empty) continue;
+        if (!node->leaving || node->votes || !is_empty || node->is_needed) continue;
         if (find(node->replaces) != nullptr) continue;
         const LayoutNode* by = heir_of(*node);
         if (by != nullptr) return Dismiss{id, label(*by) + " has replaced " + label(*node)};

@@ -436,6 +436,9 @@ TEST(LayoutPolicy, AReplacedNodeStaysWhileSomethingLiesOnIt) {
     scene.at(2).votes = true;
     EXPECT_TRUE(std::holds_alternative<std::monostate>(next_layout_step(scene.facts)));
     scene.at(2).votes = false;
+    scene.at(2).is_needed = true;
+    EXPECT_TRUE(std::holds_alternative<std::monostate>(next_layout_step(scene.facts)));
+    scene.at(2).is_needed = false;
     EXPECT_EQ(words(next_layout_step(scene.facts)), "-2");
 }
 

@@ -7,6 +7,7 @@
 #include "base/address.h"
 #include "base/assert.h"
 #include "base/log.h"
+#include "cluster/layout/kept_shards.h"
 #include "cluster/membership/topology.h"
 
 namespace hamster::cluster {
@@ -41,6 +42,8 @@ void note_disk(const proto::Health& health, NodeFacts* fact) {
     fact->refusal =
         health.refusal().empty() && health.full() ? "its disk is full" : health.refusal();
     fact->is_degraded = !health.disk_degraded().empty();
+    fact->may_lack_shards = may_lack_shards(health);
+    fact->may_hold_shards = may_hold_shards(health);
 }
 
 }  // namespace

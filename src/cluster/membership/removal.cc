@@ -2,10 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
 #include "base/log.h"
+#include "cluster/layout/kept_shards.h"
 
 namespace hamster::cluster {
 
@@ -17,6 +19,9 @@ namespace {
 
 constexpr runtime::Micros kRemoveWithin = std::chrono::seconds(12);
 constexpr runtime::Micros kLookAtVoters = std::chrono::milliseconds(100);
+// The leader asks each node every second: what it knows after this time is newer than the request.
+constexpr runtime::Micros kHeardAnew = std::chrono::milliseconds(1300);
+constexpr int kLooksAtShards = 6;  // more than a round of repair, which ends what is passing
 
 }  // namespace
 
@@ -87,7 +92,29 @@ Task<Result<void>> Removal::let_go(NodeId node, bool lost, meta::Group* through)
     co_return fail(Code::kPrecondition, name + " cannot be removed: " + answer.detail());
 }
 
+// Empty: nobody needs the shards that it keeps.
+Task<Result<std::string>> Removal::why_still_needed(NodeId node) {
+    for (int look = 0;; ++look) {
+        const auto status = co_await status_();
+        CO_TRY(status);
+        const auto member = std::ranges::find_if(status->members(), [&node](const auto& one) {
+            return one.node().node_id() == node.view();
+        });
+        const bool holds_some =
+            member != status->members().end() && may_hold_shards(member->health());
+        if (!holds_some) co_return std::string();
+        std::string why = why_needed(*status, *member);
+        if (look == kLooksAtShards || (look > 0 && why.empty())) co_return why;
+        if (stopping_) co_return fail(Code::kUnavailable, "the node is stopping");
+        co_await control_->clock.sleep(kHeardAnew);
+    }
+}
+
 Task<Result<void>> Removal::remove(NodeId node, meta::Group* through) {
+    return remove_drained(node, false, through);
+}
+
+Task<Result<void>> Removal::remove_drained(NodeId node, bool is_given_up, meta::Group* through) {
     const std::string name = roster_->name_of(node);
     auto viewed = co_await replica_->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
@@ -96,6 +123,17 @@ Task<Result<void>> Removal::remove(NodeId node, meta::Group* through) {
     bool was_leaving = false;
     auto judged = co_await judge_removal(node, &was_leaving);
     CO_TRY(judged);
+    if (!is_given_up) {
+        const auto why = co_await why_still_needed(node);
+        CO_TRY(why);
+        if (!why->empty()) {
+            co_return fail(
+                Code::kPrecondition,
+                fmt::format("the shards that {} keeps may be needed: {}. Keep its disk, and "
+                            "try again when `hamster status` says that it can be removed",
+                            name, *why));
+        }
+    }
     auto leaving = co_await set_leaving(node, true, through);
     CO_TRY(leaving);
     auto removed = co_await let_go(node, false, through);
@@ -127,7 +165,12 @@ Task<Result<NodeLoss>> Removal::remove_lost(NodeId node, bool agreed, meta::Grou
     loss.slots = rows.slots_on(node);
     loss.blobs = rows.blobs.contains(node) ? rows.blobs.at(node) : 0;
     if (rows.is_empty(node)) {
-        auto removed = co_await remove(node, through);
+        if (!agreed) {
+            auto needed = co_await why_still_needed(node);
+            CO_TRY_ASSIGN(loss.needed, needed);
+            if (!loss.needed.empty()) co_return loss;
+        }
+        auto removed = co_await remove_drained(node, true, through);
         CO_TRY(removed);
     } else if (agreed) {
         auto gone = co_await let_go(node, true, through);

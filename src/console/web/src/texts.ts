@@ -1535,7 +1535,8 @@ export const t = {
     filterNodes: "Filter by name, place or state",
     freeOf: (free: string, total: string) => `${free} free of ${total}`,
     hostNamed: (host: string) => `Host ${host}`,
-    isEmpty: "Empty: it can be removed",
+    isDrained: "The others have all its data: it can be removed",
+    mayBeNeeded: (why: string) => `Its shards may be needed: ${why}`,
     movesSoon: "Its data moves as soon as the others can take it",
     keyLocked: "Cannot open a master key",
     nodeCount: (n: number) => count(n, "node", "nodes"),
@@ -1580,7 +1581,7 @@ export const t = {
     drain: "Drain",
     drainAnyway: (profile: string) => `Drain and use ${profile}`,
     drainHint:
-      "It gives its shards to the other nodes and takes no new ones. Meanwhile it serves clients, and objects stay as safe as before. When it is empty, you can remove it. You can cancel the drain.",
+      "It gives its shards to the other nodes and takes no new ones. Meanwhile it serves clients, and objects stay as safe as before. When it is drained, you can remove it. You can cancel the drain.",
     drainTitle: (node: string) => `Drain ${node}?`,
     eraseDisk: "Erase its disk before it leaves your hands",
     eraseDiskHint:

@@ -28,7 +28,7 @@ export function isArriving(member: MemberStatus): boolean {
   return isDown(member) && member.silent_ms === 0 && member.role === "joining" && !member.slots;
 }
 
-export function isEmpty(member: MemberStatus): boolean {
+export function isDrained(member: MemberStatus): boolean {
   return member.slots + member.slots_owed + member.blobs === 0;
 }
 
@@ -89,7 +89,8 @@ export function repairText(member: MemberStatus): string {
 export function leavingText(member: MemberStatus): string {
   if (!member.leaving) return "";
   if (member.slots > 0) return t.operator.movesSoon;
-  return isEmpty(member) ? t.operator.isEmpty : t.operator.beingCopied;
+  if (member.needed) return t.operator.mayBeNeeded(member.needed);
+  return isDrained(member) ? t.operator.isDrained : t.operator.beingCopied;
 }
 
 function fullText({ repair, slots_owed }: MemberStatus): string {

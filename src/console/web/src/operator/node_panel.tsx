@@ -32,7 +32,7 @@ import {
   diskOf,
   isArriving,
   isDown,
-  isEmpty,
+  isDrained,
   leavingText,
   membersOf,
   neighboursOf,
@@ -72,8 +72,8 @@ function Leaving(props: NodeProps) {
   return (
     <div class="stack">
       {successor && <Notice>{t.operator.isReplaced(successor.node, member.node)}</Notice>}
-      {member.leaving && !isEmpty(member) && <Draining status={props.status} member={member} />}
-      {isDown(member) && !isEmpty(member) && (
+      {member.leaving && !isDrained(member) && <Draining status={props.status} member={member} />}
+      {isDown(member) && (!isDrained(member) || !!member.needed) && (
         <Disclosure title={t.operator.noProgress}>
           <p>{t.operator.giveUpHint}</p>
           <NodeCommand label={t.operator.giveUp} words={["remove", member.node, "-lost"]} />
@@ -89,7 +89,7 @@ function Actions(props: NodeProps) {
   const { run, busy, error } = useAction((work: () => Promise<void>) => work());
   const hasOthers = membersOf(status).length > 1;
   const stays = !member.leaving && !successorOf(props);
-  const isGone = isEmpty(member) && (member.leaving || isDown(member));
+  const isGone = isDrained(member) && (member.leaving || isDown(member));
   const replace =
     hasOthers &&
     stays &&
@@ -114,7 +114,7 @@ function Actions(props: NodeProps) {
             {t.operator.replace}
           </LinkButton>
         )}
-        {hasOthers && isGone && may("admin:RemoveNode") && (
+        {hasOthers && isGone && !member.needed && may("admin:RemoveNode") && (
           <Button
             kind="danger"
             onClick={() => void remove(member, member.node_id === status.node_id)}
@@ -223,7 +223,7 @@ function Details({ status, member }: NodeProps) {
   const { text, tone } = stateOf(member);
   const problem = problemOf(member);
   const isLeaving = member.leaving || successorOf({ status, member }) !== undefined;
-  const showsProgress = problem === leavingText(member) && !isEmpty(member);
+  const showsProgress = problem === leavingText(member) && !isDrained(member);
   const duty = t.operator.roleHints[member.role];
   const uptime = isDown(member) ? null : member.uptime_seconds;
   return (

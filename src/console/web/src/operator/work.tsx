@@ -14,7 +14,7 @@ import {
   formatPercent,
   visible,
 } from "../ui";
-import { backlogOf, isEmpty, leavingText, membersOf, sum } from "./facts";
+import { backlogOf, isDrained, leavingText, membersOf, sum } from "./facts";
 import { Manual, Prose } from "./words";
 
 const MOST_NAMES = 12;
@@ -95,7 +95,7 @@ export function Work({ status }: { status: Status }) {
   const repairs = layout.degraded || members.some((member) => backlogOf(member).shards > 0);
   const parts = [
     ...members
-      .filter((member) => member.leaving && !isEmpty(member))
+      .filter((member) => member.leaving && !isDrained(member))
       .map((member) => <Draining key={member.node_id} status={status} member={member} />),
     moving > 0 && (
       <Job key="moves" title={t.operator.moving} detail={leftToMove(status)} left={moving} />
