@@ -11,6 +11,7 @@ add_executable(hamster-sim
     clusters/past.cc
     bad_media.cc
     clusters/lasting_faults.cc clusters/verdicts.cc
+    clusters/last_shards.cc clusters/lost_watch.cc
     forming/fleet.cc forming/forming_plan.cc forming/forming_scenario.cc forming/outcome.cc forming/peer.cc forming/troubles.cc forming/writers.cc
     metadata_damage.cc
     sites/author.cc sites/inspector.cc sites/outages.cc sites/sites_plan.cc sites/sites_scenario.cc sites/stage.cc sites/steward.cc)

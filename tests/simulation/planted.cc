@@ -31,12 +31,12 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kDeleteForgotten, 5},
         {Bug::kScanTrusted, 27},
     }};
-    constexpr std::array<std::pair<Bug, std::uint64_t>, 32> kClusters{{
+    constexpr std::array<std::pair<Bug, std::uint64_t>, 33> kClusters{{
         {Bug::kRaftVoteLost, 250},       {Bug::kRaftAckBeforeSync, 76},
         {Bug::kRaftStaleReads, 78},      {Bug::kRaftKeepConflict, 82},
         {Bug::kRaftVoteForShorter, 103}, {Bug::kPreconditionTooEarly, 1},
         {Bug::kShardAckBeforeSync, 7},   {Bug::kAckBelowFloor, 41},
-        {Bug::kLayoutFenceIgnored, 1},   {Bug::kSettleUnfetched, 23},
+        {Bug::kLayoutFenceIgnored, 18},  {Bug::kSettleUnfetched, 23},
         {Bug::kParityWrong, 13},         {Bug::kRepairUnverified, 25},
         {Bug::kReadWrongSlot, 72},       {Bug::kReplaceBeforeSync, 6},
         {Bug::kLevelTooEarly, 12},       {Bug::kNullMixUp, 56},
@@ -46,8 +46,9 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kOldCaTrusted, 76},        {Bug::kLockUnread, 89},
         {Bug::kMarkerLost, 40},          {Bug::kRevokedKeyKept, 32},
         {Bug::kBypassUnpermitted, 28},   {Bug::kQuotaTooEarly, 9},
-        {Bug::kOldEpochAdmitted, 8},     {Bug::kShardsUnsought, 29},
+        {Bug::kOldEpochAdmitted, 8},     {Bug::kShardsUnsought, 30},
         {Bug::kReaderJoinsLate, 30},     {Bug::kEventLostAtNewLeader, 25},
+        {Bug::kLastShardRemoved, 10},
     }};
     const auto seed_in = [bug](const auto& seeds) {
         const auto found =

@@ -29,6 +29,7 @@ inline constexpr std::array kClusterBugs = {
     base::PlantedBug{base::Bug::kAckBelowFloor, "ack-below-floor"},
     base::PlantedBug{base::Bug::kLayoutFenceIgnored, "layout-fence-ignored"},
     base::PlantedBug{base::Bug::kSettleUnfetched, "settle-unfetched"},
+    base::PlantedBug{base::Bug::kLastShardRemoved, "last-shard-removed"},
     base::PlantedBug{base::Bug::kParityWrong, "parity-wrong"},
     base::PlantedBug{base::Bug::kRepairUnverified, "repair-unverified"},
     base::PlantedBug{base::Bug::kReadWrongSlot, "read-wrong-slot"},

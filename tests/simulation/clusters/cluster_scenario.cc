@@ -13,6 +13,8 @@
 #include "clusters/clients.h"
 #include "clusters/encryption.h"
 #include "clusters/faults.h"
+#include "clusters/last_shards.h"
+#include "clusters/lost_watch.h"
 #include "clusters/quotas.h"
 #include "clusters/recovery.h"
 #include "clusters/rotations.h"
@@ -98,6 +100,7 @@ class ClusterScenario {
     Simulator sim_;
     SimCluster cluster_;
     ClusterStorage storage_;
+    LostWatch lost_{&cluster_};
     ClusterFaults faults_;
     ClientStage stage_;
     std::vector<std::unique_ptr<ClusterClient>> clients_;
@@ -133,6 +136,7 @@ bool ClusterScenario::wait(Done done, Micros limit) {
         cluster_.watch();
         events_.watch();
         events_.tick();
+        lost_.tick();
         faults_.tick();
         cluster_.tend();
     }
@@ -538,6 +542,8 @@ RunResult ClusterScenario::run() {
     if (!report_.failed() && plan_.rotates) check_rotations();
     if (!report_.failed() && plan_.has_outage) outage();
     if (!report_.failed() && plan_.has_calamity) calamity();
+    const auto read_all = [this] { read_through(cluster_.taking_part(), false); };
+    if (!report_.failed()) damage_after_a_move(&cluster_, &storage_, waiting(), read_all);
     if (!report_.failed() && plan_.has_leap) leap();
     bad_media();
     if (!report_.failed() && plan_.has_catastrophe) catastrophe();
@@ -608,6 +614,10 @@ static const std::set<std::string, std::less<>> kPointsBesideFaults = {"op.put",
                                                                        "outage.1",
                                                                        "outage.2",
                                                                        "lost-too-much",
+                                                                       "lost.examined",
+                                                                       "last-shard.drained",
+                                                                       "last-shard.moved",
+                                                                       "last-shard.twin-away",
                                                                        "leap",
                                                                        "recovery.on-voter",
                                                                        "recovery.from-backup",

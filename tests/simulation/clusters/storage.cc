@@ -198,8 +198,33 @@ bool ClusterStorage::can_store(const std::vector<Member*>& down) {
     });
 }
 
+// Until a disk loses something, a shard that has one place is there. No client would notice
+// otherwise, because reads and repair search all members.
+void ClusterStorage::look_at_places() {
+    const bool may_lack = cluster_->has_healed || cluster_->disks_failed ||
+                          cluster_->has_altered() || !losses_.nodes.empty() ||
+                          !losses_.shards.empty();
+    const std::uint64_t applied = cluster_->highest_applied();
+    if (may_lack || std::exchange(places_seen_at_, applied) == applied) return;
+    Member* const best = cluster_->most_advanced();
+    if (best == nullptr || best->had_rotten_metadata) return;
+    for (const PromisedBlob& blob : promises().value_or(std::vector<PromisedBlob>{})) {
+        for (std::size_t slot = 0; slot < blob.slots.size(); ++slot) {
+            if (blob.slots[slot].size() != 1 || blob.slots[slot].front().is_zero()) continue;
+            Member* const member = member_of(blob.slots[slot].front());
+            if (member == nullptr || member->node() == nullptr || member->is_stopping) continue;
+            const auto found = member->node()->shards().find(shard_of(blob, slot));
+            if (!found || *found) continue;
+            cluster_->report().violation(
+                "I1", fmt::format("{} is not in its only place, {}", text_of(shard_of(blob, slot)),
+                                  member->name()));
+        }
+    }
+}
+
 void ClusterStorage::look() {
     look_at_rotten();
+    look_at_places();
     Member* const best = cluster_->most_advanced();
     if (best == nullptr) return;
     const meta::View view = best->node()->metadata().here();

@@ -93,6 +93,7 @@ class ClusterStorage {
     void look_at_rotten();
     [[nodiscard]] bool is_too_soon();
     [[nodiscard]] bool is_replacing();
+    void look_at_places();
     void empty(Member& member);
     void damage_media(Member& member);
     bool rot_shard(const PromisedBlob& promised, std::size_t slot);
@@ -114,6 +115,7 @@ class ClusterStorage {
     runtime::Time layout_since_{};
     std::optional<runtime::Time> laid_out_;  // since when bodies lie where the layout says
     int inspecting_ = 0;
+    std::uint64_t places_seen_at_ = 0;  // an index of the log
     std::map<base::NodeId, Found> found_;
     std::set<shards::ShardId> remembered_;
 };
