@@ -35,6 +35,19 @@ runtime::Micros millis(std::uint64_t ms) {
     return runtime::Micros(static_cast<std::int64_t>(ms) * 1000);
 }
 
+// A slot whose shards are still with a node that is down is not, wherever they are to go.
+std::ptrdiff_t slots_in_reach(const ReconcileContext& context,
+                              const meta::PartitionPlaces& places) {
+    std::ptrdiff_t slots = 0;
+    for (std::size_t i = 0; i < places.nodes.size(); ++i) {
+        const bool is_complete = std::ranges::all_of(places.sources, [&](const auto& source) {
+            return source.slot.value != i || context.is_up(source.node);
+        });
+        slots += is_complete && context.is_up(places.nodes[i]) ? 1 : 0;
+    }
+    return slots;
+}
+
 }  // namespace
 
 Walker::Walker(const ReconcileContext* context, Repairer* repairer, const Reencoder* reencoder,
@@ -143,12 +156,12 @@ Task<Result<void>> Walker::survey(bool all) {
 
 // One partition that cannot be read is no reason to leave the others. It does not count as walked,
 // so it does not settle.
-bool Walker::passes_by(const Error& error, Cursor* cursor) {
+bool Walker::Cursor::passes_by(const Error& error) {
     if (error.code != Code::kCorrupt) return false;
-    LOG_WARN("objects", "partition {} is passed by: {}", cursor->partition, error.context);
-    const auto next = static_cast<std::uint16_t>(cursor->partition + 1);
-    *cursor = {};
-    cursor->partition = next;
+    LOG_WARN("objects", "partition {} is passed by: {}", partition, error.context);
+    const auto next = static_cast<std::uint16_t>(partition + 1);
+    *this = {};
+    partition = next;
     return true;
 }
 
@@ -160,7 +173,7 @@ Result<void> Walker::survey_some(const meta::View& view, bool all, Cursor* curso
         const std::uint16_t partition = cursor->partition;
         const auto read = view.places(partition);
         --room;
-        if (!read && passes_by(read.error(), cursor)) continue;
+        if (!read && cursor->passes_by(read.error())) continue;
         TRY_ASSIGN(const meta::PartitionPlaces places, read);
         const bool is_known = partitions_[partition].walked == places.version + 1;
         if (!cursor->has_begun && !all && is_known) {
@@ -172,7 +185,7 @@ Result<void> Walker::survey_some(const meta::View& view, bool all, Cursor* curso
         }
         const std::size_t limit = std::min(room + 1, kBlobsInOneGo);
         const auto next = read_page(view, partition, cursor->after, limit);
-        if (!next && passes_by(next.error(), cursor)) continue;
+        if (!next && cursor->passes_by(next.error())) continue;
         TRY_ASSIGN(const Page page, next);
         room -= std::min(room, page.blobs);
         for (const Job& job : page.jobs) cursor->tally.add(job);
@@ -227,7 +240,7 @@ Result<std::optional<Walker::Job>> Walker::job_of(Common* common, const meta::Bl
     job.version = places.version;
     job.is_to_fill = expected->is_to_fill;
     job.is_moving = expected->is_moving;
-    TRY(forget_strangers(common, &job.blob));
+    TRY(common->forget_strangers(*context_, &job.blob));
     if (meta::is_accepted_as_lost(entry.blob)) {
         TRY(look_everywhere(*common->view, &job));
         return job;
@@ -307,7 +320,7 @@ std::vector<std::uint16_t> Walker::partitions_to_restore(const meta::View& view)
         const Tally& lacks = partitions_[partition].lacks;
         if (lacks.is_empty()) continue;
         const auto places = all.empty() ? view.places(partition) : std::move(all[partition]);
-        const std::ptrdiff_t in_reach = places ? slots_in_reach(*places) : 0;
+        const std::ptrdiff_t in_reach = places ? slots_in_reach(*context_, *places) : 0;
         due.push_back({lacks.missing.blobs == 0, in_reach, partition});
     }
     std::ranges::sort(due, {}, [](const Due& one) {
@@ -317,18 +330,6 @@ std::vector<std::uint16_t> Walker::partitions_to_restore(const meta::View& view)
     partitions.reserve(due.size());
     for (const Due& one : due) partitions.push_back(one.partition);
     return partitions;
-}
-
-// A slot whose shards are still with a node that is down is not, wherever they are to go.
-std::ptrdiff_t Walker::slots_in_reach(const meta::PartitionPlaces& places) const {
-    std::ptrdiff_t slots = 0;
-    for (std::size_t i = 0; i < places.nodes.size(); ++i) {
-        const bool is_complete = std::ranges::all_of(places.sources, [&](const auto& source) {
-            return source.slot.value != i || context_->is_up(source.node);
-        });
-        slots += is_complete && context_->is_up(places.nodes[i]) ? 1 : 0;
-    }
-    return slots;
 }
 
 Task<void> Walker::restore_partitions(Troubles* troubles) {

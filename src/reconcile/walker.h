@@ -98,6 +98,7 @@ class Walker {
         const meta::View* view;
         std::set<base::NodeId> members{};
         std::optional<bool> adds_parity{};
+        Result<void> forget_strangers(const ReconcileContext& context, objects::BlobPlace* blob);
     };
     // A shard to restore, and what the metadata is to hear then.
     struct Job {
@@ -148,6 +149,7 @@ class Walker {
         std::uint64_t version = 0;
         std::optional<base::BlobId> after;
         Tally tally;
+        bool passes_by(const Error& error);
     };
     // The partitions that a round restores, and how far it has read them.
     struct Route {
@@ -175,10 +177,8 @@ class Walker {
     // walker.cc
     runtime::Task<Result<void>> survey(bool all);
     Result<void> survey_some(const meta::View& view, bool all, Cursor* cursor);
-    static bool passes_by(const Error& error, Cursor* cursor);
     runtime::Task<void> restore_partitions(Troubles* troubles);
     [[nodiscard]] std::vector<std::uint16_t> partitions_to_restore(const meta::View& view) const;
-    [[nodiscard]] std::ptrdiff_t slots_in_reach(const meta::PartitionPlaces& places) const;
     runtime::Task<Result<Batch>> next_batch(Route* route);
     Result<Batch> read_batch(const meta::View& view, Route* route) const;
     void tell(const Troubles& troubles);
@@ -207,8 +207,6 @@ class Walker {
                                                std::optional<base::BlobId> after) const;
     Result<Jobs> fillings_of(const meta::View& view, std::span<const meta::BlobEntry> blobs,
                              Which which) const;
-    [[nodiscard]] bool is_at_risk(const proto::Blob& blob,
-                                  const meta::PartitionPlaces& places) const;
     runtime::Task<Result<void>> look_into_suspects(Troubles* troubles);
     // Nullopt: nobody expects this shard here.
     Result<std::optional<Job>> job_for(const meta::View& view, const shards::ShardId& shard) const;
@@ -222,7 +220,6 @@ class Walker {
     runtime::Task<Restored> restore(const Job* job, Troubles* troubles);
     runtime::Task<bool> examine(const Job* job, Troubles* troubles);
     runtime::Task<void> fill(std::vector<const Job*> jobs);
-    Result<void> forget_strangers(Common* common, objects::BlobPlace* blob) const;
     Result<void> look_everywhere(const meta::View& view, Job* job) const;
     runtime::Task<bool> is_still_expected(shards::ShardId shard);
     void note_failure(const Job& job, const Error& error, Troubles* troubles);

@@ -55,6 +55,18 @@ Task<T> within(runtime::Semaphore* room, std::size_t bytes, Task<T> task) {
     co_return result;
 }
 
+// One shard less, and it could not be read.
+bool can_lose_no_shard(const ReconcileContext& context, const proto::Blob& blob,
+                       const meta::PartitionPlaces& places) {
+    std::uint32_t away = 0;
+    for (std::size_t i = 0; i < std::min<std::size_t>(meta::width_of(blob), places.nodes.size());
+         ++i) {
+        const base::Slot slot{static_cast<std::uint8_t>(i)};
+        away += meta::is_missing(blob, slot) || !context.is_up(places.nodes[i]) ? 1 : 0;
+    }
+    return away >= blob.m();
+}
+
 }  // namespace
 
 // Not of a blob that was given up: nodes that ask each other for its shards would never stop.
@@ -192,7 +204,7 @@ Result<Walker::Jobs> Walker::fillings_of(const meta::View& view,
     Jobs jobs;
     for (const meta::BlobEntry& entry : blobs) {
         TRY_ASSIGN(const auto places, view.places(base::partition_of(entry.id)));
-        if (is_at_risk(entry.blob, places) != (which == Which::kAtRisk)) continue;
+        if (can_lose_no_shard(*context_, entry.blob, places) != (which == Which::kAtRisk)) continue;
         Common common{&view};
         auto read = job_of(&common, entry, places);
         if (!read && read.error().code == Code::kCorrupt) continue;  // a row that cannot be right
@@ -202,17 +214,6 @@ Result<Walker::Jobs> Walker::fillings_of(const meta::View& view,
         jobs.push_back(std::move(*job));
     }
     return jobs;
-}
-
-// One shard less, and it could not be read.
-bool Walker::is_at_risk(const proto::Blob& blob, const meta::PartitionPlaces& places) const {
-    std::uint32_t away = 0;
-    for (std::size_t i = 0; i < std::min<std::size_t>(meta::width_of(blob), places.nodes.size());
-         ++i) {
-        const base::Slot slot{static_cast<std::uint8_t>(i)};
-        away += meta::is_missing(blob, slot) || !context_->is_up(places.nodes[i]) ? 1 : 0;
-    }
-    return away >= blob.m();
 }
 
 Task<Result<void>> Walker::look_into_suspects(Troubles* troubles) {
@@ -257,7 +258,7 @@ Result<std::optional<Walker::Job>> Walker::job_for(const meta::View& view,
     Job job;
     TRY_ASSIGN(job.blob, place_of(shard.blob, *blob, places, options.founder));
     Common common{&view};
-    TRY(forget_strangers(&common, &job.blob));
+    TRY(common.forget_strangers(*context_, &job.blob));
     job.slot = shard.slot;
     job.version = places.version;
     job.is_to_fill = expected->is_to_fill;
@@ -293,14 +294,15 @@ Result<void> Walker::look_everywhere(const meta::View& view, Job* job) const {
 }
 
 // Who is no member never comes back: what only such nodes had is lost, and is to be called so.
-Result<void> Walker::forget_strangers(Common* common, objects::BlobPlace* blob) const {
+Result<void> Walker::Common::forget_strangers(const ReconcileContext& context,
+                                              objects::BlobPlace* blob) {
     std::vector<objects::BlobPlace::Shard> there;
     for (const objects::BlobPlace::Shard& shard : blob->shards) {
-        bool is_there = context_->is_self(shard.node) || common->members.contains(shard.node);
+        bool is_there = context.is_self(shard.node) || members.contains(shard.node);
         if (!is_there) {
-            TRY_ASSIGN(const auto row, common->view->node(shard.node));
+            TRY_ASSIGN(const auto row, view->node(shard.node));
             is_there = row.has_value();
-            if (is_there) common->members.insert(shard.node);
+            if (is_there) members.insert(shard.node);
         }
         if (is_there) there.push_back(shard);
     }
