@@ -173,6 +173,15 @@ void FileState::crash(Random& random) {
 void FileState::flip_bit(std::uint64_t bit) {
     cached_.flip_bit(bit);
     durable_.flip_bit(bit);
+    // A durable write that waits behind an undecided change is on the disk too.
+    const std::uint64_t at = bit / 8;
+    for (Pending& pending : pending_) {
+        FileChange& change = pending.change;
+        const bool is_hit = at >= change.offset && at - change.offset < change.data.size();
+        if (pending.stage != Stage::kDurable || !is_hit) continue;
+        char& byte = change.data[at - change.offset];
+        byte = static_cast<char>(byte ^ (1 << (bit % 8)));
+    }
 }
 
 bool FileState::make_unreadable(std::uint64_t offset) {
