@@ -267,7 +267,8 @@ ReconcileReport Reconciler::report() {
     report.scrub_passes = scrub.passes;
     report.scrub_percent = scrub.percent;
     report.scrub_damaged = scrub.damaged;
-    report.unchecked_percent = walker_.unchecked_percent();
+    report.unchecked_percent =
+        std::max(walker_.unchecked_percent(), stocktaking_.unchecked_percent());
     report.reencoded_blobs = reencoded.blobs;
     report.reencoded_bytes = reencoded.bytes;
     missing_gauge_.set(static_cast<std::int64_t>(report.missing.blobs));
