@@ -103,7 +103,10 @@ class Scenario {
     bool misdirect_in(const std::string& path);
     bool rot_log();
     void hurt_metadata();
-    void set_disk() { machine_.set_faults(disk_); }
+    void set_disk() {
+        disk_.copies_on_write = plan_.seed % 4 == 3;
+        machine_.set_faults(disk_);
+    }
     // Tells the clients whether errors are to be expected.
     void tell() {
         stage_.disturbed = is_down_ || windows_open_ || poisonable_ || lingers_ || has_bad_sectors_;
