@@ -162,8 +162,9 @@ class Device:
         for offset, before, _ in reversed(self.cache):
             self.image[offset : offset + len(before)] = before
         for offset, _, after in self.cache[: self.cached_at_cut]:
-            for at in range(0, len(after), unit):
-                piece = after[at : at + unit]
+            for border in range(-(offset % unit), len(after), unit):
+                at = max(border, 0)
+                piece = after[at : border + unit]
                 if not self.lies and dice.random() < chance:
                     self.image[offset + at : offset + at + len(piece)] = piece
                 else:

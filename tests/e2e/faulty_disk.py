@@ -160,7 +160,9 @@ class Disk:
         self.path.mkdir()
         wait_for("the end of the file system", self._is_unused)
         run("blockdev", "--flushbufs", self.device)
-        kept = dice.choice([(0, MIB), (0.5, MIB), (0.5, self.sector), (0.95, self.sector)])
+        # A block is never torn, as on a disk with physical sectors of 4 KiB. XFS does not always
+        # mount again when one of its own is.
+        kept = dice.choice([(0, MIB), (0.5, MIB), (0.5, BLOCK), (0.95, BLOCK)])
         self._ask("power_on", *kept, dice.getrandbits(32))
         self._mount()
 
