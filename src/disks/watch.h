@@ -69,7 +69,7 @@ class Watch {
     std::uint64_t last_durable_probe_ = 0;
     std::optional<runtime::Time> probing_since_;
     std::uint64_t failed_probes_ = 0;  // in a row
-    bool is_told_ = false;  // the log says that the disk is dying
+    bool is_told_ = false;             // the log says that the disk is dying
     bool is_ending_ = false;
     runtime::Gate gate_;
 };
