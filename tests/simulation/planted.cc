@@ -36,7 +36,7 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kRaftStaleReads, 78},      {Bug::kRaftKeepConflict, 82},
         {Bug::kRaftVoteForShorter, 103}, {Bug::kPreconditionTooEarly, 1},
         {Bug::kShardAckBeforeSync, 7},   {Bug::kAckBelowFloor, 41},
-        {Bug::kLayoutFenceIgnored, 18},  {Bug::kSettleUnfetched, 23},
+        {Bug::kLayoutFenceIgnored, 18},  {Bug::kSettleUnfetched, 6},
         {Bug::kParityWrong, 13},         {Bug::kRepairUnverified, 25},
         {Bug::kReadWrongSlot, 72},       {Bug::kReplaceBeforeSync, 6},
         {Bug::kLevelTooEarly, 12},       {Bug::kNullMixUp, 56},
