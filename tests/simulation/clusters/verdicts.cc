@@ -144,6 +144,12 @@ void VerdictTrial::stand_still() {
         pass(std::chrono::seconds(2));
     }
     if (!cluster_->plan().kinds.empty() && cluster_->chance(80)) faults_->inject();
+    // Some faults wait for a write, and a machine is set back only seconds after one.
+    const bool sets_back = cluster_->plan().has(ClusterFault::kSetBack);
+    if ((sets_back || cluster_->chance(25)) && !running().empty()) {
+        (void)waiting_->first_failure(running().front(), Kind::kPut);
+        if (sets_back) pass(std::chrono::seconds(6));
+    }
     if (cluster_->chance(25)) faults_->inject(ClusterFault::kLinkMissing);
     pass(cluster_->some(0, 300));
     faults_->freeze();
