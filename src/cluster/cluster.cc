@@ -152,10 +152,10 @@ Result<void> Cluster::open(proto::Node self, const std::string& listen, Host hos
     join_server_->answer_peers(
         [this](proto::PeerMessage question) { return peer_desk_->reply(std::move(question)); });
     port_ = std::make_unique<Port>(
-        control_, Port::Takers{[this](rpc::StreamPtr stream) { links_.serve(std::move(stream)); },
-                               [this](rpc::StreamPtr stream) {
-                                   return join_server_->serve(std::move(stream));
-                               }});
+        control_,
+        Port::Takers{
+            [this](rpc::StreamPtr stream) { links_.peers().serve(std::move(stream)); },
+            [this](rpc::StreamPtr stream) { return join_server_->serve(std::move(stream)); }});
     rotation_part_ =
         std::make_unique<RotationPart>(control_, keys_, replica_, &links_, secrets_, self_);
     rotation_ =

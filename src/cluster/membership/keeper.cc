@@ -395,27 +395,19 @@ Facts Keeper::facts() const {
     return facts;
 }
 
-// Whether every node answers right now.
-Task<void> Keeper::ask_all_now() {
-    std::vector<Task<bool>> asking;
-    for (const auto& [id, known] : roster_->nodes()) {
-        if (id != self_id_) asking.push_back(ask_health(id));
-    }
-    auto answers = co_await runtime::when_all(std::move(asking));
-    (void)answers;
-}
-
-// What a node said while it started is soon out of date.
-Task<void> Keeper::ask_unsettled() {
+// Waits for the answers. What an unsettled node has said, as while it started, is soon out of date.
+Task<void> Keeper::ask_now(Whom whom) {
     std::set<NodeId> nodes;
     for (const proto::MissingLink& link : link_watch_.missing()) {
         nodes.insert(NodeId::from_bytes(link.from()).value_or(NodeId{}));
     }
     std::vector<Task<bool>> asking;
-    for (const auto& [id, seen] : seen_) {
+    for (const auto& [id, known] : roster_->nodes()) {
+        if (id == self_id_) continue;
+        const Seen seen = seen_.contains(id) ? seen_.at(id) : Seen{};
         const bool is_unsettled = nodes.contains(id) || !seen.health.not_serving().empty() ||
                                   seen.health.repair().unchecked_percent() > 0;
-        if (seen.answers && is_unsettled) asking.push_back(ask_health(id));
+        if (whom == Whom::kAll || (seen.answers && is_unsettled)) asking.push_back(ask_health(id));
     }
     if (!asking.empty()) (void)co_await runtime::when_all(std::move(asking));
 }
@@ -434,7 +426,7 @@ Task<void> Keeper::lead_once() {
                change->next.voters != replica_->driver().core().members().voters;
     };
     if (changes_votes(step)) {  // who answered a second ago may be dead by now
-        co_await ask_all_now();
+        co_await ask_now(Whom::kAll);
         if (!leads() || stopping_) co_return;
         step = next_step(facts());
     }

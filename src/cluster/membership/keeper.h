@@ -3,6 +3,7 @@
 // voter_policy.h wants, one change at a time. Control loop.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <optional>
@@ -75,8 +76,8 @@ class Keeper {
     runtime::Task<void> lead_loop();
     runtime::Task<Result<void>> tell();
     runtime::Task<void> ask_all();
-    runtime::Task<void> ask_all_now();
-    runtime::Task<void> ask_unsettled();
+    enum class Whom : std::uint8_t { kAll, kUnsettled };
+    runtime::Task<void> ask_now(Whom whom);
     runtime::Task<void> ask_one(NodeId node);
     runtime::Task<bool> ask_health(NodeId node);
     runtime::Task<Result<std::string>> answer_health(NodeId from, std::string payload);
@@ -98,7 +99,6 @@ class Keeper {
     [[nodiscard]] Facts facts() const;
     [[nodiscard]] bool is_reachable(NodeId node) const;
     runtime::Task<Result<void>> judge_stop(Outage outage);
-    runtime::Task<std::string> who_lags(Outage outage);
     runtime::Task<Result<bool>> answers_somebody(NodeId node);
     runtime::Task<Result<proto::ClusterStatus>> status_here(LiveFrom live_from);
     runtime::Task<Result<std::string>> answer_status();

@@ -109,6 +109,24 @@ std::string who_lacks_keys(const ClusterStatus& status, const std::set<NodeId>& 
     return {};
 }
 
+// Who remains, and does not get the entries that are committed now. Empty: nobody.
+Task<std::string> who_lags(runtime::Clock* clock, const raft::Driver* driver, const Roster* roster,
+                           Outage outage) {
+    const base::LogIndex commit = driver->core().commit();
+    const runtime::Time deadline = clock->now() + kFollowsWithin;
+    while (true) {
+        std::string why;
+        for (const auto& [id, progress] : driver->core().progress()) {
+            if (id == driver->core().leader() || outage.nodes.contains(id) ||
+                progress.match >= commit)
+                continue;
+            why = roster->name_of(id) + " is still catching up";
+        }
+        if (why.empty() || clock->now() >= deadline) co_return why;
+        co_await clock->sleep(kLookAgain);
+    }
+}
+
 // A leader of an older release passes on what it does not understand of the members' health.
 void judge_for_older_leader(const proto::CanStopRequest& request, const ClusterStatus& status,
                             proto::CanStopReply* reply) {
@@ -201,7 +219,7 @@ ClusterStatus Keeper::members_here() const {
 }
 
 Task<Result<ClusterStatus>> Keeper::status_here(LiveFrom live_from) {
-    if (live_from == LiveFrom::kRows) co_await ask_unsettled();
+    if (live_from == LiveFrom::kRows) co_await ask_now(Whom::kUnsettled);
     if (!leads()) co_return std::unexpected(kNoLeader);
     ClusterStatus members = members_here();
     for (proto::MissingLink& link : link_watch_.missing()) {
@@ -233,21 +251,6 @@ Task<Result<ClusterStatus>> Keeper::status(LiveFrom live_from) {
 
 // ---- can-stop -------------------------------------------------------------------------------
 
-// Who remains, and does not get the entries that are committed now. Empty: nobody.
-Task<std::string> Keeper::who_lags(Outage outage) {
-    const base::LogIndex commit = replica_->driver().core().commit();
-    const runtime::Time deadline = control_->clock.now() + kFollowsWithin;
-    while (true) {
-        std::string why;
-        for (const auto& [id, progress] : replica_->driver().core().progress()) {
-            if (id == self_id_ || outage.nodes.contains(id) || progress.match >= commit) continue;
-            why = roster_->name_of(id) + " is still catching up";
-        }
-        if (why.empty() || stopping_ || control_->clock.now() >= deadline) co_return why;
-        co_await control_->clock.sleep(kLookAgain);
-    }
-}
-
 // kPrecondition: better not, and why.
 Task<Result<void>> Keeper::judge_stop(Outage outage) {
     const Result<void> judged = cluster::can_stop(facts(), outage);
@@ -272,7 +275,8 @@ Task<Result<void>> Keeper::judge_stop(Outage outage) {
             why = lost ? why_missed_together(rows, outage, *lost) : lost.error().context;
         }
     }
-    if (why.empty()) why = co_await who_lags(outage);
+    if (why.empty())
+        why = co_await who_lags(&control_->clock, &replica_->driver(), roster_, outage);
     if (!why.empty()) co_return fail(Code::kPrecondition, std::move(why));
     co_return Result<void>{};
 }
@@ -284,7 +288,7 @@ Task<Result<std::string>> Keeper::answer_can_stop(std::string payload) {
                   parse<proto::CanStopRequest>(Result<std::string>(std::move(payload))));
     const base::Term term = replica_->driver().core().term();
     const runtime::Time settled_at = control_->clock.now() + kSettlesWithin;
-    co_await ask_all_now();
+    co_await ask_now(Whom::kAll);
     CO_TRY_ASSIGN(const Outage outage, outage_of(facts(), request));
     while (!stopping_ && control_->clock.now() < settled_at && cluster::can_stop(facts(), outage)) {
         const ClusterStatus members = members_here();
@@ -293,7 +297,7 @@ Task<Result<std::string>> Keeper::answer_can_stop(std::string payload) {
             who_is_cut_off(members, link_watch_.missing(), outage.nodes).empty();
         if (is_settled) break;
         co_await control_->clock.sleep(kLookAgain);
-        co_await ask_unsettled();
+        co_await ask_now(Whom::kUnsettled);
     }
     const Result<void> judged = co_await judge_stop(outage);
     // Who stops leading forgets what it has heard.

@@ -15,6 +15,21 @@ namespace {
 constexpr runtime::Micros kTryOpenPortEvery = std::chrono::seconds(30);
 constexpr runtime::Micros kTryClosedPortEvery = std::chrono::seconds(1);
 
+void dial_lanes(rpc::Peers* peers, NodeId node) {
+    for (const rpc::Lane lane : {rpc::Lane::kControl, rpc::Lane::kBulk}) {
+        if (!peers->is_connected(node, lane)) (void)peers->post(node, lane, kKnock, {});
+    }
+}
+
+// Whoever has dialled them. The context of the error is empty while no dial has failed.
+Result<void> lanes_stand(const rpc::Peers& peers, NodeId node) {
+    for (const rpc::Lane lane : {rpc::Lane::kControl, rpc::Lane::kBulk}) {
+        if (peers.is_connected(node, lane)) continue;
+        return std::unexpected(peers.trouble(node, lane).value_or(Error{Code::kUnavailable, ""}));
+    }
+    return {};
+}
+
 }  // namespace
 
 std::vector<proto::MissingLink> missing_links(const LinkReports& reports) {
@@ -47,9 +62,9 @@ void LinkWatch::tick() {
     for (const auto& [id, node] : roster_->nodes()) {
         if (id == self_) continue;
         PortTrial& port = ports_[id];
-        if (!links_->connected(id)) {
+        if (!lanes_stand(links_->peers(), id)) {
             port.error.reset();
-            links_->connect(id);
+            dial_lanes(&links_->peers(), id);
         } else if (!port.is_under_way && (!port.error || control_->clock.now() >= port.next_at)) {
             port.is_under_way = true;
             runtime::spawn(control_->executor, gate_, "try a port", try_port(id));
@@ -67,7 +82,7 @@ runtime::Task<void> LinkWatch::try_port(NodeId node) {
 proto::LinkReport LinkWatch::report() const {
     proto::LinkReport report;
     for (const auto& [id, port] : ports_) {
-        const Result<void> stands = links_->connected(id);
+        const Result<void> stands = lanes_stand(links_->peers(), id);
         const std::string error = stands ? port.error.value_or("") : stands.error().context;
         if (!error.empty()) {
             proto::MissingLink& link = *report.add_missing();

@@ -55,6 +55,25 @@ Task<Result<base::Parcel>> serve_body(objects::ShardServer* server, NodeId from,
     co_return co_await server->serve_slice(from, *what, std::move(request));
 }
 
+// The member that replaces `old` and is up at this address, so that `old` is not. Null: none.
+const proto::Node* heir_at(const Roster& roster, const rpc::Peers& peers, NodeId self, NodeId old,
+                           const std::string& address) {
+    for (const auto& [id, node] : roster.nodes()) {
+        if (node.replaces() != old.view() || node.address() != address) continue;
+        if (id == self || peers.is_connected(id, rpc::Lane::kControl)) return &node;
+    }
+    return nullptr;
+}
+
+// Puts the name of the node into the error of a call that has not reached it.
+Task<Result<std::string>> naming(const Roster* roster, NodeId to, Task<Result<std::string>> call) {
+    auto answer = co_await std::move(call);
+    if (!answer && answer.error().code == Code::kUnavailable) {
+        co_return fail(std::move(answer).error(), "node " + roster->name_of(to));
+    }
+    co_return answer;
+}
+
 }  // namespace
 
 Links::Links(runtime::World* control, const Loops& loops, NodeId self, Credentials credentials,
@@ -172,14 +191,6 @@ std::string Links::other_cluster() const {
                        roster_->name_of(self_));
 }
 
-const proto::Node* Links::heir_at(NodeId old, const std::string& address) const {
-    for (const auto& [id, node] : roster_->nodes()) {
-        if (node.replaces() != old.view() || node.address() != address) continue;
-        if (id == self_ || peers_->is_connected(id, rpc::Lane::kControl)) return &node;
-    }
-    return nullptr;
-}
-
 Task<Result<rpc::StreamPtr>> Links::dial(NodeId to) {
     const proto::Node* node = roster_->find(to);
     const std::string address =
@@ -187,7 +198,7 @@ Task<Result<rpc::StreamPtr>> Links::dial(NodeId to) {
     if (address.empty()) {
         co_return fail(Code::kUnavailable, "nobody knows the address of node " + to.hex());
     }
-    if (const proto::Node* heir = heir_at(to, address)) {
+    if (const proto::Node* heir = heir_at(*roster_, *peers_, self_, to, address)) {
         co_return fail(Code::kUnavailable, heir->name() + " replaces it at its address");
     }
     auto stream =
@@ -214,15 +225,6 @@ Task<Result<std::string>> Links::ask(NodeId to, meta::Ask what, std::string payl
     return peers_->call(to, lane, method_of(what), std::move(payload), deadline);
 }
 
-Task<Result<std::string>> Links::call_here(NodeId to, rpc::Lane lane, rpc::Method method,
-                                           std::string payload, Time deadline) {
-    auto answer = co_await peers_->call(to, lane, method, std::move(payload), deadline);
-    if (!answer && answer.error().code == Code::kUnavailable) {
-        co_return fail(std::move(answer).error(), "node " + roster_->name_of(to));
-    }
-    co_return answer;
-}
-
 Task<Result<std::string>> Links::call(NodeId holder, objects::RemoteMethod what,
                                       std::string payload) {
     const bool is_pull = what == objects::RemoteMethod::kPull;
@@ -235,7 +237,8 @@ Task<Result<std::string>> Links::call(NodeId holder, objects::RemoteMethod what,
 // is not.
 Task<Result<std::string>> Links::call_objects(NodeId to, rpc::Method method, std::string payload,
                                               Time deadline) {
-    auto answer = co_await call_here(to, rpc::Lane::kBulk, method, std::move(payload), deadline);
+    auto sent = peers_->call(to, rpc::Lane::kBulk, method, std::move(payload), deadline);
+    auto answer = co_await naming(roster_, to, std::move(sent));
     const bool is_silent = !answer && answer.error().code == Code::kTimeout;
     const bool is_cut_off = !answer && !peers_->is_connected(to, rpc::Lane::kBulk);
     note_up(to, !is_silent && !is_cut_off);
@@ -294,26 +297,13 @@ bool Links::is_up(NodeId node) const {
 Task<Result<std::string>> Links::call(NodeId to, rpc::Method method, std::string payload,
                                       Micros within) {
     const Time deadline = control_->clock.now() + within;
-    return call_here(to, rpc::Lane::kControl, method, std::move(payload), deadline);
+    auto sent = peers_->call(to, rpc::Lane::kControl, method, std::move(payload), deadline);
+    co_return co_await naming(roster_, to, std::move(sent));
 }
 
 std::string Links::trouble_with(NodeId node) const {
     const auto error = peers_->trouble(node, rpc::Lane::kControl);
     return error ? error->context : std::string();
-}
-
-void Links::connect(NodeId node) {
-    for (const rpc::Lane lane : {rpc::Lane::kControl, rpc::Lane::kBulk}) {
-        if (!peers_->is_connected(node, lane)) (void)peers_->post(node, lane, kKnock, {});
-    }
-}
-
-Result<void> Links::connected(NodeId node) const {
-    for (const rpc::Lane lane : {rpc::Lane::kControl, rpc::Lane::kBulk}) {
-        if (peers_->is_connected(node, lane)) continue;
-        return std::unexpected(peers_->trouble(node, lane).value_or(Error{Code::kUnavailable, ""}));
-    }
-    return {};
 }
 
 Task<Result<void>> Links::try_port(NodeId node) {

@@ -102,8 +102,8 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     // What this room asks of others.
     runtime::Task<Result<std::string>> call(NodeId to, rpc::Method method, std::string payload,
                                             runtime::Micros within);
-    // A connection that was accepted, its handshake done and a certificate shown.
-    void serve(rpc::StreamPtr stream) { peers_->serve(std::move(stream)); }
+    // The connections themselves, for who accepts, watches or replaces them.
+    [[nodiscard]] rpc::Peers& peers() { return *peers_; }
     // Cuts off a node that was removed, in both directions.
     void forget(NodeId node);
     runtime::Task<void> stop();
@@ -118,16 +118,10 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     // Called with the epoch of each member that greets.
     using Meeting = std::function<void(NodeId, const rpc::Epoch&)>;
     void on_meeting(Meeting call) { on_meeting_ = std::move(call); }
-    // Ends connections that were replaced. To be called now and then.
-    void tidy() { peers_->end_replaced(); }
     // Where nodes were seen that are not where the metadata has them; dials try that too.
     [[nodiscard]] Sightings& sightings() { return sightings_; }
     // Why a node cannot be reached, for messages; empty when it can.
     [[nodiscard]] std::string trouble_with(NodeId node) const;
-    // Dials the control lane and the bulk lane, unless they stand.
-    void connect(NodeId node);
-    // Whether both stand, whoever has dialled. The context is empty while no dial has failed.
-    [[nodiscard]] Result<void> connected(NodeId node) const;
     // Whether a new connection to its address, as bodies need them, leads to that node.
     runtime::Task<Result<void>> try_port(NodeId node);
     // Shows strangers that this node is run by the same people: root_keys.h.
@@ -151,11 +145,7 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
 
   private:
     Result<NodeId> verify(const runtime::Stream& stream);
-    // The member that replaces `old` and is up at this address, so that `old` is not. Null: none.
-    [[nodiscard]] const proto::Node* heir_at(NodeId old, const std::string& address) const;
     runtime::Task<Result<rpc::StreamPtr>> dial(NodeId to);
-    runtime::Task<Result<std::string>> call_here(NodeId to, rpc::Lane lane, rpc::Method method,
-                                                 std::string payload, runtime::Time deadline);
     runtime::Task<Result<std::string>> call_objects(NodeId to, rpc::Method method,
                                                     std::string payload, runtime::Time deadline);
     runtime::Task<Result<base::Parcel>> await_body(std::shared_ptr<rpc::Connection> link,

@@ -86,7 +86,7 @@ bool RotationPart::is_settled() const {
 // ---- following it ---------------------------------------------------------------------------
 
 Task<void> RotationPart::look() {
-    links_->tidy();
+    links_->peers().end_replaced();
     co_await turn_.acquire(1);
     const auto done = co_await follow();
     turn_.release(1);
