@@ -31,7 +31,7 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kDeleteForgotten, 5},
         {Bug::kScanTrusted, 27},
     }};
-    constexpr std::array<std::pair<Bug, std::uint64_t>, 33> kClusters{{
+    constexpr std::array<std::pair<Bug, std::uint64_t>, 36> kClusters{{
         {Bug::kRaftVoteLost, 250},       {Bug::kRaftAckBeforeSync, 76},
         {Bug::kRaftStaleReads, 78},      {Bug::kRaftKeepConflict, 82},
         {Bug::kRaftVoteForShorter, 103}, {Bug::kPreconditionTooEarly, 1},
@@ -48,7 +48,8 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kBypassUnpermitted, 28},   {Bug::kQuotaTooEarly, 9},
         {Bug::kOldEpochAdmitted, 8},     {Bug::kShardsUnsought, 30},
         {Bug::kReaderJoinsLate, 30},     {Bug::kEventLostAtNewLeader, 25},
-        {Bug::kLastShardRemoved, 10},
+        {Bug::kLastShardRemoved, 10},    {Bug::kStopIgnoresLinks, 69},
+        {Bug::kWellIgnoresLinks, 69},    {Bug::kDownCounted, 6},
     }};
     const auto seed_in = [bug](const auto& seeds) {
         const auto found =

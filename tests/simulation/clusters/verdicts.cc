@@ -150,7 +150,7 @@ void VerdictTrial::stand_still() {
         (void)waiting_->first_failure(running().front(), Kind::kPut);
         if (sets_back) pass(std::chrono::seconds(6));
     }
-    if (cluster_->chance(25)) faults_->inject(ClusterFault::kLinkMissing);
+    if (cluster_->chance(35)) faults_->inject(ClusterFault::kLinkMissing);
     pass(cluster_->some(0, 300));
     faults_->freeze();
     if (cluster_->chance(50)) pass(kBootsWithin);
@@ -251,6 +251,9 @@ void VerdictTrial::judge_can_stop() {
     std::vector<Member*> left = members();
     while (!left.empty() && !running().empty() && !cluster_->report().failed()) {
         std::swap(left.back(), left[cluster_->below(left.size())]);
+        // In trouble, the loss of the leader asks the most of the others.
+        const auto leader = std::ranges::find(left, cluster_->leader());
+        if (leader != left.end() && !trouble().empty()) std::swap(left.back(), *leader);
         Member* const target = left.back();
         left.pop_back();
         Member* const asked = running()[cluster_->below(running().size())];
