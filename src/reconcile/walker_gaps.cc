@@ -108,10 +108,11 @@ Result<Walker::Sample> Walker::sample_of(const meta::View& view,
     return sample;
 }
 
-// The first round has a view that is up to date. Without a layout no walk follows, so a sample that
+// At the start, and in the first round. Without a layout no walk follows, so a sample that
 // has found losses is taken again in each round.
 runtime::Task<void> Walker::renew_sample() {
-    if (surveyed_layout_ || (is_sampled_ && sample_.lost.empty())) co_return;
+    const bool had_round = is_sampled_ && surveyed_at_ >= runtime::Time{};
+    if (surveyed_layout_ || (had_round && sample_.lost.empty())) co_return;
     auto viewed = co_await view();
     if (!viewed) co_return;
     co_await take_sample(std::move(*viewed));
