@@ -49,7 +49,7 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kOldEpochAdmitted, 8},     {Bug::kShardsUnsought, 30},
         {Bug::kReaderJoinsLate, 30},     {Bug::kEventLostAtNewLeader, 25},
         {Bug::kLastShardRemoved, 10},    {Bug::kStopIgnoresLinks, 69},
-        {Bug::kWellIgnoresLinks, 69},    {Bug::kDownCounted, 6},
+        {Bug::kWellIgnoresLinks, 69},    {Bug::kDownCounted, 21},
     }};
     const auto seed_in = [bug](const auto& seeds) {
         const auto found =
