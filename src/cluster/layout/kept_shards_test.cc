@@ -46,6 +46,26 @@ TEST_F(KeptShards, AreNeededWhileAnotherNodeMayLackOne) {
     EXPECT_EQ(why(), "n2 is down");
 }
 
+TEST_F(KeptShards, AreNeededWhileTheLastWalkOfAnotherNodeIsOutdated) {
+    proto::Health& health = *status.mutable_members(1)->mutable_health();
+    health.set_refusal("its disk is full");
+    health.mutable_set_back()->set_state(proto::SetBack::CAUGHT_UP);
+    EXPECT_EQ(why(), "");
+    health.mutable_concerns()->set_metadata_damage("the shard index is damaged");
+    EXPECT_EQ(why(), "n2 has damaged metadata");
+    health.set_refusal("its disk fails");
+    EXPECT_EQ(why(), "n2 has a disk that fails or hangs");
+    health.mutable_set_back()->set_state(proto::SetBack::LACKS_SHARDS);
+    EXPECT_EQ(why(), "n2 was set back in time");
+    EXPECT_TRUE(may_lack_shards(health));
+}
+
+TEST_F(KeptShards, TheWayOutIsNamedWhenRepairMayWaitForTheDrainedNode) {
+    repair(2).mutable_missing()->set_blobs(1);
+    status.mutable_members(2)->set_is_reachable(false);
+    EXPECT_TRUE(why().contains("`hamster remove n3 -lost`")) << why();
+}
+
 TEST_F(KeptShards, ANodeThatHoldsNoneIsNotNeeded) {
     status.mutable_members(1)->set_is_reachable(false);
     repair(3).mutable_held()->set_blobs(1);
