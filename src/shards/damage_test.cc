@@ -1,7 +1,9 @@
 // Unreadable sectors and cut files cost the shards that they hit, and an error that passes none.
 #include <vector>
 
+#include "shards/reclaim.h"
 #include "shards/record.h"
+#include "shards/recovery.h"
 #include "shards/testing/store_scene.h"
 
 namespace hamster::shards::damage_test {
@@ -145,6 +147,40 @@ TEST(UnreadRange, HasTheseBytesAndGoesWhenTheOperatorSaysSo) {
     node.free_what_can_be();
     EXPECT_TRUE(node.machine.is_readable(kSmall));
     EXPECT_EQ(node.unreadable(), std::vector{shard(0)});
+}
+
+TEST(UnreadRange, NoPayloadPassesForARecordWhileTheEpochIsUnknown) {
+    Header inner;
+    inner.segment = 1;
+    inner.offset = kSegmentStart + base::kBlock;
+    inner.blob = shard(2).blob;
+    inner.payload_hash = hash_payload({});
+    base::Buffer payload = buffer_of(pattern(1, kBytes));
+    encode_header(inner, payload.data() + base::kBlock - kHeaderBytes);
+    StoreScene scene;
+    ASSERT_TRUE(is_ok(scene.open()));
+    ASSERT_TRUE(is_ok(scene.put(shard(1), std::string(base::as_text(payload.bytes())))));
+    scene.crash_only();
+    scene.machine.remove_file(kIndex);
+    for (std::uint64_t at = 0; at < inner.offset; at += base::kBlock) {
+        ASSERT_TRUE(scene.machine.make_unreadable(kSmall, at));
+    }
+    ASSERT_TRUE(is_ok(scene.restart()));
+    EXPECT_EQ(scene.store->stats().shards, 0U);
+}
+
+TEST(FullDisk, ASegmentWhoseSyncFoundNoSpaceStillGivesSpaceBack) {
+    Node node(Known::kAll);
+    Core core(&node.machine.boot(), "shards", node.options(), node.metrics.get());
+    Reclaimer reclaimer(&core);
+    Recovery recovery(&core, &reclaimer);
+    ASSERT_TRUE(is_ok(node.call(recovery.run())));
+    const SegmentRef segment = core.table.find(2);
+    const std::uint64_t before = segment->disk;
+    core.poison(segment.get(), {Code::kNoSpace, "sync"});
+    reclaimer.add({{segment->id, segment->epoch, kSegmentStart, base::kBlock}});
+    node.run(reclaimer.run());
+    EXPECT_EQ(segment->disk, before - base::kBlock);
 }
 
 TEST(FailedDisk, KeepsItsIndex) {

@@ -11,7 +11,7 @@
 namespace hamster::shards {
 namespace {
 
-using Files = std::map<std::string, std::string>;
+using FileContents = std::map<std::string, std::string>;
 
 runtime::Task<Result<void>> sync_segment(runtime::Disk* disk, std::string path) {
     auto opened = co_await disk->open(std::move(path), runtime::Disk::Mode::kReadWrite);
@@ -35,8 +35,8 @@ class MissingTest : public testing::Test {
             [](Store* store) -> runtime::Task<void> { co_await store->stop(); }(scene.store.get()));
         scene.crash_only();
     }
-    Files segments() {
-        Files found;
+    FileContents segments() {
+        FileContents found;
         for (std::uint32_t id = 1; id < 40; ++id) {
             for (const Lane lane : {Lane::kSmall, Lane::kLarge}) {
                 const std::string path = segment_path("shards/segments", id, lane);
@@ -68,7 +68,7 @@ class MissingTest : public testing::Test {
 };
 
 TEST_F(MissingTest, OneFileIsNoticedAndNothingIsChanged) {
-    const Files files = segments();
+    const FileContents files = segments();
     ASSERT_GE(files.size(), 4U);
     int refused = 0;
     for (const auto& [path, first] : files) {
@@ -141,7 +141,7 @@ TEST_F(MissingTest, AShardThatWasLostCanBeWrittenAnew) {
 }
 
 TEST_F(MissingTest, AnUnmountedDirectoryIsNotANewStore) {
-    const Files files = segments();
+    const FileContents files = segments();
     for (const bool with_index : {true, false}) {
         SCOPED_TRACE(with_index);
         for (const auto& [path, content] : segments()) scene.machine.remove_file(path);

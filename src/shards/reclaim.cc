@@ -107,7 +107,8 @@ runtime::Task<bool> Reclaimer::punch_segment(SegmentRef segment, const std::vect
     const OpenFile file = std::move(*opened);
     bool is_changed = false;
     for (const Hole& hole : *holes) {
-        if (segment->epoch != hole.epoch || segment->poisoned) continue;
+        const bool has_failed = segment->poisoned && segment->poisoned_by != Code::kNoSpace;
+        if (segment->epoch != hole.epoch || has_failed) continue;
         auto punched = co_await file->punch(hole.offset, hole.length);
         if (!punched) {
             LOG_WARN("shards", "segment {}: space not given back: {}", segment->id,
@@ -119,7 +120,9 @@ runtime::Task<bool> Reclaimer::punch_segment(SegmentRef segment, const std::vect
         is_changed = true;
     }
     if (!is_changed) co_return true;
-    (void)co_await core_->sync(segment, file);  // a failure poisons it
+    // No writer relies on the syncs of a poisoned one, and Core::sync() makes none.
+    auto sync = segment->poisoned ? file->sync() : core_->sync(segment, file);
+    (void)co_await std::move(sync);  // a failure poisons it
     co_return true;
 }
 

@@ -284,7 +284,8 @@ std::optional<std::uint64_t> Recovery::epoch_without_header(SegmentName name,
     if (is_in_doubt) in_doubt_.push_back(name.id);
     if (has_row) return state->second.epoch;
     // The start that can read the true one takes the file for recycled, and replays all of it.
-    if (is_in_doubt) return 0;
+    // With an epoch that can be guessed, a client's bytes could pose as records.
+    if (is_in_doubt) return core_->world->random.next();
     return std::nullopt;
 }
 
