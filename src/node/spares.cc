@@ -75,6 +75,18 @@ Task<Copies> read_copies(runtime::Disk* disk, SparedFile file) {
     co_return Copies{file, std::move(own), std::move(spare)};
 }
 
+// A key has no checksum: with a wrong byte it is just another key.
+Task<bool> is_key_of_another(runtime::Disk* disk) {
+    const auto key_text =
+        co_await runtime::read_file(disk, std::string(cluster::kNodeKeyFile), kMaxSpareBytes);
+    const auto certificate_text = co_await runtime::read_file(
+        disk, std::string(cluster::kNodeCertificateFile), kMaxSpareBytes);
+    const auto key = crypto::SigningKey::from_pem(key_text.value_or(""));
+    const auto certificate = crypto::Certificate::from_pem(certificate_text.value_or(""));
+    if (!key || !certificate) co_return false;
+    co_return !certificate->is_of(*key);
+}
+
 Task<Result<void>> write_spare(runtime::Disk* disk, std::string name, std::string content) {
     auto done = co_await runtime::write_file(disk, spare_of(name), content);
     if (done || done.error().code != Code::kNotFound) co_return done;
@@ -82,6 +94,18 @@ Task<Result<void>> write_spare(runtime::Disk* disk, std::string name, std::strin
     if (done) done = co_await disk->sync_dir("");
     if (done) done = co_await runtime::write_file(disk, spare_of(name), std::move(content));
     co_return done;
+}
+
+Task<Result<void>> replace_spare(runtime::Disk* disk, Copies copies) {
+    const std::string name(copies.file.name);
+    if (copies.file.is_credential() && copies.spare) {
+        const bool is_suspect = co_await is_key_of_another(disk);
+        if (is_suspect) co_return fail(Code::kCorrupt, "key and certificate do not fit");
+        // A replaced key goes, even if there is no space for the new one.
+        auto dropped = co_await drop_spare(disk, name);
+        CO_TRY(dropped);
+    }
+    co_return co_await write_spare(disk, name, *copies.own);
 }
 
 Task<Result<void>> rename_durably(runtime::Disk* disk, std::string from, std::string to) {
@@ -124,7 +148,7 @@ Task<void> refresh_spares(runtime::Disk* disk) {
         if (copies.is_missing() && copies.spare && file.name == cluster::kOtherCaFile) {
             done = co_await drop_spare(disk, std::string(file.name));
         } else if (copies.own && copies.own != copies.spare && file.is_whole(*copies.own)) {
-            done = co_await write_spare(disk, std::string(file.name), *copies.own);
+            done = co_await replace_spare(disk, copies);
         }
         if (!done) LOG_DEBUG("node", "no copy of {} yet: {}", file.name, done.error().context);
     }

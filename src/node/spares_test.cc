@@ -62,6 +62,27 @@ TEST_F(Spares, ACutFileDoesNotSpoilItsCopy) {
     }
 }
 
+TEST_F(Spares, AKeyWithAWrongByteDoesNotSpoilItsCopy) {
+    runtime::Disk* const disk = &machine.world().disk;
+    const std::string whole = machine.durable_content("node.key").value();
+    std::string changed = whole;
+    char& in_seed = changed.at(whole.find('\n') + 40);
+    in_seed = in_seed == 'A' ? 'B' : 'A';
+    sim.run_on(machine, succeed(runtime::write_file(disk, "node.key", changed)));
+    sim.run_on(machine, refresh_spares(disk));
+    EXPECT_EQ(machine.durable_content("spare/node.key").value(), whole);
+}
+
+TEST_F(Spares, AFullDiskKeepsNoReplacedKey) {
+    runtime::Disk* const disk = &machine.world().disk;
+    crypto::PredictableKeySource keys(&machine.world().random);
+    const std::string earlier = crypto::SigningKey::generate(&keys).pem();
+    sim.run_on(machine, succeed(runtime::write_file(disk, "spare/node.key", earlier)));
+    machine.set_faults({.capacity_bytes = base::kBlock});
+    sim.run_on(machine, refresh_spares(disk));
+    EXPECT_FALSE(machine.durable_content("spare/node.key"));
+}
+
 TEST_F(Spares, AnOldCopyUndoesNoChange) {
     runtime::Disk* const disk = &machine.world().disk;
     Identity identity = claimed().value();
