@@ -237,6 +237,7 @@ Task<int> serve_main(Loops* loops, node::Options options, Beginning beginning, S
         if (!opened) co_return report_error(*terminal, opened.error());
         const std::unique_ptr<node::Node> node = std::move(*opened);
         serving->node = node.get();
+        options.shards.accept_lost_segments = false;  // nobody has accepted what is lost later
         if (serving->has_missed_signal || (is_again && serving->read_root)) serving->read_again();
         const std::string ready = fmt::format(
             "hamster {} ready: {}, cluster {}{}", node::version(),
