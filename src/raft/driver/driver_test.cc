@@ -940,18 +940,32 @@ TEST(Driver, ALoneVoterHasAppliedItsWholeLogWhenItReadsAlone) {
     EXPECT_GT(member.applied.size(), before);
 }
 
+// In most rounds a message overtakes another. It is refused, and only then are entries sent again.
 TEST(Driver, ProposalsThatComeTogetherShareTheirMessages) {
-    Cluster cluster(1, 3, 0, {.cache_bytes = 1 << 20, .message_bytes = 1 << 20});
+    // One that keeps the order of a real loop. Others may run the pump amid the proposals.
+    std::uint64_t seed = 1;
+    while (runtime::Prng::split(seed, "scheduler").below(4) != 0) ++seed;
+    Cluster cluster(seed, 3, 0, {.cache_bytes = 1 << 20, .message_bytes = 1 << 20});
     ASSERT_TRUE(work_until(cluster, [&] { return cluster.acknowledged.size() >= 3; }));
-    cluster.sim.run_for(Micros(1'000'000));
-    cluster.max_delay_us = 1;  // one that overtakes another is sent again
-    std::size_t appends = 0;
-    cluster.holds_back = [&appends](const proto::RaftMessage& message) {
-        if (message.append().entries_size() > 0) ++appends;
-        return false;
-    };
-    (void)pauses_in_burst(cluster);
-    EXPECT_LE(appends, 4U);  // to each follower the first entry, and then the rest
+    for (int round = 20; round >= 0; --round) {
+        cluster.sim.run_for(Micros(1'000'000));
+        if (round == 0) cluster.max_delay_us = 1;  // in order
+        std::size_t appends = 0;
+        std::set<std::string> refusers;
+        std::map<std::string, std::uint64_t> sent;
+        cluster.holds_back = [&](const proto::RaftMessage& message) {
+            if (message.append_reply().refused_index() > 0) refusers.insert(message.from());
+            if (message.append().entries().empty()) return false;
+            const std::uint64_t last = message.append().entries().rbegin()->index();
+            if (last > sent[message.to()] || !refusers.contains(message.to())) ++appends;
+            sent[message.to()] = std::max(sent[message.to()], last);
+            return false;
+        };
+        (void)pauses_in_burst(cluster);
+        cluster.holds_back = nullptr;
+        EXPECT_LE(appends, 4U) << round;  // to each follower the first entry, and then the rest
+        EXPECT_TRUE(round > 0 || refusers.empty());
+    }
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, DriverTest, ::testing::Range<std::uint64_t>(0, campaign_tens()));
