@@ -146,8 +146,11 @@ def test_all_nodes_from_different_moments(three):
 
 
 @pytest.mark.full
-@pytest.mark.parametrize("keeps_third, restarts", [(True, False), (False, True)])
-def test_two_that_went_on_do_not_overwrite_the_third(three, keeps_third, restarts):
+@pytest.mark.parametrize(
+    "keeps_third, restarts, has_log",
+    [(True, False, True), (False, True, True), (False, True, False)],
+)
+def test_two_that_went_on_do_not_overwrite_the_third(three, keeps_third, restarts, has_log):
     """The snapshots are of stopped machines, so both histories have entries of the same terms."""
     first, second, third = three.nodes
     three.close()
@@ -167,6 +170,8 @@ def test_two_that_went_on_do_not_overwrite_the_third(three, keeps_third, restart
         for node in (first, second, first):
             assert node.stop() == 0
             node.start()
+    if not has_log:  # no chains can be compared, as after a compaction
+        shutil.rmtree(os.path.join(third.data_dir, "meta", "log"))
     third.start(wait=False)
     wait_alarm(third, "histories_differ", third.name)
     wait_alarm(first, "histories_differ", first.name)

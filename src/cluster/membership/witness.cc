@@ -4,8 +4,11 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
+#include <optional>
 #include <utility>
 
+#include "cluster/membership/own_runs.h"
 #include "cluster/membership/witness_file.h"
 
 namespace hamster::cluster {
@@ -21,6 +24,20 @@ constexpr runtime::Micros kStandingEvery = std::chrono::seconds(1);
 constexpr runtime::Micros kStoreWitnessedEvery = std::chrono::seconds(2);
 constexpr runtime::Micros kWeakVoteIsNews = std::chrono::seconds(5);  // several elections
 
+// `kept` is an entry whose chain the sender has, or 0. Where chains can be compared, they decide.
+Task<Result<std::string>> answer_runs(meta::Replica* replica, const proto::Witnessed* file,
+                                      NodeId self, std::string payload) {
+    proto::Standing asked;
+    if (!asked.ParseFromString(payload)) co_return fail(Code::kInvalid, "unreadable request");
+    proto::CompareReply reply;
+    if (has_forgotten(self, *file, asked.yours())) {
+        const raft::LogIndex common{asked.kept()};
+        const std::uint64_t chain = co_await replica->chain_at(common);
+        reply.set_is_parted(chain == 0);
+    }
+    co_return reply.SerializeAsString();
+}
+
 }  // namespace
 
 Witness::Witness(runtime::World* control, Cluster* cluster, meta::Replica* replica, NodeId self,
@@ -34,7 +51,7 @@ Witness::Witness(runtime::World* control, Cluster* cluster, meta::Replica* repli
 void Witness::start() {
     for (const proto::Witnessed::Member& member : file_.members()) {
         const auto id = NodeId::from_bytes(member.node_id());
-        if (id) standings_.remember(*id, member.heard());
+        if (id && *id != self_) standings_.remember(*id, member.heard());
     }
     replica_->keep({{file_.kept_index()}, {file_.kept_term()}});
     raft::Mark start = core().reached_at_start();
@@ -42,13 +59,20 @@ void Witness::start() {
     if (is_coming_back() && replica_->come_back(back_in, {file_.last_return().needed()})) {
         start = std::max(start, raft::Mark{back_in, false, {}});
     }
-    standings_.begin_run(control_->random.next(), std::max(file_.floor(), file_.life()), start);
+    const std::uint64_t run = control_->random.next() & ~kRunIsStored;
+    standings_.begin_run(run, std::max(file_.floor(), file_.life()), start);
+    note_run(self_, run, start, &file_);
+    // No message passes until store_loop() has tried to store this run.
+    checks_[self_] = {run, !standings_.peers().empty()};
     cluster_->links().attach(this);
     cluster_->links().answer(kCompare, [this](NodeId from, std::string payload) {
         return answer_compare(from, std::move(payload));
     });
     cluster_->links().answer(kCheckHistory, [this](NodeId, std::string payload) {
         return answer_check(std::move(payload));
+    });
+    cluster_->links().answer(kCheckRuns, [this](NodeId, std::string payload) {
+        return answer_runs(replica_, &file_, self_, std::move(payload));
     });
     runtime::spawn(control_->executor, gate_, "witness tell", tell_loop());
     runtime::spawn(control_->executor, gate_, "witness store", store_loop());
@@ -70,10 +94,13 @@ void Witness::follow_floor() {
     const proto::Epoch& epoch = cluster_->homecoming().epoch();
     if (epoch.floor_index() == file_.floor()) return;
     file_ = nothing_witnessed(epoch);
-    standings_.begin_run(control_->random.next(), file_.floor(), {});
+    const std::uint64_t run = control_->random.next() & ~kRunIsStored;
+    standings_.begin_run(run, file_.floor(), {});
+    note_run(self_, run, {}, &file_);
 }
 
 bool Witness::lets_out(const NodeId& to, proto::RaftMessage* message) {
+    if (checks_[self_].is_under_way) return false;
     follow_floor();
     if (is_mute_ || !standings_.stamp(to, core(), message->mutable_standing())) return false;
     tell_at_[to] = now() + kStandingEvery;
@@ -82,11 +109,17 @@ bool Witness::lets_out(const NodeId& to, proto::RaftMessage* message) {
 
 bool Witness::lets_in(const NodeId& from, const proto::RaftMessage& message) {
     using Finding = raft::Standings::Finding;
+    if (checks_[self_].is_under_way) return false;
     follow_floor();
     if (is_mute_) return false;
     if (!message.has_standing()) return !shuns(from);
     const proto::Standing& theirs = message.standing();
     const bool has_body = message.body_case() != proto::RaftMessage::BODY_NOT_SET;
+    const Check& check = checks_[from];
+    std::optional<proto::Heard> before;
+    if ((check.is_under_way || check.run != theirs.run()) && standings_.peers().contains(from)) {
+        before = standings_.peers().at(from).heard;
+    }
     const Finding finding = standings_.hear(from, theirs, core());
     if (finding == Finding::kSelfIsPast) {
         suspect_self(from, theirs);
@@ -96,7 +129,10 @@ bool Witness::lets_in(const NodeId& from, const proto::RaftMessage& message) {
     if (finding == Finding::kSenderIsPast) return false;
     parted_.erase(from);
     if (message.vote_reply().is_weak()) weak_at_[from] = now();
-    return is_checked(from, theirs) && has_body;
+    if (is_checked(from, theirs)) return has_body;
+    // What was heard of its earlier run is the evidence, and stays until the check has ended.
+    if (before && before->has_mark() && !before->is_parted()) standings_.remember(from, *before);
+    return false;
 }
 
 bool Witness::shuns(const NodeId& node) const {
@@ -128,6 +164,16 @@ void Witness::tell(const NodeId& to, bool wants_answer) {
 }
 
 Task<void> Witness::store_loop() {
+    if (checks_[self_].is_under_way) {
+        const proto::Mark start = file_.members().rbegin()->heard().mark();
+        is_stored_ = false;
+        co_await store();
+        if (is_stored_) {
+            standings_.begin_run(checks_[self_].run | kRunIsStored, start.life(),
+                                 {{start.term()}, start.has_voted(), {start.index()}});
+        }
+        checks_[self_].is_under_way = false;
+    }
     runtime::Time store_at{};
     while (!stopping_) {
         if (now() >= store_at) {
@@ -141,7 +187,8 @@ Task<void> Witness::store_loop() {
 // A write that fails is tried again with the next call. The log and the shards tell of a bad disk.
 Task<void> Witness::store() {
     co_await one_store_.acquire(1);
-    file_.clear_members();
+    keep_only_runs(self_, &file_);
+    const int runs = file_.members_size();
     for (const auto& [id, peer] : standings_.peers()) {
         if (!peer.heard.has_mark() || cluster_->roster().is_removed(id)) continue;
         proto::Witnessed::Member& member = *file_.add_members();
@@ -150,7 +197,7 @@ Task<void> Witness::store() {
     }
     const raft::LogIndex kept = core().kept();
     const bool has_news = !is_stored_ || stored_changes_ != standings_.changes() ||
-                          (!file_.members().empty() && kept.value > file_.kept_index());
+                          (file_.members_size() > runs && kept.value > file_.kept_index());
     if (has_news && cluster_->homecoming().takes_part()) {
         file_.set_kept_index(kept.value);
         file_.set_kept_term(core().log().term_at(kept).value_or(base::Term{}).value);

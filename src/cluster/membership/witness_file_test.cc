@@ -6,6 +6,7 @@
 
 #include "base/encoding.h"
 #include "base/summed.h"
+#include "cluster/membership/own_runs.h"
 #include "runtime/sim/simulator.h"
 
 namespace hamster::cluster::witness_file_test {
@@ -52,6 +53,28 @@ TEST(WitnessFile, CountsOnlyWhileItIsWholeAndOfThisHistory) {
     runtime::sim::Simulator sim(1);
     runtime::sim::Machine& machine = sim.machine("n1");
     EXPECT_TRUE(sim.run_on(machine, store_and_load(&machine.boot().disk)));
+}
+
+TEST(WitnessFile, TheOwnRunsShowWhatWasForgotten) {
+    const NodeId self = NodeId::from_bytes(std::string(16, 'a')).value_or(NodeId{});
+    proto::Witnessed file;
+    const auto forgot = [&](std::uint64_t run, std::uint64_t index) {
+        proto::Heard heard;
+        heard.set_run(run);
+        heard.mutable_mark()->set_index(index);
+        return has_forgotten(self, file, heard);
+    };
+    EXPECT_FALSE(forgot(3, 150)) << "the file was lost";
+    for (std::uint64_t i = 1; i <= 3; ++i) note_run(self, 2 * i, {{}, false, {100 * i}}, &file);
+    EXPECT_FALSE(forgot(3, 200));
+    EXPECT_TRUE(forgot(3, 201)) << "the next run began with less";
+    EXPECT_FALSE(forgot(7, 900)) << "this run";
+    EXPECT_TRUE(forgot(9, 150)) << "a whole run is gone";
+    EXPECT_FALSE(forgot(8, 150)) << "it could not be stored";
+    for (std::uint64_t i = 4; i <= 99; ++i) note_run(self, 2 * i, {{}, false, {100 * i}}, &file);
+    keep_only_runs(self, &file);
+    EXPECT_EQ(file.members_size(), 64);
+    EXPECT_FALSE(forgot(3, 200)) << "older than all that are kept";
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "cluster/membership/own_runs.h"
 #include "cluster/membership/witness.h"
 
 namespace hamster::cluster {
@@ -15,6 +16,7 @@ using runtime::Task;
 namespace {
 
 constexpr runtime::Micros kCompareWithin = std::chrono::seconds(2);
+constexpr runtime::Micros kCheckHistoryWithin = std::chrono::seconds(5);  // also over a slow link
 constexpr int kCompareTries = 3;
 constexpr runtime::Micros kCompareAgain = std::chrono::seconds(2);
 constexpr runtime::Micros kComeBackAgain = std::chrono::milliseconds(100);
@@ -43,16 +45,25 @@ bool Witness::is_checked(const NodeId& peer, const proto::Standing& theirs) {
     return false;
 }
 
-// Without an answer it is let in: slow links must not keep a cluster from electing a leader.
+// Without an answer, its next message begins the check anew: a snapshot of it would replace all.
 Task<void> Witness::check_history(NodeId peer, raft::LogIndex common) {
     const std::uint64_t chain = co_await replica_->chain_at(common);
     proto::CompareRequest request;
     request.set_index(common.value);
     request.set_chain(chain);
     auto answer = co_await cluster_->links().call(peer, kCheckHistory, request.SerializeAsString(),
-                                                  kCompareWithin);
+                                                  kCheckHistoryWithin);
     proto::CompareReply reply;
-    if (answer && reply.ParseFromString(*answer) && reply.is_parted()) {
+    if (answer && reply.ParseFromString(*answer) && !reply.is_parted()) {
+        proto::Standing known;
+        known.set_kept(chain == 0 ? 0 : common.value);
+        *known.mutable_yours() = standings_.peers().at(peer).heard;
+        answer = co_await cluster_->links().call(peer, kCheckRuns, known.SerializeAsString(),
+                                                 kCheckHistoryWithin);
+    }
+    if (!answer || !reply.ParseFromString(*answer)) {
+        checks_[peer].run = 0;
+    } else if (reply.is_parted()) {
         log_parting(cluster_->roster().name_of(peer));
         standings_.set_parted(peer, true);
     }
@@ -148,6 +159,7 @@ Task<void> Witness::come_back(NodeId witness, proto::Standing shown) {
              "this node was set back in time, as by a snapshot: {} knows it with entry {} in term "
              "{}. It fetches the entries and shards that it lacks, and does not count until then",
              back.witness(), known.index(), known.term());
+    file_.clear_members();  // what its earlier runs have forgotten is owned now
     file_.set_life(std::max(standings_.life(), known.life()));
     if (shards_.doubt) shards_.doubt();
     while (!stopping_ && !replica_->driver().failure()) {
@@ -158,7 +170,9 @@ Task<void> Witness::come_back(NodeId witness, proto::Standing shown) {
             is_stored_ = false;
             co_await store();
         } else if (replica_->come_back(term, {back.needed()})) {
-            standings_.begin_run(control_->random.next(), file_.life(), {term, false, {}});
+            const std::uint64_t run = control_->random.next() & ~kRunIsStored;
+            standings_.begin_run(run, file_.life(), {term, false, {}});
+            note_run(self_, run, {term, false, {}}, &file_);
             // A view that was confirmed before now may be one of the past.
             if (shards_.doubt) shards_.doubt();
             break;
