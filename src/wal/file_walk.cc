@@ -58,6 +58,16 @@ Task<Result<void>> feed_scan(runtime::File* file, FileScan* scan) {
     co_return Result<void>{};
 }
 
+// A copy that broke off may have the full size. Only a full file has lost its end mark otherwise.
+Task<bool> ends_in_zeros(runtime::File* file, std::uint64_t bytes, std::uint64_t used) {
+    if (used + base::kBlock >= bytes) co_return false;
+    base::Buffer block(base::kBlock);
+    block.resize(base::kBlock);
+    auto read = co_await read_patiently(file, bytes - base::kBlock, block.writable());
+    const auto is_zero = [](std::byte byte) { return byte == std::byte{0}; };
+    co_return read && *read == base::kBlock&& std::ranges::all_of(block.bytes(), is_zero);
+}
+
 // Without a file where the replay goes on behind a damaged header.
 Task<Result<WalkedFile>> walk_file(runtime::Disk* disk, std::string path, std::uint64_t epoch,
                                    std::uint64_t file_bytes, Replay* replay) {
@@ -74,6 +84,12 @@ Task<Result<WalkedFile>> walk_file(runtime::Disk* disk, std::string path, std::u
     auto fed = co_await feed_scan(file.get(), &scan);
     CO_TRY(fed);
     scan.judge_end(header->bytes != 0 ? header->bytes : file_bytes);
+    if (!scan.has_trailer()) {
+        const bool is_cut = co_await ends_in_zeros(file.get(), header->bytes, scan.end());
+        if (is_cut)
+            replay->note_doubt(fmt::format(
+                "{}: cut short at offset {} or later, and filled with zeros", path, scan.end()));
+    }
     auto entry =
         std::make_shared<LogFile>(LogFile{epoch, header->seed(), size / base::kBlock * base::kBlock,
                                           scan.groups() > 0, std::move(file)});

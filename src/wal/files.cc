@@ -153,6 +153,10 @@ runtime::Task<Result<std::shared_ptr<LogFile>>> Files::make(std::uint64_t epoch)
     const FileHeader header{epoch, world_->random.next(), file_bytes_};
     base::Buffer block(base::kBlock);
     block.resize(base::kBlock);
+    std::ranges::fill(block.writable(), std::byte{0xFF});  // so that zeros there are damage
+    std::vector<base::Bytes> end_mark{block.bytes()};
+    auto marked = co_await file->write_durable(file_bytes_ - base::kBlock, std::move(end_mark));
+    CO_TRY(marked);
     encode_file_header(header, block.writable());
     std::vector<base::Bytes> pieces{block.bytes()};
     auto written = co_await file->write_durable(0, std::move(pieces));

@@ -328,6 +328,20 @@ TEST_F(HurtWalTest, OnlyWhatMayHaveHeldARecordIsDamage) {
     }
 }
 
+runtime::Task<Result<void>> extend_second_file(runtime::Disk* disk, std::uint64_t size) {
+    auto file = co_await disk->open(kFile2, runtime::Disk::Mode::kReadWrite);
+    CO_TRY(file);
+    co_return co_await (*file)->truncate(size);
+}
+
+TEST_F(HurtWalTest, ZerosInPlaceOfTheEndAreACut) {
+    fill();
+    machine_.cut_file(kFile2, 3 * base::kBlock);
+    expect_ok(call(extend_second_file(&machine_.world().disk, options_.file_bytes)));
+    ASSERT_FALSE(open());
+    EXPECT_TRUE(error_->context.contains("filled with zeros")) << error_->context;
+}
+
 TEST_F(HurtWalTest, TheNewestFileIsMissedOnceItWasUsed) {
     fill();
     machine_.remove_file("a/log/0000000000000003.wal");
