@@ -58,7 +58,9 @@ struct Copies {
     [[nodiscard]] bool is_missing() const { return !own && own.error().code == Code::kNotFound; }
     [[nodiscard]] bool is_damaged() const {
         if (!own) return own.error().code == Code::kIo;
-        return spare && own->size() < spare->size() && spare->starts_with(*own);
+        // A copy that broke off may be filled with zeros.
+        const std::string_view kept(own->data(), own->find_last_not_of('\0') + 1);
+        return spare && own != spare && spare->starts_with(kept);
     }
     [[nodiscard]] bool is_spare_old() const {
         if (!spare) return own && spare.error().code == Code::kNotFound;

@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <optional>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/log.h"
+#include "shards/window.h"
 
 namespace hamster::shards {
 
@@ -59,21 +62,77 @@ Result<void> find_cut_homes(Core* core, const BySegment& sizes, BySegment* count
     return {};
 }
 
+// Where the zeros before `end` begin, but not below `floor`. What cannot be read is no zeros.
+runtime::Task<std::uint64_t> zeros_before(Core* core, SegmentRef segment, std::uint64_t end,
+                                          std::uint64_t floor) {
+    constexpr std::uint64_t kMostAtOnce = 1 << 20;
+    auto opened = co_await core->files.open(segment->file);
+    for (std::uint64_t most = base::kBlock; opened && end > floor; most = kMostAtOnce) {
+        std::vector<std::byte> bytes(std::min(most, end - floor));
+        auto got = co_await opened->get()->read(end - bytes.size(), bytes);
+        if (!got) break;
+        const std::size_t last = base::as_text(bytes).find_last_not_of('\0');
+        end -= bytes.size();
+        if (last != std::string_view::npos) co_return end + last + 1;
+    }
+    co_return end;
+}
+
+// The last record may end with zeros of its own.
+runtime::Task<Result<std::uint64_t>> filled_of_small(Core* core, SegmentRef segment) {
+    std::uint64_t filled = co_await zeros_before(core, segment, segment->end, kSegmentStart);
+    if (filled + base::kBlock > segment->end) co_return segment->end;
+    const std::uint64_t back = std::min<std::uint64_t>(filled - kSegmentStart, kMaxSpan);
+    Window window(
+        &core->files, segment, (filled - back) / base::kBlock * base::kBlock,
+        std::min<std::uint64_t>(segment->end, base::round_up(filled + kMaxSpan, base::kBlock)));
+    while (true) {
+        auto step = co_await window.next();
+        CO_TRY_ASSIGN(const std::optional<ScanRecord> record, step);
+        if (!record) co_return filled + base::kBlock > segment->end ? segment->end : filled;
+        if (record->payload_ok) filled = std::max<std::uint64_t>(filled, record->next);
+    }
+}
+
+// Removed shards are zeros, but each live extent ends with a header.
+runtime::Task<Result<std::uint64_t>> filled_of_large(Core* core, SegmentRef segment,
+                                                     std::uint64_t size) {
+    if (segment->sealed) {
+        const std::uint64_t header = segment->end - kHeaderBytes;
+        const std::uint64_t filled = co_await zeros_before(core, segment, segment->end, header);
+        if (filled > header) co_return size;
+    }
+    CO_TRY_ASSIGN(const auto ids, core->index->in_segment(segment->id, std::nullopt, SIZE_MAX));
+    std::uint64_t end = 0;
+    for (const ShardId& id : ids) {
+        CO_TRY_ASSIGN(const std::optional<Row> row, core->index->get(id));
+        if (row && row->large) end = std::max(end, end_in(*row->large, segment->id));
+    }
+    const std::uint64_t filled = co_await zeros_before(core, segment, end, kSegmentStart);
+    co_return filled + kHeaderBytes > end ? size : filled;
+}
+
 }  // namespace
 
-Result<void> find_cut_shards(Core* core, const BySegment& sizes) {
+runtime::Task<Result<void>> find_cut_shards(Core* core, BySegment sizes) {
     BySegment counts;
     BySegment short_ones;  // of the small lane
     for (const auto& [id, segment] : core->table.all()) {
         if (segment->live == 0) continue;
-        const std::uint64_t size = sizes.at(id);
+        std::uint64_t& size = sizes.at(id);
+        if (size >= segment->end) {
+            auto look = segment->lane == Lane::kSmall ? filled_of_small(core, segment)
+                                                      : filled_of_large(core, segment, size);
+            auto filled = co_await std::move(look);
+            CO_TRY_ASSIGN(size, filled);
+        }
         if (segment->lane == Lane::kSmall) {
             if (size < segment->end) short_ones.emplace(id, size);
         } else if (size < segment->end || !segment->sealed) {
-            TRY(find_cut_extents(core, segment.get(), size, &counts));
+            CO_TRY(find_cut_extents(core, segment.get(), size, &counts));
         }
     }
-    TRY(find_cut_homes(core, short_ones, &counts));
+    CO_TRY(find_cut_homes(core, short_ones, &counts));
     for (const auto& [id, count] : counts) {
         const SegmentRef segment = core->table.find(id);
         segment->stuck = true;  // somebody may have the whole file
@@ -81,7 +140,7 @@ Result<void> find_cut_shards(Core* core, const BySegment& sizes) {
                   segment_path(core->segments_dir, id, segment->lane), sizes.at(id), segment->end,
                   count);
     }
-    return {};
+    co_return Result<void>();
 }
 
 }  // namespace hamster::shards

@@ -1,5 +1,6 @@
-// Finds at a start the shards that lie behind the end of their segment's file. They stay in the
-// index, since their other slices are good, and are noted as damaged. Control loop.
+// Finds at a start the shards that lie behind the end of their segment's file, or in zeros at its
+// end: a copy that broke off may have its full size. They stay in the index, since their other
+// slices are good, and are noted as damaged. Control loop.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +11,7 @@
 namespace hamster::shards {
 
 // After the replay, before segments are sealed. `sizes`: of the files of all segments.
-Result<void> find_cut_shards(Core* core, const std::map<std::uint32_t, std::uint64_t>& sizes);
+runtime::Task<Result<void>> find_cut_shards(Core* core,
+                                            std::map<std::uint32_t, std::uint64_t> sizes);
 
 }  // namespace hamster::shards

@@ -158,7 +158,8 @@ runtime::Task<Result<void>> Recovery::attempt() {
     auto replayed = co_await replay_all();
     CO_TRY(replayed);
     CO_TRY(unread_.conclude());
-    CO_TRY(find_cut_shards(core_, size_));
+    auto looked = co_await find_cut_shards(core_, size_);
+    CO_TRY(looked);
     auto settled = co_await settle_all();
     CO_TRY(settled);
     reclaimer_->add(holes_);

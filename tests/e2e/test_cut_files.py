@@ -68,6 +68,27 @@ def test_a_node_alone_names_what_a_cut_segment_held(node, how):
     assert unreadable(node, bodies) == lost
 
 
+def test_zeros_in_place_of_the_end_count_as_a_cut(node):
+    bodies = fill(node, 8)
+    *_, last_small, _, last_large = bodies
+    bucket = last_small.rsplit("/", 1)[0]
+    assert node.stop() == 0
+    for path in last_large, last_small:
+        file, at = place_of(node, bodies[path])
+        size = os.path.getsize(file)
+        os.truncate(file, at)
+        os.truncate(file, size)
+    assert node.start().log().count("is cut short") == 2
+    wait_named_as_lost(node, [last_small, last_large])
+
+    for size in 600_000, 60_000:  # these end two new segments
+        assert node.client().request("PUT", f"{bucket}/{size}", body=bytes(size))[0] == 200
+    assert node.stop() == 0
+    for name in SPARED:
+        newest(node, name).write_bytes(bytes(newest(node, name).stat().st_size))
+    assert node.start().log().count("is cut short") == 2
+
+
 @pytest.mark.full
 def test_a_cluster_restores_what_cut_segments_held(tmp_path):
     with Cluster(tmp_path) as cluster:
