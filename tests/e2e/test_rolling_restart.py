@@ -42,6 +42,12 @@ def download(node, _path):
     return {}
 
 
+def upload_quickly(node, _path):
+    ask(node, "PUT", "/dumps/quick", BODY[: 2 * PIECE])
+    time.sleep(0.05)
+    return {}
+
+
 def write_and_read(node, path):
     ask(node, "PUT", path, path.encode())
     assert ask(node, "GET", path).read() == path.encode()
@@ -62,7 +68,7 @@ def clients_of(nodes, stored):
         finally:
             running.add((work, node))
 
-    kinds = list(itertools.product((upload, download, write_and_read), nodes))
+    kinds = list(itertools.product((upload, upload_quickly, download, write_and_read), nodes))
     with ThreadPoolExecutor(len(kinds)) as pool:
         jobs = [pool.submit(repeat, *kind) for kind in kinds]
         try:
@@ -72,6 +78,12 @@ def clients_of(nodes, stored):
             stop.set()
     for job in jobs:
         job.result()
+
+
+def slow_start(node):
+    """A prefix under which the node takes seconds between its metadata and its cluster port."""
+    only = ["-P", f"{node.data_dir}/shards", "-e", "trace=fsync", "-o", os.devnull]
+    return ["strace", "-f", "--seccomp-bpf", *only, "-e", "inject=fsync:delay_enter=3s"]
 
 
 def test_no_request_fails_on_the_nodes_that_stay(tmp_path):
@@ -86,5 +98,6 @@ def test_no_request_fails_on_the_nodes_that_stay(tmp_path):
                 assert verdict.returncode == 0, verdict.stdout
                 assert node.stop() == 0
                 assert "the time to stop is over" not in node.log()
+                node.prefix = slow_start(node)
                 node.start()
         all_there(cluster.any(), stored)

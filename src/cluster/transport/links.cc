@@ -214,6 +214,8 @@ void Links::send(proto::RaftMessage message) {
     const auto to = NodeId::from_bytes(message.to());
     HAMSTER_ASSERT(to.has_value());
     if (!homecoming_->takes_part()) return;
+    // Not before the port is open: whoever hears of this node sends it the next body.
+    if (!answerers_.contains(kHealth)) return;
     if (screen_ != nullptr && !screen_->lets_out(*to, &message)) return;
     // Lost when the peer is out of reach: the core copes.
     (void)peers_->post(*to, rpc::Lane::kControl, kRaft, message.SerializeAsString());
