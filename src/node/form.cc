@@ -315,10 +315,11 @@ Task<Result<void>> Forming::check_peers(cluster::Cluster* cluster, Identity iden
         const std::string stranger = cluster::who_serves_another(identity.cluster, heard);
         if (stranger.empty()) break;
         auto paused = co_await waiting.pause(
-            fmt::format("this node has a store of its own, and its peer {} belongs to another "
-                        "cluster. Stores cannot be merged: empty the one that you do not need, or "
-                        "start this node without -peers",
-                        stranger),
+            fmt::format(
+                "this node has a store of its own, and its peer {} belongs to another "
+                "cluster. Stores cannot be merged: move the one that you do not need aside, or "
+                "start this node without -peers",
+                stranger),
             kBetweenRounds);
         CO_TRY(paused);
     }

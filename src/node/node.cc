@@ -293,7 +293,7 @@ Task<Result<void>> NodeImpl::open_metadata() {
     if (!cluster_->has_secret() && group_->driver().is_alone()) {
         co_return fail(Code::kCorrupt,
                        "cluster.secret is not the secret that is in use: `hamster rotate-secret` "
-                       "has replaced it. Restore the newest copy of the file");
+                       "has replaced it, or it is damaged. Restore the newest copy of the file");
     }
     checks_ = std::make_unique<admin::HealthChecks>(
         control_, group_.get(), [this] { return cluster_->mistaken(); },

@@ -183,6 +183,7 @@ def test_the_certificate_of_a_removed_node_opens_nothing(tmp_path):
         assert first.verb("rotate-ca", limit_s=120).returncode == 0
         removed.start(wait=False)
         wait_for("a refusal", lambda: "was signed by another CA" in removed.log())
+        wait_for("the cause", lambda: "have different CAs" in removed.verb("status").stdout)
         removed.kill()
         cluster.forget(removed)
 

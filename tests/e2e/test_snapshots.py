@@ -100,6 +100,7 @@ def test_it_makes_no_majority_with_a_node_that_is_behind(three, comes_back):
     old.start(wait=False)
     wait_alarm(old, "node_set_back", old.name)
     assert behind.client().request("GET", "/bucket/last0")[0] == 503
+    wait_for("the cause", lambda: "was set back in time" in behind.verb("status", "-check").stdout)
     if comes_back:
         ahead.start()
         wait_alarm(behind, "node_was_set_back", old.name)

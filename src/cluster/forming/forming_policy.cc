@@ -147,7 +147,8 @@ FormingStep next_forming_step(const base::ClusterId& cluster, const std::vector<
     if (const std::string stranger = who_serves_another(cluster, heard); !stranger.empty()) {
         return WaitForPeers{fmt::format(
             "{} belongs to another cluster, which serves clients. This node has never served: if "
-            "that is the right cluster, stop this node, empty its data directory, and start it",
+            "that is the right cluster, stop this node, move its data directory aside, and start "
+            "it",
             stranger)};
     }
     if (troubles.empty()) return AllJoined{};

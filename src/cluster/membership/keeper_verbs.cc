@@ -47,20 +47,34 @@ Result<Message> parse(const Result<std::string>& bytes) {
     return message;
 }
 
-// What people who ask need: whom to start.
-Error no_leader(const raft::Driver& driver, const Roster& roster, const Links& links) {
+// What people who ask need: whom to start. `seen`: what the voters have answered.
+Error no_leader(const raft::Driver& driver, const Roster& roster, const Links& links,
+                const auto& seen) {
+    std::string silent;
+    std::string cause;
+    for (const NodeId& voter : driver.core().members().voters) {
+        const std::string name = roster.name_of(voter);
+        if (!links.is_up(voter)) silent += (silent.empty() ? "" : ", ") + name;
+        const auto said = seen.find(voter);
+        if (said != seen.end() && said->second.answers) {
+            const proto::Health& health = said->second.health;
+            if (health.has_leader() || health.set_back().state() != proto::SetBack::LACKS_ENTRIES)
+                continue;
+            cause = name + " was set back in time, and its vote counts only while all voters run";
+        } else if (links.trouble_with(voter).contains("signed by another CA")) {
+            cause = name +
+                    " and this node have different CAs: one of them is from before `hamster "
+                    "rotate-ca`, and has to be replaced";
+        }
+    }
+    if (!silent.empty()) silent = ". No answer from: " + silent;
+    if (!cause.empty()) return {kNoLeader.code, "this node has no leader: " + cause + silent};
     if (const std::string why = driver.why_no_leader(); why.starts_with(raft::kLeaderOutOfReach)) {
         return {kNoLeader.code, why +
                                     ". If this lasts, ask another node who leads, and check the "
                                     "network between the leader and this node"};
     }
-    std::string silent;
-    for (const NodeId& voter : driver.core().members().voters) {
-        if (links.is_up(voter)) continue;
-        silent += (silent.empty() ? "" : ", ") + roster.name_of(voter);
-    }
-    if (silent.empty()) return kNoLeader;
-    return {kNoLeader.code, kNoLeader.context + ". No answer from: " + silent};
+    return {kNoLeader.code, kNoLeader.context + silent};
 }
 
 bool is_among(const ClusterStatus::Member& member, const std::set<NodeId>& nodes) {
@@ -155,8 +169,8 @@ Task<Result<std::string>> Keeper::ask_leader(rpc::Method method, std::string pay
     if (homecoming_->is_returning()) co_return std::unexpected(kReturning);
     if (leader.is_zero()) {
         const bool is_double = mixups_.runs_twice(control_->clock.now());
-        co_return std::unexpected(is_double ? kRunsTwice
-                                            : no_leader(replica_->driver(), *roster_, *links_));
+        co_return std::unexpected(
+            is_double ? kRunsTwice : no_leader(replica_->driver(), *roster_, *links_, seen_));
     }
     auto answered = co_await links_->call(leader, method, std::move(payload), kLeaderWithin);
     if (answered || answered.error().code != Code::kUnavailable) co_return answered;
