@@ -186,7 +186,7 @@ def used_bytes(path):
     """Where the zeros begin, in whole blocks; the first block is the header."""
     with open(path, "rb") as f:
         content = f.read()
-    return (len(content.rstrip(b"\0")) + 4095) // 4096 * 4096
+    return (len(content.rstrip(b"\0\xff")) + 4095) // 4096 * 4096
 
 
 def first_record(path, part):

@@ -46,7 +46,9 @@ std::optional<MetadataDamage> damage_metadata(runtime::sim::Machine& machine, ru
     const std::string& path = paths[random.below(paths.size())];
     std::uint64_t span = machine.size_of(path);
     if (is_aimed) {
-        const std::size_t used = machine.durable_content(path).value_or("").find_last_not_of('\0');
+        const std::string unused("\0\xff", 2);  // zeros, and the mark at the end
+        const std::size_t used =
+            machine.durable_content(path).value_or("").find_last_not_of(unused);
         span = std::min(span, used + 3 * base::kBlock);
     }
     const std::uint64_t at = random.below(span);

@@ -660,8 +660,7 @@ TEST(Rescue, KeepsAllThatStandsBeforeTheDamageOfTheLog) {
         for (const bool is_cut : {false, true}) {
             Scene scene(1);
             ASSERT_NO_FATAL_FAILURE(prepare_young(scene, flushed));
-            const std::size_t end =
-                scene.machine.durable_content(kFirstLog)->find_last_not_of('\0');
+            const std::size_t end = scene.machine.durable_content(kFirstLog)->rfind("HAWG");
             const std::size_t at = (end / base::kBlock - 2) * base::kBlock;  // a key has a block
             if (is_cut) scene.machine.cut_file(kFirstLog, at);
             if (!is_cut) scene.machine.make_unreadable(kFirstLog, at);
