@@ -359,7 +359,9 @@ Task<Walker::Restored> Walker::restore(const Job* job, Troubles* troubles) {
     if (!is_whole) restored = co_await repairer_->restore(job->blob, job->slot, pace);
     const bool lacks_shards = !restored && (restored.error().code == Code::kCorrupt ||
                                             restored.error().code == Code::kUnavailable);
-    if (lacks_shards && !job->is_given_up && context_->is_shared()) {
+    // A node that is left alone may have the shard of another slot.
+    const bool may_lie_elsewhere = context_->is_shared() || job->blob.shape.width() > 1;
+    if (lacks_shards && !job->is_given_up && may_lie_elsewhere) {
         objects::PullOrder wanted{job->blob, job->slot};
         restored = co_await restore_from_anywhere(context_, repairer_, std::move(wanted), pace,
                                                   restored.error());
