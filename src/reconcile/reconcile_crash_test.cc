@@ -17,6 +17,7 @@ constexpr std::uint64_t kNodes = 4;
 struct Story {
     Task<void> (*before)(SimCluster* cluster);
     Task<void> (*during)(SimCluster* cluster);
+    Task<void> (*after)(SimCluster*) = nullptr;  // the crash
 };
 
 // All nodes share one machine, and so its fate.
@@ -72,6 +73,7 @@ bool crash_at(const Story& story, std::uint64_t boundary) {
     cluster = std::make_unique<SimCluster>();
     opened = false;
     EXPECT_TRUE(sim.run_on(machine, open_all(cluster.get(), &machine.boot(), &opened)) && opened);
+    if (story.after != nullptr) EXPECT_TRUE(sim.run_on(machine, story.after(cluster.get())));
     EXPECT_TRUE(sim.run_on(machine, check(cluster.get())));
     fall();
     return survived;
@@ -108,6 +110,14 @@ Task<void> damage_one(SimCluster* cluster) {
     co_await expect_all(cluster, 1, 1);
     co_await expect_all(cluster, 1, 2);
 }
+// No read meets the damage of a parity shard. This stands in for the scrub.
+Task<void> scrub_damaged_one(SimCluster* cluster) {
+    SimNode* const node = cluster->node(3);
+    for (const ShardId& shard : shards_on(node)) {
+        const auto read = co_await node->shards->read(shard, 0);
+        if (!read) node->objects->local().repair().note_suspect(shard);
+    }
+}
 Task<void> write_degraded(SimCluster* cluster) {
     co_await cluster->lay(1, 2, {1, 2, 3});
     cluster->network.take_down(3);
@@ -121,7 +131,7 @@ Task<void> collect(SimCluster* cluster) { co_await collect_all(cluster, kGraceMs
 TEST(ReconcileCrash, ALostNodeIsRebuilt) { crash_at_many({lose_one, restore}); }
 TEST(ReconcileCrash, SlotsMove) { crash_at_many({replace_one, restore}); }
 TEST(ReconcileCrash, WhatMovedAwayIsCollected) { crash_at_many({replace_one, collect}); }
-TEST(ReconcileCrash, DamageIsRepaired) { crash_at_many({damage_one, restore}); }
+TEST(ReconcileCrash, DamageIsRepaired) { crash_at_many({damage_one, restore, scrub_damaged_one}); }
 TEST(ReconcileCrash, DegradedWritesAreCompleted) { crash_at_many({write_degraded, restore}); }
 
 }  // namespace

@@ -667,7 +667,13 @@ Task<bool> erase_and_collect(SimCluster* cluster) {
 
 // What a walk wanted to restore may have been deleted before it came to it.
 Task<void> deleted_meanwhile(SimCluster* cluster) {
-    co_await cluster->lay(2, 1, {1, 2, 3});
+    // The node of the first slot collects, so it must not be the one that is busy.
+    auto table = placement::Table::of_width(3);
+    for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
+        for (std::uint8_t slot = 0; slot < 3; ++slot)
+            table.set({partition, slot}, node_id(3U - slot));
+    }
+    co_await cluster->lay_table(2, 1, std::move(table));
     auto put = co_await put_on(cluster->node(1), "key", 1, 600'000);
     EXPECT_TRUE(put.has_value());
     co_await empty_disk(cluster->node(1));
