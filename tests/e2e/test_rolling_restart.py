@@ -98,6 +98,8 @@ def test_no_request_fails_on_the_nodes_that_stay(tmp_path):
                 assert verdict.returncode == 0, verdict.stdout
                 assert node.stop() == 0
                 assert "the time to stop is over" not in node.log()
-                node.prefix = slow_start(node)
+                if node is cluster.nodes[-1]:
+                    time.sleep(5)  # until the others no longer avoid it for its stop
+                    node.prefix = slow_start(node)
                 node.start()
         all_there(cluster.any(), stored)
