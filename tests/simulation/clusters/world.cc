@@ -153,6 +153,15 @@ bool SimCluster::is_in_epoch(Member& member) const {
     return member.node()->cluster().homecoming().epoch().steps_size() == recoveries_;
 }
 
+// The cluster would get over it as over a snapshot, so only a look at both shows it.
+static bool has_answered_early(const raft::Core& leader, Member& member) {
+    const raft::Core& follower = member.node()->metadata().driver().core();
+    const auto progress = leader.progress().find(member.id);
+    if (&follower == &leader || progress == leader.progress().end()) return false;
+    return follower.term() == leader.term() &&
+           follower.can_apply() < std::min(follower.commit(), progress->second.match);
+}
+
 void SimCluster::watch() {
     for (const auto& member : members_) {
         node::Node* const node = member->node();
@@ -162,6 +171,11 @@ void SimCluster::watch() {
         watch_state(*member);
         const raft::Core& core = driver.core();
         if (core.role() != raft::Role::kLeader) continue;
+        for (const auto& other : members_) {
+            if (other->node() == nullptr || !is_in_epoch(*other)) continue;
+            if (!has_answered_early(core, *other)) continue;
+            report_->violation("I1", other->name() + " has confirmed entries that are not durable");
+        }
         const auto [known, is_new] = leader_of_.try_emplace(core.term().value, member->name());
         if (is_new) say(fmt::format("{} leads in term {}", member->name(), core.term().value));
         if (known->second == member->name()) continue;
