@@ -3,14 +3,13 @@ an idle node dies."""
 
 import contextlib
 import fcntl
-import itertools
 import os
 import struct
 
 import pytest
 from own_disk import can_make_disks, frozen, own_disk
 from test_alarms import standing, wait_for_check
-from test_leader_out_of_reach import WiredNode, wire
+from wired_cluster import wired_cluster
 
 from cluster import Cluster, wait_for
 
@@ -23,18 +22,7 @@ def can_stop(asked, node):
 
 @pytest.mark.full
 def test_a_closed_port_between_followers(tmp_path):
-    if os.geteuid() != 0:
-        pytest.skip("network namespaces need root")
-    with contextlib.ExitStack() as stack:
-        cluster = Cluster(tmp_path)
-        cluster.nodes = [WiredNode(tmp_path, number, stack) for number in (1, 2, 3)]
-        for pair in itertools.combinations(cluster.nodes, 2):
-            wire(*pair)
-        first, *others = cluster.nodes
-        first.init().start()
-        for node in others:
-            node.start(token=first.token())
-        cluster.wait_voters(3)
+    with wired_cluster(tmp_path) as cluster:
         leader, (one, other) = cluster.leader(), cluster.followers()
         wait_for("a yes", lambda: can_stop(one, leader).startswith("Yes"))
 
