@@ -22,6 +22,7 @@
 #include "base/metrics.h"
 #include "cluster/cluster.h"
 #include "disks/watch.h"
+#include "jobs/runner.h"
 #include "keys/key_ring.h"
 #include "meta/replica/on_behalf.h"
 #include "meta/replica/replica.h"
@@ -79,6 +80,7 @@ struct Backend {
     std::size_t waiting_readers = 0;  // calls of read_events() that wait for a record
     runtime::World* control = nullptr;
     base::Metrics* metrics = nullptr;
+    jobs::Runner* runner = nullptr;
     const s3::NodeLimits* limits = nullptr;
     StatusGauges* status_gauges = nullptr;
     Recorder* recorder = nullptr;

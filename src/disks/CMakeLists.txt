@@ -1,2 +1,2 @@
-hamster_room(disks SOURCES judge.cc probe_file.cc watch.cc DEPS hamster_runtime hamster_proto)
+hamster_room(disks SOURCES judge.cc probe_file.cc watch.cc DEPS hamster_jobs hamster_proto)
 hamster_test(disks SOURCES judge_test.cc watch_test.cc)

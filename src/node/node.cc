@@ -72,6 +72,7 @@ class NodeImpl final : public Node {
             if (tell) tell(why);
         };
         backend_.metrics = &metrics_;
+        backend_.runner = &runner_;
         options_.meta.store.stalls = &metadata_stalls_;
         options_.shards.index_stalls = &index_stalls_;
         backend_.facts.started = control_->clock.now();
@@ -124,6 +125,7 @@ class NodeImpl final : public Node {
     RootMarks root_;
     // Destroyed from the bottom up: whoever uses a part stands below it.
     base::Metrics metrics_;
+    jobs::Runner runner_{control_, [this] { return group_ && meta::leads(*group_); }};
     kv::Stalls metadata_stalls_;
     kv::Stalls index_stalls_;
     Identity identity_;

@@ -1,6 +1,6 @@
 hamster_room(runtime
     SOURCES
-        asio_impl.cc beast_impl.cc lent_stream.cc sync.cc task.cc waiter.cc world.cc
+        asio_impl.cc beast_impl.cc lent_stream.cc stop.cc sync.cc task.cc waiter.cc world.cc
         real/cgroup.cc real/descriptors.cc real/disk.cc real/file.cc real/local_process.cc real/loops.cc
         real/network.cc real/node_tls.cc real/strays.cc
         real/os.cc real/pem_files.cc real/pool.cc real/priority.cc real/program.cc real/resolver.cc
@@ -16,7 +16,7 @@ endif()
 hamster_test(runtime
     SOURCES
         real/cgroup_test.cc
-        sync_test.cc real/stirred_random_test.cc
+        stop_test.cc sync_test.cc real/stirred_random_test.cc
         real/disk_test.cc real/network_test.cc real/node_tls_test.cc real/pool_test.cc real/program_test.cc
         sim/disk_test.cc sim/link_test.cc sim/network_test.cc sim/node_stream_test.cc
         sim/pause_test.cc sim/simulator_test.cc)

@@ -38,6 +38,16 @@ struct Uptime {
     std::uint64_t ms = 0;
 };
 
+// One sleep that can be ended early. Product code uses it through Stop (stop.h).
+class Timer {
+  public:
+    virtual ~Timer() = default;
+    // Once, on the loop that the timer was made for.
+    virtual Task<void> wait() = 0;
+    // Before or during wait(). Any loop.
+    virtual void end() = 0;
+};
+
 class Clock {
   public:
     virtual ~Clock() = default;
@@ -47,6 +57,7 @@ class Clock {
     virtual Uptime uptime() = 0;
     // Resumes on the caller's loop.
     virtual Task<void> sleep(Micros duration) = 0;
+    virtual std::shared_ptr<Timer> timer(Executor loop, Micros duration) = 0;
 };
 
 // Seeded and reproducible in simulation; from the operating system in production. Not a source of

@@ -43,6 +43,28 @@ std::string read_boot_id() {
     return *id + read_saved_file("/proc/self/timens_offsets", kMaxBytes).value_or("");
 }
 
+class RealTimer final : public Timer, public std::enable_shared_from_this<RealTimer> {
+  public:
+    RealTimer(asio::io_context& context, Executor loop, Micros duration)
+        : loop_(std::move(loop)), timer_(context, duration) {}
+    Task<void> wait() override {
+        if (!has_ended_) co_await timer_.async_wait(kAwait);
+    }
+    void end() override {
+        asio::post(loop_, [weak = weak_from_this()] {
+            const auto self = weak.lock();
+            if (self == nullptr) return;
+            self->has_ended_ = true;
+            self->timer_.cancel();
+        });
+    }
+
+  private:
+    Executor loop_;
+    asio::steady_timer timer_;
+    bool has_ended_ = false;
+};
+
 class RealClock final : public Clock {
   public:
     explicit RealClock(asio::io_context& loop) : loop_(loop) {}
@@ -64,6 +86,10 @@ class RealClock final : public Clock {
         }
         asio::steady_timer timer(loop_, std::min(duration, kLongestSleep));
         co_await timer.async_wait(kAwait);
+    }
+    std::shared_ptr<Timer> timer(Executor loop, Micros duration) override {
+        return std::make_shared<RealTimer>(loop_, std::move(loop),
+                                           std::min(duration, kLongestSleep));
     }
 
   private:

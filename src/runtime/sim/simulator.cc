@@ -19,6 +19,15 @@ constexpr std::int64_t kEpochUnixMs = 1'767'225'600'000;
 // The name under which links know the harness.
 constexpr const char* kHarness = "harness";
 
+class SimTimer final : public Timer {
+  public:
+    Task<void> wait() override { return ended_.wait(); }
+    void end() override { ended_.set(); }
+
+  private:
+    Event ended_;
+};
+
 class SimClock final : public Clock {
   public:
     SimClock(Scheduler* scheduler, const std::int64_t* offset_ms)
@@ -31,6 +40,13 @@ class SimClock final : public Clock {
         return {boot_id_, static_cast<std::uint64_t>((now() - booted_).count() / 1000)};
     }
     Task<void> sleep(Micros duration) override { return scheduler_->sleep(duration); }
+    std::shared_ptr<Timer> timer(Executor /*loop*/, Micros duration) override {
+        auto made = std::make_shared<SimTimer>();
+        scheduler_->at(now() + duration, scheduler_->running(), [weak = std::weak_ptr(made)] {
+            if (const auto due = weak.lock()) due->end();
+        });
+        return made;
+    }
     void set_boot(std::string id, Time at) {
         boot_id_ = std::move(id);
         booted_ = at;

@@ -1,0 +1,150 @@
+#include "jobs/job.h"
+
+#include <algorithm>
+
+#include "base/assert.h"
+#include "base/log.h"
+
+namespace hamster::jobs {
+
+using runtime::Micros;
+using runtime::Task;
+using runtime::Time;
+
+namespace {
+
+constexpr Micros kShortestRest = std::chrono::milliseconds(5);
+constexpr Micros kLongestRest = std::chrono::minutes(1);
+
+// The functions of a Spec are called inside these, so that they begin on the loop of the job.
+Step call_step(const Spec* spec, Job* job) { co_return co_await spec->step(job); }
+Task<void> call_resign(const Spec* spec) { co_await spec->resign(); }
+
+}  // namespace
+
+Job::Job(runtime::World* control, Spec spec)
+    : control_(control),
+      spec_(std::move(spec)),
+      loop_(spec_.loop != nullptr ? spec_.loop : control) {}
+
+Task<bool> Job::pause(Micros time) const {
+    runtime::Clock* const clock = &loop_->clock;
+    const Time until = clock->now() + time;
+    for (Micros left = time; goes_on() && left > Micros(0); left = until - clock->now()) {
+        co_await stop_.sleep(clock, left);
+    }
+    co_return goes_on();
+}
+
+void Job::track(const std::function<void(Tracker&, Time)>& change) {
+    const std::scoped_lock lock(mutex_);
+    change(tracker_, control_->clock.now());
+}
+
+void Job::advance() { track(&Tracker::note_advance); }
+
+void Job::report(Progress progress) {
+    track([&](Tracker& tracker, Time now) { tracker.note_progress(now, std::move(progress)); });
+}
+
+void Job::wait_for(std::string what) {
+    track([&](Tracker& tracker, Time now) { tracker.note_wait(now, std::move(what)); });
+}
+
+void Job::note_error(std::string text) {
+    if (!goes_on()) return;  // what a stop interrupts has not failed
+    bool is_news = false;
+    track([&](Tracker& tracker, Time now) { is_news = tracker.note_error(now, text); });
+    if (!is_news) return;
+    // Each election makes chores fail for a moment.
+    base::log(spec_.is_chore ? base::LogLevel::kInfo : base::LogLevel::kWarn, "jobs",
+              "{}{}{} fails: {}", spec_.name, spec_.subject.empty() ? "" : " ", spec_.subject,
+              text);
+}
+
+void Job::wake() {
+    is_woken_ = true;
+    stop_.wake();
+}
+
+void Job::end() { stop_.request(); }
+
+// Called again and again while the node does not lead: a pause on another loop may miss one call.
+void Job::lose_turn() {
+    has_turn_ = false;
+    if (has_stepped_) wake();
+}
+
+Status Job::status() const {
+    const std::scoped_lock lock(mutex_);
+    Status status{tracker_.standing(control_->clock.now()), spec_.name, spec_.subject, spec_.who,
+                  spec_.is_chore};
+    status.is_stalled = status.still_for >= spec_.stalls_after;
+    return status;
+}
+
+Task<void> Job::run(std::function<bool()> leads) {
+    HAMSTER_ASSERT(spec_.step != nullptr && spec_.every > Micros(0));
+    Micros rest = spec_.first_after;
+    while (true) {
+        co_await stop_.sleep(&control_->clock, is_woken_ ? Micros(0) : rest);
+        is_woken_ = false;
+        if (spec_.who == Who::kLeader && !leads()) has_turn_ = false;
+        if (!goes_on()) co_await resign();
+        if (stop_.is_requested()) break;
+        has_turn_ = spec_.who == Who::kEachNode || leads();
+        rest = spec_.every;
+        if (has_turn_) rest = co_await take_step();
+    }
+    co_await resign();  // another loop may have ended it just now
+    has_ended_ = true;
+}
+
+Task<Micros> Job::take_step() {
+    has_stepped_ = true;
+    track(&Tracker::begin_step);
+    const Time begun = control_->clock.now();
+    Step step = loop_ == control_ ? spec_.step(this)
+                                  : runtime::run_on(loop_->executor, call_step(&spec_, this));
+    Result<Next> next = co_await std::move(step);
+    track([](Tracker& tracker, Time) { tracker.end_step(); });
+    co_return settle(std::move(next), control_->clock.now() - begun);
+}
+
+// Returns the rest before the next step.
+Micros Job::settle(Result<Next> next, Micros took) {
+    if (!next) {
+        note_error(std::move(next).error().context);
+        ++failed_steps_;
+        return spec_.retry ? spec_.retry->after(failed_steps_, &control_->random) : spec_.every;
+    }
+    failed_steps_ = 0;
+    switch (next->kind) {
+        case Next::Kind::kIdle:
+            track([](Tracker& tracker, Time) { tracker.note_idle(); });
+            break;
+        case Next::Kind::kMore:
+            advance();
+            return next->rest.value_or(std::clamp(took, kShortestRest, kLongestRest));
+        case Next::Kind::kBusy:
+            track(&Tracker::note_work);
+            break;
+        case Next::Kind::kWaits:
+            wait_for(std::move(next->what));
+            break;
+        case Next::Kind::kDone:
+            end();
+            break;
+    }
+    return next->rest.value_or(spec_.every);
+}
+
+Task<void> Job::resign() {
+    if (!has_stepped_) co_return;
+    if (spec_.resign) co_await runtime::run_on(loop_->executor, call_resign(&spec_));
+    has_stepped_ = false;
+    failed_steps_ = 0;
+    track([](Tracker& tracker, Time) { tracker.note_idle(); });
+}
+
+}  // namespace hamster::jobs

@@ -1,0 +1,76 @@
+#include "jobs/runner.h"
+
+#include <algorithm>
+#include <chrono>
+#include <tuple>
+
+namespace hamster::jobs {
+
+using runtime::Task;
+
+namespace {
+
+// So soon a step that runs learns that its node leads no more.
+constexpr runtime::Micros kLookWhoLeadsEvery = std::chrono::milliseconds(250);
+
+}  // namespace
+
+std::vector<Status> Runner::list() const {
+    std::vector<Status> all;
+    for (const std::weak_ptr<Job>& weak : jobs_) {
+        const auto job = weak.lock();
+        if (job == nullptr || job->has_ended()) continue;
+        Status status = job->status();
+        // A step that hangs on a former leader must be seen.
+        if (status.who == Who::kEachNode || leads() || status.is_stalled) {
+            all.push_back(std::move(status));
+        }
+    }
+    std::ranges::sort(all, {}, [](const Status& one) { return std::tie(one.name, one.subject); });
+    return all;
+}
+
+std::shared_ptr<Job> Group::add(Spec spec) {
+    auto job = std::make_shared<Job>(runner_->control_, std::move(spec));
+    if (is_ending()) {
+        job->end();
+        job->has_ended_ = true;
+        return job;
+    }
+    std::erase_if(runner_->jobs_, [](const auto& weak) { return weak.expired(); });
+    runner_->jobs_.push_back(job);
+    jobs_.push_back(job);
+    const runtime::Executor& control = runner_->control_->executor;
+    runtime::spawn(control, gate_, "job", run(job));
+    if (job->spec_.who == Who::kLeader && !std::exchange(follows_leader_, true)) {
+        runtime::spawn(control, gate_, "follow who leads", follow_leader());
+    }
+    return job;
+}
+
+Task<void> Group::run(std::shared_ptr<Job> job) {
+    std::function<bool()> leads = [this] { return runner_->leads(); };
+    co_await job->run(std::move(leads));
+    std::erase(jobs_, job);
+}
+
+Task<void> Group::follow_leader() {
+    for (bool goes_on = true; goes_on;) {
+        for (const std::shared_ptr<Job>& job : jobs_) {
+            if (job->spec_.who == Who::kLeader && !runner_->leads()) job->lose_turn();
+        }
+        goes_on = co_await stop_.sleep(&runner_->control_->clock, kLookWhoLeadsEvery);
+    }
+}
+
+void Group::end() {
+    stop_.request();
+    for (const std::shared_ptr<Job>& job : jobs_) job->end();
+}
+
+Task<void> Group::stop() {
+    end();
+    co_await gate_.close();
+}
+
+}  // namespace hamster::jobs

@@ -1,0 +1,181 @@
+#include "jobs/runner.h"
+
+#include <gtest/gtest.h>
+
+#include "runtime/sim/simulator.h"
+
+namespace hamster::jobs {
+namespace {
+
+using namespace std::chrono_literals;
+using runtime::Micros;
+using runtime::Task;
+
+struct Jobs : ::testing::Test {
+    void TearDown() override { sim.run(group.stop(), 1ms); }
+
+    Step step(Job* job) {
+        ++steps;
+        if (during) during(job);
+        co_await job->pause(takes);
+        co_return answer;
+    }
+    Task<void> resign() {
+        ++resigned;
+        co_return;
+    }
+    std::shared_ptr<Job> add(Who who = Who::kEachNode) {
+        return group.add({.name = "test",
+                          .who = who,
+                          .every = 10s,
+                          .retry = Backoff{1s, 64s},
+                          .step = [this](Job* job) { return step(job); },
+                          .resign = [this] { return resign(); }});
+    }
+
+    runtime::sim::Simulator sim{1};
+    bool leads = true;
+    Runner runner{&sim.harness(), [this] { return leads; }};
+    Group group{&runner};
+    Result<Next> answer = Next::idle();
+    std::function<void(Job*)> during;
+    Micros takes{0};
+    int steps = 0;
+    int resigned = 0;
+};
+
+TEST_F(Jobs, AnIdleJobLooksForWorkAndNeverStalls) {
+    const auto job = add();
+    sim.run_for(1h - 1s);
+    EXPECT_EQ(steps, 360);
+    EXPECT_EQ(job->status().state, State::kIdle);
+    EXPECT_FALSE(job->status().is_stalled);
+}
+
+TEST_F(Jobs, AJobWithWorkTakesHalfOfTheTime) {
+    answer = Next::more();
+    takes = 1s;
+    const auto job = add();
+    sim.run_for(1h - 1ms);
+    EXPECT_EQ(steps, 1800);
+    EXPECT_EQ(job->status().state, State::kRunning);
+    EXPECT_FALSE(job->status().is_stalled);
+}
+
+TEST_F(Jobs, WakingEndsARestButNoPause) {
+    takes = 2s;
+    const auto job = add();
+    sim.run_for(1s);
+    job->wake();
+    sim.run_for(900ms);
+    EXPECT_EQ(steps, 1);
+    sim.run_for(5s);
+    EXPECT_EQ(steps, 2);
+    job->wake();
+    sim.run_for(1ms);
+    EXPECT_EQ(steps, 3);
+}
+
+TEST_F(Jobs, FailuresBackOffAndStall) {
+    answer = fail(Code::kIo, "no disk");
+    during = [](Job* job) { job->wait_for("its turn"); };
+    const auto job = add();
+    sim.run_for(14min);
+    EXPECT_LT(steps, 35);
+    EXPECT_EQ(job->status().state, State::kFailing);
+    EXPECT_FALSE(job->status().is_stalled);
+    sim.run_for(2min);
+    EXPECT_TRUE(job->status().is_stalled);
+    answer = Next::idle();
+    sim.run_for(65s);
+    EXPECT_FALSE(job->status().is_stalled);
+    EXPECT_EQ(job->status().failures, 0U);
+    EXPECT_EQ(job->status().last_error, "no disk");
+}
+
+TEST_F(Jobs, AStepThatHangsStalls) {
+    takes = 24h;
+    const auto job = add();
+    sim.run_for(16min);
+    EXPECT_EQ(job->status().state, State::kRunning);
+    EXPECT_TRUE(job->status().is_stalled);
+    job->advance();
+    EXPECT_FALSE(job->status().is_stalled);
+}
+
+TEST_F(Jobs, BeingBusyIsNoAdvance) {
+    answer = Next::busy();
+    during = [](Job* job) { job->report({5, 10, "events"}); };
+    const auto job = add();
+    sim.run_for(16min);
+    EXPECT_TRUE(job->status().is_stalled);
+    EXPECT_FALSE(job->status().left);
+}
+
+TEST_F(Jobs, AJobThatSaysWhyItWaitsDoesNotStall) {
+    answer = Next::waits_for("node b");
+    const auto job = add();
+    sim.run_for(1h + 1s);
+    EXPECT_EQ(job->status().waits_for, "node b");
+    EXPECT_FALSE(job->status().is_stalled);
+}
+
+TEST_F(Jobs, TheTimeLeftFollowsFromTheProgress) {
+    answer = Next::more().after(1s);
+    during = [this](Job* job) { job->report({static_cast<std::uint64_t>(steps), 1000, "rows"}); };
+    const auto job = add();
+    sim.run_for(399s + 1ms);
+    EXPECT_EQ(job->status().progress.done, 400U);
+    EXPECT_EQ(std::chrono::round<std::chrono::seconds>(job->status().left.value_or(0s)), 600s);
+}
+
+TEST_F(Jobs, OnlyTheLeaderRunsItsJobs) {
+    leads = false;
+    takes = 24h;
+    const auto job = add(Who::kLeader);
+    sim.run_for(1min);
+    EXPECT_EQ(steps, 0);
+    EXPECT_TRUE(runner.list().empty());
+    leads = true;
+    sim.run_for(11s);
+    EXPECT_EQ(steps, 1);
+    EXPECT_EQ(runner.list().size(), 1U);
+    leads = false;
+    sim.run_for(300ms);
+    EXPECT_EQ(resigned, 1);
+    sim.run_for(1h);
+    EXPECT_EQ(steps, 1);
+    EXPECT_EQ(resigned, 1);
+    EXPECT_TRUE(runner.list().empty());
+}
+
+TEST_F(Jobs, AJobThatIsDoneLeavesTheList) {
+    answer = Next::done();
+    const auto job = add();
+    sim.run_for(1ms);
+    EXPECT_TRUE(job->has_ended());
+    EXPECT_EQ(resigned, 1);
+    EXPECT_TRUE(runner.list().empty());
+}
+
+TEST_F(Jobs, NothingStartsAfterTheStop) {
+    sim.run(group.stop());
+    EXPECT_TRUE(add()->has_ended());
+    sim.run_for(1min);
+    EXPECT_EQ(steps, 0);
+}
+
+TEST_F(Jobs, ACrashLeavesNoFrame) {
+    takes = 1h;
+    runtime::sim::Machine& machine = sim.machine("a");
+    auto its_runner = std::make_unique<Runner>(&machine.boot());
+    auto its_group = std::make_unique<Group>(its_runner.get());
+    const std::weak_ptr<Job> job = its_group->add(
+        {.name = "test", .who = Who::kLeader, .step = [this](Job* own) { return step(own); }});
+    sim.run_for(1s);
+    machine.crash([&] { its_group.reset(); });
+    EXPECT_TRUE(job.expired());
+}
+
+}  // namespace
+}  // namespace hamster::jobs

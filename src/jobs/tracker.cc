@@ -1,0 +1,108 @@
+#include "jobs/tracker.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace hamster::jobs {
+
+using runtime::Micros;
+using runtime::Time;
+
+namespace {
+
+// Most steps only look whether there is work. One that takes longer is shown as running.
+constexpr Micros kLongestLook = std::chrono::seconds(2);
+// The time that is left follows from the last one to two spans of this length.
+constexpr Micros kEstimateSpan = std::chrono::minutes(1);
+constexpr Micros kFirstEstimateAfter = std::chrono::seconds(2);
+constexpr Micros kLongestEstimate = std::chrono::years(10);
+
+std::uint64_t left_of(const Progress& progress) {
+    return progress.total - std::min(progress.total, progress.done);
+}
+
+}  // namespace
+
+void Tracker::begin_step(Time now) {
+    step_began_ = now;
+    if (!due_since_) due_since_ = now;
+}
+
+void Tracker::note_idle() {
+    standing_.state = State::kIdle;
+    standing_.progress = {};
+    standing_.waits_for.clear();
+    standing_.failures = 0;
+    step_began_.reset();
+    due_since_.reset();
+    failing_since_.reset();
+}
+
+void Tracker::note_work(Time now) {
+    standing_.state = standing_.failures > 0 ? State::kFailing : State::kRunning;
+    standing_.waits_for.clear();
+    if (!due_since_) due_since_ = now;
+}
+
+void Tracker::note_advance(Time now) {
+    standing_.failures = 0;
+    failing_since_.reset();
+    due_since_ = now;
+    note_work(now);
+}
+
+void Tracker::note_progress(Time now, Progress progress) {
+    const Progress& before = standing_.progress;
+    const bool begins = progress.unit != before.unit || progress.done < before.done;
+    const Mark mark{now, left_of(progress)};
+    if (begins || before.total == 0) older_ = newer_ = mark;
+    if (now - newer_.at >= kEstimateSpan) older_ = std::exchange(newer_, mark);
+    if (!begins && progress.done > before.done) note_advance(now);
+    if (standing_.state == State::kIdle) note_work(now);
+    standing_.progress = std::move(progress);
+}
+
+void Tracker::note_wait(Time now, std::string what) {
+    if (what.empty()) {
+        if (standing_.state == State::kWaiting) note_work(now);
+        return;
+    }
+    standing_.state = State::kWaiting;
+    standing_.waits_for = std::move(what);
+    due_since_.reset();
+}
+
+bool Tracker::note_error(Time now, std::string text) {
+    const bool is_news = standing_.failures++ == 0 || text != standing_.last_error;
+    standing_.last_error = std::move(text);
+    error_at_ = now;
+    // Waits between the failures do not excuse a job that never gets on.
+    if (!failing_since_) failing_since_ = due_since_.value_or(now);
+    due_since_ = failing_since_;
+    note_work(now);
+    return is_news;
+}
+
+// By how fast the rest shrinks: a job that gets new work as fast as it works has no end.
+std::optional<Micros> Tracker::time_left(Time now) const {
+    const std::uint64_t left = left_of(standing_.progress);
+    if (left == 0 || left >= older_.left || now - older_.at < kFirstEstimateAfter) return {};
+    const auto estimate =
+        (now - older_.at) * (static_cast<double>(left) / static_cast<double>(older_.left - left));
+    if (estimate > kLongestEstimate) return {};
+    return std::chrono::duration_cast<Micros>(estimate);
+}
+
+Standing Tracker::standing(Time now) const {
+    Standing out = standing_;
+    if (out.state == State::kIdle && step_began_ && now - *step_began_ > kLongestLook) {
+        out.state = State::kRunning;
+    }
+    if (out.state != State::kFailing) out.left = time_left(now);
+    if (!out.last_error.empty()) out.last_error_age = now - error_at_;
+    if (due_since_) out.still_for = now - *due_since_;
+    return out;
+}
+
+}  // namespace hamster::jobs
