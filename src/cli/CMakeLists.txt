@@ -12,7 +12,7 @@ hamster_room(cli
         metrics/overview_text.cc metrics/screen.cc verbs/metrics.cc verbs/top.cc
         pipe.cc text/record_text.cc verbs/audit.cc verbs/events.cc
         remote/diagnosis.cc remote/endpoint.cc remote/guarded_output.cc
-        text/alarm_text.cc text/csv_text.cc text/durability_text.cc
+        text/alarm_text.cc text/durability_text.cc
         text/first_commands.cc text/layout_text.cc text/level_text.cc
         text/loss_records.cc text/shown_text.cc text/target_text.cc text/usage_text.cc
         verbs/about.cc verbs/access.cc verbs/backup.cc verbs/bench.cc verbs/encrypt.cc verbs/layout.cc
@@ -34,7 +34,7 @@ hamster_test(cli
         config/configure_test.cc config/root_keys_test.cc
         metrics/chart_test.cc metrics/overview_test.cc
         remote/diagnosis_test.cc remote/endpoint_test.cc remote/guarded_output_test.cc
-        text/alarm_text_test.cc text/csv_text_test.cc text/durability_text_test.cc
+        text/alarm_text_test.cc text/durability_text_test.cc
         text/first_commands_test.cc text/layout_text_test.cc text/level_text_test.cc
         text/record_text_test.cc text/restore_text_test.cc text/shown_text_test.cc text/usage_text_test.cc
         verbs/bench_test.cc)

@@ -7,8 +7,8 @@
 #include <string>
 #include <utility>
 
+#include "base/csv_text.h"
 #include "cli/control_client.h"
-#include "cli/text/csv_text.h"
 #include "cli/text/shown_text.h"
 
 namespace hamster::cli {
@@ -23,7 +23,7 @@ std::string loss_record_text(const admin::LossRecord& loss, const json::value& a
         return (is_first ? ",\n\"losses\":[\n" : ",\n") + json::serialize(as_sent);
     }
     if (form == LossForm::kCsv) {
-        return fmt::format("loss,{},{},,{},,,,,,,,,,{},{}\r\n", csv_text(loss.version.key),
+        return fmt::format("loss,{},{},,{},,,,,,,,,,{},{}\r\n", base::csv_text(loss.version.key),
                            loss.version.version_id, loss.bytes, loss.time, loss.action);
     }
     return fmt::format("{}{}  {:<13}  {}\n",

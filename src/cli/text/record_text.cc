@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
+#include "base/csv_text.h"
 #include "base/encoding.h"
 #include "base/moments.h"
 #include "base/units.h"
-#include "cli/text/csv_text.h"
 #include "cli/text/shown_text.h"
 #include "feed/record_filter.h"
 #include "feed/record_names.h"
@@ -244,8 +244,8 @@ std::string record_csv(const boost::json::object& record) {
     for (const std::string_view column : kRecordColumns) {
         const boost::json::value* const value = record.if_contains(column);
         cells.push_back(value == nullptr     ? ""
-                        : value->is_string() ? csv_text(value->get_string())
-                                             : csv_text(boost::json::serialize(*value)));
+                        : value->is_string() ? base::csv_text(value->get_string())
+                                             : base::csv_text(boost::json::serialize(*value)));
     }
     return fmt::format("{}\r\n", fmt::join(cells, ","));
 }

@@ -12,10 +12,10 @@
 
 #include "admin/ops/locks.h"
 #include "admin/ops/status.h"
+#include "base/csv_text.h"
 #include "base/units.h"
 #include "cli/control_client.h"
 #include "cli/question.h"
-#include "cli/text/csv_text.h"
 #include "cli/text/loss_records.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
@@ -84,16 +84,16 @@ constexpr std::string_view kCsvHead =
     "legal_hold_since,bypassed_by,times,first,last,last_action\r\n";
 
 std::string csv_of(const admin::LockedVersion& version) {
-    return fmt::format("version,{},{},{},{},{},{},{},{},{},{},,,,,\r\n", csv_text(version.key),
-                       version.version_id, version.latest, version.size, version.locked,
-                       version.mode, version.retain_until.value_or(""),
-                       version.retention_since.value_or(""), version.legal_hold,
-                       version.legal_hold_since.value_or(""));
+    return fmt::format("version,{},{},{},{},{},{},{},{},{},{},,,,,\r\n",
+                       base::csv_text(version.key), version.version_id, version.latest,
+                       version.size, version.locked, version.mode,
+                       version.retain_until.value_or(""), version.retention_since.value_or(""),
+                       version.legal_hold, version.legal_hold_since.value_or(""));
 }
 
 std::string csv_of_bypass(const admin::Bypass& bypass) {
-    return fmt::format("bypass,{},{},,,,,,,,,{},{},{},{},{}\r\n", csv_text(bypass.last_key),
-                       bypass.last_version_id, csv_text(bypass.user), bypass.times,
+    return fmt::format("bypass,{},{},,,,,,,,,{},{},{},{},{}\r\n", base::csv_text(bypass.last_key),
+                       bypass.last_version_id, base::csv_text(bypass.user), bypass.times,
                        bypass.first.value_or("null"), bypass.last.value_or("null"),
                        bypass.last_action);
 }

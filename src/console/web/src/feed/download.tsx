@@ -21,7 +21,7 @@ const COLUMNS = [
   "proxy", "details", "user_id", "bucket_id", "count", "origin_version",
 ] as const satisfies (keyof FeedRecord)[];
 
-/** As src/cli/text/csv_text.cc: an apostrophe keeps a spreadsheet from computing the cell. */
+/** As src/base/csv_text.cc: an apostrophe keeps a spreadsheet from computing the cell. */
 function cell(value: string | number | boolean = ""): string {
   const text = String(value).replace(/^([\t\r\n']|[ \t\r\n]*[=+\-@])/, "'$&");
   return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;

@@ -1,8 +1,8 @@
-#include "cli/text/csv_text.h"
+#include "base/csv_text.h"
 
 #include <gtest/gtest.h>
 
-namespace hamster::cli {
+namespace hamster::base {
 namespace {
 
 TEST(CsvText, StaysText) {
@@ -24,4 +24,4 @@ TEST(CsvText, NoFormulaHidesBehindBlanksOrOtherSeparators) {
 }
 
 }  // namespace
-}  // namespace hamster::cli
+}  // namespace hamster::base

@@ -1,6 +1,6 @@
-#include "cli/text/csv_text.h"
+#include "base/csv_text.h"
 
-namespace hamster::cli {
+namespace hamster::base {
 
 std::string csv_text(std::string_view text) {
     const std::size_t first = text.find_first_not_of(" \t\r\n");
@@ -15,4 +15,4 @@ std::string csv_text(std::string_view text) {
     return '"' + out + '"';
 }
 
-}  // namespace hamster::cli
+}  // namespace hamster::base
