@@ -1,6 +1,6 @@
 hamster_room(objects
     SOURCES ahead_reader.cc body_memory.cc body_write.cc data_path.cc extent.cc layout_follower.cc
-        layout_table.cc local_node.cc local_shards.cc loop_state.cc pins.cc
+        layout_table.cc local_shards.cc loop_state.cc pins.cc
         placing.cc read_path.cc sealed_body.cc shape.cc shard_search.cc shard_write.cc stored_source.cc
         stripe_fetch.cc target_chooser.cc write_path.cc peers/exchange.cc peers/incoming_writes.cc
         peers/keep_sender.cc peers/overload.cc peers/peer_health.cc peers/shard_client.cc

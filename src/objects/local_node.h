@@ -3,7 +3,7 @@
 // said.
 #pragma once
 
-#include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <utility>
@@ -12,6 +12,7 @@
 #include "keys/key_ring.h"
 #include "meta/group.h"
 #include "objects/peers/remote.h"
+#include "runtime/stop.h"
 #include "runtime/sync.h"
 #include "runtime/world.h"
 #include "shards/store.h"
@@ -63,15 +64,17 @@ class LocalNode {
         return options.remote != nullptr && options.remote->has_others();
     }
 
-    void begin_stop() { stopping_.store(true); }
-    [[nodiscard]] bool is_stopping() const { return stopping_.load(); }
-    // Waits, or until the node stops: false then. Control loop.
-    runtime::Task<bool> pause(std::uint64_t ms) const;
+    void begin_stop() { stop_.request(); }
+    [[nodiscard]] bool is_stopping() const { return stop_.is_requested(); }
+    // Waits, or until the node stops: false then.
+    runtime::Task<bool> pause(std::uint64_t ms) const {
+        return stop_.sleep(&control->clock, std::chrono::milliseconds(ms));
+    }
     // For background tasks on the control loop. They must end once is_stopping() is true.
     runtime::Gate& background() { return background_; }
 
   private:
-    std::atomic<bool> stopping_{false};
+    runtime::Stop stop_;
     runtime::Gate background_;
 };
 
