@@ -5,11 +5,11 @@
 #include <string>
 #include <string_view>
 
+#include "base/shown_text.h"
+
 namespace hamster::cli {
 
-// What would steer a terminal, or break a line, becomes \n, \t or \xNN, byte by byte; a backslash
-// becomes two, so that every text can be told from every other one. `text` is UTF-8.
-std::string shown_text(std::string_view text);
+using base::shown_text;
 
 // One word for a shell, whatever is in it. With control characters it has the form $'...'.
 std::string shell_word(std::string_view text);
