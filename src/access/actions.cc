@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "access/letters.h"
 #include "access/no_facts.h"
+#include "base/letters.h"
 
 namespace hamster::access {
 
@@ -235,15 +235,17 @@ constexpr auto kActions = std::to_array<Action>({
     {"sts:TagSession"},
 });
 static_assert(kActions.size() <= kMostActions);
-static_assert(std::ranges::is_sorted(kActions, less_ignoring_case, &Action::name));
+static_assert(std::ranges::is_sorted(kActions, base::less_ignoring_case, &Action::name));
 
 }  // namespace
 
 std::span<const Action> known_actions() { return kActions; }
 
 std::optional<std::size_t> find_action(std::string_view name) {
-    const auto found = std::ranges::lower_bound(kActions, name, less_ignoring_case, &Action::name);
-    if (found == kActions.end() || !same_ignoring_case(found->name, name)) return std::nullopt;
+    const auto found =
+        std::ranges::lower_bound(kActions, name, base::less_ignoring_case, &Action::name);
+    if (found == kActions.end() || !base::same_ignoring_case(found->name, name))
+        return std::nullopt;
     return static_cast<std::size_t>(found - kActions.begin());
 }
 
@@ -251,9 +253,10 @@ ActionSet actions_like(const Pattern& pattern) {
     ActionSet set;
     const std::string_view front = pattern.front();
     const auto begins = [front](const Action& action) {
-        return same_ignoring_case(action.name.substr(0, front.size()), front);
+        return base::same_ignoring_case(action.name.substr(0, front.size()), front);
     };
-    auto action = std::ranges::lower_bound(kActions, front, less_ignoring_case, &Action::name);
+    auto action =
+        std::ranges::lower_bound(kActions, front, base::less_ignoring_case, &Action::name);
     for (; action != kActions.end() && begins(*action); ++action) {
         set[static_cast<std::size_t>(action - kActions.begin())] =
             pattern.matches(action->name, Pattern::Reading::kIgnoringCase, NoFacts())

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "access/letters.h"
 #include "access/no_facts.h"
+#include "base/letters.h"
 
 namespace hamster::access {
 
@@ -50,7 +50,7 @@ constexpr auto kAdminActions = std::to_array<std::string_view>({
     "admin:UndrainNode",
 });
 static_assert(kAdminActions.size() <= AdminActions().size());
-static_assert(std::ranges::is_sorted(kAdminActions, less_ignoring_case));
+static_assert(std::ranges::is_sorted(kAdminActions, base::less_ignoring_case));
 
 }  // namespace
 
@@ -58,12 +58,13 @@ std::span<const std::string_view> admin_actions() { return kAdminActions; }
 
 bool is_admin_action(std::string_view name) {
     constexpr std::string_view kService = "admin:";
-    return same_ignoring_case(name.substr(0, kService.size()), kService);
+    return base::same_ignoring_case(name.substr(0, kService.size()), kService);
 }
 
 std::optional<std::size_t> find_admin_action(std::string_view name) {
-    const auto found = std::ranges::lower_bound(kAdminActions, name, less_ignoring_case);
-    if (found == kAdminActions.end() || !same_ignoring_case(*found, name)) return std::nullopt;
+    const auto found = std::ranges::lower_bound(kAdminActions, name, base::less_ignoring_case);
+    if (found == kAdminActions.end() || !base::same_ignoring_case(*found, name))
+        return std::nullopt;
     return static_cast<std::size_t>(found - kAdminActions.begin());
 }
 
@@ -74,7 +75,7 @@ bool covers_admin_action(const Statement& statement, std::string_view action) {
     if (statement.effect == Effect::kDeny) {
         return std::ranges::any_of(statement.actions, matches) != statement.not_action;
     }
-    const bool needs_its_name = same_ignoring_case(action, kJoinTokenAction);
+    const bool needs_its_name = base::same_ignoring_case(action, kJoinTokenAction);
     const auto gives = [&](const Pattern& pattern) {
         return is_admin_action(pattern.text()) && (pattern.is_fixed() || !needs_its_name) &&
                matches(pattern);

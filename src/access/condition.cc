@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "access/letters.h"
 #include "base/dates.h"
+#include "base/letters.h"
 
 namespace hamster::access {
 
@@ -47,7 +47,7 @@ constexpr std::string_view kForAll = "ForAllValues:";
 constexpr std::string_view kIfExists = "IfExists";
 
 bool take_front(std::string_view& text, std::string_view front) {
-    if (!same_ignoring_case(text.substr(0, front.size()), front)) return false;
+    if (!base::same_ignoring_case(text.substr(0, front.size()), front)) return false;
     text.remove_prefix(front.size());
     return true;
 }
@@ -139,12 +139,13 @@ std::optional<Operator> parse_operator(std::string_view name) {
         op.quantifier = Operator::Quantifier::kAll;
     }
     if (name.size() > kIfExists.size() &&
-        same_ignoring_case(name.substr(name.size() - kIfExists.size()), kIfExists)) {
+        base::same_ignoring_case(name.substr(name.size() - kIfExists.size()), kIfExists)) {
         op.if_exists = true;
         name.remove_suffix(kIfExists.size());
     }
-    const auto row = std::ranges::find_if(
-        kOperators, [name](const OperatorRow& r) { return same_ignoring_case(r.name, name); });
+    const auto row = std::ranges::find_if(kOperators, [name](const OperatorRow& r) {
+        return base::same_ignoring_case(r.name, name);
+    });
     if (row == kOperators.end()) return std::nullopt;
     const bool is_plain = op.quantifier == Operator::Quantifier::kOne && !op.if_exists;
     if (row->family == Family::kNull && !is_plain) return std::nullopt;

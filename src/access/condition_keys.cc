@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "access/letters.h"
+#include "base/letters.h"
 
 namespace hamster::access {
 
@@ -107,8 +107,8 @@ std::vector<std::string> spellings_of(std::string_view key, std::string_view tex
         // The kind and the digits of an id may come in either case. A URI may not.
         const std::size_t equals = grantee.find('=');
         if (equals == std::string::npos) continue;
-        const std::string kind = to_lower(grantee.substr(0, equals));
-        grantee = kind == "id" ? to_lower(grantee) : kind + grantee.substr(equals);
+        const std::string kind = base::lower_case(grantee.substr(0, equals));
+        grantee = kind == "id" ? base::lower_case(grantee) : kind + grantee.substr(equals);
     }
     return grantees;
 }

@@ -6,8 +6,8 @@
 #include <array>
 
 #include "access/condition_keys.h"
-#include "access/letters.h"
 #include "access/refusal.h"
+#include "base/letters.h"
 #include "base/result.h"
 
 namespace hamster::access {
@@ -23,8 +23,8 @@ constexpr auto kTrustActions = std::to_array<std::string_view>(
      "sts:SetSourceIdentity", "sts:TagSession"});
 
 bool is_trust_action(std::string_view name) {
-    return std::ranges::any_of(kTrustActions,
-                               [name](auto known) { return same_ignoring_case(known, name); });
+    return std::ranges::any_of(
+        kTrustActions, [name](auto known) { return base::same_ignoring_case(known, name); });
 }
 
 // "*", or a service, one colon and a name that may have wildcards.

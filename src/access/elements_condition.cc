@@ -6,10 +6,10 @@
 
 #include "access/condition_keys.h"
 #include "access/elements.h"
-#include "access/letters.h"
 #include "access/refusal.h"
 #include "base/dates.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "base/result.h"
 
 namespace hamster::access {
@@ -54,8 +54,8 @@ bool parse_value(Family family, const Pattern& pattern, Parsed& out) {
             return keep(base::base64_decode(text), out);
         case Family::kTruth:
         case Family::kNull:
-            return !pattern.is_fixed() || same_ignoring_case(text, "true") ||
-                   same_ignoring_case(text, "false");
+            return !pattern.is_fixed() || base::same_ignoring_case(text, "true") ||
+                   base::same_ignoring_case(text, "false");
         default:
             return true;
     }
@@ -111,7 +111,7 @@ PolicyResult<> check_key(const std::string& key, Dialect dialect, Line line) {
 }
 
 PolicyResult<Condition> read_condition(const Node& node, const Operator& op, Dialect dialect) {
-    Condition condition{.op = op, .key = to_lower(node.name), .values = {}};
+    Condition condition{.op = op, .key = base::lower_case(node.name), .values = {}};
     TRY(check_key(condition.key, dialect, node.line));
     const Family family = op.row->family;
     const bool is_text = family == Family::kText || family == Family::kTextIgnoringCase ||

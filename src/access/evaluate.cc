@@ -4,8 +4,8 @@
 #include <array>
 
 #include "access/admin_actions.h"
-#include "access/letters.h"
 #include "base/assert.h"
+#include "base/letters.h"
 
 namespace hamster::access {
 
@@ -149,7 +149,7 @@ bool keeps_bucket_policy(const Question& question) {
     constexpr auto kKept = std::to_array<std::string_view>(
         {"s3:GetBucketPolicy", "s3:PutBucketPolicy", "s3:DeleteBucketPolicy"});
     return question.who.kind == Caller::Kind::kRoot && std::ranges::any_of(kKept, [&](auto name) {
-               return same_ignoring_case(name, question.action);
+               return base::same_ignoring_case(name, question.action);
            });
 }
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "access/letters.h"
+#include "base/letters.h"
 #include "base/result.h"
 
 namespace hamster::access {
@@ -21,7 +21,7 @@ Special special(std::string_view rest, Pattern::Syntax syntax) {
 }
 
 bool same(std::string_view a, std::string_view b, Pattern::Reading reading) {
-    return reading == Pattern::Reading::kIgnoringCase ? same_ignoring_case(a, b) : a == b;
+    return reading == Pattern::Reading::kIgnoringCase ? base::same_ignoring_case(a, b) : a == b;
 }
 
 // Just after the colon that ends an ARN's account; npos: it is no ARN.
@@ -93,7 +93,7 @@ std::expected<std::size_t, std::string> Pattern::add_variable(std::size_t at) {
         end = close + 1;
     }
     const auto name = text_.begin() + static_cast<std::ptrdiff_t>(begin);
-    std::transform(name, name + piece.range.length, name, lower);
+    std::transform(name, name + piece.range.length, name, base::lower);
     has_variables_ = true;
     pieces_.push_back(piece);
     return end + 1;

@@ -7,8 +7,8 @@
 
 #include "access/document.h"
 #include "access/elements.h"
-#include "access/letters.h"
 #include "access/refusal.h"
+#include "base/letters.h"
 #include "base/result.h"
 
 namespace hamster::access {
@@ -70,8 +70,8 @@ PolicyResult<Effect> read_effect(const Node& node, PolicyKind kind) {
         return refuse(kind, Fault::kNoEffect, node.line, "a statement without Effect");
     }
     TRY_ASSIGN(const std::string effect, text_of(node, "Effect", kind));
-    if (same_ignoring_case(effect, "Allow")) return Effect::kAllow;
-    if (same_ignoring_case(effect, "Deny")) return Effect::kDeny;
+    if (base::same_ignoring_case(effect, "Allow")) return Effect::kAllow;
+    if (base::same_ignoring_case(effect, "Deny")) return Effect::kDeny;
     return refuse(kind, Fault::kEffect, node.find("Effect")->line,
                   fmt::format("Effect is Allow or Deny, not '{}'", effect), effect);
 }

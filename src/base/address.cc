@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 
 namespace hamster::base {
 
@@ -83,10 +84,7 @@ Result<Address> parse_address(std::string_view text) {
     }
     if (!port || *port == 0) return wrong_address(text, " is not HOST:PORT");
     if (*port > UINT16_MAX) return wrong_address(text, ": the highest port is 65535");
-    std::string host(text.substr(0, colon));
-    for (char& c : host) {
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
+    std::string host = lower_case(text.substr(0, colon));
     if (host == "localhost") host = "127.0.0.1";
     const auto kind = kind_of_host(host);
     if (!kind) {

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 
 namespace hamster::base {
 
@@ -18,10 +19,7 @@ constexpr std::size_t kMostDecimals = 3;
 
 // In any case of letters.
 std::optional<std::uint64_t> bytes_in_unit(std::string_view typed) {
-    std::string unit(typed);
-    for (char& c : unit) {
-        if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-    }
+    const std::string unit = upper_case(typed);
     if (unit.empty() || unit == "B") return 1;
     const std::size_t power = std::string_view("KMGTP").find(unit[0]);
     const std::string_view rest = std::string_view(unit).substr(1);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/letters.h"
 
 namespace hamster::cli {
 
@@ -124,7 +125,7 @@ std::string Args::source_of(std::string_view flag) const {
 Result<void> Args::take(const Flag& flag, std::string value, std::string source) {
     bool is_given = true;
     if (flag.value.empty()) {
-        for (char& c : value) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+        value = base::lower_case(value);
         is_given = value == "true" || value == "yes" || value == "on" || value == "1";
         if (!is_given && value != "false" && value != "no" && value != "off" && value != "0") {
             return fail(Code::kInvalid,

@@ -4,10 +4,10 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cctype>
 #include <iostream>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "base/text.h"
 #include "runtime/real/text_file.h"
 
@@ -23,8 +23,7 @@ Result<std::string> type_secret(termios shown, Terminal& terminal, const std::st
     if (::tcsetattr(STDIN_FILENO, TCSANOW, &hidden) != 0) {
         return fail(Code::kIo, "this terminal cannot hide the secret: give it in a file");
     }
-    terminal.err << static_cast<char>(std::toupper(static_cast<unsigned char>(what.front())))
-                 << what.substr(1) << ": " << std::flush;
+    terminal.err << base::upper(what.front()) << what.substr(1) << ": " << std::flush;
     std::string typed;
     std::getline(std::cin, typed);
     (void)::tcsetattr(STDIN_FILENO, TCSANOW, &shown);

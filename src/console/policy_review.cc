@@ -8,10 +8,10 @@
 #include <utility>
 
 #include "access/admin_actions.h"
-#include "access/letters.h"
 #include "access/no_facts.h"
 #include "access/public.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "base/result.h"
 
 namespace hamster::console {
@@ -32,7 +32,7 @@ std::size_t typos_between(std::string_view a, std::string_view b) {
     for (const char letter : a) {
         std::size_t diagonal = row[0]++;
         for (std::size_t j = 1; j <= b.size(); ++j) {
-            const std::size_t differs = access::lower(letter) == access::lower(b[j - 1]) ? 0 : 1;
+            const std::size_t differs = base::lower(letter) == base::lower(b[j - 1]) ? 0 : 1;
             diagonal =
                 std::exchange(row[j], std::min({row[j] + 1, row[j - 1] + 1, diagonal + differs}));
         }

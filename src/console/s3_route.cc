@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "console/replies.h"
 #include "s3/front/bucket_name.h"
 
@@ -29,7 +30,7 @@ s3::S3Result<std::optional<std::string>> take_param(s3::RequestHead& head, std::
 
 // Browsers take the last one of a list, so only a plain type counts.
 std::string harmless_type(std::string_view stored) {
-    std::string type = s3::lower_case(s3::trimmed(stored.substr(0, stored.find(';'))));
+    std::string type = base::lower_case(s3::trimmed(stored.substr(0, stored.find(';'))));
     const bool is_media =
         type.starts_with("image/") || type.starts_with("audio/") || type.starts_with("video/");
     const bool is_plain =
@@ -71,7 +72,7 @@ void keep_quiet(s3::Reply& reply, const s3::RequestHead& head) {
 void disarm(s3::Reply& reply, std::string_view key) {
     std::string type;
     for (auto& [name, value] : reply.headers) {
-        const std::string lower = s3::lower_case(name);
+        const std::string lower = base::lower_case(name);
         if (std::ranges::find(kStoredHeaders, lower) == kStoredHeaders.end()) continue;
         if (lower == "content-type") type = value;
         name = "x-hamster-" + lower;

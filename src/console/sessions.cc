@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "console/call.h"
 #include "crypto/digest.h"
 #include "meta/schema/keyspace.h"
@@ -88,11 +89,11 @@ Outcome<> check_own_page(const s3::RequestHead& head) {
     // No page of another origin can send this header: the browser would ask first, and be refused.
     if (!head.header(kTokenHeader))
         return refuse(kForeignPage, "The header X-Hamster-Token is missing.");
-    const std::string origin = s3::lower_case(head.header("origin").value_or(""));
+    const std::string origin = base::lower_case(head.header("origin").value_or(""));
     if (is_from_elsewhere(head) || origin.size() > kMaxOriginBytes) return foreign_page();
     if (origin.empty() || head.header("sec-fetch-site") == "same-origin") return {};
     for (const std::string_view name : {"host", "x-forwarded-host"}) {
-        if (origin.ends_with("://" + s3::lower_case(head.header(name).value_or("")))) return {};
+        if (origin.ends_with("://" + base::lower_case(head.header(name).value_or("")))) return {};
     }
     return refuse(
         kForeignPage,

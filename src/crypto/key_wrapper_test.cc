@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "crypto/testing/counting_key_source.h"
 
 namespace hamster::crypto {
@@ -13,8 +14,7 @@ TEST(KeyText, IsReadAsPeopleKeepIt) {
     ASSERT_EQ(raw.size(), Key256::kSize);
     const auto key = Key256::from_bytes(base::as_bytes(raw));
     const std::string hex = base::hex_encode(base::as_bytes(raw));
-    std::string upper = hex;
-    for (char& c : upper) c = static_cast<char>(std::toupper(c));
+    const std::string upper = base::upper_case(hex);
     const std::string base64 = base::base64_encode(base::as_bytes(raw));
     for (const std::string& text :
          {raw, hex, upper + "\r\n", "\xEF\xBB\xBF" + hex + "\n", base64 + "\n", " " + base64}) {

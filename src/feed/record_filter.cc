@@ -7,7 +7,7 @@
 #include <boost/json/parse.hpp>
 #include <initializer_list>
 
-#include "access/letters.h"
+#include "base/letters.h"
 #include "feed/record_names.h"
 #include "meta/schema/origin.h"
 
@@ -94,7 +94,7 @@ bool fits_version(std::string_view name, const FeedRecord& record) {
 }
 
 bool fits_in_any_case(std::string_view wanted, std::string_view text) {
-    return wanted.empty() || access::same_ignoring_case(wanted, text);
+    return wanted.empty() || base::same_ignoring_case(wanted, text);
 }
 
 // Empty if `details` have no text of this name.

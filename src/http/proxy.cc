@@ -4,6 +4,7 @@
 
 #include "access/values.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "base/text.h"
 
 namespace hamster::http {
@@ -38,7 +39,7 @@ bool covers(std::string_view entry, const Origin& origin) {
 bool is_excepted(std::string_view list, const Origin& origin) {
     while (!list.empty()) {
         const std::size_t end = std::min(list.find_first_of(", \t"), list.size());
-        if (covers(lower_case(list.substr(0, end)), origin)) return true;
+        if (covers(base::lower_case(list.substr(0, end)), origin)) return true;
         list.remove_prefix(std::min(end + 1, list.size()));
     }
     return false;
@@ -47,7 +48,7 @@ bool is_excepted(std::string_view list, const Origin& origin) {
 // [http://][USER[:PASSWORD]@]HOST[:PORT]
 Result<Proxy> parse_proxy(std::string_view text) {
     if (const std::size_t end = text.find("://"); end != std::string_view::npos) {
-        if (lower_case(text.substr(0, end)) != "http") {
+        if (base::lower_case(text.substr(0, end)) != "http") {
             return fail(Code::kInvalid,
                         "the URL of a proxy must begin with http://, also for requests with https");
         }

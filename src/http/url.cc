@@ -7,6 +7,7 @@
 
 #include "access/values.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 
 namespace hamster::http {
 
@@ -22,7 +23,7 @@ Result<Origin> parse_authority(bool tls, std::string_view text) {
     if (text.contains('@')) return fail(Code::kInvalid, "the URL must not have a user's name");
     const bool is_v6 = text.starts_with('[') && text.contains(']');
     const std::size_t end = is_v6 ? text.find(']') + 1 : std::min(text.find(':'), text.size());
-    Origin origin{tls, lower_case(is_v6 ? text.substr(1, end - 2) : text.substr(0, end)),
+    Origin origin{tls, base::lower_case(is_v6 ? text.substr(1, end - 2) : text.substr(0, end)),
                   default_port(tls)};
     const char* const letters =
         is_v6 ? "0123456789abcdef:." : "0123456789abcdefghijklmnopqrstuvwxyz-._";
@@ -79,7 +80,7 @@ Result<Url> parse_url(std::string_view text) {
         return fail(Code::kInvalid, "the URL has a space or a character that is not encoded");
     }
     const std::size_t colon = text.find("://");
-    const std::string scheme = lower_case(text.substr(0, colon));
+    const std::string scheme = base::lower_case(text.substr(0, colon));
     if (colon == std::string_view::npos || (scheme != "http" && scheme != "https")) {
         return fail(Code::kInvalid, "the URL does not begin with https:// or http://");
     }
@@ -99,14 +100,6 @@ Result<Url> resolve_reference(const Url& base, std::string_view reference) {
     if (given.starts_with('?')) return parse_url(base.origin.text() + path + given);
     const std::string folder = given.starts_with('/') ? "" : path.substr(0, path.rfind('/') + 1);
     return parse_url(base.origin.text() + without_dot_segments(folder + given));
-}
-
-std::string lower_case(std::string_view text) {
-    std::string out(text);
-    for (char& c : out) {
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
-    return out;
 }
 
 }  // namespace hamster::http

@@ -35,7 +35,4 @@ Result<Url> parse_url(std::string_view text);
 // What `reference`, as in a header Location, means when it comes from `base`.
 Result<Url> resolve_reference(const Url& base, std::string_view reference);
 
-// Of ASCII.
-std::string lower_case(std::string_view text);
-
 }  // namespace hamster::http

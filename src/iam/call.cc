@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 
 namespace hamster::iam {
 
@@ -24,7 +25,7 @@ Outcome<> add_tag(Pairs* tags, const std::string& key, const std::string& value)
         return invalid("Tags",
                        "be at most 50, with keys of 1 to 128 characters and values of up to 256");
     }
-    if (s3::lower_case(key).starts_with("aws:")) {
+    if (base::lower_case(key).starts_with("aws:")) {
         return refuse(kInvalidInput, "Tag keys beginning with aws: are reserved for system use.");
     }
     if (place_of(*tags, key) >= 0) {
@@ -36,7 +37,8 @@ Outcome<> add_tag(Pairs* tags, const std::string& key, const std::string& value)
 
 void add_tag_facts(s3::SentFacts* facts, std::string_view prefix, const Pairs& tags) {
     for (const proto::Pair& tag : tags) {
-        facts->emplace_back(fmt::format("{}/{}", prefix, s3::lower_case(tag.name())), tag.value());
+        facts->emplace_back(fmt::format("{}/{}", prefix, base::lower_case(tag.name())),
+                            tag.value());
         if (prefix == "aws:requesttag") facts->emplace_back("aws:tagkeys", tag.name());
     }
 }
@@ -119,7 +121,7 @@ Outcome<std::vector<std::size_t>> Call::page(const std::vector<std::string>& nam
     if (!from) return invalid("Marker", "be one that an earlier answer had");
     std::map<std::string, std::size_t> ordered;
     for (std::size_t i = 0; i < names.size(); ++i) {
-        ordered.emplace(s3::lower_case(names[i]) + '\0' + names[i], i);
+        ordered.emplace(base::lower_case(names[i]) + '\0' + names[i], i);
     }
     std::vector<std::size_t> out;
     auto next = ordered.lower_bound(*from);

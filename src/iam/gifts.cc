@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "access/bounds.h"
-#include "access/letters.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "iam/rules.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/auth/principals.h"
@@ -123,7 +123,7 @@ class HeldPolicies {
     }
 
     Result<const Parsed*> managed(const std::string& arn, When when) {
-        if (is_put(Entity::POLICY, when) && access::same_ignoring_case(s3::arn_of(*put_), arn)) {
+        if (is_put(Entity::POLICY, when) && base::same_ignoring_case(s3::arn_of(*put_), arn)) {
             return parse(s3::document_of(*put_));
         }
         if (const auto known = managed_.find(arn); known != managed_.end()) return known->second;
@@ -391,7 +391,7 @@ class Gifts {
         const std::string arn = s3::arn_of(*put_);
         const auto names_it = [&arn](const access::Principal* principal) {
             return principal->kind == access::Principal::Kind::kEveryone ||
-                   access::same_ignoring_case(principal->text, arn);
+                   base::same_ignoring_case(principal->text, arn);
         };
         for (const Holder& role : roles_) {
             if (std::ranges::any_of(role.trusted_with_token, names_it)) gifts |= role.actions;

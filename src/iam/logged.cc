@@ -5,6 +5,7 @@
 #include <span>
 #include <string>
 
+#include "base/letters.h"
 #include "iam/rules.h"
 #include "s3/front/change_log.h"
 
@@ -67,7 +68,7 @@ std::string target_of_query(const s3::VerifiedQuery& query, const Operation& ope
     if (operation.kind == Entity::PROVIDER) return param(is_new ? "Url" : word + "Arn");
     if (operation.kind == Entity::POLICY && !is_new) return param("PolicyArn");
     const bool is_self = operation.about == About::kCaller && !query.head().has_param("UserName");
-    return s3::lower_case(word) + "/" + (is_self ? query.identity().name : param(word + "Name"));
+    return base::lower_case(word) + "/" + (is_self ? query.identity().name : param(word + "Name"));
 }
 
 }  // namespace

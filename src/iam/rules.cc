@@ -5,7 +5,7 @@
 #include <iterator>
 #include <utility>
 
-#include "access/letters.h"
+#include "base/letters.h"
 #include "meta/schema/limits.h"
 #include "s3/auth/principals.h"
 #include "s3/front/request.h"
@@ -66,7 +66,7 @@ bool take_out(Texts* texts, std::string_view text) {
 
 int place_of(const Pairs& pairs, std::string_view name) {
     for (int i = 0; i < pairs.size(); ++i) {
-        if (access::same_ignoring_case(pairs[i].name(), name)) return i;
+        if (base::same_ignoring_case(pairs[i].name(), name)) return i;
     }
     return -1;
 }
@@ -82,7 +82,7 @@ std::unexpected<Fault> invalid(std::string_view field, std::string_view constrai
     return refuse(kValidationError,
                   fmt::format("1 validation error detected: Value at '{}{}' failed to satisfy "
                               "constraint: Member must {}",
-                              access::lower(field.front()), field.substr(1), constraint));
+                              base::lower(field.front()), field.substr(1), constraint));
 }
 
 Outcome<> check_name(std::string_view field, std::string_view name, std::size_t most) {
@@ -94,7 +94,7 @@ Outcome<> check_name(std::string_view field, std::string_view name, std::size_t 
     return refuse(kValidationError,
                   fmt::format("The specified value for {}{} is invalid. It must have 1 to {} "
                               "letters, digits and +=,.@_-",
-                              access::lower(field.front()), field.substr(1), most));
+                              base::lower(field.front()), field.substr(1), most));
 }
 
 Outcome<> check_arn(std::string_view field, std::string_view arn, FaultCode malformed) {
@@ -156,7 +156,8 @@ Outcome<access::Policy> check_document(std::string_view document, access::Policy
 }
 
 std::unexpected<Fault> not_found(Entity::Kind kind, std::string_view name) {
-    const std::string word = kind == Entity::PROVIDER ? "provider" : s3::lower_case(word_of(kind));
+    const std::string word =
+        kind == Entity::PROVIDER ? "provider" : base::lower_case(word_of(kind));
     return refuse(kNoSuchEntity, fmt::format("The {} with name {} cannot be found.", word, name));
 }
 
@@ -225,7 +226,7 @@ Outcome<> set_issuer(Entity* provider, std::string_view url) {
     // Without TLS anybody on the way could hand us keys.
     const bool is_safe = is_tls || (is_plain && (host == "localhost" || host == "127.0.0.1"));
     // Its claims are condition keys, which begin with its name.
-    const std::string lower = s3::lower_case(name);
+    const std::string lower = base::lower_case(name);
     const bool is_service = lower == "aws" || lower == "s3" || lower == "sts" || lower == "iam";
     if (!is_safe || is_service || host.empty() || url.size() > meta::kMaxEntityName ||
         !is_printable(url) || name.find_first_of("?#@*") != name.npos) {

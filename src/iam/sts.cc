@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "base/letters.h"
 #include "iam/provider_keys.h"
 #include "iam/sessions.h"
 #include "s3/auth/built_in_policies.h"
@@ -170,7 +171,7 @@ Outcome<> assume_role_with_web_identity(Call& call) {
     s3::Rights who;
     who.kind = CallerKind::kWebIdentity;
     who.arn = s3::arn_of(provider);
-    const std::string prefix = s3::lower_case(provider.name()) + ":";
+    const std::string prefix = base::lower_case(provider.name()) + ":";
     who.facts = {{"aws:federatedprovider", who.arn}, {prefix + "aud", audience}};
     for (const auto& [name, value] : token.claims) who.facts.emplace_back(prefix + name, value);
     Pairs tags;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "iam/rules.h"
 
 namespace hamster::iam {
@@ -55,7 +56,7 @@ void read_claims(const json::object& claims, WebToken* token) {
     for (const auto& claim : claims) {
         const std::string name(claim.key());
         // Condition keys have no case: `Sub` must not stand in for `sub`.
-        if (name != s3::lower_case(name)) continue;
+        if (name != base::lower_case(name)) continue;
         add_values(name == "aud" ? &audiences : &token->claims, name, claim.value());
         if (name != "https://aws.amazon.com/tags" || !claim.value().is_object()) continue;
         const json::value* tags = claim.value().get_object().if_contains("principal_tags");

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "crypto/digest.h"
 #include "s3/ops/lock_headers.h"
 
@@ -26,7 +27,7 @@ std::string host_for_region(const std::string& host, const std::string& region) 
     constexpr std::string_view kAws = ".amazonaws.com";
     const bool is_aws =
         host.starts_with("s3.") && host.ends_with(kAws) && std::ranges::count(host, '.') <= 3;
-    return is_aws ? "s3." + http::lower_case(region) + std::string(kAws) : host;
+    return is_aws ? "s3." + base::lower_case(region) + std::string(kAws) : host;
 }
 
 bool may_be_of_region(const Failure& failure) {

@@ -9,6 +9,7 @@
 
 #include "base/dates.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 
 namespace hamster::s3client {
 
@@ -39,7 +40,7 @@ bool says(const pugi::xml_node& node, const char* child, std::string_view value)
 }
 
 std::string kind_of_store(const http::Head& head, const pugi::xml_node& root) {
-    const std::string server = http::lower_case(head.find("Server").value_or(""));
+    const std::string server = base::lower_case(head.find("Server").value_or(""));
     if (server.starts_with("minio")) return "MinIO";
     if (server.starts_with("hamster")) return "Hamster";
     if (server.starts_with("seaweedfs")) return "SeaweedFS";

@@ -10,6 +10,7 @@
 
 #include "base/dates.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "base/text.h"
 #include "s3/ops/checksums.h"
 #include "s3/ops/lock_headers.h"
@@ -104,7 +105,7 @@ std::vector<s3::Header> stored_fields_of(const http::Head& head) {
         rest.remove_prefix(std::min(rest.size(), line.size() + 1));
         const std::size_t colon = line.find(':');
         if (colon == std::string_view::npos) continue;
-        std::string name = http::lower_case(line.substr(0, colon));
+        std::string name = base::lower_case(line.substr(0, colon));
         if (name.starts_with("x-amz-meta-") || std::ranges::find(kStored, name) != kStored.end()) {
             fields.push_back(
                 {std::move(name), std::string(base::without_blanks(line.substr(colon + 1)))});

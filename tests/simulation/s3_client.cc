@@ -6,6 +6,7 @@
 #include <array>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "crypto/digest.h"
 #include "s3/auth/payload.h"
 
@@ -84,14 +85,6 @@ std::string unescaped(std::string_view text) {
         if (found) continue;
         out += text.front();
         text.remove_prefix(1);
-    }
-    return out;
-}
-
-std::string lower(std::string_view text) {
-    std::string out(text);
-    for (char& c : out) {
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
     }
     return out;
 }
@@ -255,7 +248,7 @@ Task<S3Reply> S3Client::read_reply(std::string method, std::optional<std::uint64
         const std::string line = head.substr(begin, at == std::string::npos ? at : at - begin);
         const std::size_t colon = line.find(": ");
         if (colon == std::string::npos) continue;
-        reply.headers.emplace_back(lower(line.substr(0, colon)), line.substr(colon + 2));
+        reply.headers.emplace_back(base::lower_case(line.substr(0, colon)), line.substr(colon + 2));
     }
     const bool bodyless = method == "HEAD" || status == 204 || status == 304 || status == 100;
     const auto said = base::parse_u64(reply.header("content-length"));
@@ -273,7 +266,7 @@ Task<S3Reply> S3Client::read_reply(std::string method, std::optional<std::uint64
     reply.body = received_.substr(0, length);
     received_.erase(0, length);
     reply.status = status;
-    if (lower(reply.header("connection")) == "close") disconnect();
+    if (base::lower_case(reply.header("connection")) == "close") disconnect();
     co_return reply;
 }
 

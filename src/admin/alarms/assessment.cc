@@ -10,6 +10,7 @@
 #include "admin/alarms/cluster_alarms.h"
 #include "admin/alarms/health_checks.h"
 #include "admin/alarms/node_alarms.h"
+#include "base/letters.h"
 #include "base/units.h"
 
 namespace hamster::admin {
@@ -162,11 +163,7 @@ Assessment assess_older_release(const Status& status) {
 }
 
 std::string headline(const Alarm& alarm) {
-    std::string severity = alarm.severity;
-    for (char& c : severity) {
-        if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-    }
-    return fmt::format("{}: {}", severity, alarm.text);
+    return fmt::format("{}: {}", base::upper_case(alarm.severity), alarm.text);
 }
 
 }  // namespace hamster::admin

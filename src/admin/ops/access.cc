@@ -6,6 +6,7 @@
 
 #include "admin/backend.h"
 #include "admin/ops/metadata_calls.h"
+#include "base/letters.h"
 #include "iam/giving.h"
 #include "iam/rules.h"
 #include "iam/web_token.h"
@@ -215,7 +216,7 @@ Outcome<PolicyVerdict> verdict_on(const meta::View& view, const PolicyTestReques
     s3::AccessQuestion question{request.user, request.action, request.resource, {}};
     for (const std::vector<std::string>& fact : request.context) {
         if (fact.empty()) continue;
-        question.facts.emplace_back(s3::lower_case(fact[0]), fact.size() > 1 ? fact[1] : "");
+        question.facts.emplace_back(base::lower_case(fact[0]), fact.size() > 1 ? fact[1] : "");
     }
     const auto answer = s3::explain_access(view, question, now_ms);
     if (!answer) return iam::refuse(iam::kInvalidInput, answer.error().context);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/letters.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
@@ -37,7 +38,7 @@ std::string plain_name(std::string_view written) {
     std::string name;
     for (const char c : written) {
         if (c == '-' && name.empty()) continue;
-        name += c == '_' ? '-' : (c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c);
+        name += c == '_' ? '-' : base::lower(c);
     }
     return name.starts_with("hamster-") ? name.substr(kOurPrefix.size()) : name;
 }
@@ -49,7 +50,7 @@ std::string SettingName::in_file() const { return plain_name(variable); }
 std::string variable_of(std::string_view flag) {
     std::string name(kOurPrefix);
     for (const char c : flag) {
-        name += c == '-' ? '_' : (c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c);
+        name += c == '-' ? '_' : base::upper(c);
     }
     return name;
 }

@@ -5,6 +5,7 @@
 
 #include "base/address.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/node_rules.h"
 
@@ -35,14 +36,6 @@ constexpr std::array<Unit, 12> kUnits{{
 
 std::string quoted(std::string_view text) {
     return "'" + std::string(text.substr(0, kMostShown)) + "'";
-}
-
-std::string lower(std::string_view text) {
-    std::string out(text);
-    for (char& c : out) {
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
-    return out;
 }
 
 Result<std::string> parse_label(std::string_view what, std::string_view text) {
@@ -77,7 +70,7 @@ Result<std::string> parse_host(std::string_view text) {
 Result<std::uint64_t> parse_capacity(std::string_view text) {
     const std::size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
     const auto number = base::parse_u64(text.substr(0, digits));
-    const auto unit = std::ranges::find(kUnits, lower(text.substr(digits)), &Unit::name);
+    const auto unit = std::ranges::find(kUnits, base::lower_case(text.substr(digits)), &Unit::name);
     if (!number || *number == 0 || unit == kUnits.end() || *number > UINT64_MAX / unit->bytes) {
         return fail(Code::kInvalid, quoted(text) + " is no capacity: it must be a whole number " +
                                         "and a unit, such as 500GiB or 2TB");

@@ -8,6 +8,7 @@
 #include <map>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "kv/memory_store.h"
 #include "meta/testing/scene.h"
 #include "s3/ops/version_ids.h"
@@ -46,7 +47,7 @@ class History {
             const std::size_t slash = key.find('/', request.prefix.size());
             const bool is_file = request.recursive || slash == std::string::npos;
             const std::string shown = is_file ? key : key.substr(0, slash + 1);
-            if (!s3::lower_case(shown.substr(request.prefix.size())).contains(request.filter))
+            if (!base::lower_case(shown.substr(request.prefix.size())).contains(request.filter))
                 continue;
             if (is_file) {
                 page.files.push_back(*file);

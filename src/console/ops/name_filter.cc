@@ -2,6 +2,8 @@
 
 #include <array>
 
+#include "base/letters.h"
+
 namespace hamster::console {
 
 namespace {
@@ -32,10 +34,9 @@ unsigned small_letter(unsigned code) {
 }
 
 std::string in_lower_case(std::string_view text) {
-    std::string out(text);
+    std::string out = base::lower_case(text);
     for (std::size_t i = 0; i < out.size(); ++i) {
         const unsigned byte = static_cast<unsigned char>(out[i]);
-        if (byte >= 'A' && byte <= 'Z') out[i] = static_cast<char>(byte + 32);
         if ((byte & 0xE0U) != 0xC0U || i + 1 == out.size()) continue;
         const unsigned second = static_cast<unsigned char>(out[i + 1]);
         const unsigned code = small_letter((byte & 0x1FU) << 6U | (second & 0x3FU));

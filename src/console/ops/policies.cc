@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "access/admin_actions.h"
+#include "base/letters.h"
 #include "console/call.h"
 #include "s3/auth/authorize.h"
 #include "s3/auth/explain_access.h"
@@ -85,7 +86,7 @@ Outcome<s3::AccessQuestion> question_in(const PolicyExplainRequest& request) {
                           request.action.size()}) <= kMaxExplainedBytes;
     for (const auto& [name, value] : request.context) {
         fits = fits && value.size() <= kMaxExplainedBytes;
-        question.facts.emplace_back(s3::lower_case(name), value);
+        question.facts.emplace_back(base::lower_case(name), value);
     }
     if (!fits) return iam::refuse(iam::kValidationError, "The question is too long.");
     if (!request.document) return question;

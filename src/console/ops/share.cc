@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "console/ops/deputy.h"
 #include "console/replies.h"
 #include "iam/change.h"
@@ -31,7 +32,7 @@ struct LinkOrigin {
 
     static LinkOrigin of(std::string_view url) {
         const std::size_t end = url.contains("://") ? url.find("://") + 3 : 0;
-        LinkOrigin origin{s3::lower_case(url.substr(0, end)), s3::lower_case(url.substr(end))};
+        LinkOrigin origin{base::lower_case(url.substr(0, end)), base::lower_case(url.substr(end))};
         const std::string_view usual = origin.scheme == "https://" ? ":443" : ":80";
         if (origin.host.ends_with(usual)) origin.host.resize(origin.host.size() - usual.size());
         return origin;
@@ -77,7 +78,7 @@ std::string policy_of_link(const ShareRequest& request) {
     if (!request.version.empty()) {
         statement["Action"] = "s3:GetObjectVersion";
         statement["Condition"].emplace_object()["StringEquals"].emplace_object()["s3:versionid"] =
-            s3::lower_case(request.version);
+            base::lower_case(request.version);
     }
     return boost::json::serialize(
         boost::json::object{{"Version", "2012-10-17"}, {"Statement", std::move(statement)}});

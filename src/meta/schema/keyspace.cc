@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "access/letters.h"
 #include "base/assert.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "base/partitions.h"
 
 namespace hamster::meta {
@@ -309,7 +309,7 @@ std::string session_counts_row(std::string_view caller) {
     return row(Table::kSessionCounts, caller);
 }
 std::string entity_row(int kind, std::string_view name) {
-    return row(Table::kEntity, static_cast<char>(kind) + access::to_lower(name));
+    return row(Table::kEntity, static_cast<char>(kind) + base::lower_case(name));
 }
 std::string entity_id_row(std::string_view id) { return row(Table::kEntityById, id); }
 std::string credential_row(std::string_view access_key_id) {

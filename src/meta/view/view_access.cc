@@ -1,5 +1,5 @@
 // Queries about users, their keys, and the other entities of IAM.
-#include "access/letters.h"
+#include "base/letters.h"
 #include "meta/view/view.h"
 #include "meta/view/view_rows.h"
 
@@ -68,7 +68,7 @@ Result<std::optional<proto::Entity>> View::entity(proto::Entity::Kind kind,
     if (kind != proto::Entity::USER) return load<proto::Entity>(*snapshot_, entity_row(kind, name));
     TRY_ASSIGN(auto found, user_by_name(name));
     const auto compare = [&](std::string_view row, std::string_view) -> Result<void> {
-        if (found || !access::same_ignoring_case(row.substr(1), name)) return {};
+        if (found || !base::same_ignoring_case(row.substr(1), name)) return {};
         TRY_ASSIGN(found, user_by_name(row.substr(1)));
         return {};
     };

@@ -6,6 +6,7 @@
 
 #include "base/dates.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 
 namespace hamster::s3 {
 
@@ -145,7 +146,7 @@ bool is_presigned(const RequestHead& head) {
 
 bool is_amz_param(std::string_view name) {
     constexpr std::string_view kPrefix = "x-amz-";
-    return lower_case(name.substr(0, kPrefix.size())) == kPrefix;
+    return base::lower_case(name.substr(0, kPrefix.size())) == kPrefix;
 }
 
 S3Result<Claim> parse_presigned(const RequestHead& head) {

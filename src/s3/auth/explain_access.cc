@@ -10,6 +10,7 @@
 
 #include "access/actions.h"
 #include "access/admin_actions.h"
+#include "base/letters.h"
 #include "s3/auth/authorize.h"
 #include "s3/auth/principals.h"
 
@@ -82,7 +83,7 @@ void note_statement(const access::Decision& decision, const access::Policy& poli
 Result<BucketRules> rules_about(PolicyCache* cache, const meta::View& view, const Identity& who,
                                 std::string_view action, std::string_view resource) {
     BucketRules none;
-    if (lower_case(action) == "sts:assumerole") {
+    if (base::lower_case(action) == "sts:assumerole") {
         TRY_ASSIGN(const auto role, entity_by_arn(view, proto::Entity::ROLE, resource));
         if (role) none.policy = cache->find(role->trust_policy(), access::PolicyKind::kTrust);
         if (!none.policy) none.refusal = "there is no role with this ARN";
@@ -125,7 +126,7 @@ Result<SentFacts> facts_for(const meta::View& view, const AccessQuestion& questi
                                                    std::string(resource.substr(slash + 1))));
         const proto::Version stored = version.value_or(proto::Version());
         for (const proto::Pair& tag : stored.headers().tags()) {
-            usual.emplace_back("s3:existingobjecttag/" + lower_case(tag.name()), tag.value());
+            usual.emplace_back("s3:existingobjecttag/" + base::lower_case(tag.name()), tag.value());
         }
     }
     for (auto& fact : usual) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 
 namespace hamster::s3 {
 
@@ -17,7 +18,7 @@ S3Result<std::vector<std::string>> parse_trailer_names(std::string_view text) {
         std::string_view name = text.substr(0, comma);
         while (name.starts_with(' ')) name.remove_prefix(1);
         while (name.ends_with(' ')) name.remove_suffix(1);
-        std::string lower = lower_case(name);
+        std::string lower = base::lower_case(name);
         if (!lower.starts_with("x-amz-checksum-") || names.size() >= kMaxTrailers ||
             std::ranges::find(names, lower) != names.end()) {
             return refuse(ErrorCode::kInvalidRequest,

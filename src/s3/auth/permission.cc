@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/letters.h"
 #include "s3/front/operations.h"
 #include "s3/ops/lock_headers.h"
 #include "s3/ops/tags.h"
@@ -52,7 +53,7 @@ PermissionList more_for_new_bucket(const RequestHead& head, const Question& ques
         out.emplace_back("s3:PutBucketAcl");
     }
     if (has(head, "x-amz-object-ownership")) out.emplace_back("s3:PutBucketOwnershipControls");
-    if (lower_case(head.header("x-amz-bucket-object-lock-enabled").value_or("")) == "true") {
+    if (base::lower_case(head.header("x-amz-bucket-object-lock-enabled").value_or("")) == "true") {
         out.insert(out.end(), {"s3:PutBucketObjectLockConfiguration", "s3:PutBucketVersioning"});
     }
     const auto is_tag = [](const auto& fact) { return fact.first == "aws:tagkeys"; };

@@ -7,6 +7,7 @@
 
 #include "base/dates.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "base/text.h"
 
 namespace hamster::s3 {
@@ -35,13 +36,13 @@ class PolicyCheck {
             if (object->size() != 1) return bad_document("a condition must have one property.");
             const auto& [name, wanted] = *object->begin();
             if (!wanted.is_string()) return bad_document("a value must be a string.");
-            return equal(lower_case(name), wanted.get_string());
+            return equal(base::lower_case(name), wanted.get_string());
         }
         const json::array* array = value.if_array();
         if (array == nullptr || array->size() != 3 || !(*array)[0].is_string()) {
             return bad_document("a condition is an object or a list of three.");
         }
-        const std::string kind = lower_case((*array)[0].get_string());
+        const std::string kind = base::lower_case((*array)[0].get_string());
         if (kind == "content-length-range") return length_range((*array)[1], (*array)[2]);
         if (!(*array)[1].is_string() || !(*array)[2].is_string()) {
             return bad_document("a value must be a string.");
@@ -49,7 +50,7 @@ class PolicyCheck {
         const std::string_view field = (*array)[1].get_string();
         const std::string_view wanted = (*array)[2].get_string();
         if (!field.starts_with('$')) return bad_document("a field begins with $.");
-        const std::string name = lower_case(field.substr(1));
+        const std::string name = base::lower_case(field.substr(1));
         if (kind == "eq") return equal(name, wanted);
         if (kind == "starts-with") return starts_with(name, wanted);
         return bad_document("unknown condition.");

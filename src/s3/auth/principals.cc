@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "access/letters.h"
+#include "base/letters.h"
 #include "s3/auth/built_in_policies.h"
 
 namespace hamster::s3 {
@@ -59,10 +59,10 @@ Result<std::optional<proto::Entity>> entity_by_arn(const meta::View& view, proto
                                                    std::string_view arn) {
     // A user that is not there is looked for among all users: not for the ARN of something else.
     const std::string marker = fmt::format(":{}/", names_of_kind(kind).in_arn);
-    if (!access::to_lower(arn).contains(marker)) return std::nullopt;
+    if (!base::lower_case(arn).contains(marker)) return std::nullopt;
     const std::size_t slash = kind == proto::Entity::PROVIDER ? arn.find('/') : arn.rfind('/');
     TRY_ASSIGN(auto found, view.entity(kind, arn.substr(slash + 1)));
-    if (found && !access::same_ignoring_case(arn_of(*found), arn)) found.reset();
+    if (found && !base::same_ignoring_case(arn_of(*found), arn)) found.reset();
     return found;
 }
 

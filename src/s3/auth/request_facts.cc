@@ -7,6 +7,7 @@
 #include "access/condition_keys.h"
 #include "base/dates.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "meta/schema/origin.h"
 #include "meta/view/named_versions.h"
 #include "s3/auth/principals.h"
@@ -50,7 +51,7 @@ SentFacts facts_of_tags(const TagList& tags, std::string_view names_key,
     SentFacts out;
     for (const proto::Pair& tag : tags) {
         out.emplace_back(names_key, tag.name());
-        out.emplace_back(value_key + lower_case(tag.name()), tag.value());
+        out.emplace_back(value_key + base::lower_case(tag.name()), tag.value());
     }
     return out;
 }
@@ -281,7 +282,7 @@ RequestFacts::Values RequestFacts::stored_tag(std::string_view name) const {
     if (!found) failure_ = found.error();
     if (!found || !*found) return out;
     for (const proto::Pair& tag : (*found)->headers().tags()) {
-        if (lower_case(tag.name()) == name) out.push_back(tag.value());
+        if (base::lower_case(tag.name()) == name) out.push_back(tag.value());
     }
     return out;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "meta/view/usage.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/auth/principals.h"
@@ -49,7 +50,7 @@ std::string person_of_token(const proto::KeySession& session) {
     const std::size_t at = arn.find(kBeforeName);
     if (at == std::string::npos) return {};
     const std::string provider = arn.substr(at + kBeforeName.size());
-    return provider + ":" + fact(lower_case(provider) + ":sub");
+    return provider + ":" + fact(base::lower_case(provider) + ":sub");
 }
 
 struct Chain {
@@ -184,7 +185,8 @@ class RightsReader {
         identity_.user = base::UserId::from_bytes(entity.id()).value_or(base::UserId{});
         if (identity_.user.is_zero()) return fail(Code::kCorrupt, "a user or role has no id");
         for (const proto::Pair& tag : entity.tags()) {
-            rights_.facts.emplace_back("aws:principaltag/" + lower_case(tag.name()), tag.value());
+            rights_.facts.emplace_back("aws:principaltag/" + base::lower_case(tag.name()),
+                                       tag.value());
         }
         return add_policies(entity);
     }

@@ -9,6 +9,7 @@
 
 #include "access/values.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "s3/ops/object_headers.h"
 #include "s3/ops/version_ids.h"
 
@@ -123,7 +124,7 @@ json::object as_aws(const meta::View& view, const Event& event) {
 std::string capitalized(std::string name) {
     char before = '-';
     for (char& c : name) {
-        if (before == '-' && c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
+        if (before == '-') c = base::upper(c);
         before = c;
     }
     return name;
@@ -143,7 +144,7 @@ void add_stored_headers(const meta::View& view, const FeedRecord& record, json::
     ops::add_object_headers(stored, version->headers(), {});
     json::object metadata;
     for (const auto& [name, value] : stored.headers) {
-        const std::string lower = lower_case(name);
+        const std::string lower = base::lower_case(name);
         if (lower == "content-type") object["contentType"] = base::as_valid_utf8(value);
         if (!lower.starts_with("x-amz-")) metadata[lower] = base::as_valid_utf8(value);
         if (lower.starts_with("x-amz-meta-")) metadata[capitalized(lower)] = value;

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/letters.h"
 #include "meta/schema/feed.h"
 #include "meta/schema/level.h"
 #include "s3/events/key_filter.h"
@@ -72,7 +73,7 @@ S3Result<> take_filter(const XmlElement& filter, Rule* rule) {
         if (!name || !value) {
             return refuse(ErrorCode::kMalformedXml, "A FilterRule needs Name and Value.");
         }
-        const std::string which = lower_case(*name);
+        const std::string which = base::lower_case(*name);
         if (which != "prefix" && which != "suffix") {
             return invalid_argument("FilterRule.Name", *name,
                                     "filter rule name must be either prefix or suffix");

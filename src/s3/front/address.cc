@@ -1,6 +1,7 @@
 #include "s3/front/address.h"
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "meta/schema/limits.h"
 #include "s3/front/bucket_name.h"
 
@@ -10,7 +11,7 @@ namespace {
 
 std::string lower_host_without_port(std::string_view host) {
     if (host.starts_with('[')) return {};  // IPv6 literal: never a bucket
-    return lower_case(host.substr(0, host.find(':')));
+    return base::lower_case(host.substr(0, host.find(':')));
 }
 
 // What stands before `.domain`; empty: nothing does.
@@ -65,7 +66,7 @@ std::string domain_of(std::string_view text) {
     if (text.starts_with('*')) text.remove_prefix(1);
     while (text.starts_with('.')) text.remove_prefix(1);
     while (text.ends_with('.')) text.remove_suffix(1);
-    return lower_case(text);
+    return base::lower_case(text);
 }
 
 S3Result<> check_key(std::string_view key) {

@@ -1,8 +1,9 @@
 #include "s3/front/cors.h"
 
 #include <algorithm>
-#include <cctype>
 #include <utility>
+
+#include "base/letters.h"
 
 namespace hamster::s3 {
 
@@ -11,19 +12,14 @@ namespace {
 // Browsers ask for a few. Anybody may ask, and each is held against all rules.
 constexpr std::size_t kMaxHeadersAsked = 100;
 
-bool is_same(std::string_view a, std::string_view b) {
-    const auto lower = [](unsigned char c) { return std::tolower(c); };
-    return std::ranges::equal(a, b, {}, lower, lower);
-}
-
 // `pattern` may hold one *; neither origins nor headers care for case.
 bool fits(std::string_view pattern, std::string_view text) {
     const std::size_t star = pattern.find('*');
-    if (star == std::string_view::npos) return is_same(pattern, text);
+    if (star == std::string_view::npos) return base::same_ignoring_case(pattern, text);
     const std::string_view after = pattern.substr(star + 1);
     return text.size() >= star + after.size() &&
-           is_same(pattern.substr(0, star), text.substr(0, star)) &&
-           is_same(after, text.substr(text.size() - after.size()));
+           base::same_ignoring_case(pattern.substr(0, star), text.substr(0, star)) &&
+           base::same_ignoring_case(after, text.substr(text.size() - after.size()));
 }
 
 // People copy the address of a page, with a slash at its end. Browsers send none.
@@ -60,7 +56,7 @@ std::vector<std::string> header_names(std::string_view list) {
         list.remove_prefix(std::min(comma + 1, list.size()));
         while (name.starts_with(' ')) name.remove_prefix(1);
         while (name.ends_with(' ')) name.remove_suffix(1);
-        if (!name.empty()) out.push_back(lower_case(name));
+        if (!name.empty()) out.push_back(base::lower_case(name));
     }
     return out;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "base/letters.h"
 #include "s3/front/request.h"
 
 namespace hamster::s3 {
@@ -48,7 +49,7 @@ std::string_view forwarded_client(const RequestHead& head,
 bool is_encrypted(const RequestHead& head, std::span<const access::AddressRange> proxies) {
     if (head.secure) return true;
     return is_proxy(head.client, proxies) &&
-           lower_case(head.header("x-forwarded-proto").value_or("")) == "https";
+           base::lower_case(head.header("x-forwarded-proto").value_or("")) == "https";
 }
 
 }  // namespace hamster::s3

@@ -2,11 +2,13 @@
 
 #include <array>
 
+#include "base/letters.h"
+
 namespace hamster::s3 {
 
 bool is_query(const RequestHead& head) {
     if (head.has_param("Action")) return head.method == "POST" || head.method == "GET";
-    return head.method == "POST" && lower_case(head.header("content-type").value_or(""))
+    return head.method == "POST" && base::lower_case(head.header("content-type").value_or(""))
                                         .starts_with("application/x-www-form-urlencoded");
 }
 

@@ -4,6 +4,7 @@
 #include <cctype>
 #include <utility>
 
+#include "base/letters.h"
 #include "s3/auth/auth_header.h"
 #include "s3/wire/checksum_names.h"
 
@@ -30,7 +31,7 @@ bool is_header(std::string_view name, std::string_view value) {
 }  // namespace
 
 bool is_condition_param(std::string_view name) {
-    const std::string lower = lower_case(name);
+    const std::string lower = base::lower_case(name);
     return lower == "if-match" || lower == "if-none-match" || lower == "if-modified-since" ||
            lower == "if-unmodified-since";
 }
@@ -39,7 +40,7 @@ S3Result<> hoist_params(RequestHead& head, const std::vector<std::string_view>* 
     for (const QueryParam& param : head.query) {
         if (is_signature_param(param.name)) continue;
         if (!is_amz_param(param.name) && !is_condition_param(param.name)) continue;
-        std::string name = lower_case(param.name);
+        std::string name = base::lower_case(param.name);
         if (!is_header(name, param.value)) {
             return refuse(ErrorCode::kInvalidArgument,
                           "A query parameter cannot be the header that it stands for.");

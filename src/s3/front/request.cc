@@ -4,14 +4,8 @@
 
 namespace hamster::s3 {
 
-// A request calls the next four functions about a hundred times. One copy of each stays in the
+// A request calls the next three functions about a hundred times. One copy of each stays in the
 // processor's cache; a copy in each caller would have to be fetched each time.
-
-[[gnu::noinline]] std::string lower_case(std::string_view text) {
-    std::string out(text);
-    for (char& c : out) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-    return out;
-}
 
 [[gnu::noinline]] void append_all(std::string& out,
                                   std::initializer_list<std::string_view> pieces) {

@@ -16,8 +16,6 @@
 
 namespace hamster::s3 {
 
-// A to Z become a to z.
-std::string lower_case(std::string_view text);
 // One after the other, with one growth of `out` at most. None of them may lie in `out`.
 void append_all(std::string& out, std::initializer_list<std::string_view> pieces);
 

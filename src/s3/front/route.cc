@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "s3/auth/sigv2.h"
 #include "s3/front/operations.h"
 #include "s3/front/query_headers.h"
@@ -76,7 +77,7 @@ bool is_common(std::string_view name) {
     static constexpr std::array<std::string_view, 7> kHeaders = {
         "cache-control",  "content-disposition", "content-encoding", "content-language",
         "content-length", "content-md5",         "content-type"};
-    const std::string lower = lower_case(name);
+    const std::string lower = base::lower_case(name);
     return lower.starts_with("x-") || is_signature_v2_param(name) ||
            std::ranges::find(kHeaders, lower) != kHeaders.end();
 }
@@ -87,7 +88,7 @@ S3Result<> check_params(const RequestHead& head, std::string_view subresource,
     for (const QueryParam& param : head.query) {
         if (param.name == subresource || is_common(param.name)) continue;
         // It has become a header, except in a form.
-        if (is_condition_param(param.name) && head.header(lower_case(param.name))) continue;
+        if (is_condition_param(param.name) && head.header(base::lower_case(param.name))) continue;
         if (takes.find(" " + param.name + " ") != std::string_view::npos) continue;
         if (is_write(head.method) || param.value.empty()) {
             return std::unexpected(not_offered(param.name));
@@ -171,7 +172,8 @@ std::unexpected<S3Error> refuse_unknown(const RequestHead& head, Level level) {
 
 bool is_form_upload(const RequestHead& head, Level level) {
     return level == Level::kBucket && head.method == "POST" && !head.has_param("delete") &&
-           lower_case(head.header("content-type").value_or("")).starts_with("multipart/form-data");
+           base::lower_case(head.header("content-type").value_or(""))
+               .starts_with("multipart/form-data");
 }
 
 S3Result<std::string_view> subresource_of(const RequestHead& head) {

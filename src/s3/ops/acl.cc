@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "base/letters.h"
 #include "meta/schema/limits.h"
 #include "s3/auth/acl.h"
 #include "s3/ops/arguments.h"
@@ -113,7 +114,7 @@ S3Result<> parse_grants(Acl& acl, Acl::Permission permission, std::string_view t
         if (one.empty()) continue;
         const std::size_t equals = one.find('=');
         if (equals == std::string_view::npos) return invalid_argument(header, one, kNoGrant);
-        const std::string type = lower_case(one.substr(0, equals));
+        const std::string type = base::lower_case(one.substr(0, equals));
         std::string_view value = one.substr(equals + 1);
         if (value.size() >= 2 && value.starts_with('"') && value.ends_with('"')) {
             value = value.substr(1, value.size() - 2);

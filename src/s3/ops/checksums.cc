@@ -3,21 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "s3/ops/arguments.h"
 
 namespace hamster::s3::ops {
 
 namespace {
-
-bool equals_ignoring_case(std::string_view a, std::string_view b) {
-    return std::ranges::equal(a, b, [](char x, char y) {
-        return std::toupper(static_cast<unsigned char>(x)) ==
-               std::toupper(static_cast<unsigned char>(y));
-    });
-}
 
 S3Error unknown_algorithm() {
     std::string names;
@@ -41,8 +34,8 @@ std::string_view type_name(ChecksumType type) {
 }
 
 std::optional<ChecksumType> parse_type(std::string_view name) {
-    if (equals_ignoring_case(name, "COMPOSITE")) return proto::CHECKSUM_TYPE_COMPOSITE;
-    if (equals_ignoring_case(name, "FULL_OBJECT")) return proto::CHECKSUM_TYPE_FULL_OBJECT;
+    if (base::same_ignoring_case(name, "COMPOSITE")) return proto::CHECKSUM_TYPE_COMPOSITE;
+    if (base::same_ignoring_case(name, "FULL_OBJECT")) return proto::CHECKSUM_TYPE_FULL_OBJECT;
     return std::nullopt;
 }
 
@@ -124,7 +117,7 @@ bool names_checksum(const proto::Upload& upload) {
 
 bool wants_checksums(const RequestHead& head) {
     const auto mode = head.header("x-amz-checksum-mode");
-    return mode && equals_ignoring_case(*mode, "ENABLED");
+    return mode && base::same_ignoring_case(*mode, "ENABLED");
 }
 
 }  // namespace hamster::s3::ops

@@ -9,6 +9,7 @@
 
 #include "access/condition_keys.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "crypto/digest.h"
 #include "crypto/wipe.h"
 #include "s3/auth/principals.h"
@@ -174,10 +175,10 @@ S3Result<proto::Encryption> parse_kms(const RequestHead& head) {
                                 "string-string map");
     }
     const std::string_view bucket_key = head.header(kBucketKey).value_or("false");
-    if (lower_case(bucket_key) != "true" && lower_case(bucket_key) != "false") {
+    if (base::lower_case(bucket_key) != "true" && base::lower_case(bucket_key) != "false") {
         return invalid_argument(kBucketKey, bucket_key, "It must be true or false");
     }
-    out.set_has_bucket_key(lower_case(bucket_key) == "true");
+    out.set_has_bucket_key(base::lower_case(bucket_key) == "true");
     return out;
 }
 
@@ -378,7 +379,7 @@ bool repeats_encryption(const Header& header, const proto::Encryption& encryptio
     }
     if (header.name == kKmsContext) return is_kms && is_kms_context(header.value);
     if (header.name != kBucketKey || !is_kms) return true;
-    return lower_case(header.value) == (encryption.has_bucket_key() ? "true" : "false");
+    return base::lower_case(header.value) == (encryption.has_bucket_key() ? "true" : "false");
 }
 
 S3Error key_error(const Context& context, const meta::View& view, const Error& error) {

@@ -4,6 +4,7 @@
 
 #include "base/dates.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "meta/schema/retention_limit.h"
 #include "s3/ops/access.h"
 #include "s3/ops/arguments.h"
@@ -84,7 +85,8 @@ S3Result<WantedLock> wanted_lock(const RequestHead& head, const BucketAccess& ac
 }
 
 bool asks_to_bypass(const RequestHead& head) {
-    return lower_case(head.header("x-amz-bypass-governance-retention").value_or("")) == "true";
+    return base::lower_case(head.header("x-amz-bypass-governance-retention").value_or("")) ==
+           "true";
 }
 
 void add_lock_headers(Reply& reply, const proto::Version& version) {

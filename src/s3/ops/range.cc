@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <limits>
 
+#include "base/letters.h"
 #include "s3/front/request.h"
 #include "s3/ops/arguments.h"
 
@@ -34,10 +34,8 @@ std::optional<std::uint64_t> digits(std::string_view text) {
 // nullopt: not a single well-formed byte range.
 std::optional<Spec> parse(std::string_view header) {
     constexpr std::string_view kUnit = "bytes=";
-    const bool has_unit =
-        header.size() > kUnit.size() &&
-        std::equal(kUnit.begin(), kUnit.end(), header.begin(),
-                   [](char a, char b) { return a == std::tolower(static_cast<unsigned char>(b)); });
+    const bool has_unit = header.size() > kUnit.size() &&
+                          base::same_ignoring_case(header.substr(0, kUnit.size()), kUnit);
     if (!has_unit) return std::nullopt;
     header.remove_prefix(kUnit.size());
     const auto dash = header.find('-');

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/letters.h"
 #include "s3/front/operations.h"
 #include "s3/front/server.h"
 #include "s3/testing/session_scene.h"
@@ -22,7 +23,8 @@ namespace hamster::s3::ops::testing {
 class NamedUsers final : public CredentialSource {
   public:
     Task<Result<std::optional<Credential>>> find(std::string access_key_id) override {
-        Credential credential{lower_case(access_key_id) + "-secret", identity_of(access_key_id)};
+        Credential credential{base::lower_case(access_key_id) + "-secret",
+                              identity_of(access_key_id)};
         if (access_key_id == s3::testing::kAlice.access_key_id) {
             credential.identity = identity_of("root");
         }
@@ -58,7 +60,7 @@ class Door {
     std::string request(const std::string& user, const std::string& method,
                         const std::string& target, const std::string& lines,
                         const std::string& payload_hash) const {
-        return request_of({user, lower_case(user) + "-secret", stack.settings.region}, method,
+        return request_of({user, base::lower_case(user) + "-secret", stack.settings.region}, method,
                           target, lines, payload_hash);
     }
     std::string request_of(const SigningIdentity& who, const std::string& method,

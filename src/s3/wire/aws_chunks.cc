@@ -5,6 +5,7 @@
 
 #include "base/assert.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 
 namespace hamster::s3 {
 
@@ -116,10 +117,7 @@ S3Result<> AwsChunks::trailer_line(std::string_view line) {
     if (line.empty()) return finish();
     const std::size_t colon = line.find(':');
     if (colon == std::string_view::npos) return refuse(ErrorCode::kMalformedTrailer);
-    std::string name(line.substr(0, colon));
-    for (char& c : name) {
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
+    std::string name = base::lower_case(line.substr(0, colon));
     std::string_view value = line.substr(colon + 1);
     while (value.starts_with(' ')) value.remove_prefix(1);
     while (value.ends_with(' ')) value.remove_suffix(1);

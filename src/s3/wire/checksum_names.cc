@@ -3,6 +3,7 @@
 #include <array>
 
 #include "base/assert.h"
+#include "base/letters.h"
 #include "meta/schema/composite.h"
 #include "s3/front/request.h"
 
@@ -48,7 +49,7 @@ std::string_view checksum_header(ChecksumAlgorithm algorithm) { return row(algor
 
 std::optional<ChecksumAlgorithm> parse_algorithm(std::string_view name) {
     for (const ChecksumRow& r : kChecksumRows) {
-        if (lower_case(r.name) == lower_case(name)) return r.algorithm;
+        if (base::lower_case(r.name) == base::lower_case(name)) return r.algorithm;
     }
     return std::nullopt;
 }

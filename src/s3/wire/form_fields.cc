@@ -4,6 +4,7 @@
 #include <array>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "s3/ops/tags.h"
 #include "s3/wire/xml.h"
 
@@ -81,7 +82,7 @@ S3Result<ClaimV2> claim_v2(const FormFields& fields) {
 S3Result<Claim> claim_v4(const FormFields& fields) {
     for (const char* name :
          {"X-Amz-Signature", "X-Amz-Algorithm", "X-Amz-Credential", "X-Amz-Date"}) {
-        if (!field_of(fields, lower_case(name))) return missing_field(name);
+        if (!field_of(fields, base::lower_case(name))) return missing_field(name);
     }
     Claim claim;
     if (field_of(fields, "x-amz-algorithm") != kAlgorithm ||

@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "s3/front/request.h"
 
 namespace hamster::s3 {
@@ -47,7 +48,7 @@ std::map<std::string, std::string> parameters(std::string_view rest) {
         rest.remove_prefix(1);
         const std::size_t equals = rest.find('=');
         if (equals == std::string_view::npos) break;
-        std::string name = lower_case(trimmed(rest.substr(0, equals)));
+        std::string name = base::lower_case(trimmed(rest.substr(0, equals)));
         rest = trimmed(rest.substr(equals + 1));
         out.emplace(std::move(name), take_value(rest));
     }
@@ -57,7 +58,7 @@ std::map<std::string, std::string> parameters(std::string_view rest) {
 // RFC 8187: UTF-8''caf%C3%A9.txt; empty when it is in another charset.
 std::string decode_extended(std::string_view value) {
     constexpr std::string_view kCharset = "utf-8'";
-    if (!lower_case(value).starts_with(kCharset)) return {};
+    if (!base::lower_case(value).starts_with(kCharset)) return {};
     value.remove_prefix(std::min(value.find('\'', kCharset.size()), value.size() - 1) + 1);
     const auto decoded = base::uri_decode(value);
     return decoded && base::is_valid_utf8(*decoded) ? *decoded : std::string();
@@ -147,14 +148,14 @@ S3Result<FormReader::PartHeader> FormReader::parse_part_header(std::string_view 
         text.remove_prefix(std::min(end + 2, text.size()));
         const std::size_t colon = line.find(':');
         if (colon == std::string_view::npos) return malformed();
-        const std::string name = lower_case(line.substr(0, colon));
+        const std::string name = base::lower_case(line.substr(0, colon));
         std::string_view value = line.substr(colon + 1);
         while (value.starts_with(' ')) value.remove_prefix(1);
         if (name == "content-disposition") {
-            if (!lower_case(value).starts_with("form-data;")) return malformed();
+            if (!base::lower_case(value).starts_with("form-data;")) return malformed();
             const auto found = parameters(value);
             const auto field = found.find("name");
-            if (field != found.end()) part.name = lower_case(field->second);
+            if (field != found.end()) part.name = base::lower_case(field->second);
             part.file_name = file_name_of(found);
         }
     }

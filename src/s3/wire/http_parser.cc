@@ -8,6 +8,7 @@
 #include <cstdint>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 
 namespace hamster::s3 {
 
@@ -35,8 +36,8 @@ class HeadParser final : public http::basic_parser<true> {
         head_->http_minor = version == 10 ? 0 : 1;
     }
     void on_field_impl(http::field, string_view name, string_view value, error_code&) override {
-        head_->headers.push_back(
-            {lower_case({name.data(), name.size()}), std::string(value.data(), value.size())});
+        head_->headers.push_back({base::lower_case({name.data(), name.size()}),
+                                  std::string(value.data(), value.size())});
     }
     void on_response_impl(int, string_view, int, error_code&) override {}
     void on_header_impl(error_code&) override {}
@@ -147,7 +148,7 @@ S3Result<> parse_length(RequestHead& head) {
     const auto encoding = head.header("transfer-encoding");
     if (encoding) {
         if (length || head.http_minor == 0) return refuse(ErrorCode::kBadRequest);
-        if (lower_case(*encoding) != "chunked") return refuse(ErrorCode::kNotImplemented);
+        if (base::lower_case(*encoding) != "chunked") return refuse(ErrorCode::kNotImplemented);
         head.chunked = true;
     }
     if (length) {
@@ -160,7 +161,7 @@ S3Result<> parse_length(RequestHead& head) {
 // In any case.
 bool says(const RequestHead& head, std::string_view header, std::string_view word) {
     const auto value = head.header(header);
-    return value && lower_case(*value).contains(word);
+    return value && base::lower_case(*value).contains(word);
 }
 
 S3Result<> parse_connection(RequestHead& head) {

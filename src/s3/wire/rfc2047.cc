@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 
 namespace hamster::s3::ops {
 
@@ -30,10 +31,7 @@ std::optional<std::string> decode_q(std::string_view text) {
 std::optional<std::string> decode_word(std::string_view word) {
     constexpr std::size_t kHead = 8;  // "UTF-8?B?"
     if (word.size() < kHead) return std::nullopt;
-    std::string head(word.substr(0, kHead));
-    std::ranges::transform(head, head.begin(), [](char c) {
-        return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-    });
+    const std::string head = base::upper_case(word.substr(0, kHead));
     std::optional<std::string> text;
     if (head == "UTF-8?B?") text = base::base64_decode(word.substr(kHead));
     if (head == "UTF-8?Q?") text = decode_q(word.substr(kHead));

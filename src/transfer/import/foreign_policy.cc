@@ -12,6 +12,7 @@
 #include "access/condition_keys.h"
 #include "access/policy.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "s3/front/request.h"
 
 namespace hamster::transfer {
@@ -115,7 +116,7 @@ bool means_the_same_here(std::string_view key) {
     constexpr auto kOfAws = std::to_array<std::string_view>(
         {"aws:currenttime", "aws:epochtime", "aws:referer", "aws:securetransport", "aws:sourceip",
          "aws:useragent", "aws:username"});
-    const std::string lower = s3::lower_case(key);
+    const std::string lower = base::lower_case(key);
     if (std::ranges::find(kOfAws, lower) != kOfAws.end()) return true;
     return access::groups_of_s3_key(lower) && !lower.contains("account") &&
            !lower.contains("accesspoint") && !lower.contains("accessgrants");
@@ -197,7 +198,7 @@ void take_conditions(const json::object& from, Draft* draft) {
                 draft->obstacle = "the condition " + std::string(key.key());
             // For MinIO, every request has a version id, if only an empty one.
             const bool asks_if_set = test.key() == "Null" || test.key().ends_with("IfExists");
-            if (asks_if_set && s3::lower_case(key.key()) == "s3:versionid")
+            if (asks_if_set && base::lower_case(key.key()) == "s3:versionid")
                 draft->obstacle = "the condition that s3:versionid is set, or is not";
             keys[key.key()] = values;
         }
@@ -227,7 +228,7 @@ Draft draft_of(const json::value& statement, std::string_view bucket) {
     }
     const json::object& from = statement.get_object();
     const Texts effect = texts_in(from.if_contains("Effect"));
-    draft.allows = effect.size() == 1 && s3::lower_case(*effect.begin()) == "allow";
+    draft.allows = effect.size() == 1 && base::lower_case(*effect.begin()) == "allow";
     const Texts sid = texts_in(from.if_contains("Sid"));
     if (!bucket.empty() && sid.size() == 1 && !sid.begin()->empty())
         draft.kept["Sid"] = *sid.begin();

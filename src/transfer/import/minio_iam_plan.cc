@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/letters.h"
 #include "iam/rules.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/front/request.h"
@@ -68,7 +69,7 @@ class MinioIamPlanner {
     static constexpr std::string_view kMark = "imported-from";
 
     static std::pair<int, std::string> place_of(const Entity& entity) {
-        return {entity.kind(), s3::lower_case(entity.name())};
+        return {entity.kind(), base::lower_case(entity.name())};
     }
     static bool have_same(const iam::Texts& one, const iam::Texts& other) {
         return std::is_permutation(one.begin(), one.end(), other.begin(), other.end());
@@ -123,14 +124,14 @@ class MinioIamPlanner {
 
     void add_policy(const std::string& name, const std::string& json) {
         const bool is_ours = std::ranges::any_of(s3::built_in_policies(), [&](const Entity& one) {
-            return s3::lower_case(one.name()) == s3::lower_case(name);
+            return base::lower_case(one.name()) == base::lower_case(name);
         });
         if ((is_ours || name == "diagnostics") && !used_.contains(name)) return;
         NarrowedPolicy narrowed = narrow_minio_policy(json);
         Fate& fate = policies_[name];
         fate.denies = narrowed.denies;
         fate.is_narrowed = !narrowed.losses.empty();
-        const bool is_reserved = is_ours || s3::lower_case(name) == "ownbuckets";
+        const bool is_reserved = is_ours || base::lower_case(name) == "ownbuckets";
         Entity policy = blank(Entity::POLICY, is_reserved ? "minio-" + name : name);
         if (narrowed.document.empty() ||
             !iam::add_version(&policy, narrowed.document, here_->now_ms)) {

@@ -6,6 +6,7 @@
 #include <pugixml.hpp>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "base/text.h"
 #include "crypto/digest.h"
 #include "meta/schema/replication.h"
@@ -55,7 +56,7 @@ Outcome<Arrival> arrival_in(const http::Head& head) {
 
 // Stores that keep objects as files tidy up a key as a path, and write to another one.
 bool takes_any_key(const http::Head& head) {
-    const std::string server = http::lower_case(head.find("server").value_or(""));
+    const std::string server = base::lower_case(head.find("server").value_or(""));
     return server.starts_with("amazons3") || server.starts_with("ceph");
 }
 

@@ -3,8 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <charconv>
+
+#include "base/letters.h"
 
 namespace hamster::s3::ops::script {
 
@@ -174,15 +175,9 @@ bool match_from(const std::vector<Piece>& pieces, std::size_t at, std::string_vi
     return false;
 }
 
-std::string lower(std::string_view text) {
-    std::string out(text);
-    std::ranges::transform(out, out.begin(), [](unsigned char c) { return std::tolower(c); });
-    return out;
-}
-
 const std::string* find_header(const Actual& actual, std::string_view name) {
     for (const auto& [have, value] : actual.headers) {
-        if (lower(have) == lower(name)) return &value;
+        if (base::lower_case(have) == base::lower_case(name)) return &value;
     }
     return nullptr;
 }

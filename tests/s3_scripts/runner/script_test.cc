@@ -15,6 +15,7 @@
 
 #include "admin/credentials.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "iam/service.h"
 #include "meta/testing/feed_commands.h"
 #include "s3/testing/front_door.h"
@@ -64,15 +65,15 @@ std::string wire_of(const testing::Door& door, const Exchange& written,
     std::istringstream(script::fill_in(exchange.user, captures)) >> who.access_key_id >>
         who.secret >> token;
     if (who.secret.empty()) who.secret = who.access_key_id + "-secret";
-    if (written.is_query()) who.service = lower_case(written.method);
+    if (written.is_query()) who.service = base::lower_case(written.method);
     const std::string body = script::fill_in(exchange.body, captures);
     std::string lines = "Connection: close\r\n";
     if (!token.empty()) lines += "X-Amz-Security-Token: " + token + "\r\n";
     std::string payload = written.is_query() ? sha256_hex(body) : std::string(kUnsignedPayload);
     bool has_host = false;
     for (const auto& [name, value] : exchange.headers) {
-        has_host |= lower_case(name) == "host";
-        if (lower_case(name) == "x-amz-content-sha256") payload = value;
+        has_host |= base::lower_case(name) == "host";
+        if (base::lower_case(name) == "x-amz-content-sha256") payload = value;
         lines += name + ": " + script::fill_in(value, captures) + "\r\n";
     }
     if (!has_host) lines += "Host: s3.test\r\n";

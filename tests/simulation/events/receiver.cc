@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "events/calls.h"
 
 namespace hamster::simulation {
@@ -16,10 +17,7 @@ namespace {
 
 // Of a header, by its name in lower case.
 std::string value_in(std::string_view head, std::string_view name) {
-    std::string lowered(head);
-    for (char& c : lowered) {
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
+    const std::string lowered = base::lower_case(head);
     const std::string start = fmt::format("\r\n{}: ", name);
     const std::size_t at = lowered.find(start);
     if (at == std::string::npos) return {};

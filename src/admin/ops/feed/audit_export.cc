@@ -8,6 +8,7 @@
 #include "admin/backend.h"
 #include "admin/ops/feed/events.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "crypto/certificate_pem.h"
 #include "feed/export/backlog.h"
 #include "feed/export/exporter.h"
@@ -73,7 +74,7 @@ Result<void> plan_export_lock(const AuditExportRequest& request, proto::AuditExp
     if (!period) {
         return fail(Code::kInvalid, "the retention is days (1d to 36500d) or years (1y to 100y)");
     }
-    const std::string mode = s3::lower_case(request.mode);
+    const std::string mode = base::lower_case(request.mode);
     if (!mode.empty() && mode != "compliance" && mode != "governance") {
         return fail(Code::kInvalid, "the mode is COMPLIANCE or GOVERNANCE");
     }

@@ -14,6 +14,7 @@
 #include "admin/ops/feed/events.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "crypto/certificate_pem.h"
@@ -148,7 +149,7 @@ Result<WebhookDraft> webhook_before(const meta::View& view, const feed::Context&
     }
     TRY_ASSIGN(const auto targets, meta::feed_targets(view));
     for (const proto::FeedTarget& other : targets) {
-        if (http::lower_case(other.name()) != http::lower_case(name)) continue;
+        if (base::lower_case(other.name()) != base::lower_case(name)) continue;
         return fail(Code::kAlreadyExists,
                     fmt::format("the webhook {} exists already, and {} differs from it only in "
                                 "upper and lower case: choose another name",
@@ -209,7 +210,7 @@ Result<void> set_webhook_proofs(const WebhookRequest& request, WebhookDraft* dra
 
 Result<void> set_webhook_form(const WebhookRequest& request, proto::FeedTarget* target) {
     if (request.dialect) {
-        const std::string dialect = http::lower_case(*request.dialect);
+        const std::string dialect = base::lower_case(*request.dialect);
         if (dialect != "aws" && dialect != "minio") {
             return fail(Code::kInvalid, "the dialect is aws or minio");
         }

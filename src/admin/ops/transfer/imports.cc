@@ -11,6 +11,7 @@
 #include "admin/backend.h"
 #include "admin/ops/cluster_status.h"
 #include "admin/ops/metadata_calls.h"
+#include "base/letters.h"
 #include "crypto/certificate_pem.h"
 #include "meta/replica/sealed_proposal.h"
 #include "meta/schema/level.h"
@@ -69,11 +70,6 @@ ImportCounts counts_of_import(const proto::ImportCounts& counts) {
             .not_kept = counts.not_kept()};
 }
 
-std::string word_of_import_enum(std::string name) {
-    for (char& c : name) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-    return name;
-}
-
 Result<bool> import_left_a_bucket_out(const meta::View& view, std::uint64_t number) {
     for (std::string after;;) {
         TRY_ASSIGN(const auto page, meta::import_buckets(view, number, after, kImportPageRows));
@@ -93,11 +89,11 @@ Result<ImportJob> job_of_import(const meta::View& view, const proto::Import& row
                   .dry_run = row.is_dry_run(),
                   .limit_bytes_per_s = row.bytes_per_s(),
                   .parallel = row.parallel(),
-                  .state = word_of_import_enum(proto::Import::State_Name(row.state())),
+                  .state = base::lower_case(proto::Import::State_Name(row.state())),
                   .user = row.caller().user(),
                   .began = base::iso8601(row.began_ms()),
                   .ended = time_if_set(row.ended_ms()),
-                  .stage = word_of_import_enum(proto::ImportProgress::Stage_Name(progress.stage())),
+                  .stage = base::lower_case(proto::ImportProgress::Stage_Name(progress.stage())),
                   .bucket = text_from_source(progress.bucket()),
                   .bucket_count = progress.buckets(),
                   .counts = counts_of_import(progress.counts()),
@@ -532,7 +528,7 @@ Task<Result<ImportFindingPage>> list_import_findings(Backend* node, ImportFindin
         page.findings.reserve(rows.size());
         for (const proto::Finding& row : rows) {
             page.findings.push_back(
-                {.kind = word_of_import_enum(proto::Finding::Kind_Name(row.kind())),
+                {.kind = base::lower_case(proto::Finding::Kind_Name(row.kind())),
                  .bucket = text_from_source(row.bucket()),
                  .key = text_from_source(row.key()),
                  .version_id = text_from_source(row.version()),

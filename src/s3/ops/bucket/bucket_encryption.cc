@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "base/letters.h"
 #include "s3/ops/access.h"
 #include "s3/ops/bucket/bucket_setting.h"
 #include "s3/ops/encryption.h"
@@ -40,7 +41,7 @@ S3Result<proto::Encryption> parse_bucket_encryption(std::string_view xml) {
     TRY_ASSIGN(const auto bucket_key, rule->text_of("BucketKeyEnabled"));
     proto::Encryption out;
     out.set_kind(proto::Encryption::AES256);  // also of a rule that names nothing, as in AWS
-    const std::string wants_bucket_key = lower_case(bucket_key.value_or("false"));
+    const std::string wants_bucket_key = base::lower_case(bucket_key.value_or("false"));
     if (wants_bucket_key != "true" && wants_bucket_key != "false") {
         return refuse(ErrorCode::kMalformedXml, "BucketKeyEnabled must be true or false.");
     }

@@ -1,11 +1,11 @@
 #include "s3/ops/bucket/bucket_notification.h"
 
 #include <algorithm>
-#include <cctype>
 #include <optional>
 #include <string>
 #include <utility>
 
+#include "base/letters.h"
 #include "meta/view/feed_targets.h"
 #include "s3/events/rules.h"
 #include "s3/ops/access.h"
@@ -21,9 +21,8 @@ constexpr auto kNotificationsKind = proto::BucketSetting::kNotifications;
 std::string webhook_in_other_case(const meta::View& view, std::string_view name) {
     const auto targets = meta::feed_targets(view);
     if (!targets) return {};
-    const auto lower = [](char c) { return std::tolower(static_cast<unsigned char>(c)); };
     for (const proto::FeedTarget& target : *targets) {
-        if (std::ranges::equal(target.name(), name, {}, lower, lower)) return target.name();
+        if (base::same_ignoring_case(target.name(), name)) return target.name();
     }
     return {};
 }
@@ -59,7 +58,7 @@ runtime::Task<S3Result<std::optional<proto::Notifications>>> plan_rules(
     if (!*head) co_return events::refuse_before_upgrade();
     CO_TRY(complete_rules(opened->view, context->world->random, &rules));
     const auto skips = request->header("x-amz-skip-destination-validation");
-    rules.set_skips_test(lower_case(skips.value_or("")) == "true");
+    rules.set_skips_test(base::lower_case(skips.value_or("")) == "true");
     co_return rules;
 }
 

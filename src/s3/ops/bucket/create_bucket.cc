@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/ids.h"
+#include "base/letters.h"
 #include "s3/auth/acl.h"
 #include "s3/auth/authorize.h"
 #include "s3/front/bucket_name.h"
@@ -85,7 +86,7 @@ bool is_classic(const std::string& constraint, std::string_view region) {
 
 S3Result<bool> wants_object_lock(const RequestHead& head) {
     constexpr std::string_view kLockEnabled = "x-amz-bucket-object-lock-enabled";
-    const std::string value = lower_case(head.header(kLockEnabled).value_or("false"));
+    const std::string value = base::lower_case(head.header(kLockEnabled).value_or("false"));
     if (value == "true" || value == "false") return value == "true";
     return invalid_argument(kLockEnabled, value, "The value must be true or false.");
 }

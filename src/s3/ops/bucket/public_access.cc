@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "base/letters.h"
 #include "s3/ops/access.h"
 #include "s3/ops/bucket/bucket_setting.h"
 #include "s3/wire/xml.h"
@@ -57,7 +58,7 @@ S3Result<proto::PublicAccess> parse_public_access(std::string_view body) {
     proto::PublicAccess out;
     for (const Block& block : kBlocks) {
         TRY_ASSIGN(const auto text, root.text_of(block.name));
-        const std::string value = lower_case(text.value_or("false"));
+        const std::string value = base::lower_case(text.value_or("false"));
         if (value != "true" && value != "false") return refuse(ErrorCode::kMalformedXml);
         (out.*block.set)(value == "true");
     }

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "base/letters.h"
 #include "crypto/digest.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/origin.h"
@@ -27,7 +28,7 @@ S3Result<> copy_foreign_metadata(const proto::ObjectHeaders& from, proto::Object
             return refuse(ErrorCode::kMetadataTooLarge, "Its user metadata has more than 8 KiB.");
         }
         if (pair.name().empty()) continue;
-        const auto [row, is_new] = sorted.try_emplace(lower_case(pair.name()));
+        const auto [row, is_new] = sorted.try_emplace(base::lower_case(pair.name()));
         row->second += (is_new ? "" : ",") + pair.value();
     }
     for (auto& [name, value] : sorted) {

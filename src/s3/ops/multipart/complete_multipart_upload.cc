@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <utility>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "meta/schema/limits.h"
 #include "s3/ops/answer.h"
 #include "s3/ops/arguments.h"
@@ -73,7 +73,7 @@ S3Error missing_part_checksum(ChecksumAlgorithm algorithm, std::uint32_t number)
             fmt::format("The upload was created using a {} checksum. The complete request must "
                         "include the checksum for each part. It was missing for part {} in the "
                         "request.",
-                        lower_case(algorithm_name(algorithm)), number),
+                        base::lower_case(algorithm_name(algorithm)), number),
             {},
             {}};
 }

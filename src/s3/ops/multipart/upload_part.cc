@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include <cctype>
 #include <utility>
 
+#include "base/letters.h"
 #include "s3/ops/answer.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/checksums.h"
@@ -18,8 +18,7 @@ namespace hamster::s3::ops {
 namespace {
 
 std::string lower_name(proto::ChecksumAlgorithm algorithm) {
-    std::string name(algorithm_name(algorithm));
-    for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    const std::string name = base::lower_case(algorithm_name(algorithm));
     return name.empty() ? "null" : name;
 }
 
