@@ -84,6 +84,7 @@ Task<void> DataPath::probe_loop() {
 Task<void> DataPath::stop() {
     node_.begin_stop();
     server_.give_up_all_writes();
+    co_await local_.repair().stop();
     co_await node_.background().close();
     // No loop is added any more: open() refuses from now on, and requests have been drained.
     co_await loops_.stop();

@@ -38,7 +38,7 @@ class DataPath final : public Service {
     void start(Repair* repair);
     // Before an orderly stop(), while other nodes are still served: Departure::run().
     runtime::Task<bool> drain(runtime::Micros limit) { return departure_.run(limit); }
-    // After the last request. Ends all that runs in node().background().
+    // After the last request. Ends all that runs in node().background(), and the reconciler.
     // Control loop.
     runtime::Task<void> stop();
 

@@ -26,6 +26,8 @@ class Repair {
     virtual void note_suspect(const shards::ShardId& shard) = 0;
     // Corrects `found`, which the index of shards says, by the damage that is known.
     [[nodiscard]] virtual Holding holding_of(const shards::ShardId& shard, Holding found) const = 0;
+    // Ends its background work, if it has any, and waits for it.
+    virtual runtime::Task<void> stop() { co_return; }
 };
 
 }  // namespace hamster::objects
