@@ -12,8 +12,6 @@
 
 namespace hamster::cluster {
 
-inline constexpr rpc::Method kCheckRuns{14};  // Standing -> CompareReply
-
 // Set in the id of a run that was in the file before it sent anything.
 inline constexpr std::uint64_t kRunIsStored = 1;
 

@@ -18,9 +18,6 @@
 
 namespace hamster::cluster {
 
-// As kCompare (links.h), but the sender is not from the past, and the receiver notes nothing.
-inline constexpr rpc::Method kCheckHistory{17};
-
 // Health.trouble of a node that does not vote for this reason.
 inline constexpr std::string_view kSetBackTrouble = "it was set back in time, and catches up";
 

@@ -32,24 +32,30 @@ class ShardServer;
 namespace hamster::cluster {
 
 // Numbers are sent and never reused.
-inline constexpr rpc::Method kRaft{1};       // post: RaftMessage
-inline constexpr rpc::Method kPropose{2};    // Command -> Answer
-inline constexpr rpc::Method kSnapshot{3};   // SnapshotPart -> SnapshotReply
-inline constexpr rpc::Method kReadSlice{4};  // objects/peers/exchange.h
-inline constexpr rpc::Method kKeepBlobs{5};  // the same
-inline constexpr rpc::Method kHealth{6};     // nothing -> Health
-inline constexpr rpc::Method kStatus{7};     // nothing -> ClusterStatus, of the leader
-inline constexpr rpc::Method kCanStop{8};    // CanStopRequest -> CanStopReply, of the leader
-inline constexpr rpc::Method kTransfer{9};   // TransferRequest -> TransferReply, of the leader
-inline constexpr rpc::Method kPromise{10};   // PromiseRequest -> nothing
-inline constexpr rpc::Method kSecret{11};    // SecretRequest -> a cluster secret
-inline constexpr rpc::Method kReturn{12};    // ReturnRequest -> nothing, from the leader
-inline constexpr rpc::Method kMetrics{15};   // MetricsRequest -> MetricsReply
-inline constexpr rpc::Method kHistory{16};   // HistoryRequest -> HistoryReply
-inline constexpr rpc::Method kCompare{18};   // CompareRequest -> CompareReply
-inline constexpr rpc::Method kKnock{19};     // post: nothing; it only makes a connection
-// Of objects::RemoteMethod those behind kKeep: this and their own number.
+inline constexpr rpc::Method kRaft{1};        // post: RaftMessage
+inline constexpr rpc::Method kPropose{2};     // Command -> Answer
+inline constexpr rpc::Method kSnapshot{3};    // SnapshotPart -> SnapshotReply
+inline constexpr rpc::Method kReadSlice{4};   // objects/peers/exchange.h
+inline constexpr rpc::Method kKeepBlobs{5};   // the same
+inline constexpr rpc::Method kHealth{6};      // nothing -> Health
+inline constexpr rpc::Method kStatus{7};      // nothing -> ClusterStatus, of the leader
+inline constexpr rpc::Method kCanStop{8};     // CanStopRequest -> CanStopReply, of the leader
+inline constexpr rpc::Method kTransfer{9};    // TransferRequest -> TransferReply, of the leader
+inline constexpr rpc::Method kPromise{10};    // PromiseRequest -> nothing
+inline constexpr rpc::Method kSecret{11};     // SecretRequest -> a cluster secret
+inline constexpr rpc::Method kReturn{12};     // ReturnRequest -> nothing, from the leader
+inline constexpr rpc::Method kCheckRuns{14};  // Standing -> CompareReply
+inline constexpr rpc::Method kMetrics{15};    // MetricsRequest -> MetricsReply
+inline constexpr rpc::Method kHistory{16};    // HistoryRequest -> HistoryReply
+// As kCompare, but the sender is not from the past, and the receiver notes nothing.
+inline constexpr rpc::Method kCheckHistory{17};
+inline constexpr rpc::Method kCompare{18};  // CompareRequest -> CompareReply
+inline constexpr rpc::Method kKnock{19};    // post: nothing; it only makes a connection
+// Of objects::RemoteMethod those behind kKeep: this and their own number, up to 39.
 inline constexpr std::uint16_t kRemoteBase = 20;
+inline constexpr rpc::Method kJobs{40};      // the jobs of the node
+inline constexpr rpc::Method kReport{41};    // its part of a bug report
+inline constexpr rpc::Method kTryLinks{42};  // TryLinksRequest -> LinkReport
 
 // Sees the messages of Raft before they leave or arrive. False: the message is dropped.
 class RaftScreen {
