@@ -7,14 +7,15 @@
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "jobs/backoff.h"
 
 namespace hamster::rpc {
 
 using runtime::Task;
 
 namespace {
-// The pause doubles while no connection comes of it.
-constexpr runtime::Micros kLongestDialPause = std::chrono::seconds(16);
+// While no connection comes of it.
+constexpr jobs::Backoff kDialAgain{BodyLinks::kDialEvery, std::chrono::seconds(16)};
 }  // namespace
 
 // Work for one loop, done there in the order in which it was given. Any loop.
@@ -62,8 +63,7 @@ class BodyLinks::Loop final : public Handler {
         if (way.connection && way.connection->is_open()) return way.connection;
         const runtime::Time now = world_->clock.now();
         if (!gate_.is_open() || now < way.dial_at) return nullptr;
-        way.dial_at = now + way.pause;
-        way.pause = std::min(2 * way.pause, kLongestDialPause);
+        way.dial_at = now + kDialAgain.after(++way.dials);
         links_->inbox_->put([this, node] { links_->dial(this, node); });
         return nullptr;
     }
@@ -74,7 +74,7 @@ class BodyLinks::Loop final : public Handler {
         const auto connection = std::make_shared<Connection>(&endpoint_, std::move(greeted));
         if (!connection->is_accepted()) {
             Way& way = ways_[connection->peer()];
-            way.pause = kDialEvery;
+            way.dials = 0;
             // A slow dial may have been overtaken.
             const auto old = std::exchange(way.connection, connection);
             if (old) old->retire(world_->clock.now() + Peers::kReplaceWithin);
@@ -122,7 +122,7 @@ class BodyLinks::Loop final : public Handler {
     struct Way {
         std::shared_ptr<Connection> connection;  // dialled by us
         runtime::Time dial_at{};
-        runtime::Micros pause = kDialEvery;  // after the next dial
+        std::uint32_t dials = 0;  // since the last that made a connection
     };
 
     Task<void> drive(std::uint64_t serial, std::shared_ptr<Connection> connection) {

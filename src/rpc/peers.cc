@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "jobs/backoff.h"
 
 namespace hamster::rpc {
 
@@ -15,8 +16,7 @@ namespace {
 // Connections accepted at a time: far more than two for each node of a large cluster.
 constexpr std::size_t kMaxAccepted = 2048;
 // The pause after the second failure in a row, and the longest.
-constexpr runtime::Micros kFirstPause = std::chrono::milliseconds(50);
-constexpr runtime::Micros kLongestPause = std::chrono::seconds(2);
+constexpr jobs::Backoff kRedial{std::chrono::milliseconds(50), std::chrono::seconds(2)};
 // A connection that lasted so long, counted from its dial, was no failure.
 constexpr runtime::Micros kLasting = std::chrono::seconds(5);
 
@@ -142,13 +142,9 @@ void Peers::ended(Connection* connection) {
     if (!stopping_) endpoint_.handler->on_cut(connection->peer());
 }
 
-// Half of the pause is random, so that the nodes of a cluster do not return to one all at once.
 runtime::Micros Peers::back_off(int failures) {
     if (failures < 2) return runtime::Micros(0);
-    runtime::Micros pause = kFirstPause;
-    for (int i = 2; i < failures && pause < kLongestPause; ++i) pause *= 2;
-    const auto half = static_cast<std::uint64_t>(std::min(pause, kLongestPause).count()) / 2;
-    return runtime::Micros(half + endpoint_.world->random.below(half + 1));
+    return kRedial.after(static_cast<std::uint32_t>(failures - 1), &endpoint_.world->random);
 }
 
 void Peers::forget(base::NodeId node) {

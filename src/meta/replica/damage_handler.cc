@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "jobs/backoff.h"
 #include "meta/recovery/rebuild_store.h"
 #include "meta/replica/group_files.h"
 #include "meta/replica/row_check.h"
@@ -21,8 +22,8 @@ constexpr std::string_view kDamageMark = "d";
 constexpr runtime::Micros kReviewEvery = std::chrono::seconds(1);
 // By then a new leader has heard who asks for rows.
 constexpr runtime::Micros kHeardAllAfter = std::chrono::seconds(3);
-// Each hand-over holds writes up. The gaps between them double up to this one.
-constexpr runtime::Micros kLongestHandOverGap = std::chrono::minutes(10);
+// Each hand-over holds writes up.
+constexpr jobs::Backoff kHandOverAgain{kHeardAllAfter, std::chrono::minutes(10)};
 
 void tell_of_damage(const Error& damage) {
     LOG_ERROR("meta",
@@ -153,13 +154,12 @@ void DamageHandler::review_lead() {
     if (now < next_review_) return;
     next_review_ = now + kReviewEvery;
     if (!awaits_whole_rows()) {
-        hand_over_gap_ = {};
+        hand_overs_ = 0;
         return;
     }
     const base::NodeId heir = context_->driver->hand_over(sender_->nodes_in_doubt());
     if (heir.is_zero()) return;
-    hand_over_gap_ = std::clamp(2 * hand_over_gap_, kHeardAllAfter, kLongestHandOverGap);
-    next_review_ = now + hand_over_gap_;
+    next_review_ = now + kHandOverAgain.after(++hand_overs_);
     LOG_WARN("meta", "the metadata store of this node is damaged: node {} is to lead", heir.hex());
 }
 

@@ -54,8 +54,8 @@ class DamageHandler {
     const ActiveStore* store_;
     SnapshotSender* sender_;
     base::Term led_term_;
-    runtime::Time next_review_;         // at the earliest
-    runtime::Micros hand_over_gap_{0};  // the last one
+    runtime::Time next_review_;     // at the earliest
+    std::uint32_t hand_overs_ = 0;  // for this damage
 };
 
 }  // namespace hamster::meta

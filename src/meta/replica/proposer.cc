@@ -6,6 +6,7 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "base/planted.h"
+#include "jobs/backoff.h"
 #include "meta/apply/apply.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
@@ -23,8 +24,8 @@ namespace {
 // hears of it.
 constexpr Micros kProposeFor = std::chrono::seconds(10);
 constexpr Micros kAskWithin = std::chrono::seconds(4);  // one attempt at another node
-constexpr Micros kRetryAfter = std::chrono::milliseconds(20);
-constexpr Micros kRetryAtLeastEvery = std::chrono::milliseconds(500);
+constexpr jobs::Backoff kProposeAgain{std::chrono::milliseconds(20),
+                                      std::chrono::milliseconds(500)};
 
 // It changed nothing, and will be the same next time.
 bool is_final(Code code) {
@@ -97,7 +98,7 @@ Task<Result<Answer>> Proposer::propose_until_known(Proposal* proposal) {
     const runtime::Time deadline = context_->now() + kProposeFor;
     bool may_have_happened = false;
     bool may_make_room = context_->options.make_room != nullptr;
-    Micros pause{0};
+    std::uint32_t refusals = 0;
     for (;;) {
         auto answer = co_await attempt(proposal);
         if (answer) co_return answer;
@@ -113,8 +114,8 @@ Task<Result<Answer>> Proposer::propose_until_known(Proposal* proposal) {
         if (is_over) co_return answer;
         // A leader that makes writers wait has enough of them: it is asked less and less often.
         const bool has_to_wait = error.context.contains(raft::kWritersWait);
-        pause = has_to_wait ? std::clamp(2 * pause, kRetryAfter, kRetryAtLeastEvery) : kRetryAfter;
-        co_await context_->control->clock.sleep(pause);
+        refusals = has_to_wait ? refusals + 1 : 1;
+        co_await context_->control->clock.sleep(kProposeAgain.after(refusals));
     }
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "jobs/backoff.h"
 #include "meta/replica/part_reader.h"
 #include "meta/replica/replica.h"
 
@@ -24,8 +25,7 @@ constexpr Micros kAsksWithin = std::chrono::seconds(5);
 
 // From one state for a replica to the next, twice as long each time: a disk that damages them all
 // is not to keep the leader busy. Nor is a store of its own that gives no whole one.
-constexpr Micros kFirstGap = std::chrono::seconds(5);
-constexpr Micros kLongestGap = std::chrono::hours(1);
+constexpr jobs::Backoff kSendAgain{std::chrono::seconds(5), std::chrono::hours(1)};
 
 }  // namespace
 
@@ -68,11 +68,10 @@ Task<void> SnapshotSender::stream_to_doubter(base::NodeId to) {
     Doubter& doubter = doubters_[to];
     doubter.is_served = false;
     if (!sent && sent.error().code != Code::kCorrupt) co_return;
-    if (sent && doubter.gap.count() > 0) {
+    if (sent && doubter.snapshots > 0) {
         LOG_WARN("meta", "node {} needed the metadata anew once more: check its disk", to.hex());
     }
-    doubter.gap = std::clamp(2 * doubter.gap, kFirstGap, kLongestGap);
-    doubter.next = context_->now() + doubter.gap;
+    doubter.next = context_->now() + kSendAgain.after(++doubter.snapshots);
 }
 
 std::set<base::NodeId> SnapshotSender::nodes_in_doubt() const {

@@ -31,7 +31,7 @@ class SnapshotSender {
         runtime::Time asked;  // the last time
         bool is_served = false;
         runtime::Time next;  // it gets another snapshot then, at the earliest
-        runtime::Micros gap{0};
+        std::uint32_t snapshots = 0;
     };
 
     runtime::Task<void> stream_to_follower(base::NodeId to);

@@ -85,9 +85,9 @@ bool Admission::follow_rate(limit::Us now) {
 runtime::Task<bool> Admission::sleep_for_rate(limit::Us until) {
     runtime::Clock* const clock = &room_->world().clock;
     for (limit::Us now = clock->now().us; now < until; now = clock->now().us) {
-        if (room_->are_sleeps_ended()) break;
+        if (room_->cut().is_requested()) break;
         if (follow_rate(now)) co_return false;
-        co_await clock->sleep(runtime::Micros(std::min(until - now, limit::kSecond)));
+        co_await room_->cut().sleep(clock, runtime::Micros(std::min(until - now, limit::kSecond)));
     }
     co_return true;
 }

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "limit/rates.h"
+#include "runtime/stop.h"
 #include "runtime/sync.h"
 #include "s3/front/context.h"
 #include "s3/front/node_limits.h"
@@ -37,8 +38,8 @@ class WaitingRoom {
     // As this node has applied it; nullopt: not known.
     [[nodiscard]] std::optional<limit::Rate> rate_of(const base::UserId& user) const;
     // The connections are being cut: nobody waits for a rate any more.
-    void end_sleeps() { are_sleeps_ended_ = true; }
-    [[nodiscard]] bool are_sleeps_ended() const { return are_sleeps_ended_; }
+    void end_sleeps() { cut_.request(); }
+    [[nodiscard]] const runtime::Stop& cut() const { return cut_; }
     // After the last request.
     runtime::Task<void> stop() { return gate_.close(); }
 
@@ -48,7 +49,7 @@ class WaitingRoom {
     const Context* context_;
     NodeLimits* limits_;
     std::size_t waiting_ = 0;
-    bool are_sleeps_ended_ = false;
+    runtime::Stop cut_;
     runtime::Gate gate_;
 };
 
