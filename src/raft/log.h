@@ -38,6 +38,8 @@ std::string encode_entry(proto::Entry& entry, std::uint64_t previous_chain);
 // entry kept). kCorrupt.
 Result<proto::Entry> decode_entry(base::Bytes record, LogIndex index, const Tail* previous);
 
+class Chains;
+
 class Log {
   public:
     // Opens or creates the log in `dir` and verifies all of it. kCorrupt also when the vote file is
@@ -66,6 +68,10 @@ class Log {
     // What the entries behind `index` take on the disk, or all there are if those are gone.
     [[nodiscard]] std::uint64_t bytes_behind(LogIndex index) const;
     [[nodiscard]] const Vote& vote() const { return vote_; }
+    // A committed entry; perhaps the one before the first.
+    [[nodiscard]] const std::optional<Tail>& base() const { return base_; }
+    // Also of entries that are gone: raft/chains.h.
+    [[nodiscard]] Chains* chains() const { return chains_.get(); }
 
     // A lone voter at its start: the next term, with its own vote, durable when it returns. No
     // append may be under way. After an error the log must be opened again.
@@ -116,9 +122,10 @@ class Log {
     runtime::World* world_;
     std::string vote_path_;
     std::unique_ptr<wal::Wal> wal_;
+    std::shared_ptr<Chains> chains_;
     Vote vote_;
     TermMap opened_terms_;
-    std::optional<Tail> base_;   // a committed entry; perhaps the one before the first
+    std::optional<Tail> base_;
     Tail durable_;               // the last entry known to be durable
     Tail tail_;                  // the last entry handed to the wal
     std::size_t in_flight_ = 0;  // appends between the two

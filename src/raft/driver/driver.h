@@ -110,8 +110,9 @@ class Driver {
     // As Core's. False: not now, nothing has changed.
     bool come_back(Term term, LogIndex needed);
     void keep(Position committed) { core_->keep(committed); }
-    // Of a committed entry. 0: the log does not have it any more, or cannot read it.
+    // Of a committed entry. 0: it is not kept any more, or cannot be read.
     runtime::Task<std::uint64_t> chain_at(LogIndex index);
+    [[nodiscard]] Chains* chains() const { return log_->chains(); }
     // To a voter that keeps up and is not among the `unfit`, each time to the next one: who is in
     // doubt does not take over, and does not say so. Zero: there is none, or one is about to.
     NodeId hand_over(const std::set<NodeId>& unfit);
