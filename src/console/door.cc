@@ -6,10 +6,8 @@
 
 #include "admin/openapi.h"
 #include "admin/operation.h"
-#include "base/encoding.h"
 #include "console/replies.h"
 #include "console/s3_route.h"
-#include "crypto/digest.h"
 #include "s3/auth/signature_checks.h"
 #include "s3/front/forwarded.h"
 #include "s3/front/operations.h"
@@ -137,14 +135,7 @@ bool is_console_path(const Options& options, std::string_view path) {
            std::ranges::find(options.files, path, &WebFile::path) != options.files.end();
 }
 
-Door::Door(const Site* site, s3::Context* context) : site_(site), context_(context) {
-    tags_.reserve(site->options->files.size());
-    for (const WebFile& file : site->options->files) {
-        const std::string digest =
-            crypto::digest_of(crypto::DigestKind::kXxHash128, base::as_bytes(file.gzipped));
-        tags_.push_back("W/\"" + base::hex_encode(base::as_bytes(digest)) + "\"");
-    }
-}
+Door::Door(const Site* site, s3::Context* context) : site_(site), context_(context) {}
 
 Task<s3::Reply> Door::answer(s3::RequestHead head, s3::Visit* visit) {
     // A proxy uses one connection for all paths of the admin address.
@@ -185,7 +176,7 @@ std::optional<s3::Reply> Door::file_for(const s3::RequestHead& head) const {
     const std::span<const WebFile> files = site_->options->files;
     const auto file = std::ranges::find(files, head.raw_path, &WebFile::path);
     if (file == files.end() || (head.method != "GET" && head.method != "HEAD")) return std::nullopt;
-    return file_reply(*file, tags_[static_cast<std::size_t>(file - files.begin())], head);
+    return file_reply(*file, head);
 }
 
 Door::Answered Door::route(Call* call) {

@@ -5,7 +5,6 @@
 
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "console/call.h"
 #include "console/operation.h"
@@ -34,7 +33,6 @@ class Door final : public s3::Door {
 
     const Site* site_;
     s3::Context* context_;
-    std::vector<std::string> tags_;  // of the files
 };
 
 }  // namespace hamster::console

@@ -16,9 +16,17 @@ constexpr std::string_view kPolicyOfPage =
     "base-uri 'none'; frame-ancestors 'none'";
 constexpr std::string_view kPolicyOfData = "sandbox; default-src 'none'; frame-ancestors 'none'";
 
-void confine(s3::Reply& reply, std::string_view policy) {
+// No origin, however the document is opened, and no source on the network.
+std::string policy_of_frame(const std::string& hashes) {
+    return "sandbox allow-scripts; default-src 'none'; worker-src blob:; img-src data: blob:; "
+           "form-action 'none'; base-uri 'none'; frame-ancestors 'self'; "
+           "script-src 'wasm-unsafe-eval' " +
+           hashes + "; style-src " + hashes;
+}
+
+void confine(s3::Reply& reply, std::string_view policy, std::string_view framing = "DENY") {
     reply.header("Content-Security-Policy", std::string(policy));
-    reply.header("X-Frame-Options", "DENY");
+    reply.header("X-Frame-Options", std::string(framing));
     reply.header("Cross-Origin-Resource-Policy", "same-origin");
     // With no-referrer, browsers would not say their Origin either.
     reply.header("Referrer-Policy", "same-origin");
@@ -56,15 +64,21 @@ s3::Reply text_reply(int status, std::string text) {
         admin::HttpAnswer{.status = status, .body = std::move(text) + "\n", .headers = {}});
 }
 
-s3::Reply file_reply(const WebFile& file, const std::string& tag, const s3::RequestHead& head) {
+s3::Reply file_reply(const WebFile& file, const s3::RequestHead& head) {
     s3::Reply reply;
-    confine(reply, kPolicyOfPage);
-    reply.header("Cache-Control", "no-cache").header("ETag", tag).header("Vary", "Accept-Encoding");
-    if (head.header("if-none-match").value_or("").contains(tag)) {
+    if (file.hashes.empty()) {
+        confine(reply, kPolicyOfPage);
+    } else {
+        confine(reply, policy_of_frame(std::string(file.hashes)), "SAMEORIGIN");
+    }
+    reply.header("Cache-Control", "no-cache").header("Vary", "Accept-Encoding");
+    reply.header("ETag", std::string(file.tag));
+    if (head.header("if-none-match").value_or("").contains(file.tag)) {
         reply.status = 304;
         return reply;
     }
-    const bool is_zipped = head.header("accept-encoding").value_or("").contains("gzip");
+    const bool is_zipped =
+        !file.gzipped.empty() && head.header("accept-encoding").value_or("").contains("gzip");
     if (is_zipped) reply.header("Content-Encoding", "gzip");
     reply.header("Content-Type", std::string(file.type));
     reply.body = is_zipped ? file.gzipped : file.plain;

@@ -16,8 +16,7 @@ s3::Reply json_reply(std::string json, int status = 200);
 s3::Reply reply_of(const iam::Fault& fault);
 s3::Reply reply_of(admin::HttpAnswer answer);
 s3::Reply text_reply(int status, std::string text);
-// `tag` changes with the file.
-s3::Reply file_reply(const WebFile& file, const std::string& tag, const s3::RequestHead& head);
+s3::Reply file_reply(const WebFile& file, const s3::RequestHead& head);
 
 // For every reply but a file of the page: a browser runs nothing in it, keeps no copy of it, and
 // gives it to no page of another origin.

@@ -1,6 +1,7 @@
 // Bundles the console into FOLDER, and writes the C++ source that holds the files, plain and
 // gzipped. The bytes stand in that source itself, so that ccache sees every change of them.
 // usage: node build.mjs FOLDER
+import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -37,9 +38,13 @@ function literal(bytes) {
   return `"${bytes.toString("latin1").replace(/[^ -~]|["\\?]/g, octal)}"sv`;
 }
 
+const sha256 = (bytes, form) => createHash("sha256").update(bytes).digest(form);
+
 function source(files) {
-  const row = ({ path, type, plain, gzipped }) =>
-    `    {"${path}", "${type}",\n     ${literal(plain)},\n     ${literal(gzipped)}},\n`;
+  const row = ({ path, type, plain, gzipped = "", hashes = "" }) => {
+    const tag = `W/"${sha256(plain, "hex").slice(0, 32)}"`;
+    return `    {${[path, type, plain, gzipped, tag, hashes].map(literal).join(",\n     ")}},\n`;
+  };
   return `// Written by src/console/web/build.mjs.
 #include "console/web_files.h"
 
