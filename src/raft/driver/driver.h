@@ -112,7 +112,6 @@ class Driver {
     void keep(Position committed) { core_->keep(committed); }
     // Of a committed entry. 0: it is not kept any more, or cannot be read.
     runtime::Task<std::uint64_t> chain_at(LogIndex index);
-    [[nodiscard]] Chains* chains() const { return log_->chains(); }
     // To a voter that keeps up and is not among the `unfit`, each time to the next one: who is in
     // doubt does not take over, and does not say so. Zero: there is none, or one is about to.
     NodeId hand_over(const std::set<NodeId>& unfit);
@@ -130,10 +129,7 @@ class Driver {
     // follower needs it. `keep`: what is behind this entry stays on the disk all the same; an empty
     // one: everything does.
     runtime::Task<Result<void>> flushed(Tail at, std::optional<Tail> keep = std::nullopt);
-    // What the entries behind `index` take on the disk, or all there are if those are gone.
-    [[nodiscard]] std::uint64_t log_bytes_behind(LogIndex index) const {
-        return log_->bytes_behind(index);
-    }
+    [[nodiscard]] const Log& log() const { return *log_; }
 
     // For the cluster time, which it learns from the messages.
     [[nodiscard]] Messenger& messenger() { return messenger_; }
