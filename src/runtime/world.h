@@ -119,6 +119,13 @@ struct DiskSpace {
     std::uint64_t total_bytes = 0;
 };
 
+// What the file system keeps of a file apart from its bytes, so that damage to these leaves it.
+// It follows a rename, and goes when the file is removed or replaced.
+struct Inode {
+    std::uint64_t written_ns = 0;  // when a program last wrote to it; only to be compared
+    std::string tag;               // of Disk::set_tag(); empty: it has none
+};
+
 // The data directory. Paths are relative to it, '/'-separated, and never contain user input.
 // Directory operations (create, rename, remove) are durable once sync_dir(parent) returned.
 class Disk {
@@ -133,6 +140,9 @@ class Disk {
     // Names in a directory, sorted, without what file managers leave everywhere, such as .DS_Store.
     // kNotFound when it does not exist.
     virtual Task<Result<std::vector<std::string>>> list(std::string path) = 0;
+    virtual Task<Result<Inode>> inode(std::string path) = 0;
+    // At most 64 bytes, durably. Fails for a symbolic link, and without extended attributes.
+    virtual Task<Result<void>> set_tag(std::string path, std::string tag) = 0;
     // Exclusive lock on a file for the life of this Disk, which may ask for it again; kConflict
     // when another process has it.
     virtual Result<void> lock(std::string path) = 0;

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <sys/statfs.h>
 #include <sys/statvfs.h>
+#include <sys/xattr.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -143,6 +144,35 @@ Task<Result<std::unique_ptr<File>>> open_file(RootPtr root, BlockingPool* pool, 
     co_return make_file(std::move(file), pool, bulk);
 }
 
+constexpr const char* kTagAttribute = "user.hamster";
+constexpr std::size_t kMaxTagBytes = 64;
+
+Result<Inode> read_inode(const Root& root, const std::string& name) {
+    TRY_ASSIGN(const Fd file, open_at(root, name, O_RDONLY | O_NOFOLLOW));
+    struct stat facts{};
+    if (::fstat(file.get(), &facts) != 0) return os_error(errno, "look at " + name);
+    Inode inode;
+    inode.written_ns = (static_cast<std::uint64_t>(facts.st_mtim.tv_sec) * 1'000'000'000) +
+                       static_cast<std::uint64_t>(facts.st_mtim.tv_nsec);
+    inode.tag.resize(kMaxTagBytes);
+    const ssize_t size = ::fgetxattr(file.get(), kTagAttribute, inode.tag.data(), kMaxTagBytes);
+    if (size < 0 && errno != ENODATA && errno != ENOTSUP) {
+        return os_error(errno, "read an extended attribute of " + name);
+    }
+    inode.tag.resize(size < 0 ? 0 : static_cast<std::size_t>(size));
+    return inode;
+}
+
+Result<void> write_tag(const Root& root, const std::string& name, const std::string& tag) {
+    HAMSTER_ASSERT(tag.size() <= kMaxTagBytes, tag.size());
+    TRY_ASSIGN(const Fd file, open_at(root, name, O_RDONLY | O_NOFOLLOW));
+    if (::fsetxattr(file.get(), kTagAttribute, tag.data(), tag.size(), 0) != 0 ||
+        ::fsync(file.get()) != 0) {
+        return os_error(errno, "set an extended attribute of " + name);
+    }
+    return {};
+}
+
 class RealDisk final : public Disk {
   public:
     RealDisk(RootPtr root, BlockingPool* pool, BlockingPool* bulk)
@@ -169,6 +199,13 @@ class RealDisk final : public Disk {
             if (names) std::erase_if(*names, is_stray);
             return names;
         });
+    }
+    Task<Result<Inode>> inode(std::string path) override {
+        return run_blocking(pool_, [root = root_, path] { return read_inode(*root, path); });
+    }
+    Task<Result<void>> set_tag(std::string path, std::string tag) override {
+        return run_blocking(pool_,
+                            [root = root_, path, tag] { return write_tag(*root, path, tag); });
     }
     Result<void> lock(std::string path) override;
     Result<DiskSpace> space() override;

@@ -112,6 +112,8 @@ class NoDisk final : public Disk {
     Task<Result<void>> make_dir(std::string) override { none(); }
     Task<Result<void>> sync_dir(std::string) override { none(); }
     Task<Result<std::vector<std::string>>> list(std::string) override { none(); }
+    Task<Result<Inode>> inode(std::string) override { none(); }
+    Task<Result<void>> set_tag(std::string, std::string) override { none(); }
     Result<void> lock(std::string) override { none(); }
     Result<DiskSpace> space() override { none(); }
     bool copies_on_write() override { none(); }

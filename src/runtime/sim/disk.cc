@@ -73,6 +73,7 @@ bool fits(const Handle& handle, const FileChange& change) {
 }
 
 void apply(const Handle& handle, FileChange change) {
+    ++handle.node->inode.written_ns;
     handle.disk->account(*handle.node, [&] { handle.node->file.apply(std::move(change)); });
 }
 
@@ -169,6 +170,7 @@ Task<Result<void>> write_through(HandlePtr handle, std::uint64_t offset, std::ve
     disk.trace("write_durable", offset, base::xxh3_64(base::as_bytes(change.data), length));
     if (!fits(*handle, change)) co_return no_space(*handle, std::move(change));
     const std::string content = change.data;
+    ++handle->node->inode.written_ns;
     const ChangeNumber number = file.begin_durable(std::move(change));
     const Micros takes = disk.queue_write(length) + disk.delay(20, 400);
     if (timed == nullptr) {
@@ -412,6 +414,17 @@ class SimDisk final : public Disk {
     }
     Task<Result<std::vector<std::string>>> list(std::string path) override {
         return list_names(state_, std::move(path));
+    }
+    Task<Result<Inode>> inode(std::string path) override {
+        CO_TRY_ASSIGN(const NodePtr node, state_->find(path));
+        co_return node->inode;
+    }
+    Task<Result<void>> set_tag(std::string path, std::string tag) override {
+        return change_tree(state_, "set_tag", [path, tag](DiskState& disk) -> Result<void> {
+            TRY_ASSIGN(const NodePtr node, disk.find(path));
+            node->inode.tag = tag;
+            return {};
+        });
     }
     Result<void> lock(std::string path) override {
         // One incarnation of a machine at a time: nobody else can have it.

@@ -44,6 +44,7 @@ struct TreeCopy {
         copy = std::make_shared<Node>(node->is_directory);
         made.push_back(copy);
         copy->file = node->file.copy();
+        copy->inode = node->inode;
         for (const auto& [name, child] : node->durable) copy->durable.emplace(name, of(child));
         return copy;
     }
@@ -95,6 +96,7 @@ Result<NodePtr> DiskState::create(std::string_view path, bool directory) {
     HAMSTER_ASSERT(!place.directory->cached.contains(place.name), path);
     auto node = std::make_shared<Node>(directory);
     node->links = 1;
+    node->inode.written_ns = next_change_ << 32U;  // each write adds one
     nodes_.push_back(node);
     change_tree({{std::move(place.directory), std::move(place.name), node}});
     return node;

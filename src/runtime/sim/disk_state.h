@@ -26,6 +26,7 @@ struct Node {
     Entries cached;           // directories
     Entries durable;          // directories
     FileState file;           // files
+    Inode inode;              // files; durable at once
     std::uint32_t links = 0;  // names in cached directories
     std::uint32_t opens = 0;  // handles of the running incarnation
 };
