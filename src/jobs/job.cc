@@ -67,6 +67,12 @@ void Job::wake() {
     stop_.wake();
 }
 
+Task<void> Job::catch_up() {
+    const std::uint64_t call = ++asked_;
+    wake();
+    while (answered_ < call && !has_ended_) co_await caught_up_.wait();
+}
+
 void Job::end() { stop_.request(); }
 
 // Called again and again while the node does not lead: a pause on another loop may miss one call.
@@ -94,10 +100,15 @@ Task<void> Job::run(std::function<bool()> leads) {
         if (stop_.is_requested()) break;
         has_turn_ = spec_.who == Who::kEachNode || leads();
         rest = spec_.every;
+        const std::uint64_t asked = asked_;
+        has_more_ = false;
         if (has_turn_) rest = co_await take_step();
+        if (!has_more_) answered_ = asked;
+        caught_up_.notify_all();
     }
     co_await resign();  // another loop may have ended it just now
     has_ended_ = true;
+    caught_up_.notify_all();
 }
 
 Task<Micros> Job::take_step() {
@@ -124,6 +135,7 @@ Micros Job::settle(Result<Next> next, Micros took) {
             track([](Tracker& tracker, Time) { tracker.note_idle(); });
             break;
         case Next::Kind::kMore:
+            has_more_ = true;
             advance();
             return next->rest.value_or(std::clamp(took, kShortestRest, kLongestRest));
         case Next::Kind::kBusy:

@@ -15,6 +15,7 @@
 #include "jobs/backoff.h"
 #include "jobs/tracker.h"
 #include "runtime/stop.h"
+#include "runtime/sync.h"
 #include "runtime/world.h"
 
 namespace hamster::jobs {
@@ -99,6 +100,9 @@ class Job {
 
     // The next step comes without a rest. Control loop.
     void wake();
+    // The same, and waits until a step that begins after this call has not said Next::more(). A job
+    // of the leader takes no step elsewhere. Control loop.
+    runtime::Task<void> catch_up();
     // No further step comes.
     void end();
     // Its last step has returned, and `resign` too.
@@ -123,6 +127,10 @@ class Job {
     std::atomic<bool> has_ended_ = false;
     bool has_stepped_ = false;  // in this turn
     bool is_woken_ = false;
+    bool has_more_ = false;       // by the last step
+    std::uint64_t asked_ = 0;     // calls of catch_up()
+    std::uint64_t answered_ = 0;  // those that may return
+    runtime::Signal caught_up_;
     std::uint32_t failed_steps_ = 0;  // in a row
     mutable std::mutex mutex_;        // for the tracker
     Tracker tracker_;

@@ -62,6 +62,18 @@ TEST_F(Jobs, AJobWithWorkTakesHalfOfTheTime) {
     EXPECT_FALSE(job->status().is_stalled);
 }
 
+TEST_F(Jobs, CatchingUpTakesNewStepsUntilThereIsNoMore) {
+    takes = 2s;
+    during = [this](Job*) { answer = steps == 2 ? Next::more() : Next::idle(); };
+    const auto job = add();
+    sim.run_for(1s);
+    sim.run(job->catch_up(), 8s);
+    EXPECT_EQ(steps, 3);
+    job->end();
+    sim.run(job->catch_up(), 1s);
+    EXPECT_EQ(steps, 3);
+}
+
 TEST_F(Jobs, WakingEndsARestButNoPause) {
     takes = 2s;
     const auto job = add();
