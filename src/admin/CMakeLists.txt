@@ -1,7 +1,7 @@
 hamster_room(admin
     SOURCES
         api.cc openapi.cc
-        change_log.cc control.cc credentials.cc dispatch.cc endpoints.cc
+        call.cc change_log.cc control.cc credentials.cc dispatch.cc endpoints.cc
         fields.cc http_server.cc identities.cc
         metadata_backup.cc operation.cc root_pairs.cc usage_survey.cc
         alarms/alarm.cc alarms/alarm_watch.cc alarms/assessment.cc alarms/cluster_alarms.cc

@@ -1,5 +1,5 @@
-// The parts of a node that admin operations, metrics and health checks work with. The node owns
-// them all, and fills this in while it starts. Control loop.
+// The parts of a node for its status, metrics and alarms. The node owns them all, and fills this in
+// while it starts. Other operations get only some of them (call.h). Control loop.
 //
 // The admin address answers early. Until has_started(), it may use only `state`, `control`,
 // `metrics` and `status_gauges`. All other fields are set at once, before the node talks to its
@@ -7,15 +7,14 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
-#include <string_view>
 
 #include "admin/alarms/health_checks.h"
 #include "admin/alarms/key_alarms.h"
 #include "admin/alarms/key_watch.h"
 #include "admin/identities.h"
 #include "admin/metadata_backup.h"
+#include "admin/node_facts.h"
 #include "admin/root_pairs.h"
 #include "admin/usage_survey.h"
 #include "base/ids.h"
@@ -24,7 +23,6 @@
 #include "disks/watch.h"
 #include "jobs/runner.h"
 #include "keys/key_ring.h"
-#include "meta/replica/on_behalf.h"
 #include "meta/replica/replica.h"
 #include "objects/data_path.h"
 #include "reconcile/reconciler.h"
@@ -47,30 +45,6 @@ namespace hamster::admin {
 class AlarmWatch;
 class Recorder;
 class StatusGauges;
-
-enum class State : std::uint8_t { kStarting, kServing, kDraining };
-
-inline std::string_view to_string(State state) {
-    if (state == State::kStarting) return "starting";
-    return state == State::kServing ? "serving" : "draining";
-}
-
-// What is settled when a node starts, and does not change while it runs.
-struct NodeFacts {
-    base::ClusterId cluster;
-    base::NodeId node;
-    std::string name;
-    std::string release;
-    std::string s3_address;
-    std::string admin_address;
-    bool allows_weak_keys = false;
-    runtime::Time started;
-    std::string store_damage;  // what is known to be damaged in the metadata store; may be empty
-    // After a recovery: shards that the metadata does not know are not collected.
-    bool keeps_unknown_shards = false;
-    // Cluster time of the older metadata that this node went on with, if it did.
-    std::optional<std::uint64_t> restored_to_ms;
-};
 
 struct Backend {
     State state = State::kStarting;
@@ -101,20 +75,7 @@ struct Backend {
     KeyAlarms* key_alarms = nullptr;
     KeyWatch* key_watch = nullptr;
     MetadataBackup* backup = nullptr;
-    // The handler of an operation with kChanges gets a copy of the node's Backend that has this.
-    // The copy ends with the handler.
-    meta::OnBehalf* asked = nullptr;
 
-    // For a command that is proposed later, or elsewhere.
-    [[nodiscard]] proto::Caller caller() const {
-        return asked != nullptr ? asked->caller() : proto::Caller();
-    }
-    // The operation has only asked a question back, or its command comes later.
-    void waive_record() const {
-        if (asked != nullptr) asked->waive_record();
-    }
-    // Where a handler proposes its commands: so they name who asked.
-    [[nodiscard]] meta::Group* changes() const { return meta::either(asked, metadata); }
     // To follow the word "starting".
     [[nodiscard]] std::string why_starting() const {
         return state != State::kStarting || waits_for.empty() ? "" : ": " + waits_for;

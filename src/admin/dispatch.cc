@@ -58,9 +58,7 @@ HttpAnswer error_answer(const Error& error) {
 Task<Result<std::string>> perform_change(Backend* node, const Operation* operation, Caller caller,
                                          const Change* change, std::string body) {
     meta::OnBehalf asked(node->metadata, change->caller());
-    Backend for_caller = *node;
-    for_caller.asked = &asked;
-    auto performed = co_await operation->perform(operation, &for_caller, caller, std::move(body));
+    auto performed = co_await operation->perform(operation, node, caller, &asked, std::move(body));
     if (!performed) co_return performed;
     node->feed->follow_export();
     if (asked.lacks_record() && !change->is_no_change_by_itself()) {
@@ -96,7 +94,7 @@ Task<HttpAnswer> dispatch(Backend* node, Entrance* entrance, HttpRequest request
         performed = co_await perform_change(node, operation, entrance->caller(), &*change,
                                             std::move(request.body));
     } else if (admitted) {
-        performed = co_await operation->perform(operation, node, entrance->caller(),
+        performed = co_await operation->perform(operation, node, entrance->caller(), nullptr,
                                                 std::move(request.body));
     } else {
         performed = std::unexpected(admitted.error());

@@ -41,7 +41,7 @@ Result<KeyLimits> limits_of(const std::optional<std::string>& expires,
 struct Giver {
     const s3::Identity* caller = nullptr;
     runtime::BlockingPool* pool = nullptr;
-    meta::Group* through = nullptr;  // as Backend::changes()
+    meta::Group* through = nullptr;  // as Call::changes()
 };
 
 // kInvalid, saying which names are possible.

@@ -8,7 +8,6 @@
 #include <type_traits>
 #include <utility>
 
-#include "admin/backend.h"
 #include "admin/http_server.h"
 #include "admin/ops/access.h"
 #include "admin/ops/backup.h"
@@ -77,7 +76,7 @@ Result<void> check_needs_no_socket(const Fields& given, const Fields& defaults) 
 }
 
 // `answer` has the type that the row names, and outlives the task.
-Task<std::string> answer_as_text(const Operation* operation, Backend* node, void* answer) {
+Task<std::string> answer_as_text(const Operation* operation, const Call* node, void* answer) {
     auto write = [=] { return boost::json::serialize(operation->answer->write(answer)); };
     if (!operation->has(kLongAnswer)) co_return write();
     std::string text =
@@ -85,25 +84,27 @@ Task<std::string> answer_as_text(const Operation* operation, Backend* node, void
     co_return text;
 }
 
-template <class Request, class Answer>
+template <class Parts, class Request, class Answer>
 Task<Result<std::string>> perform(const Operation* operation, Backend* node, Caller caller,
-                                  std::string body) {
+                                  meta::OnBehalf* asked, std::string body) {
     CO_TRY_ASSIGN(Request request, request_in<Request>(std::move(body)));
     if (caller != nullptr) {
         CO_TRY(check_needs_no_socket(request.fields(), operation->request->fields()));
     }
     if constexpr (HasCaller<Request>) request.caller = caller;
-    const auto handler = reinterpret_cast<Handler<Request, Answer>>(operation->handler);
-    auto answer = co_await handler(node, std::move(request));
+    const auto handler = reinterpret_cast<Handler<Parts, Request, Answer>>(operation->handler);
+    Parts parts(node);
+    parts.asked = asked;
+    auto answer = co_await handler(&parts, std::move(request));
     CO_TRY(answer);
-    std::string text = co_await answer_as_text(operation, node, &*answer);
+    std::string text = co_await answer_as_text(operation, &parts, &*answer);
     co_return text;
 }
 
 // `route`: the method, a space, the path.
-template <class Request, class Answer>
+template <class Parts, class Request, class Answer>
 Operation row(std::string_view name, std::string_view route, std::string_view permission,
-              Scope scope, unsigned traits, Handler<Request, Answer> handler,
+              Scope scope, unsigned traits, Handler<Parts, Request, Answer> handler,
               std::string_view summary) {
     std::size_t max_body_bytes = kMaxBodyBytes;
     if constexpr (requires { Request::kMaxBodyBytes; }) max_body_bytes = Request::kMaxBodyBytes;
@@ -118,7 +119,7 @@ Operation row(std::string_view name, std::string_view route, std::string_view pe
             .answer = type_of<Answer>(),
             .max_body_bytes = max_body_bytes,
             .handler = reinterpret_cast<Operation::AnyHandler>(handler),
-            .perform = perform<Request, Answer>};
+            .perform = perform<Parts, Request, Answer>};
 }
 
 using enum Scope;

@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "admin/call.h"
 #include "admin/fields.h"
 #include "base/result.h"
 #include "runtime/task.h"
@@ -21,14 +22,12 @@ struct Identity;
 
 namespace hamster::admin {
 
-struct Backend;
-
 // Who signed, or is signed in. Null: the control socket. It outlives the operation.
 using Caller = const s3::Identity*;
 
-// Runs on the control loop. `node` outlives the task.
-template <class Request, class Answer>
-using Handler = runtime::Task<Result<Answer>> (*)(Backend* node, Request request);
+// Runs on the control loop. `Parts`: a kind of Call.
+template <class Parts, class Request, class Answer>
+using Handler = runtime::Task<Result<Answer>> (*)(Parts* node, Request request);
 
 enum class Scope : std::uint8_t {
     kNode,     // about the node that is asked
@@ -38,7 +37,7 @@ enum class Scope : std::uint8_t {
 // The traits of an operation; combine them with |.
 inline constexpr unsigned kReads = 0;
 // Each call gets a line in the log of changes, and each good one a record in the feed. Its handler
-// proposes through Backend::changes().
+// proposes through Call::changes().
 inline constexpr unsigned kChanges = 1U << 0U;
 // No permission opens it to anybody but the control socket: it can lose data or shorten a lock, it
 // writes the bytes of a version, or it works through a file in the data directory.
@@ -69,7 +68,8 @@ Error needs_socket(std::string_view what);
 struct Operation {
     using AnyHandler = void (*)();
     using Perform = runtime::Task<Result<std::string>> (*)(const Operation* self, Backend* node,
-                                                           Caller caller, std::string body);
+                                                           Caller caller, meta::OnBehalf* asked,
+                                                           std::string body);
 
     std::string_view name;
     std::string_view summary;  // one line for people, in the OpenAPI document
@@ -81,7 +81,7 @@ struct Operation {
     const Type* request;
     const Type* answer;
     std::size_t max_body_bytes;
-    AnyHandler handler;  // a Handler<Request, Answer>; no two rows have the same
+    AnyHandler handler;  // a Handler<Parts, Request, Answer>; no two rows have the same
     Perform perform;     // reads the request from `body`, runs the handler, writes the answer
 
     [[nodiscard]] bool has(unsigned trait) const { return (traits & trait) != 0; }
@@ -93,8 +93,8 @@ const Operation* operation_at(std::string_view path);
 // `handler` must be in the table.
 const Operation& operation_with(Operation::AnyHandler handler);
 
-template <class Request, class Answer>
-const Operation& operation_of(Handler<Request, Answer> handler) {
+template <class Parts, class Request, class Answer>
+const Operation& operation_of(Handler<Parts, Request, Answer> handler) {
     return operation_with(reinterpret_cast<Operation::AnyHandler>(handler));
 }
 

@@ -52,8 +52,8 @@ Result<boost::json::value> call_node(const Args& args, const admin::Operation& o
                                      std::string body);
 
 // Asks the node of -data-dir or -endpoint. Errors as call_node().
-template <class Request, class Answer>
-Result<Reply<Answer>> ask(const Args& args, admin::Handler<Request, Answer> handler,
+template <class Parts, class Request, class Answer>
+Result<Reply<Answer>> ask(const Args& args, admin::Handler<Parts, Request, Answer> handler,
                           std::type_identity_t<Request> request = {}) {
     std::string payload;
     if constexpr (admin::HasPayload<Request>) payload = "\n" + std::move(request.payload);
@@ -72,8 +72,9 @@ int show(const Args& args, Terminal& terminal, const boost::json::value& json,
          std::string_view text);
 
 // A whole verb of one request. `text_of` turns the answer into the text for people.
-template <class Request, class Answer, class TextOf>
-int ask_and_show(const Args& args, Terminal& terminal, admin::Handler<Request, Answer> handler,
+template <class Parts, class Request, class Answer, class TextOf>
+int ask_and_show(const Args& args, Terminal& terminal,
+                 admin::Handler<Parts, Request, Answer> handler,
                  std::type_identity_t<Request> request, TextOf text_of) {
     const auto reply = ask(args, handler, std::move(request));
     if (!reply) return report_failure(terminal, reply.error());

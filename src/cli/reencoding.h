@@ -17,9 +17,9 @@
 namespace hamster::cli {
 
 // Answers the first look that finds the work not running.
-template <class Request, class Answer>
+template <class Parts, class Request, class Answer>
 Result<Reply<Answer>> wait_for_reencoding(const Args& args, Terminal& terminal,
-                                          admin::Handler<Request, Answer> handler) {
+                                          admin::Handler<Parts, Request, Answer> handler) {
     return watch<Reply<Answer>>(terminal, [&](ProgressLine& line) -> Look<Reply<Answer>> {
         TRY_ASSIGN(Reply<Answer> now, ask(args, handler, {.action = "look"}));
         if (now.running != true) {  // in one of the answers it is optional

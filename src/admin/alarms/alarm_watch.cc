@@ -122,7 +122,7 @@ void AlarmWatch::look() {
 // After an error the alarms stay as they were.
 Task<void> AlarmWatch::look_at_cluster() {
     const runtime::Time begun = node_->control->clock.now();
-    const ClusterStatus cluster = co_await cluster_status_for_alarms(node_);
+    const ClusterStatus cluster = co_await cluster_status_for_alarms(ClusterCall(node_));
     why_no_leader_ = cluster.error.value_or("");
     if (cluster.view && !stopping_) {
         const auto here = co_await node_status(node_, Counting::kOnlyForAlarms);

@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "admin/backend.h"
+#include "admin/identities.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/letters.h"
 #include "iam/giving.h"
@@ -67,7 +67,7 @@ struct AccessChange {
     }
 };
 
-Task<Result<Noted>> change_access(Backend* node, Caller caller,
+Task<Result<Noted>> change_access(UsersCall* node, Caller caller,
                                   std::function<Outcome<>(AccessChange&)> plan) {
     return plan_and_commit<Noted>(
         node, caller,
@@ -293,16 +293,16 @@ Outcome<> plan_provider(AccessChange& change, const ProviderRequest& request) {
 
 }  // namespace
 
-Task<Result<PolicyList>> list_policies(Backend* node, Nothing /*request*/) {
+Task<Result<PolicyList>> list_policies(UsersCall* node, Nothing /*request*/) {
     return plan_to_read<PolicyList>(node, policies_in);
 }
 
-Task<Result<Noted>> put_policy(Backend* node, PolicyRequest request) {
+Task<Result<Noted>> put_policy(UsersCall* node, PolicyRequest request) {
     return change_access(node, request.caller,
                          [=](AccessChange& change) { return plan_policy(change, request); });
 }
 
-Task<Result<Noted>> delete_policy(Backend* node, EntityRequest request) {
+Task<Result<Noted>> delete_policy(UsersCall* node, EntityRequest request) {
     return change_access(node, request.caller, [=](AccessChange& change) -> Outcome<> {
         TRY_ASSIGN(const auto stored, change.view->entity(Entity::POLICY, request.name));
         if (!stored && built_in_named(request.name) != nullptr)
@@ -312,29 +312,29 @@ Task<Result<Noted>> delete_policy(Backend* node, EntityRequest request) {
     });
 }
 
-Task<Result<Noted>> attach_policy(Backend* node, AttachRequest request) {
+Task<Result<Noted>> attach_policy(UsersCall* node, AttachRequest request) {
     return change_access(node, request.caller, [=](AccessChange& change) {
         return plan_attaching(change, request, true);
     });
 }
 
-Task<Result<Noted>> detach_policy(Backend* node, AttachRequest request) {
+Task<Result<Noted>> detach_policy(UsersCall* node, AttachRequest request) {
     return change_access(node, request.caller, [=](AccessChange& change) {
         return plan_attaching(change, request, false);
     });
 }
 
-Task<Result<PolicyVerdict>> test_policies(Backend* node, PolicyTestRequest request) {
+Task<Result<PolicyVerdict>> test_policies(UsersCall* node, PolicyTestRequest request) {
     return plan_to_read<PolicyVerdict>(node, [=](const meta::View& view) {
         return verdict_on(view, request, node->metadata->clocks_now());
     });
 }
 
-Task<Result<GroupList>> list_groups(Backend* node, Nothing /*request*/) {
+Task<Result<GroupList>> list_groups(UsersCall* node, Nothing /*request*/) {
     return plan_to_read<GroupList>(node, groups_in);
 }
 
-Task<Result<Noted>> create_group(Backend* node, EntityRequest request) {
+Task<Result<Noted>> create_group(UsersCall* node, EntityRequest request) {
     return change_access(node, request.caller, [=](AccessChange& change) -> Outcome<> {
         Entity group = change.fresh(Entity::GROUP, request.name);
         TRY(iam::check_place(*change.view, group));
@@ -342,34 +342,34 @@ Task<Result<Noted>> create_group(Backend* node, EntityRequest request) {
     });
 }
 
-Task<Result<Noted>> delete_group(Backend* node, EntityRequest request) {
+Task<Result<Noted>> delete_group(UsersCall* node, EntityRequest request) {
     return change_access(node, request.caller, [=](AccessChange& change) {
         return change.erase(Entity::GROUP, request.name);
     });
 }
 
-Task<Result<Noted>> add_to_group(Backend* node, MembershipRequest request) {
+Task<Result<Noted>> add_to_group(UsersCall* node, MembershipRequest request) {
     return change_access(node, request.caller, [=](AccessChange& change) {
         return plan_membership(change, request, true);
     });
 }
 
-Task<Result<Noted>> remove_from_group(Backend* node, MembershipRequest request) {
+Task<Result<Noted>> remove_from_group(UsersCall* node, MembershipRequest request) {
     return change_access(node, request.caller, [=](AccessChange& change) {
         return plan_membership(change, request, false);
     });
 }
 
-Task<Result<ProviderList>> list_providers(Backend* node, Nothing /*request*/) {
+Task<Result<ProviderList>> list_providers(UsersCall* node, Nothing /*request*/) {
     return plan_to_read<ProviderList>(node, providers_in);
 }
 
-Task<Result<Noted>> put_provider(Backend* node, ProviderRequest request) {
+Task<Result<Noted>> put_provider(UsersCall* node, ProviderRequest request) {
     return change_access(node, request.caller,
                          [=](AccessChange& change) { return plan_provider(change, request); });
 }
 
-Task<Result<Noted>> delete_provider(Backend* node, EntityRequest request) {
+Task<Result<Noted>> delete_provider(UsersCall* node, EntityRequest request) {
     return change_access(node, request.caller, [=](AccessChange& change) -> Outcome<> {
         Entity named;
         TRY(iam::set_issuer(&named, request.name));

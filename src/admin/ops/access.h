@@ -38,7 +38,7 @@ struct PolicyList {
     std::vector<PolicyInfo> policies{};
     Fields fields() { return {{"policies", &policies}}; }
 };
-runtime::Task<Result<PolicyList>> list_policies(Backend* node, Nothing request);
+runtime::Task<Result<PolicyList>> list_policies(UsersCall* node, Nothing request);
 
 struct PolicyRequest {
     std::string name{};
@@ -46,8 +46,8 @@ struct PolicyRequest {
     Caller caller = nullptr;
     Fields fields() { return {{"name", &name}, {"document", &document, kDocument}}; }
 };
-runtime::Task<Result<Noted>> put_policy(Backend* node, PolicyRequest request);
-runtime::Task<Result<Noted>> delete_policy(Backend* node, EntityRequest request);
+runtime::Task<Result<Noted>> put_policy(UsersCall* node, PolicyRequest request);
+runtime::Task<Result<Noted>> delete_policy(UsersCall* node, EntityRequest request);
 
 struct AttachRequest {
     std::string name{};  // of the policy
@@ -59,8 +59,8 @@ struct AttachRequest {
             {"name", &name}, {"user", &user, kPlain, R"("user" is not a name)"}, {"group", &group}};
     }
 };
-runtime::Task<Result<Noted>> attach_policy(Backend* node, AttachRequest request);
-runtime::Task<Result<Noted>> detach_policy(Backend* node, AttachRequest request);
+runtime::Task<Result<Noted>> attach_policy(UsersCall* node, AttachRequest request);
+runtime::Task<Result<Noted>> detach_policy(UsersCall* node, AttachRequest request);
 
 struct PolicyTestRequest {
     std::string user{};
@@ -77,7 +77,7 @@ struct PolicyVerdict {
     std::string why{};
     Fields fields() { return {{"allowed", &allowed}, {"why", &why}}; }
 };
-runtime::Task<Result<PolicyVerdict>> test_policies(Backend* node, PolicyTestRequest request);
+runtime::Task<Result<PolicyVerdict>> test_policies(UsersCall* node, PolicyTestRequest request);
 
 struct GroupInfo {
     std::string name{};
@@ -89,9 +89,9 @@ struct GroupList {
     std::vector<GroupInfo> groups{};
     Fields fields() { return {{"groups", &groups}}; }
 };
-runtime::Task<Result<GroupList>> list_groups(Backend* node, Nothing request);
-runtime::Task<Result<Noted>> create_group(Backend* node, EntityRequest request);
-runtime::Task<Result<Noted>> delete_group(Backend* node, EntityRequest request);
+runtime::Task<Result<GroupList>> list_groups(UsersCall* node, Nothing request);
+runtime::Task<Result<Noted>> create_group(UsersCall* node, EntityRequest request);
+runtime::Task<Result<Noted>> delete_group(UsersCall* node, EntityRequest request);
 
 struct MembershipRequest {
     std::string name{};  // of the group
@@ -99,8 +99,8 @@ struct MembershipRequest {
     Caller caller = nullptr;
     Fields fields() { return {{"name", &name}, {"user", &user}}; }
 };
-runtime::Task<Result<Noted>> add_to_group(Backend* node, MembershipRequest request);
-runtime::Task<Result<Noted>> remove_from_group(Backend* node, MembershipRequest request);
+runtime::Task<Result<Noted>> add_to_group(UsersCall* node, MembershipRequest request);
+runtime::Task<Result<Noted>> remove_from_group(UsersCall* node, MembershipRequest request);
 
 struct ProviderInfo {
     std::string name{};
@@ -118,7 +118,7 @@ struct ProviderList {
     std::vector<ProviderInfo> providers{};
     Fields fields() { return {{"providers", &providers}}; }
 };
-runtime::Task<Result<ProviderList>> list_providers(Backend* node, Nothing request);
+runtime::Task<Result<ProviderList>> list_providers(UsersCall* node, Nothing request);
 
 struct ProviderRequest {
     std::string name{};  // its URL
@@ -136,7 +136,7 @@ struct ProviderRequest {
                 flattened(&sign_on)};
     }
 };
-runtime::Task<Result<Noted>> put_provider(Backend* node, ProviderRequest request);
-runtime::Task<Result<Noted>> delete_provider(Backend* node, EntityRequest request);
+runtime::Task<Result<Noted>> put_provider(UsersCall* node, ProviderRequest request);
+runtime::Task<Result<Noted>> delete_provider(UsersCall* node, EntityRequest request);
 
 }  // namespace hamster::admin

@@ -2,20 +2,21 @@
 
 #include <utility>
 
-#include "admin/backend.h"
+#include "admin/metadata_backup.h"
 #include "admin/ops/metadata_calls.h"
 #include "admin/ops/wire_text.h"
+#include "cluster/cluster.h"
 
 namespace hamster::admin {
 
 using runtime::Task;
 
-Task<Result<Nothing>> start_backup(Backend* node, Nothing /*request*/) {
+Task<Result<Nothing>> start_backup(BackupCall* node, Nothing /*request*/) {
     CO_TRY(node->backup->begin());
     co_return Nothing{};
 }
 
-Task<Result<BackupProgress>> get_backup(Backend* node, Nothing /*request*/) {
+Task<Result<BackupProgress>> get_backup(BackupCall* node, Nothing /*request*/) {
     const auto report = node->backup->look();
     if (!report) co_return BackupProgress{.done = true, .error = report.error().context};
     co_return BackupProgress{.done = !report->file.empty(),
@@ -24,7 +25,7 @@ Task<Result<BackupProgress>> get_backup(Backend* node, Nothing /*request*/) {
                                                    .time = base::iso8601(report->stamp_ms)}};
 }
 
-Task<Result<BackupNoted>> note_backup_kept(Backend* node, KeptRequest request) {
+Task<Result<BackupNoted>> note_backup_kept(BackupCall* node, KeptRequest request) {
     const auto written = node->backup->look();
     if (!written || written->file.empty() || written->index != request.log_entry) {
         co_return fail(Code::kConflict, "it is not the last backup that this node wrote");

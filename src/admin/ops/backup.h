@@ -11,7 +11,7 @@
 
 namespace hamster::admin {
 
-runtime::Task<Result<Nothing>> start_backup(Backend* node, Nothing request);
+runtime::Task<Result<Nothing>> start_backup(BackupCall* node, Nothing request);
 
 struct BackupFile {
     std::string file{};           // in the data directory
@@ -26,7 +26,7 @@ struct BackupProgress {
     std::optional<BackupFile> written{};
     Fields fields() { return {{"done", &done}, {"error", &error}, flattened(&written)}; }
 };
-runtime::Task<Result<BackupProgress>> get_backup(Backend* node, Nothing request);
+runtime::Task<Result<BackupProgress>> get_backup(BackupCall* node, Nothing request);
 
 struct KeptRequest {
     std::uint64_t log_entry = 0;
@@ -36,7 +36,7 @@ struct BackupNoted {
     bool noted = false;  // the cluster remembers it; false below level 7
     Fields fields() { return {{"noted", &noted}}; }
 };
-runtime::Task<Result<BackupNoted>> note_backup_kept(Backend* node, KeptRequest request);
+runtime::Task<Result<BackupNoted>> note_backup_kept(BackupCall* node, KeptRequest request);
 
 // The newest backup, and since when it has been out of date in each of three ways.
 struct BackupStatus {

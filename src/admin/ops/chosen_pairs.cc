@@ -6,8 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "admin/backend.h"
+#include "admin/identities.h"
 #include "admin/ops/metadata_calls.h"
+#include "admin/root_pairs.h"
 #include "meta/view/temporary_keys.h"
 #include "runtime/sync.h"
 #include "s3/auth/auth_header.h"
@@ -42,7 +43,7 @@ Result<void> check_chosen_id(std::string_view id) {
 
 }  // namespace
 
-Result<void> check_chosen_pair(const Backend& node, const KeyPair& pair) {
+Result<void> check_chosen_pair(const UsersCall& node, const KeyPair& pair) {
     TRY(check_chosen_id(pair.access_key_id));
     const std::string& secret = pair.secret_access_key;
     const auto is_control = [](unsigned char c) { return c < 0x20 || c == 0x7f; };
@@ -70,7 +71,7 @@ Result<void> check_chosen_pair(const Backend& node, const KeyPair& pair) {
 
 // The temporary keys of a revoked key are refused only because no key has its id. With a new key of
 // that id they would work again, so their rows go first.
-Task<Result<void>> clear_key_id(Backend* node, std::string id) {
+Task<Result<void>> clear_key_id(UsersCall* node, std::string id) {
     // A node whose clock is behind still accepts what has ended here.
     constexpr std::uint64_t kMarginMs = 24ULL * 60 * 60 * 1000;
     const std::uint64_t from_ms = std::max(node->metadata->clocks_now(), kMarginMs) - kMarginMs;
@@ -103,7 +104,7 @@ Task<Result<void>> clear_key_id(Backend* node, std::string id) {
     co_return Result<void>{};
 }
 
-Task<Result<ChosenKey>> create_user_with_pair(Backend* node, UserWithPair request) {
+Task<Result<ChosenKey>> create_user_with_pair(UsersCall* node, UserWithPair request) {
     KeyPair pair{request.access_key_id, std::move(request.secret_access_key)};
     CO_TRY(check_chosen_pair(*node, pair));
     auto cleared = co_await clear_key_id(node, pair.access_key_id);
@@ -114,7 +115,7 @@ Task<Result<ChosenKey>> create_user_with_pair(Backend* node, UserWithPair reques
     co_return ChosenKey{request.name, request.access_key_id};
 }
 
-Task<Result<ChosenKey>> create_key_with_pair(Backend* node, KeyWithPair request) {
+Task<Result<ChosenKey>> create_key_with_pair(UsersCall* node, KeyWithPair request) {
     KeyPair pair{request.access_key_id, std::move(request.secret_access_key)};
     CO_TRY(check_chosen_pair(*node, pair));
     CO_TRY_ASSIGN(KeyLimits limits, limits_of(request.expires, request.policy));

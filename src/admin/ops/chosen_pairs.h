@@ -47,11 +47,11 @@ struct ChosenKey {
 };
 
 // Whether a key may have this id and this secret. Any thread.
-Result<void> check_chosen_pair(const Backend& node, const iam::KeyPair& pair);
+Result<void> check_chosen_pair(const UsersCall& node, const iam::KeyPair& pair);
 // Before a key gets a chosen id. It fails if a key has it.
-runtime::Task<Result<void>> clear_key_id(Backend* node, std::string id);
+runtime::Task<Result<void>> clear_key_id(UsersCall* node, std::string id);
 
-runtime::Task<Result<ChosenKey>> create_user_with_pair(Backend* node, UserWithPair request);
-runtime::Task<Result<ChosenKey>> create_key_with_pair(Backend* node, KeyWithPair request);
+runtime::Task<Result<ChosenKey>> create_user_with_pair(UsersCall* node, UserWithPair request);
+runtime::Task<Result<ChosenKey>> create_key_with_pair(UsersCall* node, KeyWithPair request);
 
 }  // namespace hamster::admin

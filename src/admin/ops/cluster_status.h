@@ -249,8 +249,8 @@ struct ClusterStatus {
     Fields fields() { return {{"error", &error}, flattened(&view)}; }
 };
 
-runtime::Task<ClusterStatus> cluster_status(Backend* node);
+runtime::Task<ClusterStatus> cluster_status(ClusterCall node);
 // On the leader this walks no garbage: `stored` of the layout is empty while it is still counting.
-runtime::Task<ClusterStatus> cluster_status_for_alarms(Backend* node);
+runtime::Task<ClusterStatus> cluster_status_for_alarms(ClusterCall node);
 
 }  // namespace hamster::admin

@@ -1,8 +1,10 @@
 #include "admin/ops/disk.h"
 
+#include "disks/watch.h"
+
 namespace hamster::admin {
 
-runtime::Task<Result<AcceptedDisk>> accept_disk(Backend* node, Nothing /*request*/) {
+runtime::Task<Result<AcceptedDisk>> accept_disk(DiskCall* node, Nothing /*request*/) {
     AcceptedDisk answer{node->facts.name, node->disk_watch->reason()};
     auto accepted = co_await node->disk_watch->accept();
     CO_TRY(accepted);

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "admin/backend.h"
+#include "admin/call.h"
 #include "admin/fields.h"
 
 namespace hamster::admin {
@@ -13,6 +13,6 @@ struct AcceptedDisk {
     std::string was_degraded;  // why; empty: it was not
     Fields fields() { return {{"node", &node}, {"was_degraded", &was_degraded}}; }
 };
-runtime::Task<Result<AcceptedDisk>> accept_disk(Backend* node, Nothing request);
+runtime::Task<Result<AcceptedDisk>> accept_disk(DiskCall* node, Nothing request);
 
 }  // namespace hamster::admin

@@ -2,8 +2,9 @@
 
 #include <utility>
 
-#include "admin/backend.h"
 #include "admin/ops/metadata_calls.h"
+#include "cluster/cluster.h"
+#include "keys/key_ring.h"
 
 namespace hamster::admin {
 
@@ -11,7 +12,7 @@ using runtime::Task;
 
 namespace {
 
-Task<Result<Nothing>> set_rule(Backend* node, bool is_on, bool covers_existing) {
+Task<Result<Nothing>> set_rule(KeysCall* node, bool is_on, bool covers_existing) {
     if (is_on) {  // the objects need a key
         auto viewed = co_await node->metadata->view();
         CO_TRY_ASSIGN(meta::View view, viewed);
@@ -28,7 +29,7 @@ Task<Result<Nothing>> set_rule(Backend* node, bool is_on, bool covers_existing) 
 
 }  // namespace
 
-Task<Result<Encryption>> set_encryption(Backend* node, EncryptionRequest request) {
+Task<Result<Encryption>> set_encryption(KeysCall* node, EncryptionRequest request) {
     const std::string& what = request.action;
     const bool begins = what == "existing";
     if (what == "on" || what == "off" || begins) {

@@ -20,6 +20,6 @@ struct Encryption {
     std::optional<WorkLeft> left{};
     Fields fields() { return {{"on", &on}, {"running", &running}, flattened(&left)}; }
 };
-runtime::Task<Result<Encryption>> set_encryption(Backend* node, EncryptionRequest request);
+runtime::Task<Result<Encryption>> set_encryption(KeysCall* node, EncryptionRequest request);
 
 }  // namespace hamster::admin

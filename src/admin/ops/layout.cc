@@ -4,8 +4,8 @@
 #include <map>
 #include <utility>
 
-#include "admin/backend.h"
 #include "base/encoding.h"
+#include "cluster/cluster.h"
 #include "cluster/layout/layout_keeper.h"
 #include "placement/profile.h"
 #include "placement/usable.h"
@@ -87,7 +87,7 @@ LayoutStatus layout_status(const proto::ClusterStatus& cluster) {
     return out;
 }
 
-Task<Result<Drain>> drain_node(Backend* node, DrainRequest request) {
+Task<Result<Drain>> drain_node(ClusterCall* node, DrainRequest request) {
     auto found = co_await find_member(node, request.node);
     CO_TRY_ASSIGN(const base::NodeId id, found);
     Drain answer{.node = node->cluster->roster().name_of(id), .node_id = id.hex()};
@@ -108,7 +108,7 @@ Task<Result<Drain>> drain_node(Backend* node, DrainRequest request) {
     co_return answer;
 }
 
-Task<Result<Undrain>> undrain_node(Backend* node, NodeRequest request) {
+Task<Result<Undrain>> undrain_node(ClusterCall* node, NodeRequest request) {
     auto found = co_await find_member(node, request.node);
     CO_TRY_ASSIGN(const base::NodeId id, found);
     Undrain answer{.node = node->cluster->roster().name_of(id), .node_id = id.hex()};
@@ -117,7 +117,7 @@ Task<Result<Undrain>> undrain_node(Backend* node, NodeRequest request) {
     co_return answer;
 }
 
-Task<Result<Optimizing>> optimize(Backend* node, OptimizeRequest request) {
+Task<Result<Optimizing>> optimize(ClusterCall* node, OptimizeRequest request) {
     cluster::LayoutKeeper& layout = node->cluster->keeper().layout();
     if (request.action == "stop") {
         auto stopped = co_await layout.stop_optimizing(node->changes());
@@ -135,7 +135,7 @@ Task<Result<Optimizing>> optimize(Backend* node, OptimizeRequest request) {
                          .left = WorkLeft{now.bytes_at_start, now.left.blobs, now.left.bytes}};
 }
 
-Task<Result<NewProfile>> set_profile(Backend* node, ProfileRequest request) {
+Task<Result<NewProfile>> set_profile(ClusterCall* node, ProfileRequest request) {
     // With it, `optimize` takes the redundancy from all objects.
     const auto wanted = placement::parse_profile(request.profile);
     if (request.caller != nullptr && wanted && wanted->m == 0) {

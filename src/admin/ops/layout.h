@@ -121,7 +121,7 @@ struct Drain {
 };
 // If the drain changes the profile and nobody has agreed, nothing is done, and a question comes
 // back.
-runtime::Task<Result<Drain>> drain_node(Backend* node, DrainRequest request);
+runtime::Task<Result<Drain>> drain_node(ClusterCall* node, DrainRequest request);
 
 struct Undrain {
     std::string node{};
@@ -129,7 +129,7 @@ struct Undrain {
     bool draining = false;
     Fields fields() { return {{"node", &node}, {"node_id", &node_id}, {"draining", &draining}}; }
 };
-runtime::Task<Result<Undrain>> undrain_node(Backend* node, NodeRequest request);
+runtime::Task<Result<Undrain>> undrain_node(ClusterCall* node, NodeRequest request);
 
 // How far the work of storing objects anew is.
 struct WorkLeft {
@@ -153,7 +153,7 @@ struct Optimizing {
     std::optional<WorkLeft> left{};
     Fields fields() { return {{"running", &running}, {"profile", &profile}, flattened(&left)}; }
 };
-runtime::Task<Result<Optimizing>> optimize(Backend* node, OptimizeRequest request);
+runtime::Task<Result<Optimizing>> optimize(ClusterCall* node, OptimizeRequest request);
 
 struct ProfileRequest {
     std::string profile{};  // "4+2" or "auto"
@@ -165,6 +165,6 @@ struct NewProfile {
     bool chosen = false;  // false: it follows the number of nodes
     Fields fields() { return {flattened(&info), {"chosen", &chosen}}; }
 };
-runtime::Task<Result<NewProfile>> set_profile(Backend* node, ProfileRequest request);
+runtime::Task<Result<NewProfile>> set_profile(ClusterCall* node, ProfileRequest request);
 
 }  // namespace hamster::admin

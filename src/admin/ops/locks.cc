@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "admin/backend.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/dates.h"
 #include "meta/schema/held_buckets.h"
@@ -129,19 +128,19 @@ Result<RetentionPage> retention_page(const meta::View& view, const RetentionRequ
 
 }  // namespace
 
-Task<Result<RetentionPage>> get_retention_report(Backend* node, RetentionRequest request) {
+Task<Result<RetentionPage>> get_retention_report(Call* node, RetentionRequest request) {
     return read_on_pool<RetentionPage>(
         node, [request](const meta::View& view) { return retention_page(view, request); });
 }
 
-Task<Result<BucketHold>> get_bucket_hold(Backend* node, BucketRequest request) {
+Task<Result<BucketHold>> get_bucket_hold(Call* node, BucketRequest request) {
     return read_on_pool<BucketHold>(node, [request](const meta::View& view) -> Result<BucketHold> {
         TRY_ASSIGN(const base::BucketId id, locked_bucket(view, request.bucket));
         return hold_of(view, id);
     });
 }
 
-Task<Result<Nothing>> release_bucket(Backend* node, ReleaseRequest request) {
+Task<Result<Nothing>> release_bucket(Call* node, ReleaseRequest request) {
     auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
     CO_TRY_ASSIGN(const base::BucketId id, locked_bucket(*viewed, request.bucket));
@@ -152,7 +151,7 @@ Task<Result<Nothing>> release_bucket(Backend* node, ReleaseRequest request) {
     co_return released;
 }
 
-Task<Result<Nothing>> accept_time(Backend* node, TimeRequest request) {
+Task<Result<Nothing>> accept_time(Call* node, TimeRequest request) {
     const auto until_ms = base::parse_date(request.time);
     if (!until_ms) co_return fail(Code::kInvalid, R"("time" is like 2026-01-31T12:00:00Z)");
     proto::Command command;

@@ -35,7 +35,7 @@ struct BucketRequest {
     std::string bucket{};
     Fields fields() { return {{"bucket", &bucket, kRequired}}; }
 };
-runtime::Task<Result<BucketHold>> get_bucket_hold(Backend* node, BucketRequest request);
+runtime::Task<Result<BucketHold>> get_bucket_hold(Call* node, BucketRequest request);
 
 // A version that has or had a retention or a legal hold.
 struct LockedVersion {
@@ -107,7 +107,7 @@ struct RetentionPage {
                 {"next", &next, kOrNull}};
     }
 };
-runtime::Task<Result<RetentionPage>> get_retention_report(Backend* node, RetentionRequest request);
+runtime::Task<Result<RetentionPage>> get_retention_report(Call* node, RetentionRequest request);
 
 struct ReleaseRequest {
     static constexpr std::string_view kComplaint =
@@ -118,12 +118,12 @@ struct ReleaseRequest {
         return {{"rollbacks", &rollbacks, kRequired, kComplaint}, {"bucket", &bucket, kRequired}};
     }
 };
-runtime::Task<Result<Nothing>> release_bucket(Backend* node, ReleaseRequest request);
+runtime::Task<Result<Nothing>> release_bucket(Call* node, ReleaseRequest request);
 
 struct TimeRequest {
     std::string time{};  // as the status shows it
     Fields fields() { return {{"time", &time, kRequired}}; }
 };
-runtime::Task<Result<Nothing>> accept_time(Backend* node, TimeRequest request);
+runtime::Task<Result<Nothing>> accept_time(Call* node, TimeRequest request);
 
 }  // namespace hamster::admin

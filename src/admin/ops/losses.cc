@@ -2,10 +2,10 @@
 
 #include <utility>
 
-#include "admin/backend.h"
 #include "admin/ops/wire_text.h"
 #include "base/encoding.h"
 #include "reconcile/losses/losses.h"
+#include "reconcile/reconciler.h"
 #include "s3/ops/version_ids.h"
 
 namespace hamster::admin {
@@ -58,7 +58,7 @@ void add_events(const meta::View& view, const proto::Loss& loss, LossPage* page)
 
 }  // namespace
 
-Task<Result<LossPage>> list_losses(Backend* node, LossesRequest request) {
+Task<Result<LossPage>> list_losses(RepairCall* node, LossesRequest request) {
     // The record follows a report, which has brought this replica up to date if there is a leader.
     const meta::View view = node->metadata->here();
     std::optional<base::BucketId> id;
@@ -78,14 +78,14 @@ Task<Result<LossPage>> list_losses(Backend* node, LossesRequest request) {
     co_return page;
 }
 
-Task<Result<AcceptedLoss>> accept_loss(Backend* node, VersionName request) {
+Task<Result<AcceptedLoss>> accept_loss(RepairCall* node, VersionName request) {
     CO_TRY_ASSIGN(reconcile::VersionPlace place, place_of(request));
     auto accepted = co_await node->reconciler->losses().accept(std::move(place), node->changes());
     CO_TRY(accepted);
     co_return AcceptedLoss{base::iso8601(*accepted)};
 }
 
-Task<Result<PutBackStep>> begin_put_back(Backend* node, PutBackRequest request) {
+Task<Result<PutBackStep>> begin_put_back(RepairCall* node, PutBackRequest request) {
     CO_TRY_ASSIGN(reconcile::VersionPlace place, place_of(request.version));
     CO_TRY_ASSIGN(auto key, clients_key_in(request));
     const meta::View view = node->metadata->here();
@@ -102,7 +102,7 @@ Task<Result<PutBackStep>> begin_put_back(Backend* node, PutBackRequest request) 
     co_return shown_step(*step);
 }
 
-Task<Result<PutBackStep>> put_back_piece(Backend* node, PieceRequest request) {
+Task<Result<PutBackStep>> put_back_piece(RepairCall* node, PieceRequest request) {
     const auto step = co_await node->reconciler->losses().go_on(request.session, request.offset,
                                                                 std::move(request.payload));
     CO_TRY(step);

@@ -53,13 +53,13 @@ struct LossPage {
                 {"next", &next, kOrNull}};
     }
 };
-runtime::Task<Result<LossPage>> list_losses(Backend* node, LossesRequest request);
+runtime::Task<Result<LossPage>> list_losses(RepairCall* node, LossesRequest request);
 
 struct AcceptedLoss {
     std::string accepted{};  // when
     Fields fields() { return {{"accepted", &accepted}}; }
 };
-runtime::Task<Result<AcceptedLoss>> accept_loss(Backend* node, VersionName request);
+runtime::Task<Result<AcceptedLoss>> accept_loss(RepairCall* node, VersionName request);
 
 // The piece of the file that the node wants next, which may be empty, and what is back so far.
 struct PutBackStep {
@@ -87,7 +87,7 @@ struct PutBackRequest {
                 {"sse_c_key", &sse_c_key, kSecret}};
     }
 };
-runtime::Task<Result<PutBackStep>> begin_put_back(Backend* node, PutBackRequest request);
+runtime::Task<Result<PutBackStep>> begin_put_back(RepairCall* node, PutBackRequest request);
 
 struct PieceRequest {
     static constexpr std::size_t kMaxBodyBytes = reconcile::FileFeed::kPieceBytes + 1024;
@@ -99,6 +99,6 @@ struct PieceRequest {
                 {"offset", &offset, kRequired, R"(send a number as "offset")"}};
     }
 };
-runtime::Task<Result<PutBackStep>> put_back_piece(Backend* node, PieceRequest request);
+runtime::Task<Result<PutBackStep>> put_back_piece(RepairCall* node, PieceRequest request);
 
 }  // namespace hamster::admin

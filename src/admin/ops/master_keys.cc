@@ -6,9 +6,10 @@
 #include <map>
 #include <utility>
 
-#include "admin/backend.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/encoding.h"
+#include "cluster/cluster.h"
+#include "keys/key_ring.h"
 #include "s3/ops/encryption.h"
 
 namespace hamster::admin {
@@ -105,7 +106,7 @@ Task<Result<void>> judge_nodes(cluster::Cluster* cluster, const keys::KeyRing* r
 }
 
 // Any node may be the one that seals the bodies again. What this node lacks, its ring says.
-Task<Result<void>> judge_old_versions(Backend* node, std::string name) {
+Task<Result<void>> judge_old_versions(KeysCall* node, std::string name) {
     const LockedElsewhere elsewhere = co_await locked_elsewhere(node->cluster);
     const meta::View view = node->metadata->here();
     CO_TRY_ASSIGN(const auto key, view.master_key(name));
@@ -122,7 +123,7 @@ Task<Result<void>> judge_old_versions(Backend* node, std::string name) {
     co_return Result<void>{};
 }
 
-Task<Result<Nothing>> set_key_disabled(Backend* node, const std::string& name, bool is_disabled) {
+Task<Result<Nothing>> set_key_disabled(KeysCall* node, const std::string& name, bool is_disabled) {
     proto::Command command;
     command.mutable_disable_master_key()->set_name(name);
     command.mutable_disable_master_key()->set_disabled(is_disabled);
@@ -131,7 +132,7 @@ Task<Result<Nothing>> set_key_disabled(Backend* node, const std::string& name, b
 
 }  // namespace
 
-Task<Result<MasterKeyList>> list_master_keys(Backend* node, Nothing /*request*/) {
+Task<Result<MasterKeyList>> list_master_keys(KeysCall* node, Nothing /*request*/) {
     const LockedElsewhere elsewhere = co_await locked_elsewhere(node->cluster);
     auto read = [node, &elsewhere](const meta::View& view) {
         return master_keys_in(view, *node->key_ring, elsewhere);
@@ -140,7 +141,7 @@ Task<Result<MasterKeyList>> list_master_keys(Backend* node, Nothing /*request*/)
     co_return listed;
 }
 
-Task<Result<Nothing>> create_master_key(Backend* node, MasterKeyRequest request) {
+Task<Result<Nothing>> create_master_key(KeysCall* node, MasterKeyRequest request) {
     CO_TRY(check_name(request.name));
     const auto judged = co_await judge_nodes(node->cluster, node->key_ring);
     CO_TRY(judged);
@@ -149,7 +150,7 @@ Task<Result<Nothing>> create_master_key(Backend* node, MasterKeyRequest request)
     co_return Nothing{};
 }
 
-Task<Result<Nothing>> rotate_master_key(Backend* node, RotateKeyRequest request) {
+Task<Result<Nothing>> rotate_master_key(KeysCall* node, RotateKeyRequest request) {
     const auto judged = co_await judge_nodes(node->cluster, node->key_ring);
     CO_TRY(judged);
     if (!request.lost) {
@@ -162,11 +163,11 @@ Task<Result<Nothing>> rotate_master_key(Backend* node, RotateKeyRequest request)
     co_return Nothing{};
 }
 
-Task<Result<Nothing>> disable_master_key(Backend* node, MasterKeyRequest request) {
+Task<Result<Nothing>> disable_master_key(KeysCall* node, MasterKeyRequest request) {
     return set_key_disabled(node, request.name, true);
 }
 
-Task<Result<Nothing>> enable_master_key(Backend* node, MasterKeyRequest request) {
+Task<Result<Nothing>> enable_master_key(KeysCall* node, MasterKeyRequest request) {
     return set_key_disabled(node, request.name, false);
 }
 

@@ -43,21 +43,21 @@ struct MasterKeyList {
     std::vector<MasterKeyInfo> keys{};
     Fields fields() { return {{"keys", &keys, kRequired, "the node's answer names no keys"}}; }
 };
-runtime::Task<Result<MasterKeyList>> list_master_keys(Backend* node, Nothing request);
+runtime::Task<Result<MasterKeyList>> list_master_keys(KeysCall* node, Nothing request);
 
 struct MasterKeyRequest {
     std::string name{};
     Fields fields() { return {{"name", &name, kRequired}}; }
 };
-runtime::Task<Result<Nothing>> create_master_key(Backend* node, MasterKeyRequest request);
-runtime::Task<Result<Nothing>> disable_master_key(Backend* node, MasterKeyRequest request);
-runtime::Task<Result<Nothing>> enable_master_key(Backend* node, MasterKeyRequest request);
+runtime::Task<Result<Nothing>> create_master_key(KeysCall* node, MasterKeyRequest request);
+runtime::Task<Result<Nothing>> disable_master_key(KeysCall* node, MasterKeyRequest request);
+runtime::Task<Result<Nothing>> enable_master_key(KeysCall* node, MasterKeyRequest request);
 
 struct RotateKeyRequest {
     std::string name{};
     bool lost = false;  // go on without the versions that do not open
     Fields fields() { return {{"name", &name, kRequired}, {"lost", &lost, kNeedsSocket}}; }
 };
-runtime::Task<Result<Nothing>> rotate_master_key(Backend* node, RotateKeyRequest request);
+runtime::Task<Result<Nothing>> rotate_master_key(KeysCall* node, RotateKeyRequest request);
 
 }  // namespace hamster::admin

@@ -8,8 +8,8 @@
 #include <set>
 #include <utility>
 
-#include "admin/backend.h"
 #include "base/encoding.h"
+#include "cluster/cluster.h"
 #include "cluster/membership/level_policy.h"
 
 namespace hamster::admin {
@@ -35,7 +35,7 @@ Result<base::NodeId> member_named(const cluster::Cluster& cluster, const std::st
 
 }  // namespace
 
-Task<Result<base::NodeId>> find_member(Backend* node, std::string name) {
+Task<Result<base::NodeId>> find_member(ClusterCall* node, std::string name) {
     const auto confirmed = co_await node->metadata->view();
     CO_TRY(confirmed);
     co_return member_named(*node->cluster, name);
@@ -55,7 +55,7 @@ Releases releases_in(const cluster::Cluster& cluster, const proto::ClusterStatus
     return out;
 }
 
-Task<Result<JoinToken>> create_join_token(Backend* node, TokenRequest request) {
+Task<Result<JoinToken>> create_join_token(ClusterCall* node, TokenRequest request) {
     cluster::Cluster& cluster = *node->cluster;
     auto minted =
         co_await cluster.join_server().mint(request.ttl_ms, cluster.address(), node->changes());
@@ -63,7 +63,7 @@ Task<Result<JoinToken>> create_join_token(Backend* node, TokenRequest request) {
     co_return JoinToken{.token = minted->text, .expires = base::iso8601(minted->expires_ms)};
 }
 
-Task<Result<StopVerdict>> can_stop_node(Backend* node, StopRequest request) {
+Task<Result<StopVerdict>> can_stop_node(ClusterCall* node, StopRequest request) {
     proto::CanStopRequest asked;
     asked.set_host(request.host.value_or(""));
     asked.set_zone(request.zone.value_or(""));
@@ -90,7 +90,7 @@ Task<Result<StopVerdict>> can_stop_node(Backend* node, StopRequest request) {
     co_return answer;
 }
 
-Task<Result<NewLeader>> transfer_leadership(Backend* node, NodeRequest request) {
+Task<Result<NewLeader>> transfer_leadership(ClusterCall* node, NodeRequest request) {
     base::NodeId id;
     if (!request.node.empty()) {
         auto found = co_await find_member(node, request.node);
@@ -101,7 +101,7 @@ Task<Result<NewLeader>> transfer_leadership(Backend* node, NodeRequest request) 
     co_return NewLeader{node->cluster->roster().name_of(*moved)};
 }
 
-Task<Result<Removal>> remove_node(Backend* node, RemoveRequest request) {
+Task<Result<Removal>> remove_node(ClusterCall* node, RemoveRequest request) {
     auto found = co_await find_member(node, request.node);
     CO_TRY_ASSIGN(const base::NodeId id, found);
     const std::string name = node->cluster->roster().name_of(id);

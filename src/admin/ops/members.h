@@ -16,7 +16,7 @@ namespace hamster::admin {
 
 // Knows of every join and removal that was acknowledged before the call, by whichever node.
 // kNotFound, with the names that there are.
-runtime::Task<Result<base::NodeId>> find_member(Backend* node, std::string name);
+runtime::Task<Result<base::NodeId>> find_member(ClusterCall* node, std::string name);
 
 struct NodeRequest {
     std::string node{};
@@ -32,7 +32,7 @@ struct JoinToken {
     std::string expires{};
     Fields fields() { return {{"token", &token, kSecret}, {"expires", &expires}}; }
 };
-runtime::Task<Result<JoinToken>> create_join_token(Backend* node, TokenRequest request);
+runtime::Task<Result<JoinToken>> create_join_token(ClusterCall* node, TokenRequest request);
 
 struct NextLevel {
     std::uint32_t level = 0;
@@ -72,14 +72,14 @@ struct StopVerdict {
                 {"not_checked", &not_checked}};
     }
 };
-runtime::Task<Result<StopVerdict>> can_stop_node(Backend* node, StopRequest request);
+runtime::Task<Result<StopVerdict>> can_stop_node(ClusterCall* node, StopRequest request);
 
 struct NewLeader {
     std::string leader{};
     Fields fields() { return {{"leader", &leader}}; }
 };
 // With an empty name, the leader chooses.
-runtime::Task<Result<NewLeader>> transfer_leadership(Backend* node, NodeRequest request);
+runtime::Task<Result<NewLeader>> transfer_leadership(ClusterCall* node, NodeRequest request);
 
 struct RemoveRequest {
     std::string node{};
@@ -118,6 +118,6 @@ struct Removal {
     std::optional<LostNodeRemoval> lost{};
     Fields fields() { return {flattened(&empty), flattened(&lost)}; }
 };
-runtime::Task<Result<Removal>> remove_node(Backend* node, RemoveRequest request);
+runtime::Task<Result<Removal>> remove_node(ClusterCall* node, RemoveRequest request);
 
 }  // namespace hamster::admin

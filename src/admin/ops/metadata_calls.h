@@ -5,7 +5,6 @@
 #include <functional>
 #include <utility>
 
-#include "admin/backend.h"
 #include "admin/fields.h"
 #include "admin/operation.h"
 #include "iam/change.h"
@@ -13,7 +12,7 @@
 namespace hamster::admin {
 
 // If the metadata refuses the command, the error has the code `if_refused`.
-inline runtime::Task<Result<Nothing>> commit(Backend* node, proto::Command command,
+inline runtime::Task<Result<Nothing>> commit(Call* node, proto::Command command,
                                              Code if_refused = Code::kConflict) {
     auto proposed = co_await node->changes()->propose(std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
@@ -23,7 +22,7 @@ inline runtime::Task<Result<Nothing>> commit(Backend* node, proto::Command comma
 
 // From a linearizable view, as background work.
 template <class Answer>
-runtime::Task<Result<Answer>> read_on_pool(Backend* node,
+runtime::Task<Result<Answer>> read_on_pool(Call* node,
                                            std::function<Result<Answer>(const meta::View&)> read) {
     auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
@@ -36,7 +35,7 @@ runtime::Task<Result<Answer>> read_on_pool(Backend* node,
 // As iam::change(), with an answer. `plan` may run more than once; its last answer counts.
 template <class Answer>
 runtime::Task<Result<Answer>> plan_and_commit(
-    Backend* node, Caller caller,
+    Call* node, Caller caller,
     std::function<iam::Outcome<Answer>(const meta::View&, proto::Command*)> plan) {
     Answer answer;
     iam::Plan keep = [&](const meta::View& view, proto::Command* command) -> iam::Outcome<> {
@@ -53,7 +52,7 @@ runtime::Task<Result<Answer>> plan_and_commit(
 // are taken away.
 template <class Answer>
 runtime::Task<Result<Answer>> plan_to_read(
-    Backend* node, std::function<iam::Outcome<Answer>(const meta::View&)> read) {
+    Call* node, std::function<iam::Outcome<Answer>(const meta::View&)> read) {
     return plan_and_commit<Answer>(
         node, nullptr,
         [read = std::move(read)](const meta::View& view, proto::Command*) { return read(view); });

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "admin/backend.h"
 #include "admin/metrics/recorder.h"
 #include "admin/metrics/totals.h"
 #include "base/encoding.h"
 #include "base/node_names.h"
+#include "cluster/cluster.h"
 
 namespace hamster::admin {
 
@@ -34,7 +34,7 @@ std::string why_silent(const Error& error) {
     return fmt::format("it cannot be reached ({})", base::with_node_names(cause));
 }
 
-Task<FromNode<std::string>> ask_for_metrics(Backend* node, base::NodeId id, std::string name,
+Task<FromNode<std::string>> ask_for_metrics(MetricsCall* node, base::NodeId id, std::string name,
                                             rpc::Method method, std::string request) {
     Recorder& own = *node->recorder;
     auto asking = id != node->facts.node
@@ -47,7 +47,7 @@ Task<FromNode<std::string>> ask_for_metrics(Backend* node, base::NodeId id, std:
 }
 
 // Ordered by name. `only`: a name; empty: all.
-Task<Result<std::vector<FromNode<std::string>>>> ask_members(Backend* node, std::string only,
+Task<Result<std::vector<FromNode<std::string>>>> ask_members(MetricsCall* node, std::string only,
                                                              rpc::Method method,
                                                              std::string request) {
     const cluster::Roster& roster = node->cluster->roster();
@@ -82,7 +82,7 @@ std::vector<FromNode<Reply>> parsed_replies(const std::vector<FromNode<std::stri
 
 }  // namespace
 
-Task<Result<ClusterMetrics>> get_metrics(Backend* node, MetricsRequest request) {
+Task<Result<ClusterMetrics>> get_metrics(MetricsCall* node, MetricsRequest request) {
     if (request.names.size() > kMaxNameParts) {
         co_return fail(Code::kInvalid, fmt::format("give {} names at most", kMaxNameParts));
     }
@@ -100,7 +100,7 @@ Task<Result<ClusterMetrics>> get_metrics(Backend* node, MetricsRequest request) 
     co_return all;
 }
 
-Task<Result<MetricsHistory>> get_metrics_history(Backend* node, HistoryRequest request) {
+Task<Result<MetricsHistory>> get_metrics_history(MetricsCall* node, HistoryRequest request) {
     if (std::cmp_less(request.seconds, History::kStep.count()) ||
         std::cmp_greater(request.seconds, History::kSpan.count())) {
         co_return fail(Code::kInvalid, "nodes keep one day: ask for a minute to 24 hours");

@@ -80,7 +80,7 @@ struct MetricsRequest {
     std::string node{};                // a name; empty: all members
     Fields fields() { return {{"names", &names}, {"node", &node}}; }
 };
-runtime::Task<Result<ClusterMetrics>> get_metrics(Backend* node, MetricsRequest request);
+runtime::Task<Result<ClusterMetrics>> get_metrics(MetricsCall* node, MetricsRequest request);
 
 struct HistorySeries {
     std::string name;
@@ -109,6 +109,7 @@ struct HistoryRequest {
         return {{"seconds", &seconds, kPlain, "\"seconds\" is a whole number"}, {"node", &node}};
     }
 };
-runtime::Task<Result<MetricsHistory>> get_metrics_history(Backend* node, HistoryRequest request);
+runtime::Task<Result<MetricsHistory>> get_metrics_history(MetricsCall* node,
+                                                          HistoryRequest request);
 
 }  // namespace hamster::admin

@@ -1,6 +1,6 @@
 #include "admin/ops/rotation.h"
 
-#include "admin/backend.h"
+#include "cluster/cluster.h"
 
 namespace hamster::admin {
 
@@ -8,7 +8,7 @@ using runtime::Task;
 
 namespace {
 
-Task<Result<Nothing>> begin_rotation(Backend* node, proto::Rotation::What what) {
+Task<Result<Nothing>> begin_rotation(ClusterCall* node, proto::Rotation::What what) {
     auto begun = co_await node->cluster->rotation().begin(what, node->changes());
     CO_TRY(begun);
     co_return Nothing{};
@@ -16,15 +16,15 @@ Task<Result<Nothing>> begin_rotation(Backend* node, proto::Rotation::What what) 
 
 }  // namespace
 
-Task<Result<Nothing>> rotate_secret(Backend* node, Nothing /*request*/) {
+Task<Result<Nothing>> rotate_secret(ClusterCall* node, Nothing /*request*/) {
     return begin_rotation(node, proto::Rotation::SECRET);
 }
 
-Task<Result<Nothing>> rotate_ca(Backend* node, Nothing /*request*/) {
+Task<Result<Nothing>> rotate_ca(ClusterCall* node, Nothing /*request*/) {
     return begin_rotation(node, proto::Rotation::CA);
 }
 
-Task<Result<RotationProgress>> get_rotation(Backend* node, Nothing /*request*/) {
+Task<Result<RotationProgress>> get_rotation(ClusterCall* node, Nothing /*request*/) {
     auto viewed = co_await node->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY_ASSIGN(const auto rotation, view.rotation());

@@ -10,8 +10,8 @@
 
 namespace hamster::admin {
 
-runtime::Task<Result<Nothing>> rotate_secret(Backend* node, Nothing request);
-runtime::Task<Result<Nothing>> rotate_ca(Backend* node, Nothing request);
+runtime::Task<Result<Nothing>> rotate_secret(ClusterCall* node, Nothing request);
+runtime::Task<Result<Nothing>> rotate_ca(ClusterCall* node, Nothing request);
 
 struct RotationProgress {
     // "secret" or "ca". Empty: nothing is being replaced, and this node has let go of the old one.
@@ -26,6 +26,6 @@ struct RotationProgress {
                 {"waits_for", &waits_for}};
     }
 };
-runtime::Task<Result<RotationProgress>> get_rotation(Backend* node, Nothing request);
+runtime::Task<Result<RotationProgress>> get_rotation(ClusterCall* node, Nothing request);
 
 }  // namespace hamster::admin

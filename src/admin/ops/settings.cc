@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "admin/backend.h"
 #include "admin/ops/feed/feed_settings.h"
 #include "meta/schema/retention_limit.h"
 #include "s3/ops/bucket/bucket_ownership.h"
@@ -30,7 +29,7 @@ Result<LongerDefaults> longer_defaults(const meta::View& view,
     }
 }
 
-Task<Result<Settings>> shown_settings(Backend* node, meta::View view,
+Task<Result<Settings>> shown_settings(Call* node, meta::View view,
                                       proto::ClusterSettings settings) {
     const bool has_limit = settings.has_max_retention();
     Settings shown{.ownership = std::string(s3::ops::name_of_ownership(settings.new_buckets())),
@@ -82,7 +81,7 @@ Result<void> change_setting(proto::ClusterSettings& settings, std::string_view n
 
 }  // namespace
 
-Task<Result<Settings>> get_settings(Backend* node, Nothing /*request*/) {
+Task<Result<Settings>> get_settings(Call* node, Nothing /*request*/) {
     auto viewed = co_await node->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY_ASSIGN(const proto::ClusterSettings settings, view.settings());
@@ -90,7 +89,7 @@ Task<Result<Settings>> get_settings(Backend* node, Nothing /*request*/) {
     co_return shown;
 }
 
-Task<Result<Settings>> set_setting(Backend* node, SettingRequest request) {
+Task<Result<Settings>> set_setting(Call* node, SettingRequest request) {
     // The limit shortens the locks that new versions get from the default of their bucket.
     if (request.caller != nullptr && request.name == kRetentionSetting) {
         co_return std::unexpected(needs_socket("the setting max-retention"));

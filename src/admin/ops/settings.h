@@ -40,7 +40,7 @@ struct Settings {
             {kFeedAgeSetting, &feed_age},        {"longer_default_retention", &longer_defaults}};
     }
 };
-runtime::Task<Result<Settings>> get_settings(Backend* node, Nothing request);
+runtime::Task<Result<Settings>> get_settings(Call* node, Nothing request);
 
 struct SettingRequest {
     std::string name{};
@@ -49,6 +49,6 @@ struct SettingRequest {
     Caller caller = nullptr;
     Fields fields() { return {{"name", &name}, {"value", &value}, {"agreed", &agreed}}; }
 };
-runtime::Task<Result<Settings>> set_setting(Backend* node, SettingRequest request);
+runtime::Task<Result<Settings>> set_setting(Call* node, SettingRequest request);
 
 }  // namespace hamster::admin

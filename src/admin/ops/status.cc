@@ -177,9 +177,10 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
     co_return status;
 }
 
-Task<Result<Status>> get_status(Backend* node, Nothing /*request*/) {
+Task<Result<Status>> get_status(WholeCall* call, Nothing /*request*/) {
+    Backend* const node = call->whole;
     // First what may take seconds, so that the rest is fresh.
-    ClusterStatus cluster = co_await cluster_status(node);
+    ClusterStatus cluster = co_await cluster_status(*call);
     auto here = co_await node_status(node);
     CO_TRY(here);
     Assessment assessment = assess(*here, node->alarms->look_at_self(), cluster, own_notes(*node));
@@ -188,7 +189,7 @@ Task<Result<Status>> get_status(Backend* node, Nothing /*request*/) {
                      .assessment = std::move(assessment)};
 }
 
-Task<Result<Scrub>> start_scrub(Backend* node, Nothing /*request*/) {
+Task<Result<Scrub>> start_scrub(RepairCall* node, Nothing /*request*/) {
     co_return Scrub{node->reconciler->scrub_now()};
 }
 

@@ -155,12 +155,12 @@ struct Status {
     std::optional<Assessment> assessment{};  // releases before 0.8.0 send none
     Fields fields() { return {flattened(&assessment), flattened(&here), {"cluster", &cluster}}; }
 };
-runtime::Task<Result<Status>> get_status(Backend* node, Nothing request);
+runtime::Task<Result<Status>> get_status(WholeCall* call, Nothing request);
 
 struct Scrub {
     std::uint64_t scrub_passes = 0;  // what the status will say when this scrub is over
     Fields fields() { return {{"scrub_passes", &scrub_passes}}; }
 };
-runtime::Task<Result<Scrub>> start_scrub(Backend* node, Nothing request);
+runtime::Task<Result<Scrub>> start_scrub(RepairCall* node, Nothing request);
 
 }  // namespace hamster::admin

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "admin/backend.h"
 #include "reconcile/losses/risk_survey.h"
+#include "reconcile/reconciler.h"
 
 namespace hamster::admin {
 
@@ -31,7 +31,7 @@ std::string_view risk_text(Risk risk) {
 
 }  // namespace
 
-Task<Result<UnsafePage>> list_unsafe_objects(Backend* node, UnsafeRequest request) {
+Task<Result<UnsafePage>> list_unsafe_objects(RepairCall* node, UnsafeRequest request) {
     reconcile::VersionPlace after{};
     if (request.after) {
         const auto version = base::VersionId::from_hex(request.after->version);

@@ -54,6 +54,6 @@ struct UnsafePage {
                 {"next", &next, kOrNull}};
     }
 };
-runtime::Task<Result<UnsafePage>> list_unsafe_objects(Backend* node, UnsafeRequest request);
+runtime::Task<Result<UnsafePage>> list_unsafe_objects(RepairCall* node, UnsafeRequest request);
 
 }  // namespace hamster::admin

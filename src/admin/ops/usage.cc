@@ -3,7 +3,6 @@
 #include <array>
 #include <utility>
 
-#include "admin/backend.h"
 #include "admin/ops/metadata_calls.h"
 #include "admin/ops/wire_text.h"
 #include "admin/usage_survey.h"
@@ -224,22 +223,22 @@ Result<QuotaInfo> quota_now(const meta::View& view, QuotaHolder holder,
 
 }  // namespace
 
-Task<Result<UsagePage>> list_bucket_usage(Backend* node, UsageRequest request) {
+Task<Result<UsagePage>> list_bucket_usage(Call* node, UsageRequest request) {
     return read_on_pool<UsagePage>(
         node, [request](const meta::View& view) { return bucket_usage_page(view, request); });
 }
 
-Task<Result<UsagePage>> list_owner_usage(Backend* node, UsageRequest request) {
+Task<Result<UsagePage>> list_owner_usage(Call* node, UsageRequest request) {
     return read_on_pool<UsagePage>(
         node, [request](const meta::View& view) { return owner_usage_page(view, request); });
 }
 
-Task<Result<QuotaPage>> list_quotas(Backend* node, QuotaPageRequest request) {
+Task<Result<QuotaPage>> list_quotas(Call* node, QuotaPageRequest request) {
     return read_on_pool<QuotaPage>(
         node, [request](const meta::View& view) { return quota_page(view, request); });
 }
 
-Task<Result<QuotaInfo>> set_quota(Backend* node, QuotaChange request) {
+Task<Result<QuotaInfo>> set_quota(Call* node, QuotaChange request) {
     CO_TRY_ASSIGN(Quota limits, wanted_limits(request));
     auto before = co_await node->metadata->view();
     CO_TRY(before);
@@ -254,7 +253,7 @@ Task<Result<QuotaInfo>> set_quota(Backend* node, QuotaChange request) {
     co_return quota_now(*after, std::move(request.holder), set);
 }
 
-Task<Result<QuotaInfo>> clear_quota(Backend* node, QuotaHolder request) {
+Task<Result<QuotaInfo>> clear_quota(Call* node, QuotaHolder request) {
     QuotaChange change{.holder = std::move(request)};
     change.remove.reserve(kLimitFields.size());
     for (const LimitField& field : kLimitFields) change.remove.emplace_back(field.name);

@@ -67,9 +67,9 @@ struct UsageRequest {
     Fields fields() { return {{"bucket", &bucket}, {"owner", &owner}, {"after", &after}}; }
 };
 // In name order.
-runtime::Task<Result<UsagePage>> list_bucket_usage(Backend* node, UsageRequest request);
+runtime::Task<Result<UsagePage>> list_bucket_usage(Call* node, UsageRequest request);
 // Those with a bucket or a quota, in no order.
-runtime::Task<Result<UsagePage>> list_owner_usage(Backend* node, UsageRequest request);
+runtime::Task<Result<UsagePage>> list_owner_usage(Call* node, UsageRequest request);
 
 struct QuotaInfo {
     std::string of{};  // bucket or user
@@ -94,7 +94,7 @@ struct QuotaPageRequest {
     std::optional<std::string> after{};
     Fields fields() { return {{"after", &after}}; }
 };
-runtime::Task<Result<QuotaPage>> list_quotas(Backend* node, QuotaPageRequest request);
+runtime::Task<Result<QuotaPage>> list_quotas(Call* node, QuotaPageRequest request);
 
 struct QuotaHolder {
     std::string of{};
@@ -109,7 +109,7 @@ struct QuotaChange {
     Fields fields() { return {flattened(&holder), flattened(&set), {"remove", &remove}}; }
 };
 // Both answer the quota as it is afterwards.
-runtime::Task<Result<QuotaInfo>> set_quota(Backend* node, QuotaChange request);
-runtime::Task<Result<QuotaInfo>> clear_quota(Backend* node, QuotaHolder request);
+runtime::Task<Result<QuotaInfo>> set_quota(Call* node, QuotaChange request);
+runtime::Task<Result<QuotaInfo>> clear_quota(Call* node, QuotaHolder request);
 
 }  // namespace hamster::admin

@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "admin/backend.h"
+#include "admin/identities.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/dates.h"
 #include "base/encoding.h"
@@ -68,7 +68,8 @@ iam::Outcome<> plan_deleting(const meta::View& view, std::string_view name,
     return {};
 }
 
-Task<Result<Nothing>> set_user_disabled(Backend* node, const UserRequest& request, bool disabled) {
+Task<Result<Nothing>> set_user_disabled(UsersCall* node, const UserRequest& request,
+                                        bool disabled) {
     return plan_and_commit<Nothing>(
         node, request.caller,
         [=](const meta::View& view, proto::Command* command) -> iam::Outcome<Nothing> {
@@ -92,26 +93,26 @@ iam::Outcome<> plan_disabling(const meta::View& view, std::string_view name, boo
     return {};
 }
 
-Task<Result<UserList>> list_users(Backend* node, Nothing /*request*/) {
+Task<Result<UserList>> list_users(UsersCall* node, Nothing /*request*/) {
     return plan_to_read<UserList>(node, users_in);
 }
 
-Task<Result<NewKeyPair>> create_user(Backend* node, UserRequest request) {
+Task<Result<NewKeyPair>> create_user(UsersCall* node, UserRequest request) {
     const Giver giver{request.caller, &node->control->pool, node->changes()};
     auto pair = co_await node->identities->create_user(request.name, giver);
     CO_TRY(pair);
     co_return NewKeyPair{request.name, pair->access_key_id, pair->secret_access_key};
 }
 
-Task<Result<Nothing>> disable_user(Backend* node, UserRequest request) {
+Task<Result<Nothing>> disable_user(UsersCall* node, UserRequest request) {
     return set_user_disabled(node, request, true);
 }
 
-Task<Result<Nothing>> enable_user(Backend* node, UserRequest request) {
+Task<Result<Nothing>> enable_user(UsersCall* node, UserRequest request) {
     return set_user_disabled(node, request, false);
 }
 
-Task<Result<Nothing>> delete_user(Backend* node, UserRequest request) {
+Task<Result<Nothing>> delete_user(UsersCall* node, UserRequest request) {
     return plan_and_commit<Nothing>(
         node, request.caller,
         [request](const meta::View& view, proto::Command* command) -> iam::Outcome<Nothing> {
@@ -120,7 +121,7 @@ Task<Result<Nothing>> delete_user(Backend* node, UserRequest request) {
         });
 }
 
-Task<Result<NewKeyPair>> create_key(Backend* node, KeyRequest request) {
+Task<Result<NewKeyPair>> create_key(UsersCall* node, KeyRequest request) {
     CO_TRY_ASSIGN(KeyLimits limits, limits_of(request.expires, request.policy));
     const Giver giver{request.caller, &node->control->pool, node->changes()};
     auto pair = co_await node->identities->create_key(request.name, std::move(limits), giver);
@@ -128,11 +129,11 @@ Task<Result<NewKeyPair>> create_key(Backend* node, KeyRequest request) {
     co_return NewKeyPair{request.name, pair->access_key_id, pair->secret_access_key};
 }
 
-Task<Result<NewKeyPair>> create_limited_key(Backend* node, KeyRequest request) {
+Task<Result<NewKeyPair>> create_limited_key(UsersCall* node, KeyRequest request) {
     return create_key(node, std::move(request));
 }
 
-Task<Result<Nothing>> revoke_key(Backend* node, RevokeRequest request) {
+Task<Result<Nothing>> revoke_key(UsersCall* node, RevokeRequest request) {
     const Giver giver{.through = node->changes()};
     auto revoked = co_await node->identities->revoke_key(std::move(request.access_key_id), giver);
     CO_TRY(revoked);

@@ -45,7 +45,7 @@ struct UserList {
     std::vector<UserInfo> users{};  // in the order of their names
     Fields fields() { return {{"users", &users}}; }
 };
-runtime::Task<Result<UserList>> list_users(Backend* node, Nothing request);
+runtime::Task<Result<UserList>> list_users(UsersCall* node, Nothing request);
 
 // The case of the name counts.
 struct UserRequest {
@@ -63,11 +63,11 @@ struct NewKeyPair {
                 {"secret_access_key", &secret_access_key, kSecret}};
     }
 };
-runtime::Task<Result<NewKeyPair>> create_user(Backend* node, UserRequest request);
-runtime::Task<Result<Nothing>> disable_user(Backend* node, UserRequest request);
-runtime::Task<Result<Nothing>> enable_user(Backend* node, UserRequest request);
+runtime::Task<Result<NewKeyPair>> create_user(UsersCall* node, UserRequest request);
+runtime::Task<Result<Nothing>> disable_user(UsersCall* node, UserRequest request);
+runtime::Task<Result<Nothing>> enable_user(UsersCall* node, UserRequest request);
 // With all its keys.
-runtime::Task<Result<Nothing>> delete_user(Backend* node, UserRequest request);
+runtime::Task<Result<Nothing>> delete_user(UsersCall* node, UserRequest request);
 
 struct KeyRequest {
     std::string name{};  // of the user
@@ -78,15 +78,15 @@ struct KeyRequest {
         return {{"name", &name, kRequired}, {"expires", &expires}, {"policy", &policy}};
     }
 };
-runtime::Task<Result<NewKeyPair>> create_key(Backend* node, KeyRequest request);
+runtime::Task<Result<NewKeyPair>> create_key(UsersCall* node, KeyRequest request);
 // The same on a route of its own, which a node that would ignore the limits does not know.
-runtime::Task<Result<NewKeyPair>> create_limited_key(Backend* node, KeyRequest request);
+runtime::Task<Result<NewKeyPair>> create_limited_key(UsersCall* node, KeyRequest request);
 
 struct RevokeRequest {
     std::string access_key_id{};
     Fields fields() { return {{"access_key_id", &access_key_id, kRequired}}; }
 };
-runtime::Task<Result<Nothing>> revoke_key(Backend* node, RevokeRequest request);
+runtime::Task<Result<Nothing>> revoke_key(UsersCall* node, RevokeRequest request);
 
 // The plan of disable_user and enable_user, for iam::change(). NoSuchEntity.
 iam::Outcome<> plan_disabling(const meta::View& view, std::string_view name, bool disabled,

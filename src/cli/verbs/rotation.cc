@@ -17,7 +17,7 @@ namespace hamster::cli {
 namespace {
 
 struct RotationWords {
-    admin::Handler<admin::Nothing, admin::Nothing> begin;
+    admin::Handler<admin::ClusterCall, admin::Nothing, admin::Nothing> begin;
     std::string_view what;
     std::string_view begun;
     std::string_view done;

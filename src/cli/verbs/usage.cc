@@ -45,9 +45,9 @@ struct Gathered {
 };
 
 // Answers the state of the first page: the count may end while the others are read.
-Result<std::string> gather_usage(const Args& args,
-                                 admin::Handler<admin::UsageRequest, admin::UsagePage> list,
-                                 Gathered<admin::UsageRow>* rows) {
+Result<std::string> gather_usage(
+    const Args& args, admin::Handler<admin::Call, admin::UsageRequest, admin::UsagePage> list,
+    Gathered<admin::UsageRow>* rows) {
     admin::UsageRequest request{.bucket = args.value("bucket"), .owner = args.value("owner")};
     std::string state;
     do {

@@ -60,7 +60,8 @@ bool has_chosen_pair(const Args& args) {
 
 template <class Request>
 int create_with_pair(const Args& args, Terminal& terminal,
-                     admin::Handler<Request, admin::ChosenKey> create, Request request) {
+                     admin::Handler<admin::UsersCall, Request, admin::ChosenKey> create,
+                     Request request) {
     if (!args.was_given("access-key") || !args.was_given("secret-key-file")) {
         return report_error(terminal,
                             {Code::kInvalid, "-access-key and -secret-key-file belong together"},

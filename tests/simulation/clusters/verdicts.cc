@@ -20,6 +20,15 @@ namespace hamster::simulation {
 
 namespace {
 
+template <class Parts, class Request, class Answer>
+runtime::Task<Result<Answer>> call_handler(node::Node* node,
+                                           admin::Handler<Parts, Request, Answer> handler,
+                                           Request request) {
+    Parts parts(&node->backend());
+    auto answer = co_await handler(&parts, std::move(request));
+    co_return answer;
+}
+
 // A simulated node scrubs every 10 s and walks every 20 s; a probe hangs after 15 s.
 constexpr runtime::Micros kNoticedWithin = std::chrono::seconds(30);
 constexpr runtime::Micros kBootsWithin = std::chrono::seconds(5);
@@ -207,7 +216,7 @@ void VerdictTrial::judge_status() {
     std::string promise;
     for (Member* member : running()) {
         if (!is_running(member)) continue;
-        const auto status = ask(member, admin::get_status(&member->node()->backend(), {}));
+        const auto status = ask(member, call_handler(member->node(), admin::get_status, {}));
         if (!status) continue;
         const std::string summary = status->assessment.value_or(admin::Assessment{}).summary;
         cluster_->say(fmt::format("status on {}: {}", member->name(), summary));
@@ -257,8 +266,8 @@ void VerdictTrial::judge_can_stop() {
         Member* const target = left.back();
         left.pop_back();
         Member* const asked = running()[cluster_->below(running().size())];
-        const auto verdict =
-            ask(asked, admin::can_stop_node(&asked->node()->backend(), {.node = target->id.hex()}));
+        const auto verdict = ask(
+            asked, call_handler(asked->node(), admin::can_stop_node, {.node = target->id.hex()}));
         if (!verdict || !verdict->can_stop) {
             const std::string why = verdict ? verdict->reason : verdict.error().context;
             cluster_->say(fmt::format("{} cannot stop: {}", target->name(), why));

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "admin/backend.h"
 #include "admin/ops/feed/events.h"
 #include "base/encoding.h"
 #include "base/letters.h"
@@ -177,7 +176,7 @@ std::vector<std::string> warnings_of_export(const proto::FeedTarget& target,
 }
 
 // Commits `target`, and writes the last records to a destination that it gives up.
-Task<Result<AuditExportState>> replace_export(Backend* node, StoredExport old,
+Task<Result<AuditExportState>> replace_export(FeedCall* node, StoredExport old,
                                               proto::FeedTarget target,
                                               proto::TargetSecrets secrets) {
     const feed::Context* const context = &node->feed->context();
@@ -210,7 +209,7 @@ Task<Result<AuditExportState>> replace_export(Backend* node, StoredExport old,
 
 }  // namespace
 
-Task<Result<AuditExportState>> get_audit_export(Backend* node, Nothing /*request*/) {
+Task<Result<AuditExportState>> get_audit_export(FeedCall* node, Nothing /*request*/) {
     auto viewed = co_await node->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY_ASSIGN(const StoredExport stored, stored_export(view));
@@ -248,7 +247,7 @@ Result<void> check_export_request(const AuditExportRequest& request) {
     return {};
 }
 
-Task<Result<AuditExportState>> set_audit_export(Backend* node, AuditExportRequest request) {
+Task<Result<AuditExportState>> set_audit_export(FeedCall* node, AuditExportRequest request) {
     CO_TRY_ASSIGN(proto::FeedTarget target, plan_export(request));
     auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
@@ -267,7 +266,7 @@ Task<Result<AuditExportState>> set_audit_export(Backend* node, AuditExportReques
     co_return state;
 }
 
-Task<Result<AuditExportState>> stop_audit_export(Backend* node, Nothing request) {
+Task<Result<AuditExportState>> stop_audit_export(FeedCall* node, Nothing request) {
     auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
     CO_TRY_ASSIGN(StoredExport old, stored_export(*viewed));

@@ -60,7 +60,7 @@ struct AuditExportState {
                 {"warnings", &warnings}};
     }
 };
-runtime::Task<Result<AuditExportState>> get_audit_export(Backend* node, Nothing request);
+runtime::Task<Result<AuditExportState>> get_audit_export(FeedCall* node, Nothing request);
 
 // It replaces all that was set. Only an empty secret means the one that is kept, if `url` and
 // `access_key_id` stay as they are.
@@ -91,8 +91,9 @@ struct AuditExportRequest {
 // What is wrong with the request, whichever node is asked. Pure.
 Result<void> check_export_request(const AuditExportRequest& request);
 // Saves nothing unless a locked file could be written there.
-runtime::Task<Result<AuditExportState>> set_audit_export(Backend* node, AuditExportRequest request);
+runtime::Task<Result<AuditExportState>> set_audit_export(FeedCall* node,
+                                                         AuditExportRequest request);
 
-runtime::Task<Result<AuditExportState>> stop_audit_export(Backend* node, Nothing request);
+runtime::Task<Result<AuditExportState>> stop_audit_export(FeedCall* node, Nothing request);
 
 }  // namespace hamster::admin

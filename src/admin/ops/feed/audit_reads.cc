@@ -11,7 +11,7 @@
 
 namespace hamster::admin {
 
-runtime::Task<Result<AuditReads>> set_audit_reads(Backend* node, AuditReadsRequest request) {
+runtime::Task<Result<AuditReads>> set_audit_reads(Call* node, AuditReadsRequest request) {
     if (request.action != "on" && request.action != "off" && request.action != "look") {
         co_return fail(Code::kInvalid, R"(send a JSON object with "do": on, off or look)");
     }

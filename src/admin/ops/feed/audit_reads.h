@@ -4,12 +4,11 @@
 
 #include <string>
 
+#include "admin/call.h"
 #include "admin/fields.h"
 #include "runtime/task.h"
 
 namespace hamster::admin {
-
-struct Backend;
 
 struct AuditReadsRequest {
     std::string bucket;
@@ -22,6 +21,6 @@ struct AuditReads {
     bool has_export = false;  // without one, nothing is recorded
     Fields fields() { return {{"bucket", &bucket}, {"on", &on}, {"has_export", &has_export}}; }
 };
-runtime::Task<Result<AuditReads>> set_audit_reads(Backend* node, AuditReadsRequest request);
+runtime::Task<Result<AuditReads>> set_audit_reads(Call* node, AuditReadsRequest request);
 
 }  // namespace hamster::admin

@@ -143,13 +143,13 @@ Result<Events> events_in(const meta::View& view, const EventsRequest& request) {
     return events;
 }
 
-Task<Result<Events>> read_events_once(Backend* node, const EventsRequest* request) {
+Task<Result<Events>> read_events_once(EventsCall* node, const EventsRequest* request) {
     return read_on_pool<Events>(
         node, [request](const meta::View& view) { return events_in(view, *request); });
 }
 
 // Until this node has a record at `sequence` or later: true. Or until the deadline, or its stop.
-Task<bool> wait_for_record(Backend* node, std::uint64_t sequence, runtime::Time deadline) {
+Task<bool> wait_for_record(EventsCall* node, std::uint64_t sequence, runtime::Time deadline) {
     while (node->state != State::kDraining && node->control->clock.now() < deadline) {
         co_await node->control->clock.sleep(kLookForEventsEvery);
         const auto head = meta::feed_head(node->metadata->here()).value_or(std::nullopt);
@@ -273,7 +273,7 @@ Result<FeedExtent> feed_extent(const meta::View& view) {
     return extent;
 }
 
-Task<Result<Events>> read_events(Backend* node, EventsRequest request) {
+Task<Result<Events>> read_events(EventsCall* node, EventsRequest request) {
     if (request.from_now && request.from != 0) {
         co_return fail(Code::kInvalid, R"(send "from" or "from_now", not both)");
     }
@@ -311,7 +311,7 @@ Result<void> check_audit_request(const AuditRequest& request) {
     return fail(Code::kInvalid, "`since` must be earlier than `until`: 2h is earlier than 1h");
 }
 
-Task<Result<AuditPage>> search_audit(Backend* node, AuditRequest request) {
+Task<Result<AuditPage>> search_audit(EventsCall* node, AuditRequest request) {
     const std::uint64_t now_ms = node->metadata->stamp_now();
     return read_on_pool<AuditPage>(node,
                                    [request = std::move(request), now_ms](const meta::View& view) {

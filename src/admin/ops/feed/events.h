@@ -168,7 +168,7 @@ struct Events {
                 {"bucket_exists", &bucket_exists}};
     }
 };
-runtime::Task<Result<Events>> read_events(Backend* node, EventsRequest request);
+runtime::Task<Result<Events>> read_events(EventsCall* node, EventsRequest request);
 
 // A record must fit all that is not empty.
 struct AuditRequest {
@@ -230,6 +230,6 @@ struct AuditPage {
 // What is wrong with the request, whichever node is asked, and whenever. Its times must be ones
 // that base::parse_moment() reads. Pure.
 Result<void> check_audit_request(const AuditRequest& request);
-runtime::Task<Result<AuditPage>> search_audit(Backend* node, AuditRequest request);
+runtime::Task<Result<AuditPage>> search_audit(EventsCall* node, AuditRequest request);
 
 }  // namespace hamster::admin

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "admin/backend.h"
 #include "admin/ops/feed/events.h"
 #include "base/moments.h"
 #include "feed/readers.h"
@@ -176,7 +175,7 @@ Result<RestorePreview> preview_of(const meta::View& view, const BucketToRestore&
 }
 
 // No version is later than this.
-Result<std::uint64_t> now_for_restore(Backend* node, const meta::View& view) {
+Result<std::uint64_t> now_for_restore(FeedCall* node, const meta::View& view) {
     TRY_ASSIGN(const meta::View::Times times, view.times());
     return std::max(node->metadata->stamp_now(), times.stamp_ms);
 }
@@ -197,7 +196,7 @@ Result<std::optional<proto::Restore>> restore_asked_for(const meta::View& view,
 
 }  // namespace
 
-Task<Result<RestorePreview>> preview_restore(Backend* node, RestorePreviewRequest request) {
+Task<Result<RestorePreview>> preview_restore(FeedCall* node, RestorePreviewRequest request) {
     auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
     CO_TRY_ASSIGN(const BucketToRestore bucket, bucket_to_restore(*viewed, request.bucket));
@@ -214,7 +213,7 @@ Task<Result<RestorePreview>> preview_restore(Backend* node, RestorePreviewReques
     co_return preview;
 }
 
-Task<Result<RestoreJob>> begin_restore(Backend* node, BeginRestoreRequest request) {
+Task<Result<RestoreJob>> begin_restore(FeedCall* node, BeginRestoreRequest request) {
     auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
     CO_TRY_ASSIGN(const BucketToRestore bucket, bucket_to_restore(*viewed, request.bucket));
@@ -249,7 +248,7 @@ Task<Result<RestoreJob>> begin_restore(Backend* node, BeginRestoreRequest reques
                                request.bucket, base::iso8601(restore->to_ms())));
 }
 
-Task<Result<LastRestore>> get_restore(Backend* node, RestoreRequest request) {
+Task<Result<LastRestore>> get_restore(FeedCall* node, RestoreRequest request) {
     auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
     CO_TRY_ASSIGN(const auto restore, restore_asked_for(*viewed, request));
@@ -258,7 +257,7 @@ Task<Result<LastRestore>> get_restore(Backend* node, RestoreRequest request) {
     co_return last;
 }
 
-Task<Result<LastRestore>> stop_restore(Backend* node, RestoreRequest request) {
+Task<Result<LastRestore>> stop_restore(FeedCall* node, RestoreRequest request) {
     auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
     CO_TRY_ASSIGN(const auto restore, restore_asked_for(*viewed, request));

@@ -103,7 +103,8 @@ struct RestorePreview {
                 {"next", &next, kOrNull}};
     }
 };
-runtime::Task<Result<RestorePreview>> preview_restore(Backend* node, RestorePreviewRequest request);
+runtime::Task<Result<RestorePreview>> preview_restore(FeedCall* node,
+                                                      RestorePreviewRequest request);
 
 struct RestoreJob {
     std::string id{};
@@ -155,7 +156,7 @@ struct BeginRestoreRequest {
     }
 };
 // If the same restore is running already, it answers that one. kConflict if another one is.
-runtime::Task<Result<RestoreJob>> begin_restore(Backend* node, BeginRestoreRequest request);
+runtime::Task<Result<RestoreJob>> begin_restore(FeedCall* node, BeginRestoreRequest request);
 
 struct RestoreRequest {
     std::string bucket{};
@@ -167,9 +168,9 @@ struct LastRestore {
     std::optional<RestoreJob> restore{};
     Fields fields() { return {{"restore", &restore, kOrNull}}; }
 };
-runtime::Task<Result<LastRestore>> get_restore(Backend* node, RestoreRequest request);
+runtime::Task<Result<LastRestore>> get_restore(FeedCall* node, RestoreRequest request);
 // What is restored stays so. Nothing happens if none is running.
-runtime::Task<Result<LastRestore>> stop_restore(Backend* node, RestoreRequest request);
+runtime::Task<Result<LastRestore>> stop_restore(FeedCall* node, RestoreRequest request);
 
 // For the status, and so without prefixes and keys. Not for a loop.
 struct RunningRestore {

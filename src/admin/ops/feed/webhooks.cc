@@ -10,7 +10,6 @@
 #include <span>
 #include <utility>
 
-#include "admin/backend.h"
 #include "admin/ops/feed/events.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/encoding.h"
@@ -58,7 +57,7 @@ Result<WebhookRows> find_webhook(const meta::View& view, const std::string& name
 }
 
 // With nothing of a view left, so that the caller may wait.
-Task<Result<WebhookRows>> load_webhook(Backend* node, std::string name) {
+Task<Result<WebhookRows>> load_webhook(FeedCall* node, std::string name) {
     const auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
     co_return find_webhook(*viewed, name);
@@ -229,7 +228,7 @@ Result<void> set_webhook_form(const WebhookRequest& request, proto::FeedTarget* 
     return {};
 }
 
-Task<Result<WebhookDraft>> draft_webhook(Backend* node, const WebhookRequest* request,
+Task<Result<WebhookDraft>> draft_webhook(FeedCall* node, const WebhookRequest* request,
                                          bool is_new) {
     const auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
@@ -243,7 +242,7 @@ Task<Result<WebhookDraft>> draft_webhook(Backend* node, const WebhookRequest* re
     co_return draft;
 }
 
-Task<Result<SavedWebhook>> save_webhook(Backend* node, WebhookRequest request, bool is_new) {
+Task<Result<SavedWebhook>> save_webhook(FeedCall* node, WebhookRequest request, bool is_new) {
     const feed::Context* const feed = &node->feed->context();
     SavedWebhook saved{.name = request.name, .arn = webhook_arn(request.name)};
     if (request.make_signing_secret) {
@@ -350,22 +349,22 @@ Result<void> check_webhook_name(std::string_view name) {
                             meta::kMaxWebhookNameBytes));
 }
 
-Task<Result<WebhookList>> list_webhooks(Backend* node, Nothing /*request*/) {
+Task<Result<WebhookList>> list_webhooks(FeedCall* node, Nothing /*request*/) {
     return read_on_pool<WebhookList>(
         node, [now_ms = node->metadata->stamp_now()](const meta::View& view) {
             return all_webhooks(view, now_ms);
         });
 }
 
-Task<Result<SavedWebhook>> add_webhook(Backend* node, WebhookRequest request) {
+Task<Result<SavedWebhook>> add_webhook(FeedCall* node, WebhookRequest request) {
     return save_webhook(node, std::move(request), true);
 }
 
-Task<Result<SavedWebhook>> change_webhook(Backend* node, WebhookRequest request) {
+Task<Result<SavedWebhook>> change_webhook(FeedCall* node, WebhookRequest request) {
     return save_webhook(node, std::move(request), false);
 }
 
-Task<Result<WebhookTest>> test_webhook(Backend* node, WebhookName request) {
+Task<Result<WebhookTest>> test_webhook(FeedCall* node, WebhookName request) {
     auto loaded = co_await load_webhook(node, request.name);
     CO_TRY_ASSIGN(const WebhookRows rows, loaded);
     CO_TRY_ASSIGN(
@@ -390,7 +389,7 @@ Task<Result<WebhookTest>> test_webhook(Backend* node, WebhookName request) {
                           .took_ms = static_cast<std::uint64_t>(took.count())};
 }
 
-Task<Result<SkippedEvents>> skip_webhook_events(Backend* node, SkipRequest request) {
+Task<Result<SkippedEvents>> skip_webhook_events(FeedCall* node, SkipRequest request) {
     if (request.event.has_value() == request.all) {
         co_return fail(Code::kInvalid, "name the event to skip, or say that all are skipped");
     }
@@ -412,7 +411,7 @@ Task<Result<SkippedEvents>> skip_webhook_events(Backend* node, SkipRequest reque
         .waiting = cursor.queued() - std::min(cursor.queued(), cursor.done())};
 }
 
-Task<Result<Nothing>> remove_webhook(Backend* node, WebhookRemoval request) {
+Task<Result<Nothing>> remove_webhook(FeedCall* node, WebhookRemoval request) {
     std::function<Result<Nothing>(const meta::View&)> check =
         [&request](const meta::View& view) -> Result<Nothing> {
         if (!request.force) return check_webhook_unused(view, request.name);

@@ -52,7 +52,7 @@ struct WebhookList {
     std::vector<WebhookInfo> webhooks{};
     Fields fields() { return {{"webhooks", &webhooks}}; }
 };
-runtime::Task<Result<WebhookList>> list_webhooks(Backend* node, Nothing request);
+runtime::Task<Result<WebhookList>> list_webhooks(FeedCall* node, Nothing request);
 
 // What is left out stays as it is; an empty text takes it away. A token does not follow the URL to
 // another server: it must be given again.
@@ -90,8 +90,8 @@ struct SavedWebhook {
                 {"signing_secret", &signing_secret, kSecret}};
     }
 };
-runtime::Task<Result<SavedWebhook>> add_webhook(Backend* node, WebhookRequest request);
-runtime::Task<Result<SavedWebhook>> change_webhook(Backend* node, WebhookRequest request);
+runtime::Task<Result<SavedWebhook>> add_webhook(FeedCall* node, WebhookRequest request);
+runtime::Task<Result<SavedWebhook>> change_webhook(FeedCall* node, WebhookRequest request);
 
 struct WebhookName {
     std::string name{};
@@ -112,7 +112,7 @@ struct WebhookTest {
                 {"took_ms", &took_ms}};
     }
 };
-runtime::Task<Result<WebhookTest>> test_webhook(Backend* node, WebhookName request);
+runtime::Task<Result<WebhookTest>> test_webhook(FeedCall* node, WebhookName request);
 
 // One of the two.
 struct SkipRequest {
@@ -130,13 +130,13 @@ struct SkippedEvents {
     std::uint64_t waiting = 0;  // afterwards
     Fields fields() { return {{"skipped", &skipped}, {"waiting", &waiting}}; }
 };
-runtime::Task<Result<SkippedEvents>> skip_webhook_events(Backend* node, SkipRequest request);
+runtime::Task<Result<SkippedEvents>> skip_webhook_events(FeedCall* node, SkipRequest request);
 
 struct WebhookRemoval {
     std::string name{};
     bool force = false;  // although buckets name it, or events wait
     Fields fields() { return {{"name", &name, kRequired}, {"force", &force}}; }
 };
-runtime::Task<Result<Nothing>> remove_webhook(Backend* node, WebhookRemoval request);
+runtime::Task<Result<Nothing>> remove_webhook(FeedCall* node, WebhookRemoval request);
 
 }  // namespace hamster::admin

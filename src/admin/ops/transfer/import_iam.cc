@@ -5,7 +5,7 @@
 #include <iterator>
 #include <utility>
 
-#include "admin/backend.h"
+#include "admin/identities.h"
 #include "admin/ops/chosen_pairs.h"
 #include "admin/ops/metadata_calls.h"
 #include "admin/ops/users.h"
@@ -21,7 +21,7 @@ using runtime::Task;
 namespace {
 
 // Not for a loop.
-Result<transfer::IamPlan> plan_iam_import(const Backend& node, const meta::View& view,
+Result<transfer::IamPlan> plan_iam_import(const UsersCall& node, const meta::View& view,
                                           std::string_view file, std::uint64_t now_ms) {
     TRY_ASSIGN(const proto::Level level, view.level());
     if (level.level() < meta::kTransfersFrom) {
@@ -100,7 +100,7 @@ iam::Plan step_of_imported_key(const iam::KeyMaker* maker, const transfer::IamPl
     };
 }
 
-Task<Result<void>> carry_out_iam_import(Backend* node, const transfer::IamPlan* plan,
+Task<Result<void>> carry_out_iam_import(UsersCall* node, const transfer::IamPlan* plan,
                                         Caller caller) {
     std::vector<iam::Plan> steps = steps_before_imported_keys(*plan);
     for (const transfer::IamPlan::NewKey& key : plan->keys) {
@@ -118,7 +118,7 @@ Task<Result<void>> carry_out_iam_import(Backend* node, const transfer::IamPlan* 
 
 }  // namespace
 
-Task<Result<IamImport>> import_iam(Backend* node, IamImportRequest request) {
+Task<Result<IamImport>> import_iam(UsersCall* node, IamImportRequest request) {
     const std::uint64_t now_ms = node->metadata->clocks_now();
     std::function<Result<transfer::IamPlan>(const meta::View&)> read =
         [node, &request, now_ms](const meta::View& view) {

@@ -31,6 +31,6 @@ struct IamImport {
     std::vector<IamItem> items{};
     Fields fields() { return {{"items", &items}}; }
 };
-runtime::Task<Result<IamImport>> import_iam(Backend* node, IamImportRequest request);
+runtime::Task<Result<IamImport>> import_iam(UsersCall* node, IamImportRequest request);
 
 }  // namespace hamster::admin

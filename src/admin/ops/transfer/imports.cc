@@ -8,7 +8,6 @@
 #include <set>
 #include <utility>
 
-#include "admin/backend.h"
 #include "admin/ops/cluster_status.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/letters.h"
@@ -247,7 +246,7 @@ Result<std::optional<ImportJob>> import_to_join(const meta::View& view,
                             last->number(), last->url()));
 }
 
-Task<Result<std::optional<ImportJob>>> look_for_import_to_join(Backend* node,
+Task<Result<std::optional<ImportJob>>> look_for_import_to_join(TransferCall* node,
                                                                proto::Import wanted) {
     auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
@@ -268,7 +267,7 @@ Error refusal_of_source(const std::string& what, const s3client::Failure& failur
 }
 
 // Answers the buckets here that came from this source, and that it does not list any more.
-Task<Result<std::set<std::string>>> try_source_of_import(Backend* node, proto::Remote source,
+Task<Result<std::set<std::string>>> try_source_of_import(TransferCall* node, proto::Remote source,
                                                          proto::Import job) {
     transfer::Context context = node->transfers->context_for_admin();
     context.options.answer_within_ms =
@@ -299,7 +298,7 @@ Task<Result<std::set<std::string>>> try_source_of_import(Backend* node, proto::R
 }
 
 // A store does not say who it is, so this is no proof.
-Task<bool> source_looks_like_this_cluster(Backend* node, proto::Remote source) {
+Task<bool> source_looks_like_this_cluster(TransferCall* node, proto::Remote source) {
     const auto earlier = meta::imports(node->metadata->here(), meta::kKeptImports);
     if (!earlier) co_return false;
     for (const proto::Import& one : *earlier) {
@@ -351,7 +350,8 @@ std::optional<ImportRoom> room_for_import(const ClusterStatus& status, const Imp
 }
 
 // The number of the import, and whether it was running.
-Task<Result<std::pair<std::uint64_t, bool>>> steer_import(Backend* node, proto::SteerImport steer) {
+Task<Result<std::pair<std::uint64_t, bool>>> steer_import(TransferCall* node,
+                                                          proto::SteerImport steer) {
     auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
     CO_TRY_ASSIGN(const proto::Import row, import_that_exists(*viewed, steer.number()));
@@ -394,7 +394,7 @@ Result<void> check_import_request(const BeginImportRequest& request) {
     return {};
 }
 
-Task<Result<ImportJob>> begin_import(Backend* node, BeginImportRequest request) {
+Task<Result<ImportJob>> begin_import(TransferCall* node, BeginImportRequest request) {
     CO_TRY_ASSIGN(proto::Remote source, source_of_import(request));
     CO_TRY_ASSIGN(proto::Import job, plan_of_import(request));
     job.set_url(source.url());
@@ -445,7 +445,7 @@ Task<Result<ImportJob>> begin_import(Backend* node, BeginImportRequest request) 
     co_return begun;
 }
 
-Task<Result<ImportList>> list_imports(Backend* node, Nothing /*request*/) {
+Task<Result<ImportList>> list_imports(TransferCall* node, Nothing /*request*/) {
     auto read = [](const meta::View& view) -> Result<ImportList> {
         TRY_ASSIGN(const auto rows, meta::imports(view, meta::kKeptImports));
         ImportList list;
@@ -459,7 +459,7 @@ Task<Result<ImportList>> list_imports(Backend* node, Nothing /*request*/) {
     co_return list;
 }
 
-Task<Result<ImportState>> get_import(Backend* node, ImportRequest request) {
+Task<Result<ImportState>> get_import(TransferCall* node, ImportRequest request) {
     auto read = [request](const meta::View& view) -> Result<ImportState> {
         TRY_ASSIGN(const auto row, import_asked_for(view, request.number));
         ImportState state;
@@ -472,12 +472,12 @@ Task<Result<ImportState>> get_import(Backend* node, ImportRequest request) {
     CO_TRY_ASSIGN(ImportState state, std::move(found));
     if (!state.job || !(state.job->dry_run || state.job->is_running())) co_return state;
     const ImportCounts counts = state.job->counts;
-    const ClusterStatus status = co_await cluster_status_for_alarms(node);
+    const ClusterStatus status = co_await cluster_status_for_alarms(*node);
     state.room = room_for_import(status, counts);
     co_return state;
 }
 
-Task<Result<ImportState>> stop_import(Backend* node, ImportRequest request) {
+Task<Result<ImportState>> stop_import(TransferCall* node, ImportRequest request) {
     proto::SteerImport steer;
     steer.set_number(request.number);
     steer.set_stops(true);
@@ -488,7 +488,7 @@ Task<Result<ImportState>> stop_import(Backend* node, ImportRequest request) {
     co_return state;
 }
 
-Task<Result<ImportState>> limit_import(Backend* node, ImportLimitRequest request) {
+Task<Result<ImportState>> limit_import(TransferCall* node, ImportLimitRequest request) {
     proto::SteerImport steer;
     steer.set_number(request.number);
     steer.set_bytes_per_s(request.limit_bytes_per_s);
@@ -502,7 +502,8 @@ Task<Result<ImportState>> limit_import(Backend* node, ImportLimitRequest request
     co_return state;
 }
 
-Task<Result<ImportBucketPage>> list_import_buckets(Backend* node, ImportBucketsRequest request) {
+Task<Result<ImportBucketPage>> list_import_buckets(TransferCall* node,
+                                                   ImportBucketsRequest request) {
     auto read = [&request](const meta::View& view) -> Result<ImportBucketPage> {
         TRY_ASSIGN(const proto::Import job, import_that_exists(view, request.number));
         TRY_ASSIGN(const auto rows,
@@ -519,7 +520,8 @@ Task<Result<ImportBucketPage>> list_import_buckets(Backend* node, ImportBucketsR
     co_return page;
 }
 
-Task<Result<ImportFindingPage>> list_import_findings(Backend* node, ImportFindingsRequest request) {
+Task<Result<ImportFindingPage>> list_import_findings(TransferCall* node,
+                                                     ImportFindingsRequest request) {
     auto read = [request](const meta::View& view) -> Result<ImportFindingPage> {
         TRY_ASSIGN(const proto::Import job, import_that_exists(view, request.number));
         TRY_ASSIGN(const auto rows,
@@ -541,7 +543,7 @@ Task<Result<ImportFindingPage>> list_import_findings(Backend* node, ImportFindin
     co_return page;
 }
 
-Task<Result<Nothing>> wake_lifecycle(Backend* node, WakeLifecycleRequest request) {
+Task<Result<Nothing>> wake_lifecycle(TransferCall* node, WakeLifecycleRequest request) {
     auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
     CO_TRY_ASSIGN(const auto bucket, viewed->bucket(request.bucket));

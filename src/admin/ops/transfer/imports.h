@@ -140,13 +140,13 @@ struct BeginImportRequest {
 Result<void> check_import_request(const BeginImportRequest& request);
 // It tries the source first. If the same import is running already, it answers that one. kConflict
 // if another one is.
-runtime::Task<Result<ImportJob>> begin_import(Backend* node, BeginImportRequest request);
+runtime::Task<Result<ImportJob>> begin_import(TransferCall* node, BeginImportRequest request);
 
 struct ImportList {
     std::vector<ImportJob> imports{};  // the newest first
     Fields fields() { return {{"imports", &imports}}; }
 };
-runtime::Task<Result<ImportList>> list_imports(Backend* node, Nothing request);
+runtime::Task<Result<ImportList>> list_imports(TransferCall* node, Nothing request);
 
 // An estimate: small objects are kept as copies, and take more.
 struct ImportRoom {
@@ -170,9 +170,9 @@ struct ImportState {
     std::optional<ImportRoom> room{};  // of a dry run, or while it runs; null: not known
     Fields fields() { return {{"import", &job, kOrNull}, {"room", &room, kOrNull}}; }
 };
-runtime::Task<Result<ImportState>> get_import(Backend* node, ImportRequest request);
+runtime::Task<Result<ImportState>> get_import(TransferCall* node, ImportRequest request);
 // What is copied stays. Nothing happens if it is not running.
-runtime::Task<Result<ImportState>> stop_import(Backend* node, ImportRequest request);
+runtime::Task<Result<ImportState>> stop_import(TransferCall* node, ImportRequest request);
 
 struct ImportLimitRequest {
     std::uint64_t number = 0;
@@ -181,7 +181,7 @@ struct ImportLimitRequest {
         return {{"number", &number}, {"limit_bytes_per_s", &limit_bytes_per_s, kRequired}};
     }
 };
-runtime::Task<Result<ImportState>> limit_import(Backend* node, ImportLimitRequest request);
+runtime::Task<Result<ImportState>> limit_import(TransferCall* node, ImportLimitRequest request);
 
 struct ImportedBucket {
     std::string name{};
@@ -219,7 +219,7 @@ struct ImportBucketPage {
     std::optional<std::string> next{};
     Fields fields() { return {{"buckets", &buckets}, {"next", &next, kOrNull}}; }
 };
-runtime::Task<Result<ImportBucketPage>> list_import_buckets(Backend* node,
+runtime::Task<Result<ImportBucketPage>> list_import_buckets(TransferCall* node,
                                                             ImportBucketsRequest request);
 
 struct ImportFinding {
@@ -247,7 +247,7 @@ struct ImportFindingPage {
     std::optional<std::uint64_t> next{};
     Fields fields() { return {{"findings", &findings}, {"next", &next, kOrNull}}; }
 };
-runtime::Task<Result<ImportFindingPage>> list_import_findings(Backend* node,
+runtime::Task<Result<ImportFindingPage>> list_import_findings(TransferCall* node,
                                                               ImportFindingsRequest request);
 
 struct WakeLifecycleRequest {
@@ -256,6 +256,6 @@ struct WakeLifecycleRequest {
 };
 // The lifecycle rules of a bucket that an import has not completed act again. kConflict while an
 // import of it is running.
-runtime::Task<Result<Nothing>> wake_lifecycle(Backend* node, WakeLifecycleRequest request);
+runtime::Task<Result<Nothing>> wake_lifecycle(TransferCall* node, WakeLifecycleRequest request);
 
 }  // namespace hamster::admin

@@ -6,7 +6,6 @@
 #include <chrono>
 #include <utility>
 
-#include "admin/backend.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/encoding.h"
 #include "crypto/certificate_pem.h"
@@ -117,7 +116,8 @@ Result<void> draft_remote_form(const RemoteRequest& request, proto::Remote* remo
     return {};
 }
 
-Task<Result<RemoteDraft>> draft_remote(Backend* node, const RemoteRequest* request, bool is_new) {
+Task<Result<RemoteDraft>> draft_remote(TransferCall* node, const RemoteRequest* request,
+                                       bool is_new) {
     const auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
     CO_TRY(needs_replication_level(*viewed));
@@ -166,7 +166,7 @@ Task<std::string> warning_about_remote(const transfer::Context* context, proto::
     co_return text + advice_on_tls(remote.url(), text);
 }
 
-Task<Result<SavedRemote>> save_remote(Backend* node, RemoteRequest request, bool is_new) {
+Task<Result<SavedRemote>> save_remote(TransferCall* node, RemoteRequest request, bool is_new) {
     const transfer::Context* const context = &node->transfers->context_for_admin();
     auto drafted = co_await draft_remote(node, &request, is_new);
     CO_TRY_ASSIGN(const RemoteDraft draft, drafted);
@@ -218,19 +218,19 @@ Result<proto::Remote> find_remote(const meta::View& view, std::string_view name)
                 fmt::format("there is no remote {}: see `hamster remote list`", name));
 }
 
-Task<Result<RemoteList>> list_remotes(Backend* node, Nothing /*request*/) {
+Task<Result<RemoteList>> list_remotes(TransferCall* node, Nothing /*request*/) {
     return read_on_pool<RemoteList>(node, remotes_in);
 }
 
-Task<Result<SavedRemote>> add_remote(Backend* node, RemoteRequest request) {
+Task<Result<SavedRemote>> add_remote(TransferCall* node, RemoteRequest request) {
     return save_remote(node, std::move(request), true);
 }
 
-Task<Result<SavedRemote>> set_remote(Backend* node, RemoteRequest request) {
+Task<Result<SavedRemote>> set_remote(TransferCall* node, RemoteRequest request) {
     return save_remote(node, std::move(request), false);
 }
 
-Task<Result<Nothing>> remove_remote(Backend* node, RemoteName request) {
+Task<Result<Nothing>> remove_remote(TransferCall* node, RemoteName request) {
     std::function<Result<proto::Remote>(const meta::View&)> find =
         [&request](const meta::View& view) { return find_remote(view, request.name); };
     const auto found = co_await read_on_pool<proto::Remote>(node, std::move(find));

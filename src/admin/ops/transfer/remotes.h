@@ -52,7 +52,7 @@ struct RemoteList {
     std::vector<RemoteInfo> remotes{};
     Fields fields() { return {{"remotes", &remotes}}; }
 };
-runtime::Task<Result<RemoteList>> list_remotes(Backend* node, Nothing request);
+runtime::Task<Result<RemoteList>> list_remotes(TransferCall* node, Nothing request);
 
 // What is left out stays as it is; an empty text takes it away. The key pair does not follow the
 // URL to another server: it must be given again.
@@ -84,13 +84,13 @@ struct SavedRemote {
     std::string warning{};  // it is saved, but does not answer, or refuses the key pair
     Fields fields() { return {{"name", &name}, {"shown_url", &shown_url}, {"warning", &warning}}; }
 };
-runtime::Task<Result<SavedRemote>> add_remote(Backend* node, RemoteRequest request);
-runtime::Task<Result<SavedRemote>> set_remote(Backend* node, RemoteRequest request);
+runtime::Task<Result<SavedRemote>> add_remote(TransferCall* node, RemoteRequest request);
+runtime::Task<Result<SavedRemote>> set_remote(TransferCall* node, RemoteRequest request);
 
 struct RemoteName {
     std::string name{};
     Fields fields() { return {{"name", &name, kRequired}}; }
 };
-runtime::Task<Result<Nothing>> remove_remote(Backend* node, RemoteName request);
+runtime::Task<Result<Nothing>> remove_remote(TransferCall* node, RemoteName request);
 
 }  // namespace hamster::admin

@@ -6,7 +6,6 @@
 #include <memory>
 #include <utility>
 
-#include "admin/backend.h"
 #include "admin/ops/metadata_calls.h"
 #include "admin/ops/transfer/remotes.h"
 #include "admin/ops/users.h"
@@ -80,7 +79,7 @@ Result<ReplicatedBucket> replicated_bucket(const meta::View& view, const LinkCho
     return found;
 }
 
-Task<Result<ReplicatedBucket>> load_replicated(Backend* node, LinkChoice choice) {
+Task<Result<ReplicatedBucket>> load_replicated(Call* node, LinkChoice choice) {
     return read_on_pool<ReplicatedBucket>(node,
                                           [choice = std::move(choice)](const meta::View& view) {
                                               return replicated_bucket(view, choice);
@@ -88,7 +87,7 @@ Task<Result<ReplicatedBucket>> load_replicated(Backend* node, LinkChoice choice)
 }
 
 // The same, but there is a link.
-Task<Result<ReplicatedBucket>> load_chosen_links(Backend* node, LinkChoice choice) {
+Task<Result<ReplicatedBucket>> load_chosen_links(TransferCall* node, LinkChoice choice) {
     auto loaded = co_await load_replicated(node, choice);
     if (!loaded || !loaded->links.empty()) co_return loaded;
     co_return fail(
@@ -106,7 +105,7 @@ Result<void> check_replicated_versioning(const ReplicatedBucket& found) {
 }
 
 // Without rules the setting goes. False: somebody else has changed it since it was read.
-Task<Result<bool>> store_replication_rules(Backend* node, const ReplicatedBucket* found) {
+Task<Result<bool>> store_replication_rules(TransferCall* node, const ReplicatedBucket* found) {
     proto::Command command;
     proto::PutBucketSetting& put = *command.mutable_put_bucket_setting();
     put.set_bucket_id(found->bucket.bucket_id());
@@ -136,7 +135,7 @@ Error destination_error(const proto::Remote& remote, const s3client::Failure& fa
             fmt::format("the remote {}: {}", remote.name(), base::as_valid_utf8(failure.text()))};
 }
 
-Task<Result<void>> meet_for_admin(Backend* node, const ReplicatedBucket* found,
+Task<Result<void>> meet_for_admin(TransferCall* node, const ReplicatedBucket* found,
                                   std::string remote_bucket, std::uint64_t link,
                                   MetDestination* met) {
     met->context = node->transfers->context_for_admin();
@@ -263,7 +262,7 @@ std::string link_difference_name(transfer::Difference::Kind kind) {
     return "different";
 }
 
-Task<Result<proto::Command>> plan_giving_up(Backend* node, proto::Link link,
+Task<Result<proto::Command>> plan_giving_up(TransferCall* node, proto::Link link,
                                             std::optional<std::string> key) {
     return read_on_pool<proto::Command>(
         node,
@@ -307,7 +306,7 @@ iam::Outcome<std::string> sender_of_replicas(const meta::View& view,
 }
 
 // Gives our user the inline policy for this bucket, or takes it away. Answers its id.
-Task<Result<std::string>> permit_replicas(Backend* node, const ReplicasRequest* request) {
+Task<Result<std::string>> permit_replicas(UsersCall* node, const ReplicasRequest* request) {
     return plan_and_commit<std::string>(
         node, request->caller,
         [request](const meta::View& view, proto::Command* command) -> iam::Outcome<std::string> {
@@ -337,7 +336,7 @@ Task<Result<std::string>> permit_replicas(Backend* node, const ReplicasRequest* 
 }
 
 // `user_id` is empty if it is our user, or nobody.
-Task<Result<void>> set_replicas(Backend* node, const ReplicasRequest* request,
+Task<Result<void>> set_replicas(UsersCall* node, const ReplicasRequest* request,
                                 std::string bucket_id, std::string user_id) {
     auto permitted = co_await permit_replicas(node, request);
     CO_TRY(permitted);
@@ -357,7 +356,8 @@ Task<Result<void>> set_replicas(Backend* node, const ReplicasRequest* request,
 
 }  // namespace
 
-Task<Result<AddedReplicationRule>> add_replication(Backend* node, ReplicationRuleRequest request) {
+Task<Result<AddedReplicationRule>> add_replication(TransferCall* node,
+                                                   ReplicationRuleRequest request) {
     if (request.link.remote_bucket.empty()) request.link.remote_bucket = request.link.bucket;
     CO_TRY(check_replication_rule(request));
     const auto before = co_await load_replicated(node, request.link);
@@ -380,7 +380,7 @@ Task<Result<AddedReplicationRule>> add_replication(Backend* node, ReplicationRul
     co_return std::unexpected(rules_keep_changing());
 }
 
-Task<Result<RemovedReplication>> remove_replication(Backend* node, LinkChoice request) {
+Task<Result<RemovedReplication>> remove_replication(TransferCall* node, LinkChoice request) {
     CO_TRY(check_remote_name(request.remote));
     for (int attempt = 0; attempt < kRuleChangeAttempts; ++attempt) {
         auto loaded = co_await load_chosen_links(node, request);
@@ -400,13 +400,13 @@ Task<Result<RemovedReplication>> remove_replication(Backend* node, LinkChoice re
     co_return std::unexpected(rules_keep_changing());
 }
 
-Task<Result<ReplicationReport>> get_replication(Backend* node, ReplicationQuery request) {
+Task<Result<ReplicationReport>> get_replication(TransferCall* node, ReplicationQuery request) {
     return read_on_pool<ReplicationReport>(
         node, [bucket = std::move(request.bucket), now_ms = node->metadata->stamp_now()](
                   const meta::View& view) { return replication_report(view, bucket, now_ms); });
 }
 
-Task<Result<LinkComparison>> verify_replication(Backend* node, LinkComparisonRequest request) {
+Task<Result<LinkComparison>> verify_replication(TransferCall* node, LinkComparisonRequest request) {
     auto loaded = co_await load_chosen_links(node, request.link);
     CO_TRY_ASSIGN(const ReplicatedBucket found, loaded);
     if (found.links.size() > 1) {
@@ -431,7 +431,7 @@ Task<Result<LinkComparison>> verify_replication(Backend* node, LinkComparisonReq
     co_return answer;
 }
 
-Task<Result<Nothing>> mend_replication(Backend* node, LinkChoice request) {
+Task<Result<Nothing>> mend_replication(TransferCall* node, LinkChoice request) {
     auto loaded = co_await load_chosen_links(node, request);
     CO_TRY_ASSIGN(const ReplicatedBucket found, loaded);
     for (const proto::Link& link : found.links) {
@@ -448,7 +448,7 @@ Task<Result<Nothing>> mend_replication(Backend* node, LinkChoice request) {
     co_return Nothing{};
 }
 
-Task<Result<SkippedVersions>> skip_replication(Backend* node, FailedVersionsChoice request) {
+Task<Result<SkippedVersions>> skip_replication(TransferCall* node, FailedVersionsChoice request) {
     auto loaded = co_await load_chosen_links(node, request.link);
     CO_TRY_ASSIGN(const ReplicatedBucket before, loaded);
     std::uint64_t given_up = 0;
@@ -471,7 +471,7 @@ Task<Result<SkippedVersions>> skip_replication(Backend* node, FailedVersionsChoi
     co_return answer;
 }
 
-Task<Result<AcceptedReplicas>> accept_replicas(Backend* node, ReplicasRequest request) {
+Task<Result<AcceptedReplicas>> accept_replicas(UsersCall* node, ReplicasRequest request) {
     if (request.off && (request.user || request.unlocks)) {
         co_return fail(Code::kInvalid, "-off goes with neither -user nor -unlocks");
     }

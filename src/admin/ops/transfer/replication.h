@@ -43,7 +43,7 @@ struct AddedReplicationRule {
     bool is_hamster = false;  // else the remote makes its own version ids and dates
     Fields fields() { return {{"id", &id}, {"arn", &arn}, {"is_hamster", &is_hamster}}; }
 };
-runtime::Task<Result<AddedReplicationRule>> add_replication(Backend* node,
+runtime::Task<Result<AddedReplicationRule>> add_replication(TransferCall* node,
                                                             ReplicationRuleRequest request);
 
 struct RemovedReplication {
@@ -51,7 +51,8 @@ struct RemovedReplication {
     std::uint64_t owed = 0;  // versions that are not copied now
     Fields fields() { return {{"rules", &rules}, {"owed", &owed}}; }
 };
-runtime::Task<Result<RemovedReplication>> remove_replication(Backend* node, LinkChoice request);
+runtime::Task<Result<RemovedReplication>> remove_replication(TransferCall* node,
+                                                             LinkChoice request);
 
 struct ReplicationQuery {
     std::string bucket{};  // empty: all
@@ -73,7 +74,8 @@ struct ReplicationReport {
     std::vector<ReceivingBucket> receiving{};
     Fields fields() { return {{"links", &links}, {"receiving", &receiving}}; }
 };
-runtime::Task<Result<ReplicationReport>> get_replication(Backend* node, ReplicationQuery request);
+runtime::Task<Result<ReplicationReport>> get_replication(TransferCall* node,
+                                                         ReplicationQuery request);
 
 // One page of the comparison of one link.
 struct LinkComparisonRequest {
@@ -106,10 +108,10 @@ struct LinkComparison {
                 {"next", &next}};
     }
 };
-runtime::Task<Result<LinkComparison>> verify_replication(Backend* node,
+runtime::Task<Result<LinkComparison>> verify_replication(TransferCall* node,
                                                          LinkComparisonRequest request);
 // Every version is offered to the remote again, also those that were skipped.
-runtime::Task<Result<Nothing>> mend_replication(Backend* node, LinkChoice request);
+runtime::Task<Result<Nothing>> mend_replication(TransferCall* node, LinkChoice request);
 
 // Up to meta::kMaxSettled of each link.
 struct FailedVersionsChoice {
@@ -122,7 +124,7 @@ struct SkippedVersions {
     std::uint64_t failed = 0;  // afterwards
     Fields fields() { return {{"skipped", &skipped}, {"failed", &failed}}; }
 };
-runtime::Task<Result<SkippedVersions>> skip_replication(Backend* node,
+runtime::Task<Result<SkippedVersions>> skip_replication(TransferCall* node,
                                                         FailedVersionsChoice request);
 
 struct ReplicasRequest {
@@ -150,6 +152,6 @@ struct AcceptedReplicas {
                 {"secret_access_key", &secret_access_key, kSecret}};
     }
 };
-runtime::Task<Result<AcceptedReplicas>> accept_replicas(Backend* node, ReplicasRequest request);
+runtime::Task<Result<AcceptedReplicas>> accept_replicas(UsersCall* node, ReplicasRequest request);
 
 }  // namespace hamster::admin

@@ -1,0 +1,38 @@
+// What a node knows of itself without asking any of its parts.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/ids.h"
+#include "runtime/world.h"
+
+namespace hamster::admin {
+
+enum class State : std::uint8_t { kStarting, kServing, kDraining };
+
+inline std::string_view to_string(State state) {
+    if (state == State::kStarting) return "starting";
+    return state == State::kServing ? "serving" : "draining";
+}
+
+// What is settled when a node starts, and does not change while it runs.
+struct NodeFacts {
+    base::ClusterId cluster;
+    base::NodeId node;
+    std::string name;
+    std::string release;
+    std::string s3_address;
+    std::string admin_address;
+    bool allows_weak_keys = false;
+    runtime::Time started;
+    std::string store_damage;  // what is known to be damaged in the metadata store; may be empty
+    // After a recovery: shards that the metadata does not know are not collected.
+    bool keeps_unknown_shards = false;
+    // Cluster time of the older metadata that this node went on with, if it did.
+    std::optional<std::uint64_t> restored_to_ms;
+};
+
+}  // namespace hamster::admin
