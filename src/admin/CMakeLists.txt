@@ -15,6 +15,7 @@ hamster_room(admin
         ops/encryption.cc ops/feed/events.cc ops/feed/feed_settings.cc ops/layout.cc ops/locks.cc ops/feed/restore.cc
         ops/losses.cc ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/sign_on.cc ops/status.cc
         ops/transfer/import_iam.cc
+        ops/ask_members.cc ops/jobs.cc ops/redaction.cc ops/report.cc
         ops/unsafe_objects.cc ops/usage.cc ops/users.cc
         ops/feed/target_status.cc ops/feed/webhooks.cc
         ops/transfer/link_status.cc ops/transfer/remotes.cc ops/transfer/replication.cc
@@ -26,5 +27,5 @@ hamster_room(admin
     DEPS hamster_transfer hamster_feed hamster_iam hamster_cluster hamster_reconcile ext_boost_json)
 hamster_test(admin SOURCES
     metrics/activity_test.cc metrics/disk_trend_test.cc metrics/history_test.cc metrics/totals_test.cc
-    change_log_test.cc fields_test.cc openapi_test.cc operation_test.cc
+    change_log_test.cc fields_test.cc openapi_test.cc operation_test.cc ops/redaction_test.cc
     alarms/assessment_test.cc alarms/key_comparison_test.cc alarms/standing_alarms_test.cc)

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -33,6 +34,9 @@ struct NodeFacts {
     bool keeps_unknown_shards = false;
     // Cluster time of the older metadata that this node went on with, if it did.
     std::optional<std::uint64_t> restored_to_ms;
+    // For a bug report: the machine and the libraries, and the settings without their secrets.
+    std::map<std::string, std::string> system;
+    std::map<std::string, std::string> settings;
 };
 
 }  // namespace hamster::admin

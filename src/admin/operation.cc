@@ -19,12 +19,14 @@
 #include "admin/ops/feed/events.h"
 #include "admin/ops/feed/restore.h"
 #include "admin/ops/feed/webhooks.h"
+#include "admin/ops/jobs.h"
 #include "admin/ops/layout.h"
 #include "admin/ops/locks.h"
 #include "admin/ops/losses.h"
 #include "admin/ops/master_keys.h"
 #include "admin/ops/members.h"
 #include "admin/ops/metrics.h"
+#include "admin/ops/report.h"
 #include "admin/ops/rotation.h"
 #include "admin/ops/settings.h"
 #include "admin/ops/status.h"
@@ -142,7 +144,12 @@ const Operation kOperations[] = {
         kChanges | kSocketOnly | kAfterStart, note_backup_kept,
         "Record that the copy was taken out"),
 
-    // Metrics
+    // All nodes
+    row("ListJobs", "POST /v1/jobs", "admin:ListJobs", kCluster, kReads | kAfterStart | kLongAnswer,
+        list_jobs, "Show the background work of all nodes"),
+    row("MakeReport", "GET /v1/report", "admin:MakeReport", kCluster,
+        kReads | kAfterStart | kLongAnswer, make_report,
+        "Gather what a bug report needs from all nodes"),
     row("GetMetrics", "POST /v1/metrics", "admin:GetMetrics", kCluster,
         kReads | kAfterStart | kLongAnswer, get_metrics, "Show the metrics of all nodes"),
     row("GetMetricsHistory", "POST /v1/metrics/history", "admin:GetMetrics", kCluster,

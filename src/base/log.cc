@@ -11,12 +11,13 @@
 #include "base/encoding.h"
 #include "base/log_record.h"
 #include "base/node_names.h"
+#include "base/recent_log.h"
 
 namespace hamster::base {
 namespace {
 
-// The process has one stderr, so its settings are global, as are the names in node_names.cc.
-// Nothing else is.
+// The process has one stderr, so its settings are global, as are the names in node_names.cc and
+// the lines in recent_log.cc. Nothing else is.
 std::atomic<LogLevel> g_level{LogLevel::kInfo};
 std::atomic<LogFormat> g_format{LogFormat::kHuman};
 std::atomic<LogSink> g_sink{nullptr};
@@ -156,7 +157,13 @@ bool log_enabled(LogLevel level) {
 
 void log_formatted(LogLevel level, std::string_view room, fmt::string_view format,
                    fmt::format_args args) {
-    if (log_enabled(level)) log_line(level, room, fmt::vformat(format, args));
+    if (!log_enabled(level)) return;
+    const std::string text = fmt::vformat(format, args);
+    log_line(level, room, text);
+    if (level == LogLevel::kDebug || g_sink.load(std::memory_order_acquire) != nullptr) return;
+    const std::string kept =
+        may_name_objects(room) ? format_without_texts(format, args) : with_node_names(text);
+    keep_log_line(format_log_line(LogFormat::kHuman, wall_clock_ms(), level, room, kept));
 }
 
 void log_line(LogLevel level, std::string_view room, std::string_view text) {

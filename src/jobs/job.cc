@@ -57,9 +57,10 @@ void Job::note_error(std::string text) {
     track([&](Tracker& tracker, Time now) { is_news = tracker.note_error(now, text); });
     if (!is_news) return;
     // Each election makes chores fail for a moment.
-    base::log(spec_.is_chore ? base::LogLevel::kInfo : base::LogLevel::kWarn, "jobs",
-              "{}{}{} fails: {}", spec_.name, spec_.subject.empty() ? "" : " ", spec_.subject,
-              text);
+    const base::LogLevel level = spec_.is_chore ? base::LogLevel::kInfo : base::LogLevel::kWarn;
+    // The name is part of the format, so that a bug report keeps it.
+    const std::string format = spec_.name + (spec_.subject.empty() ? "" : " {0}") + " fails: {1}";
+    base::log(level, room_, fmt::runtime(format), spec_.subject, text);
 }
 
 void Job::wake() {
@@ -83,8 +84,12 @@ void Job::lose_turn() {
 
 Status Job::status() const {
     const std::scoped_lock lock(mutex_);
-    Status status{tracker_.standing(control_->clock.now()), spec_.name, spec_.subject, spec_.who,
-                  spec_.is_chore};
+    Status status{tracker_.standing(control_->clock.now()),
+                  spec_.name,
+                  spec_.subject,
+                  spec_.who,
+                  spec_.is_chore,
+                  room_};
     status.is_stalled = status.still_for >= spec_.stalls_after;
     return status;
 }

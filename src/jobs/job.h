@@ -9,6 +9,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "base/result.h"
@@ -72,6 +73,7 @@ struct Status : Standing {
     std::string subject;
     Who who = Who::kEachNode;
     bool is_chore = false;
+    std::string_view room;
     bool is_stalled = false;
 };
 
@@ -122,6 +124,7 @@ class Job {
     runtime::World* control_;
     const Spec spec_;
     runtime::World* loop_;
+    std::string_view room_ = "jobs";
     runtime::Stop stop_;
     std::atomic<bool> has_turn_ = true;
     std::atomic<bool> has_ended_ = false;

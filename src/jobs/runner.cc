@@ -32,6 +32,7 @@ std::vector<Status> Runner::list() const {
 
 std::shared_ptr<Job> Group::add(Spec spec) {
     auto job = std::make_shared<Job>(runner_->control_, std::move(spec));
+    job->room_ = room_;
     if (is_ending()) {
         job->end();
         job->has_ended_ = true;

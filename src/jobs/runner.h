@@ -34,8 +34,8 @@ class Runner {
 
 class Group {
   public:
-    // The runner outlives it.
-    explicit Group(Runner* runner) : runner_(runner) {}
+    // The runner outlives it. `room`: a literal, under which the errors are logged.
+    explicit Group(Runner* runner, std::string_view room = "jobs") : runner_(runner), room_(room) {}
 
     // Starts the job. After end() it takes no step.
     std::shared_ptr<Job> add(Spec spec);
@@ -50,6 +50,7 @@ class Group {
     runtime::Task<void> follow_leader();
 
     Runner* runner_;
+    std::string_view room_;
     std::vector<std::shared_ptr<Job>> jobs_;
     bool follows_leader_ = false;
     runtime::Stop stop_;

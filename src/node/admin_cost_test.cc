@@ -106,6 +106,8 @@ std::vector<Verb> basic_verbs() {
     const std::string node = R"({"node":"a"})";
     return {
         {"/v1/status", ""},
+        {"/v1/jobs", "{}"},
+        {"/v1/report", ""},
         {"/v1/metrics", "{}"},
         {"/v1/metrics/history", "{}"},
         {"/v1/users", ""},

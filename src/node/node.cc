@@ -10,6 +10,8 @@
 #include "admin/metrics/recorder.h"
 #include "admin/metrics/status_gauges.h"
 #include "admin/ops/durability.h"
+#include "admin/ops/jobs.h"
+#include "admin/ops/report.h"
 #include "base/assert.h"
 #include "base/log.h"
 #include "cluster/membership/witness.h"
@@ -413,6 +415,8 @@ void NodeImpl::complete_backend(std::string name) {
     facts.node = identity_.node;
     facts.name = std::move(name);
     facts.release = options_.release;
+    facts.system = options_.system;
+    facts.settings = options_.settings;
     facts.allows_weak_keys = options_.allows_weak_root;
     facts.s3_address = options_.s3_address;
     facts.admin_address = options_.admin_address;
@@ -479,6 +483,13 @@ void NodeImpl::open_recorder() {
     sources.reserve_bytes = options_.shards.reserve_bytes;
     recorder_ = std::make_unique<admin::Recorder>(&backend_, std::move(sources));
     backend_.recorder = recorder_.get();
+    admin::show_jobs(&metrics_, &runner_);
+    cluster_->links().answer(cluster::kJobs, [this](base::NodeId, const std::string&) {
+        return admin::answer_jobs(admin::JobsCall(&backend_));
+    });
+    cluster_->links().answer(cluster::kReport, [this](base::NodeId, const std::string&) {
+        return admin::answer_report(&backend_);
+    });
 }
 
 cluster::Host NodeImpl::as_host() {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -50,6 +51,9 @@ struct Options {
     std::string host;                  // the machine: nodes on one fail together
     std::string hostname;              // what the operating system calls itself
     std::string release{version()};    // the simulator has older ones
+    // For a bug report: the machine and the libraries, and the settings without their secrets.
+    std::map<std::string, std::string> system;
+    std::map<std::string, std::string> settings;
     std::string replaces;              // a joiner: name or id of the member whose place it takes
     bool accepts_less = true;          // a joiner: also if the cluster then survives less
     cluster::PeerList peers;           // with whom it forms a cluster: form.h

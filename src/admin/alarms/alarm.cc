@@ -219,6 +219,10 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Wait, if a large bucket is copied for the first time. Else raise the limit with `hamster "
      "remote set NAME -limit RATE`, or make the network faster.",
      "docs/reference/alarms.md#replication_lags"},
+    {AlarmId::kJobStalled, "job_stalled", kWarning, "The work of this job is left undone.",
+     "See its last error with `hamster jobs`. If there is none, run `hamster report` and restart "
+     "the node.",
+     "docs/reference/alarms.md#job_stalled"},
     {AlarmId::kQuotaNearlyFull, "quota_nearly_full", kWarning,
      "At the limit, writes answer 403 QuotaExceeded. Reads and deletes work.",
      "Delete objects, or raise the limit with `hamster quota set`.",

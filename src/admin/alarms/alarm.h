@@ -67,6 +67,7 @@ enum class AlarmId : std::uint8_t {
     kReplicationFailing,
     kReplicationRefused,
     kReplicationLags,
+    kJobStalled,
     kQuotaNearlyFull,
     kBucketsHeld,
     kRecoveryUnfinished,

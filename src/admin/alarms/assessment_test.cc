@@ -158,6 +158,10 @@ const Case kCasesOfNodes[] = {
          s.other.set_open_descriptors(is ? 900 : 899);
      }},
     {"metadata_stalls:n3", [](Scene& s, bool is) { s.other.set_stalled_ms(is ? 10'000 : 9'999); }},
+    {"job_stalled:n3",
+     [](Scene& s, bool is) {
+         if (is) s.other.mutable_concerns()->add_stalled_jobs("the job scrub has not advanced");
+     }},
     {"overloaded:n3", [](Scene& s, bool is) { s.other.set_shedding_s(is ? 30 : 29); }},
     {"histories_differ:n3",
      [](Scene& s, bool is) {

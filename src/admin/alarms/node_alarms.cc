@@ -170,6 +170,7 @@ void NodeJudge::judge_service() const {
         raise(AlarmId::kNotReady, "is not ready, clients get 503 there: " + vitals_.not_ready);
     }
     quote(AlarmId::kAuditStreamFailing, member_.audit_stream_error);
+    for (const std::string& job : vitals_.stalled_jobs) quote(AlarmId::kJobStalled, job);
     const std::uint64_t off_ms = std::max(vitals_.clock_ahead_ms, vitals_.clock_behind_ms);
     if (off_ms >= kClockDiffersMs) {
         raise(AlarmId::kClockDiffers,

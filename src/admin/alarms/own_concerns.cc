@@ -2,6 +2,7 @@
 
 #include "admin/alarms/node_alarms.h"
 #include "admin/backend.h"
+#include "admin/ops/jobs.h"
 #include "admin/ops/status.h"
 #include "base/node_names.h"
 
@@ -40,6 +41,8 @@ void OwnConcerns::look() {
     found_.set_metadata_damage(metadata_damage_text(met));
     found_.set_contradictions(contradictions_text(met));
     found_.set_recovered_to(recovered_to(*node_).value_or(""));
+    found_.clear_stalled_jobs();
+    for (const std::string& job : stalled_jobs(*node_->runner)) found_.add_stalled_jobs(job);
     const reconcile::ReconcileReport repair = node_->reconciler->report();
     if (repair.degraded_blobs == 0 || repair.restored_blobs != restored_blobs_) {
         repair_got_on_at_s_ = uptime_s;

@@ -25,6 +25,7 @@ constexpr std::string_view kSharesOfNodes[] = {
     "hamster_disk_degraded",
     "hamster_disk_free_bytes",
     "hamster_disk_total_bytes",
+    "hamster_jobs",
     "hamster_limit_queued_requests",
     "hamster_limit_requests",
     "hamster_limit_working_requests",

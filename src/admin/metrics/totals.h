@@ -7,18 +7,12 @@
 #include <string>
 #include <vector>
 
+#include "admin/ops/ask_members.h"
 #include "admin/ops/metrics.h"
 #include "base/metrics.h"
 #include "proto/metrics.pb.h"
 
 namespace hamster::admin {
-
-template <class Reply>
-struct FromNode {
-    std::string name;
-    std::string silent;  // why there is no reply; empty: there is one
-    Reply reply;
-};
 
 proto::MetricsReply reply_with(const base::MetricsSnapshot& snapshot);
 

@@ -104,6 +104,7 @@ MemberVitals vitals_in(const proto::Health& health, std::uint64_t now_ms) {
                      .certificate_seconds_left = seconds_until(health.certificate_end_ms()),
                      .ca_seconds_left = seconds_until(health.ca_end_ms())};
     if (health.disk_full_in_s() > 0) out.disk_full_in_seconds = health.disk_full_in_s();
+    out.stalled_jobs.assign(concerns.stalled_jobs().begin(), concerns.stalled_jobs().end());
     note_set_back(health.set_back(), &out);
     return out;
 }

@@ -85,6 +85,7 @@ struct MemberVitals {
     std::string set_back_found_by{};
     std::string set_back_found_at{};
     std::vector<std::string> parted_from{};  // members that have committed other changes
+    std::vector<std::string> stalled_jobs{};
     Fields fields() {
         return {{"not_ready", &not_ready},
                 {"disk_degraded", &disk_degraded},
@@ -110,7 +111,8 @@ struct MemberVitals {
                 {"set_back", &set_back},
                 {"set_back_found_by", &set_back_found_by},
                 {"set_back_found_at", &set_back_found_at},
-                {"parted_from", &parted_from}};
+                {"parted_from", &parted_from},
+                {"stalled_jobs", &stalled_jobs}};
     }
 };
 

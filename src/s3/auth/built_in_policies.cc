@@ -49,7 +49,8 @@ constexpr std::string_view kOfOperator = R"(
     "admin:GetBucketHold", "admin:ListUsage", "admin:ListQuotas", "admin:SetQuota",
     "admin:ClearQuota", "admin:ListMasterKeys", "admin:CreateMasterKey", "admin:RotateMasterKey",
     "admin:ListWebhooks", "admin:TestWebhook", "admin:ListRemotes", "admin:GetReplication",
-    "admin:RotateCa", "admin:GetRotation", "admin:GetAuditExport")";
+    "admin:RotateCa", "admin:GetRotation", "admin:GetAuditExport", "admin:ListJobs",
+    "admin:MakeReport")";
 constexpr std::string_view kOfAuditor = R"(
     "admin:Get*", "admin:List*", "admin:CanStopNode", "admin:TestPolicies",
     "admin:ReadEvents", "admin:SearchAudit",

@@ -1,0 +1,44 @@
+#include "admin/ops/redaction.h"
+
+#include <gtest/gtest.h>
+
+#include <boost/json/serialize.hpp>
+
+#include "admin/alarms/assessment.h"
+
+namespace hamster::admin {
+namespace {
+
+TEST(Redaction, LeavesNoKeyAndNoSecret) {
+    const std::string quote = "the key PRIVATE comes after PRIVATE";
+    NodeStatus here{.node = "n1"};
+    here.targets.push_back({.name = "hook",
+                            .url = "https://chat.test/PRIVATE",
+                            .error = quote,
+                            .failing_seconds = 9999});
+    here.links.push_back({.bucket = "photos", .error = quote, .failing_seconds = 9999});
+    here.running_import = ImportGlance{.error = quote};
+    const MemberStatus self{.node = "n1", .audit_stream_error = quote};
+    ClusterStatus cluster;
+    cluster.view.emplace().members.push_back(self);
+    const Assessment assessment = assess(here, self, cluster, {});
+    NodeReport node{
+        .settings = {{"vault", "https://me:PRIVATE@vault.test:8200/a?b=PRIVATE"}},
+        .status = here,
+        .log = {"metadata row 76505249 cannot be read", "disk_full begins: n1 is full"}};
+    ASSERT_GE(assessment.alarms.size(), 3U);
+    for (const Alarm& alarm : assessment.alarms)
+        node.log.push_back(alarm.name + " begins: " + alarm.text);
+
+    const auto report = redacted({.status = Status{here, cluster, assessment}, .nodes = {node}});
+    ASSERT_TRUE(report);
+    const std::string text = boost::json::serialize(to_json(*report));
+    EXPECT_FALSE(text.contains("PRIVATE")) << text;
+    for (const char* kept : {"metadata row 76... cannot be read", "n1 is full",
+                             "https://vault.test:8200", "photos", "replication_failing"}) {
+        EXPECT_TRUE(text.contains(kept)) << kept;
+    }
+}
+
+}  // namespace
+}  // namespace hamster::admin
