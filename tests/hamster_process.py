@@ -1,4 +1,5 @@
 """A real hamster process for tests: founded, served, killed and restarted by the pid we started."""
+import json
 import os
 import shutil
 import signal
@@ -8,12 +9,13 @@ import time
 import urllib.request
 
 from ports import free_port
+from s3_client import ACCESS_KEY, SECRET_KEY, Client
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 BINARY = os.environ.get("HAMSTER", os.path.join(ROOT, "build", "release", "hamster"))
-ACCESS_KEY = "hamster"
-SECRET_KEY = "keep-this-one-secret"
 START_LIMIT_S = 120  # a hang, not a promise: only then the test gives up
+LIMIT_S = 60  # the same, for whatever else a test waits for
+CLI_LIMIT_S = 60
 MORE_ENVIRONMENT = {}  # of every hamster that is started: see conftest.py
 
 
@@ -25,67 +27,163 @@ def environment():
     return env | MORE_ENVIRONMENT
 
 
-class Hamster:
-    """One node in its own directory. Use as a context manager."""
+def wait_for(what, condition, limit_s=LIMIT_S, every_s=None):
+    """What the condition returns once it is true; fails with `what` (a text, or what makes one)
+    after the limit. Without `every_s` it asks less often the longer it takes: most conditions start
+    a process, and would keep a core busy."""
+    begun = time.monotonic()
+    deadline = begun + limit_s
+    while True:
+        found = condition()
+        if found:
+            return found
+        if time.monotonic() >= deadline:
+            told = what() if callable(what) else what
+            raise AssertionError(f"waited {limit_s} s in vain for: {told}")
+        time.sleep(every_s or min(max(0.05, (time.monotonic() - begun) / 5), 0.5))
 
-    def __init__(self, data_dir=None, extra=(), init=True):
-        self.own_dir = data_dir is None
-        self.home = tempfile.mkdtemp(prefix="hamster-test-") if self.own_dir else None
-        self.data_dir = data_dir or os.path.join(self.home, "data")
-        self.port = free_port()
+
+def hamster(*args, limit_s=CLI_LIMIT_S, binary=BINARY, **kwargs):
+    """Runs a verb to its end."""
+    return subprocess.run([binary, *[str(a) for a in args]], env=environment(),
+                          capture_output=True, text=True, timeout=limit_s, **kwargs)
+
+
+class Node:
+    """One node: a directory, and at times a process."""
+
+    # Linux shares the cores evenly between sessions (autogroup), whatever their threads' niceness.
+    has_own_session = True
+    host = "127.0.0.1"  # of S3, and for the other nodes
+
+    def __init__(self, home, name, listen_port=None, s3_port=None, data_dir=None):
+        self.name = name
+        self.data_dir = data_dir or os.path.join(str(home), name)
+        self.log_path = os.path.join(str(home), name + ".log")
+        self.listen_port = listen_port or free_port()
+        self.port = s3_port or free_port()
         self.admin_port = free_port()
-        self.cluster_port = free_port()
-        self.endpoint = f"http://127.0.0.1:{self.port}"
+        self.endpoint = f"http://{self.host}:{self.port}"
         self.admin = f"http://127.0.0.1:{self.admin_port}"
-        self.extra = list(extra)
         self.process = None
-        self.log_path = os.path.join(self.home or tempfile.mkdtemp(prefix="hamster-log-"), "log")
-        if init and not os.path.exists(os.path.join(self.data_dir, "hamster.format")):
-            run = self.cli("init", "-data-dir", self.data_dir)
-            assert run.returncode == 0, run.stderr
+        self.stopped = False     # by SIGSTOP
+        self.prefix = []         # a command the node is started under
+        self.binary = BINARY     # of its next start, and of verbs
+        self.flags = []          # of every start
+        self.tls = None          # the ssl.SSLContext of its clients, if it serves HTTPS
+        self.log_start = 0       # where the log of this start begins
 
-    @staticmethod
-    def cli(*args, **kwargs):
-        return subprocess.run([BINARY, *args], env=environment(), capture_output=True, text=True,
-                              timeout=START_LIMIT_S, **kwargs)
+    @property
+    def listen(self):
+        return f"{self.host}:{self.listen_port}"
 
-    def start(self, wait=True):
-        log = open(self.log_path, "ab")
-        self.process = subprocess.Popen(
-            [BINARY, "serve", "-data-dir", self.data_dir, "-s3", f"127.0.0.1:{self.port}",
-             "-admin", f"127.0.0.1:{self.admin_port}", "-listen",
-             f"127.0.0.1:{self.cluster_port}", *self.extra],
-            env=environment(), stdout=log, stderr=log, start_new_session=True)
-        log.close()
+    # ---- the process ------------------------------------------------------------------------
+
+    def init(self, *extra):
+        run = self.verb("init", "-node", self.name, "-listen", self.listen, *extra)
+        assert run.returncode == 0, run.stderr
+        return self
+
+    def start(self, *extra, token=None, wait=True):
+        """Serves. With a token as a joiner: with a name and an address."""
+        assert not self.is_running(), f"{self.name} runs already"
+        args = ["serve", "-data-dir", self.data_dir, "-s3", f"{self.host}:{self.port}", "-admin",
+                f"127.0.0.1:{self.admin_port}", *self.flags]
+        if token is not None:
+            args += ["-node", self.name, "-listen", self.listen, "-token", token]
+        self.spawn([*self.prefix, self.binary, *args, *extra])
         if wait:
             self.wait_ready()
         return self
 
-    def wait_ready(self):
-        """Returns the seconds from the call to the first good answer of /readyz."""
-        start = time.monotonic()
-        while time.monotonic() - start < START_LIMIT_S:
-            if self.process.poll() is not None:
-                raise AssertionError(f"serve ended with {self.process.returncode}:\n{self.log()}")
-            try:
-                with urllib.request.urlopen(self.admin + "/readyz", timeout=2) as answer:
-                    if answer.status == 200:
-                        return time.monotonic() - start
-            except OSError:
-                time.sleep(0.01)
-        raise AssertionError(f"not ready after {START_LIMIT_S} s:\n{self.log()}")
+    def spawn(self, command, env=None, cwd=None):
+        """For a test that words the whole command itself."""
+        with open(self.log_path, "ab") as log:
+            self.log_start = log.tell()
+            self.process = subprocess.Popen(command, env=env or environment(), cwd=cwd, stdout=log,
+                                            stderr=log, start_new_session=self.has_own_session,
+                                            process_group=None if self.has_own_session else 0)
 
-    def log(self):
-        with open(self.log_path, encoding="utf-8", errors="replace") as f:
-            return f.read()[-8000:]
+    def is_running(self):
+        return self.process is not None and self.process.poll() is None
 
-    def kill(self, sig=signal.SIGKILL):
-        self.process.send_signal(sig)
-        return self.process.wait(timeout=START_LIMIT_S)
+    def wait_ready(self, limit_s=LIMIT_S):
+        """Waits for the log line, and until the node can tell about the cluster."""
+        wait_for(lambda: f"{self.name} is ready\n{self.log()[-4000:]}", self._is_ready, limit_s)
+
+    def _is_ready(self):
+        return self.says_ready() and self.members()
+
+    def says_ready(self):
+        self._check_alive()
+        return " ready: " in self.log()
+
+    def _check_alive(self):
+        if self.process.poll() is not None:
+            raise AssertionError(f"{self.name} ended with {self.process.returncode}:\n{self.log()}")
+
+    def wait_end(self, limit_s=LIMIT_S):
+        """The exit code of a process that is expected to end by itself."""
+        try:
+            return self.process.wait(timeout=limit_s)
+        except subprocess.TimeoutExpired:
+            raise AssertionError(f"{self.name} still runs:\n{self.log()}") from None
+
+    def signal(self, number):
+        os.killpg(self.process.pid, number)  # a process group of its own, see start
+        self.stopped = number == signal.SIGSTOP
+
+    def kill(self):
+        self.signal(signal.SIGKILL)
+        return self.wait_end()
 
     def stop(self):
         """SIGTERM; the exit code."""
-        return self.kill(signal.SIGTERM)
+        self.signal(signal.SIGTERM)
+        return self.wait_end()
+
+    def close(self):
+        if self.is_running():
+            self.kill()
+
+    def log(self):
+        """What this start has logged."""
+        with open(self.log_path, encoding="utf-8", errors="replace") as f:
+            f.seek(self.log_start)
+            return f.read()
+
+    # ---- asking it --------------------------------------------------------------------------
+
+    def client(self, timeout=30):
+        """It waits longer than a node, which tries a write for 10 s."""
+        return Client(self.port, timeout=timeout, tls=self.tls)
+
+    def verb(self, *args, limit_s=CLI_LIMIT_S):
+        return hamster(*args, "-data-dir", self.data_dir, limit_s=limit_s, binary=self.binary)
+
+    def json(self, *args):
+        """The answer of a verb with -json; it must succeed."""
+        run = self.verb(*args, "-json")
+        assert run.returncode == 0, f"{args}: {run.stderr}{run.stdout}"
+        return json.loads(run.stdout)
+
+    def token(self, *extra):
+        run = self.verb("token", *extra)
+        assert run.returncode == 0, run.stderr
+        return run.stdout.strip()
+
+    def status(self):
+        """None while the node cannot answer."""
+        run = self.verb("status", "-json")
+        return json.loads(run.stdout) if run.returncode == 0 else None
+
+    def members(self):
+        """{name: member} as the leader sees them; None while there is none."""
+        status = self.status()
+        cluster = (status or {}).get("cluster") or {}
+        if not cluster.get("leader") or "members" not in cluster:
+            return None
+        return {m["node"]: m for m in cluster["members"]}
 
     def metrics(self):
         with urllib.request.urlopen(self.admin + "/metrics", timeout=10) as answer:
@@ -99,6 +197,51 @@ class Hamster:
                 total += float(line.rsplit(" ", 1)[1])
         return total
 
+
+class Hamster(Node):
+    """One node in its own directory. Use as a context manager."""
+
+    def __init__(self, data_dir=None, extra=(), init=True):
+        self.home = tempfile.mkdtemp(prefix="hamster-test-")
+        super().__init__(self.home, "data", data_dir=data_dir)
+        self.extra = list(extra)
+        if init and not os.path.exists(os.path.join(self.data_dir, "hamster.format")):
+            run = self.cli("init", "-data-dir", self.data_dir)
+            assert run.returncode == 0, run.stderr
+
+    @staticmethod
+    def cli(*args, **kwargs):
+        return hamster(*args, limit_s=START_LIMIT_S, binary=BINARY, **kwargs)
+
+    def start(self, wait=True):
+        return super().start("-listen", self.listen, *self.extra, wait=wait)
+
+    def wait_ready(self):
+        """Returns the seconds from the call to the first good answer of /readyz."""
+        start = time.monotonic()
+        wait_for(lambda: f"/readyz\n{self.log()}", self._is_ready, START_LIMIT_S, every_s=0.01)
+        return time.monotonic() - start
+
+    def _is_ready(self):
+        self._check_alive()
+        try:
+            with urllib.request.urlopen(self.admin + "/readyz", timeout=2) as answer:
+                return answer.status == 200
+        except OSError:
+            return False
+
+    def log(self):
+        with open(self.log_path, encoding="utf-8", errors="replace") as f:
+            return f.read()[-8000:]
+
+    def kill(self, sig=signal.SIGKILL):
+        self.process.send_signal(sig)
+        return self.process.wait(timeout=START_LIMIT_S)
+
+    def stop(self):
+        """SIGTERM; the exit code."""
+        return self.kill(signal.SIGTERM)
+
     def __enter__(self):
         return self.start()
 
@@ -106,11 +249,8 @@ class Hamster:
         self.close()
 
     def close(self):
-        if self.process is not None and self.process.poll() is None:
-            self.process.kill()
-            self.process.wait()
-        if self.own_dir:
-            shutil.rmtree(self.home, ignore_errors=True)
+        super().close()
+        shutil.rmtree(self.home, ignore_errors=True)
 
 
 def aws_environment(hamster, home):

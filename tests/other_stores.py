@@ -3,33 +3,23 @@
 import base64
 import contextlib
 import hashlib
-import json
 import os
-import pathlib
-import secrets
-import subprocess
-import time
 
 import boto3
 import pytest
 from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
-from hamster_process import ROOT, START_LIMIT_S
-from ports import free_port
+from store_processes import (
+    GARAGE,
+    MC,
+    MINIO,
+    WEED,
+    Servers,
+    start_garage,
+    start_minio,
+    start_seaweedfs,
+)
 
-MINIO, MC, GARAGE = (pathlib.Path(ROOT, "build", n, "bin", n) for n in ("minio", "mc", "garage"))
-WEED = pathlib.Path(ROOT, "build", "seaweedfs", "bin", "weed")
-GARAGE_CONFIG = """
-replication_factor = 1
-metadata_dir = "{home}/meta"
-data_dir = "{home}/data"
-rpc_bind_addr = "127.0.0.1:{peer_port}"
-rpc_public_addr = "127.0.0.1:{peer_port}"
-rpc_secret = "{secret}"
-[s3_api]
-s3_region = "garage"
-api_bind_addr = "127.0.0.1:{port}"
-"""
 STORED_HEADERS = [
     *["ETag", "ContentLength", "ContentType", "ContentEncoding", "ContentDisposition"],
     *["ContentLanguage", "CacheControl", "Metadata", "LastModified"],
@@ -48,20 +38,18 @@ def client_of(url, access_key, secret_key, region="us-east-1"):
     return session.client("s3", endpoint_url=url, config=config)
 
 
-class OtherStore:
+class OtherStore(Servers):
+    NOT_YET = (AssertionError, BotoCoreError, ClientError)
+
     def __init__(self, program, home, region="us-east-1"):
         if not program.exists():
             pytest.skip(f"`scripts/setup full` installs {program.name}")
-        self.program, self.home, self.region = program, home, region
-        self.port = free_port()
-        self.url = f"http://127.0.0.1:{self.port}"
-        # In the form that Garage demands.
-        self.access_key, self.secret_key = "GK" + secrets.token_hex(12), secrets.token_hex(32)
-        self.env = {"PATH": os.environ["PATH"], "HOME": str(home), "MC_UPDATE": "off"}
+        super().__init__(home)
+        self.region = region
+        self.env["MC_UPDATE"] = "off"
         self.env["MC_HOST_old"] = f"http://{self.access_key}:{self.secret_key}@{self.url[7:]}"
         (home / ".mc").mkdir(parents=True)  # without a file, mc would add public servers
         (home / ".mc" / "config.json").write_text('{"version": "10", "aliases": {}}')
-        self.process = None
 
     def client(self):
         return client_of(self.url, self.access_key, self.secret_key, self.region)
@@ -70,57 +58,16 @@ class OtherStore:
         """The alias of this store is `old`. It runs in `home`."""
         return self.run(MC, "--config-dir", self.home / ".mc", "--quiet", *words, stdin=stdin)
 
-    def run(self, *words, stdin=b""):
-        done = subprocess.run(
-            [*map(str, words)],
-            env=self.env,
-            cwd=self.home,
-            input=stdin,
-            capture_output=True,
-            timeout=START_LIMIT_S,
-            check=False,
-        )
-        assert done.returncode == 0, done
-        return done.stdout.decode()
-
-    @contextlib.contextmanager
-    def serving(self, *words, within=()):
-        with (self.home / "log").open("ab") as log:
-            streams = {"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log}
-            self.process = subprocess.Popen(
-                [*within, self.program.resolve(), *words], env=self.env, cwd=self.home, **streams
-            )
-        try:
-            yield
-        finally:
-            self.process.kill()
-            self.process.wait()
-
     def once_it_works(self, attempt):
-        deadline = time.monotonic() + START_LIMIT_S
-        while True:
-            assert self.process.poll() is None, (self.home / "log").read_text()
-            try:
-                return attempt()
-            except (AssertionError, BotoCoreError, ClientError):
-                if time.monotonic() > deadline:
-                    raise
-            time.sleep(0.1)
+        self.wait_for("an answer", lambda: attempt() is not None)
 
 
 @contextlib.contextmanager
 def minio(tmp_path):
     """One drive, with a key for encryption."""
-    store = OtherStore(MINIO, tmp_path / "minio")
-    store.env |= {
-        "MINIO_ROOT_USER": store.access_key,
-        "MINIO_ROOT_PASSWORD": store.secret_key,
-        "MINIO_KMS_SECRET_KEY": "key:" + base64.b64encode(os.urandom(32)).decode(),
-        "MINIO_UPDATE": "off",
-        "MINIO_CALLHOME_ENABLE": "off",
-        "MINIO_BROWSER": "off",
-    }
-    with store.serving("server", "--address", f"127.0.0.1:{store.port}", "data"):
+    with contextlib.closing(OtherStore(MINIO, tmp_path / "minio")) as store:
+        store.env["MINIO_KMS_SECRET_KEY"] = "key:" + base64.b64encode(os.urandom(32)).decode()
+        start_minio(store)
         store.once_it_works(store.client().list_buckets)
         store.once_it_works(lambda: store.mc("admin", "user", "list", "old"))
         yield store
@@ -129,38 +76,16 @@ def minio(tmp_path):
 @contextlib.contextmanager
 def garage(tmp_path):
     """One node, in the region `garage`."""
-    store = OtherStore(GARAGE, tmp_path / "garage", region="garage")
-    config = GARAGE_CONFIG.format(
-        home=store.home, port=store.port, peer_port=free_port(), secret=secrets.token_hex(32)
-    )
-    (store.home / "garage.toml").write_text(config)
-    store.env |= {"GARAGE_CONFIG_FILE": str(store.home / "garage.toml"), "RUST_LOG": "warn"}
-    with store.serving("server"):
-        store.once_it_works(lambda: store.run(GARAGE, "status"))
-        node = store.run(GARAGE, "node", "id", "-q").split("@")[0]
-        store.run(GARAGE, "layout", "assign", "-z", "z", "-c", "10GB", node)
-        store.run(GARAGE, "layout", "apply", "--version", "1")
-        store.run(GARAGE, "key", "import", "--yes", store.access_key, store.secret_key)
-        store.run(GARAGE, "key", "allow", "--create-bucket", store.access_key)
+    with contextlib.closing(OtherStore(GARAGE, tmp_path / "garage", region="garage")) as store:
+        start_garage(store)
         store.once_it_works(store.client().list_buckets)
         yield store
 
 
 @contextlib.contextmanager
 def seaweedfs(tmp_path):
-    """One node. It puts sockets and logs into /tmp, whatever the flags say: so it gets its own."""
-    store = OtherStore(WEED, tmp_path / "seaweedfs")
-    pair = {"accessKey": store.access_key, "secretKey": store.secret_key}
-    user = {"name": "owner", "credentials": [pair], "actions": ["Admin"]}
-    (store.home / "s3.json").write_text(json.dumps({"identities": [user]}))
-    flags = ["-ip=127.0.0.1", "-dir=/tmp", "-master.telemetry=false", "-master.peers=none"]
-    flags += ["-volume.max=32", "-master.volumeSizeLimitMB=64"]
-    flags += ["-s3", f"-s3.port={store.port}", "-s3.config=s3.json", "-s3.port.iceberg=0"]
-    flags += [f"-{part}.port={free_port()}" for part in ("master", "volume", "filer")]
-    flags += [f"-{part}.port.grpc={free_port()}" for part in ("master", "volume", "filer", "s3")]
-    own_tmp = ["unshare", "--mount", "--map-root-user", "sh", "-ec"]
-    own_tmp += ['mount --bind . /tmp; cd /tmp; exec "$@"', "-"]
-    with store.serving("server", *flags, within=own_tmp):
+    with contextlib.closing(OtherStore(WEED, tmp_path / "seaweedfs")) as store:
+        start_seaweedfs(store, "-master.volumeSizeLimitMB=64")
         store.once_it_works(store.client().list_buckets)
         yield store
 

@@ -6,8 +6,8 @@ import http.client
 import time
 import urllib.parse
 
-from hamster_process import ACCESS_KEY, SECRET_KEY
-
+ACCESS_KEY = "hamster"
+SECRET_KEY = "keep-this-one-secret"
 IDLE_S = 25  # a node ends a connection that has been idle for 30 s
 
 

@@ -11,18 +11,19 @@ import json
 import pathlib
 import statistics
 import subprocess
+import sys
 
 import page
 from encryption import row
-from nodes import BINARY, ENV, Cluster, Node, bench, say, verb, write_section
+from nodes import Node, bench, running, say, write_section
 
 TURNS = 2 if page.QUICK else 30
 POLICIES, STATEMENTS = 10, 20
 LOAD = ["-bucket", "team-9-19", "-size", "4KiB", "-objects", 1000, "-duration", "1s"]
 
 
-def judging() -> str:
-    program = pathlib.Path(BINARY).with_name("hamster-micro-bench")
+def judging(binary: str) -> str:
+    program = pathlib.Path(binary).with_name("hamster-micro-bench")
     words = ["--benchmark_filter=judge_200_statements_same", "--benchmark_format=json"]
     run = subprocess.run([program, *words], capture_output=True, check=True)
     us = json.loads(run.stdout)["benchmarks"][0]["cpu_time"] / 1000
@@ -30,27 +31,26 @@ def judging() -> str:
 
 
 def new_user(node: Node, name: str) -> dict[str, str]:
-    made = json.loads(verb("user", "create", name, "-json", "-data-dir", node.dir))
+    made = node.json("user", "create", name)
     return {
         f"HAMSTER_{part.upper()}": made[part] for part in ("access_key_id", "secret_access_key")
     }
 
 
 def give_policies(node: Node, user: str) -> None:
-    file = pathlib.Path(node.dir + ".json")
+    file = pathlib.Path(node.data_dir + ".json")
     for i in range(POLICIES):
         statements = [
             {"Effect": "Allow", "Action": "s3:*", "Resource": f"arn:aws:s3:::team-{i}-{j:02}*"}
             for j in range(STATEMENTS)
         ]
         file.write_text(json.dumps({"Version": "2012-10-17", "Statement": statements}))
-        verb("policy", "create", f"p{i}", str(file), "-data-dir", node.dir)
-        verb("policy", "attach", user, f"p{i}", "-data-dir", node.dir)
+        node.json("policy", "create", f"p{i}", str(file))
+        node.json("policy", "attach", user, f"p{i}")
 
 
 def rate_as(node: Node, key: dict[str, str], *words: str) -> float:
-    ENV.update(key)
-    return float(bench(node, *words, *LOAD)["requests_per_second"])
+    return float(bench(node, *words, *LOAD, keys=key)["requests_per_second"])
 
 
 def reading(node: Node) -> str:
@@ -80,8 +80,8 @@ def document(rows: list[str]) -> str:
 
 
 def main() -> None:
-    with Cluster(1) as cluster:
-        rows = [judging(), reading(cluster.nodes[0])]
+    with running(sys.argv[1]) as cluster:
+        rows = [judging(cluster.binary), reading(cluster.nodes[0])]
     write_section("access.py", document(rows))
 
 

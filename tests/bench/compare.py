@@ -29,7 +29,7 @@ import compare_table as table
 import compare_turns as turns
 import page
 from compare_rows import ALONE, MACHINE, OTHERS, RELEASE, TODAY, Row
-from compare_stores import ADDRESS, OTHER_STORES, Hamster, Store
+from compare_stores import INSIDE, OTHER_STORES, Hamster, Store, run_in_own_network
 from compare_table import Cell, Results
 
 OUT = pathlib.Path(page.ROOT, "build", "bench")
@@ -38,7 +38,6 @@ DATA = OUT / "stores"
 CHART = pathlib.Path(page.PAGE).with_suffix(".svg")
 STORES = TODAY, *OTHERS, MACHINE
 FREE_GB = 15
-INSIDE = "BENCH_HAS_OWN_NETWORK"
 BEGUN = time.monotonic()
 
 
@@ -65,18 +64,12 @@ def parse() -> argparse.Namespace:
 
 
 def enter_own_network(options: argparse.Namespace) -> None:
-    """Runs this program again, where no store can reach anything, and none outlives it."""
-    words = [sys.executable, *sys.argv]
+    words = []
     if TODAY in options.stores and not options.release:
         script = f"{page.ROOT}/scripts/released"
         built = subprocess.check_output([script, "--optimized", rows.RELEASE_COMMIT], text=True)
         words += ["--release", built.strip()]
-    unshare = ["unshare", "--net", "--pid", "--mount-proc", "--fork", "--kill-child"]
-    if os.geteuid() != 0:
-        unshare.append("--map-root-user")
-    network = f'ip link set lo up; ip address add {ADDRESS}/32 dev lo; exec "$@"'
-    more = {INSIDE: "1", "TMPDIR": str(DATA), "PATH": os.environ["PATH"] + ":/usr/sbin"}
-    os.execvpe("unshare", [*unshare, "sh", "-ec", network, "-", *words], os.environ | more)
+    run_in_own_network(DATA, *words)
 
 
 def say(text: str) -> None:

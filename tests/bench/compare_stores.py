@@ -1,51 +1,51 @@
 """For compare.py: starts each store, and runs the load generator against it.
 
-A store has its default settings, but for addresses, logs, update checks and telemetry. All of
-this runs in the network namespace that compare.py makes: every port is free, and nothing gets out.
+All of this runs in a network namespace of its own: every port is free, and nothing gets out.
 """
 
 import contextlib
-import itertools
 import json
 import os
 import pathlib
 import re
 import shutil
 import subprocess
+import sys
 import tempfile
 import threading
 import time
-from collections.abc import Callable
 from typing import Any
 
-import page
+import nodes
+import store_processes as stores
 from compare_rows import MIB, Setup
+from s3_client import ACCESS_KEY, SECRET_KEY
 
 ADDRESS = "192.0.2.1"  # of the namespace. MinIO refuses 127.0.0.1 for the nodes of a cluster
-# One pair for all, in the form that Garage demands.
-ACCESS_KEY, SECRET_KEY = "GK" + "0123456789ab" * 2, "0123456789abcdef" * 4
 PATIENCE_S = 90
-PORTS = itertools.count(11000)  # SeaweedFS also takes each port + 10,000
+INSIDE = "BENCH_HAS_OWN_NETWORK"
 
 Report = dict[str, Any]  # of `hamster bench -json`
 
 
-class Store:
+def run_in_own_network(data: pathlib.Path, *more_words: str) -> None:
+    """Runs this program again, where no store can reach anything, and none outlives it."""
+    words = ["unshare", "--net", "--pid", "--mount-proc", "--fork", "--kill-child"]
+    if os.geteuid() != 0:
+        words.append("--map-root-user")
+    network = f'ip link set lo up; ip address add {ADDRESS}/32 dev lo; exec "$@"'
+    words += ["sh", "-ec", network, "-", sys.executable, *sys.argv, *more_words]
+    more = {INSIDE: "1", "TMPDIR": str(data), "PATH": os.environ["PATH"] + ":/usr/sbin"}
+    os.execvpe("unshare", words, os.environ | more)
+
+
+class Store(stores.Servers):
     """The nodes of one store, in a new folder in TMPDIR. `client` runs `hamster bench`."""
 
     def __init__(self, program: str, setup: Setup, client: str) -> None:
+        super().__init__(pathlib.Path(tempfile.mkdtemp()), setup.nodes, ADDRESS)
         self.program, self.setup, self.client = program, setup, client
-        self.home = pathlib.Path(tempfile.mkdtemp())
-        self.ports = [next(PORTS) for _ in range(setup.nodes)]
-        self.processes: list[subprocess.Popen[bytes]] = []
         self.version = ""
-        self.env = {
-            "PATH": os.environ["PATH"],
-            "HOME": str(self.home),
-            "HAMSTER_CONFIG": "none",
-            "HAMSTER_ACCESS_KEY_ID": ACCESS_KEY,
-            "HAMSTER_SECRET_ACCESS_KEY": SECRET_KEY,
-        }
 
     def start_nodes(self) -> None:
         raise NotImplementedError
@@ -60,6 +60,7 @@ class Store:
             key = "-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout private.key"
             name = f"-subj /CN=bench -addext subjectAltName=IP:{ADDRESS}"
             self.run("openssl", *f"req -x509 {key} {name} -out public.crt".split())
+        self.env["HAMSTER_CONFIG"] = "none"
         self.start_nodes()
         self.wait_for("a first PUT", lambda: self.put_one("first/"))
 
@@ -67,64 +68,15 @@ class Store:
         return self.load("put", "-prefix", prefix, "-requests", 1, "-clients", 1, "-keep")
 
     def close(self) -> None:
-        for process in self.processes:
-            process.kill()
-        for process in self.processes:
-            process.wait()
-        self.processes = []
+        super().close()
         shutil.rmtree(self.home, ignore_errors=True)
-
-    def run(self, *words: str) -> str:
-        done = subprocess.run(
-            words,
-            env=self.env,
-            cwd=self.home,
-            capture_output=True,
-            text=True,
-            timeout=PATIENCE_S,
-            check=False,
-        )
-        if done.returncode != 0:
-            raise RuntimeError(f"{' '.join(words[1:4])}: {done.stderr.strip()}")
-        return done.stdout
-
-    def log(self, node: int) -> pathlib.Path:
-        return self.home / f"{node}.log"
-
-    def spawn(self, *words: str) -> None:
-        with self.log(len(self.processes)).open("w") as log:
-            streams = {"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log}
-            self.processes.append(subprocess.Popen(words, env=self.env, cwd=self.home, **streams))
 
     def is_running(self) -> bool:
         return all(process.poll() is None for process in self.processes)
 
-    def check_alive(self) -> None:
-        for node, process in enumerate(self.processes):
-            if process.poll() is not None:
-                said = self.log(node).read_text(errors="replace")[-300:]
-                raise RuntimeError(f"node {node} ended with {process.returncode}: {said}")
-
-    def wait_for(self, what: str, condition: Callable[[], object]) -> None:
-        """A condition that fails does not hold yet."""
-        deadline, why = time.monotonic() + PATIENCE_S, ""
-        while time.monotonic() < deadline:
-            self.check_alive()
-            try:
-                if condition():
-                    return
-            except (RuntimeError, OSError) as error:
-                why = f": {error}"
-            time.sleep(0.2)
-        raise RuntimeError(f"waited {PATIENCE_S} s for {what}{why}")
-
     def cpu_seconds(self) -> float:
         """Of all nodes, in user space and in the kernel."""
-        ticks = 0
-        for process in self.processes:
-            fields = pathlib.Path(f"/proc/{process.pid}/stat").read_text().rpartition(")")[2]
-            ticks += sum(map(int, fields.split()[11:13]))
-        return ticks / os.sysconf("SC_CLK_TCK")
+        return sum(map(nodes.cpu_seconds, self.processes))
 
     def written_bytes(self) -> int:
         texts = (pathlib.Path(f"/proc/{p.pid}/io").read_text() for p in self.processes)
@@ -132,8 +84,7 @@ class Store:
 
     def most_memory(self) -> int:
         """Of the node that had most."""
-        texts = (pathlib.Path(f"/proc/{p.pid}/status").read_text() for p in self.processes)
-        return max(int(re.search(r"VmHWM:\s*(\d+) kB", text)[1]) * 1024 for text in texts)
+        return max(map(nodes.memory, self.processes))
 
     def read_files(self, changed_since: float) -> None:
         """Into the page cache: what was written with O_DIRECT is not there yet."""
@@ -149,8 +100,12 @@ class Store:
         scheme = "https" if self.setup.has_tls else "http"
         where = "-endpoint", f"{scheme}://{ADDRESS}:{self.ports[node]}", "-insecure"
         words = [self.client, "bench", *map(str, flags), "-json", *where]
+        keys = {
+            "HAMSTER_ACCESS_KEY_ID": self.access_key,
+            "HAMSTER_SECRET_ACCESS_KEY": self.secret_key,
+        }
         return subprocess.Popen(
-            words, env=self.env, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
+            words, env=self.env | keys, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
         )
 
     def load(self, *flags: object, node: int = 0) -> Report:
@@ -173,66 +128,33 @@ class Store:
         return report | {"cpu_seconds": cpu_seconds}
 
 
-class Hamster(Store):
-    PROFILES = (3, "2+1"), (6, "4+2")
-    MOST_VOTERS = 5
+class NodeInNamespace(nodes.Node):
+    host = ADDRESS
 
+
+class Hamster(Store):
     def start_nodes(self) -> None:
         self.version = self.run(self.program, "version").split()[1]
-        tls = ["-tls-cert", "public.crt", "-tls-key", "private.key"] if self.setup.has_tls else []
-        for node, port in enumerate(self.ports):
-            name = f"n{node}"
-            own = ["-data-dir", name, "-node", name, "-listen", f"{ADDRESS}:{next(PORTS)}"]
-            if node == 0:
-                self.run(self.program, "init", *own)
-            else:
-                own += ["-token", self.run(self.program, "token", "-data-dir", "n0").strip()]
-            doors = ["-s3", f"{ADDRESS}:{port}", "-admin", "none", *tls]
-            self.spawn(self.program, "serve", *own, *doors)
-            self.wait_for(name, lambda node=node: " ready" in self.log(node).read_text())
-        if self.setup.nodes > 1:
-            self.wait_for("the layout to settle", self.is_settled)
-
-    def cluster(self) -> dict[str, Any]:
-        status = self.run(self.program, "status", "-data-dir", "n0", "-json")
-        return json.loads(status).get("cluster") or {}
-
-    def is_settled(self) -> bool:
-        cluster, nodes = self.cluster(), self.setup.nodes
-        layout, members = cluster.get("layout") or {}, cluster.get("members") or []
-        return (
-            (nodes, layout.get("profile")) in self.PROFILES
-            and layout["slots_moving"] == 0
-            and not layout["degraded"]
-            and sum(member["state"] == "up" for member in members) == nodes
-            and sum(member["role"] in ("leader", "voter") for member in members)
-            >= min(nodes, self.MOST_VOTERS)
-        )
+        self.access_key, self.secret_key = ACCESS_KEY, SECRET_KEY
+        self.cluster = nodes.Cluster(self.home, self.setup.nodes, self.program)
+        self.cluster.node_type = NodeInNamespace
+        if self.setup.has_tls:
+            self.cluster.flags += ["-tls-cert", f"{self.home}/public.crt"]
+            self.cluster.flags += ["-tls-key", f"{self.home}/private.key"]
+        self.cluster.start()
+        self.ports = [node.port for node in self.cluster.nodes]
+        self.processes = [node.process for node in self.cluster.nodes]
 
     def follower(self) -> int:
         if self.setup.nodes == 1:
             return 0
-        return next(int(m["node"][1:]) for m in self.cluster()["members"] if not m["leader"])
+        return self.cluster.nodes.index(self.cluster.followers()[0])
 
 
 class Minio(Store):
     def start_nodes(self) -> None:
         self.version = re.search(r"RELEASE\.([\d-]+)T", self.run(self.program, "--version"))[1]
-        self.env |= {
-            "MINIO_ROOT_USER": ACCESS_KEY,
-            "MINIO_ROOT_PASSWORD": SECRET_KEY,
-            "MINIO_UPDATE": "off",
-            "MINIO_CALLHOME_ENABLE": "off",
-            "MINIO_BROWSER": "off",
-        }
-        drives = [f"{self.home}/n{port}" for port in self.ports]
-        if self.setup.nodes > 1:
-            drives = [f"http://{ADDRESS}:{p}{d}" for p, d in zip(self.ports, drives, strict=True)]
-            self.env["MINIO_STORAGE_CLASS_STANDARD"] = "EC:2"  # else six drives are 3+3
-            self.env["MINIO_CI_CD"] = "1"  # else it refuses drives on the root file system
-        for port in self.ports:
-            own = "--address", f"{ADDRESS}:{port}", "--certs-dir", str(self.home)
-            self.spawn(self.program, "server", *own, *drives)
+        stores.start_minio(self)
         if self.setup.nodes > 1:
             self.wait_for("all drives", self.writes_to_all_drives)
 
@@ -244,45 +166,11 @@ class Minio(Store):
 
 
 class Garage(Store):
-    CONFIG = """
-        replication_factor = {nodes}
-        metadata_dir = "{folder}/meta"
-        data_dir = "{folder}/data"
-        rpc_bind_addr = "{peer}"
-        rpc_public_addr = "{peer}"
-        rpc_secret = "{secret}"
-        [s3_api]
-        s3_region = "us-east-1"
-        api_bind_addr = "{s3}"
-    """
-
-    def garage(self, *words: str, node: int = 0) -> str:
-        return self.run(self.program, "-c", f"{node}.toml", *words).strip()
-
     def start_nodes(self) -> None:
         # The program of conda-forge knows only its commit.
         packages = pathlib.Path(self.program).parents[1].glob("conda-meta/garage-*.json")
         self.version = next(packages).name.split("-")[1]
-        self.env["RUST_LOG"] = "warn"  # else it logs each request
-        for node, port in enumerate(self.ports):
-            config = self.CONFIG.format(
-                nodes=self.setup.nodes,
-                folder=self.home / f"n{node}",
-                peer=f"{ADDRESS}:{next(PORTS)}",
-                secret=SECRET_KEY,
-                s3=f"{ADDRESS}:{port}",
-            )
-            (self.home / f"{node}.toml").write_text(config)
-            self.spawn(self.program, "-c", f"{node}.toml", "server")
-        for node in range(self.setup.nodes):
-            self.wait_for(f"node {node}", lambda node=node: self.garage("status", node=node))
-            peer = self.garage("node", "id", "-q", node=node)
-            for earlier in range(node):
-                self.garage("node", "connect", peer, node=earlier)
-            self.garage("layout", "assign", "-z", f"z{node}", "-c", "100GB", peer.split("@")[0])
-        self.garage("layout", "apply", "--version", "1")
-        self.garage("key", "import", "--yes", ACCESS_KEY, SECRET_KEY)
-        self.garage("key", "allow", "--create-bucket", ACCESS_KEY)
+        stores.start_garage(self)
 
 
 class Seaweedfs(Store):
@@ -295,30 +183,12 @@ class Seaweedfs(Store):
 
     def start_nodes(self) -> None:
         self.version = re.search(r"\d+\.\d+", self.run(self.program, "version"))[0]
-        pair = {"accessKey": ACCESS_KEY, "secretKey": SECRET_KEY}
-        user = {"name": "bench", "credentials": [pair], "actions": ["Admin"]}
-        (self.home / "s3.json").write_text(json.dumps({"identities": [user]}))
-        (self.home / "data").mkdir()
-        flags = [f"-ip={ADDRESS}", "-dir=/tmp/data", "-master.telemetry=false"]
-        flags += [
-            "-master.peers=none",
-            "-volume.max=32",
-        ]  # no election; room for more than a bucket
-        flags += [f"-{part}.port={next(PORTS)}" for part in ("master", "volume", "filer")]
-        flags += ["-s3", f"-s3.port={self.ports[0]}", "-s3.config=s3.json", "-s3.port.iceberg=0"]
-        if self.setup.has_tls:
-            flags += ["-s3.cert.file=public.crt", "-s3.key.file=private.key"]
-        # It puts sockets and logs into /tmp, whatever the flags say: so its folder is its /tmp.
-        own_tmp = "unshare", "--mount", "sh", "-ec", 'mount --bind . /tmp; cd /tmp; exec "$@"', "-"
-        self.spawn(*own_tmp, self.program, "server", *flags)
-
-
-def installed(folder: str, program: str) -> str:
-    return os.path.realpath(os.path.join(page.ROOT, "build", folder, "bin", program))
+        tls = "-s3.cert.file=public.crt", "-s3.key.file=private.key"
+        stores.start_seaweedfs(self, *(tls if self.setup.has_tls else ()))
 
 
 OTHER_STORES = {
-    "minio": (Minio, installed("minio", "minio")),
-    "garage": (Garage, installed("garage", "garage")),
-    "seaweedfs": (Seaweedfs, installed("seaweedfs", "weed")),
+    "minio": (Minio, str(stores.MINIO)),
+    "garage": (Garage, str(stores.GARAGE)),
+    "seaweedfs": (Seaweedfs, str(stores.WEED)),
 }

@@ -39,7 +39,7 @@ if page.QUICK:
     OBJECTS = {4 * KIB: 100, MIB: 4, 64 * MIB: 1}
 MOST_BYTES_FOR_MEMORY = 8 * GIB
 IDLE_STEP_S, IDLE_CPU_S, IDLE_BYTES, IDLE_STEPS = 0.1, 0.025, MIB, 20
-FAILURES = RuntimeError, OSError, subprocess.SubprocessError
+FAILURES = AssertionError, RuntimeError, OSError, subprocess.SubprocessError
 
 
 def failure(error: BaseException) -> Cell:

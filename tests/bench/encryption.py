@@ -18,10 +18,7 @@ from collections.abc import Callable
 from typing import Any
 
 import page
-from nodes import Cluster, Node, bench, say, write_section
-
-sys.path.insert(0, os.path.join(page.ROOT, "tests"))
-from s3_client import Client
+from nodes import Node, bench, running, say, write_section
 
 # The speed of a shared machine changes by more than encryption costs, from second to second: so
 # the turns are short, and there are many.
@@ -43,12 +40,8 @@ ENCRYPTED = (
 )
 
 
-def client_of(node: Node) -> Any:
-    return Client(int(node.s3.rpartition(":")[2]))
-
-
 def make_buckets(node: Node) -> None:
-    client = client_of(node)
+    client = node.client()
     for bucket in OPEN, SEALED:
         client.request("PUT", f"/{bucket}")
     client.request("PUT", f"/{SEALED}", {"encryption": ""}, body=ENCRYPTED)
@@ -130,7 +123,7 @@ def added_time(mode: str, size: int, pairs_per_turn: int, seconds: Callable[[str
 
 
 def large_put(node: Node) -> str:
-    client, body = client_of(node), os.urandom(PART)
+    client, body = node.client(), os.urandom(PART)
     digest = hashlib.sha256(body).hexdigest()
 
     def seconds(bucket: str) -> float:
@@ -203,7 +196,7 @@ def document(rows: list[str], stolen_share: float) -> str:
 
 def main() -> None:
     before = cpu_ticks()
-    with Cluster(1) as cluster:
+    with running(sys.argv[1]) as cluster:
         node = cluster.nodes[0]
         make_buckets(node)
         # Small GETs first: all other work leaves garbage that must be freed.

@@ -11,22 +11,21 @@ import json
 import pathlib
 import statistics
 import subprocess
-import time
+import sys
 from collections.abc import Iterator
 
 import page
-from nodes import BINARY, QUICK, Cluster, Node, bench, say, write_section
+from nodes import QUICK, Node, bench, running, say, write_section
 
 GIB = 1 << 30
 ROUNDS, SECONDS, OBJECTS = (1, 1, 2) if QUICK else (3, 5, 16)
 LOAD = "-size", "64MiB", "-clients", 4, "-objects", OBJECTS
-PATIENCE_S = 600
 
 
 def kernels() -> Iterator[str]:
     """In one process, in turns. The bytes of the body count."""
     words = [
-        pathlib.Path(BINARY).with_name("hamster-erasure-bench"),
+        pathlib.Path(sys.argv[1]).absolute().with_name("hamster-erasure-bench"),
         "--benchmark_format=json",
         f"--benchmark_repetitions={3 * ROUNDS}",
         f"--benchmark_min_time={SECONDS / 25}",
@@ -44,11 +43,6 @@ def kernels() -> Iterator[str]:
         yield f"| {work} | {', '.join(ours)} | {theirs:.1f} |"
 
 
-def is_settled(node: Node) -> bool:
-    layout = node.status().get("cluster", {}).get("layout") or {}
-    return layout.get("profile") == "4+2" and layout["slots_moving"] == 0
-
-
 def read_rate(node: Node) -> float:
     flags = *LOAD, "-reuse", "-duration", f"{SECONDS}s"
     return statistics.median(bench(node, "get", *flags)["bytes_per_second"] for _ in range(ROUNDS))
@@ -56,13 +50,8 @@ def read_rate(node: Node) -> float:
 
 def reads() -> Iterator[str]:
     say("six nodes")
-    with Cluster(6) as cluster:
+    with running(sys.argv[1], 6) as cluster:
         node = cluster.nodes[0]
-        deadline = time.monotonic() + PATIENCE_S
-        while not is_settled(node):
-            if time.monotonic() > deadline:
-                raise RuntimeError(f"no profile 4+2 after {PATIENCE_S} s")
-            time.sleep(0.2)
         bench(node, "put", *LOAD, "-requests", OBJECTS, "-keep")
         yield f"| all nodes up | {read_rate(node) / 1e9:.2f} |"
         for lost in cluster.nodes[4:]:

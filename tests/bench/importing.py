@@ -19,7 +19,7 @@ from collections.abc import Iterator
 
 import page
 from compare_rows import MIB, ONE
-from compare_stores import ACCESS_KEY, ADDRESS, OTHER_STORES, SECRET_KEY, Hamster, Store
+from compare_stores import INSIDE, OTHER_STORES, Hamster, Store, run_in_own_network
 
 FULL = ("4KiB", 5000), ("4KiB", 40000), ("64MiB", 16), ("64MiB", 64)
 CASES = (("4KiB", 100), ("64MiB", 1)) if page.QUICK else FULL
@@ -27,7 +27,6 @@ PARALLEL = "16"
 BUCKET = "moving"
 FOLDER = 5000  # objects
 LIMIT_S = 900
-INSIDE = "BENCH_HAS_OWN_NETWORK"
 METHOD = (
     "One bucket goes from one node of MinIO to one node of Hamster, on the same machine, with "
     f"{PARALLEL} objects at once. The time of the import includes its survey and its comparison. "
@@ -37,17 +36,10 @@ METHOD = (
 
 
 def enter_own_network() -> None:
-    """Runs this program again, where no store can reach anything, and none outlives it."""
     data = pathlib.Path(page.ROOT, "build", "bench", "importing")
     shutil.rmtree(data, ignore_errors=True)
     data.mkdir(parents=True)
-    words = ["unshare", "--net", "--pid", "--mount-proc", "--fork", "--kill-child"]
-    if os.geteuid() != 0:
-        words.append("--map-root-user")
-    network = f'ip link set lo up; ip address add {ADDRESS}/32 dev lo; exec "$@"'
-    more = {INSIDE: "1", "TMPDIR": str(data), "PATH": os.environ["PATH"] + ":/usr/sbin"}
-    words += ["sh", "-ec", network, "-", sys.executable, *sys.argv]
-    os.execvpe("unshare", words, os.environ | more)
+    run_in_own_network(data)
 
 
 @contextlib.contextmanager
@@ -57,20 +49,16 @@ def started(store: Store) -> Iterator[Store]:
         yield store
 
 
-def url_of(store: Store) -> str:
-    return f"http://{ADDRESS}:{store.ports[0]}"
-
-
 def by_import(source: Store, target: Store) -> tuple[float, list[int]]:
     """Seconds, and the most memory of the node. The command looks only each second: so the time is
     the one that the cluster has noted."""
     keys = {
-        "HAMSTER_SOURCE_ACCESS_KEY_ID": ACCESS_KEY,
-        "HAMSTER_SOURCE_SECRET_ACCESS_KEY": SECRET_KEY,
+        "HAMSTER_SOURCE_ACCESS_KEY_ID": source.access_key,
+        "HAMSTER_SOURCE_SECRET_ACCESS_KEY": source.secret_key,
     }
-    words = [target.program, "import", "-from", url_of(source), "-bucket", BUCKET, "-json"]
+    words = [target.program, "import", "-from", source.url, "-bucket", BUCKET, "-json"]
     done = subprocess.run(
-        [*words, "-parallel", PARALLEL, "-data-dir", str(target.home / "n0")],
+        [*words, "-parallel", PARALLEL, "-data-dir", str(target.home / "n1")],
         env=target.env | keys,
         capture_output=True,
         text=True,
@@ -88,8 +76,8 @@ def by_rclone(source: Store, target: Store) -> tuple[float, list[int]]:
     """Seconds, and the most memory of the node and of rclone."""
     env = dict(target.env)
     for name, store in ("OLD", source), ("NEW", target):
-        remote = {"TYPE": "s3", "PROVIDER": "Minio", "ENDPOINT": url_of(store)}
-        remote |= {"ACCESS_KEY_ID": ACCESS_KEY, "SECRET_ACCESS_KEY": SECRET_KEY}
+        remote = {"TYPE": "s3", "PROVIDER": "Minio", "ENDPOINT": store.url}
+        remote |= {"ACCESS_KEY_ID": store.access_key, "SECRET_ACCESS_KEY": store.secret_key}
         env |= {f"RCLONE_CONFIG_{name}_{key}": value for key, value in remote.items()}
     words = ["rclone", "copy", "-q", "--transfers", PARALLEL, f"old:{BUCKET}", f"new:{BUCKET}"]
     began = time.monotonic()

@@ -8,11 +8,13 @@ Exit code 0 when everything could be measured.
 """
 
 import concurrent.futures
+import math
 import statistics
+import sys
 import time
 
 import page
-from nodes import QUICK, Cluster, Node, bench, latency, write_section
+from nodes import PATIENCE_S, QUICK, Cluster, Node, bench, latency, memory, running, write_section
 
 VERSIONS = 2000 if QUICK else 1_000_000
 QUIET_S = 1 if QUICK else 5
@@ -25,15 +27,15 @@ def p99_of_a_second(node: Node) -> float:
 
 
 def measure(cluster: Cluster) -> str:
-    first, late = cluster.nodes[0], Node(cluster.root, "n2")
+    first, late = cluster.nodes[0], cluster.new_node()
     bench(first, "put", "-size", 1, "-clients", 64, "-requests", VERSIONS, "-keep")
     before = statistics.median(p99_of_a_second(first) for _ in range(QUIET_S))
-    memory_before = first.rss()
-    cluster.nodes.append(late)
+    memory_before = memory(first.process, "VmRSS")
 
     def join() -> float:
         start = time.monotonic()
-        cluster.join(late)
+        late.start(token=first.token())
+        cluster.wait_voters(2, lag=math.inf, limit_s=PATIENCE_S, every_s=0.1)
         return time.monotonic() - start
 
     with concurrent.futures.ThreadPoolExecutor() as threads:
@@ -41,13 +43,13 @@ def measure(cluster: Cluster) -> str:
         during = [p99_of_a_second(first)]
         while not joining.done():
             during.append(p99_of_a_second(first))
-    way = "as a snapshot" if "installed a snapshot" in late.said(0) else "from the log"
+    way = "as a snapshot" if "installed a snapshot" in late.log() else "from the log"
     method = page.paragraph(
         f"A second node joins a node that has {VERSIONS:,} versions, while 8 clients write through"
         f" the first node. The new node votes after {joining.result():.1f} s. It gets the metadata"
         f" {way}."
     )
-    most_of_first, most_of_late = (node.rss("VmHWM") // MIB for node in (first, late))
+    most_of_first, most_of_late = (memory(node.process) // MIB for node in (first, late))
     return f"""### A node joins
 
 {page.measured_with()}
@@ -64,5 +66,5 @@ def measure(cluster: Cluster) -> str:
 
 
 if __name__ == "__main__":
-    with Cluster(1) as one:
+    with running(sys.argv[1]) as one:
         write_section("join.py", measure(one))

@@ -1,132 +1,79 @@
-"""Nodes of a benchmark: real processes on loopback, and the load generator of the binary.
+"""The nodes of the tests as a benchmark needs them, and the load generator of the binary.
 
-The binary is the first argument of the script; BENCH_QUICK=1 makes everything short.
+BENCH_QUICK=1 makes everything short; BENCH_KEEP=1 keeps the folders of the nodes.
 """
+import contextlib
 import json
 import os
+import pathlib
 import shutil
-import signal
-import socket
 import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Iterator
 
 import page
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-BINARY = os.path.abspath(sys.argv[1])
+sys.path[:0] = [os.path.join(page.ROOT, "tests", "e2e"), os.path.join(page.ROOT, "tests")]
+
+import cluster  # noqa: E402
+from cluster import environment, wait_for  # noqa: E402
+
 QUICK = page.QUICK
-OUT = os.path.join(ROOT, "build", "bench")
-INHERITED = {k: v for k, v in os.environ.items() if not k.startswith(("AWS_", "HAMSTER_", "MINIO_"))}
-ENV = dict(INHERITED, HAMSTER_CONFIG="none",
-           HAMSTER_ACCESS_KEY_ID="hamster", HAMSTER_SECRET_ACCESS_KEY="keep-this-one-secret")
+OUT = os.path.join(page.ROOT, "build", "bench")
+PATIENCE_S = 600
+PROFILES = {3: "2+1", 6: "4+2"}
 
 
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
+class Node(cluster.Node):
+    has_own_session = False  # it competes with its load thread by thread, as other stores do
+
+    def wait_ready(self, limit_s: float = PATIENCE_S) -> None:
+        """It looks often and starts no process, so that a start can be timed."""
+        wait_for(self.log, self.says_ready, limit_s, every_s=0.01)
 
 
-def verb(*words, check=True):
-    run = subprocess.run([BINARY, *words], env=ENV, capture_output=True, text=True, check=False)
-    if check and run.returncode != 0:
-        raise RuntimeError(f"{' '.join(words)}: {run.stderr.strip()}")
-    return run.stdout
+class Cluster(cluster.Cluster):
+    node_type = Node
+
+    def wait_placed(self) -> None:
+        self.wait_profile(PROFILES[self.size], PATIENCE_S)
+        super().wait_placed()
+        self.wait_redundant(PATIENCE_S)
 
 
-class Node:
-    def __init__(self, root, name):
-        self.name = name
-        self.dir = os.path.join(root, name)
-        self.s3 = f"127.0.0.1:{free_port()}"
-        self.listen = f"127.0.0.1:{free_port()}"
-        self.process = None
-
-    def start(self, token=None):
-        words = ["serve", "-data-dir", self.dir, "-s3", self.s3, "-admin", "none", "-listen",
-                 self.listen, "-node", self.name]
-        if token:
-            words += ["-token", token]
-        log = open(self.dir + ".log", "a", encoding="utf-8")
-        before = log.tell()
-        self.process = subprocess.Popen([BINARY, *words], env=ENV, stdout=log, stderr=log)
-        deadline = time.monotonic() + 60
-        while " ready: " not in self.said(before):
-            if self.process.poll() is not None or time.monotonic() > deadline:
-                raise RuntimeError(self.said(before))
-            time.sleep(0.05)
-
-    def said(self, since):
-        with open(self.dir + ".log", encoding="utf-8") as log:
-            log.seek(since)
-            return log.read()
-
-    def status(self):
-        """Empty while it cannot answer."""
-        text = verb("status", "-data-dir", self.dir, "-json", check=False)
-        return json.loads(text) if text else {}
-
-    def members(self):
-        return self.status().get("cluster", {}).get("members", [])
-
-    def rss(self, field="VmRSS"):
-        for line in open(f"/proc/{self.process.pid}/status", encoding="utf-8"):
-            if line.startswith(field + ":"):
-                return int(line.split()[1]) * 1024
-        return 0
-
-    def stop(self):
-        if self.process and self.process.poll() is None:
-            self.process.send_signal(signal.SIGTERM)
-            self.process.wait(timeout=60)
-
-
-class Cluster:
-    def __init__(self, nodes):
-        os.makedirs(OUT, exist_ok=True)
-        self.root = tempfile.mkdtemp(dir=OUT, prefix="cluster-")
-        self.nodes = [Node(self.root, f"n{i + 1}") for i in range(nodes)]
-
-    def __enter__(self):
-        verb("init", "-data-dir", self.nodes[0].dir, "-node", "n1", "-listen", self.nodes[0].listen)
-        try:
-            self.nodes[0].start()
-            for node in self.nodes[1:]:
-                self.join(node)
-        except BaseException:
-            self.__exit__()
-            raise
-        return self
-
-    def join(self, node):
-        node.start(verb("token", "-data-dir", self.nodes[0].dir).strip())
-        self.wait_for_members(self.nodes.index(node) + 1)
-
-    def wait_for_members(self, count, seconds=600):
-        """All of them up, and as many voters as a cluster of that size has, or more: three of four."""
-        deadline = time.monotonic() + seconds
-        while True:
-            members = self.nodes[0].members()
-            voters = [m for m in members if m["role"] in ("leader", "voter")]
-            is_up = len(members) == count and all(m["state"] == "up" for m in members)
-            if is_up and len(voters) >= min(count, 3):
-                return
-            if time.monotonic() > deadline:
-                raise RuntimeError(f"{count} members expected: {members}")
-            time.sleep(0.1)
-
-    def __exit__(self, *_):
-        for node in reversed(self.nodes):
-            node.stop()
+@contextlib.contextmanager
+def running(binary: str, size: int = 1) -> Iterator[Cluster]:
+    """Beside the build. The nodes stop in good order: only then they write a compiler's profile."""
+    os.makedirs(OUT, exist_ok=True)
+    home = tempfile.mkdtemp(dir=OUT, prefix="cluster-")
+    try:
+        with Cluster(home, size, os.path.abspath(binary)) as started:
+            yield started
+            for node in reversed(started.running()):
+                node.stop()
+    finally:
         if not os.environ.get("BENCH_KEEP"):
-            shutil.rmtree(self.root)
+            shutil.rmtree(home)
 
 
-def bench(node, mode, *flags):
-    words = [BINARY, "bench", mode, "-json", "-endpoint", f"http://{node.s3}", *map(str, flags)]
-    run = subprocess.run(words, env=ENV, capture_output=True, text=True, check=False)
+def memory(process: subprocess.Popen[bytes], field: str = "VmHWM") -> int:
+    """Resident bytes: the most so far, or with "VmRSS" those of now."""
+    status = pathlib.Path(f"/proc/{process.pid}/status").read_text()
+    return 1024 * int(status.split(f"{field}:")[1].split()[0])
+
+
+def cpu_seconds(process: subprocess.Popen[bytes], thread: str = "") -> float:
+    """In user space and in the kernel. `thread`: "task/ID"."""
+    fields = pathlib.Path(f"/proc/{process.pid}/{thread}/stat").read_text().rsplit(")")[-1].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+def bench(node, mode, *flags, keys=None):
+    words = [node.binary, "bench", mode, "-json", "-endpoint", node.endpoint, *map(str, flags)]
+    env = environment() | (keys or {})
+    run = subprocess.run(words, env=env, capture_output=True, text=True, check=False)
     if run.returncode != 0:
         raise RuntimeError(f"{' '.join(words[1:])}: {run.stderr.strip()} {run.stdout[-500:]}")
     return json.loads(run.stdout)

@@ -7,14 +7,11 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 from typing import Any, Self
 
+import nodes
 import page
-
-sys.path.insert(0, os.path.join(page.ROOT, "tests"))
-import hamster_process
 
 OUT = pathlib.Path(page.ROOT, "build", "bench", "overload-quick" if page.QUICK else "overload")
 # What a flood overwrites stays on the disk for a minute.
@@ -62,10 +59,10 @@ class Node:
 
     def __enter__(self) -> Self:
         self.home = pathlib.Path(tempfile.mkdtemp(prefix="node-", dir=OUT))
-        hamster_process.BINARY = self.binary
-        self.server = hamster_process.Hamster(str(self.home / "data"), self.flags)
+        self.server = nodes.Node(self.home, "data")
+        self.server.binary, self.server.has_own_session = self.binary, True
         try:
-            self.server.start()
+            self.server.init().start(*self.flags)
         except BaseException:
             self.__exit__()
             raise
@@ -78,7 +75,6 @@ class Node:
             load.process.wait()
         self.server.close()
         shutil.rmtree(self.home)
-        shutil.rmtree(os.path.dirname(self.server.log_path))
 
     def verb(self, *words: str) -> str:
         return subprocess.check_output([self.binary, *words], env={}, text=True)
@@ -97,5 +93,4 @@ class Node:
         return self.loads[-1]
 
     def most_memory(self) -> int:
-        status = pathlib.Path(f"/proc/{self.pid}/status").read_text()
-        return int(re.search(r"VmHWM:\s*(\d+) kB", status)[1]) * 1024
+        return nodes.memory(self.server.process)

@@ -12,30 +12,20 @@ import os
 import re
 import shutil
 import signal
-import socket
 import subprocess
 import sys
-import tempfile
 import time
-import urllib.request
-from collections.abc import Callable
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Any
 
-QUICK = bool(os.environ.get("BENCH_QUICK"))
+from nodes import QUICK, Cluster, Node, environment, running, wait_for
+
 LARGE_OBJECTS = 2 if QUICK else 16  # of 64 MiB
 SMALL_OBJECTS = 200 if QUICK else 2000  # of 4 KiB
 QUIET_S = 1 if QUICK else 3
 CLIENT = ["mixed", "-rate", "200", "-clients", "16", "-threads", "1", "-objects", "32", "-keep"]
 LIMIT_S = 120
-OUT = Path(__file__).resolve().parents[2] / "build" / "bench"
-ENV = dict(
-    os.environ,
-    HAMSTER_CONFIG="none",
-    HAMSTER_ACCESS_KEY_ID="hamster",
-    HAMSTER_SECRET_ACCESS_KEY="keep-this-one-secret",
-)
+ENV = environment()
 
 
 @dataclass(frozen=True)
@@ -49,12 +39,6 @@ class Repair:
     p99_during_ms: float
 
 
-def free_address() -> str:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return f"127.0.0.1:{probe.getsockname()[1]}"
-
-
 def run(*words: str) -> str:
     done = subprocess.run(words, env=ENV, capture_output=True, text=True, check=False)
     if done.returncode != 0:
@@ -62,61 +46,23 @@ def run(*words: str) -> str:
     return done.stdout
 
 
-def wait_for(what: str, condition: Callable[[], bool], every_s: float = 0.05) -> None:
-    deadline = time.monotonic() + LIMIT_S
-    while not condition():
-        if time.monotonic() > deadline:
-            raise RuntimeError(f"waited {LIMIT_S} s in vain for {what}")
-        time.sleep(every_s)
+def restored(node: Node) -> tuple[float, float]:
+    """Shards, and their bytes."""
+    found = dict(re.findall(r"^hamster_repaired_(\w+)_total (\S+)", node.metrics(), re.MULTILINE))
+    return float(found["shards"]), float(found["bytes"])
 
 
-class Member:
-    def __init__(self, binary: str, directory: Path) -> None:
-        self.binary = binary
-        self.dir = directory
-        self.s3, self.admin, self.listen = free_address(), free_address(), free_address()
-        self.process: subprocess.Popen[bytes] | None = None
-
-    def verb(self, verb: str, *flags: str) -> str:
-        return run(self.binary, verb, "-data-dir", str(self.dir), *flags)
-
-    def start(self, *flags: str) -> None:
-        words = [self.binary, "serve", "-data-dir", str(self.dir), "-node", self.dir.name]
-        words += ["-s3", self.s3, "-admin", self.admin, "-listen", self.listen, *flags]
-        if "-console" in run(self.binary, "serve", "-help"):
-            words += ["-console", "none"]
-        path = self.dir.with_suffix(".log")
-        with path.open("w") as log:
-            process = subprocess.Popen(words, env=ENV, stdout=log, stderr=log)
-        self.process = process
-        wait_for(self.dir.name, lambda: "ready" in path.read_text() or process.poll() is not None)
-        if process.poll() is not None:
-            raise RuntimeError(path.read_text())
-
-    def kill(self) -> None:
-        if self.process:
-            self.process.kill()
-            self.process.wait()
-
-    def restored(self) -> tuple[float, float]:
-        """Shards, and their bytes."""
-        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-        with direct.open(f"http://{self.admin}/metrics") as answer:
-            text = answer.read().decode()
-        found = dict(re.findall(r"^hamster_repaired_(\w+)_total (\S+)", text, re.MULTILINE))
-        return float(found["shards"]), float(found["bytes"])
-
-    def sees_whole(self, names: set[str]) -> bool:
-        """Whether these are the members that are up, and have all of their shards."""
-        cluster = json.loads(self.verb("status", "-json"))["cluster"]
-        layout = cluster.get("layout") or {}
-        up = [member for member in cluster["members"] if member["state"] == "up"]
-        return (
-            layout.get("profile") == "4+2"
-            and layout["slots_moving"] == 0
-            and {member["node"] for member in up} == names
-            and sum(member["role"] in ("leader", "voter") for member in up) >= 5
-        )
+def sees_whole(node: Node, names: set[str]) -> bool:
+    """Whether these are the members that are up, and have all of their shards."""
+    cluster = node.json("status")["cluster"]
+    layout = cluster.get("layout") or {}
+    up = [member for member in cluster["members"] if member["state"] == "up"]
+    return (
+        layout.get("profile") == "4+2"
+        and layout["slots_moving"] == 0
+        and {member["node"] for member in up} == names
+        and sum(member["role"] in ("leader", "voter") for member in up) >= 5
+    )
 
 
 def p99_ms(report: str) -> float:
@@ -126,30 +72,30 @@ def p99_ms(report: str) -> float:
     return float(figures["latency_us"]["p99"]) / 1000
 
 
-def replace(nodes: list[Member], load: list[str]) -> Repair:
-    """The last of the nodes takes the place of the one before it."""
-    first, lost, new = nodes[0], nodes[-2], nodes[-1]
-    names = {node.dir.name for node in nodes if node is not lost}
+def replace(cluster: Cluster, load: list[str]) -> Repair:
+    """A new node takes the place of the last one."""
+    first, lost, new = cluster.nodes[0], cluster.nodes[-1], cluster.new_node()
+    names = {node.name for node in cluster.nodes if node is not lost}
     before = p99_ms(run(*load, *CLIENT, "-duration", f"{QUIET_S}s"))
     lost.kill()
-    shutil.rmtree(lost.dir)
+    shutil.rmtree(lost.data_dir)
     started = time.monotonic()
-    new.start("-token", first.verb("token").strip(), "-replaces", lost.dir.name)
-    wait_for("the first shard", lambda: new.restored()[0] > 0)
+    new.start("-replaces", lost.name, token=first.token())
+    wait_for("the first shard", lambda: restored(new)[0] > 0, LIMIT_S, every_s=0.05)
     # When the count of restored shards was seen to change.
-    marks = [(time.monotonic(), new.restored())]
+    marks = [(time.monotonic(), restored(new))]
 
     def has_ended() -> bool:
-        now = new.restored()
+        now = restored(new)
         if now != marks[-1][1]:
             marks.append((time.monotonic(), now))
         # `status` would disturb the client, so it is not asked while shards arrive.
-        return time.monotonic() - marks[-1][0] > 0.3 and first.sees_whole(names)
+        return time.monotonic() - marks[-1][0] > 0.3 and sees_whole(first, names)
 
     words = [*load, *CLIENT, "-duration", "1h"]
     with subprocess.Popen(words, env=ENV, stdout=subprocess.PIPE, text=True) as client:
         try:
-            wait_for("the repair", has_ended, every_s=0.1)
+            wait_for("the repair", has_ended, LIMIT_S, every_s=0.1)
             ended = time.monotonic()
         finally:
             client.send_signal(signal.SIGINT)
@@ -162,25 +108,12 @@ def replace(nodes: list[Member], load: list[str]) -> Repair:
 
 def measure(binary: str, client: str) -> Repair:
     """`client` is the binary that makes the load; it must know `bench -rate`."""
-    OUT.mkdir(parents=True, exist_ok=True)
-    with tempfile.TemporaryDirectory(dir=OUT, prefix="repair-") as root:
-        nodes = [Member(binary, Path(root, f"n{i}")) for i in range(1, 8)]
-        first = nodes[0]
-        load = [client, "bench", "-json", "-endpoint", f"http://{first.s3}"]
-        try:
-            first.verb("init", "-node", "n1", "-listen", first.listen)
-            first.start()
-            for node in nodes[1:6]:
-                node.start("-token", first.verb("token").strip())
-            names = {node.dir.name for node in nodes[:6]}
-            wait_for("profile 4+2", lambda: first.sees_whole(names), every_s=0.3)
-            for size, count, clients in (("64MiB", LARGE_OBJECTS, 4), ("4KiB", SMALL_OBJECTS, 64)):
-                flags = ["-size", size, "-requests", str(count), "-clients", str(clients)]
-                run(*load, "put", "-bucket", size.lower(), "-keep", *flags)
-            return replace(nodes, load)
-        finally:
-            for node in nodes:
-                node.kill()
+    with running(binary, 6) as cluster:
+        load = [client, "bench", "-json", "-endpoint", cluster.nodes[0].endpoint]
+        for size, count, clients in (("64MiB", LARGE_OBJECTS, 4), ("4KiB", SMALL_OBJECTS, 64)):
+            flags = ["-size", size, "-requests", str(count), "-clients", str(clients)]
+            run(*load, "put", "-bucket", size.lower(), "-keep", *flags)
+        return replace(cluster, load)
 
 
 if __name__ == "__main__":

@@ -30,11 +30,7 @@ from pathlib import Path
 from typing import Self
 
 import page
-
-sys.path.insert(0, os.path.join(page.ROOT, "tests"))
-
-from hamster_process import environment
-from ports import free_port
+from nodes import Node, cpu_seconds, environment, memory, say
 from s3_client import Client
 
 MILLION = 2_000 if page.QUICK else 1_000_000
@@ -51,25 +47,20 @@ ENV = environment()
 CONTENT_LENGTH = re.compile(rb"\r\ncontent-length: (\d+)", re.IGNORECASE)
 
 
-def say(text: str) -> None:
-    print(f"{time.strftime('%H:%M:%S')} {text}", file=sys.stderr, flush=True)
-
-
-class Server:
+class Server(Node):
     """Ready when it is made; stopped at the end of `with`."""
 
     def __init__(self, binary: str, folder: Path) -> None:
-        self.port = free_port()
-        words = [binary, "serve", "-data-dir", str(folder), "-s3", f"127.0.0.1:{self.port}"]
-        words += ["-listen", f"127.0.0.1:{free_port()}", "-admin", "none", "-console", "none"]
-        log = folder.with_suffix(".log")
+        super().__init__(folder.parent, folder.name)
+        self.binary = binary
+        if not folder.exists():
+            self.init()
         begun = time.monotonic()
-        with log.open("w") as out:
-            self.process = subprocess.Popen(words, env=ENV, stdout=out, stderr=out)
-        while " ready: " not in log.read_text():
-            if self.process.poll() is not None:
-                raise RuntimeError(log.read_text())
-            time.sleep(0.01)
+        try:
+            self.start("-listen", self.listen, "-console", "none")
+        except BaseException:
+            self.close()
+            raise
         self.start_s = time.monotonic() - begun
 
     def __enter__(self) -> Self:
@@ -80,15 +71,10 @@ class Server:
         self.process.wait()
 
     def cpu_s(self, thread: str = "") -> float:
-        fields = Path(f"/proc/{self.process.pid}/{thread}/stat").read_text().rsplit(")")[-1].split()
-        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+        return cpu_seconds(self.process, thread)
 
     def cpu_s_beside_control_loop(self) -> float:
         return self.cpu_s() - self.cpu_s(f"task/{self.process.pid}")
-
-    def memory(self, field: str) -> int:
-        status = Path(f"/proc/{self.process.pid}/status").read_text()
-        return 1024 * int(status.split(f"{field}:")[1].split()[0])
 
     def cores_during(self, seconds: float) -> float:
         before = self.cpu_s()
@@ -183,7 +169,7 @@ def missing_of(port: int, million: int) -> list[str]:
 
 def fill_million(binary: str, server: Server, million: int) -> None:
     if len(missing_of(server.port, million)) == MILLION:
-        words = [binary, "bench", "put", "-endpoint", f"http://127.0.0.1:{server.port}"]
+        words = [binary, "bench", "put", "-endpoint", server.endpoint]
         words += ["-bucket", BUCKET, "-prefix", f"m{million}/", "-size", "1", "-keep", "-json"]
         words += ["-requests", str(MILLION), "-objects", str(MILLION), "-clients", "256"]
         words += ["-threads", "1", "-server-pid", str(server.process.pid)]
@@ -198,9 +184,6 @@ def fill_million(binary: str, server: Server, million: int) -> None:
 
 def fill(binary: str, root: Path) -> None:
     big = root / "big"
-    if not big.exists():
-        init = [binary, "init", "-data-dir", str(big), "-node", "n1"]
-        subprocess.run(init, env=ENV, check=True, capture_output=True)
     for million in range(MILLIONS):
         done = root / f"done{million}"
         if done.exists():
@@ -279,7 +262,7 @@ def measure_idle(server: Server, folder: Path) -> Figures:
     return Figures(
         start_s=server.start_s,
         idle_cores=server.cores_during(IDLE_S),
-        idle_memory=server.memory("VmRSS"),
+        idle_memory=memory(server.process, "VmRSS"),
         rows=bytes_in(folder, "meta/store*/*"),
         index=bytes_in(folder, "shards/index/*"),
         checkpoint=max(checkpoints, default=0),
@@ -303,7 +286,7 @@ def measure(binary: str, folders: list[tuple[Path, int]]) -> list[Figures]:
                 cost = figures.costs[name] = cost_of(server, requests)
                 say(f"{name}: {cost.per_second:,.0f}/s, {cost.cpu_us:.0f} us")
         for server, figures in nodes:
-            figures.most_memory = server.memory("VmHWM")
+            figures.most_memory = memory(server.process)
             server.process.kill()
     for (folder, _), (_, figures) in zip(folders, nodes, strict=True):
         with Server(binary, folder) as after_kill:

@@ -6,16 +6,9 @@ usage: tests/bench/train.py BINARY
 The compiler makes code small, not fast, if nothing here runs it.
 """
 
-import os
 import sys
-import time
 
 import nodes
-import page
-
-sys.path.insert(0, os.path.join(page.ROOT, "tests"))
-
-from s3_client import Client
 
 # Mode, size, clients and requests. Numbers, not times: each machine then counts about the same.
 WORK = [
@@ -36,7 +29,6 @@ ENCRYPTED = (
     b"</ApplyServerSideEncryptionByDefault></Rule></ServerSideEncryptionConfiguration>"
 )
 VERSIONED = b"<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"
-PATIENCE_S = 300
 
 
 def work(node: nodes.Node, bucket: str) -> None:
@@ -49,7 +41,7 @@ def work(node: nodes.Node, bucket: str) -> None:
 
 
 def make_bucket_with_features(node: nodes.Node, bucket: str) -> None:
-    client = Client(int(node.s3.rpartition(":")[2]))
+    client = node.client()
     steps = [({}, b""), ({"encryption": ""}, ENCRYPTED), ({"versioning": ""}, VERSIONED)]
     for query, body in steps:
         status, _, answer = client.request("PUT", f"/{bucket}", query, body=body)
@@ -58,25 +50,14 @@ def make_bucket_with_features(node: nodes.Node, bucket: str) -> None:
     client.close()
 
 
-def wait_for_parity(node: nodes.Node) -> None:
-    deadline = time.monotonic() + PATIENCE_S
-    while time.monotonic() < deadline:
-        layout = node.status().get("cluster", {}).get("layout") or {}
-        if layout.get("profile") == "2+1" and layout["slots_moving"] == 0:
-            return
-        time.sleep(0.2)
-    raise RuntimeError(f"three nodes have no layout 2+1 after {PATIENCE_S} s")
-
-
 def main() -> None:
     nodes.say("one node")
-    with nodes.Cluster(1) as cluster:
+    with nodes.running(sys.argv[1]) as cluster:
         work(cluster.nodes[0], "plain")
         make_bucket_with_features(cluster.nodes[0], "features")
         work(cluster.nodes[0], "features")
     nodes.say("three nodes")
-    with nodes.Cluster(3) as cluster:
-        wait_for_parity(cluster.nodes[0])
+    with nodes.running(sys.argv[1], 3) as cluster:
         work(cluster.nodes[1], "plain")
 
 

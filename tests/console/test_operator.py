@@ -230,15 +230,8 @@ def add_by_the_command(console, node, tmp_path):
     programs = tmp_path / "bin"
     programs.mkdir()
     (programs / "hamster").symlink_to(BINARY)
-    with open(node.log_path, "wb") as log:
-        node.process = subprocess.Popen(
-            ["/bin/sh", "-c", f"exec {command_in(console)}"],
-            env=environment() | {"PATH": str(programs)},
-            cwd=tmp_path,
-            stdout=log,
-            stderr=log,
-            start_new_session=True,
-        )
+    command = ["/bin/sh", "-c", f"exec {command_in(console)}"]
+    node.spawn(command, env=environment() | {"PATH": str(programs)}, cwd=tmp_path)
     expect(console.dialog).to_contain_text(f"{node.name} has joined")
     answer(console, "Close")
 

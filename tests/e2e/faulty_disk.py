@@ -193,14 +193,12 @@ class ClusterOnDisks(Cluster):
     def __init__(self, home: Path, kinds: list[str], mib: int = 512, options: str = "rw") -> None:
         super().__init__(home, len(kinds))
         self.disks = [Disk(home / f"disk{n}", kind, mib, options) for n, kind in enumerate(kinds)]
-        self.flags: list[str] = []  # of new nodes
         self._mounted = contextlib.ExitStack()
 
     def new_node(self, name: str | None = None) -> Node:
         disk = self._mounted.enter_context(self.disks[self.made])
         node = super().new_node(name)
         node.data_dir = str(disk.path / "data")
-        node.flags = list(self.flags)
         return node
 
     def close(self) -> None:

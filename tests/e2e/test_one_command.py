@@ -6,7 +6,6 @@ import socket
 import subprocess
 
 import pytest
-from hamster_process import environment
 
 from cluster import Node
 
@@ -72,13 +71,7 @@ def test_a_port_alone_is_all_addresses_and_a_name_is_looked_up(node, tmp_path):
     words = ["-data-dir", node.data_dir, "-init", "-s3", ":9000", "-admin", "store:10000"]
     words += ["-listen", ":7946", "-advertise", "store:7946", "-access-log"]
     namespaces = ["unshare", "--net", "--mount", "sh", "-c", own_network, "-"]
-    with open(node.log_path, "wb") as log:
-        node.process = subprocess.Popen(
-            [*namespaces, node.binary, "serve", *words],
-            env=environment(),
-            stderr=log,
-            start_new_session=True,
-        )
+    node.spawn([*namespaces, node.binary, "serve", *words])
     node.wait_ready()
 
     def get(url):
