@@ -206,6 +206,10 @@ struct HastyClock final : runtime::Clock {
     std::uint64_t unix_ms() override { return 0; }
     runtime::Uptime uptime() override { return {}; }
     Task<void> sleep(runtime::Micros /*duration*/) override { co_return; }
+    std::shared_ptr<runtime::Timer> timer(runtime::Executor /*loop*/,
+                                          runtime::Micros /*duration*/) override {
+        return nullptr;
+    }
     std::int64_t us = 0;
 };
 
