@@ -2,7 +2,7 @@ include(${HAMSTER_ROOT}/cmake/versions.cmake)
 hamster_room(cli
     SOURCES
         args.cc bench_options.cc chosen_secret.cc control_client.cc document_file.cc file_watch.cc
-        help.cc key_wrappers.cc
+        completion.cc help.cc key_wrappers.cc subjects.cc
         offline.cc ownership.cc provider_fetch.cc question.cc run.cc serve_options.cc
         test_settings.cc
         terminal.cc verbs.cc
@@ -30,7 +30,7 @@ hamster_room(cli
     DEPS hamster_bench hamster_console_files hamster_http hamster_node hamster_versions)
 hamster_test(cli
     SOURCES
-        args_test.cc run_test.cc
+        aliases_test.cc args_test.cc help_test.cc run_test.cc
         config/configure_test.cc config/root_keys_test.cc
         metrics/chart_test.cc metrics/overview_test.cc
         remote/diagnosis_test.cc remote/endpoint_test.cc remote/guarded_output_test.cc
@@ -38,3 +38,4 @@ hamster_test(cli
         text/first_commands_test.cc text/layout_text_test.cc text/level_text_test.cc
         text/record_text_test.cc text/restore_text_test.cc text/shown_text_test.cc text/usage_text_test.cc
         verbs/bench_test.cc)
+target_compile_definitions(cli_test PRIVATE HAMSTER_CLI_TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata")

@@ -10,16 +10,6 @@ namespace hamster::cli {
 
 namespace {
 
-std::vector<std::string_view> split_words(std::string_view text) {
-    std::vector<std::string_view> words;
-    while (!text.empty()) {
-        const std::size_t end = std::min(text.find(' '), text.size());
-        if (end > 0) words.push_back(text.substr(0, end));
-        text.remove_prefix(std::min(end + 1, text.size()));
-    }
-    return words;
-}
-
 // Levenshtein distance with neighbours swapped counting as one: the typos people make.
 std::size_t distance(std::string_view a, std::string_view b) {
     std::vector<std::size_t> before(b.size() + 1);
@@ -41,9 +31,30 @@ std::size_t distance(std::string_view a, std::string_view b) {
     return last[b.size()];
 }
 
+// What other programs, or other verbs, call the same. Only for suggestions.
+constexpr std::string_view kSynonyms[] = {"create add new make",
+                                          "delete remove clear rm revoke",
+                                          "set change update edit",
+                                          "list status show ls info get",
+                                          "no-wait detach background",
+                                          "force yes y",
+                                          "watch follow",
+                                          "stop cancel abort"};
+
+// Else `word` itself.
+std::string_view synonym_among(std::span<const std::string_view> candidates,
+                               std::string_view word) {
+    for (const std::string_view row : kSynonyms) {
+        const std::vector<std::string_view> same = split_words(row);
+        const auto found = std::ranges::find_first_of(same, candidates);
+        if (found != same.end() && std::ranges::count(same, word) > 0) return *found;
+    }
+    return word;
+}
+
 std::string did_you_mean(std::string_view word, std::span<const std::string_view> candidates,
                          std::string_view dashes) {
-    const auto guess = closest(word, candidates);
+    const auto guess = closest(base::lower_case(word), candidates);
     return guess ? fmt::format(": did you mean {}{}?", dashes, *guess) : std::string();
 }
 
@@ -64,10 +75,60 @@ Error unknown_flag(const Verb& verb, std::string_view name) {
     std::vector<std::string_view> names;
     for (const Flag& flag : verb.flags) names.push_back(flag.name);
     return {Code::kInvalid, fmt::format("`hamster {}` has no flag -{}{}", verb.path, name,
-                                        did_you_mean(name, names, "-"))};
+                                        did_you_mean(synonym_among(names, name), names, "-"))};
+}
+
+const Flag* flag_spelled(const Verb& verb, std::string_view name) {
+    for (const Alias& alias : verb.aliases) {
+        if (alias.is_flag() && alias.old.substr(1) == name) return find_flag(verb, alias.flag);
+    }
+    return find_flag(verb, name);
+}
+
+std::optional<Match> find_old_verb(std::span<const Verb> verbs,
+                                   std::span<const std::string> words) {
+    for (const Verb& verb : verbs) {
+        for (const Alias& alias : verb.aliases) {
+            const std::vector<std::string_view> path = split_words(alias.old);
+            if (alias.is_flag() || std::ranges::mismatch(path, words).in1 != path.end()) continue;
+            return Match{&verb, path.size(), find_flag(verb, alias.flag)};
+        }
+    }
+    return std::nullopt;
+}
+
+Result<void> check_operands(const Verb& verb, std::span<const std::string> given) {
+    const std::vector<std::string_view> wanted = split_words(verb.operands);
+    if (given.size() < wanted.size() && !wanted[given.size()].starts_with('[')) {
+        return fail(Code::kInvalid, fmt::format("{} is missing", wanted[given.size()]));
+    }
+    if (given.size() <= wanted.size() || verb.operands.ends_with("...")) return {};
+    for (const std::string& word : given) {
+        if (find_flag(verb, word) == nullptr) continue;
+        return fail(Code::kInvalid,
+                    fmt::format("`{0}` is one word too many: did you mean -{0}?", word));
+    }
+    return fail(Code::kInvalid, fmt::format("`{}` is one word too many", given[wanted.size()]));
 }
 
 }  // namespace
+
+std::vector<std::string_view> split_words(std::string_view text) {
+    std::vector<std::string_view> words;
+    while (!text.empty()) {
+        const std::size_t end = std::min(text.find(' '), text.size());
+        if (end > 0) words.push_back(text.substr(0, end));
+        text.remove_prefix(std::min(end + 1, text.size()));
+    }
+    return words;
+}
+
+std::string as_choice(std::string_view typed, std::string_view choices) {
+    for (const std::string_view choice : split_words(choices)) {
+        if (base::same_ignoring_case(choice, typed)) return std::string(choice);
+    }
+    return std::string(typed);
+}
 
 const Flag* find_flag(const Verb& verb, std::string_view name) {
     for (const Flag& flag : verb.flags) {
@@ -134,8 +195,35 @@ Result<void> Args::take(const Flag& flag, std::string value, std::string source)
         value.clear();
     }
     said_[std::string(flag.name)] = std::move(source);
-    if (is_given) given_[std::string(flag.name)] = std::move(value);
+    if (is_given) given_[std::string(flag.name)] = as_choice(value, flag.choices);
     return {};
+}
+
+Result<void> Args::take_typed(const Flag& flag, const std::string& spelling, std::string value) {
+    const auto [first, is_first] = spellings_.emplace(flag.name, spelling);
+    if (is_first) return take(flag, std::move(value), "");
+    if (flag.repeats) return take(flag, fmt::format("{},{}", at(flag.name), value), "");
+    if (first->second == spelling) {
+        return fail(Code::kInvalid, fmt::format("-{} is given twice", spelling));
+    }
+    const auto before = given_;
+    given_.erase(first->first);
+    TRY(take(flag, std::move(value), ""));
+    if (given_ == before) return {};
+    return fail(Code::kInvalid,
+                fmt::format("-{} and -{} are the same flag, with different values: give only -{}",
+                            first->second, spelling, flag.name));
+}
+
+Result<void> Args::take_implied(const Flag& flag) {
+    std::string value = "true";
+    if (!flag.value.empty()) {
+        if (operands_.empty())
+            return fail(Code::kInvalid, fmt::format("{} is missing", flag.value));
+        value = std::move(operands_.front());
+        operands_.erase(operands_.begin());
+    }
+    return take_typed(flag, std::string(flag.name), std::move(value));
 }
 
 Result<void> Args::check_required() const {
@@ -152,6 +240,7 @@ Result<void> Args::check_required() const {
 
 Result<Match> find_verb(std::span<const Verb> verbs, std::span<const std::string> words) {
     HAMSTER_ASSERT(!words.empty());
+    if (const auto old = find_old_verb(verbs, words)) return *old;
     std::size_t known = 0;  // words that some verbs begin with
     std::vector<std::string_view> next;
     Match whole;
@@ -172,17 +261,19 @@ Result<Match> find_verb(std::span<const Verb> verbs, std::span<const std::string
     if (whole.words > known || (whole.verb != nullptr && whole.words == known && !has_next_word)) {
         return whole;
     }
-    const std::string guess =
-        words.size() > known ? did_you_mean(words[known], next, "") : std::string();
+    // No synonym here: who types `hamster rm` does not want to remove a node.
     if (known == 0) {
-        return fail(Code::kInvalid, fmt::format("there is no `hamster {}`{}", words[0], guess));
+        return fail(Code::kInvalid, fmt::format("there is no `hamster {}`{}", words[0],
+                                                did_you_mean(words[0], next, "")));
     }
+    const std::string guess =
+        words.size() > known ? did_you_mean(synonym_among(next, words[known]), next, "") : "";
     return fail(Code::kInvalid,
                 fmt::format("`hamster {}` takes {}one of: {}{}", fmt::join(words.first(known), " "),
                             whole.words == known ? "flags, or " : "", fmt::join(next, " "), guess));
 }
 
-Result<Args> parse(const Verb& verb, std::span<const std::string> words) {
+Result<Args> parse(const Verb& verb, std::span<const std::string> words, const Flag* implied) {
     Args args;
     args.verb_ = &verb;
     bool flags_ended = false;
@@ -199,11 +290,8 @@ Result<Args> parse(const Verb& verb, std::span<const std::string> words) {
         const std::string_view bare = word.substr(word.starts_with("--") ? 2 : 1);
         const std::size_t equals = bare.find('=');
         const std::string name(bare.substr(0, equals));
-        const Flag* flag = find_flag(verb, name);
+        const Flag* flag = flag_spelled(verb, name);
         if (flag == nullptr) return std::unexpected(unknown_flag(verb, name));
-        if (args.was_said(name) && !flag->repeats) {
-            return fail(Code::kInvalid, fmt::format("-{} is given twice", name));
-        }
         std::string value = "true";
         if (equals != std::string_view::npos) {
             // Only what a variable can turn on needs a way to be turned off.
@@ -222,20 +310,15 @@ Result<Args> parse(const Verb& verb, std::span<const std::string> words) {
         if (!flag->value.empty() && value.empty()) {
             return fail(Code::kInvalid, fmt::format("the value of -{} is empty", name));
         }
-        if (args.was_given(name)) value = fmt::format("{},{}", args.at(name), value);
-        TRY(args.take(*flag, std::move(value), ""));
+        TRY(args.take_typed(*flag, name, std::move(value)));
+    }
+    if (implied != nullptr) {
+        TRY(args.take_implied(*implied));
     }
     if (find_flag(verb, "config") == nullptr) {
         TRY(args.check_required());
     }
-    const std::vector<std::string_view> wanted = split_words(verb.operands);
-    if (args.operands_.size() < wanted.size() && !wanted[args.operands_.size()].starts_with('[')) {
-        return fail(Code::kInvalid, fmt::format("{} is missing", wanted[args.operands_.size()]));
-    }
-    if (args.operands_.size() > wanted.size() && !verb.operands.ends_with("...")) {
-        return fail(Code::kInvalid,
-                    fmt::format("`{}` is one word too many", args.operands_[wanted.size()]));
-    }
+    TRY(check_operands(verb, args.operands_));
     return args;
 }
 

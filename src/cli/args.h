@@ -22,9 +22,26 @@ struct Flag {
     std::string_view help;
     std::string_view fallback;  // used when not given; empty: none
     bool required = false;
-    bool needs_socket = false;  // refused with -endpoint
-    bool is_flag_only = false;  // gives up data: never from a variable or the file
-    bool repeats = false;       // may be given several times; commas then join its values
+    bool needs_socket = false;      // refused with -endpoint
+    bool is_flag_only = false;      // gives up data: never from a variable or the file
+    bool repeats = false;           // may be given several times; commas then join its values
+    std::string_view choices = {};  // words among its values, which count in any case
+    std::string_view heading = {};  // in the help, above this flag and those after it
+};
+
+constexpr Flag with_choices(std::string_view choices, Flag flag) {
+    flag.choices = choices;
+    return flag;
+}
+
+// An older spelling of a verb, or of one of its flags. What runs the verb sees only today's.
+struct Alias {
+    std::string_view verb;
+    std::string_view old;  // "-detach", or the words of a verb
+    // The flag that `old` means. An old verb turns it on, or gives it its operand as the value.
+    std::string_view flag = {};
+
+    [[nodiscard]] bool is_flag() const { return old.starts_with('-'); }
 };
 
 class Args;
@@ -48,6 +65,7 @@ struct Verb {
     Run run;
     std::string_view lesson = {};  // shown below the flags: examples, explanations
     Role role = Role::kPlain;
+    std::span<const Alias> aliases = {};  // verbs() adds them
 };
 
 // What one invocation was given.
@@ -76,16 +94,22 @@ class Args {
     std::shared_ptr<const Endpoint> endpoint;
 
   private:
-    friend Result<Args> parse(const Verb& verb, std::span<const std::string> words);
+    friend Result<Args> parse(const Verb& verb, std::span<const std::string> words,
+                              const Flag* implied);
+    Result<void> take_typed(const Flag& flag, const std::string& spelling, std::string value);
+    Result<void> take_implied(const Flag& flag);
+
     const Verb* verb_ = nullptr;
     std::map<std::string, std::string, std::less<>> given_;
-    std::map<std::string, std::string, std::less<>> said_;  // with the source
+    std::map<std::string, std::string, std::less<>> said_;       // with the source
+    std::map<std::string, std::string, std::less<>> spellings_;  // as typed
     std::vector<std::string> operands_;
 };
 
 struct Match {
     const Verb* verb = nullptr;
-    std::size_t words = 0;  // of the command line, that named it
+    std::size_t words = 0;          // of the command line, that named it
+    const Flag* implied = nullptr;  // by an old spelling of the verb
 };
 
 // The longest verb that `words` start with; the error says what was meant, if that can be guessed.
@@ -93,7 +117,8 @@ Result<Match> find_verb(std::span<const Verb> verbs, std::span<const std::string
 
 // `words` are those after the verb. Errors are kInvalid and say what to type instead. A verb
 // with -config may get required flags from elsewhere: for it, check_required() is still to do.
-Result<Args> parse(const Verb& verb, std::span<const std::string> words);
+Result<Args> parse(const Verb& verb, std::span<const std::string> words,
+                   const Flag* implied = nullptr);
 
 // Null: the verb has none of this name.
 const Flag* find_flag(const Verb& verb, std::string_view name);
@@ -104,6 +129,11 @@ Error only_as_flag(const Flag& flag);
 // The candidate closest to `word`, if any is close enough to be what was meant.
 std::optional<std::string_view> closest(std::string_view word,
                                         std::span<const std::string_view> candidates);
+
+// The word of `choices` that is `typed` in any case; else `typed`.
+std::string as_choice(std::string_view typed, std::string_view choices);
+
+std::vector<std::string_view> split_words(std::string_view text);
 
 std::string usage_line(const Verb& verb);  // hamster init -data-dir DIR [flags]
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "runtime/real/cgroup.h"
 
 namespace hamster::cli {
@@ -116,7 +117,7 @@ Result<void> check_bench_options(const bench::Options& options) {
 
 Result<bench::Options> bench_options(const Args& args, const Terminal& terminal) {
     bench::Options options;
-    TRY_ASSIGN(options.mode, bench::parse_mode(args.operands()[0]));
+    TRY_ASSIGN(options.mode, bench::parse_mode(base::lower_case(args.operands()[0])));
     TRY_ASSIGN(options.endpoint, bench::parse_endpoint(args.at("endpoint")));
     options.path = args.value("path").value_or("");
     options.region = args.at("region");

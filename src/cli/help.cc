@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <vector>
 
 #include "cli/terminal.h"
@@ -12,142 +11,160 @@ namespace hamster::cli {
 
 namespace {
 
-// What can follow the words of a command that are typed already: first none, then "user".
-std::vector<std::pair<std::string, std::vector<std::string>>> tree(std::span<const Verb> verbs) {
-    std::vector<std::pair<std::string, std::vector<std::string>>> words;
-    for (const Verb& verb : verbs) {
-        for (std::size_t at = 0; at < verb.path.size();) {
-            const std::size_t end = std::min(verb.path.find(' ', at), verb.path.size());
-            const std::string before(verb.path.substr(0, at == 0 ? 0 : at - 1));
-            const std::string word(verb.path.substr(at, end - at));
-            auto known = std::ranges::find(words, before, &decltype(words)::value_type::first);
-            if (known == words.end()) known = words.insert(known, {before, {}});
-            if (std::ranges::find(known->second, word) == known->second.end()) {
-                known->second.push_back(word);
-            }
-            at = end + 1;
+constexpr std::size_t kHelpColumns = 80;
+constexpr std::size_t kSubjectIndent = 15;
+constexpr std::size_t kMeaningIndent = 26;
+
+constexpr std::string_view kWhichNode =
+    "Name the node with -data-dir DIR, unless it is the installed service. Most\n"
+    "commands also work from another machine, with -endpoint URL.\n";
+
+// A term, and beside it its meaning in as many lines as that needs.
+std::string help_row(std::string_view term, std::string_view meaning, std::size_t indent) {
+    std::string text;
+    std::string line = fmt::format("  {:<{}} ", term, indent - 4);
+    for (const std::string_view word : split_words(meaning)) {
+        const bool is_term_long = text.empty() && term.size() > indent - 4;
+        if (is_term_long || line.size() + 1 + word.size() > kHelpColumns) {
+            text += line.substr(0, line.find_last_not_of(' ') + 1) + "\n";
+            line.assign(indent - 1, ' ');
         }
+        line += fmt::format(" {}", word);
     }
-    words.front().second.emplace_back("help");
-    return words;
+    return text + line + "\n";
 }
 
-std::string join(const std::vector<std::string>& words) {
-    return fmt::format("{}", fmt::join(words, " "));
+// The first words of its verbs, as many as fit in a line.
+std::string first_words_of(const Subject& subject) {
+    constexpr std::string_view kMore = ", ...";
+    std::vector<std::string_view> words;
+    std::size_t end = kSubjectIndent;
+    for (const Verb* verb : verbs_of(subject)) {
+        const std::string_view word = split_words(verb->path).front();
+        if (std::ranges::find(words, word) != words.end()) continue;
+        end += word.size() + 2;
+        if (end + kMore.size() > kHelpColumns) {
+            return fmt::format("{}{}", fmt::join(words, ", "), kMore);
+        }
+        words.push_back(word);
+    }
+    return fmt::format("{}", fmt::join(words, ", "));
 }
 
-std::vector<std::string> dashed(const Verb& verb) {
-    std::vector<std::string> flags;
-    for (const Flag& flag : verb.flags) flags.push_back(fmt::format("-{}", flag.name));
-    return flags;
-}
-
-std::string bash(std::span<const Verb> verbs) {
-    std::string text =
-        "_hamster() {\n"
-        "    local word=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD-1]}\n"
-        "    case $before in\n"
-        "        -data-dir|--data-dir) COMPREPLY=($(compgen -d -- \"$word\")); return ;;\n"
-        "        -config|--config|-tls-cert|-tls-key|-endpoint-ca|--tls-cert|--tls-key|"
-        "--endpoint-ca)\n"
-        "            COMPREPLY=($(compgen -f -- \"$word\")); return ;;\n"
-        "    esac\n"
-        "    local words=\n"
-        "    case \"${COMP_WORDS[*]:1:$((COMP_CWORD-1))}\" in\n";
-    for (auto [before, next] : tree(verbs)) {
-        const auto verb = std::ranges::find(verbs, before, &Verb::path);
-        if (verb != verbs.end()) next.push_back(join(dashed(*verb)));
-        text += fmt::format("        '{}') words='{}' ;;\n", before, join(next));
+std::string old_spellings_of(const Verb& verb) {
+    std::string text = verb.aliases.empty() ? "" : "\nOlder spellings, which still work:\n";
+    for (const Alias& alias : verb.aliases) {
+        std::string now = "is now";
+        if (!alias.is_flag()) now += fmt::format(" {}", verb.path);
+        if (!alias.flag.empty()) now += fmt::format(" -{}", alias.flag);
+        if (verb.role == Role::kNode) now += ", also as a variable and in the file";
+        text += help_row(alias.old, now, kMeaningIndent);
     }
-    // The first pattern that fits counts, so a verb stands behind those below it.
-    std::vector<Verb> longest_first(verbs.begin(), verbs.end());
-    std::ranges::sort(longest_first, std::ranges::greater(),
-                      [](const Verb& verb) { return verb.path.size(); });
-    for (const Verb& verb : longest_first) {
-        text +=
-            fmt::format("        '{0}'|'{0} '*) words='{1}' ;;\n", verb.path, join(dashed(verb)));
-    }
-    text +=
-        "    esac\n"
-        "    COMPREPLY=($(compgen -W \"$words\" -- \"$word\"))\n"
-        "}\n"
-        "complete -F _hamster hamster\n";
     return text;
 }
 
-// For the inside of single quotes.
-std::string fish_text(std::string_view text) {
-    std::string escaped;
-    for (const char c : text) {
-        if (c == '\'' || c == '\\') escaped += '\\';
-        escaped += c;
-    }
-    return escaped;
-}
+struct HomeOfVerb {
+    std::string_view subject;
+    std::string_view example;
+};
 
-std::string fish(std::span<const Verb> verbs) {
-    std::string text = "complete -c hamster -f\n";
-    for (const auto& [before, next] : tree(verbs)) {
-        std::string when = "__fish_use_subcommand";
-        if (!before.empty()) {
-            when = fmt::format("not __fish_seen_subcommand_from {}", join(next));
-            for (std::size_t at = 0; at < before.size();) {
-                const std::size_t end = std::min(before.find(' ', at), before.size());
-                when += "; and __fish_seen_subcommand_from " + before.substr(at, end - at);
-                at = end + 1;
-            }
-            // `key` is a command, and follows `kms`.
-            for (const auto& [other, ignored] : tree(verbs)) {
-                const bool is_group = !other.empty() && other.find(' ') == std::string::npos;
-                if (is_group && !fmt::format(" {} ", before).contains(fmt::format(" {} ", other))) {
-                    when += "; and not __fish_seen_subcommand_from " + other;
-                }
-            }
-        }
-        text += fmt::format("complete -c hamster -n '{}' -a '{}'\n", when, join(next));
-    }
-    for (const Verb& verb : verbs) {
-        const std::string first(verb.path.substr(0, verb.path.find(' ')));
-        for (const Flag& flag : verb.flags) {
-            text += fmt::format(
-                "complete -c hamster -n '__fish_seen_subcommand_from {}' -o {} -d '{}'{}\n", first,
-                flag.name, fish_text(flag.help), flag.value.empty() ? "" : " -r -F");
+HomeOfVerb home_of(const Verb& verb) {
+    for (const Subject& subject : subjects()) {
+        for (const Example& example : subject.examples) {
+            if (!example.purpose.empty() || !example.line.starts_with(verb.path)) continue;
+            if (verb_of(example).path == verb.path) return {subject.name, example.line};
         }
     }
-    return text;
+    return {};
 }
 
 }  // namespace
 
-std::string overview(std::span<const Verb> verbs) {
+std::string overview() {
     std::string text =
-        "Hamster: a durable, S3-compatible object store in one binary.\n\n"
-        "Quick start:\n"
-        "  export HAMSTER_ACCESS_KEY_ID=hamster\n"
-        "  export HAMSTER_SECRET_ACCESS_KEY=keep-this-one-secret\n"
-        "  hamster init -data-dir ./data\n"
-        "  hamster serve -data-dir ./data\n\n"
-        "Commands:\n";
-    for (const Verb& verb : verbs) {
-        const std::string left = fmt::format("{} {}", verb.path, verb.operands);
-        text += fmt::format("  {:<26} {}\n", left, verb.summary);
+        "Hamster: a durable, S3-compatible object store in one binary.\n\nEvery day:\n";
+    for (const Verb* verb : verbs_of(subjects().front())) {
+        text += help_row(verb->path, verb->summary, kSubjectIndent);
     }
-    text +=
-        fmt::format("  {:<26} {}\n\n", "help [COMMAND]", "Show this, or the flags of a command");
-    text +=
-        "Flags may be written -flag value, -flag=value, --flag value or --flag=value.\n\n"
+    text += "\nSubjects. `hamster help SUBJECT` shows the commands, with examples:\n";
+    for (const Subject& subject : subjects().subspan(1)) {
+        text += help_row(subject.name, subject.title, kSubjectIndent);
+        text += help_row("", first_words_of(subject), kSubjectIndent + 2);
+    }
+    return text +
+           "\nQuick start:\n"
+           "  export HAMSTER_ACCESS_KEY_ID=hamster\n"
+           "  export HAMSTER_SECRET_ACCESS_KEY=keep-this-one-secret\n"
+           "  hamster init -data-dir ./data\n"
+           "  hamster serve -data-dir ./data\n\n"
+           "`hamster help COMMAND` shows its flags. `hamster help -all` lists everything.\n";
+}
+
+std::string help_of_all() {
+    std::string text;
+    // One line for each, so that grep finds it.
+    const auto add = [&text](std::string_view path, std::string_view operands,
+                             std::string_view summary) {
+        text += fmt::format("  {:<32}  {}\n", fmt::format("{} {}", path, operands), summary);
+    };
+    for (const Subject& subject : subjects()) {
+        text += fmt::format("{}{}: {}\n", text.empty() ? "" : "\n", subject.name, subject.title);
+        for (const Verb* verb : verbs_of(subject)) add(verb->path, verb->operands, verb->summary);
+    }
+    add("help", "[SUBJECT | COMMAND]", "Show examples, or the flags of a command");
+    return fmt::format(
+        "{}\n{}Flags may be written -flag value, -flag=value, --flag value or --flag=value.\n\n"
         "Environment:\n"
-        "  HAMSTER_ACCESS_KEY_ID, HAMSTER_SECRET_ACCESS_KEY   the key pair of root, for serve;\n"
-        "                                                     yours, for -endpoint\n"
-        "  HAMSTER_DATA_DIR, HAMSTER_CONFIG                   in place of -data-dir, -config\n"
-        "  HAMSTER_FOO_BAR                                    in place of -foo-bar of serve\n"
-        "  HAMSTER_ENDPOINT, HAMSTER_ENDPOINT_CA              in place of -endpoint, -endpoint-ca\n"
-        "  HAMSTER_LOG_FORMAT=json                            log in JSON\n\n";
-    text += fmt::format(
-        "Exit codes: {} done, {} failed, {} wrong command line or environment, {} the node is not "
-        "running.\n",
-        kExitOk, kExitFailed, kExitUsage, kExitNotRunning);
-    return text;
+        "  HAMSTER_ACCESS_KEY_ID,            the key pair of root, for serve;\n"
+        "  HAMSTER_SECRET_ACCESS_KEY         yours, for -endpoint\n"
+        "  HAMSTER_DATA_DIR, HAMSTER_CONFIG  in place of -data-dir, -config\n"
+        "  HAMSTER_FOO_BAR                   in place of -foo-bar of serve\n"
+        "  HAMSTER_ENDPOINT                  in place of -endpoint\n"
+        "  HAMSTER_ENDPOINT_CA               in place of -endpoint-ca\n"
+        "  HAMSTER_LOG_FORMAT=json           log in JSON\n\n"
+        "Exit codes: {} done, {} failed, {} wrong command line or environment,\n"
+        "{} the node is not running.\n",
+        text, kWhichNode, kExitOk, kExitFailed, kExitUsage, kExitNotRunning);
+}
+
+std::string help_of(const Subject& subject) {
+    std::string text = fmt::format("{}: {}\n\n", subject.name, subject.title);
+    if (!subject.lesson.empty()) text += fmt::format("{}\n", subject.lesson);
+    bool asks_a_node = false;
+    for (const Example& example : subject.examples) {
+        const Verb& verb = verb_of(example);
+        asks_a_node = asks_a_node || find_flag(verb, "data-dir") != nullptr;
+        text += fmt::format("{}:\n    hamster {}\n",
+                            example.purpose.empty() ? verb.summary : example.purpose, example.line);
+    }
+    return fmt::format("{}\n{}`hamster help COMMAND` shows all flags of a command.\n", text,
+                       asks_a_node ? kWhichNode : "");
+}
+
+std::string help_of(const Verb& verb) {
+    std::string text = fmt::format("{}\n\nUsage: {}\n", verb.summary, usage_line(verb));
+    if (!verb.flags.empty()) text += "\nFlags:\n";
+    for (const Flag& flag : verb.flags) {
+        if (!flag.heading.empty()) text += fmt::format("\n{}:\n", flag.heading);
+        text += help_row(flag_usage(flag), flag_meaning(flag), kMeaningIndent);
+    }
+    if (const std::string lesson = lesson_of(verb); !lesson.empty()) text += "\n" + lesson;
+    return text + old_spellings_of(verb);
+}
+
+std::string more_about(const Verb& verb) {
+    const Subject* const same = find_subject(verb.path);
+    if (same != nullptr) return "\nSee also the subject " + help_of(*same);
+    return fmt::format("\nSee also `hamster help {}`.\n", home_of(verb).subject);
+}
+
+std::string lesson_of(const Verb& verb) {
+    const std::string_view example = home_of(verb).example;
+    if (example == verb.path || verb.lesson.contains(fmt::format("hamster {} ", verb.path))) {
+        return std::string(verb.lesson);
+    }
+    return fmt::format("{}{}Example:\n  hamster {}\n", verb.lesson, verb.lesson.empty() ? "" : "\n",
+                       example);
 }
 
 std::string flag_usage(const Flag& flag) {
@@ -161,23 +178,6 @@ std::string flag_meaning(const Flag& flag) {
     if (flag.is_flag_only) note = " (only as a flag)";
     if (!flag.fallback.empty()) note = fmt::format(" (default {})", flag.fallback);
     return fmt::format("{}{}", flag.help, note);
-}
-
-std::string help_of(const Verb& verb) {
-    std::string text = fmt::format("{}\n\nUsage: {}\n", verb.summary, usage_line(verb));
-    if (!verb.flags.empty()) text += "\nFlags:\n";
-    for (const Flag& flag : verb.flags) {
-        text += fmt::format("  {:<20} {}\n", flag_usage(flag), flag_meaning(flag));
-    }
-    if (!verb.lesson.empty()) text += fmt::format("\n{}", verb.lesson);
-    return text;
-}
-
-std::optional<std::string> completion(std::span<const Verb> verbs, std::string_view shell) {
-    if (shell == "bash") return bash(verbs);
-    if (shell == "zsh") return "autoload -U +X bashcompinit && bashcompinit\n" + bash(verbs);
-    if (shell == "fish") return fish(verbs);
-    return std::nullopt;
 }
 
 }  // namespace hamster::cli

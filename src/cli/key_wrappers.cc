@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "base/letters.h"
 #include "crypto/wipe.h"
 #include "keys/key_program.h"
 #include "keys/key_vault.h"
@@ -70,7 +71,7 @@ Result<crypto::KeyWrappers> key_wrappers(const Args& args, const Terminal& termi
     const auto old = args.value("old-master-key");
     if (!old) return out;
     for (const auto& [name, flag] : kKinds) {
-        if (!old->starts_with(fmt::format("{}:", name))) continue;
+        if (!base::lower_case(*old).starts_with(fmt::format("{}:", name))) continue;
         auto made =
             make(name, old->substr(name.size() + 1), keys::VaultRole::kOld, terminal, random);
         if (!made) return fail(std::move(made).error(), "-old-master-key");

@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "admin/change_log.h"
+#include "base/letters.h"
 #include "cli/ownership.h"
 #include "runtime/real/local_process.h"
 #include "runtime/real/loops.h"
@@ -36,7 +37,7 @@ void log_offline_change(const Terminal& terminal, std::string_view operation,
     record.object("arguments", boost::json::serialize(arguments));
     if (error != nullptr) record.text("reason", error->context);
     const char* const format = terminal.env("HAMSTER_LOG_FORMAT");
-    const bool is_json = format != nullptr && std::string_view(format) == "json";
+    const bool is_json = format != nullptr && base::lower_case(format) == "json";
     base::configure_log(base::LogLevel::kInfo,
                         is_json ? base::LogFormat::kJson : base::LogFormat::kHuman);
     record.write();

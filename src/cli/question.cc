@@ -6,6 +6,8 @@
 #include <iostream>
 #include <ostream>
 
+#include "base/letters.h"
+
 namespace hamster::cli {
 
 bool agrees(const std::string& question, std::string_view flag, Terminal& terminal) {
@@ -20,7 +22,7 @@ bool agrees(const std::string& question, std::string_view flag, Terminal& termin
     terminal.err << std::flush;
     std::string typed;
     std::getline(std::cin, typed);
-    if (typed == "y" || typed == "Y" || typed == "yes") return true;
+    if (base::same_ignoring_case(typed, "y") || base::same_ignoring_case(typed, "yes")) return true;
     terminal.err << "hamster: nothing has been changed\n";
     return false;
 }

@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <iostream>
 #include <span>
 #include <utility>
 
+#include "base/letters.h"
 #include "cli/config/configure.h"
 #include "cli/config/names.h"
 #include "cli/help.h"
@@ -32,36 +34,42 @@ bool asks_for_help(std::span<const std::string> words) {
     return false;
 }
 
-// With the verbs below it, if it has some.
-std::string whole_help_of(const Verb& verb) {
-    std::string below;
-    for (const Verb& other : verbs()) {
-        if (!other.path.starts_with(fmt::format("{} ", verb.path))) continue;
-        below += fmt::format("  hamster {:<20} {}\n", other.path, other.summary);
+std::span<const std::string> before_flags(std::span<const std::string> words) {
+    return {words.begin(), std::ranges::find_if(words, [](const std::string& word) {
+                return word.starts_with('-');
+            })};
+}
+
+int no_such_verb(std::span<const std::string> words, const Error& error, Terminal& terminal) {
+    const Subject* const subject = subject_about(before_flags(words));
+    return usage_error(
+        terminal, error,
+        subject == nullptr ? "hamster help" : fmt::format("hamster help {}", subject->name));
+}
+
+// Empty: the words name nothing.
+std::string help_about(std::span<const std::string> words) {
+    if (words.empty() || words[0] == "help" || asks_for_help(words.first(1))) return overview();
+    if (words[0] == "-all" || words[0] == "--all" || words[0] == "all") return help_of_all();
+    if (const auto match = find_verb(verbs(), words)) {
+        return help_of(*match->verb) + more_about(*match->verb);
     }
-    return help_of(verb) + (below.empty() ? "" : "\nSee also:\n" + below);
+    const std::string name =
+        base::lower_case(fmt::format("{}", fmt::join(before_flags(words), " ")));
+    if (const Subject* const subject = find_subject(name)) return help_of(*subject);
+    // Of a group such as `user`: every verb in it.
+    std::string text;
+    for (const Verb& verb : verbs()) {
+        if (verb.path.starts_with(name + " ")) text += (text.empty() ? "" : "\n") + help_of(verb);
+    }
+    return text;
 }
 
 int help(std::span<const std::string> words, Terminal& terminal) {
-    if (words.empty() || words[0] == "help") {
-        terminal.out << overview(verbs());
-        return kExitOk;
-    }
-    const auto match = find_verb(verbs(), words);
-    if (match) {
-        terminal.out << whole_help_of(*match->verb);
-        return kExitOk;
-    }
-    // Of a group such as `user`: every verb in it.
-    bool is_group = false;
-    const std::string group = fmt::format("{} ", fmt::join(words, " "));
-    for (const Verb& verb : verbs()) {
-        if (verb.path.starts_with(group)) {
-            terminal.out << (is_group ? "\n" : "") << help_of(verb);
-            is_group = true;
-        }
-    }
-    return is_group ? kExitOk : usage_error(terminal, match.error(), "hamster help");
+    const std::string text = help_about(words);
+    if (text.empty()) return no_such_verb(words, find_verb(verbs(), words).error(), terminal);
+    terminal.out << text;
+    return kExitOk;
 }
 
 // `server` has only the flags of MinIO, while our messages name those of `serve`.
@@ -140,7 +148,7 @@ int run_with_safe_output(const Verb& verb, const Args& args, Terminal& terminal)
 int run(const std::vector<std::string>& words, Terminal& terminal) {
     const std::span<const std::string> all(words);
     if (words.empty()) {
-        terminal.err << overview(verbs());
+        terminal.err << overview();
         return kExitUsage;
     }
     if (words[0] == "help" || words[0] == "-h" || words[0] == "-help" || words[0] == "--help") {
@@ -153,15 +161,11 @@ int run(const std::vector<std::string>& words, Terminal& terminal) {
     if (words.size() > 1 && words[0] == "minio" && words[1] == "server") {
         return run({words.begin() + 1, words.end()}, terminal);
     }
+    if (asks_for_help(all)) return help(all, terminal);
     const auto match = find_verb(verbs(), all);
-    if (!match) return usage_error(terminal, match.error(), "hamster help");
-    const auto rest = all.subspan(match->words);
-    if (asks_for_help(rest)) {
-        terminal.out << whole_help_of(*match->verb);
-        return kExitOk;
-    }
+    if (!match) return no_such_verb(all, match.error(), terminal);
     const Verb& verb = *match->verb;
-    auto args = parse(verb, rest);
+    auto args = parse(verb, all.subspan(match->words), match->implied);
     if (!args && verb.path == "server") {
         args = std::unexpected(with_advice_for_server(std::move(args).error(), terminal));
     }

@@ -27,7 +27,7 @@ Outcome type(const std::vector<std::string>& words) {
 }
 
 TEST(Run, HelpNamesEveryVerbAndEveryFlag) {
-    const Outcome overview = type({"help"});
+    const Outcome overview = type({"help", "-all"});
     EXPECT_EQ(overview.code, kExitOk);
     for (const Verb& verb : verbs()) {
         EXPECT_NE(overview.out.find(std::string(verb.path)), std::string::npos);
@@ -45,7 +45,7 @@ TEST(Run, HelpNamesEveryVerbAndEveryFlag) {
             }
         }
     }
-    EXPECT_EQ(type({"help", "help"}).out, overview.out);
+    EXPECT_EQ(type({"help", "help"}).out, type({"help"}).out);
     EXPECT_NE(type({"help", "user"}).out.find("hamster user delete NAME"), std::string::npos);
 }
 

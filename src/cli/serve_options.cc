@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "base/log.h"
 #include "bench/options.h"
 #include "cli/config/root_keys.h"
@@ -169,16 +170,17 @@ Result<std::vector<access::AddressRange>> trusted_proxies(std::string_view text)
 Result<limit::Options> limit_options(std::string_view text) {
     constexpr std::uint64_t kHighest = 100'000;
     if (text == "auto") return limit::Options{};
-    if (text == "off") return limit::Options{.is_on = false};
+    if (text == "off" || text == "none") return limit::Options{.is_on = false};
     const std::size_t dash = text.find('-');
     const auto floor = base::parse_u64(text.substr(0, dash));
     const auto ceiling =
         base::parse_u64(dash == std::string_view::npos ? "" : text.substr(dash + 1));
     if (!floor || !ceiling || *floor == 0 || *floor > *ceiling || *ceiling > kHighest) {
-        return fail(Code::kInvalid,
-                    fmt::format("-limit is auto, off, or a floor and a ceiling from 1 to {}, such "
-                                "as 4-64",
-                                kHighest));
+        return fail(
+            Code::kInvalid,
+            fmt::format("-request-limit is auto, off, or a floor and a ceiling from 1 to {}, such "
+                        "as 4-64",
+                        kHighest));
     }
     limit::Options options;
     options.range = {static_cast<std::uint32_t>(*floor), static_cast<std::uint32_t>(*ceiling)};
@@ -196,7 +198,7 @@ Result<int> shed_status(std::string_view text) {
 
 Result<void> set_up_log(const Args& args, const Terminal& terminal) {
     TRY_ASSIGN(const base::LogLevel level, log_level(args.at("log-level")));
-    const std::string format = env_or_empty(terminal, "HAMSTER_LOG_FORMAT");
+    const std::string format = base::lower_case(env_or_empty(terminal, "HAMSTER_LOG_FORMAT"));
     if (!format.empty() && format != "json" && format != "human") {
         return fail(Code::kInvalid, "HAMSTER_LOG_FORMAT is json or human");
     }
@@ -266,7 +268,7 @@ Result<node::Options> serve_options(const Args& args, const Terminal& terminal) 
     options.s3.allows_plain_keys = args.is_on("allow-sse-c-http");
     options.s3.access_log = args.is_on("access-log");
     TRY_ASSIGN(options.s3.proxies, trusted_proxies(args.value("trusted-proxy").value_or("")));
-    TRY_ASSIGN(options.limit, limit_options(args.value("limit").value_or("auto")));
+    TRY_ASSIGN(options.limit, limit_options(args.value("request-limit").value_or("auto")));
     TRY_ASSIGN(options.shed_status, shed_status(args.value("shed-status").value_or("503")));
     if (const auto day = args.value("lifecycle-day")) {
         TRY_ASSIGN(options.s3.lifecycle_day_ms, lifecycle_day(*day));

@@ -29,7 +29,7 @@ struct Terminal {
     std::vector<ValueOrigin> origins = {};
 };
 
-// Exit codes of every verb; printed by `hamster help`.
+// Exit codes of every verb; printed by `hamster help -all`.
 inline constexpr int kExitOk = 0;
 inline constexpr int kExitFailed = 1;
 inline constexpr int kExitUsage = 2;       // the command line or the environment is wrong

@@ -1,6 +1,6 @@
 // The table of verbs. Dispatch, help and completions are made from it. Each file in verbs/ has the
-// rows of one subject, with their flags and the functions that run them: a new verb changes only
-// that file.
+// rows of some verbs, with their flags and the functions that run them. A new verb also needs an
+// example in subjects.cc.
 #pragma once
 
 #include <span>
@@ -10,7 +10,6 @@
 
 namespace hamster::cli {
 
-// All of them, in the order of `hamster help`.
 std::span<const Verb> verbs();
 
 // Of a verb that works on the data directory itself, or asks for an operation with kSocketOnly.
@@ -26,6 +25,7 @@ inline constexpr Flag kEndpointCa{"endpoint-ca", "FILE",
 inline constexpr Flag kConfig{
     "config", "FILE", "the node's file of settings, or `none`. Else /etc/hamster/hamster.conf", ""};
 inline constexpr Flag kJson{"json", "", "print JSON", ""};
+inline constexpr Flag kNoWait{"no-wait", "", "start it and return at once", ""};
 inline constexpr Flag kClientFlags[] = {kAskedNode, kJson};
 
 // Without -config. Each of them is a setting.

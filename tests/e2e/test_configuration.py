@@ -221,7 +221,7 @@ def test_root_is_told_what_the_user_of_the_node_cannot_read(tmp_path):
 
 def test_the_man_page_has_every_command_and_only_plain_roff():
     page = done("manual")
-    listed = done("help").split("\nCommands:\n")[1].split("\n\n")[0]
+    listed = done("help", "-all")
     verbs = re.findall(r"^  ([a-z][a-z-]*(?: [a-z][a-z-]*)*) ", listed, re.MULTILINE)
     assert re.findall(r"^\.SS (.*)$", page.replace("\\-", "-"), re.MULTILINE) == verbs[:-1]
     requests = {line.split()[0] for line in page.splitlines() if line.startswith((".", "'"))}
@@ -240,5 +240,6 @@ def test_the_man_page_has_every_command_and_only_plain_roff():
         ".ad",
     }
     assert page.isascii() and "\n\n" not in page
-    for flag in re.findall(r"^  (-[a-z0-9-]+)", done("help", "serve"), re.MULTILINE):
+    of_serve = done("help", "serve").split("\nOlder spellings")[0]
+    for flag in re.findall(r"^  (-[a-z0-9-]+)", of_serve, re.MULTILINE):
         assert "\n.B\n" + flag.replace("-", "\\-") in page

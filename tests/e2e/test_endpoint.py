@@ -23,6 +23,7 @@ SCRIPT = {
     "user disable ada": 0,
     "user enable ada": 0,
     "key create ada -expires 2099-01-01 -policy policy.json -json": 0,
+    "key delete ABSENT": 1,
     "key revoke ABSENT": 1,
     "user list -json": 0,
     "policy create read policy.json": 0,
@@ -51,6 +52,7 @@ SCRIPT = {
     "user delete ada": 0,
     "webhook add thumbs http://127.0.0.1:1/events -json": 0,
     "webhook change thumbs -dialect minio -sign -json": 0,
+    "webhook set thumbs -dialect AWS": 0,
     "webhook list": 0,
     "webhook test absent": 1,
     "webhook skip thumbs -all": 0,
@@ -66,8 +68,11 @@ SCRIPT = {
     "replication remove records far": 1,
     "replication accept records -off": 0,
     "settings set block-public-access on": 0,
+    "settings set default-object-ownership objectwriter": 0,
+    "settings set feed-age DEFAULT": 0,
     "settings show": 0,
     "retention report records -csv": 0,
+    "audit -user nobody -kind DELETE -cause Request -since Yesterday -limit ALL": 0,
     "audit -user nobody": 0,
     "events -bucket absent": 0,
     "restore records -to now": 0,
@@ -77,12 +82,16 @@ SCRIPT = {
     "import list": 0,
     "import report": 1,
     "import limit 1MiB": 1,
+    "import set -bytes-per-second NONE": 1,
+    "import -stop": 1,
     "import stop": 1,
     "import wake records": 0,
     "audit export": 0,
     "audit export set records": 1,
+    "audit export -off": 0,
     "audit export off": 0,
     "objects": 0,
+    "audit reads records SHOW": 0,
     "audit reads records on": 0,
     "token": 0,
     "can-stop -node n1": 1,
@@ -90,6 +99,7 @@ SCRIPT = {
     "drain n2": 1,
     "undrain n2": 1,
     "remove n2": 1,
+    "set-profile AUTO": 0,
     "set-profile auto": 0,
     "optimize": 0,
     "scrub": 0,
@@ -157,7 +167,7 @@ def keys_of_new_user(node, name):
 
 
 def test_every_verb_is_tried_here_or_says_that_it_stays_on_the_node():
-    listed = done("help").stdout.split("\nCommands:\n")[1].split("\n\n")[0]
+    listed = done("help -all").stdout
     verbs = re.findall(r"^  ([a-z][a-z-]*(?: [a-z][a-z-]*)*) ", listed, re.MULTILINE)
     tried = {v for v in verbs for line in [*SCRIPT, *WATCHING] if f"{line} ".startswith(f"{v} ")}
     assert sorted(verbs) == sorted([*tried, *ON_THE_NODE, *WITHOUT_A_NODE])
@@ -209,7 +219,7 @@ def test_a_drain_asks_waits_and_gives_a_hint_that_works(tmp_path):
     with Cluster(tmp_path, 2) as cluster:
         cluster.wait_profile("1+1")
         url = url_of(cluster.node("n1"))
-        assert "say -reencode to agree" in failure(f"drain n2 -endpoint {url}")
+        assert "say -force to agree" in failure(f"drain n2 -endpoint {url}")
         hint = done("drain n2 -reencode -wait", HAMSTER_ENDPOINT=url).stdout.split("hamster ")[1]
         assert hint == f"remove n2 -endpoint {url}\n"
         assert "n2 is no member any more" in done(hint).stdout

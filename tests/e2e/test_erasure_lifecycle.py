@@ -92,7 +92,7 @@ def test_shrink_past_a_profile(tmp_path):
         stored = fill(cluster, "first", sizes=SIZES)
         leaving = cluster.followers()[0]
         run = cluster.any().verb("drain", leaving.name)
-        assert run.returncode != 0 and "-reencode" in run.stderr, run
+        assert run.returncode != 0 and "-force" in run.stderr, run
         assert cluster.members()[leaving.name]["state"] == "up"
         verb(cluster, "drain", leaving.name, "-reencode", "-wait")
         assert {s["profile"] for s in cluster.layout()["stored"]} <= {"1+1"}

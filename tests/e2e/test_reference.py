@@ -47,7 +47,8 @@ def test_the_manual_uses_only_commands_and_flags_that_exist():
         if "-data-dir" in listed:
             listed.add("-config")
     flags["health"] |= {"-data-dir", "-config"}
-    flags["help"] = set()
+    flags["config check"] |= flags["serve"]
+    flags["help"] = {"-all"}
     # At the start of a line of code, or of what stands between backticks.
     call = re.compile(r"(?:^ *(?:\$ )?|`|-- |release/)hamster ([a-z][^`&|)#\n]*)", re.MULTILINE)
     wrong = []

@@ -7,6 +7,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/letters.h"
 #include "base/text.h"
 #include "cli/config/names.h"
 
@@ -40,11 +41,17 @@ std::optional<Found> named_by_command(const Args& args, std::string_view flag,
     return Found{args.at(flag), fmt::format("-{}", flag), {}};
 }
 
+// NONE too, unless there is such a file.
+bool names_no_file(const std::string& value) {
+    std::error_code ignored;
+    return value == "none" || (base::lower_case(value) == "none" && !fs::exists(value, ignored));
+}
+
 Result<Sources> sources_of(const Args& args, const Terminal& terminal) {
     const Sources variables(terminal.env);
     Sources sources = variables;
     if (const auto file = named_by_command(args, "config", variables)) {
-        if (file->value == "none") return variables;
+        if (names_no_file(file->value)) return variables;
         sources.read(file->value);
         const bool is_absent = !sources.fault() && sources.fault().error().code == Code::kNotFound;
         if (is_absent) return fail(sources.fault().error(), file->source());
@@ -95,6 +102,15 @@ Result<void> take_setting(const SettingName& setting, Args* args, Terminal* term
         TRY_ASSIGN(found, whole_secret(*args->sources, setting.variable));
     }
     if (!found) return {};
+    const auto old = setting.old_variable.empty()
+                         ? std::nullopt
+                         : args->sources->in_variable(setting.old_variable);
+    if (old && old->value != found->value) {
+        return fail(
+            Code::kInvalid,
+            fmt::format("{0} and {1} are the same setting, with different values: set only {1}",
+                        old->variable, setting.variable));
+    }
     const auto taken = args->take(flag, found->value, found->source());
     if (!taken) return fail(taken.error(), found->source());
     const bool is_shown = setting.holds == Holds::kText || setting.holds == Holds::kPath;

@@ -89,6 +89,33 @@ TEST_F(Configuration, FlagThenVariableThenFileThenDefault) {
     EXPECT_EQ(value({"serve", "-log-level", "debug"}, "log-level"), "debug");
 }
 
+TEST_F(Configuration, AnOldNameCountsInEachPlace) {
+    save("hamster.conf", "limit = 1-2\n");
+    EXPECT_EQ(value({"serve"}, "request-limit"), "1-2");
+    save("hamster.conf", "limit = 1-2\nrequest-limit = 1-3\n");
+    EXPECT_SAYS(check(2), "request-limit has another value");
+    save("hamster.conf", "request-limit = 1-3\n");
+    env["HAMSTER_LIMIT"] = "1-4";
+    env["HAMSTER_REQUEST_LIMIT"] = "";
+    EXPECT_EQ(value({"serve"}, "request-limit"), "1-4");
+    EXPECT_SAYS(check(0), "has no effect: HAMSTER_LIMIT wins");
+    EXPECT_FALSE(check(0).contains("HAMSTER_LIMIT has no effect"));
+    EXPECT_SAYS(check(0, {"-json"}),
+                R"({"name":"limit","variable":"HAMSTER_LIMIT","value":"1-4","source":"variable")");
+    EXPECT_EQ(value({"serve", "-limit", "1-5"}, "request-limit"), "1-5");
+    env["HAMSTER_REQUEST_LIMIT"] = "1-4";
+    EXPECT_EQ(value({"serve"}, "request-limit"), "1-4");
+    env["HAMSTER_REQUEST_LIMIT"] = "1-6";
+    EXPECT_SAYS(check(2), "with different values");
+}
+
+TEST_F(Configuration, ChoicesCountInAnyCase) {
+    save("hamster.conf", "log-level = INFO\nconsole = None\nlog-format = Human\n");
+    env["HAMSTER_ADMIN"] = "NONE";
+    EXPECT_SAYS(check(0, {"-request-limit", "Off"}), "takes these settings");
+    EXPECT_SAYS(check(0, {"-config", "NONE"}), "File: none");
+}
+
 TEST_F(Configuration, EveryFlagOfServeIsASettingOrRefusedByName) {
     std::set<std::string> refused;
     for (const Flag& flag : serve_flags()) {

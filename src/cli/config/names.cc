@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/letters.h"
+#include "cli/aliases.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
@@ -43,6 +44,14 @@ std::string plain_name(std::string_view written) {
     return name.starts_with("hamster-") ? name.substr(kOurPrefix.size()) : name;
 }
 
+std::string old_variable_of(const Flag& flag) {
+    for (const Alias& alias : kAliases) {
+        if (alias.verb == "serve" && alias.flag == flag.name)
+            return variable_of(alias.old.substr(1));
+    }
+    return {};
+}
+
 }  // namespace
 
 std::string SettingName::in_file() const { return plain_name(variable); }
@@ -59,7 +68,7 @@ std::span<const SettingName> setting_names() {
     static const std::vector<SettingName> all = [] {
         std::vector<SettingName> names;
         const auto add = [&names](const std::string& variable, Holds holds, const Flag* flag) {
-            names.push_back({variable, holds, flag});
+            names.push_back({variable, holds, flag, flag == nullptr ? "" : old_variable_of(*flag)});
             if (holds != Holds::kSecret) return;
             names.push_back({variable + std::string(kFileSuffix), Holds::kPath, nullptr});
         };
@@ -73,15 +82,20 @@ std::span<const SettingName> setting_names() {
 }
 
 const SettingName* find_setting(std::string_view variable) {
-    const auto all = setting_names();
-    const auto found = std::ranges::find(all, variable, &SettingName::variable);
-    return found == all.end() ? nullptr : &*found;
+    if (variable.empty()) return nullptr;
+    for (const SettingName& setting : setting_names()) {
+        if (variable == setting.variable || variable == setting.old_variable) return &setting;
+    }
+    return nullptr;
 }
 
 const SettingName* find_written_setting(std::string_view written) {
-    const auto all = setting_names();
-    const auto found = std::ranges::find(all, plain_name(written), &SettingName::in_file);
-    return found == all.end() ? nullptr : &*found;
+    const std::string name = plain_name(written);
+    if (name.empty()) return nullptr;
+    for (const SettingName& setting : setting_names()) {
+        if (name == setting.in_file() || name == plain_name(setting.old_variable)) return &setting;
+    }
+    return nullptr;
 }
 
 const SettingName* nearest_setting(std::string_view written) {

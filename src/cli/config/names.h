@@ -25,7 +25,8 @@ enum class Holds : std::uint8_t {
 struct SettingName {
     std::string variable;
     Holds holds = Holds::kText;
-    const Flag* flag = nullptr;  // null: there is none
+    const Flag* flag = nullptr;     // null: there is none
+    std::string old_variable = {};  // from an alias of the flag, if it has one
 
     // foo-bar
     [[nodiscard]] std::string in_file() const;
@@ -33,7 +34,7 @@ struct SettingName {
 
 // In the order of `hamster help serve`, then those without a flag.
 std::span<const SettingName> setting_names();
-// Null: there is none.
+// Null: there is none. Old names count too.
 const SettingName* find_setting(std::string_view variable);
 // Also foo-bar, -foo-bar, FOO_BAR and any other case.
 const SettingName* find_written_setting(std::string_view written);

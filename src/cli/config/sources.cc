@@ -56,6 +56,7 @@ Result<void> Sources::take_line(const base::Assignment& line, base::Dialect dial
         return std::unexpected(only_as_flag(*setting->flag));
     }
     Found found{*line.value, setting->variable, fmt::format("{}, line {}", path_, line.line)};
+    if (setting->flag != nullptr) found.value = as_choice(found.value, setting->flag->choices);
     if (setting->holds == Holds::kPath) {
         TRY_ASSIGN(found.value, path_beside(path_, found.value));
     }
@@ -97,13 +98,17 @@ Sources Sources::read_again() const {
 
 std::optional<Found> Sources::in_variable(const std::string& variable) const {
     const char* const text = env_ ? env_(variable.c_str()) : nullptr;
-    if (text == nullptr) return std::nullopt;
-    // A file of variables from Windows leaves a CR. A secret is taken as it is.
     const SettingName* const setting = find_setting(variable);
+    if (text == nullptr || base::without_blanks(text).empty()) {
+        const bool has_old = setting != nullptr && !setting->old_variable.empty() &&
+                             variable != setting->old_variable;
+        return has_old ? in_variable(setting->old_variable) : std::nullopt;
+    }
+    // A file of variables from Windows leaves a CR. A secret is taken as it is.
     const bool is_secret = setting != nullptr && setting->holds == Holds::kSecret;
     const std::string_view value = is_secret ? text : base::without_blanks(text);
-    if (base::without_blanks(value).empty()) return std::nullopt;
-    return Found{std::string(value), variable, {}};
+    const bool has_flag = setting != nullptr && setting->flag != nullptr;
+    return Found{as_choice(value, has_flag ? setting->flag->choices : ""), variable, {}};
 }
 
 std::optional<Found> Sources::in_file(const std::string& variable) const {

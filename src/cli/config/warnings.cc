@@ -113,7 +113,8 @@ void warn_of_file(const Sources& sources, std::vector<std::string>* out) {
         // An image and a service set variables that the writer of the file does not see.
         const auto variable = sources.in_variable(setting.variable);
         if (variable && variable->value != line->value) {
-            out->push_back(fmt::format("{} has no effect: {} wins", line->place, setting.variable));
+            out->push_back(
+                fmt::format("{} has no effect: {} wins", line->place, variable->variable));
         }
         const bool is_name =
             setting.variable.contains("_KEY_ID") || setting.variable.ends_with("_USER");

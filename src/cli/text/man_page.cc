@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/letters.h"
 #include "cli/help.h"
 #include "cli/verbs.h"
 
@@ -109,14 +110,16 @@ std::string roff_verb(const Verb& verb) {
         const bool is_common =
             flag.name == "data-dir" || flag.name == "config" || flag.name.starts_with("endpoint");
         if ((is_common && asks_a_node) || (repeats_serve && flag.name != "json")) continue;
+        if (!flag.heading.empty()) out += ".PP\n.I\n" + roff_line(flag.heading);
         out += roff_entry(flag_usage(flag), flag_meaning(flag));
     }
-    return verb.lesson.empty() ? out : out + ".PP\n" + roff_text(verb.lesson);
+    const std::string lesson = lesson_of(verb);
+    return lesson.empty() ? out : out + ".PP\n" + roff_text(lesson);
 }
 
 }  // namespace
 
-std::string man_page(std::span<const Verb> verbs, std::string_view version) {
+std::string man_page(std::string_view version) {
     std::string page = fmt::format(
         ".TH HAMSTER 1 \"\" \"hamster {}\" \"User Commands\"\n"
         ".nh\n.ad l\n"
@@ -127,8 +130,11 @@ std::string man_page(std::span<const Verb> verbs, std::string_view version) {
     for (const Flag& flag : {kAskedNode, kEndpoint, kEndpointCa, kConfig}) {
         page += roff_entry(flag_usage(flag), flag.help);
     }
-    page += ".SH COMMANDS\n";
-    for (const Verb& verb : verbs) page += roff_verb(verb);
+    for (const Subject& subject : subjects()) {
+        page += fmt::format(".SH COMMANDS: {}\n{}", base::upper_case(subject.name),
+                            roff_text(fmt::format("{}.\n\n{}", subject.title, subject.lesson)));
+        for (const Verb* verb : verbs_of(subject)) page += roff_verb(*verb);
+    }
     page += roff_section("ENVIRONMENT", kManVariables) + ".PP\n" +
             roff_line("Each secret can also be in a file, which NAME_FILE names.");
     page += roff_section("FILES", kManFiles) + roff_section("SIGNALS", kManSignals);

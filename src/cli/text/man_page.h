@@ -2,14 +2,11 @@
 // release always gives the same page. Pure.
 #pragma once
 
-#include <span>
 #include <string>
 #include <string_view>
 
-#include "cli/args.h"
-
 namespace hamster::cli {
 
-std::string man_page(std::span<const Verb> verbs, std::string_view version);
+std::string man_page(std::string_view version);
 
 }  // namespace hamster::cli

@@ -4,7 +4,8 @@
 #include <ostream>
 
 #include "admin/openapi.h"
-#include "cli/help.h"
+#include "base/letters.h"
+#include "cli/completion.h"
 #include "cli/libraries.h"
 #include "cli/text/man_page.h"
 #include "cli/verbs.h"
@@ -16,7 +17,7 @@ namespace hamster::cli {
 namespace {
 
 int run_completion(const Args& args, Terminal& terminal) {
-    const auto script = completion(verbs(), args.operands()[0]);
+    const auto script = completion(verbs(), base::lower_case(args.operands()[0]));
     if (!script) {
         terminal.err << "hamster: there are completions for bash, zsh and fish\n";
         return kExitUsage;
@@ -26,7 +27,7 @@ int run_completion(const Args& args, Terminal& terminal) {
 }
 
 int run_manual(const Args& /*args*/, Terminal& terminal) {
-    terminal.out << man_page(verbs(), node::version());
+    terminal.out << man_page(node::version());
     return kExitOk;
 }
 

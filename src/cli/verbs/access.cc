@@ -183,8 +183,8 @@ Result<admin::SignOnChange> sign_on_change(const Args& args) {
     admin::SignOnChange change{
         .client_id = given("client-id"), .scopes = given("scopes"), .label = given("label")};
     if (args.was_given("roles")) change.roles = between_commas(args.at("roles"));
-    if (args.was_given("client-secret")) {
-        TRY_ASSIGN(std::string secret, read_document(args.at("client-secret")));
+    if (args.was_given("client-secret-file")) {
+        TRY_ASSIGN(std::string secret, read_document(args.at("client-secret-file")));
         secret.erase(secret.find_last_not_of("\r\n") + 1);
         change.client_secret = std::move(secret);
     }
@@ -203,7 +203,7 @@ bool has_ignored_sign_on(const Args& args, const admin::SignOnChange& change) {
 }
 
 int run_oidc_add(const Args& args, Terminal& terminal) {
-    const auto keys = args.was_given("keys") ? read_document(args.at("keys")) : std::string();
+    const auto keys = args.was_given("jwks") ? read_document(args.at("jwks")) : std::string();
     if (!keys) return report_failure(terminal, keys.error());
     const auto sign_on = sign_on_change(args);
     if (!sign_on) return report_failure(terminal, sign_on.error());
@@ -245,9 +245,9 @@ constexpr std::string_view kPolicyLesson =
 constexpr Flag kOidcFlags[] = {
     kAskedNode,
     {"audience", "ID,...", "the client ids whose tokens are accepted", "", true},
-    {"keys", "FILE", "its public keys, a JWK set; without it, nodes fetch them from URL", ""},
+    {"jwks", "FILE", "its public keys, a JWK set; without it, nodes fetch them from URL", ""},
     {"client-id", "ID", "single sign-on: the client that the console is at the provider", ""},
-    {"client-secret", "FILE", "has the secret of this client; a public client needs none", ""},
+    {"client-secret-file", "FILE", "has the secret of this client; a public client needs none", ""},
     {"roles", "NAME,...", "a person gets the first of these roles that trusts them", ""},
     {"scopes", "WORDS", "what the console asks for; at first \"openid profile email\"", ""},
     {"label", "TEXT", "what the sign-in page calls the provider; at first its host", ""},
@@ -259,7 +259,7 @@ constexpr std::string_view kOidcLesson =
     "trust the provider: make them with `aws iam create-role`.\n\n"
     "With -client-id and -roles, people also sign in to the console there. Register the URL of\n"
     "the console as a redirect URI of this client. Settings of single sign-on that you leave out\n"
-    "stay as they are; -audience and -keys are replaced.\n";
+    "stay as they are; -audience and -jwks are replaced.\n";
 
 constexpr Verb kAccessVerbs[] = {
     {"policy list", "", "List the policies for users, and who has them", kClientFlags,
@@ -268,9 +268,9 @@ constexpr Verb kAccessVerbs[] = {
     {"policy create", "NAME FILE", "Make or replace a policy: AWS's JSON", kClientFlags,
      run_policy_create, kPolicyLesson},
     {"policy delete", "NAME", "Delete a policy that nobody has", kClientFlags, run_policy_delete},
-    {"policy attach", "USER NAME", "Let a user do what a policy allows, and no more", kClientFlags,
-     run_policy_attach, kPolicyLesson},
-    {"policy detach", "USER NAME", "Take a policy from a user", kClientFlags, run_policy_detach},
+    {"policy attach", "USER POLICY", "Let a user do what a policy allows, and no more",
+     kClientFlags, run_policy_attach, kPolicyLesson},
+    {"policy detach", "USER POLICY", "Take a policy from a user", kClientFlags, run_policy_detach},
     {"policy test", "", "Say whether a user may do something, and why", kPolicyTestFlags,
      run_policy_test, kPolicyTestLesson},
     {"group list", "", "List the groups, their users and policies", kClientFlags, run_group_list},

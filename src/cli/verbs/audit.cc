@@ -13,6 +13,7 @@
 
 #include "admin/ops/feed/events.h"
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "base/moments.h"
 #include "base/text.h"
 #include "base/units.h"
@@ -72,7 +73,7 @@ Result<admin::AuditRequest> audit_request_in(const Args& args) {
                                 .prefix = text("prefix"),
                                 .version_id = text("version-id"),
                                 .subject = text("subject"),
-                                .cause = text("cause"),
+                                .cause = base::lower_case(text("cause")),
                                 .operation = text("operation"),
                                 .since = text("since"),
                                 .until = text("until"),
@@ -80,7 +81,7 @@ Result<admin::AuditRequest> audit_request_in(const Args& args) {
                                                         : base::parse_u64(limit).value_or(0)};
     if (request.limit == 0)
         return fail(Code::kInvalid, "-limit takes a number from 1 on, or `all`");
-    TRY_ASSIGN(request.kinds, audit_kinds_in(text("kind")));
+    TRY_ASSIGN(request.kinds, audit_kinds_in(base::lower_case(text("kind"))));
     TRY(admin::check_audit_request(request));
     return request;
 }
@@ -196,14 +197,19 @@ constexpr Flag kAuditFlags[] = {
     {"bucket", "BUCKET", "changes of this bucket and its objects", ""},
     {"key", "KEY", "changes of the object with exactly this key", ""},
     {"prefix", "PREFIX", "changes of objects whose keys begin so", ""},
-    {"version-id", "ID", "changes of this version", ""},
+    with_choices("null", {"version-id", "ID", "changes of this version", ""}),
     {"kind", "KINDS", "kinds of changes or groups of them, with commas: see below", ""},
     {"subject", "NAME", "changes of this user, policy, group, access key, setting or node", ""},
     {"cause", "CAUSE", "request, lifecycle, restore, export, import, replication or cluster", ""},
     {"operation", "NAME", "as its API names it, such as DeleteObjects", ""},
-    {"since", "TIME", "2026-11-22, \"2026-11-22 14:30\", yesterday, or how long ago: 2h, 7d", ""},
-    {"until", "TIME", "the same. A day without a time counts as a whole", ""},
-    {"limit", "N", "so many records, or `all`. Else 100 as text, and all as JSON or CSV", ""},
+    with_choices("now today yesterday",
+                 {"since", "TIME",
+                  "2026-11-22, \"2026-11-22 14:30\", yesterday, or how long ago: 2h, 7d", ""}),
+    with_choices("now today yesterday",
+                 {"until", "TIME", "the same. A day without a time counts as a whole", ""}),
+    with_choices(
+        "all",
+        {"limit", "N", "so many records, or `all`. Else 100 as text, and all as JSON or CSV", ""}),
     {"csv", "", "print CSV, for a spreadsheet", ""},
     kJson};
 

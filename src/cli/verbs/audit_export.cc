@@ -64,7 +64,7 @@ std::string new_export_text(const admin::AuditExportState& state) {
     return fmt::format(
         "{}\n\nKeep the public key outside this cluster and that bucket, for example in your "
         "password manager.\nOnly with it can you prove later that the files are real:\n\n"
-        "  hamster audit verify FOLDER -key {}",
+        "  hamster audit verify FOLDER -public-key {}",
         export_text(state), shown_text(state.public_key));
 }
 
@@ -98,7 +98,9 @@ Result<admin::AuditExportRequest> export_request(const Args& args, Terminal& ter
 }
 
 int run_audit_export(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::get_audit_export, {}, export_text);
+    return ask_and_show(args, terminal,
+                        args.is_on("off") ? admin::stop_audit_export : admin::get_audit_export, {},
+                        export_text);
 }
 
 int run_audit_export_set(const Args& args, Terminal& terminal) {
@@ -108,15 +110,14 @@ int run_audit_export_set(const Args& args, Terminal& terminal) {
                         new_export_text);
 }
 
-int run_audit_export_off(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::stop_audit_export, {}, export_text);
-}
-
+constexpr Flag kExportFlags[] = {kAskedNode, {"off", "", "end the export", ""}, kJson};
 constexpr Flag kExportSetFlags[] = {
     kAskedNode,
     {"retain", "PERIOD", "lock each file so long, as 90d or 7y. Else the bucket's default counts",
      ""},
-    {"mode", "MODE", "with -retain: COMPLIANCE, which is the default, or GOVERNANCE", ""},
+    with_choices(
+        "COMPLIANCE GOVERNANCE",
+        {"mode", "MODE", "with -retain: COMPLIANCE, which is the default, or GOVERNANCE", ""}),
     {"url", "URL", "the S3 address of another store. Else the bucket is in this cluster", ""},
     {"access-key", "ID", "with -url: the access key there", ""},
     {"secret-key-file", "FILE",
@@ -140,14 +141,13 @@ constexpr std::string_view kExportSetLesson =
 
 constexpr Verb kAuditExportVerbs[] = {
     {"audit export", "", "Show where the audit log is exported to, and the public key",
-     kClientFlags, run_audit_export},
+     kExportFlags, run_audit_export,
+     "After -off, a last file says who ended it. The files and the signing key stay. If you set\n"
+     "the same destination again, the export goes on where it was, as far as the feed still has\n"
+     "the records.\n"},
     {"audit export set", "BUCKET[/PREFIX]",
      "Write the audit log to a locked bucket, in signed files", kExportSetFlags,
      run_audit_export_set, kExportSetLesson},
-    {"audit export off", "", "Stop the export of the audit log", kClientFlags, run_audit_export_off,
-     "A last file says who stopped it. The files and the signing key stay. If you set the same\n"
-     "destination again, the export goes on where it was, as far as the feed still has the "
-     "records.\n"},
 };
 
 }  // namespace

@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "base/letters.h"
 #include "cli/control_client.h"
 #include "cli/verbs.h"
 
@@ -23,7 +24,7 @@ std::string audit_reads_text(const admin::AuditReads& answer) {
 
 int run_audit_reads(const Args& args, Terminal& terminal) {
     const auto& operands = args.operands();
-    const std::string& choice = operands[1];
+    const std::string choice = base::lower_case(operands[1]);
     if (choice != "on" && choice != "off" && choice != "show") {
         return report_error(terminal, {Code::kInvalid, "write on, off or show after the bucket"},
                             kExitUsage);

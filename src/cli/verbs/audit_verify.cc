@@ -44,7 +44,7 @@ std::vector<std::string> public_keys_in(std::string_view text) {
 }
 
 Result<std::vector<std::string>> trusted_keys(const Args& args) {
-    const auto given = args.value("key");
+    const auto given = args.value("public-key");
     if (!given) return {};
     std::vector<std::string> keys = public_keys_in(*given);
     std::error_code ignored;
@@ -53,9 +53,10 @@ Result<std::vector<std::string>> trusted_keys(const Args& args) {
         keys = public_keys_in(saved);
     }
     if (!keys.empty()) return keys;
-    return fail(Code::kInvalid,
-                "-key is the public key that `hamster audit export` shows, 64 hex digits, or a "
-                "file that holds only that");
+    return fail(
+        Code::kInvalid,
+        "-public-key is the public key that `hamster audit export` shows, 64 hex digits, or a "
+        "file that holds only that");
 }
 
 struct FoundFiles {
@@ -169,7 +170,8 @@ std::string verdict_text(const feed::Verdict& verdict, const FoundFiles& found, 
     }
     if (!has_key) {
         text +=
-            "\nNOT PROVEN: without -key, anybody could have made these files. Compare with the "
+            "\nNOT PROVEN: without -public-key, anybody could have made these files. Compare with "
+            "the "
             "public key that you have kept.\n";
         for (const std::string& key : verdict.keys) {
             text += "  They name the key " + base::hex_encode(base::as_bytes(key)) + "\n";
@@ -250,7 +252,8 @@ int run_audit_verify(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kAuditVerifyFlags[] = {
-    {"key", "KEY", "the public key that you have kept, or a file with it; several with commas", ""},
+    {"public-key", "KEY",
+     "the public key that you have kept, or a file with it; several with commas", ""},
     kJson,
 };
 
@@ -261,9 +264,9 @@ constexpr Verb kAuditVerifyVerbs[] = {
      "It names the first record of each file that was changed, removed or reordered, and records\n"
      "that are missing between the files.\n\n"
      "  aws s3 sync s3://audit-log audit\n"
-     "  hamster audit verify audit -key KEY\n\n"
+     "  hamster audit verify audit -public-key KEY\n\n"
      "Exit codes: 0 all is proven, 1 a file is wrong or missing, 2 wrong command line,\n"
-     "4 no fault, but -key was not given, or the cluster has declared a gap.\n"},
+     "4 no fault, but -public-key was not given, or the cluster has declared a gap.\n"},
 };
 
 }  // namespace

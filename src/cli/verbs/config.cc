@@ -60,7 +60,7 @@ InForce flag_in_force(const SettingName& setting, const Args& args) {
     if (setting.holds == Holds::kSwitch) row.value = args.is_on(flag) ? "true" : "false";
     if (!args.was_said(flag)) return row;
     row.from = args.source_of(flag);
-    row.source = row.from.starts_with(setting.variable) ? "variable" : "file";
+    row.source = find_setting(row.from) != nullptr ? "variable" : "file";
     if (row.from.empty()) {
         row.source = "flag";
         row.from = fmt::format("-{}", flag);
@@ -98,6 +98,11 @@ std::vector<InForce> settings_in_force(const Args& args, const Result<node::Opti
                                               : variable_in_force(setting, args);
         if (setting.holds == Holds::kSecret && !row.value.empty()) row.value = "(hidden)";
         if (row.name == "admin" && row.value.empty() && options) row.value = options->admin_address;
+        rows.push_back(row);
+        // Programs may look for the old name.
+        if (setting.old_variable.empty() || !args.is_on("json")) continue;
+        row.name = SettingName{setting.old_variable}.in_file();
+        row.variable = setting.old_variable;
         rows.push_back(std::move(row));
     }
     return rows;
@@ -246,7 +251,7 @@ constexpr std::string_view kConfigCheckLesson =
 std::span<const Verb> config_verbs() {
     static const std::vector<Flag> flags = [] {
         std::vector<Flag> all(serve_flags().begin(), serve_flags().end());
-        all.push_back(kJson);
+        all.insert(all.begin() + 1, kJson);  // above the headings
         return all;
     }();
     static const Verb verb{"config check",

@@ -67,7 +67,7 @@ void print_events(const Args& args, Terminal& terminal, const Reply<admin::Event
     for (const boost::json::value& record : events.list_as_sent("records")) {
         terminal.out << boost::json::serialize(record) << "\n";
     }
-    if (events.next == *told_next || (events.more && !args.is_on("follow"))) return;
+    if (events.next == *told_next || (events.more && !args.is_on("watch"))) return;
     terminal.out << fmt::format("{{\"next\":{}}}\n", events.next);
     *told_next = events.next;
 }
@@ -104,7 +104,7 @@ class FeedFollower {
 int run_events(const Args& args, Terminal& terminal) {
     auto request = events_request_in(args);
     if (!request) return report_error(terminal, request.error(), kExitUsage);
-    const bool follows = args.is_on("follow");
+    const bool follows = args.is_on("watch");
     auto events = ask(args, admin::read_events, *request);
     if (events && events->bucket_exists == false) {
         terminal.err << fmt::format("hamster: warning: there is no bucket {} now\n",
@@ -128,14 +128,15 @@ int run_events(const Args& args, Terminal& terminal) {
 constexpr Flag kEventsFlags[] = {
     kAskedNode,
     {"bucket", "BUCKET", "only the records of this bucket", ""},
-    {"from", "SEQUENCE", "begin with this record, or `now`. Else with the oldest one", ""},
-    {"follow", "", "do not end: wait for new records, also while the node restarts", ""},
+    with_choices("now", {"from", "SEQUENCE",
+                         "begin with this record, or `now`. Else with the oldest one", ""}),
+    {"watch", "", "do not end: wait for new records, also while the node restarts", ""},
     {"json", "", "print one JSON object on each line", ""}};
 
 constexpr std::string_view kEventsLesson =
     "Every change has a record with a sequence number. All nodes give the same records.\n"
     "\n"
-    "  hamster events -bucket photos -from now -follow\n"
+    "  hamster events -bucket photos -from now -watch\n"
     "  hamster events -from 1500 -json\n"
     "\n"
     "With -json, a line {\"next\":N} says where to go on: keep N, and say -from N the next time.\n"

@@ -117,7 +117,7 @@ int run_health(const Args& args, Terminal& terminal) {
 constexpr Flag kHealthFlags[] = {
     kAskedNode,
     {"live", "", "ask whether the node is alive (/healthz), not whether it is ready (/readyz)", ""},
-    {"admin", "ADDRESS", "the admin address, as `serve` has it", ""},
+    with_choices("none", {"admin", "ADDRESS", "the admin address, as `serve` has it", ""}),
     {"s3", "ADDRESS", "the S3 address, as `serve` has it: the admin address follows from it",
      "127.0.0.1:9000"},
     {"no-s3", "", "as `serve` has it", ""},

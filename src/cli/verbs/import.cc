@@ -20,6 +20,7 @@
 #include "cli/control_client.h"
 #include "cli/document_file.h"
 #include "cli/progress.h"
+#include "cli/rate_flag.h"
 #include "cli/text/import_text.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
@@ -33,14 +34,6 @@ namespace {
 constexpr int kExitImportLacks = 4;
 constexpr std::uint64_t kImportFindingsShown = 10;
 
-Result<std::uint64_t> import_rate(std::string_view typed) {
-    if (typed == "none") return 0;
-    if (typed.ends_with("/s")) typed.remove_suffix(2);
-    const auto bytes = base::parse_bytes(typed);
-    if (bytes) return *bytes;
-    return fail(Code::kInvalid, "the limit is bytes per second, such as 50MiB, or `none`");
-}
-
 // 0 if it is not given.
 Result<std::uint32_t> import_flag_number(const Args& args, std::string_view flag) {
     const auto typed = args.value(flag);
@@ -52,19 +45,30 @@ Result<std::uint32_t> import_flag_number(const Args& args, std::string_view flag
     return fail(Code::kInvalid, fmt::format("-{} is a number from 1 on", flag));
 }
 
-Result<void> check_import_flags(const Args& args) {
-    if (args.is_on("detach") && args.was_given("report")) {
+Result<void> check_only_stop(const Args& args) {
+    for (const char* flag : {"from", "iam", "dry-run", "bucket", "bytes-per-second", "parallel",
+                             "region", "ca", "virtual-hosted", "no-wait", "report"}) {
+        if (!args.was_given(flag)) continue;
         return fail(Code::kInvalid,
-                    "-detach does not wait for the report: get it with `hamster import report`");
+                    fmt::format("-stop ends the whole import that runs: leave out -{}", flag));
     }
+    return {};
+}
+
+Result<void> check_import_flags(const Args& args) {
+    if (args.is_on("no-wait") && args.was_given("report")) {
+        return fail(Code::kInvalid,
+                    "-no-wait does not wait for the report: get it with `hamster import report`");
+    }
+    if (args.is_on("stop")) return check_only_stop(args);
     if (args.was_given("from")) return {};
     if (!args.was_given("iam")) {
         return fail(Code::kInvalid,
                     "-from is missing: say -from URL, the S3 address of the other store. `hamster "
                     "import status` shows an import that has begun");
     }
-    for (const char* flag :
-         {"bucket", "limit", "parallel", "region", "ca", "virtual-hosted", "detach", "report"}) {
+    for (const char* flag : {"bucket", "bytes-per-second", "parallel", "region", "ca",
+                             "virtual-hosted", "no-wait", "report"}) {
         if (args.was_given(flag)) return fail(Code::kInvalid, fmt::format("-{} needs -from", flag));
     }
     return {};
@@ -91,7 +95,7 @@ Result<admin::BeginImportRequest> import_request(const Args& args, const Termina
     for (const auto name : std::views::split(buckets, ',')) {
         request.buckets.emplace_back(name.begin(), name.end());
     }
-    TRY_ASSIGN(request.limit_bytes_per_s, import_rate(args.value("limit").value_or("none")));
+    TRY_ASSIGN(request.limit_bytes_per_s, rate_in(args));
     TRY_ASSIGN(request.parallel, import_flag_number(args, "parallel"));
     if (const auto path = args.value("ca")) {
         TRY_ASSIGN(request.ca, read_document(*path));
@@ -292,23 +296,34 @@ Result<ImportReply> begin_and_follow_import(const Args& args, Terminal& terminal
                                             const admin::BeginImportRequest& request) {
     TRY_ASSIGN(const auto job, ask(args, admin::begin_import, request));
     // It was running already.
-    if (job.is_running() && args.was_given("limit") &&
+    if (job.is_running() && args.was_given("bytes-per-second") &&
         job.limit_bytes_per_s != request.limit_bytes_per_s) {
         TRY(ask(args, admin::limit_import,
                 {.number = job.number, .limit_bytes_per_s = request.limit_bytes_per_s}));
     }
     terminal.err << fmt::format(
         "The cluster goes on if you end this command. To watch the import, or to stop it:\n"
-        "  hamster import status -watch {0}\n  hamster import stop {0}\n",
+        "  hamster import status -watch {0}\n  hamster import -stop {0}\n",
         flags_of_node(args));
-    if (args.is_on("detach")) return ask(args, admin::get_import, {.number = job.number});
+    if (args.is_on("no-wait")) return ask(args, admin::get_import, {.number = job.number});
     return follow_import(args, terminal, job.number);
+}
+
+int run_import_stop(const Args& args, Terminal& terminal) {
+    const auto state = ask(args, admin::stop_import);
+    if (!state) return report_failure(terminal, state.error());
+    if (state->job && state->job->state != "stopped") {
+        terminal.err << "No import is running. The last one:\n";
+    }
+    show_import(args, terminal, *state);
+    return kExitOk;
 }
 
 int run_import(const Args& args, Terminal& terminal) {
     if (const auto checked = check_import_flags(args); !checked) {
         return report_error(terminal, checked.error(), kExitUsage);
     }
+    if (args.is_on("stop")) return run_import_stop(args, terminal);
     const bool has_source = args.was_given("from");
     auto request = has_source ? import_request(args, terminal) : admin::BeginImportRequest();
     if (!request) return report_error(terminal, request.error(), kExitUsage);
@@ -385,18 +400,8 @@ int run_import_report(const Args& args, Terminal& terminal) {
     return written ? kExitOk : report_failure(terminal, written.error());
 }
 
-int run_import_stop(const Args& args, Terminal& terminal) {
-    const auto state = ask(args, admin::stop_import);
-    if (!state) return report_failure(terminal, state.error());
-    if (state->job && state->job->state != "stopped") {
-        terminal.err << "No import is running. The last one:\n";
-    }
-    show_import(args, terminal, *state);
-    return kExitOk;
-}
-
-int run_import_limit(const Args& args, Terminal& terminal) {
-    const auto rate = import_rate(args.operands()[0]);
+int run_import_set(const Args& args, Terminal& terminal) {
+    const auto rate = rate_in(args);
     if (!rate) return report_error(terminal, rate.error(), kExitUsage);
     return ask_and_show(args, terminal, admin::limit_import, {.limit_bytes_per_s = *rate},
                         [&rate](const admin::ImportState& /*state*/) {
@@ -421,17 +426,19 @@ constexpr Flag kImportFlags[] = {
      .repeats = true},
     {"iam", "FILE", "users, keys and policies: the ZIP of `mc admin cluster iam export`", ""},
     {"dry-run", "", "only show what is there, what cannot be kept, and whether it fits", ""},
-    {"limit", "RATE", "read at most so many bytes per second, as 50MiB", ""},
+    rate_flag(false),
     {"parallel", "N", "versions to copy at once. Else 16", ""},
     {"region", "NAME", "the region of the other store. Else it is asked", ""},
     {"ca", "FILE", "the CA of the other store, if the system lacks it", ""},
     {"virtual-hosted", "", "put the bucket into the host name, not into the path", ""},
-    {"detach", "", "begin it and return at once", ""},
+    kNoWait,
+    {"stop", "", "stop the import that runs; what is copied stays", ""},
     {"report", "FILE", "write the whole report there; as JSON if the name ends in .json", ""},
     kJson};
 constexpr Flag kImportNumber{"number", "N", "this import. Else the newest", ""};
 constexpr Flag kImportStatusFlags[] = {
     kAskedNode, kImportNumber, {"watch", "", "show its progress until it ends", ""}, kJson};
+constexpr Flag kImportSetFlags[] = {kAskedNode, rate_flag(true), kJson};
 constexpr Flag kImportReportFlags[] = {kAskedNode, kImportNumber, kJson};
 
 constexpr std::string_view kImportLesson =
@@ -454,9 +461,8 @@ constexpr Verb kImportVerbs[] = {
      run_import_report,
      "It has the counts and digests of each bucket, and all findings. The cluster keeps the\n"
      "reports of the last 20 imports.\n"},
-    {"import limit", "RATE", "Change how many bytes per second the import reads", kClientFlags,
-     run_import_limit, "RATE is a size such as 50MiB, or `none`.\n"},
-    {"import stop", "", "Stop the import; what is copied stays", kClientFlags, run_import_stop},
+    {"import set", "", "Change how many bytes per second the import reads", kImportSetFlags,
+     run_import_set},
     {"import wake", "BUCKET", "Let lifecycle rules act on a bucket whose import is not complete",
      kClientFlags, run_import_wake,
      "Imported versions keep their old dates, so the rules may delete many of them at once.\n"},

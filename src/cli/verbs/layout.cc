@@ -6,6 +6,7 @@
 #include <string>
 
 #include "admin/ops/status.h"
+#include "base/letters.h"
 #include "base/units.h"
 #include "cli/control_client.h"
 #include "cli/progress.h"
@@ -66,15 +67,19 @@ int wait_until_drained(const Args& args, Terminal& terminal) {
 }
 
 int run_drain(const Args& args, Terminal& terminal) {
-    admin::DrainRequest wanted{.node = args.operands()[0], .agreed = args.is_on("reencode")};
+    if (args.is_on("wait") && args.is_on("no-wait")) {
+        return report_error(terminal, {Code::kInvalid, "give only one of -wait and -no-wait"},
+                            kExitUsage);
+    }
+    admin::DrainRequest wanted{.node = args.operands()[0], .agreed = args.is_on("force")};
     auto answer = ask(args, admin::drain_node, wanted);
     if (answer && answer->question) {
-        if (!agrees(question_text(*answer), "-reencode", terminal)) return kExitFailed;
+        if (!agrees(question_text(*answer), "-force", terminal)) return kExitFailed;
         wanted.agreed = true;
         answer = ask(args, admin::drain_node, wanted);
     }
     if (!answer) return report_failure(terminal, answer.error());
-    if (args.is_on("reencode")) terminal.err << kOutdatesBackups;  // else the question said it
+    if (args.is_on("force")) terminal.err << kOutdatesBackups;  // else the question said it
     if (args.is_on("wait")) return wait_until_drained(args, terminal);
     return show(args, terminal, answer->as_sent,
                 fmt::format("{0} gives its shards away: `hamster status` shows how far it is. Once "
@@ -117,8 +122,8 @@ int run_set_profile(const Args& args, Terminal& terminal) {
             "the loss of {}.\nOlder ones stay as they are until `hamster optimize`.",
             now.info.profile, now.info.usable_percent.value_or(0), now.info.survives.value_or("?"));
     };
-    return ask_and_show(args, terminal, admin::set_profile, {.profile = args.operands()[0]},
-                        text_of);
+    return ask_and_show(args, terminal, admin::set_profile,
+                        {.profile = base::lower_case(args.operands()[0])}, text_of);
 }
 
 // ---- remove ---------------------------------------------------------------------------------
@@ -167,23 +172,22 @@ constexpr std::string_view kRemoveLesson =
     "never come back.\n";
 constexpr Flag kDrainFlags[] = {
     kAskedNode,
-    {"reencode", "", "answer yes to the question about the profile, for scripts", ""},
+    {"force", "", "do not ask before objects are stored again in a smaller profile", ""},
     {"wait", "", "wait until the node can be removed. You can interrupt and repeat this", ""},
+    {"no-wait", "", "return at once, as it does without -wait", ""},
     kJson};
 constexpr std::string_view kDrainLesson =
     "The node gives its shards to the other nodes and takes no new ones. Meanwhile it serves "
     "clients, and all\nobjects stay as safe as before. You can also drain a node that is down.\n\n"
     "If the other nodes are too few for the storage profile, all objects are first stored again in "
     "a "
-    "smaller\nprofile. The command asks before that; -reencode answers yes. `hamster status` shows "
+    "smaller\nprofile. The command asks before that; -force answers yes. `hamster status` shows "
     "the progress, and\n`hamster undrain` cancels the drain.\n\n"
     "  hamster drain n3 -data-dir D -wait && hamster remove n3 -data-dir D\n";
 constexpr std::string_view kUndrainLesson =
     "The node keeps its shards, gets back those that it gave away, and takes new ones.\n";
-constexpr Flag kOptimizeFlags[] = {kAskedNode,
-                                   {"no-wait", "", "start it and return at once", ""},
-                                   {"stop", "", "stop the work; what is done stays done", ""},
-                                   kJson};
+constexpr Flag kOptimizeFlags[] = {
+    kAskedNode, kNoWait, {"stop", "", "stop the work; what is done stays done", ""}, kJson};
 constexpr std::string_view kOptimizeLesson =
     "Objects keep the profile that they were stored with, also when the cluster has grown. This "
     "command stores\nolder objects again in the profile of new ones. It reads and writes each of "

@@ -34,7 +34,7 @@ namespace {
 constexpr std::size_t kLossesShown = 20;  // in the question
 
 admin::VersionName named_version(const Args& args) {
-    return {args.at("bucket"), args.at("key"), args.at("version-id")};
+    return {args.at("bucket"), args.at("key"), as_choice(args.at("version-id"), "null")};
 }
 
 // In base64.

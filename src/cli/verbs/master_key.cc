@@ -155,7 +155,7 @@ int run_kms_list(const Args& args, Terminal& terminal) {
 
 constexpr Flag kRotateKeyFlags[] = {
     kAskedNode,
-    {"no-wait", "", "start it and return at once", ""},
+    kNoWait,
     {.name = "lost",
      .value = "",
      .help = "the old master key is lost for good: go on without it, and delete nothing",

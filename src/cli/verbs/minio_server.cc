@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/letters.h"
 #include "base/log.h"
 #include "cli/config/configure.h"
 #include "cli/config/sources.h"
@@ -141,7 +142,7 @@ Result<ServeCommand> serve_command_for(const Args& args, const Terminal& termina
     if (s3.empty() && !is_set("s3")) s3 = ":9000";
     if (!s3.empty()) serve.add("-s3", s3);
     const std::string console =
-        set_or_empty(terminal, "MINIO_BROWSER") == "off"
+        base::lower_case(set_or_empty(terminal, "MINIO_BROWSER")) == "off"
             ? "none"
             : args.value("console-address")
                   .value_or(set_or_empty(terminal, "MINIO_CONSOLE_ADDRESS"));
@@ -171,7 +172,7 @@ int run_minio_server(const Args& args, Terminal& terminal) {
     const auto serve = serve_command_for(args, terminal);
     if (!serve) return report_error(terminal, serve.error(), kExitUsage);
     Terminal own = terminal_for_serve(args, terminal);
-    const bool is_json = set_or_empty(own, "HAMSTER_LOG_FORMAT") == "json";
+    const bool is_json = base::lower_case(set_or_empty(own, "HAMSTER_LOG_FORMAT")) == "json";
     base::configure_log(base::LogLevel::kInfo,
                         is_json ? base::LogFormat::kJson : base::LogFormat::kHuman);
     LOG_INFO("cli", "this is MinIO's command line. Ours for the same: hamster {}",

@@ -106,7 +106,13 @@ constexpr Flag only_flag(Flag flag) {
     return flag;
 }
 
-constexpr Flag kLogLevel{"log-level", "LEVEL", "debug, info, warn or error", "info"};
+constexpr Flag heading(std::string_view text, Flag first) {
+    first.heading = text;
+    return first;
+}
+
+constexpr Flag kLogLevel = with_choices(
+    "debug info warn error", {"log-level", "LEVEL", "debug, info, warn or error", "info"});
 constexpr Flag kNode{"node", "NAME", "a name for this node, unique in the cluster", ""};
 constexpr Flag kListen{
     "listen", "ADDRESS",
@@ -159,29 +165,35 @@ constexpr Flag kServeFlags[] = {
     kDataDir,
     {"init", "", "make a new store first, if the directory is empty", ""},
     {"buckets", "NAME,...", "make these buckets if they are missing", ""},
-    {"peers", "HOST:PORT,...",
-     "form a cluster with these nodes, or join theirs. Give all nodes the same list, and the same "
-     "HAMSTER_JOIN_SECRET",
-     ""},
-    {"token", "TOKEN", "join the cluster of this token first, if that has not been done yet", ""},
-    kNode,
-    kListen,
-    kAdvertise,
-    kZone,
-    kHost,
-    kCapacity,
-    kReplaces,
-    kAcceptLess,
-    {"s3", "ADDRESS", "where S3 clients connect; :9000 is all addresses", "127.0.0.1:9000"},
+
+    heading("S3 clients", {"s3", "ADDRESS", "where S3 clients connect; :9000 is all addresses",
+                           "127.0.0.1:9000"}),
     {"no-s3", "", "do not serve S3 clients on this node", ""},
-    {"admin", "ADDRESS",
-     "where the console, the admin API, /metrics, /healthz and /readyz are served; `none`: "
-     "nowhere. "
-     "Else 127.0.0.1 and the S3 port + 1000",
+    {"tls-cert", "FILE",
+     "serve HTTPS with this certificate chain (PEM); it is read again when it changes", ""},
+    {"tls-key", "FILE", "the private key of the certificate (PEM)", ""},
+    {"domain", "NAME",
+     "serve buckets as host names, too: BUCKET.NAME. BUCKET.localhost always works", ""},
+    {"region", "NAME", "the region that clients must use. Else they may use any", ""},
+    {"trusted-proxy", "ADDRESS,...",
+     "proxies in front of this node, as 10.0.0.5 or 10.0.0.0/8: policies see the client's address, "
+     "which they send in X-Forwarded-For",
      ""},
-    {"console", "ADDRESS",
-     "serve the console and the admin API here instead, with TLS if S3 has it; `none`: nowhere",
-     ""},
+
+    heading(
+        "Console and monitoring",
+        with_choices(
+            "none",
+            {"admin", "ADDRESS",
+             "where the console, the admin API, /metrics, /healthz and /readyz are served; `none`: "
+             "nowhere. "
+             "Else 127.0.0.1 and the S3 port + 1000",
+             ""})),
+    with_choices(
+        "none",
+        {"console", "ADDRESS",
+         "serve the console and the admin API here instead, with TLS if S3 has it; `none`: nowhere",
+         ""}),
     {"console-allow-http", "",
      "serve the console and the admin API without TLS beyond loopback, too. Keys then cross the "
      "network in clear",
@@ -190,42 +202,56 @@ constexpr Flag kServeFlags[] = {
      "where clients reach S3, such as https://s3.example.com: for the links and settings that the "
      "console gives out",
      ""},
-    {"region", "NAME", "the region that clients must use. Else they may use any", ""},
-    {"domain", "NAME",
-     "serve buckets as host names, too: BUCKET.NAME. BUCKET.localhost always works", ""},
+    kLogLevel,
+    {"access-log", "", "log a line for each request", ""},
+
+    heading("Cluster", kNode),
+    kListen,
+    kAdvertise,
+    {"peers", "HOST:PORT,...",
+     "form a cluster with these nodes, or join theirs. Give all nodes the same list, and the same "
+     "HAMSTER_JOIN_SECRET",
+     ""},
+    {"token", "TOKEN", "join the cluster of this token first, if that has not been done yet", ""},
+    kZone,
+    kHost,
+    kCapacity,
+    kReplaces,
+    kAcceptLess,
+
+    heading("Signing in", {"root-key-file", "FILE",
+                           "read the key pair of root from this file, as NAME=VALUE, and again at "
+                           "SIGHUP. Else it comes "
+                           "from the environment",
+                           ""}),
+    {"oidc-ca", "FILE", "the CAs of OpenID providers, as PEM; else those of the system", ""},
     {"no-signature-v2", "",
      "refuse signature version 2, which boto3 and older tools use in presigned URLs", ""},
-    {"tls-cert", "FILE",
-     "serve HTTPS with this certificate chain (PEM); it is read again when it changes", ""},
-    {"tls-key", "FILE", "the private key of the certificate (PEM)", ""},
-    {"root-key-file", "FILE",
-     "read the key pair of root from this file, as NAME=VALUE, and again at SIGHUP. Else it comes "
-     "from the environment",
-     ""},
-    {"allow-weak-keys", "", "for tests only: take a key pair of root that is short or well known",
-     ""},
-    {"allow-sse-c-http", "",
-     "take encryption keys of clients (SSE-C) over plain HTTP, too: TLS ends in front of this node",
-     ""},
-    {"oidc-ca", "FILE", "the CAs of OpenID providers, as PEM; else those of the system", ""},
-    {"trusted-proxy", "ADDRESS,...",
-     "proxies in front of this node, as 10.0.0.5 or 10.0.0.0/8: policies see the client's address, "
-     "which they send in X-Forwarded-For",
-     ""},
-    kMasterKeyFile,
+
+    heading("Encryption", kMasterKeyFile),
     kMasterKeyCommand,
     kMasterKeyVault,
     {"old-master-key", "SOURCE",
      "what was used before, until all keys are rotated: file:FILE, command:PROGRAM or vault:URL "
      "(with OLD_VAULT_TOKEN)",
      ""},
-    {"access-log", "", "log a line for each request", ""},
-    {"limit", "RANGE",
-     "how many requests of each class may work at once. auto: the node finds it; 4-64: it finds "
-     "it between this floor and ceiling; off: no limit and no queue",
-     "auto"},
+    {"allow-sse-c-http", "",
+     "take encryption keys of clients (SSE-C) over plain HTTP, too: TLS ends in front of this node",
+     ""},
+
+    heading("Overload",
+            with_choices("auto off none",
+                         {"request-limit", "RANGE",
+                          "how many requests of each class may work at once. auto: the node finds "
+                          "it; 4-64: it finds "
+                          "it between this floor and ceiling; off: no limit and no queue",
+                          "auto"})),
     {"shed-status", "STATUS",
      "of SlowDown answers: 503, or 429 for a proxy that takes 503 for a dead node", "503"},
+
+    heading("Tests and emergencies",
+            {"allow-weak-keys", "",
+             "for tests only: take a key pair of root that is short or well known", ""}),
     only_flag({"lifecycle-day", "TIME",
                "for tests only: a day of lifecycle rules takes so long, as 10s. Give it to all "
                "nodes, and "
@@ -233,7 +259,6 @@ constexpr Flag kServeFlags[] = {
                ""}),
     only_flag({"accept-lost-segments", "",
                "start although segment files are missing, and give up what was in them", ""}),
-    kLogLevel,
 };
 
 constexpr std::string_view kServeLesson =

@@ -10,6 +10,7 @@
 #include "base/units.h"
 #include "cli/control_client.h"
 #include "cli/document_file.h"
+#include "cli/rate_flag.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
 
@@ -23,14 +24,6 @@ Result<std::string> key_of_remote(Terminal& terminal, const char* variable) {
     return fail(Code::kInvalid,
                 "export the key pair of the remote as HAMSTER_REMOTE_ACCESS_KEY_ID and "
                 "HAMSTER_REMOTE_SECRET_ACCESS_KEY");
-}
-
-Result<std::uint64_t> limit_of_remote(std::string_view text) {
-    if (text == "none" || text == "0") return 0;
-    if (text.ends_with("/s")) text.remove_suffix(2);
-    auto bytes = base::parse_bytes(text);
-    if (!bytes) return fail(std::move(bytes).error(), "-limit");
-    return bytes;
 }
 
 Result<admin::RemoteRequest> request_for_remote(const Args& args, Terminal& terminal, bool is_new) {
@@ -55,8 +48,8 @@ Result<admin::RemoteRequest> request_for_remote(const Args& args, Terminal& term
     if (const auto path = args.value("ca")) {
         TRY_ASSIGN(request.ca, read_document(*path));
     }
-    if (const auto limit = args.value("limit")) {
-        TRY_ASSIGN(request.bytes_per_second, limit_of_remote(*limit));
+    if (args.was_given("bytes-per-second")) {
+        TRY_ASSIGN(request.bytes_per_second, rate_in(args));
     }
     if (args.was_given("no-ca")) request.ca = "";
     if (args.was_given("virtual-hosted")) request.virtual_hosted = true;
@@ -121,10 +114,9 @@ int run_remote_remove(const Args& args, Terminal& terminal) {
 constexpr Flag kRemoteRegion{"region", "REGION", "its region; without this, it is asked", ""};
 constexpr Flag kRemoteCa{"ca", "FILE", "with https: trust these CAs, not those of the system", ""};
 constexpr Flag kRemoteHosted{"virtual-hosted", "", "put the bucket into the name of the host", ""};
-constexpr Flag kRemoteLimit{"limit", "RATE", "bytes a second at most, as 20MiB; or none", ""};
 
-constexpr Flag kRemoteAddFlags[] = {kAskedNode,    kRemoteRegion, kRemoteCa,
-                                    kRemoteHosted, kRemoteLimit,  kJson};
+constexpr Flag kRemoteAddFlags[] = {kAskedNode,    kRemoteRegion,    kRemoteCa,
+                                    kRemoteHosted, rate_flag(false), kJson};
 constexpr Flag kRemoteSetFlags[] = {kAskedNode,
                                     {"url", "URL", "the new address; it needs -keys", ""},
                                     {"keys", "", "take a new key pair from the two variables", ""},
@@ -133,7 +125,7 @@ constexpr Flag kRemoteSetFlags[] = {kAskedNode,
                                     {"no-ca", "", "trust the CAs of the system again", ""},
                                     kRemoteHosted,
                                     {"path-style", "", "put the bucket into the path again", ""},
-                                    kRemoteLimit,
+                                    rate_flag(false),
                                     kJson};
 
 constexpr std::string_view kRemoteAddLesson =

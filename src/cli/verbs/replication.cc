@@ -141,7 +141,7 @@ Result<Verified> verify_one_link(const Args& args, Terminal& terminal,
 }
 
 int run_replication_verify(const Args& args, Terminal& terminal) {
-    const admin::LinkChoice choice = chosen_links(args, args.value("to").value_or(""));
+    const admin::LinkChoice choice = chosen_links(args, args.value("remote").value_or(""));
     const auto report = ask(args, admin::get_replication, {.bucket = choice.bucket});
     if (!report) return report_failure(terminal, report.error());
     bool has_link = false;
@@ -176,7 +176,7 @@ int run_replication_verify(const Args& args, Terminal& terminal) {
 
 int run_replication_skip(const Args& args, Terminal& terminal) {
     const admin::FailedVersionsChoice request{
-        .link = chosen_links(args, args.value("to").value_or("")), .key = args.value("key")};
+        .link = chosen_links(args, args.value("remote").value_or("")), .key = args.value("key")};
     return ask_and_show(
         args, terminal, admin::skip_replication, request, [](const admin::SkippedVersions& done) {
             return fmt::format("Skipped {}. Still failed: {}.",
@@ -218,7 +218,7 @@ int run_replication_accept(const Args& args, Terminal& terminal) {
                         });
 }
 
-constexpr Flag kReplicationTo{"to", "REMOTE", "only the link to REMOTE, or to REMOTE/BUCKET", ""};
+constexpr Flag kOnlyRemote{"remote", "REMOTE", "only the link to REMOTE, or to REMOTE/BUCKET", ""};
 constexpr Flag kReplicationAddFlags[] = {
     kAskedNode,
     {"prefix", "PREFIX", "only the keys that begin with this", ""},
@@ -226,12 +226,12 @@ constexpr Flag kReplicationAddFlags[] = {
     kJson};
 constexpr Flag kReplicationVerifyFlags[] = {
     kAskedNode,
-    kReplicationTo,
+    kOnlyRemote,
     {"all", "", "also list the differences that are no faults", ""},
     {"mend", "", "if something is missing or differs, offer every version again", ""},
     kJson};
 constexpr Flag kReplicationSkipFlags[] = {
-    kAskedNode, kReplicationTo, {"key", "KEY", "only the failed versions of this key", ""}, kJson};
+    kAskedNode, kOnlyRemote, {"key", "KEY", "only the failed versions of this key", ""}, kJson};
 constexpr Flag kReplicationAcceptFlags[] = {
     kAskedNode,
     {"user", "NAME", "from this user; you give it the permissions", ""},

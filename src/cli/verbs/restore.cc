@@ -245,12 +245,14 @@ int run_restore(const Args& args, Terminal& terminal) {
 
 constexpr Flag kRestoreFlags[] = {
     kAskedNode,
-    {"to", "TIME", "2026-11-22T14:30Z, or how long ago: 2h. Without a zone it is UTC", ""},
+    with_choices(
+        "now today yesterday",
+        {"to", "TIME", "2026-11-22T14:30Z, or how long ago: 2h. Without a zone it is UTC", ""}),
     {"prefix", "TEXT", "only the keys that begin with it", ""},
     {"dry-run", "", "only show what would change", ""},
     {"all", "", "show every key that would change, not only the first ones", ""},
     {"force", "", "do not ask", ""},
-    {"no-wait", "", "start it and return at once", ""},
+    kNoWait,
     {"watch", "", "show the restore that is running, or the last one", ""},
     {"stop", "", "stop it; what is restored stays so", ""},
     kJson};

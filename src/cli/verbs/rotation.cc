@@ -67,8 +67,7 @@ int run_rotate_ca(const Args& args, Terminal& terminal) {
     return rotate_whole(args, terminal, kCaWords);
 }
 
-constexpr Flag kRotateFlags[] = {
-    kAskedNode, {"no-wait", "", "start it and return at once", ""}, kJson};
+constexpr Flag kRotateFlags[] = {kAskedNode, kNoWait, kJson};
 constexpr std::string_view kRotateSecretLesson =
     "The file cluster.secret is the key to the keys: with it, the metadata keeps the master keys "
     "of "

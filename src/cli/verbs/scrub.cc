@@ -57,8 +57,7 @@ int run_scrub(const Args& args, Terminal& terminal) {
                 outcome_text(*done));
 }
 
-constexpr Flag kScrubFlags[] = {
-    kAskedNode, {"no-wait", "", "start it and return at once", ""}, kJson};
+constexpr Flag kScrubFlags[] = {kAskedNode, kNoWait, kJson};
 constexpr std::string_view kScrubLesson =
     "Reads and verifies every shard of this node. Damaged shards are restored from the other "
     "nodes. Each node\ndoes this by itself once a week. Use this command when you do not trust a "

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/letters.h"
 #include "cli/control_client.h"
 #include "cli/verbs.h"
 
@@ -38,10 +39,13 @@ int run_settings_show(const Args& args, Terminal& terminal) {
 }
 
 int run_settings_set(const Args& args, Terminal& terminal) {
-    return ask_and_show(
-        args, terminal, admin::set_setting,
-        {.name = args.operands()[0], .value = args.operands()[1], .agreed = args.is_on("force")},
-        settings_text);
+    constexpr std::string_view kChoices =
+        "on off none default BucketOwnerEnforced BucketOwnerPreferred ObjectWriter";
+    return ask_and_show(args, terminal, admin::set_setting,
+                        {.name = base::lower_case(args.operands()[0]),
+                         .value = as_choice(args.operands()[1], kChoices),
+                         .agreed = args.is_on("force")},
+                        settings_text);
 }
 
 constexpr std::string_view kSettingsLesson =

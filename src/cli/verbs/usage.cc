@@ -48,7 +48,7 @@ struct Gathered {
 Result<std::string> gather_usage(
     const Args& args, admin::Handler<admin::Call, admin::UsageRequest, admin::UsagePage> list,
     Gathered<admin::UsageRow>* rows) {
-    admin::UsageRequest request{.bucket = args.value("bucket"), .owner = args.value("owner")};
+    admin::UsageRequest request{.bucket = args.value("bucket"), .owner = args.value("user")};
     std::string state;
     do {
         TRY_ASSIGN(const auto page, ask(args, list, request));
@@ -61,8 +61,8 @@ Result<std::string> gather_usage(
 }
 
 int run_usage(const Args& args, Terminal& terminal) {
-    if (args.was_given("bucket") && args.was_given("owner")) {
-        return report_error(terminal, {Code::kInvalid, "say -bucket or -owner, not both"},
+    if (args.was_given("bucket") && args.was_given("user")) {
+        return report_error(terminal, {Code::kInvalid, "say -bucket or -user, not both"},
                             kExitUsage);
     }
     Gathered<admin::UsageRow> buckets;
@@ -158,7 +158,7 @@ int run_quota_clear_user(const Args& args, Terminal& terminal) {
 constexpr Flag kUsageFlags[] = {
     kAskedNode,
     {"bucket", "NAME", "only this bucket", ""},
-    {"owner", "NAME", "only this user, or root, and the buckets of that owner", ""},
+    {"user", "NAME", "only this user, or root, and the buckets of that owner", ""},
     kJson};
 constexpr std::string_view kUsageLesson =
     "OBJECTS    keys that a listing shows\n"
@@ -170,15 +170,19 @@ constexpr std::string_view kUsageLesson =
     "           until the next full hour\n\n"
     "The numbers come from counters, so asking is cheap however much is stored.\n";
 
-constexpr Flag kQuotaBytes{"bytes", "SIZE", "of all versions and uploaded parts, or none", ""};
-constexpr Flag kQuotaObjects{"objects", "N", "each old version counts as one; or none", ""};
+constexpr Flag kQuotaBytes =
+    with_choices("none off", {"bytes", "SIZE", "of all versions and uploaded parts, or none", ""});
+constexpr Flag kQuotaObjects =
+    with_choices("none off", {"objects", "N", "each old version counts as one; or none", ""});
 constexpr Flag kBucketQuotaFlags[] = {kAskedNode, kQuotaBytes, kQuotaObjects, kJson};
 constexpr Flag kUserQuotaFlags[] = {
     kAskedNode,
     kQuotaBytes,
     kQuotaObjects,
-    {"requests-per-second", "N", "of all keys of the user, on each node by itself; or none", ""},
-    {"bytes-per-second", "SIZE", "of all keys of the user, on each node by itself; or none", ""},
+    with_choices("none off", {"requests-per-second", "N",
+                              "of all keys of the user, on each node by itself; or none", ""}),
+    with_choices("none off", {"bytes-per-second", "SIZE",
+                              "of all keys of the user, on each node by itself; or none", ""}),
     kJson};
 constexpr std::string_view kQuotaLesson =
     "  hamster quota set bucket logs -bytes 500GiB -objects 1000000 -data-dir DIR\n"

@@ -121,7 +121,7 @@ int run_key_create(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, create, wanted, pair_text);
 }
 
-int run_key_revoke(const Args& args, Terminal& terminal) {
+int run_key_delete(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::revoke_key, {.access_key_id = args.operands()[0]},
                         done_text);
 }
@@ -132,7 +132,7 @@ constexpr Flag kChosenSecret{"secret-key-file", "FILE",
 constexpr std::string_view kChosenLesson =
     "An application can keep the key pair that it has from another store:\n"
     "  hamster user create app -access-key app -secret-key-file app.secret -data-dir DIR\n"
-    "A key is never replaced. To change its secret, revoke it, and make it again with `key "
+    "A key is never replaced. To change its secret, delete it, and make it again with `key "
     "create`.\n";
 
 constexpr Flag kNewUserFlags[] = {kAskedNode, kChosenId, kChosenSecret, kJson};
@@ -152,9 +152,9 @@ constexpr Verb kUserVerbs[] = {
     {"user enable", "NAME", "Accept a user's requests again", kClientFlags, run_user_enable},
     {"user delete", "NAME", "Delete a user and all keys of the user", kClientFlags,
      run_user_delete},
-    {"key create", "NAME", "Make another key pair for a user; shows it, once", kKeyFlags,
+    {"key create", "USER", "Make another key pair for a user; shows it, once", kKeyFlags,
      run_key_create, kChosenLesson},
-    {"key revoke", "ACCESS_KEY_ID", "Delete one key pair", kClientFlags, run_key_revoke},
+    {"key delete", "ACCESS_KEY_ID", "Delete one key pair", kClientFlags, run_key_delete},
 };
 
 }  // namespace

@@ -136,9 +136,9 @@ int run_webhook_save(const Args& args, Terminal& terminal, const MaybeText& url,
     const bool changes_any = request->url || request->dialect || request->token || request->ca ||
                              request->signing_secret || request->make_signing_secret;
     if (!changes_any) {
-        return report_error(
-            terminal, {Code::kInvalid, "say what to change: see `hamster help webhook change`"},
-            kExitUsage);
+        return report_error(terminal,
+                            {Code::kInvalid, "say what to change: see `hamster help webhook set`"},
+                            kExitUsage);
     }
     return ask_and_show(
         args, terminal, is_new ? admin::add_webhook : admin::change_webhook, std::move(*request),
@@ -149,7 +149,7 @@ int run_webhook_add(const Args& args, Terminal& terminal) {
     return run_webhook_save(args, terminal, args.operands()[1], true);
 }
 
-int run_webhook_change(const Args& args, Terminal& terminal) {
+int run_webhook_set(const Args& args, Terminal& terminal) {
     return run_webhook_save(args, terminal, args.value("url"), false);
 }
 
@@ -219,8 +219,9 @@ int run_webhook_remove(const Args& args, Terminal& terminal) {
                         {.name = args.operands()[0], .force = args.is_on("force")}, done_text);
 }
 
-constexpr Flag kWebhookDialect{"dialect", "aws|minio",
-                               "the form of the JSON; a new webhook has aws", ""};
+constexpr Flag kWebhookDialect = with_choices(
+    "aws minio",
+    {"dialect", "DIALECT", "the form of the JSON: aws or minio. A new webhook has aws", ""});
 constexpr Flag kWebhookTokenFile{"token-file", "FILE",
                                  "send this bearer token; - is standard input", ""};
 constexpr Flag kWebhookTokenEnv{"token-env", "VARIABLE", "or the token in this variable", ""};
@@ -234,20 +235,19 @@ constexpr Flag kWebhookCa{"ca", "FILE", "with https: trust these CAs, not those 
 constexpr Flag kWebhookAddFlags[] = {kAskedNode,        kWebhookDialect, kWebhookTokenFile,
                                      kWebhookTokenEnv,  kWebhookSign,    kWebhookSecretFile,
                                      kWebhookSecretEnv, kWebhookCa,      kJson};
-constexpr Flag kWebhookChangeFlags[] = {
-    kAskedNode,
-    {"url", "URL", "the new URL; @FILE reads it from a file", ""},
-    kWebhookDialect,
-    kWebhookTokenFile,
-    kWebhookTokenEnv,
-    {"no-token", "", "send no token any more", ""},
-    kWebhookSign,
-    kWebhookSecretFile,
-    kWebhookSecretEnv,
-    {"no-sign", "", "sign no more", ""},
-    kWebhookCa,
-    {"no-ca", "", "trust the CAs of the system again", ""},
-    kJson};
+constexpr Flag kWebhookSetFlags[] = {kAskedNode,
+                                     {"url", "URL", "the new URL; @FILE reads it from a file", ""},
+                                     kWebhookDialect,
+                                     kWebhookTokenFile,
+                                     kWebhookTokenEnv,
+                                     {"no-token", "", "send no token any more", ""},
+                                     kWebhookSign,
+                                     kWebhookSecretFile,
+                                     kWebhookSecretEnv,
+                                     {"no-sign", "", "sign no more", ""},
+                                     kWebhookCa,
+                                     {"no-ca", "", "trust the CAs of the system again", ""},
+                                     kJson};
 constexpr Flag kWebhookSkipFlags[] = {
     kAskedNode,
     {"event", "SEQUENCE", "give up this event; it must be the oldest one that waits", ""},
@@ -264,7 +264,7 @@ constexpr std::string_view kWebhookAddLesson =
     "\n"
     "If the URL has a secret in it, put it into a file, and give @FILE instead of the URL.\n"
     "A program that was written for MinIO needs -dialect minio.\n";
-constexpr std::string_view kWebhookChangeLesson =
+constexpr std::string_view kWebhookSetLesson =
     "What you do not name stays. The events that wait go to the new URL, at once. A token does "
     "not\n"
     "follow the URL to another server: give it again. After a change of the dialect, put the\n"
@@ -286,8 +286,8 @@ constexpr Verb kWebhookVerbs[] = {
      kWebhookAddFlags, run_webhook_add, kWebhookAddLesson},
     {"webhook list", "", "List the webhooks, what waits for them, and why", kClientFlags,
      run_webhook_list},
-    {"webhook change", "NAME", "Change a webhook; its events keep waiting", kWebhookChangeFlags,
-     run_webhook_change, kWebhookChangeLesson},
+    {"webhook set", "NAME", "Change a webhook; its events keep waiting", kWebhookSetFlags,
+     run_webhook_set, kWebhookSetLesson},
     {"webhook test", "NAME", "Send a test event, and show the answer", kClientFlags,
      run_webhook_test, kWebhookTestLesson},
     {"webhook skip", "NAME", "Give up an event that the receiver refuses", kWebhookSkipFlags,

@@ -1,0 +1,243 @@
+#include "cli/subjects.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/assert.h"
+#include "base/letters.h"
+#include "cli/verbs.h"
+
+namespace hamster::cli {
+
+namespace {
+
+constexpr Example kDailyExamples[] = {
+    {"status"},
+    {"status -check -quiet", "From cron: print nothing while all is well"},
+    {"top"},
+    {"usage -bucket photos"},
+    {"metrics -history 6h"},
+};
+
+constexpr Example kUsersExamples[] = {
+    {"user create app"},
+    {"policy attach app readonly", "Let this user read all buckets instead"},
+    {"key create app -expires 2035-01-01"},
+    {"key delete ACCESS_KEY_ID"},
+    {"user list"},
+    {"user disable app"},
+    {"user enable app"},
+    {"user delete app"},
+    {"quota set bucket photos -bytes 500GiB"},
+    {"quota set user app -bytes 2TiB -requests-per-second 200"},
+    {"quota list"},
+    {"quota clear bucket photos"},
+    {"quota clear user app"},
+};
+
+constexpr Example kAccessExamples[] = {
+    {"policy list"},
+    {"policy show readonly"},
+    {"policy create read-photos read-photos.json"},
+    {"policy attach ada read-photos"},
+    {"policy test -user ada -action s3:GetObject -resource photos/cat.jpg"},
+    {"policy detach ada read-photos"},
+    {"policy delete read-photos"},
+    {"group list"},
+    {"group create staff"},
+    {"group add staff ada"},
+    {"group attach staff readwrite"},
+    {"group detach staff readwrite"},
+    {"group remove staff ada"},
+    {"group delete staff"},
+    {"oidc list"},
+    {"oidc add https://login.example.com -audience hamster"},
+    {"oidc remove https://login.example.com"},
+};
+
+constexpr Example kUndoExamples[] = {
+    {"audit -bucket photos -kind delete -since yesterday", "Find out what was deleted, and when"},
+    {"restore photos -to yesterday -dry-run", "See what a restore would change"},
+    {"restore photos -to yesterday"},
+    {"restore photos -to 2h -prefix 2026/", "Undo the last two hours in one folder"},
+    {"restore photos -watch", "See how far the restore is"},
+    {"restore photos -stop", "Stop it"},
+    {"backup-metadata metadata.backup"},
+};
+
+constexpr Example kReplicationExamples[] = {
+    {"replication status"},
+    {"replication accept photos"},
+    {"remote add far https://s3.far.example.com"},
+    {"replication add photos far"},
+    {"replication verify photos"},
+    {"replication skip photos -key cat.jpg"},
+    {"replication remove photos far"},
+    {"remote list"},
+    {"remote set far -bytes-per-second 20MiB"},
+    {"remote remove far"},
+};
+
+constexpr Example kClusterExamples[] = {
+    {"token"},
+    {"join -data-dir ./data -listen 10.0.0.4:7946 -token TOKEN"},
+    {"serve -data-dir ./data", "Start the new node, with the same key pair of root as the others"},
+    {"join -listen 10.0.0.5:7946 -token TOKEN -replaces n3", "Replace a node by a new one"},
+    {"can-stop -node n2"},
+    {"drain n3 -wait"},
+    {"undrain n3"},
+    {"remove n3"},
+    {"optimize"},
+    {"set-profile 4+2"},
+    {"transfer-leadership -to n2"},
+    {"hold-level"},
+};
+
+constexpr Example kAuditExamples[] = {
+    {"audit -bucket photos -key cat.jpg"},     {"audit reads patients on"},
+    {"audit export set audit-log -retain 1y"}, {"audit export"},
+    {"audit export -off", "End the export"},   {"audit verify ./audit -public-key KEY"},
+    {"retention report records -csv"},
+};
+
+constexpr Example kEventsExamples[] = {
+    {"events -bucket photos -from now -watch"},
+    {"webhook add thumbs https://app.example.com/s3 -sign"},
+    {"webhook test thumbs"},
+    {"webhook list"},
+    {"webhook set thumbs -url https://new.example.com/s3"},
+    {"webhook skip thumbs -event 1042"},
+    {"webhook remove thumbs"},
+};
+
+constexpr Example kImportExamples[] = {
+    {"import -from https://old.example.com:9000"},
+    {"import status -watch"},
+    {"import set -bytes-per-second 20MiB"},
+    {"import -stop", "Stop the import; what is copied stays"},
+    {"import report"},
+    {"import list"},
+    {"import wake photos"},
+};
+
+constexpr Example kEncryptionExamples[] = {
+    {"encrypt -existing"},
+    {"rotate-key"},
+    {"kms key create payroll"},
+    {"kms key list"},
+    {"kms key rotate payroll"},
+    {"kms key disable payroll"},
+    {"kms key enable payroll"},
+    {"rotate-secret"},
+    {"rotate-ca"},
+};
+
+constexpr Example kSetupExamples[] = {
+    {"init -data-dir ./data"},
+    {"serve -data-dir ./data"},
+    {"serve -s3 :9000 -tls-cert cert.pem -tls-key key.pem", "Serve other machines, with TLS"},
+    {"config check"},
+    {"settings show"},
+    {"settings set block-public-access on"},
+    {"health"},
+    {"server /data --console-address :9001"},
+};
+
+constexpr Example kTroubleExamples[] = {
+    {"status", "Begin here: each alarm says what to do"},
+    {"objects -lost"},
+    {"scrub"},
+    {"put-back ./cat.jpg -bucket photos -key cat.jpg -version-id null"},
+    {"accept-loss -bucket photos -key cat.jpg -version-id null"},
+    {"recover -from metadata.backup"},
+    {"retention release records"},
+    {"accept-disk"},
+    {"accept-time"},
+};
+
+constexpr Example kToolsExamples[] = {
+    {"bench put -size 1MiB"}, {"version"}, {"completion bash"}, {"manual"}, {"openapi"},
+};
+
+constexpr Subject kSubjects[] = {
+    {"daily", "See whether all is well", kDailyExamples},
+    {"users", "Give an application or a person a key; set quotas", kUsersExamples,
+     "Give each application a user of its own. A new user may make buckets, and use\n"
+     "those. For other buckets it needs a policy: see `hamster help access`.\n"},
+    {"access", "Give permissions; set up groups and single sign-on", kAccessExamples},
+    {"undo", "Undo deletes and overwrites; back up the metadata", kUndoExamples,
+     "A restore undoes all changes since a moment, new uploads too. It removes no\n"
+     "version, so you can undo it. `yesterday` is the start of that day, in UTC.\n"},
+    {"replication", "Keep a copy at another site; see why a copy is behind", kReplicationExamples,
+     "To begin, run `replication accept` at the other Hamster. Then run `remote add`\n"
+     "here, with the key pair that it printed, and `replication add`.\n"},
+    {"cluster", "Add a node; stop, upgrade, replace or remove one", kClusterExamples,
+     "To add a node, run `token` on a member, then `join` and `serve` on the new\n"
+     "machine. All nodes must reach each other at the addresses of their -listen.\n"},
+    {"audit", "Find out who did what; show auditors logs and locks", kAuditExamples},
+    {"events", "Send notifications of changes to other programs", kEventsExamples},
+    {"import", "Migrate from MinIO or another S3 store", kImportExamples},
+    {"encryption", "Encrypt objects; replace master keys and certificates", kEncryptionExamples},
+    {"setup", "Start and configure a node", kSetupExamples},
+    {"trouble", "Find and repair damage; go on after a loss", kTroubleExamples},
+    {"tools", "Run a benchmark; print the version or the man page", kToolsExamples},
+};
+
+// How much the subject speaks of words that begin with `stem`.
+int weight_in(const Subject& subject, std::string_view stem) {
+    const auto is_in = [stem](std::string_view text) {
+        return (" " + base::lower_case(text)).contains(fmt::format(" {}", stem));
+    };
+    if (is_in(subject.name) || closest(stem, {&subject.name, 1})) return 100;
+    int weight = is_in(subject.title) ? 10 : 0;
+    for (const Example& example : subject.examples) {
+        const Verb& verb = verb_of(example);
+        weight += is_in(verb.path) || is_in(verb.summary) || is_in(example.purpose) ? 1 : 0;
+    }
+    return weight;
+}
+
+}  // namespace
+
+std::span<const Subject> subjects() { return kSubjects; }
+
+const Subject* find_subject(std::string_view name) {
+    const auto* const found = std::ranges::find(kSubjects, name, &Subject::name);
+    return found == std::end(kSubjects) ? nullptr : found;
+}
+
+const Verb& verb_of(const Example& example) {
+    const auto words = split_words(example.line);
+    const auto match = find_verb(verbs(), std::vector<std::string>(words.begin(), words.end()));
+    HAMSTER_ASSERT(match.has_value(), example.line);
+    return *match->verb;
+}
+
+std::vector<const Verb*> verbs_of(const Subject& subject) {
+    std::vector<const Verb*> own;
+    for (const Example& example : subject.examples) {
+        if (example.purpose.empty()) own.push_back(&verb_of(example));
+    }
+    return own;
+}
+
+const Subject* subject_about(std::span<const std::string> words) {
+    constexpr std::size_t kShortestStem = 3;
+    std::string typed = base::lower_case(fmt::format("{}", fmt::join(words, " ")));
+    std::ranges::replace(typed, '-', ' ');
+    const Subject* best = nullptr;
+    int most = 0;
+    for (const Subject& subject : kSubjects) {
+        int weight = 0;
+        for (std::string_view stem : split_words(typed)) {
+            if (stem.size() > kShortestStem && stem.ends_with('s')) stem.remove_suffix(1);
+            if (stem.size() >= kShortestStem) weight += weight_in(subject, stem);
+        }
+        if (weight > most) best = &subject;
+        most = std::max(most, weight);
+    }
+    return best;
+}
+
+}  // namespace hamster::cli

@@ -1,0 +1,32 @@
+// Command lines for tests, with spaces between their words. No variable is set.
+#pragma once
+
+#include <gtest/gtest.h>
+
+#include <sstream>
+
+#include "cli/run.h"
+#include "cli/verbs.h"
+
+namespace hamster::cli::testing {
+
+inline std::vector<std::string> words_of(std::string_view line) {
+    const auto words = split_words(line);
+    return {words.begin(), words.end()};
+}
+
+inline Result<Args> parsed(std::string_view line) {
+    const auto words = words_of(line);
+    TRY_ASSIGN(const Match match, find_verb(verbs(), words));
+    return parse(*match.verb, std::span(words).subspan(match.words), match.implied);
+}
+
+// Runs it, and answers all that it prints.
+inline std::string said_to(std::string_view line, int code = kExitOk) {
+    std::ostringstream out;
+    Terminal terminal{out, out, [](const char*) -> const char* { return nullptr; }};
+    EXPECT_EQ(run(words_of(line), terminal), code) << line << ": " << out.str();
+    return out.str();
+}
+
+}  // namespace hamster::cli::testing
