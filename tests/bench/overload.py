@@ -46,7 +46,7 @@ OFF = ["-limit", "off"]
 FLOODS = {  # the name in the table, flags of the node, flags of the load
     "flood": ("flood", [], []),
     "flood-expect": ("flood, `Expect: 100-continue`", [], ["-expect-continue"]),
-    "flood-off": ("flood, `-limit off`", OFF, []),
+    "flood-off": ("flood, `-request-limit off`", OFF, []),
 }
 PARTS = [*FLOODS, "curve", "clients", "cost", "page"]
 
@@ -188,7 +188,7 @@ def curve(binary: str) -> str:
     offered = [max(1, round(times * peak)) for times in OFFERED]
     timed += ["-clients", CONNECTIONS, "-no-backoff", "-expect-continue"]
     lines, rows = {}, []
-    for name, flags in (("with the limiter", []), ("with -limit off", OFF)):
+    for name, flags in (("with the limiter", []), ("with -request-limit off", OFF)):
         with Node(binary, flags) as node:
             user = node.user("flooder")
             reports = [node.load(user, *timed, "-rate", n).report() for n in offered]
@@ -257,7 +257,7 @@ def cost(binary: str, against: str | None) -> str:
                 row[0], "under 3 % more processor time", statistics.median(ratios) < 0.03
             )
             rows.append([*row, errors_text(*turns[new], *turns[old])])
-        other = old.release() if against else "itself with `-limit off`"
+        other = old.release() if against else "itself with `-request-limit off`"
     method = page.paragraph(
         f"The node takes turns with {other}, {TURNS} times for 1 s. Each pair of figures is the"
         " median of the node, then that of the other. A change is the median of the turns, with"

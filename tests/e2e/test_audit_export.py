@@ -181,7 +181,7 @@ def test_here_each_changed_byte_and_a_missing_file_are_found(node, tmp_path):
     s3.put_bucket_encryption(Bucket="audit-log", ServerSideEncryptionConfiguration=sealed)
     told = run(node, "audit", "export", "set", "s3://audit-log/a b", "-retain", "1y").stdout
     key = caught_up(node)["public_key"]
-    assert f"-key {key}" in told and "outside this cluster" in told
+    assert f"-public-key {key}" in told and "outside this cluster" in told
     odd = 'ü "\\\t\u2028\U0001f439'
     for name in "one", odd:
         s3.put_object(Bucket="photos", Key=name, Body=b"1")
