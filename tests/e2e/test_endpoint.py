@@ -52,7 +52,7 @@ SCRIPT = {
     "user delete ada": 0,
     "webhook add thumbs http://127.0.0.1:1/events -json": 0,
     "webhook change thumbs -dialect minio -sign -json": 0,
-    "webhook set thumbs -dialect AWS": 0,
+    "webhook set thumbs -dialect AWS -json": 0,
     "webhook list": 0,
     "webhook test absent": 1,
     "webhook skip thumbs -all": 0,
