@@ -279,7 +279,7 @@ Outcome<> plan_provider(AccessChange& change, const ProviderRequest& request) {
     if (request.keep_keys != true) provider.set_keys(request.keys);
     if (!provider.keys().empty()) {
         const auto keys = iam::parse_key_set(provider.keys());
-        if (!keys) return iam::refuse(iam::kInvalidInput, "-keys: " + keys.error().context);
+        if (!keys) return iam::refuse(iam::kInvalidInput, "-jwks: " + keys.error().context);
     }
     // Nodes send requests to an approved provider. Any name may lead into their own network.
     if (approves) provider.set_is_approved(true);

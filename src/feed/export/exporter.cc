@@ -24,7 +24,8 @@ constexpr auto kTryOutPatience = std::chrono::seconds(15);
 constexpr auto kStreamPatienceAtStop = std::chrono::seconds(2);
 constexpr std::string_view kTriedOutText =
     "Hamster wrote this file to test that it can export its audit log to this bucket.\n"
-    "To check the other files, download them and run: hamster audit verify FOLDER -key KEY\n";
+    "To check the other files, download them and run: hamster audit verify FOLDER -public-key "
+    "KEY\n";
 
 // Empty unless there is an export that is on.
 proto::FeedTarget export_that_is_on(const meta::View& view) {

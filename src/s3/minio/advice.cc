@@ -25,8 +25,8 @@ constexpr MinioAdvice kMinioAdvice[] = {
     {"add-service-account",
      "Use `hamster key create USER -access-key ID -secret-key-file FILE`, with -policy FILE and "
      "-expires DATE if you want limits."},
-    {"update-service-account", "Use `hamster key revoke ID`, and then `hamster key create USER`."},
-    {"delete-service-account revoke-tokens", "Use `hamster key revoke ID`."},
+    {"update-service-account", "Use `hamster key delete ID`, and then `hamster key create USER`."},
+    {"delete-service-account revoke-tokens", "Use `hamster key delete ID`."},
     {"list-users user-info list-service-accounts info-service-account list-access-keys "
      "info-access-key temporary-account-info",
      "Use `hamster user list`."},

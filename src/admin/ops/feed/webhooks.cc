@@ -142,7 +142,7 @@ Result<WebhookDraft> webhook_before(const meta::View& view, const feed::Context&
     TRY_ASSIGN(const auto old, meta::feed_target(view, name));
     if (old) {
         return fail(Code::kAlreadyExists,
-                    fmt::format("the webhook {0} exists already. `hamster webhook change {0}` "
+                    fmt::format("the webhook {0} exists already. `hamster webhook set {0}` "
                                 "changes it, and keeps the events that wait",
                                 name));
     }

@@ -242,7 +242,7 @@ Result<std::optional<ImportJob>> import_to_join(const meta::View& view,
     }
     return fail(Code::kConflict,
                 fmt::format("import {} from {} is running, and a cluster has one at a time. Wait "
-                            "for it, or stop it: hamster import stop",
+                            "for it, or stop it: hamster import -stop",
                             last->number(), last->url()));
 }
 
