@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::string_view kPolicyOfPage =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob:; "
-    "media-src 'self'; connect-src 'self'; frame-src 'self' blob:; form-action 'none'; "
+    "media-src 'self'; connect-src 'self'; frame-src 'self'; form-action 'none'; "
     "base-uri 'none'; frame-ancestors 'none'";
 constexpr std::string_view kPolicyOfData = "sandbox; default-src 'none'; frame-ancestors 'none'";
 

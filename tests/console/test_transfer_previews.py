@@ -7,6 +7,7 @@ import urllib.request
 import wave
 import zlib
 
+import pdf_files
 from playwright.sync_api import expect
 from transfer_steps import open_file
 
@@ -36,10 +37,19 @@ IS_RED_IN_THE_MIDDLE = """async (png) => {
     return red > 200 && green < 50;
 }"""
 
-SHOW_AS_IT_IS = """([bytes, type]) => {
-    const frame = document.createElement("iframe");
-    frame.src = URL.createObjectURL(new Blob([new Uint8Array(bytes)], {type}));
-    document.body.prepend(frame);
+WHAT_IT_REACHES = """async (url) => {
+    const attempts = {
+        cookies: () => document.cookie,
+        storage: () => localStorage.length,
+        page: () => parent.document.title,
+        fetch: () => fetch(url, {mode: "no-cors"}),
+        picture: () => Object.assign(new Image(), {src: url}).decode(),
+    };
+    const reached = [];
+    for (const [name, attempt] of Object.entries(attempts)) {
+        await Promise.resolve().then(attempt).then(() => reached.push(name), () => {});
+    }
+    return reached;
 }"""
 
 
@@ -59,31 +69,6 @@ def silence(seconds):
         writer.setparams((1, 2, 8000, 0, "NONE", ""))
         writer.writeframes(bytes(16000 * seconds))
     return sound.getvalue()
-
-
-def stream(entries, data):
-    return b"<<%s/Length %d>>\nstream\n%s\nendstream" % (entries, len(data), data)
-
-
-def red_pdf(in_catalog=b"", in_page=b"", in_trailer=b""):
-    """One red page. The catalog and the page lie compressed in an object stream."""
-    packed = [
-        b"<</Type/Catalog/Pages 2 0 R%s>> " % in_catalog,
-        b"<</Type/Pages/Kids[3 0 R]/Count 1>> ",
-        b"<</Type/Page/Parent 2 0 R/MediaBox[0 0 200 300]/Contents 4 0 R%s>> " % in_page,
-    ]
-    index = b"".join(b"%d %d " % (n + 1, len(b"".join(packed[:n]))) for n in range(3))
-    of_pack = b"/Type/ObjStm/N 3/First %d/Filter/FlateDecode" % len(index)
-    body = b"%PDF-1.7\n"
-    table = struct.pack(">BHB", 0, 0, 0) + b"".join(struct.pack(">BHB", 2, 5, n) for n in range(3))
-    for number, content in (
-        (4, stream(b"/Filter/FlateDecode", zlib.compress(b"1 0 0 rg 0 0 200 300 re f"))),
-        (5, stream(of_pack, zlib.compress(index + b"".join(packed)))),
-    ):
-        table += struct.pack(">BHB", 1, len(body), 0)
-        body += b"%d 0 obj\n%s\nendobj\n" % (number, content)
-    last = stream(b"/Type/XRef/Size 6/W[1 2 1]/Root 1 0 R" + in_trailer, table)
-    return body + b"6 0 obj\n%s\nendobj\nstartxref\n%d\n%%%%EOF\n" % (last, len(body))
 
 
 def show(console, s3, key, body, **headers):
@@ -135,16 +120,82 @@ def test_each_kind_is_shown(s3, console):
         ("data.bin", bytes(range(256)), "There is no preview"),
         ("empty.txt", b"", "This file is empty"),
         ("broken.jpg", b"\0\1\2", "Your browser cannot show this file"),
-        ("secret.pdf", red_pdf(in_trailer=b"/Encrypt<</Filter/Standard>>"), "encrypted, damaged"),
-        ("half.pdf", red_pdf()[:200], "encrypted, damaged"),
+        ("secret.pdf", pdf_files.with_password(), "This PDF needs a password"),
+        ("half.pdf", pdf_files.pdf()[:200], "This file is damaged"),
+        ("no-pages.pdf", pdf_files.pdf(pages=0), "This file is damaged"),
     ):
         show(console, s3, key, body)
         expect(page.get_by_text(said)).to_be_visible()
         console.go("buckets")
         expect(console.title).to_have_text("Buckets")
-    page.evaluate("Object.defineProperty(navigator, 'pdfViewerEnabled', {value: false})")
-    show(console, s3, "phone.pdf", red_pdf())
-    expect(page.get_by_text("Your browser cannot show a PDF here")).to_be_visible()
+
+
+def test_pdfs_with_scans_and_without_their_fonts(hamster, s3, behind_nginx, open_console):
+    console = open_console(behind_nginx(hamster)).sign_in()
+    for key, body in pdf_files.red_scans().items():
+        wait_until_red(console, show(console, s3, key, body))
+    frame = show(console, s3, "fonts.pdf", pdf_files.without_its_fonts())
+    wait_until_red(console, frame)
+    expect(frame.content_frame.get_by_text("日本語")).to_be_visible()
+    word = frame.content_frame.get_by_text("Lease")
+    word.dblclick()
+    assert word.evaluate("() => getSelection().toString()") == "Lease"
+    console.look("transfer-pdf-fonts")
+
+
+def test_a_long_pdf_is_drawn_where_the_user_looks(s3, console):
+    console.sign_in()
+    to_the_end = b"<</Subtype/Link/Rect[0 250 99 300]/Dest[304 0 R/Fit]>>"
+    note = b"<</Subtype/Text/Rect[170 270 190 290]/Contents(Sign here)>>"
+    padding = pdf_files.stream(b"", bytes(200_000))  # more than the first request gets
+    book = pdf_files.pdf(pages=300, in_page=b"/Annots[%s%s]" % (to_the_end, note), fourth=padding)
+    frame = show(console, s3, "book.pdf", book)
+    expect(console.page.get_by_text("Page 1 of 300")).to_be_visible()
+    wait_until_red(console, frame)
+    last = frame.content_frame.locator(".page").last
+    expect(last.locator("canvas")).to_have_count(0)
+    frame.content_frame.get_by_role("link").first.click()
+    expect(console.page.get_by_text("Page 300 of 300")).to_be_visible()
+    wait_until_red(console, frame)
+    assert frame.content_frame.locator("canvas").count() <= 10
+    console.look("transfer-pdf-book")
+
+    def share_of_width():
+        return last.bounding_box()["width"] / frame.bounding_box()["width"]
+
+    for button, least, most in (("Zoom in", 1.1, 2), ("Fit width", 0.9, 1), ("Zoom out", 0.5, 0.9)):
+        console.button(button).click()
+        wait_for(button, lambda least=least, most=most: least < share_of_width() <= most)
+
+
+def test_the_viewer_comes_only_for_a_pdf_and_reaches_nothing(s3, console):
+    page, asked = console.page, []
+    console.context.on("request", lambda request: asked.append(request.url))
+    console.sign_in()
+    expect(show(console, s3, "first.txt", b"words")).to_have_text("words")
+    assert [url for url in asked if "/pdf/" in url] == []
+    assert page.evaluate("typeof pdfjsLib") == "undefined"
+    wait_until_red(console, show(console, s3, "red.pdf", pdf_files.pdf()))
+    loaded = {url.split("/pdf/")[1] for url in asked if "/pdf/" in url}
+    assert loaded == {"viewer.html", "worker.js.gz"}
+
+    # Without the server's headers, so that only the frame's own policy keeps it from this file.
+    url = f"{console.url}open.png"
+    console.context.route(url, lambda route: route.fulfill(body=png(1, 1)))
+    assert page.evaluate(WHAT_IT_REACHES, url) == ["cookies", "storage", "page", "fetch", "picture"]
+    console.provokes("Content Security Policy")
+    (viewer,) = page.main_frame.child_frames
+    assert viewer.evaluate("origin") == "null"
+    assert viewer.evaluate(WHAT_IT_REACHES, url) == []
+    page.goto(viewer.url)  # nor has it an origin outside of the frame
+    assert page.evaluate("origin") == "null"
+
+
+def test_a_viewer_that_does_not_load_is_not_blamed_on_the_file(s3, console):
+    console.sign_in().provokes(502)
+    console.context.route("**/worker.js.gz", lambda route: route.fulfill(status=502))
+    show(console, s3, "good.pdf", pdf_files.pdf())
+    expect(console.page.get_by_text("The viewer could not be loaded")).to_be_visible()
 
 
 def test_nothing_in_a_file_runs(hamster, s3, console):
@@ -165,15 +216,15 @@ def test_nothing_in_a_file_runs(hamster, s3, console):
     tab.close()
     expect(show(console, s3, "a.html", markup, ContentType="text/html")).to_have_text(markup)
     show(console, s3, "html.pdf", markup)
-    expect(page.get_by_text("encrypted, damaged")).to_be_visible()
+    expect(page.get_by_text("it is no PDF")).to_be_visible()
     playlist = f"#EXTM3U\n#EXT-X-TARGETDURATION:1\n#EXTINF:1,\n{elsewhere}\n#EXT-X-ENDLIST\n"
     expect(show(console, s3, "list.mp4", playlist)).to_contain_text("#EXTM3U")
 
     action = b"<</S/Java#53cript/#4aS(app.alert\\('ran'\\))>>"
     link = b"/Annots[<</Subtype/Link/Rect[0 0 200 300]/A<</S/URI/URI(%s)>>>>]" % elsewhere.encode()
     at_opening = b"/Open#41ction%s/Names<</JavaScript<</Names[(a)%s]>>>>" % (action, action)
-    pdf = red_pdf(at_opening, b"/AA<</O%s>>%s" % (action, link))
-    frame = show(console, s3, "active.pdf", pdf)
+    pdf = pdf_files.pdf(in_catalog=at_opening, in_page=b"/AA<</O%s>>%s" % (action, link))
+    frame = show(console, s3, "active.pdf", pdf, ContentType="application/pdf")
     wait_until_red(console, frame)
     frame.click()
     console.button("Enlarge").click()
@@ -184,11 +235,9 @@ def test_nothing_in_a_file_runs(hamster, s3, console):
     assert page.url.startswith(console.url)
 
     # The same files do run where nothing stops them.
-    with page.expect_event("dialog"):
-        page.evaluate(SHOW_AS_IT_IS, [list(pdf), "application/pdf"])
     console.visits(elsewhere)
     tab = console.context.new_page()
-    for key in ("a.svg", "a.html"):
+    for key in ("a.svg", "a.html", "active.pdf"):
         with tab.expect_event("dialog"):
             tab.goto(s3.generate_presigned_url("get_object", {"Bucket": "shown", "Key": key}))
     assert set(alerts) == {"ran"}

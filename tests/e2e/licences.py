@@ -28,6 +28,8 @@ def assert_licences_in(folder):
     needed += [WEB / f"node_modules/{name}/LICENSE" for name in bundled()]
     needed.append(PACKAGING / "LICENSE.leveldb")
     assert [path for path in needed if path.read_bytes() not in texts] == []
+    in_pdfjs = (folder / "licences/pdfjs-dist-parts").read_text()
+    assert [n for n in ("Adobe", "PDFium", "Louvain", "qcms", "core-js") if n not in in_pdfjs] == []
 
     pointers = re.findall(rb"/usr/share/common-licenses/([\w.+-]+)", b"\n".join(texts))
     names = {name.decode().rstrip(".") for name in pointers}

@@ -2,31 +2,38 @@
 // gzipped. The bytes stand in that source itself, so that ccache sees every change of them.
 // usage: node build.mjs FOLDER
 import { createHash } from "node:crypto";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 
 import { buildSync } from "esbuild";
 
-const MOST_GZIPPED_BYTES = 300_000;
+const MOST_GZIPPED_BYTES = 300_000; // of the page, without the viewer of PDFs
+const HTML = "text/html; charset=utf-8";
 
 const here = dirname(fileURLToPath(import.meta.url));
 const folder = resolve(process.argv[2]);
+const inputs = [];
 
-function bundle() {
+/** The script and the style that this file and its imports make. */
+function bundle(entry, notice) {
   try {
-    return buildSync({
+    const { outputFiles, metafile } = buildSync({
       absWorkingDir: here,
-      entryPoints: { console: "src/main.tsx" },
+      entryPoints: [entry],
       outdir: folder,
       bundle: true,
       minify: true,
       target: ["chrome123", "firefox125", "safari17.5"],
-      banner: { js: "/*! Includes Preact, (c) Jason Miller, under the MIT licence. */" },
+      loader: { ".svg": "dataurl", ".gif": "dataurl" },
+      banner: { js: `/*! Includes ${notice}. */` },
       metafile: true,
       write: false,
     });
+    const read = Object.keys(metafile.inputs).filter((input) => !input.startsWith("<data:"));
+    inputs.push(...read.map((input) => resolve(here, input)));
+    return [".js", ".css"].map((end) => outputFiles.find(({ path }) => path.endsWith(end))?.text);
   } catch (error) {
     if (!error.errors) throw error;
     process.exit(1); // esbuild has said why
@@ -35,7 +42,9 @@ function bundle() {
 
 function literal(bytes) {
   const octal = (letter) => "\\" + letter.charCodeAt(0).toString(8).padStart(3, "0");
-  return `"${bytes.toString("latin1").replace(/[^ -~]|["\\?]/g, octal)}"sv`;
+  return `"${Buffer.from(bytes)
+    .toString("latin1")
+    .replace(/[^ -~]|["\\?]/g, octal)}"sv`;
 }
 
 const sha256 = (bytes, form) => createHash("sha256").update(bytes).digest(form);
@@ -61,29 +70,65 @@ std::span<const WebFile> built_files() { return kFiles; }
 `;
 }
 
-const { outputFiles, metafile } = bundle();
-const bundled = (name) => Buffer.from(outputFiles.find((f) => f.path.endsWith(name)).contents);
-const files = [
-  ["/", "text/html; charset=utf-8", readFileSync(join(here, "index.html"))],
-  ["/console.js", "text/javascript; charset=utf-8", bundled(".js")],
-  ["/console.css", "text/css; charset=utf-8", bundled(".css")],
-  ["/icon.svg", "image/svg+xml", readFileSync(join(here, "icon.svg"))],
-].map(([path, type, plain]) => ({ path, type, plain, gzipped: gzipSync(plain, { level: 9 }) }));
+const gzip = (bytes) => gzipSync(bytes, { level: 9 });
+const file = (path, type, plain) => ({ path, type, plain, gzipped: gzip(plain) });
 
-const total = files.reduce((sum, file) => sum + file.gzipped.length, 0);
+function filesOfPage() {
+  const [script, style] = bundle("src/main.tsx", "Preact, (c) Jason Miller, under the MIT licence");
+  return [
+    file("/", HTML, readFileSync(join(here, "index.html"))),
+    file("/console.js", "text/javascript; charset=utf-8", script),
+    file("/console.css", "text/css; charset=utf-8", style),
+    file("/icon.svg", "image/svg+xml", readFileSync(join(here, "icon.svg"))),
+  ];
+}
+
+/** One document that loads nothing, and the files that it may ask the page for. */
+function filesOfPdfViewer() {
+  const pdfjs = join(here, "node_modules/pdfjs-dist");
+  const notice = "pdf.js, (c) Mozilla Foundation, under the Apache License 2.0";
+  const [script, style] = bundle("src/pdf/viewer.ts", notice);
+  const [worker] = bundle(join(pdfjs, "legacy/build/pdf.worker.mjs"), notice);
+  const html = `<!doctype html><html lang="en"><title>PDF</title><style>${style}</style>
+<div id="pages" tabindex="0"><div class="pdfViewer"></div></div><script>${script}</script></html>`;
+  const hashes = [script, style].map((text) => `'sha256-${sha256(text, "base64")}'`).join(" ");
+  const maps = readdirSync(join(pdfjs, "cmaps")).filter((name) => name.endsWith(".bcmap"));
+  // Each has its licence in packaging/licences. The package's Liberation fonts are under the GPL.
+  const data = [
+    ...maps.sort().map((name) => `cmaps/${name}`),
+    "standard_fonts/FoxitDingbats.pfb",
+    "standard_fonts/FoxitSymbol.pfb",
+    "wasm/jbig2.wasm",
+    "wasm/openjpeg.wasm",
+  ];
+  const packed = (name, bytes) => ({
+    path: `/pdf/${name}.gz`,
+    type: "application/gzip",
+    plain: gzip(bytes),
+  });
+  return [
+    { ...file("/pdf/viewer.html", HTML, html), hashes },
+    packed("worker.js", worker),
+    ...data.map((path) => packed(basename(path), readFileSync(join(pdfjs, path)))),
+  ];
+}
+
+const page = filesOfPage();
+const files = [...page, ...filesOfPdfViewer()];
+
+const total = page.reduce((sum, { gzipped }) => sum + gzipped.length, 0);
 if (total >= MOST_GZIPPED_BYTES) {
   console.error(`console: ${total} bytes gzipped; it must stay under ${MOST_GZIPPED_BYTES}`);
   process.exit(1);
 }
 
 mkdirSync(folder, { recursive: true });
-for (const { path, plain, gzipped } of files) {
+for (const { path, plain, gzipped } of page) {
   const name = join(folder, path === "/" ? "index.html" : path);
   writeFileSync(name, plain);
   writeFileSync(`${name}.gz`, gzipped);
 }
 const target = join(folder, "built_files.cc");
-const inputs = Object.keys(metafile.inputs).map((input) => resolve(here, input));
 const [made, ...needed] = [target, ...inputs].map((path) => path.replaceAll(" ", "\\ "));
 writeFileSync(`${target}.d`, `${made}: ${needed.join(" ")}\n`);
 writeFileSync(target, source(files));

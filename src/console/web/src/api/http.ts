@@ -158,3 +158,10 @@ export async function sendAndRead(request: HttpRequest) {
   const response = await send(request);
   return { headers: response.headers, text: await overNetwork(response.text(), request.signal) };
 }
+
+/** A file of the console itself that is stored gzipped. It needs no session, and is cached. */
+export async function unzippedFile(url: string): Promise<ArrayBuffer> {
+  const response = await overNetwork(fetch(url));
+  if (!response.ok) throw await errorOf(response, response.status);
+  return new Response(response.body?.pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
+}

@@ -1,12 +1,10 @@
 // Decides how a file is shown, and fetches no more of it than that needs. Whatever a file claims to
-// be, it becomes one of these: plain text, the source of an <img>, <audio> or <video>, or a PDF that
-// is written anew.
+// be, it becomes one of these: plain text, the source of an <img>, <audio> or <video>, or a PDF in
+// a sandboxed frame.
 import { hasCode, s3Stream, s3Url } from "../api";
 import { notUnderstood } from "../api/http";
 import { t } from "../texts";
 import { etagOf } from "./objects";
-import { readPdf } from "./pdf_reader";
-import { writeInertPdf } from "./pdf_writer";
 import type { FileVersion } from "./places";
 
 export interface Previewed extends FileVersion {
@@ -17,7 +15,7 @@ export interface Previewed extends FileVersion {
 export type Content =
   | { is: "text"; text: string; isPart: boolean; isEnd?: boolean }
   | { is: "image" | "audio" | "video"; url: string }
-  | { is: "pdf"; blob: Blob }
+  | { is: "pdf"; bytes: Uint8Array }
   | { is: "large" } // it is shown if the user asks
   | { is: "none"; why: string };
 
@@ -103,21 +101,6 @@ function encodingOf(bytes: Uint8Array, stored: string): string | undefined {
   return isValid(bytes, "utf-8") ? "utf-8" : "windows-1252";
 }
 
-async function pdfOf(
-  file: Previewed,
-  start: Uint8Array<ArrayBuffer>,
-  signal: AbortSignal,
-): Promise<Content> {
-  const bytes =
-    start.length < file.size ? (await fetchBytes(file, 0, file.size, signal)).bytes : start;
-  try {
-    return { is: "pdf", blob: writeInertPdf(await readPdf(bytes, signal)) };
-  } catch (error) {
-    if (error instanceof RangeError) return { is: "none", why: t.transfer.pdfNotUnderstood };
-    throw error;
-  }
-}
-
 export async function contentOf(
   shown: Previewed,
   wishes: Wishes,
@@ -135,10 +118,12 @@ export async function contentOf(
   const encoding = encodingOf(bytes, stored);
   const kind = (["image", "audio", "video"] as const).find((name) => type.startsWith(`${name}/`));
   const isPdf = type === "application/pdf";
-  if (isPdf && !navigator.pdfViewerEnabled) return { is: "none", why: t.transfer.noPdfViewer };
   if (isPdf && size > MOST_PDF_BYTES) return { is: "none", why: t.transfer.tooLargeToShow };
   if ((isPdf || kind === "image") && size > UNASKED_BYTES && !wishes.large) return { is: "large" };
-  if (isPdf) return pdfOf({ ...shown, size }, bytes, signal);
+  if (isPdf) {
+    const whole = bytes.length < size ? await fetchBytes(shown, 0, size, signal) : first;
+    return { is: "pdf", bytes: whole.bytes };
+  }
   // A playlist would make the player fetch what it names. Nor is any other text for the player.
   const isPlaylist = new TextDecoder().decode(bytes.subarray(0, 1024)).includes("#EXTM3U");
   if (kind === "image" || (kind && !isPlaylist && encoding !== "utf-8")) {

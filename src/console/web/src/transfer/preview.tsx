@@ -2,6 +2,7 @@
 // content.ts for what it can become.
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 
+import { Pdf } from "../pdf";
 import { t } from "../texts";
 import { Button, Dialog, Loaded, classes, formatBytes, openDialog, useLoad, visible } from "../ui";
 import { type Content, type Previewed, TEXT_BYTES, contentOf } from "./content";
@@ -21,13 +22,6 @@ function Text({ text, isEnd, label }: { text: string; isEnd?: boolean; label: st
       {shown}
     </pre>
   );
-}
-
-function PdfFrame({ blob, label }: { blob: Blob; label: string }) {
-  const url = useMemo(() => URL.createObjectURL(blob), [blob]);
-  useEffect(() => () => URL.revokeObjectURL(url), [url]);
-  // The viewer's own bar would offer to save this copy in place of the file.
-  return <iframe title={label} src={`${url}#toolbar=0&view=FitH`} />;
 }
 
 function Body({ content, label }: { content: Content; label: string }) {
@@ -55,7 +49,7 @@ function Body({ content, label }: { content: Content; label: string }) {
         />
       );
     case "pdf":
-      return <PdfFrame blob={content.blob} label={label} />;
+      return <Pdf bytes={content.bytes} label={label} />;
     case "large":
       return <p class="muted">{t.transfer.largeFile}</p>;
     case "none":
@@ -99,7 +93,6 @@ function FilePreview({ file, large = false }: PreviewProps) {
                 <span class="grow muted small">
                   {isPart &&
                     (end ? t.transfer.lastBytes : t.transfer.firstBytes)(formatBytes(TEXT_BYTES))}
-                  {content.is === "pdf" && t.transfer.pdfIsInert}
                 </span>
                 {isPart && (
                   <Button small kind="quiet" onClick={() => setEnd(!end)}>
