@@ -457,7 +457,7 @@ void NodeImpl::open_feed() {
 
 void NodeImpl::open_transfers() {
     transfers_ = std::make_unique<transfer::Jobs>(
-        control_,
+        control_, &runner_,
         transfer::Context{.world = io_.empty() ? control_ : io_.back(),
                           .metadata = group_.get(),
                           .objects = data_path_.get(),
@@ -468,8 +468,7 @@ void NodeImpl::open_transfers() {
                           .metrics = &metrics_,
                           .cluster = identity_.cluster,
                           .options = options_.transfer,
-                          .is_overloaded = options_.objects.is_overloaded},
-        [this] { return meta::leads(*group_); });
+                          .is_overloaded = options_.objects.is_overloaded});
     backend_.transfers = transfers_.get();
 }
 

@@ -12,7 +12,8 @@ hamster_room(transfer
         import/minio_iam_plan.cc import/source_settings.cc
 
         # replication: the sender
-        replication/destination.cc replication/link_sender.cc replication/links.cc
+        replication/destination.cc replication/link_connection.cc replication/link_queue.cc
+        replication/link_sender.cc replication/link_settlement.cc replication/links.cc
         replication/local_body.cc replication/shipments.cc
 
         # replication: to another Hamster
@@ -26,7 +27,7 @@ hamster_room(transfer
     DEPS hamster_feed hamster_iam ext_boost_json ext_zlib ext_pugixml)
 hamster_test(transfer
     SOURCES
-        throttle_test.cc
+        import/imports_test.cc throttle_test.cc
         # import: the job
         import/comparison_test.cc
 

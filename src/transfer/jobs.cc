@@ -2,41 +2,21 @@
 
 #include <utility>
 
+#include "transfer/import/imports.h"
+#include "transfer/replication/links.h"
+
 namespace hamster::transfer {
 
-using runtime::Task;
-
-Jobs::Jobs(runtime::World* control, Context context, std::function<bool()> leads)
-    : context_(std::move(context)), leads_(std::move(leads)) {
-    context_.role = &role_;
+Jobs::Jobs(runtime::World* control, jobs::Runner* runner, Context context)
+    : context_(std::move(context)), group_(runner) {
+    context_.is_stopping = [this] { return group_.is_ending(); };
     on_control_ = context_;
     on_control_.world = control;
 }
 
 void Jobs::start() {
-    const runtime::Executor& control = on_control_.world->executor;
-    runtime::spawn(control, gate_, "follow who leads", follow_role());
-    runtime::spawn(control, gate_, "import", run_while_leading(run_imports));
-    runtime::spawn(control, gate_, "replicate", run_while_leading(run_links));
-}
-
-Task<void> Jobs::stop() {
-    end();
-    co_await gate_.close();
-}
-
-Task<void> Jobs::follow_role() {
-    for (bool goes_on = true; goes_on;) {
-        role_.leads = leads_();
-        goes_on = co_await on_control_.pause(context_.options.look_every_ms);
-    }
-}
-
-Task<void> Jobs::run_while_leading(Job job) {
-    for (bool goes_on = true; goes_on;) {
-        if (context_.leads()) co_await runtime::run_on(context_.world->executor, job(&context_));
-        goes_on = co_await on_control_.pause(context_.options.look_every_ms);
-    }
+    group_.add(import_spec(&context_));
+    group_.add(links_spec(&context_, on_control_.world, &group_));
 }
 
 }  // namespace hamster::transfer

@@ -1,9 +1,14 @@
-// Keeps the bodies of an import or a remote within a rate, and holds them back while clients of
-// this node wait. One loop.
+// Holds the bodies of an import or a link back: for its rate limit, and while clients of this node
+// wait. One loop.
 #pragma once
 
+#include <chrono>
+#include <cstddef>
 #include <cstdint>
+#include <string_view>
+#include <utility>
 
+#include "jobs/pace.h"
 #include "transfer/context.h"
 
 namespace hamster::transfer {
@@ -11,26 +16,26 @@ namespace hamster::transfer {
 class Throttle {
   public:
     // While the node is overloaded, each step waits so long: work goes on, but slowly.
-    static constexpr std::uint64_t kYieldMs = 200;
+    static constexpr runtime::Micros kYield = std::chrono::milliseconds(200);
 
-    // `context` outlives it.
-    explicit Throttle(const Context* context) : context_(context) {}
+    // `context` and `pace` outlive it. The links of one remote share a pace.
+    Throttle(const Context* context, jobs::Pace* pace, jobs::Pace::Pause pause)
+        : context_(context), pace_(pace), pause_(std::move(pause)) {}
 
-    // 0: no limit. It counts for those who wait already, too.
-    void set_rate(std::uint64_t bytes_per_s) { bytes_per_s_ = bytes_per_s; }
-    // For each piece of a body, and with 0 before a request that has none. False: the node does
-    // not lead any more.
+    // For each piece of a body, and with 0 before a request that has none. False: the work must
+    // end.
     runtime::Task<bool> take(std::uint64_t bytes);
+    // As for Job::wait_for(). Empty: it holds nobody back now.
+    [[nodiscard]] std::string_view waits_for() const;
+    [[nodiscard]] std::uint64_t bytes_passed() const { return bytes_passed_; }
 
   private:
-    void pay_off();
-
     const Context* context_;
-    std::uint64_t bytes_per_s_ = 0;
-    // Both only grow. A caller goes on when all that was taken before it is paid.
-    std::uint64_t taken_ = 0;
-    std::uint64_t paid_ = 0;
-    runtime::Time paid_at_;
+    jobs::Pace* pace_;
+    jobs::Pace::Pause pause_;
+    std::size_t held_for_clients_ = 0;  // these two count callers
+    std::size_t held_for_rate_ = 0;
+    std::uint64_t bytes_passed_ = 0;
 };
 
 }  // namespace hamster::transfer

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "jobs/job.h"
 #include "runtime/sim/simulator.h"
 
 namespace hamster::transfer::throttle_tests {
@@ -10,8 +11,10 @@ namespace {
 // By the simulated clock.
 runtime::Task<void> take_ten(const Context* context, std::uint64_t bytes_per_s,
                              std::int64_t* took_ms) {
-    Throttle throttle(context);
-    throttle.set_rate(bytes_per_s);
+    const jobs::Job job(context->world, {});
+    jobs::Pace pace(&context->world->clock);
+    Throttle throttle(context, &pace, [&job](runtime::Micros time) { return job.pause(time); });
+    pace.set_rate(bytes_per_s);
     const runtime::Time began = context->world->clock.now();
     for (int i = 0; i < 10; ++i) {
         const bool goes_on = co_await throttle.take(1000);
@@ -22,9 +25,7 @@ runtime::Task<void> take_ten(const Context* context, std::uint64_t bytes_per_s,
 
 TEST(Throttle, KeepsToItsRateAndYieldsToClients) {
     runtime::sim::Simulator sim(1);
-    Role role;
-    role.leads = true;
-    Context context{.world = &sim.harness(), .role = &role};
+    Context context{.world = &sim.harness()};
     std::int64_t took_ms = 0;
     sim.run(take_ten(&context, 0, &took_ms));
     EXPECT_EQ(took_ms, 0);
@@ -33,7 +34,7 @@ TEST(Throttle, KeepsToItsRateAndYieldsToClients) {
     EXPECT_LT(took_ms, 9500);
     context.is_overloaded = [] { return true; };
     sim.run(take_ten(&context, 0, &took_ms));
-    EXPECT_GE(took_ms, static_cast<std::int64_t>(10 * Throttle::kYieldMs));
+    EXPECT_GE(std::chrono::milliseconds(took_ms), 10 * Throttle::kYield);
 }
 
 }  // namespace

@@ -222,9 +222,8 @@ Task<VersionCopier::Fate> VersionCopier::copy_version(const s3client::ListedVers
             tally->find(proto::Finding::LEFT_OUT, *listed, verdict);
             break;
         }
-        co_await run_->back_off(failures,
-                                fmt::format("{}/{}: {}", place_.bucket, listed->key.substr(0, 200),
-                                            text_of_fetch_fault(taken.error())));
+        co_await run_->back_off(failures, text_of_fetch_fault(taken.error()),
+                                fmt::format("{}/{}", place_.bucket, listed->key.substr(0, 200)));
     }
     co_return Fate::kNotHere;
 }

@@ -1,16 +1,15 @@
-#include "meta/view/imports.h"
+#include "transfer/import/imports.h"
 
 #include <fmt/format.h>
 
 #include <memory>
 #include <utility>
 
-#include "base/log.h"
 #include "meta/schema/replication.h"
+#include "meta/view/imports.h"
 #include "meta/view/links.h"
 #include "transfer/import/stages.h"
 #include "transfer/import/walks.h"
-#include "transfer/jobs.h"
 #include "transfer/remotes.h"
 
 namespace hamster::transfer {
@@ -21,12 +20,10 @@ namespace {
 
 using ImportStage = Task<void> (*)(ImportRun*, ImportLedger*);
 
-std::optional<proto::Import> running_import_in(const meta::View& view) {
-    auto newest = meta::imports(view, 1);
-    if (!newest || newest->empty() || newest->front().state() != proto::Import::RUNNING) {
-        return std::nullopt;
-    }
-    return std::move(newest->front());
+Result<std::optional<proto::Import>> running_import_in(const meta::View& view) {
+    TRY_ASSIGN(auto newest, meta::imports(view, 1));
+    if (newest.empty() || newest.front().state() != proto::Import::RUNNING) return std::nullopt;
+    return std::move(newest.front());
 }
 
 Result<std::unique_ptr<s3client::Client>> import_source_in(const Context& context,
@@ -52,7 +49,7 @@ Task<void> pass_buckets_through(ImportRun* run, ImportLedger* ledger, ImportStag
         auto view = co_await run->view();
         if (!view) co_return;
         const auto found =
-            import_bucket_from(*view, run->job().number(), ledger->progress().bucket(), is_done);
+            import_bucket_from(*view, run->row().number(), ledger->progress().bucket(), is_done);
         view.reset();  // a stage can take days
         if (!found) co_return run->fail("cannot read the report: " + found.error().context);
         const std::optional<proto::ImportBucket>& row = *found;
@@ -66,7 +63,7 @@ Task<void> pass_import_stages(ImportRun* run, ImportLedger* ledger) {
     using Progress = proto::ImportProgress;
     if (ledger->progress().stage() == Progress::SURVEY) {
         co_await survey_source(run, ledger);
-        if (!run->job().is_dry_run()) co_await ledger->begin_stage(Progress::COPY);
+        if (!run->row().is_dry_run()) co_await ledger->begin_stage(Progress::COPY);
     }
     if (ledger->progress().stage() == Progress::COPY) {
         co_await pass_buckets_through(run, ledger, copy_bucket);
@@ -76,31 +73,69 @@ Task<void> pass_import_stages(ImportRun* run, ImportLedger* ledger) {
         co_await pass_buckets_through(run, ledger, compare_bucket);
     }
     co_await ledger->step(proto::Import::DONE);
+    run->end();
 }
 
-// Until it ends, or must be read anew.
-Task<void> resume_import(const Context* context) {
-    std::optional<proto::Import> job;
-    Result<std::unique_ptr<s3client::Client>> source;
-    {
-        const auto view = co_await context->metadata->view();
-        if (view) job = running_import_in(*view);
-        if (!job) co_return;
-        source = import_source_in(*context, *view);
+// The tasks of a run do the work. The steps start them, pass SteerImport on, and report.
+class Importer {
+  public:
+    explicit Importer(const Context* context) : context_(context) {}
+
+    jobs::Step step(jobs::Job* job) {
+        if (running_ != nullptr && running_->run.is_over()) co_await end_run();
+        CO_TRY_ASSIGN(const auto row, running_import_in(context_->metadata->here()));
+        const bool is_same =
+            row && running_ != nullptr && row->number() == running_->run.row().number();
+        if (!is_same) co_await end_run();
+        if (!row) co_return jobs::Next::idle();
+        if (running_ == nullptr) co_return co_await start_run(job);
+        ImportRun& run = running_->run;
+        run.set_rate(row->bytes_per_s());
+        job->report(running_->ledger.stage_progress());
+        const std::uint64_t work = run.work_done();
+        if (std::exchange(running_->work_reported, work) != work) job->advance();
+        const std::string_view wait = run.throttle().waits_for();
+        co_return wait.empty() ? jobs::Next::busy() : jobs::Next::waits_for(std::string(wait));
     }
-    ImportRun run(context, std::move(*job), source ? std::move(*source) : nullptr);
-    if (!source) run.fail("cannot use the source: " + source.error().context);
-    ImportLedger ledger(&run);
-    runtime::Gate gate;
-    runtime::spawn(context->world->executor, gate, "watch an import", run.watch());
-    runtime::spawn(context->world->executor, gate, "note an import", ledger.step_regularly());
-    co_await pass_import_stages(&run, &ledger);
-    run.end();
-    co_await gate.close();
-    if (run.failure().empty()) co_return;
-    LOG_WARN("transfer", "import {} fails: {}", run.job().number(), run.failure());
-    co_await ledger.step(proto::Import::FAILED);
-}
+
+    Task<void> end_run() {
+        if (running_ == nullptr) co_return;
+        running_->run.end();
+        co_await running_->tasks.close();
+        if (!running_->run.failure().empty()) co_await running_->ledger.step(proto::Import::FAILED);
+        running_.reset();
+    }
+
+  private:
+    struct Running {
+        Running(const Context* context, jobs::Job* job, proto::Import row,
+                std::unique_ptr<s3client::Client> source)
+            : run(context, job, std::move(row), std::move(source)) {}
+        ImportRun run;
+        ImportLedger ledger{&run};
+        runtime::Gate tasks;
+        std::uint64_t work_reported = 0;
+    };
+
+    jobs::Step start_run(jobs::Job* job) {
+        const auto view = co_await context_->metadata->view();
+        CO_TRY(view);
+        CO_TRY_ASSIGN(auto row, running_import_in(*view));
+        if (!row) co_return jobs::Next::idle();
+        auto source = import_source_in(*context_, *view);
+        running_ = std::make_unique<Running>(context_, job, std::move(*row),
+                                             source ? std::move(*source) : nullptr);
+        if (!source) running_->run.fail("cannot use the source: " + source.error().context);
+        const runtime::Executor& loop = context_->world->executor;
+        runtime::spawn(loop, running_->tasks, "note an import", running_->ledger.step_regularly());
+        runtime::spawn(loop, running_->tasks, "import",
+                       pass_import_stages(&running_->run, &running_->ledger));
+        co_return jobs::Next::busy();
+    }
+
+    const Context* context_;
+    std::unique_ptr<Running> running_;
+};
 
 }  // namespace
 
@@ -114,12 +149,14 @@ Task<std::optional<base::BucketId>> made_bucket_id(ImportRun* run, std::string n
     co_return std::nullopt;
 }
 
-Task<void> run_imports(const Context* context) {
-    while (context->leads()) {
-        const bool has_work = running_import_in(context->metadata->here()).has_value();
-        if (has_work) co_await resume_import(context);
-        co_await context->pause(context->options.look_every_ms);
-    }
+jobs::Spec import_spec(const Context* context) {
+    const auto importer = std::make_shared<Importer>(context);
+    return {.name = "import",
+            .who = jobs::Who::kLeader,
+            .every = std::chrono::milliseconds(context->options.look_every_ms),
+            .loop = context->world,
+            .step = [importer](jobs::Job* job) { return importer->step(job); },
+            .resign = [importer] { return importer->end_run(); }};
 }
 
 }  // namespace hamster::transfer

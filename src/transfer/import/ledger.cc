@@ -5,15 +5,29 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/log.h"
-
 namespace hamster::transfer {
 
 using runtime::Task;
 
 ImportLedger::ImportLedger(ImportRun* run)
-    : run_(run), steps_(run->job().steps()), progress_(run->job().progress()) {
+    : run_(run), steps_(run->row().steps()), progress_(run->row().progress()) {
     start_measuring();
+}
+
+jobs::Progress ImportLedger::stage_progress() const {
+    const proto::ImportCounts& counts = progress_.counts();
+    const auto of = [](std::uint64_t all, double left, const char* unit) {
+        return jobs::Progress{all - std::min(all, static_cast<std::uint64_t>(left)), all, unit};
+    };
+    if (progress_.stage() == proto::ImportProgress::SURVEY) {
+        return {.done = counts.versions(), .unit = "versions listed"};
+    }
+    if (progress_.stage() == proto::ImportProgress::COMPARE) {
+        return of(counts.versions(), versions_left_, "versions compared");
+    }
+    // A repeated import has few new bytes, and still looks at each version.
+    return bytes_left_ > 0 ? of(counts.new_bytes(), bytes_left_, "bytes")
+                           : of(counts.versions(), versions_left_, "versions");
 }
 
 void ImportLedger::set_source(std::string kind, std::uint64_t buckets) {
@@ -88,7 +102,8 @@ void ImportLedger::book(const std::string& key, ImportTally tally) {
 
 Task<void> ImportLedger::step_regularly() {
     for (;;) {
-        const bool goes_on = co_await run_->pause(run_->context().options.step_every_ms);
+        const bool goes_on =
+            co_await run_->pause(std::chrono::milliseconds(run_->context().options.step_every_ms));
         if (!goes_on) co_return;
         measure();
         co_await step();
@@ -102,7 +117,7 @@ Task<void> ImportLedger::step(proto::Import::State state) {
     proto::Command command;
     *command.mutable_caller() = run_->caller();
     proto::StepImport& step = *command.mutable_step_import();
-    step.set_number(run_->job().number());
+    step.set_number(run_->row().number());
     step.set_steps(steps_);
     step.set_state(state);
     proto::ImportProgress& progress = *step.mutable_progress();
@@ -120,11 +135,8 @@ Task<void> ImportLedger::step(proto::Import::State state) {
          ++failures) {
         const auto answer = co_await run_->context().metadata->propose(command);
         if (!answer) {
-            if (failures == 1) {
-                LOG_WARN("transfer", "the import cannot note its progress: {}",
-                         answer.error().context);
-            }
-            co_await run_->pause(run_->context().retry_ms(failures));
+            run_->note_error(failures, "cannot note its progress: " + answer.error().context);
+            co_await run_->pause(run_->context().retry_after(failures));
             continue;
         }
         if (answer->status() == proto::Answer::OK) ++steps_;

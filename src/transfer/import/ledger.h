@@ -22,6 +22,8 @@ class ImportLedger {
     [[nodiscard]] const proto::ImportProgress& progress() const { return progress_; }
     // The one that was entered last.
     [[nodiscard]] const proto::ImportBucket& bucket() const { return bucket_; }
+    // How far the stage is.
+    [[nodiscard]] jobs::Progress stage_progress() const;
     void set_source(std::string kind, std::uint64_t buckets);
 
     // One caller at a time for these five. Once the run is over they do nothing.

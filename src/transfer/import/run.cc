@@ -5,7 +5,6 @@
 
 #include "base/encoding.h"
 #include "meta/schema/replication.h"
-#include "meta/view/imports.h"
 #include "s3client/listings.h"
 
 namespace hamster::transfer {
@@ -18,73 +17,70 @@ bool is_key_refused(const s3client::Failure& failure) {
            failure.code == "ExpiredToken" || failure.code == "InvalidToken";
 }
 
-ImportRun::ImportRun(const Context* context, proto::Import job,
+ImportRun::ImportRun(const Context* context, jobs::Job* job, proto::Import row,
                      std::unique_ptr<s3client::Client> source)
     : context_(context),
-      job_(std::move(job)),
+      job_(job),
+      row_(std::move(row)),
       source_(std::move(source)),
-      throttle_(context),
-      full_width_(job_.parallel() > 0 ? job_.parallel() : context->options.parallel),
+      pace_(&context->world->clock),
+      throttle_(context, &pace_, [this](runtime::Micros time) { return pause(time); }),
+      full_width_(row_.parallel() > 0 ? row_.parallel() : context->options.parallel),
       width_(full_width_) {
-    throttle_.set_rate(job_.bytes_per_s());
+    set_rate(row_.bytes_per_s());
 }
 
 proto::Caller ImportRun::caller() const {
-    proto::Caller caller = job_.caller();
+    proto::Caller caller = row_.caller();
     caller.set_cause(proto::CAUSE_IMPORT);
     return caller;
 }
 
 bool ImportRun::is_over() {
-    if (!context_->leads()) end();
-    return is_over_;
+    if (!job_->goes_on()) end();
+    return over_.is_requested();
 }
 
 void ImportRun::end() {
-    if (std::exchange(is_over_, true)) return;
-    throttle_.set_rate(0);
+    if (over_.is_requested()) return;
+    over_.request();
     if (source_) source_->abort();
 }
 
 void ImportRun::fail(std::string why) {
-    if (!is_over()) failure_ = std::move(why);
+    if (is_over()) return;
+    job_->note_error(base::as_valid_utf8(why));
+    failure_ = std::move(why);
     end();
 }
 
-Task<void> ImportRun::watch() {
-    for (;;) {
-        const bool goes_on = co_await pause(context_->options.look_every_ms);
-        if (!goes_on) break;
-        const auto job = meta::import_job(context_->metadata->here(), job_.number());
-        if (!job) continue;
-        const std::optional<proto::Import>& row = *job;
-        if (!row || row->state() != proto::Import::RUNNING) break;
-        throttle_.set_rate(row->bytes_per_s());
-    }
-    end();
-}
-
-Task<bool> ImportRun::pause(std::uint64_t ms) {
-    constexpr std::uint64_t kEndCheckMs = 100;
-    while (ms > 0 && !is_over()) {
-        const std::uint64_t nap_ms = std::min(ms, kEndCheckMs);
-        co_await context_->pause(nap_ms);
-        ms -= nap_ms;
-    }
+Task<bool> ImportRun::pause(runtime::Micros time) {
+    if (time > runtime::Micros(0)) co_await over_.sleep(&context_->world->clock, time);
     co_return !is_over();
 }
 
-Task<bool> ImportRun::back_off(std::uint32_t failures, std::string why) {
+void ImportRun::note_error(std::uint32_t failures, std::string why) {
+    // A source that refuses a request now and then must not fill the log.
+    constexpr std::uint32_t kLastingFrom = 5;
+    why = base::as_valid_utf8(why.substr(0, meta::kMaxFailureBytes));
+    if (is_over() || (failures < kLastingFrom && why == job_->status().last_error)) return;
+    job_->note_error(std::move(why));
+}
+
+Task<bool> ImportRun::back_off(std::uint32_t failures, std::string why, std::string object) {
+    note_error(failures, why);
+    if (!object.empty()) why = std::move(object) + ": " + why;
     if (trouble_.empty()) trouble_since_ms_ = context_->metadata->stamp_now();
     trouble_ = base::as_valid_utf8(why.substr(0, meta::kMaxFailureBytes));
     ++backing_off_;
-    const bool goes_on = co_await pause(context_->retry_ms(failures));
+    const bool goes_on = co_await pause(context_->retry_after(failures));
     --backing_off_;
     co_return goes_on;
 }
 
 void ImportRun::note_success() {
     constexpr std::size_t kRoundsToGrow = 4;
+    ++requests_done_;
     if (backing_off_ > 0) return;
     trouble_.clear();
     trouble_since_ms_ = 0;

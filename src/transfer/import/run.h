@@ -8,7 +8,9 @@
 #include <optional>
 #include <string>
 
+#include "jobs/job.h"
 #include "proto/transfer.pb.h"
+#include "runtime/stop.h"
 #include "s3client/client.h"
 #include "transfer/context.h"
 #include "transfer/throttle.h"
@@ -20,12 +22,13 @@ bool is_key_refused(const s3client::Failure& failure);
 
 class ImportRun {
   public:
-    // `context` outlives it. `source` is null if there is no way to it: only fail() makes sense.
-    ImportRun(const Context* context, proto::Import job, std::unique_ptr<s3client::Client> source);
+    // `context` and `job` outlive it. If `source` is null, only fail() makes sense.
+    ImportRun(const Context* context, jobs::Job* job, proto::Import row,
+              std::unique_ptr<s3client::Client> source);
 
     [[nodiscard]] const Context& context() const { return *context_; }
     // As it was when this run began.
-    [[nodiscard]] const proto::Import& job() const { return job_; }
+    [[nodiscard]] const proto::Import& row() const { return row_; }
     [[nodiscard]] proto::Caller caller() const;
     s3client::Client* source() { return source_.get(); }
     Throttle& throttle() { return throttle_; }
@@ -37,13 +40,15 @@ class ImportRun {
     // Ends it, and the import is to be FAILED.
     void fail(std::string why);
     [[nodiscard]] const std::string& failure() const { return failure_; }
-    // Follows SteerImport and the leadership until it is over.
-    runtime::Task<void> watch();
+    void set_rate(std::uint64_t bytes_per_s) { pace_.set_rate(bytes_per_s); }
 
     // These return false if it is over.
-    runtime::Task<bool> pause(std::uint64_t ms);
-    // After so many failures in a row. The operator sees `why` until something works again.
-    runtime::Task<bool> back_off(std::uint32_t failures, std::string why);
+    runtime::Task<bool> pause(runtime::Micros time);
+    // After so many failures in a row. The operator sees `why` until something works again. Only
+    // the status of the import names the `object`: the list of jobs and the log do not.
+    runtime::Task<bool> back_off(std::uint32_t failures, std::string why, std::string object = {});
+    // Tells the job of such a failure.
+    void note_error(std::uint32_t failures, std::string why);
     void note_success();
     [[nodiscard]] const std::string& trouble() const { return trouble_; }
     [[nodiscard]] std::uint64_t trouble_since_ms() const { return trouble_since_ms_; }
@@ -64,13 +69,20 @@ class ImportRun {
     // Work of this run, whether it is noted or not: for the speed.
     std::uint64_t bytes_done = 0;
     std::uint64_t versions_done = 0;
+    // It grows with any work that succeeds.
+    [[nodiscard]] std::uint64_t work_done() const {
+        return bytes_done + versions_done + requests_done_;
+    }
 
   private:
     const Context* context_;
-    proto::Import job_;
+    jobs::Job* job_;
+    proto::Import row_;
     std::unique_ptr<s3client::Client> source_;
+    jobs::Pace pace_;
     Throttle throttle_;
-    bool is_over_ = false;
+    runtime::Stop over_;
+    std::uint64_t requests_done_ = 0;
     std::string failure_;
     std::string trouble_;
     std::uint64_t trouble_since_ms_ = 0;

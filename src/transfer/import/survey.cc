@@ -39,7 +39,7 @@ class SourceSurvey {
   private:
     // Until then a refusal means that the import was asked for wrongly.
     [[nodiscard]] bool has_begun() const { return !ledger_->progress().bucket().empty(); }
-    [[nodiscard]] bool takes_all() const { return run_->job().buckets().empty(); }
+    [[nodiscard]] bool takes_all() const { return run_->row().buckets().empty(); }
 
     Task<void> wait_or_fail(std::uint32_t failures, std::string what, s3client::Failure failure) {
         const std::string text = fmt::format("{}: {}", what, failure.text());
@@ -54,7 +54,7 @@ class SourceSurvey {
     }
 
     Task<std::vector<std::string>> find_buckets() {
-        std::vector<std::string> names(run_->job().buckets().begin(), run_->job().buckets().end());
+        std::vector<std::string> names(run_->row().buckets().begin(), run_->row().buckets().end());
         std::string kind = ledger_->progress().source_kind();
         for (std::uint32_t failures = 1; !run_->is_over(); ++failures) {
             auto listed = co_await s3client::list_buckets(run_->source());
@@ -111,7 +111,7 @@ class SourceSurvey {
     Task<void> enter(std::string name) {
         if (name == ledger_->progress().bucket()) {
             const auto row =
-                meta::import_bucket(run_->context().metadata->here(), run_->job().number(), name);
+                meta::import_bucket(run_->context().metadata->here(), run_->row().number(), name);
             if (!row) co_return run_->fail("cannot read the report: " + row.error().context);
             if (const std::optional<proto::ImportBucket>& noted = *row) {
                 co_return co_await ledger_->enter(*noted);
@@ -191,7 +191,7 @@ class SourceSurvey {
         auto view = co_await run_->view();
         if (!view) co_return;
         const proto::ImportBucket bucket = ledger_->bucket();
-        const auto stranger = from_another_store(*view, run_->job(), bucket);
+        const auto stranger = from_another_store(*view, run_->row(), bucket);
         const auto excess = beyond_quota(*view, bucket, &growth_);
         view.reset();
         if (!stranger || !excess) {
@@ -200,7 +200,7 @@ class SourceSurvey {
         }
         if (*stranger) co_return co_await ledger_->leave_out_bucket(**stranger);
         // If there is a copy stage, that names what it leaves out.
-        if (*excess && run_->job().is_dry_run()) {
+        if (*excess && run_->row().is_dry_run()) {
             co_await ledger_->find_of_bucket(proto::Finding::LEFT_OUT,
                                              "not all of it fits. " + **excess);
         }
@@ -218,7 +218,7 @@ class SourceSurvey {
         counts.set_markers(counts.markers() + (version.is_marker ? 1 : 0));
         counts.set_bytes(counts.bytes() + size);
         // If there is a copy stage, that names what it leaves out.
-        const bool is_last_stage = run_->job().is_dry_run();
+        const bool is_last_stage = run_->row().is_dry_run();
         if (const std::string obstacle = obstacle_of(version); !obstacle.empty()) {
             if (is_last_stage) tally->find(proto::Finding::LEFT_OUT, version, obstacle);
             return;

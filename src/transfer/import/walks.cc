@@ -125,6 +125,7 @@ Task<const ComparedVersion*> OwnWalk::peek() {
             run_->fail("cannot list the versions here: " + page.error().context);
             break;
         }
+        run_->note_success();
         for (const meta::VersionEntry& entry : page->entries) {
             ComparedVersion& version = page_.emplace_back(compared_of(entry));
             if (!version.is_of_lifecycle || !entry.is_latest) continue;

@@ -18,14 +18,14 @@ std::string_view why_left_out(const proto::Version& version, std::uint64_t link,
     return is_wanted ? "" : "no rule selects it any more, so its tags and locks do not follow";
 }
 
-runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> meet_destination(LinkParts parts) {
-    auto hamster = co_await meet_hamster(parts);
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_destination(LinkParts parts) {
+    auto hamster = co_await open_hamster(parts);
     if (!hamster && (hamster.error().code == "InvalidAccessKeyId" ||
                      hamster.error().code == "SignatureDoesNotMatch")) {
         hamster.error().message += " (to give another key pair: hamster remote set NAME -keys)";
     }
     if (!hamster || *hamster != nullptr) co_return hamster;
-    auto other = co_await meet_other_store(std::move(parts));
+    auto other = co_await open_other_store(std::move(parts));
     co_return other;
 }
 

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "jobs/job.h"
 #include "meta/view/links.h"
 #include "s3client/client.h"
 #include "transfer/context.h"
@@ -21,10 +22,14 @@ struct LinkParts {
     const Context* context = nullptr;
     s3client::Client* client = nullptr;
     Throttle* throttle = nullptr;  // null in an admin operation, which sends nothing
-    std::uint64_t link = 0;        // 0: there is none yet, and it is only greeted
+    std::uint64_t link = 0;        // 0: there is none yet, and the remote is only checked
     base::BucketId bucket = {};
     std::string remote_bucket = {};
+    const jobs::Job* job = nullptr;  // null like `throttle`
 };
+
+// Is in the answer of a Hamster whose bucket does not take our replicas.
+inline constexpr std::string_view kConsentHint = "hamster replication accept";
 
 // One version to be sent, as it was read together with its Owed row.
 struct Shipment {
@@ -78,7 +83,7 @@ class Destination {
     [[nodiscard]] virtual const std::string& epoch() const = 0;
     // The remote has the version afterwards, once, with its tags and locks. The versions of a key
     // are sent one after the other, the oldest first. A Failure is of the whole link, which waits
-    // and meets its remote again.
+    // and connects again.
     virtual runtime::Task<s3client::Outcome<Arrival>> send(Shipment shipment) = 0;
     // Both sides, for some seconds at most. `after`: the `next` of the page before.
     virtual runtime::Task<s3client::Outcome<ComparedPage>> compare(std::string after) = 0;
@@ -86,9 +91,9 @@ class Destination {
 
 // Asks the remote what it is, and whether its bucket can take versions. The Failure says what to
 // do. destination.cc
-runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> meet_destination(LinkParts parts);
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_destination(LinkParts parts);
 // Its two halves. The first answers null if the remote is no Hamster.
-runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> meet_hamster(LinkParts parts);
-runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> meet_other_store(LinkParts parts);
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_hamster(LinkParts parts);
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_other_store(LinkParts parts);
 
 }  // namespace hamster::transfer

@@ -50,7 +50,7 @@ bool is_signed_by_hamster(const http::Head& head) {
 // After a greeting has failed. Only a good answer to an ordinary request proves another store: what
 // is taken for one gets versions without their ids.
 Task<Outcome<>> prove_other_store(const LinkParts* parts, Failure greeted) {
-    const bool is_own_refusal = greeted.message.contains("hamster replication accept");
+    const bool is_own_refusal = greeted.message.contains(kConsentHint);
     if (greeted.status == 0 || greeted.is_passing() || is_own_refusal) {
         co_return std::unexpected(std::move(greeted));
     }
@@ -302,7 +302,7 @@ class HamsterDestination final : public Destination {
 }  // namespace
 }  // namespace to_hamster
 
-runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> meet_hamster(LinkParts parts) {
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_hamster(LinkParts parts) {
     const auto greeting = co_await to_hamster::greet(&parts);
     if (!greeting) {
         auto proven = co_await to_hamster::prove_other_store(&parts, greeting.error());

@@ -125,7 +125,7 @@ class TwoBuckets : public ::testing::Test {
         link = meta::all_links(view()).value().at(0).number();
     }
     s3client::Outcome<std::unique_ptr<Destination>> meet(const std::string& bucket = "dst") {
-        return wait(meet_hamster({&context, client.get(), nullptr, link, id_of("src"), bucket}));
+        return wait(open_hamster({&context, client.get(), nullptr, link, id_of("src"), bucket}));
     }
     std::string refusal_to_meet(const std::string& bucket = "dst") {
         const auto met = meet(bucket);

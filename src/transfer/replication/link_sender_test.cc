@@ -1,4 +1,4 @@
-// A sender and apply together, against a destination that does as it is told.
+// The parts of a link and apply together, against a destination that does as it is told.
 #include "transfer/replication/link_sender.h"
 
 #include <fmt/format.h>
@@ -9,6 +9,8 @@
 #include "meta/schema/level.h"
 #include "meta/schema/origin.h"
 #include "meta/testing/scene.h"
+#include "transfer/replication/links.h"
+#include "transfer/testing/slow_metadata.h"
 
 namespace hamster::transfer::link_sender_test {
 namespace {
@@ -19,39 +21,13 @@ using s3client::Outcome;
 using Ids = std::vector<std::string>;
 using std::chrono::milliseconds;
 
-class SlowMetadata final : public meta::Group {
-  public:
-    explicit SlowMetadata(runtime::World* world) : world_(world) {}
-    Task<Result<Answer>> propose(Command command) override {
-        co_await world_->clock.sleep(milliseconds(5));
-        const Answer answer = replica.apply(std::move(command));
-        if (loses_answers && ++proposed_ % 3 == 0) co_return fail(Code::kUnknownOutcome, "lost");
-        co_return answer;
-    }
-    Task<Result<meta::View>> view() override {
-        meta::View taken = replica.view();
-        co_await world_->clock.sleep(milliseconds(1));
-        co_return taken;
-    }
-    meta::View here() override { return replica.view(); }
-    [[nodiscard]] std::uint64_t master_key_changes() const override { return 0; }
-    std::uint64_t stamp_now() override { return replica.now; }
-    std::uint64_t clocks_now() override { return replica.now; }
-    Task<void> stop() override { co_return; }
-
-    BareReplica replica;
-    bool loses_answers = false;
-
-  private:
-    runtime::World* world_;
-    int proposed_ = 0;
-};
-
 struct FarSide {
     runtime::World* world = nullptr;
     bool is_hamster = false;
     bool is_down = false;
+    std::string outage = "down";
     std::string epoch = "first";
+    int pieces = 0;  // of each body; one has 1000 bytes, and travels for 100 ms
     // Keys.
     std::set<std::string> hangs = {};
     std::set<std::string> fails = {};
@@ -67,13 +43,18 @@ struct FarSide {
 
 class ToldDestination final : public Destination {
   public:
-    explicit ToldDestination(FarSide* far) : far_(far) {}
+    ToldDestination(FarSide* far, Throttle* throttle) : far_(far), throttle_(throttle) {}
     [[nodiscard]] bool is_hamster() const override { return far_->is_hamster; }
     [[nodiscard]] const std::string& epoch() const override { return far_->epoch; }
     Task<Outcome<Arrival>> send(Shipment shipment) override {
         const std::string key = shipment.key;
         co_await far_->world->clock.sleep(milliseconds(1 + far_->world->random.below(20)));
         while (far_->hangs.contains(key)) co_await far_->world->clock.sleep(milliseconds(100));
+        for (int piece = 0; piece < far_->pieces; ++piece) {
+            const bool goes_on = co_await throttle_->take(1000);
+            if (!goes_on) co_return std::unexpected(s3client::Failure{.message = "ended"});
+            co_await far_->world->clock.sleep(milliseconds(100));
+        }
         if (far_->is_down || far_->fails.contains(key)) {
             co_return std::unexpected(s3client::Failure{.message = "broken"});
         }
@@ -85,18 +66,18 @@ class ToldDestination final : public Destination {
 
   private:
     FarSide* far_;
+    Throttle* throttle_;
 };
 
-Task<Outcome<std::unique_ptr<Destination>>> meet_far_side(FarSide* far) {
+Task<Outcome<std::unique_ptr<Destination>>> open_far_side(FarSide* far, Throttle* throttle) {
     co_await far->world->clock.sleep(milliseconds(2));
-    if (far->is_down) co_return std::unexpected(s3client::Failure{.message = "down"});
-    co_return std::unique_ptr<Destination>(std::make_unique<ToldDestination>(far));
+    if (far->is_down) co_return std::unexpected(s3client::Failure{.message = far->outage});
+    co_return std::unique_ptr<Destination>(std::make_unique<ToldDestination>(far, throttle));
 }
 
 class LinkSenderTest : public ::testing::Test {
   protected:
     void SetUp() override {
-        role.leads = true;
         context.options.page_size = 5;
         context.options.parallel = 3;
         ok(raise_level(meta::kTransfersFrom));
@@ -112,9 +93,10 @@ class LinkSenderTest : public ::testing::Test {
     void TearDown() override {
         far.hangs.clear();
         if (sender == nullptr) return;
-        sender->close();
-        sim.run_for(std::chrono::seconds(5));
-        EXPECT_TRUE(sender->has_ended());
+        job.end();
+        const runtime::Time began = context.now();
+        sim.run(sender->stop());
+        EXPECT_LT(context.now() - began, std::chrono::seconds(5));
     }
 
     Answer ok(const Command& command) {
@@ -141,8 +123,7 @@ class LinkSenderTest : public ::testing::Test {
     proto::Link link() { return meta::all_links(metadata.here()).value().at(0); }
     void pass(std::uint64_t ms) {
         if (sender == nullptr) {
-            sender = std::make_shared<LinkSender>(&context, &gate, link(), remote, nullptr,
-                                                  [this] { return meet_far_side(&far); });
+            sender = std::make_unique<LinkSender>(&context, &job, link(), remote, &pace, open);
         }
         for (std::uint64_t passed = 0; passed < ms; passed += context.options.look_every_ms) {
             sim.run(look_once(this));
@@ -150,18 +131,21 @@ class LinkSenderTest : public ::testing::Test {
         }
     }
     static Task<void> look_once(LinkSenderTest* self) {
-        self->sender->look(self->metadata.here(), self->link());
+        self->sender->step(self->metadata.here(), self->link());
         co_return;
     }
 
     runtime::sim::Simulator sim{1};
     SlowMetadata metadata{&sim.harness()};
     FarSide far{.world = &sim.harness()};
-    Role role;
-    Context context{.world = &sim.harness(), .metadata = &metadata, .role = &role};
+    Context context{.world = &sim.harness(), .metadata = &metadata};
     proto::Remote remote;
-    runtime::Gate gate;
-    std::shared_ptr<LinkSender> sender;
+    LinkConnection::Open open = [this](const LinkParts& parts) {
+        return open_far_side(&far, parts.throttle);
+    };
+    jobs::Job job{&sim.harness(), {}};
+    jobs::Pace pace{&sim.harness().clock};
+    std::unique_ptr<LinkSender> sender;
 };
 
 TEST_F(LinkSenderTest, AnotherStoreGetsEachVersionOnceAndInOrder) {
@@ -267,9 +251,183 @@ TEST_F(LinkSenderTest, SweepsWhileTheRemoteIsDownAndAgainForAnotherEpoch) {
 
     far.got.clear();
     far.epoch = "second";
-    pass(context.options.greet_every_ms + 5000);
+    pass(context.options.check_remote_every_ms + 5000);
     EXPECT_EQ(far.got.size(), 12U);
     EXPECT_EQ(link().owed(), 0U);
+}
+
+class LinkQueueTest : public LinkSenderTest {
+  protected:
+    void SetUp() override {
+        LinkSenderTest::SetUp();
+        context.options.parallel = 1;
+        replicate();
+    }
+    Ids take_at(int ms, RemoteOrder order = RemoteOrder::kAsHere) {
+        return queue.take_due(metadata.here(), link(), order, context.now() + milliseconds(ms));
+    }
+    LinkQueue queue{&context.options, &sim.harness().random};
+};
+
+TEST_F(LinkQueueTest, GivesEachKeyOnceInTurnAndAsFarAsThereIsRoom) {
+    for (const char* key : {"e", "d", "e", "c", "b", "d", "a"}) put(key);
+    EXPECT_EQ(take_at(0), (Ids{"e", "d", "c", "b"}));
+    EXPECT_EQ(take_at(0), Ids{});
+    queue.note_read("d");
+    EXPECT_FALSE(queue.has_new_turn("d"));
+    queue.finish("e");
+    EXPECT_EQ(take_at(0), Ids{"a"});
+    EXPECT_TRUE(queue.has_new_turn("d"));
+}
+
+TEST_F(LinkQueueTest, ASkippedKeyComesAgainAfterAPauseOrARewind) {
+    put("slow");
+    put("bad");
+    EXPECT_EQ(take_at(0), (Ids{"slow", "bad"}));
+    queue.skip("bad");
+    EXPECT_EQ(take_at(49), Ids{});
+    EXPECT_EQ(take_at(100), Ids{"bad"});
+    queue.skip("bad");
+    EXPECT_EQ(take_at(199), Ids{});
+    queue.rewind();
+    EXPECT_EQ(take_at(199), Ids{"bad"});
+}
+
+TEST_F(LinkQueueTest, AStoreThatOrdersByArrivalGetsNoKeyBeforeTheSweep) {
+    put("key");
+    ASSERT_NE(link().sweep(), proto::Link::NO_SWEEP);
+    EXPECT_EQ(take_at(0, RemoteOrder::kByArrival), Ids{});
+    Command command;
+    command.mutable_sweep_link()->set_link(link().number());
+    command.mutable_sweep_link()->set_limit(10);
+    ok(command);
+    queue.end_pause();
+    EXPECT_EQ(take_at(0, RemoteOrder::kByArrival), Ids{"key"});
+}
+
+TEST_F(LinkSenderTest, AConnectionAsksItsRemoteOnceAtATime) {
+    using State = LinkConnection::State;
+    replicate();
+    put("key");
+    LinkConnection connection({.context = &context, .link = link().number(), .job = &job}, remote,
+                              open);
+    const auto connect = [](LinkConnection* it) -> Task<void> { (void)co_await it->connect(); };
+    ASSERT_TRUE(connection.begin_if_due());
+    sim.run(connect(&connection));
+    EXPECT_EQ(connection.state(), State::kUp);
+    EXPECT_EQ(connection.tried_to(), 1U);
+    EXPECT_FALSE(connection.begin_if_due());
+
+    sim.run_for(milliseconds(context.options.check_remote_every_ms));
+    ASSERT_TRUE(connection.begin_if_due());
+    EXPECT_EQ(connection.state(), State::kChecking);
+    EXPECT_NE(connection.destination(), nullptr);
+    connection.note_failed_send();
+    EXPECT_EQ(connection.destination(), nullptr);
+    sim.run_for(milliseconds(1000));
+    EXPECT_FALSE(connection.begin_if_due());
+    far.is_down = true;
+    sim.run(connect(&connection));
+    EXPECT_EQ(connection.state(), State::kDown);
+}
+
+// On a runner, as in a node. Times are simulated.
+class LinkJobTest : public LinkSenderTest {
+  protected:
+    void SetUp() override {
+        LinkSenderTest::SetUp();
+        replicate();
+        group.add(links_spec(&context, &sim.harness(), &group, open));
+        EXPECT_EQ(after(2).state, jobs::State::kIdle);
+    }
+    void TearDown() override {
+        far.hangs.clear();
+        sim.run(group.stop());
+    }
+    jobs::Status after(int seconds) {
+        sim.run_for(std::chrono::seconds(seconds));
+        const std::vector<jobs::Status> all = runner.list();
+        EXPECT_EQ(all.size(), 2U);
+        return all.at(0);
+    }
+    void save_remote() {
+        Command command;
+        *command.mutable_put_remote()->mutable_remote() = remote;
+        command.mutable_put_remote()->set_instead_of(remote.sealed_secret());
+        ok(command);
+    }
+
+    bool leads = true;
+    jobs::Runner runner{&sim.harness(), [this] { return leads; }};
+    jobs::Group group{&runner};
+};
+
+TEST_F(LinkJobTest, AnIdleLinkTakesNoStepsAndAWriteWakesIt) {
+    metadata.looks = 0;
+    EXPECT_EQ(after(10).subject, "photos to far/copy");
+    EXPECT_LE(metadata.looks, 40);  // those of the chore
+    put("key");
+    EXPECT_EQ(after(1).state, jobs::State::kIdle);
+    EXPECT_EQ(link().owed(), 0U);
+}
+
+TEST_F(LinkJobTest, SaysWhyNothingArrives) {
+    far.is_down = true;
+    far.refuses = {"refused"};
+    put("key");
+    put("refused");
+    const jobs::Status down = after(1000);
+    EXPECT_EQ(down.waits_for, "the remote");
+    EXPECT_EQ(down.last_error, "down");
+    EXPECT_EQ(down.progress.total, 2U);
+    EXPECT_FALSE(down.is_stalled);
+    far.outage = "run `hamster replication accept copy`";
+    EXPECT_EQ(after(20).waits_for, "the consent of the remote");
+    far.is_down = false;
+    EXPECT_EQ(after(20).waits_for, "the next attempt with 1 refused version");
+    far.refuses.clear();
+    EXPECT_EQ(after(301).state, jobs::State::kIdle);
+}
+
+TEST_F(LinkJobTest, ALongBodyIsNoStallButASendThatHangsIs) {
+    far.pieces = 1'000'000;
+    put("huge");
+    const jobs::Status sending = after(1000);
+    EXPECT_EQ(sending.state, jobs::State::kRunning);
+    EXPECT_FALSE(sending.is_stalled);
+    context.is_overloaded = [] { return true; };
+    std::set<std::string> waits;
+    for (int i = 0; i < 10; ++i) waits.insert(after(1).waits_for);
+    EXPECT_TRUE(waits.contains("clients: the node is overloaded"));
+    far.pieces = 0;
+    far.hangs = {"hangs"};
+    put("hangs");
+    const jobs::Status hanging = after(1000);
+    EXPECT_TRUE(hanging.is_stalled);
+    EXPECT_EQ(hanging.progress.done, 1U);
+    EXPECT_EQ(hanging.progress.total, 2U);
+}
+
+TEST_F(LinkJobTest, FollowsItsRemoteAndTheLeadership) {
+    far.pieces = 3;
+    remote.set_bytes_per_s(1);
+    save_remote();
+    put("key");
+    EXPECT_EQ(after(5).waits_for, "the rate limit");
+    leads = false;
+    sim.run_for(std::chrono::seconds(1));
+    remote.clear_bytes_per_s();
+    save_remote();
+    sim.run_for(std::chrono::seconds(5));
+    EXPECT_TRUE(far.got.empty());
+    leads = true;
+    EXPECT_EQ(after(2).state, jobs::State::kIdle);
+    EXPECT_EQ(far.got["key"].size(), 1U);
+
+    remote.set_url("http://elsewhere");
+    save_remote();
+    EXPECT_EQ(after(5).state, jobs::State::kIdle);
+    EXPECT_EQ(far.got["key"].size(), 2U);
 }
 
 }  // namespace

@@ -1,87 +1,153 @@
-// Keeps one sender for each link, while this node leads.
+#include "transfer/replication/links.h"
+
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 #include <memory>
 #include <string>
 #include <utility>
 
-#include "transfer/jobs.h"
 #include "transfer/replication/link_sender.h"
 
 namespace hamster::transfer {
 
+using runtime::Task;
+
 namespace {
 
-class LinkSenders {
-  public:
-    explicit LinkSenders(const Context* context) : context_(context) {}
+// Has a sender for each time that this node leads.
+struct LinkJob {
+    const Context* context = nullptr;
+    std::uint64_t number = 0;
+    proto::Remote remote;
+    std::shared_ptr<jobs::Pace> pace;
+    LinkConnection::Open open;
+    std::unique_ptr<LinkSender> sender = {};
 
-    // Without links it costs one seek.
-    void look() {
-        std::erase_if(senders_, [](const auto& one) { return one.second->has_ended(); });
-        const meta::View view = context_->metadata->here();
-        if (follow(view)) return;
-        // A row that cannot be read does not stop the links that run.
-        for (const auto& [number, sender] : senders_) {
-            const auto link = meta::link_numbered(view, number).value_or(std::nullopt);
-            if (link) sender->look(view, *link);
+    jobs::Step step(jobs::Job* job) {
+        const meta::View view = context->metadata->here();
+        CO_TRY_ASSIGN(const auto link, meta::link_numbered(view, number));
+        if (!link) co_return jobs::Next::done();
+        if (sender == nullptr) {
+            sender = std::make_unique<LinkSender>(context, job, *link, remote, pace.get(), open);
         }
+        co_return sender->step(view, *link);
     }
 
-    runtime::Task<void> stop() {
-        for (const auto& [number, sender] : senders_) sender->close();
-        // A sender may still start the task that settles what has arrived.
-        while (gate_.count() > 0) {
-            co_await context_->world->clock.sleep(std::chrono::milliseconds(10));
+    Task<void> resign() {
+        if (sender != nullptr) co_await sender->stop();
+        sender.reset();
+    }
+};
+
+// The loop of the context, except where said.
+class LinkJobs {
+  public:
+    LinkJobs(const Context* context, runtime::World* control, jobs::Group* group,
+             LinkConnection::Open open)
+        : context_(context), control_(control), group_(group), open_(std::move(open)) {}
+
+    jobs::Step step() {
+        std::erase_if(jobs_, [](const auto& one) { return one.second.job->has_ended(); });
+        std::erase_if(paces_, [](const auto& one) { return one.second.use_count() == 1; });
+        const Result<void> read = read_rows();
+        for (auto& [number, entry] : jobs_) {
+            // A row that cannot be read does not stop the links that run.
+            if (read && entry.row == entry.row_at_wake) continue;
+            entry.row_at_wake = entry.row;
+            co_await runtime::run_on(control_->executor, start_or_wake(&entry));
         }
-        co_await gate_.close();
+        CO_TRY(read);
+        co_return jobs::Next::idle();
+    }
+
+    Task<void> resign() {
+        for (const auto& [number, entry] : jobs_) entry.job->end();
+        co_return;
     }
 
   private:
-    Result<void> follow(const meta::View& view) {
+    struct Entry {
+        jobs::Spec spec;  // until it is started
+        std::shared_ptr<jobs::Job> job;
+        // These three are serialized.
+        std::string remote;  // that it was made for, without the rate
+        std::string row;
+        std::string row_at_wake;
+    };
+
+    // Without links it costs one seek.
+    Result<void> read_rows() {
+        const meta::View view = context_->metadata->here();
         TRY_ASSIGN(const auto links, meta::all_links(view));
-        for (const auto& [number, sender] : senders_) {
+        for (const auto& [number, entry] : jobs_) {
             if (!std::ranges::binary_search(links, number, {}, &proto::Link::number))
-                sender->close();
+                entry.job->end();
         }
-        std::erase_if(throttles_, [](const auto& one) { return one.second.use_count() == 1; });
         if (links.empty()) return {};
         TRY_ASSIGN(const auto remotes, meta::remotes(view));
         for (const proto::Link& link : links) {
             const auto remote = std::ranges::find(remotes, link.remote(), &proto::Remote::name);
-            if (remote != remotes.end()) follow_link(view, link, *remote);
+            if (remote != remotes.end()) follow(link, *remote);
         }
         return {};
     }
 
-    void follow_link(const meta::View& view, const proto::Link& link, const proto::Remote& remote) {
-        std::shared_ptr<Throttle>& throttle = throttles_[remote.name()];
-        if (throttle == nullptr) throttle = std::make_shared<Throttle>(context_);
-        throttle->set_rate(remote.bytes_per_s());
-        std::shared_ptr<LinkSender>& sender = senders_[link.number()];
-        if (sender == nullptr) {
-            sender = std::make_shared<LinkSender>(context_, &gate_, link, remote, throttle);
+    void follow(const proto::Link& link, proto::Remote remote) {
+        std::shared_ptr<jobs::Pace>& pace = paces_[remote.name()];
+        if (pace == nullptr) pace = std::make_shared<jobs::Pace>(&context_->world->clock);
+        pace->set_rate(remote.bytes_per_s());
+        remote.clear_bytes_per_s();
+        Entry& entry = jobs_[link.number()];
+        entry.row = link.SerializeAsString();
+        if (entry.job == nullptr) {
+            entry.remote = remote.SerializeAsString();
+            entry.spec = spec_for(link, {context_, link.number(), std::move(remote), pace, open_});
+        } else if (entry.remote != remote.SerializeAsString()) {
+            // The next one begins when this one has ended, and first tries what has failed.
+            entry.job->end();
         }
-        // The next one begins when this one has ended, and first tries what has failed.
-        if (!sender->serves(remote)) sender->close();
-        sender->look(view, link);
+    }
+
+    [[nodiscard]] jobs::Spec spec_for(const proto::Link& link, LinkJob made) const {
+        const auto work = std::make_shared<LinkJob>(std::move(made));
+        return {.name = "replication",
+                .subject =
+                    fmt::format("{} to {}/{}", link.bucket(), link.remote(), link.remote_bucket()),
+                .who = jobs::Who::kLeader,
+                .every = std::chrono::milliseconds(context_->options.look_every_ms),
+                .loop = context_->world,
+                .step = [work](jobs::Job* job) { return work->step(job); },
+                .resign = [work] { return work->resign(); }};
+    }
+
+    // Control loop, while the step waits for it.
+    Task<void> start_or_wake(Entry* entry) {
+        if (entry->job != nullptr) co_return entry->job->wake();
+        entry->job = group_->add(std::exchange(entry->spec, {}));
     }
 
     const Context* context_;
-    runtime::Gate gate_;
-    std::map<std::string, std::shared_ptr<Throttle>> throttles_;  // by remote
-    std::map<std::uint64_t, std::shared_ptr<LinkSender>> senders_;
+    runtime::World* control_;
+    jobs::Group* group_;
+    LinkConnection::Open open_;
+    std::map<std::string, std::shared_ptr<jobs::Pace>> paces_;  // by remote
+    std::map<std::uint64_t, Entry> jobs_;                       // by link
 };
 
 }  // namespace
 
-runtime::Task<void> run_links(const Context* context) {
-    LinkSenders senders(context);
-    while (context->leads()) {
-        senders.look();
-        co_await context->pause(context->options.look_every_ms);
-    }
-    co_await senders.stop();
+jobs::Spec links_spec(const Context* context, runtime::World* control, jobs::Group* group,
+                      LinkConnection::Open open) {
+    const auto links = std::make_shared<LinkJobs>(context, control, group, std::move(open));
+    return {.name = "replication-links",
+            .who = jobs::Who::kLeader,
+            .is_chore = true,
+            .every = std::chrono::milliseconds(context->options.look_every_ms),
+            .loop = context->world,
+            .step = [links](jobs::Job*) { return links->step(); },
+            .resign = [links] { return links->resign(); }};
 }
 
 }  // namespace hamster::transfer

@@ -137,7 +137,7 @@ class OtherStore final : public Destination {
                     "one as the newest. Only a Hamster can put it below"};
         }
         // Another leader would not see what this one sends from here on.
-        if (!parts_.context->leads())
+        if (!parts_.job->goes_on())
             co_return std::unexpected(Failure{.message = "this node does not lead any more"});
         const bool has_parts = version.multipart() || version.parts_size() > 1;
         auto making = version.delete_marker() ? make_marker(shipment)
@@ -370,7 +370,7 @@ bool has_these_tags(const proto::Version& here, const std::vector<proto::Pair>& 
 
 namespace hamster::transfer {
 
-runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> meet_other_store(LinkParts parts) {
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_other_store(LinkParts parts) {
     s3client::Call call{.bucket = parts.remote_bucket};
     call.query.push_back({"versioning", "", false});
     const auto answer = co_await parts.client->ask(std::move(call));

@@ -22,10 +22,10 @@ node::Options draw_site_options(runtime::Prng& random) {
     transfer::Options& transfer = options.transfer;
     transfer.look_every_ms = happens(random, 50) ? 50 : 250;
     transfer.answer_within_ms = pick(random, 2, 6) * 1000;
-    transfer.longest_retry_ms = 1000;
+    transfer.retry.longest = std::chrono::seconds(1);
     transfer.step_every_ms = happens(random, 50) ? 20 : 1000;
     transfer.retry_failed_every_ms = 3000;
-    transfer.greet_every_ms = 5000;
+    transfer.check_remote_every_ms = 5000;
     transfer.page_size = happens(random, 70) ? pick(random, 2, 6) : 1000;
     transfer.parallel = happens(random, 50) ? pick(random, 1, 3) : 16;
     return options;

@@ -147,7 +147,7 @@ Task<Result<void>> meet_for_admin(TransferCall* node, const ReplicatedBucket* fo
                               .link = link,
                               .bucket = found->id,
                               .remote_bucket = std::move(remote_bucket)};
-    auto outcome = co_await transfer::meet_destination(std::move(parts));
+    auto outcome = co_await transfer::open_destination(std::move(parts));
     if (!outcome) co_return std::unexpected(destination_error(found->remote, outcome.error()));
     met->destination = std::move(*outcome);
     co_return Result<void>();

@@ -1,0 +1,70 @@
+// Whether a link can send to its remote, and when it asks the remote again. The loop of the
+// context.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "runtime/sync.h"
+#include "transfer/replication/destination.h"
+
+namespace hamster::transfer {
+
+class LinkConnection {
+  public:
+    enum class State : std::uint8_t {
+        kDown,        // at first, and after a failure. At due_at(): kConnecting
+        kConnecting,  // then kUp or kDown
+        kUp,          // at due_at(): kChecking. If a send fails: kDown
+        kChecking,  // it sends on, and asks if the remote is the same. If a send fails: kConnecting
+    };
+    using Opened = s3client::Outcome<std::unique_ptr<Destination>>;
+    using Open = std::function<runtime::Task<Opened>(LinkParts)>;
+
+    // Without `open` it makes a client, and calls open_destination().
+    LinkConnection(LinkParts parts, proto::Remote remote, Open open);
+
+    [[nodiscard]] State state() const { return state_; }
+    [[nodiscard]] runtime::Time due_at() const { return due_at_; }
+    // The last connect() has failed.
+    [[nodiscard]] bool is_in_outage() const { return failed_connects_ > 0; }
+    // Null unless kUp or kChecking.
+    [[nodiscard]] const Destination* destination() const { return destination_.get(); }
+    // Null: the job does not go on.
+    runtime::Task<std::shared_ptr<Destination>> wait_until_up();
+
+    // True: connect() must follow.
+    bool begin_if_due();
+    runtime::Task<s3client::Outcome<>> connect();
+    // These two are about a send to the present destination().
+    void note_sent() { failed_sends_ = 0; }
+    void note_failed_send();
+    // Breaks off all requests, once the job does not go on.
+    void abort();
+
+    // Rows up to this ticket may have reached the remote, though they are still owed.
+    [[nodiscard]] std::uint64_t tried_to() const { return tried_to_; }
+    void note_tried(std::uint64_t ticket) { tried_to_ = std::max(tried_to_, ticket); }
+
+  private:
+    runtime::Task<Opened> open();
+    runtime::Task<Result<void>> note_epoch(std::string of_destination);
+
+    const Context* context_;
+    LinkParts parts_;
+    proto::Remote remote_;
+    Open open_;
+    std::unique_ptr<s3client::Client> client_;
+    std::shared_ptr<Destination> destination_;
+    State state_ = State::kDown;
+    runtime::Time due_at_;
+    std::uint32_t failed_connects_ = 0;  // these two in a row
+    std::uint32_t failed_sends_ = 0;
+    std::uint64_t tried_to_ = 0;
+    runtime::Signal came_up_;
+};
+
+}  // namespace hamster::transfer

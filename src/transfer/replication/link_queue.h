@@ -1,0 +1,73 @@
+// Decides which keys of a link are sent now. It only reads views; times come in as values.
+//
+// A *pass* goes along one lane in the order of the tickets, and takes the key of each row. A key is
+// taken only once at a time, so one that is large or stuck fills one place. A key that cannot be
+// sent now is skipped. Then the pass through the waiting lane is repeated, with growing pauses.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "transfer/replication/shipments.h"
+
+namespace hamster::transfer {
+
+// How a remote orders the versions of a key.
+enum class RemoteOrder : std::uint8_t { kAsHere, kByArrival };
+
+// A sweep finds the newest version of a key first.
+bool waits_for_sweep(const proto::Link& link, RemoteOrder order, const std::string& key);
+
+class LinkQueue {
+  public:
+    using Keys = std::vector<std::string>;
+
+    // Both outlive it.
+    LinkQueue(const Options* options, runtime::Random* random)
+        : options_(options), random_(random) {}
+
+    // The next keys, as far as there is room. Each is the caller's until finish() or skip().
+    Keys take(const meta::View& view, const proto::Link& link, RemoteOrder order);
+    // The same, and it begins the passes that are due.
+    Keys take_due(const meta::View& view, const proto::Link& link, RemoteOrder order,
+                  runtime::Time now);
+    void finish(const std::string& key) { keys_.erase(key); }
+    void skip(const std::string& key);
+    // A pass has come to another row of a taken key. That may be of an older version.
+    [[nodiscard]] bool has_new_turn(const std::string& key) const;
+    void note_read(const std::string& key) { keys_.at(key) = KeyState::kRead; }
+
+    // What was skipped can be sent now: the next pass needs no pause.
+    void end_pause();
+    // The same, and that pass begins at once, so that the oldest ones go first.
+    void rewind();
+
+    [[nodiscard]] bool has_keys() const { return !keys_.empty(); }
+    [[nodiscard]] TurnsTaken taken() const { return taken_; }
+    // When take_due() has work in the failed lane.
+    [[nodiscard]] runtime::Time retry_at() const;
+
+  private:
+    enum class KeyState : std::uint8_t { kNewTurn, kRead };
+    enum class Pass : std::uint8_t { kWithoutGaps, kHasSkipped };
+
+    // True: the pass has come to the end.
+    bool take_lane(const meta::View& view, const proto::Link& link, RemoteOrder order,
+                   meta::Lane lane, Keys* out);
+
+    const Options* options_;
+    runtime::Random* random_;
+    std::map<std::string, KeyState> keys_;  // that are taken
+    TurnsTaken taken_;
+    // The waiting lane.
+    Pass pass_ = Pass::kWithoutGaps;
+    std::uint32_t repeats_ = 0;  // since the lane was last empty
+    runtime::Time repeat_at_;
+    // The failed lane.
+    std::uint64_t retries_to_ = 0;  // the last ticket of this pass
+    runtime::Time retry_at_;
+};
+
+}  // namespace hamster::transfer
