@@ -355,8 +355,8 @@ Task<Result<void>> NodeImpl::open_stores() {
     std::vector<runtime::Executor> loops;
     loops.reserve(io_.size());
     for (const runtime::World* world : io_) loops.push_back(world->executor);
-    reconciler_ = std::make_unique<reconcile::Reconciler>(data_path_.get(), options_.reconcile,
-                                                          &metrics_, std::move(loops));
+    reconciler_ = std::make_unique<reconcile::Reconciler>(
+        data_path_.get(), &runner_, options_.reconcile, &metrics_, std::move(loops));
     witness_->watch({[this] { reconciler_->doubt_all(); },
                      [this] {
                          const reconcile::ReconcileReport left = reconciler_->report();

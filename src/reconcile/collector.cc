@@ -141,18 +141,23 @@ Collector::Collector(const ReconcileContext* context, base::Metrics* m)
           m->gauge("hamster_garbage_bytes", "Bytes waiting to be collected, by the last full walk"),
       } {}
 
-Task<void> Collector::round() {
-    co_await one_round_.acquire(1);
+jobs::Spec Collector::job() {
+    return {.name = "collection",
+            .every = context_->interval(),
+            .first_after = context_->interval(),
+            .step = [this](jobs::Job* job) { return step(job); }};
+}
+
+jobs::Step Collector::step(jobs::Job* job) {
+    pass_.begin(job);
     co_await keep_time_going();
     const auto level = context_->metadata->here().level();
     const bool is_listed = level && level->level() >= meta::kListsGarbageFrom;
     const bool is_between = context_->now() < walk_at_ && !context_->shards->is_full();
     auto collecting = is_listed && is_between ? collect_old() : walk();
     auto collected = co_await std::move(collecting);
-    if (!collected) {  // tried again next round
-        LOG_WARN("objects", "garbage collection: {}", collected.error().context);
-    }
-    one_round_.release(1);
+    if (!collected) co_return context_->wait_or_fail(collected.error());
+    co_return pass_.end(jobs::Next::idle());
 }
 
 // While all clocks are behind cluster time nothing moves it but commands
@@ -167,7 +172,7 @@ Task<void> Collector::keep_time_going() {
     proto::Command command;
     command.mutable_drop_garbage();
     auto proposed = co_await context_->metadata->propose(std::move(command));
-    if (!proposed) LOG_INFO("objects", "keeping time: {}", proposed.error().context);
+    if (!proposed) pass_.note_error(proposed.error());
 }
 
 Task<Result<void>> Collector::walk() {
@@ -188,6 +193,7 @@ Task<Result<void>> Collector::walk() {
         const std::uint64_t rest_ms = rest_after(time_slice, due.size() > had);
         auto dropped = co_await drop_some(&due, is_last);
         CO_TRY(dropped);
+        if (after) pass_.note_partition(base::partition_of(*after));
         const bool go_on = is_last || co_await context_->pause(rest_ms);
         if (!go_on) co_return Result<void>{};
     }
@@ -230,6 +236,7 @@ Task<Result<void>> Collector::collect_old() {
         const std::uint64_t rest_ms = rest_after(time_slice, due.size() > had);
         auto dropped = co_await drop_some(&due, place.partition == base::partitions());
         CO_TRY(dropped);
+        pass_.note_partition(place.partition);
         const bool go_on = co_await context_->pause(rest_ms);
         if (!go_on) co_return Result<void>{};
     }
@@ -316,6 +323,7 @@ Result<void> Collector::add_due(const meta::View& view,
         const bool is_waiting =
             waiting_.contains(entry.blob) &&
             !std::ranges::all_of(homes, [this](const NodeId& n) { return context_->is_up(n); });
+        if (is_waiting) pass_.note_error({Code::kUnavailable, "a node is down"});
         if (is_old && is_free(entry.blob) && !is_waiting) {
             due->push_back({entry.blob, bytes, std::move(homes)});
             if (is_older(now_ms, entry.garbage.since_ms(), grace_ms + kBehindMs)) ++overdue;
@@ -356,6 +364,7 @@ Task<Result<void>> Collector::drop(std::vector<Due> due) {
             left.in_use.insert((*in_use)->begin(), (*in_use)->end());
         } else {
             left.away.insert(blobs.begin(), blobs.end());
+            pass_.note_error(fail(in_use->error(), "node " + node.hex()).error());
         }
         ++in_use;
     }
@@ -368,14 +377,11 @@ Task<Result<void>> Collector::drop(std::vector<Due> due) {
 // Answers those that stay there.
 Task<Result<std::vector<BlobId>>> Collector::remove_at(NodeId node,
                                                        const std::vector<BlobId>* blobs) {
-    if (!context_->is_up(node)) co_return fail(Code::kUnavailable, "it is down");
+    if (!context_->is_up(node)) co_return fail(Code::kUnavailable, "a node is down");
     auto answer = co_await context_->node->options.remote->call(
         node, objects::RemoteMethod::kRemove, objects::encode_remove(*blobs));
-    auto in_use = answer ? objects::decode_in_use(*answer) : std::unexpected(answer.error());
-    if (!in_use) {
-        LOG_DEBUG("objects", "garbage on node {}: {}", node.hex(), in_use.error().context);
-    }
-    co_return in_use;
+    CO_TRY(answer);
+    co_return objects::decode_in_use(*answer);
 }
 
 // No pause between the look for readers and the removal.
@@ -441,11 +447,9 @@ Task<Result<void>> Collector::drop_rows(const std::vector<Due>* due, const Left*
         bytes += garbage.bytes;
     }
     if (count == 0) co_return Result<void>{};
-    auto proposed = co_await context_->metadata->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
-    if (answer.status() != proto::Answer::OK) {
-        co_return fail(Code::kConflict, "dropping garbage was refused: " + answer.detail());
-    }
+    auto dropped = co_await context_->commit(std::move(command));
+    CO_TRY(dropped);
+    pass_.note_work();
     counters_.garbage_blobs.add(count);
     counters_.garbage_bytes.add(bytes);
     co_return Result<void>{};

@@ -12,6 +12,7 @@
 #include "base/metrics.h"
 #include "meta/view/view.h"
 #include "reconcile/context.h"
+#include "reconcile/pass.h"
 #include "reconcile/time_slice.h"
 #include "runtime/sync.h"
 
@@ -21,8 +22,7 @@ class Collector {
   public:
     Collector(const ReconcileContext* context, base::Metrics* metrics);
 
-    // Removes what is due.
-    runtime::Task<void> round();
+    [[nodiscard]] jobs::Spec job();
     // RemoteMethod::kRemove: another node asks for the shards of garbage to go. Answers the blobs
     // that stay: they are read here, or are no garbage for all that this node knows. kInvalid,
     // kTooLarge; kUnavailable.
@@ -35,6 +35,7 @@ class Collector {
         std::vector<base::NodeId> homes;
     };
     using Blobs = std::set<base::BlobId>;
+    jobs::Step step(jobs::Job* job);
     runtime::Task<void> keep_time_going();
     [[nodiscard]] bool hurries() const;
     [[nodiscard]] std::uint64_t rest_after(const TimeSlice& page, bool has_found) const;
@@ -80,7 +81,7 @@ class Collector {
     Result<void> append_shards(const base::BlobId& blob, std::vector<shards::ShardId>* ids) const;
 
     const ReconcileContext* context_;
-    runtime::Semaphore one_round_{1};
+    Pass pass_{context_};
     std::uint64_t round_ms_ = 0;  // cluster time in the last round
     runtime::Time told_time_at_{0};
     runtime::Time walk_at_{INT64_MIN / 2};

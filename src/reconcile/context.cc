@@ -1,11 +1,28 @@
 #include "reconcile/context.h"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "reconcile/expected_shards.h"
 
 namespace hamster::reconcile {
+
+runtime::Task<Result<proto::Answer>> ReconcileContext::commit(proto::Command command) const {
+    auto answer = co_await metadata->propose(std::move(command));
+    if (!answer || answer->status() == proto::Answer::OK) co_return answer;
+    co_return fail(Code::kConflict, "a command was refused: " + answer->detail());
+}
+
+Result<jobs::Next> ReconcileContext::wait_or_fail(Error error) const {
+    if (error.code == Code::kNoSpace) return jobs::Next::waits_for("space on a full disk");
+    const bool lacks_answer = error.code == Code::kUnavailable || error.code == Code::kTimeout ||
+                              error.code == Code::kUnknownOutcome;
+    if (lacks_answer && is_shared() && nodes_up() <= node->options.remote->others().size()) {
+        return jobs::Next::waits_for("a node that is down");
+    }
+    return std::unexpected(std::move(error));
+}
 
 Result<bool> ReconcileContext::needs(const meta::View& view, const shards::ShardId& shard) const {
     TRY_ASSIGN(const auto blob, view.blob(shard.blob));

@@ -2,9 +2,11 @@
 // options. All of these outlive the jobs. Control loop, except where said.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 
 #include "base/ids.h"
+#include "jobs/job.h"
 #include "meta/group.h"
 #include "meta/view/view.h"
 #include "objects/data_path.h"
@@ -15,6 +17,7 @@
 namespace hamster::reconcile {
 
 constexpr std::uint64_t kPageGapMs = 5;  // between pages of rows: foreground traffic wins
+constexpr std::chrono::milliseconds kPageGap{kPageGapMs};
 
 struct ReconcileContext {
     runtime::World* control;
@@ -24,6 +27,17 @@ struct ReconcileContext {
     objects::DataPath* data_path;
     const Options* options;
 
+    // Between two looks for work.
+    [[nodiscard]] runtime::Micros interval() const {
+        return std::chrono::milliseconds(options->reconcile_interval_ms);
+    }
+    // For a step that costs much, even if it fails.
+    [[nodiscard]] jobs::Backoff backoff() const { return {interval(), 12 * interval()}; }
+    // Proposes the command. A refusal is an error too.
+    runtime::Task<Result<proto::Answer>> commit(proto::Command command) const;
+    // How a step ends that has met this error. A full disk and a node that is down have their own
+    // alarms, so the job only waits for them.
+    [[nodiscard]] Result<jobs::Next> wait_or_fail(Error error) const;
     // Waits, or until the node stops: false then.
     runtime::Task<bool> pause(std::uint64_t ms) const { return node->pause(ms); }
     [[nodiscard]] bool is_stopping() const { return node->is_stopping(); }
@@ -36,8 +50,9 @@ struct ReconcileContext {
     [[nodiscard]] std::size_t nodes_up() const;
     [[nodiscard]] bool is_self(const base::NodeId& id) const { return node->is_self(id); }
     [[nodiscard]] bool is_up(const base::NodeId& id) const { return node->is_up(id); }
-    // Whether this node is the first member that is up. That node does the jobs for which one node
-    // is enough. For a moment two nodes may think that they are. Any loop.
+    // Whether this node is the first member that is up. That node, and not the leader, does the
+    // work that must go on during an upgrade: a leader of 0.12 or older leaves it to that node. For
+    // a moment two nodes may think that they are. Any loop.
     [[nodiscard]] Result<bool> is_first_up(const meta::View& view) const;
     // Whether other nodes may read what lies here. Any loop.
     [[nodiscard]] bool is_shared() const { return node->is_shared(); }

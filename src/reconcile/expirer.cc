@@ -3,58 +3,49 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/log.h"
 #include "meta/schema/lifecycle.h"
 
 namespace hamster::reconcile {
 
-using runtime::Task;
-
 namespace {
+
 constexpr std::uint32_t kWorkAtOnce = 300;  // rows: some milliseconds in which nothing else applies
-}
+constexpr runtime::Micros kExpireEvery = std::chrono::seconds(1);  // one read, if nothing is due
 
-Expirer::Expirer(const ReconcileContext* context, base::Metrics* m)
-    : context_(context),
-      ended_(m->counter("hamster_lifecycle_expired_total",
-                        "Versions and unfinished uploads that lifecycle rules have ended, as far "
-                        "as this node saw to it")) {}
-
-Result<bool> Expirer::has_work() const {
-    const meta::View view = context_->metadata->here();
+// Whether something is due, and this node ends it. Two may for a moment, which does no harm.
+Result<bool> has_expiry_work(const ReconcileContext& context) {
+    const meta::View view = context.metadata->here();
     TRY_ASSIGN(const auto next_ms, view.next_due());
     TRY_ASSIGN(const meta::View::Times times, view.times());
-    const std::uint64_t now_ms = meta::expiry_time(context_->metadata->stamp_now(), times.lock_ms);
+    const std::uint64_t now_ms = meta::expiry_time(context.metadata->stamp_now(), times.lock_ms);
     if (!next_ms || *next_ms > now_ms) return false;
-    return context_->is_first_up(view);
+    return context.is_first_up(view);
 }
 
-Task<Result<bool>> Expirer::expire_some() {
-    CO_TRY_ASSIGN(const bool is_due, has_work());
-    if (!is_due) co_return false;
+jobs::Step expire_some(const ReconcileContext* context, base::Counter* ended, jobs::Job* job) {
+    CO_TRY_ASSIGN(const bool has_work, has_expiry_work(*context));
+    if (!has_work) co_return jobs::Next::idle();
     proto::Command command;
     command.mutable_expire()->set_limit(kWorkAtOnce);
-    command.mutable_expire()->set_allows_short_days(context_->options->allows_short_days);
-    auto proposed = co_await context_->metadata->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
-    if (answer.status() != proto::Answer::OK) {
-        co_return fail(Code::kConflict, "it was refused: " + answer.detail());
-    }
-    ended_.add(answer.ended());
-    co_return true;
+    command.mutable_expire()->set_allows_short_days(context->options->allows_short_days);
+    const auto answer = co_await context->commit(std::move(command));
+    if (!answer) co_return context->wait_or_fail(answer.error());
+    ended->add(answer->ended());
+    job->report({.done = job->status().progress.done + answer->ended(), .unit = "versions"});
+    co_return jobs::Next::more();
 }
 
-Task<void> Expirer::round() {
-    co_await one_round_.acquire(1);
-    for (bool go_on = true; go_on;) {
-        const runtime::Time begun = context_->now();
-        const auto expired = co_await expire_some();
-        if (!expired) LOG_INFO("objects", "lifecycle rules: {}", expired.error().context);
-        if (!expired || !*expired) break;
-        const std::uint64_t took_ms = context_->ms_since(begun);
-        go_on = co_await context_->pause(std::max(kPageGapMs, took_ms));
-    }
-    one_round_.release(1);
+}  // namespace
+
+jobs::Spec expiry_job(const ReconcileContext* context, base::Metrics* metrics) {
+    base::Counter* const ended =
+        &metrics->counter("hamster_lifecycle_expired_total",
+                          "Versions and unfinished uploads that lifecycle rules have ended, as far "
+                          "as this node saw to it");
+    const runtime::Micros every = std::min(kExpireEvery, context->interval());
+    return {.name = "expiry", .every = every, .first_after = every, .step = [=](jobs::Job* job) {
+                return expire_some(context, ended, job);
+            }};
 }
 
 }  // namespace hamster::reconcile

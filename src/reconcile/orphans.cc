@@ -49,7 +49,7 @@ constexpr std::uint64_t kFullScanShare = 10;
 OrphanScan::OrphanScan(const ReconcileContext* context, runtime::Semaphore* turns, base::Metrics* m)
     : context_(context),
       turns_(turns),
-      pacer_(context, Pacer::Work::kRepair, m),
+      pacer_(context, Pacer::Work::kRepair, &pass_, m),
       counters_{
           m->counter("hamster_orphans_removed_total", "Shards of uncommitted writes removed"),
           m->counter("hamster_orphans_removed_bytes_total", "Bytes of such shards"),
@@ -58,21 +58,29 @@ OrphanScan::OrphanScan(const ReconcileContext* context, runtime::Semaphore* turn
           m->counter("hamster_extra_shards_removed_bytes_total", "Bytes of such shards"),
       } {}
 
-Task<void> OrphanScan::round() {
-    co_await one_round_.acquire(1);
-    const runtime::Time begun = context_->now();
-    is_making_space_ |= context_->shards->is_full();
-    extra_so_far_ = {};
-    auto scanned = co_await scan();
-    if (scanned) {
+jobs::Spec OrphanScan::job() {
+    return {.name = "orphans",
+            .every = context_->interval(),
+            .first_after = context_->interval(),
+            .retry = context_->backoff(),
+            .step = [this](jobs::Job* job) { return step(job); }};
+}
+
+jobs::Step OrphanScan::step(jobs::Job* job) {
+    if (std::exchange(is_asked_, false) || is_due()) {
+        pass_.begin(job);
+        const runtime::Time begun = context_->now();
+        is_making_space_ |= context_->shards->is_full();
+        extra_so_far_ = {};
+        const auto scanned = co_await scan();
+        if (!scanned) co_return context_->wait_or_fail(scanned.error());
         extra_ = extra_so_far_;
         is_making_space_ &= extra_.blobs > 0;
-    } else {
-        LOG_WARN("objects", "orphan scan: {}", scanned.error().context);
+        took_ms_ = context_->ms_since(begun);
+        ended_ = context_->now();
     }
-    took_ms_ = context_->ms_since(begun);
-    ended_ = context_->now();
-    one_round_.release(1);
+    if (extra_.blobs == 0) co_return jobs::Next::idle();
+    co_return jobs::Next::waits_for("its next scan, to remove shards that have moved away");
 }
 
 // The first shards that go end `is_full()`; the others must follow, or it is full again at once.
@@ -90,6 +98,7 @@ Task<Result<void>> OrphanScan::scan() {
     do {
         auto next = co_await page(after);
         CO_TRY_ASSIGN(after, next);
+        if (after) pass_.note_partition(base::partition_of(after->blob));
         const bool go_on = !after || co_await context_->pause(std::max(kPageGapMs, rest_ms_));
         if (!go_on) co_return Result<void>{};
     } while (after);
@@ -148,6 +157,7 @@ Task<Result<std::optional<ShardId>>> OrphanScan::page(std::optional<ShardId> aft
     auto removed = co_await remove_unneeded(std::move(suspects));
     turns_->release(1);
     CO_TRY(removed);
+    pass_.note_work();
     co_return next;
 }
 

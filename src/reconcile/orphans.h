@@ -25,14 +25,17 @@ class OrphanScan {
 
     // Looks at every shard of this node, and removes those that have not been needed for long
     // enough.
-    runtime::Task<void> round();
-    // Whether the next round should begin: soon where space is needed, otherwise seldom.
-    [[nodiscard]] bool is_due() const;
+    [[nodiscard]] jobs::Spec job();
+    // The next step scans, whenever the last one did.
+    void make_due() { is_asked_ = true; }
     // Extra shards that the last round has met, and that are about to go.
     [[nodiscard]] Backlog extra() const { return extra_; }
 
   private:
     enum class Fate : std::uint8_t { kStays, kOrphan, kExtra };
+    jobs::Step step(jobs::Job* job);
+    // Soon where space is needed, otherwise seldom.
+    [[nodiscard]] bool is_due() const;
     runtime::Task<Result<void>> scan();
     runtime::Task<Result<std::optional<shards::ShardId>>> page(
         std::optional<shards::ShardId> after);
@@ -49,8 +52,8 @@ class OrphanScan {
 
     const ReconcileContext* context_;
     runtime::Semaphore* turns_;
+    Pass pass_{context_};
     Pacer pacer_;
-    runtime::Semaphore one_round_{1};
     // Shards that were not needed when they were last listed.
     struct Unneeded {
         Fate fate = Fate::kOrphan;
@@ -68,6 +71,7 @@ class OrphanScan {
     bool is_making_space_ = false;  // the disk was full, and there have been extra shards since
     std::optional<runtime::Time> ended_;  // the last round
     std::uint64_t took_ms_ = 0;
+    bool is_asked_ = false;
     struct Counters {
         base::Counter& orphans;
         base::Counter& orphan_bytes;

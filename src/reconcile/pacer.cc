@@ -13,22 +13,23 @@ namespace {
 constexpr std::array<const char*, 3> kWorkNames = {"repair", "scrub", "reencode"};
 constexpr std::uint64_t kLookIfHeldMs = 200;
 
-runtime::Micros time_to_move(std::uint64_t bytes, std::uint64_t bytes_per_s, std::uint64_t share) {
-    constexpr std::uint64_t kMicrosPerSecond = 1'000'000;
-    HAMSTER_ASSERT(bytes <= UINT64_MAX / kMicrosPerSecond, bytes);
-    const std::uint64_t rate = std::max<std::uint64_t>(1, bytes_per_s / share);
-    return runtime::Micros(static_cast<std::int64_t>(bytes * kMicrosPerSecond / rate));
-}
-
 std::uint64_t whole_ms(runtime::Micros span) {
     return (static_cast<std::uint64_t>(span.count()) + 999) / 1000;
 }
 
+runtime::Task<bool> pause_if_held(const ReconcileContext* context, bool is_held,
+                                  runtime::Micros span) {
+    if (!is_held) co_return false;
+    co_return co_await context->pause(std::min(whole_ms(span), kLookIfHeldMs));
+}
+
 }  // namespace
 
-Pacer::Pacer(const ReconcileContext* context, Work work, base::Metrics* metrics)
+Pacer::Pacer(const ReconcileContext* context, Work work, Pass* pass, base::Metrics* metrics)
     : context_(context),
       yields_(work == Work::kReencode),
+      pass_(pass),
+      pace_(&context->control->clock, kBurst),
       held_back_(metrics->counter("hamster_background_held_back_total",
                                   "Steps of background work that waited for an overloaded node",
                                   {{"work", kWorkNames[static_cast<std::size_t>(work)]}})) {}
@@ -36,31 +37,34 @@ Pacer::Pacer(const ReconcileContext* context, Work work, base::Metrics* metrics)
 runtime::Task<void> Pacer::take(std::uint64_t bytes, std::uint64_t bytes_per_s,
                                 IsHeldBack is_held_back) {
     HAMSTER_ASSERT(bytes_per_s > 0);
+    if (pass_ != nullptr) pass_->note_look();
     if (is_held_back && is_held_back()) {
-        const runtime::Micros slow =
-            time_to_move(std::max(bytes, kLeastStep), bytes_per_s, kOverloadShare);
-        auto held = hold_back(slow, std::move(is_held_back));
+        auto held = hold_back(bytes, bytes_per_s, std::move(is_held_back));
         co_await std::move(held);
     }
     const std::uint64_t share = yields_ && context_->is_busy() ? kBusyShare : 1;
-    const runtime::Time now = context_->now();
-    const runtime::Time start = std::max(free_at_, now + -kBurst);
-    free_at_ = start + time_to_move(bytes, bytes_per_s, share);
-    if (start <= now) co_return;
-    (void)co_await context_->pause(whole_ms(start - now));
+    pace_.set_rate(std::max<std::uint64_t>(1, bytes_per_s / share));
+    const jobs::Pace::Pause pause = [this](runtime::Micros span) {
+        return context_->pause(whole_ms(span));
+    };
+    co_await pace_.take(bytes, pause);
 }
 
-// One after the other, and nothing is booked ahead: when the overload ends, no debt is left.
-runtime::Task<void> Pacer::hold_back(runtime::Micros span, IsHeldBack is_held_back) {
+// One after the other, each at a pace of its own: when the overload ends, no debt is left.
+runtime::Task<void> Pacer::hold_back(std::uint64_t bytes, std::uint64_t bytes_per_s,
+                                     IsHeldBack is_held_back) {
     held_back_.add();
+    if (++held_ == 1 && pass_ != nullptr) pass_->note_held_back(true);
     co_await held_turn_.acquire(1);
-    const runtime::Time end = context_->now() + span;
-    while (!context_->is_stopping() && is_held_back()) {
-        const runtime::Micros left = end - context_->now();
-        if (left.count() <= 0) break;
-        (void)co_await context_->pause(std::min(whole_ms(left), kLookIfHeldMs));
-    }
+    const jobs::Pace::Pause pause = [this, &is_held_back](runtime::Micros span) {
+        return pause_if_held(context_, is_held_back(), span);
+    };
+    jobs::Pace slow(&context_->control->clock);
+    slow.set_rate(std::max<std::uint64_t>(1, bytes_per_s / kOverloadShare));
+    co_await slow.take(std::max(bytes, kLeastStep), pause);
+    co_await slow.take(0, pause);  // until those have had their time
     held_turn_.release(1);
+    if (--held_ == 0 && pass_ != nullptr) pass_->note_held_back(false);
 }
 
 }  // namespace hamster::reconcile

@@ -6,7 +6,9 @@
 #include <functional>
 
 #include "base/metrics.h"
+#include "jobs/pace.h"
 #include "reconcile/context.h"
+#include "reconcile/pass.h"
 #include "runtime/sync.h"
 
 namespace hamster::reconcile {
@@ -27,19 +29,24 @@ class Pacer {
     // Whether a step would burden an overloaded node, and can wait. Asked again while it waits.
     using IsHeldBack = std::function<bool()>;
 
-    Pacer(const ReconcileContext* context, Work work, base::Metrics* metrics);
+    // `pass` hears that the work goes on, or is held back. It may be null.
+    Pacer(const ReconcileContext* context, Work work, Pass* pass, base::Metrics* metrics);
 
     // Waits until so many bytes may be moved at `bytes_per_s`, at least 1; or until the node stops.
     // Steps that are held back delay no others. `is_held_back` may be empty: never.
     runtime::Task<void> take(std::uint64_t bytes, std::uint64_t bytes_per_s,
                              IsHeldBack is_held_back);
+    [[nodiscard]] bool holds_back() const { return held_ > 0; }
 
   private:
-    runtime::Task<void> hold_back(runtime::Micros span, IsHeldBack is_held_back);
+    runtime::Task<void> hold_back(std::uint64_t bytes, std::uint64_t bytes_per_s,
+                                  IsHeldBack is_held_back);
 
     const ReconcileContext* context_;
     const bool yields_;
-    runtime::Time free_at_{INT64_MIN / 2};
+    Pass* pass_;
+    jobs::Pace pace_;
+    std::size_t held_ = 0;  // steps
     runtime::Semaphore held_turn_{1};
     base::Counter& held_back_;
 };

@@ -3,7 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/log.h"
+#include "reconcile/compaction.h"
+#include "reconcile/expirer.h"
 #include "reconcile/usage_counter.h"
 
 namespace hamster::reconcile {
@@ -15,26 +16,11 @@ namespace {
 
 // The rate is that of one to two spans of this length, if the report is asked for that often.
 constexpr Micros kRateSpan = std::chrono::seconds(5);
-// After a round that left something undone the next one waits this many times as long as it took,
-// but no longer than the most.
-constexpr std::uint64_t kRetryFactor = 2;
-constexpr std::uint64_t kMostRetryMs = 60'000;
-// Looks whether something is due; one read if not.
-constexpr std::uint64_t kExpireEveryMs = 1'000;
-
-// Repair begins so soon after the start, or after a change of the layout.
-std::uint64_t soon_ms(const Options& options) { return options.reconcile_interval_ms / 5 + 1; }
-
-// 0: there is none, or it cannot be read.
-std::uint64_t layout_version(const ReconcileContext& context) {
-    const auto layout = context.metadata->here().layout();
-    return layout ? layout->version() : 0;
-}
 
 }  // namespace
 
-Reconciler::Reconciler(objects::DataPath* data_path, Options options, base::Metrics* m,
-                       std::vector<runtime::Executor> loops)
+Reconciler::Reconciler(objects::DataPath* data_path, jobs::Runner* runner, Options options,
+                       base::Metrics* m, std::vector<runtime::Executor> loops)
     : options_(options),
       context_{.control = data_path->node().control,
                .metadata = data_path->node().metadata,
@@ -46,7 +32,6 @@ Reconciler::Reconciler(objects::DataPath* data_path, Options options, base::Metr
       reencoder_(&context_, m),
       walker_(&context_, &repairer_, &reencoder_, &turns_, m),
       collector_(&context_, m),
-      expirer_(&context_, m),
       resealer_(&context_, m),
       orphans_(&context_, &turns_, m),
       parity_(&context_, m),
@@ -67,157 +52,41 @@ Reconciler::Reconciler(objects::DataPath* data_path, Options options, base::Metr
                            "What the backlog takes at that rate; 0: there is none, or no rate")),
       degraded_gauge_(m->gauge("hamster_degraded_blobs",
                                "Blobs of the cluster that lack a shard, by the last full look")),
-      compactions_(m->counter("hamster_compactions_total", "Sparse segments rewritten")) {}
+      metrics_(m),
+      jobs_(runner) {}
 
 void Reconciler::start() {
-    runtime::Gate& gate = context_.node->background();
-    const runtime::Executor& executor = context_.control->executor;
-    runtime::spawn(executor, gate, "urgent repair", urgent_loop());
-    runtime::spawn(executor, gate, "pressing repair", pressing_loop());
-    runtime::spawn(executor, gate, "repair", repair_loop());
-    runtime::spawn(executor, gate, "collect", collect_loop());
-    runtime::spawn(executor, gate, "expire", expire_loop());
-    runtime::spawn(executor, gate, "count usage", keep_usage_counted(&context_));
-    runtime::spawn(executor, gate, "reseal", reseal_loop());
-    runtime::spawn(executor, gate, "orphans", orphans_loop());
-    runtime::spawn(executor, gate, "compact", compact_loop());
-    runtime::spawn(executor, gate, "scrub", scrubber_.run());
-    runtime::spawn(executor, gate, "stocktaking", stocktaking_.run());
-    runtime::spawn(executor, gate, "reencode", reencode_loop());
+    const auto walk = jobs_.add(repair_.walk_job());
+    round_ = {
+        jobs_.add(repair_.urgent_job()),
+        walk,
+        jobs_.add(collector_.job()),
+        jobs_.add(expiry_job(&context_, metrics_)),
+        jobs_.add(resealer_.job()),
+        jobs_.add(orphans_.job()),
+        jobs_.add(compaction_job(&context_, metrics_)),
+        jobs_.add(losses_.job()),
+        jobs_.add(reencoder_.job()),
+    };
+    scrub_ = jobs_.add(scrubber_.job());
+    jobs_.add(repair_.pressing_job());
+    jobs_.add(repair_.repair_job());
+    jobs_.add(repair_.moves_job(walk.get()));
+    jobs_.add(stocktaking_.job());
+    jobs_.add(usage_job(&context_));
 }
 
-// How long to wait after a round.
-std::uint64_t Reconciler::pause_after(runtime::Time begun, bool is_done) const {
-    const std::uint64_t interval_ms = options_.reconcile_interval_ms;
-    if (is_done) return interval_ms;
-    return std::max(interval_ms, std::min(kRetryFactor * context_.ms_since(begun), kMostRetryMs));
-}
-
-Task<void> Reconciler::urgent_loop() {
-    std::uint64_t wait_ms = soon_ms(options_);
-    while (true) {
-        const bool go_on = co_await context_.pause(wait_ms);
-        if (!go_on) co_return;
-        const runtime::Time begun = context_.now();
-        is_in_urgent_round_ = true;
-        const bool is_done = co_await walker_.urgent();
-        is_in_urgent_round_ = false;
-        wait_ms = pause_after(begun, is_done);
-    }
-}
-
-// Overtakes an urgent round that has much to do, or that overload holds back.
-Task<void> Reconciler::pressing_loop() {
-    while (true) {
-        const bool go_on = co_await context_.pause(options_.reconcile_interval_ms);
-        if (!go_on) co_return;
-        if (is_in_urgent_round_) (void)co_await walker_.pressing();
-    }
-}
-
-Task<void> Reconciler::repair_loop() {
-    co_await walker_.take_sample(context_.metadata->here());
-    co_await walker_.renew_sample();
-    std::uint64_t wait_ms = options_.reconcile_interval_ms;
-    std::uint64_t walked_layout = 0;
-    while (true) {
-        const bool go_on = co_await wait_for_walk(wait_ms, walked_layout);
-        if (!go_on) co_return;
-        const runtime::Time begun = context_.now();
-        walked_layout = layout_version(context_);
-        const bool is_done = co_await walker_.round(false);
-        wait_ms = pause_after(begun, is_done);
-        (void)report();  // publishes the gauges
-    }
-}
-
-// As ReconcileContext::pause(), but another layout ends it.
-Task<bool> Reconciler::wait_for_walk(std::uint64_t ms, std::uint64_t walked_layout) {
-    while (true) {
-        const std::uint64_t nap = std::min(ms, soon_ms(options_));
-        const bool go_on = co_await context_.pause(nap);
-        ms -= nap;
-        if (!go_on || ms == 0 || layout_version(context_) != walked_layout) co_return go_on;
-    }
-}
-
-Task<void> Reconciler::collect_loop() {
-    while (true) {
-        const bool go_on = co_await context_.pause(options_.reconcile_interval_ms);
-        if (!go_on) co_return;
-        co_await collector_.round();
-    }
-}
-
-Task<void> Reconciler::expire_loop() {
-    while (true) {
-        const bool go_on =
-            co_await context_.pause(std::min(kExpireEveryMs, options_.reconcile_interval_ms));
-        if (!go_on) co_return;
-        co_await expirer_.round();
-    }
-}
-
-Task<void> Reconciler::reseal_loop() {
-    while (true) {
-        const bool go_on = co_await context_.pause(options_.reconcile_interval_ms);
-        if (!go_on) co_return;
-        co_await resealer_.round();
-    }
-}
-
-Task<void> Reconciler::orphans_loop() {
-    while (true) {
-        const bool go_on = co_await context_.pause(options_.reconcile_interval_ms);
-        if (!go_on) co_return;
-        if (orphans_.is_due()) co_await orphans_.round();
-    }
-}
-
-Task<void> Reconciler::compact_loop() {
-    while (true) {
-        const bool go_on = co_await context_.pause(options_.reconcile_interval_ms);
-        if (!go_on) co_return;
-        co_await compact();
-    }
-}
-
-// All that is sparse. Clients get half of the time, unless they wait for the space.
-Task<void> Reconciler::compact() {
-    co_await one_compaction_.acquire(1);
-    for (bool go_on = true; go_on;) {
-        const runtime::Time begun = context_.now();
-        auto compacted = co_await context_.shards->compact_one();
-        if (!compacted) LOG_WARN("objects", "compaction: {}", compacted.error().context);
-        if (!compacted || !*compacted) break;
-        compactions_.add();
-        const std::uint64_t rest_ms = context_.shards->is_full() ? 0 : context_.ms_since(begun);
-        go_on = co_await context_.pause(std::max(kPageGapMs, rest_ms));
-    }
-    one_compaction_.release(1);
-}
-
-Task<void> Reconciler::reencode_loop() {
-    while (true) {
-        const bool go_on = co_await context_.pause(options_.reconcile_interval_ms);
-        if (!go_on) co_return;
-        co_await losses_.look_for_found();
-        co_await reencoder_.round();
-    }
+std::uint64_t Reconciler::scrub_now() {
+    scrub_->wake();
+    return scrubber_.begin_now();
 }
 
 Task<void> Reconciler::run_once() { co_await runtime::run_on(context_.control->executor, round()); }
 
 Task<void> Reconciler::round() {
-    (void)co_await walker_.urgent();
-    (void)co_await walker_.round(true);
-    co_await collector_.round();
-    co_await expirer_.round();
-    co_await resealer_.round();
-    co_await orphans_.round();
-    co_await compact();
-    co_await losses_.look_for_found();
-    co_await reencoder_.round();
+    repair_.make_due();
+    orphans_.make_due();
+    for (const std::shared_ptr<jobs::Job>& job : round_) co_await job->catch_up();
     (void)report();
 }
 

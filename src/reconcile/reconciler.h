@@ -1,30 +1,33 @@
-// The reconciler of one node: the background loops that make its disk match the metadata.
+// The reconciler of one node: the jobs that make its disk match the metadata.
 //
-// - walker.h finds missing, damaged and moving shards, and repairer.h restores them.
+// - walker.h finds missing, damaged and moving shards, and repairer.h restores them;
+//   repair_jobs.h runs them.
 // - collector.h removes garbage, and orphans.h other shards that nothing needs.
 // - scrub.h reads all shards to find damage.
 // - reencode.h stores blobs anew in another profile; resealer.h follows a rotated master key.
 // - expirer.h carries out lifecycle rules; usage_counter.h keeps the usage counted.
-// - compact() rewrites segments that have become sparse.
+// - compaction.h rewrites segments that have become sparse.
 // - losses/ reports on objects that are at risk or lost, and helps with lost ones.
 //
-// Each loop runs at its own pace. All work follows from the metadata and the index of shards, so a
+// Each job runs at its own pace. All work follows from the metadata and the index of shards, so a
 // crash loses no work that is still to be done. Control loop, except where said.
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "base/metrics.h"
+#include "jobs/runner.h"
 #include "objects/repair.h"
 #include "reconcile/collector.h"
 #include "reconcile/context.h"
-#include "reconcile/expirer.h"
 #include "reconcile/losses/losses.h"
 #include "reconcile/losses/risk_survey.h"
 #include "reconcile/orphans.h"
 #include "reconcile/reencode.h"
+#include "reconcile/repair_jobs.h"
 #include "reconcile/repairer.h"
 #include "reconcile/resealer.h"
 #include "reconcile/scrub.h"
@@ -34,21 +37,23 @@
 
 namespace hamster::reconcile {
 
-class Reconciler final : public objects::Repair {
+class Reconciler : public objects::Repair {
   public:
     // The pointers outlive it. `loops`: as for Repairer; they run until DataPath::stop() returns.
-    Reconciler(objects::DataPath* data_path, Options options, base::Metrics* metrics,
-               std::vector<runtime::Executor> loops = {});
+    Reconciler(objects::DataPath* data_path, jobs::Runner* runner, Options options,
+               base::Metrics* metrics, std::vector<runtime::Executor> loops = {});
     Reconciler(const Reconciler&) = delete;
     Reconciler& operator=(const Reconciler&) = delete;
 
-    // Starts the loops. They end with DataPath::stop().
+    // Starts the jobs. They end with DataPath::stop().
     void start();
-    // One round of all but the scrub, now: for tests and the simulator. Any loop.
+    runtime::Task<void> stop() override { return jobs_.stop(); }
+    // Lets the jobs that restore, remove or rewrite catch up: for tests and the simulator. Any
+    // loop.
     runtime::Task<void> run_once();
     // Begins to read every shard of this node anew, at the rate of repair. Answers what
     // ReconcileReport::scrub_passes will be when that is done.
-    std::uint64_t scrub_now() { return scrubber_.begin_now(); }
+    std::uint64_t scrub_now();
     // What it has to do and has done.
     [[nodiscard]] ReconcileReport report();
     // For the counts of what survives.
@@ -73,32 +78,18 @@ class Reconciler final : public objects::Repair {
 
   private:
     runtime::Task<void> round();
-    runtime::Task<void> urgent_loop();
-    runtime::Task<void> pressing_loop();
-    runtime::Task<void> repair_loop();
-    runtime::Task<bool> wait_for_walk(std::uint64_t ms, std::uint64_t walked_layout);
-    runtime::Task<void> collect_loop();
-    runtime::Task<void> expire_loop();
-    runtime::Task<void> reseal_loop();
-    runtime::Task<void> orphans_loop();
-    runtime::Task<void> compact_loop();
-    runtime::Task<void> compact();
-    runtime::Task<void> reencode_loop();
-    [[nodiscard]] std::uint64_t pause_after(runtime::Time begun, bool is_done) const;
     [[nodiscard]] std::uint64_t bytes_per_s();
 
     const Options options_;
     const ReconcileContext context_;
     runtime::Semaphore turns_{1};
-    bool is_in_urgent_round_ = false;
     Repairer repairer_;
     Reencoder reencoder_;
     Walker walker_;
+    RepairJobs repair_{&context_, &walker_, &repairer_, [this] { (void)report(); }};  // the gauges
     Collector collector_;
-    Expirer expirer_;
     Resealer resealer_;
     OrphanScan orphans_;
-    runtime::Semaphore one_compaction_{1};
     ParityCheck parity_;
     Scrubber scrubber_;
     Stocktaking stocktaking_{&context_, &walker_};
@@ -118,7 +109,10 @@ class Reconciler final : public objects::Repair {
     base::Gauge& rate_gauge_;
     base::Gauge& left_gauge_;
     base::Gauge& degraded_gauge_;
-    base::Counter& compactions_;
+    base::Metrics* metrics_;
+    jobs::Group jobs_;
+    std::vector<std::shared_ptr<jobs::Job>> round_;  // of run_once(), in its order
+    std::shared_ptr<jobs::Job> scrub_;
 };
 
 }  // namespace hamster::reconcile

@@ -12,7 +12,6 @@
 #include "objects/body_hash.h"
 #include "objects/shape.h"
 #include "objects/stored_source.h"
-#include "reconcile/batch_size.h"
 #include "reconcile/hashed_source.h"
 #include "reconcile/time_slice.h"
 #include "runtime/sync.h"
@@ -43,46 +42,105 @@ bool is_better(const objects::StoredBody& body, const proto::Blob& old,
     return is == objects::profile_of(geometry.size(), *wanted) && geometry.missing() == 0;
 }
 
+// One blob can take longer than a job may stand still.
+class WatchedSource final : public objects::BodySource {
+  public:
+    WatchedSource(objects::BodySource* source, Pass* pass) : source_(source), pass_(pass) {}
+    Task<Result<std::size_t>> read(base::MutableBytes out) override {
+        pass_->note_look();
+        return source_->read(out);
+    }
+
+  private:
+    objects::BodySource* source_;
+    Pass* pass_;
+};
+
+Error unreadable_blob() { return {Code::kCorrupt, "a blob cannot be read; the log names it"}; }
+
 }  // namespace
 
 Reencoder::Reencoder(const ReconcileContext* context, base::Metrics* metrics)
     : context_(context),
-      pacer_(context, Pacer::Work::kReencode, metrics),
+      pacer_(context, Pacer::Work::kReencode, &pass_, metrics),
       blobs_(metrics->counter("hamster_reencoded_blobs_total",
                               "Blobs stored anew in another geometry")),
       bytes_(metrics->counter("hamster_reencoded_bytes_total", "Bytes of such blobs")) {}
 
-Task<void> Reencoder::round() {
-    Cursor cursor;
-    BatchSize at_once;
-    while (cursor.partition < base::partitions() && !context_->is_stopping()) {
+jobs::Spec Reencoder::job() {
+    return {.name = "reencode",
+            .every = context_->interval(),
+            .first_after = context_->interval(),
+            .step = [this](jobs::Job* job) { return step(job); }};
+}
+
+// All partitions once: those from the bookmark on, then those before it.
+jobs::Step Reencoder::step(jobs::Job* job) {
+    pass_.begin(job);
+    CO_TRY_ASSIGN(const proto::Layout layout, context_->metadata->here().layout());
+    if (!layout.has_reencode()) {
+        co_await bookmark_.remove();
+        co_await resolve_contradictions();
+        co_return pass_.end(jobs::Next::idle());
+    }
+    at_once_ = {};
+    const std::uint64_t place = co_await bookmark_.open(layout.reencode().SerializeAsString());
+    const auto first = static_cast<std::uint16_t>(place % base::partitions());
+    const Cursor ranges[] = {{first, base::partitions()}, {0, first}};
+    for (const Cursor& range : ranges) {
+        const auto is_through = co_await reencode_range(range, layout.reencode());
+        if (!is_through) pass_.note_error(is_through.error());
+        if (!is_through.value_or(false)) co_return pass_.end(jobs::Next::busy());
+    }
+    pass_.note_partition(base::partitions());
+    if (!pass_.has_failed()) bookmark_.move_to(0);
+    co_return pass_.end(jobs::Next::waits_for("the leader to find that no node has blobs left"));
+}
+
+// After a failure the next pass begins behind its partition, so that it holds up no others.
+Task<Result<bool>> Reencoder::reencode_range(Cursor cursor, proto::Reencode wanted) {
+    while (cursor.partition < cursor.end) {
         co_await resolve_contradictions();
         auto viewed = co_await context_->metadata->view();
-        Result<proto::Layout> layout = viewed ? viewed->layout() : std::unexpected(viewed.error());
-        if (!layout || !layout->has_reencode()) co_return;
-        const proto::Reencode wanted = layout->reencode();
+        CO_TRY(viewed);
+        CO_TRY_ASSIGN(const proto::Layout layout, viewed->layout());
+        if (layout.reencode().SerializeAsString() != wanted.SerializeAsString()) co_return false;
         auto found = next(*viewed, wanted, &cursor);
-        if (!found) {
-            LOG_WARN("objects", "re-encoding: {}", found.error().context);
-            co_return;
-        }
-        for (auto next = found->begin(); next != found->end();) {
-            if (context_->is_stopping()) co_return;
-            std::vector<Task<bool>> tries;
-            std::uint64_t bytes = 0;
-            do {
-                bytes += next->blob.size();
-                tries.push_back(try_one(std::move(*next++), wanted));
-            } while (next != found->end() && tries.size() < at_once.value() &&
-                     bytes + next->blob.size() <= kBytesAtOnce);
-            const runtime::Time begun = context_->now();
-            const std::vector<bool> go_on = co_await runtime::when_all(std::move(tries));
-            at_once.note(go_on.size(), context_->now() - begun);
-            // Most likely the next one would fail as well.
-            if (std::ranges::find(go_on, false) != go_on.end()) co_return;
-        }
-        (void)co_await context_->pause(kPageGapMs);
+        if (!found) bookmark_.move_to(cursor.partition + 1U);
+        CO_TRY(found);
+        bool goes_on = co_await reencode_page(std::move(*found), wanted);
+        if (goes_on) goes_on = co_await context_->pause(kPageGapMs);
+        if (!goes_on) co_return false;
+        pass_.note_partition(cursor.partition);
     }
+    co_return true;
+}
+
+Task<bool> Reencoder::reencode_page(std::vector<meta::BlobEntry> blobs, proto::Reencode wanted) {
+    for (auto next = blobs.begin(); next != blobs.end() && !context_->is_stopping();) {
+        std::uint16_t partition = 0;  // of the last one
+        std::vector<Task<bool>> tries;
+        std::uint64_t bytes = 0;
+        do {
+            partition = base::partition_of(next->id);
+            bytes += next->blob.size();
+            tries.push_back(try_one(std::move(*next++), wanted));
+        } while (next != blobs.end() && tries.size() < at_once_.value() &&
+                 bytes + next->blob.size() <= kBytesAtOnce);
+        const runtime::Time begun = context_->now();
+        const std::vector<bool> go_on = co_await runtime::when_all(std::move(tries));
+        at_once_.note(go_on.size(), context_->now() - begun);
+        // Most likely the next one would fail as well.
+        if (std::ranges::find(go_on, false) != go_on.end()) {
+            bookmark_.move_to(partition + 1U);
+            co_return false;
+        }
+        pass_.note_partition(partition);
+        if (!pass_.has_worked()) continue;
+        bookmark_.move_to(partition);
+        co_await bookmark_.save();
+    }
+    co_return true;
 }
 
 Result<Reencoder::Members> Reencoder::members_of(const meta::View& view) {
@@ -114,7 +172,7 @@ Result<std::vector<meta::BlobEntry>> Reencoder::next(const meta::View& view,
     TRY_ASSIGN(const Members members, members_of(view));
     std::vector<meta::BlobEntry> found;
     const TimeSlice time_slice(context_);
-    for (std::size_t room = kPage; room > 0 && cursor->partition < base::partitions();) {
+    for (std::size_t room = kPage; room > 0 && cursor->partition < cursor->end;) {
         TRY_ASSIGN(const auto places, view.places(cursor->partition));
         std::vector<meta::BlobEntry> blobs;
         if (is_mine(members, places)) {
@@ -127,7 +185,7 @@ Result<std::vector<meta::BlobEntry>> Reencoder::next(const meta::View& view,
             if (meta::is_accepted_as_lost(entry.blob)) continue;
             if (objects::is_to_be_reencoded(entry.blob, wanted)) found.push_back(std::move(entry));
         }
-        if (is_last) *cursor = {static_cast<std::uint16_t>(cursor->partition + 1), std::nullopt};
+        if (is_last) *cursor = {static_cast<std::uint16_t>(cursor->partition + 1), cursor->end};
         if (found.empty() && time_slice.is_over()) break;
     }
     return found;
@@ -139,7 +197,7 @@ Result<std::optional<proto::Blob>> Reencoder::to_do(const meta::View& view, base
     TRY_ASSIGN(const proto::Layout layout, view.layout());
     const proto::Reencode& now = layout.reencode();
     const bool is_wanted = layout.has_reencode() && now.k() == wanted.k() && now.m() == wanted.m();
-    if (!is_wanted || hopeless_.contains(blob)) return std::nullopt;
+    if (!is_wanted) return std::nullopt;
     TRY_ASSIGN(const Members members, members_of(view));
     TRY_ASSIGN(const auto places, view.places(base::partition_of(blob)));
     if (!is_mine(members, places)) return std::nullopt;
@@ -175,7 +233,10 @@ Task<bool> Reencoder::try_one(meta::BlobEntry entry, proto::Reencode wanted) {
         co_return true;  // smaller ones may find enough, and this one has cost nothing
     }
     const bool is_worth_it = co_await is_worth_a_try(&entry);
-    if (!is_worth_it) co_return true;
+    if (!is_worth_it || hopeless_.contains(entry.id)) {
+        pass_.note_error(unreadable_blob());
+        co_return true;
+    }
     auto due = co_await look(entry.id, wanted);
     if (!due) note_failure(entry.id, due.error());
     if (!due || !*due) co_return due.has_value();
@@ -205,6 +266,7 @@ Task<Result<void>> Reencoder::replace_by(objects::StoredBody body, const meta::B
     if (is_refused) co_await context_->data_path->discard(std::move(body));
     CO_TRY(replaced);
     if (*replaced) {
+        pass_.note_work();
         blobs_.add();
         bytes_.add(entry->blob.size());
     }
@@ -238,7 +300,8 @@ Task<Reencoder::Copy> Reencoder::copy_without(const meta::BlobEntry* entry, std:
         co_await context_->data_path->reader().open_blob(std::move(*viewed), std::move(old));
     if (!opened) co_return Copy{std::unexpected(std::move(opened).error()), true, false};
     const std::uint64_t size = entry->blob.size();
-    objects::StoredSource source(opened->get(), size);
+    objects::StoredSource body(opened->get(), size);
+    WatchedSource source(&body, &pass_);
     HashedSource hashed(&source);  // what is encrypted is stored under another hash
     objects::BodySource* const from =
         sealer == nullptr ? static_cast<objects::BodySource*>(&source) : &hashed;
@@ -279,6 +342,7 @@ Task<void> Reencoder::resolve_contradictions() {
         const bool is_over =
             resolved || hopeless_.contains(blob) || resolved.error().code == Code::kUnsupported;
         if (is_over) contradicting_.erase(blob);
+        if (!is_over) pass_.note_error(resolved.error());
         if (resolved) {
             LOG_WARN("objects", "blob {} was stored anew: its shards contradicted each other",
                      blob.hex());
@@ -308,6 +372,7 @@ Task<Result<void>> Reencoder::resolve(base::BlobId blob) {
 void Reencoder::note_failure(base::BlobId blob, const Error& error) {
     const bool is_unreadable = error.code == Code::kCorrupt || error.code == Code::kNotFound;
     if (is_unreadable && unreadable_.size() < kMaxUnreadable) unreadable_.try_emplace(blob);
+    pass_.note_error(is_unreadable ? unreadable_blob() : error);
     if (!told_of_failure_[error.code].is_due(context_->now())) return;
     LOG_WARN("objects", "re-encoding blob {}: {}", blob.hex(), error.context);
 }

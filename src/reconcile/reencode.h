@@ -1,8 +1,8 @@
 // Re-encodes blobs: reads a blob, stores it anew in the wanted profile, and replaces the old blob
 // in the metadata. It does so for all blobs when the operator asks, and by itself for blobs without
 // parity. It also encrypts plain blobs when the operator asks. Of the nodes of a blob's partition,
-// the first that is up does the work; if two do, the second command is refused. No progress is
-// stored: a blob in another profile is still to be done.
+// the first that is up does the work; if two do, the second command is refused. A blob in
+// another profile is still to be done; the bookmark only says where to look first.
 //
 // A new blob replaces an old one only if both bodies have the same hash. A shard may hold wrong
 // bytes with a valid checksum, after a fault of memory. Then the body is read again without one
@@ -17,7 +17,9 @@
 #include <vector>
 
 #include "base/metrics.h"
+#include "jobs/bookmark.h"
 #include "meta/view/view.h"
+#include "reconcile/batch_size.h"
 #include "reconcile/context.h"
 #include "reconcile/pacer.h"
 #include "reconcile/seldom.h"
@@ -28,8 +30,7 @@ class Reencoder {
   public:
     Reencoder(const ReconcileContext* context, base::Metrics* metrics);
 
-    // All that is to be done and can be now.
-    runtime::Task<void> round();
+    [[nodiscard]] jobs::Spec job();
     // The shards of this blob contradict each other: it is stored anew.
     void note_contradiction(const base::BlobId& blob) {
         if (!hopeless_.contains(blob)) contradicting_.insert(blob);
@@ -48,8 +49,13 @@ class Reencoder {
   private:
     struct Cursor {
         std::uint16_t partition = 0;
-        std::optional<base::BlobId> after;
+        std::uint16_t end = 0;
+        std::optional<base::BlobId> after = {};
     };
+    jobs::Step step(jobs::Job* job);
+    // These two: false if the pass ends early.
+    runtime::Task<Result<bool>> reencode_range(Cursor cursor, proto::Reencode wanted);
+    runtime::Task<bool> reencode_page(std::vector<meta::BlobEntry> blobs, proto::Reencode wanted);
     // Blobs that are to be re-encoded by this node, from one page of rows.
     Result<std::vector<meta::BlobEntry>> next(const meta::View& view, const proto::Reencode& wanted,
                                               Cursor* cursor) const;
@@ -88,6 +94,9 @@ class Reencoder {
                                         Wanted wanted);
 
     const ReconcileContext* context_;
+    Pass pass_{context_};
+    jobs::Bookmark bookmark_{context_->control, "reencode"};
+    BatchSize at_once_;
     Pacer pacer_;
     base::Counter& blobs_;
     base::Counter& bytes_;

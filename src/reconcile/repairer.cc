@@ -216,6 +216,7 @@ struct ShardCopy {
     Rebuild* rebuild;
     runtime::Executor loop;
     const Allowance* allowance;  // null: no limit
+    std::uint64_t* fetched_slices;
 
     [[nodiscard]] Task<Result<void>> write(shards::ShardId id) const {
         const objects::Shape& shape = rebuild->shape();
@@ -255,6 +256,7 @@ struct ShardCopy {
         if (!context->is_stopping())
             slice = co_await runtime::run_on(loop, rebuild->stripe(stripe));
         if (entered) allowance->window->leave(*entered, slice.has_value());
+        if (slice) ++*fetched_slices;
         co_return slice;
     }
 
@@ -289,7 +291,7 @@ Repairer::Repairer(const ReconcileContext* context, std::vector<runtime::Executo
                    base::Metrics* metrics)
     : context_(context),
       loops_(std::move(loops)),
-      pacer_(context, Pacer::Work::kRepair, metrics),
+      pacer_(context, Pacer::Work::kRepair, nullptr, metrics),
       window_(&context->control->clock),
       blobs_(metrics->counter("hamster_repaired_shards_total",
                               "Shards copied from other nodes, or rebuilt")),
@@ -317,6 +319,7 @@ Task<bool> Repairer::is_whole(shards::ShardId shard, objects::Shape shape, Pace 
         }
         auto read = co_await context_->shards->read(shard, i);
         if (!read || read->size() != length) co_return false;
+        ++slices_;
     }
     co_return !context_->is_stopping();
 }
@@ -361,7 +364,7 @@ Task<Result<void>> Repairer::restore_alone(objects::BlobPlace blob, Slot slot, P
         &pacer_, context_->options->repair_bytes_per_s, is_held_back, &window_,
         pace == Pace::kBackground ? FetchWindow::Rank::kSecond : FetchWindow::Rank::kFirst};
     const ShardCopy copy{context_, &rebuild, loops_[next_loop_++ % loops_.size()],
-                         pace == Pace::kUrgent ? nullptr : &allowance};
+                         pace == Pace::kUrgent ? nullptr : &allowance, &slices_};
     runtime::Semaphore& room = pace == Pace::kUrgent ? urgent_memory_ : memory_;
     co_await room.acquire(memory);
     auto written = co_await copy.write(shard);

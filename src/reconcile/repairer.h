@@ -63,6 +63,9 @@ class Repairer {
         std::uint64_t bytes = 0;
     };
     [[nodiscard]] Totals restored() const { return {blobs_.value(), bytes_.value()}; }
+    // Fetched or verified. It grows within a large shard, too.
+    [[nodiscard]] std::uint64_t slices() const { return slices_; }
+    [[nodiscard]] bool is_held_back() const { return pacer_.holds_back(); }
 
   private:
     runtime::Task<Result<void>> restore_alone(objects::BlobPlace blob, base::Slot slot, Pace pace);
@@ -77,6 +80,7 @@ class Repairer {
     std::set<shards::ShardId> under_way_;
     runtime::Signal ended_;
     std::size_t pressing_ = 0;  // calls of restore() that are
+    std::uint64_t slices_ = 0;
     base::Counter& blobs_;
     base::Counter& bytes_;
     base::Counter& failures_;

@@ -1,11 +1,14 @@
 #include "reconcile/resealer.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <optional>
 #include <set>
 #include <utility>
 
-#include "base/log.h"
 #include "base/partitions.h"
+#include "base/planted.h"
 
 namespace hamster::reconcile {
 
@@ -21,15 +24,36 @@ Resealer::Resealer(const ReconcileContext* context, base::Metrics* m)
                            "Encrypted bodies whose keys this node has sealed under a new master "
                            "key")) {}
 
-Task<Result<void>> Resealer::propose(proto::Command command) {
-    auto proposed = co_await context_->metadata->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
-    if (answer.status() == proto::Answer::OK) co_return Result<void>{};
-    co_return fail(Code::kConflict, answer.detail());
+jobs::Spec Resealer::job() {
+    return {.name = "reseal",
+            .every = context_->interval(),
+            .first_after = context_->interval(),
+            .step = [this](jobs::Job* job) { return step(job); }};
+}
+
+jobs::Step Resealer::step(jobs::Job* job) {
+    if (context_->node->options.keys == nullptr) co_return jobs::Next::idle();
+    const auto rotated = co_await drop_old();
+    if (!rotated) co_return context_->wait_or_fail(rotated.error());
+    if (rotated->empty()) co_return jobs::Next::idle();
+    Keys open;
+    for (const proto::MasterKey& key : *rotated) {
+        const bool can = co_await can_advance(key);
+        if (can) open.push_back(key);
+    }
+    if (open.empty()) co_return jobs::Next::waits_for("a master key that is locked on this node");
+    pass_.begin(job);
+    co_await reseal_all(&open);
+    if (!job->goes_on() || pass_.has_failed()) co_return pass_.end(jobs::Next::busy());
+    const auto left = co_await drop_old();
+    if (!left) co_return context_->wait_or_fail(left.error());
+    if (left->empty()) co_return jobs::Next::idle();
+    if (pass_.has_worked()) co_return jobs::Next::busy();
+    co_return fail(Code::kConflict, "bodies need an old master key, and none of them was found");
 }
 
 proto::Reseal Resealer::order_for(const meta::View& view, const proto::MasterKey& key,
-                                  const std::vector<meta::BlobEntry>& blobs) const {
+                                  const std::vector<meta::BlobEntry>& blobs) {
     proto::Reseal order;
     order.set_master(key.name());
     order.set_version(key.versions().rbegin()->number());
@@ -45,8 +69,8 @@ proto::Reseal Resealer::order_for(const meta::View& view, const proto::MasterKey
         }
         const auto renewed = context_->node->options.keys->reseal(view, seal);
         if (!renewed) {
-            LOG_WARN("objects", "blob {} keeps its old master key: {}", entry.id.hex(),
-                     renewed.error().context);
+            const std::string what = "blob " + entry.id.hex() + " keeps its old master key";
+            pass_.note_error(fail(renewed.error(), what).error());
             continue;
         }
         auto& resealed = *order.add_bodies();
@@ -57,78 +81,91 @@ proto::Reseal Resealer::order_for(const meta::View& view, const proto::MasterKey
     return order;
 }
 
-Task<Result<void>> Resealer::reseal_partition(std::string name, std::uint16_t partition) {
+Task<Result<void>> Resealer::reseal_partition(const Keys* keys, std::uint16_t partition) {
     std::optional<base::BlobId> after;
     while (!context_->is_stopping()) {
         const meta::View view = context_->metadata->here();
         CO_TRY_ASSIGN(const auto blobs, view.blobs_of(partition, after, kBodiesAtOnce));
-        CO_TRY_ASSIGN(const auto key, view.master_key(name));
         seen_ += 1 + blobs.size();
         if (seen_ >= kBodiesAtOnce) {  // the loop belongs to others, too
             seen_ = 0;
             (void)co_await context_->pause(kPageGapMs);
         }
-        if (blobs.empty() || !key || key->versions().empty()) break;
+        if (blobs.empty()) break;
         after = blobs.back().id;
-        proto::Command command;
-        *command.mutable_reseal() = order_for(view, *key, blobs);
-        const auto count = static_cast<std::uint64_t>(command.reseal().bodies_size());
-        if (count == 0) continue;
-        auto done = co_await propose(std::move(command));
-        CO_TRY(done);
-        resealed_.add(count);
+        jobs::Progress progress{.unit = "bodies"};
+        for (const proto::MasterKey& rotated : *keys) {
+            CO_TRY_ASSIGN(const auto key, view.master_key(rotated.name()));
+            if (!key || key->versions().empty()) continue;
+            progress.done += key->versions().rbegin()->bodies();
+            for (const auto& version : key->versions()) progress.total += version.bodies();
+            proto::Command command;
+            *command.mutable_reseal() = order_for(view, *key, blobs);
+            const auto count = static_cast<std::uint64_t>(command.reseal().bodies_size());
+            if (count == 0) continue;
+            auto done = co_await context_->commit(std::move(command));
+            CO_TRY(done);
+            resealed_.add(count);
+            pass_.note_work();
+            co_await bookmark_.save();
+        }
+        pass_.note_look(std::move(progress));
     }
     co_return Result<void>{};
 }
 
-Task<Result<void>> Resealer::drop_old(std::string name) {
-    proto::Command command;
-    command.mutable_drop_master_versions()->set_name(std::move(name));
-    auto dropped = co_await propose(std::move(command));
-    co_return dropped;
+Task<void> Resealer::reseal_all(const Keys* keys) {
+    std::string goal;
+    for (const proto::MasterKey& key : *keys) {
+        goal += fmt::format("{} {}\n", key.name(), key.versions().rbegin()->number());
+    }
+    const std::uint64_t first = co_await bookmark_.open(std::move(goal));
+    for (std::uint32_t i = 0; i < base::partitions() && !context_->is_stopping(); ++i) {
+        const auto partition = static_cast<std::uint16_t>((first + i) % base::partitions());
+        const auto done = co_await reseal_partition(keys, partition);
+        bookmark_.move_to(partition + 1U);
+        if (done) continue;
+        pass_.note_error(done.error());
+        if (done.error().code != Code::kCorrupt) break;  // the next one would fail as well
+    }
+}
+
+Task<Result<Resealer::Keys>> Resealer::drop_old() {
+    const meta::View view = context_->metadata->here();
+    CO_TRY_ASSIGN(Keys keys, view.master_keys());
+    std::erase_if(keys, [](const proto::MasterKey& key) { return key.versions_size() < 2; });
+    if (keys.empty()) {
+        co_await bookmark_.remove();
+        co_return keys;
+    }
+    CO_TRY_ASSIGN(const bool is_ours, context_->is_first_up(view));
+    Keys left;
+    if (!is_ours) co_return left;
+    for (const proto::MasterKey& key : keys) {
+        const auto needed = std::count_if(key.versions().begin(), key.versions().end() - 1,
+                                          [](const auto& version) { return version.bodies() > 0; });
+        if (needed > 0) left.push_back(key);
+        const bool are_all_needed = needed == key.versions_size() - 1;
+        if (are_all_needed && !base::planted(base::Bug::kStragglerLost)) continue;
+        proto::Command command;
+        command.mutable_drop_master_versions()->set_name(key.name());
+        auto dropped = co_await context_->commit(std::move(command));
+        CO_TRY(dropped);
+    }
+    co_return left;
 }
 
 Task<bool> Resealer::can_advance(proto::MasterKey key) {
     const meta::View view = context_->metadata->here();
+    const keys::KeyRing* const ring = context_->node->options.keys;
     bool can = false;
     for (int i = 0; i + 1 < key.versions_size(); ++i) {
-        const auto& version = key.versions(i);
-        const auto unlocked =
-            co_await context_->node->options.keys->unlock(view, key.name(), version.number());
-        can = can || unlocked || version.bodies() == 0;
+        if (key.versions(i).bodies() == 0) continue;
+        const auto older = co_await ring->unlock(view, key.name(), key.versions(i).number());
+        can = can || older;
     }
-    co_return can;
-}
-
-Task<Result<void>> Resealer::finish(std::string name) {
-    auto early = co_await drop_old(name);  // maybe there is nothing to do
-    CO_TRY(early);
-    const meta::View view = context_->metadata->here();
-    CO_TRY_ASSIGN(const auto key, view.master_key(name));
-    if (!key || key->versions_size() < 2) co_return Result<void>{};
-    auto unlocked = co_await context_->node->options.keys->unlock(view, name);
-    CO_TRY(unlocked);
-    for (std::uint32_t i = 0; i < base::partitions() && !context_->is_stopping(); ++i) {
-        const auto done = co_await reseal_partition(name, static_cast<std::uint16_t>(i));
-        if (!done) LOG_WARN("objects", "master keys: {}", done.error().context);
-    }
-    auto dropped = co_await drop_old(std::move(name));
-    co_return dropped;
-}
-
-Task<void> Resealer::round() {
-    if (context_->node->options.keys == nullptr) co_return;
-    const meta::View view = context_->metadata->here();
-    const auto is_ours = context_->is_first_up(view);
-    const auto keys = view.master_keys();
-    if (!is_ours || !*is_ours || !keys) co_return;
-    for (const proto::MasterKey& key : *keys) {
-        if (key.versions_size() < 2) continue;
-        const bool has_work = co_await can_advance(key);
-        if (!has_work) continue;
-        const auto done = co_await finish(key.name());
-        if (!done) LOG_INFO("objects", "master keys: {}", done.error().context);
-    }
+    const auto newest = co_await ring->unlock(view, key.name());
+    co_return newest.has_value() && can;
 }
 
 }  // namespace hamster::reconcile

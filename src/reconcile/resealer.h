@@ -1,15 +1,18 @@
 // Finishes the rotation of a master key: seals the key of every body under the newest version, then
-// drops the older versions that nothing needs. It changes only metadata, and the progress is in the
-// metadata, so any node can go on. Control loop.
+// drops the older versions that nothing needs. It changes only metadata, and the metadata counts
+// what is left, so any node can go on. Control loop.
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <vector>
 
 #include "base/metrics.h"
+#include "jobs/bookmark.h"
 #include "keys/key_ring.h"
 #include "reconcile/context.h"
+#include "reconcile/pass.h"
 
 namespace hamster::reconcile {
 
@@ -17,22 +20,27 @@ class Resealer {
   public:
     Resealer(const ReconcileContext* context, base::Metrics* metrics);
 
-    // Through all bodies once, if a key has an older version.
-    runtime::Task<void> round();
+    [[nodiscard]] jobs::Spec job();
 
   private:
-    // False: all older versions are needed and do not open here, so the bodies are not looked at.
+    using Keys = std::vector<proto::MasterKey>;
+
+    jobs::Step step(jobs::Job* job);
+    // Drops the older versions that nothing needs. Answers the keys that still have some; none
+    // if another node sees to them.
+    runtime::Task<Result<Keys>> drop_old();
+    // False: the newest version does not open here, or none of the older ones.
     runtime::Task<bool> can_advance(proto::MasterKey key);
-    runtime::Task<Result<void>> finish(std::string name);
-    // As far as nothing needs them.
-    runtime::Task<Result<void>> drop_old(std::string name);
+    // All partitions once, from the bookmark on.
+    runtime::Task<void> reseal_all(const Keys* keys);
+    runtime::Task<Result<void>> reseal_partition(const Keys* keys, std::uint16_t partition);
     // For those whose keys are sealed under an older version. One that cannot be read stays so.
     [[nodiscard]] proto::Reseal order_for(const meta::View& view, const proto::MasterKey& key,
-                                          const std::vector<meta::BlobEntry>& blobs) const;
-    runtime::Task<Result<void>> reseal_partition(std::string name, std::uint16_t partition);
-    runtime::Task<Result<void>> propose(proto::Command command);
+                                          const std::vector<meta::BlobEntry>& blobs);
 
     const ReconcileContext* context_;
+    Pass pass_{context_};
+    jobs::Bookmark bookmark_{context_->control, "reseal"};
     std::size_t seen_ = 0;  // rows since the last pause
     base::Counter& resealed_;
 };

@@ -17,7 +17,7 @@ namespace {
 constexpr std::size_t kListedAtOnce = 256;  // shards listed at a time
 // A pass begins so many times a period at most, however little there is to read.
 constexpr std::uint64_t kPassesPerPeriod = 7;
-constexpr std::uint64_t kLookEveryMs = 200;  // whether a pass is asked for
+constexpr runtime::Micros kLeastScrubRest = std::chrono::milliseconds(200);
 constexpr runtime::Micros kSaveEvery = std::chrono::minutes(10);
 constexpr std::size_t kMaxFileBytes = 4096;
 constexpr std::size_t kMaxPassedBy = 64 * 1024;
@@ -29,24 +29,19 @@ Scrubber::Scrubber(const ReconcileContext* context, ParityCheck* parity, Finding
     : context_(context),
       parity_(parity),
       findings_(std::move(findings)),
-      pacer_(context, Pacer::Work::kScrub, metrics),
+      pacer_(context, Pacer::Work::kScrub, &pass_, metrics),
       bytes_(metrics->counter("hamster_scrubbed_bytes_total", "Bytes of shards read by the scrub")),
       damaged_(metrics->counter("hamster_scrub_damaged_shards_total",
                                 "Shards that the scrub found damaged")),
       percent_(metrics->gauge("hamster_scrub_percent", "How far the scrub is in this pass")) {}
 
-Task<void> Scrubber::run() {
-    const bool begins = co_await context_->pause(context_->options->reconcile_interval_ms);
-    if (!begins) co_return;
-    co_await load();
-    while (true) {
-        const runtime::Time begun = context_->now();
-        const bool is_done = co_await pass();
-        if (!is_done) break;
-        const bool go_on = co_await wait_for_next(begun);
-        if (!go_on) break;
-    }
-    co_await save();
+jobs::Spec Scrubber::job() {
+    return {.name = "scrub",
+            .every = context_->interval(),
+            .first_after = context_->interval(),
+            .retry = context_->backoff(),
+            .step = [this](jobs::Job* job) { return step(job); },
+            .resign = [this] { return save(); }};
 }
 
 std::uint64_t Scrubber::begin_now() {
@@ -54,52 +49,47 @@ std::uint64_t Scrubber::begin_now() {
     return passes_ + 1;
 }
 
-// So that a small store is not read all the time. False: the node stops.
-Task<bool> Scrubber::wait_for_next(runtime::Time begun) {
-    const std::uint64_t least_ms = context_->options->scrub_period_ms / kPassesPerPeriod;
-    const runtime::Time next =
-        begun +
-        runtime::Micros(static_cast<std::int64_t>(std::max<std::uint64_t>(1, least_ms)) * 1000);
-    bool go_on = true;
-    do {
-        go_on = co_await context_->pause(kLookEveryMs);
-    } while (go_on && !is_asked_ && context_->now() < next);
-    co_return go_on;
-}
-
-// False: the node stops.
-Task<bool> Scrubber::pass() {
-    begin_turns();
-    bool is_at_end = false;
-    while (!is_at_end || is_asked_) {
-        if (is_asked_) {
-            after_.reset();
-            is_asked_ = false;
-            is_hurried_ = true;
-        }
-        is_at_end = co_await page();
-        if (context_->is_stopping()) co_return false;
+// One page. After a failure the pass goes on at the same shard, so its end means that all was read.
+jobs::Step Scrubber::step(jobs::Job* job) {
+    pass_.begin(job);
+    if (!std::exchange(is_loaded_, true)) {
+        co_await load();
+        co_return jobs::Next::more().after({});
+    }
+    if (!std::exchange(is_in_pass_, true)) {
+        begun_ = context_->now();
+        begin_turns();
+    }
+    if (std::exchange(is_asked_, false)) {
+        after_.reset();
+        is_hurried_ = true;
+    }
+    auto read = co_await page();
+    CO_TRY_ASSIGN(const bool is_at_end, read);
+    if (!is_at_end || is_asked_) {
         if (context_->now() - saved_at_ >= kSaveEvery) co_await save();
+        co_return jobs::Next::more().after({});
     }
     ++passes_;
-    is_hurried_ = false;
+    is_in_pass_ = is_hurried_ = false;
     after_.reset();
     percent_.set(100);
     co_await save();
-    co_return true;
+    const runtime::Time next =
+        begun_ + std::chrono::milliseconds(context_->options->scrub_period_ms / kPassesPerPeriod);
+    co_return jobs::Next::idle().after(std::max(kLeastScrubRest, next - context_->now()));
 }
 
 // True at the end of the shards.
-Task<bool> Scrubber::page() {
+Task<Result<bool>> Scrubber::page() {
     const auto listed = context_->shards->list(after_, kListedAtOnce);
-    if (!listed) {
-        LOG_WARN("objects", "scrub: {}", listed.error().context);
-        co_return true;  // the next pass tries again
-    }
+    CO_TRY(listed);
     for (const shards::ShardInfo& shard : *listed) {
         co_await scrub(shard);
         if (context_->is_stopping()) co_return false;
         after_ = shard.id;
+        pass_.note_work();
+        pass_.note_partition(base::partition_of(shard.id.blob));
     }
     // Ids are random: how far it is in their range tells how far it is in the bytes.
     if (after_) percent_.set(std::to_integer<int>(after_->blob.raw[0]) * 100 / 256);
@@ -138,9 +128,10 @@ void Scrubber::begin_turns() {
 }
 
 // False: its file cannot be opened now, so nobody looked at it, and the next pass does. The second
-// time in a row it counts as damaged.
+// time in a row it counts as damaged. So it does at once in a pass that was asked for, whose end
+// says that everything was read.
 bool Scrubber::is_damage(const ShardId& shard, const Error& error) {
-    if (error.code != Code::kUnavailable || passed_by_.erase(shard) > 0) return true;
+    if (error.code != Code::kUnavailable || passed_by_.erase(shard) > 0 || is_hurried_) return true;
     if (passed_by_.size() < kMaxPassedBy) passed_by_.insert(shard);
     LOG_WARN("objects", "scrub: blob {} slot {} is passed by: {}", shard.blob.hex(),
              shard.slot.value, error.context);

@@ -39,10 +39,9 @@ class Scrubber {
     Scrubber(const ReconcileContext* context, ParityCheck* parity, Findings findings,
              base::Metrics* metrics);
 
-    // Until the node stops.
-    runtime::Task<void> run();
-    // Begins a pass from the first shard on, now and at the rate of repair. Answers how many passes
-    // will have ended when this one has.
+    [[nodiscard]] jobs::Spec job();
+    // The next step begins a pass from the first shard on, at the rate of repair. Answers how many
+    // passes will have ended when this one has.
     std::uint64_t begin_now();
 
     struct Report {
@@ -56,9 +55,8 @@ class Scrubber {
   private:
     runtime::Task<void> load();
     runtime::Task<void> save();
-    runtime::Task<bool> wait_for_next(runtime::Time begun);
-    runtime::Task<bool> pass();
-    runtime::Task<bool> page();
+    jobs::Step step(jobs::Job* job);
+    runtime::Task<Result<bool>> page();
     runtime::Task<void> scrub(shards::ShardInfo shard);
     void begin_turns();
     bool is_damage(const shards::ShardId& shard, const Error& error);
@@ -69,7 +67,11 @@ class Scrubber {
     const ReconcileContext* context_;
     ParityCheck* parity_;
     Findings findings_;
+    Pass pass_{context_};
     Pacer pacer_;
+    bool is_loaded_ = false;
+    bool is_in_pass_ = false;
+    runtime::Time begun_;  // this pass, or the last
     std::optional<shards::ShardId> after_;
     runtime::Time saved_at_{INT64_MIN / 2};
     bool is_asked_ = false;    // somebody wants a pass, and it has not begun

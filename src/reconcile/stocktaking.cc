@@ -61,40 +61,49 @@ Task<Result<StockPage>> next_stock(const ReconcileContext* context,
 
 }  // namespace
 
-Task<void> Stocktaking::run() {
-    const auto layout = context_->metadata->here().layout();
-    is_counted_ = layout && layout->version() > 0;
-    co_await recall();
-    for (bool go_on = true; go_on;) {
-        const bool has_more = co_await step();
-        go_on = co_await context_->pause(has_more ? kPageGapMs
-                                                  : context_->options->reconcile_interval_ms);
-        if (!has_more || !go_on) co_await remember();
-    }
+jobs::Spec Stocktaking::job() {
+    return {.name = "stocktaking",
+            .is_chore = true,
+            .every = context_->interval(),
+            .step = [this](jobs::Job*) { return step(); },
+            .resign = [this] { return resign(); }};
 }
+
+jobs::Step Stocktaking::step() {
+    if (!std::exchange(has_recalled_, true)) {
+        const auto layout = context_->metadata->here().layout();
+        is_counted_ = layout && layout->version() > 0;
+        co_await recall();
+    }
+    auto next = co_await take_stock();
+    if (next && next->kind == jobs::Next::Kind::kMore) co_return next;
+    const auto saved = co_await remember();
+    if (!saved) co_return context_->wait_or_fail(saved.error());
+    co_return next;
+}
+
+Task<void> Stocktaking::resign() { (void)co_await remember(); }
 
 // The first page is the walker's sample.
 std::uint32_t Stocktaking::unchecked_percent() const {
     return after_ ? 100U - base::partition_of(*after_) * 100U / base::partitions() : 0;
 }
 
-// False: there is nothing to do now.
-Task<bool> Stocktaking::step() {
-    if (walker_->report().damaged.blobs + 2 * kStockPage > Suspects::kMax) co_return false;
+jobs::Step Stocktaking::take_stock() {
+    if (walker_->report().damaged.blobs + 2 * kStockPage > Suspects::kMax) {
+        co_return jobs::Next::waits_for("repair");
+    }
     std::vector<shards::ShardId> found = context_->shards->take_damaged(kStockPage);
     if (found.empty()) {
-        if (is_counted_) co_return false;
+        if (is_counted_) co_return jobs::Next::idle();
         auto page = co_await next_stock(context_, after_);
-        if (!page) {
-            LOG_DEBUG("objects", "looking for lost shards: {}", page.error().context);
-            co_return false;
-        }
+        if (!page) co_return context_->wait_or_fail(page.error());
         found = std::move(page->absent);
         after_ = page->last;
         is_counted_ = !after_;
     }
     for (const shards::ShardId& shard : found) walker_->note_suspect(shard);
-    co_return true;
+    co_return jobs::Next::more().after(kPageGap);
 }
 
 Task<void> Stocktaking::recall() {
@@ -118,19 +127,22 @@ Task<void> Stocktaking::recall() {
 }
 
 // Absent shards are found again without it.
-Task<void> Stocktaking::remember() {
+Task<Result<void>> Stocktaking::remember() {
     const Walker::Report report = walker_->report();
-    if (remembered_.empty() && report.damaged.blobs + report.beyond_repair == 0) co_return;
+    if (remembered_.empty() && report.damaged.blobs + report.beyond_repair == 0) {
+        co_return Result<void>{};
+    }
     const proto::ShardGaps gaps = walker_->gaps();
     proto::ShardGaps known;
     for (const auto& shard : gaps.shards()) {
         if (shard.kind() != proto::ShardGaps::Shard::ABSENT) *known.add_shards() = shard;
     }
     std::string content = known.SerializeAsString();
-    if (content == remembered_) co_return;
+    if (content == remembered_) co_return Result<void>{};
     auto written = co_await runtime::write_file(&context_->control->disk, kDamagedFile,
                                                 base::with_sum(content));
     if (written) remembered_ = std::move(content);
+    co_return written;
 }
 
 }  // namespace hamster::reconcile

@@ -20,18 +20,20 @@ class Stocktaking {
     Stocktaking(const ReconcileContext* context, Walker* walker)
         : context_(context), walker_(walker) {}
 
-    // Until the node stops.
-    runtime::Task<void> run();
+    [[nodiscard]] jobs::Spec job();
     // Of the blobs whose shards it is looking for.
     [[nodiscard]] std::uint32_t unchecked_percent() const;
 
   private:
-    runtime::Task<bool> step();
+    jobs::Step step();
+    jobs::Step take_stock();
+    runtime::Task<void> resign();
     runtime::Task<void> recall();
-    runtime::Task<void> remember();
+    runtime::Task<Result<void>> remember();
 
     const ReconcileContext* context_;
     Walker* walker_;
+    bool has_recalled_ = false;
     bool is_counted_ = false;
     std::optional<base::BlobId> after_;
     std::string remembered_;  // what the file holds

@@ -6,7 +6,6 @@
 
 namespace hamster::reconcile {
 
-// Until the node stops. Half of the time belongs to clients.
-runtime::Task<void> keep_usage_counted(const ReconcileContext* context);
+jobs::Spec usage_job(const ReconcileContext* context);
 
 }  // namespace hamster::reconcile

@@ -83,36 +83,26 @@ void Walker::Tally::add(const Job& job) {
     if (++lost <= kNamedLost) first_lost.push_back(job.shard());
 }
 
-Task<Result<meta::View>> Walker::view() {
-    auto viewed = co_await context_->metadata->view();
-    co_return viewed;
-}
-
-Task<bool> Walker::round(bool all) {
-    co_await one_round_.acquire(1);
-    Troubles troubles;
+Task<void> Walker::round(bool all, Round* round) {
     co_await renew_sample();
-    auto surveyed = co_await survey(all);
+    auto surveyed = co_await survey(all, &round->pass);
     retire_sample();
     if (!surveyed) {
-        LOG_WARN("objects", "walk of the partitions: {}", surveyed.error().context);
+        round->pass.note_error(surveyed.error());
         wants_survey_ = true;
     }
-    co_await propose_settled_slots();
-    co_await restore_partitions(&troubles);
-    co_await propose_settled_slots();
+    if (passed_by_) round->pass.note_error(*passed_by_);
+    co_await propose_settled_slots(&round->pass);
+    co_await restore_partitions(round);
+    co_await propose_settled_slots(&round->pass);
     retire_sample();
-    tell(troubles);
-    const bool is_done = troubles.is_none() && surveyed && to_settle_.empty();
-    one_round_.release(1);
-    co_return is_done;
 }
 
 // Walks what is due, and notes what each partition lacks here.
-Task<Result<void>> Walker::survey(bool all) {
+Task<Result<void>> Walker::survey(bool all, Pass* pass) {
     const std::uint64_t doubts = doubts_;
     const bool is_doubted = doubts_all();
-    auto viewed = co_await view();
+    auto viewed = co_await context_->metadata->view();
     CO_TRY_ASSIGN(const meta::View now_view, viewed);
     CO_TRY_ASSIGN(const proto::Layout layout, now_view.layout());
     const bool is_laid_out = layout.version() > 0;
@@ -135,9 +125,10 @@ Task<Result<void>> Walker::survey(bool all) {
     }
     if (!is_laid_out) co_return Result<void>{};  // everything lies where it was taken in
     Cursor cursor;
+    if (all) passed_by_.reset();
     while (cursor.partition < base::partitions()) {
         co_await turns_->acquire(1);
-        auto page_view = co_await view();
+        auto page_view = co_await context_->metadata->view();
         Result<void> done;
         if (page_view) {
             done = survey_some(*page_view, all, &cursor);
@@ -146,6 +137,7 @@ Task<Result<void>> Walker::survey(bool all) {
         }
         turns_->release(1);
         CO_TRY(done);
+        pass->note_partition(cursor.partition);
         const bool go_on = co_await context_->pause(kPageGapMs);
         if (!go_on) co_return Result<void>{};
     }
@@ -156,9 +148,9 @@ Task<Result<void>> Walker::survey(bool all) {
 
 // One partition that cannot be read is no reason to leave the others. It does not count as walked,
 // so it does not settle.
-bool Walker::Cursor::passes_by(const Error& error) {
+bool Walker::Cursor::passes_by(const Error& error, std::optional<Error>* noted) {
     if (error.code != Code::kCorrupt) return false;
-    LOG_WARN("objects", "partition {} is passed by: {}", partition, error.context);
+    if (!*noted) *noted = fail(error, fmt::format("partition {} is passed by", partition)).error();
     const auto next = static_cast<std::uint16_t>(partition + 1);
     *this = {};
     partition = next;
@@ -173,7 +165,7 @@ Result<void> Walker::survey_some(const meta::View& view, bool all, Cursor* curso
         const std::uint16_t partition = cursor->partition;
         const auto read = view.places(partition);
         --room;
-        if (!read && cursor->passes_by(read.error())) continue;
+        if (!read && cursor->passes_by(read.error(), &passed_by_)) continue;
         TRY_ASSIGN(const meta::PartitionPlaces places, read);
         const bool is_known = partitions_[partition].walked == places.version + 1;
         if (!cursor->has_begun && !all && is_known) {
@@ -185,7 +177,7 @@ Result<void> Walker::survey_some(const meta::View& view, bool all, Cursor* curso
         }
         const std::size_t limit = std::min(room + 1, kBlobsInOneGo);
         const auto next = read_page(view, partition, cursor->after, limit);
-        if (!next && cursor->passes_by(next.error())) continue;
+        if (!next && cursor->passes_by(next.error(), &passed_by_)) continue;
         TRY_ASSIGN(const Page page, next);
         room -= std::min(room, page.blobs);
         for (const Job& job : page.jobs) cursor->tally.add(job);
@@ -277,29 +269,22 @@ void Walker::end_partition(std::uint16_t partition, const Page& page, const Tall
     settled.set_version(page.version);
 }
 
-Task<void> Walker::propose_settled_slots() {
+Task<void> Walker::propose_settled_slots(Pass* pass) {
     while (!to_settle_.empty() && !context_->is_stopping()) {
         const std::size_t count = std::min(to_settle_.size(), kSettled);
         proto::Command command;
         for (std::size_t i = 0; i < count; ++i) {
             *command.mutable_settle_slots()->add_settled() = to_settle_[i];
         }
-        auto proposed = co_await context_->metadata->propose(std::move(command));
-        if (!proposed || proposed->status() != proto::Answer::OK) {  // tried again next round
-            LOG_WARN("objects", "settling slots: {}",
-                     proposed ? proposed->detail() : proposed.error().context);
+        const auto settled = co_await context_->commit(std::move(command));
+        if (!settled) {  // tried again next round
+            pass->note_error(fail(settled.error(), "settling slots").error());
             co_return;
         }
         settled_.add(count);
         to_settle_.erase(to_settle_.begin(),
                          to_settle_.begin() + static_cast<std::ptrdiff_t>(count));
     }
-}
-
-void Walker::tell(const Troubles& troubles) {
-    if (!troubles.first || !told_[troubles.first->code].is_due(context_->now())) return;
-    LOG_WARN("objects", "{} shards could not be restored yet: {}", troubles.failed,
-             troubles.first->context);
 }
 
 // Lost shards before those that move; of each, where the most slots are out of reach. Among equals
@@ -332,23 +317,24 @@ std::vector<std::uint16_t> Walker::partitions_to_restore(const meta::View& view)
     return partitions;
 }
 
-Task<void> Walker::restore_partitions(Troubles* troubles) {
+Task<void> Walker::restore_partitions(Round* round) {
     Route route{.partitions = partitions_to_restore(context_->metadata->here())};
     const std::size_t nodes_up = context_->nodes_up();
     std::map<std::uint16_t, Tally> lacks;  // what could not be restored
     while (route.next < route.partitions.size()) {
         auto batch = co_await next_batch(&route);
         if (!batch) {
-            LOG_WARN("objects", "restoring partitions: {}", batch.error().context);
+            round->pass.note_error(batch.error());
             co_return;
         }
-        const Jobs failed = co_await run(std::move(batch->jobs), troubles);
+        round->pass.note_look();
+        const Jobs failed = co_await run(std::move(batch->jobs), round);
         if (context_->is_stopping()) co_return;
         for (const Job& job : failed) lacks[base::partition_of(job.blob.blob)].add(job);
         for (const auto& [partition, page] : batch->ended) {
             end_partition(partition, page, lacks[partition]);
         }
-        co_await propose_settled_slots();
+        co_await propose_settled_slots(&round->pass);
         if (!context_->overload().is_anywhere()) continue;
         // The rest may be held back for long. The next round puts first what is at risk by now.
         const auto layout = context_->metadata->here().layout();
@@ -359,7 +345,7 @@ Task<void> Walker::restore_partitions(Troubles* troubles) {
 
 Task<Result<Walker::Batch>> Walker::next_batch(Route* route) {
     co_await turns_->acquire(1);
-    auto viewed = co_await view();
+    auto viewed = co_await context_->metadata->view();
     const TimeSlice time_slice(context_);
     Result<Batch> batch = viewed ? read_batch(*viewed, route) : std::unexpected(viewed.error());
     turns_->release(1);
@@ -399,6 +385,12 @@ Result<Walker::Batch> Walker::read_batch(const meta::View& view, Route* route) c
 
 Walker::Report Walker::report() const {
     Report report;
+    report.repair = repair_;
+    report.repair.has_more =
+        at_risk_.has_failed || at_risk_.had_failed || others_.has_failed || others_.had_failed;
+    report.moves = moves_;
+    report.moves.has_more = !to_settle_.empty();
+    report.walked_layout = surveyed_layout_.value_or(0);
     for (const Partition& partition : partitions_) {
         report.missing += partition.lacks.missing;
         report.moving += partition.lacks.moving;

@@ -5,7 +5,7 @@
 // - round() walks the partitions and finds all others. Lost shards come before shards that only
 //   move here.
 //
-// In both, the blobs with the fewest shards to spare come first.
+// In both, the blobs with the fewest shards to spare come first. repair_jobs.h calls them.
 //
 // Nothing is stored about the progress: a node walks all partitions once when it starts, again at
 // an interval, and sooner when a shard was found missing. When the layout changes, it walks the
@@ -35,10 +35,10 @@
 #include "proto/cluster.pb.h"
 #include "proto/commands.pb.h"
 #include "reconcile/expected_shards.h"
+#include "reconcile/pass.h"
 #include "reconcile/reencode.h"
 #include "reconcile/repairer.h"
 #include "reconcile/report.h"
-#include "reconcile/seldom.h"
 #include "reconcile/suspects.h"
 
 namespace hamster::reconcile {
@@ -51,14 +51,25 @@ class Walker {
     Walker(const ReconcileContext* context, Repairer* repairer, const Reencoder* reencoder,
            runtime::Semaphore* turns, base::Metrics* metrics);
 
-    // Everything that is due now; `all`: walks every partition. False: something could not be done
-    // yet.
-    runtime::Task<bool> round(bool all);
-    // What is urgent, beside it. False: the same.
-    runtime::Task<bool> urgent();
+    // One step of a job, and what it could not do.
+    struct Round {
+        Round(const ReconcileContext* context, jobs::Job* job) : worker(job), pass(context) {
+            pass.begin(job);
+        }
+        jobs::Job* worker;
+        Pass pass;                // has the errors that are not of one shard
+        std::size_t in_work = 0;  // shards, as the next two
+        std::uint64_t failed = 0;
+        std::uint64_t waiting = 0;   // for parity
+        std::optional<Error> first;  // of those that failed
+    };
+    // Everything that is due now; `all`: walks every partition. One call at a time.
+    runtime::Task<void> round(bool all, Round* round);
+    // What is urgent, beside it. One call at a time.
+    runtime::Task<void> urgent(Round* round);
     // The first part of that: damaged shards, and blobs that can lose no other. It may run beside
     // the rest, which can take long.
-    runtime::Task<bool> pressing();
+    runtime::Task<void> pressing(Round* round);
     // A shard of this node was found damaged or missing. Any loop.
     void note_suspect(const shards::ShardId& shard);
 
@@ -66,9 +77,22 @@ class Walker {
     [[nodiscard]] objects::Holding holding_of(const shards::ShardId& shard,
                                               objects::Holding found) const;
 
+    // Repair, or moves, in all rounds together.
+    struct Activity {
+        std::size_t in_work = 0;  // shards
+        std::uint64_t done_bytes = 0;
+        // Why shards were left since the last one that was restored. kPrecondition: for parity.
+        std::optional<Error> hindrance;
+        runtime::Time hindered_at;
+        bool has_more = false;  // that no backlog counts; only in a Report
+        void hinder(const Error& error, runtime::Time now);
+    };
     struct Report {
-        Backlog missing;  // never written, or lost
-        Backlog moving;   // other nodes have them for this one
+        Activity repair;
+        Activity moves;
+        std::uint64_t walked_layout = 0;  // its version
+        Backlog missing;                  // never written, or lost
+        Backlog moving;                   // other nodes have them for this one
         Backlog damaged;
         std::uint64_t beyond_repair = 0;
         std::uint64_t degraded = 0;  // blobs of the cluster that say they lack a shard
@@ -136,20 +160,13 @@ class Walker {
         std::size_t blobs = 0;
         std::optional<base::BlobId> last;
     };
-    // What one round could not do.
-    struct Troubles {
-        std::uint64_t failed = 0;
-        std::uint64_t waiting = 0;  // for parity
-        std::optional<Error> first;
-        [[nodiscard]] bool is_none() const { return failed + waiting == 0; }
-    };
     struct Cursor {
         std::uint16_t partition = 0;
         bool has_begun = false;
         std::uint64_t version = 0;
         std::optional<base::BlobId> after;
         Tally tally;
-        bool passes_by(const Error& error);
+        bool passes_by(const Error& error, std::optional<Error>* noted);
     };
     // The partitions that a round restores, and how far it has read them.
     struct Route {
@@ -175,13 +192,12 @@ class Walker {
                                            std::span<const meta::BlobEntry> blobs) const;
     void retire_sample();
     // walker.cc
-    runtime::Task<Result<void>> survey(bool all);
+    runtime::Task<Result<void>> survey(bool all, Pass* pass);
     Result<void> survey_some(const meta::View& view, bool all, Cursor* cursor);
-    runtime::Task<void> restore_partitions(Troubles* troubles);
+    runtime::Task<void> restore_partitions(Round* round);
     [[nodiscard]] std::vector<std::uint16_t> partitions_to_restore(const meta::View& view) const;
     runtime::Task<Result<Batch>> next_batch(Route* route);
     Result<Batch> read_batch(const meta::View& view, Route* route) const;
-    void tell(const Troubles& troubles);
     Result<Page> read_page(const meta::View& view, std::uint16_t partition,
                            std::optional<base::BlobId> after, std::size_t limit) const;
     // Nullopt: nothing is to be done.
@@ -189,12 +205,12 @@ class Walker {
                                                     const meta::PartitionPlaces& places) const;
     [[nodiscard]] Result<bool> waits_for_parity(Common* common, const Job& job) const;
     void end_partition(std::uint16_t partition, const Page& page, const Tally& lacks);
-    runtime::Task<void> propose_settled_slots();
+    runtime::Task<void> propose_settled_slots(Pass* pass);
     // walker_repair.cc
-    runtime::Task<void> forget_deleted();
-    runtime::Task<void> retry_if_changed(Jobs hopeless);
+    runtime::Task<void> forget_deleted(jobs::Job* worker);
+    runtime::Task<void> retry_if_changed(Jobs hopeless, jobs::Job* worker);
     enum class Which : std::uint8_t { kAtRisk, kOthers };
-    runtime::Task<Result<void>> fill_degraded(Which which, Troubles* troubles);
+    runtime::Task<Result<void>> fill_degraded(Which which, Round* round);
     // What is to be done of one page of degraded blobs.
     struct Degraded {
         Jobs jobs;
@@ -207,32 +223,30 @@ class Walker {
                                                std::optional<base::BlobId> after) const;
     Result<Jobs> fillings_of(const meta::View& view, std::span<const meta::BlobEntry> blobs,
                              Which which) const;
-    runtime::Task<Result<void>> look_into_suspects(Troubles* troubles);
+    runtime::Task<Result<void>> look_into_suspects(Round* round);
     // Nullopt: nobody expects this shard here.
     Result<std::optional<Job>> job_for(const meta::View& view, const shards::ShardId& shard) const;
     // Answers what could not be done.
-    runtime::Task<Jobs> run(Jobs jobs, Troubles* troubles);
+    runtime::Task<Jobs> run(Jobs jobs, Round* round);
     enum class Restored : std::uint8_t {
         kWhole,
         kNotYet,
         kNotWanted,  // its blob was deleted or given up, or it has moved away
     };
-    runtime::Task<Restored> restore(const Job* job, Troubles* troubles);
-    runtime::Task<bool> examine(const Job* job, Troubles* troubles);
-    runtime::Task<void> fill(std::vector<const Job*> jobs);
+    runtime::Task<Restored> restore(const Job* job, Round* round);
+    runtime::Task<Result<Restored>> try_to_restore(const Job* job);
+    runtime::Task<bool> examine(const Job* job, Round* round);
+    runtime::Task<void> fill(std::vector<const Job*> jobs, Pass* pass);
     Result<void> look_everywhere(const meta::View& view, Job* job) const;
     runtime::Task<bool> is_still_expected(shards::ShardId shard);
-    void note_failure(const Job& job, const Error& error, Troubles* troubles);
+    void note_failure(const Job& job, const Error& error, Round* round);
     void recheck_beyond_repair(const meta::View& view, bool again);
-    runtime::Task<Result<meta::View>> view();
 
     const ReconcileContext* context_;
     Repairer* repairer_;
     const Reencoder* reencoder_;
     runtime::Semaphore* turns_;
     Suspects suspects_;
-    runtime::Semaphore one_round_{1};
-    runtime::Semaphore one_urgent_{1};
     runtime::Semaphore one_pressing_{1};
     std::array<Partition, base::kPartitions> partitions_;
     std::vector<proto::SettleSlots::Settled> to_settle_;
@@ -247,6 +261,8 @@ class Walker {
     struct Search {
         std::optional<base::BlobId> after;
         std::uint64_t seen = 0;
+        bool has_failed = false;  // to restore a shard
+        bool had_failed = false;  // in the search before
     };
     Search at_risk_;
     Search others_;
@@ -255,7 +271,9 @@ class Walker {
     std::optional<shards::ShardId> rechecked_;  // the last one of those
     // Of those, ShardSearch::Found::mark when they were rechecked last.
     std::map<shards::ShardId, std::uint64_t> marks_;
-    std::map<Code, Seldom> told_;
+    Activity repair_;
+    Activity moves_;
+    std::optional<Error> passed_by_;  // a partition that the last walk could not read
     base::Counter& settled_;
     base::Counter& lost_;
     base::Gauge& beyond_gauge_;

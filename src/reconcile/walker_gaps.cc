@@ -113,7 +113,7 @@ Result<Walker::Sample> Walker::sample_of(const meta::View& view,
 runtime::Task<void> Walker::renew_sample() {
     const bool had_round = is_sampled_ && surveyed_at_ >= runtime::Time{};
     if (surveyed_layout_ || (had_round && sample_.lost.empty())) co_return;
-    auto viewed = co_await view();
+    auto viewed = co_await context_->metadata->view();
     if (!viewed) co_return;
     co_await take_sample(std::move(*viewed));
     is_sampled_ = true;

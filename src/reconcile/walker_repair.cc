@@ -24,6 +24,8 @@ constexpr std::size_t kPagesAtRisk = 512;   // looked through in a round
 constexpr std::size_t kPagesOfOthers = 16;
 constexpr std::size_t kMaxBeyondRepair = 64 * 1024;
 constexpr std::size_t kRecheckedAtOnce = 256;
+// The jobs of these names show how shards get on, and stall if they do not.
+constexpr const char* kRestoring = "repair and moves";
 
 // For a shard that its places could not restore, with `failure`. It is beyond repair only if all
 // members have answered.
@@ -83,37 +85,33 @@ objects::Holding Walker::holding_of(const ShardId& shard, objects::Holding found
                                                                      : found;
 }
 
-Task<bool> Walker::urgent() {
-    co_await one_urgent_.acquire(1);
-    const bool is_done = co_await pressing();
-    Troubles troubles;
-    auto filled = co_await fill_degraded(Which::kOthers, &troubles);
-    if (!filled) LOG_WARN("objects", "degraded blobs: {}", filled.error().context);
-    co_await forget_deleted();
-    tell(troubles);
-    one_urgent_.release(1);
-    co_return is_done&& filled.has_value() && troubles.is_none();
+Task<void> Walker::urgent(Round* round) {
+    co_await pressing(round);
+    const auto filled = co_await fill_degraded(Which::kOthers, round);
+    if (!filled) round->pass.note_error(filled.error());
+    co_await forget_deleted(round->worker);
 }
 
-Task<bool> Walker::pressing() {
-    co_await one_pressing_.acquire(1);
-    Troubles troubles;
-    auto looked = co_await look_into_suspects(&troubles);
-    if (!looked) LOG_WARN("objects", "damaged shards: {}", looked.error().context);
-    auto filled = co_await fill_degraded(Which::kAtRisk, &troubles);
-    if (!filled) LOG_WARN("objects", "degraded blobs: {}", filled.error().context);
-    tell(troubles);
+Task<void> Walker::pressing(Round* round) {
+    if (!one_pressing_.try_acquire(1)) {
+        round->worker->wait_for(kRestoring);
+        co_await one_pressing_.acquire(1);
+        round->worker->wait_for("");
+    }
+    const auto looked = co_await look_into_suspects(round);
+    if (!looked) round->pass.note_error(looked.error());
+    const auto filled = co_await fill_degraded(Which::kAtRisk, round);
+    if (!filled) round->pass.note_error(filled.error());
     one_pressing_.release(1);
-    co_return filled.has_value() && looked.has_value() && troubles.is_none();
 }
 
 // An alarm ends soon after what it is about: some of the shards beyond repair each time, in turn.
-Task<void> Walker::forget_deleted() {
+Task<void> Walker::forget_deleted(jobs::Job* worker) {
     std::erase_if(marks_, [this](const auto& one) { return !beyond_repair_.contains(one.first); });
     if (beyond_repair_.empty()) co_return;
     Jobs hopeless;
     co_await turns_->acquire(1);
-    auto viewed = co_await view();
+    auto viewed = co_await context_->metadata->view();
     for (std::size_t i = 0; viewed && i < kRecheckedAtOnce && !beyond_repair_.empty(); ++i) {
         auto next = rechecked_ ? beyond_repair_.upper_bound(*rechecked_) : beyond_repair_.begin();
         if (next == beyond_repair_.end()) {
@@ -131,12 +129,12 @@ Task<void> Walker::forget_deleted() {
     }
     turns_->release(1);
     beyond_gauge_.set(static_cast<std::int64_t>(beyond_repair_.size()));
-    co_await retry_if_changed(std::move(hopeless));
+    co_await retry_if_changed(std::move(hopeless), worker);
 }
 
 // Shards turn up, as when a node gets its files back. To ask for them costs little, while another
 // try reads all that is left.
-Task<void> Walker::retry_if_changed(Jobs hopeless) {
+Task<void> Walker::retry_if_changed(Jobs hopeless, jobs::Job* worker) {
     if (hopeless.empty() || !context_->is_shared()) co_return;
     std::vector<Task<objects::ShardSearch::Found>> searches;
     searches.reserve(hopeless.size());
@@ -145,17 +143,17 @@ Task<void> Walker::retry_if_changed(Jobs hopeless) {
             context_->data_path->search().find(job.blob.blob, job.blob.shape.width()));
     }
     const auto found = co_await runtime::when_all(std::move(searches));
-    Troubles troubles;  // were told of before
+    Round round(context_, worker);  // its failures were told of before
     for (std::size_t i = 0; i < hopeless.size(); ++i) {
         const bool is_same =
             std::exchange(marks_[hopeless[i].shard()], found[i].mark) == found[i].mark;
-        if (!is_same) (void)co_await restore(&hopeless[i], &troubles);
+        if (!is_same) (void)co_await restore(&hopeless[i], &round);
     }
 }
 
 // Some pages of rows; the next round goes on. What is at risk is looked for in many more. A page
 // of which all could be restored does not count: work does not wait for another round.
-Task<Result<void>> Walker::fill_degraded(Which which, Troubles* troubles) {
+Task<Result<void>> Walker::fill_degraded(Which which, Round* round) {
     const bool is_at_risk = which == Which::kAtRisk;
     Search& search = is_at_risk ? at_risk_ : others_;
     const std::size_t pages = is_at_risk ? kPagesAtRisk : kPagesOfOthers;
@@ -163,13 +161,16 @@ Task<Result<void>> Walker::fill_degraded(Which which, Troubles* troubles) {
         auto found = co_await look_for_degraded(which, search.after);
         CO_TRY(found);
         const bool has_jobs = !found->jobs.empty();
-        const Jobs failed = co_await run(std::move(found->jobs), troubles);
+        const Jobs failed = co_await run(std::move(found->jobs), round);
         counted += has_jobs && failed.empty() ? 0 : 1;
+        round->pass.note_look();
+        search.has_failed |= !failed.empty();
         search.seen += found->rows;
         search.after = found->last;
         if (!found->last) {
             if (is_at_risk) degraded_ = search.seen;
             search.seen = 0;
+            search.had_failed = std::exchange(search.has_failed, false);
             break;
         }
         const bool go_on = co_await context_->pause(kPageGapMs);
@@ -181,7 +182,7 @@ Task<Result<void>> Walker::fill_degraded(Which which, Troubles* troubles) {
 Task<Result<Walker::Degraded>> Walker::look_for_degraded(Which which,
                                                          std::optional<base::BlobId> after) {
     co_await turns_->acquire(1);
-    auto viewed = co_await view();
+    auto viewed = co_await context_->metadata->view();
     Result<Degraded> found =
         viewed ? degraded_of(*viewed, which, after) : std::unexpected(viewed.error());
     turns_->release(1);
@@ -216,10 +217,10 @@ Result<Walker::Jobs> Walker::fillings_of(const meta::View& view,
     return jobs;
 }
 
-Task<Result<void>> Walker::look_into_suspects(Troubles* troubles) {
+Task<Result<void>> Walker::look_into_suspects(Round* round) {
     std::optional<ShardId> after;
     while (!context_->is_stopping()) {
-        auto viewed = co_await view();
+        auto viewed = co_await context_->metadata->view();
         CO_TRY_ASSIGN(const meta::View now_view, viewed);
         Jobs jobs;
         while (jobs.size() < kSuspectsAtOnce) {
@@ -237,7 +238,7 @@ Task<Result<void>> Walker::look_into_suspects(Troubles* troubles) {
         if (jobs.empty()) co_return Result<void>{};
         std::vector<Task<bool>> tasks;
         tasks.reserve(jobs.size());
-        for (const Job& job : jobs) tasks.push_back(examine(&job, troubles));
+        for (const Job& job : jobs) tasks.push_back(examine(&job, round));
         (void)co_await runtime::when_all(std::move(tasks));
     }
     co_return Result<void>{};
@@ -311,7 +312,7 @@ Result<void> Walker::Common::forget_strangers(const ReconcileContext& context,
 }
 
 // True: the shard is in order. What could not be decided stays a suspect.
-Task<bool> Walker::examine(const Job* job, Troubles* troubles) {
+Task<bool> Walker::examine(const Job* job, Round* round) {
     const Result<bool> is_present = repairer_->is_present(job->shard(), job->blob.shape);
     const bool is_known = job->is_given_up || beyond_repair_.contains(job->shard());
     const bool is_lost = is_present && !*is_present && !job->is_moving && !is_known;
@@ -319,13 +320,13 @@ Task<bool> Walker::examine(const Job* job, Troubles* troubles) {
         lost_.add();
         wants_survey_ = true;  // there may be more
     }
-    const Restored restored = co_await restore(job, troubles);
+    const Restored restored = co_await restore(job, round);
     const bool is_open = restored == Restored::kNotYet && !beyond_repair_.contains(job->shard());
     if (!is_open) suspects_.erase(job->shard());
     co_return restored == Restored::kWhole;
 }
 
-Task<Walker::Jobs> Walker::run(Jobs jobs, Troubles* troubles) {
+Task<Walker::Jobs> Walker::run(Jobs jobs, Round* round) {
     Jobs failed;
     runtime::Semaphore room(kBytesInWork);
     for (std::size_t at = 0; at < jobs.size(); at += kBatch) {
@@ -334,7 +335,7 @@ Task<Walker::Jobs> Walker::run(Jobs jobs, Troubles* troubles) {
         tasks.reserve(end - at);
         for (std::size_t i = at; i < end; ++i) {
             const std::size_t bytes = std::min(jobs[i].blob.shape.shard_bytes(), kBytesInWork / 4);
-            tasks.push_back(within(&room, bytes, restore(&jobs[i], troubles)));
+            tasks.push_back(within(&room, bytes, restore(&jobs[i], round)));
         }
         const auto done = co_await runtime::when_all(std::move(tasks));
         std::vector<const Job*> to_fill;
@@ -343,16 +344,44 @@ Task<Walker::Jobs> Walker::run(Jobs jobs, Troubles* troubles) {
             if (restored == Restored::kWhole && jobs[i].is_to_fill) to_fill.push_back(&jobs[i]);
             if (restored == Restored::kNotYet) failed.push_back(std::move(jobs[i]));
         }
-        co_await fill(std::move(to_fill));
+        co_await fill(std::move(to_fill), &round->pass);
     }
     co_return failed;
 }
 
+// One text for all failures of a kind: each new one is a line of the log.
+void Walker::Activity::hinder(const Error& error, runtime::Time now) {
+    if (!hindrance || hindrance->code != error.code) hindrance = error;
+    hindered_at = now;
+}
+
+Task<Walker::Restored> Walker::restore(const Job* job, Round* round) {
+    Activity& activity = job->is_moving ? moves_ : repair_;
+    if (job->is_waiting) {
+        ++round->waiting;
+        activity.hinder({Code::kPrecondition, ""}, context_->now());
+    }
+    if (job->is_waiting || context_->is_stopping()) co_return Restored::kNotYet;
+    ++activity.in_work;
+    ++round->in_work;
+    round->worker->wait_for(kRestoring);
+    const auto restored = co_await try_to_restore(job);
+    if (!restored) {
+        note_failure(*job, restored.error(), round);
+        activity.hinder(restored.error(), context_->now());
+    } else if (*restored == Restored::kWhole) {
+        activity.done_bytes += job->blob.shape.shard_bytes();
+        activity.hindrance.reset();
+        round->pass.note_work();
+    }
+    --activity.in_work;
+    round->worker->wait_for(--round->in_work > 0 ? kRestoring : "");
+    co_return restored.value_or(Restored::kNotYet);
+}
+
 // What the metadata or the walk does not trust may be in order all the same: then it is enough that
 // all of it verifies.
-Task<Walker::Restored> Walker::restore(const Job* job, Troubles* troubles) {
-    if (job->is_waiting) ++troubles->waiting;
-    if (job->is_waiting || context_->is_stopping()) co_return Restored::kNotYet;
+Task<Result<Walker::Restored>> Walker::try_to_restore(const Job* job) {
     const Repairer::Pace pace = job->pace;
     const bool is_whole = co_await repairer_->is_whole(job->shard(), job->blob.shape, pace);
     Result<void> restored;
@@ -372,8 +401,7 @@ Task<Walker::Restored> Walker::restore(const Job* job, Troubles* troubles) {
             is_expected = co_await is_still_expected(job->shard());
         }
         if (!is_expected) co_return Restored::kNotWanted;
-        note_failure(*job, restored.error(), troubles);
-        co_return Restored::kNotYet;
+        co_return std::unexpected(std::move(restored).error());
     }
     if (beyond_repair_.erase(job->shard()) > 0) {
         beyond_gauge_.set(static_cast<std::int64_t>(beyond_repair_.size()));
@@ -384,17 +412,17 @@ Task<Walker::Restored> Walker::restore(const Job* job, Troubles* troubles) {
 // Blobs are deleted, given up, and move away, while a page of jobs is worked through. Unknown:
 // still expected.
 Task<bool> Walker::is_still_expected(ShardId shard) {
-    auto viewed = co_await view();
+    auto viewed = co_await context_->metadata->view();
     if (!viewed) co_return true;
     const auto job = job_for(*viewed, shard);
     co_return !job || (*job && !(*job)->is_given_up);
 }
 
-void Walker::note_failure(const Job& job, const Error& error, Troubles* troubles) {
-    ++troubles->failed;
-    if (!troubles->first) {
-        troubles->first = Error{error.code, fmt::format("blob {} slot {}: {}", job.blob.blob.hex(),
-                                                        job.slot.value, error.context)};
+void Walker::note_failure(const Job& job, const Error& error, Round* round) {
+    ++round->failed;
+    if (!round->first) {
+        round->first = Error{error.code, fmt::format("blob {} slot {}: {}", job.blob.blob.hex(),
+                                                     job.slot.value, error.context)};
     }
     if (error.code != Code::kCorrupt || beyond_repair_.size() >= kMaxBeyondRepair) return;
     if (!beyond_repair_.insert(job.shard()).second) return;
@@ -403,7 +431,7 @@ void Walker::note_failure(const Job& job, const Error& error, Troubles* troubles
               job.slot.value, error.context);
 }
 
-Task<void> Walker::fill(std::vector<const Job*> jobs) {
+Task<void> Walker::fill(std::vector<const Job*> jobs, Pass* pass) {
     if (jobs.empty()) co_return;
     proto::Command command;
     for (const Job* job : jobs) {
@@ -413,11 +441,8 @@ Task<void> Walker::fill(std::vector<const Job*> jobs) {
         filled->set_node(std::string(context_->node->options.self.view()));
         filled->set_version(job->version);
     }
-    auto proposed = co_await context_->metadata->propose(std::move(command));
-    if (!proposed || proposed->status() != proto::Answer::OK) {  // the next round says it again
-        LOG_WARN("objects", "filling slots: {}",
-                 proposed ? proposed->detail() : proposed.error().context);
-    }
+    const auto told = co_await context_->commit(std::move(command));
+    if (!told) pass->note_error(fail(told.error(), "filling slots").error());
 }
 
 // Those that were deleted, given up or moved away are no alarm any more. `again`: the others get

@@ -45,6 +45,8 @@ int run_scrub(const Args& args, Terminal& terminal) {
             if (status.here.uptime_seconds < seen_uptime) return status.here;
             seen_uptime = status.here.uptime_seconds;
             if (status.here.scrub_passes >= begun->scrub_passes) return status.here;
+            const std::string& damage = status.here.contradictions.detail;
+            if (damage.starts_with("the shard index is damaged")) return status.here;
             line.show(fmt::format("{} %", status.here.scrub_percent));
             return std::nullopt;
         });
@@ -52,6 +54,10 @@ int run_scrub(const Args& args, Terminal& terminal) {
     if (done->uptime_seconds < seen_uptime) {  // a restart forgets what was asked for
         return report_failure(
             terminal, {Code::kUnavailable, "the node was restarted meanwhile: scrub again"});
+    }
+    if (done->scrub_passes < begun->scrub_passes) {
+        return report_failure(
+            terminal, {Code::kCorrupt, "not everything was read: " + done->contradictions.detail});
     }
     return show(args, terminal, json::object{{"damaged_shards", done->scrub_damaged_shards}},
                 outcome_text(*done));

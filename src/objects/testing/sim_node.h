@@ -103,7 +103,8 @@ struct SimNode {
     std::unique_ptr<DataPath> objects;
     std::unique_ptr<Repair> repair;
     base::BucketId bucket;
-    std::uint64_t reserve_bytes = 0;          // of the shard store
+    std::uint64_t reserve_bytes = 0;  // of the shard store
+    shards::Options store_options;
     std::uint32_t level = meta::kFirstLevel;  // of the cluster that it founds
     std::string dir;                          // in front of its paths, where nodes share a disk
     bool is_overloaded = false;
@@ -117,7 +118,7 @@ struct SimNode {
     // which only an injected fault may cause.
     Task<bool> open() {
         keys.emplace(&world->random);
-        shards::Options store;
+        shards::Options store = store_options;
         store.segment_bytes = 4U << 20U;
         store.small_segment_bytes = 1U << 20U;
         store.reserve_bytes = reserve_bytes;

@@ -32,12 +32,14 @@ erasure::Slots slots_in_place(const Remains& remains) {
     return slots;
 }
 
-Task<Result<void>> read_to_end(objects::ReadPath* reader, meta::View view, meta::BlobEntry blob) {
+Task<Result<void>> read_to_end(objects::ReadPath* reader, meta::View view, meta::BlobEntry blob,
+                               Pass* pass) {
     auto opened = co_await reader->open_blob(std::move(view), std::move(blob));
     CO_TRY(opened);
     while (true) {
         auto piece = co_await (*opened)->next();
         CO_TRY(piece);
+        pass->note_look();
         if (piece->empty()) co_return Result<void>{};
     }
 }
@@ -136,9 +138,19 @@ Task<Result<PutBackStep>> Losses::go_on(std::uint64_t number, std::uint64_t offs
                           job.is_checked(), session->outcome.has_value(), job.done()};
 }
 
-Task<void> Losses::look_for_found() {
-    auto looked = co_await look_at_next();
-    if (!looked) LOG_INFO("objects", "looking for lost blobs: {}", looked.error().context);
+jobs::Spec Losses::job() {
+    return {.name = "lost-blobs",
+            .is_chore = true,
+            .every = context_->interval(),
+            .first_after = context_->interval(),
+            .step = [this](jobs::Job* job) { return step(job); }};
+}
+
+jobs::Step Losses::step(jobs::Job* job) {
+    pass_.begin(job);
+    const auto looked = co_await look_at_next();
+    if (!looked) co_return context_->wait_or_fail(looked.error());
+    co_return jobs::Next::idle();
 }
 
 Task<Result<void>> Losses::look_at_next() {
@@ -174,7 +186,7 @@ Task<Result<bool>> Losses::note_if_found(meta::View view, const Remains* remains
     if (there.count() < remains->shape.k() || damaged_.contains(id)) co_return false;
     CO_TRY_ASSIGN(const proto::Layout layout, view.layout());
     if (remains->shape.width() > layout.width()) co_return false;
-    auto read = co_await read_to_end(&context_->data_path->reader(), view, remains->entry);
+    auto read = co_await read_to_end(&context_->data_path->reader(), view, remains->entry, &pass_);
     if (!read) {
         const bool is_damaged = read.error().code != Code::kUnavailable;
         if (is_damaged && damaged_.size() < kMaxDamagedLost) damaged_.insert(id);

@@ -14,6 +14,7 @@
 #include "crypto/key.h"
 #include "reconcile/context.h"
 #include "reconcile/losses/risk.h"
+#include "reconcile/pass.h"
 #include "reconcile/report.h"
 #include "runtime/sync.h"
 
@@ -45,17 +46,20 @@ class Losses {
     runtime::Task<Result<PutBackStep>> go_on(std::uint64_t session, std::uint64_t offset,
                                              std::string bytes);
 
-    // Looks at the next few blobs whose loss is accepted, if this node is the first that is up.
-    runtime::Task<void> look_for_found();
+    // Looks again and again at the blobs whose loss is accepted, if this node is the first that is
+    // up.
+    [[nodiscard]] jobs::Spec job();
 
   private:
     struct Session;
     runtime::Task<void> work(std::shared_ptr<Session> session);
+    jobs::Step step(jobs::Job* job);
     runtime::Task<Result<void>> look_at_next();
     runtime::Task<Result<bool>> note_if_found(meta::View view, const Remains* remains);
     runtime::Task<void> hasten_repair(const Remains* remains);
 
     const ReconcileContext* context_;
+    Pass pass_{context_};
     std::map<std::uint64_t, std::shared_ptr<Session>> sessions_;
     std::uint64_t begun_ = 0;
     std::optional<base::BlobId> looked_at_;  // last

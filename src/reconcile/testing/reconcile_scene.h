@@ -17,17 +17,22 @@ namespace hamster::reconcile::testing {
 using namespace objects::testing;  // NOLINT(google-build-using-namespace): the same scenes
 using shards::ShardId;
 
+// With a runner of its own, which comes first to outlive it.
+struct SceneReconciler final : jobs::Runner, Reconciler {
+    SceneReconciler(SimNode* node, Options options)
+        : Runner(node->world), Reconciler(node->objects.get(), this, options, &node->metrics) {}
+};
+
 // For SimNode::start_repair.
 inline StartRepair with_reconciler(Options options) {
     return [options](SimNode* node) -> std::unique_ptr<objects::Repair> {
-        auto reconciler =
-            std::make_unique<Reconciler>(node->objects.get(), options, &node->metrics);
+        auto reconciler = std::make_unique<SceneReconciler>(node, options);
         reconciler->start();
         return reconciler;
     };
 }
-inline Reconciler& reconciler_of(const SimNode* node) {
-    return dynamic_cast<Reconciler&>(*node->repair);
+inline SceneReconciler& reconciler_of(const SimNode* node) {
+    return dynamic_cast<SceneReconciler&>(*node->repair);
 }
 inline Task<void> reconcile_on(SimNode* node) {
     co_await runtime::run_on(node->world->executor, reconciler_of(node).run_once());

@@ -73,6 +73,7 @@ struct Stack {
     std::unique_ptr<meta::Replica> group;
     std::unique_ptr<shards::Store> shards;
     std::unique_ptr<objects::DataPath> objects;
+    std::optional<jobs::Runner> runner;
     std::unique_ptr<reconcile::Reconciler> reconciler;
 
     Task<bool> open() {
@@ -99,7 +100,8 @@ struct Stack {
         objects = std::make_unique<objects::DataPath>(world, group.get(), shards.get(), service,
                                                       &metrics);
         reconciler = std::make_unique<reconcile::Reconciler>(
-            objects.get(), reconcile::Options{.allows_short_days = true}, &metrics);
+            objects.get(), &runner.emplace(world), reconcile::Options{.allows_short_days = true},
+            &metrics);
         reconciler->start();
         objects->start(reconciler.get());
         co_return true;

@@ -1,0 +1,28 @@
+#include "reconcile/compaction.h"
+
+namespace hamster::reconcile {
+
+namespace {
+
+jobs::Step compact_one(const ReconcileContext* context, base::Counter* rewritten, jobs::Job* job) {
+    const auto compacted = co_await context->shards->compact_one();
+    if (!compacted) co_return context->wait_or_fail(compacted.error());
+    if (!*compacted) co_return jobs::Next::idle();
+    rewritten->add();
+    job->report({.done = job->status().progress.done + 1, .unit = "segments"});
+    // On a full disk clients wait for the space.
+    co_return context->shards->is_full() ? jobs::Next::more().after(kPageGap) : jobs::Next::more();
+}
+
+}  // namespace
+
+jobs::Spec compaction_job(const ReconcileContext* context, base::Metrics* metrics) {
+    base::Counter* const rewritten =
+        &metrics->counter("hamster_compactions_total", "Sparse segments rewritten");
+    return {.name = "compaction",
+            .every = context->interval(),
+            .first_after = context->interval(),
+            .step = [=](jobs::Job* job) { return compact_one(context, rewritten, job); }};
+}
+
+}  // namespace hamster::reconcile

@@ -1,0 +1,51 @@
+#include "reconcile/pass.h"
+
+#include <utility>
+
+#include "base/partitions.h"
+
+namespace hamster::reconcile {
+
+namespace {
+constexpr runtime::Micros kLongPass = std::chrono::minutes(1);
+}
+
+void Pass::begin(jobs::Job* job) {
+    *this = Pass(context_);
+    job_ = job;
+    begun_ = context_->now();
+}
+
+void Pass::note_work() {
+    has_worked_ = true;
+    note_look();
+}
+
+void Pass::note_look(std::optional<jobs::Progress> progress) {
+    const bool counts = has_worked_ || context_->now() - begun_ >= kLongPass ||
+                        job_->status().state == jobs::State::kRunning;
+    if (!counts) return;
+    if (progress) job_->report(std::move(*progress));
+    job_->advance();
+    if (is_held_back_) job_->wait_for(kOverloadedNode);
+}
+
+void Pass::note_partition(std::uint16_t partition) {
+    note_look(jobs::Progress{partition, base::partitions(), "partitions"});
+}
+
+void Pass::note_held_back(bool is_held_back) {
+    is_held_back_ = is_held_back;
+    job_->wait_for(is_held_back ? kOverloadedNode : "");
+}
+
+void Pass::note_error(const Error& error) {
+    if (!error_) error_ = error;
+}
+
+Result<jobs::Next> Pass::end(jobs::Next otherwise) const {
+    if (error_) return context_->wait_or_fail(*error_);
+    return otherwise;
+}
+
+}  // namespace hamster::reconcile

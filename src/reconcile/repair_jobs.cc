@@ -1,0 +1,152 @@
+#include "reconcile/repair_jobs.h"
+
+#include <algorithm>
+
+#include "base/log.h"
+
+namespace hamster::reconcile {
+
+using jobs::Next;
+
+namespace {
+
+constexpr runtime::Micros kLongestRepairRest = std::chrono::minutes(1);
+constexpr const char* kTheWalk = "the walk through the partitions";
+constexpr const char* kLostShards = "lost shards: some are beyond repair";
+
+bool is_idle(const Result<Next>& next) { return next && next->kind == Next::Kind::kIdle; }
+
+}  // namespace
+
+// Repair begins so soon after the start, or after a change of the layout.
+runtime::Micros RepairJobs::soon() const {
+    return context_->interval() / 5 + std::chrono::milliseconds(1);
+}
+
+jobs::Spec RepairJobs::walk_job() {
+    return {.name = "walk", .every = context_->interval(), .step = [this](jobs::Job* job) {
+                return walk(job);
+            }};
+}
+
+jobs::Step RepairJobs::walk(jobs::Job* job) {
+    if (!std::exchange(has_sampled_, true)) {
+        co_await walker_->take_sample(context_->metadata->here());
+        co_await walker_->renew_sample();
+        co_return walks_all_ ? Next::more() : Next::idle();
+    }
+    const runtime::Time begun = context_->now();
+    if (const auto layout = context_->metadata->here().layout()) begun_layout_ = layout->version();
+    Walker::Round round(context_, job);
+    co_await walker_->round(std::exchange(walks_all_, false), &round);
+    after_walk_();
+    co_return end_round(round, begun);
+}
+
+jobs::Spec RepairJobs::urgent_job() {
+    return {.name = "urgent-repair",
+            .is_chore = true,
+            .every = context_->interval(),
+            .first_after = soon(),
+            .step = [this](jobs::Job* job) { return urgent(job); }};
+}
+
+jobs::Step RepairJobs::urgent(jobs::Job* job) {
+    const runtime::Time begun = context_->now();
+    Walker::Round round(context_, job);
+    is_in_urgent_round_ = true;
+    co_await walker_->urgent(&round);
+    is_in_urgent_round_ = false;
+    co_return end_round(round, begun);
+}
+
+jobs::Spec RepairJobs::pressing_job() {
+    return {.name = "pressing-repair",
+            .is_chore = true,
+            .every = context_->interval(),
+            .step = [this](jobs::Job* job) { return pressing(job); }};
+}
+
+// Overtakes an urgent round that has much to do, or that overload holds back.
+jobs::Step RepairJobs::pressing(jobs::Job* job) {
+    Walker::Round round(context_, job);
+    if (is_in_urgent_round_) co_await walker_->pressing(&round);
+    co_return end_round(round, context_->now());
+}
+
+// Rounds that leave something undone get a third of the time. That is no back-off: one shard that
+// fails for ever must not delay the repair of others.
+Next RepairJobs::end_round(const Walker::Round& round, runtime::Time begun) {
+    if (round.first && told_[round.first->code].is_due(context_->now())) {
+        LOG_WARN("objects", "{} shards could not be restored yet: {}", round.failed,
+                 round.first->context);
+    }
+    if (round.failed + round.waiting == 0 && !round.pass.has_failed()) return Next::idle();
+    const Result<Next> next = round.pass.end(Next::idle());
+    if (!next) round.worker->note_error(next.error().context);
+    const runtime::Micros rest = std::min(2 * (context_->now() - begun), kLongestRepairRest);
+    return next.value_or(Next::busy()).after(std::max(context_->interval(), rest));
+}
+
+jobs::Spec RepairJobs::repair_job() {
+    return {.name = "repair", .every = soon(), .step = [this](jobs::Job* job) {
+                return show_repair(job);
+            }};
+}
+
+jobs::Step RepairJobs::show_repair(jobs::Job* job) {
+    const Walker::Report report = walker_->report();
+    Backlog left = report.missing;
+    // A shard that a reader has missed counts as damaged, with no bytes. Most are only on their
+    // way.
+    if (report.damaged.bytes > 0 || report.moving.blobs == 0) left += report.damaged;
+    auto next = show(job, report.repair, left, &repair_);
+    if (!is_idle(next)) co_return next;
+    if (report.beyond_repair > 0) co_return Next::waits_for(kLostShards);
+    const bool is_unknown = walker_->doubts_all() || walker_->unchecked_percent() > 0;
+    co_return is_unknown ? Next::waits_for(kTheWalk) : Next::idle();
+}
+
+jobs::Spec RepairJobs::moves_job(jobs::Job* walk) {
+    return {.name = "moves", .every = soon(), .step = [this, walk](jobs::Job* job) {
+                return show_moves(job, walk);
+            }};
+}
+
+jobs::Step RepairJobs::show_moves(jobs::Job* job, jobs::Job* walk) {
+    CO_TRY_ASSIGN(const proto::Layout layout, context_->metadata->here().layout());
+    if (layout.version() != begun_layout_ && context_->now() - started_ >= soon()) walk->wake();
+    Walker::Report report = walker_->report();
+    report.moves.has_more |= layout.unsettled() > 0 && layout.version() != report.walked_layout;
+    auto next = show(job, report.moves, report.moving, &moves_);
+    const bool comes_second = next && next->what == kTheWalk && report.repair.in_work > 0;
+    if (comes_second) co_return Next::waits_for("repair, which comes first");
+    co_return next;
+}
+
+Result<Next> RepairJobs::show(jobs::Job* job, const Walker::Activity& now, Backlog left,
+                              Seen* seen) {
+    if (left.blobs + now.in_work == 0 && !now.has_more) {
+        *seen = {now.done_bytes, now.done_bytes, repairer_->slices()};
+        return Next::idle();
+    }
+    const bool has_restored = std::exchange(seen->done_bytes, now.done_bytes) != now.done_bytes;
+    const bool has_read = std::exchange(seen->slices, repairer_->slices()) != repairer_->slices();
+    const std::uint64_t done = now.done_bytes - seen->idle_bytes;
+    // The backlog shrinks only at the end of a batch, and lacks what no walk has counted yet.
+    if (std::exchange(seen->left, left) != left) seen->total_bytes = done + left.bytes;
+    job->report({done, seen->total_bytes >= done ? seen->total_bytes : 0, "bytes"});
+    const bool advances = has_restored || (now.in_work > 0 && has_read);
+    if (advances) job->advance();
+    if (now.in_work > 0 && repairer_->is_held_back()) return Next::waits_for(kOverloadedNode);
+    if (advances) return Next::busy();
+    // What still fails does so again with each round.
+    if (!now.hindrance || context_->now() - now.hindered_at > 2 * kLongestRepairRest) {
+        return now.in_work > 0 ? Next::busy() : Next::waits_for(kTheWalk);
+    }
+    if (now.hindrance->code == Code::kPrecondition) return Next::waits_for("re-encoding");
+    if (now.hindrance->code == Code::kCorrupt) return Next::waits_for(kLostShards);
+    return context_->wait_or_fail(*now.hindrance);
+}
+
+}  // namespace hamster::reconcile
