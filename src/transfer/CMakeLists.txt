@@ -7,6 +7,9 @@ hamster_room(transfer
         import/run.cc import/source_body.cc import/survey.cc import/tally.cc import/verdicts.cc
         import/rights_probe.cc import/walks.cc
 
+        # what is compared and counted
+        import/counters.cc seen_version.cc
+
         # import: settings and users
         import/bucket_settings.cc import/foreign_policy.cc import/minio_iam_file.cc
         import/minio_iam_plan.cc import/source_settings.cc
@@ -29,7 +32,7 @@ hamster_test(transfer
     SOURCES
         import/imports_test.cc throttle_test.cc
         # import: the job
-        import/comparison_test.cc
+        import/comparison_test.cc seen_version_test.cc
 
         # import: settings and users
         import/access_import_test.cc

@@ -143,6 +143,19 @@ def test_parts_metadata_tags_and_locks_reach_minio(linked):
     assert history(there) == history(here)
 
 
+def test_verify_takes_no_longer_governance_for_compliance(linked):
+    node, here, there = linked
+    name = {"Bucket": BUCKET, "Key": "deed"}
+    version = here.put_object(**name, Body=b"x")["VersionId"]
+    for s3, mode, year in (there, "GOVERNANCE", 2091), (here, "COMPLIANCE", 2090):
+        arrived(node, here, "deed", version)
+        until = datetime.datetime(year, 1, 1, tzinfo=datetime.UTC)
+        s3.put_object_retention(**name, Retention={"Mode": mode, "RetainUntilDate": until})
+    arrived(node, here, "deed", version)
+    run = node.cli("replication", "verify", BUCKET, "-data-dir", node.data_dir)
+    assert run.returncode == 1 and "copy: GOVERNANCE until 2091" in run.stdout, run
+
+
 def test_a_key_that_minio_does_not_list_is_not_sent_twice(linked):
     node, here, there = linked
     ids = {}

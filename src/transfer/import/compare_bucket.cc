@@ -99,8 +99,7 @@ Task<void> compare_bucket(ImportRun* run, ImportLedger* ledger) {
     ListingMerge merge(run, ledger, *id);
     const bool is_compared = co_await merge.run();
     if (!is_compared) co_return;
-    const proto::ImportCounts& counts = ledger->bucket().counts();
-    if (counts.left_out() > 0 || counts.missing() > 0 || counts.different() > 0) {
+    if (has_faults(ledger->bucket().counts())) {
         std::string text = fmt::format(
             "the bucket is not complete, so no lifecycle rule acts on it. Import it again, or let "
             "rules act: hamster import wake {}",

@@ -9,6 +9,7 @@
 
 #include "base/encoding.h"
 #include "crypto/digest.h"
+#include "transfer/seen_version.h"
 
 namespace hamster::transfer {
 
@@ -19,47 +20,32 @@ std::uint64_t compared_date_of(const s3client::ListedVersion& version) {
     return version.id.empty() ? version.modified_ms / 1000 * 1000 : version.modified_ms;
 }
 
-// Empty: they are equal.
-std::string difference_of_listed(const s3client::ListedVersion& there,
-                                 const s3client::ListedVersion& here) {
-    if (there.is_marker != here.is_marker) return "it is a delete marker on one side only";
-    if (!there.is_marker && there.size != here.size) {
-        return fmt::format("it has {} bytes at the source, and {} here", there.size, here.size);
-    }
-    if (!there.is_marker && there.etag != here.etag) {
-        return fmt::format("its ETag is {} at the source, and {} here", there.etag, here.etag);
-    }
-    if (compared_date_of(there) != compared_date_of(here)) {
-        return fmt::format("its date is {} at the source, and {} here",
-                           base::iso8601(there.modified_ms), base::iso8601(here.modified_ms));
-    }
-    return {};
+SeenVersion seen_by_import(const s3client::ListedVersion& version) {
+    SeenVersion seen = seen_in_listing(version);
+    seen.modified_ms = compared_date_of(version);
+    return seen;
 }
 
 void judge_namesakes(const s3client::ListedVersion& there, const ComparedVersion& here,
                      bool is_in_order, ImportTally* tally) {
-    proto::ImportCounts& counts = tally->counts;
-    const std::string difference = difference_of_listed(there, here.listed);
-    if (difference.empty() && is_in_order) {
+    VersionComparison found = compare_versions(seen_by_import(there), seen_by_import(here.listed));
+    const bool is_overwritten = here.is_written_here && !found.is_equal();
+    if (!is_in_order) found.add_wrong_order();
+    if (found.is_equal()) {
+        proto::ImportCounts& counts = tally->counts;
         counts.set_equal(counts.equal() + 1);
         counts.set_equal_bytes(counts.equal_bytes() + (there.is_marker ? 0 : there.size));
-    } else if (!difference.empty() && here.is_written_here) {
-        counts.set_written_here(counts.written_here() + 1);
+    } else if (is_overwritten) {
         tally->find(proto::Finding::WRITTEN_HERE, there,
-                    "a client has written it here, and it stays: " + difference);
+                    "a client has written it here, and it stays: " + found.text());
     } else {
-        counts.set_different(counts.different() + 1);
-        tally->find(proto::Finding::DIFFERENT, there,
-                    difference.empty() ? "it has another place among the versions of its key here"
-                                       : difference);
+        tally->find(proto::Finding::DIFFERENT, there, found.text());
     }
 }
 
 void judge_only_here(const ComparedVersion& here, bool is_live_there, ImportTally* tally) {
-    proto::ImportCounts& counts = tally->counts;
     const bool covers = is_live_there && here.listed.is_latest;
     const auto differs = [&](std::string_view why) {
-        counts.set_different(counts.different() + 1);
         tally->find(proto::Finding::DIFFERENT, here.listed, why);
     };
     if (covers && here.expires_only_here) {
@@ -68,7 +54,6 @@ void judge_only_here(const ComparedVersion& here, bool is_live_there, ImportTall
             "rule expires it. Give the bucket the rules of the source, and delete this version "
             "here");
     } else if (here.is_written_here) {
-        counts.set_written_here(counts.written_here() + 1);
         tally->find(
             proto::Finding::WRITTEN_HERE, here.listed,
             fmt::format("{}{}",
@@ -84,7 +69,6 @@ void judge_only_here(const ComparedVersion& here, bool is_live_there, ImportTall
             "the source has removed this version, and serves an older one. Here it is still the "
             "current one: delete this version here");
     } else {
-        counts.set_deleted_at_source(counts.deleted_at_source() + 1);
         tally->find(proto::Finding::DELETED_AT_SOURCE, here.listed,
                     "the source does not have it any more; it stays here");
     }
@@ -130,7 +114,6 @@ void compare_sides(ComparedSide* source, ComparedSide* own, ImportTally* tally) 
             const bool is_in_order = matched[rank++] == partner->second;
             judge_namesakes(there[i].listed, here[partner->second], is_in_order, tally);
         } else {
-            tally->counts.set_missing(tally->counts.missing() + 1);
             tally->find(proto::Finding::MISSING, there[i].listed, "only the source has it");
         }
     }

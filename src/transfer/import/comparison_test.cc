@@ -136,6 +136,23 @@ TEST(ImportChunks, AGapIsFilledFromTheVersionAboveIt) {
     EXPECT_EQ(storing_order(chunk, 2), (std::vector<std::size_t>{1, 0, 2, 3, 4}));
 }
 
+TEST(ImportCounters, EachFieldOfTheSchemaHasItsRowAndIsSummed) {
+    const auto* const schema = proto::ImportCounts::descriptor();
+    ASSERT_EQ(std::ssize(import_counters()), schema->field_count());
+    int index = 0;
+    std::string faults;
+    for (const ImportCounter& counter : import_counters()) {
+        ASSERT_EQ(counter.name, schema->field(index++)->name());
+        proto::ImportCounts one;
+        counter.add(3, &one);
+        proto::ImportCounts sum = one;
+        add_counts(one, &sum);
+        EXPECT_EQ(counter.in(sum), 6U);
+        if (has_faults(sum)) faults.append(counter.name).append(" ");
+    }
+    EXPECT_EQ(faults, "left_out missing different ");
+}
+
 TEST(ImportTallies, FindingsBeyondTheLimitAreStillCounted) {
     ImportTally key;
     for (int chunk = 0; chunk < 3; ++chunk) {

@@ -8,10 +8,9 @@
 
 #include "proto/transfer.pb.h"
 #include "s3client/listings.h"
+#include "transfer/import/counters.h"
 
 namespace hamster::transfer {
-
-void add_counts(const proto::ImportCounts& more, proto::ImportCounts* sum);
 
 struct ImportTally {
     // A key can have millions of versions. Further findings are only counted.
@@ -23,7 +22,7 @@ struct ImportTally {
     std::size_t named_bytes = 0;
     std::uint64_t unnamed = 0;
 
-    // These count NOT_KEPT and LEFT_OUT too. The bucket is filled in by the ledger.
+    // These count it too; of a bucket only NOT_KEPT. The bucket is filled in by the ledger.
     void find(proto::Finding::Kind kind, const s3client::ListedVersion& of, std::string_view text);
     void find_of_bucket(proto::Finding finding);
     void add(ImportTally other);

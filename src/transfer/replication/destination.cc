@@ -7,6 +7,41 @@
 
 namespace hamster::transfer {
 
+Difference Difference::of(const VersionComparison& found) {
+    using Verdict = VersionComparison::Verdict;
+    return {.kind = found.verdict() == Verdict::kLockedMore  ? Kind::kKept
+                    : found.verdict() == Verdict::kUnchecked ? Kind::kUnchecked
+                                                             : Kind::kDifferent,
+            .text = found.text()};
+}
+
+Difference Difference::missing() {
+    return {.kind = Kind::kMissing, .text = "the remote does not have it"};
+}
+
+Difference Difference::owed() {
+    return {.kind = Kind::kOwed, .text = "it is on its way, or has failed"};
+}
+
+Difference Difference::only_there(bool covers) {
+    if (!covers) return {.kind = Kind::kOnlyThere, .text = "only the remote has it, under this id"};
+    return {.kind = Kind::kCovers,
+            .text =
+                "only the remote has it, and there it hides the object that is current here. "
+                "Delete this version there"};
+}
+
+void Difference::leave_out(std::string_view why) {
+    kind = Kind::kLeftOut;
+    text.append(": ").append(why);
+}
+
+void ComparedPage::add(Difference difference, const std::string& key, const std::string& id) {
+    difference.key = key;
+    difference.version = id.empty() ? "null" : id;
+    differences.push_back(std::move(difference));
+}
+
 std::string_view why_left_out(const proto::Version& version, std::uint64_t link, bool is_wanted) {
     if (meta::is_replica(version)) {
         return "it is a replica, and replicas are not sent on. A Hamster can fetch it with "

@@ -13,6 +13,7 @@
 #include "meta/view/links.h"
 #include "s3client/client.h"
 #include "transfer/context.h"
+#include "transfer/seen_version.h"
 #include "transfer/throttle.h"
 
 namespace hamster::transfer {
@@ -55,15 +56,20 @@ struct Difference {
         kCovers,     // the same, and it lies on top of an object that is current here
         kKept,       // the remote has a longer lock, or cannot hold something: no fault
         kLeftOut,    // it is missing or differs, and is not to be sent: no fault
+        kUnchecked,  // it could not be compared
     };
     Kind kind = Kind::kMissing;
     std::string key = {};
     std::string version = {};  // as clients see it
-    std::string text = {};
+    std::string text = {};     // empty: there is no difference
+
+    // These without key and version.
+    static Difference of(const VersionComparison& found);
+    static Difference missing();
+    static Difference owed();
+    static Difference only_there(bool covers);
+    void leave_out(std::string_view why);
 };
-inline constexpr std::string_view kCoversText =
-    "only the remote has it, and there it hides the object that is current here. Delete this "
-    "version there";
 // Why the link does not send a version that people may expect at the remote. Empty: it does, or no
 // rule has ever asked for it.
 std::string_view why_left_out(const proto::Version& version, std::uint64_t link, bool is_wanted);
@@ -73,6 +79,9 @@ struct ComparedPage {
     std::uint64_t equal_bytes = 0;
     std::vector<Difference> differences = {};
     std::string next = {};  // where it goes on, as text; empty: this is the end
+
+    // `id`: as clients see it; empty: null.
+    void add(Difference difference, const std::string& key, const std::string& id);
 };
 
 class Destination {

@@ -7,9 +7,7 @@
 #include "meta/schema/origin.h"
 #include "meta/schema/replication.h"
 #include "meta/view/named_versions.h"
-#include "s3/ops/foreign/judging.h"
 #include "s3/ops/foreign/replica_wire.h"
-#include "s3/ops/object_headers.h"
 #include "transfer/replication/hamster_wire.h"
 
 namespace hamster::transfer {
@@ -28,71 +26,6 @@ template <class T>
 Outcome<T> for_link(Result<T> result) {
     if (!result) return std::unexpected(s3client::Failure{.message = result.error().context});
     return std::move(*result);
-}
-
-std::string shown(const std::string& id) { return id.empty() ? "null" : base::as_valid_utf8(id); }
-
-// An import stores the type that a version without one is served with.
-std::string_view served_type(const proto::ObjectHeaders& headers) {
-    if (headers.content_type().empty()) return "binary/octet-stream";
-    return headers.content_type();
-}
-
-std::vector<std::string_view> differing_headers(const proto::ObjectHeaders& a,
-                                                const proto::ObjectHeaders& b) {
-    std::vector<std::string_view> names;
-    const auto name_if = [&names](bool differs, std::string_view name) {
-        if (differs) names.push_back(name);
-    };
-    const auto is_same = [](const proto::Pair& x, const proto::Pair& y) {
-        return x.name() == y.name() && x.value() == y.value();
-    };
-    name_if(served_type(a) != served_type(b), "Content-Type");
-    name_if(a.cache_control() != b.cache_control(), "Cache-Control");
-    name_if(a.content_disposition() != b.content_disposition(), "Content-Disposition");
-    name_if(a.content_encoding() != b.content_encoding(), "Content-Encoding");
-    name_if(a.content_language() != b.content_language(), "Content-Language");
-    name_if(a.expires() != b.expires(), "Expires");
-    name_if(a.website_redirect() != b.website_redirect(), "website redirect");
-    name_if(s3::ops::storage_class_of(a) != s3::ops::storage_class_of(b), "storage class");
-    name_if(!std::ranges::is_permutation(a.user_metadata(), b.user_metadata(), is_same),
-            "user metadata");
-    name_if(!s3::ops::has_same_tags(a, b), "tags");
-    return names;
-}
-
-struct Verdict {
-    std::string faults = {};
-    std::string kept = {};
-};
-
-Verdict verdict_on(const proto::Version& here, const proto::Version& there) {
-    Verdict verdict;
-    const auto fault_if = [&verdict](bool differs, std::string_view what) {
-        if (differs) verdict.faults.append(verdict.faults.empty() ? "" : ", ").append(what);
-    };
-    fault_if(here.delete_marker() != there.delete_marker(), "kind");
-    // An import from a Hamster gets whole seconds.
-    fault_if(here.modified_ms() / 1000 != there.modified_ms() / 1000, "date");
-    if (here.delete_marker() || there.delete_marker()) return verdict;
-    fault_if(here.etag() != there.etag(), "ETag");
-    fault_if(here.size() != there.size(), "size");
-    for (const std::string_view name : differing_headers(here.headers(), there.headers())) {
-        fault_if(true, name);
-    }
-    const proto::Retention& ours = here.retention();
-    const proto::Retention& theirs = there.retention();
-    const bool is_stricter = theirs.mode() > ours.mode() || theirs.until_ms() > ours.until_ms();
-    const bool is_weaker = theirs.mode() < ours.mode() || theirs.until_ms() < ours.until_ms();
-    fault_if(is_weaker, "retention");
-    if (is_stricter) verdict.kept = "its retention there is longer or stricter";
-    const bool is_held_here = here.legal_hold() == proto::LEGAL_HOLD_ON;
-    const bool is_held_there = there.legal_hold() == proto::LEGAL_HOLD_ON;
-    fault_if(is_held_here && !is_held_there, "legal hold");
-    if (is_held_there && !is_held_here) {
-        s3::ops::add_to_note(&verdict.kept, "it has a legal hold there");
-    }
-    return verdict;
 }
 
 class Comparison {
@@ -153,9 +86,7 @@ class Comparison {
             CO_TRY_ASSIGN(const auto newest, for_link(view_.newest(parts_->bucket, key)));
             const bool covers = is_on_top && newest && !newest->delete_marker() &&
                                 meta::copy_of(*newest, parts_->link) != nullptr;
-            page_.differences.push_back({covers ? Kind::kCovers : Kind::kOnlyThere,
-                                         base::as_valid_utf8(key), shown(entry.id()),
-                                         std::string(covers ? kCoversText : "it is only there")});
+            page_.add(Difference::only_there(covers), key, entry.id());
         }
         if (!listed.has_next()) co_return std::move(page_);
         if (listed.next().key() == cursor_.after().key() &&
@@ -214,32 +145,28 @@ class Comparison {
 
     Outcome<> judge(const meta::VersionEntry& entry, const Entry* there,
                     const std::string& newer_place) {
-        Difference difference{Kind::kMissing, entry.key, shown(meta::shown_id_of(entry.version)),
-                              "it is not there"};
+        Difference difference = Difference::missing();
         if (there != nullptr) {
-            Verdict verdict = verdict_on(entry.version, there->version());
+            VersionComparison found =
+                compare_versions(seen_in_full(entry.version), seen_in_full(there->version()));
             if (is_wanted(entry) && !newer_place.empty() && there->place() >= newer_place) {
-                verdict.faults += verdict.faults.empty() ? "order" : ", order";
+                found.add_wrong_order();
             }
-            if (verdict.faults.empty() && verdict.kept.empty()) {
+            if (found.is_equal()) {
                 ++page_.equal;
                 page_.equal_bytes += entry.version.size();
                 return {};
             }
-            difference.kind = verdict.faults.empty() ? Kind::kKept : Kind::kDifferent;
-            difference.text =
-                verdict.faults.empty() ? verdict.kept : "it differs in " + verdict.faults;
+            difference = Difference::of(found);
         }
         TRY_ASSIGN(const bool is_on_its_way, is_owed(entry));
         const std::string_view why = why_left_out(entry.version, parts_->link, is_wanted(entry));
         if (is_on_its_way) {
-            difference.kind = Kind::kOwed;
-            difference.text = "it is on its way, or has failed";
+            difference = Difference::owed();
         } else if (!why.empty() && difference.kind != Kind::kKept) {
-            difference.kind = Kind::kLeftOut;
-            difference.text.append(": ").append(why);
+            difference.leave_out(why);
         }
-        page_.differences.push_back(std::move(difference));
+        page_.add(std::move(difference), entry.key, meta::shown_id_of(entry.version));
         return {};
     }
 

@@ -64,7 +64,11 @@ runtime::Task<s3client::Outcome<Spot>> find_spot(const LinkParts* parts, const S
 // nullopt: it is gone.
 runtime::Task<s3client::Outcome<std::optional<s3client::Described>>> describe_there(
     const LinkParts* parts, s3client::VersionName name);
-// other_store_compare.cc
+// These two in other_store_compare.cc. `shown`: by HEAD, with its tags; nullopt: it is only listed.
+VersionComparison compare_with_copy(const proto::Version& here,
+                                    const s3client::ListedVersion& listed,
+                                    const std::optional<proto::Version>& shown,
+                                    std::uint64_t now_ms);
 runtime::Task<s3client::Outcome<ComparedPage>> compare_page(const LinkParts* parts,
                                                             std::string after);
 

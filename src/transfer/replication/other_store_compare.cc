@@ -150,56 +150,25 @@ std::vector<std::size_t> match_copies(std::uint64_t link, KeySides* sides) {
     return copies;
 }
 
-bool has_same_metadata(const proto::ObjectHeaders& here, const proto::Version& copy) {
-    const proto::ObjectHeaders& there = copy.headers();
-    const auto metadata_of = [](const proto::ObjectHeaders& headers) {
-        std::map<std::string, std::string> pairs;
-        for (const proto::Pair& pair : headers.user_metadata()) {
-            // Some stores drop a header without a value.
-            if (pair.name() != kMarkName && !pair.value().empty())
-                pairs[pair.name()] = pair.value();
-        }
-        return pairs;
-    };
-    // Each store has its own default type, and its own way to write Expires.
-    return (here.content_type().empty() || here.content_type() == there.content_type()) &&
-           here.cache_control() == there.cache_control() &&
-           here.content_disposition() == there.content_disposition() &&
-           here.content_encoding() == there.content_encoding() &&
-           here.content_language() == there.content_language() &&
-           metadata_of(here) == metadata_of(there);
-}
-
-// Empty text: they are equal.
-Difference difference_of_copy(const proto::Version& here, const proto::Version& there,
-                              const std::vector<proto::Pair>& tags, std::uint64_t now_ms) {
-    const auto differs = [](std::string_view what) {
-        return Difference{.kind = Difference::Kind::kDifferent,
-                          .text = fmt::format("the copy has {}", what)};
-    };
-    if (here.size() != there.size()) return differs("another size");
-    // The ETag of an encrypted object is no MD5, and that of an imported one need not be.
-    if (!there.has_encryption() && !here.has_origin() && here.etag() != there.etag())
-        return differs("another ETag");
-    if (!has_same_metadata(here.headers(), there)) return differs("other metadata");
-    if (!has_these_tags(here, tags)) return differs("other tags");
-    const MissingLocks missing = missing_locks(here, there, now_ms);
-    if (missing.hold) return differs("no legal hold");
-    if (missing.retention) return differs("a shorter or weaker retention");
-    const MissingLocks more = missing_locks(there, here, now_ms);
-    if (more.hold || more.retention) {
-        return {.kind = Difference::Kind::kKept,
-                .text = "the copy is locked longer. Replication never lifts a lock"};
+// Without what such stores change, whichever side it is of.
+SeenVersion seen_at_any_store(const proto::Version& version) {
+    SeenVersion seen = seen_in_full(version);
+    seen.content_type = version.headers().content_type();  // each has its own default
+    // Some drop a header without a value, and some keep whole seconds.
+    if (seen.user_metadata) {
+        std::erase_if(*seen.user_metadata, [](const auto& pair) {
+            return pair.first == kMarkName || pair.second.empty();
+        });
     }
-    return {};
+    if (seen.retention) seen.retention->until_ms -= seen.retention->until_ms % 1000;
+    return seen;
 }
 
 // `copy` is null if there is none. Empty text: there is nothing to say.
 Task<Outcome<Difference>> judge_version(const LinkParts* parts, const VersionHere* here,
                                         const VersionThere* copy) {
     using Kind = Difference::Kind;
-    if (here->is_owed)
-        co_return Difference{.kind = Kind::kOwed, .text = "it is on its way, or has failed"};
+    if (here->is_owed) co_return Difference::owed();
     if (copy == nullptr) {
         const proto::Copy* noted = meta::copy_of(here->version, parts->link);
         if (here->version.delete_marker() && noted != nullptr &&
@@ -212,15 +181,19 @@ Task<Outcome<Difference>> judge_version(const LinkParts* parts, const VersionHer
             co_return Difference{.kind = Kind::kKept,
                                  .text = "the remote keeps no versions of a folder"};
         }
-        co_return Difference{.kind = Kind::kMissing, .text = "the remote does not have it"};
+        co_return Difference::missing();
     }
-    if (!copy->described) co_return Difference{};
-    const proto::Version& there = copy->described->version;
-    s3client::VersionName name{parts->remote_bucket, copy->listed.key, id_there(copy->listed)};
-    const auto tags = co_await s3client::tags_of(parts->client, std::move(name));
-    CO_TRY(tags);
-    co_return difference_of_copy(here->version, there, *tags,
-                                 parts->context->world->clock.unix_ms());
+    std::optional<proto::Version> shown;
+    if (copy->described) {
+        proto::Version there = copy->described->version;
+        s3client::VersionName name{parts->remote_bucket, copy->listed.key, id_there(copy->listed)};
+        const auto tags = co_await s3client::tags_of(parts->client, std::move(name));
+        CO_TRY(tags);
+        there.mutable_headers()->mutable_tags()->Assign(tags->begin(), tags->end());
+        shown = std::move(there);
+    }
+    co_return Difference::of(compare_with_copy(here->version, copy->listed, shown,
+                                               parts->context->world->clock.unix_ms()));
 }
 
 Task<Outcome<>> compare_key(const LinkParts* parts, std::string key, KeySides* sides,
@@ -228,7 +201,7 @@ Task<Outcome<>> compare_key(const LinkParts* parts, std::string key, KeySides* s
     using Kind = Difference::Kind;
     if (std::max(sides->here.size(), sides->there.size()) > kMostVersionsOfKey) {
         page->differences.push_back(
-            {.kind = Kind::kKept,
+            {.kind = Kind::kUnchecked,
              .key = key,
              .text =
                  fmt::format("not compared: it has more than {} versions", kMostVersionsOfKey)});
@@ -255,18 +228,15 @@ Task<Outcome<>> compare_key(const LinkParts* parts, std::string key, KeySides* s
             CO_TRY_ASSIGN(difference, judged);
         }
         if (!why.empty() && !difference.text.empty() && difference.kind != Kind::kOwed) {
-            difference.kind = Kind::kLeftOut;
-            difference.text.append(": ").append(why);
+            difference.leave_out(why);
         }
         if (copy != nullptr && std::exchange(above, copies[at]) > copies[at]) {
-            difference = {.kind = Kind::kDifferent,
-                          .text = "its copy is above that of a newer version"};
+            VersionComparison found;
+            found.add_wrong_order();
+            difference = Difference::of(found);
         }
         if (!difference.text.empty()) {
-            const std::string id = meta::shown_id_of(here.version);
-            difference.key = key;
-            difference.version = id.empty() ? "null" : id;
-            page->differences.push_back(std::move(difference));
+            page->add(std::move(difference), key, meta::shown_id_of(here.version));
         } else if (here.is_wanted || !why.empty()) {
             ++page->equal;
             page->equal_bytes += here.version.size();
@@ -277,16 +247,34 @@ Task<Outcome<>> compare_key(const LinkParts* parts, std::string key, KeySides* s
     for (const VersionThere& there : sides->there) {
         if (there.is_matched) continue;
         const bool covers = has_current_copy && &there == &sides->there.front();
-        page->differences.push_back(
-            {.kind = covers ? Kind::kCovers : Kind::kOnlyThere,
-             .key = key,
-             .version = s3client::one_line(id_there(there.listed)),
-             .text = std::string(covers ? kCoversText : "only the remote has it, under this id")});
+        page->add(Difference::only_there(covers), key, s3client::one_line(there.listed.id));
     }
     co_return Outcome<>();
 }
 
 }  // namespace
+
+VersionComparison compare_with_copy(const proto::Version& here,
+                                    const s3client::ListedVersion& listed,
+                                    const std::optional<proto::Version>& shown,
+                                    std::uint64_t now_ms) {
+    SeenVersion original = seen_at_any_store(here);
+    SeenVersion copy = shown ? seen_at_any_store(*shown) : seen_in_listing(listed);
+    // Such a store makes these itself, writes them in its own way, or drops them.
+    original.modified_ms.reset();
+    original.storage_class.reset();
+    original.expires.reset();
+    original.website_redirect.reset();
+    if (here.headers().content_type().empty()) original.content_type.reset();
+    // The ETag of an encrypted object is no MD5, and that of an imported one need not be.
+    if (here.has_origin() || (shown && shown->has_encryption())) original.etag.reset();
+    // A retention that has ended cannot be sent.
+    if (!is_retained(here, now_ms)) {
+        original.retention = SeenVersion::Retention{};
+        if (shown && !is_retained(*shown, now_ms)) copy.retention = original.retention;
+    }
+    return compare_versions(original, copy);
+}
 
 Task<Outcome<ComparedPage>> compare_page(const LinkParts* parts, std::string after) {
     const auto key = base::hex_decode(after);

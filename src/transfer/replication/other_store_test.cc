@@ -25,6 +25,42 @@ TEST(OtherStore, ALockThereOnlyGrows) {
     EXPECT_EQ(longer.until_ms(), 200'000U);
 }
 
+using Verdict = VersionComparison::Verdict;
+
+Verdict verdict_on(const proto::Version& here, const std::optional<proto::Version>& there,
+                   std::uint64_t now_ms = 0) {
+    return other_store::compare_with_copy(here, {}, there, now_ms).verdict();
+}
+
+TEST(OtherStore, ALongerGovernanceIsNoCopyOfCompliance) {
+    const auto soft = retained(proto::RETENTION_GOVERNANCE, 200);
+    const auto hard = retained(proto::RETENTION_COMPLIANCE, 100);
+    EXPECT_EQ(verdict_on(hard, soft), Verdict::kDifferent);
+    EXPECT_EQ(verdict_on(hard, soft, 150'000), Verdict::kLockedMore);
+    EXPECT_EQ(verdict_on(hard, soft, 250'000), Verdict::kEqual);
+}
+
+TEST(OtherStore, AVersionThatIsOnlyListedIsNotEqual) {
+    proto::Version here;
+    EXPECT_EQ(verdict_on(here, std::nullopt), Verdict::kUnchecked);
+    here.set_delete_marker(true);
+    EXPECT_TRUE(other_store::compare_with_copy(here, {.is_marker = true}, {}, 0).is_equal());
+}
+
+TEST(OtherStore, ItsHabitsAreNoDifference) {
+    proto::Version here = retained(proto::RETENTION_GOVERNANCE, 100);
+    proto::Version there = here;
+    here.mutable_retention()->set_until_ms(100'999);
+    here.mutable_headers()->add_user_metadata()->set_name("empty");
+    there.set_modified_ms(5000);
+    there.mutable_headers()->set_content_type("application/octet-stream");
+    EXPECT_EQ(verdict_on(here, there), Verdict::kEqual);
+    there.set_etag("other");
+    EXPECT_EQ(verdict_on(here, there), Verdict::kDifferent);
+    there.mutable_encryption();
+    EXPECT_EQ(verdict_on(here, there), Verdict::kEqual);
+}
+
 TEST(OtherStore, KeysThatAFileSystemWouldChangeAreKnown) {
     for (const char* key : {"a", "a/b", "a/", ".a/..b/c."})
         EXPECT_TRUE(other_store::is_tidy_path(key)) << key;

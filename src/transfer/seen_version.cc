@@ -1,0 +1,154 @@
+#include "transfer/seen_version.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <string_view>
+
+#include "base/encoding.h"
+#include "base/units.h"
+#include "s3/ops/lock_headers.h"
+#include "s3/ops/object_headers.h"
+
+namespace hamster::transfer {
+
+namespace {
+
+using Likeness = VersionComparison::Verdict;
+
+SeenVersion::Pairs seen_pairs(const google::protobuf::RepeatedPtrField<proto::Pair>& pairs) {
+    SeenVersion::Pairs seen;
+    for (const proto::Pair& pair : pairs) seen.emplace(pair.name(), pair.value());
+    return seen;
+}
+
+template <class T>
+Likeness likeness_of_values(const T& original, const T& copy) {
+    return original == copy ? Likeness::kEqual : Likeness::kDifferent;
+}
+
+// A later end does not make up for a weaker mode, nor the other way round.
+Likeness likeness_of_retentions(const SeenVersion::Retention& original,
+                                const SeenVersion::Retention& copy) {
+    if (copy.mode < original.mode || copy.until_ms < original.until_ms) return Likeness::kDifferent;
+    const bool is_same = copy.mode == original.mode && copy.until_ms == original.until_ms;
+    return is_same ? Likeness::kEqual : Likeness::kLockedMore;
+}
+
+Likeness likeness_of_holds(const bool& original, const bool& copy) {
+    return copy && !original ? Likeness::kLockedMore : likeness_of_values(original, copy);
+}
+
+std::string quoted_date(std::uint64_t ms) { return base::iso8601(ms); }
+std::string quoted_size(std::uint64_t bytes) { return base::count_text(bytes, "byte"); }
+std::string quoted_retention(SeenVersion::Retention retention) {
+    if (retention.mode == proto::RETENTION_NONE) return "none";
+    return fmt::format("{} until {}", s3::ops::name_of(retention.mode),
+                       base::iso8601(retention.until_ms));
+}
+
+struct PropertyCheck {
+    const SeenVersion* original = nullptr;
+    const SeenVersion* copy = nullptr;
+    VersionComparison* found = nullptr;
+
+    template <class T>
+    void operator()(std::string_view name, std::optional<T> SeenVersion::* property,
+                    Likeness (*judge)(const T&, const T&) = likeness_of_values<T>,
+                    std::string (*quote)(T) = nullptr) const {
+        const std::optional<T>& wanted = original->*property;
+        const std::optional<T>& got = copy->*property;
+        if (!wanted) return;
+        if (!got) {
+            found->unchecked.emplace_back(name);
+            return;
+        }
+        const Likeness likeness = judge(*wanted, *got);
+        if (likeness == Likeness::kEqual) return;
+        std::string text(name);
+        if (quote != nullptr) {
+            text += fmt::format(" (original: {}; copy: {})", quote(*wanted), quote(*got));
+        }
+        (likeness == Likeness::kLockedMore ? found->locked_more : found->different)
+            .push_back(std::move(text));
+    }
+};
+
+}  // namespace
+
+SeenVersion seen_in_listing(const s3client::ListedVersion& listed) {
+    return {.is_marker = listed.is_marker,
+            .modified_ms = listed.modified_ms,
+            .etag = listed.etag,
+            .size = listed.size};
+}
+
+SeenVersion seen_in_full(const proto::Version& version) {
+    const proto::ObjectHeaders& headers = version.headers();
+    const proto::Retention& retention = version.retention();
+    return {.is_marker = version.delete_marker(),
+            .modified_ms = version.modified_ms() / 1000 * 1000,
+            .etag = version.etag(),
+            .size = version.size(),
+            .content_type =
+                headers.content_type().empty() ? "binary/octet-stream" : headers.content_type(),
+            .cache_control = headers.cache_control(),
+            .content_disposition = headers.content_disposition(),
+            .content_encoding = headers.content_encoding(),
+            .content_language = headers.content_language(),
+            .expires = headers.expires(),
+            .website_redirect = headers.website_redirect(),
+            .storage_class = std::string(s3::ops::storage_class_of(headers)),
+            .user_metadata = seen_pairs(headers.user_metadata()),
+            .tags = seen_pairs(headers.tags()),
+            .retention = SeenVersion::Retention{retention.mode(), retention.until_ms()},
+            .is_held = version.legal_hold() == proto::LEGAL_HOLD_ON};
+}
+
+VersionComparison::Verdict VersionComparison::verdict() const {
+    if (!different.empty()) return Verdict::kDifferent;
+    if (!unchecked.empty()) return Verdict::kUnchecked;
+    return locked_more.empty() ? Verdict::kEqual : Verdict::kLockedMore;
+}
+
+std::string VersionComparison::text() const {
+    switch (verdict()) {
+        case Verdict::kDifferent:
+            return fmt::format("it differs in {}", fmt::join(different, ", "));
+        case Verdict::kUnchecked:
+            return fmt::format("the copy does not show its {}", fmt::join(unchecked, ", "));
+        case Verdict::kLockedMore:
+            return fmt::format("the copy is locked more, by its {}", fmt::join(locked_more, ", "));
+        case Verdict::kEqual:
+            break;
+    }
+    return {};
+}
+
+VersionComparison compare_versions(const SeenVersion& original, const SeenVersion& copy) {
+    VersionComparison found;
+    const PropertyCheck check{&original, &copy, &found};
+    if (original.is_marker != copy.is_marker) {
+        found.different.push_back(fmt::format("kind (only the {} is a delete marker)",
+                                              copy.is_marker ? "copy" : "original"));
+    }
+    check("date", &SeenVersion::modified_ms, likeness_of_values, quoted_date);
+    if (original.is_marker || copy.is_marker) return found;
+    check("ETag", &SeenVersion::etag);
+    check("size", &SeenVersion::size, likeness_of_values, quoted_size);
+    check("Content-Type", &SeenVersion::content_type);
+    check("Cache-Control", &SeenVersion::cache_control);
+    check("Content-Disposition", &SeenVersion::content_disposition);
+    check("Content-Encoding", &SeenVersion::content_encoding);
+    check("Content-Language", &SeenVersion::content_language);
+    check("Expires", &SeenVersion::expires);
+    check("website redirect", &SeenVersion::website_redirect);
+    check("storage class", &SeenVersion::storage_class);
+    check("user metadata", &SeenVersion::user_metadata);
+    check("tags", &SeenVersion::tags);
+    check("retention", &SeenVersion::retention, likeness_of_retentions, quoted_retention);
+    check("legal hold", &SeenVersion::is_held, likeness_of_holds);
+    return found;
+}
+
+}  // namespace hamster::transfer
