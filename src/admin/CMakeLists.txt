@@ -19,13 +19,14 @@ hamster_room(admin
         ops/unsafe_objects.cc ops/usage.cc ops/users.cc
         ops/feed/target_status.cc ops/feed/webhooks.cc
         ops/transfer/link_status.cc ops/transfer/remotes.cc ops/transfer/replication.cc
-        ops/transfer/replica_consent.cc
+        ops/transfer/replica_consent.cc ops/transfer/import_report.cc ops/transfer/link_comparison.cc
         ops/metrics.cc metrics/activity.cc metrics/disk_trend.cc metrics/history.cc metrics/recorder.cc
         metrics/status_gauges.cc metrics/totals.cc metrics/vitals.cc
     COLD . BUT credentials|root_pairs
     UNITS ops/feed/|ops/transfer/ ops/ operation.cc
     DEPS hamster_transfer hamster_feed hamster_iam hamster_cluster hamster_reconcile ext_boost_json)
 hamster_test(admin SOURCES
+    ops/transfer/reports_test.cc
     metrics/activity_test.cc metrics/disk_trend_test.cc metrics/history_test.cc metrics/totals_test.cc
     change_log_test.cc fields_test.cc openapi_test.cc operation_test.cc ops/redaction_test.cc
     alarms/assessment_test.cc alarms/key_comparison_test.cc alarms/standing_alarms_test.cc)

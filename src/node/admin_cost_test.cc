@@ -205,6 +205,7 @@ std::vector<Verb> import_verbs() {
         {"/v1/imports/get", "{}"},
         {"/v1/imports/buckets", "{}", 404},
         {"/v1/imports/findings", "{}", 404},
+        {"/v1/imports/report", "{}", 404},
         {"/v1/imports/limit", R"({"limit_bytes_per_s":1})", 404},
         {"/v1/imports/stop", "{}", 404},
         {"/v1/imports/wake", R"({"bucket":"second"})"},

@@ -120,7 +120,8 @@ def test_what_is_left_out_is_named(hamster, s3, fresh, open_console):
 
     console = open_console(fresh.admin).sign_in(at="import/1")
     page = console.page
-    expect(page.get_by_role("alert")).to_contain_text("Not complete")
+    expect(page.get_by_role("alert")).to_contain_text("NOT complete")
+    expect(console.row("Lifecycle rules rest")).to_contain_text("Left out: 110")
     rows = page.get_by_role("table", name="Findings").locator("tbody tr")
     expect(rows).to_have_count(200)
     expect(rows.filter(has_text="sealed/<b>").first).to_be_visible()
@@ -130,6 +131,7 @@ def test_what_is_left_out_is_named(hamster, s3, fresh, open_console):
     expect(rows).to_have_count(admin.call("v1/imports/get").ok()["import"]["findings"])
     text = report(console, "As text")
     assert text.count("sealed/<b>") == 220 and "\u202e" not in text
+    assert text == fresh.cli("import", "report", "-data-dir", fresh.data_dir).stdout
 
     console.button("Wake the lifecycle rules of sealed").click()
     submit(console, "Wake")

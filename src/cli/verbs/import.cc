@@ -13,6 +13,7 @@
 #include <tuple>
 
 #include "admin/ops/transfer/import_iam.h"
+#include "admin/ops/transfer/import_report.h"
 #include "admin/ops/transfer/imports.h"
 #include "base/encoding.h"
 #include "base/text.h"
@@ -21,7 +22,6 @@
 #include "cli/document_file.h"
 #include "cli/progress.h"
 #include "cli/rate_flag.h"
-#include "cli/text/import_text.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
 
@@ -32,7 +32,7 @@ namespace json = boost::json;
 namespace {
 
 constexpr int kExitImportLacks = 4;
-constexpr std::uint64_t kImportFindingsShown = 10;
+constexpr int kImportFindingsShown = 10;
 
 // 0 if it is not given.
 Result<std::uint32_t> import_flag_number(const Args& args, std::string_view flag) {
@@ -166,60 +166,27 @@ Result<void> each_import_bucket(const Args& args, std::uint64_t number,
     return {};
 }
 
-// Answers how many there were.
-Result<std::uint64_t> each_import_finding(
-    const Args& args, std::uint64_t number, std::uint64_t at_most,
-    const std::function<void(const admin::ImportFinding&)>& visit) {
-    std::uint64_t count = 0;
-    for (std::optional<std::uint64_t> after = 0; after && count < at_most;) {
-        TRY_ASSIGN(const auto page,
-                   ask(args, admin::list_import_findings, {.number = number, .after = *after}));
-        for (const admin::ImportFinding& finding : page.findings) {
-            if (count == at_most) break;
-            visit(finding);
-            ++count;
-        }
-        after = page.next;
-    }
-    return count;
-}
-
-// These two write each page as it comes, so that memory does not grow with the report.
-Result<void> write_import_json(const Args& args, const admin::ImportJob& job, std::ostream& out) {
-    const char* comma = "\n";
-    const auto add = [&](const auto& one) {
-        out << comma << json::serialize(admin::to_json(one));
-        comma = ",\n";
+Result<void> write_import_report(const Args& args, const admin::ImportJob& job, bool as_json,
+                                 std::ostream& out) {
+    admin::ImportReport report{.job = job, .as_json = as_json};
+    report.buckets = [&](const std::string& after) {
+        return ask(args, admin::list_import_buckets, {.number = job.number, .after = after});
     };
-    out << R"({"import":)" << json::serialize(admin::to_json(job)) << ",\n\"buckets\":[";
-    TRY(each_import_bucket(args, job.number, add));
-    out << "],\n\"findings\":[";
-    comma = "\n";
-    TRY_ASSIGN(const std::uint64_t listed,
-               each_import_finding(args, job.number, job.findings, add));
-    out << "],\n\"findings_not_listed\":" << job.findings - listed << "}\n";
-    return {};
-}
-
-Result<void> write_import_text(const Args& args, const admin::ImportJob& job, std::ostream& out) {
-    out << import_summary_text(job) << "\n";
-    TRY(each_import_bucket(args, job.number, [&](const admin::ImportedBucket& bucket) {
-        out << import_bucket_text(job, bucket) << "\n";
-    }));
-    out << "Findings: " << job.findings << "\n";
-    const auto add = [&out](const admin::ImportFinding& one) { out << import_finding_line(one); };
-    TRY_ASSIGN(const std::uint64_t listed,
-               each_import_finding(args, job.number, job.findings, add));
-    if (listed < job.findings) out << "  " << job.findings - listed << " more were only counted\n";
-    out << "\n" << import_verdict_text(job);
+    report.findings = [&](std::uint64_t after) {
+        return ask(args, admin::list_import_findings, {.number = job.number, .after = after});
+    };
+    for (std::optional<std::string> after = ""; after;) {
+        TRY_ASSIGN(const admin::ImportReportPiece piece, report.piece(*after));
+        out << piece.text;
+        after = piece.next;
+    }
     return {};
 }
 
 Result<void> save_import_report(const Args& args, const admin::ImportJob& job,
                                 const std::string& path) {
     std::ofstream file(path, std::ios::binary | std::ios::trunc);
-    TRY(path.ends_with(".json") ? write_import_json(args, job, file)
-                                : write_import_text(args, job, file));
+    TRY(write_import_report(args, job, path.ends_with(".json"), file));
     file.close();
     if (file) return {};
     return fail(Code::kIo, fmt::format("cannot write {}. `hamster import report` prints the report",
@@ -234,15 +201,17 @@ int exit_code_of_import(const admin::ImportJob& job, const std::optional<admin::
 
 Result<void> print_import(const Args& args, std::ostream& out, const admin::ImportJob& job,
                           const std::optional<admin::ImportRoom>& room) {
-    out << import_summary_text(job);
-    if (room && !(job.is_running() && job.stage == "survey")) out << import_room_text(*room);
+    out << admin::import_summary_text(job);
+    if (room && !(job.is_running() && job.stage == "survey")) out << admin::import_room_text(*room);
     if (job.findings > 0) {
         out << "\nFindings: " << job.findings << "\n";
-        TRY(each_import_finding(
-            args, job.number, kImportFindingsShown,
-            [&out](const admin::ImportFinding& one) { out << import_finding_line(one); }));
+        TRY_ASSIGN(const auto page, ask(args, admin::list_import_findings, {.number = job.number}));
+        for (const admin::ImportFinding& one :
+             page.findings | std::views::take(kImportFindingsShown)) {
+            out << admin::import_finding_line(one);
+        }
     }
-    out << "\n" << import_verdict_text(job);
+    out << "\n" << admin::import_verdict_text(job, room);
     if (job.is_running()) return {};
     if (!job.dry_run) {
         TRY(each_import_bucket(args, job.number, [&](const admin::ImportedBucket& bucket) {
@@ -284,10 +253,10 @@ Result<ImportReply> follow_import(const Args& args, Terminal& terminal, std::uin
         }
         if (state.room && !state.room->fits && !state.job->dry_run && !has_warned) {
             line.clear();
-            terminal.err << import_room_text(*state.room);
+            terminal.err << admin::import_room_text(*state.room);
             has_warned = true;
         }
-        line.show(import_progress_text(*state.job));
+        line.show(admin::import_progress_text(*state.job));
         return std::nullopt;
     });
 }
@@ -341,7 +310,8 @@ int run_import(const Args& args, Terminal& terminal) {
         }
         iam = taken->as_sent;
         request->iam = iam_items_to_report(taken->items);
-        if (!args.is_on("json")) terminal.out << iam_import_text(*taken, is_dry_run) << std::flush;
+        if (!args.is_on("json"))
+            terminal.out << admin::iam_import_text(*taken, is_dry_run) << std::flush;
     }
     if (!has_source) {
         if (args.is_on("json")) terminal.out << R"({"iam":)" << json::serialize(iam) << "}\n";
@@ -359,6 +329,8 @@ int run_import(const Args& args, Terminal& terminal) {
     if (code_of_iam != kExitOk && state.job) {
         state.job->complete = false;
         state.as_sent.at("import").as_object()["complete"] = false;
+        state.as_sent.as_object()["verdict"] =
+            admin::to_json(admin::import_verdict(*state.job, state.room));
     }
     const int code = show_import(args, terminal, state);
     if (const auto path = args.value("report"); path && state.job) {
@@ -382,7 +354,7 @@ int run_import_status(const Args& args, Terminal& terminal) {
 int run_import_list(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::list_imports, {}, [](const admin::ImportList& list) {
         std::string text = list.imports.empty() ? "There has been no import.\n" : "";
-        for (const admin::ImportJob& job : list.imports) text += import_list_line(job);
+        for (const admin::ImportJob& job : list.imports) text += admin::import_list_line(job);
         text.pop_back();
         return text;
     });
@@ -395,8 +367,7 @@ int run_import_report(const Args& args, Terminal& terminal) {
     if (!state) return report_failure(terminal, state.error());
     const std::optional<admin::ImportJob>& job = state->job;
     if (!job) return report_error(terminal, {Code::kNotFound, "there has been no import"});
-    const auto written = args.is_on("json") ? write_import_json(args, *job, terminal.out)
-                                            : write_import_text(args, *job, terminal.out);
+    const auto written = write_import_report(args, *job, args.is_on("json"), terminal.out);
     return written ? kExitOk : report_failure(terminal, written.error());
 }
 

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <ostream>
 #include <string>
 #include <utility>
@@ -90,54 +89,38 @@ int run_replication_status(const Args& args, Terminal& terminal) {
                         replication_report_text);
 }
 
-struct Verified {
-    bool has_fault = false;
-    bool has_more_to_offer = false;  // versions that were skipped, or whose locks were lifted here
-};
-
 // Prints each page as it comes: with -json, one line for each.
-Result<Verified> verify_one_link(const Args& args, Terminal& terminal,
-                                 const admin::LinkStatus& link) {
+Result<admin::LinkTotals> verify_one_link(const Args& args, Terminal& terminal,
+                                          const admin::LinkStatus& link) {
     admin::LinkComparisonRequest request{.link = {link.bucket, link.remote, link.remote_bucket}};
     const std::string name = shown_text(link.name());
     const bool is_json = args.is_on("json");
     ProgressLine progress(&terminal);
-    std::map<std::string, std::uint64_t> counts;
-    std::uint64_t equal = 0;
-    std::uint64_t equal_bytes = 0;
-    bool has_fault = false;
+    admin::LinkTotals totals;
     for (bool goes_on = true; goes_on;) {
         const auto page = ask(args, admin::verify_replication, request);
         progress.clear();
         TRY(page);
-        equal += page->equal;
-        equal_bytes += page->equal_bytes;
+        totals.add(*page);
         if (is_json) show(args, terminal, page->as_sent, "");
         for (const admin::LinkDifference& one : page->differences) {
-            ++counts[one.kind];
-            has_fault = has_fault || one.is_fault();
-            if (is_json || !(one.is_fault() || one.kind == "covers" || args.is_on("all"))) continue;
+            if (is_json || !(one.matters() || args.is_on("all"))) continue;
             terminal.out << fmt::format("{:10}  {}  {}  {}\n", shown_text(one.kind),
                                         shown_text(one.key), shown_text(one.version_id),
                                         shown_text(one.text));
         }
         request.after = page->next;
+        request.totals = totals;
         goes_on = !request.after.empty();
-        if (goes_on) progress.show(fmt::format("{}: {} equal so far", name, equal));
+        if (goes_on) progress.show(fmt::format("{}: {} equal so far", name, totals.equal));
     }
-    const Verified verified{has_fault, counts["left-out"] + counts["kept"] > 0};
-    if (is_json) return verified;
-    terminal.out << fmt::format(
-        "{}: {} equal ({}), {} missing, {} different, {} not sent yet, {} only there, {} kept "
-        "otherwise, {} left out\n",
-        name, equal, base::bytes_text(equal_bytes), counts["missing"], counts["different"],
-        counts["owed"], counts["only-there"] + counts["covers"], counts["kept"],
-        counts["left-out"]);
-    if (link.is_disabled) terminal.out << "Its rules are DISABLED, so new versions do not count.\n";
-    if (counts["left-out"] > 0 && !args.is_on("all")) {
-        terminal.out << "What is left out is NOT protected there. -all names it, and says why.\n";
+    if (is_json) return totals;
+    const admin::ReportVerdict verdict = totals.verdict(link.is_disabled);
+    terminal.out << fmt::format("{}: {}\n{}.\n", name, verdict.text, verdict.title);
+    if (totals.differences.contains("left-out") && !args.is_on("all")) {
+        terminal.out << "-all names what is left out, and says why.\n";
     }
-    return verified;
+    return totals;
 }
 
 int run_replication_verify(const Args& args, Terminal& terminal) {
@@ -156,13 +139,15 @@ int run_replication_verify(const Args& args, Terminal& terminal) {
         has_link = true;
         const auto compared = verify_one_link(args, terminal, link);
         if (!compared) code = report_failure(terminal, compared.error());
-        const Verified found = compared.value_or(Verified{});
-        if (found.has_fault) code = kExitFailed;
+        const admin::LinkTotals found = compared.value_or(admin::LinkTotals{});
+        if (found.has_fault()) code = kExitFailed;
         if (!args.is_on("mend")) {
-            if (found.has_fault) terminal.err << "With -mend, the versions are sent again.\n";
+            if (found.has_fault() && found.can_mend) {
+                terminal.err << "With -mend, the versions are sent again.\n";
+            }
             continue;
         }
-        if (!found.has_fault && !found.has_more_to_offer) continue;
+        if (!found.can_mend) continue;
         const auto begun =
             ask(args, admin::mend_replication, {link.bucket, link.remote, link.remote_bucket});
         if (!begun) return report_failure(terminal, begun.error());

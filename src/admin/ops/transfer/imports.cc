@@ -10,6 +10,7 @@
 
 #include "admin/ops/cluster_status.h"
 #include "admin/ops/metadata_calls.h"
+#include "admin/ops/transfer/import_report.h"
 #include "base/letters.h"
 #include "crypto/certificate_pem.h"
 #include "meta/replica/sealed_proposal.h"
@@ -19,6 +20,7 @@
 #include "placement/profile.h"
 #include "s3client/listings.h"
 #include "shards/kept_free.h"
+#include "transfer/import/counters.h"
 #include "transfer/import/verdicts.h"
 #include "transfer/jobs.h"
 #include "transfer/remotes.h"
@@ -47,28 +49,6 @@ std::string text_from_source(const std::string& bytes) {
     return text;
 }
 
-ImportCounts counts_of_import(const proto::ImportCounts& counts) {
-    return {.keys = counts.keys(),
-            .versions = counts.versions(),
-            .markers = counts.markers(),
-            .bytes = counts.bytes(),
-            .new_versions = counts.new_versions(),
-            .new_bytes = counts.new_bytes(),
-            .copied = counts.copied(),
-            .copied_bytes = counts.copied_bytes(),
-            .updated = counts.updated(),
-            .unchanged = counts.unchanged(),
-            .left_out = counts.left_out(),
-            .locked = counts.locked(),
-            .equal = counts.equal(),
-            .equal_bytes = counts.equal_bytes(),
-            .missing = counts.missing(),
-            .different = counts.different(),
-            .deleted_at_source = counts.deleted_at_source(),
-            .written_here = counts.written_here(),
-            .not_kept = counts.not_kept()};
-}
-
 Result<bool> import_left_a_bucket_out(const meta::View& view, std::uint64_t number) {
     for (std::string after;;) {
         TRY_ASSIGN(const auto page, meta::import_buckets(view, number, after, kImportPageRows));
@@ -95,15 +75,14 @@ Result<ImportJob> job_of_import(const meta::View& view, const proto::Import& row
                   .stage = base::lower_case(proto::ImportProgress::Stage_Name(progress.stage())),
                   .bucket = text_from_source(progress.bucket()),
                   .bucket_count = progress.buckets(),
-                  .counts = counts_of_import(progress.counts()),
+                  .counts = progress.counts(),
                   .findings = row.findings(),
                   .error = text_from_source(progress.error()),
                   .failing_since = time_if_set(progress.failing_since_ms()),
                   .bytes_per_s = progress.bytes_per_s(),
                   .versions_per_s = progress.versions_per_s()};
     if (job.is_running() && progress.seconds_left() > 0) job.seconds_left = progress.seconds_left();
-    if (row.state() == proto::Import::DONE && job.counts.left_out == 0 && job.counts.missing == 0 &&
-        job.counts.different == 0) {
+    if (row.state() == proto::Import::DONE && !transfer::has_faults(job.counts)) {
         TRY_ASSIGN(const bool lacks_bucket, import_left_a_bucket_out(view, row.number()));
         // Users and policies have no bucket, and those that are left out come first.
         TRY_ASSIGN(const auto first, meta::findings(view, row.number(), 0, 1));
@@ -335,7 +314,7 @@ std::optional<ImportRoom> room_for_import(const ClusterStatus& status, const Imp
     }
     if (percent == 0 || disks.empty()) return std::nullopt;
     const std::uint64_t left =
-        std::min(counts.new_bytes - std::min(counts.new_bytes, counts.copied_bytes),
+        std::min(counts.new_bytes() - std::min(counts.new_bytes(), counts.copied_bytes()),
                  std::numeric_limits<std::uint64_t>::max() / 100);
     ImportRoom room{.needed_bytes = left * 100 / percent, .profile = layout.current.profile};
     // No node holds two shards of one object, so a large disk cannot make up for small ones.
@@ -380,13 +359,67 @@ Result<ImportedBucket> bucket_of_import(const meta::View& view, const proto::Imp
                           .was_here = row.was_here(),
                           .left_out = row.is_left_out(),
                           .lifecycle_rests = here && here->lifecycle_rests(),
-                          .counts = counts_of_import(row.counts()),
+                          .counts = row.counts(),
                           .settings = {row.settings().begin(), row.settings().end()},
                           .source_digest = base::hex_encode(base::as_bytes(row.source_digest())),
                           .own_digest = base::hex_encode(base::as_bytes(row.own_digest()))};
 }
 
+Result<ImportBucketPage> page_of_import_buckets(const meta::View& view, std::uint64_t number,
+                                                const std::string& after) {
+    TRY_ASSIGN(const auto rows, meta::import_buckets(view, number, after, kImportPageRows));
+    ImportBucketPage page;
+    for (const proto::ImportBucket& row : rows) {
+        TRY_ASSIGN(ImportedBucket bucket, bucket_of_import(view, row));
+        page.buckets.push_back(std::move(bucket));
+    }
+    if (rows.size() == kImportPageRows) page.next = rows.back().name();
+    return page;
+}
+
+Result<ImportFindingPage> page_of_import_findings(const meta::View& view, std::uint64_t number,
+                                                  std::uint64_t after) {
+    TRY_ASSIGN(const auto rows, meta::findings(view, number, after, kImportPageRows));
+    ImportFindingPage page;
+    page.findings.reserve(rows.size());
+    for (const proto::Finding& row : rows) {
+        page.findings.push_back({.kind = base::lower_case(proto::Finding::Kind_Name(row.kind())),
+                                 .bucket = text_from_source(row.bucket()),
+                                 .key = text_from_source(row.key()),
+                                 .version_id = text_from_source(row.version()),
+                                 .text = text_from_source(row.text())});
+    }
+    if (rows.size() == kImportPageRows) page.next = after + rows.size();
+    return page;
+}
+
 }  // namespace
+
+Fields codec::Of<ImportCounts>::fields() {
+    static std::vector<std::uint64_t> zeros(transfer::import_counters().size());
+    Fields all;
+    for (const auto& counter : transfer::import_counters()) {
+        all.emplace_back(counter.name, &zeros[all.size()]);
+    }
+    return all;
+}
+
+codec::Json codec::Of<ImportCounts>::write(void* value) {
+    boost::json::object object;
+    for (const auto& counter : transfer::import_counters()) {
+        object[counter.name] = counter.in(*static_cast<ImportCounts*>(value));
+    }
+    return object;
+}
+
+Result<void> codec::Of<ImportCounts>::read(const Json& json, void* value) {
+    for (const auto& counter : transfer::import_counters()) {
+        std::uint64_t count = 0;
+        TRY(read_fields(json, {Field(counter.name, &count)}));
+        counter.add(count, static_cast<ImportCounts*>(value));
+    }
+    return {};
+}
 
 Result<void> check_import_request(const BeginImportRequest& request) {
     TRY(source_of_import(request));
@@ -470,10 +503,14 @@ Task<Result<ImportState>> get_import(TransferCall* node, ImportRequest request) 
     };
     auto found = co_await read_on_pool<ImportState>(node, read);
     CO_TRY_ASSIGN(ImportState state, std::move(found));
-    if (!state.job || !(state.job->dry_run || state.job->is_running())) co_return state;
-    const ImportCounts counts = state.job->counts;
-    const ClusterStatus status = co_await cluster_status_for_alarms(*node);
-    state.room = room_for_import(status, counts);
+    if (!state.job) co_return state;
+    const ImportJob job = *state.job;
+    if (job.dry_run || job.is_running()) {
+        const ClusterStatus status = co_await cluster_status_for_alarms(*node);
+        state.room = room_for_import(status, job.counts);
+    }
+    state.verdict = import_verdict(job, state.room);
+    state.labels = import_labels();
     co_return state;
 }
 
@@ -506,15 +543,7 @@ Task<Result<ImportBucketPage>> list_import_buckets(TransferCall* node,
                                                    ImportBucketsRequest request) {
     auto read = [&request](const meta::View& view) -> Result<ImportBucketPage> {
         TRY_ASSIGN(const proto::Import job, import_that_exists(view, request.number));
-        TRY_ASSIGN(const auto rows,
-                   meta::import_buckets(view, job.number(), request.after, kImportPageRows));
-        ImportBucketPage page;
-        for (const proto::ImportBucket& row : rows) {
-            TRY_ASSIGN(ImportedBucket bucket, bucket_of_import(view, row));
-            page.buckets.push_back(std::move(bucket));
-        }
-        if (rows.size() == kImportPageRows) page.next = rows.back().name();
-        return page;
+        return page_of_import_buckets(view, job.number(), request.after);
     };
     auto page = co_await read_on_pool<ImportBucketPage>(node, read);
     co_return page;
@@ -524,23 +553,30 @@ Task<Result<ImportFindingPage>> list_import_findings(TransferCall* node,
                                                      ImportFindingsRequest request) {
     auto read = [request](const meta::View& view) -> Result<ImportFindingPage> {
         TRY_ASSIGN(const proto::Import job, import_that_exists(view, request.number));
-        TRY_ASSIGN(const auto rows,
-                   meta::findings(view, job.number(), request.after, kImportPageRows));
-        ImportFindingPage page;
-        page.findings.reserve(rows.size());
-        for (const proto::Finding& row : rows) {
-            page.findings.push_back(
-                {.kind = base::lower_case(proto::Finding::Kind_Name(row.kind())),
-                 .bucket = text_from_source(row.bucket()),
-                 .key = text_from_source(row.key()),
-                 .version_id = text_from_source(row.version()),
-                 .text = text_from_source(row.text())});
-        }
-        if (rows.size() == kImportPageRows) page.next = request.after + rows.size();
-        return page;
+        return page_of_import_findings(view, job.number(), request.after);
     };
     auto page = co_await read_on_pool<ImportFindingPage>(node, read);
     co_return page;
+}
+
+Task<Result<ImportReportPiece>> get_import_report(TransferCall* node, ImportReportRequest request) {
+    if (request.number == 0 && !request.after.empty()) {
+        co_return fail(Code::kInvalid, R"("after" needs "number": a newer import may have begun)");
+    }
+    auto read = [&request](const meta::View& view) -> Result<ImportReportPiece> {
+        TRY_ASSIGN(const proto::Import row, import_that_exists(view, request.number));
+        ImportReport report{.as_json = request.as_json};
+        TRY_ASSIGN(report.job, job_of_import(view, row));
+        report.buckets = [&](const std::string& after) {
+            return page_of_import_buckets(view, row.number(), after);
+        };
+        report.findings = [&](std::uint64_t after) {
+            return page_of_import_findings(view, row.number(), after);
+        };
+        return report.piece(request.after);
+    };
+    auto piece = co_await read_on_pool<ImportReportPiece>(node, read);
+    co_return piece;
 }
 
 Task<Result<Nothing>> wake_lifecycle(TransferCall* node, WakeLifecycleRequest request) {

@@ -9,52 +9,21 @@
 
 #include "admin/operation.h"
 #include "admin/ops/transfer/import_iam.h"
+#include "admin/ops/transfer/report_verdict.h"
 #include "admin/ops/wire_text.h"
+#include "proto/transfer.pb.h"
 
 namespace hamster::admin {
 
-// As proto::ImportCounts. Versions always include delete markers.
-struct ImportCounts {
-    std::uint64_t keys = 0;
-    std::uint64_t versions = 0;
-    std::uint64_t markers = 0;
-    std::uint64_t bytes = 0;
-    std::uint64_t new_versions = 0;
-    std::uint64_t new_bytes = 0;
-    std::uint64_t copied = 0;
-    std::uint64_t copied_bytes = 0;
-    std::uint64_t updated = 0;
-    std::uint64_t unchanged = 0;
-    std::uint64_t left_out = 0;
-    std::uint64_t locked = 0;
-    std::uint64_t equal = 0;
-    std::uint64_t equal_bytes = 0;
-    std::uint64_t missing = 0;
-    std::uint64_t different = 0;
-    std::uint64_t deleted_at_source = 0;
-    std::uint64_t written_here = 0;
-    std::uint64_t not_kept = 0;
-    Fields fields() {
-        return {{"keys", &keys},
-                {"versions", &versions},
-                {"markers", &markers},
-                {"bytes", &bytes},
-                {"new_versions", &new_versions},
-                {"new_bytes", &new_bytes},
-                {"copied", &copied},
-                {"copied_bytes", &copied_bytes},
-                {"updated", &updated},
-                {"unchanged", &unchanged},
-                {"left_out", &left_out},
-                {"locked", &locked},
-                {"equal", &equal},
-                {"equal_bytes", &equal_bytes},
-                {"missing", &missing},
-                {"different", &different},
-                {"deleted_at_source", &deleted_at_source},
-                {"written_here", &written_here},
-                {"not_kept", &not_kept}};
-    }
+// In JSON it has one number for each row of transfer::import_counters().
+using proto::ImportCounts;
+template <>
+struct codec::Of<ImportCounts> {
+    static Fields fields();
+    static Json write(void* value);
+    static Result<void> read(const Json& json, void* value);
+    static constexpr Type kType{Type::Kind::kMessage, nullptr, fields, write, read,
+                                &typeid(ImportCounts)};
 };
 
 struct ImportJob {
@@ -165,10 +134,24 @@ struct ImportRequest {
     std::uint64_t number = 0;  // 0: the newest
     Fields fields() { return {{"number", &number, kPlain, R"("number" must be a number)"}}; }
 };
+// How to show a counter, and the findings of the same name.
+struct ImportLabel {
+    std::string name{};
+    std::string label{};
+    std::string tone{};  // neutral, warning or danger. The last makes an import incomplete
+    Fields fields() { return {{"name", &name}, {"label", &label}, {"tone", &tone}}; }
+};
 struct ImportState {
     std::optional<ImportJob> job{};    // null: there has been none
     std::optional<ImportRoom> room{};  // of a dry run, or while it runs; null: not known
-    Fields fields() { return {{"import", &job, kOrNull}, {"room", &room, kOrNull}}; }
+    std::optional<ReportVerdict> verdict{};
+    std::vector<ImportLabel> labels{};
+    Fields fields() {
+        return {{"import", &job, kOrNull},
+                {"room", &room, kOrNull},
+                {"verdict", &verdict},
+                {"labels", &labels}};
+    }
 };
 runtime::Task<Result<ImportState>> get_import(TransferCall* node, ImportRequest request);
 // What is copied stays. Nothing happens if it is not running.
@@ -223,8 +206,7 @@ runtime::Task<Result<ImportBucketPage>> list_import_buckets(TransferCall* node,
                                                             ImportBucketsRequest request);
 
 struct ImportFinding {
-    // not_kept, left_out, missing, different, deleted_at_source, written_here or note
-    std::string kind{};
+    std::string kind{};  // a proto::Finding::Kind, in lower case
     std::string bucket{};
     std::string key{};
     std::string version_id{};
@@ -249,6 +231,25 @@ struct ImportFindingPage {
 };
 runtime::Task<Result<ImportFindingPage>> list_import_findings(TransferCall* node,
                                                               ImportFindingsRequest request);
+
+struct ImportReportRequest {
+    std::uint64_t number = 0;  // 0: the newest, but not with `after`
+    bool as_json = false;
+    std::string after{};
+    Fields fields() {
+        return {{"number", &number, kPlain, R"("number" must be a number)"},
+                {"as_json", &as_json, kPlain, R"("as_json" must be true or false)"},
+                {"after", &after, kPlain, kBadCursor}};
+    }
+};
+// The texts of all pieces, one after the other, are the file.
+struct ImportReportPiece {
+    std::string text{};
+    std::optional<std::string> next{};
+    Fields fields() { return {{"text", &text}, {"next", &next, kOrNull}}; }
+};
+runtime::Task<Result<ImportReportPiece>> get_import_report(TransferCall* node,
+                                                           ImportReportRequest request);
 
 struct WakeLifecycleRequest {
     std::string bucket{};

@@ -19,15 +19,6 @@ std::uint64_t link_seconds_since(std::uint64_t then_ms, std::uint64_t now_ms) {
     return then_ms == 0 ? 0 : (now_ms - std::min(then_ms, now_ms)) / 1000;
 }
 
-bool has_only_disabled_rules(const meta::View& view, const proto::Link& link) {
-    const auto bucket = base::BucketId::from_bytes(link.bucket_id()).value_or(base::BucketId{});
-    const auto setting =
-        view.setting(bucket, proto::BucketSetting::kReplication).value_or(std::nullopt);
-    return setting && std::ranges::none_of(setting->replication().rules(), [&](const auto& rule) {
-               return rule.link() == link.number() && rule.is_enabled();
-           });
-}
-
 // A bucket can have several links to one remote. They share a series.
 base::Collector of_links(const std::vector<LinkStatus>* links, std::uint64_t LinkStatus::* figure) {
     return [=](base::Collected& out) {
@@ -44,6 +35,15 @@ base::Collector of_links(const std::vector<LinkStatus>* links, std::uint64_t Lin
 }
 
 }  // namespace
+
+bool has_only_disabled_rules(const meta::View& view, const proto::Link& link) {
+    const auto bucket = base::BucketId::from_bytes(link.bucket_id()).value_or(base::BucketId{});
+    const auto setting =
+        view.setting(bucket, proto::BucketSetting::kReplication).value_or(std::nullopt);
+    return setting && std::ranges::none_of(setting->replication().rules(), [&](const auto& rule) {
+               return rule.link() == link.number() && rule.is_enabled();
+           });
+}
 
 LinkStatus link_status(const meta::View& view, const proto::Link& link, std::uint64_t now_ms) {
     LinkStatus status{.bucket = link.bucket(),

@@ -80,6 +80,7 @@ struct ImportGlance {
 // So many are in the status of a node, and so in the metrics and the alarms.
 inline constexpr std::size_t kLinksInStatus = 100;
 
+bool has_only_disabled_rules(const meta::View& view, const proto::Link& link);
 // Not for a loop. `now_ms`: cluster time.
 LinkStatus link_status(const meta::View& view, const proto::Link& link, std::uint64_t now_ms);
 // Those that fail come first, then those with failed versions, then those that lag most.

@@ -241,27 +241,6 @@ Result<ReplicationReport> replication_report(const meta::View& view, const std::
     return report;
 }
 
-std::string link_difference_name(transfer::Difference::Kind kind) {
-    using Kind = transfer::Difference::Kind;
-    switch (kind) {
-        case Kind::kMissing:
-            return "missing";
-        case Kind::kDifferent:
-            return "different";
-        case Kind::kOwed:
-            return "owed";
-        case Kind::kOnlyThere:
-            return "only-there";
-        case Kind::kCovers:
-            return "covers";
-        case Kind::kKept:
-            return "kept";
-        case Kind::kLeftOut:
-            return "left-out";
-    }
-    return "different";
-}
-
 Task<Result<proto::Command>> plan_giving_up(TransferCall* node, proto::Link link,
                                             std::optional<std::string> key) {
     return read_on_pool<proto::Command>(
@@ -420,15 +399,9 @@ Task<Result<LinkComparison>> verify_replication(TransferCall* node, LinkComparis
     CO_TRY(greeted);
     const auto page = co_await met.destination->compare(request.after);
     if (!page) co_return std::unexpected(destination_error(found.remote, page.error()));
-    LinkComparison answer{
-        .equal = page->equal, .equal_bytes = page->equal_bytes, .next = page->next};
-    for (const transfer::Difference& one : page->differences) {
-        answer.differences.push_back({.kind = link_difference_name(one.kind),
-                                      .key = base::as_valid_utf8(one.key),
-                                      .version_id = base::as_valid_utf8(one.version),
-                                      .text = base::as_valid_utf8(one.text)});
-    }
-    co_return answer;
+    if (request.after.empty()) request.totals = LinkTotals{};
+    co_return link_comparison(*page, std::move(request.totals),
+                              has_only_disabled_rules(node->metadata->here(), link));
 }
 
 Task<Result<Nothing>> mend_replication(TransferCall* node, LinkChoice request) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "admin/operation.h"
+#include "admin/ops/transfer/link_comparison.h"
 #include "admin/ops/transfer/link_status.h"
 #include "admin/ops/transfer/replica_consent.h"
 
@@ -80,32 +81,12 @@ runtime::Task<Result<ReplicationReport>> get_replication(TransferCall* node,
 // One page of the comparison of one link.
 struct LinkComparisonRequest {
     LinkChoice link{};
-    std::string after{};  // the `next` of the page before
+    std::string after{};                 // the `next` of the page before
+    std::optional<LinkTotals> totals{};  // those of the page before
     Fields fields() {
-        return {flattened(&link), {"after", &after, kPlain, R"("after" is a text)"}};
-    }
-};
-struct LinkDifference {
-    // missing, different; and no faults: owed, only-there, covers, kept, left-out
-    std::string kind{};
-    std::string key{};
-    std::string version_id{};
-    std::string text{};
-    [[nodiscard]] bool is_fault() const { return kind == "missing" || kind == "different"; }
-    Fields fields() {
-        return {{"kind", &kind}, {"key", &key}, {"version_id", &version_id}, {"text", &text}};
-    }
-};
-struct LinkComparison {
-    std::uint64_t equal = 0;
-    std::uint64_t equal_bytes = 0;
-    std::vector<LinkDifference> differences{};
-    std::string next{};  // empty: this is the end
-    Fields fields() {
-        return {{"equal", &equal},
-                {"equal_bytes", &equal_bytes},
-                {"differences", &differences},
-                {"next", &next}};
+        return {flattened(&link),
+                {"after", &after, kPlain, R"("after" is a text)"},
+                {"totals", &totals}};
     }
 };
 runtime::Task<Result<LinkComparison>> verify_replication(TransferCall* node,

@@ -1,8 +1,14 @@
-// What the screens and the report say of an import, in the same words.
-import type { ImportCounts, ImportJob, ImportedBucket } from "api-types";
+// What the screens say of an import. Verdicts and the labels of counters come from the node.
+import type {
+  ImportCounts,
+  ImportJob,
+  ImportLabel,
+  ImportedBucket,
+  ReportVerdict,
+} from "api-types";
 
 import { t } from "../texts";
-import { Badge, type Tone, formatBytes, formatCount, formatList, sentenceOf } from "../ui";
+import { Badge, Notice, type Tone, formatBytes, formatCount, formatList, visible } from "../ui";
 
 type Line = [name: string, value: string];
 
@@ -10,7 +16,8 @@ export const titleOf = (job: ImportJob) => t.imports.title(job.number, job.dry_r
 export const amountOf = (versions: number, bytes: number) =>
   t.imports.amount(versions, formatBytes(bytes));
 export const copiedOf = (counts: ImportCounts) => amountOf(counts.copied, counts.copied_bytes);
-export const kindOf = (kind: string) => t.imports.kinds[kind] ?? kind;
+export const capitalized = (label: string): string =>
+  label.charAt(0).toUpperCase() + label.slice(1);
 
 const TONES: Partial<Record<string, Tone>> = {
   running: "info",
@@ -29,42 +36,25 @@ export function StateBadge({ job }: { job: ImportJob }) {
   return <Badge tone={TONES[state]}>{t.imports.states[state] ?? state}</Badge>;
 }
 
-/** Of one that has ended. */
-export function verdictOf(job: ImportJob): { tone: Tone; title: string; text: string } {
-  const rest = job.dry_run ? t.imports.nothingChanged : t.imports.stays;
-  if (job.state === "stopped") return { tone: "neutral", title: t.imports.stopped, text: rest };
-  if (job.state !== "done")
-    return { tone: "danger", title: t.imports.failed, text: `${sentenceOf(job.error)}\n${rest}` };
-  if (job.dry_run) {
-    const text = job.findings > 0 ? t.imports.dryRunFindings : "";
-    return job.complete
-      ? { tone: "info", title: t.imports.dryRunDone, text }
-      : { tone: "warning", title: t.imports.dryRunLacks, text };
-  }
-  return job.complete
-    ? { tone: "ok", title: t.imports.complete, text: t.imports.completeHint }
-    : { tone: "warning", title: t.imports.incomplete, text: t.imports.incompleteHint };
+export function VerdictNotice({ verdict: { tone, title, text } }: { verdict: ReportVerdict }) {
+  return (
+    <Notice alert tone={tone as Tone} title={visible(title)}>
+      {text}
+    </Notice>
+  );
 }
 
-/** The counts that are not 0, and have no figure of their own. */
-export function smallCounts(counts: ImportCounts): Line[] {
-  const kinds = [
-    "left_out",
-    "not_kept",
-    "missing",
-    "different",
-    "deleted_at_source",
-    "written_here",
-  ] as const;
-  const all: [string, number][] = [
-    [t.imports.unchanged, counts.unchanged],
-    [t.imports.updated, counts.updated],
-    [t.imports.locked, counts.locked],
-    ...kinds.map((kind): [string, number] => [kindOf(kind), counts[kind]]),
-  ];
-  return all
-    .filter(([, number]) => number > 0)
-    .map(([name, number]) => [name, formatCount(number)]);
+export function KindBadge({ kind, labels }: { kind: string; labels: ImportLabel[] }) {
+  const { label = kind, tone = "neutral" } = labels.find(({ name }) => name === kind) ?? {};
+  return <Badge tone={tone as Tone}>{capitalized(label)}</Badge>;
+}
+
+/** Of those that are not 0. */
+export function countLines(counts: ImportCounts, labels: ImportLabel[]): Line[] {
+  return labels.flatMap(({ name, label }): Line[] => {
+    const number = counts[name as keyof ImportCounts];
+    return number > 0 ? [[capitalized(label), formatCount(number)]] : [];
+  });
 }
 
 export function traitsOf(bucket: ImportedBucket): string {

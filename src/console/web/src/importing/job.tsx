@@ -1,5 +1,5 @@
 // One import or dry run: its progress or its result, its buckets and its findings.
-import type { ImportJob, ImportRoom, ImportedBucket } from "api-types";
+import type { ImportJob, ImportLabel, ImportRoom, ImportedBucket, ReportVerdict } from "api-types";
 import { useState } from "preact/hooks";
 
 import { admin, may } from "../api";
@@ -17,36 +17,33 @@ import {
   Loaded,
   Menu,
   Name,
-  Notice,
   Page,
   Section,
   Stat,
   Table,
-  type Tone,
   When,
   confirm,
   formatBytes,
-  formatCount,
   formatList,
   sentenceOf,
   useAction,
   useLoad,
   visible,
 } from "../ui";
-import { StateBadge, amountOf, kindOf, smallCounts, traitsOf, verdictOf } from "./facts";
+import { KindBadge, StateBadge, VerdictNotice, amountOf, countLines, traitsOf } from "./facts";
 import { saveReport } from "./report";
 import { EVERY_MS, Running } from "./running";
 import { askStart, sourceOf } from "./source_form";
 
-const FAULTS = ["left_out", "missing", "different"] as const;
+interface Told {
+  job: ImportJob;
+  room: ImportRoom | null;
+  verdict: ReportVerdict;
+  labels: ImportLabel[];
+}
 
 const roomText = (room: ImportRoom) =>
   t.imports.roomHint(formatBytes(room.needed_bytes), formatBytes(room.free_bytes));
-
-function toneOf(kind: string): Tone {
-  if (FAULTS.some((fault) => fault === kind)) return "danger";
-  return kind === "not_kept" ? "warning" : "neutral";
-}
 
 function Figures({ job, room }: { job: ImportJob; room: ImportRoom | null }) {
   const { counts } = job;
@@ -90,17 +87,20 @@ function askWake(bucket: string) {
   });
 }
 
-function BucketResult({ job, bucket }: { job: ImportJob; bucket: ImportedBucket }) {
+function BucketResult({ job, labels, bucket }: Told & { bucket: ImportedBucket }) {
   const { counts, name } = bucket;
-  if (bucket.left_out) return <Badge tone="danger">{kindOf("left_out")}</Badge>;
-  const faults = FAULTS.filter((kind) => counts[kind] > 0);
+  if (bucket.left_out) return <KindBadge kind="left_out" labels={labels} />;
+  const faults = countLines(
+    counts,
+    labels.filter(({ tone }) => tone === "danger"),
+  );
   const isCompared = job.state === "done" && !job.dry_run;
   const isEqual = bucket.source_digest === bucket.own_digest;
   return (
     <div class="row">
       {job.dry_run && t.imports.toCopyOf(counts.new_versions)}
-      {faults.map((kind) => (
-        <Badge tone="danger">{`${kindOf(kind)}: ${formatCount(counts[kind])}`}</Badge>
+      {faults.map((line) => (
+        <Badge tone="danger">{line.join(": ")}</Badge>
       ))}
       {isCompared && faults.length === 0 && (
         <Badge tone="ok">{isEqual ? t.imports.equal : t.imports.allHere}</Badge>
@@ -123,8 +123,8 @@ function BucketResult({ job, bucket }: { job: ImportJob; bucket: ImportedBucket 
   );
 }
 
-function Buckets({ job }: { job: ImportJob }) {
-  const { number } = job;
+function Buckets(told: Told) {
+  const { number } = told.job;
   return (
     <Section title={t.frame.buckets}>
       <Pages
@@ -158,7 +158,7 @@ function Buckets({ job }: { job: ImportJob }) {
                 title: t.imports.outcome,
                 width: "15rem",
                 narrow: "bare",
-                cell: (bucket) => <BucketResult job={job} bucket={bucket} />,
+                cell: (bucket) => <BucketResult {...told} bucket={bucket} />,
               },
             ]}
           />
@@ -168,7 +168,7 @@ function Buckets({ job }: { job: ImportJob }) {
   );
 }
 
-function Findings({ job: { number, findings } }: { job: ImportJob }) {
+function Findings({ job: { number, findings }, labels }: Told) {
   return (
     <Section title={t.imports.findings} description={t.imports.findingCount(findings)}>
       <Pages
@@ -202,7 +202,7 @@ function Findings({ job: { number, findings } }: { job: ImportJob }) {
                 title: t.imports.kind,
                 width: "11rem",
                 narrow: "bare",
-                cell: ({ kind }) => <Badge tone={toneOf(kind)}>{kindOf(kind)}</Badge>,
+                cell: ({ kind }) => <KindBadge kind={kind} labels={labels} />,
               },
             ]}
           />
@@ -235,16 +235,11 @@ function NextStep({ job, room }: { job: ImportJob; room: ImportRoom | null }) {
   );
 }
 
-function Result({ job, room }: { job: ImportJob; room: ImportRoom | null }) {
-  const { tone, title, text } = verdictOf(job);
-  const lacksRoom = job.state === "done" && room?.fits === false;
-  const report = useAction((format: "txt" | "json") => saveReport(job, format));
+function Result({ job, room, verdict }: Told) {
+  const report = useAction((format: "txt" | "json") => saveReport(job.number, format));
   return (
     <>
-      <Notice alert tone={lacksRoom ? "warning" : tone} title={title}>
-        {lacksRoom && <p>{t.imports.lacksRoom}</p>}
-        {text && <p class="lines importing-text">{text}</p>}
-      </Notice>
+      <VerdictNotice verdict={verdict} />
       <div class="row">
         {may("admin:Import") && <NextStep job={job} room={room} />}
         {report.busy ? (
@@ -266,11 +261,12 @@ function Result({ job, room }: { job: ImportJob; room: ImportRoom | null }) {
   );
 }
 
-function Job({ job, room }: { job: ImportJob; room: ImportRoom | null }) {
+function Job(told: Told) {
+  const { job, room, labels } = told;
   const runs = job.state === "running";
   return (
     <>
-      {runs ? <Running job={job} /> : <Result job={job} room={room} />}
+      {runs ? <Running job={job} /> : <Result {...told} />}
       <Figures job={job} room={room} />
       <Facts
         facts={[
@@ -289,11 +285,11 @@ function Job({ job, room }: { job: ImportJob; room: ImportRoom | null }) {
           job.user !== "" && [t.imports.beganBy, <Name text={job.user} />],
           [t.imports.began, <When exact time={job.began} />],
           job.ended !== null && [t.imports.ended, <When exact time={job.ended} />],
-          ...smallCounts(job.counts),
+          ...countLines(job.counts, labels),
         ]}
       />
-      {!runs && job.bucket_count > 0 && <Buckets job={job} />}
-      {!runs && job.findings > 0 && <Findings job={job} />}
+      {!runs && job.bucket_count > 0 && <Buckets {...told} />}
+      {!runs && job.findings > 0 && <Findings {...told} />}
     </>
   );
 }
@@ -303,6 +299,7 @@ export function JobPage({ number }: { number: number }) {
   const load = useLoad(
     async (signal) => {
       const state = await admin("POST /v1/imports/get", { number }, signal);
+      if (!state.verdict) throw new Error(t.imports.olderNode);
       setEnded(state.import?.state !== "running");
       return state;
     },
@@ -317,7 +314,11 @@ export function JobPage({ number }: { number: number }) {
       crumbs={[{ label: t.frame.import, href: links.imports() }]}
       badges={job && <StateBadge job={job} />}
     >
-      <Loaded load={load}>{({ room }) => job && <Job job={job} room={room} />}</Loaded>
+      <Loaded load={load}>
+        {({ room, verdict, labels }) =>
+          job && verdict && <Job {...{ job, room, verdict, labels }} />
+        }
+      </Loaded>
     </Page>
   );
 }

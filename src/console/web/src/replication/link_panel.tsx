@@ -1,8 +1,15 @@
 // One link: what it owes, why it fails, and the comparison of both sides.
-import type { LinkComparison, LinkDifference, LinkReport } from "api-types";
+import type {
+  LinkComparison,
+  LinkDifference,
+  LinkReport,
+  LinkTotals,
+  ReportVerdict,
+} from "api-types";
 import { useLayoutEffect, useState } from "preact/hooks";
 
 import { admin, keepSessionAlive, may } from "../api";
+import { VerdictNotice, capitalized } from "../importing/facts";
 import { change } from "../operator/status";
 import { Prose } from "../operator/words";
 import { go, links } from "../router";
@@ -16,6 +23,7 @@ import {
   Notice,
   Progress,
   Section,
+  type Tone,
   When,
   confirm,
   formatBytes,
@@ -31,48 +39,32 @@ import { type LinkName, LinkState, choiceOf } from "./link_table";
 const MOST_SHOWN = 100;
 
 interface Compared {
-  equal: number;
-  bytes: number;
-  faults: number;
-  owed: number;
-  leftOut: number;
-  others: number;
+  totals: LinkTotals;
+  found: number;
   /** The first ones; faults push the others out. */
   shown: LinkDifference[];
-  /** Undefined at the end. */
-  next?: string;
+  next: string;
+  /** At the end. */
+  verdict?: ReportVerdict;
 }
 
 const AT_START: Compared = {
-  equal: 0,
-  bytes: 0,
-  faults: 0,
-  owed: 0,
-  leftOut: 0,
-  others: 0,
+  totals: { equal: 0, equal_bytes: 0, differences: {}, can_mend: false },
+  found: 0,
   shown: [],
   next: "",
 };
 
-const isFault = ({ kind }: LinkDifference) => kind === "missing" || kind === "different";
-const matters = (one: LinkDifference) => isFault(one) || one.kind === "covers";
+const matters = ({ tone }: LinkDifference) => tone !== "neutral";
 
-function joined(
-  had: Compared,
-  { equal, equal_bytes, differences, next }: LinkComparison,
-): Compared {
+function joined(had: Compared, { differences, next, totals, verdict }: LinkComparison): Compared {
+  if (!totals) throw new Error(t.imports.olderNode);
   const all = [...had.shown, ...differences];
-  const faults = differences.filter(isFault).length;
-  return {
-    equal: had.equal + equal,
-    bytes: had.bytes + equal_bytes,
-    faults: had.faults + faults,
-    owed: had.owed + differences.filter(({ kind }) => kind === "owed").length,
-    leftOut: had.leftOut + differences.filter(({ kind }) => kind === "left-out").length,
-    others: had.others + differences.length - faults,
-    shown: [...all.filter(matters), ...all.filter((one) => !matters(one))].slice(0, MOST_SHOWN),
-    next: next || undefined,
-  };
+  const shown = [...all.filter(matters), ...all.filter((one) => !matters(one))].slice(
+    0,
+    MOST_SHOWN,
+  );
+  return { totals, found: had.found + differences.length, shown, next, verdict };
 }
 
 function Version(props: { name: string; id: string; text: string }) {
@@ -92,25 +84,11 @@ function Verdict({ link, got }: { link: LinkName; got: Compared }) {
     await change("POST /v1/replication/mend", choiceOf(link));
     toast(t.replication.mending);
   });
-  const equal = t.replication.equal(got.equal, formatBytes(got.bytes));
-  if (got.faults === 0 && got.leftOut === 0) {
-    const title = got.owed > 0 ? t.replication.noFaultButOwed : t.replication.noFault;
-    return (
-      <Notice alert tone="ok" title={title}>
-        {equal}
-      </Notice>
-    );
-  }
+  if (!got.verdict) return null;
   return (
     <>
-      <Notice
-        alert
-        tone={got.faults > 0 ? "danger" : "warning"}
-        title={got.faults > 0 ? t.replication.faults(got.faults) : t.replication.noFaultButLeftOut}
-      >
-        {equal}
-      </Notice>
-      {may("admin:SetReplication") && (
+      <VerdictNotice verdict={got.verdict} />
+      {got.totals.can_mend && may("admin:SetReplication") && (
         <div>
           <Button busy={mend.busy} onClick={() => mend.run()}>
             {t.replication.mend}
@@ -126,12 +104,13 @@ function Comparison({ link }: { link: LinkName }) {
   const { bucket, remote, remote_bucket } = link;
   const [got, setGot] = useState<Compared | undefined>(undefined);
   const [error, setError] = useState<unknown>(undefined);
-  const reads = got?.next !== undefined && error === undefined;
+  const reads = got !== undefined && !got.verdict && error === undefined;
   useLayoutEffect(() => {
     if (!reads) return;
     const asking = new AbortController();
     const { signal } = asking;
-    admin("POST /v1/replication/verify", { bucket, remote, remote_bucket, after: got.next }, signal)
+    const asked = { bucket, remote, remote_bucket, after: got.next, totals: got.totals };
+    admin("POST /v1/replication/verify", asked, signal)
       .then((page) => signal.aborted || setGot(joined(got, page)))
       .catch((reason: unknown) => signal.aborted || setError(reason));
     return () => asking.abort();
@@ -141,7 +120,7 @@ function Comparison({ link }: { link: LinkName }) {
     setError(undefined);
     setGot(reads ? undefined : AT_START);
   };
-  const found = got ? got.faults + got.others : 0;
+  const found = got?.found ?? 0;
   return (
     <Section level={3} title={t.replication.comparison} description={t.replication.compareHint}>
       <div>
@@ -150,19 +129,19 @@ function Comparison({ link }: { link: LinkName }) {
       {reads && (
         <>
           <Progress label={t.replication.comparison} />
-          <p class="muted small">{t.replication.equal(got.equal, formatBytes(got.bytes))}</p>
+          <p class="muted small">
+            {t.replication.equal(got.totals.equal, formatBytes(got.totals.equal_bytes))}
+          </p>
         </>
       )}
       <ErrorBox error={error} title={t.replication.notCompared} retry={() => setError(undefined)} />
-      {got && got.next === undefined && <Verdict link={link} got={got} />}
+      {got && <Verdict link={link} got={got} />}
       {got && found > 0 && (
         <ul class="stack replication-list">
           {got.shown.map((one) => (
             <li class="row nowrap">
               <Version name={one.key} id={one.version_id} text={one.text} />
-              <Badge tone={isFault(one) ? "danger" : matters(one) ? "warning" : "neutral"}>
-                {t.replication.kinds[one.kind] ?? one.kind}
-              </Badge>
+              <Badge tone={one.tone as Tone}>{capitalized(one.label)}</Badge>
             </li>
           ))}
         </ul>

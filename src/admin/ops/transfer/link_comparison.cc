@@ -1,0 +1,123 @@
+#include "admin/ops/transfer/link_comparison.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "base/encoding.h"
+#include "base/units.h"
+#include "transfer/replication/destination.h"
+
+namespace hamster::admin {
+
+namespace {
+
+using DifferenceKind = transfer::Difference::Kind;
+
+struct DifferenceRow {
+    DifferenceKind kind;
+    std::string_view name;   // in JSON
+    std::string_view label;  // neighbours with the same one are counted together
+    std::string_view tone;
+    bool can_mend = false;
+    std::string_view concern = {};  // for the verdict
+};
+constexpr DifferenceRow kDifferenceRows[] = {
+    {DifferenceKind::kMissing, "missing", "missing", "danger", true},
+    {DifferenceKind::kDifferent, "different", "different", "danger", true},
+    {DifferenceKind::kOwed, "owed", "not sent yet", "neutral"},
+    {DifferenceKind::kOnlyThere, "only-there", "only there", "neutral"},
+    {DifferenceKind::kCovers, "covers", "only there", "warning", false,
+     "Some objects are hidden there"},
+    {DifferenceKind::kKept, "kept", "kept otherwise", "neutral", true},
+    {DifferenceKind::kLeftOut, "left-out", "left out", "neutral", true,
+     "Some versions are left out, and are NOT protected there"},
+    {DifferenceKind::kUnchecked, "unchecked", "not compared", "danger", false,
+     "Some versions could not be compared"},
+};
+
+// A kind that is not known, as from a newer node, counts as the last row.
+template <class T>
+const DifferenceRow& difference_row(T DifferenceRow::* column, const auto& value) {
+    return *std::ranges::find(std::begin(kDifferenceRows), std::end(kDifferenceRows) - 1, value,
+                              column);
+}
+
+}  // namespace
+
+bool LinkDifference::matters() const {
+    return difference_row(&DifferenceRow::name, kind).tone != "neutral";
+}
+
+void LinkTotals::add(const LinkComparison& page) {
+    equal += page.equal;
+    equal_bytes += page.equal_bytes;
+    for (const LinkDifference& one : page.differences) {
+        const DifferenceRow& row = difference_row(&DifferenceRow::name, one.kind);
+        ++differences[one.kind];
+        can_mend = can_mend || row.can_mend;
+    }
+}
+
+bool LinkTotals::has_fault() const {
+    return std::ranges::any_of(differences, [](const auto& one) {
+        return one.second > 0 && difference_row(&DifferenceRow::name, one.first).tone == "danger";
+    });
+}
+
+ReportVerdict LinkTotals::verdict(bool is_disabled) const {
+    std::map<DifferenceKind, std::uint64_t> of_kind;
+    std::map<std::string_view, std::uint64_t> of_label;
+    for (const auto& [name, count] : differences) {
+        const DifferenceRow& row = difference_row(&DifferenceRow::name, name);
+        of_kind[row.kind] += count;
+        of_label[row.label] += count;
+    }
+    std::vector<std::string> concerns;
+    const std::uint64_t lacks =
+        of_kind[DifferenceKind::kMissing] + of_kind[DifferenceKind::kDifferent];
+    if (lacks > 0) {
+        concerns.push_back(fmt::format("{} {} missing or different",
+                                       base::count_text(lacks, "version"),
+                                       lacks == 1 ? "is" : "are"));
+    }
+    std::string counts = fmt::format("{} equal ({})", equal, base::bytes_text(equal_bytes));
+    std::string_view label;
+    for (const DifferenceRow& row : kDifferenceRows) {
+        if (of_kind[row.kind] > 0 && !row.concern.empty()) concerns.emplace_back(row.concern);
+        if (std::exchange(label, row.label) == row.label) continue;
+        counts += fmt::format(", {} {}", of_label[label], label);
+    }
+    if (is_disabled) concerns.emplace_back("Its rules are DISABLED, so new versions do not count");
+    if (!concerns.empty()) {
+        return {has_fault() ? "danger" : "warning", fmt::format("{}", fmt::join(concerns, ". ")),
+                counts};
+    }
+    const bool waits = of_kind[DifferenceKind::kOwed] > 0;
+    return {"ok", waits ? "The remote lacks only what is not sent yet" : "The remote lacks nothing",
+            counts};
+}
+
+LinkComparison link_comparison(const transfer::ComparedPage& page, std::optional<LinkTotals> before,
+                               bool is_disabled) {
+    LinkComparison answer{.equal = page.equal, .equal_bytes = page.equal_bytes, .next = page.next};
+    for (const transfer::Difference& one : page.differences) {
+        const DifferenceRow& row = difference_row(&DifferenceRow::kind, one.kind);
+        answer.differences.push_back({.kind = std::string(row.name),
+                                      .key = base::as_valid_utf8(one.key),
+                                      .version_id = base::as_valid_utf8(one.version),
+                                      .text = base::as_valid_utf8(one.text),
+                                      .label = std::string(row.label),
+                                      .tone = std::string(row.tone)});
+    }
+    if (!before) return answer;
+    before->add(answer);
+    if (page.next.empty()) answer.verdict = before->verdict(is_disabled);
+    answer.totals = std::move(before);
+    return answer;
+}
+
+}  // namespace hamster::admin
