@@ -1,16 +1,16 @@
 hamster_room(feed
     SOURCES
         export/audit_file.cc export/backlog.cc export/destination.cc export/exporter.cc
-        export/file_check.cc export/next_file.cc export/own_bucket.cc export/rounds.cc
+        export/file_check.cc export/next_file.cc export/own_bucket.cc
         export/stream_export.cc export/verifier.cc
-        context.cc node_stream.cc readers.cc target_secrets.cc
+        node_stream.cc readers.cc target_secrets.cc
         restore/planner.cc restore/removals.cc restore/restores.cc
         record_filter.cc record_json.cc record_names.cc search.cc
         webhooks/address.cc webhooks/proofs.cc webhooks/receiver.cc webhooks/sender.cc
         webhooks/senders.cc webhooks/window.cc
         operation_notes.cc
     COLD .
-    DEPS hamster_s3 hamster_s3client hamster_http ext_boost_json)
+    DEPS hamster_jobs hamster_s3 hamster_s3client hamster_http ext_boost_json)
 hamster_fuzz(audit_file SOURCE export/audit_file_fuzz.cc DEPS hamster_feed)
 hamster_test(feed
     SOURCES

@@ -1,7 +1,7 @@
 // What all readers of the feed work with. The parts outlive them. Control loop.
 #pragma once
 
-#include <cstdint>
+#include <chrono>
 #include <string>
 
 #include "base/ids.h"
@@ -10,6 +10,7 @@
 #include "crypto/secret_ring.h"
 #include "feed/node_stream.h"
 #include "feed/options.h"
+#include "jobs/runner.h"
 #include "keys/key_ring.h"
 #include "meta/replica/replica.h"
 #include "objects/service.h"
@@ -35,13 +36,11 @@ struct Context {
     // Set by Readers.
     runtime::Gate* gate = nullptr;  // for all that they spawn; only while it is open
     NodeStream* node_stream = nullptr;
-    bool is_stopping = false;
+    jobs::Group* group = nullptr;
 
-    // Waits, or until the node stops: false then.
-    runtime::Task<bool> pause(std::uint64_t ms) const;
-    // Whether this node does the work that one node does for the cluster. For a moment two nodes
-    // may think so.
-    [[nodiscard]] bool leads() const { return !is_stopping && meta::leads(*metadata); }
+    [[nodiscard]] runtime::Micros look_every() const {
+        return std::chrono::milliseconds(options.look_every_ms);
+    }
 };
 
 }  // namespace hamster::feed

@@ -12,45 +12,55 @@ namespace hamster::feed {
 using runtime::Task;
 
 Task<void> OperationNotes::note(proto::Caller caller, std::string subject) {
-    constexpr std::uint64_t kLookEveryMs = 5;
     if (context_->metadata->level() < meta::kHasFeedFrom) co_return;
-    if (context_->is_stopping || waiting_ == kMostWaiting) {
+    if (context_->group->is_ending() || waiting_.size() == kMostWaiting) {
         LOG_WARN("feed", "the operation {} gets no record in the feed", caller.operation());
         co_return;
     }
-    proto::Command command;
-    *command.mutable_caller() = std::move(caller);
-    command.mutable_note_operation()->set_subject(std::move(subject));
-    const auto is_done = std::make_shared<bool>(false);
-    ++waiting_;
-    runtime::spawn(context_->control->executor, *context_->gate, "note an operation",
-                   commit(std::move(command), is_done));
-    for (std::uint64_t waited_ms = 0; !*is_done && waited_ms < kWaitMs; waited_ms += kLookEveryMs) {
-        co_await context_->control->clock.sleep(std::chrono::milliseconds(kLookEveryMs));
+    const auto added = std::make_shared<Note>();
+    *added->command.mutable_caller() = std::move(caller);
+    added->command.mutable_note_operation()->set_subject(std::move(subject));
+    waiting_.push_back(added);
+    if (!job_) {
+        job_ = context_->group->add({.name = "record-operations",
+                                     .is_chore = true,
+                                     .every = context_->look_every(),
+                                     .step = [this](jobs::Job*) { return commit_oldest(); },
+                                     .resign = [this] { return give_up(); }});
     }
+    job_->wake();
+    co_await added->committed.sleep(&context_->control->clock, std::chrono::milliseconds(kWaitMs));
 }
 
 // Under one request id, so that it leaves one record however often it is proposed.
-Task<void> OperationNotes::commit(proto::Command command, std::shared_ptr<bool> is_done) {
+jobs::Step OperationNotes::commit_oldest() {
+    if (waiting_.empty()) co_return jobs::Next::idle();
+    const std::shared_ptr<Note> oldest = waiting_.front();
     meta::Replica* const metadata = context_->metadata;
-    for (bool goes_on = true; goes_on;) {
-        if (command.request_id().empty()) {
-            const base::RequestId id = meta::mint_request_id(
-                metadata->stamp_now(), context_->control->random.id<base::RequestId>());
-            command.set_request_id(std::string(id.view()));
-        }
-        proto::Command copy = command;
-        const auto answer = co_await metadata->propose(std::move(copy));
-        if (answer && answer->status() != proto::Answer::REQUEST_EXPIRED) break;
-        if (answer) command.clear_request_id();
-        goes_on = co_await context_->pause(context_->options.look_every_ms);
-        if (!goes_on) {
-            LOG_WARN("feed", "the operation {} may have no record in the feed",
-                     command.caller().operation());
-        }
+    if (oldest->command.request_id().empty()) {
+        const base::RequestId id = meta::mint_request_id(
+            metadata->stamp_now(), context_->control->random.id<base::RequestId>());
+        oldest->command.set_request_id(std::string(id.view()));
     }
-    --waiting_;
-    *is_done = true;
+    proto::Command copy = oldest->command;
+    const auto answer = co_await metadata->propose(std::move(copy));
+    CO_TRY(answer);
+    if (answer->status() == proto::Answer::REQUEST_EXPIRED) {
+        oldest->command.clear_request_id();
+        co_return fail(Code::kTimeout, "its request has expired");
+    }
+    oldest->committed.request();
+    waiting_.pop_front();
+    co_return jobs::Next::more().after(runtime::Micros(0));
+}
+
+Task<void> OperationNotes::give_up() {
+    for (const std::shared_ptr<Note>& left : std::exchange(waiting_, {})) {
+        LOG_WARN("feed", "the operation {} may have no record in the feed",
+                 left->command.caller().operation());
+        left->committed.request();
+    }
+    co_return;
 }
 
 }  // namespace hamster::feed

@@ -4,6 +4,8 @@
 #pragma once
 
 #include <cstddef>
+#include <deque>
+#include <memory>
 #include <string>
 
 #include "feed/context.h"
@@ -22,10 +24,16 @@ class OperationNotes {
     runtime::Task<void> note(proto::Caller caller, std::string subject);
 
   private:
-    runtime::Task<void> commit(proto::Command command, std::shared_ptr<bool> is_done);
+    struct Note {
+        proto::Command command;
+        runtime::Stop committed;
+    };
+    jobs::Step commit_oldest();
+    runtime::Task<void> give_up();
 
     const Context* context_;
-    std::size_t waiting_ = 0;
+    std::deque<std::shared_ptr<Note>> waiting_;
+    std::shared_ptr<jobs::Job> job_;  // from the first note on
 };
 
 }  // namespace hamster::feed

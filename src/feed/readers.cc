@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "base/log.h"
 #include "feed/export/exporter.h"
 #include "meta/schema/feed.h"
 #include "meta/view/feed.h"
@@ -23,10 +22,25 @@ NodeStream::Clocks clocks_of(const Context& context) {
                 }};
 }
 
+// An idle cluster drops its old records too.
+jobs::Step trim_old_records(const Context* context) {
+    meta::Replica* const metadata = context->metadata;
+    CO_TRY_ASSIGN(const bool is_due, meta::is_trim_due(metadata->here(), metadata->stamp_now()));
+    if (!is_due) co_return jobs::Next::idle();
+    proto::Command command;
+    command.mutable_trim_feed();
+    const auto trimmed = co_await metadata->propose(std::move(command));
+    CO_TRY(trimmed);
+    co_return jobs::Next::more().after(context->look_every());
+}
+
 }  // namespace
 
-Readers::Readers(Context context)
-    : node_stream_(clocks_of(context), context.metrics), context_(std::move(context)) {
+Readers::Readers(jobs::Runner* runner, Context context)
+    : group_(runner),
+      node_stream_(clocks_of(context), context.metrics),
+      context_(std::move(context)) {
+    context_.group = &group_;
     context_.gate = &gate_;
     context_.node_stream = &node_stream_;
     exporter_ = std::make_unique<Exporter>(&context_);
@@ -37,43 +51,37 @@ Readers::~Readers() = default;
 
 void Readers::start() {
     exporter_->start();
-    runtime::spawn(context_.control->executor, gate_, "restore buckets", restores_.run());
-    runtime::spawn(context_.control->executor, gate_, "follow the export", follow_loop());
-    runtime::spawn(context_.control->executor, gate_, "webhooks", webhooks_.loop());
-    runtime::spawn(context_.control->executor, gate_, "trim the feed", trim_loop());
+    restores_.start();
+    webhooks_.start();
+    group_.add({.name = "follow-feed",
+                .is_chore = true,
+                .every = context_.look_every(),
+                .step = [this](jobs::Job*) { return follow_metadata(); }});
+    group_.add({.name = "trim-feed",
+                .who = jobs::Who::kLeader,
+                .is_chore = true,
+                .every = context_.look_every(),
+                .first_after = context_.look_every(),
+                .step = [this](jobs::Job*) { return trim_old_records(&context_); }});
 }
 
 Task<void> Readers::stop() {
-    context_.is_stopping = true;
-    webhooks_.close();
+    co_await group_.stop();
     co_await gate_.close();
 }
 
 void Readers::follow_export() {
     const auto target = meta::feed_target(context_.metadata->here(), meta::kAuditExport);
-    if (target) node_stream_.follow(target->value_or(proto::FeedTarget()));
+    if (!target) return;  // the jobs of the export report that
+    const proto::FeedTarget known = target->value_or(proto::FeedTarget());
+    node_stream_.follow(known);
+    exporter_->follow(known);
 }
 
-Task<void> Readers::follow_loop() {
-    for (bool goes_on = true; goes_on;) {
-        follow_export();
-        goes_on = co_await context_.pause(context_.options.look_every_ms);
-    }
-}
-
-Task<void> Readers::trim_loop() {
-    while (true) {
-        const bool go_on = co_await context_.pause(context_.options.look_every_ms);
-        if (!go_on) co_return;
-        if (!context_.leads()) continue;
-        const auto is_due =
-            meta::is_trim_due(context_.metadata->here(), context_.metadata->stamp_now());
-        if (!is_due.value_or(false)) continue;
-        proto::Command command;
-        command.mutable_trim_feed();
-        const auto trimmed = co_await context_.metadata->propose(std::move(command));
-        if (!trimmed) LOG_INFO("feed", "old records stay for now: {}", trimmed.error().context);
-    }
+jobs::Step Readers::follow_metadata() {
+    follow_export();
+    restores_.tidy();
+    co_return jobs::Next::idle();
 }
 
 }  // namespace hamster::feed

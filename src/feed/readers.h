@@ -1,5 +1,5 @@
-// The background work that follows from the feed. All that it has done is in the metadata, so a
-// crash or another leader loses nothing. Control loop.
+// The parts of a node that work from the feed, and their jobs. All that they have done is in the
+// metadata, so a crash or another leader loses nothing. Control loop.
 #pragma once
 
 #include <memory>
@@ -15,7 +15,7 @@ class Exporter;
 
 class Readers {
   public:
-    explicit Readers(Context context);
+    Readers(jobs::Runner* runner, Context context);
     ~Readers();
     Readers(const Readers&) = delete;
     Readers& operator=(const Readers&) = delete;
@@ -29,14 +29,13 @@ class Readers {
     // For the entrances of the node.
     [[nodiscard]] s3::AuditSink* audit_sink() { return &node_stream_; }
     [[nodiscard]] OperationNotes& operation_notes() { return operation_notes_; }
-    // Tells the node's stream of the export, as this node knows it now.
+    // Tells the node's stream and the exporter of the export, as this node knows it now.
     void follow_export();
 
   private:
-    // An idle cluster drops its old records too.
-    runtime::Task<void> trim_loop();
-    runtime::Task<void> follow_loop();
+    jobs::Step follow_metadata();
 
+    jobs::Group group_;
     runtime::Gate gate_;
     NodeStream node_stream_;
     Context context_;

@@ -440,18 +440,19 @@ void NodeImpl::complete_backend(std::string name) {
 }
 
 void NodeImpl::open_feed() {
-    feed_ = std::make_unique<feed::Readers>(feed::Context{.control = control_,
-                                                          .metadata = group_.get(),
-                                                          .objects = data_path_.get(),
-                                                          .key_ring = ring_.get(),
-                                                          .secrets = secrets_->ring(),
-                                                          .keys = keys_,
-                                                          .s3 = &options_.s3,
-                                                          .metrics = &metrics_,
-                                                          .cluster = identity_.cluster,
-                                                          .node = identity_.node,
-                                                          .node_name = backend_.facts.name,
-                                                          .options = options_.feed});
+    feed_ =
+        std::make_unique<feed::Readers>(&runner_, feed::Context{.control = control_,
+                                                                .metadata = group_.get(),
+                                                                .objects = data_path_.get(),
+                                                                .key_ring = ring_.get(),
+                                                                .secrets = secrets_->ring(),
+                                                                .keys = keys_,
+                                                                .s3 = &options_.s3,
+                                                                .metrics = &metrics_,
+                                                                .cluster = identity_.cluster,
+                                                                .node = identity_.node,
+                                                                .node_name = backend_.facts.name,
+                                                                .options = options_.feed});
     backend_.feed = feed_.get();
 }
 

@@ -3,6 +3,8 @@
 #include <array>
 #include <set>
 
+#include "admin/backend.h"
+#include "jobs/runner.h"
 #include "meta/view/feed_targets.h"
 #include "node/testing/node_scene.h"
 
@@ -132,6 +134,17 @@ class Webhooks : public ::testing::Test {
     [[nodiscard]] std::uint64_t commands() const {
         return scene.node->metadata().driver().applied().value;
     }
+    // Without a name if there is none.
+    [[nodiscard]] jobs::Status job(std::string_view name, std::string_view subject) const {
+        for (const jobs::Status& one : scene.node->backend().runner->list()) {
+            if (one.name == name && one.subject == subject) return one;
+        }
+        return {};
+    }
+    void put_ok(const std::string& path, const std::string& body, const std::string& headers = "") {
+        const std::string answer = scene.ask(scene.to_s3({}, "s3", "PUT " + path, body, headers));
+        EXPECT_EQ(status_of(answer), 200) << answer;
+    }
 
     Scene scene;
     Receiver receiver{&scene.sim, "hook", 1};
@@ -244,6 +257,77 @@ TEST_F(Webhooks, OneThatHangsHoldsUpNoOtherAndNoStop) {
     EXPECT_TRUE(is_done_within(seconds(2)));
     EXPECT_EQ(receiver.heard.size(), 4U);
     EXPECT_EQ(other.heard.size(), 3U);
+}
+
+TEST_F(Webhooks, ItsJobFailsWhileOneEventIsRefusedAndEndsWithTheWebhook) {
+    receiver.refuses = "hook/2";
+    put(5);
+    scene.sim.run_for(seconds(10));
+    const jobs::Status failing = job("webhook", "hook");
+    EXPECT_EQ(failing.state, jobs::State::kFailing);
+    EXPECT_EQ(failing.last_error, cursor().error());
+    EXPECT_EQ(failing.progress.total - failing.progress.done, 3U);
+
+    receiver.refuses.clear();
+    scene.sim.run_for(seconds(20));
+    EXPECT_EQ(job("webhook", "hook").state, jobs::State::kIdle);
+    put_ok("/hook?notification", "<NotificationConfiguration/>");
+    ask("/v1/webhooks/remove", R"({"name":"hook"})");
+    scene.sim.run_for(seconds(1));
+    EXPECT_EQ(job("webhook", "hook").name, "");
+}
+
+using FeedJobs = Webhooks;
+
+TEST_F(FeedJobs, BothStreamsOfTheExportWaitAndFailAndANewSettingEndsTheBackOff) {
+    const auto set_lock = [this](const std::string& rule) {
+        put_ok("/trail?object-lock",
+               "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>" + rule +
+                   "</ObjectLockConfiguration>");
+    };
+    const auto change_and_be_refused = [this] {
+        put(1);
+        EXPECT_EQ(status_of(scene.ask(scene.to_s3({.id = ""}, "s3", "GET /hook/0", ""))), 403);
+    };
+    const auto both_after = [this](Micros time) {
+        scene.sim.run_for(time);
+        return std::set{job("audit-export", "feed").state, job("audit-export", "node").state};
+    };
+    put_ok("/trail", "", "x-amz-bucket-object-lock-enabled: true\r\n");
+    set_lock(
+        "<Rule><DefaultRetention><Mode>GOVERNANCE</Mode><Days>1</Days></DefaultRetention></Rule>");
+    ask("/v1/audit/export/set", R"({"bucket":"trail"})");
+    change_and_be_refused();
+    scene.sim.run_for(seconds(3));
+    change_and_be_refused();
+    EXPECT_EQ(both_after(seconds(2)), std::set{jobs::State::kWaiting});
+    set_lock("");
+    EXPECT_EQ(both_after(minutes(10)), std::set{jobs::State::kFailing});
+    EXPECT_LE(job("audit-export", "feed").failures, 12U);
+    EXPECT_EQ(job("audit-export", "node").progress.total, 1U);
+    ask("/v1/audit/export/set", R"({"bucket":"trail","retain":"1d"})");
+    EXPECT_EQ(both_after(seconds(3)), std::set{jobs::State::kIdle});
+}
+
+TEST_F(FeedJobs, ARestoreCountsItsKeys) {
+    scene.stop();
+    scene.options.feed.restore_step_keys = 1;
+    scene.start();
+    put_ok("/hook?versioning",
+           "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+    const std::string then = base::iso8601(scene.now_ms());
+    scene.sim.run_for(seconds(1));
+    put(5);
+    ask("/v1/restore/begin",
+        fmt::format(R"({{"bucket":"hook","to":"{}","expected_keys":5}})", then));
+    std::set<std::uint64_t> counts;
+    for (int look = 0; look < 1000; ++look) {
+        scene.sim.run_for(milliseconds(3));
+        const jobs::Progress progress = job("restore", "").progress;
+        if (progress.total == 5) counts.insert(progress.done);
+    }
+    EXPECT_EQ(counts, (std::set<std::uint64_t>{0, 1, 2, 3, 4}));
+    EXPECT_EQ(job("restore", "").state, jobs::State::kIdle);
 }
 
 TEST_F(Webhooks, AnOddBodyDoesNotUndoASuccess) {

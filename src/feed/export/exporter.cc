@@ -28,8 +28,8 @@ constexpr std::string_view kTriedOutText =
     "KEY\n";
 
 // Empty unless there is an export that is on.
-proto::FeedTarget export_that_is_on(const meta::View& view) {
-    const auto found = meta::feed_target(view, meta::kAuditExport).value_or(std::nullopt);
+Result<proto::FeedTarget> export_that_is_on(const meta::View& view) {
+    TRY_ASSIGN(const auto found, meta::feed_target(view, meta::kAuditExport));
     return found && !found->audit_export().is_off() ? *found : proto::FeedTarget();
 }
 
@@ -38,31 +38,43 @@ proto::FeedTarget export_that_is_on(const meta::View& view) {
 Exporter::Exporter(const Context* context)
     : context_(context),
       destinations_(context),
-      rounds_(&context->control->clock, context->metrics, "feed", context->options.export_every_ms,
-              context->options.export_every_ms),
+      counters_(context->metrics, "feed"),
       stream_(context, &destinations_) {}
 
 void Exporter::start() {
-    const runtime::Executor& executor = context_->control->executor;
-    runtime::spawn(executor, *context_->gate, "export the feed", feed_loop());
-    runtime::spawn(executor, *context_->gate, "export the node's stream", stream_.loop());
+    constexpr int kLongestRetryRounds = 16;
+    const runtime::Micros round = std::chrono::milliseconds(context_->options.export_every_ms);
+    jobs::Spec spec{.name = "audit-export",
+                    .subject = "node",
+                    .every = std::min(context_->look_every(), round),
+                    .retry = jobs::Backoff{round, round * kLongestRetryRounds},
+                    .step = [this](jobs::Job* job) { return stream_.step(job); }};
+    jobs_.push_back(context_->group->add(spec));
+    spec.subject = "feed";
+    spec.who = jobs::Who::kLeader;
+    spec.first_after = spec.every;
+    spec.step = [this](jobs::Job* job) { return step(job); };
+    jobs_.push_back(context_->group->add(std::move(spec)));
+}
+
+void Exporter::follow(const proto::FeedTarget& target) {
+    if (std::exchange(followed_secrets_, target.sealed_secrets()) == target.sealed_secrets())
+        return;
+    for (const auto& job : jobs_) job->wake();
 }
 
 Task<void> Exporter::flush_stream() {
     co_await stream_.flush();
-    is_flushed_ = true;
+    flushed_.request();
 }
 
 Task<void> Exporter::finish() {
     if (std::exchange(is_finished_, true)) co_return;
+    for (const auto& job : jobs_) job->end();
     if (stream_.has_records()) {
-        runtime::Clock& clock = context_->control->clock;
         runtime::spawn(context_->control->executor, *context_->gate, "flush the node's stream",
                        flush_stream());
-        const Time until = clock.now() + kStreamPatienceAtStop;
-        while (!is_flushed_ && clock.now() < until) {
-            co_await clock.sleep(std::chrono::milliseconds(5));
-        }
+        co_await flushed_.sleep(&context_->control->clock, kStreamPatienceAtStop);
     }
     destinations_.abort();
 }
@@ -92,7 +104,7 @@ Task<Result<void>> Exporter::take_leave(proto::FeedTarget target, proto::FeedCur
     const auto confirmed = co_await context_->metadata->view();
     CO_TRY(confirmed);
     const Time deadline = context_->control->clock.now() + kLastFilePatience;
-    std::function<bool()> is_in_time = [this, deadline] {
+    GoesOn is_in_time = [this, deadline](std::uint64_t) {
         return context_->control->clock.now() < deadline;
     };
     auto written =
@@ -115,12 +127,12 @@ Task<Result<void>> Exporter::move_cursor(std::uint64_t begun, std::uint64_t done
 }
 
 Task<Result<void>> Exporter::write_feed(proto::FeedTarget target, proto::FeedCursor cursor,
-                                        Time deadline, std::function<bool()> goes_on) {
+                                        Time deadline, GoesOn goes_on) {
     CO_TRY_ASSIGN(const auto destination, destinations_.open(target));
     CO_TRY_ASSIGN(const auto head, meta::feed_head(context_->metadata->here()));
     const std::uint64_t end = head ? head->next() : 0;
     for (std::uint64_t done_to = cursor.done_to(); done_to + 1 < end;) {
-        if (!goes_on()) co_return fail(Code::kTimeout, "more records wait");
+        if (!goes_on(done_to)) co_return fail(Code::kTimeout, "more records wait");
         const meta::View view = context_->metadata->here();
         auto make = [&] {
             return next_feed_file(view, context_->cluster, done_to, destination->key());
@@ -134,59 +146,72 @@ Task<Result<void>> Exporter::write_feed(proto::FeedTarget target, proto::FeedCur
         const auto written =
             co_await destination->write(std::move(file->name), std::move(file->bytes), until);
         CO_TRY(written);
-        rounds_.count_file();
+        counters_.files->add();
         const auto moved = co_await move_cursor(cursor.begun(), done_to, "");
         CO_TRY(moved);
     }
     co_return Result<void>();
 }
 
-Task<Result<void>> Exporter::look_at_feed() {
-    proto::FeedTarget target;
-    proto::FeedCursor cursor;
-    {
-        const meta::View view = context_->metadata->here();
-        target = export_that_is_on(view);
-        if (!target.has_audit_export()) co_return Result<void>();
-        if (std::exchange(tried_secrets_, target.sealed_secrets()) != target.sealed_secrets()) {
-            rounds_.forget();
-        }
-        CO_TRY_ASSIGN(const auto found, meta::feed_cursor(view, meta::kAuditExport));
-        cursor = found.value_or(proto::FeedCursor());
-        CO_TRY_ASSIGN(const meta::FeedBacklog backlog, export_backlog(view, target, cursor));
-        CO_TRY_ASSIGN(const bool presses, is_pressing(view, backlog));
-        // An earlier leader may have left an error behind.
-        const bool has_work = backlog.records > 0 || !cursor.error().empty();
-        if (!has_work || !rounds_.is_due(presses)) co_return Result<void>();
-    }
-    const std::function<bool()> is_still_mine = [this] {
-        return !is_finished_ && context_->leads() &&
-               export_that_is_on(context_->metadata->here()).sealed_secrets() == tried_secrets_;
+jobs::Step Exporter::write_round(jobs::Job* job, proto::FeedTarget target, proto::FeedCursor cursor,
+                                 std::uint64_t records) {
+    const auto is_still_mine = [this, job] {
+        const auto now = export_that_is_on(context_->metadata->here());
+        return job->goes_on() && meta::leads(*context_->metadata) && now &&
+               now->sealed_secrets() == tried_secrets_;
     };
-    const auto written = co_await write_feed(target, cursor, Time::never(), is_still_mine);
+    const GoesOn goes_on = [&](std::uint64_t done_to) {
+        // Sequences may leap, so the count can reach its end early.
+        if (done_to > cursor.done_to()) job->advance();
+        job->report({std::min(done_to - cursor.done_to(), records), records, "records"});
+        return is_still_mine();
+    };
+    const auto written = co_await write_feed(std::move(target), cursor, Time::never(), goes_on);
+    const std::string error = written ? "" : written.error().context;
     if (!is_still_mine()) {
-        if (!written)
-            LOG_INFO("feed", "a round of the audit export ends: {}", written.error().context);
-        co_return Result<void>();
+        if (!written) LOG_INFO("feed", "a round of the audit export ends: {}", error);
+        co_return jobs::Next::busy();
     }
-    rounds_.end(written);
     CO_TRY_ASSIGN(const auto now,
                   meta::feed_cursor(context_->metadata->here(), meta::kAuditExport));
-    if (!now || now->error() == rounds_.error()) co_return Result<void>();
-    auto told = co_await move_cursor(cursor.begun(), 0, rounds_.error());
-    co_return told;
+    Result<void> told;
+    if (now && now->error() != error) told = co_await move_cursor(cursor.begun(), 0, error);
+    CO_TRY(written);
+    CO_TRY(told);
+    next_round_at_ = context_->control->clock.now() +
+                     std::chrono::milliseconds(context_->options.export_every_ms);
+    job->report({records, records, "records"});
+    co_return jobs::Next::busy();
 }
 
-Task<void> Exporter::feed_loop() {
-    const Options& options = context_->options;
-    while (true) {
-        const bool go_on =
-            co_await context_->pause(std::min(options.look_every_ms, options.export_every_ms));
-        if (!go_on || is_finished_) co_return;
-        if (!context_->leads()) continue;
-        const auto looked = co_await look_at_feed();
-        if (!looked && rounds_.error().empty()) rounds_.end(looked);
+jobs::Step Exporter::write_if_due(jobs::Job* job) {
+    std::optional<meta::View> view = context_->metadata->here();
+    CO_TRY_ASSIGN(proto::FeedTarget target, export_that_is_on(*view));
+    if (!target.has_audit_export()) co_return jobs::Next::idle();
+    if (std::exchange(tried_secrets_, target.sealed_secrets()) != target.sealed_secrets()) {
+        next_round_at_ = {};
     }
+    CO_TRY_ASSIGN(const auto found, meta::feed_cursor(*view, meta::kAuditExport));
+    proto::FeedCursor cursor = found.value_or(proto::FeedCursor());
+    CO_TRY_ASSIGN(const meta::FeedBacklog backlog, export_backlog(*view, target, cursor));
+    CO_TRY_ASSIGN(const bool presses, is_pressing(*view, backlog));
+    view.reset();  // a round can take long
+    // An earlier leader may have left an error behind.
+    if (backlog.records == 0 && cursor.error().empty()) co_return jobs::Next::idle();
+    job->report({0, backlog.records, "records"});
+    if (context_->control->clock.now() < next_round_at_ && !presses) {
+        co_return jobs::Next::waits_for("the time of its next file");
+    }
+    next_round_at_ = {};
+    job->wait_for("");
+    auto next = co_await write_round(job, std::move(target), std::move(cursor), backlog.records);
+    co_return next;
+}
+
+jobs::Step Exporter::step(jobs::Job* job) {
+    auto next = co_await write_if_due(job);
+    if (!next) counters_.failures->add();
+    co_return next;
 }
 
 }  // namespace hamster::feed

@@ -6,10 +6,12 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
+#include <vector>
 
+#include "feed/export/counters.h"
 #include "feed/export/destination.h"
-#include "feed/export/rounds.h"
 #include "feed/export/stream_export.h"
 
 namespace hamster::feed {
@@ -21,6 +23,8 @@ class Exporter {
     Exporter& operator=(const Exporter&) = delete;
 
     void start();
+    // If the export was set anew, it does not wait for the end of a back-off.
+    void follow(const proto::FeedTarget& target);
     // When the node has answered its last request, and can still commit. It gives the node's stream
     // two seconds, and then ends all requests to another store. Also without start().
     runtime::Task<void> finish();
@@ -37,21 +41,30 @@ class Exporter {
     [[nodiscard]] const std::string& stream_error() const { return stream_.error(); }
 
   private:
-    runtime::Task<void> feed_loop();
-    runtime::Task<Result<void>> look_at_feed();
-    // Until the cursor has passed what the feed has now. `goes_on` is asked before each file.
+    // Asked before each file, with the last sequence that is written.
+    using GoesOn = std::function<bool(std::uint64_t)>;
+
+    jobs::Step step(jobs::Job* job);
+    jobs::Step write_if_due(jobs::Job* job);
+    jobs::Step write_round(jobs::Job* job, proto::FeedTarget target, proto::FeedCursor cursor,
+                           std::uint64_t records);
+    // Until the cursor has passed what the feed has now.
     runtime::Task<Result<void>> write_feed(proto::FeedTarget target, proto::FeedCursor cursor,
-                                           runtime::Time deadline, std::function<bool()> goes_on);
+                                           runtime::Time deadline, GoesOn goes_on);
     runtime::Task<Result<void>> move_cursor(std::uint64_t begun, std::uint64_t done_to,
                                             std::string error);
     runtime::Task<void> flush_stream();
 
     const Context* context_;
     Destinations destinations_;
-    ExportRounds rounds_;
+    ExportCounters counters_;
     StreamExport stream_;
-    std::string tried_secrets_;  // tell the target of the last round from a changed one
-    bool is_flushed_ = false;
+    std::vector<std::shared_ptr<jobs::Job>> jobs_;
+    // Each change of the target seals its secrets anew.
+    std::string followed_secrets_;
+    std::string tried_secrets_;
+    runtime::Time next_round_at_;  // unless very much waits
+    runtime::Stop flushed_;
     bool is_finished_ = false;
 };
 

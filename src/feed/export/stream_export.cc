@@ -1,6 +1,6 @@
 #include "feed/export/stream_export.h"
 
-#include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "base/encoding.h"
@@ -13,10 +13,7 @@ namespace hamster::feed {
 using runtime::Task;
 
 StreamExport::StreamExport(const Context* context, Destinations* destinations)
-    : context_(context),
-      destinations_(destinations),
-      rounds_(&context->control->clock, context->metrics, "node",
-              context->options.node_stream_every_ms, context->options.export_every_ms) {}
+    : context_(context), destinations_(destinations), counters_(context->metrics, "node") {}
 
 bool StreamExport::has_records() const {
     return context_->node_stream->held_bytes() > 0 || (run_ && run_->records.waiting() > 0);
@@ -43,7 +40,6 @@ Task<Result<void>> StreamExport::follow_target() {
     }
     if (!is_on) {
         (void)context_->node_stream->take();  // they have no place to go
-        rounds_.forget();
         co_return Result<void>();
     }
     // Each change of the target seals its secrets anew.
@@ -56,14 +52,17 @@ Task<Result<void>> StreamExport::follow_target() {
             Run{nullptr, StreamRun(context_->cluster, context_->node_name, new_run_name())});
     }
     run_->destination = std::move(destination);
-    rounds_.forget();
+    next_file_at_ = {};
+    error_.clear();
     co_return Result<void>();
 }
 
-Task<Result<void>> StreamExport::write_batch(runtime::Micros patience) {
+Task<Result<void>> StreamExport::write_batch(runtime::Micros patience, jobs::Job* job) {
     Run* const run = run_.get();
     if (run->records.waiting() == 0) run->records.add(context_->node_stream->take());
+    const std::size_t total = run->records.waiting();
     while (run->records.waiting() > 0) {
+        if (job != nullptr) job->report({total - run->records.waiting(), total, "records"});
         auto make = [run] { return run->records.next_file(run->destination->key()); };
         SignedFile file = co_await runtime::run_blocking(&context_->control->pool, make,
                                                          runtime::WorkKind::kComputes);
@@ -72,7 +71,7 @@ Task<Result<void>> StreamExport::write_batch(runtime::Micros patience) {
             co_await run->destination->write(file.name, std::move(file.bytes), deadline);
         CO_TRY(written);
         run->records.note_written(file);
-        rounds_.count_file();
+        counters_.files->add();
     }
     co_return Result<void>();
 }
@@ -93,19 +92,33 @@ Task<void> StreamExport::flush() {
     turn_.release(1);
 }
 
-Task<void> StreamExport::loop() {
-    const Options& options = context_->options;
-    for (bool go_on = true; go_on;) {
-        co_await turn_.acquire(1);
-        auto outcome = co_await follow_target();
-        const bool presses = context_->node_stream->held_bytes() >= kFullAuditFileBytes;
-        if ((!outcome || (run_ && has_records())) && rounds_.is_due(presses)) {
-            if (outcome) outcome = co_await write_batch(kFilePatience);
-            rounds_.end(outcome);
-        }
-        turn_.release(1);
-        go_on = co_await context_->pause(std::min(options.look_every_ms, options.export_every_ms));
+jobs::Step StreamExport::write_if_due(jobs::Job* job) {
+    const auto followed = co_await follow_target();
+    CO_TRY(followed);
+    if (!run_ || !has_records()) co_return jobs::Next::idle();
+    runtime::Clock* const clock = &context_->control->clock;
+    const bool presses = context_->node_stream->held_bytes() >= kFullAuditFileBytes;
+    if (clock->now() < next_file_at_ && !presses) {
+        co_return jobs::Next::waits_for("the time of its next file");
     }
+    next_file_at_ = {};
+    job->wait_for("");
+    const auto written = co_await write_batch(kFilePatience, job);
+    CO_TRY(written);
+    next_file_at_ =
+        clock->now() + std::chrono::milliseconds(context_->options.node_stream_every_ms);
+    job->report({});
+    job->advance();
+    co_return jobs::Next::busy();
+}
+
+jobs::Step StreamExport::step(jobs::Job* job) {
+    co_await turn_.acquire(1);
+    auto next = co_await write_if_due(job);
+    turn_.release(1);
+    error_ = next ? "" : next.error().context;
+    if (!next) counters_.failures->add();
+    co_return next;
 }
 
 }  // namespace hamster::feed

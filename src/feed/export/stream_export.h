@@ -7,9 +7,9 @@
 #include <memory>
 #include <string>
 
+#include "feed/export/counters.h"
 #include "feed/export/destination.h"
 #include "feed/export/next_file.h"
-#include "feed/export/rounds.h"
 
 namespace hamster::feed {
 
@@ -17,13 +17,12 @@ class StreamExport {
   public:
     StreamExport(const Context* context, Destinations* destinations);
 
-    // Until the node stops.
-    runtime::Task<void> loop();
+    jobs::Step step(jobs::Job* job);
     // Writes all that waits, now.
     runtime::Task<void> flush();
     [[nodiscard]] bool has_records() const;
     // Why the last file was not written; empty: it was.
-    [[nodiscard]] const std::string& error() const { return rounds_.error(); }
+    [[nodiscard]] const std::string& error() const { return error_; }
 
   private:
     struct Run {
@@ -32,14 +31,17 @@ class StreamExport {
     };
     // Makes `run_` fit the export as this node knows it.
     runtime::Task<Result<void>> follow_target();
+    jobs::Step write_if_due(jobs::Job* job);
     // What was taken, or else what the stream holds.
-    runtime::Task<Result<void>> write_batch(runtime::Micros patience);
+    runtime::Task<Result<void>> write_batch(runtime::Micros patience, jobs::Job* job = nullptr);
     runtime::Task<Result<void>> write_all();
     [[nodiscard]] std::string new_run_name() const;
 
     const Context* context_;
     Destinations* destinations_;
-    ExportRounds rounds_;
+    ExportCounters counters_;
+    runtime::Time next_file_at_;  // unless a whole file waits
+    std::string error_;
     runtime::Semaphore turn_{1};  // to use `run_`
     std::unique_ptr<Run> run_;    // null: the export is off
 };

@@ -29,6 +29,30 @@ base::Counter& restored_keys(base::Metrics* metrics, const char* outcome) {
                             {{"outcome", outcome}});
 }
 
+std::uint64_t keys_changed(const proto::Restore::Counts& counts) {
+    return counts.restored() + counts.deleted();
+}
+
+std::uint64_t keys_left_out(const proto::Restore::Counts& counts) {
+    return counts.removed() + counts.lost() + counts.written();
+}
+
+// Of all together. The total is known only while each is within what its preview has counted.
+jobs::Progress progress_of_restores(const std::vector<proto::Restore>& restores) {
+    jobs::Progress progress{.unit = "keys"};
+    bool knows_total = true;
+    for (const proto::Restore& restore : restores) {
+        const proto::Restore::Counts& counts = restore.counts();
+        const std::uint64_t done =
+            keys_changed(counts) + keys_left_out(counts) + counts.unchanged();
+        progress.done += done;
+        progress.total += restore.expected_keys();
+        knows_total = knows_total && done < restore.expected_keys();
+    }
+    if (!knows_total) progress.total = 0;
+    return progress;
+}
+
 }  // namespace
 
 Restores::Restores(const Context* context)
@@ -40,51 +64,65 @@ Restores::Restores(const Context* context)
       unchanged_(restored_keys(context->metrics, "unchanged")),
       left_out_(restored_keys(context->metrics, "left_out")) {}
 
-Task<void> Restores::run() {
-    std::uint64_t pause_ms = context_->options.look_every_ms;
-    while (true) {
-        const bool go_on = co_await context_->pause(pause_ms);
-        if (!go_on) co_return;
-        const runtime::Time begun = context_->control->clock.now();
-        resting_.remove_if(
-            [begun](const Resting& one) { return begun - one.since > kPreviewRests; });
-        const bool has_gone_on = co_await round();
-        // Clients get half of the time at least. If they keep the node busy, a round takes longer.
-        const auto took_us = (context_->control->clock.now() - begun).count();
-        pause_ms = has_gone_on ? 1 + static_cast<std::uint64_t>(took_us) / 1000
-                               : context_->options.look_every_ms;
-    }
+void Restores::start() {
+    context_->group->add({.name = "restore",
+                          .who = jobs::Who::kLeader,
+                          .every = context_->look_every(),
+                          .step = [this](jobs::Job* job) { return round(job); },
+                          .resign = [this] { return drop_planners(); }});
 }
 
-Task<bool> Restores::round() {
-    if (context_->metadata->level() < meta::kHasFeedFrom) co_return false;
+Task<void> Restores::drop_planners() {
+    planners_.clear();
+    co_return;
+}
+
+void Restores::tidy() {
+    const runtime::Time now = context_->control->clock.now();
+    resting_.remove_if([now](const Resting& one) { return now - one.since > kPreviewRests; });
+    if (!meta::leads(*context_->metadata)) (void)read_running();
+}
+
+Result<std::vector<proto::Restore>> Restores::read_running() {
+    if (context_->metadata->level() < meta::kHasFeedFrom) return {};
     auto restores = meta::running_restores(context_->metadata->here());
-    if (!restores) co_return false;
-    running_.set(static_cast<std::int64_t>(restores->size()));
-    restores->resize(context_->leads() ? std::min(restores->size(), kRestoresAtOnce) : 0);
-    std::erase_if(planners_, [&restores](const auto& one) {
-        return std::ranges::find(*restores, one.first, &proto::Restore::id) == restores->end();
-    });
-    bool has_gone_on = false;
-    for (const proto::Restore& restore : *restores) {
-        if (!context_->leads()) break;
-        std::unique_ptr<RestorePlanner>& planner = planners_[restore.id()];
-        const RestoreLimits limits{.keys = context_->options.restore_step_keys};
-        if (!planner) planner = std::make_unique<RestorePlanner>(moment_of(restore), limits);
-        const auto stepped = co_await step(planner.get(), restore);
-        has_gone_on = has_gone_on || stepped.has_value();
-        if (stepped || stepped.error().context == last_complaint_) continue;
-        last_complaint_ = stepped.error().context;
-        LOG_INFO("feed", "a restore waits: {}", last_complaint_);
-    }
-    co_return has_gone_on;
+    if (restores) running_.set(static_cast<std::int64_t>(restores->size()));
+    return restores;
 }
 
-Task<Result<void>> Restores::step(RestorePlanner* planner, proto::Restore restore) {
-    auto planned = co_await plan_on_pool(planner, restore.done_to(), restore.id());
+jobs::Step Restores::round(jobs::Job* job) {
+    CO_TRY_ASSIGN(std::vector<proto::Restore> restores, read_running());
+    std::erase_if(planners_, [&restores](const auto& one) {
+        return std::ranges::find(restores, one.first, &proto::Restore::id) == restores.end();
+    });
+    if (restores.empty()) co_return jobs::Next::idle();
+    job->report(progress_of_restores(restores));
+    restores.resize(std::min(restores.size(), kRestoresAtOnce));
+    bool has_advanced = false;
+    Result<void> outcome;
+    for (const proto::Restore& restore : restores) {
+        if (!job->goes_on()) break;
+        auto stepped = co_await step(job, restore);
+        has_advanced = has_advanced || stepped.has_value();
+        if (!stepped) outcome = std::move(stepped);
+    }
+    if (outcome) co_return jobs::Next::more();
+    if (!has_advanced) co_return std::unexpected(outcome.error());
+    // One that fails neither slows the others nor fills the log.
+    if (outcome.error().context != job->status().last_error) {
+        job->note_error(outcome.error().context);
+    }
+    co_return jobs::Next::more();
+}
+
+Task<Result<void>> Restores::step(const jobs::Job* job, proto::Restore restore) {
+    std::unique_ptr<RestorePlanner>& planner = planners_[restore.id()];
+    const RestoreLimits limits{.keys = context_->options.restore_step_keys};
+    if (!planner) planner = std::make_unique<RestorePlanner>(moment_of(restore), limits);
+    auto planned = co_await plan_on_pool(planner.get(), restore.done_to(), restore.id());
     CO_TRY_ASSIGN(const RestorePage page, std::move(planned));
     const bool reads_feed = page.done_to == restore.done_to() && !page.is_last;
-    if (reads_feed || !context_->leads()) co_return Result<void>{};
+    if (reads_feed || !job->goes_on()) co_return Result<void>{};
     proto::Command command = step_of(restore, page);
     auto proposed = co_await context_->metadata->propose(std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, std::move(proposed));
@@ -109,17 +147,13 @@ void Restores::count_progress(const proto::Restore& before) {
     const auto found = meta::last_restore(context_->metadata->here(), moment_of(before).bucket);
     if (!found || !*found || (*found)->id() != before.id()) return;
     const proto::Restore& after = **found;
-    const auto changed = [](const proto::Restore::Counts& c) { return c.restored() + c.deleted(); };
-    const auto left_out = [](const proto::Restore::Counts& c) {
-        return c.removed() + c.lost() + c.written();
-    };
-    changed_.add(changed(after.counts()) - changed(before.counts()));
+    changed_.add(keys_changed(after.counts()) - keys_changed(before.counts()));
     unchanged_.add(after.counts().unchanged() - before.counts().unchanged());
-    left_out_.add(left_out(after.counts()) - left_out(before.counts()));
+    left_out_.add(keys_left_out(after.counts()) - keys_left_out(before.counts()));
     if (after.state() == proto::Restore::RUNNING) return;
     LOG_INFO("feed", "the restore to {} has ended ({}): {} keys are changed, {} are left out",
-             base::iso8601(after.to_ms()), meta::word_for(after.state()), changed(after.counts()),
-             left_out(after.counts()));
+             base::iso8601(after.to_ms()), meta::word_for(after.state()),
+             keys_changed(after.counts()), keys_left_out(after.counts()));
 }
 
 Task<Result<RestorePage>> Restores::preview(BucketMoment moment, std::string after) {
@@ -134,7 +168,7 @@ Task<Result<RestorePage>> Restores::preview(BucketMoment moment, std::string aft
         resting_.erase(known);
     }
     Result<RestorePage> page = RestorePage{.done_to = after};
-    for (int plans = 0; plans < kPlansOfOnePage && !context_->is_stopping; ++plans) {
+    for (int plans = 0; plans < kPlansOfOnePage && !context_->group->is_ending(); ++plans) {
         page = co_await plan_on_pool(planner.get(), after, std::string());
         if (!page || page->is_last || page->done_to != after) break;
     }

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "feed/context.h"
 #include "feed/restore/planner.h"
@@ -19,15 +20,18 @@ class Restores {
     // `context` outlives it.
     explicit Restores(const Context* context);
 
-    // Until the node stops.
-    runtime::Task<void> run();
+    void start();
+    // On each node, now and then: drops previews that were given up, and sets the gauge.
+    void tidy();
     // One page of what a restore would do, by the metadata as this node has it.
     runtime::Task<Result<RestorePage>> preview(BucketMoment moment, std::string after);
 
   private:
-    // One step of each of the oldest restores. False: none of them has got further.
-    runtime::Task<bool> round();
-    runtime::Task<Result<void>> step(RestorePlanner* planner, proto::Restore restore);
+    Result<std::vector<proto::Restore>> read_running();
+    // One step of each of the oldest restores.
+    jobs::Step round(jobs::Job* job);
+    runtime::Task<Result<void>> step(const jobs::Job* job, proto::Restore restore);
+    runtime::Task<void> drop_planners();
     runtime::Task<Result<RestorePage>> plan_on_pool(RestorePlanner* planner, std::string after,
                                                     std::string began);
     void count_progress(const proto::Restore& before);
@@ -42,7 +46,6 @@ class Restores {
     std::map<std::string, std::unique_ptr<RestorePlanner>> planners_;  // by the id of the restore
     std::list<Resting> resting_;                                       // oldest first
     runtime::Semaphore previews_;
-    std::string last_complaint_;
     base::Gauge& running_;
     base::Counter& changed_;
     base::Counter& unchanged_;

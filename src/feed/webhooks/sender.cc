@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "base/encoding.h"
-#include "base/log.h"
 #include "base/planted.h"
 #include "meta/view/feed_targets.h"
 #include "s3/events/event_json.h"
@@ -24,7 +23,7 @@ constexpr std::size_t kWebhookBatchEvents = 128;
 constexpr std::size_t kWebhookWindowEvents = 2 * kWebhookBatchEvents;
 // A receiver with few threads gets them back when its connections close.
 constexpr std::uint64_t kWebhookIdleMs = 5000;
-constexpr std::uint64_t kFailuresToLog = 3;  // in a row; fewer are no news
+constexpr std::uint64_t kFailuresToReport = 3;  // in a row; fewer are no news
 // So short that apply keeps all of it, also if each byte becomes U+FFFD.
 constexpr std::size_t kMaxWebhookErrorBytes = 300;
 
@@ -79,15 +78,21 @@ std::string cursor_error(std::string_view why) {
     return base::as_valid_utf8(why.substr(0, kMaxWebhookErrorBytes));
 }
 
+// To lose an event is no progress.
+std::uint64_t events_passed(const proto::FeedCursor& cursor) {
+    return cursor.done() - std::min(cursor.done(), cursor.lost());
+}
+
 }  // namespace
 
-WebhookSender::WebhookSender(const Context* context, Counters counters, proto::FeedTarget target,
-                             proto::FeedCursor cursor, bool takes_over)
+WebhookSender::WebhookSender(const Context* context, jobs::Job* job, Counters counters,
+                             proto::FeedTarget target, proto::FeedCursor cursor)
     : context_(context),
+      job_(job),
       counters_(counters),
       target_(std::move(target)),
       cursor_(std::move(cursor)),
-      takes_over_(takes_over),
+      passed_when_idle_(events_passed(cursor_)),
       inherited_error_(cursor_.error()) {}
 
 // Each change of a target seals its secrets anew, with another nonce.
@@ -109,7 +114,7 @@ void WebhookSender::follow(proto::FeedCursor cursor, std::uint64_t first) {
 }
 
 void WebhookSender::advance() {
-    if (is_closed_ || !context_->leads()) return;
+    if (is_closed_ || !job_->goes_on() || !meta::leads(*context_->metadata)) return;
     const runtime::Time now = context_->control->clock.now();
     window_.give_up_to(over_to_);
     if (window_.size() == 0 && !has_unread()) {
@@ -138,6 +143,17 @@ void WebhookSender::advance() {
     }
 }
 
+jobs::Next WebhookSender::report() {
+    const std::uint64_t passed = events_passed(cursor_);
+    if (cursor_.queued() <= cursor_.done()) {
+        passed_when_idle_ = passed;
+        return jobs::Next::idle();
+    }
+    const std::uint64_t done = passed - std::min(passed, passed_when_idle_);
+    job_->report({done, done + cursor_.queued() - cursor_.done(), "events"});
+    return jobs::Next::busy();
+}
+
 void WebhookSender::close() {
     is_closed_ = true;
     if (receiver_) receiver_->abort();
@@ -152,14 +168,14 @@ Task<void> WebhookSender::read(Self self) {
     };
     auto batch = co_await runtime::run_blocking(&context->control->pool, std::move(work),
                                                 runtime::WorkKind::kComputes);
+    if (self->is_closed_) co_return;
     if (!batch && batch.error().code == Code::kConflict) co_return;  // it reads no more
     self->is_reading_ = false;
     if (!batch) {
         self->read_error_ = cursor_error("its events cannot be read: " + batch.error().context);
         self->read_at_ = self->after_failures(++self->read_failures_);
-        if (self->read_failures_ == kFailuresToLog) {
-            LOG_WARN("feed", "webhook {}: {}", self->target_.name(), self->read_error_);
-        }
+        if (self->read_failures_ >= kFailuresToReport)
+            self->job_->note_error(std::string(self->error()));
         co_return;
     }
     self->read_failures_ = 0;
@@ -236,13 +252,13 @@ runtime::Time WebhookSender::in(std::uint64_t ms) const {
     return context_->control->clock.now() + std::chrono::milliseconds(ms);
 }
 
-// The end of a back-off. It doubles with each failure.
+// The end of a back-off.
 runtime::Time WebhookSender::after_failures(std::uint64_t count) const {
     const Options& options = context_->options;
-    std::uint64_t ms = options.first_retry_ms;
-    for (std::uint64_t i = 1; i < count && ms < options.longest_retry_ms; ++i) ms *= 2;
-    ms = std::min(ms, options.longest_retry_ms);
-    return in(ms - context_->control->random.below(ms / 2 + 1));
+    const jobs::Backoff backoff{std::chrono::milliseconds(options.first_retry_ms),
+                                std::chrono::milliseconds(options.longest_retry_ms)};
+    return context_->control->clock.now() +
+           backoff.after(static_cast<std::uint32_t>(count), &context_->control->random);
 }
 
 std::string_view WebhookSender::error() const {
@@ -278,22 +294,21 @@ void WebhookSender::note_failure(std::uint64_t round, const WebhookEvent& event,
     } else {
         window_.note_failed(sequence, std::move(why));
     }
+    if (std::max(failures_, refusals) + 1 >= kFailuresToReport)
+        job_->note_error(std::string(error()));
     if (is_refused && refusals > 0 && failures_ == 0) {  // no news about the receiver
         repeat_at_ = after_failures(++repeats_refused_);
         return;
     }
     if (round != round_) return;
     ++round_;
-    if (++failures_ == kFailuresToLog) {
-        LOG_WARN("feed", "webhook {}: {}. Its events wait", target_.name(), error());
-    }
+    ++failures_;
     width_ = 1;
     tries_another_ = is_refused && window_.is_oldest(sequence);
     retry_at_ = after_failures(failures_);
 }
 
 void WebhookSender::forget_failures() {
-    if (failures_ >= kFailuresToLog) LOG_INFO("feed", "webhook {} goes on", target_.name());
     failures_ = 0;
     retry_at_ = {};
     repeats_refused_ = 0;

@@ -27,9 +27,11 @@ class WebhookSender : public std::enable_shared_from_this<WebhookSender> {
         base::Counter* arrived;
         base::Counter* failed;
     };
-    // `context` outlives it. `takes_over`: the webhook is older than this node's leadership.
-    WebhookSender(const Context* context, Counters counters, proto::FeedTarget target,
-                  proto::FeedCursor cursor, bool takes_over);
+    // `context` outlives it. `job` is used until close().
+    WebhookSender(const Context* context, jobs::Job* job, Counters counters,
+                  proto::FeedTarget target, proto::FeedCursor cursor);
+    // The webhook is older than this node's leadership.
+    void take_over() { takes_over_ = true; }
 
     [[nodiscard]] bool serves(const proto::FeedTarget& target,
                               const proto::FeedCursor& cursor) const;
@@ -37,6 +39,8 @@ class WebhookSender : public std::enable_shared_from_this<WebhookSender> {
     void follow(proto::FeedCursor cursor, std::uint64_t first);
     // Begins what is due. It has no timer: call it again and again.
     void advance();
+    // Tells the job how far the cursor has come since no event waited.
+    jobs::Next report();
     // Ends its requests, and records how far it has come. While the gate is open.
     void close();
 
@@ -59,10 +63,12 @@ class WebhookSender : public std::enable_shared_from_this<WebhookSender> {
     void forget_failures();
 
     const Context* context_;
+    jobs::Job* job_;
     Counters counters_;
     proto::FeedTarget target_;
     proto::FeedCursor cursor_;  // as last seen
-    bool takes_over_;
+    std::uint64_t passed_when_idle_;
+    bool takes_over_ = false;
     bool is_closed_ = false;
 
     EventWindow window_;

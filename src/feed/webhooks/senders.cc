@@ -1,5 +1,7 @@
 #include "feed/webhooks/senders.h"
 
+#include <chrono>
+#include <optional>
 #include <utility>
 
 #include "feed/webhooks/sender.h"
@@ -15,6 +17,55 @@ base::Counter* webhook_requests(base::Metrics* metrics, std::string outcome) {
                              {{"outcome", std::move(outcome)}});
 }
 
+// Tells the sender what the metadata says. A webhook that was changed gets a new sender.
+class WebhookJob {
+  public:
+    WebhookJob(const Context* context, WebhookSender::Counters counters, std::string name,
+               bool takes_over)
+        : context_(context), counters_(counters), name_(std::move(name)), takes_over_(takes_over) {}
+
+    jobs::Step step(jobs::Job* job) {
+        const Result<bool> exists = follow_metadata(job);
+        if (!exists.value_or(true)) co_return jobs::Next::done();
+        if (sender_) sender_->advance();  // also while the rows cannot be read
+        CO_TRY(exists);
+        co_return sender_->report();
+    }
+
+    runtime::Task<void> resign() {
+        if (sender_) std::exchange(sender_, nullptr)->close();
+        co_return;
+    }
+
+  private:
+    // False: the webhook is gone.
+    Result<bool> follow_metadata(jobs::Job* job) {
+        const base::LogIndex applied = context_->metadata->driver().applied();
+        if (sender_ && followed_ == applied) return true;
+        const meta::View view = context_->metadata->here();
+        TRY_ASSIGN(const auto head, meta::feed_head(view));
+        TRY_ASSIGN(auto target, meta::feed_target(view, name_));
+        TRY_ASSIGN(auto cursor, meta::feed_cursor(view, name_));
+        if (!head || !target || !cursor) return false;
+        if (!sender_ || !sender_->serves(*target, *cursor)) {
+            if (sender_) sender_->close();
+            sender_ = std::make_shared<WebhookSender>(context_, job, counters_, std::move(*target),
+                                                      *cursor);
+            if (std::exchange(takes_over_, false)) sender_->take_over();
+        }
+        sender_->follow(std::move(*cursor), head->first());
+        followed_ = applied;
+        return true;
+    }
+
+    const Context* context_;
+    WebhookSender::Counters counters_;
+    std::string name_;
+    bool takes_over_;
+    std::shared_ptr<WebhookSender> sender_;
+    std::optional<base::LogIndex> followed_;
+};
+
 }  // namespace
 
 WebhookSenders::WebhookSenders(const Context* context)
@@ -22,55 +73,38 @@ WebhookSenders::WebhookSenders(const Context* context)
       arrived_(webhook_requests(context->metrics, "arrived")),
       failed_(webhook_requests(context->metrics, "failed")) {}
 
-runtime::Task<void> WebhookSenders::loop() {
-    for (bool go_on = true; go_on;) {
-        look();
-        const Options& options = context_->options;
-        go_on = co_await context_->pause(senders_.empty() ? options.look_every_ms
-                                                          : options.webhook_poll_ms);
-    }
+void WebhookSenders::start() {
+    context_->group->add({.name = "find-webhooks",
+                          .who = jobs::Who::kLeader,
+                          .is_chore = true,
+                          .every = context_->look_every(),
+                          .step = [this](jobs::Job*) { return add_jobs(); },
+                          .resign = [this] { return end_jobs(); }});
 }
 
-void WebhookSenders::close() {
-    for (const auto& [name, sender] : std::exchange(senders_, {})) sender->close();
-    followed_.reset();
+jobs::Step WebhookSenders::add_jobs() {
+    std::erase_if(jobs_, [](const auto& one) { return one.second->has_ended(); });
+    CO_TRY_ASSIGN(const auto targets, meta::feed_targets(context_->metadata->here()));
+    for (const proto::FeedTarget& target : targets) {
+        if (!target.has_webhook() || jobs_.contains(target.name())) continue;
+        const auto webhook = std::make_shared<WebhookJob>(
+            context_, WebhookSender::Counters{arrived_, failed_}, target.name(), !has_looked_);
+        jobs_[target.name()] = context_->group->add(
+            {.name = "webhook",
+             .subject = target.name(),
+             .who = jobs::Who::kLeader,
+             .every = std::chrono::milliseconds(context_->options.webhook_poll_ms),
+             .step = [webhook](jobs::Job* job) { return webhook->step(job); },
+             .resign = [webhook] { return webhook->resign(); }});
+    }
+    has_looked_ = true;
+    co_return jobs::Next::idle();
 }
 
-void WebhookSenders::look() {
-    if (!context_->leads()) {
-        close();
-        return;
-    }
-    // Rows that cannot be read are an alarm of the status. Meanwhile the senders go on.
-    const base::LogIndex applied = context_->metadata->driver().applied();
-    if (followed_ != applied && follow_metadata()) followed_ = applied;
-    for (const auto& [name, sender] : senders_) sender->advance();
-}
-
-// Two rows for each webhook.
-Result<void> WebhookSenders::follow_metadata() {
-    const meta::View view = context_->metadata->here();
-    TRY_ASSIGN(const auto head, meta::feed_head(view));
-    if (!head) return {};
-    TRY_ASSIGN(auto targets, meta::feed_targets(view));
-    auto before = std::exchange(senders_, {});
-    for (proto::FeedTarget& target : targets) {
-        auto cursor = meta::feed_cursor(view, target.name()).value_or(std::nullopt);
-        if (!target.has_webhook() || !cursor) continue;
-        std::shared_ptr<WebhookSender>& sender = senders_[target.name()];
-        const auto old = before.find(target.name());
-        if (old != before.end() && old->second->serves(target, *cursor)) {
-            sender = std::move(old->second);
-            before.erase(old);
-        } else {
-            sender = std::make_shared<WebhookSender>(context_,
-                                                     WebhookSender::Counters{arrived_, failed_},
-                                                     std::move(target), *cursor, !followed_);
-        }
-        sender->follow(std::move(*cursor), head->first());
-    }
-    for (const auto& [name, sender] : before) sender->close();
-    return {};
+runtime::Task<void> WebhookSenders::end_jobs() {
+    for (const auto& [name, job] : std::exchange(jobs_, {})) job->end();
+    has_looked_ = false;
+    co_return;
 }
 
 }  // namespace hamster::feed
