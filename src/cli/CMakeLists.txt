@@ -23,7 +23,7 @@ hamster_room(cli
         verbs/import.cc
         verbs/serve.cc
         verbs/remotes.cc verbs/replication.cc text/link_text.cc
-        verbs/restore.cc text/restore_text.cc
+        verbs/restore.cc text/restore_text.cc text/sentence_text.cc
         verbs/settings.cc verbs/status.cc verbs/token.cc verbs/usage.cc verbs/users.cc
         verbs/webhooks.cc
     COLD .

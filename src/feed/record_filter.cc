@@ -97,15 +97,6 @@ bool fits_in_any_case(std::string_view wanted, std::string_view text) {
     return wanted.empty() || base::same_ignoring_case(wanted, text);
 }
 
-// Empty if `details` have no text of this name.
-std::string text_in_details(std::string_view details, std::string_view name) {
-    if (!details.contains(name)) return {};
-    boost::system::error_code ignored;
-    const boost::json::value json = boost::json::parse(details, ignored);
-    const auto* const given = json.is_object() ? json.get_object().if_contains(name) : nullptr;
-    return given != nullptr && given->is_string() ? std::string(given->get_string()) : "";
-}
-
 // Nobody hides behind a role, or behind sudo. Of other callers, the same names in `details` may be
 // parameters that they have chosen.
 bool is_by(std::string_view user, const FeedRecord& record) {
@@ -180,6 +171,14 @@ std::string_view RecordFilter::telltale() const {
         if (!text->empty()) return *text;
     }
     return bucket;
+}
+
+std::string text_in_details(std::string_view details, std::string_view name) {
+    if (!details.contains(name)) return {};
+    boost::system::error_code ignored;
+    const boost::json::value json = boost::json::parse(details, ignored);
+    const auto* const given = json.is_object() ? json.get_object().if_contains(name) : nullptr;
+    return given != nullptr && given->is_string() ? std::string(given->get_string()) : "";
 }
 
 std::string policy_in_details(std::string_view operation, std::string_view details) {

@@ -46,6 +46,8 @@ struct RecordFilter {
     [[nodiscard]] std::string_view telltale() const;
 };
 
+// Empty if `details` have no text of this name.
+std::string text_in_details(std::string_view details, std::string_view name);
 // The name of the policy that a user, a group or a role got or lost, from the `details` of its
 // record. Empty: the operation was about something else.
 std::string policy_in_details(std::string_view operation, std::string_view details);

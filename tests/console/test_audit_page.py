@@ -51,11 +51,11 @@ def test_who_did_what(hamster, root, s3, console):
 
     search(console, {"User": "ann", "Bucket": "books"})
     page.reload()
-    lifted = "ann lifted the legal hold of “2026/ledger.csv” in “books”"
+    lifted = "ann lifted the legal hold of “books/2026/ledger.csv”"
     expect(sentences(page)).to_have_text(
         [
             "ann set the policy of the bucket “books”",
-            "ann deleted “2026/ledger.csv” in “books”, with a delete marker",
+            "ann deleted “books/2026/ledger.csv”, with a delete marker",
             lifted,
         ]
     )
@@ -83,6 +83,7 @@ def test_who_did_what(hamster, root, s3, console):
     expect(page.get_by_text("No record fits")).to_be_visible()
     search(console, {"From": "", "How the path is compared": "begins", "File": "="})
     expect(sentences(page)).to_have_count(1)
+    expect(sentences(page)).to_contain_text("</b>\\”\\nlong-")
     console.look("audit-odd")
     assert [one["key"] for one in json.loads(download(console, "As JSON"))["records"]] == [ODD]
 
@@ -100,6 +101,25 @@ def test_who_did_what(hamster, root, s3, console):
     assert ',"\' =3;=5",' in download(console, "As CSV")
     console.go("audit?bucket=sheet")
     expect(page.get_by_text("There is no bucket of this name now.")).to_be_visible()
+
+
+def test_csv_of_many_pages_has_one_head_and_an_older_node_gives_none(s3, console):
+    s3.create_bucket(Bucket="paged")
+    s3.put_object(Bucket="paged", Key="a")
+    change = {"limit": 1}
+    console.page.route(
+        SEARCH, lambda route: route.continue_(post_data=route.request.post_data_json | change)
+    )
+    page = console.sign_in(at="audit?bucket=paged").page
+    rows = csv.DictReader(io.StringIO(download(console, "As CSV")))
+    assert [row["kind"] for row in rows] == ["object-put", "bucket-created"]
+
+    change.update(sentences=False, csv=False)
+    page.reload()
+    expect(sentences(page)).to_have_text(["PutObject", "CreateBucket"])
+    console.choose("Download", "As CSV")
+    expect(console.dialog).to_contain_text("This needs all nodes to be upgraded")
+    expect(console.dialog.get_by_role("button", name="Download")).to_be_disabled()
 
 
 def test_a_long_search_can_be_stopped(console):

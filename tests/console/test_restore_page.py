@@ -35,6 +35,7 @@ def test_a_bucket_is_restored_and_that_is_undone(root, s3, console):
     submit(console, "Restore")
     page.reload()
     expect(page.get_by_role("alert")).to_contain_text("It has brought back 2 files")
+    expect(page.get_by_role("alert")).to_contain_text("bucket synced is not exactly as it was")
     console.look("restored")
     good = dict.fromkeys(("same", "docs/changed", "docs/deleted"), b"good")
     assert contents(s3, "synced") == good
@@ -62,6 +63,21 @@ def test_a_bucket_is_restored_and_that_is_undone(root, s3, console):
         submit(console, "Stop")
     assert stopped.value.ok
     page.unroute_all(behavior="ignoreErrors")
+
+
+def test_the_warnings_of_a_preview_count_all_its_pages(root, s3, console):
+    at = spoil(root, s3, "paged")
+
+    def twice(route):
+        first = {"next": "", "expires_old_versions": True}
+        is_first = "after" not in route.request.post_data_json
+        route.fulfill(json=route.fetch().json() | (first if is_first else {}))
+
+    console.page.route("**/api/v1/restore/preview", twice)
+    console.sign_in(at=f"buckets/paged?at={at}")
+    console.button("Restore this bucket").click()
+    expect(console.dialog).to_contain_text("2 files cannot be brought back")
+    expect(console.dialog).to_contain_text("will remove what an undo needs")
 
 
 def test_an_owner_brings_old_files_back(root, s3, console):

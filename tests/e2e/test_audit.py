@@ -108,7 +108,7 @@ def test_who_deleted_this_object(node):
 def test_who_changed_this_policy(node):
     of_bucket, of_iam = commands_under("Who changed this policy?")
     [line] = sentences(node, of_bucket)
-    assert line.startswith('bob set the policy of bucket "photos" (PutBucketPolicy')
+    assert line.startswith('bob set the policy of the bucket "photos" (PutBucketPolicy')
     detached, attached, created = sentences(node, of_iam)
     assert created.startswith('cy created the policy "readers"')
     assert attached.startswith('dee gave the policy "readers" to the user "owner"')
@@ -118,7 +118,7 @@ def test_who_changed_this_policy(node):
 
 def test_who_put_a_user_into_this_group(node):
     joined, _ = sentences(node, ["audit", "-subject", "staff"])
-    assert joined.startswith('dee put the user "owner" into the group "staff"')
+    assert joined.startswith('dee added the user "owner" to the group "staff"')
 
 
 def test_who_lifted_this_hold(node):

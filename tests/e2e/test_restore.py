@@ -179,7 +179,7 @@ def test_the_preview_counts_the_locks_that_stay_on_old_versions(node):
         bucket.put(key, b"bad")
     preview = json.loads(bucket.restore(*flags, "-json").stdout)
     assert (preview["counts"]["restored"], preview["locked_before"]) == (3, 2)
-    assert "For 2 of the restored keys" in bucket.restore(*flags).stdout
+    assert "For 2 keys, the old version" in bucket.restore(*flags).stdout
 
 
 def test_an_auditor_may_look_but_not_restore(node):

@@ -2,12 +2,16 @@
 
 #include <gtest/gtest.h>
 
+#include "admin/wording/records.h"
 #include "feed/record_json.h"
 #include "feed/record_names.h"
 #include "feed/testing/full_record.h"
 
 namespace hamster::cli::record_text_test {
 namespace {
+
+using admin::wording::record_csv;
+using admin::wording::records_csv_head;
 
 TEST(RecordText, TheApiHasEveryFieldOfARecord) {
     boost::json::object json = feed::record_json(feed::testing::full_record());
@@ -37,7 +41,7 @@ TEST(RecordText, SaysWhoWhatWhenAndFromWhere) {
               .version_id = "01",
               .subject = "old"};
     EXPECT_EQ(record_line(record),
-              R"(  #0  the lifecycle rule "old" deleted "b/k" with the delete marker 01)");
+              R"(  #0  the lifecycle rule "old" deleted "b/k", with a delete marker (01))");
 }
 
 TEST(RecordText, NoFieldOfAnyKindCanSteerATerminal) {
@@ -48,7 +52,34 @@ TEST(RecordText, NoFieldOfAnyKindCanSteerATerminal) {
     for (const std::string_view kind : kinds) {
         record.kind = kind;
         EXPECT_EQ(record_line(record).find_first_of("\x1b\n"), std::string::npos) << kind;
+        for (const admin::Phrase& phrase : admin::wording::record_sentence(record)) {
+            if (phrase.kind != "words") continue;
+            EXPECT_EQ(phrase.text.find_first_of("\x1b{"), std::string::npos) << kind;
+        }
     }
+}
+
+TEST(RecordText, ParametersThatACallerAddsChangeNoSentence) {
+    admin::AuditRecord record{.kind = "access-key",
+                              .operation = "CreateAccessKey",
+                              .user = "eve",
+                              .subject = "{}",
+                              .value = "bob",
+                              .details = R"({"person":"ada","Status":"Inactive"})"};
+    EXPECT_EQ(record_line(record), R"(  #0  eve created the access key "{}" of "bob")");
+    record.user = "ops/x";
+    record.operation = "UpdateAccessKey";
+    EXPECT_EQ(record_line(record), R"(  #0  ada, as ops/x, disabled the access key "{}" of "bob")");
+}
+
+TEST(RecordText, ABoundaryGivesNoPolicy) {
+    const admin::AuditRecord record{.kind = "user",
+                                    .operation = "PutUserPermissionsBoundary",
+                                    .user = "ada",
+                                    .subject = "bob",
+                                    .details = R"({"PermissionsBoundary":"arn:policy/all"})"};
+    EXPECT_EQ(record_line(record),
+              R"(  #0  ada set the permissions boundary of the user "bob" to "all")");
 }
 
 TEST(RecordText, CsvComputesNothing) {

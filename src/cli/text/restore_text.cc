@@ -2,23 +2,17 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <string_view>
 #include <vector>
 
+#include "admin/wording/restores.h"
 #include "base/units.h"
+#include "cli/text/sentence_text.h"
 #include "cli/text/shown_text.h"
 
 namespace hamster::cli {
 
 namespace {
-
-constexpr std::ptrdiff_t kSampleKeys = 5;  // of each outcome
-
-std::string restored_subject(const std::string& bucket, const std::string& prefix) {
-    if (prefix.empty()) return "bucket " + shown_text(bucket);
-    return fmt::format("prefix \"{}\" of bucket {}", shown_text(prefix), shown_text(bucket));
-}
 
 std::string remark_on_key(const admin::RestoreKey& key) {
     if (!key.removed_at) {
@@ -67,85 +61,16 @@ std::string outcomes_table(const admin::RestoreCounts& counts,
     return text;
 }
 
-std::string unknown_removals_text(const std::string& before) {
-    return fmt::format(
-        "Not known: whether versions were removed for good before {}, because the feed\n"
-        "does not reach further back. Such a key gets an older version, or a delete marker.\n",
-        before);
-}
-
-std::string notes_on_preview(const admin::RestorePreview& whole) {
+// A line for each sentence.
+std::string restore_remarks(const admin::RestoreReport& report) {
     std::string text;
-    if (whole.unknown_before) text += unknown_removals_text(*whole.unknown_before);
-    if (whole.counts.changed() == 0) return text;
-    if (whole.expiring > 0) {
-        text += fmt::format(
-            "A lifecycle rule will delete {} of the restored keys again within a day. Change the "
-            "rule first.\n",
-            whole.expiring);
-    }
-    if (whole.expires_old_versions) {
-        text +=
-            "A lifecycle rule removes old versions here. It goes on meanwhile, and will remove "
-            "what an undo needs.\n";
-    }
-    if (whole.counts.restored == 0) return text;
-    if (whole.locked_before > 0) {
-        text += fmt::format(
-            "For {} of the restored keys, the old version has a legal hold or a running "
-            "retention.\n"
-            "That lock stays on the old version: the new one does not get it.\n",
-            whole.locked_before);
-    }
-    if (whole.locks_new_versions) {
-        text += "The new versions get the default retention of the bucket.\n";
-    }
-    return text + fmt::format("No bytes are copied, but the usage of the bucket grows by {}{}.\n",
-                              base::bytes_text(whole.counts.restored_bytes),
-                              whole.has_quota ? ". A quota does not stop the restore,\nbut may "
-                                                "refuse other writes afterwards"
-                                              : "");
-}
-
-std::string outcome_headline(const admin::RestoreJob& job) {
-    const std::string subject = restored_subject(job.bucket, job.prefix);
-    if (job.exact) return fmt::format("Done: {} is as it was at {}.\n", subject, job.to);
-    if (job.is_running()) {
-        return fmt::format("The restore of {} to {} is running: {}.\n", subject, job.to,
-                           restore_progress_text(job.counts.keys(), job.expected_keys));
-    }
-    if (job.state == "done") {
-        return fmt::format("Done, but {} {} exactly as it was at {}.\n", subject,
-                           job.counts.left_out() > 0 ? "is not" : "may not be", job.to);
-    }
-    return fmt::format(
-        "The restore of {} to {} is not complete: {}.\n", subject, job.to,
-        job.state == "suspended" ? "versioning was suspended meanwhile" : "it was stopped");
+    for (const admin::Sentence& one : report.warnings) text += sentence_text(one) + "\n";
+    for (const admin::Sentence& one : report.notes) text += sentence_text(one) + "\n";
+    while (text.contains(". ")) text[text.find(". ") + 1] = '\n';
+    return text;
 }
 
 }  // namespace
-
-void add_preview_page(const admin::RestorePreview& page, admin::RestorePreview* whole) {
-    if (whole->to.empty()) whole->seconds_ago = page.seconds_ago;
-    whole->to = page.to;
-    admin::RestoreCounts& counts = whole->counts;
-    counts.restored += page.counts.restored;
-    counts.restored_bytes += page.counts.restored_bytes;
-    counts.deleted += page.counts.deleted;
-    counts.unchanged += page.counts.unchanged;
-    counts.removed += page.counts.removed;
-    counts.lost += page.counts.lost;
-    whole->expiring += page.expiring;
-    whole->locked_before += page.locked_before;
-    whole->unknown_before = std::max(whole->unknown_before, page.unknown_before);
-    whole->expires_old_versions = whole->expires_old_versions || page.expires_old_versions;
-    whole->locks_new_versions = page.locks_new_versions;
-    whole->has_quota = page.has_quota;
-    for (const admin::RestoreKey& key : page.keys) {
-        const auto kept = std::ranges::count(whole->keys, key.outcome, &admin::RestoreKey::outcome);
-        if (kept < kSampleKeys) whole->keys.push_back(key);
-    }
-}
 
 bool would_be_exact(const admin::RestorePreview& whole) {
     return whole.counts.left_out() == 0 && !whole.unknown_before;
@@ -158,14 +83,18 @@ std::string restore_key_line(const admin::RestoreKey& key) {
 std::string restore_preview_text(const std::string& bucket, const std::string& prefix,
                                  const admin::RestorePreview& whole) {
     return fmt::format("To bring {} back to {} (UTC, {} ago):\n{}{}",
-                       restored_subject(bucket, prefix), whole.to,
+                       sentence_text(admin::wording::restored_subject(bucket, prefix)), whole.to,
                        base::duration_text(whole.seconds_ago),
-                       outcomes_table(whole.counts, whole.keys), notes_on_preview(whole));
+                       outcomes_table(whole.counts, whole.keys),
+                       restore_remarks(admin::wording::preview_report(whole)));
 }
 
 std::string restore_outcome_text(const admin::RestoreJob& job, const std::string& node_flags) {
-    std::string text = outcome_headline(job) + outcomes_table(job.counts, job.left_out);
-    if (job.unknown_before) text += unknown_removals_text(*job.unknown_before);
+    const admin::RestoreReport report = admin::wording::outcome_report(job);
+    std::string text = sentence_text(report.headline);
+    if (job.is_running())
+        text += ": " + restore_progress_text(job.counts.keys(), job.expected_keys);
+    text += ".\n" + outcomes_table(job.counts, job.left_out) + restore_remarks(report);
     const auto command = [&](const std::string& to, std::string_view more) {
         return fmt::format(
             "hamster restore {} -to {}{}{} {}\n", shell_word(job.bucket), shell_word(to),

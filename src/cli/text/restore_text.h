@@ -8,8 +8,6 @@
 
 namespace hamster::cli {
 
-// Adds a page to the whole preview, which keeps only the first keys of each outcome.
-void add_preview_page(const admin::RestorePreview& page, admin::RestorePreview* whole);
 // Whether every key would be as it was, for certain.
 bool would_be_exact(const admin::RestorePreview& whole);
 

@@ -2,8 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include "admin/wording/restores.h"
+
 namespace hamster::cli {
 namespace {
+
+using admin::wording::add_preview_page;
 
 TEST(RestoreText, APreviewAddsUpItsPagesAndKeepsAFewKeysOfEachOutcome) {
     admin::RestorePreview page{.to = "T", .counts = {.restored = 4, .restored_bytes = 512}};
@@ -41,7 +45,7 @@ TEST(RestoreText, APreviewSaysWhichLocksStayBehind) {
     admin::RestorePreview whole;
     add_preview_page(page, &whole);
     add_preview_page(page, &whole);
-    EXPECT_TRUE(restore_preview_text("b", "", whole).contains("For 4 of the restored keys"));
+    EXPECT_TRUE(restore_preview_text("b", "", whole).contains("For 4 keys, the old version"));
     whole.locked_before = 0;
     EXPECT_FALSE(restore_preview_text("b", "", whole).contains("legal hold"));
 }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "admin/ops/feed/events.h"
+#include "admin/wording/records.h"
 #include "base/encoding.h"
 #include "base/letters.h"
 #include "base/moments.h"
@@ -91,7 +92,7 @@ class AuditOutput {
   public:
     AuditOutput(const Args* args, Terminal* terminal) : args_(args), terminal_(terminal) {
         if (args_->is_on("json")) terminal_->out << R"({"records":[)";
-        if (args_->is_on("csv")) terminal_->out << records_csv_head();
+        if (args_->is_on("csv")) terminal_->out << admin::wording::records_csv_head();
     }
 
     void add(const Reply<admin::AuditPage>& page) {
@@ -101,7 +102,7 @@ class AuditOutput {
                 terminal_->out << (count_ == 0 ? "\n" : ",\n")
                                << boost::json::serialize(as_sent[i]);
             } else if (args_->is_on("csv") && as_sent[i].is_object()) {
-                terminal_->out << record_csv(as_sent[i].get_object());
+                terminal_->out << admin::wording::record_csv(as_sent[i].get_object());
             } else {
                 terminal_->out << record_line(page.records[i]) << "\n";
             }

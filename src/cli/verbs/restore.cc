@@ -9,6 +9,7 @@
 #include <ostream>
 #include <string>
 
+#include "admin/wording/restores.h"
 #include "base/encoding.h"
 #include "base/moments.h"
 #include "base/units.h"
@@ -144,7 +145,7 @@ Result<admin::RestorePreview> show_preview(const Args& args, Terminal& terminal,
         const auto page = ask(args, admin::preview_restore, request);
         if (!page) line.end();
         TRY(page);
-        add_preview_page(*page, &whole);
+        admin::wording::add_preview_page(*page, &whole);
         request.to = page->to;
         request.after = page->next;
         if (!request.after && !request.prefix.empty() && whole.counts.keys() == 0) {

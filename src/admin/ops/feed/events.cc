@@ -9,6 +9,7 @@
 
 #include "admin/http_server.h"
 #include "admin/ops/metadata_calls.h"
+#include "admin/wording/records.h"
 #include "base/moments.h"
 #include "base/units.h"
 #include "feed/record_json.h"
@@ -207,6 +208,15 @@ Result<AuditTimes> times_of_audit(const AuditRequest& request, std::uint64_t now
     return times;
 }
 
+void word_records(const AuditRequest& request, AuditPage* page) {
+    if (request.sentences) page->sentences.emplace();
+    if (request.csv) page->csv = request.before ? "" : wording::records_csv_head();
+    for (const AuditRecord& record : page->records) {
+        if (page->sentences) page->sentences->push_back(wording::record_sentence(record));
+        if (page->csv) *page->csv += wording::record_csv(to_json(record).get_object());
+    }
+}
+
 Result<AuditPage> audit_page_in(const meta::View& view, const AuditRequest& request,
                                 std::uint64_t now_ms) {
     TRY_ASSIGN(const proto::FeedHead head, needs_feed(view));
@@ -227,6 +237,7 @@ Result<AuditPage> audit_page_in(const meta::View& view, const AuditRequest& requ
     TRY_ASSIGN(const feed::FoundRecords found,
                feed::search(view, filter, among, FeedOrder::kNewestFirst, limits));
     TRY_ASSIGN(page.records, records_in_answer(found));
+    word_records(request, &page);
     if (found.stopped_at) {
         page.unreadable = found.is_unreadable ? 1 : 0;
         page.next = *found.stopped_at + 1 - page.unreadable;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "admin/operation.h"
+#include "admin/wording/sentence.h"
 
 namespace hamster::meta {
 class View;
@@ -186,6 +187,8 @@ struct AuditRequest {
     std::string until{};  // before this moment; a day without a time counts as a whole
     std::uint64_t limit = 100;
     std::optional<std::uint64_t> before{};  // the `next` of the last answer
+    bool sentences = false;                 // these two ask for the fields of the same names
+    bool csv = false;
     Fields fields() {
         return {{"user", &user, kPlain, R"("user" is a text)"},
                 {"access_key", &access_key, kPlain, R"("access_key" is a text)"},
@@ -200,7 +203,9 @@ struct AuditRequest {
                 {"since", &since, kPlain, R"("since" is a text)"},
                 {"until", &until, kPlain, R"("until" is a text)"},
                 {"limit", &limit, kPlain, R"("limit" is a number)"},
-                {"before", &before, kPlain, R"("before" is the "next" of the last answer)"}};
+                {"before", &before, kPlain, R"("before" is the "next" of the last answer)"},
+                {"sentences", &sentences, kPlain, R"("sentences" is true or false)"},
+                {"csv", &csv, kPlain, R"("csv" is true or false)"}};
     }
 };
 struct AuditPage {
@@ -215,6 +220,9 @@ struct AuditPage {
     FeedExtent feed{};
     std::vector<std::string> recoveries{};  // their times: records just before them may be missing
     std::optional<bool> bucket_exists{};    // if the request names one
+    // The records again. CSV has its head unless the request has `before`.
+    std::optional<std::vector<Sentence>> sentences{};
+    std::optional<std::string> csv{};
     Fields fields() {
         return {{"records", &records},
                 {"next", &next, kOrNull},
@@ -224,7 +232,9 @@ struct AuditPage {
                 {"until", &until},
                 {"feed", &feed},
                 {"recoveries", &recoveries},
-                {"bucket_exists", &bucket_exists}};
+                {"bucket_exists", &bucket_exists},
+                {"sentences", &sentences},
+                {"csv", &csv}};
     }
 };
 // What is wrong with the request, whichever node is asked, and whenever. Its times must be ones

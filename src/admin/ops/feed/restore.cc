@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "admin/ops/feed/events.h"
+#include "admin/wording/restores.h"
 #include "base/moments.h"
 #include "feed/readers.h"
 #include "meta/schema/lifecycle.h"
@@ -210,6 +211,12 @@ Task<Result<RestorePreview>> preview_restore(FeedCall* node, RestorePreviewReque
     CO_TRY(preview);
     preview->to = base::iso8601(moment.at_ms);
     preview->seconds_ago = (now_ms - moment.at_ms) / 1000;
+    if (!preview->next && (!request.after || request.so_far)) {
+        RestorePreview whole = request.so_far.value_or(RestorePreview());
+        whole.keys.clear();
+        wording::add_preview_page(*preview, &whole);
+        preview->report = wording::preview_report(whole);
+    }
     co_return preview;
 }
 
@@ -254,6 +261,7 @@ Task<Result<LastRestore>> get_restore(FeedCall* node, RestoreRequest request) {
     CO_TRY_ASSIGN(const auto restore, restore_asked_for(*viewed, request));
     LastRestore last;
     if (restore) last.restore = job_of_restore(request.bucket, *restore);
+    if (last.restore) last.report = wording::outcome_report(*last.restore);
     co_return last;
 }
 

@@ -9,6 +9,7 @@
 
 #include "admin/operation.h"
 #include "admin/ops/wire_text.h"
+#include "admin/wording/sentence.h"
 
 namespace hamster::meta {
 class View;
@@ -60,19 +61,15 @@ struct RestoreKey {
     }
 };
 
-struct RestorePreviewRequest {
-    std::string bucket{};
-    // A date, or how long ago: 2h. For further pages, and to begin, send the `to` of the answer.
-    std::string to{};
-    std::string prefix{};
-    std::optional<std::string> after{};  // the `next` of the page before; it may be empty
+struct RestoreReport {
+    Sentence headline{};  // without a full stop; empty for a preview
+    std::vector<Sentence> warnings{};
+    std::vector<Sentence> notes{};
     Fields fields() {
-        return {{"bucket", &bucket, kRequired},
-                {"to", &to, kRequired},
-                {"prefix", &prefix},
-                {"after", &after, kPlain, kBadCursor}};
+        return {{"headline", &headline}, {"warnings", &warnings}, {"notes", &notes}};
     }
 };
+
 // One page; the counts of all pages add up. A page may be empty and still have a next one.
 struct RestorePreview {
     std::string to{};  // in UTC
@@ -89,6 +86,8 @@ struct RestorePreview {
     bool locks_new_versions = false;    // the bucket has a default retention
     bool has_quota = false;             // it, or its owner. A restore may exceed it
     std::optional<std::string> next{};
+    // Of all pages. The last one has it, if it is the only one or the request has `so_far`.
+    std::optional<RestoreReport> report{};
     Fields fields() {
         return {{"to", &to, kRequired},
                 {"seconds_ago", &seconds_ago},
@@ -100,7 +99,23 @@ struct RestorePreview {
                 {"expires_old_versions", &expires_old_versions},
                 {"locks_new_versions", &locks_new_versions},
                 {"has_quota", &has_quota},
-                {"next", &next, kOrNull}};
+                {"next", &next, kOrNull},
+                {"report", &report}};
+    }
+};
+struct RestorePreviewRequest {
+    std::string bucket{};
+    // A date, or how long ago: 2h. For further pages, and to begin, send the `to` of the answer.
+    std::string to{};
+    std::string prefix{};
+    std::optional<std::string> after{};      // the `next` of the page before; it may be empty
+    std::optional<RestorePreview> so_far{};  // the sum of the pages before, for `report`
+    Fields fields() {
+        return {{"bucket", &bucket, kRequired},
+                {"to", &to, kRequired},
+                {"prefix", &prefix},
+                {"after", &after, kPlain, kBadCursor},
+                {"so_far", &so_far}};
     }
 };
 runtime::Task<Result<RestorePreview>> preview_restore(FeedCall* node,
@@ -166,7 +181,8 @@ struct RestoreRequest {
 // The one that is running, or else the last one.
 struct LastRestore {
     std::optional<RestoreJob> restore{};
-    Fields fields() { return {{"restore", &restore, kOrNull}}; }
+    std::optional<RestoreReport> report{};
+    Fields fields() { return {{"restore", &restore, kOrNull}, {"report", &report}}; }
 };
 runtime::Task<Result<LastRestore>> get_restore(FeedCall* node, RestoreRequest request);
 // What is restored stays so. Nothing happens if none is running.

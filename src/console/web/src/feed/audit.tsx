@@ -4,14 +4,13 @@ import { useState } from "preact/hooks";
 import { may } from "../api";
 import { go, href, links, useRoute, withQuery } from "../router";
 import { t } from "../texts";
-import { Empty, Menu, Name, NotFound, Page, Table, Tabs, When } from "../ui";
+import { Empty, Menu, Name, NotFound, Page, Table, Tabs, When, formatSentence } from "../ui";
 import { askDownload } from "./download";
 import { Filters } from "./filters";
 import { Keeping } from "./keeping";
 import { type FeedRecord, type Question, questionIn } from "./question";
 import { RecordPanel } from "./record_panel";
 import { Answer, useRecords } from "./records";
-import { sentenceOfRecord } from "./sentences";
 
 export function isAuditInMenu(): boolean {
   return may("admin:SearchAudit", "admin:GetAuditExport");
@@ -47,7 +46,7 @@ function Search({ question, open }: { question: Question; open?: string }) {
               title: t.audit.what,
               cell: (record) => (
                 <a class="feed-sentence" href={linkOf(record)}>
-                  {sentenceOfRecord(record)}
+                  {formatSentence(record.sentence)}
                 </a>
               ),
             },

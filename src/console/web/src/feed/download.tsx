@@ -6,26 +6,13 @@ import { keepSessionAlive } from "../api";
 import { saveParts } from "../browse/download";
 import { t } from "../texts";
 import { Dialog, ErrorBox, Notice, Progress, formatBytes, openDialog, toast } from "../ui";
-import { type AuditPage, type FeedRecord, type Question, search } from "./question";
+import { type AuditPage, type Question, search } from "./question";
 import { Gaps, reachOf } from "./records";
 
 type Format = "csv" | "json";
 
 const RECORDS_OF_PAGE = 1000;
 const MOST_BYTES = 256 * 1024 ** 2;
-// prettier-ignore
-const COLUMNS = [
-  "time", "sequence", "kind", "cause", "operation", "user", "access_key", "client", "via", "bucket",
-  "key", "version_id", "subject", "value", "is_removed", "size", "etag", "retention", "retain_until",
-  "legal_hold", "bypassed_governance", "made", "replaced", "restored_version_id", "request_id",
-  "proxy", "details", "user_id", "bucket_id", "count", "origin_version",
-] as const satisfies (keyof FeedRecord)[];
-
-/** As src/base/csv_text.cc: an apostrophe keeps a spreadsheet from computing the cell. */
-function cell(value: string | number | boolean = ""): string {
-  const text = String(value).replace(/^([\t\r\n']|[ \t\r\n]*[=+\-@])/, "'$&");
-  return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
-}
 
 interface Collected {
   parts: readonly Blob[];
@@ -38,15 +25,14 @@ interface Collected {
 const NOTHING: Collected = { parts: [], records: 0, bytes: 0, unreadable: 0 };
 
 function joined(had: Collected, page: AuditPage, format: Format): Collected {
-  const lines = page.records.map((record, at) =>
-    format === "csv"
-      ? `${COLUMNS.map((name) => cell(record[name])).join()}\r\n`
-      : `${had.records + at === 0 ? "" : ","}\n${JSON.stringify(record)}`,
-  );
-  const part = new Blob(lines);
+  const asJson = (record: object, at: number): string =>
+    `${had.records + at === 0 ? "" : ","}\n${JSON.stringify(record)}`;
+  const text = format === "csv" ? page.csv : page.records.map(asJson).join("");
+  if (text === undefined) throw new Error(t.audit.notUpgraded);
+  const part = new Blob([text]);
   return {
     parts: [...had.parts, part],
-    records: had.records + lines.length,
+    records: had.records + page.records.length,
     bytes: had.bytes + part.size,
     unreadable: had.unreadable + page.unreadable,
     last: page,
@@ -63,7 +49,7 @@ function saveFile({ parts, unreadable, last }: Collected, format: Format): void 
   // Without the mark of UTF-8, Excel garbles names that are not ASCII.
   const all =
     format === "csv"
-      ? [`\uFEFF${COLUMNS.join()}\r\n`, ...parts]
+      ? ["\uFEFF", ...parts]
       : ['{"records":[', ...parts, `],\n${JSON.stringify(end).slice(1)}\n`];
   const now = new Date().toISOString().replace(/[-:]|\.\d+/g, "");
   saveParts(all, `audit-${now}.${format}`);
@@ -80,7 +66,12 @@ function Download(props: { question: Question; format: Format; onClose: () => vo
     if (!reads) return;
     const asking = new AbortController();
     const { signal } = asking;
-    search(question, RECORDS_OF_PAGE, got.last?.next ?? undefined, signal)
+    search(
+      { ...question, csv: format === "csv" },
+      RECORDS_OF_PAGE,
+      got.last?.next ?? undefined,
+      signal,
+    )
       .then((page) => signal.aborted || setGot(joined(got, page, format)))
       .catch((reason: unknown) => signal.aborted || setError(reason));
     return () => asking.abort();

@@ -1,9 +1,8 @@
 // Who did what to one file, as far back as the feed reaches.
 import { links } from "../router";
 import { t } from "../texts";
-import { Empty, LinkButton, Table, When } from "../ui";
+import { Empty, LinkButton, Table, When, formatSentence } from "../ui";
 import { Answer, useRecords } from "./records";
-import { sentenceOfRecord } from "./sentences";
 
 interface FileHistoryProps {
   bucket: string;
@@ -27,7 +26,7 @@ export function FileHistory({ bucket, fileKey: key, changes }: FileHistoryProps)
               title: t.audit.what,
               cell: (record) => (
                 <a class="feed-sentence" href={linkOf(record.sequence)}>
-                  {sentenceOfRecord(record, true)}
+                  {formatSentence(record.sentence, t.audit.thisFile)}
                 </a>
               ),
             },

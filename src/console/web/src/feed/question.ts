@@ -1,4 +1,6 @@
 // What the user asks the audit log. All of it stands in the URL, under the names of the API.
+import type { Phrase } from "api-types";
+
 import { type AdminAnswer, admin } from "../api";
 import type { Route } from "../router";
 
@@ -25,7 +27,22 @@ export function questionIn(query: Route["query"]): Question {
 }
 
 /** The newest records before this sequence. There may be none, and yet a next page. */
-export function search(question: Question, limit: number, before?: number, signal?: AbortSignal) {
+export function search(
+  question: Question & { sentences?: boolean; csv?: boolean },
+  limit: number,
+  before?: number,
+  signal?: AbortSignal,
+) {
   const { kind, ...rest } = question;
   return admin("POST /v1/audit", { ...rest, kinds: kind?.split(","), limit, before }, signal);
+}
+
+export type WordedRecord = FeedRecord & { sentence: Phrase[] };
+
+/** An older node sends no sentences. */
+export function wordedRecords({ records, sentences }: AuditPage): WordedRecord[] {
+  return records.map((record, at) => ({
+    ...record,
+    sentence: sentences?.[at] ?? [{ kind: "name", text: record.operation ?? record.kind }],
+  }));
 }

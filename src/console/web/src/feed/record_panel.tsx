@@ -13,13 +13,19 @@ import {
   SidePanel,
   When,
   formatBytes,
+  formatSentence,
   formatTime,
   useLoad,
   visible,
 } from "../ui";
 import { FeedLoaded } from "./level";
-import { type FeedRecord, type Question, search } from "./question";
-import { sentenceOfRecord } from "./sentences";
+import {
+  type FeedRecord,
+  type Question,
+  type WordedRecord,
+  search,
+  wordedRecords,
+} from "./question";
 
 /** Line by line, so that nothing in it is invisible. */
 function Document({ label, text }: { label: string; text: string }) {
@@ -64,7 +70,8 @@ function factsOf(record: FeedRecord): (Fact | false)[] {
   ];
 }
 
-function RecordFacts({ record }: { record: FeedRecord }) {
+function RecordFacts({ worded }: { worded: WordedRecord }) {
+  const { sentence, ...record } = worded;
   const { bucket, key, kind, value, details } = record;
   const isOfFile = bucket !== undefined && key !== undefined && kind !== "restore";
   // The folder as it was a moment before, from where it can be restored.
@@ -75,7 +82,7 @@ function RecordFacts({ record }: { record: FeedRecord }) {
   return (
     <>
       <p class="feed-sentence">
-        <strong>{sentenceOfRecord(record)}</strong>
+        <strong>{formatSentence(sentence)}</strong>
       </p>
       {isOfFile && (
         <div class="row">
@@ -104,8 +111,8 @@ function RecordFacts({ record }: { record: FeedRecord }) {
 export function RecordPanel({ sequence }: { sequence: number }) {
   const load = useLoad(
     async (signal) => {
-      const { records } = await search({}, 1, sequence + 1, signal);
-      return records.find((record) => record.sequence === sequence);
+      const page = await search({ sentences: true }, 1, sequence + 1, signal);
+      return wordedRecords(page).find((record) => record.sequence === sequence);
     },
     [sequence],
   );
@@ -117,7 +124,7 @@ export function RecordPanel({ sequence }: { sequence: number }) {
       <FeedLoaded load={load}>
         {(record) =>
           record ? (
-            <RecordFacts record={record} />
+            <RecordFacts worded={record} />
           ) : (
             <Notice alert tone="warning" title={t.audit.recordGone}>
               {t.audit.recordGoneHint}

@@ -7,21 +7,30 @@ import { type Pages, usePages } from "../browse/pages";
 import { t } from "../texts";
 import { Button, ErrorBox, Notice, formatList, formatTime } from "../ui";
 import { NotUpgraded, isBeforeUpgrade } from "./level";
-import { type AuditPage, type FeedRecord, type Question, search } from "./question";
+import {
+  type AuditPage,
+  type Question,
+  type WordedRecord,
+  search,
+  wordedRecords,
+} from "./question";
 
 const RECORDS_OF_PAGE = 50;
 
-export type Records = Pages<AuditPage & { rows: FeedRecord[]; cursor?: string }>;
+export type Records = Pages<AuditPage & { rows: WordedRecord[]; cursor?: string }>;
 
 /** A new `round` begins again with the newest record. */
 export function useRecords(question: Question, round: number): Records {
   // eslint-disable-next-line react-hooks/exhaustive-deps -- the same words are the same question
-  const asked = useMemo(() => ({ ...question }), [JSON.stringify(question), round]);
+  const asked = useMemo(
+    () => ({ ...question, sentences: true }),
+    [JSON.stringify(question), round],
+  );
   const read = useCallback(
     async (cursor: string | undefined, signal: AbortSignal) => {
       const before = cursor === undefined ? undefined : Number(cursor);
       const page = await search(asked, RECORDS_OF_PAGE, before, signal);
-      return { ...page, rows: page.records, cursor: page.next?.toString() };
+      return { ...page, rows: wordedRecords(page), cursor: page.next?.toString() };
     },
     [asked],
   );

@@ -14,6 +14,7 @@ import {
   Table,
   formatBytes,
   formatCount,
+  formatSentence,
   formatTime,
   visible,
 } from "../ui";
@@ -46,6 +47,7 @@ function joined(sum: RestorePreview | undefined, page: RestorePreview): RestoreP
     keys,
     expiring: page.expiring + (sum?.expiring ?? 0),
     locked_before: page.locked_before + (sum?.locked_before ?? 0),
+    expires_old_versions: page.expires_old_versions || (sum?.expires_old_versions ?? false),
     unknown_before: page.unknown_before ?? sum?.unknown_before ?? null,
   };
 }
@@ -70,7 +72,10 @@ function usePreview(folder: Folder | undefined, atMs: number) {
       let sum: RestorePreview | undefined;
       while (sum?.next !== null) {
         const request = { bucket, prefix, to: new Date(atMs).toISOString(), after: sum?.next };
-        sum = joined(sum, await admin("POST /v1/restore/preview", request, signal));
+        const so_far = sum && { ...sum, keys: [] };
+        sum = joined(sum, await admin("POST /v1/restore/preview", { ...request, so_far }, signal));
+        // No restore is offered without its warnings.
+        if (sum.next === null && !sum.report) throw new Error(t.audit.notUpgraded);
         signal.throwIfAborted();
         setPreview({ sum });
       }
@@ -116,17 +121,11 @@ export function Keys({ title, keys, of }: KeysProps) {
 }
 
 function Plan({ sum }: { sum: RestorePreview }) {
-  const { counts, keys, unknown_before: unknown } = sum;
+  const { counts, keys, report } = sum;
   const [changed, leftOut] = [changedBy(counts), leftOutBy(counts)];
   const isChange = ({ outcome }: RestoreKey) => ["restored", "deleted"].includes(outcome);
   const bytes = formatBytes(counts.restored_bytes);
-  const isEmptied = counts.deleted > 0 && counts.deleted === seenBy(counts);
-  const notes = [
-    t.restore.keeps,
-    sum.expires_old_versions && t.restore.undoIsLimited,
-    sum.locks_new_versions && t.restore.locks,
-    sum.has_quota && t.restore.quota,
-  ];
+  const notes = report?.notes.map((note) => formatSentence(note)) ?? [];
   return (
     <>
       {changed === 0 ? (
@@ -140,14 +139,12 @@ function Plan({ sum }: { sum: RestorePreview }) {
           ]}
         />
       )}
-      {isEmptied && <Notice tone="warning">{t.restore.emptied}</Notice>}
-      {leftOut > 0 && <Notice tone="warning">{t.restore.cannot(leftOut)}</Notice>}
-      {unknown !== null && <Notice tone="warning">{t.restore.unknown(formatTime(unknown))}</Notice>}
-      {sum.expiring > 0 && <Notice tone="warning">{t.restore.expiring(sum.expiring)}</Notice>}
-      {sum.locked_before > 0 && (
-        <Notice tone="warning">{t.restore.lockedBefore(sum.locked_before)}</Notice>
-      )}
-      {changed > 0 && <Notice>{notes.filter(Boolean).join(" ")}</Notice>}
+      {report?.warnings.map((warning, at) => (
+        <Notice key={at} tone="warning">
+          {formatSentence(warning)}
+        </Notice>
+      ))}
+      {changed > 0 && <Notice>{[t.restore.keeps, ...notes].join(" ")}</Notice>}
       {changed > 0 && <Keys title={t.restore.changes} keys={keys.filter(isChange)} of={changed} />}
       {leftOut > 0 && (
         <Keys title={t.restore.gone} keys={keys.filter((key) => !isChange(key))} of={leftOut} />

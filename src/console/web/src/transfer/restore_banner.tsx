@@ -1,16 +1,24 @@
 // The restore that the cluster is doing in a bucket, or how the last one ended. The server keeps
 // that, so it is there after a reload, and for every administrator.
-import type { RestoreJob } from "api-types";
+import type { RestoreJob, RestoreReport } from "api-types";
 import { useEffect, useRef, useState } from "preact/hooks";
 
 import { admin, may } from "../api";
 import { Remembered } from "../storage";
 import { useStore } from "../store";
 import { t } from "../texts";
-import { Button, ErrorBox, Notice, Progress, confirm, formatTime, useLoad, visible } from "../ui";
+import {
+  Button,
+  ErrorBox,
+  Notice,
+  Progress,
+  confirm,
+  formatSentence,
+  useLoad,
+  visible,
+} from "../ui";
 import { announceChangeOfAll } from "./changes";
 import { Keys, changedBy, leftOutBy, restoreChanges, seenBy } from "./exact_restore";
-import { titleOf } from "./places";
 import { askUndoRestore } from "./restoring";
 
 const RUNNING_EVERY_MS = 1000;
@@ -20,17 +28,23 @@ const MOST_DISMISSED = 50;
 
 const dismissed = new Remembered<string[]>("dismissed-restores");
 
-export async function lastRestore(bucket: string, signal: AbortSignal) {
+/** An older node sends no report. */
+type Reported = RestoreJob & { report?: RestoreReport };
+
+export async function lastRestore(
+  bucket: string,
+  signal: AbortSignal,
+): Promise<Reported | undefined> {
   if (!may("admin:GetRestore")) return undefined;
-  return (await admin("POST /v1/restore", { bucket }, signal)).restore ?? undefined;
+  const { restore, report } = await admin("POST /v1/restore", { bucket }, signal);
+  return restore ? { ...restore, report } : undefined;
 }
 
-function subjectOf({ bucket, prefix, to }: RestoreJob) {
-  const what = titleOf({ bucket, prefix, folders: [prefix], files: [] });
-  return [what, formatTime(to, "second")] as const;
+function headlineOf({ report, state }: Reported): string {
+  return report ? formatSentence(report.headline) : t.restore.state(state);
 }
 
-function Running({ job }: { job: RestoreJob }) {
+function Running({ job }: { job: Reported }) {
   const { bucket, id, counts, expected_keys: expected, user } = job;
   const stop = () =>
     confirm({
@@ -44,7 +58,7 @@ function Running({ job }: { job: RestoreJob }) {
       },
     });
   const seen = seenBy(counts);
-  const title = t.restore.running(...subjectOf(job));
+  const title = headlineOf(job);
   const actions = may("admin:RestoreBucket") && (
     <Button small onClick={() => void stop()}>
       {t.restore.stop}
@@ -63,8 +77,8 @@ function Running({ job }: { job: RestoreJob }) {
   );
 }
 
-function Ended({ job, onDismiss }: { job: RestoreJob; onDismiss: () => void }) {
-  const { bucket, prefix, state, counts, unknown_before: unknown } = job;
+function Ended({ job, onDismiss }: { job: Reported; onDismiss: () => void }) {
+  const { bucket, prefix, counts, report } = job;
   const leftOut = leftOutBy(counts);
   const undo = () => void askUndoRestore({ bucket, prefix }, Date.parse(job.began));
   const actions = (
@@ -77,16 +91,12 @@ function Ended({ job, onDismiss }: { job: RestoreJob; onDismiss: () => void }) {
       <Button small icon="close" label={t.ui.dismiss} onClick={onDismiss} />
     </>
   );
-  const title = (state === "done" ? t.restore.done : t.restore.stopped)(...subjectOf(job));
+  const title = headlineOf(job);
+  const remarks = report ? [...report.notes, ...report.warnings] : [];
   return (
     <Notice alert tone={job.exact ? "ok" : "warning"} title={title} actions={actions}>
       <div class="stack tight">
-        <p>
-          {t.restore.did(counts.restored, counts.deleted)}{" "}
-          {state === "suspended" && t.restore.suspended} {state !== "done" && t.restore.partly}{" "}
-          {leftOut > 0 && t.restore.leftOut(leftOut)}{" "}
-          {unknown !== null && t.restore.unknown(formatTime(unknown))}
-        </p>
+        <p>{remarks.map((remark) => formatSentence(remark)).join(" ")}</p>
         {leftOut > 0 && <Keys title={t.restore.gone} keys={job.left_out} of={leftOut} />}
       </div>
     </Notice>

@@ -20,6 +20,7 @@ export * from "./load";
 export * from "./menu";
 export * from "./name";
 export * from "./page";
+export * from "./phrases";
 export * from "./side_panel";
 export * from "./status";
 export * from "./table";

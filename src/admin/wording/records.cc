@@ -1,0 +1,346 @@
+#include "admin/wording/records.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <boost/json/serialize.hpp>
+#include <span>
+
+#include "base/csv_text.h"
+#include "base/encoding.h"
+#include "base/units.h"
+#include "feed/record_filter.h"
+#include "feed/record_names.h"
+
+namespace hamster::admin::wording {
+
+namespace {
+
+using RecordKind = proto::FeedRecord;
+
+constexpr std::size_t kMostShownValueBytes = 200;  // JSON and CSV have all
+constexpr std::string_view kRecordColumns[] = {"time",          "sequence",   "kind",
+                                               "cause",         "operation",  "user",
+                                               "access_key",    "client",     "via",
+                                               "bucket",        "key",        "version_id",
+                                               "subject",       "value",      "is_removed",
+                                               "size",          "etag",       "retention",
+                                               "retain_until",  "legal_hold", "bypassed_governance",
+                                               "made",          "replaced",   "restored_version_id",
+                                               "request_id",    "proxy",      "details",
+                                               "user_id",       "bucket_id",  "count",
+                                               "origin_version"};
+
+struct NamedWords {
+    std::string_view name;
+    std::string_view words;
+};
+constexpr NamedWords kSettingWords[] = {
+    {"acl", "ACL"},
+    {"cors", "CORS rules"},
+    {"lifecycle", "lifecycle rules"},
+    {"object-lock", "object lock"},
+    {"ownership", "object ownership"},
+    {"public-access", "block of public access"},
+};
+// {} is what the operation was about.
+constexpr NamedWords kOperationWords[] = {
+    {"AddWebhook", "added the webhook {}"},
+    {"ChangeWebhook", "changed the webhook {}"},
+    {"ClearQuota", "removed the quota of {}"},
+    {"CreateJoinToken", "made a token with which a node can join"},
+    {"CreateMasterKey", "created the master key {}"},
+    {"DeleteWebhook", "removed the webhook {}"},
+    {"DisableMasterKey", "disabled the master key {}"},
+    {"DrainNode", "began to drain the node {}"},
+    {"EnableMasterKey", "enabled the master key {}"},
+    {"FoundTrust", "got its first node, {}"},
+    {"RemoveNode", "removed the node {}"},
+    {"RotateMasterKey", "rotated the master key {}"},
+    {"SetAuditExport", "set up the audit export"},
+    {"SetQuota", "set the quota of {}"},
+    {"SkipWebhookEvents", "gave up events of the webhook {}"},
+    {"StartScrub", "began to verify the disk of the node {}"},
+    {"StopAuditExport", "switched the audit export off"},
+    {"TestWebhook", "tested the webhook {}"},
+    {"UndrainNode", "stopped draining the node {}"},
+};
+
+// Empty if the table has none.
+std::string_view words_in(std::span<const NamedWords> table, const Text& name) {
+    const auto found = std::ranges::find(table, name.value_or(""), &NamedWords::name);
+    return found == table.end() ? "" : found->words;
+}
+
+std::string shortened_field(const Text& text) {
+    std::string whole = text.value_or("");
+    if (whole.size() <= kMostShownValueBytes) return whole;
+    return base::as_valid_utf8(whole.substr(0, kMostShownValueBytes)) + "...";
+}
+
+// The first of these that the request has named.
+Text asked_in(const AuditRecord& record, std::initializer_list<std::string_view> names) {
+    for (const std::string_view name : names) {
+        std::string text = feed::text_in_details(record.details.value_or(""), name);
+        if (!text.empty()) return text;
+    }
+    return std::nullopt;
+}
+
+Sentence person_in(const AuditRecord& record) {
+    if (!record.user) return say(record.client ? "an anonymous client" : "an operator on a node");
+    if (record.via == "socket") return say("{}, from a shell on a node,", {as_name(record.user)});
+    // Of other callers than roles, "person" may be a parameter that they have chosen.
+    const Text person = record.user->contains('/') ? asked_in(record, {"person"}) : Text();
+    return person ? say("{}, as {},", {as_name(person), as_name(record.user)})
+                  : as_name(record.user);
+}
+
+Sentence actor_of(const AuditRecord& record) {
+    const Sentence person = person_in(record);
+    switch (feed::cause_named(record.cause).value_or(proto::CAUSE_REQUEST)) {
+        case proto::CAUSE_LIFECYCLE:
+            return say(record.subject ? "the lifecycle rule {}" : "a lifecycle rule",
+                       {in_quotes(record.subject)});
+        case proto::CAUSE_EXPORT:
+            return say("the audit export");
+        case proto::CAUSE_CLUSTER:
+            return say("the cluster");
+        case proto::CAUSE_IMPORT:
+            return say(record.user ? "an import by {}" : "an import", {person});
+        case proto::CAUSE_REPLICATION:
+            return say(record.user ? "replication by {}" : "replication", {person});
+        case proto::CAUSE_RESTORE:
+            return say(record.kind == "restore" ? "{}" : "a restore by {}", {person});
+        default:
+            return person_in(record);
+    }
+}
+
+std::string path_in(const AuditRecord& record) {
+    return record.bucket.value_or("") + (record.key ? "/" + *record.key : "");
+}
+
+Sentence object_in(const AuditRecord& record) { return {Phrase{"object", path_in(record)}}; }
+
+// As clients see it. Empty for the null version.
+Sentence id_in(const AuditRecord& record, std::string_view words) {
+    const Text& id = record.origin_version ? record.origin_version : record.version_id;
+    return id && id != "null" ? as_detail(say(words, {as_name(id)})) : Sentence();
+}
+
+Sentence version_in(const AuditRecord& record) {
+    return say("{}{}", {object_in(record), id_in(record, " version {}")});
+}
+
+Sentence value_in(const AuditRecord& record, std::string_view words) {
+    if (!record.value) return {};
+    return as_detail(say(words, {in_quotes(shortened_field(record.value))}));
+}
+
+Sentence retention_in(const AuditRecord& record) {
+    return say("until {} in {} mode", {as_time(record.retain_until), as_name(record.retention)});
+}
+
+Sentence deed_of_put(const AuditRecord& record) {
+    Sentence deed = say(record.replaced ? "overwrote {}" : "wrote {}", {version_in(record)});
+    if (record.restored_version_id) {
+        deed = say("brought back an earlier version{} of {}{}",
+                   {as_detail(say(" ({})", {as_name(record.restored_version_id)})),
+                    object_in(record), id_in(record, " as version {}")});
+    }
+    deed = say("{}{}", {deed, as_detail(say(", " + base::bytes_text(record.size.value_or(0))))});
+    if (record.retention) deed = say("{}, locked {}", {deed, retention_in(record)});
+    return record.legal_hold == "ON" ? say("{}, under a legal hold", {deed}) : deed;
+}
+
+Sentence deed_of_setting(const AuditRecord& record) {
+    const Sentence bucket = say("the bucket {}", {in_quotes(record.bucket)});
+    if (record.subject == "versioning") {
+        return say(
+            record.value == "Enabled" ? "turned versioning on in {}" : "suspended versioning in {}",
+            {bucket});
+    }
+    if (record.subject == "audit-reads") {
+        return say(
+            record.is_removed ? "stopped logging the reads of {}" : "began to log the reads of {}",
+            {bucket});
+    }
+    const std::string_view words = words_in(kSettingWords, record.subject);
+    return say(record.is_removed ? "removed the {} of {}" : "set the {} of {}{}",
+               {words.empty() ? as_name(record.subject) : say(words), bucket,
+                record.subject == "policy" ? Sentence() : value_in(record, " to {}")});
+}
+
+Sentence deed_of_entity(const AuditRecord& record, const Sentence& what) {
+    const std::string operation = record.operation.value_or("");
+    if (record.is_removed) return say("deleted {}", {what});
+    const Text status = operation == "UpdateAccessKey" ? asked_in(record, {"Status"}) : Text();
+    if (operation == "DisableUser" || status == "Inactive") return say("disabled {}", {what});
+    if (operation == "EnableUser" || status == "Active") return say("enabled {}", {what});
+    if (operation == "PutPolicy" || operation == "PutProvider") return say("set {}", {what});
+    const bool is_new = operation.starts_with("Create") && operation != "CreatePolicyVersion";
+    return say(is_new ? "created {}" : "changed {}", {what});
+}
+
+// Of a user, a group or a role.
+Sentence deed_of_holder(const AuditRecord& record) {
+    const Sentence what = say("the {} {}", {as_name(record.kind), in_quotes(record.subject)});
+    const std::string operation = record.operation.value_or("");
+    const std::string policy = feed::policy_in_details(operation, record.details.value_or(""));
+    const bool gives = operation.starts_with("Attach") || operation.starts_with("Put");
+    const bool takes = operation.starts_with("Detach") || operation.starts_with("Delete");
+    if (operation.ends_with("PermissionsBoundary")) {
+        return say(takes ? "removed the permissions boundary of {}"
+                         : "set the permissions boundary of {} to {}",
+                   {what, in_quotes(policy)});
+    }
+    if (!policy.empty() && (gives || takes)) {
+        return say(takes ? "took the policy {} from {}" : "gave the policy {} to {}",
+                   {in_quotes(policy), what});
+    }
+    const std::string group = feed::group_in_details(operation, record.details.value_or(""));
+    if (group.empty()) return deed_of_entity(record, what);
+    return say(
+        operation.starts_with("Add") ? "added {} to the group {}" : "removed {} from the group {}",
+        {what, in_quotes(group)});
+}
+
+Sentence deed_of_restore(const AuditRecord& record) {
+    const Sentence what = say("{} to {}", {in_quotes(path_in(record)), as_time(record.value)});
+    const Sentence changed = as_keys(record.count.value_or(0));
+    if (record.subject == "began") return say("began to restore {}", {what});
+    if (record.subject == "done") return say("restored {}, which changed {}", {what, changed});
+    if (record.operation == "StopRestore")
+        return say("stopped the restore of {}, after {}", {what, changed});
+    return say("had begun to restore {}; it was {} after {}",
+               {what, as_name(record.subject), changed});
+}
+
+// Also for a kind of a later release.
+Sentence deed_in_general(const AuditRecord& record) {
+    if (record.operation == "RaiseLevel") return say("went to level {}", {as_name(record.value)});
+    Text about = record.subject;
+    if (!about && !record.bucket) about = asked_in(record, {"name", "node", "bucket"});
+    if (record.operation == "SetSetting") {
+        return say("changed the setting {} to {}",
+                   {in_quotes(about), in_quotes(asked_in(record, {"value", "do"}))});
+    }
+    Sentence deed = say(words_in(kOperationWords, record.operation),
+                        {in_quotes(about ? about : record.bucket)});
+    if (deed.empty()) {
+        deed = say(about ? "ran {} for {}" : "ran {}",
+                   {as_name(record.operation.value_or(record.kind)), in_quotes(about)});
+        if (record.bucket)
+            deed =
+                say("{} on {}", {deed, record.key ? version_in(record) : in_quotes(record.bucket)});
+    }
+    return say("{}{}", {deed, value_in(record, ": {}")});
+}
+
+// Empty for other kinds.
+Sentence deed_on_object(const AuditRecord& record, RecordKind::Kind kind) {
+    const Sentence object = object_in(record);
+    const Sentence version = version_in(record);
+    const Sentence id = id_in(record, " ({})");
+    switch (kind) {
+        case RecordKind::OBJECT_PUT:
+            return deed_of_put(record);
+        case RecordKind::OBJECT_DELETED:
+            if (id.empty()) return say("deleted {} for good", {object});
+            return say("deleted a version{} of {} for good", {id, object});
+        case RecordKind::MARKER_PUT:
+            return say(
+                "deleted {}, with a delete marker{}{}",
+                {object, id, say(record.replaced ? ", and its unversioned content for good" : "")});
+        case RecordKind::MARKER_DELETED:
+            return say("removed a delete marker{} of {}", {id, object});
+        case RecordKind::OBJECT_TAGS:
+        case RecordKind::OBJECT_ACL:
+            return say(record.is_removed ? "removed the {} of {}" : "set the {} of {}{}",
+                       {say(kind == RecordKind::OBJECT_ACL ? "ACL" : "tags"), version,
+                        value_in(record, " to {}")});
+        case RecordKind::RETENTION:
+            return say(record.retention ? "locked {} {}" : "removed the retention of {}",
+                       {version, retention_in(record)});
+        case RecordKind::LEGAL_HOLD:
+            return say(record.legal_hold == "ON" ? "put a legal hold on {}"
+                                                 : "lifted the legal hold of {}",
+                       {version});
+        default:
+            return {};
+    }
+}
+
+Sentence deed_of(const AuditRecord& record) {
+    const RecordKind::Kind kind = feed::kind_named(record.kind).value_or(RecordKind::CLUSTER);
+    if (Sentence deed = deed_on_object(record, kind); !deed.empty()) return deed;
+    const Sentence subject = in_quotes(record.subject);
+    switch (kind) {
+        case RecordKind::BUCKET_CREATED:
+            return say(
+                record.value ? "created the bucket {}, with object lock" : "created the bucket {}",
+                {in_quotes(record.bucket)});
+        case RecordKind::BUCKET_DELETED:
+            return say("deleted the bucket {}", {in_quotes(record.bucket)});
+        case RecordKind::BUCKET_SETTING:
+            return deed_of_setting(record);
+        case RecordKind::USER:
+        case RecordKind::GROUP:
+        case RecordKind::ROLE:
+            return deed_of_holder(record);
+        case RecordKind::PROVIDER:
+            return deed_of_entity(record, say("the provider {}", {subject}));
+        case RecordKind::POLICY:
+            return deed_of_entity(record, say("the policy {}", {subject}));
+        case RecordKind::KEY:
+            return deed_of_entity(
+                record, say(record.value ? "the access key {} of {}" : "the access key {}",
+                            {subject, in_quotes(record.value)}));
+        case RecordKind::SESSION:
+            return say(record.is_removed ? "ended a session" : "got the temporary key {}",
+                       {subject});
+        case RecordKind::RESTORE:
+            return deed_of_restore(record);
+        case RecordKind::RECOVERED:
+            return say("took the metadata back to its state of {}, from the node {}",
+                       {as_time(record.value), subject});
+        default:
+            return deed_in_general(record);
+    }
+}
+
+// Empty if nobody has asked.
+Sentence origin_in(const AuditRecord& record) {
+    if (!record.via && !record.client) return {};
+    std::string text = record.operation.value_or("");
+    if (record.via) text += " via " + *record.via;
+    if (record.client) text += " from " + *record.client;
+    if (record.access_key) text += " with key " + *record.access_key;
+    if (record.details && record.details != "{}") text += ", " + shortened_field(record.details);
+    return as_detail(say(" ({})", {as_name(text)}));
+}
+
+}  // namespace
+
+Sentence record_sentence(const AuditRecord& record) {
+    return say(record.bypassed_governance ? "{} {}, bypassing governance mode{}" : "{} {}{}",
+               {actor_of(record), deed_of(record), origin_in(record)});
+}
+
+std::string records_csv_head() { return fmt::format("{}\r\n", fmt::join(kRecordColumns, ",")); }
+
+std::string record_csv(const boost::json::object& record) {
+    std::vector<std::string> cells;
+    cells.reserve(std::size(kRecordColumns));
+    for (const std::string_view column : kRecordColumns) {
+        const boost::json::value* const value = record.if_contains(column);
+        cells.push_back(value == nullptr     ? ""
+                        : value->is_string() ? base::csv_text(value->get_string())
+                                             : base::csv_text(boost::json::serialize(*value)));
+    }
+    return fmt::format("{}\r\n", fmt::join(cells, ","));
+}
+
+}  // namespace hamster::admin::wording

@@ -1,0 +1,122 @@
+#include "admin/wording/restores.h"
+
+#include <algorithm>
+
+#include "base/units.h"
+
+namespace hamster::admin::wording {
+
+namespace {
+
+constexpr std::ptrdiff_t kSampleKeys = 5;  // of each outcome
+
+RestoreReport report_of_gaps(const RestoreCounts& counts, const Text& unknown_before) {
+    RestoreReport report;
+    if (counts.removed + counts.lost > 0) {
+        report.warnings.push_back(
+            say("{} cannot be brought back: the content of that time is gone.",
+                {as_keys(counts.removed + counts.lost)}));
+    }
+    if (counts.written > 0) {
+        report.warnings.push_back(
+            say("It has left out {} that changed after it began.", {as_keys(counts.written)}));
+    }
+    if (unknown_before) {
+        report.warnings.push_back(
+            say("The audit log does not tell what was removed for good before {}. In its place "
+                "comes an older version, or a delete marker.",
+                {as_time(unknown_before)}));
+    }
+    return report;
+}
+
+std::string_view outcome_words(const RestoreJob& job) {
+    if (job.exact) return "Done: {} is as it was at {}";
+    if (job.is_running()) return "The restore of {} to {} is running";
+    if (job.state == "done") {
+        return job.counts.left_out() > 0 ? "Done, but {} is not exactly as it was at {}"
+                                         : "Done, but {} may not be exactly as it was at {}";
+    }
+    return job.state == "suspended"
+               ? "The restore of {} to {} is not complete: versioning was suspended meanwhile"
+               : "The restore of {} to {} is not complete: it was stopped";
+}
+
+}  // namespace
+
+void add_preview_page(const RestorePreview& page, RestorePreview* whole) {
+    if (whole->to.empty()) whole->seconds_ago = page.seconds_ago;
+    whole->to = page.to;
+    RestoreCounts& counts = whole->counts;
+    counts.restored += page.counts.restored;
+    counts.restored_bytes += page.counts.restored_bytes;
+    counts.deleted += page.counts.deleted;
+    counts.unchanged += page.counts.unchanged;
+    counts.removed += page.counts.removed;
+    counts.lost += page.counts.lost;
+    whole->expiring += page.expiring;
+    whole->locked_before += page.locked_before;
+    whole->unknown_before = std::max(whole->unknown_before, page.unknown_before);
+    whole->expires_old_versions = whole->expires_old_versions || page.expires_old_versions;
+    whole->locks_new_versions = page.locks_new_versions;
+    whole->has_quota = page.has_quota;
+    for (const RestoreKey& key : page.keys) {
+        const auto kept = std::ranges::count(whole->keys, key.outcome, &RestoreKey::outcome);
+        if (kept < kSampleKeys) whole->keys.push_back(key);
+    }
+}
+
+RestoreReport preview_report(const RestorePreview& whole) {
+    const RestoreCounts& counts = whole.counts;
+    RestoreReport report = report_of_gaps(counts, whole.unknown_before);
+    if (counts.changed() == 0) return report;
+    if (counts.deleted == counts.keys()) {
+        report.warnings.push_back(say(
+            "Nothing was here at that time, so everything will be deleted. Is the time right?"));
+    }
+    if (whole.expiring > 0) {
+        report.warnings.push_back(
+            say("A lifecycle rule will delete {} again within a day. Change that rule first.",
+                {as_keys(whole.expiring)}));
+    }
+    if (whole.expires_old_versions) {
+        report.notes.push_back(
+            say("A lifecycle rule removes old versions here. It goes on meanwhile, and will remove "
+                "what an undo needs."));
+    }
+    if (counts.restored == 0) return report;
+    if (whole.locked_before > 0) {
+        report.warnings.push_back(
+            say("For {}, the old version has a legal hold or a running retention. That lock stays "
+                "on the old version: the new one does not get it.",
+                {as_keys(whole.locked_before)}));
+    }
+    if (whole.locks_new_versions) {
+        report.notes.push_back(say("The new versions get the default retention of the bucket."));
+    }
+    report.notes.push_back(say("No bytes are copied, but the usage of the bucket grows by {}.",
+                               {say(base::bytes_text(counts.restored_bytes))}));
+    if (whole.has_quota) {
+        report.notes.push_back(
+            say("A quota does not stop the restore, but may refuse other writes afterwards."));
+    }
+    return report;
+}
+
+RestoreReport outcome_report(const RestoreJob& job) {
+    RestoreReport report = report_of_gaps(job.counts, job.unknown_before);
+    report.headline =
+        say(outcome_words(job), {restored_subject(job.bucket, job.prefix), as_time(job.to)});
+    report.notes.push_back(say(
+        job.counts.deleted > 0 ? "It has brought back {}, and deleted {} that did not exist then."
+                               : "It has brought back {}.",
+        {as_keys(job.counts.restored), as_keys(job.counts.deleted)}));
+    return report;
+}
+
+Sentence restored_subject(const std::string& bucket, const std::string& prefix) {
+    if (prefix.empty()) return say("bucket {}", {as_name(bucket)});
+    return say("prefix {} of bucket {}", {in_quotes(prefix), as_name(bucket)});
+}
+
+}  // namespace hamster::admin::wording
