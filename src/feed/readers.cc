@@ -37,7 +37,7 @@ jobs::Step trim_old_records(const Context* context) {
 }  // namespace
 
 Readers::Readers(jobs::Runner* runner, Context context)
-    : group_(runner),
+    : group_(runner, "feed"),
       node_stream_(clocks_of(context), context.metrics),
       context_(std::move(context)) {
     context_.group = &group_;
