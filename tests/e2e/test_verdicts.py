@@ -9,6 +9,7 @@ import struct
 import pytest
 from own_disk import can_make_disks, frozen, own_disk
 from test_alarms import standing, wait_for_check
+from test_upgrade import RELEASE, binary_of
 from wired_cluster import wired_cluster
 
 from cluster import Cluster, wait_for
@@ -44,6 +45,54 @@ def test_a_closed_port_between_followers(tmp_path):
         wait_for_check(one, 0, "All is well.")
         assert can_stop(one, leader).startswith("Yes")
         assert leader.log().count("link_missing begins") == 1
+
+
+@contextlib.contextmanager
+def closed_port(one, other):
+    """For new connections, in one direction: these get other local ports than those that stand."""
+    one.run("sh", "-c", "echo 62000 65000 > /proc/sys/net/ipv4/ip_local_port_range")
+    rule = ["to", one.ip, "ipproto", "tcp", "dport", "62000-65000", "blackhole"]
+    other.run("ip", "rule", "add", *rule)
+    yield
+    other.run("ip", "rule", "del", *rule)
+
+
+@contextlib.contextmanager
+def dropped_link(one, other):
+    one.run("ip", "rule", "add", "to", other.ip, "blackhole")
+    yield
+    one.run("ip", "rule", "del", "to", other.ip, "blackhole")
+
+
+def see_each_fault_at_once(leader, one, other):
+    for fault in (closed_port, dropped_link):
+        wait_for("a yes", lambda: can_stop(one, leader).startswith("Yes"))
+        with fault(one, other):
+            answer = can_stop(one, leader)
+            assert answer.startswith("No: ") and " reach" in answer, answer
+            assert one.name in answer and other.name in answer, answer
+            wait_for("a yes for one end", lambda: can_stop(one, other).startswith("Yes"))
+
+
+@pytest.mark.full
+def test_the_links_are_tried_when_somebody_asks(tmp_path):
+    with wired_cluster(tmp_path) as cluster:
+        see_each_fault_at_once(cluster.leader(), *cluster.followers())
+
+
+@pytest.mark.full
+@pytest.mark.long
+@pytest.mark.usefixtures("defaults")
+def test_the_links_are_tried_under_an_older_leader(tmp_path):
+    with wired_cluster(tmp_path, binary_of(RELEASE)) as cluster:
+        old, one, other = cluster.nodes
+        note = "Not checked: the older release on n1 does not "
+        for leader in (other, old):
+            hand_over = ("transfer-leadership", "-to", leader.name)
+            wait_for("the leader", lambda args=hand_over: one.verb(*args).returncode == 0)
+            wait_for("the note", lambda: note in can_stop(one, other))
+            assert "Not checked" not in can_stop(one, old)
+        see_each_fault_at_once(old, one, other)
 
 
 @contextlib.contextmanager

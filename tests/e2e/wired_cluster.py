@@ -47,7 +47,7 @@ def wire(one, other):
 
 
 @contextlib.contextmanager
-def wired_cluster(tmp_path):
+def wired_cluster(tmp_path, first_binary=None):
     if os.geteuid() != 0:
         pytest.skip("network namespaces need root")
     with contextlib.ExitStack() as stack:
@@ -56,6 +56,7 @@ def wired_cluster(tmp_path):
         for pair in itertools.combinations(cluster.nodes, 2):
             wire(*pair)
         first, *others = cluster.nodes
+        first.binary = first_binary or first.binary
         first.init().start()
         for node in others:
             node.start(token=first.token())

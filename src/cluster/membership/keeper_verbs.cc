@@ -141,9 +141,28 @@ Task<std::string> who_lags(runtime::Clock* clock, const raft::Driver* driver, co
     }
 }
 
+void say_no_if(std::string why, proto::CanStopReply* reply) {
+    reply->set_yes(why.empty());
+    reply->set_reason(std::move(why));
+    reply->clear_not_checked();
+}
+
+// What the nodes have noticed of their links is up to 30 s old. It is enough for a no.
+Task<void> confirm_yes(LinkWatch* watch, ClusterStatus status, std::set<NodeId> gone,
+                       proto::CanStopReply* reply) {
+    std::set<NodeId> remaining;
+    for (const ClusterStatus::Member& member : status.members()) {
+        if (is_among(member, gone)) continue;
+        remaining.insert(NodeId::from_bytes(member.node().node_id()).value_or(NodeId{}));
+    }
+    const LinkReports tried = co_await watch->try_between(std::move(remaining));
+    say_no_if(who_is_cut_off(status, missing_links(tried), gone), reply);
+    if (reply->yes()) reply->set_not_checked(what_is_not_checked(status, tried));
+}
+
 // A leader of an older release passes on what it does not understand of the members' health.
-void judge_for_older_leader(const proto::CanStopRequest& request, const ClusterStatus& status,
-                            proto::CanStopReply* reply) {
+Task<void> judge_for_older_leader(LinkWatch* watch, proto::CanStopRequest request,
+                                  ClusterStatus status, proto::CanStopReply* reply) {
     std::set<NodeId> gone;
     LinkReports reports;
     for (const ClusterStatus::Member& member : status.members()) {
@@ -154,11 +173,11 @@ void judge_for_older_leader(const proto::CanStopRequest& request, const ClusterS
         auto& report = reports[id];
         if (member.health().has_links()) report = member.health().links();
     }
-    std::string why = who_is_unfit(status, gone);
-    if (why.empty()) why = who_is_cut_off(status, missing_links(reports), gone);
-    reply->set_yes(why.empty());
-    if (why.empty()) reply->set_not_checked(what_is_not_checked(status, gone));
-    reply->set_reason(std::move(why));
+    if (!reply->knows_links()) {
+        say_no_if(who_is_unfit(status, gone), reply);
+        if (reply->yes()) say_no_if(who_is_cut_off(status, missing_links(reports), gone), reply);
+    }
+    if (reply->yes()) co_await confirm_yes(watch, std::move(status), std::move(gone), reply);
 }
 
 }  // namespace
@@ -314,15 +333,15 @@ Task<Result<std::string>> Keeper::answer_can_stop(std::string payload) {
         co_await ask_now(Whom::kUnsettled);
     }
     const Result<void> judged = co_await judge_stop(outage);
+    proto::CanStopReply reply;
+    if (judged) co_await confirm_yes(&link_watch_, members_here(), outage.nodes, &reply);
     // Who stops leading forgets what it has heard.
     if (!leads() || replica_->driver().core().term() != term) co_return std::unexpected(kNoLeader);
     if (!judged && judged.error().code != Code::kPrecondition) {
         co_return std::unexpected(judged.error());
     }
-    proto::CanStopReply reply;
-    reply.set_yes(judged.has_value());
     reply.set_knows_links(true);
-    if (judged) reply.set_not_checked(what_is_not_checked(members_here(), outage.nodes));
+    reply.set_tries_links(true);
     if (!judged) reply.set_reason(judged.error().context);
     for (const NodeId& node : outage.nodes) reply.add_nodes(roster_->name_of(node));
     co_return reply.SerializeAsString();
@@ -339,10 +358,10 @@ Task<Result<proto::CanStopReply>> Keeper::can_stop(proto::CanStopRequest request
                        "let another node lead: `hamster transfer-leadership`");
     }
     CO_TRY_ASSIGN(auto reply, parse<proto::CanStopReply>(answered));
-    if (!reply.yes() || reply.knows_links()) co_return reply;
+    if (!reply.yes() || reply.tries_links()) co_return reply;
     const auto members = co_await status();
     CO_TRY(members);
-    judge_for_older_leader(request, *members, &reply);
+    co_await judge_for_older_leader(&link_watch_, std::move(request), *members, &reply);
     co_return reply;
 }
 

@@ -4,6 +4,8 @@
 #include <fmt/ranges.h>
 
 #include <cstdint>
+#include <map>
+#include <string_view>
 
 #include "base/planted.h"
 
@@ -73,18 +75,25 @@ std::string who_is_cut_off(const proto::ClusterStatus& status,
     return {};
 }
 
-std::string what_is_not_checked(const proto::ClusterStatus& status,
-                                const std::set<base::NodeId>& gone) {
-    std::set<std::string> older;
+std::string what_is_not_checked(const proto::ClusterStatus& status, const LinkReports& tried) {
+    std::map<std::string_view, std::set<std::string>> older;  // by what they lack
     for (const auto& member : status.members()) {
-        if (is_gone(member.node().node_id(), gone) || member.health().has_links()) continue;
-        older.insert(member.node().name());
+        const auto told =
+            tried.find(NodeId::from_bytes(member.node().node_id()).value_or(NodeId{}));
+        if (told == tried.end() || told->second) continue;
+        const std::string_view lack =
+            member.health().has_links()
+                ? "does not try its links when asked, and may notice a broken one only after 30 s"
+                : "does not tell whom it reaches, whether it starts or stops, or whether it has "
+                  "checked its shards";
+        older[lack].insert(member.node().name());
     }
-    if (older.empty()) return {};
-    return fmt::format(
-        "the older release on {} does not tell whom it reaches, whether it starts or stops, or "
-        "whether it has checked its shards",
-        fmt::join(older, ", "));
+    std::string text;
+    for (const auto& [lack, names] : older) {
+        text += fmt::format("{}the older release on {} {}", text.empty() ? "" : "; ",
+                            fmt::join(names, ", "), lack);
+    }
+    return text;
 }
 
 }  // namespace hamster::cluster

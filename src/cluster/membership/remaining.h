@@ -7,6 +7,7 @@
 #include <string>
 
 #include "base/ids.h"
+#include "cluster/transport/link_watch.h"
 #include "proto/cluster.pb.h"
 
 namespace hamster::cluster {
@@ -19,8 +20,8 @@ std::string who_is_cut_off(const proto::ClusterStatus& status,
                            std::span<const proto::MissingLink> links,
                            const std::set<base::NodeId>& gone);
 
-// What these two cannot know, because members outside of `gone` run an older release.
-std::string what_is_not_checked(const proto::ClusterStatus& status,
-                                const std::set<base::NodeId>& gone);
+// What these two cannot know, because members that remain run an older release. `tried`: what
+// LinkWatch::try_between() says of those members.
+std::string what_is_not_checked(const proto::ClusterStatus& status, const LinkReports& tried);
 
 }  // namespace hamster::cluster

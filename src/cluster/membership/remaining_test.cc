@@ -85,8 +85,13 @@ TEST(Remaining, AnOlderReleaseIsNamedAndForbidsNothing) {
     proto::ClusterStatus status = three();
     status.mutable_members(2)->clear_health();
     EXPECT_EQ(who_is_unfit(status, {id_of('1')}), "");
-    EXPECT_TRUE(what_is_not_checked(status, {id_of('1')}).starts_with("the older release on n3 "));
-    EXPECT_EQ(what_is_not_checked(status, {id_of('3')}), "");
+    LinkReports tried{{id_of('2'), told("3")}, {id_of('3'), std::nullopt}};
+    EXPECT_TRUE(
+        what_is_not_checked(status, tried).starts_with("the older release on n3 does not tell"));
+    tried[id_of('2')] = std::nullopt;
+    EXPECT_TRUE(
+        what_is_not_checked(status, tried).contains("; the older release on n2 does not try"));
+    EXPECT_EQ(what_is_not_checked(status, {{id_of('1'), told("2")}, {id_of('2'), told("1")}}), "");
 }
 
 }  // namespace

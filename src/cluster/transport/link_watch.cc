@@ -14,6 +14,12 @@ namespace {
 // Connections outlive a new rule of a firewall; only a new one shows it.
 constexpr runtime::Micros kTryOpenPortEvery = std::chrono::seconds(30);
 constexpr runtime::Micros kTryClosedPortEvery = std::chrono::seconds(1);
+// However many ask: anybody may poll the health route that asks can-stop.
+constexpr runtime::Micros kTryPortAtMostEvery = std::chrono::seconds(1);
+// That pause and one dial. The node that has asked the leader waits for 8 s.
+constexpr runtime::Micros kPortsTriedWithin = std::chrono::seconds(4);
+constexpr runtime::Micros kTrialToldWithin = std::chrono::seconds(5);
+constexpr std::size_t kMostPortDials = 16;  // at once; a port takes only 64 handshakes
 
 void dial_lanes(rpc::Peers* peers, NodeId node) {
     for (const rpc::Lane lane : {rpc::Lane::kControl, rpc::Lane::kBulk}) {
@@ -56,30 +62,105 @@ std::vector<proto::MissingLink> missing_links(const LinkReports& reports) {
     return all;
 }
 
+LinkWatch::LinkWatch(runtime::World* control, Links* links, const Roster* roster, NodeId self)
+    : control_(control), links_(links), roster_(roster), self_(self), dials_(kMostPortDials) {
+    links_->answer(kTryLinks,
+                   [this](NodeId, std::string payload) { return answer(std::move(payload)); });
+}
+
+runtime::Task<void> LinkWatch::stop() {
+    stop_.request();
+    co_await gate_.close();
+}
+
 void LinkWatch::tick() {
     if (!gate_.is_open() || roster_->is_removed(self_)) return;
     std::erase_if(ports_, [this](const auto& one) { return roster_->find(one.first) == nullptr; });
-    for (const auto& [id, node] : roster_->nodes()) {
-        if (id == self_) continue;
-        PortTrial& port = ports_[id];
-        if (!lanes_stand(links_->peers(), id)) {
-            port.error.reset();
-            dial_lanes(&links_->peers(), id);
-        } else if (!port.is_under_way && (!port.error || control_->clock.now() >= port.next_at)) {
-            port.is_under_way = true;
-            runtime::spawn(control_->executor, gate_, "try a port", try_port(id));
-        }
+    // Each node begins behind itself, so that not all dial the same port at once.
+    const auto& nodes = roster_->nodes();
+    auto next = nodes.upper_bound(self_);
+    for (std::size_t i = 0; i < nodes.size(); ++i, ++next) {
+        if (next == nodes.end()) next = nodes.begin();
+        if (next->first != self_) begin_if_due(next->first);
+    }
+}
+
+void LinkWatch::begin_if_due(NodeId node) {
+    PortTrial& port = ports_[node];
+    const runtime::Time now = control_->clock.now();
+    const bool is_wanted =
+        port.wanted_by > port.answers && now >= port.begun_at + kTryPortAtMostEvery;
+    if (!lanes_stand(links_->peers(), node)) {
+        port.error.reset();
+        dial_lanes(&links_->peers(), node);
+    } else if (!port.is_under_way && (!port.error || now >= port.next_at || is_wanted)) {
+        port.is_under_way = true;
+        port.begun_at = now;
+        runtime::spawn(control_->executor, gate_, "try a port", try_port(node));
     }
 }
 
 runtime::Task<void> LinkWatch::try_port(NodeId node) {
-    const Result<void> tried = co_await links_->try_port(node);
-    ports_[node] = {
-        .error = tried ? std::string() : tried.error().context,
-        .next_at = control_->clock.now() + (tried ? kTryOpenPortEvery : kTryClosedPortEvery)};
+    co_await dials_.acquire(1);
+    const std::uint64_t question = questions_;
+    if (!stop_.is_requested()) {
+        const Result<void> tried = co_await links_->try_port(node);
+        PortTrial& port = ports_[node];
+        port.error = tried ? std::string() : tried.error().context;
+        port.next_at = control_->clock.now() + (tried ? kTryOpenPortEvery : kTryClosedPortEvery);
+        port.answers = question;
+        port.is_under_way = false;
+        stop_.wake();
+    }
+    dials_.release(1);
 }
 
-proto::LinkReport LinkWatch::report() const {
+runtime::Task<Result<std::string>> LinkWatch::answer(std::string payload) {
+    proto::TryLinksRequest request;
+    if (!request.ParseFromString(payload)) co_return fail(Code::kInvalid, "unreadable request");
+    const std::uint64_t question = ++questions_;
+    for (const std::string& id : request.nodes()) {
+        const auto port = ports_.find(NodeId::from_bytes(id).value_or(NodeId{}));
+        if (port != ports_.end()) port->second.wanted_by = question;
+    }
+    tick();
+    const auto is_awaited = [this, question](const std::string& id) {
+        const auto port = ports_.find(NodeId::from_bytes(id).value_or(NodeId{}));
+        return port != ports_.end() && port->second.answers < question &&
+               lanes_stand(links_->peers(), port->first);
+    };
+    runtime::Clock* const clock = &control_->clock;
+    const runtime::Time deadline = clock->now() + kPortsTriedWithin;
+    for (const std::string& id : request.nodes()) {
+        while (is_awaited(id) && clock->now() < deadline && !stop_.is_requested()) {
+            co_await stop_.sleep(clock, deadline - clock->now());
+        }
+    }
+    co_return report(question).SerializeAsString();
+}
+
+runtime::Task<LinkReports> LinkWatch::try_between(std::set<NodeId> nodes) {
+    proto::TryLinksRequest request;
+    for (const NodeId& node : nodes) request.add_nodes(std::string(node.view()));
+    const std::string payload = request.SerializeAsString();
+    std::vector<runtime::Task<Result<std::string>>> asking;
+    asking.reserve(nodes.size());
+    for (const NodeId& node : nodes) {
+        asking.push_back(node == self_ ? answer(payload)
+                                       : links_->call(node, kTryLinks, payload, kTrialToldWithin));
+    }
+    const auto answers = co_await runtime::when_all(std::move(asking));
+    LinkReports reports;
+    auto node = nodes.begin();
+    for (const Result<std::string>& told : answers) {
+        std::optional<proto::LinkReport>& tried = reports[*node++];
+        if (!told && told.error().code == Code::kUnsupported) continue;
+        if (!tried.emplace().ParseFromString(told.value_or(""))) tried.emplace();
+    }
+    co_return reports;
+}
+
+proto::LinkReport LinkWatch::report(std::uint64_t question) const {
     proto::LinkReport report;
     for (const auto& [id, port] : ports_) {
         const Result<void> stands = lanes_stand(links_->peers(), id);
@@ -88,7 +169,7 @@ proto::LinkReport LinkWatch::report() const {
             proto::MissingLink& link = *report.add_missing();
             link.set_to(std::string(id.view()));
             link.set_error(error);
-        } else if (stands && port.error) {
+        } else if (stands && port.error && port.answers >= question) {
             report.add_reached(std::string(id.view()));
         }
     }
