@@ -34,8 +34,8 @@ proto::Acquaintances acquainted(proto::Acquaintances before, const Roster& roste
 
 }  // namespace
 
-Cluster::Cluster(runtime::World* control, const Links::Loops& loops, crypto::KeySource* keys,
-                 Secrets* secrets, NodeId self, Credentials credentials,
+Cluster::Cluster(runtime::World* control, jobs::Runner* runner, const Links::Loops& loops,
+                 crypto::KeySource* keys, Secrets* secrets, NodeId self, Credentials credentials,
                  proto::Acquaintances acquaintances, proto::Epoch epoch)
     : control_(control),
       keys_(keys),
@@ -44,7 +44,8 @@ Cluster::Cluster(runtime::World* control, const Links::Loops& loops, crypto::Key
       acquaintances_(std::move(acquaintances)),
       founder_(NodeId::from_bytes(acquaintances_.founder()).value_or(NodeId{})),
       homecoming_(control, std::move(epoch)),
-      links_(control, loops, self, std::move(credentials), &roster_, &homecoming_) {
+      links_(control, loops, self, std::move(credentials), &roster_, &homecoming_),
+      jobs_(runner, "cluster") {
     roster_.know(acquaintances_);
     links_.on_meeting([this](NodeId node, const rpc::Epoch& theirs) {
         homecoming_.meet(node, roster_.name_of(node), theirs);
@@ -158,13 +159,12 @@ Result<void> Cluster::open(proto::Node self, const std::string& listen, Host hos
             [this](rpc::StreamPtr stream) { return join_server_->serve(std::move(stream)); }});
     rotation_part_ =
         std::make_unique<RotationPart>(control_, keys_, replica_, &links_, secrets_, self_);
-    rotation_ =
-        std::make_unique<RotationKeeper>(control_, keys_, replica_, secrets_, rotation_part_.get(),
-                                         [this] { return keeper_->members_here(); });
+    rotation_ = std::make_unique<RotationKeeper>(keys_, replica_, secrets_, rotation_part_.get(),
+                                                 [this] { return keeper_->members_here(); });
     TRY(port_->open(listen, links_.tls()));
     links_.on_renewed([this] { port_->show(links_.tls()); });
-    keeper_->start();
-    rotation_->start();
+    keeper_->start(&jobs_);
+    rotation_->start(&jobs_);
     note_acquaintances();
     return {};
 }
@@ -180,7 +180,8 @@ Task<void> Cluster::stop() {
     }
     links_.on_renewed({});
     if (port_) co_await port_->stop();
-    if (rotation_) co_await rotation_->stop();
+    if (rotation_part_) rotation_part_->end();
+    co_await jobs_.stop();
     if (keeper_) co_await keeper_->stop();
     co_await links_.stop();
     co_await gate_.close();

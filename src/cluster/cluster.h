@@ -1,4 +1,4 @@
-// The cluster as one node has it: its conversations, its port, and the loops that keep it in shape.
+// The cluster as one node has it: its conversations, its port, and the jobs that keep it in shape.
 // Control loop.
 #pragma once
 
@@ -16,14 +16,15 @@
 #include "cluster/trust/rotation_part.h"
 #include "cluster/trust/secrets.h"
 #include "cluster/trust/trust.h"
+#include "jobs/runner.h"
 
 namespace hamster::cluster {
 
 class Cluster {
   public:
     // Pointers outlive this.
-    Cluster(runtime::World* control, const Links::Loops& loops, crypto::KeySource* keys,
-            Secrets* secrets, NodeId self, Credentials credentials,
+    Cluster(runtime::World* control, jobs::Runner* runner, const Links::Loops& loops,
+            crypto::KeySource* keys, Secrets* secrets, NodeId self, Credentials credentials,
             proto::Acquaintances acquaintances, proto::Epoch epoch);
 
     // For the group and the shard server, which must be attached before open().
@@ -90,6 +91,7 @@ class Cluster {
     std::unique_ptr<RotationPart> rotation_part_;
     std::unique_ptr<RotationKeeper> rotation_;
     std::unique_ptr<Port> port_;
+    jobs::Group jobs_;
     runtime::Gate gate_;
 };
 

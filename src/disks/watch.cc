@@ -13,7 +13,7 @@ using runtime::Task;
 
 namespace {
 
-constexpr Micros kNap = std::chrono::milliseconds(100);  // how late end() may be noticed
+constexpr Micros kLookForProbeEvery = std::chrono::milliseconds(100);
 constexpr Micros kAcceptedWithin = std::chrono::seconds(10);
 // Longer than a sleeping disk needs to spin up.
 constexpr Micros kProbeHangsAfter = std::chrono::seconds(15);
@@ -28,7 +28,8 @@ base::Gauge& degraded_gauge(base::Metrics* metrics, const char* reason) {
 
 }  // namespace
 
-Watch::Watch(runtime::World* control, Micros interval, Links links, base::Metrics* metrics)
+Watch::Watch(runtime::World* control, jobs::Runner* runner, Micros interval, Links links,
+             base::Metrics* metrics)
     : control_(control),
       interval_(interval),
       links_(std::move(links)),
@@ -38,7 +39,8 @@ Watch::Watch(runtime::World* control, Micros interval, Links links, base::Metric
       errors_gauge_(degraded_gauge(metrics, "errors")),
       errors_(metrics->counter("hamster_disk_errors_total",
                                "Reads, writes and syncs that the disk has failed")),
-      disk_errors_(control->disk.errors()) {
+      disk_errors_(control->disk.errors()),
+      jobs_(runner, "disks") {
     metrics->gauge_fn("hamster_disk_probe_seconds",
                       "Median time of the last small writes that test the disk; 0: not known yet",
                       [this] { return static_cast<double>(latency_us_) / 1e6; });
@@ -53,25 +55,19 @@ Task<void> Watch::load() {
     publish();
 }
 
-void Watch::start() { runtime::spawn(control_->executor, gate_, "disk watch", probe_loop()); }
-
-Task<void> Watch::stop() {
-    end();
-    co_await gate_.close();
+void Watch::start() {
+    jobs_.add({.name = "disk-probe",
+               .is_chore = true,
+               .every = interval_,
+               .first_after = interval_,
+               .step = [this](jobs::Job*) { return look(); }});
 }
 
 // A slow disk gets a rest between two probes, too.
-Task<void> Watch::probe_loop() {
-    runtime::Time due = control_->clock.now() + interval_;
-    while (!is_ending_) {
-        const runtime::Time now = control_->clock.now();
-        if (now < due) {
-            co_await control_->clock.sleep(std::min(due - now, kNap));
-            continue;
-        }
-        if (!may_rest()) co_await probe();
-        due = std::max(now + interval_, control_->clock.now() + interval_ / 2);
-    }
+jobs::Step Watch::look() {
+    const runtime::Time due = control_->clock.now() + interval_;
+    if (!may_rest()) co_await probe();
+    co_return jobs::Next::idle().after(std::max(due - control_->clock.now(), interval_ / 2));
 }
 
 // Where the disk copies on write, a probe costs the device over 100 KiB. An idle node spares it
@@ -144,12 +140,12 @@ Task<Result<void>> Watch::accept() {
     const std::uint64_t stale = probes_begun_;  // these carry the old record
     const runtime::Time deadline = control_->clock.now() + kAcceptedWithin;
     while (last_durable_probe_ <= stale) {
-        if (is_ending_ || control_->clock.now() >= deadline) {
+        if (jobs_.is_ending() || control_->clock.now() >= deadline) {
             co_return fail(Code::kUnavailable,
                            "the disk is accepted, but that could not be written down yet: the disk "
                            "is full, fails or hangs, or the node stops. Repeat the command later");
         }
-        co_await control_->clock.sleep(kNap);
+        co_await control_->clock.sleep(kLookForProbeEvery);
     }
     co_return Result<void>{};
 }

@@ -14,7 +14,7 @@
 #include "base/metrics.h"
 #include "disks/judge.h"
 #include "disks/probe_file.h"
-#include "runtime/sync.h"
+#include "jobs/runner.h"
 #include "runtime/world.h"
 
 namespace hamster::disks {
@@ -29,14 +29,15 @@ class Watch {
     };
 
     // The pointers outlive it.
-    Watch(runtime::World* control, runtime::Micros interval, Links links, base::Metrics* metrics);
+    Watch(runtime::World* control, jobs::Runner* runner, runtime::Micros interval, Links links,
+          base::Metrics* metrics);
 
     // Reads the verdict from before the restart, and writes nothing. Once, before all else.
     runtime::Task<void> load();
     void start();
     // No probe begins any more. May be repeated.
-    void end() { is_ending_ = true; }
-    runtime::Task<void> stop();
+    void end() { jobs_.end(); }
+    runtime::Task<void> stop() { return jobs_.stop(); }
 
     // Why the disk counts as dying, for people; empty: it does not.
     [[nodiscard]] std::string reason() const { return judge_->reason(); }
@@ -47,7 +48,7 @@ class Watch {
     runtime::Task<Result<void>> accept();
 
   private:
-    runtime::Task<void> probe_loop();
+    jobs::Step look();
     runtime::Task<void> probe();
     [[nodiscard]] bool may_rest() const;
     void publish();
@@ -70,8 +71,7 @@ class Watch {
     std::optional<runtime::Time> probing_since_;
     std::uint64_t failed_probes_ = 0;  // in a row
     bool is_told_ = false;             // the log says that the disk is dying
-    bool is_ending_ = false;
-    runtime::Gate gate_;
+    jobs::Group jobs_;
 };
 
 }  // namespace hamster::disks

@@ -19,12 +19,14 @@ using runtime::Task;
 // Beside it is another node, whose disk is quick and idle.
 struct Process {
     explicit Process(runtime::World* world)
-        : watch(world, 1s,
+        : runner(world),
+          watch(world, &runner, 1s,
                 {[] { return std::vector<Vitals>{{1ms, 1ms}}; },
                  [this](const Vitals& now) { told = now; }},
                 &metrics) {}
     base::Metrics metrics;
     Vitals told;
+    jobs::Runner runner;
     Watch watch;
     runtime::Gate gate;
 };

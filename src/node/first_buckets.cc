@@ -16,21 +16,22 @@ constexpr runtime::Micros kBucketsAgainAfter = std::chrono::milliseconds(500);
 
 }  // namespace
 
-Task<void> FirstBuckets::start() {
+Task<void> FirstBuckets::start(jobs::Group* group) {
     auto made = co_await make_all();
     if (made) co_return;
     LOG_INFO("node", "-buckets: they are made when the cluster answers ({})", made.error().context);
-    runtime::spawn(control_->executor, gate_, "first buckets", try_again());
+    group->add({.name = "first-buckets",
+                .is_chore = true,
+                .every = kBucketsAgainAfter,
+                .step = [this](jobs::Job*) { return try_again(); }});
 }
 
-Task<void> FirstBuckets::stop() { return gate_.close(); }
-
-Task<void> FirstBuckets::try_again() {
-    while (gate_.is_open()) {
-        auto made = co_await make_all();
-        if (made) co_return;
-        co_await control_->clock.sleep(kBucketsAgainAfter);
-    }
+jobs::Step FirstBuckets::try_again() {
+    const auto made = co_await make_all();
+    if (!made && made.error().code == Code::kUnavailable)
+        co_return jobs::Next::waits_for("a leader");
+    CO_TRY(made);
+    co_return jobs::Next::done();
 }
 
 Task<Result<void>> FirstBuckets::make_all() {

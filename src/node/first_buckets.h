@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "jobs/runner.h"
 #include "meta/group.h"
 #include "node/node.h"
-#include "runtime/sync.h"
 
 namespace hamster::node {
 
@@ -19,12 +19,10 @@ class FirstBuckets {
 
     // Returns when they are there, or when the cluster does not answer. Then it goes on trying in
     // the background: the node must start although most others are down.
-    runtime::Task<void> start();
-    // After Replica::end_waiting().
-    runtime::Task<void> stop();
+    runtime::Task<void> start(jobs::Group* group);
 
   private:
-    runtime::Task<void> try_again();
+    jobs::Step try_again();
     runtime::Task<Result<void>> make_all();
     runtime::Task<Result<void>> make(std::string name);
 
@@ -32,7 +30,6 @@ class FirstBuckets {
     meta::Group* metadata_;
     const Options* options_;
     std::vector<std::string> left_;
-    runtime::Gate gate_;
 };
 
 }  // namespace hamster::node

@@ -165,6 +165,10 @@ class NodeImpl final : public Node {
     std::unique_ptr<admin::HttpServer> admin_server_;
     std::unique_ptr<admin::HttpServer> control_server_;
     std::vector<std::unique_ptr<Front>> fronts_;
+    // The chores of the parts above, in the order in which they stop.
+    jobs::Group cluster_chores_{&runner_, "node"};  // they need the cluster
+    jobs::Group upkeep_{&runner_, "node"};
+    jobs::Group key_chores_{&runner_, "node"};  // the data path needs them
 };
 
 Task<Result<void>> NodeImpl::start() {
@@ -179,23 +183,23 @@ Task<Result<void>> NodeImpl::start() {
     co_await open_disk_watch();
     auto clustered = co_await open_cluster();
     CO_TRY(clustered);
-    recorder_->start();
+    recorder_->start(&upkeep_);
     open_control();
     auto formed = co_await forming_.wait(cluster_.get(), data_path_.get(), identity_);
     CO_TRY(formed);
     co_await refresh_spares(&control_->disk);
     first_buckets_ = std::make_unique<FirstBuckets>(control_, group_.get(), &options_);
-    co_await first_buckets_->start();
+    co_await first_buckets_->start(&cluster_chores_);
     auto fronts = co_await open_fronts();
     CO_TRY(fronts);
     auto console = co_await open_console();
     CO_TRY(console);
     feed_->start();
     transfers_->start();
-    checks_->start();
+    checks_->start(&cluster_chores_);
     disk_watch_->start();
-    alarms_->start();
-    start_upkeep(&backend_, options_.on_damaged_index);
+    alarms_->start(&cluster_chores_);
+    start_upkeep(&backend_, &upkeep_, options_.on_damaged_index);
     reserve_->start([this] { return group_->driver().waits_for_space(); });
     backend_.state = State::kServing;
     co_return Result<void>{};
@@ -249,7 +253,7 @@ Task<Result<void>> NodeImpl::open_metadata() {
         CO_TRY_ASSIGN(const runtime::DiskSpace space, control_->disk.space());
         fit_to_disk(&options_, space.total_bytes);
     }
-    reserve_ = std::make_unique<Reserve>(control_, options_.reserve_file_bytes,
+    reserve_ = std::make_unique<Reserve>(control_, &runner_, options_.reserve_file_bytes,
                                          options_.meta.wal_file_bytes);
     co_await reserve_->make_room_to_start();
     options_.meta.make_room = [this] { return reserve_->make_room_for_log(); };
@@ -272,7 +276,7 @@ Task<Result<void>> NodeImpl::open_metadata() {
     auto loaded = co_await cluster::load_credentials(&control_->disk);
     CO_TRY(loaded);
     const cluster::Links::Loops loops{io_, options_.body_links};
-    cluster_ = std::make_unique<cluster::Cluster>(control_, loops, keys_, secrets_.get(),
+    cluster_ = std::make_unique<cluster::Cluster>(control_, &runner_, loops, keys_, secrets_.get(),
                                                   identity_.node, std::move(*loaded),
                                                   std::move(*acquaintances), std::move(*epoch));
     metrics_.gauge_fn("hamster_body_connections",
@@ -339,7 +343,7 @@ Task<Result<void>> NodeImpl::open_stores() {
         std::make_unique<admin::KeyAlarms>(control_, group_.get(), ring_.get(), &metrics_);
     key_watch_ = std::make_unique<admin::KeyWatch>(control_, group_.get(), ring_.get(),
                                                    key_alarms_.get(), &metrics_);
-    key_watch_->start();
+    key_watch_->start(&key_chores_);
     options_.objects.keys = ring_.get();
     group_->watch_identities([this] { identities_->note_change(); });
     auto rescued = co_await meta::rescued_to(&control_->disk, std::string(kMetaDir));
@@ -376,8 +380,9 @@ Task<void> NodeImpl::open_disk_watch() {
         data_path_->health().note_own_disk(vitals);
         group_->set_disk_degraded(vitals.is_degraded);
     };
-    disk_watch_ = std::make_unique<disks::Watch>(
-        control_, std::chrono::milliseconds(options_.disk_probe_ms), std::move(links), &metrics_);
+    disk_watch_ = std::make_unique<disks::Watch>(control_, &runner_,
+                                                 std::chrono::milliseconds(options_.disk_probe_ms),
+                                                 std::move(links), &metrics_);
     co_await disk_watch_->load();
 }
 
@@ -580,7 +585,7 @@ std::unique_ptr<Front> NodeImpl::make_front(runtime::World* world, const s3::Ser
 Task<void> NodeImpl::stop() {
     const bool has_served = backend_.state == State::kServing;
     backend_.state = State::kDraining;
-    if (recorder_) recorder_->end();
+    upkeep_.end();
     if (checks_) checks_->end();
     if (transfers_) transfers_->end();
     if (disk_watch_) disk_watch_->end();
@@ -596,14 +601,14 @@ Task<void> NodeImpl::stop() {
     if (group_) group_->end_waiting();
     if (feed_) co_await feed_->stop();
     if (transfers_) co_await transfers_->stop();
-    if (first_buckets_) co_await first_buckets_->stop();
+    co_await cluster_chores_.stop();
     if (checks_) co_await checks_->stop();
-    if (alarms_) co_await alarms_->stop();
     if (cluster_) co_await cluster_->stop();
-    if (recorder_) co_await recorder_->stop();
+    co_await upkeep_.stop();
     if (witness_) co_await witness_->stop();
     if (data_path_) co_await data_path_->stop();  // and the reconciler
-    if (key_watch_) co_await key_watch_->stop();
+    if (has_served) co_await refresh_spares(&control_->disk);
+    co_await key_chores_.stop();
     if (disk_watch_) co_await disk_watch_->stop();
     if (shards_) co_await shards_->stop();
     if (group_) co_await group_->stop();

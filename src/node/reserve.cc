@@ -43,10 +43,12 @@ Task<std::uint64_t> end_of_noise(runtime::File* file, std::uint64_t at) {
 
 }  // namespace
 
-Reserve::Reserve(runtime::World* control, std::uint64_t bytes, std::uint64_t log_file_bytes)
+Reserve::Reserve(runtime::World* control, jobs::Runner* runner, std::uint64_t bytes,
+                 std::uint64_t log_file_bytes)
     : control_(control),
       bytes_(control->disk.copies_on_write() ? base::round_up(bytes, kNoisePieceBytes) : bytes),
-      log_file_bytes_(log_file_bytes) {}
+      log_file_bytes_(log_file_bytes),
+      jobs_(runner, "node") {}
 
 std::uint64_t Reserve::free_bytes() const {
     const auto space = control_->disk.space();
@@ -70,28 +72,25 @@ Task<bool> Reserve::make_room_for_log() {
 
 void Reserve::start(std::function<bool()> log_waits) {
     if (bytes_ == 0) return;
-    runtime::spawn(control_->executor, gate_, "reserve", follow(std::move(log_waits)));
+    jobs_.add(
+        {.name = "reserve",
+         .is_chore = true,
+         .every = kFollowEvery,
+         .step = [this, waits = std::move(log_waits)](jobs::Job*) { return follow(waits()); }});
 }
 
-Task<void> Reserve::stop() {
-    is_stopping_ = true;
-    co_await gate_.close();
-}
-
-Task<void> Reserve::follow(std::function<bool()> log_waits) {
-    while (!is_stopping_) {
-        if (log_waits()) {
-            (void)co_await make_room_for_log();
-        } else if (free_bytes() < kWorkBytes / 2) {
-            co_await give(kWorkBytes, kForStartsBytes + log_file_bytes_ + kLogSlackBytes);
-        } else if (held_ < bytes_) {
-            co_await one_change_.acquire(1);
-            auto grown = co_await grow();
-            one_change_.release(1);
-            if (!grown) LOG_DEBUG("node", "the reserve does not grow: {}", grown.error().context);
-        }
-        co_await control_->clock.sleep(kFollowEvery);
+jobs::Step Reserve::follow(bool log_waits) {
+    if (log_waits) {
+        (void)co_await make_room_for_log();
+    } else if (free_bytes() < kWorkBytes / 2) {
+        co_await give(kWorkBytes, kForStartsBytes + log_file_bytes_ + kLogSlackBytes);
+    } else if (held_ < bytes_) {
+        co_await one_change_.acquire(1);
+        auto grown = co_await grow();
+        one_change_.release(1);
+        if (!grown) LOG_DEBUG("node", "the reserve does not grow: {}", grown.error().context);
     }
+    co_return held_ < bytes_ ? jobs::Next::waits_for("free space") : jobs::Next::idle();
 }
 
 Task<void> Reserve::give(std::uint64_t wanted, std::uint64_t floor) {
@@ -133,7 +132,7 @@ Task<Result<void>> Reserve::shrink(std::uint64_t wanted, std::uint64_t floor) {
 Task<void> Reserve::wait_for_space(std::uint64_t free_before) {
     const runtime::Time deadline = control_->clock.now() + kSpaceShowsWithin;
     (void)co_await control_->disk.settle_space();  // or it shows later
-    while (free_bytes() <= free_before && control_->clock.now() < deadline && !is_stopping_) {
+    while (free_bytes() <= free_before && control_->clock.now() < deadline && !jobs_.is_ending()) {
         co_await control_->clock.sleep(kFollowEvery);
     }
 }
@@ -144,7 +143,7 @@ Task<Result<void>> Reserve::fill_with_noise(runtime::File* file, std::uint64_t s
     CO_TRY(cut);
     base::Buffer noise(kNoisePieceBytes);
     noise.resize(kNoisePieceBytes);
-    for (; end + kNoisePieceBytes <= size && !is_stopping_; end += kNoisePieceBytes) {
+    for (; end + kNoisePieceBytes <= size && !jobs_.is_ending(); end += kNoisePieceBytes) {
         control_->random.fill(noise.writable());
         std::vector<base::Bytes> pieces{noise.bytes()};
         auto written = co_await file->write_direct(end, std::move(pieces));

@@ -12,6 +12,7 @@
 #include <functional>
 
 #include "base/result.h"
+#include "jobs/runner.h"
 #include "runtime/sync.h"
 #include "runtime/world.h"
 
@@ -21,7 +22,8 @@ class Reserve {
   public:
     // `bytes`: its whole size; 0: there is none, and nothing is done. `log_file_bytes`: what the
     // log takes at once.
-    Reserve(runtime::World* control, std::uint64_t bytes, std::uint64_t log_file_bytes);
+    Reserve(runtime::World* control, jobs::Runner* runner, std::uint64_t bytes,
+            std::uint64_t log_file_bytes);
 
     // Before the stores are opened.
     runtime::Task<void> make_room_to_start();
@@ -30,10 +32,10 @@ class Reserve {
 
     // From here on it follows the free space by itself.
     void start(std::function<bool()> log_waits);
-    runtime::Task<void> stop();
+    runtime::Task<void> stop() { return jobs_.stop(); }
 
   private:
-    runtime::Task<void> follow(std::function<bool()> log_waits);
+    jobs::Step follow(bool log_waits);
     // Shrinks until `wanted` bytes of the disk are free, but not below `floor`.
     runtime::Task<void> give(std::uint64_t wanted, std::uint64_t floor);
     runtime::Task<Result<void>> shrink(std::uint64_t wanted, std::uint64_t floor);
@@ -48,11 +50,10 @@ class Reserve {
     const std::uint64_t log_file_bytes_;
     std::uint64_t held_ = 0;  // what is known to be allocated; a copy of the file may have holes
     bool has_given_ = false;  // since it was whole
-    bool is_stopping_ = false;
     runtime::Semaphore one_change_{1};
     runtime::Semaphore one_for_log_{1};
     runtime::Time next_for_log_{INT64_MIN};
-    runtime::Gate gate_;
+    jobs::Group jobs_;
 };
 
 }  // namespace hamster::node

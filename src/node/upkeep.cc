@@ -13,17 +13,15 @@ using runtime::Task;
 
 namespace {
 
-constexpr std::uint64_t kSparesEveryMs = 60'000;
-constexpr std::uint64_t kIndexLookEveryMs = 10'000;
+constexpr runtime::Micros kSparesEvery = std::chrono::minutes(1);
+constexpr runtime::Micros kIndexLookEvery = std::chrono::seconds(10);
 // A node alone serves nothing while it rebuilds. If that may take more than minutes, its operator
 // chooses the time.
 constexpr std::uint64_t kMostRebuiltAloneBytes = 16ULL << 30;
 
-Task<void> keep_spares(admin::Backend* node) {
-    for (bool go_on = true; go_on;) {
-        go_on = co_await node->data_path->node().pause(kSparesEveryMs);
-        co_await refresh_spares(&node->control->disk);
-    }
+jobs::Step keep_spares(admin::Backend* node) {
+    co_await refresh_spares(&node->control->disk);
+    co_return jobs::Next::idle();
 }
 
 Task<bool> may_rebuild_index(admin::Backend* node) {
@@ -38,24 +36,30 @@ Task<bool> may_rebuild_index(admin::Backend* node) {
     co_return judged && judged->yes();
 }
 
-Task<void> watch_index(admin::Backend* node, std::function<void()> on_damage) {
-    while (true) {
-        const bool go_on = co_await node->data_path->node().pause(kIndexLookEveryMs);
-        if (!go_on || node->state != admin::State::kServing) co_return;
-        if (!node->shards->stats().is_index_damaged) continue;
-        const bool may = co_await may_rebuild_index(node);
-        if (may && node->state == admin::State::kServing) on_damage();
-    }
+jobs::Step watch_index(admin::Backend* node, std::function<void()> on_damage) {
+    if (!node->shards->stats().is_index_damaged) co_return jobs::Next::idle();
+    const bool may = co_await may_rebuild_index(node);
+    if (may && node->state == admin::State::kServing) on_damage();
+    co_return jobs::Next::waits_for("a restart of this node");
 }
 
 }  // namespace
 
-void start_upkeep(admin::Backend* node, std::function<void()> on_damaged_index) {
-    runtime::Gate& gate = node->data_path->node().background();
-    runtime::spawn(node->control->executor, gate, "spares", keep_spares(node));
+void start_upkeep(admin::Backend* node, jobs::Group* group,
+                  std::function<void()> on_damaged_index) {
+    group->add({.name = "spares",
+                .is_chore = true,
+                .every = kSparesEvery,
+                .first_after = kSparesEvery,
+                .step = [node](jobs::Job*) { return keep_spares(node); }});
     if (!on_damaged_index) return;
-    runtime::spawn(node->control->executor, gate, "shard index",
-                   watch_index(node, std::move(on_damaged_index)));
+    group->add({.name = "shard-index",
+                .is_chore = true,
+                .every = kIndexLookEvery,
+                .first_after = kIndexLookEvery,
+                .step = [node, call = std::move(on_damaged_index)](jobs::Job*) {
+                    return watch_index(node, call);
+                }});
 }
 
 }  // namespace hamster::node

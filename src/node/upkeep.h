@@ -1,5 +1,4 @@
-// What a running node does so that its next start can mend damage. It runs in the background of the
-// data path, and ends with it. Control loop.
+// What a running node does so that its next start can mend damage. Control loop.
 #pragma once
 
 #include <functional>
@@ -10,6 +9,6 @@ namespace hamster::node {
 
 // Keeps the copies of spares.h up to date, and calls `on_damaged_index` (node.h), which may be
 // null.
-void start_upkeep(admin::Backend* node, std::function<void()> on_damaged_index);
+void start_upkeep(admin::Backend* node, jobs::Group* group, std::function<void()> on_damaged_index);
 
 }  // namespace hamster::node

@@ -13,12 +13,9 @@
 namespace hamster::admin {
 
 using runtime::Micros;
-using runtime::Task;
 
 namespace {
 
-constexpr Micros kAlarmNap = std::chrono::milliseconds(200);  // how late stop() may be noticed
-constexpr int kAlarmNapsBetweenLooks = 5;
 constexpr Micros kLookAtClusterEvery = std::chrono::seconds(5);
 // On a busy node a look can take long. The pause after it is then so many times as long, up to the
 // limit.
@@ -65,11 +62,12 @@ AlarmWatch::AlarmWatch(Backend* node) : node_(node), concerns_(node) {
         {"name", "severity", "subject"}, [this](base::Collected& out) { collect(out); });
 }
 
-void AlarmWatch::start() { runtime::spawn(node_->control->executor, gate_, "alarms", loop()); }
-
-Task<void> AlarmWatch::stop() {
-    stopping_ = true;
-    co_await gate_.close();
+void AlarmWatch::start(jobs::Group* group) {
+    group->add(
+        {.name = "node-alarms", .is_chore = true, .step = [this](jobs::Job*) { return look(); }});
+    group->add({.name = "cluster-alarms", .is_chore = true, .step = [this](jobs::Job* job) {
+                    return look_at_cluster(job);
+                }});
 }
 
 void AlarmWatch::collect(base::Collected& out) const {
@@ -90,16 +88,8 @@ MemberStatus AlarmWatch::look_at_self() {
     return self;
 }
 
-Task<void> AlarmWatch::loop() {
-    while (!stopping_) {
-        if (node_->state == State::kServing) look();
-        for (int i = 0; i < kAlarmNapsBetweenLooks && !stopping_; ++i) {
-            co_await node_->control->clock.sleep(kAlarmNap);
-        }
-    }
-}
-
-void AlarmWatch::look() {
+jobs::Step AlarmWatch::look() {
+    if (node_->state != State::kServing) co_return jobs::Next::idle();
     const runtime::Time now = node_->control->clock.now();
     const bool leads = meta::leads(*node_->metadata);
     const bool has_leader = !node_->metadata->driver().core().leader().is_zero();
@@ -112,19 +102,19 @@ void AlarmWatch::look() {
         raise_without_leader(self, why_no_leader_, node_->cluster->keeper().mixups(), &found);
     }
     log_changes(own_.update(found.all(), now));
-    // In both cases the status of the cluster is answered here.
-    const bool is_due = !has_leader || (leads && now >= look_at_cluster_at_);
-    if (!is_due || is_looking_at_cluster_) return;
-    is_looking_at_cluster_ = true;
-    runtime::spawn(node_->control->executor, gate_, "alarms of the cluster", look_at_cluster());
+    co_return jobs::Next::idle();
 }
 
 // After an error the alarms stay as they were.
-Task<void> AlarmWatch::look_at_cluster() {
+jobs::Step AlarmWatch::look_at_cluster(jobs::Job* job) {
     const runtime::Time begun = node_->control->clock.now();
+    // In both cases the status of the cluster is answered here.
+    const bool is_due = node_->metadata->driver().core().leader().is_zero() ||
+                        (meta::leads(*node_->metadata) && begun >= look_at_cluster_at_);
+    if (!is_due || node_->state != State::kServing) co_return jobs::Next::idle();
     const ClusterStatus cluster = co_await cluster_status_for_alarms(ClusterCall(node_));
     why_no_leader_ = cluster.error.value_or("");
-    if (cluster.view && !stopping_) {
+    if (cluster.view && job->goes_on()) {
         const auto here = co_await node_status(node_, Counting::kOnlyForAlarms);
         const runtime::Time now = node_->control->clock.now();
         look_at_cluster_at_ =
@@ -134,7 +124,7 @@ Task<void> AlarmWatch::look_at_cluster() {
             log_changes(of_cluster_.update(found.all(), now));
         }
     }
-    is_looking_at_cluster_ = false;
+    co_return jobs::Next::idle();
 }
 
 void AlarmWatch::leave_to_next_leader() {

@@ -10,7 +10,7 @@
 #include "admin/alarms/standing_alarms.h"
 #include "admin/ops/cluster_status.h"
 #include "base/metrics.h"
-#include "runtime/sync.h"
+#include "jobs/runner.h"
 #include "runtime/world.h"
 
 namespace hamster::admin {
@@ -22,10 +22,8 @@ class AlarmWatch {
     // `node` has all its other parts, and outlives this.
     explicit AlarmWatch(Backend* node);
 
-    // Once the node serves.
-    void start();
-    // After Replica::end_waiting(), before Cluster::stop().
-    runtime::Task<void> stop();
+    // Once the node serves. The group stops after Replica::end_waiting(), before Cluster::stop().
+    void start(jobs::Group* group);
 
     // At most a second old.
     [[nodiscard]] const proto::Concerns& concerns() const { return concerns_.found(); }
@@ -33,9 +31,8 @@ class AlarmWatch {
     MemberStatus look_at_self();
 
   private:
-    runtime::Task<void> loop();
-    void look();
-    runtime::Task<void> look_at_cluster();
+    jobs::Step look();
+    jobs::Step look_at_cluster(jobs::Job* job);
     void leave_to_next_leader();
     void collect(base::Collected& out) const;
 
@@ -45,9 +42,6 @@ class AlarmWatch {
     StandingAlarms of_cluster_;  // empty unless this node leads
     std::string why_no_leader_;  // empty: there is one
     runtime::Time look_at_cluster_at_{};
-    bool is_looking_at_cluster_ = false;
-    bool stopping_ = false;
-    runtime::Gate gate_;
 };
 
 }  // namespace hamster::admin

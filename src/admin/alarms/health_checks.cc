@@ -1,6 +1,5 @@
 #include "admin/alarms/health_checks.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "base/log.h"
@@ -13,8 +12,6 @@ using runtime::Task;
 namespace {
 
 constexpr Micros kLookEvery = std::chrono::seconds(1);
-// How late end() may be noticed.
-constexpr Micros kLookNap = std::chrono::milliseconds(100);
 // So long a good look counts: longer than the next one can take, which waits for a leader.
 constexpr Micros kLookIsGoodFor = std::chrono::seconds(10);
 constexpr Micros kTryLogEvery = std::chrono::seconds(5);
@@ -30,9 +27,12 @@ HealthChecks::HealthChecks(runtime::World* control, meta::Replica* replica,
       lack_(std::move(lack)),
       found_(fail(Code::kUnavailable, "the node has not answered its first request yet")) {}
 
-void HealthChecks::start() {
+void HealthChecks::start(jobs::Group* group) {
     started_at_ = control_->clock.now();
-    runtime::spawn(control_->executor, gate_, "health checks", look_loop());
+    group->add(
+        {.name = "readiness", .is_chore = true, .every = kLookEvery, .step = [this](jobs::Job*) {
+             return look();
+         }});
 }
 
 Task<void> HealthChecks::stop() {
@@ -62,22 +62,14 @@ Result<void> HealthChecks::failure() const {
     return fail(failure->code, "the metadata takes no writes: " + failure->context);
 }
 
-Task<void> HealthChecks::look_loop() {
-    while (!is_ending_) {
-        co_await look();
-        for (Micros left = kLookEvery; left.count() > 0 && !is_ending_; left -= kLookNap) {
-            co_await control_->clock.sleep(std::min(left, kLookNap));
-        }
-    }
-}
-
 // A lone node whose log has failed could still read; it is not to get writes.
-Task<void> HealthChecks::look() {
+jobs::Step HealthChecks::look() {
+    if (is_ending_) co_return jobs::Next::done();
     const std::string objection = objection_();
     is_closed_ = !objection.empty();
     if (is_closed_) {
         note(fail(Code::kUnavailable, objection));
-        co_return;
+        co_return jobs::Next::idle();
     }
     auto viewed = co_await replica_->view();
     if (viewed) has_viewed_ = true;
@@ -87,6 +79,7 @@ Task<void> HealthChecks::look() {
         failed = fail(Code::kUnavailable, "it cannot encrypt new objects: " + lack);
     }
     note(!failed ? failed : viewed ? Result<void>{} : std::unexpected(viewed.error()));
+    co_return jobs::Next::idle();
 }
 
 void HealthChecks::note(Result<void> found) {

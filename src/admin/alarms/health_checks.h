@@ -15,6 +15,7 @@
 #include <string>
 
 #include "base/result.h"
+#include "jobs/runner.h"
 #include "meta/replica/replica.h"
 #include "runtime/sync.h"
 #include "runtime/world.h"
@@ -35,7 +36,7 @@ class HealthChecks {
                  std::function<std::string()> objection, std::function<std::string()> lack);
 
     // From here on the node may become ready.
-    void start();
+    void start(jobs::Group* group);
     // It is not ready any more. May be repeated.
     void end() {
         is_ending_ = true;
@@ -56,8 +57,7 @@ class HealthChecks {
     Result<void> health();
 
   private:
-    runtime::Task<void> look_loop();
-    runtime::Task<void> look();
+    jobs::Step look();
     void note(Result<void> found);
     void try_log();
     runtime::Task<void> write_to_log();

@@ -6,11 +6,9 @@
 
 namespace hamster::admin {
 
-using runtime::Task;
-
 namespace {
-constexpr runtime::Micros kNap = std::chrono::milliseconds(200);  // how late stop() may be noticed
-constexpr int kNaps = 15;                                         // between two looks
+constexpr runtime::Micros kLookAtKeysEvery = std::chrono::milliseconds(200);
+constexpr runtime::Micros kUnlockAgainAfter = std::chrono::seconds(3);
 constexpr runtime::Micros kAlarmAgainAfter = std::chrono::hours(1);  // in the log
 }  // namespace
 
@@ -26,13 +24,27 @@ KeyWatch::KeyWatch(runtime::World* control, meta::Replica* replica, keys::KeyRin
           &metrics->gauge("hamster_key_service_token_end_seconds",
                           "When the token of Vault ends unless it is renewed; 0: not known")) {}
 
-void KeyWatch::start() {
+void KeyWatch::start(jobs::Group* group) {
     const crypto::KeyWrappers& wrappers = ring_->wrappers();
     if (wrappers.present == nullptr && wrappers.older.empty()) return;
-    runtime::spawn(control_->executor, gate_, "master keys", loop());
-    runtime::spawn(control_->executor, gate_, "master keys of others", follow_up_loop());
+    group->add({.name = "master-keys",
+                .is_chore = true,
+                .every = kLookAtKeysEvery,
+                .step = [this](jobs::Job*) { return unlock(); }});
+    group->add({.name = "key-check",
+                .is_chore = true,
+                .every = kLookAtKeysEvery,
+                .step = [this](jobs::Job*) { return follow_up(); }});
+    int older = 0;
     for (crypto::KeyWrapper* const wrapper : wrappers.all()) {
-        runtime::spawn(control_->executor, gate_, "key service", keep_access(wrapper));
+        group->add(
+            {.name = "key-service",
+             .subject = wrapper == wrappers.present.get() ? "" : fmt::format("old-{}", ++older),
+             .is_chore = true,
+             .every = kLookAtKeysEvery,
+             .step = [this, wrapper, logged = Logged()](jobs::Job*) mutable {
+                 return keep_access(wrapper, &logged);
+             }});
     }
 }
 
@@ -57,46 +69,33 @@ void KeyWatch::set_gauges() {
     alarm_->set(alarm().empty() ? 0 : 1);
 }
 
-Task<void> KeyWatch::keep_access(crypto::KeyWrapper* wrapper) {
-    std::string logged;
-    runtime::Time logged_at;
-    while (!stopping_) {
-        co_await wrapper->keep_access(control_);
-        set_gauges();
-        const std::string text = wrapper->state().alarm;
-        const runtime::Time now = control_->clock.now();
-        if (text.empty() && !logged.empty()) {
-            LOG_INFO("node", "the alarm about the {} has ended", wrapper->name());
-        } else if (!text.empty() && (text != logged || now - logged_at >= kAlarmAgainAfter)) {
-            LOG_ERROR("node", "{}", text);
-            logged_at = now;
-        }
-        logged = text;
-        co_await control_->clock.sleep(kNap);
+jobs::Step KeyWatch::keep_access(crypto::KeyWrapper* wrapper, Logged* logged) {
+    co_await wrapper->keep_access(control_);
+    set_gauges();
+    const std::string text = wrapper->state().alarm;
+    const runtime::Time now = control_->clock.now();
+    if (text.empty() && !logged->alarm.empty()) {
+        LOG_INFO("node", "the alarm about the {} has ended", wrapper->name());
+    } else if (!text.empty() && (text != logged->alarm || now - logged->at >= kAlarmAgainAfter)) {
+        LOG_ERROR("node", "{}", text);
+        logged->at = now;
     }
+    logged->alarm = text;
+    co_return jobs::Next::idle();
 }
 
-Task<void> KeyWatch::loop() {
-    while (!stopping_) {
-        const std::uint64_t changes = replica_->master_key_changes();
+jobs::Step KeyWatch::unlock() {
+    const std::uint64_t before = std::exchange(key_changes_, replica_->master_key_changes());
+    if (key_changes_ != before || control_->clock.now() >= unlock_at_) {
         co_await ring_->unlock_all(replica_->here());
-        for (int i = 0; i < kNaps && !stopping_; ++i) {
-            co_await control_->clock.sleep(kNap);
-            if (replica_->master_key_changes() != changes) break;
-        }
+        unlock_at_ = control_->clock.now() + kUnlockAgainAfter;
     }
+    co_return jobs::Next::idle();
 }
 
-Task<void> KeyWatch::follow_up_loop() {
-    while (!stopping_) {
-        co_await alarms_->follow_up();
-        co_await control_->clock.sleep(kNap);
-    }
-}
-
-Task<void> KeyWatch::stop() {
-    stopping_ = true;
-    co_await gate_.close();
+jobs::Step KeyWatch::follow_up() {
+    co_await alarms_->follow_up();
+    co_return jobs::Next::idle();
 }
 
 }  // namespace hamster::admin

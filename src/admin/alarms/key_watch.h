@@ -7,9 +7,9 @@
 
 #include "admin/alarms/key_alarms.h"
 #include "base/metrics.h"
+#include "jobs/runner.h"
 #include "keys/key_ring.h"
 #include "meta/replica/replica.h"
-#include "runtime/sync.h"
 #include "runtime/world.h"
 
 namespace hamster::admin {
@@ -20,17 +20,21 @@ class KeyWatch {
     KeyWatch(runtime::World* control, meta::Replica* replica, keys::KeyRing* ring,
              KeyAlarms* alarms, base::Metrics* metrics);
     // Does nothing where nothing is wrapped outside.
-    void start();
-    runtime::Task<void> stop();
+    void start(jobs::Group* group);
     // Empty: there is none.
     [[nodiscard]] std::string alarm() const;
     // When the first token of a key service ends, ms since 1970; 0: never, or not known.
     [[nodiscard]] std::uint64_t token_end_ms() const;
 
   private:
-    runtime::Task<void> loop();
-    runtime::Task<void> follow_up_loop();
-    runtime::Task<void> keep_access(crypto::KeyWrapper* wrapper);
+    struct Logged {
+        std::string alarm;
+        runtime::Time at;
+    };
+
+    jobs::Step unlock();
+    jobs::Step follow_up();
+    jobs::Step keep_access(crypto::KeyWrapper* wrapper, Logged* logged);
     void set_gauges();
 
     runtime::World* control_;
@@ -39,8 +43,8 @@ class KeyWatch {
     KeyAlarms* alarms_;
     base::Gauge* alarm_;
     base::Gauge* token_end_;
-    bool stopping_ = false;
-    runtime::Gate gate_;
+    std::uint64_t key_changes_ = 0;  // before the last unlock()
+    runtime::Time unlock_at_{INT64_MIN};
 };
 
 }  // namespace hamster::admin

@@ -11,12 +11,6 @@ namespace hamster::admin {
 
 using runtime::Task;
 
-namespace {
-
-constexpr runtime::Micros kRecorderNap = std::chrono::milliseconds(200);  // stop() waits for one
-
-}  // namespace
-
 Recorder::Recorder(Backend* node, Vitals::Sources sources)
     : node_(node), vitals_(node, std::move(sources)) {
     cluster::Links& links = node_->cluster->links();
@@ -28,33 +22,25 @@ Recorder::Recorder(Backend* node, Vitals::Sources sources)
     });
 }
 
-void Recorder::start() { runtime::spawn(node_->control->executor, gate_, "history", loop()); }
-
-Task<void> Recorder::stop() {
-    end();
-    co_await gate_.close();
+void Recorder::start(jobs::Group* group) {
+    group->add(
+        {.name = "history", .is_chore = true, .step = [this](jobs::Job*) { return record(); }});
 }
 
 runtime::Micros Recorder::uptime() const {
     return node_->control->clock.now() - node_->facts.started;
 }
 
-Task<void> Recorder::loop() {
-    base::MetricsSnapshot before;
-    runtime::Micros before_at{0};
-    while (!is_ending_) {
-        co_await vitals_.measure();
-        base::MetricsSnapshot now = node_->metrics->snapshot(is_kept_metric);
-        const runtime::Micros at = uptime();
-        Activity activity;
-        activity.add(before, now, static_cast<double>((at - before_at).count()) / 1e6);
-        history_.note(at, activity);
-        before = std::move(now);
-        before_at = at;
-        while (!is_ending_ && uptime() / History::kFineStep == at / History::kFineStep) {
-            co_await node_->control->clock.sleep(kRecorderNap);
-        }
-    }
+jobs::Step Recorder::record() {
+    co_await vitals_.measure();
+    base::MetricsSnapshot now = node_->metrics->snapshot(is_kept_metric);
+    const runtime::Micros at = uptime();
+    Activity activity;
+    activity.add(before_, now, static_cast<double>((at - before_at_).count()) / 1e6);
+    history_.note(at, activity);
+    before_ = std::move(now);
+    before_at_ = at;
+    co_return jobs::Next::idle().after(History::kFineStep - at % History::kFineStep);
 }
 
 Task<Result<std::string>> Recorder::answer_metrics(std::string request) {

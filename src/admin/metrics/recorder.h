@@ -6,8 +6,9 @@
 
 #include "admin/metrics/history.h"
 #include "admin/metrics/vitals.h"
+#include "base/metrics.h"
 #include "base/result.h"
-#include "runtime/sync.h"
+#include "jobs/runner.h"
 
 namespace hamster::admin {
 
@@ -16,10 +17,7 @@ class Recorder {
     // `node` has its parts, and outlives this. Other nodes may ask from here on.
     Recorder(Backend* node, Vitals::Sources sources);
 
-    void start();
-    // The loop ends soon, so that stop() need not wait for it.
-    void end() { is_ending_ = true; }
-    runtime::Task<void> stop();
+    void start(jobs::Group* group);
 
     [[nodiscard]] const Vitals& vitals() const { return vitals_; }
     // MetricsRequest -> MetricsReply, and HistoryRequest -> HistoryReply, as they are sent.
@@ -27,14 +25,14 @@ class Recorder {
     runtime::Task<Result<std::string>> answer_history(std::string request);
 
   private:
-    runtime::Task<void> loop();
+    jobs::Step record();
     [[nodiscard]] runtime::Micros uptime() const;
 
     Backend* node_;
     Vitals vitals_;
     History history_;
-    bool is_ending_ = false;
-    runtime::Gate gate_;
+    base::MetricsSnapshot before_;  // at the last point
+    runtime::Micros before_at_{0};
 };
 
 }  // namespace hamster::admin

@@ -4,7 +4,6 @@
 
 #include <utility>
 
-#include "base/log.h"
 #include "base/partitions.h"
 #include "base/planted.h"
 
@@ -14,12 +13,14 @@ using runtime::Task;
 
 namespace {
 
+constexpr runtime::Micros kBeginsWithin = std::chrono::milliseconds(250);
 constexpr runtime::Micros kRenewEvery = std::chrono::seconds(1);
 // Writes alone are followed less often than members: each result costs some milliseconds.
 constexpr runtime::Micros kFollowWritesEvery = std::chrono::seconds(5);
 // Long enough for an election, so that the metrics have no hole then.
 constexpr runtime::Micros kResultLasts = std::chrono::seconds(10);
-constexpr runtime::Micros kCountAgainAfter = std::chrono::minutes(1);  // a store that gave an error
+// After the store has given an error.
+constexpr jobs::Backoff kCountAgain{std::chrono::minutes(1), std::chrono::minutes(1)};
 
 proto::Durability unknown_because(std::string reason) {
     proto::Durability result;
@@ -42,42 +43,37 @@ DurabilityKeeper::DurabilityKeeper(runtime::World* control, meta::Replica* repli
                                    const Host* host, std::function<Facts()> seen)
     : control_(control), replica_(replica), host_(host), seen_(std::move(seen)) {}
 
-void DurabilityKeeper::tick() {
-    if (stopping_) return;
-    const runtime::Time time = control_->clock.now();
-    if (!is_counting_ && !replica_->census().is_complete() && time >= count_at_) {
-        is_counting_ = true;
-        runtime::spawn(control_->executor, gate_, "count blobs", count());
-    }
-    if (!meta::leads(*replica_)) {
-        heard_.clear();
-        computed_.reset();
-        places_.reset();
-    } else if (!is_renewing_ && time >= renew_at_) {
-        is_renewing_ = true;
-        renew_at_ = time + kRenewEvery;
-        runtime::spawn(control_->executor, gate_, "durability", renew());
-    }
+void DurabilityKeeper::start(jobs::Group* group) {
+    group->add({.name = "blob-count",
+                .is_chore = true,
+                .every = kBeginsWithin,
+                .retry = kCountAgain,
+                .step = [this](jobs::Job* job) { return count(job); }});
+    group->add({.name = "durability",
+                .who = jobs::Who::kLeader,
+                .is_chore = true,
+                .every = kBeginsWithin,
+                .step = [this](jobs::Job*) { return renew(); }});
 }
 
-Task<void> DurabilityKeeper::stop() {
-    stopping_ = true;
-    co_await gate_.close();
+void DurabilityKeeper::forget() {
+    heard_.clear();
+    computed_.reset();
+    places_.reset();
 }
 
-Task<void> DurabilityKeeper::count() {
-    const std::function<bool()> go_on = [this] { return !stopping_; };
+jobs::Step DurabilityKeeper::count(jobs::Job* job) {
     meta::BlobCensus& census = replica_->census();
+    if (census.is_complete()) co_return jobs::Next::idle();
+    const std::function<bool()> after_page = [job] {
+        job->advance();
+        return job->goes_on();
+    };
     count_error_.clear();
-    while (!stopping_ && !census.is_complete()) {
-        const auto counted = co_await census.count_more(&control_->pool, replica_->here(), go_on);
-        if (counted) continue;
-        count_error_ = counted.error().context;
-        count_at_ = control_->clock.now() + kCountAgainAfter;
-        LOG_WARN("cluster", "the blobs cannot be counted: {}", count_error_);
-        break;
-    }
-    is_counting_ = false;
+    const auto counted = co_await census.count_more(&control_->pool, replica_->here(), after_page);
+    if (!counted) count_error_ = counted.error().context;
+    CO_TRY(counted);
+    co_return jobs::Next::more().after({});
 }
 
 // ---- between the nodes ----------------------------------------------------------------------
@@ -214,13 +210,15 @@ Task<proto::Durability> DurabilityKeeper::now() {
     co_return outcome.result;
 }
 
-Task<void> DurabilityKeeper::renew() {
+jobs::Step DurabilityKeeper::renew() {
     const auto seen = members();
     const bool can_wait = seen && computed_ &&
                           computed_->inputs.members == inputs_of(*seen).members &&
                           control_->clock.now() - computed_->at < kFollowWritesEvery;
     if (!can_wait) (void)co_await now();
-    is_renewing_ = false;
+    const auto next =
+        computed_ ? jobs::Next::idle() : jobs::Next::waits_for("the counts of all nodes");
+    co_return next.after(kRenewEvery);
 }
 
 Task<Result<proto::Durability::Amount>> DurabilityKeeper::unreadable_without(

@@ -16,8 +16,8 @@
 #include "cluster/host.h"
 #include "cluster/layout/durability.h"
 #include "cluster/membership/voter_policy.h"
+#include "jobs/runner.h"
 #include "meta/replica/replica.h"
-#include "runtime/sync.h"
 #include "runtime/world.h"
 
 namespace hamster::cluster {
@@ -28,9 +28,9 @@ class DurabilityKeeper {
     // the keeper.
     DurabilityKeeper(runtime::World* control, meta::Replica* replica, const Host* host,
                      std::function<Facts()> seen);
-    // Begins what is due. Several times a second.
-    void tick();
-    runtime::Task<void> stop();
+    void start(jobs::Group* group);
+    // This node does not lead.
+    void forget();
 
     // The three steps of a question about health. hear() takes the gaps out of the answer.
     void ask(proto::HealthRequest* request) const;
@@ -64,8 +64,8 @@ class DurabilityKeeper {
         runtime::Time at;
     };
 
-    runtime::Task<void> count();
-    runtime::Task<void> renew();
+    jobs::Step count(jobs::Job* job);
+    jobs::Step renew();
     [[nodiscard]] Result<std::vector<ShardHolder>> members() const;
     [[nodiscard]] Inputs inputs_of(const std::vector<ShardHolder>& members) const;
     runtime::Task<Result<DurabilityFacts>> read_facts(std::vector<ShardHolder> members);
@@ -82,13 +82,7 @@ class DurabilityKeeper {
     std::optional<Outcome> computed_;  // last, on the leader; nullopt: it could not
     std::optional<proto::Durability> latest_;
     runtime::Time latest_at_{};
-    runtime::Time count_at_{INT64_MIN / 2};  // not before
-    runtime::Time renew_at_{INT64_MIN / 2};
     std::string count_error_;
-    bool is_counting_ = false;
-    bool is_renewing_ = false;
-    bool stopping_ = false;
-    runtime::Gate gate_;
 };
 
 }  // namespace hamster::cluster

@@ -20,14 +20,15 @@ namespace {
 
 constexpr Micros kLookEvery = std::chrono::seconds(1);
 constexpr Micros kMaxRest = std::chrono::minutes(1);
-constexpr std::uint32_t kCountedAtOnce = 250;                  // blobs, in a millisecond or so
-constexpr Micros kLayoutNap = std::chrono::milliseconds(100);  // how late stop() may be noticed
+constexpr std::uint32_t kCountedAtOnce = 250;  // blobs, in a millisecond or so
 // All blobs are walked for what is left of a re-encoding; this often, and for one part in so many
 // of the time at most.
 constexpr Micros kWalkEvery = std::chrono::seconds(2);
 constexpr int kWalkPart = 20;
 // The same for deciding again what was refused: a large table takes seconds, and slots hours.
 constexpr int kRefusedPart = 20;
+// It tells of no progress, and takes long in a large store.
+constexpr const char* kWalkOfBlobs = "a count of the objects to be stored anew";
 
 template <class... Of>
 struct Cases : Of... {
@@ -48,22 +49,12 @@ bool is_passing(Code code) { return code == Code::kUnavailable || code == Code::
 LayoutKeeper::LayoutKeeper(runtime::World* control, meta::Replica* replica, SeenNow seen)
     : control_(control), replica_(replica), seen_(std::move(seen)) {}
 
-void LayoutKeeper::start() {
-    runtime::spawn(control_->executor, gate_, "cluster layout", keep_loop());
-}
-
-Task<void> LayoutKeeper::stop() {
-    stopping_ = true;
-    co_await gate_.close();
-}
-
-Task<bool> LayoutKeeper::pause(Micros time) {
-    while (time.count() > 0 && !stopping_) {
-        const Micros nap = std::min(time, kLayoutNap);
-        co_await control_->clock.sleep(nap);
-        time -= nap;
-    }
-    co_return !stopping_;
+void LayoutKeeper::start(jobs::Group* group) {
+    group->add({.name = "layout",
+                .who = jobs::Who::kLeader,
+                .every = kLookEvery,
+                .step = [this](jobs::Job* job) { return keep(job); },
+                .resign = [this] { return forget(); }});
 }
 
 bool LayoutKeeper::leads() const { return meta::leads(*replica_); }
@@ -118,7 +109,8 @@ Task<Result<ReencodeLeft>> LayoutKeeper::count_left(meta::View view, proto::Reen
 }
 
 // A walk counts for the Reencode that was in force when it began: later ones begin from the start.
-Task<Result<void>> LayoutKeeper::walk_if_due(meta::View view, proto::Layout layout) {
+Task<Result<void>> LayoutKeeper::walk_if_due(jobs::Job* job, meta::View view,
+                                             proto::Layout layout) {
     if (!layout.has_reencode()) {
         walk_.reset();
         co_return Result<void>{};
@@ -128,6 +120,7 @@ Task<Result<void>> LayoutKeeper::walk_if_due(meta::View view, proto::Layout layo
     const bool is_due = !walk_ || walk_->of != of ||
                         begun - walk_->at >= std::max(kWalkEvery, walk_->took * kWalkPart);
     if (!is_due) co_return Result<void>{};
+    job->wait_for(kWalkOfBlobs);
     auto counted = co_await count_left(std::move(view), layout.reencode());
     CO_TRY_ASSIGN(const ReencodeLeft left, counted);
     const runtime::Time now = control_->clock.now();
@@ -137,13 +130,15 @@ Task<Result<void>> LayoutKeeper::walk_if_due(meta::View view, proto::Layout layo
 
 // Whether a re-encoding should begin for them. Garbage does not count, and all of it has to be
 // walked to know that: not too often.
-Task<Result<bool>> LayoutKeeper::look_for_parity(meta::View view, const LayoutRows* rows) {
+Task<Result<bool>> LayoutKeeper::look_for_parity(jobs::Job* job, meta::View view,
+                                                 const LayoutRows* rows) {
     const Profile now = rows->profile();
     const bool may_lack = !rows->layout.has_reencode() && lacks_parity(rows->geometries, now) &&
                           replica_->level() >= meta::kAddsParityFrom;
     const runtime::Time begun = control_->clock.now();
     const Micros rest = parity_look_took_ * kWalkPart;
     if (!may_lack || begun - parity_looked_at_ < rest) co_return false;
+    job->wait_for(kWalkOfBlobs);
     auto work = [view = std::move(view), all = rows->geometries, now] {
         return live_geometries(view, all, now);
     };
@@ -161,32 +156,32 @@ bool LayoutKeeper::is_walked(const proto::Layout& layout) const {
 
 // ---- keeping --------------------------------------------------------------------------------
 
-Task<void> LayoutKeeper::keep_loop() {
-    for (bool go_on = true; go_on;) {
-        Micros rest = kLookEvery;
-        if (leads()) {
-            const runtime::Time begun = control_->clock.now();
-            auto kept = co_await keep_once();
-            // A first refusal may only mean that a node was drained or removed at that moment.
-            const bool is_repeated = !kept && kept.error().context == trouble_;
-            note_trouble(kept ? std::string() : kept.error().context);
-            if (is_repeated && !is_passing(kept.error().code)) {
-                rest = std::max(rest, (control_->clock.now() - begun) * kRefusedPart);
-            }
-            if (kept && *kept) rest = Micros(0);
-        } else {
-            drained_.clear();
-            at_rest_.reset();
-            trouble_.clear();
-        }
-        go_on = co_await pause(std::min(rest, kMaxRest));
+jobs::Step LayoutKeeper::keep(jobs::Job* job) {
+    const runtime::Time begun = control_->clock.now();
+    auto next = co_await keep_once(job);
+    const std::string before = std::exchange(trouble_, next ? "" : next.error().context);
+    if (next) co_return next;
+    // A first refusal may only mean that a node was drained or removed at that moment.
+    if (trouble_ != before) {
+        LOG_INFO("cluster", "layout: {}", trouble_);
+        co_return jobs::Next::busy();
     }
+    if (is_passing(next.error().code)) co_return next;
+    const Micros rest =
+        std::clamp((control_->clock.now() - begun) * kRefusedPart, kLookEvery, kMaxRest);
+    // A partition bears only so many moves at once.
+    if (next.error().code == Code::kPrecondition && places_ && places_->moving > 0) {
+        co_return jobs::Next::waits_for("shards to move").after(rest);
+    }
+    job->note_error(trouble_);
+    co_return jobs::Next::busy().after(rest);
 }
 
-// What does not come right by itself is said once.
-void LayoutKeeper::note_trouble(const std::string& trouble) {
-    if (trouble != trouble_ && !trouble.empty()) LOG_INFO("cluster", "layout: {}", trouble);
-    trouble_ = trouble;
+Task<void> LayoutKeeper::forget() {
+    drained_.clear();
+    at_rest_.reset();
+    trouble_.clear();
+    co_return;
 }
 
 void LayoutKeeper::note_drained(const LayoutRows& rows) {
@@ -209,41 +204,43 @@ Task<Result<bool>> LayoutKeeper::count_blobs(meta::View view) {
     co_return true;
 }
 
-// Whether something has changed.
-Task<Result<bool>> LayoutKeeper::keep_once() {
+jobs::Step LayoutKeeper::keep_once(jobs::Job* job) {
     auto viewed = co_await replica_->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     auto counted = co_await count_blobs(view);
     CO_TRY(counted);
-    if (*counted) co_return true;
+    if (*counted) co_return jobs::Next::more().after({});
     auto read = co_await read_rows(view);
     CO_TRY_ASSIGN(const LayoutRows rows, read);
     note_drained(rows);
-    auto walked = co_await walk_if_due(view, rows.layout);
+    auto walked = co_await walk_if_due(job, view, rows.layout);
     CO_TRY(walked);
-    if (!leads() || stopping_) co_return false;
+    if (!leads() || !job->goes_on()) co_return jobs::Next::busy();
     const bool is_reencoded = is_walked(rows.layout) && walk_->left.blobs == 0;
-    auto looked = co_await look_for_parity(view, &rows);
+    auto looked = co_await look_for_parity(job, view, &rows);
     CO_TRY(looked);
-    if (!leads() || stopping_) co_return false;
+    if (!leads() || !job->goes_on()) co_return jobs::Next::busy();
     CO_TRY_ASSIGN(LayoutFacts facts, layout_facts(rows, seen_(), is_reencoded));
     facts.lacks_parity = *looked;
-    if (at_rest_ == facts) co_return false;
+    if (at_rest_ == facts) co_return while_at_rest_;
     auto decided = co_await decide(facts);
     CO_TRY_ASSIGN(LayoutStep step, decided);
     if (std::holds_alternative<std::monostate>(step)) {
+        const std::string awaited = layout_waits_for(facts);
+        while_at_rest_ = awaited.empty() ? jobs::Next::idle() : jobs::Next::waits_for(awaited);
         at_rest_ = std::move(facts);
-        co_return false;
+        co_return while_at_rest_;
     }
-    if (!leads() || stopping_) co_return false;
+    if (!leads() || !job->goes_on()) co_return jobs::Next::busy();
     const std::string why = why_of(step);
+    job->wait_for(std::holds_alternative<StartReencode>(step) ? kWalkOfBlobs : "");
     auto made = co_await command_of(std::move(step), view, facts.version);
     CO_TRY_ASSIGN(Command command, made);
     if (command.has_set_reencode()) guard(&command, rows.layout);
     auto proposed = co_await propose(std::move(command));
     if (!proposed) co_return fail(proposed.error(), why);
     LOG_INFO("cluster", "layout: {}", why);
-    co_return true;
+    co_return jobs::Next::more().after({});
 }
 
 Task<Result<LayoutStep>> LayoutKeeper::decide(LayoutFacts facts) {

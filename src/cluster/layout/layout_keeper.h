@@ -15,9 +15,9 @@
 #include "base/result.h"
 #include "cluster/layout/layout_facts.h"
 #include "cluster/membership/topology.h"
+#include "jobs/runner.h"
 #include "meta/replica/replica.h"
 #include "proto/cluster.pb.h"
-#include "runtime/sync.h"
 #include "runtime/world.h"
 
 namespace hamster::cluster {
@@ -71,8 +71,7 @@ class LayoutKeeper {
     // `seen`: what this node sees of the others, of use while it leads; must not wait. Pointers
     // outlive the keeper.
     LayoutKeeper(runtime::World* control, meta::Replica* replica, SeenNow seen);
-    void start();
-    runtime::Task<void> stop();
+    void start(jobs::Group* group);
 
     // Whether the node is leaving and nothing lies on it any more, as the leader saw it last. Once
     // true it stays true unless the node is told to stay. False where nobody leads.
@@ -115,13 +114,15 @@ class LayoutKeeper {
         runtime::Micros took{};
     };
 
-    runtime::Task<void> keep_loop();
-    runtime::Task<Result<bool>> keep_once();
+    jobs::Step keep(jobs::Job* job);
+    jobs::Step keep_once(jobs::Job* job);
+    runtime::Task<void> forget();
     runtime::Task<Result<bool>> count_blobs(meta::View view);
     runtime::Task<Result<LayoutRows>> read_rows(meta::View view);
     runtime::Task<Result<ReencodeLeft>> count_left(meta::View view, proto::Reencode wanted);
-    runtime::Task<Result<bool>> look_for_parity(meta::View view, const LayoutRows* rows);
-    runtime::Task<Result<void>> walk_if_due(meta::View view, proto::Layout layout);
+    runtime::Task<Result<bool>> look_for_parity(jobs::Job* job, meta::View view,
+                                                const LayoutRows* rows);
+    runtime::Task<Result<void>> walk_if_due(jobs::Job* job, meta::View view, proto::Layout layout);
     runtime::Task<Result<LayoutStep>> decide(LayoutFacts facts);
     runtime::Task<Result<proto::Command>> command_of(LayoutStep step, meta::View view,
                                                      std::uint64_t version);
@@ -133,11 +134,9 @@ class LayoutKeeper {
     // Plans again if another change came between.
     runtime::Task<Result<void>> change_reencode(ReencodePlan plan, meta::Group* through);
     void note_drained(const LayoutRows& rows);
-    void note_trouble(const std::string& trouble);
     [[nodiscard]] bool is_walked(const proto::Layout& layout) const;
     [[nodiscard]] bool leads() const;
     [[nodiscard]] std::set<NodeId> up_now() const;
-    runtime::Task<bool> pause(runtime::Micros time);
 
     runtime::World* control_;
     meta::Replica* replica_;
@@ -149,9 +148,8 @@ class LayoutKeeper {
     runtime::Time parity_looked_at_{INT64_MIN / 2};
     runtime::Micros parity_look_took_{};
     std::optional<LayoutFacts> at_rest_;  // nothing was to be done under these facts
-    std::string trouble_;                 // logged last
-    bool stopping_ = false;
-    runtime::Gate gate_;
+    jobs::Next while_at_rest_;
+    std::string trouble_;  // of the last step
 };
 
 }  // namespace hamster::cluster

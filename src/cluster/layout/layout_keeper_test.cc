@@ -28,9 +28,11 @@ NodeId n(std::uint64_t number) { return as_id<NodeId>(node_id(number)); }
 struct Scene {
     explicit Scene(std::uint64_t seed) : sim(seed), machine(sim.machine("m")) {
         world = &machine.boot();
+        runner = std::make_unique<jobs::Runner>(world);
     }
     ~Scene() {
         machine.crash([this] {
+            keeping.reset();
             keeper.reset();
             group.reset();
         });
@@ -45,6 +47,7 @@ struct Scene {
         }
         return facts;
     }
+    [[nodiscard]] jobs::Status job() const { return runner->list().at(0); }
     [[nodiscard]] meta::View here() const { return group->here(); }
     [[nodiscard]] proto::Layout layout() const { return *here().layout(); }
     [[nodiscard]] bool has_places(std::uint64_t number) const {
@@ -60,16 +63,19 @@ struct Scene {
     base::Metrics metrics;
     std::unique_ptr<meta::Replica> group;
     std::unique_ptr<LayoutKeeper> keeper;
+    std::unique_ptr<jobs::Runner> runner;
+    std::unique_ptr<jobs::Group> keeping;
     std::uint64_t ready = 0;  // nodes 1 to this one are there and have caught up
     std::uint64_t tokens = 0;
 };
 
 // What one leader has found out is no more.
 Task<void> change_leader(Scene* scene) {
-    if (scene->keeper) co_await scene->keeper->stop();
+    if (scene->keeper) co_await scene->keeping->stop();
     scene->keeper = std::make_unique<LayoutKeeper>(scene->world, scene->group.get(),
                                                    [scene] { return scene->facts(); });
-    scene->keeper->start();
+    scene->keeping = std::make_unique<jobs::Group>(scene->runner.get());
+    scene->keeper->start(scene->keeping.get());
 }
 
 Task<void> propose(Scene* scene, Command command) {
@@ -109,7 +115,7 @@ Task<void> open(Scene* scene, std::uint64_t nodes, std::uint32_t level = meta::k
 }
 
 Task<void> close(Scene* scene) {
-    co_await scene->keeper->stop();
+    co_await scene->keeping->stop();
     co_await scene->group->stop();
 }
 
@@ -146,6 +152,7 @@ Task<void> nodes_come_and_go(Scene* scene) {
     co_await admit(scene, 4);
     co_await scene->world->clock.sleep(std::chrono::seconds(5));
     EXPECT_EQ(scene->layout().version(), 1U);  // it has not caught up
+    EXPECT_TRUE(scene->job().waits_for.ends_with("4 to catch up")) << scene->job().waits_for;
     scene->ready = 4;
     co_await until(scene, "4 has places", [scene] { return scene->has_places(4); });
     co_await settle(scene);
@@ -154,10 +161,15 @@ Task<void> nodes_come_and_go(Scene* scene) {
     co_await until(scene, "4 has none", [scene] { return !scene->has_places(4); });
     co_await scene->world->clock.sleep(std::chrono::seconds(3));
     EXPECT_FALSE(scene->keeper->is_drained(n(4)));  // others fetch from it
+    co_await scene->world->clock.sleep(std::chrono::minutes(16));
+    EXPECT_EQ(scene->job().waits_for, "shards to move");
+    EXPECT_FALSE(scene->job().is_stalled);
     co_await settle(scene);
     co_await change_leader(scene);
     co_await until(scene, "4 is empty", [scene] { return scene->keeper->is_drained(n(4)); });
     EXPECT_EQ(scene->layout().version(), 3U);
+    co_await scene->world->clock.sleep(std::chrono::seconds(3));
+    EXPECT_EQ(scene->job().state, jobs::State::kIdle);
     auto stays = co_await scene->keeper->undrain(n(4));
     EXPECT_TRUE(stays);
     co_await until(scene, "4 is back", [scene] { return scene->has_places(4); });
@@ -191,6 +203,7 @@ Task<void> across_a_boundary(Scene* scene) {
     co_await propose(scene, std::move(anew));
     co_await scene->world->clock.sleep(std::chrono::seconds(10));
     EXPECT_EQ(scene->layout().width(), 3U);  // the garbage needs it
+    EXPECT_TRUE(scene->job().waits_for.ends_with("objects to be stored anew"));
     EXPECT_TRUE(scene->layout().has_reencode());
     Command drop;
     drop.mutable_drop_garbage()->add_blob_ids(kBlob1);

@@ -42,6 +42,7 @@ class LayoutPolicy {
     explicit LayoutPolicy(const LayoutFacts& facts);
     [[nodiscard]] LayoutStep next() const;
     [[nodiscard]] std::string hindrance() const;
+    [[nodiscard]] std::string awaited() const;
 
   private:
     [[nodiscard]] LayoutStep dismiss_replaced() const;
@@ -366,10 +367,27 @@ std::string LayoutPolicy::hindrance() const {
                        facts_.widest, holders_.size());
 }
 
+std::string LayoutPolicy::awaited() const {
+    if (is_awaiting()) return "all nodes to be back since the recovery";
+    if (const LayoutNode* heir = awaited_successor()) return label(*heir) + " to catch up";
+    if (facts_.reencode) return "objects to be stored anew";
+    if (is_too_few()) return "more nodes";
+    if (!facts_.is_settled) return "shards to move";
+    for (const auto& [id, node] : nodes_) {
+        if (!node->leaving && !node->ready && !has_places(id)) return label(*node) + " to catch up";
+        if (node->leaving && heir_of(*node) != nullptr) {
+            return "the others to need nothing from " + label(*node);
+        }
+    }
+    return {};
+}
+
 }  // namespace
 
 LayoutStep next_layout_step(const LayoutFacts& facts) { return LayoutPolicy(facts).next(); }
 
 std::string layout_hindrance(const LayoutFacts& facts) { return LayoutPolicy(facts).hindrance(); }
+
+std::string layout_waits_for(const LayoutFacts& facts) { return LayoutPolicy(facts).awaited(); }
 
 }  // namespace hamster::cluster

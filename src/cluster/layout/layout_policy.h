@@ -89,5 +89,7 @@ LayoutStep next_layout_step(const LayoutFacts& facts);
 
 // For people: what keeps the layout from following the members; empty: nothing does.
 std::string layout_hindrance(const LayoutFacts& facts);
+// While there is no step: what completes "the layout waits for ...". Empty: it is as it should be.
+std::string layout_waits_for(const LayoutFacts& facts);
 
 }  // namespace hamster::cluster

@@ -22,7 +22,6 @@ namespace {
 constexpr Micros kAskEvery = std::chrono::seconds(1);
 constexpr Micros kLeadEvery = std::chrono::milliseconds(250);
 constexpr Micros kTellEvery = std::chrono::seconds(5);
-constexpr Micros kNap = std::chrono::milliseconds(100);  // how late stop() may be noticed
 constexpr Micros kHealthWithin = std::chrono::seconds(2);
 // A follower this close to the end of the log may vote: it has the rest within a moment.
 constexpr std::uint64_t kCloseEntries = 1000;
@@ -70,7 +69,7 @@ Keeper::Keeper(runtime::World* control, meta::Replica* replica, Links* links, co
     HAMSTER_ASSERT(!self_id_.is_zero());
 }
 
-void Keeper::start() {
+void Keeper::start(jobs::Group* group) {
     links_->answer(kHealth, [this](NodeId from, std::string payload) {
         return answer_health(from, std::move(payload));
     });
@@ -84,50 +83,39 @@ void Keeper::start() {
     links_->answer(
         kReturn, [this](NodeId, std::string payload) { return answer_return(std::move(payload)); });
     level_.start();
-    runtime::spawn(control_->executor, gate_, "cluster tell", tell_loop());
-    runtime::spawn(control_->executor, gate_, "cluster lead", lead_loop());
-    runtime::spawn(control_->executor, gate_, "cluster level", level_loop());
-    layout_.start();
+    group->add(
+        {.name = "own-row", .is_chore = true, .every = kAskEvery, .step = [this](jobs::Job*) {
+             return tell();
+         }});
+    link_watch_.start(group);
+    durability_.start(group);
+    group->add({.name = "membership",
+                .is_chore = true,
+                .every = kLeadEvery,
+                .step = [this](jobs::Job* job) { return keep_members(job); }});
+    group->add(
+        {.name = "level", .is_chore = true, .every = kAskEvery, .step = [this](jobs::Job* job) {
+             return keep_level(job);
+         }});
+    layout_.start(group);
 }
 
 Task<void> Keeper::stop() {
-    stopping_ = true;
     removal_.stop();
-    co_await durability_.stop();
-    co_await layout_.stop();
     co_await link_watch_.stop();
     co_await gate_.close();
-}
-
-Task<bool> Keeper::pause(Micros time) {
-    while (time.count() > 0 && !stopping_) {
-        const Micros nap = std::min(time, kNap);
-        co_await control_->clock.sleep(nap);
-        time -= nap;
-    }
-    co_return !stopping_;
 }
 
 bool Keeper::leads() const { return meta::leads(*replica_); }
 
 // ---- what this node says about itself -------------------------------------------------------
 
-Task<void> Keeper::tell_loop() {
-    std::string trouble;
-    for (bool go_on = true; go_on;) {
-        auto told = co_await tell();
-        const std::string before = std::exchange(trouble, told ? "" : told.error().context);
-        if (!told && trouble != before) LOG_INFO("cluster", "telling about this node: {}", trouble);
-        // Who has no rows yet may find in them that it is awaited.
-        const bool has_rows = replica_->driver().applied().value > 0;
-        go_on = co_await pause(told && has_rows ? kTellEvery : kAskEvery);
-    }
-}
-
-Task<Result<void>> Keeper::tell() {
+jobs::Step Keeper::tell() {
+    // Who has no rows yet may find in them that it is awaited.
+    const Micros rest = replica_->driver().applied().value > 0 ? kTellEvery : kAskEvery;
     const proto::Node* known = roster_->find(self_id_);
     const bool is_in = known != nullptr && !roster_->is_removed(self_id_);
-    if (!is_in || !homecoming_->takes_part()) co_return Result<void>{};
+    if (!is_in || !homecoming_->takes_part()) co_return jobs::Next::idle().after(rest);
     proto::Node next = *known;
     next.clear_is_awaited();
     // A node that was replaced while it was away has given up its name.
@@ -143,48 +131,46 @@ Task<Result<void>> Keeper::tell() {
     next.set_s3_address(self_.s3_address());
     if (next.SerializeAsString() == known->SerializeAsString()) {
         if (next.address() != self_.address()) {
-            co_return fail(Code::kUnavailable,
-                           fmt::format("the others know it at {} until the cluster has level {}",
-                                       next.address(), meta::kResolvesNamesFrom));
+            co_return jobs::Next::waits_for(
+                fmt::format("level {}: until then the others know this node at {}",
+                            meta::kResolvesNamesFrom, next.address()));
         }
         co_await host_.on_known(replica_->driver().applied());
-        co_return Result<void>{};
+        co_return jobs::Next::idle().after(rest);
     }
     Command command;
     *command.mutable_update_node()->mutable_node() = next;
     auto proposed = co_await replica_->propose(std::move(command));
+    if (!proposed && replica_->driver().core().leader().is_zero()) {
+        co_return jobs::Next::waits_for("a leader");
+    }
     CO_TRY_ASSIGN(const Answer answer, proposed);
     if (answer.status() != Answer::OK) co_return fail(Code::kInvalid, answer.detail());
     LOG_INFO("cluster", "the cluster knows this node as {} at {}", next.name(), next.address());
-    co_return Result<void>{};
+    co_return jobs::Next::idle().after(rest);
 }
 
 // ---- leading --------------------------------------------------------------------------------
 
-Task<void> Keeper::lead_loop() {
-    runtime::Time ask_at{};
-    for (bool go_on = true; go_on;) {
-        if (!leads()) {
-            seen_.clear();
-            states_.forget();
-            link_watch_.forget();
-        }
-        link_watch_.tick();
-        durability_.tick();
-        const bool is_led = !leads() && !replica_->driver().core().leader().is_zero();
-        if (!is_led && control_->clock.now() >= ask_at) {
-            ask_at = control_->clock.now() + kAskEvery;
-            if (leads()) {
-                states_.begin_round();
-                mixups_.log_notes(true, control_->clock.now());
-                compare_keys();
-                link_watch_.note_missing();
-            }
-            co_await ask_all();
-        }
-        if (leads() && !stopping_) co_await lead_once();
-        go_on = co_await pause(kLeadEvery);
+jobs::Step Keeper::keep_members(jobs::Job* job) {
+    if (!leads()) {
+        seen_.clear();
+        states_.forget();
+        link_watch_.forget();
+        durability_.forget();
     }
+    const bool is_led = !leads() && !replica_->driver().core().leader().is_zero();
+    if (!is_led && control_->clock.now() >= ask_at_) {
+        ask_at_ = control_->clock.now() + kAskEvery;
+        if (leads()) {
+            states_.begin_round();
+            mixups_.log_notes(true, control_->clock.now());
+            compare_keys();
+            link_watch_.note_missing();
+        }
+        ask_all();
+    }
+    return keep_voters(job);
 }
 
 void Keeper::compare_keys() {
@@ -206,12 +192,11 @@ void Keeper::compare_keys() {
 }
 
 // Beside the care for the voters, which waits for nobody.
-Task<void> Keeper::level_loop() {
-    for (bool go_on = true; go_on && replica_->level() < host_.level;) {
-        holds_level_ = co_await host_.holds_level();
-        if (leads() && !stopping_) co_await level_.look(members_here());
-        go_on = co_await pause(kAskEvery);
-    }
+jobs::Step Keeper::keep_level(jobs::Job* job) {
+    if (replica_->level() >= host_.level) co_return jobs::Next::done();
+    holds_level_ = co_await host_.holds_level();
+    if (!leads() || !job->goes_on()) co_return jobs::Next::waits_for("the leader");
+    co_return co_await level_.look(members_here());
 }
 
 proto::Health Keeper::health() const {
@@ -230,7 +215,7 @@ proto::Health Keeper::health() const {
 // Nobody is waited for: who is asked and does not answer counts as out of reach. A node that hears
 // of no leader asks the voters: one that came back may not know where to find us, and need our vote
 // or our log; over the connection that this makes it can speak to us.
-Task<void> Keeper::ask_all() {
+void Keeper::ask_all() {
     const auto& voters = replica_->driver().core().members().voters;
     for (const auto& [id, node] : roster_->nodes()) {
         if (!leads() && !voters.empty() && !voters.contains(id)) continue;
@@ -242,7 +227,6 @@ Task<void> Keeper::ask_all() {
     std::erase_if(seen_, [this](const auto& entry) {
         return roster_->find(entry.first) == nullptr && !entry.second.is_asked;
     });
-    co_return;
 }
 
 Task<void> Keeper::ask_one(NodeId node) {
@@ -412,12 +396,12 @@ Task<void> Keeper::ask_now(Whom whom) {
     if (!asking.empty()) (void)co_await runtime::when_all(std::move(asking));
 }
 
-Task<void> Keeper::lead_once() {
-    if (roster_->nodes().empty() || changing_) co_return;
+jobs::Step Keeper::keep_voters(jobs::Job* job) {
+    if (!leads() || roster_->nodes().empty()) co_return jobs::Next::idle();
     Step step = next_step(facts());
     if (const auto* back = std::get_if<LetReturn>(&step)) {
         co_await let_return(back->node);
-        co_return;
+        co_return jobs::Next::idle();
     }
     // A vote more needs more of them to be up, as a vote less does.
     const auto changes_votes = [this](const Step& next) {
@@ -427,21 +411,20 @@ Task<void> Keeper::lead_once() {
     };
     if (changes_votes(step)) {  // who answered a second ago may be dead by now
         co_await ask_now(Whom::kAll);
-        if (!leads() || stopping_) co_return;
+        if (!leads() || !job->goes_on()) co_return jobs::Next::idle();
         step = next_step(facts());
     }
     if (const auto* change = std::get_if<Change>(&step)) {
         LOG_INFO("cluster", "voters: {}", change->why);
-        changing_ = true;
         auto changed = co_await replica_->change_members(change->next);
-        changing_ = false;
-        if (!changed) LOG_INFO("cluster", "voters: {}", changed.error().context);
+        CO_TRY(changed);
     } else if (const auto* hand_over = std::get_if<HandOver>(&step)) {
         LOG_INFO("cluster", "leadership: {}", hand_over->why);
         auto begun = replica_->transfer(hand_over->to);
-        if (!begun) LOG_INFO("cluster", "leadership: {}", begun.error().context);
-        (void)co_await pause(kAskEvery);
+        co_await job->pause(kAskEvery);
+        CO_TRY(begun);
     }
+    co_return jobs::Next::idle();
 }
 
 }  // namespace hamster::cluster

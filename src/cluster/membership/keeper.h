@@ -1,4 +1,4 @@
-// The loops that keep a cluster in shape. Every node tells the metadata what has changed about
+// The jobs that keep a cluster in shape. Every node tells the metadata what has changed about
 // itself; the leader asks every node how it is, each second, and brings the voters to what
 // voter_policy.h wants, one change at a time. Control loop.
 #pragma once
@@ -23,6 +23,7 @@
 #include "cluster/transport/link_watch.h"
 #include "cluster/transport/links.h"
 #include "cluster/transport/roster.h"
+#include "jobs/runner.h"
 #include "meta/replica/replica.h"
 #include "proto/cluster.pb.h"
 #include "runtime/sync.h"
@@ -38,7 +39,8 @@ class Keeper {
     // Called once, when this node learns that it was removed.
     void on_removed(std::function<void()> call) { on_removed_ = std::move(call); }
     void note_removed(const std::string& why);
-    void start();
+    void start(jobs::Group* group);
+    // After that group has stopped.
     runtime::Task<void> stop();
 
     // Asks the leader, whoever that is. kUnavailable when there is none. `live_from` counts only if
@@ -72,10 +74,9 @@ class Keeper {
         proto::Health health;
     };
 
-    runtime::Task<void> tell_loop();
-    runtime::Task<void> lead_loop();
-    runtime::Task<Result<void>> tell();
-    runtime::Task<void> ask_all();
+    jobs::Step tell();
+    jobs::Step keep_members(jobs::Job* job);
+    void ask_all();
     enum class Whom : std::uint8_t { kAll, kUnsettled };
     runtime::Task<void> ask_now(Whom whom);
     runtime::Task<void> ask_one(NodeId node);
@@ -83,8 +84,8 @@ class Keeper {
     runtime::Task<Result<std::string>> answer_health(NodeId from, std::string payload);
     void note_sighting(NodeId node, const std::string& address, Sightings::Source source);
     void compare_keys();
-    runtime::Task<void> lead_once();
-    runtime::Task<void> level_loop();
+    jobs::Step keep_voters(jobs::Job* job);
+    jobs::Step keep_level(jobs::Job* job);
     [[nodiscard]] proto::Health health() const;
 
     // keeper_return.cc
@@ -105,7 +106,6 @@ class Keeper {
     runtime::Task<Result<std::string>> answer_can_stop(std::string payload);
     runtime::Task<Result<std::string>> answer_transfer(std::string payload);
     runtime::Task<Result<std::string>> ask_leader(rpc::Method method, std::string payload);
-    runtime::Task<bool> pause(runtime::Micros time);
 
     runtime::World* control_;
     meta::Replica* replica_;
@@ -126,8 +126,7 @@ class Keeper {
     MixupKeeper mixups_;
     LinkWatch link_watch_{control_, links_, roster_, self_id_};
     std::string key_difference_;  // as the leader has found it
-    bool changing_ = false;
-    bool stopping_ = false;
+    runtime::Time ask_at_{};
     runtime::Gate gate_;
 };
 

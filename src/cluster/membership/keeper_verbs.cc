@@ -323,7 +323,8 @@ Task<Result<std::string>> Keeper::answer_can_stop(std::string payload) {
     const runtime::Time settled_at = control_->clock.now() + kSettlesWithin;
     co_await ask_now(Whom::kAll);
     CO_TRY_ASSIGN(const Outage outage, outage_of(facts(), request));
-    while (!stopping_ && control_->clock.now() < settled_at && cluster::can_stop(facts(), outage)) {
+    while (gate_.is_open() && control_->clock.now() < settled_at &&
+           cluster::can_stop(facts(), outage)) {
         const ClusterStatus members = members_here();
         const bool is_settled =
             who_is_unfit(members, outage.nodes).empty() &&

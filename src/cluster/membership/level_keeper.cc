@@ -42,15 +42,12 @@ Task<Result<void>> LevelKeeper::ask(NodeId node, proto::PromiseRequest request) 
     co_return Result<void>{};
 }
 
-Task<void> LevelKeeper::look(proto::ClusterStatus status) {
+jobs::Step LevelKeeper::look(proto::ClusterStatus status) {
     const NextLevel next = next_level(replica_->level(), status);
-    if (next.possible <= replica_->level()) co_return;
+    if (next.possible <= replica_->level()) co_return jobs::Next::waits_for("all members to agree");
     auto raised = co_await raise(next.possible);
-    const std::string why = raised ? std::string() : raised.error().context;
-    if (!why.empty() && why != told_) {
-        LOG_INFO("cluster", "the level stays at {}: {}", replica_->level(), why);
-    }
-    told_ = why;
+    CO_TRY(raised);
+    co_return jobs::Next::idle();
 }
 
 // Whoever is asked last may refuse. The others have promised then, and cannot go back any more,

@@ -8,6 +8,7 @@
 #include "cluster/host.h"
 #include "cluster/transport/links.h"
 #include "cluster/transport/roster.h"
+#include "jobs/job.h"
 #include "meta/replica/replica.h"
 #include "proto/cluster.pb.h"
 #include "runtime/world.h"
@@ -24,7 +25,7 @@ class LevelKeeper {
     // Other nodes may ask this one from here on.
     void start();
     // Raises the level if all members agree, as the leader sees them in `status`.
-    runtime::Task<void> look(proto::ClusterStatus status);
+    jobs::Step look(proto::ClusterStatus status);
 
   private:
     runtime::Task<Result<void>> raise(std::uint32_t level);
@@ -36,7 +37,6 @@ class LevelKeeper {
     const Roster* roster_;
     const NodeId self_;
     const Host* host_;
-    std::string told_;  // why it did not rise
 };
 
 }  // namespace hamster::cluster

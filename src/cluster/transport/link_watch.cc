@@ -11,6 +11,7 @@ namespace hamster::cluster {
 
 namespace {
 
+constexpr runtime::Micros kLookAtLinksEvery = std::chrono::milliseconds(250);
 // Connections outlive a new rule of a firewall; only a new one shows it.
 constexpr runtime::Micros kTryOpenPortEvery = std::chrono::seconds(30);
 constexpr runtime::Micros kTryClosedPortEvery = std::chrono::seconds(1);
@@ -66,6 +67,18 @@ LinkWatch::LinkWatch(runtime::World* control, Links* links, const Roster* roster
     : control_(control), links_(links), roster_(roster), self_(self), dials_(kMostPortDials) {
     links_->answer(kTryLinks,
                    [this](NodeId, std::string payload) { return answer(std::move(payload)); });
+}
+
+void LinkWatch::start(jobs::Group* group) {
+    group->add({.name = "node-links",
+                .is_chore = true,
+                .every = kLookAtLinksEvery,
+                .step = [this](jobs::Job*) { return look(); }});
+}
+
+jobs::Step LinkWatch::look() {
+    tick();
+    co_return jobs::Next::idle();
 }
 
 runtime::Task<void> LinkWatch::stop() {

@@ -14,6 +14,7 @@
 
 #include "cluster/transport/links.h"
 #include "cluster/transport/roster.h"
+#include "jobs/runner.h"
 #include "proto/cluster.pb.h"
 #include "runtime/stop.h"
 #include "runtime/sync.h"
@@ -32,8 +33,7 @@ class LinkWatch {
     // The pointers outlive it. Other nodes may ask from here on.
     LinkWatch(runtime::World* control, Links* links, const Roster* roster, NodeId self);
 
-    // Begins what is due. Several times a second.
-    void tick();
+    void start(jobs::Group* group);
     runtime::Task<void> stop();
     // Whom this node reaches, as far as it has noticed. A port counts only if its trial began after
     // that `question`.
@@ -59,6 +59,8 @@ class LinkWatch {
         std::uint64_t answers = 0;    // the last question before the trial that `error` is of
         bool is_under_way = false;
     };
+    jobs::Step look();
+    void tick();
     void begin_if_due(NodeId node);
     runtime::Task<Result<std::string>> answer(std::string payload);
     runtime::Task<void> try_port(NodeId node);

@@ -1,5 +1,7 @@
 #include "cluster/trust/rotation_keeper.h"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -9,61 +11,54 @@
 namespace hamster::cluster {
 
 using proto::Rotation;
-using runtime::Task;
 
 namespace {
-constexpr runtime::Micros kRotationNap = std::chrono::milliseconds(100);  // as late stop() may be
-constexpr int kNapsBetweenLooks = 2;
+constexpr runtime::Micros kRotateEvery = std::chrono::milliseconds(200);
 }  // namespace
 
-void RotationKeeper::start() {
+void RotationKeeper::start(jobs::Group* group) {
     part_->start();
-    runtime::spawn(control_->executor, gate_, "cluster rotation", loop());
+    group->add({.name = "rotation", .every = kRotateEvery, .step = [this](jobs::Job* job) {
+                    return look(job);
+                }});
 }
 
-Task<void> RotationKeeper::stop() {
-    stopping_ = true;
-    part_->end();
-    co_await gate_.close();
-}
-
-Task<void> RotationKeeper::loop() {
-    while (!stopping_) {
-        co_await part_->look();
-        if (!stopping_ && meta::leads(*replica_)) {
-            const auto led = co_await lead();
-            const std::string why = led ? std::string() : led.error().context;
-            if (!why.empty() && why != told_) LOG_WARN("cluster", "rotation: {}", why);
-            told_ = why;
-        }
-        for (int i = 0; i < kNapsBetweenLooks && !stopping_; ++i) {
-            co_await control_->clock.sleep(kRotationNap);
-        }
-    }
-}
-
-Task<Result<void>> RotationKeeper::lead() {
+// A leader whose own part fails still leads: it may have to replace a secret that is lost.
+jobs::Step RotationKeeper::look(jobs::Job* job) {
+    auto own = co_await part_->look();
+    if (!job->goes_on() || !meta::leads(*replica_)) co_return own;
     CO_TRY_ASSIGN(const auto rotation, replica_->here().rotation());
-    if (!rotation) co_return Result<void>{};
-    if (rotation->what() == Rotation::SECRET && rotation->is_in_use()) {
-        auto resealed = co_await reseal(*rotation);
-        co_return resealed;
+    if (!rotation) co_return own;
+    const auto led = co_await lead(job, *rotation);
+    CO_TRY(led);
+    CO_TRY(own);
+    co_return led->after(kRotateEvery);
+}
+
+jobs::Step RotationKeeper::lead(jobs::Job* job, Rotation rotation) {
+    if (rotation.what() == Rotation::SECRET && rotation.is_in_use()) {
+        job->report({.done = rotation.resealed(), .unit = "secrets"});
+        co_return co_await reseal(std::move(rotation));
     }
     const proto::ClusterStatus status = members_();
     const bool are_all_up =
         std::ranges::all_of(status.members(), [](const auto& one) { return one.is_reachable(); });
-    if (part_->is_lost(*rotation) && are_all_up) {
-        auto replaced = co_await part_->replace_lost(*rotation);
-        co_return replaced;
+    if (part_->is_lost(rotation) && are_all_up) {
+        auto replaced = co_await part_->replace_lost(std::move(rotation));
+        CO_TRY(replaced);
+        co_return jobs::Next::more();
     }
-    if (!waits_for(*rotation, status).empty()) co_return Result<void>{};
-    auto advanced = co_await advance(*rotation, status);
-    co_return advanced;
+    const std::vector<std::string> awaited = waits_for(rotation, status);
+    const auto all = static_cast<std::uint64_t>(status.members_size());
+    job->report({all - awaited.size(), all, "nodes"});
+    if (!awaited.empty())
+        co_return jobs::Next::waits_for(fmt::format("{}", fmt::join(awaited, "; ")));
+    co_return co_await advance(std::move(rotation), status);
 }
 
 // Whoever joins at this moment is not among them: then it is refused, and the newcomer is asked
 // too.
-Task<Result<void>> RotationKeeper::advance(Rotation rotation, proto::ClusterStatus status) {
+jobs::Step RotationKeeper::advance(Rotation rotation, proto::ClusterStatus status) {
     proto::Command command;
     command.mutable_advance_rotation()->set_other(rotation.other());
     for (const auto& member : status.members()) {
@@ -77,7 +72,7 @@ Task<Result<void>> RotationKeeper::advance(Rotation rotation, proto::ClusterStat
              rotation.is_in_use() ? "the CA before is not trusted any more"
              : is_ca              ? "another CA issues certificates from now on"
                                   : "another cluster secret is in use from now on");
-    co_return Result<void>{};
+    co_return jobs::Next::more();
 }
 
 // All or nothing: what this node cannot open, another one may still need.
@@ -102,19 +97,19 @@ Result<proto::Command> RotationKeeper::order_for(const Rotation& rotation) const
     return command;
 }
 
-Task<Result<void>> RotationKeeper::reseal(Rotation rotation) {
+jobs::Step RotationKeeper::reseal(Rotation rotation) {
     CO_TRY_ASSIGN(const proto::ClusterSecret present, replica_->here().cluster_secret());
     const crypto::SecretRing& ring = *secrets_->ring();
     const bool has_both = ring.find(rotation.other()) && ring.find(present.mark()) &&
                           crypto::mark_of(ring.present()) == present.mark();
-    if (!has_both) co_return Result<void>{};  // its own part comes first
+    if (!has_both) co_return jobs::Next::waits_for("both cluster secrets on this node");
     CO_TRY_ASSIGN(proto::Command command, order_for(rotation));
     auto proposed = co_await replica_->propose(std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     if (answer.status() != proto::Answer::OK) co_return fail(Code::kConflict, answer.detail());
     CO_TRY_ASSIGN(const auto left, replica_->here().rotation());
     if (!left) LOG_INFO("cluster", "nothing needs the cluster secret before any more");
-    co_return Result<void>{};
+    co_return jobs::Next::more();
 }
 
 }  // namespace hamster::cluster

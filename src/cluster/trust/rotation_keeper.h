@@ -6,6 +6,7 @@
 #include <functional>
 
 #include "cluster/trust/rotation_part.h"
+#include "jobs/runner.h"
 #include "proto/cluster.pb.h"
 
 namespace hamster::cluster {
@@ -13,36 +14,29 @@ namespace hamster::cluster {
 class RotationKeeper {
   public:
     // `members`: as the leader sees them. Pointers outlive this.
-    RotationKeeper(runtime::World* control, crypto::KeySource* keys, meta::Replica* replica,
-                   Secrets* secrets, RotationPart* part,
-                   std::function<proto::ClusterStatus()> members)
-        : control_(control),
-          keys_(keys),
+    RotationKeeper(crypto::KeySource* keys, meta::Replica* replica, Secrets* secrets,
+                   RotationPart* part, std::function<proto::ClusterStatus()> members)
+        : keys_(keys),
           replica_(replica),
           secrets_(secrets),
           part_(part),
           members_(std::move(members)) {}
 
-    void start();
-    runtime::Task<void> stop();
+    void start(jobs::Group* group);
 
   private:
-    runtime::Task<void> loop();
-    runtime::Task<Result<void>> lead();
-    runtime::Task<Result<void>> advance(proto::Rotation rotation, proto::ClusterStatus status);
+    jobs::Step look(jobs::Job* job);
+    jobs::Step lead(jobs::Job* job, proto::Rotation rotation);
+    jobs::Step advance(proto::Rotation rotation, proto::ClusterStatus status);
     // The next secrets of the metadata, as many as one command may have.
-    runtime::Task<Result<void>> reseal(proto::Rotation rotation);
+    jobs::Step reseal(proto::Rotation rotation);
     [[nodiscard]] Result<proto::Command> order_for(const proto::Rotation& rotation) const;
 
-    runtime::World* control_;
     crypto::KeySource* keys_;
     meta::Replica* replica_;
     Secrets* secrets_;
     RotationPart* part_;
     std::function<proto::ClusterStatus()> members_;
-    bool stopping_ = false;
-    std::string told_;  // what went wrong last
-    runtime::Gate gate_;
 };
 
 }  // namespace hamster::cluster

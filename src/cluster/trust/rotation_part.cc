@@ -85,34 +85,37 @@ bool RotationPart::is_settled() const {
 
 // ---- following it ---------------------------------------------------------------------------
 
-Task<void> RotationPart::look() {
+jobs::Step RotationPart::look() {
     links_->peers().end_replaced();
     co_await turn_.acquire(1);
-    const auto done = co_await follow();
+    const auto renewed = co_await renew_in_time();
+    auto next =
+        co_await follow();  // also after a failure: renewing may take a secret that this gets
     turn_.release(1);
-    const std::string why = done ? std::string() : done.error().context;
-    if (!why.empty() && why != told_) LOG_WARN("cluster", "secrets and certificates: {}", why);
-    told_ = why;
+    if (next && !renewed) co_return fail(renewed.error(), "the certificate");
+    co_return next;
 }
 
 // What is applied here may be behind: a node that has just started must not let go of what the
 // others already use. So changes follow a view that is confirmed.
-Task<Result<void>> RotationPart::follow() {
-    const auto renewed = co_await renew_in_time();
-    // It may take a secret that this node is about to get.
-    if (!renewed && told_.empty()) LOG_WARN("cluster", "certificate: {}", renewed.error().context);
+jobs::Step RotationPart::follow() {
     CO_TRY_ASSIGN(const Wanted here, wanted_by(replica_->here()));
     if (has_secrets(here) && has_cas(here)) {
-        if (here.rotation) ready_for_ = here.rotation->other();
-        co_return Result<void>{};
+        if (!here.rotation) co_return jobs::Next::idle();
+        ready_for_ = here.rotation->other();
+        co_return jobs::Next::waits_for("the other nodes");
     }
     auto viewed = co_await replica_->view();
-    if (!viewed) co_return Result<void>{};  // nobody leads, or this node is removed
+    if (!viewed) co_return jobs::Next::waits_for("a leader");  // or this node is removed
     CO_TRY_ASSIGN(const Wanted wanted, wanted_by(*viewed));
     auto secrets = co_await follow_secrets(wanted);
+    if (!secrets && secrets.error().code == Code::kTimeout) {
+        co_return jobs::Next::waits_for("a node that has the other cluster secret");
+    }
     CO_TRY(secrets);
     auto cas = co_await follow_cas(*viewed, wanted);
-    co_return cas;
+    CO_TRY(cas);
+    co_return jobs::Next::busy();
 }
 
 Task<Result<void>> RotationPart::follow_secrets(Wanted wanted) {
@@ -153,7 +156,8 @@ Task<Result<void>> RotationPart::fetch(std::string mark) {
         have_all_answered &= !got && got.error().code == Code::kNotFound;
     }
     if (have_all_answered && !is_ending_) nobody_has_ = mark;
-    co_return fail(Code::kUnavailable, "no member that answers has the other cluster secret");
+    co_return fail(have_all_answered ? Code::kUnavailable : Code::kTimeout,
+                   "no member that answers has the other cluster secret");
 }
 
 // Certificates are judged by the time of the last entry: nobody is far behind this node's.

@@ -9,6 +9,7 @@
 
 #include "cluster/transport/links.h"
 #include "cluster/trust/secrets.h"
+#include "jobs/job.h"
 #include "meta/replica/replica.h"
 #include "runtime/sync.h"
 #include "runtime/world.h"
@@ -30,7 +31,7 @@ class RotationPart {
     // Other nodes may ask this one from here on.
     void start();
     // Does what there is to do. To be called again and again; ends in bounded time.
-    runtime::Task<void> look();
+    jobs::Step look();
     // Whoever is being asked for a secret is the last one.
     void end() { is_ending_ = true; }
     // Rotation.other of the last step in which this node has done its part, durably.
@@ -62,10 +63,11 @@ class RotationPart {
     [[nodiscard]] bool has_secrets(const Wanted& wanted) const;
     [[nodiscard]] bool has_cas(const Wanted& wanted) const;
 
-    runtime::Task<Result<void>> follow();
+    jobs::Step follow();
     runtime::Task<Result<void>> follow_secrets(Wanted wanted);
     runtime::Task<Result<void>> follow_cas(meta::View view, Wanted wanted);
     runtime::Task<Result<void>> renew_in_time();
+    // kTimeout: a member that may have it does not answer.
     runtime::Task<Result<void>> fetch(std::string mark);
     runtime::Task<Result<std::string>> answer(std::string payload);
     runtime::Task<Result<void>> begin_now(proto::Rotation::What what, meta::Group* through);
@@ -86,7 +88,6 @@ class RotationPart {
     std::string nobody_has_;  // the mark of a secret: all others were asked
     std::uint64_t renew_at_ms_ = 0;
     std::uint64_t ends_ms_ = 0;
-    std::string told_;  // what went wrong last
 };
 
 }  // namespace hamster::cluster
