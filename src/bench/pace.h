@@ -1,9 +1,10 @@
 // When the clients of the load generator send: at an offered rate, and after a refusal. Pure.
 #pragma once
 
-#include <algorithm>
+#include <chrono>
 #include <cstdint>
 
+#include "jobs/backoff.h"
 #include "runtime/world.h"
 
 namespace hamster::bench {
@@ -31,7 +32,8 @@ class Schedule {
 // The pause after so many refusals in a row, at least one: a random part of 1 s, 2 s, then 4 s.
 // AWS's SDKs begin so. They give up soon after; this client does not.
 inline runtime::Micros backoff(unsigned refusals, runtime::Random* random) {
-    const std::uint64_t most_us = std::uint64_t{500'000} << std::min(refusals, 3U);
+    constexpr jobs::Backoff kMost{std::chrono::seconds(1), std::chrono::seconds(4)};
+    const auto most_us = static_cast<std::uint64_t>(kMost.after(refusals).count());
     return runtime::Micros(static_cast<std::int64_t>(random->below(most_us)));
 }
 

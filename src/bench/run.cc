@@ -120,7 +120,7 @@ Task<Result<void>> Run::clean(std::uint64_t first, std::uint64_t end) {
     const bool owns_all = !options_->keep;
     if (first >= end && !owns_all) co_return Result<void>{};
     if (options_->keep && !options_->reuse) co_return Result<void>{};
-    shared_->stop = false;
+    shared_->stop = &shared_->cleaning_stop;
     if (first < end) {
         Plan plan(options_, Phase::kClean, first, end);
         const Report removed = co_await run_phase(&plan, kNoLimit, "cleaning up");

@@ -14,7 +14,6 @@ namespace {
 
 // Between a failed request and the next: a server that refuses connections is not flooded.
 constexpr runtime::Micros kAfterError = std::chrono::milliseconds(20);
-constexpr runtime::Micros kLongestNap = std::chrono::seconds(1);  // a stop is noticed within it
 // Of a request that prepares or cleans up, while it is refused.
 constexpr unsigned kMostTries = 10;
 
@@ -62,15 +61,12 @@ Task<bool> Worker::run(Plan* plan, Span span) {
 }
 
 bool Worker::is_over() const {
-    return world_->clock.now() >= span_.end || shared_->stop.load(std::memory_order_relaxed);
+    return world_->clock.now() >= span_.end || shared_->stop.load()->is_requested();
 }
 
 Task<void> Worker::wait_until(runtime::Time time) {
-    while (!is_over()) {
-        const runtime::Micros left = std::min(time, span_.end) - world_->clock.now();
-        if (left.count() <= 0) break;
-        co_await world_->clock.sleep(std::min(left, kLongestNap));
-    }
+    const runtime::Micros left = std::min(time, span_.end) - world_->clock.now();
+    if (left.count() > 0) co_await shared_->stop.load()->sleep(&world_->clock, left);
 }
 
 // With an offered rate a latency begins when the request was due, also if no client was free then.

@@ -12,6 +12,7 @@
 #include "bench/pace.h"
 #include "bench/plan.h"
 #include "bench/report.h"
+#include "runtime/stop.h"
 #include "runtime/sync.h"
 #include "runtime/world.h"
 
@@ -21,8 +22,10 @@ namespace hamster::bench {
 struct Shared {
     const Options* options = nullptr;
     const Content* content = nullptr;
-    std::string address;             // ip:port of the endpoint
-    std::atomic<bool> stop = false;  // asked for by a signal
+    std::string address;  // ip:port of the endpoint
+    runtime::Stop load_stop;
+    runtime::Stop cleaning_stop;
+    std::atomic<runtime::Stop*> stop = &load_stop;  // the one that a signal requests
 };
 
 // The times of one phase.

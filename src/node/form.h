@@ -3,7 +3,7 @@
 //
 // First an empty node founds or joins: form_data_dir(). Then it runs, but serves no client until
 // the cluster has formed: Forming. Both wait as long as it takes, and say why. They end with
-// kClosed when Options::is_stop_asked says so.
+// kClosed when Options::stop is requested.
 #pragma once
 
 #include <optional>

@@ -9,6 +9,7 @@
 #include "meta/replica/log_anchor.h"
 #include "meta/replica/store_dirs.h"
 #include "node/recover.h"
+#include "node/waiting.h"
 #include "raft/vote.h"
 
 namespace hamster::node {
@@ -38,8 +39,8 @@ Task<bool> is_needed_for_majority(runtime::Disk* disk, base::NodeId self) {
     co_return members && members->is_voter(self) && members->voters.size() <= 2;
 }
 
-Task<Result<bool>> wait_for_other_leader(runtime::World* control, base::NodeId self,
-                                         proto::Acquaintances known) {
+Task<Result<bool>> wait_for_other_leader(runtime::World* control, const Options* options,
+                                         base::NodeId self, proto::Acquaintances known) {
     auto credentials = co_await cluster::load_credentials(&control->disk);
     CO_TRY(credentials);
     auto epoch = co_await cluster::load_epoch(&control->disk);
@@ -51,19 +52,22 @@ Task<Result<bool>> wait_for_other_leader(runtime::World* control, base::NodeId s
     const auto is_led = [](const cluster::Surveyed& other) {
         return other.has_gone_on || (other.health && other.health->has_leader());
     };
-    co_await control->clock.sleep(kLeaderRemembered);
+    Waiting waiting(control, options);
+    auto paused = co_await waiting.pause("", kLeaderRemembered);
     const runtime::Time deadline = control->clock.now() + kOthersStartWithin;
-    while (control->clock.now() < deadline) {
+    while (paused && control->clock.now() < deadline) {
         const auto others = co_await cluster::survey(control, self, *credentials, *epoch, nodes);
         if (std::ranges::any_of(others, is_led)) co_return true;
-        co_await control->clock.sleep(kSurveyEvery);
+        paused = co_await waiting.pause("", kSurveyEvery);
     }
+    CO_TRY(paused);
     co_return false;
 }
 
 }  // namespace
 
-Task<Result<void>> rejoin_if_vote_is_lost(runtime::World* control, Identity* identity) {
+Task<Result<void>> rejoin_if_vote_is_lost(runtime::World* control, const Options* options,
+                                          Identity* identity) {
     runtime::Disk* const disk = &control->disk;
     const std::string lost = co_await find_lost_file(disk);
     if (lost.empty()) co_return Result<void>{};
@@ -76,7 +80,7 @@ Task<Result<void>> rejoin_if_vote_is_lost(runtime::World* control, Identity* ide
         "{} is damaged. Once the other nodes have a leader, this one gets their metadata, and "
         "keeps its shards. Check the disk",
         lost);
-    auto is_led = co_await wait_for_other_leader(control, identity->node, *known);
+    auto is_led = co_await wait_for_other_leader(control, options, identity->node, *known);
     CO_TRY(is_led);
     if (!*is_led) co_return Result<void>{};
     auto rejoined = co_await rejoin(control);

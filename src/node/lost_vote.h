@@ -4,12 +4,14 @@
 #pragma once
 
 #include "node/data_dir.h"
+#include "node/node.h"
 #include "runtime/world.h"
 
 namespace hamster::node {
 
 // May wait for a minute. If the others have no leader it changes nothing, and opening the metadata
-// says what is wrong.
-runtime::Task<Result<void>> rejoin_if_vote_is_lost(runtime::World* control, Identity* identity);
+// says what is wrong. kClosed: the node is to stop.
+runtime::Task<Result<void>> rejoin_if_vote_is_lost(runtime::World* control, const Options* options,
+                                                   Identity* identity);
 
 }  // namespace hamster::node

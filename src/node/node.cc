@@ -261,7 +261,7 @@ Task<Result<void>> NodeImpl::open_metadata() {
     CO_TRY_ASSIGN(secrets_, secrets);
     auto acquaintances = co_await cluster::load_acquaintances(&control_->disk);
     CO_TRY(acquaintances);
-    auto rejoined = co_await rejoin_if_vote_is_lost(control_, &identity_);
+    auto rejoined = co_await rejoin_if_vote_is_lost(control_, &options_, &identity_);
     CO_TRY(rejoined);
     auto epoch =
         co_await prepare_epoch(&control_->disk, &identity_, acquaintances->nodes_size() > 1);

@@ -35,6 +35,7 @@ struct Backend;
 namespace hamster::reconcile {
 class Reconciler;
 }  // namespace hamster::reconcile
+#include "runtime/stop.h"
 #include "transfer/context.h"
 
 namespace hamster::node {
@@ -97,8 +98,8 @@ struct Options {
     // Called again and again while the shard index is damaged and the cluster can do without this
     // node. To have the index rebuilt, stop the node and open it again.
     std::function<void()> on_damaged_index;
-    // A start that waits for other nodes asks this, and ends with kClosed if it is true.
-    std::function<bool()> is_stop_asked;
+    // A start that waits for other nodes ends with kClosed when this is requested. May be null.
+    const runtime::Stop* stop = nullptr;
     // Called when the reason changes for which a start waits.
     std::function<void(const std::string&)> on_waiting;
 };

@@ -12,7 +12,6 @@ using runtime::Task;
 
 namespace {
 
-constexpr runtime::Micros kWaitingNap = std::chrono::milliseconds(100);
 constexpr runtime::Micros kSaysNewsAfter = std::chrono::seconds(2);
 constexpr runtime::Micros kSaysAgainAfter = std::chrono::seconds(60);
 
@@ -20,14 +19,11 @@ constexpr runtime::Micros kSaysAgainAfter = std::chrono::seconds(60);
 
 Task<Result<void>> Waiting::pause(std::string why, runtime::Micros time) {
     if (!why.empty()) say(std::move(why));
-    const runtime::Time end = control_->clock.now() + time;
-    for (;;) {
-        if (options_->is_stop_asked && options_->is_stop_asked()) {
-            co_return fail(Code::kClosed, "stopped while it waited for its peers");
-        }
-        if (control_->clock.now() >= end) co_return Result<void>{};
-        co_await control_->clock.sleep(kWaitingNap);
-    }
+    const runtime::Stop never;
+    const runtime::Stop* const stop = options_->stop != nullptr ? options_->stop : &never;
+    const bool goes_on = co_await stop->sleep(&control_->clock, time);
+    if (!goes_on) co_return fail(Code::kClosed, "stopped while it waited for its peers");
+    co_return Result<void>{};
 }
 
 void Waiting::say(std::string why) {

@@ -286,6 +286,19 @@ def test_a_damaged_vote_is_never_believed(three):
         all_there(node, stored)
 
 
+def test_a_node_with_a_damaged_vote_stops_while_it_waits_for_the_others(three):
+    victim = three.leader()
+    for node in three.nodes:
+        node.kill()
+    with open(os.path.join(victim.data_dir, "meta", "vote"), "r+b") as f:
+        content = f.read()
+        f.seek(0)
+        f.write(bytes(b ^ 0xff for b in content))
+    victim.start(wait=False)
+    wait_for("it waits", lambda: "Once the other nodes have a leader" in victim.log())
+    assert victim.stop() == 0, victim.log()
+
+
 def test_a_bit_flips_in_the_log_of_each_node_in_turn(three):
     stored = {}
     for number, node in enumerate(three.nodes):

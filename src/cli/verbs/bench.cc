@@ -58,7 +58,9 @@ int run_bench(const Args& args, Terminal& terminal) {
     std::optional<bench::Run> run;
     return (*loops)->run(bench_main(loops->get(), &shared, &run, &terminal), [&shared](int) {
         // The first ends the load, and what was made is cleaned up; the second ends it all.
-        if (shared.stop.exchange(true)) ::_exit(kExitFailed);
+        runtime::Stop* const stop = shared.stop;
+        if (stop->is_requested()) ::_exit(kExitFailed);
+        stop->request();
     });
 }
 

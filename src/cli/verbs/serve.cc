@@ -27,7 +27,7 @@
 #include "runtime/real/descriptors.h"
 #include "runtime/real/loops.h"
 #include "runtime/real/supervisor.h"
-#include "runtime/sync.h"
+#include "runtime/stop.h"
 
 namespace hamster::cli {
 
@@ -39,7 +39,8 @@ namespace {
 // Control loop, but for nothing: signals are delivered there too.
 struct Serving {
     runtime::real::Supervisor supervisor;
-    runtime::Signal changed = {};
+    // Of this run of the node: it is to stop, or to be opened again.
+    std::unique_ptr<runtime::Stop> end = std::make_unique<runtime::Stop>();
     bool is_stop_asked = false;
     bool is_superseded = false;  // the node is to be opened again
     bool was_removed = false;
@@ -56,7 +57,7 @@ struct Serving {
         next_rebuild = now + std::chrono::hours(1);
         LOG_WARN("cli", "the node starts again, to rebuild its shard index");
         is_superseded = true;
-        changed.notify_all();
+        end->request();
     }
 
     void read_tls_again() {
@@ -102,18 +103,17 @@ struct Serving {
     void ask_to_stop() {
         is_stop_asked = true;
         supervisor.say_stopping();
-        changed.notify_all();
+        end->request();
     }
 };
 
 // In a container nobody can send SIGHUP when a certificate has been renewed.
-Task<void> watch_tls_files(runtime::Clock* clock, Serving* serving, const runtime::Gate* gate) {
-    constexpr runtime::Micros kNap = std::chrono::milliseconds(250);  // how late a stop is noticed
-    constexpr std::uint64_t kNapsPerLook = 20;
-    for (std::uint64_t naps = 1; gate->is_open(); ++naps) {
-        co_await clock->sleep(kNap);
-        const bool looks = naps % kNapsPerLook == 0 && serving->node != nullptr;
-        if (looks && serving->tls_files.has_changed()) serving->read_tls_again();
+Task<void> watch_tls_files_until_end(runtime::Clock* clock, Serving* serving) {
+    constexpr runtime::Micros kLookAtFilesEvery = std::chrono::seconds(5);
+    while (true) {
+        const bool goes_on = co_await serving->end->sleep(clock, kLookAtFilesEvery);
+        if (!goes_on) co_return;
+        if (serving->has_tls && serving->tls_files.has_changed()) serving->read_tls_again();
     }
 }
 
@@ -207,7 +207,7 @@ Task<Result<void>> make_node(Loops* loops, node::Options options, Beginning begi
 Task<int> serve_main(Loops* loops, node::Options options, Beginning beginning, Serving* serving,
                      Terminal* terminal) {
     crypto::OsKeySource keys;
-    options.is_stop_asked = [serving] { return serving->is_stop_asked || serving->is_superseded; };
+    options.stop = serving->end.get();
     options.on_waiting = [serving](const std::string& why) {
         serving->supervisor.say_waiting(why);
     };
@@ -225,13 +225,15 @@ Task<int> serve_main(Loops* loops, node::Options options, Beginning beginning, S
     };
     options.on_superseded = [serving] {
         serving->is_superseded = true;
-        serving->changed.notify_all();
+        serving->end->request();
     };
     options.on_damaged_index = [serving, loops] {
         serving->rebuild_index(loops->control().clock.now());
     };
     while (!serving->is_stop_asked) {
         const bool is_again = std::exchange(serving->is_superseded, false);
+        serving->end = std::make_unique<runtime::Stop>();
+        options.stop = serving->end.get();
         auto opened = co_await node::Node::open(&loops->control(), loops->io(), &keys, options);
         if (!opened && serving->has_ended(opened.error())) continue;
         if (!opened) co_return report_error(*terminal, opened.error());
@@ -249,15 +251,9 @@ Task<int> serve_main(Loops* loops, node::Options options, Beginning beginning, S
                           << std::flush;
             serving->supervisor.say_ready(ready);
         }
-        runtime::Gate watching;
-        if (serving->has_tls) {
-            runtime::spawn(loops->control().executor, watching, "TLS files",
-                           watch_tls_files(&loops->control().clock, serving, &watching));
-        }
-        while (!serving->is_stop_asked && !serving->is_superseded) co_await serving->changed.wait();
+        co_await watch_tls_files_until_end(&loops->control().clock, serving);
         serving->node = nullptr;
         co_await node->stop();
-        co_await watching.close();
     }
     LOG_INFO("cli", "stopped");
     co_return serving->was_removed ? kExitFailed : kExitOk;

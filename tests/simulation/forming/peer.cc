@@ -48,7 +48,7 @@ void Peer::start(node::Options options) {
     list_ = options.peers;
     process_ = std::make_unique<PeerProcess>(&machine_->boot());
     PeerProcess* const process = process_.get();
-    options.is_stop_asked = [process] { return process->is_stop_asked; };
+    options.stop = &process->stop;
     options.on_waiting = [process](const std::string& why) { process->waits_for = why; };
     options.on_removed = [process] { process->is_removed = true; };
     runtime::spawn(process->world->executor, process->gate, "process",
@@ -56,6 +56,7 @@ void Peer::start(node::Options options) {
 }
 
 void Peer::stop() {
+    if (process_) process_->stop.request();
     if (!process_ || std::exchange(process_->is_stop_asked, true) || !process_->node) return;
     runtime::spawn(process_->world->executor, process_->gate, "stop", close_node(process_.get()));
 }

@@ -14,6 +14,7 @@ namespace hamster::simulation::forming {
 struct PeerProcess : Process {
     using Process::Process;
     bool is_stop_asked = false;
+    runtime::Stop stop;       // the same, for a start that waits
     bool is_removed = false;  // the node has learnt it
     std::string waits_for;    // as the node says it
 };
