@@ -11,6 +11,7 @@
 #include "base/planted.h"
 #include "cluster/forming/forming_policy.h"
 #include "cluster/forming/lobby.h"
+#include "jobs/backoff.h"
 #include "node/addresses.h"
 #include "node/self.h"
 #include "node/waiting.h"
@@ -24,7 +25,8 @@ using runtime::Task;
 namespace {
 
 constexpr Micros kBetweenRounds = std::chrono::milliseconds(500);
-constexpr Micros kLongestRetry = std::chrono::seconds(20);  // each try costs the cluster a token
+// Each try costs the cluster a token.
+constexpr jobs::Backoff kJoinAgain{kBetweenRounds, std::chrono::seconds(20)};
 // An election takes less. After this, it is said why there is no leader.
 constexpr Micros kElectsWithin = std::chrono::seconds(10);
 
@@ -81,7 +83,7 @@ class Newcomer {
     cluster::PeerAsker asker_;
     Waiting waiting_;
     cluster::EmptySelf self_;
-    Micros retry_ = kBetweenRounds;
+    std::uint32_t failed_joins_ = 0;
     std::size_t tries_ = 0;
 };
 
@@ -164,7 +166,7 @@ Task<Result<std::optional<Invitation>>> Newcomer::wait_in(cluster::Lobby* lobby)
 }
 
 Task<Result<void>> Newcomer::pause_after(Error error) {
-    const Micros time = std::exchange(retry_, std::min(retry_ * 3 / 2, kLongestRetry));
+    const Micros time = kJoinAgain.after(++failed_joins_);
     return waiting_.pause("this node is empty, and cannot join yet: " + error.context, time);
 }
 
