@@ -12,6 +12,7 @@ from s3_client import Client
 from steady_load import SteadyClient
 from test_encryption import own_key
 from test_metadata_checkpoints import damage_log, flip_tables
+from test_openapi import ask as ask_admin
 
 from cluster import Cluster, Node, wait_for
 
@@ -194,6 +195,22 @@ def test_the_certificate_of_a_removed_node_opens_nothing(tmp_path):
         )
         assert run.returncode == 1 and "make a new token" in run.stderr, run
         newcomer.start(token=first.token())
+
+
+def test_the_job_names_the_node_that_it_waits_for(tmp_path):
+    with Cluster(tmp_path) as cluster:
+        leader, down = cluster.leader(), cluster.followers()[0]
+
+        def rotations():
+            jobs = ask_admin(leader, "POST", "/v1/jobs", {})[1]["jobs"]
+            return {(j["state"], j["waits_for"]) for j in jobs if j["name"] == "rotation"}
+
+        assert down.stop() == 0
+        assert leader.verb("rotate-secret", "-no-wait").returncode == 0
+        waits = {("waiting", f"{down.name}, which is down"), ("waiting", "the other nodes")}
+        wait_for(lambda: f"the waits: {rotations()}", lambda: rotations() == waits)
+        down.start()
+        wait_for("the end", lambda: rotations() == {("idle", "")})
 
 
 def test_a_node_alone_can_go_back_to_metadata_of_before(tmp_path):
