@@ -211,6 +211,8 @@ void Core::on_accepted(const NodeId& from, Progress& peer, const RaftMessage::Ap
         } else if (*peer.lags_since < ticks_) {
             peer.probe_from(LogIndex{std::max(peer.match, received).value + 1});
         }
+    } else if (received >= expected) {
+        peer.lags_since.reset();
     }
     if (!is_news) return;
     advance_commit();
