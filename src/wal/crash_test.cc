@@ -240,6 +240,7 @@ Task<void> fixed_work(Scene* run) {
         apply(run->latest, change);
         auto done = co_await perform(run->wal.get(), change);
         run->changes.back().acknowledged = done.has_value();
+        if (i % 3 != 0) co_await run->world->clock.sleep(std::chrono::seconds(1));  // a receipt
     }
     auto dropped = co_await run->wal->drop_before(8);
     run->dropped_before = 8;

@@ -40,6 +40,17 @@ runtime::Task<Result<void>> set_trailer(const LogFile* file, std::uint64_t offse
     co_return co_await file->file->write_durable(offset, std::move(pieces));
 }
 
+// Far from the last groups, so that one fault seldom takes both.
+runtime::Task<Result<void>> set_receipt(const LogFile* file, std::uint64_t end,
+                                        std::uint64_t number) {
+    const std::uint64_t offset = std::max(file->size - base::kBlock, end);
+    base::Buffer block(base::kBlock);
+    block.resize(base::kBlock);
+    encode_receipt(file->seed, offset, number, block.writable());
+    std::vector<base::Bytes> pieces{block.bytes()};
+    co_return co_await file->file->write_durable(offset, std::move(pieces));
+}
+
 Files::Files(runtime::World* world, std::string dir, std::uint64_t file_bytes,
              std::uint32_t spare_files)
     : world_(world), dir_(std::move(dir)), file_bytes_(file_bytes), spare_files_(spare_files) {
@@ -106,6 +117,12 @@ runtime::Task<Result<Recovered>> Files::recover(std::vector<std::uint64_t> epoch
         co_await walk_files(&world_->disk, dir_, std::move(epochs), file_bytes_, &out.replay);
     CO_TRY(walked);
     CO_TRY(out.replay.check_end());
+    if (!out.replay.torn().empty()) {
+        LOG_WARN("wal",
+                 "{}: the last write is incomplete, and is dropped. The log ends with record {}. "
+                 "This is normal after a power cut or a full disk",
+                 out.replay.torn(), out.replay.index().next() - 1);
+    }
     for (const WalkedFile& one : *walked) {
         if (one.file->has_groups || out.files.empty()) {
             out.current = out.files.size();

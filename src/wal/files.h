@@ -32,6 +32,10 @@ std::optional<std::uint64_t> epoch_of(std::string_view name);
 // Durably says at `offset`, behind its groups, whether the log goes on in the next file.
 runtime::Task<Result<void>> set_trailer(const LogFile* file, std::uint64_t offset, bool is_left);
 
+// Durably says that the groups up to `number`, which end at `end`, are whole.
+runtime::Task<Result<void>> set_receipt(const LogFile* file, std::uint64_t end,
+                                        std::uint64_t number);
+
 // What opening found. `files` have contiguous epochs; the last may be prepared but unused.
 struct Recovered {
     Replay replay;

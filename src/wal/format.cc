@@ -19,7 +19,9 @@ using base::store_le64;
 constexpr std::uint64_t kFileMagic = 0x4C41574D41482E01ULL;  // "\x01.HAMWAL", little endian
 constexpr std::uint32_t kGroupMagic = 0x47574148;            // "HAWG", little endian
 constexpr std::uint32_t kTrailerMagic = 0x54574148;          // "HAWT", little endian
-constexpr std::size_t kChecksumBytes = 8;                    // first in every header
+constexpr std::uint32_t kReceiptMagic = 0x52574148;          // "HAWR", little endian
+constexpr std::size_t kReceiptBytes = 24;  // within one sector, so that a torn write leaves one
+constexpr std::size_t kChecksumBytes = 8;  // first in every header
 
 static_assert(kGroupHeaderBytes % kRecordAlign == 0);
 static_assert(kRecordHeaderBytes % kRecordAlign == 0);
@@ -86,6 +88,32 @@ bool is_trailer(base::Bytes bytes, std::uint64_t seed, std::uint64_t offset) {
     return bytes.size() >= base::kBlock && load_le32(bytes.data() + 8) == kTrailerMagic &&
            load_le64(bytes.data()) ==
                checksum_at(bytes.first(base::kBlock).subspan(kChecksumBytes), seed, offset);
+}
+
+void encode_receipt(std::uint64_t seed, std::uint64_t offset, std::uint64_t number,
+                    base::MutableBytes block) {
+    HAMSTER_ASSERT(block.size() == base::kBlock, block.size());
+    std::memset(block.data(), 0xFF, block.size());
+    store_le32(block.data() + 8, kReceiptMagic);
+    store_le64(block.data() + 16, number);
+    const base::Bytes covered = block.first(kReceiptBytes).subspan(kChecksumBytes);
+    store_le64(block.data(), checksum_at(covered, seed, offset));
+}
+
+std::uint64_t parse_receipt(base::Bytes bytes, std::uint64_t seed, std::uint64_t offset) {
+    if (bytes.size() < kReceiptBytes || load_le32(bytes.data() + 8) != kReceiptMagic) return 0;
+    const base::Bytes covered = bytes.first(kReceiptBytes).subspan(kChecksumBytes);
+    if (load_le64(bytes.data()) != checksum_at(covered, seed, offset)) return 0;
+    return load_le64(bytes.data() + 16);
+}
+
+// Two of three fields: a group of the file's earlier life has the magic, too.
+bool resembles_group(base::Bytes bytes, std::uint64_t number, std::uint64_t first_seq) {
+    if (bytes.size() < kGroupHeaderBytes + kRecordHeaderBytes) return false;
+    const bool has_magic = load_le32(bytes.data() + 8) == kGroupMagic;
+    const bool has_number = load_le64(bytes.data() + 16) == number;
+    const bool has_seq = load_le64(bytes.data() + kGroupHeaderBytes + 8) == first_seq;
+    return has_magic ? has_number || has_seq : has_number && has_seq;
 }
 
 GroupWriter::GroupWriter(base::Buffer* out, std::uint64_t seed, std::uint64_t offset,

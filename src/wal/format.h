@@ -38,6 +38,12 @@ Result<FileHeader> decode_file_header(base::Bytes block);
 void encode_trailer(std::uint64_t seed, std::uint64_t offset, base::MutableBytes block);
 bool is_trailer(base::Bytes bytes, std::uint64_t seed, std::uint64_t offset);
 
+// The last block of the file in use: the groups up to this number were whole and durable.
+void encode_receipt(std::uint64_t seed, std::uint64_t offset, std::uint64_t number,
+                    base::MutableBytes block);
+// 0: there is none.
+std::uint64_t parse_receipt(base::Bytes bytes, std::uint64_t seed, std::uint64_t offset);
+
 enum class RecordKind : std::uint32_t {
     kData = 1,
     kDropFrom = 2,  // records >= seq written before this one are forgotten
@@ -81,6 +87,8 @@ struct Record {
 // nullopt when no group header stands at the front of `bytes`, which begin at `offset`.
 std::optional<GroupHeader> parse_group_header(base::Bytes bytes, std::uint64_t seed,
                                               std::uint64_t offset);
+// Whether a block that does not verify looks like the first one of this group. Only for messages.
+bool resembles_group(base::Bytes bytes, std::uint64_t number, std::uint64_t first_seq);
 // Verifies the records of a group (`bytes` hold at least header.bytes) and visits them in order.
 // False as soon as one does not verify, or when the records break the rules of a group: all data
 // with contiguous numbers, or one marker. Records already visited were valid.

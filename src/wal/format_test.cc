@@ -68,6 +68,17 @@ TEST(WalFormat, GoldenSizeAndTrailer) {
     EXPECT_FALSE(parse_group_header(block.bytes(), kHeader.seed(), 8192));
 }
 
+TEST(WalFormat, GoldenReceipt) {
+    base::Buffer block = header_block(kHeader);
+    encode_receipt(kHeader.seed(), 8192, 7, block.writable());
+    EXPECT_EQ(base::hex_encode(block.bytes().first(25)),
+              "ad59c5aa8044ee2b48415752ffffffff0700000000000000ff");
+    EXPECT_EQ(parse_receipt(block.bytes(), kHeader.seed(), 8192), 7U);
+    EXPECT_EQ(parse_receipt(block.bytes(), kHeader.seed(), 4096), 0U);
+    EXPECT_FALSE(is_trailer(block.bytes(), kHeader.seed(), 8192));
+    EXPECT_FALSE(parse_group_header(block.bytes(), kHeader.seed(), 8192));
+}
+
 TEST(WalFormat, GoldenGroup) {
     const base::Buffer out = group(kHeader, 8192, 7, 41, {"first", "second record"});
     ASSERT_EQ(out.size(), base::kBlock);

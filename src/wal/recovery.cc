@@ -70,6 +70,7 @@ Result<void> Replay::take(const GroupHeader& group, const Record& first, const G
         index_.reset(first.seq);
     }
     doubt_.clear();
+    torn_.clear();
     last_number_ = group.number;
     switch (first.kind) {
         case RecordKind::kReset:
@@ -110,14 +111,19 @@ Result<void> FileScan::feed(base::Bytes bytes) {
         return fail(Code::kCorrupt, fmt::format("{}: shorter than it was", name_));
     }
     while (!done() && offset_ - start < bytes.size()) {
-        TRY_ASSIGN(const Step taken, step(bytes.subspan(offset_ - start)));
+        const base::Bytes here = bytes.subspan(offset_ - start);
+        TRY_ASSIGN(const Step taken, step(here));
         if (taken == Step::kNeedMore) {
             return {};
         }
         if (taken == Step::kNothing) {
             if (!hole_) {
                 hole_ = offset_;
+                if (resembles_group(here, replay_->next_number(), replay_->index().next())) {
+                    replay_->note_torn(fmt::format("{} at offset {}", name_, offset_));
+                }
             }
+            replay_->note_receipt(parse_receipt(here, seed_, offset_));
             offset_ += base::kBlock;
         }
     }
@@ -132,6 +138,10 @@ void FileScan::judge_end(std::uint64_t whole_bytes) {
         replay_->note_doubt(fmt::format("{}: cannot be read at offset {}", name_, *unread));
     } else if (last_header_ends_ > size_ || (needed > size_ && size_ < whole_bytes)) {
         replay_->note_doubt(fmt::format("{}: cut short at offset {}", name_, size_));
+    } else if (replay_->receipt() >= replay_->next_number() &&
+               !base::planted(base::Bug::kWalTruncateOnDamage)) {
+        replay_->note_doubt(fmt::format("{}: damaged at offset {}: group {} was written whole",
+                                        name_, end(), replay_->next_number()));
     }
 }
 

@@ -3,18 +3,20 @@
 //
 // The rule: only one group is ever being written, so only the last one can be torn. A place where a
 // group should stand and none verifies is the end of the log, unless a group that was written later
-// exists: then something acknowledged is damaged. Group numbers, which count across files, tell a
-// file that was left early from one whose last groups are gone.
+// exists, or a receipt for that one: then something acknowledged is damaged. Group numbers, which
+// count across files, tell a file that was left early from one whose last groups are gone.
 //
 // Only bytes that were read can show that no group stands in a place. Where they are cut off or
 // cannot be read the end is in doubt, until a later group has the next number.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "wal/format.h"
@@ -61,6 +63,11 @@ class Replay {
     void note_doubt(std::string why);
     // Groups are missing here. kCorrupt, unless it goes on behind damage.
     Result<void> note_damage(std::string why);
+    // A part of the next group stands here.
+    void note_torn(std::string where) { torn_ = std::move(where); }
+    [[nodiscard]] const std::string& torn() const { return torn_; }
+    void note_receipt(std::uint64_t number) { receipt_ = std::max(receipt_, number); }
+    [[nodiscard]] std::uint64_t receipt() const { return receipt_; }
     // After the last file. kCorrupt: acknowledged groups may be missing at the end.
     [[nodiscard]] Result<void> check_end() const;
 
@@ -73,6 +80,8 @@ class Replay {
   private:
     std::vector<Index>* stretches_ = nullptr;
     std::string doubt_;  // the first one since the last group
+    std::string torn_;   // since the last group
+    std::uint64_t receipt_ = 0;
     std::uint64_t last_number_ = 0;
     Index index_;
 };

@@ -255,6 +255,58 @@ TEST_F(WalTest, DamageInTheMiddleIsNamed) {
         << opened.error().context;
 }
 
+TEST_F(WalTest, DamageInTheLastGroupIsNoTornWrite) {
+    for (const std::string_view how : {"stop", "quiet", "start"}) {
+        for (const std::size_t bytes : {std::size_t{10}, 7 * base::kBlock - 56}) {
+            SCOPED_TRACE(fmt::format("{}, {} bytes", how, bytes));
+            machine_.crash([this] { wal_.reset(); });
+            machine_.empty_disk();
+            machine_.boot();
+            expect_ok(open());
+            expect_ok(append(std::string(bytes, 'x')));
+            if (how == "stop") close();
+            if (how == "start") {
+                crash();
+                expect_ok(open());
+            }
+            sim_.run_for(std::chrono::milliseconds(300));
+            crash();
+            machine_.flip_bit(kFile1, (base::kBlock + 60) * 8);
+            ASSERT_FALSE(open());
+            EXPECT_TRUE(error_->context.contains("damaged at offset 4096")) << error_->context;
+            machine_.flip_bit(kFile1, (base::kBlock + 60) * 8);
+            ASSERT_TRUE(open());
+            EXPECT_EQ(append("more"), 2U);
+        }
+    }
+}
+
+TEST_F(WalTest, ABusyLogWritesNoReceiptAndAnIdleOneOnlyOne) {
+    options_.file_bytes = 64 * base::kBlock;
+    const auto writes = [this] { return machine_.world().disk.durable_writes(); };
+    expect_ok(open());
+    const std::uint64_t before = writes();
+    for (int i = 0; i < 10; ++i) {
+        expect_ok(append("record"));
+        sim_.run_for(std::chrono::milliseconds(200));
+    }
+    EXPECT_EQ(writes(), before + 10);
+    sim_.run_for(std::chrono::minutes(1));
+    close();
+    expect_ok(open());
+    sim_.run_for(std::chrono::minutes(1));
+    EXPECT_EQ(writes(), before + 11);
+}
+
+TEST_F(WalTest, ADamagedReceiptCostsNothing) {
+    expect_ok(open());
+    expect_ok(append("a"));
+    close();
+    machine_.flip_bit(kFile1, (7 * base::kBlock + 17) * 8);
+    ASSERT_TRUE(open());
+    EXPECT_EQ(read_all(), (Records{{1, "a"}}));
+}
+
 TEST_F(WalTest, DamageAtTheEndOfAnEarlierFileIsSeen) {
     expect_ok(open());
     for (int i = 0; i < 9; ++i) {

@@ -1,6 +1,7 @@
 #include "wal/writer.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "base/assert.h"
@@ -9,6 +10,10 @@
 
 namespace hamster::wal {
 namespace {
+
+// Long against one durable write, so that few appends find a receipt in their way.
+constexpr runtime::Micros kReceiptAfter = std::chrono::milliseconds(250);
+constexpr runtime::Micros kReceiptAgain = std::chrono::seconds(10);  // on a full disk
 
 Error closed() { return Error{Code::kClosed, "the log is closed"}; }
 
@@ -36,8 +41,11 @@ runtime::Task<Result<void>> Writer::start() {
     }
     offset_ = found.offset;
     next_number_ = found.replay.next_number();
+    receipt_ = found.replay.receipt();
+    receipt_at_ = world_->clock.now() + kReceiptAfter;
     index_ = std::move(found.replay.index());
     runtime::spawn(world_->executor, gate_, "wal.writer", run());
+    runtime::spawn(world_->executor, gate_, "wal.quiet", watch_for_quiet());
     co_return Result<void>{};
 }
 
@@ -113,7 +121,7 @@ Result<void> Writer::admit(const Pending& item) const {
     if (poisoned_) {
         return std::unexpected(*poisoned_);
     }
-    if (closing_) {
+    if (stop_.is_requested()) {
         return std::unexpected(closed());
     }
     const std::uint64_t room = options_.file_bytes - base::kBlock;
@@ -143,15 +151,45 @@ runtime::Task<void> Writer::run() {
     for (;;) {
         if (!queue_.empty()) {
             co_await write_group();
-        } else if (closing_) {
+        } else if (stop_.is_requested()) {
+            // Who has only looked at the log changes nothing.
+            if (has_written_ && owes_receipt()) co_await write_receipt();
             co_return;
+        } else if (owes_receipt() && world_->clock.now() >= receipt_at_) {
+            co_await write_receipt();
         } else {
             co_await wake_.wait();
         }
     }
 }
 
-// The last block is for the trailer.
+// A task of its own, so that an append sets no timer.
+runtime::Task<void> Writer::watch_for_quiet() {
+    while (!stop_.is_requested()) {
+        if (!owes_receipt()) {
+            co_await written_.wait();
+            continue;
+        }
+        const runtime::Micros left = receipt_at_ - world_->clock.now();
+        const bool is_due = left <= runtime::Micros(0);
+        if (is_due) wake_.notify_all();
+        co_await stop_.sleep(&world_->clock,
+                             is_due ? kReceiptAfter : std::min(left, kReceiptAfter));
+    }
+}
+
+runtime::Task<void> Writer::write_receipt() {
+    const auto written = co_await set_receipt(log_.back().get(), offset_, next_number_ - 1);
+    if (written) {
+        receipt_ = next_number_ - 1;
+    } else if (written.error().code == Code::kNoSpace) {
+        receipt_at_ = world_->clock.now() + kReceiptAgain;
+    } else {
+        poison(written.error());
+    }
+}
+
+// The last block is for the receipt, or the trailer.
 std::uint64_t Writer::room_for_groups() const {
     return std::max(log_.back()->size - base::kBlock, offset_) - offset_;
 }
@@ -271,6 +309,9 @@ void Writer::apply_group(std::uint64_t bytes) {
     file.has_groups = true;
     offset_ += bytes;
     ++next_number_;
+    has_written_ = true;
+    receipt_at_ = world_->clock.now() + kReceiptAfter;
+    written_.notify_all();
     bytes_total_.add(bytes);
     groups_total_.add();
     records_total_.add(records);
@@ -351,7 +392,7 @@ runtime::Task<Result<void>> Writer::drop_before(std::uint64_t seq) {
     Result<void> outcome;
     // The file written to stays, and a file goes only when a later one holds a group: the numbers
     // of records and groups are always found again.
-    while (!poisoned_ && !closing_ && log_.size() > 1 && log_[1]->has_groups &&
+    while (!poisoned_ && !stop_.is_requested() && log_.size() > 1 && log_[1]->has_groups &&
            index_.all_below(log_.front()->epoch, seq)) {
         const std::uint64_t epoch = log_.front()->epoch;
         auto leaving = log_.front()->flaw.empty() ? files_.recycle(epoch) : files_.retire(epoch);
@@ -367,7 +408,8 @@ runtime::Task<Result<void>> Writer::drop_before(std::uint64_t seq) {
 }
 
 runtime::Task<void> Writer::stop() {
-    closing_ = true;
+    stop_.request();
+    written_.notify_all();
     wake_.notify_all();
     co_await gate_.close();
 }

@@ -3,6 +3,8 @@
 // Appends queue up. The writer takes what has queued while its last write was in flight, serialises
 // it into one aligned buffer and writes that durably with a single call; it starts the next write
 // before the tasks that waited for the last one run again, so the disk never waits for them.
+// When the log has become quiet it writes one receipt: from then on the last group cannot pass for
+// torn.
 #pragma once
 
 #include <deque>
@@ -11,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "runtime/stop.h"
 #include "wal/files.h"
 #include "wal/wal.h"
 
@@ -60,6 +63,9 @@ class Writer final : public Wal {
 
     runtime::Task<Result<std::uint64_t>> submit(Pending* item);
     runtime::Task<void> run();
+    [[nodiscard]] bool owes_receipt() const { return !poisoned_ && receipt_ + 1 < next_number_; }
+    runtime::Task<void> watch_for_quiet();
+    runtime::Task<void> write_receipt();
     // Writes what fits into one group and answers it.
     runtime::Task<void> write_group();
     runtime::Task<Result<void>> advance();  // to the next file
@@ -92,6 +98,9 @@ class Writer final : public Wal {
     std::deque<std::shared_ptr<LogFile>> ready_;  // prepared for later
     std::uint64_t offset_ = 0;                    // in log_.back(): of the next group
     std::uint64_t next_number_ = 1;
+    std::uint64_t receipt_ = 0;   // the last group that has one
+    runtime::Time receipt_at_{};  // not before
+    bool has_written_ = false;    // a group, since the start
     std::deque<Pending*> queue_;
     std::uint64_t queued_bytes_ = 0;
     std::vector<Pending*> group_;
@@ -100,7 +109,8 @@ class Writer final : public Wal {
     std::optional<Error> poisoned_;
     bool preparing_ = false;
     std::uint64_t refused_epoch_ = 0;  // a file that found no space when it was made ahead
-    bool closing_ = false;
+    runtime::Stop stop_;
+    runtime::Signal written_;
     runtime::Signal wake_;
     runtime::Signal prepared_;
     runtime::Semaphore dropping_{1};

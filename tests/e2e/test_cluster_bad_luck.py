@@ -183,10 +183,10 @@ def logs_of(node):
 
 
 def used_bytes(path):
-    """Where the zeros begin, in whole blocks; the first block is the header."""
+    """Where the zeros begin, in whole blocks; the first block is the header, the last one the receipt."""
     with open(path, "rb") as f:
         content = f.read()
-    return (len(content.rstrip(b"\0\xff")) + 4095) // 4096 * 4096
+    return (len(content[:-4096].rstrip(b"\0")) + 4095) // 4096 * 4096
 
 
 def first_record(path, part):
@@ -263,6 +263,8 @@ def test_a_torn_tail_of_the_log_of_a_follower(three):
     with open(path, "r+b") as f:  # the last write reached the disk by half
         f.seek(used - 2048)
         f.write(b"\0" * 2048)
+        f.seek(-4096, os.SEEK_END)  # so it has no receipt
+        f.write(b"\xff" * 4096)
     victim.start()
     three.wait_voters(3)
     for node in three.nodes:

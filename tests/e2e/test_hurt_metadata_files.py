@@ -123,6 +123,37 @@ def test_cut_files_of_a_node_alone(tmp_path):
         Scene(cluster, os.truncate).try_alone()
 
 
+def spoil_group(path, offset):
+    with path.open("r+b") as file:
+        file.seek(offset + 60)
+        file.write(b"wrong")
+
+
+@pytest.mark.parametrize("has_receipt", [True, False])
+def test_wrong_bytes_in_the_last_write_of_a_node_alone_are_told(tmp_path, has_receipt):
+    with Cluster(tmp_path, 1) as cluster:
+        scene = Scene(cluster, spoil_group)
+        scene.put(3)
+        log = min(scene.home.glob("meta/log/*.wal"))
+
+        def is_quiet():
+            content = log.read_bytes()
+            return content[-BLOCK:][16:24] == content[content.rindex(b"HAWG") :][8:16]
+
+        wait_for("a receipt for the last group", is_quiet)
+        scene.node.kill()
+        spoil_group(log, log.read_bytes().rindex(b"HAWG") - 8)
+        scene.stored.popitem()
+        if not has_receipt:
+            log.write_bytes(log.read_bytes()[:-BLOCK] + b"\xff" * BLOCK)
+            scene.heals("the last write is incomplete")
+            return
+        assert scene.node.start(wait=False).wait_end() == 1
+        assert "written whole" in scene.node.log() and "`hamster recover`" in scene.node.log()
+        assert scene.node.verb("recover", "-force").returncode == 0
+        scene.heals()
+
+
 @pytest.mark.parametrize("kind", ["log", *only_full("store", "vote")])
 def test_cut_files_of_a_member(tmp_path, kind):
     with Cluster(tmp_path, 3) as cluster:

@@ -447,8 +447,8 @@ bool Scenario::rot_log() {
     const std::string path = dir + "/" + names.front();
     const auto content = machine_.durable_content(path);
     if (!content) return false;
-    const std::string unused("\0\xff", 2);  // zeros, and the mark at the end
-    const std::size_t end = content->find_last_not_of(unused);
+    // The last block has the mark of the end, or a receipt.
+    const std::size_t end = content->find_last_not_of('\0', content->size() - base::kBlock - 1);
     if (end == std::string::npos || end < 12 * base::kBlock) return false;
     down();
     // In the header of a group, which is never padding.
