@@ -67,7 +67,8 @@ bool is_ours(std::string_view name) {
                                cluster::kAcquaintancesFile,
                                cluster::kEpochFile,
                                cluster::kWitnessFile};
-    return std::ranges::find(kOurs, name) != kOurs.end() || name.ends_with(".tmp");
+    return std::ranges::find(kOurs, name) != kOurs.end() || name.ends_with(".tmp") ||
+           name.ends_with(".spare");
 }
 
 // What may lie in a directory that counts as empty: the first steps of an interrupted init, too.

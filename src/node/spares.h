@@ -1,7 +1,6 @@
 // Second copies, in spare/, of the small files that say who a node is: one bad sector must not cost
-// the node. Not of cluster.secret, which must be gone when its file is destroyed, and not of
-// cluster.epoch, of which an old copy would let the node vote too early. Control loop, with the
-// lock of the data directory.
+// the node. cluster.secret and cluster.epoch have stricter rules, and their readers keep their
+// spares. Control loop, with the lock of the data directory.
 #pragma once
 
 #include <string>

@@ -98,11 +98,25 @@ def test_an_index_that_fails_while_the_node_runs_is_rebuilt(alone):
     assert "metadata_damaged" not in node.verb("status", "-json").stdout
 
 
+@pytest.mark.parametrize("alone", ["ext4", "xfs"], indirect=True)
+def test_the_secret_comes_from_its_spare(alone):
+    node, disk = alone
+    secret = newest(node, "cluster.secret")
+    for _ in range(2):
+        before = secret.read_bytes()
+        node.kill()
+        disk.make_unreadable(secret, 0)
+        assert "cluster.secret was unreadable" in node.start().log()
+        assert secret.read_bytes() == before
+        assert node.verb("rotate-secret").returncode == 0
+
+
 def test_a_start_that_fails_names_the_disk_first(alone):
     node, disk = alone
     bodies = fill(node)
     assert node.stop() == 0
-    disk.make_unreadable(newest(node, "cluster.secret"), 0)
+    for name in "cluster.secret", "cluster.secret.spare":
+        disk.make_unreadable(newest(node, name), 0)
     said = refusal(node)
     assert FAILED in said.partition(".")[0] and "cluster.secret" in said, said
     disk.mend()

@@ -54,6 +54,33 @@ def test_a_cut_renewal_replaces_no_key_and_a_cut_secret_is_named(node, tmp_path)
     assert "cluster.secret has 16 bytes" in refusal(node)
 
 
+def test_the_spare_of_the_secret_undoes_damage_but_no_shredding(node):
+    assert node.stop() == 0
+    secret = newest(node, "cluster.secret")
+    saved = secret.read_bytes()
+
+    def write_unnoticed(content, as_new_file=False):
+        before = secret.stat()
+        if as_new_file:
+            secret.unlink()
+        secret.write_bytes(content)
+        os.utime(secret, ns=(before.st_atime_ns, before.st_mtime_ns))
+
+    write_unnoticed(bytes(32))  # as a disk does it
+    assert "cluster.secret was damaged" in node.start().log()
+    assert node.stop() == 0 and secret.read_bytes() == saved
+    assert saved not in newest(node, "cluster.secret.spare").read_bytes()
+    for destroy in (
+        lambda: secret.write_bytes(os.urandom(32)),
+        lambda: write_unnoticed(bytes(32), as_new_file=True),
+        secret.unlink,
+    ):
+        destroy()
+        assert "cluster.secret" in refusal(node)
+        secret.write_bytes(saved)
+        assert node.start().stop() == 0
+
+
 @pytest.mark.parametrize("how", ["stop", *only_full("kill")])
 def test_a_node_alone_names_what_a_cut_segment_held(node, how):
     bodies = fill(node, 300 if how == "kill" else 8)  # more than the sample of a start

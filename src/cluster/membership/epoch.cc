@@ -6,6 +6,8 @@
 #include <optional>
 #include <string>
 
+#include "base/encoding.h"
+#include "base/log.h"
 #include "base/summed.h"
 
 namespace hamster::cluster {
@@ -26,10 +28,48 @@ std::optional<rpc::EpochStep> step_after(const rpc::Epoch& earlier, const rpc::E
     return next == later.end() ? std::nullopt : std::optional(*next);
 }
 
+// An old epoch would let the node vote too early, and older releases leave the spare as it is. So
+// it begins with the time at which the file was written.
+constexpr const char* kSpareEpochFile = "cluster.epoch.spare";
+
+Task<std::string> stamp_of_epoch(runtime::Disk* disk) {
+    const auto inode = co_await disk->inode(std::string(kEpochFile));
+    std::string stamp;
+    if (inode) base::put_be64(stamp, inode->written_ns);
+    co_return stamp;
+}
+
+// What fails is left to the next start.
+Task<void> spare_epoch(runtime::Disk* disk, std::string text) {
+    const std::string stamp = co_await stamp_of_epoch(disk);
+    const auto spare = co_await runtime::read_file(disk, kSpareEpochFile, kMaxEpochBytes);
+    if (stamp.empty() || spare == stamp + text) co_return;
+    const auto written = co_await runtime::write_file(disk, kSpareEpochFile, stamp + text);
+    if (!written) LOG_WARN("cluster", "{} has no spare: {}", kEpochFile, written.error().context);
+}
+
+// The bytes of the file, which is restored if its spare is known to be a copy of it.
+Task<Result<std::string>> read_epoch(runtime::Disk* disk) {
+    auto text = co_await runtime::read_file(disk, std::string(kEpochFile), kMaxEpochBytes);
+    if (text ? base::without_sum(*text).has_value() : text.error().code != Code::kIo)
+        co_return text;
+    const std::string stamp = co_await stamp_of_epoch(disk);
+    const auto spare = co_await runtime::read_file(disk, kSpareEpochFile, kMaxEpochBytes);
+    if (stamp.empty() || !spare || spare->size() < stamp.size()) co_return text;
+    const std::string copy = spare->substr(stamp.size());
+    const bool has_same_sum = text && text->starts_with(copy.substr(0, base::kSumOfFileBytes));
+    if (!base::without_sum(copy) || !(spare->starts_with(stamp) || has_same_sum)) co_return text;
+    auto written = co_await runtime::write_file(disk, std::string(kEpochFile), copy);
+    CO_TRY(written);
+    LOG_ERROR("cluster", "{} was {}, and is restored from {}. Check the disk", kEpochFile,
+              text ? "damaged" : "unreadable", kSpareEpochFile);
+    co_return copy;
+}
+
 }  // namespace
 
 Task<Result<proto::Epoch>> load_epoch(runtime::Disk* disk) {
-    auto text = co_await runtime::read_file(disk, std::string(kEpochFile), kMaxEpochBytes);
+    auto text = co_await read_epoch(disk);
     if (!text && text.error().code == Code::kNotFound) co_return proto::Epoch{};
     if (!text && text.error().code == Code::kIo) {
         co_return fail(
@@ -43,7 +83,10 @@ Task<Result<proto::Epoch>> load_epoch(runtime::Disk* disk) {
     proto::Epoch epoch;
     const bool is_whole = content && epoch.ParseFromString(*content) &&
                           static_cast<std::size_t>(epoch.steps_size()) <= rpc::kMaxEpochSteps;
-    if (is_whole) co_return epoch;
+    if (is_whole) {
+        co_await spare_epoch(disk, *text);
+        co_return epoch;
+    }
     co_return fail(Code::kCorrupt,
                    fmt::format("{} is damaged. A member of a cluster: `hamster recover -rejoin` "
                                "keeps its shards. A node alone: delete this file",
@@ -51,9 +94,14 @@ Task<Result<proto::Epoch>> load_epoch(runtime::Disk* disk) {
 }
 
 Task<Result<void>> store_epoch(runtime::Disk* disk, proto::Epoch epoch) {
-    auto written = co_await runtime::write_file(disk, std::string(kEpochFile),
-                                                base::with_sum(epoch.SerializeAsString()));
-    co_return written;
+    // First, because two writes can have the same time.
+    auto done = co_await disk->remove(kSpareEpochFile);
+    if (done) done = co_await disk->sync_dir("");
+    if (!done && done.error().code != Code::kNotFound) co_return done;
+    const std::string text = base::with_sum(epoch.SerializeAsString());
+    done = co_await runtime::write_file(disk, std::string(kEpochFile), text);
+    if (done) co_await spare_epoch(disk, text);
+    co_return done;
 }
 
 rpc::Epoch steps_of(const proto::Epoch& epoch) {

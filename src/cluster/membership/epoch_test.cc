@@ -2,7 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "base/summed.h"
 #include "cluster/membership/voter_policy.h"
+#include "runtime/sim/simulator.h"
 
 namespace hamster::cluster::epoch_test {
 namespace {
@@ -46,6 +48,38 @@ TEST(Epoch, TheLongestFitsIntoAHello) {
     const std::string bytes = rpc::encode_hello(hello);
     EXPECT_EQ(rpc::decode_hello(bytes), hello);
     EXPECT_FALSE(rpc::decode_hello(bytes.substr(0, bytes.size() - 1)));
+}
+
+runtime::Task<void> damage_epochs(runtime::sim::Machine* machine) {
+    runtime::Disk* const disk = &machine->world().disk;
+    const std::string name(kEpochFile);
+    proto::Epoch epoch;
+    epoch.set_floor_index(7);
+    auto done = co_await store_epoch(disk, epoch);
+    EXPECT_TRUE(done);
+    for (const std::string_view how : {"unreadable", "wrong", "cut"}) {
+        if (how == "unreadable") machine->make_unreadable(name, 0);
+        if (how == "wrong") machine->flip_bit(name, 3);
+        if (how == "cut") {
+            const std::string part = machine->durable_content(name).value_or("").substr(0, 9);
+            done = co_await runtime::write_file(disk, name, part);
+        }
+        const auto loaded = co_await load_epoch(disk);
+        EXPECT_TRUE(loaded && loaded->floor_index() == 7) << how;
+    }
+    epoch.set_floor_index(9);  // by an older release
+    done = co_await runtime::write_file(disk, name, base::with_sum(epoch.SerializeAsString()));
+    machine->make_unreadable(name, 0);
+    const auto loaded = co_await load_epoch(disk);
+    EXPECT_TRUE(done && !loaded);
+}
+
+TEST(Epoch, ComesBackFromItsSpareButNotFromAnOldOne) {
+    runtime::sim::Simulator sim(1);
+    auto& machine = sim.machine("a");
+    machine.boot();
+    EXPECT_TRUE(sim.run_on(machine, damage_epochs(&machine)));
+    machine.crash([] {});
 }
 
 NodeId id_of(char letter) { return *NodeId::from_bytes(std::string(16, letter)); }

@@ -1,11 +1,11 @@
 #include "cluster/trust/secrets.h"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "cluster/trust/secret_spare.h"
 #include "crypto/cluster_secret.h"
 #include "crypto/seal.h"
 
@@ -34,21 +34,6 @@ std::vector<Key256> split(const std::string& bytes) {
     return out;
 }
 
-// The file has no name any more: without this its blocks would keep the secret until something else
-// is written there. Best effort: who cannot write has other worries.
-Task<void> wipe(std::unique_ptr<runtime::File> file) {
-    static constexpr std::array<std::byte, 256> kZeros{};
-    const auto size = file->size();
-    std::vector<base::Bytes> pieces;
-    for (std::uint64_t at = 0; size && at < *size; at += kZeros.size()) {
-        pieces.emplace_back(base::Bytes(kZeros).first(std::min(kZeros.size(), *size - at)));
-    }
-    if (pieces.empty()) co_return;
-    auto wiped = co_await file->write(0, std::move(pieces));
-    if (wiped) wiped = co_await file->sync();
-    if (!wiped) LOG_WARN("cluster", "an old cluster secret: {}", wiped.error().context);
-}
-
 bool has_mark(const std::optional<Key256>& secret, std::string_view mark) {
     return secret && crypto::mark_of(*secret) == mark;
 }
@@ -63,10 +48,13 @@ Task<Result<void>> Secrets::store(runtime::Disk* disk, Key256 present,
 }
 
 Task<Result<std::unique_ptr<Secrets>>> Secrets::load(runtime::Disk* disk, crypto::KeySource* keys) {
+    auto restored = co_await restore_secrets(disk);
+    CO_TRY(restored);
     auto loaded = co_await crypto::load_cluster_secret(disk, std::string(kSecretFile));
     CO_TRY_ASSIGN(const Key256 first, loaded);
     std::unique_ptr<Secrets> secrets(new Secrets(disk, keys, first));
     co_await secrets->load_others();
+    co_await spare_secrets(disk, keys, first, secrets->other_);
     co_return secrets;
 }
 
@@ -128,6 +116,7 @@ Task<Result<void>> Secrets::keep(std::string present, std::string other) {
         CO_TRY(dropped);
     }
     HAMSTER_ASSERT(are_kept(present, other));
+    co_await spare_secrets(disk_, keys_, first_, other_);
     co_return Result<void>{};
 }
 
@@ -150,7 +139,7 @@ Task<Result<void>> Secrets::drop_other() {
     CO_TRY(removed);
     other_.reset();
     auto synced = co_await disk_->sync_dir("");
-    if (synced && old) co_await wipe(std::move(*old));
+    if (synced && old) co_await wipe_secret(std::move(*old));
     co_return synced;
 }
 
@@ -164,7 +153,7 @@ Task<Result<void>> Secrets::promote_other() {
     first_ = *other_;
     other_.reset();
     auto synced = co_await disk_->sync_dir("");
-    if (synced && old) co_await wipe(std::move(*old));
+    if (synced && old) co_await wipe_secret(std::move(*old));
     co_return synced;
 }
 

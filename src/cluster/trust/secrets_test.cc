@@ -114,6 +114,40 @@ TEST(SecretFiles, DoNotGiveTheNewOneToWhoeverHasTheOldOne) {
     machine.crash([] {});
 }
 
+Task<void> damage_after_each_step(runtime::sim::Machine* machine, bool is_unreadable) {
+    runtime::Disk* const disk = &machine->world().disk;
+    crypto::PredictableKeySource keys(&machine->world().random);
+    auto secrets = co_await Secrets::load(disk, &keys);
+    for (const Step step : kSteps) {
+        if (!secrets) break;
+        if (step.other != 0) (*secrets)->ring()->add(secret(step.other));
+        const auto kept = co_await (*secrets)->keep(mark(step.present), mark(step.other));
+        EXPECT_TRUE(kept);
+        for (const char* name :
+             {"cluster.secret", "cluster.secret.spare", "cluster.secret.other"}) {
+            if (!machine->durable_content(name)) continue;
+            if (is_unreadable) machine->make_unreadable(name, 0);
+            if (!is_unreadable) machine->flip_bit(name, 100);
+            secrets = co_await Secrets::load(disk, &keys);
+            EXPECT_TRUE(secrets && (*secrets)->are_kept(mark(step.present), mark(step.other)))
+                << name;
+        }
+    }
+}
+
+TEST(SecretFiles, SurviveABadSectorAtEachStepOfARotation) {
+    for (const bool is_unreadable : {true, false}) {
+        Simulator sim(1);
+        auto& machine = sim.machine("a");
+        ASSERT_TRUE(sim.run_on(machine, found_disk(&machine.boot())));
+        ASSERT_TRUE(sim.run_on(machine, damage_after_each_step(&machine, is_unreadable)));
+        const std::string spare = machine.durable_content("cluster.secret.spare").value_or("");
+        EXPECT_EQ(spare.size(), 61U);  // only the last secret
+        EXPECT_FALSE(spare.contains("dddd"));
+        machine.crash([] {});
+    }
+}
+
 // ---- certificates ---------------------------------------------------------------------------
 
 Credentials make_credentials(crypto::KeySource* keys, std::optional<crypto::ClusterCa> other) {
