@@ -12,6 +12,7 @@ hamster_room(cluster
         membership/spread.cc membership/state_keeper.cc membership/state_policy.cc membership/survey.cc
         membership/topology.cc membership/voter_policy.cc membership/wrong_cluster.cc
         membership/witness.cc membership/witness_file.cc membership/witness_return.cc membership/own_runs.cc
+        membership/chain_keeper.cc
         membership/remaining.cc transport/link_watch.cc
         transport/links.cc transport/port.cc transport/roster.cc transport/sightings.cc
         trust/root_keys.cc trust/rotation_keeper.cc trust/rotation_part.cc trust/rotation_policy.cc

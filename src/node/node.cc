@@ -325,7 +325,7 @@ Task<Result<void>> NodeImpl::begin_epoch() {
 
 Task<void> NodeImpl::attach_metadata() {
     auto seen = co_await cluster::load_witnessed(&control_->disk, cluster_->homecoming().epoch());
-    witness_ = std::make_unique<cluster::Witness>(control_, cluster_.get(), group_.get(),
+    witness_ = std::make_unique<cluster::Witness>(control_, &runner_, cluster_.get(), group_.get(),
                                                   identity_.node, std::move(seen));
     cluster_->attach(group_.get());
     witness_->start();

@@ -2,7 +2,7 @@ hamster_room(raft
     SOURCES core.cc core_election.cc core_follow.cc core_lead.cc core_past.cc driver/catch_up.cc
             driver/cluster_clock.cc driver/driver.cc driver/driver_answers.cc driver/entry_cache.cc
             driver/messenger.cc driver/waiters.cc driver/write_queue.cc log.cc lost_log.cc standings.cc
-            term_map.cc vote.cc
+            chains.cc term_map.cc vote.cc
     DEPS hamster_jobs hamster_wal hamster_kv hamster_proto)
 hamster_test(raft SOURCES core_past_test.cc core_test.cc driver/catch_up_test.cc driver/cluster_clock_test.cc
                           driver/driver_test.cc log_test.cc)

@@ -8,6 +8,7 @@
 #include "base/encoding.h"
 #include "base/hash.h"
 #include "base/log.h"
+#include "raft/chains.h"
 #include "raft/lost_log.h"
 
 namespace hamster::raft {
@@ -76,7 +77,10 @@ Result<proto::Entry> decode_entry(base::Bytes record, LogIndex index, const Tail
 }
 
 Log::Log(runtime::World* world, std::string dir, std::unique_ptr<wal::Wal> wal)
-    : world_(world), vote_path_(std::move(dir) + "/vote"), wal_(std::move(wal)) {}
+    : world_(world),
+      vote_path_(dir + "/vote"),
+      wal_(std::move(wal)),
+      chains_(std::make_shared<Chains>(&world->disk, std::move(dir), this)) {}
 
 runtime::Task<Result<std::unique_ptr<Log>>> Log::open(runtime::World* world, std::string dir,
                                                       wal::Options options, base::Metrics* metrics,
@@ -186,6 +190,7 @@ runtime::Task<Result<void>> Log::recover(std::optional<Tail> base) {
     });
     CO_TRY(read);
     tail_ = durable_;
+    co_await chains_->load();
     co_return Result<void>{};
 }
 
@@ -359,11 +364,13 @@ runtime::Task<Result<void>> Log::check_follows(LogIndex index, std::uint64_t cha
 }
 
 runtime::Task<Result<void>> Log::drop_before(LogIndex index) {
+    co_await chains_->save_up_to(index);
     co_return co_await wal_->drop_before(index.value);
 }
 
 runtime::Task<Result<void>> Log::drop_up_to(Tail base) {
     base_ = base;
+    co_await chains_->save_up_to(base.index);
     co_return co_await wal_->drop_before(base.index.value + 1);
 }
 

@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "base/encoding.h"
 #include "base/hash.h"
+#include "raft/chains.h"
 #include "runtime/sim/simulator.h"
 
 namespace hamster::raft::log_test {
@@ -450,6 +451,120 @@ TEST(RaftLog, CrashesAnywhere) {
         }
     }
     EXPECT_GT(crashes, 100);
+}
+
+// ---- chains of entries that are gone ----------------------------------------------------------
+
+template <class T>
+Task<void> await_into(Task<T> task, T* out) {
+    *out = co_await std::move(task);
+}
+
+struct ChainScene : Scene {
+    explicit ChainScene(std::size_t entry_bytes = 10) {
+        reopen();
+        sim.run_on(machine, append(this, 60, entry_bytes));
+        sim.run_on(machine, read_all(this, &entries));
+    }
+    void reopen() {
+        restart();
+        sim.run_on(machine, open_log(this));
+        chains()->need_from({5});
+    }
+    template <class T>
+    T get(Task<T> task) {
+        T out{};
+        sim.run_on(machine, await_into(std::move(task), &out));
+        return out;
+    }
+    [[nodiscard]] Chains* chains() const { return log->chains(); }
+    [[nodiscard]] Tail tail(std::uint64_t index) const {
+        return {{index}, {1}, entries.at(index - 1).chain()};
+    }
+    // Files have six entries: some of these are the last one of theirs.
+    void compact() {
+        for (const std::uint64_t index : {5U, 12U, 14U, 15U, 30U, 41U, 54U}) {
+            if (machine.is_up()) expect_ok(get(log->drop_up_to(tail(index))));
+        }
+    }
+    void expect_all() {
+        for (std::uint64_t index = 5; index <= 60; ++index) {
+            ASSERT_EQ(get(chains()->at({index})), tail(index).chain) << index;
+        }
+        EXPECT_FALSE(get(chains()->find_gap()));
+    }
+    void fetch_from(ChainScene* other) {
+        while (const auto gap = get(chains()->find_gap())) {
+            ASSERT_TRUE(get(chains()->add(other->get(other->chains()->read_for(*gap)))));
+        }
+    }
+    std::vector<proto::Entry> entries;
+};
+
+TEST(Chains, OutlastTheirEntriesWhereverPowerFails) {
+    bool has_crashed = true;
+    for (std::uint64_t boundary = 1; has_crashed; ++boundary) {
+        ChainScene s;
+        s.machine.crash_at_io(boundary, [&] { s.end(); });
+        s.compact();
+        has_crashed = !s.machine.is_up();
+        s.machine.disarm_crash();
+        s.reopen();
+        expect_ok(s.get(s.log->drop_up_to(s.tail(56))));
+        ASSERT_EQ(s.log->first_index().value, 55U);
+        ASSERT_NO_FATAL_FAILURE(s.expect_all()) << boundary;
+    }
+}
+
+TEST(Chains, TakeNoSpaceWhenNoMemberIsBehind) {
+    ChainScene s;
+    s.compact();
+    s.chains()->need_from({60});
+    s.sim.run_on(s.machine, s.chains()->remove_unneeded());
+    expect_ok(s.get(s.log->drop_up_to(s.tail(59))));
+    EXPECT_TRUE(s.get(s.world->disk.list("raft/chains"))->empty());
+}
+
+TEST(Chains, ComeFromAnotherNodeAfterASnapshotOrDamage) {
+    ChainScene whole;
+    whole.compact();
+    ChainScene s;
+    expect_ok(s.get(s.log->drop_up_to(s.tail(20))));
+    expect_ok(s.get(s.log->reset(s.tail(60))));
+    s.fetch_from(&whole);
+    s.expect_all();
+    s.machine.flip_bit("raft/chains/" + s.machine.durable_names("raft/chains").front(), 200);
+    EXPECT_EQ(s.get(s.chains()->at({7})), 0U);
+    s.fetch_from(&whole);
+    s.expect_all();
+}
+
+TEST(Chains, OfAnotherHistoryAreNeitherBelievedNorGiven) {
+    ChainScene other(11);
+    ChainScene s;
+    s.compact();
+    const auto asked = [&] {
+        return s.get(s.chains()->find_gap()).value_or(proto::ChainsRequest{});
+    };
+    expect_ok(s.get(s.log->reset(other.tail(54))));
+    EXPECT_EQ(s.get(s.chains()->at({50})), 0U);
+    ChainScene before;
+    EXPECT_TRUE(before.get(before.chains()->read_for(asked())).chains().empty());
+    s.fetch_from(&other);
+    EXPECT_EQ(s.get(s.chains()->at({7})), other.tail(7).chain);
+}
+
+TEST(Chains, GoldenFile) {
+    ChainScene s;
+    proto::ChainRun run;
+    run.set_first(3);
+    run.add_chains(10);
+    run.add_chains(11);
+    expect_ok(s.get(s.chains()->add(run)));
+    const auto file = s.machine.durable_content(
+        "raft/chains/0000000000000003000000000000000a0000000000000004000000000000000b");
+    EXPECT_EQ(base::hex_encode(base::as_bytes(file.value_or(""))),
+              "56c94a21fa3cd377080312100a000000000000000b00000000000000");
 }
 
 }  // namespace

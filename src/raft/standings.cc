@@ -76,6 +76,7 @@ void Standings::note(const proto::Standing& theirs, Peer* peer) {
     if (is_further) *heard.mutable_mark() = theirs.now();
     heard.set_run(theirs.run());
     heard.set_turn(theirs.turn());
+    heard.set_kept(theirs.kept());
     heard.clear_is_parted();
     peer->echoed.reset();
     if (theirs.yours().run() != run_) return;

@@ -4,6 +4,7 @@ import os
 import shutil
 import signal
 import subprocess
+from pathlib import Path
 
 import pytest
 from marks import only_full
@@ -171,7 +172,7 @@ def test_two_that_went_on_do_not_overwrite_the_third(three, keeps_third, restart
         for node in (first, second, first):
             assert node.stop() == 0
             node.start()
-    if not has_log:  # no chains can be compared, as after a compaction
+    if not has_log:  # only its store has the chain
         shutil.rmtree(os.path.join(third.data_dir, "meta", "log"))
     third.start(wait=False)
     wait_alarm(third, "histories_differ", third.name)
@@ -189,3 +190,67 @@ def test_two_that_went_on_do_not_overwrite_the_third(three, keeps_third, restart
     for node in three.nodes:
         all_there(node, of_third if keeps_third else of_two)
     wait_for("no alarm", lambda: "histories_differ" not in dict(alarms(first)))
+
+
+def drop_logs(first, second):
+    """Writes until their logs have no entry from before. A leader would keep its log longer."""
+    files = {node: list(Path(node.data_dir).glob("meta/log/*.wal")) for node in (first, second)}
+    path, headers = "/bucket/" + "k" * 1000, {"x-amz-meta-a": "a" * 2000}
+    for leader, follower in (first, second), (second, first):
+        leader.json("transfer-leadership", "-to", leader.name)
+        client = leader.client()
+        for _ in range(10_000):
+            if not any(file.exists() for file in files[follower]):
+                break
+            client.request("PUT", path, headers=headers)
+        else:
+            pytest.fail(f"{follower.name} keeps its log")
+
+
+def chains_of(node):
+    return list(Path(node.data_dir).glob("meta/chains/*"))
+
+
+@pytest.mark.full
+def test_two_that_dropped_their_logs_and_runs_do_not_overwrite_the_third(three):
+    first, second, third = three.nodes
+    take_snapshot(three, first)
+    take_snapshot(three, second)
+    of_third = put(third, "third", size=0)
+    lead_once(three, third)
+    first.kill()
+    second.kill()
+    assert third.stop() == 0
+    set_back(first)
+    set_back(second)
+    start(first, second)
+    drop_logs(first, second)
+    assert first.stop() == 0 and second.stop() == 0
+    for node in (first, second):
+        os.remove(Path(node.data_dir, "cluster.witness"))
+    for path in chains_of(first):  # it gets them from the other one
+        path.unlink()
+    start(first, second)
+    third.start(wait=False)
+    wait_alarm(third, "histories_differ", third.name)
+    for node in (first, second):
+        wait_alarm(node, "histories_differ", node.name)
+    for node in three.nodes:
+        assert node.stop() == 0
+    assert third.verb("recover", "-force").returncode == 0
+    all_there(third.start(), of_third)
+
+
+@pytest.mark.full
+def test_a_node_that_was_only_away_gets_a_snapshot(three):
+    first, second, third = three.nodes
+    third.kill()
+    three.wait_voters(2)
+    stored = put(first, "while", size=0)
+    drop_logs(first, second)
+    assert chains_of(first) and chains_of(second)
+    third.start()
+    three.wait_voters(3)
+    all_there(third, stored)
+    assert "installed a snapshot" in third.log()
+    wait_for("no chains", lambda: not any(map(chains_of, three.nodes)))

@@ -10,6 +10,7 @@
 
 #include "cluster/membership/own_runs.h"
 #include "cluster/membership/witness_file.h"
+#include "raft/chains.h"
 
 namespace hamster::cluster {
 
@@ -17,7 +18,7 @@ using runtime::Task;
 
 namespace {
 
-constexpr runtime::Micros kWitnessNap = std::chrono::milliseconds(100);
+constexpr runtime::Micros kWitnessLooksEvery = std::chrono::milliseconds(100);
 // Members that Raft gives nothing to say to each other know this late how far the other one is.
 constexpr runtime::Micros kStandingEvery = std::chrono::seconds(1);
 // And a power cut makes a node forget this much. A cluster at rest writes nothing.
@@ -40,13 +41,15 @@ Task<Result<std::string>> answer_runs(meta::Replica* replica, const proto::Witne
 
 }  // namespace
 
-Witness::Witness(runtime::World* control, Cluster* cluster, meta::Replica* replica, NodeId self,
-                 proto::Witnessed stored)
+Witness::Witness(runtime::World* control, jobs::Runner* runner, Cluster* cluster,
+                 meta::Replica* replica, NodeId self, proto::Witnessed stored)
     : control_(control),
       cluster_(cluster),
       replica_(replica),
       self_(self),
-      file_(std::move(stored)) {}
+      file_(std::move(stored)),
+      chains_(&cluster->links(), replica, self),
+      jobs_(runner) {}
 
 void Witness::start() {
     for (const proto::Witnessed::Member& member : file_.members()) {
@@ -62,7 +65,7 @@ void Witness::start() {
     const std::uint64_t run = control_->random.next() & ~kRunIsStored;
     standings_.begin_run(run, std::max(file_.floor(), file_.life()), start);
     note_run(self_, run, start, &file_);
-    // No message passes until store_loop() has tried to store this run.
+    // No message passes until keep_stored() has tried to store this run.
     checks_[self_] = {run, !standings_.peers().empty()};
     cluster_->links().attach(this);
     cluster_->links().answer(kCompare, [this](NodeId from, std::string payload) {
@@ -74,8 +77,16 @@ void Witness::start() {
     cluster_->links().answer(kCheckRuns, [this](NodeId, std::string payload) {
         return answer_runs(replica_, &file_, self_, std::move(payload));
     });
-    runtime::spawn(control_->executor, gate_, "witness tell", tell_loop());
-    runtime::spawn(control_->executor, gate_, "witness store", store_loop());
+    follow_slowest();
+    jobs_.add({.name = "witness-tell",
+               .is_chore = true,
+               .every = kWitnessLooksEvery,
+               .step = [this](jobs::Job*) { return tell_all(); }});
+    jobs_.add({.name = "witness-store",
+               .is_chore = true,
+               .every = kStoreWitnessedEvery,
+               .step = [this](jobs::Job*) { return keep_stored(); }});
+    chains_.start(&jobs_);
 }
 
 void Witness::watch(Shards shards) {
@@ -84,9 +95,10 @@ void Witness::watch(Shards shards) {
 }
 
 Task<void> Witness::stop() {
-    stopping_ = true;
+    stop_.request();
+    co_await jobs_.stop();
     co_await gate_.close();
-    co_await store();
+    (void)co_await store();
 }
 
 // A node that has returned without its metadata begins with nothing, and rightly so.
@@ -103,6 +115,7 @@ bool Witness::lets_out(const NodeId& to, proto::RaftMessage* message) {
     if (checks_[self_].is_under_way) return false;
     follow_floor();
     if (is_mute_ || !standings_.stamp(to, core(), message->mutable_standing())) return false;
+    message->mutable_standing()->set_all_kept(std::min(all_kept_, core().kept().value));
     tell_at_[to] = now() + kStandingEvery;
     return true;
 }
@@ -129,7 +142,10 @@ bool Witness::lets_in(const NodeId& from, const proto::RaftMessage& message) {
     if (finding == Finding::kSenderIsPast) return false;
     parted_.erase(from);
     if (message.vote_reply().is_weak()) weak_at_[from] = now();
-    if (is_checked(from, theirs)) return has_body;
+    if (is_checked(from, theirs)) {
+        if (from == core().leader()) leaders_all_kept_ = theirs.all_kept();
+        return has_body;
+    }
     // What was heard of its earlier run is the evidence, and stays until the check has ended.
     if (before && before->has_mark() && !before->is_parted()) standings_.remember(from, *before);
     return false;
@@ -141,18 +157,32 @@ bool Witness::shuns(const NodeId& node) const {
            (peer != standings_.peers().end() && peer->second.heard.is_parted());
 }
 
+// The leader hears all members, and sooner than they hear each other.
+void Witness::follow_slowest() {
+    all_kept_ = UINT64_MAX;
+    const auto count = [this](const NodeId& id) {
+        if (id == self_) return;
+        const auto peer = standings_.peers().find(id);
+        const bool is_heard = peer != standings_.peers().end();
+        all_kept_ = is_heard ? std::min(all_kept_, peer->second.heard.kept()) : 0;
+    };
+    std::ranges::for_each(core().members().voters, count);
+    std::ranges::for_each(core().members().learners, count);
+    for (const auto& [id, node] : cluster_->roster().nodes()) count(id);  // also those that return
+    replica_->driver().log().chains()->need_from({std::max(all_kept_, leaders_all_kept_)});
+}
+
 // The first round goes out at the start, an election's time before this node asks for votes.
-Task<void> Witness::tell_loop() {
-    while (!stopping_) {
-        const raft::Members& members = core().members();
-        for (const auto& [id, node] : cluster_->roster().nodes()) {
-            const bool matters = members.is_voter(self_) || members.is_voter(id);
-            if (id == self_ || !matters || now() < tell_at_[id]) continue;
-            if (!standings_.is_told(id, core()) || shuns(id)) tell(id, true);
-        }
-        review_return();
-        co_await control_->clock.sleep(kWitnessNap);
+jobs::Step Witness::tell_all() {
+    const raft::Members& members = core().members();
+    for (const auto& [id, node] : cluster_->roster().nodes()) {
+        const bool matters = members.is_voter(self_) || members.is_voter(id);
+        if (id == self_ || !matters || now() < tell_at_[id]) continue;
+        if (!standings_.is_told(id, core()) || shuns(id)) tell(id, true);
     }
+    follow_slowest();
+    review_return();
+    co_return jobs::Next::idle();
 }
 
 void Witness::tell(const NodeId& to, bool wants_answer) {
@@ -163,29 +193,24 @@ void Witness::tell(const NodeId& to, bool wants_answer) {
     cluster_->links().send(std::move(message));
 }
 
-Task<void> Witness::store_loop() {
+jobs::Step Witness::keep_stored() {
     if (checks_[self_].is_under_way) {
         const proto::Mark start = file_.members().rbegin()->heard().mark();
         is_stored_ = false;
-        co_await store();
+        (void)co_await store();
         if (is_stored_) {
             standings_.begin_run(checks_[self_].run | kRunIsStored, start.life(),
                                  {{start.term()}, start.has_voted(), {start.index()}});
         }
         checks_[self_].is_under_way = false;
     }
-    runtime::Time store_at{};
-    while (!stopping_) {
-        if (now() >= store_at) {
-            co_await store();
-            store_at = now() + kStoreWitnessedEvery;
-        }
-        co_await control_->clock.sleep(kWitnessNap);
-    }
+    auto stored = co_await store();
+    CO_TRY(stored);
+    co_return jobs::Next::idle();
 }
 
-// A write that fails is tried again with the next call. The log and the shards tell of a bad disk.
-Task<void> Witness::store() {
+// A write that fails is tried again with the next call.
+Task<Result<void>> Witness::store() {
     co_await one_store_.acquire(1);
     keep_only_runs(self_, &file_);
     const int runs = file_.members_size();
@@ -198,15 +223,17 @@ Task<void> Witness::store() {
     const raft::LogIndex kept = core().kept();
     const bool has_news = !is_stored_ || stored_changes_ != standings_.changes() ||
                           (file_.members_size() > runs && kept.value > file_.kept_index());
+    Result<void> stored;
     if (has_news && cluster_->homecoming().takes_part()) {
         file_.set_kept_index(kept.value);
         file_.set_kept_term(core().log().term_at(kept).value_or(base::Term{}).value);
         stored_changes_ = standings_.changes();
         is_stored_ = true;
-        auto stored = co_await store_witnessed(&control_->disk, file_);
+        stored = co_await store_witnessed(&control_->disk, file_);
         if (!stored) is_stored_ = false;
     }
     one_store_.release(1);
+    co_return stored;
 }
 
 void Witness::add_notes(std::vector<std::string>* notes) const {

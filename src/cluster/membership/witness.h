@@ -11,9 +11,12 @@
 #include <vector>
 
 #include "cluster/cluster.h"
+#include "cluster/membership/chain_keeper.h"
+#include "jobs/runner.h"
 #include "proto/cluster.pb.h"
 #include "proto/raft.pb.h"
 #include "raft/standings.h"
+#include "runtime/stop.h"
 #include "runtime/sync.h"
 
 namespace hamster::cluster {
@@ -29,8 +32,8 @@ class Witness final : public RaftScreen {
     };
 
     // The pointers outlive it. `stored`: of load_witnessed().
-    Witness(runtime::World* control, Cluster* cluster, meta::Replica* replica, NodeId self,
-            proto::Witnessed stored);
+    Witness(runtime::World* control, jobs::Runner* runner, Cluster* cluster, meta::Replica* replica,
+            NodeId self, proto::Witnessed stored);
 
     // Right after Cluster::attach(), before any message can arrive.
     void start();
@@ -52,14 +55,15 @@ class Witness final : public RaftScreen {
     [[nodiscard]] const raft::Core& core() const { return replica_->driver().core(); }
     [[nodiscard]] runtime::Time now() const { return control_->clock.now(); }
     void follow_floor();
-    runtime::Task<void> tell_loop();
+    void follow_slowest();
+    jobs::Step tell_all();
     void tell(const NodeId& to, bool wants_answer);
-    runtime::Task<void> store_loop();
-    runtime::Task<void> store();
+    jobs::Step keep_stored();
+    runtime::Task<Result<void>> store();
 
     // witness_return.cc
     bool is_checked(const NodeId& peer, const proto::Standing& theirs);
-    runtime::Task<void> check_history(NodeId peer, raft::LogIndex common);
+    runtime::Task<void> check_history(NodeId peer, raft::LogIndex common, bool is_first);
     runtime::Task<Result<std::string>> answer_check(std::string payload);
     void suspect_self(const NodeId& witness, const proto::Standing& shown);
     runtime::Task<void> examine_self(NodeId witness, proto::Standing shown);
@@ -80,7 +84,10 @@ class Witness final : public RaftScreen {
     std::map<NodeId, runtime::Time> weak_at_;  // when its last weak vote came
     struct Check {
         std::uint64_t run = 0;
-        bool is_under_way = false;
+        bool is_under_way = false;  // the first one of this run; no message passes meanwhile
+        // This node had committed so far when it met the run. 0: they have compared that entry.
+        raft::LogIndex unproven{};
+        bool is_proving = false;
     };
     std::map<NodeId, Check> checks_;
     // Witnesses that have other entries than this node, and when to compare again.
@@ -90,7 +97,11 @@ class Witness final : public RaftScreen {
     bool is_stored_ = true;             // but for what follows
     std::uint64_t stored_changes_ = 0;  // of standings_
     runtime::Semaphore one_store_{1};
-    bool stopping_ = false;
+    std::uint64_t all_kept_ = 0;  // by what the members have told this node
+    std::uint64_t leaders_all_kept_ = 0;
+    ChainKeeper chains_;
+    jobs::Group jobs_;
+    runtime::Stop stop_;
     runtime::Gate gate_;
 };
 

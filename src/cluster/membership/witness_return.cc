@@ -32,21 +32,28 @@ void log_parting(const std::string& other) {
 }  // namespace
 
 // Nodes from the past that have gone on, and were restarted, are behind nothing that was heard of
-// them. So before this node follows a process that is ahead of it, the two compare once.
+// them. So before this node follows a process that is ahead of it, the two compare. A process that
+// is behind compares when it has come as far as this node was.
 bool Witness::is_checked(const NodeId& peer, const proto::Standing& theirs) {
     Check& check = checks_[peer];
-    if (check.is_under_way || check.run == theirs.run()) return !check.is_under_way;
-    check.run = theirs.run();
+    if (check.is_under_way) return false;
     const raft::LogIndex common{std::min(core().kept().value, theirs.kept())};
-    const bool is_ahead = theirs.kept() > common.value || theirs.now().term() > core().term().value;
-    if (!is_ahead || common.value == 0 || stopping_) return true;
-    check.is_under_way = true;
-    runtime::spawn(control_->executor, gate_, "witness check", check_history(peer, common));
-    return false;
+    const bool has_more = theirs.kept() > common.value;
+    const bool is_new = std::exchange(check.run, theirs.run()) != theirs.run();
+    if (is_new) check.unproven = core().kept();
+    if (check.unproven.value == 0 || common.value == 0 || stop_.is_requested()) return true;
+    const bool is_first = is_new && (has_more || theirs.now().term() > core().term().value);
+    if (is_first || (common >= check.unproven && !check.is_proving)) {
+        (is_first ? check.is_under_way : check.is_proving) = true;
+        runtime::spawn(control_->executor, gate_, "witness check",
+                       check_history(peer, common, is_first));
+    }
+    return !is_first && !has_more;
 }
 
 // Without an answer, its next message begins the check anew: a snapshot of it would replace all.
-Task<void> Witness::check_history(NodeId peer, raft::LogIndex common) {
+Task<void> Witness::check_history(NodeId peer, raft::LogIndex common, bool is_first) {
+    const std::uint64_t run = checks_[peer].run;
     const std::uint64_t chain = co_await replica_->chain_at(common);
     proto::CompareRequest request;
     request.set_index(common.value);
@@ -54,27 +61,32 @@ Task<void> Witness::check_history(NodeId peer, raft::LogIndex common) {
     auto answer = co_await cluster_->links().call(peer, kCheckHistory, request.SerializeAsString(),
                                                   kCheckHistoryWithin);
     proto::CompareReply reply;
-    if (answer && reply.ParseFromString(*answer) && !reply.is_parted()) {
+    if (is_first && answer && reply.ParseFromString(*answer) && !reply.is_parted()) {
         proto::Standing known;
         known.set_kept(chain == 0 ? 0 : common.value);
         *known.mutable_yours() = standings_.peers().at(peer).heard;
         answer = co_await cluster_->links().call(peer, kCheckRuns, known.SerializeAsString(),
                                                  kCheckHistoryWithin);
     }
+    Check& check = checks_[peer];
+    (is_first ? check.is_under_way : check.is_proving) = false;
+    if (check.run != run) co_return;
     if (!answer || !reply.ParseFromString(*answer)) {
-        checks_[peer].run = 0;
+        if (is_first) check.run = 0;
     } else if (reply.is_parted()) {
         log_parting(cluster_->roster().name_of(peer));
         standings_.set_parted(peer, true);
+    } else if (common >= check.unproven) {
+        check.unproven = {};
     }
-    checks_[peer].is_under_way = false;
 }
 
 Task<Result<std::string>> Witness::answer_check(std::string payload) {
     proto::CompareRequest request;
     if (!request.ParseFromString(payload)) co_return fail(Code::kInvalid, "unreadable request");
     const raft::LogIndex common{request.index()};
-    const std::uint64_t chain = co_await replica_->chain_at(common);
+    auto found = co_await chains_.chain_at(common);
+    CO_TRY_ASSIGN(const std::uint64_t chain, found);
     proto::CompareReply reply;
     reply.set_is_parted(chain != 0 && request.chain() != 0 && chain != request.chain());
     co_return reply.SerializeAsString();
@@ -82,7 +94,7 @@ Task<Result<std::string>> Witness::answer_check(std::string payload) {
 
 // A side that is known to have parted goes on: it may be the one that serves the clients.
 void Witness::suspect_self(const NodeId& witness, const proto::Standing& shown) {
-    if (is_examining_ || stopping_ || replica_->driver().failure()) return;
+    if (is_examining_ || stop_.is_requested() || replica_->driver().failure()) return;
     const auto parted = parted_.find(witness);
     if (parted != parted_.end() && now() < parted->second) return;
     is_examining_ = true;
@@ -100,7 +112,7 @@ Task<void> Witness::examine_self(NodeId witness, proto::Standing shown) {
         is_mute_ = true;
         co_await come_back(witness, std::move(shown));
     }
-    is_mute_ = is_mute_ && stopping_;
+    is_mute_ = is_mute_ && stop_.is_requested();
     is_examining_ = false;
 }
 
@@ -113,18 +125,18 @@ Task<bool> Witness::has_parted_from(NodeId witness, proto::Standing shown) {
     request.set_is_lone(core().members().is_lone_voter(self_));
     const std::uint64_t chain = co_await replica_->chain_at(common);
     request.set_chain(chain);
-    for (int i = 0; i < kCompareTries && !stopping_; ++i) {
+    for (int i = 0; i < kCompareTries && !stop_.is_requested(); ++i) {
         auto answer = co_await cluster_->links().call(witness, kCompare,
                                                       request.SerializeAsString(), kCompareWithin);
         proto::CompareReply reply;
         if (answer && reply.ParseFromString(*answer)) co_return reply.is_parted();
         if (!request.has_gone_on()) break;
-        co_await control_->clock.sleep(kComeBackAgain);
+        co_await stop_.sleep(&control_->clock, kComeBackAgain);
     }
     co_return shown.yours().is_parted();
 }
 
-// If a log no longer has the entry: who has gone on, while this node has a leader, has had its
+// If a chain is not known any more: who has gone on, while this node has a leader, has had its
 // entries from that leader, unless it needs none.
 Task<Result<std::string>> Witness::answer_compare(NodeId from, std::string payload) {
     proto::CompareRequest request;
@@ -162,13 +174,13 @@ Task<void> Witness::come_back(NodeId witness, proto::Standing shown) {
     file_.clear_members();  // what its earlier runs have forgotten is owned now
     file_.set_life(std::max(standings_.life(), known.life()));
     if (shards_.doubt) shards_.doubt();
-    while (!stopping_ && !replica_->driver().failure()) {
+    while (!stop_.is_requested() && !replica_->driver().failure()) {
         const base::Term term{std::max(core().term().value, known.term()) + 1};
         if (back.term() != term.value) {
             back.set_term(term.value);
             *file_.mutable_last_return() = back;
             is_stored_ = false;
-            co_await store();
+            (void)co_await store();
         } else if (replica_->come_back(term, {back.needed()})) {
             const std::uint64_t run = control_->random.next() & ~kRunIsStored;
             standings_.begin_run(run, file_.life(), {term, false, {}});
@@ -177,7 +189,7 @@ Task<void> Witness::come_back(NodeId witness, proto::Standing shown) {
             if (shards_.doubt) shards_.doubt();
             break;
         } else {
-            co_await control_->clock.sleep(kComeBackAgain);
+            co_await stop_.sleep(&control_->clock, kComeBackAgain);
         }
     }
 }

@@ -5,6 +5,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "raft/chains.h"
 
 namespace hamster::raft {
 
@@ -235,18 +236,11 @@ bool Driver::come_back(Term term, LogIndex needed) {
 }
 
 Task<std::uint64_t> Driver::chain_at(LogIndex index) {
-    std::uint64_t chain = 0;
-    const bool is_there = index >= log_->first_index() && index <= core_->kept();
-    if (failed_ || stopping_ || installing_ || !is_there) co_return chain;
-    auto visit = [&chain](const Entry& entry) -> Result<void> {
-        chain = entry.chain();
-        return {};
-    };
-    const LogIndex behind{index.value + 1};
+    if (failed_ || stopping_ || index > core_->kept()) co_return 0;
     gate_.enter();
-    auto read = co_await log_->read(index, behind, std::move(visit));
+    const std::uint64_t chain = co_await log_->chains()->at(index);
     gate_.leave();
-    co_return read ? chain : 0;
+    co_return chain;
 }
 
 void Driver::give_up(const Error& error) {
