@@ -6,10 +6,10 @@ hamster_room(cli
         offline.cc ownership.cc provider_fetch.cc question.cc run.cc serve_options.cc
         test_settings.cc
         terminal.cc verbs.cc
-        config/configure.cc config/names.cc config/root_keys.cc config/sources.cc config/warnings.cc
+        config/configure.cc config/in_force.cc config/names.cc config/root_keys.cc config/sources.cc config/warnings.cc
         verbs/config.cc verbs/health.cc text/man_page.cc
         metrics/chart.cc metrics/figures.cc metrics/metrics_text.cc metrics/overview.cc
-        metrics/overview_text.cc metrics/screen.cc verbs/metrics.cc verbs/top.cc
+        metrics/overview_text.cc metrics/screen.cc verbs/jobs.cc verbs/report.cc verbs/metrics.cc verbs/top.cc
         pipe.cc text/record_text.cc verbs/audit.cc verbs/events.cc
         remote/diagnosis.cc remote/endpoint.cc remote/guarded_output.cc
         text/alarm_text.cc text/durability_text.cc

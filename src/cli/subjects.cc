@@ -15,6 +15,7 @@ namespace {
 constexpr Example kDailyExamples[] = {
     {"status"},
     {"status -check -quiet", "From cron: print nothing while all is well"},
+    {"jobs"},
     {"top"},
     {"usage -bucket photos"},
     {"metrics -history 6h"},
@@ -68,6 +69,7 @@ constexpr Example kUndoExamples[] = {
 
 constexpr Example kReplicationExamples[] = {
     {"replication status"},
+    {"jobs", "See what a copy waits for, and how long it still takes"},
     {"replication accept photos"},
     {"remote add far https://s3.far.example.com"},
     {"replication add photos far"},
@@ -146,6 +148,7 @@ constexpr Example kSetupExamples[] = {
 
 constexpr Example kTroubleExamples[] = {
     {"status", "Begin here: each alarm says what to do"},
+    {"report"},
     {"objects -lost"},
     {"scrub"},
     {"put-back ./cat.jpg -bucket photos -key cat.jpg -version-id null"},

@@ -116,6 +116,7 @@ SCRIPT = {
 }
 # What these show differs from moment to moment.
 WATCHING = ["status", "status -check", "metrics", "metrics -history 1m", "top -frames 1"]
+WATCHING += ["jobs", "report -"]
 ON_THE_NODE = [
     *["init", "join", "serve", "hold-level", "backup-metadata", "recover", "retention release"],
     *["accept-time", "put-back", "accept-loss", "config check", "health"],

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/address.h"
+#include "cli/config/in_force.h"
 #include "cli/config/names.h"
 #include "cli/config/sources.h"
 #include "cli/config/warnings.h"
@@ -24,21 +25,6 @@ namespace hamster::cli {
 
 namespace {
 
-struct InForce {
-    std::string name;
-    std::string variable;
-    std::string value;   // empty: not set
-    std::string source;  // flag, variable, file or default
-    std::string from;    // which one
-    admin::Fields fields() {
-        return {{"name", &name},
-                {"variable", &variable},
-                {"value", &value},
-                {"source", &source},
-                {"from", &from}};
-    }
-};
-
 struct CheckedConfig {
     bool ok = false;
     std::string error;
@@ -53,60 +39,6 @@ struct CheckedConfig {
                 {"warnings", &warnings}};
     }
 };
-
-InForce flag_in_force(const SettingName& setting, const Args& args) {
-    const std::string_view flag = setting.flag->name;
-    InForce row{setting.in_file(), setting.variable, args.value(flag).value_or(""), "default", ""};
-    if (setting.holds == Holds::kSwitch) row.value = args.is_on(flag) ? "true" : "false";
-    if (!args.was_said(flag)) return row;
-    row.from = args.source_of(flag);
-    row.source = find_setting(row.from) != nullptr ? "variable" : "file";
-    if (row.from.empty()) {
-        row.source = "flag";
-        row.from = fmt::format("-{}", flag);
-    }
-    return row;
-}
-
-InForce variable_in_force(const SettingName& setting, const Args& args) {
-    InForce row{setting.in_file(), setting.variable, "", "default", ""};
-    const bool is_file = setting.variable.ends_with(kFileSuffix);
-    const std::string secret =
-        setting.variable.substr(0, setting.variable.size() - (is_file ? kFileSuffix.size() : 0));
-    const auto found = args.sources->find_secret(secret);
-    if (!found || found->variable != setting.variable) return row;
-    // What is set, but loses, is not in force.
-    const bool is_minio = secret.starts_with("MINIO_");
-    if (is_minio && args.sources->find_secret("HAMSTER_ACCESS_KEY_ID")) return row;
-    if ((is_minio || secret.contains("_ACCESS_KEY")) && args.was_given("root-key-file")) return row;
-    row.value = found->value;
-    // Somebody may have put the secret where its path belongs.
-    std::error_code ignored;
-    if (is_file && !row.value.starts_with('/') && !std::filesystem::exists(row.value, ignored)) {
-        row.value = "(hidden)";
-    }
-    row.source = found->place.empty() ? "variable" : "file";
-    row.from = found->source();
-    return row;
-}
-
-std::vector<InForce> settings_in_force(const Args& args, const Result<node::Options>& options) {
-    std::vector<InForce> rows;
-    rows.reserve(setting_names().size());
-    for (const SettingName& setting : setting_names()) {
-        InForce row = setting.flag != nullptr ? flag_in_force(setting, args)
-                                              : variable_in_force(setting, args);
-        if (setting.holds == Holds::kSecret && !row.value.empty()) row.value = "(hidden)";
-        if (row.name == "admin" && row.value.empty() && options) row.value = options->admin_address;
-        rows.push_back(row);
-        // Programs may look for the old name.
-        if (setting.old_variable.empty() || !args.is_on("json")) continue;
-        row.name = SettingName{setting.old_variable}.in_file();
-        row.variable = setting.old_variable;
-        rows.push_back(std::move(row));
-    }
-    return rows;
-}
 
 // `serve` finds this out only when it has opened the store.
 Result<void> check_certificate(const node::Options& options) {
@@ -233,9 +165,9 @@ int run_config_check(const Args& args, Terminal& terminal) {
         verdict =
             options ? check_what_serve_opens(args, *options) : std::unexpected(options.error());
     }
-    const CheckedConfig checked{verdict.has_value(), verdict ? "" : verdict.error().context,
-                                args.sources->path(), settings_in_force(args, options),
-                                warnings_of_check(args, terminal)};
+    const CheckedConfig checked{
+        verdict.has_value(), verdict ? "" : verdict.error().context, args.sources->path(),
+        settings_in_force(args, options, args.is_on("json")), warnings_of_check(args, terminal)};
     show(args, terminal, admin::to_json(checked), checked_text(checked));
     terminal.out.flush();
     return verdict ? kExitOk : report_error(terminal, verdict.error(), kExitUsage);

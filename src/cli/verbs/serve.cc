@@ -14,11 +14,13 @@
 #include <utility>
 
 #include "base/log.h"
+#include "cli/config/in_force.h"
 #include "cli/config/root_keys.h"
 #include "cli/config/warnings.h"
 #include "cli/file_watch.h"
 #include "cli/ownership.h"
 #include "cli/serve_options.h"
+#include "cli/system_facts.h"
 #include "cli/text/first_commands.h"
 #include "node/failed_disk.h"
 #include "node/form.h"
@@ -273,6 +275,10 @@ int run_serve(const Args& args, Terminal& terminal) {
         return report_error(terminal, options.error(), may_pass ? kExitFailed : kExitUsage);
     }
     fit_to_process(&*options);
+    options->system = system_facts();
+    for (const InForce& setting : settings_in_force(args, options)) {
+        if (setting.source != "default") options->settings[setting.name] = setting.value;
+    }
     if (options->reconcile.allows_short_days) {
         LOG_WARN(
             "cli",

@@ -1856,6 +1856,17 @@ export const t = {
   },
 
   // Users, groups, policies, roles, providers, and one's own keys.
+  jobs: {
+    title: "Jobs",
+    job: "Job",
+    node: "Node",
+    state: "State",
+    progress: "Done",
+    note: "Why it waits or fails",
+    all: "Also show idle jobs and chores",
+    notListed: "The jobs could not be listed",
+  },
+
   access: {
     myKeys: "My keys",
     title: "Access",

@@ -20,6 +20,7 @@ import {
   toneOfDisk,
 } from "./facts";
 import { Graphs } from "./graphs";
+import { Jobs } from "./jobs";
 import { Retention } from "./retention";
 import { WithStatus } from "./status";
 import { UnsafeObjects } from "./unsafe_objects";
@@ -112,6 +113,7 @@ interface View {
 
 const VIEWS: View[] = [
   { path: [], label: t.operator.overview, needs: "admin:GetStatus", Content: Overview },
+  { path: ["jobs"], label: t.jobs.title, needs: "admin:ListJobs", Content: Jobs },
   { path: ["usage"], label: t.operator.usage, needs: "admin:ListUsage", Content: Usage },
   {
     path: ["objects"],

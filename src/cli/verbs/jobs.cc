@@ -1,0 +1,76 @@
+// jobs: the background work of all nodes.
+#include "admin/ops/jobs.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "base/shown_text.h"
+#include "base/units.h"
+#include "cli/control_client.h"
+#include "cli/metrics/figures.h"
+#include "cli/verbs.h"
+
+namespace hamster::cli {
+
+namespace {
+
+std::string jobs_table(const std::vector<admin::JobStatus>& jobs) {
+    std::vector<figures::Row> rows{{"JOB", "NODE", "STATE", "DONE", "TIME LEFT"}};
+    for (const admin::JobStatus& job : jobs) {
+        figures::Row row{job.subject.empty() ? job.name : job.name + " " + job.subject, job.node, job.state,
+                         job.progress, job.seconds_left ? base::duration_text(*job.seconds_left) : ""};
+        for (std::string& cell : row) cell = base::shown_text(cell);
+        rows.push_back(std::move(row));
+    }
+    const std::vector<std::string> lines = figures::aligned(rows, rows.front().size());
+    std::string text = lines.front();
+    for (std::size_t i = 0; i < jobs.size(); ++i) {
+        text += "\n" + lines[i + 1];
+        if (!jobs[i].note.empty()) text += "\n    " + base::shown_text(jobs[i].note);
+    }
+    return text;
+}
+
+std::string jobs_text(const admin::JobList& list, bool shows_all) {
+    std::string text = base::shown_text(list.summary);
+    for (const std::string& doubt : list.not_known) text += "\n" + base::shown_text(doubt);
+    std::vector<admin::JobStatus> shown = list.jobs;
+    std::erase_if(shown, [=](const auto& job) { return !shows_all && job.state == "idle"; });
+    if (!shown.empty()) text += "\n\n" + jobs_table(shown);
+    if (const std::size_t idle = list.jobs.size() - shown.size(); idle > 0) {
+        text += fmt::format("\n\n-all also shows {}, and the chores.", base::count_text(idle, "idle job"));
+    }
+    return text;
+}
+
+int run_jobs(const Args& args, Terminal& terminal) {
+    const bool shows_all = args.is_on("all");
+    const auto list = ask(args, admin::list_jobs, {shows_all, args.value("node").value_or("")});
+    if (!list) return report_failure(terminal, list.error());
+    show(args, terminal, list->as_sent, jobs_text(*list, shows_all));
+    const auto is_silent = [](const admin::AskedNode& node) { return node.silent.has_value(); };
+    return std::ranges::all_of(list->nodes, is_silent) ? kExitFailed : kExitOk;
+}
+
+constexpr Flag kJobsFlags[] = {
+    kAskedNode,
+    {"all", "", "also show idle jobs, and the chores that keep a node going", ""},
+    {"node", "NAME", "show only the jobs of this node", ""},
+    kJson};
+constexpr std::string_view kJobsLesson =
+    "Jobs are repair, moves, scrub, import, replication and all other background\n"
+    "work. A line below a job says why it waits or fails. A job that should advance\n"
+    "and does not is `stalled`, and `hamster status` has an alarm for it.\n";
+
+constexpr Verb kJobsVerbs[] = {
+    {"jobs", "", "Show background work: how far it is, and why it waits", kJobsFlags, run_jobs, kJobsLesson},
+};
+
+}  // namespace
+
+std::span<const Verb> jobs_verbs() { return kJobsVerbs; }
+
+}  // namespace hamster::cli
