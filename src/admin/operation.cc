@@ -147,8 +147,8 @@ const Operation kOperations[] = {
     // All nodes
     row("ListJobs", "POST /v1/jobs", "admin:ListJobs", kCluster, kReads | kAfterStart | kLongAnswer,
         list_jobs, "Show the background work of all nodes"),
-    row("MakeReport", "GET /v1/report", "admin:MakeReport", kCluster,
-        kReads | kAfterStart | kLongAnswer, make_report,
+    row("GetReport", "GET /v1/report", "admin:GetReport", kCluster,
+        kReads | kAfterStart | kLongAnswer, get_report,
         "Gather what a bug report needs from all nodes"),
     row("GetMetrics", "POST /v1/metrics", "admin:GetMetrics", kCluster,
         kReads | kAfterStart | kLongAnswer, get_metrics, "Show the metrics of all nodes"),

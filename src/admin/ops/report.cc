@@ -70,7 +70,7 @@ Task<Result<std::string>> answer_report(Backend* node) {
     co_return boost::json::serialize(to_json(std::move(own)));
 }
 
-Task<Result<BugReport>> make_report(WholeCall* node, Nothing /*request*/) {
+Task<Result<BugReport>> get_report(WholeCall* node, Nothing /*request*/) {
     BugReport report{.time = base::iso8601(node->metadata->clocks_now())};
     MetricsCall metrics(node->whole);
     std::vector<FromNode<std::string>> answers;

@@ -45,7 +45,7 @@ struct BugReport {
                 {"history", &history}};
     }
 };
-runtime::Task<Result<BugReport>> make_report(WholeCall* node, Nothing request);
+runtime::Task<Result<BugReport>> get_report(WholeCall* node, Nothing request);
 
 // The answer to cluster::kReport.
 runtime::Task<Result<std::string>> answer_report(Backend* node);

@@ -232,9 +232,9 @@ constexpr std::string_view kReplicationAddLesson =
     "\n"
     "If the remote is a Hamster, run `hamster replication accept photos` there first.\n";
 constexpr std::string_view kReplicationVerifyLesson =
-    "The exit code is 1 if a version is missing at the remote, or differs. What is not sent yet,\n"
-    "what is left out on purpose, and what only the remote has, is no fault. With -json, each\n"
-    "page is one line.\n";
+    "The exit code is 1 if a version is missing at the remote, differs, or cannot be compared.\n"
+    "What is not sent yet, what is left out on purpose, and what only the remote has, is no\n"
+    "fault. With -json, each page is one line.\n";
 constexpr std::string_view kReplicationSkipLesson =
     "`hamster replication status` names the failed versions. They are tried again and again, and\n"
     "lifecycle rules wait for them. One call gives up 1,000 of each link at most. The audit log\n"

@@ -28,10 +28,12 @@ std::string indented_json(const boost::json::value& value, const std::string& in
     const std::string inner = indent + " ";
     std::string text(1, flat.front());
     if (value.is_array()) {
-        for (const auto& one : value.get_array()) text += fmt::format("\n{}{},", inner, indented_json(one, inner));
+        for (const auto& one : value.get_array())
+            text += fmt::format("\n{}{},", inner, indented_json(one, inner));
     } else {
         for (const auto& field : value.get_object()) {
-            text += fmt::format("\n{}{}: {},", inner, boost::json::serialize(field.key()), indented_json(field.value(), inner));
+            text += fmt::format("\n{}{}: {},", inner, boost::json::serialize(field.key()),
+                                indented_json(field.value(), inner));
         }
     }
     text.back() = '\n';
@@ -45,7 +47,9 @@ Result<void> write_bug_report(const std::string& path, const std::string& text) 
     if (file) return {};
     const std::string why = std::generic_category().message(errno);
     if (is_made) (void)std::remove(path.c_str());
-    return fail(Code::kIo, fmt::format("cannot write {}: {}. Name another file: hamster report FILE", path, why));
+    return fail(
+        Code::kIo,
+        fmt::format("cannot write {}: {}. Name another file: hamster report FILE", path, why));
 }
 
 // hamster-report-20270105-031500.json
@@ -56,14 +60,16 @@ std::string bug_report_name(std::string time) {
 }
 
 int run_bug_report(const Args& args, Terminal& terminal) {
-    const auto report = ask(args, admin::make_report);
+    const auto report = ask(args, admin::get_report);
     if (!report) {
         const int code = report_failure(terminal, report.error());
-        terminal.err << "Any other node can make the report. If none can, send the node's log and what\n"
-                        "`hamster version -json` and `hamster config check` print. Read them first.\n";
+        terminal.err
+            << "Any other node can make the report. If none can, send the node's log and what\n"
+               "`hamster version -json` and `hamster config check` print. Read them first.\n";
         return code;
     }
-    const std::string path = args.operands().empty() ? bug_report_name(report->time) : args.operands()[0];
+    const std::string path =
+        args.operands().empty() ? bug_report_name(report->time) : args.operands()[0];
     const std::string content = indented_json(report->as_sent) + "\n";
     if (path == "-") {
         terminal.out << content;
@@ -72,11 +78,16 @@ int run_bug_report(const Args& args, Terminal& terminal) {
     const auto written = write_bug_report(path, content);
     if (!written) return report_error(terminal, written.error());
     std::string text = fmt::format("Wrote {}: {}, {}.\n", base::shown_text(path),
-                                   base::count_text(report->nodes.size(), "node"), base::bytes_text(content.size()));
-    for (const std::string& what : report->missing) text += fmt::format("It lacks {}.\n", base::shown_text(what));
-    text += "It holds no secrets and no names of objects. It does name nodes, addresses,\n"
-            "paths, buckets and users: read it before you publish it.";
-    return show(args, terminal, boost::json::object{{"file", path}, {"missing", report->list_as_sent("missing")}}, text);
+                                   base::count_text(report->nodes.size(), "node"),
+                                   base::bytes_text(content.size()));
+    for (const std::string& what : report->missing)
+        text += fmt::format("It lacks {}.\n", base::shown_text(what));
+    text +=
+        "It holds no secrets and no names of objects. It does name nodes, addresses,\n"
+        "paths, buckets and users: read it before you publish it.";
+    return show(args, terminal,
+                boost::json::object{{"file", path}, {"missing", report->list_as_sent("missing")}},
+                text);
 }
 
 constexpr Flag kBugReportFlags[] = {kAskedNode, kJson};
@@ -87,7 +98,8 @@ constexpr std::string_view kBugReportLesson =
     "Without FILE it is hamster-report-DATE-TIME.json. The FILE `-` prints it.\n";
 
 constexpr Verb kBugReportVerbs[] = {
-    {"report", "[FILE]", "Write one file for a bug report, about all nodes", kBugReportFlags, run_bug_report, kBugReportLesson},
+    {"report", "[FILE]", "Write one file for a bug report, about all nodes", kBugReportFlags,
+     run_bug_report, kBugReportLesson},
 };
 
 }  // namespace

@@ -135,7 +135,7 @@ Error destination_error(const proto::Remote& remote, const s3client::Failure& fa
             fmt::format("the remote {}: {}", remote.name(), base::as_valid_utf8(failure.text()))};
 }
 
-Task<Result<void>> meet_for_admin(TransferCall* node, const ReplicatedBucket* found,
+Task<Result<void>> open_for_admin(TransferCall* node, const ReplicatedBucket* found,
                                   std::string remote_bucket, std::uint64_t link,
                                   MetDestination* met) {
     met->context = node->transfers->context_for_admin();
@@ -344,7 +344,7 @@ Task<Result<AddedReplicationRule>> add_replication(TransferCall* node,
     CO_TRY(check_replicated_versioning(*before));
     MetDestination met;
     const auto greeted =
-        co_await meet_for_admin(node, &*before, request.link.remote_bucket, 0, &met);
+        co_await open_for_admin(node, &*before, request.link.remote_bucket, 0, &met);
     CO_TRY(greeted);
     for (int attempt = 0; attempt < kRuleChangeAttempts; ++attempt) {
         auto loaded = co_await load_replicated(node, request.link);
@@ -395,7 +395,7 @@ Task<Result<LinkComparison>> verify_replication(TransferCall* node, LinkComparis
     const proto::Link& link = found.links.front();
     MetDestination met;
     const auto greeted =
-        co_await meet_for_admin(node, &found, link.remote_bucket(), link.number(), &met);
+        co_await open_for_admin(node, &found, link.remote_bucket(), link.number(), &met);
     CO_TRY(greeted);
     const auto page = co_await met.destination->compare(request.after);
     if (!page) co_return std::unexpected(destination_error(found.remote, page.error()));
