@@ -20,6 +20,11 @@ constexpr Micros kLongestRest = std::chrono::minutes(1);
 Step call_step(const Spec* spec, Job* job) { co_return co_await spec->step(job); }
 Task<void> call_resign(const Spec* spec) { co_await spec->resign(); }
 
+// The name is part of the format, so that a bug report keeps it. The subject is its first argument.
+std::string log_format(const Spec& spec, const char* what) {
+    return spec.name + (spec.subject.empty() ? " " : " {0} ") + what;
+}
+
 }  // namespace
 
 Job::Job(runtime::World* control, Spec spec)
@@ -38,7 +43,11 @@ Task<bool> Job::pause(Micros time) const {
 
 void Job::track(const std::function<void(Tracker&, Time)>& change) {
     const std::scoped_lock lock(mutex_);
+    const bool had_failed = tracker_.has_failed();
     change(tracker_, control_->clock.now());
+    if (had_failed && !tracker_.has_failed() && goes_on() && !spec_.is_chore) {
+        LOG_INFO(room_, fmt::runtime(log_format(spec_, "works again")), spec_.subject);
+    }
 }
 
 void Job::advance() { track(&Tracker::note_advance); }
@@ -58,9 +67,7 @@ void Job::note_error(std::string text) {
     if (!is_news) return;
     // Each election makes chores fail for a moment.
     const base::LogLevel level = spec_.is_chore ? base::LogLevel::kInfo : base::LogLevel::kWarn;
-    // The name is part of the format, so that a bug report keeps it.
-    const std::string format = spec_.name + (spec_.subject.empty() ? "" : " {0}") + " fails: {1}";
-    base::log(level, room_, fmt::runtime(format), spec_.subject, text);
+    base::log(level, room_, fmt::runtime(log_format(spec_, "fails: {1}")), spec_.subject, text);
 }
 
 void Job::wake() {

@@ -43,6 +43,7 @@ class Tracker {
     // True if that is news: the job has worked till now, or has failed with another text.
     bool note_error(runtime::Time now, std::string text);
 
+    [[nodiscard]] bool has_failed() const { return standing_.failures > 0; }
     [[nodiscard]] Standing standing(runtime::Time now) const;
 
   private:

@@ -53,7 +53,7 @@ Reconciler::Reconciler(objects::DataPath* data_path, jobs::Runner* runner, Optio
       degraded_gauge_(m->gauge("hamster_degraded_blobs",
                                "Blobs of the cluster that lack a shard, by the last full look")),
       metrics_(m),
-      jobs_(runner) {}
+      jobs_(runner, "objects") {}
 
 void Reconciler::start() {
     const auto walk = jobs_.add(repair_.walk_job());

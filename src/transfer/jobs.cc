@@ -8,7 +8,7 @@
 namespace hamster::transfer {
 
 Jobs::Jobs(runtime::World* control, jobs::Runner* runner, Context context)
-    : context_(std::move(context)), group_(runner) {
+    : context_(std::move(context)), group_(runner, "transfer") {
     context_.is_stopping = [this] { return group_.is_ending(); };
     on_control_ = context_;
     on_control_.world = control;
