@@ -12,7 +12,6 @@
 #include <utility>
 
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "base/units.h"
 #include "cli/offline.h"
 #include "cli/ownership.h"
@@ -133,7 +132,6 @@ bool is_agreed(const Wanted& wanted, const std::string& consequences, Terminal* 
     std::string answer;
     std::getline(std::cin, answer);
     if (answer.ends_with('\r')) answer.pop_back();
-    answer = base::lower_case(answer);
     if (answer != "yes") terminal->err << "hamster: nothing has been changed\n";
     return answer == "yes";
 }
