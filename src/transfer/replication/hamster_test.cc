@@ -6,6 +6,7 @@
 #include "s3/ops/foreign/intake.h"
 #include "s3/testing/front_door.h"
 #include "transfer/replication/hamster_wire.h"
+#include "transfer/replication/other_store.h"
 
 namespace hamster::transfer::hamster_test {
 namespace {
@@ -326,6 +327,29 @@ TEST_F(TwoBuckets, IntakeStoresNothingThatIsNotAsItSays) {
     pair->set_value(std::string(8000, 'v'));
     EXPECT_EQ(code_of(version, "abc"), std::nullopt);
     EXPECT_EQ(ask({.bucket = "src", .key = "imported"}), "abc");
+}
+
+TEST_F(TwoBuckets, AKeyWithTooManyVersionsIsAFaultOnlyUnderARule) {
+    keep_versions("src");
+    proto::Command marker;
+    marker.mutable_delete_object()->set_bucket_id(std::string(id_of("src").view()));
+    marker.mutable_delete_object()->set_key("many");
+    for (std::size_t i = 0; i <= other_store::kMostVersionsOfKey; ++i) commit(marker);
+    add_link();
+    const auto found_between = [this](const char* here, const char* there) {
+        const LinkParts parts{&context, client.get(), nullptr, link, id_of(here), there};
+        const ComparedPage page = wait(other_store::compare_page(&parts, "")).value();
+        EXPECT_EQ(page.differences.size(), 1U);
+        return page.differences.at(0).kind;
+    };
+    EXPECT_EQ(found_between("src", "dst"), Difference::Kind::kUnchecked);
+    EXPECT_EQ(found_between("dst", "src"), Difference::Kind::kKept);
+
+    const auto stored = view().setting(id_of("src"), proto::BucketSetting::kReplication);
+    proto::BucketSetting setting = stored.value().value_or(proto::BucketSetting());
+    setting.mutable_replication()->mutable_rules(0)->set_prefix("other");
+    set("src", setting);
+    EXPECT_EQ(found_between("src", "dst"), Difference::Kind::kKept);
 }
 
 }  // namespace

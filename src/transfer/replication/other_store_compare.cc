@@ -34,6 +34,7 @@ struct VersionThere {
 struct KeySides {
     std::vector<VersionHere> here = {};
     std::vector<VersionThere> there = {};
+    bool has_rule = false;  // the key is here, and under the prefix of a rule of the link
 };
 struct KeysOfPage {
     std::map<std::string, KeySides> keys = {};
@@ -44,10 +45,17 @@ struct KeysOfPage {
     }
 };
 
+bool has_rule_for(const proto::Replication& rules, std::uint64_t link, std::string_view key) {
+    return std::ranges::any_of(rules.rules(), [&](const proto::Replication::Rule& rule) {
+        return rule.link() == link && key.starts_with(rule.prefix());
+    });
+}
+
 // Both sides are read to the end of a key, but never more than kMostVersionsOfKey + 1 of one.
 Result<void> read_keys_here(const meta::View& view, const LinkParts& parts,
                             const std::string& after, KeysOfPage* out) {
-    TRY_ASSIGN(const auto setting, view.setting(parts.bucket, proto::BucketSetting::kReplication));
+    TRY_ASSIGN(const auto stored, view.setting(parts.bucket, proto::BucketSetting::kReplication));
+    const proto::BucketSetting setting = stored.value_or(proto::BucketSetting());
     meta::ListQuery query;
     query.after = after;
     query.limit = kComparedAtOnce;
@@ -64,6 +72,7 @@ Result<void> read_keys_here(const meta::View& view, const LinkParts& parts,
             }
             if (entry.key != key) {
                 key = entry.key;
+                out->keys[key].has_rule = has_rule_for(setting.replication(), parts.link, key);
                 TRY_ASSIGN(const auto rows,
                            meta::owed_of_key(view, parts.link, key, kMostVersionsOfKey));
                 owed.clear();
@@ -75,8 +84,8 @@ Result<void> read_keys_here(const meta::View& view, const LinkParts& parts,
             out->keys[key].here.push_back(
                 {.version = entry.version,
                  .is_owed = owed.contains(meta::place_of(entry.version)),
-                 .is_wanted = setting && meta::is_wanted(setting->replication(), parts.link, key,
-                                                         entry.version)});
+                 .is_wanted =
+                     meta::is_wanted(setting.replication(), parts.link, key, entry.version)});
         }
         if (!page.truncated || page.entries.empty()) return {};
         query.after = key;
@@ -201,7 +210,7 @@ Task<Outcome<>> compare_key(const LinkParts* parts, std::string key, KeySides* s
     using Kind = Difference::Kind;
     if (std::max(sides->here.size(), sides->there.size()) > kMostVersionsOfKey) {
         page->differences.push_back(
-            {.kind = Kind::kUnchecked,
+            {.kind = sides->has_rule ? Kind::kUnchecked : Kind::kKept,
              .key = key,
              .text =
                  fmt::format("not compared: it has more than {} versions", kMostVersionsOfKey)});
