@@ -35,7 +35,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
     {DifferenceKind::kKept, "kept", "kept otherwise", "neutral", true},
     {DifferenceKind::kLeftOut, "left-out", "left out", "neutral", true,
      "Some versions are left out, and are NOT protected there"},
-    {DifferenceKind::kUnchecked, "unchecked", "not compared", "danger", false,
+    {DifferenceKind::kUnchecked, "unchecked", "not compared", "danger", true,
      "Some versions could not be compared"},
 };
 

@@ -99,6 +99,7 @@ TEST(LinkReports, OnlyWhatWasCheckedIsWell) {
         totals.add({.differences = {{.kind = kind}}});
         EXPECT_EQ(totals.verdict(false).tone, tone) << kind;
         EXPECT_EQ(totals.has_fault(), tone == "danger") << kind;
+        EXPECT_TRUE(totals.can_mend || !totals.has_fault()) << kind;
     }
     EXPECT_EQ(LinkTotals().verdict(true).tone, "warning");
 }
