@@ -38,7 +38,9 @@ std::shared_ptr<Job> Group::add(Spec spec) {
         job->has_ended_ = true;
         return job;
     }
-    std::erase_if(runner_->jobs_, [](const auto& weak) { return weak.expired(); });
+    if (runner_->jobs_.size() == runner_->jobs_.capacity()) {  // thousands may come in a row
+        std::erase_if(runner_->jobs_, [](const auto& weak) { return weak.expired(); });
+    }
     runner_->jobs_.push_back(job);
     jobs_.push_back(job);
     const runtime::Executor& control = runner_->control_->executor;
@@ -57,8 +59,9 @@ Task<void> Group::run(std::shared_ptr<Job> job) {
 
 Task<void> Group::follow_leader() {
     for (bool goes_on = true; goes_on;) {
+        const bool leads = runner_->leads();
         for (const std::shared_ptr<Job>& job : jobs_) {
-            if (job->spec_.who == Who::kLeader && !runner_->leads()) job->lose_turn();
+            if (!leads && job->spec_.who == Who::kLeader) job->lose_turn();
         }
         goes_on = co_await stop_.sleep(&runner_->control_->clock, kLookWhoLeadsEvery);
     }

@@ -105,6 +105,16 @@ TEST_F(Jobs, FailuresBackOffAndStall) {
     EXPECT_EQ(job->status().last_error, "no disk");
 }
 
+TEST_F(Jobs, TwoFailuresAroundALongWaitAreNoStall) {
+    answer = Next::waits_for("a node that is down");
+    const auto job = add();
+    for (int failures = 1; failures <= 4; ++failures) {
+        sim.run_for(1h + 1s);
+        job->note_error("no answer");
+        EXPECT_EQ(job->status().is_stalled, failures == 4) << failures;
+    }
+}
+
 TEST_F(Jobs, AStepThatHangsStalls) {
     takes = 24h;
     const auto job = add();

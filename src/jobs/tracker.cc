@@ -17,6 +17,9 @@ constexpr Micros kLongestLook = std::chrono::seconds(2);
 constexpr Micros kEstimateSpan = std::chrono::minutes(1);
 constexpr Micros kFirstEstimateAfter = std::chrono::seconds(2);
 constexpr Micros kLongestEstimate = std::chrono::years(10);
+// A wait between two failures counts towards a stall, but only for so long. A node that is down for
+// a day causes one failure when it goes, and one when it comes back.
+constexpr Micros kLongestCountedWait = std::chrono::minutes(5);
 
 std::uint64_t left_of(const Progress& progress) {
     return progress.total - std::min(progress.total, progress.done);
@@ -76,9 +79,10 @@ void Tracker::note_wait(Time now, std::string what) {
 bool Tracker::note_error(Time now, std::string text) {
     const bool is_news = standing_.failures++ == 0 || text != standing_.last_error;
     standing_.last_error = std::move(text);
-    error_at_ = now;
-    // Waits between the failures do not excuse a job that never gets on.
-    if (!failing_since_) failing_since_ = due_since_.value_or(now);
+    const Time due = due_since_.value_or(now);
+    const Micros waited = due - std::exchange(error_at_, now);
+    const Micros excused = std::max(Micros(0), waited - kLongestCountedWait);
+    failing_since_ = failing_since_ ? *failing_since_ + excused : due;
     due_since_ = failing_since_;
     note_work(now);
     return is_news;
