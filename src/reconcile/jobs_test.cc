@@ -112,6 +112,25 @@ Task<void> one_slow_shard(SimCluster* cluster) {
 }
 TEST(JobStatus, ALargeShardIsNoStall) { run_scene({.nodes = 2}, one_slow_shard, paced(4000)); }
 
+Task<void> a_short_repair(SimCluster* cluster) {
+    co_await cluster->lay(1, 2, {1, 2, 3});
+    co_await cluster->sleep_ms(100'000);
+    cluster->network.trouble = [](const Traffic& traffic) -> std::optional<Error> {
+        if (traffic.to != node_id(3) || traffic.what != objects::RemoteMethod::kPutSlice) return {};
+        return Error{Code::kIo, "a bad moment"};
+    };
+    auto put = co_await put_on(cluster->node(1), "lacks a copy", 1, kBytes);
+    EXPECT_TRUE(put.has_value());
+    std::uint64_t shown = 0;
+    for (int i = 0; i < 100; ++i) {
+        co_await cluster->sleep_ms(200);
+        shown = std::max(shown, job_of(cluster->node(3), "repair").progress.done);
+    }
+    EXPECT_EQ(shown, kBytes);
+    EXPECT_EQ(job_of(cluster->node(3), "repair").state, State::kIdle);
+}
+TEST(JobStatus, RepairBetweenTwoLooksIsShown) { run_scene({.nodes = 3}, a_short_repair, paced()); }
+
 struct JobsOfANode : ::testing::Test {
     using IsDone = bool (*)(const meta::BlobEntry&);
 

@@ -126,11 +126,12 @@ jobs::Step RepairJobs::show_moves(jobs::Job* job, jobs::Job* walk) {
 
 Result<Next> RepairJobs::show(jobs::Job* job, const Walker::Activity& now, Backlog left,
                               Seen* seen) {
-    if (left.blobs + now.in_work == 0 && !now.has_more) {
+    // Between two batches of degraded blobs nothing else tells of the work.
+    const bool has_restored = std::exchange(seen->done_bytes, now.done_bytes) != now.done_bytes;
+    if (left.blobs + now.in_work == 0 && !now.has_more && !has_restored) {
         *seen = {now.done_bytes, now.done_bytes, repairer_->slices()};
         return Next::idle();
     }
-    const bool has_restored = std::exchange(seen->done_bytes, now.done_bytes) != now.done_bytes;
     const bool has_read = std::exchange(seen->slices, repairer_->slices()) != repairer_->slices();
     const std::uint64_t done = now.done_bytes - seen->idle_bytes;
     // The backlog shrinks only at the end of a batch, and lacks what no walk has counted yet.
