@@ -72,6 +72,18 @@ std::string only_kind_of_row(std::string_view word) {
     return is_hex ? std::string(word.substr(0, 2)) + "..." : std::string(word);
 }
 
+// "/PATH failed: " is followed by the standard error of -master-key-command. A trace of a script
+// has the key in it. npos: there is none.
+std::size_t start_of_program_output(std::string_view text) {
+    constexpr std::string_view kMark = " failed: ";
+    std::size_t path = text.find('/');
+    while (path != std::string::npos && text.substr(path).starts_with("//")) {
+        path = text.find('/', path + 2);
+    }
+    const std::size_t at = text.find(kMark, path);
+    return at == std::string::npos ? at : at + kMark.size();
+}
+
 void redact_texts(boost::json::value* json) {
     if (boost::json::object* const object = json->if_object()) {
         for (auto& field : *object) redact_texts(&field.value());
@@ -81,7 +93,9 @@ void redact_texts(boost::json::value* json) {
         std::string text(json->get_string());
         replace_after(&text, "://", only_host);
         replace_after(&text, "metadata row ", only_kind_of_row);
-        const std::size_t quote = end_of_quoting_alarm(text, " begins: ");
+        replace_after(&text, "listing row ", only_kind_of_row);
+        const std::size_t quote =
+            std::min(end_of_quoting_alarm(text, " begins: "), start_of_program_output(text));
         if (quote != std::string::npos) text.replace(quote, text.size(), base::kLeftOut);
         *json = text;
     }

@@ -1,5 +1,5 @@
-// Takes out of a bug report what may be a secret or the key of an object: what other stores and
-// receivers have answered, all of a URL but its host, and the keys of metadata rows. Pure.
+// Takes out of a bug report what may be a secret or the key of an object: what other stores,
+// receivers and programs have said, all of a URL but its host, and the keys of metadata rows. Pure.
 #pragma once
 
 #include "admin/ops/report.h"

@@ -5,6 +5,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "admin/alarms/assessment.h"
+#include "runtime/real/program.h"
 
 namespace hamster::admin {
 namespace {
@@ -38,6 +39,25 @@ TEST(Redaction, LeavesNoKeyAndNoSecret) {
                              "https://vault.test:8200", "photos", "replication_failing"}) {
         EXPECT_TRUE(text.contains(kept)) << kept;
     }
+}
+
+std::string redacted_line(const std::string& line) {
+    return redacted({.nodes = {NodeReport{.log = {line}}}}).value().nodes.at(0).log.at(0);
+}
+
+TEST(Redaction, LeavesNoKeyOfADamagedListing) {
+    EXPECT_EQ(redacted_line("listing row 76505249 cannot be read"),
+              "listing row 76... cannot be read");
+}
+
+TEST(Redaction, LeavesNothingThatAKeyProgramHasPrinted) {
+    const auto ran = runtime::real::run_program({"/bin/sh", "-xc", "false PRIVATE"}, "");
+    ASSERT_FALSE(ran);
+    ASSERT_TRUE(ran.error().context.contains("PRIVATE"));
+    EXPECT_EQ(redacted_line("locked: " + ran.error().context),
+              "locked: /bin/sh failed: (left out)");
+    const std::string own = "https://vault.test: certificate verify failed: it has expired";
+    EXPECT_EQ(redacted_line(own), own);
 }
 
 }  // namespace
