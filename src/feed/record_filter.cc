@@ -34,6 +34,14 @@ bool is_policy_operation(std::string_view operation) {
     return operation.contains("Policy") || operation.contains("PermissionsBoundary");
 }
 
+// The parameter of IAM that the operation reads. A caller can send the others too.
+std::string_view parameter_with_policy(std::string_view operation) {
+    if (operation.ends_with("PermissionsBoundary")) return "PermissionsBoundary";
+    const bool is_inline = operation.starts_with("Put") || (operation.starts_with("Delete") &&
+                                                            !operation.starts_with("DeletePolicy"));
+    return is_inline || operation == "CreatePolicy" ? "PolicyName" : "PolicyArn";
+}
+
 // The `key` of a restore is a prefix.
 bool is_about_object(const FeedRecord& record) {
     return !record.key().empty() && record.kind() != FeedRecord::RESTORE;
@@ -183,12 +191,9 @@ std::string text_in_details(std::string_view details, std::string_view name) {
 
 std::string policy_in_details(std::string_view operation, std::string_view details) {
     if (!is_policy_operation(operation)) return {};
-    // The names of IAM's parameters, and that of the admin API.
-    for (const char* name : {"PolicyArn", "PermissionsBoundary", "PolicyName", "name"}) {
-        const std::string text = text_in_details(details, name);
-        if (!text.empty()) return text.substr(text.rfind('/') + 1);
-    }
-    return {};
+    std::string text = text_in_details(details, parameter_with_policy(operation));
+    if (text.empty()) text = text_in_details(details, "name");  // of the admin API
+    return text.substr(text.rfind('/') + 1);
 }
 
 std::string group_in_details(std::string_view operation, std::string_view details) {

@@ -74,6 +74,16 @@ TEST(RecordFilter, APolicyIsFoundWhereItIsChangedAndWhereItIsGiven) {
     EXPECT_FALSE(filter.passes(record_of(FeedRecord::USER, "AttachPolicy", "ada", "{\"name")));
 }
 
+TEST(RecordFilter, AParameterThatTheOperationIgnoresNamesNoPolicy) {
+    const std::string all =
+        R"({"PolicyArn":"a/managed","PermissionsBoundary":"a/limit","PolicyName":"own"})";
+    EXPECT_EQ(policy_in_details("PutUserPolicy", all), "own");
+    EXPECT_EQ(policy_in_details("DeleteRolePolicy", all), "own");
+    EXPECT_EQ(policy_in_details("PutUserPermissionsBoundary", all), "limit");
+    EXPECT_EQ(policy_in_details("DetachUserPolicy", all), "managed");
+    EXPECT_EQ(policy_in_details("DeletePolicy", all), "managed");
+}
+
 TEST(RecordFilter, AGroupIsFoundWhereAUserJoinsIt) {
     const RecordFilter filter{.subject = "staff"};
     const std::string details = R"({"GroupName":"staff","name":"other"})";
