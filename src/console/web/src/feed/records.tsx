@@ -21,9 +21,9 @@ export type Records = Pages<AuditPage & { rows: WordedRecord[]; cursor?: string 
 
 /** A new `round` begins again with the newest record. */
 export function useRecords(question: Question, round: number): Records {
-  // eslint-disable-next-line react-hooks/exhaustive-deps -- the same words are the same question
   const asked = useMemo(
     () => ({ ...question, sentences: true }),
+    // eslint-disable-next-line react-hooks/exhaustive-deps -- the same words are the same question
     [JSON.stringify(question), round],
   );
   const read = useCallback(
