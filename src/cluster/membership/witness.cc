@@ -49,7 +49,7 @@ Witness::Witness(runtime::World* control, jobs::Runner* runner, Cluster* cluster
       self_(self),
       file_(std::move(stored)),
       chains_(&cluster->links(), replica, self),
-      jobs_(runner) {}
+      jobs_(runner, "cluster") {}
 
 void Witness::start() {
     for (const proto::Witnessed::Member& member : file_.members()) {
@@ -125,7 +125,10 @@ bool Witness::lets_in(const NodeId& from, const proto::RaftMessage& message) {
     if (checks_[self_].is_under_way) return false;
     follow_floor();
     if (is_mute_) return false;
-    if (!message.has_standing()) return !shuns(from);
+    if (!message.has_standing()) {  // its release cannot compare
+        checks_[from].unproven = {};
+        return !shuns(from);
+    }
     const proto::Standing& theirs = message.standing();
     const bool has_body = message.body_case() != proto::RaftMessage::BODY_NOT_SET;
     const Check& check = checks_[from];
@@ -155,6 +158,11 @@ bool Witness::shuns(const NodeId& node) const {
     const auto peer = standings_.peers().find(node);
     return parted_.contains(node) ||
            (peer != standings_.peers().end() && peer->second.heard.is_parted());
+}
+
+bool Witness::doubts(const NodeId& node) const {
+    const auto check = checks_.find(node);
+    return check != checks_.end() && check->second.unproven.value > 0;
 }
 
 // The leader hears all members, and sooner than they hear each other.

@@ -50,6 +50,7 @@ class Witness final : public RaftScreen {
     bool lets_out(const NodeId& to, proto::RaftMessage* message) override;
     bool lets_in(const NodeId& from, const proto::RaftMessage& message) override;
     [[nodiscard]] bool shuns(const NodeId& node) const override;
+    [[nodiscard]] bool doubts(const NodeId& node) const override;
 
   private:
     [[nodiscard]] const raft::Core& core() const { return replica_->driver().core(); }

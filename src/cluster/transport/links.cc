@@ -334,9 +334,12 @@ Task<Result<std::string>> Links::on_call(NodeId from, rpc::Method method, std::s
         if (screen_ != nullptr && screen_->shuns(from)) {
             co_return fail(Code::kUnavailable, "the two nodes have committed different changes");
         }
-        // The screen has let the leader's messages in. Of anybody else it may know nothing yet.
+        // A snapshot replaces all. The screen may know nothing yet of anybody but the leader, and
+        // lets a leader in that is still behind this node.
         const raft::Core& core = replica_->driver().core();
-        if (method == kSnapshot && core.leader() != from && core.kept().value > 0) {
+        const bool is_doubted =
+            core.leader() != from || (screen_ != nullptr && screen_->doubts(from));
+        if (method == kSnapshot && is_doubted && core.kept().value > 0) {
             co_return fail(Code::kUnavailable, "this node does not follow the sender yet");
         }
         const auto what = method == kPropose ? meta::Ask::kPropose : meta::Ask::kSnapshot;

@@ -65,6 +65,8 @@ class RaftScreen {
     virtual bool lets_in(const NodeId& from, const proto::RaftMessage& message) = 0;
     // Neither commands nor snapshots are taken from such a node.
     [[nodiscard]] virtual bool shuns(const NodeId& node) const = 0;
+    // Whether it is still open if that node has all that this one has committed.
+    [[nodiscard]] virtual bool doubts(const NodeId& node) const = 0;
 };
 
 class Links final : public meta::Wire, public objects::Remote, public rpc::Handler {

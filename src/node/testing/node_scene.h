@@ -127,6 +127,7 @@ class Scene {
         EXPECT_TRUE(sim.run_on(machine_, node->stop()));
         crash();
     }
+    void run_on_node(Task<void> task) { sim.run_on(machine_, std::move(task)); }
     [[nodiscard]] std::uint64_t now_ms() { return sim.harness().clock.unix_ms(); }
 
     std::string ask(Request request) { return ask_at_once({std::move(request)}).front(); }
