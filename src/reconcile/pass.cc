@@ -8,10 +8,14 @@ namespace hamster::reconcile {
 
 namespace {
 constexpr runtime::Micros kLongPass = std::chrono::minutes(1);
-}
+constexpr int kMostPassesInVain = 2;
+}  // namespace
 
 void Pass::begin(jobs::Job* job) {
+    const bool was_in_vain = !has_worked_ && job->status().state == jobs::State::kFailing;
+    const int in_vain = was_in_vain ? long_passes_in_vain_ + static_cast<int>(is_long_) : 0;
     *this = Pass(context_);
+    long_passes_in_vain_ = in_vain;
     job_ = job;
     begun_ = context_->now();
 }
@@ -22,7 +26,8 @@ void Pass::note_work() {
 }
 
 void Pass::note_look(std::optional<jobs::Progress> progress) {
-    const bool counts = has_worked_ || context_->now() - begun_ >= kLongPass ||
+    is_long_ = context_->now() - begun_ >= kLongPass;
+    const bool counts = has_worked_ || (is_long_ && long_passes_in_vain_ < kMostPassesInVain) ||
                         job_->status().state == jobs::State::kRunning;
     if (!counts) return;
     if (progress) job_->report(std::move(*progress));

@@ -2,7 +2,7 @@
 //
 // Most passes only look, and are over at once. To look is no advance then: a job that gets to the
 // same failure again and again must stall. It is one in a pass that has done some work, or that
-// takes long. Control loop.
+// takes long, unless two long ones have just failed without any work. Control loop.
 #pragma once
 
 #include <cstdint>
@@ -38,6 +38,8 @@ class Pass {
     jobs::Job* job_ = nullptr;
     runtime::Time begun_;
     bool has_worked_ = false;
+    bool is_long_ = false;
+    int long_passes_in_vain_ = 0;  // before this one, in a row
     bool is_held_back_ = false;
     std::optional<Error> error_;
 };

@@ -91,6 +91,7 @@ class Importer {
         if (running_ == nullptr) co_return co_await start_run(job);
         ImportRun& run = running_->run;
         run.set_rate(row->bytes_per_s());
+        if (run.goes_in_circles()) co_return jobs::Next::busy();
         job->report(running_->ledger.stage_progress());
         const std::uint64_t work = run.work_done();
         if (std::exchange(running_->work_reported, work) != work) job->advance();

@@ -65,6 +65,20 @@ TEST_F(ImportJobTest, StallsWhileItsSourceIsDownUntilItIsStopped) {
     EXPECT_EQ(after(1).state, jobs::State::kIdle);
 }
 
+TEST_F(ImportJobTest, BytesOfAttemptsThatKeepFailingAreNoAdvance) {
+    ImportRun run(&context, job.get(), {}, nullptr);
+    run.note_error(1, "cannot store it");
+    EXPECT_FALSE(run.goes_in_circles());
+    run.note_error(5, "cannot store it");
+    run.bytes_done += 1000;
+    EXPECT_TRUE(run.goes_in_circles());
+    ++run.versions_done;
+    EXPECT_FALSE(run.goes_in_circles());
+    run.note_error(6, "cannot store it");
+    after(601);  // a large body is under way
+    EXPECT_FALSE(run.goes_in_circles());
+}
+
 TEST_F(ImportJobTest, OneThatHasFailedLeavesItsError) {
     begin("no address");
     const jobs::Status status = after(1);

@@ -62,9 +62,19 @@ Task<bool> ImportRun::pause(runtime::Micros time) {
 void ImportRun::note_error(std::uint32_t failures, std::string why) {
     // A source that refuses a request now and then must not fill the log.
     constexpr std::uint32_t kLastingFrom = 5;
+    if (failures >= kLastingFrom) {
+        lasting_error_at_ = context_->world->clock.now();
+        versions_at_error_ = versions_done;
+    }
     why = base::as_valid_utf8(why.substr(0, meta::kMaxFailureBytes));
     if (is_over() || (failures < kLastingFrom && why == job_->status().last_error)) return;
     job_->note_error(std::move(why));
+}
+
+bool ImportRun::goes_in_circles() const {
+    constexpr runtime::Micros kLately = std::chrono::minutes(10);  // less than a stall
+    return lasting_error_at_ && versions_done == versions_at_error_ &&
+           context_->world->clock.now() - *lasting_error_at_ < kLately;
 }
 
 Task<bool> ImportRun::back_off(std::uint32_t failures, std::string why, std::string object) {

@@ -73,6 +73,9 @@ class ImportRun {
     [[nodiscard]] std::uint64_t work_done() const {
         return bytes_done + versions_done + requests_done_;
     }
+    // Lately something has failed again and again, and no version was finished since. The bytes of
+    // its attempts are no advance.
+    [[nodiscard]] bool goes_in_circles() const;
 
   private:
     const Context* context_;
@@ -83,6 +86,8 @@ class ImportRun {
     Throttle throttle_;
     runtime::Stop over_;
     std::uint64_t requests_done_ = 0;
+    std::optional<runtime::Time> lasting_error_at_;
+    std::uint64_t versions_at_error_ = 0;
     std::string failure_;
     std::string trouble_;
     std::uint64_t trouble_since_ms_ = 0;
