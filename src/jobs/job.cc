@@ -13,6 +13,7 @@ using runtime::Time;
 
 namespace {
 
+constexpr Micros kStallsAfter = std::chrono::minutes(15);
 constexpr Micros kShortestRest = std::chrono::milliseconds(5);
 constexpr Micros kLongestRest = std::chrono::minutes(1);
 
@@ -89,6 +90,11 @@ void Job::lose_turn() {
     if (has_stepped_) wake();
 }
 
+bool Job::is_stalled(Time now) const {
+    const std::scoped_lock lock(mutex_);
+    return tracker_.still_for(now) >= kStallsAfter;
+}
+
 Status Job::status() const {
     const std::scoped_lock lock(mutex_);
     Status status{tracker_.standing(control_->clock.now()),
@@ -97,7 +103,7 @@ Status Job::status() const {
                   spec_.who,
                   spec_.is_chore,
                   room_};
-    status.is_stalled = status.still_for >= spec_.stalls_after;
+    status.is_stalled = status.still_for >= kStallsAfter;
     return status;
 }
 

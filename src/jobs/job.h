@@ -60,8 +60,7 @@ struct Spec {
     runtime::Micros every = std::chrono::seconds(1);  // the rest between two looks for work
     runtime::Micros first_after{0};
     std::optional<Backoff> retry = {};  // after a step that fails; none: after `every`
-    runtime::Micros stalls_after = std::chrono::minutes(15);
-    runtime::World* loop = nullptr;  // of the steps; null: the control loop
+    runtime::World* loop = nullptr;     // of the steps; null: the control loop
     // A plain lambda that calls a coroutine. Steps of one job never overlap.
     std::function<Step(Job*)> step;
     // After the last step of a turn: the node leads no more, or the job ends. On the same loop.
@@ -109,6 +108,7 @@ class Job {
     void end();
     // Its last step has returned, and `resign` too.
     [[nodiscard]] bool has_ended() const { return has_ended_; }
+    [[nodiscard]] bool is_stalled(runtime::Time now) const;
     [[nodiscard]] Status status() const;
 
   private:

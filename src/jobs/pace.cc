@@ -26,11 +26,6 @@ void Pace::set_rate(std::uint64_t bytes_per_s) {
     bytes_per_s_ = bytes_per_s;
 }
 
-bool Pace::is_ahead() {
-    pay_off();
-    return owed_ > 0;
-}
-
 runtime::Task<bool> Pace::take(std::uint64_t bytes, Pause pause) {
     pay_off();
     const std::uint64_t before = taken_;

@@ -20,8 +20,6 @@ class Pace {
 
     // 0: no limit. It counts for those who wait already, too.
     void set_rate(std::uint64_t bytes_per_s);
-    // Whether take() would wait now.
-    [[nodiscard]] bool is_ahead();
     // False if `pause` has said so.
     runtime::Task<bool> take(std::uint64_t bytes, Pause pause);
 

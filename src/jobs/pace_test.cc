@@ -33,9 +33,7 @@ TEST_F(Paced, KeepsTheRateAndSavesUpOnlyTheBurst) {
     EXPECT_EQ(time_of(10, 1'000'000), 0s);
     pace.set_rate(1000);
     EXPECT_EQ(time_of(11, 1000), 10s);
-    EXPECT_TRUE(pace.is_ahead());
     sim.run_for(1h);
-    EXPECT_FALSE(pace.is_ahead());
     EXPECT_EQ(time_of(11, 1000), 9s);
 }
 

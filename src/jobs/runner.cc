@@ -30,6 +30,18 @@ std::vector<Status> Runner::list() const {
     return all;
 }
 
+std::vector<Status> Runner::stalled(std::size_t most) const {
+    const runtime::Time now = control_->clock.now();
+    std::vector<Status> found;
+    for (const std::weak_ptr<Job>& weak : jobs_) {
+        const auto job = weak.lock();
+        if (job != nullptr && !job->has_ended() && job->is_stalled(now))
+            found.push_back(job->status());
+        if (found.size() == most) break;
+    }
+    return found;
+}
+
 std::shared_ptr<Job> Group::add(Spec spec) {
     auto job = std::make_shared<Job>(runner_->control_, std::move(spec));
     job->room_ = room_;

@@ -23,6 +23,8 @@ class Runner {
     [[nodiscard]] bool leads() const { return !leads_ || leads_(); }
     // The jobs that this node has to run now, by name and subject.
     [[nodiscard]] std::vector<Status> list() const;
+    // Cheap enough to ask each second, also with thousands of jobs.
+    [[nodiscard]] std::vector<Status> stalled(std::size_t most) const;
 
   private:
     friend class Group;

@@ -105,7 +105,7 @@ Standing Tracker::standing(Time now) const {
     }
     if (out.state != State::kFailing) out.left = time_left(now);
     if (!out.last_error.empty()) out.last_error_age = now - error_at_;
-    if (due_since_) out.still_for = now - *due_since_;
+    out.still_for = still_for(now);
     return out;
 }
 

@@ -44,6 +44,9 @@ class Tracker {
     bool note_error(runtime::Time now, std::string text);
 
     [[nodiscard]] bool has_failed() const { return standing_.failures > 0; }
+    [[nodiscard]] runtime::Micros still_for(runtime::Time now) const {
+        return now - due_since_.value_or(now);
+    }
     [[nodiscard]] Standing standing(runtime::Time now) const;
 
   private:

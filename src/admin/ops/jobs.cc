@@ -157,8 +157,7 @@ Task<Result<JobList>> list_jobs(JobsCall* node, JobsRequest request) {
 
 std::vector<std::string> stalled_jobs(const jobs::Runner& runner) {
     std::vector<std::string> texts;
-    for (const jobs::Status& job : runner.list()) {
-        if (!job.is_stalled || texts.size() == kMostStalledNamed) continue;
+    for (const jobs::Status& job : runner.stalled(kMostStalledNamed)) {
         texts.push_back(fmt::format("the job {}{} has not advanced for {}", job.name,
                                     job.subject.empty() ? "" : " (" + job.subject + ")",
                                     base::duration_text(seconds_in(job.still_for))));
