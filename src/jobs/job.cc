@@ -26,6 +26,10 @@ std::string log_format(const Spec& spec, const char* what) {
     return spec.name + (spec.subject.empty() ? " " : " {0} ") + what;
 }
 
+bool has_stalled(const Spec& spec, const Tracker& tracker, Time now) {
+    return tracker.still_for(now) >= kStallsAfter && !(spec.has_own_alarm && tracker.has_failed());
+}
+
 }  // namespace
 
 Job::Job(runtime::World* control, Spec spec)
@@ -92,7 +96,7 @@ void Job::lose_turn() {
 
 bool Job::is_stalled(Time now) const {
     const std::scoped_lock lock(mutex_);
-    return tracker_.still_for(now) >= kStallsAfter;
+    return has_stalled(spec_, tracker_, now);
 }
 
 Status Job::status() const {
@@ -103,7 +107,7 @@ Status Job::status() const {
                   spec_.who,
                   spec_.is_chore,
                   room_};
-    status.is_stalled = status.still_for >= kStallsAfter;
+    status.is_stalled = has_stalled(spec_, tracker_, control_->clock.now());
     return status;
 }
 

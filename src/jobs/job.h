@@ -57,6 +57,7 @@ struct Spec {
     // Keeps the node itself going, and has no progress to show. Listed only on request or in
     // trouble.
     bool is_chore = false;
+    bool has_own_alarm = false;  // for its failures: then only a step that hangs is a stall
     runtime::Micros every = std::chrono::seconds(1);  // the rest between two looks for work
     runtime::Micros first_after{0};
     std::optional<Backoff> retry = {};  // after a step that fails; none: after `every`

@@ -103,7 +103,7 @@ Standing Tracker::standing(Time now) const {
     if (out.state == State::kIdle && step_began_ && now - *step_began_ > kLongestLook) {
         out.state = State::kRunning;
     }
-    if (out.state != State::kFailing) out.left = time_left(now);
+    if (!has_failed()) out.left = time_left(now);
     if (!out.last_error.empty()) out.last_error_age = now - error_at_;
     out.still_for = still_for(now);
     return out;

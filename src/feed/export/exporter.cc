@@ -46,6 +46,7 @@ void Exporter::start() {
     const runtime::Micros round = std::chrono::milliseconds(context_->options.export_every_ms);
     jobs::Spec spec{.name = "audit-export",
                     .subject = "node",
+                    .has_own_alarm = true,
                     .every = std::min(context_->look_every(), round),
                     .retry = jobs::Backoff{round, round * kLongestRetryRounds},
                     .step = [this](jobs::Job* job) { return stream_.step(job); }};

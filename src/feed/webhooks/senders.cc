@@ -93,6 +93,7 @@ jobs::Step WebhookSenders::add_jobs() {
             {.name = "webhook",
              .subject = target.name(),
              .who = jobs::Who::kLeader,
+             .has_own_alarm = true,
              .every = std::chrono::milliseconds(context_->options.webhook_poll_ms),
              .step = [webhook](jobs::Job* job) { return webhook->step(job); },
              .resign = [webhook] { return webhook->resign(); }});

@@ -4,7 +4,6 @@
 #include <chrono>
 #include <utility>
 
-#include "base/log.h"
 #include "base/units.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/replication.h"
@@ -89,19 +88,21 @@ jobs::Next LinkSender::report(const proto::Link& link) {
     // One version can take days, and so can a sweep that finds nothing.
     const std::uint64_t work =
         throttle_.bytes_passed() + pages_swept_ + settlement_.items_settled();
-    if (std::exchange(work_reported_, work) != work) job_->advance();
+    const bool has_worked = std::exchange(work_reported_, work) != work;
+    if (!error_.empty()) {  // the bytes of an attempt say nothing until it has ended
+        if (job_->status().failures == 0) job_->note_error(error_);
+        return error_.contains(kConsentHint) ? jobs::Next::waits_for("the consent of the remote")
+                                             : jobs::Next::busy();
+    }
+    if (has_worked) job_->advance();
     std::string wait = waits_for(link);
     return wait.empty() ? jobs::Next::busy() : jobs::Next::waits_for(std::move(wait));
 }
 
-// None of these is a stall: the alarms replication_failing, _lags and _refused cover them.
+// None of these is a stall: the alarms replication_lags and _refused cover them.
 std::string LinkSender::waits_for(const proto::Link& link) const {
-    if (connection_.is_in_outage()) {
-        return error_.contains(kConsentHint) ? "the consent of the remote" : "the remote";
-    }
     const bool sends = connection_.destination() != nullptr && queue_.has_keys();
     if (sends) return std::string(throttle_.waits_for());
-    if (!error_.empty()) return "the next attempt";
     if (!has_caught_up(link)) return {};
     return "the next attempt with " + base::count_text(link.failed(), "refused version");
 }
@@ -122,10 +123,9 @@ runtime::Micros LinkSender::rest(const proto::Link& link) const {
 void LinkSender::set_error(std::string error) {
     if (error == error_ || !job_->goes_on()) return;
     if (error.empty()) {
-        LOG_INFO("transfer", "replication {} goes on", job_->status().subject);
+        job_->advance();
     } else {
         job_->note_error(error);
-        job_->wait_for("the next attempt");  // so that a long outage never shows as a stall
     }
     error_ = std::move(error);
     settlement_.set_error(error_);

@@ -377,7 +377,7 @@ TEST_F(LinkJobTest, SaysWhyNothingArrives) {
     put("key");
     put("refused");
     const jobs::Status down = after(1000);
-    EXPECT_EQ(down.waits_for, "the remote");
+    EXPECT_EQ(down.state, jobs::State::kFailing);
     EXPECT_EQ(down.last_error, "down");
     EXPECT_EQ(down.progress.total, 2U);
     EXPECT_FALSE(down.is_stalled);

@@ -116,6 +116,7 @@ class LinkJobs {
                 .subject =
                     fmt::format("{} to {}/{}", link.bucket(), link.remote(), link.remote_bucket()),
                 .who = jobs::Who::kLeader,
+                .has_own_alarm = true,
                 .every = std::chrono::milliseconds(context_->options.look_every_ms),
                 .loop = context_->world,
                 .step = [work](jobs::Job* job) { return work->step(job); },
