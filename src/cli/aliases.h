@@ -15,6 +15,7 @@ inline constexpr Alias kAliases[] = {
     {"import", "-detach", "no-wait"},
     {"import", "-limit", "bytes-per-second"},
     {"import", "import stop", "stop"},
+    {"import set", "-limit", "bytes-per-second"},
     {"import set", "import limit", "bytes-per-second"},
     {"key delete", "key revoke"},
     {"oidc add", "-client-secret", "client-secret-file"},

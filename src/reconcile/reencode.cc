@@ -94,7 +94,8 @@ jobs::Step Reencoder::step(jobs::Job* job) {
     }
     pass_.note_partition(base::partitions());
     if (!pass_.has_failed()) bookmark_.move_to(0);
-    co_return pass_.end(jobs::Next::waits_for("the leader to find that no node has blobs left"));
+    co_return pass_.end(
+        jobs::Next::waits_for("the other nodes: this one has stored its objects anew"));
 }
 
 // After a failure the next pass begins behind its partition, so that it holds up no others.

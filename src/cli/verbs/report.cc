@@ -63,6 +63,7 @@ int run_bug_report(const Args& args, Terminal& terminal) {
     const auto report = ask(args, admin::get_report);
     if (!report) {
         const int code = report_failure(terminal, report.error());
+        if (code != kExitNotRunning) return code;
         terminal.err
             << "Any other node can make the report. If none can, send the node's log and what\n"
                "`hamster version -json` and `hamster config check` print. Read them first.\n";

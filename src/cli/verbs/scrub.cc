@@ -36,7 +36,7 @@ int run_scrub(const Args& args, Terminal& terminal) {
     if (!begun) return report_failure(terminal, begun.error());
     if (args.is_on("no-wait")) {
         return show(args, terminal, begun->as_sent,
-                    "Everything is read now: `hamster status` shows how far it is.");
+                    "The scrub has begun: `hamster jobs` shows how far it is.");
     }
     std::uint64_t seen_uptime = 0;
     const auto done =

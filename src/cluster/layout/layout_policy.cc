@@ -372,7 +372,13 @@ std::string LayoutPolicy::awaited() const {
     if (const LayoutNode* heir = awaited_successor()) return label(*heir) + " to catch up";
     if (facts_.reencode) return "objects to be stored anew";
     if (is_too_few()) return "more nodes";
-    if (!facts_.is_settled) return "shards to move";
+    if (!facts_.is_settled) {
+        for (const auto& [id, node] : nodes_) {
+            if (!node->ready && !node->leaving && has_places(id))
+                return "shards to move, but " + label(*node) + " is down or behind";
+        }
+        return "shards to move";
+    }
     for (const auto& [id, node] : nodes_) {
         if (!node->leaving && !node->ready && !has_places(id)) return label(*node) + " to catch up";
         if (node->leaving && heir_of(*node) != nullptr) {
