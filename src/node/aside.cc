@@ -72,6 +72,14 @@ void forget_floor(proto::Epoch* epoch) {
 
 // A node that has joined and never run has no metadata either.
 Task<Result<bool>> has_lost_metadata(runtime::Disk* disk, bool is_newcomer) {
+    auto names = co_await list_or_none(disk, std::string(kMetaDir));
+    CO_TRY(names);
+    if (has_name(*names, kNeverRunFile)) {
+        auto removed = co_await disk->remove(fmt::format("{}/{}", kMetaDir, kNeverRunFile));
+        if (removed) removed = co_await disk->sync_dir(std::string(kMetaDir));
+        CO_TRY(removed);
+        co_return false;
+    }
     auto has = co_await has_metadata(disk);
     CO_TRY(has);
     if (*has || !is_newcomer) co_return !*has;

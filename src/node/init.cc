@@ -193,6 +193,10 @@ Task<Result<Identity>> join_data_dir(runtime::World* control, crypto::KeySource*
     auto made = co_await control->disk.make_dir(std::string(kMetaDir));
     CO_TRY(made);
     auto saved = co_await save_first_host(&control->disk, self, options.host);
+    if (saved && !options.host.empty()) {
+        saved = co_await runtime::write_file(&control->disk,
+                                             fmt::format("{}/{}", kMetaDir, kNeverRunFile), "\n");
+    }
     CO_TRY(saved);
     cluster::JoinWishes wishes{options.replaces, !options.accepts_less};
     auto joined =

@@ -19,6 +19,8 @@
 namespace hamster::node {
 
 inline constexpr std::string_view kSavedFlagsFile = "node.told";
+// In meta/. That file shows that a node has run, unless this one says that `join` has written it.
+inline constexpr std::string_view kNeverRunFile = "never-run";
 
 // Empty when there is no file. One that cannot be read counts as none, and the log says so: what it
 // says is in the metadata, but for the last moments before a crash.

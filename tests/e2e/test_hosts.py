@@ -182,3 +182,10 @@ def test_even_growth_says_what_stored_objects_lose_until_they_are_optimized(four
     wait_for("that all objects survive a host", lambda: at_risk() == 0)
     assert "makes objects" not in notes(first)
     all_there(first, stored)
+
+
+def test_a_node_that_joins_with_a_host_has_lost_nothing(tmp_path):
+    with Cluster(tmp_path, 1) as cluster:
+        node = cluster.grow("-host", "b")
+        assert "lost its metadata" not in node.log()
+        assert not os.path.exists(f"{node.data_dir}/meta/never-run")
