@@ -20,8 +20,9 @@ namespace {
 std::string jobs_table(const std::vector<admin::JobStatus>& jobs) {
     std::vector<figures::Row> rows{{"JOB", "NODE", "STATE", "DONE", "TIME LEFT"}};
     for (const admin::JobStatus& job : jobs) {
-        figures::Row row{job.subject.empty() ? job.name : job.name + " " + job.subject, job.node, job.state,
-                         job.progress, job.seconds_left ? base::duration_text(*job.seconds_left) : ""};
+        figures::Row row{job.subject.empty() ? job.name : job.name + " " + job.subject, job.node,
+                         job.state, job.progress,
+                         job.seconds_left ? base::duration_text(*job.seconds_left) : ""};
         for (std::string& cell : row) cell = base::shown_text(cell);
         rows.push_back(std::move(row));
     }
@@ -41,7 +42,8 @@ std::string jobs_text(const admin::JobList& list, bool shows_all) {
     std::erase_if(shown, [=](const auto& job) { return !shows_all && job.state == "idle"; });
     if (!shown.empty()) text += "\n\n" + jobs_table(shown);
     if (const std::size_t idle = list.jobs.size() - shown.size(); idle > 0) {
-        text += fmt::format("\n\n-all also shows {}, and the chores.", base::count_text(idle, "idle job"));
+        text += fmt::format("\n\n-all also shows {}, and the chores.",
+                            base::count_text(idle, "idle job"));
     }
     return text;
 }
@@ -66,7 +68,8 @@ constexpr std::string_view kJobsLesson =
     "and does not is `stalled`, and `hamster status` has an alarm for it.\n";
 
 constexpr Verb kJobsVerbs[] = {
-    {"jobs", "", "Show background work: how far it is, and why it waits", kJobsFlags, run_jobs, kJobsLesson},
+    {"jobs", "", "Show background work: how far it is, and why it waits", kJobsFlags, run_jobs,
+     kJobsLesson},
 };
 
 }  // namespace

@@ -4,7 +4,20 @@ import type { JobList, JobStatus } from "api-types";
 import { admin } from "../api";
 import { go, useRoute, withQuery } from "../router";
 import { t } from "../texts";
-import { Badge, Checkbox, type Column, Loaded, Name, Notice, Progress, Table, type Tone, formatDuration, useLoad, visible } from "../ui";
+import {
+  Badge,
+  Checkbox,
+  type Column,
+  Loaded,
+  Name,
+  Notice,
+  Progress,
+  Table,
+  type Tone,
+  formatDuration,
+  useLoad,
+  visible,
+} from "../ui";
 import { Manual } from "./words";
 
 const POLL_MS = 2000;
@@ -21,9 +34,23 @@ function HowFar({ job }: { job: JobStatus }) {
 }
 
 const COLUMNS: Column<JobStatus>[] = [
-  { title: t.jobs.job, cell: (job) => <Name text={`${job.name} ${job.subject}`.trim()} />, sortBy: (job) => job.name },
-  { title: t.jobs.node, cell: (job) => <Name text={job.node} />, sortBy: (job) => job.node, width: "8rem" },
-  { title: t.jobs.state, cell: (job) => <Badge tone={TONES[job.state]}>{job.state}</Badge>, width: "7rem", narrow: "bare" },
+  {
+    title: t.jobs.job,
+    cell: (job) => <Name text={`${job.name} ${job.subject}`.trim()} />,
+    sortBy: (job) => job.name,
+  },
+  {
+    title: t.jobs.node,
+    cell: (job) => <Name text={job.node} />,
+    sortBy: (job) => job.node,
+    width: "8rem",
+  },
+  {
+    title: t.jobs.state,
+    cell: (job) => <Badge tone={TONES[job.state]}>{job.state}</Badge>,
+    width: "7rem",
+    narrow: "bare",
+  },
   { title: t.jobs.progress, cell: (job) => <HowFar job={job} />, narrow: "bare" },
   { title: t.jobs.note, cell: (job) => visible(job.note), width: "32%", narrow: "bare" },
 ];
@@ -34,10 +61,17 @@ function JobTable({ list, all }: { list: JobList; all: boolean }) {
     <>
       <p>{list.summary}</p>
       {list.not_known.map((text) => (
-        <Notice key={text} tone="warning">{visible(text)}</Notice>
+        <Notice key={text} tone="warning">
+          {visible(text)}
+        </Notice>
       ))}
       {rows.length > 0 && (
-        <Table label={t.jobs.title} rows={rows} rowKey={(job) => [job.name, job.subject, job.node].join("\n")} columns={COLUMNS} />
+        <Table
+          label={t.jobs.title}
+          rows={rows}
+          rowKey={(job) => [job.name, job.subject, job.node].join("\n")}
+          columns={COLUMNS}
+        />
       )}
     </>
   );
@@ -45,11 +79,17 @@ function JobTable({ list, all }: { list: JobList; all: boolean }) {
 
 export function Jobs() {
   const all = useRoute().query.all !== undefined;
-  const jobs = useLoad((signal) => admin("POST /v1/jobs", { all }, signal), [all], { every: POLL_MS });
+  const jobs = useLoad((signal) => admin("POST /v1/jobs", { all }, signal), [all], {
+    every: POLL_MS,
+  });
   return (
     <>
       <div class="row spread">
-        <Checkbox label={t.jobs.all} checked={all} onChange={(wanted) => go(withQuery({ all: wanted ? "1" : undefined }))} />
+        <Checkbox
+          label={t.jobs.all}
+          checked={all}
+          onChange={(wanted) => go(withQuery({ all: wanted ? "1" : undefined }))}
+        />
         <Manual page="docs/reference/jobs.md" />
       </div>
       <Loaded load={jobs} failed={t.jobs.notListed}>
