@@ -131,9 +131,12 @@ jobs::Step Keeper::tell() {
     next.set_s3_address(self_.s3_address());
     if (next.SerializeAsString() == known->SerializeAsString()) {
         if (next.address() != self_.address()) {
-            co_return jobs::Next::waits_for(
-                fmt::format("level {}: until then the others know this node at {}",
-                            meta::kResolvesNamesFrom, next.address()));
+            if (!std::exchange(has_told_of_old_address_, true)) {
+                LOG_INFO("cluster",
+                         "the others know this node at {} until the cluster has level {}",
+                         next.address(), meta::kResolvesNamesFrom);
+            }
+            co_return jobs::Next::waits_for(fmt::format("level {}", meta::kResolvesNamesFrom));
         }
         co_await host_.on_known(replica_->driver().applied());
         co_return jobs::Next::idle().after(rest);

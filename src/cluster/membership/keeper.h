@@ -115,6 +115,7 @@ class Keeper {
     const proto::Node self_;
     const NodeId self_id_;
     const Host host_;
+    bool has_told_of_old_address_ = false;
     bool holds_level_ = true;  // until it has looked
     std::function<void()> on_removed_;
     std::map<NodeId, Seen> seen_;
