@@ -36,7 +36,10 @@ Reconciler::Reconciler(objects::DataPath* data_path, jobs::Runner* runner, Optio
       orphans_(&context_, &turns_, m),
       parity_(&context_, m),
       scrubber_(&context_, &parity_,
-                {[this](const shards::ShardId& shard) { walker_.note_suspect(shard); },
+                {[this](const shards::ShardId& shard) {
+                     walker_.note_suspect(shard);
+                     urgent_->wake();  // only repair can tell whether the object is lost
+                 },
                  [this](const base::BlobId& blob) { reencoder_.note_contradiction(blob); }},
                 m),
       missing_gauge_(m->gauge("hamster_repair_missing_shards",
@@ -57,8 +60,9 @@ Reconciler::Reconciler(objects::DataPath* data_path, jobs::Runner* runner, Optio
 
 void Reconciler::start() {
     const auto walk = jobs_.add(repair_.walk_job());
+    urgent_ = jobs_.add(repair_.urgent_job());
     round_ = {
-        jobs_.add(repair_.urgent_job()),
+        urgent_,
         walk,
         jobs_.add(collector_.job()),
         jobs_.add(expiry_job(&context_, metrics_)),

@@ -112,6 +112,7 @@ class Reconciler : public objects::Repair {
     base::Metrics* metrics_;
     jobs::Group jobs_;
     std::vector<std::shared_ptr<jobs::Job>> round_;  // of run_once(), in its order
+    std::shared_ptr<jobs::Job> urgent_;
     std::shared_ptr<jobs::Job> scrub_;
 };
 
