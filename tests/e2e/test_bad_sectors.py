@@ -34,6 +34,7 @@ def test_small_files_and_the_index_cost_nothing(alone):
     node, disk = alone
     bodies = fill(node)
     assert node.verb("scrub").returncode == 0
+    wait_for("the first probe of the disk", Path(node.data_dir, "disk.probe").exists)
     for pattern in *DISPENSABLE, *SPARED, "spare/node.key", "node.key", *OF_INDEX:
         assert node.stop() == 0
         if pattern in ("scrub", "reserve"):  # they may have no written block
