@@ -29,7 +29,7 @@ def home(tmp_path):
 
 
 def series(node):
-    with urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}/metrics") as answer:
+    with urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}/metrics", timeout=60) as answer:
         return SERIES.findall(answer.read().decode())
 
 

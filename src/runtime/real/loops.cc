@@ -269,8 +269,10 @@ Result<std::unique_ptr<Loops>> Loops::create(Options options) {
     const std::size_t cores = usable_cores();
     if (options.io_loops == 0) options.io_loops = cores;
     if (options.pool_threads == 0) options.pool_threads = 4 + 2 * cores;
-    auto pool =
-        std::make_unique<ThreadPool>(options.pool_threads, std::min(cores, options.pool_threads));
+    // A disk that hangs takes every thread that may wait. The status must still be answered.
+    const std::size_t computing = std::min(cores, options.pool_threads);
+    auto pool = std::make_unique<ThreadPool>(options.pool_threads + computing, computing,
+                                             options.pool_threads);
     std::unique_ptr<Disk> disk = std::make_unique<NoDisk>();
     std::unique_ptr<ThreadPool> bulk;
     if (!options.data_dir.empty()) {

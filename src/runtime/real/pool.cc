@@ -9,7 +9,8 @@
 
 namespace hamster::runtime::real {
 
-ThreadPool::ThreadPool(std::size_t threads, std::size_t computing) : max_computing_(computing) {
+ThreadPool::ThreadPool(std::size_t threads, std::size_t computing, std::size_t waiting)
+    : max_computing_(computing), max_waiting_(waiting) {
     HAMSTER_ASSERT(threads > 0 && computing > 0, threads, computing);
     for (std::size_t i = 0; i < threads; ++i) {
         threads_.emplace_back([this] { run(); });
@@ -66,13 +67,14 @@ void ThreadPool::stop() {
 // The oldest job that may run: neither kind waits for ever behind the other.
 std::optional<ThreadPool::Job> ThreadPool::next() {
     const bool may_compute = !computes_.empty() && computing_ < max_computing_;
-    if (waits_.empty() && !may_compute) return std::nullopt;
+    const bool may_wait = !waits_.empty() && waiting_ < max_waiting_;
+    if (!may_wait && !may_compute) return std::nullopt;
     const bool computes =
-        may_compute && (waits_.empty() || computes_.front().number < waits_.front().number);
+        may_compute && (!may_wait || computes_.front().number < waits_.front().number);
     auto& queue = computes ? computes_ : waits_;
     Job job = std::move(queue.front());
     queue.pop_front();
-    if (computes) ++computing_;
+    ++(computes ? computing_ : waiting_);
     return job;
 }
 
@@ -88,8 +90,8 @@ void ThreadPool::run() {
         job->work();
         job->work = nullptr;
         lock.lock();
-        // Whoever finishes a calculation looks for the next one himself: no wake-up is needed.
-        if (job->computes) --computing_;
+        // Whoever finishes a job looks for the next one himself: no wake-up is needed.
+        --(job->computes ? computing_ : waiting_);
     }
 }
 

@@ -23,7 +23,8 @@ class ThreadPool final : public BlockingPool {
     static constexpr std::size_t kBackgroundThreads = 4;
 
     // `computing`: of the threads, how many may calculate at the same time; at least 1.
-    ThreadPool(std::size_t threads, std::size_t computing);
+    // `waiting`: the same for calls that wait.
+    ThreadPool(std::size_t threads, std::size_t computing, std::size_t waiting = SIZE_MAX);
     ThreadPool(const ThreadPool&) = delete;
     ThreadPool& operator=(const ThreadPool&) = delete;
     ~ThreadPool() override;
@@ -43,12 +44,14 @@ class ThreadPool final : public BlockingPool {
     std::optional<Job> next();  // under mutex_
 
     const std::size_t max_computing_;
+    const std::size_t max_waiting_;
     std::mutex mutex_;
     std::condition_variable filled_;
     std::deque<Job> waits_;
     std::deque<Job> computes_;
     std::uint64_t posted_ = 0;
     std::size_t computing_ = 0;
+    std::size_t waiting_ = 0;
     bool stopping_ = false;
     std::vector<std::thread> threads_;
     std::unique_ptr<ThreadPool> background_;  // a thread cannot get its priority back

@@ -37,6 +37,22 @@ TEST(ThreadPool, CalculationsLeaveThreadsForWorkThatWaits) {
     EXPECT_EQ(most.load(), 1);
 }
 
+TEST(ThreadPool, CallsThatHangLeaveThreadsForCalculations) {
+    std::latch go(1);
+    std::latch waited(5);
+    std::atomic<int> finished{0};
+    ThreadPool pool(3, 1, 2);
+    const auto hang = [&] {
+        go.wait();
+        ++finished;
+        waited.count_down();
+    };
+    for (int i = 0; i < 5; ++i) pool.post(hang, WorkKind::kWaits);
+    pool.post([&] { go.count_down(); }, WorkKind::kComputes);
+    waited.wait();
+    EXPECT_EQ(finished.load(), 5);
+}
+
 TEST(ThreadPool, TheOldestJobGoesFirst) {
     std::latch go(1);
     std::latch done(5);
