@@ -5,6 +5,7 @@ import random
 import re
 
 import pytest
+from hamster_process import Hamster
 from playwright.sync_api import expect
 from transfer_steps import MIB, contents, ends_with, open_file, tray, upload
 
@@ -27,6 +28,12 @@ DESCRIBED = {
     "StorageClass": "STANDARD_IA",
     "ServerSideEncryption": "AES256",
 }
+
+
+@pytest.fixture(scope="module")
+def hamster():
+    with Hamster(extra=["-allow-sse-c-http"]) as node:
+        yield node
 
 
 @pytest.fixture(autouse=True)
@@ -186,7 +193,7 @@ def test_deleting_is_undone_and_the_past_is_restored(s3, root, console):
     ends_with(console, "Undeleted 1 file")
     files = FILES | {"long gone": b"gone"}
     assert contents(s3, "past", "odd/") == files
-    assert versions() == before
+    assert versions() > before and len(versions()) == 2 * len(before)
 
     listed = root.call("browse", bucket="past", recursive=True).ok()["files"]
     at = max(file["modified_ms"] for file in listed)
@@ -212,6 +219,63 @@ def test_deleting_is_undone_and_the_past_is_restored(s3, root, console):
     console.dialog.get_by_role("radio", name="Only bring old files back").check()
     expect(console.dialog).to_contain_text("restoring could destroy content")
     expect(console.button("Restore")).to_be_disabled()
+
+
+def test_undelete_adds_a_version_with_all_that_the_old_one_has(hamster, s3, console):
+    fill(s3, "back", {"raced": b"old"}, versioning="Enabled")
+    rules = {"Rules": [{"ObjectOwnership": "ObjectWriter"}]}
+    s3.put_bucket_ownership_controls(Bucket="back", OwnershipControls=rules)
+    s3.delete_public_access_block(Bucket="back")
+    assert (
+        hamster.cli("kms", "key", "create", "back", "-data-dir", hamster.data_dir).returncode == 0
+    )
+    name = {"Bucket": "back", "Key": "in/plan"}
+    s3.put_object(
+        **name,
+        Body=b"x",
+        ContentType="a/b",
+        Metadata={"c": "d"},
+        Tagging="e=f",
+        ACL="authenticated-read",
+        ServerSideEncryption="aws:kms",
+        SSEKMSKeyId="back",
+    )
+    own = {
+        "Bucket": "back",
+        "Key": "in/own",
+        "SSECustomerAlgorithm": "AES256",
+        "SSECustomerKey": "k" * 32,
+    }
+    s3.put_object(**own, Body=b"y")
+
+    def described():
+        head = s3.head_object(**name)
+        del head["ResponseMetadata"], head["VersionId"], head["LastModified"]
+        grants = sorted(map(str, s3.get_object_acl(**name)["Grants"]))
+        return head, s3.get_object_tagging(**name)["TagSet"], grants
+
+    def write_first(route):
+        if route.request.method == "PUT":
+            s3.put_object(Bucket="back", Key="raced", Body=b"new")
+        route.continue_()
+
+    before = described()
+    for key in "in/plan", "in/own", "raced":
+        s3.delete_object(Bucket="back", Key=key)
+    console.provokes(400, 412)
+    console.sign_in(at="buckets/back?deleted=1")
+    console.choose("Actions for in/", "Undelete")
+    console.button("Undelete").click()
+    ends_with(console, "Undeleted 2 files")
+    assert described() == before
+    assert s3.get_object(**own)["Body"].read() == b"y"
+    listed = s3.list_object_versions(Bucket="back", Prefix="in/plan")
+    assert (len(listed["Versions"]), len(listed["DeleteMarkers"])) == (2, 1)
+
+    console.page.route(re.compile("raced"), write_first)
+    console.choose("Actions for raced", "Undelete")
+    ends_with(console, "1 file could not be undeleted")
+    assert s3.get_object(Bucket="back", Key="raced")["Body"].read() == b"new"
 
 
 def test_undelete_spares_a_file_that_took_the_place_of_the_marker(s3, console):

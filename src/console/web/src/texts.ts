@@ -638,7 +638,7 @@ export const t = {
     othersCanUndelete: "This bucket keeps versions, so an administrator can undelete later.",
     removeMarker: "Remove marker",
     removeMarkerHint:
-      "No content is lost. If it is the newest entry, the version before it comes back.",
+      "No content is lost. If it is the newest entry, the version before it comes back, but not at a second site.",
     removeMarkerTitle: (name: string) => `Remove this delete marker of “${name}”?`,
     restore: "Restore",
     restoreKeeps: "Nothing is lost: the present content is kept as an earlier version.",

@@ -12,6 +12,7 @@ import {
   askRename,
   askRestore,
   askShare,
+  mayUndelete,
   undelete,
 } from "../transfer";
 import { type MenuEntry, type MenuItem, copyText, openDialog, toast, toastError } from "../ui";
@@ -110,7 +111,7 @@ export function actionsOn(entries: readonly Entry[], circumstances: Circumstance
       icon: "edit",
       onSelect: begin(() => askRename(bucket, only?.key ?? ""), true),
     }),
-    undelete: offer(at === undefined && hasDeleted.length > 0 && may.delete_versions, {
+    undelete: offer(at === undefined && hasDeleted.length > 0 && mayUndelete(details), {
       label: only && !only.isDeleted ? t.browse.undeleteInside : t.browse.undelete,
       icon: "undo",
       onSelect: begin(() => undelete(pickedOf(place, hasDeleted))),

@@ -4,7 +4,13 @@ import { may as mayAdminister } from "../api";
 import { FileHistory } from "../feed";
 import { go } from "../router";
 import { t } from "../texts";
-import { type FileVersion, askRestoreVersion, undelete, useChanges } from "../transfer";
+import {
+  type FileVersion,
+  askRestoreVersion,
+  mayUndelete,
+  undelete,
+  useChanges,
+} from "../transfer";
 import { Button, LinkButton, Loaded, Menu, Notice, SidePanel, Tabs, useLoad } from "../ui";
 import { actionsOn, copyUri } from "./actions";
 import { idOfFile } from "./entries";
@@ -53,7 +59,7 @@ function Standing({ file, place, details, newest }: Subject & { newest?: Version
   }
   if (newest?.isMarker) {
     const picked = { bucket, prefix: folderOf(key), folders: [], files: [{ key }] };
-    const action = may.delete_versions && (
+    const action = mayUndelete(details) && (
       <Button small icon="undo" onClick={() => void undelete(picked)}>
         {t.browse.undelete}
       </Button>

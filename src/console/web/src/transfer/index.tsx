@@ -14,3 +14,4 @@ export { askRestore, askRestoreVersion } from "./restoring";
 export { askShare } from "./share";
 export { Tray } from "./tray";
 export { DropZone, createFolder, pickFiles, pickFolder } from "./uploads";
+export { mayUndelete } from "./versioning";

@@ -1,6 +1,6 @@
 // Reading what an object is, and copying it on the server with all that belongs to it. A copy is of
 // the object that was looked at: if that has changed meanwhile, nothing is written.
-import { type S3Request, hasCode, s3 } from "../api";
+import { type S3Request, hasCode, s3, unless } from "../api";
 import { t } from "../texts";
 import { announceChange } from "./changes";
 import { type Asker, once } from "./listing";
@@ -202,6 +202,26 @@ export async function copyObject(asker: Asker, copy: Copy): Promise<void> {
     headers: { ...fresh?.headers, ...kept, ...sourceHeaders(copy) },
   };
   await asker.persist(async () => expectResult(await s3(request), "CopyObjectResult"));
+}
+
+/** The headers that give a copy the same ACL. None if it is private, or may not be read. */
+export async function grantsOf({
+  bucket,
+  key,
+  version,
+}: FileVersion): Promise<Record<string, string>> {
+  const query = { acl: "", versionId: version };
+  const acl = (await unless(s3({ method: "GET", bucket, key, query }), "AccessDenied"))?.xml;
+  const grants = acl?.all("AccessControlList", "Grant") ?? [];
+  if (grants.every((grant) => grant.text("Grantee", "ID") === acl?.text("Owner", "ID"))) return {};
+  const headers: Record<string, string> = {};
+  for (const grant of grants) {
+    const name = `x-amz-grant-${grant.text("Permission").toLowerCase().replace("_", "-")}`;
+    const id = grant.text("Grantee", "ID");
+    const grantee = id ? `id="${id}"` : `uri="${grant.text("Grantee", "URI")}"`;
+    headers[name] = [headers[name], grantee].filter(Boolean).join(",");
+  }
+  return headers;
 }
 
 function locksOf(head: Head): Record<string, string> {

@@ -1,13 +1,15 @@
-// Jobs that remove: files, the delete markers above deleted files, or all that a bucket holds.
+// Jobs that remove: files, or all that a bucket holds. And the job that undeletes.
 // Each delete names what was seen, so a late or repeated one removes nothing that is newer.
 import { RequestError, type Xml, hasCode, isDenied, s3, unless, xml } from "../api";
 import { t } from "../texts";
 import { noteChange } from "./changes";
 import { Job, type Outcome } from "./job";
 import { type Asker, fileAt, filesOf, uploadsIn, versionsBelow } from "./listing";
-import { abortUpload } from "./multipart";
+import { IF_ABSENT, abortUpload } from "./multipart";
+import { type Head, copyObject, grantsOf, headObject } from "./objects";
 import { type Many, inParallel } from "./parallel";
-import { type Picked, titleOf } from "./places";
+import { type FileVersion, type Picked, titleOf } from "./places";
+import { type VersioningFacts, endangersDeleted, versioningOf } from "./versioning";
 
 interface Target {
   version?: string;
@@ -84,7 +86,7 @@ class Remover {
     return "done";
   }
 
-  private async removeOne({ key, targets }: Removal): Promise<Outcome> {
+  async removeOne({ key, targets }: Removal): Promise<Outcome> {
     const { bucket, headers } = this;
     for (const target of targets) {
       await this.job.persist(() => removeIfSame({ bucket, key }, target, headers));
@@ -153,11 +155,49 @@ export async function* deletedAmong(asker: Asker, picked: Picked, only?: Readonl
       if (above?.key === key && isMarker)
         above.targets.push({ version, modified: entry.modified, size: 0 });
       if (isMarker) continue;
-      if (above?.key === key) yield { ...above, size: entry.size };
+      if (above?.key === key) yield { ...above, version, size: entry.size };
       above = undefined;
       if (isFile) break;
     }
   }
+}
+
+/** Undefined if it is encrypted with its client's key. Only a GET says why a HEAD is refused. */
+async function headIfReadable(file: FileVersion): Promise<Head | undefined> {
+  const { bucket, key, version } = file;
+  const head = await unless(headObject(file), "Http400");
+  if (head) return head;
+  const request = { bucket, key, query: { versionId: version }, headers: { range: "bytes=0-0" } };
+  const answer = await unless(s3({ method: "GET", ...request }), "InvalidRequest");
+  return answer && headObject(file);
+}
+
+/**
+ * By a copy: that is replicated, and leaves the past as it was. The markers go only if a copy could
+ * destroy a version, or needs the key of a client.
+ */
+async function undeleteFile(
+  job: Job,
+  facts: VersioningFacts,
+  deleted: Removal & { version: string },
+): Promise<Outcome> {
+  const { bucket } = job.plan.place;
+  const { key, version } = deleted;
+  const from = { bucket, key, version };
+  const isSafe = !(await endangersDeleted(job, facts, bucket, key));
+  const head = isSafe && (await job.persist(() => headIfReadable(from)));
+  if (!head) return new Remover(job).removeOne(deleted);
+  const headers = await job.persist(() => grantsOf(from));
+  try {
+    await copyObject(job, { from, head, to: { bucket, key }, condition: IF_ABSENT, headers });
+  } catch (error) {
+    if (!hasCode(error, "PreconditionFailed")) throw error;
+    // The answer to an earlier attempt may have been lost.
+    const isBack = (await fileAt(job, bucket, key))?.etag === head.etag;
+    if (!isBack) throw new Error(t.transfer.nothingToUndelete, { cause: error });
+  }
+  noteChange(bucket, key);
+  return "done";
 }
 
 export function startUndelete(picked: Picked, total?: number, only?: ReadonlySet<string>): void {
@@ -171,7 +211,9 @@ export function startUndelete(picked: Picked, total?: number, only?: ReadonlySet
         yield removal;
       }
     }
-    await new Remover(job).removeAll(found());
+    const facts = await job.persist(() => versioningOf(picked, job.signal));
+    if (facts.versioning === "suspended") await new Remover(job).removeAll(found());
+    else await job.each(found(), (deleted) => undeleteFile(job, facts, deleted));
     const nothing = () => Promise.reject(new Error(t.transfer.nothingToUndelete));
     for (const key of missing) await job.one(key, nothing);
   });
