@@ -218,6 +218,26 @@ def test_markers_follow_by_rule_and_deleted_versions_never(sites):
     assert said[:3] == ["covers", "marked/a", markers[0]["VersionId"]]
 
 
+def test_a_disabled_key_stops_bytes_but_not_locks(sites):
+    first, second = sites
+    first.run("kms key create team")
+    for key in "early", "late":
+        first.put(key, ServerSideEncryption="aws:kms", SSEKMSKeyId="team")
+    connect(first, second, "-prefix early")
+    first.catch_up()
+    first.run("kms key disable team")
+    first.hold("early", "ON")
+    first.run("replication add data far -prefix late")
+    wait_for(first.link, lambda: (link := first.link())["owed"] == link["failed"] == 1)
+    assert "kms key enable team" in first.run("replication status data")
+    assert [row[0] for row in second.listing()] == ["early"]
+    assert second.head("early")["ObjectLockLegalHoldStatus"] == "ON"
+    first.run("kms key enable team")
+    first.hold("late", "ON")  # a change is tried at once
+    first.catch_up()
+    assert second.contents() == first.contents()
+
+
 def test_both_ways_make_no_loop(sites):
     first, second = sites
     connect(first, second)

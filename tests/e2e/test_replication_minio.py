@@ -156,6 +156,12 @@ def test_verify_takes_no_longer_governance_for_compliance(linked):
     assert run.returncode == 1 and "copy: GOVERNANCE until 2091" in run.stdout, run
 
 
+def test_a_folder_with_tags_and_a_hold_reaches_minio(linked):
+    node, here, _ = linked
+    made = here.put_object(Bucket=BUCKET, Key="a/", Tagging="b=c", ObjectLockLegalHoldStatus="ON")
+    arrived(node, here, "a/", made["VersionId"])
+
+
 def test_a_key_that_minio_does_not_list_is_not_sent_twice(linked):
     node, here, there = linked
     ids = {}

@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include "s3/ops/encryption.h"
+
 namespace hamster::transfer {
 
 LocalBody::LocalBody(const LinkParts* parts, const Shipment* shipment, objects::ByteRange range,
@@ -40,6 +42,15 @@ runtime::Task<Result<void>> LocalBody::open(std::uint64_t skipped) {
     const std::optional<proto::Version>& version = *found;
     if (!version || meta::place_of(*version) != meta::place_of(shipment_->version)) {
         co_return refuse("it has been deleted here");
+    }
+    const std::string key_name(s3::ops::master_of(version->encryption().key_id()));
+    if (!key_name.empty()) {
+        const auto read_key = view->master_key(key_name);
+        if (!read_key) co_return unreadable(read_key.error());
+        const auto& key = *read_key;
+        if (key && key->disabled()) {
+            co_return refuse("its key is disabled. To send it: hamster kms key enable " + key_name);
+        }
     }
     std::vector<proto::Part> parts(version->parts().begin(), version->parts().end());
     const objects::ByteRange rest{range_.offset + skipped, range_.length - skipped};

@@ -47,6 +47,21 @@ bool is_about_version(const Failure& failure) {
            failure.code != "AuthorizationHeaderMalformed" && failure.code != "ExpiredToken";
 }
 
+bool may_be_about_tags(const Failure& failure) {
+    return failure.is_unsupported() || failure.code == "InvalidTag" ||
+           (failure.status == 400 && base::lower_case(failure.message).contains("tagging"));
+}
+
+// Why a copy that is there lacks something. Newer versions need not wait for a permission.
+Outcome<std::string> reason_of_lack(const Failure& failure) {
+    if (is_about_version(failure) || failure.code == "AccessDenied") return failure.text();
+    return std::unexpected(failure);
+}
+
+bool needs_lock(const proto::Version& version, std::uint64_t now_ms) {
+    return is_retained(version, now_ms) || version.legal_hold() == proto::LEGAL_HOLD_ON;
+}
+
 Outcome<Arrival> arrival_in(const http::Head& head) {
     const std::string id = s3client::one_line(head.find("x-amz-version-id").value_or(""));
     if (!id.empty() && id != "null") return Arrival{.remote_version = id};
@@ -81,6 +96,9 @@ class OtherStore final : public Destination {
     }
 
   private:
+    using Followed = std::optional<Arrival>;  // nullopt: there is no such copy
+    enum class Age : std::uint8_t { kJustMade, kOlder };
+
     [[nodiscard]] std::uint64_t now_ms() const { return parts_.context->world->clock.unix_ms(); }
     [[nodiscard]] Call call_to(std::string method, const Shipment& shipment) const {
         return {.method = std::move(method), .bucket = parts_.remote_bucket, .key = shipment.key};
@@ -98,8 +116,7 @@ class OtherStore final : public Destination {
                                   "its key begins with a slash, or has //, /./ or /../ in it. This "
                                   "store could take it for another key"};
         }
-        if (!has_lock_ &&
-            (is_retained(version, now_ms()) || version.legal_hold() == proto::LEGAL_HOLD_ON)) {
+        if (!has_lock_ && needs_lock(version, now_ms())) {
             const auto lock =
                 co_await parts_.client->lock_of(parts_.remote_bucket, runtime::Time::never());
             if (!lock && !lock.error().is_unsupported()) co_return std::unexpected(lock.error());
@@ -112,19 +129,19 @@ class OtherStore final : public Destination {
         }
         const proto::Copy* copy = meta::copy_of(version, parts_.link);
         if (copy != nullptr && !copy->remote_version().empty() && !version.delete_marker()) {
-            const auto followed = co_await follow(shipment, copy->remote_version());
+            const auto followed = co_await follow(shipment, copy->remote_version(), Age::kOlder);
             // Another store at the same address may not like the form of the id.
             if (!followed && followed.error().status != 400)
                 co_return std::unexpected(followed.error());
-            if (followed && *followed) co_return Arrival{.remote_version = copy->remote_version()};
+            if (const Followed arrival = followed.value_or(std::nullopt)) co_return *arrival;
         }
         const auto spot = co_await find_spot(&parts_, shipment);
         CO_TRY(spot);
         if (!spot->found.empty()) {
             if (version.delete_marker()) co_return Arrival{.remote_version = spot->found};
-            const auto followed = co_await follow(shipment, spot->found);
+            const auto followed = co_await follow(shipment, spot->found, Age::kOlder);
             CO_TRY(followed);
-            if (*followed) co_return Arrival{.remote_version = spot->found};
+            if (const Followed& arrival = *followed) co_return *arrival;
             co_return std::unexpected(
                 Failure{.message = "the remote lists a version that it does not have"});
         }
@@ -139,12 +156,36 @@ class OtherStore final : public Destination {
         // Another leader would not see what this one sends from here on.
         if (!parts_.job->goes_on())
             co_return std::unexpected(Failure{.message = "this node does not lead any more"});
-        const bool has_parts = version.multipart() || version.parts_size() > 1;
-        auto making = version.delete_marker() ? make_marker(shipment)
-                      : has_parts             ? make_in_parts(shipment)
-                                              : make_at_once(shipment);
+        auto making = version.delete_marker() ? make_marker(shipment) : make_copy(shipment);
         auto arrival = co_await std::move(making);
         co_return arrival;
+    }
+
+    // Some stores refuse the header for tags. Others accept it, or those for locks, and ignore
+    // them.
+    Task<Outcome<Arrival>> make_copy(const Shipment* shipment) {
+        const bool has_tags = !shipment->version.headers().tags().empty();
+        auto made = co_await send_bytes(shipment);
+        if (!made && has_tags && may_be_about_tags(made.error())) {
+            Shipment untagged = *shipment;
+            untagged.version.mutable_headers()->clear_tags();
+            made = co_await send_bytes(&untagged);
+        }
+        if (!made || !made->refusal.empty()) co_return made;
+        if (!has_tags && !needs_lock(shipment->version, now_ms())) co_return made;
+        const auto followed = co_await follow(shipment, made->remote_version, Age::kJustMade);
+        if (!followed && followed.error().status == 403) {
+            co_return Arrival{.refusal =
+                                  "its copy cannot be checked: allow s3:GetObjectVersion there"};
+        }
+        CO_TRY(followed);
+        co_return followed->value_or(
+            Arrival{.refusal = "the remote has taken it, but does not show it"});
+    }
+
+    Task<Outcome<Arrival>> send_bytes(const Shipment* shipment) {
+        const bool has_parts = shipment->version.multipart() || shipment->version.parts_size() > 1;
+        return has_parts ? make_in_parts(shipment) : make_at_once(shipment);
     }
 
     Task<Outcome<Arrival>> make_marker(const Shipment* shipment) {
@@ -236,49 +277,97 @@ class OtherStore final : public Destination {
         co_return arrival_in(answer->head);
     }
 
-    // Gives a copy the tags and locks of its version. False: there is no such copy.
-    Task<Outcome<bool>> follow(const Shipment* shipment, std::string id) {
+    // Gives a copy the tags and locks of its version.
+    Task<Outcome<Followed>> follow(const Shipment* shipment, std::string id, Age age) {
         const proto::Version& version = shipment->version;
         const s3client::VersionName name{parts_.remote_bucket, shipment->key, std::move(id)};
         const auto described = co_await describe_there(&parts_, name);
         CO_TRY(described);
         const std::optional<s3client::Described>& there = *described;
-        if (!there) co_return false;
+        if (!there) co_return std::nullopt;
         // An id was judged by the listing. Null may have been overwritten since.
         const bool is_original = name.id == "null"
                                      ? is_original_of(version, {.etag = there->version.etag(),
                                                                 .size = there->version.size()})
                                      : version.origin().version() == name.id;
-        if (!is_original && mark_in(there->version) != mark_of(version)) co_return false;
-        const auto tags = co_await s3client::tags_of(parts_.client, name);
-        CO_TRY(tags);
-        std::vector<std::pair<std::string, std::string>> changes;  // sub-resource and document
+        if (!is_original && mark_in(there->version) != mark_of(version)) co_return std::nullopt;
         const MissingLocks missing = missing_locks(version, there->version, now_ms());
-        if (missing.hold)
-            changes.emplace_back("legal-hold", "<LegalHold><Status>ON</Status></LegalHold>");
+        const auto no_lock = co_await give_locks(&version, &name, missing);
+        CO_TRY(no_lock);
+        Outcome<std::string> no_tags;
+        if (age == Age::kOlder || std::cmp_not_equal(there->tags, version.headers().tags_size())) {
+            no_tags = co_await give_tags(&version, &name);
+            CO_TRY(no_tags);
+        }
+        if (!no_lock->empty()) {
+            co_return Arrival{.refusal = "its bytes have arrived, but not its lock: " + *no_lock};
+        }
+        if (!no_tags->empty()) {
+            co_return Arrival{
+                .refusal =
+                    "its bytes have arrived, but not its tags (`replication skip` accepts that): " +
+                    *no_tags};
+        }
+        co_return Arrival{.remote_version = name.id};
+    }
+
+    // These two read back what they set. They answer why the copy lacks it; empty: it has it.
+    Task<Outcome<std::string>> give_locks(const proto::Version* version,
+                                          const s3client::VersionName* name, MissingLocks missing) {
+        if (!missing.hold && !missing.retention) co_return std::string();
+        Outcome<> retained;
+        Outcome<> held;
         if (missing.retention) {
-            changes.emplace_back(
-                "retention",
-                fmt::format(
-                    "<Retention><Mode>{}</Mode><RetainUntilDate>{}</RetainUntilDate></Retention>",
-                    s3::ops::name_of(missing.retention->mode()),
-                    base::iso8601(missing.retention->until_ms())));
+            std::string document = fmt::format(
+                "<Retention><Mode>{}</Mode><RetainUntilDate>{}</RetainUntilDate></Retention>",
+                s3::ops::name_of(missing.retention->mode()),
+                base::iso8601(missing.retention->until_ms()));
+            retained = co_await set_there(name, "retention", std::move(document));
         }
-        if (!has_these_tags(version, *tags))
-            changes.emplace_back("tagging", s3::ops::render_tags(version.headers().tags()));
-        for (const auto& change : changes) {
-            Call call = call_to("PUT", *shipment);
-            call.query = {{change.first, "", false}, {"versionId", name.id, true}};
-            if (change.first == "tagging" && version.headers().tags().empty()) {
-                call.method = "DELETE";
-            } else {
-                call.body = change.second;
-                call.headers.push_back(md5_header(crypto::md5(base::as_bytes(call.body))));
-            }
-            const auto answer = co_await parts_.client->ask(std::move(call));
-            CO_TRY(answer);
+        if (missing.hold) {
+            held = co_await set_there(name, "legal-hold",
+                                      "<LegalHold><Status>ON</Status></LegalHold>");
         }
-        co_return true;
+        if (!retained) co_return reason_of_lack(retained.error());
+        if (!held) co_return reason_of_lack(held.error());
+        const auto described = co_await describe_there(&parts_, *name);
+        CO_TRY(described);
+        missing =
+            missing_locks(*version, described->value_or(s3client::Described{}).version, now_ms());
+        if (!missing.hold && !missing.retention) co_return std::string();
+        co_return std::string(
+            "the remote does not show it. Allow s3:GetObjectRetention and s3:GetObjectLegalHold "
+            "there");
+    }
+
+    Task<Outcome<std::string>> give_tags(const proto::Version* version,
+                                         const s3client::VersionName* name) {
+        auto tags = co_await s3client::tags_of(parts_.client, *name);
+        if (tags && !has_these_tags(*version, *tags)) {
+            const auto& wanted = version->headers().tags();
+            std::string document = wanted.empty() ? "" : s3::ops::render_tags(wanted);
+            const auto tagged = co_await set_there(name, "tagging", std::move(document));
+            if (!tagged) co_return reason_of_lack(tagged.error());
+            tags = co_await s3client::tags_of(parts_.client, *name);
+        }
+        if (!tags) co_return reason_of_lack(tags.error());
+        co_return std::string(has_these_tags(*version, *tags) ? ""
+                                                              : "the remote does not keep them");
+    }
+
+    // An empty document deletes.
+    Task<Outcome<>> set_there(const s3client::VersionName* name, std::string subresource,
+                              std::string document) {
+        Call call{.method = document.empty() ? "DELETE" : "PUT",
+                  .bucket = name->bucket,
+                  .key = name->key};
+        call.query = {{std::move(subresource), "", false}, {"versionId", name->id, true}};
+        if (!document.empty())
+            call.headers.push_back(md5_header(crypto::md5(base::as_bytes(document))));
+        call.body = std::move(document);
+        const auto answer = co_await parts_.client->ask(std::move(call));
+        CO_TRY(answer);
+        co_return Outcome<>();
     }
 
     LinkParts parts_;
