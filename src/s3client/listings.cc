@@ -118,7 +118,10 @@ Outcome<ListPosition> position_behind(const pugi::xml_node& root, const Listing&
         next.token = root.child_value("NextContinuationToken");
         return next;
     }
-    TRY_ASSIGN(next.key, key_in(root, "NextKeyMarker", says(root, "EncodingType", "url")));
+    // Ceph encodes the keys, but not this marker.
+    const bool is_plain = !listed.empty() && says(root, "NextKeyMarker", listed.back().key);
+    const bool is_encoded = !is_plain && says(root, "EncodingType", "url");
+    TRY_ASSIGN(next.key, key_in(root, "NextKeyMarker", is_encoded));
     next.version = root.child_value("NextVersionIdMarker");
     // MinIO adds to the key where its own listing stands.
     const std::size_t added = next.key.rfind("[minio_cache:");
@@ -151,15 +154,35 @@ Call call_to_list(const Listing& listing) {
     return call;
 }
 
+// Empty: this page is the last one.
+Outcome<std::string> token_behind_buckets(const pugi::xml_node& root, std::string_view sent) {
+    // Cloudflare R2 has the next token here, and repeats the one it was sent where AWS has the
+    // next.
+    std::string token = root.child_value("NextContinuationToken");
+    if (token.empty()) token = root.child_value("ContinuationToken");
+    if (token == sent && says(root, "IsTruncated", "false")) token.clear();
+    if (token.empty() && says(root, "IsTruncated", "true")) {
+        return bad_listing("it does not say where its buckets go on");
+    }
+    return token;
+}
+
 }  // namespace
 
 Task<Outcome<ListedBuckets>> list_buckets(Client* client) {
     ListedBuckets buckets;
     std::string token;
+    bool asks_for_pages = false;
     for (;;) {
         Call call;
+        if (asks_for_pages) call.query.push_back({"max-buckets", "10000", true});
         if (!token.empty()) call.query.push_back({"continuation-token", token, true});
         const auto answer = co_await client->ask(std::move(call));
+        // AWS demands that of large accounts. Other stores may not know the parameter.
+        if (!answer && answer.error().status == 400 && !asks_for_pages) {
+            asks_for_pages = true;
+            continue;
+        }
         CO_TRY(answer);
         pugi::xml_document document;
         const pugi::xml_node root = root_of_listing(answer->body, &document);
@@ -173,7 +196,7 @@ Task<Outcome<ListedBuckets>> list_buckets(Client* client) {
             buckets.created[one_line(bucket.child_value("Name"))] =
                 one_line(bucket.child_value("CreationDate"));
         }
-        token = root.child_value("ContinuationToken");
+        CO_TRY_ASSIGN(token, token_behind_buckets(root, token));
         if (token.empty()) break;
         if (buckets.created.size() == before || buckets.created.size() > kMaxListedBuckets) {
             co_return bad_listing("its buckets do not end");

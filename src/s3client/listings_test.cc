@@ -31,6 +31,15 @@ TEST(StoreListings, KeysAreDecodedOnlyIfTheStoreHasEncodedThem) {
     EXPECT_EQ(ids_of(one), "");
 }
 
+TEST(StoreListings, TheLastKeyShowsWhetherTheMarkerIsEncoded) {
+    const std::string page = entry("Version", "a%2B%253A", "1", 1) +
+                             "<EncodingType>url</EncodingType><IsTruncated>true</IsTruncated>";
+    for (const char* const marker : {"a+%3A", "a%2B%253A"}) {
+        const auto got = page_of(fmt::format("{}<NextKeyMarker>{}</NextKeyMarker>", page, marker));
+        EXPECT_EQ(got.value().next.key, "a+%3A");
+    }
+}
+
 TEST(StoreListings, MarkersKeepTheirPlaceOrGetItBack) {
     EXPECT_EQ(ids_of(entry("Version", "a", "1", 1, true) + entry("DeleteMarker", "a", "2", 5) +
                      entry("Version", "a", "3", 3)),

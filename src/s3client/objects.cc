@@ -93,12 +93,24 @@ void read_checksum(const http::Head& head, Described* out) {
     }
 }
 
-std::vector<s3::Header> stored_fields_of(const http::Head& head) {
+bool is_stored_field(std::string_view name) {
     constexpr std::array<std::string_view, 8> kStored = {
         "content-type",        "cache-control",
         "content-disposition", "content-encoding",
         "content-language",    "expires",
         "x-amz-storage-class", "x-amz-website-redirect-location"};
+    return name.starts_with("x-amz-meta-") || std::ranges::find(kStored, name) != kStored.end();
+}
+
+bool is_unknown_lock_field(std::string_view name) {
+    constexpr std::string_view kLock = "x-amz-object-lock-";
+    if (!name.starts_with(kLock)) return false;
+    name.remove_prefix(kLock.size());
+    return name != "mode" && name != "retain-until-date" && name != "legal-hold" &&
+           !name.starts_with("event-hold");
+}
+
+std::vector<s3::Header> fields_of(const http::Head& head, bool (*is_wanted)(std::string_view)) {
     std::vector<s3::Header> fields;
     for (std::string_view rest = head.fields; !rest.empty();) {
         const std::string_view line = rest.substr(0, rest.find('\n'));
@@ -106,7 +118,7 @@ std::vector<s3::Header> stored_fields_of(const http::Head& head) {
         const std::size_t colon = line.find(':');
         if (colon == std::string_view::npos) continue;
         std::string name = base::lower_case(line.substr(0, colon));
-        if (name.starts_with("x-amz-meta-") || std::ranges::find(kStored, name) != kStored.end()) {
+        if (is_wanted(name)) {
             fields.push_back(
                 {std::move(name), std::string(base::without_blanks(line.substr(colon + 1)))});
         }
@@ -118,7 +130,7 @@ std::vector<s3::Header> stored_fields_of(const http::Head& head) {
 void read_stored_headers(const http::Head& head, Described* out) {
     constexpr std::size_t kMaxNamed = 20;
     s3::RequestHead put;
-    put.headers = stored_fields_of(head);
+    put.headers = fields_of(head, is_stored_field);
     auto headers = s3::ops::parse_object_headers(put);
     if (!headers) {
         for (s3::Header& field : std::exchange(put.headers, {})) {
@@ -159,6 +171,15 @@ Outcome<> read_locks(const http::Head& head, proto::Version* version) {
     return {};
 }
 
+void read_other_locks(const http::Head& head, Described* out) {
+    const std::string_view hold = field_of(head, "x-amz-object-lock-event-hold");
+    out->has_event_hold = !hold.empty() && hold != "OFF";
+    for (const s3::Header& field : fields_of(head, is_unknown_lock_field)) {
+        out->not_kept.push_back(
+            fmt::format("a part of its lock, {}: {}", one_line(field.name), one_line(field.value)));
+    }
+}
+
 void read_encryption(const http::Head& head, proto::Version* version) {
     const std::string_view kind = field_of(head, "x-amz-server-side-encryption");
     if (head.find("x-amz-server-side-encryption-customer-algorithm")) {
@@ -196,6 +217,7 @@ Outcome<Described> described_in(const http::Head& head) {
     TRY(read_locks(head, &out.version));
     read_checksum(head, &out);
     read_stored_headers(head, &out);
+    read_other_locks(head, &out);
     read_encryption(head, &out.version);
     return out;
 }
@@ -221,10 +243,12 @@ runtime::Task<Outcome<std::vector<proto::Pair>>> tags_of(Client* client, Version
     if (!name.id.empty()) call.query.push_back({"versionId", name.id, true});
     const auto answer = co_await client->ask(std::move(call));
     std::vector<proto::Pair> tags;
-    if (!answer && (answer.error().is_unsupported() || answer.error().code == "NoSuchTagSet")) {
+    if (!answer &&
+        (answer.error().is_unsupported() || answer.error().code.starts_with("NoSuchTagSet"))) {
         co_return tags;
     }
     CO_TRY(answer);
+    if (answer->body.empty()) co_return tags;  // Ceph, for a multipart object without tags
     pugi::xml_document document;
     const bool is_xml = document.load_buffer(answer->body.data(), answer->body.size(),
                                              pugi::parse_default | pugi::parse_ws_pcdata_single,

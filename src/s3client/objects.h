@@ -27,6 +27,7 @@ struct Described {
     std::uint64_t offset = 0;  // these two of the body of this answer
     std::uint64_t length = 0;
     std::vector<std::string> not_kept = {};  // for people: what has no counterpart here
+    bool has_event_hold = false;  // AWS moves the end of its retention on until that is released
 };
 // Of the answer to such a call. A lock that cannot be read is a Failure. Pure.
 Outcome<Described> described_in(const http::Head& head);

@@ -38,7 +38,7 @@ class Relay(http.server.BaseHTTPRequestHandler):
                 got = connection.getresponse()
                 status, headers, body = got.status, got.getheaders(), got.read()
         self.send_response_only(status)
-        for name, value in headers:
+        for name, value in headers + front.adds:
             if not name.lower().startswith(front.hides):
                 self.send_header(name, value)
         self.end_headers()
@@ -60,6 +60,7 @@ class Front(http.server.ThreadingHTTPServer):
         self.behind, self.s3 = f"127.0.0.1:{node.port}", s3_of(node)
         self.source = "-from", f"http://127.0.0.1:{self.server_address[1]}"
         self.heard, self.hides, self.instead = [], (), lambda _: None
+        self.adds = []
 
     def deny(self, pattern):
         self.instead = lambda path: DENIED if re.search(pattern, path) else None
@@ -205,6 +206,98 @@ def test_a_large_export_passes_the_admin_address(fresh):
     file = base64.b64encode(export_with_a_weak_key(padding=100_000)).decode()
     items = console.call("v1/imports/iam", file=file).ok()["items"]
     assert ("app", "added") in [(one["name"], one["outcome"]) for one in items]
+
+
+def document(root, inside):
+    return 200, f"<{root}>{inside}</{root}>".encode()
+
+
+def test_buckets_are_listed_in_pages_if_the_store_demands_it(old, fresh):
+    for bucket in "one", "two":
+        old.s3.create_bucket(Bucket=bucket)
+        old.s3.put_object(Bucket=bucket, Key="a")
+
+    def instead(path):
+        if path.partition("?")[0] != "/":
+            return None
+        if "max-buckets" not in path:
+            return 400, b"<Error><Code>InvalidRequest</Code></Error>"
+        name, more, token = "one", "true", "NextContinuationToken"
+        if "continuation-token" in path:
+            name, more, token = "two", "false", "ContinuationToken"
+        return document(
+            "ListAllMyBucketsResult",
+            f"<Buckets><Bucket><Name>{name}</Name></Bucket></Buckets>"
+            f"<IsTruncated>{more}</IsTruncated><{token}>t</{token}>",
+        )
+
+    old.instead = instead
+    assert job_of(fresh, *old.source)["counts"]["equal"] == 2
+
+
+@pytest.mark.parametrize("always", [False, True])
+def test_keys_between_two_pages_arrive_or_the_bucket_is_left_out(old, fresh, always):
+    old.s3.create_bucket(Bucket="paged")
+    for key in "abc":
+        old.s3.put_object(Bucket="paged", Key=key)
+    a, _, c = (
+        f"<Contents><Key>{one['Key']}</Key><ETag>{one['ETag']}</ETag><Size>0</Size>"
+        f"<LastModified>{one['LastModified']:%Y-%m-%dT%H:%M:%SZ}</LastModified></Contents>"
+        for one in old.s3.list_objects_v2(Bucket="paged")["Contents"]
+    )
+    more = "<IsTruncated>true</IsTruncated><NextContinuationToken>t</NextContinuationToken>"
+
+    def instead(path):
+        if "max-keys=1000" not in path or ("start-after" in path and not always):
+            return None
+        is_second = "start-after" in path or "continuation-token" in path
+        return document("ListBucketResult", c if is_second else a + more)
+
+    old.instead = instead
+    if always:
+        assert "skips keys" in importing(fresh, *old.source, codes=[4]).stdout
+    else:
+        assert job_of(fresh, *old.source)["counts"]["equal"] == 3
+
+
+def test_an_event_hold_is_named_and_still_protects(old, fresh):
+    old.s3.create_bucket(Bucket="records", ObjectLockEnabledForBucket=True)
+    old.s3.put_object(Bucket="records", Key="a")
+    old.adds = [("x-amz-object-lock-event-hold", "ON"), ("x-amz-object-lock-odd", "1")]
+    lock = document(
+        "ObjectLockConfiguration",
+        "<ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule><DefaultRetention><Mode>GOVERNANCE"
+        "</Mode><DefaultEventHold><Days>3</Days></DefaultEventHold></DefaultRetention></Rule>",
+    )
+    old.instead = lambda path: lock if "?object-lock" in path else None
+    importing(fresh, *old.source)
+    named, s3 = findings_of(fresh, "not_kept"), s3_of(fresh)
+    assert named.count("event hold") == 2
+    assert "x-amz-object-lock-odd" in named
+    assert s3.head_object(Bucket="records", Key="a")["ObjectLockLegalHoldStatus"] == "ON"
+    kept = s3.get_object_lock_configuration(Bucket="records")["ObjectLockConfiguration"]
+    assert kept["Rule"]["DefaultRetention"] == {"Mode": "GOVERNANCE", "Days": 3}
+
+
+def test_an_unknown_store_is_asked_for_tags_and_acls(old, fresh):
+    old.s3.create_bucket(Bucket="media")
+    for key in "abc":
+        old.s3.put_object(Bucket="media", Key=key)
+    tags = "".join(f"<Tag><Key>{key}</Key><Value>1</Value></Tag>" for key in ("aws:own", "keep"))
+    grant = "<Grant><Grantee><URI>AllUsers</URI></Grantee></Grant>"
+    acl = f"<AccessControlList>{grant}</AccessControlList>"
+    old.hides = ("server",)
+    old.instead = {
+        "/media/a?acl": document("AccessControlPolicy", acl),
+        "/media/a?tagging": (200, b""),
+        "/media/b?tagging": document("Tagging", f"<TagSet>{tags}</TagSet>"),
+        "/media/c?tagging": (400, b""),
+    }.get
+    assert job_of(fresh, *old.source)["counts"]["not_kept"] == 3
+    for word in "ACL", "aws:own", "if it has any":
+        assert word in findings_of(fresh, "not_kept")
+    kept = s3_of(fresh).get_object_tagging(Bucket="media", Key="b")["TagSet"]
+    assert kept == [{"Key": "keep", "Value": "1"}]
 
 
 def test_a_small_object_costs_one_request(old, fresh):

@@ -95,6 +95,31 @@ TEST(SourceSettings, APolicyIsPublicOnlyIfTheSourceIsKnownNotToBlockIt) {
     EXPECT_TRUE(bucket_of(documents).settings.empty());
 }
 
+TEST(SourceSettings, WhatIsNotUnderstoodIsNamedAndTheRestStays) {
+    const SourceBucket bucket = bucket_of({.bodies = {{"encryption", R"(
+        <ServerSideEncryptionConfiguration><Rule><Odd/><ApplyServerSideEncryptionByDefault>
+          <SSEAlgorithm>aws:kms:dsse</SSEAlgorithm><KMSMasterKeyID>k</KMSMasterKeyID>
+          </ApplyServerSideEncryptionByDefault>
+          <BlockedEncryptionTypes><EncryptionType>SSE-C</EncryptionType></BlockedEncryptionTypes>
+        </Rule></ServerSideEncryptionConfiguration>)"},
+                                                      {"cors", R"(<CORSConfiguration>
+        <CORSRule><AllowedOrigin>*</AllowedOrigin><AllowedMethod>PATCH</AllowedMethod></CORSRule>
+        <CORSRule><AllowedOrigin>*</AllowedOrigin><AllowedMethod>GET</AllowedMethod></CORSRule>
+        </CORSConfiguration>)"},
+                                                      {"tagging", R"(<Tagging><TagSet>
+        <Tag><Key>aws:stack</Key><Value>1</Value></Tag><Tag><Key>team</Key><Value>2</Value></Tag>
+        </TagSet></Tagging>)"}}});
+    ASSERT_EQ(bucket.settings.size(), 3U);
+    EXPECT_EQ(bucket.settings[0].encryption().key_id(), "k");
+    EXPECT_EQ(bucket.settings[1].cors().rules_size(), 1);
+    EXPECT_EQ(bucket.settings[2].tags().tags_size(), 1);
+    std::string named;
+    for (const proto::Finding& finding : bucket.findings) named += finding.text();
+    for (const char* const word : {"Odd", "dsse", "SSE-C", "PATCH", "aws:stack"}) {
+        EXPECT_TRUE(named.contains(word)) << word;
+    }
+}
+
 TEST(SourceSettings, APageIsNoAnswerAboutVersions) {
     SourceBucket bucket;
     EXPECT_FALSE(take_source_documents({.bodies = {{"versioning", "<html/>"}}}, &bucket));

@@ -267,12 +267,16 @@ runtime::Task<s3client::Outcome<SourceBucket>> read_source_bucket(const Context*
     }
     CO_TRY(take_source_documents(documents, &bucket));
     if (bucket.versioning == proto::VERSIONING_NEVER) co_return bucket;  // locks need versions
-    auto lock = co_await source->lock_of(name, runtime::Time::never());
-    if (!lock && !lock.error().is_unsupported()) {
+    s3client::Call call{.bucket = name, .max_answer_bytes = 2U << 20U};
+    call.query.push_back({.name = "object-lock", .value = {}, .has_value = false});
+    const auto lock = co_await source->ask(std::move(call));
+    if (lock) {
+        CO_TRY(take_source_lock(lock->body, &bucket));
+    } else if (!lock.error().is_unsupported() &&
+               !lock.error().code.starts_with("ObjectLockConfigurationNotFound")) {
         co_return std::unexpected(
             naming_bucket_right(lock.error(), "s3:GetBucketObjectLockConfiguration"));
     }
-    if (lock) bucket.lock = std::move(*lock);
     co_return bucket;
 }
 

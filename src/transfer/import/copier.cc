@@ -85,7 +85,9 @@ VersionCopier::VersionCopier(ImportRun* run, const proto::ImportBucket& bucket,
              .intake = &intake_,
              .bucket = bucket.name(),
              .has_versions = lists_versions(bucket),
-             .head_counts_tags = source_kind == "MinIO" || source_kind == "Garage"} {
+             .head_counts_tags = source_kind == "MinIO" || source_kind == "Garage",
+             .get_counts_tags = source_kind == "MinIO" || source_kind == "Garage" ||
+                                source_kind == "Hamster" || source_kind == "AWS"} {
     intake_.hash_in_batches();
 }
 

@@ -24,6 +24,13 @@ bool outlasts_compliance(const proto::Version& here, const proto::Version& there
            here.retention().until_ms() > there.retention().until_ms();
 }
 
+// The store does not know the request, but does not say so in the words of S3.
+bool is_misunderstood(const s3client::Failure& failure) {
+    if (failure.is_unusable) return true;
+    if (failure.is_passing() || is_key_refused(failure)) return false;
+    return failure.status == 200 || failure.status == 400 || failure.status == 405;
+}
+
 }  // namespace
 
 bool is_rewritten(const proto::Version& here, const s3::ops::ForeignVersion& there) {
@@ -111,8 +118,25 @@ Task<Fetched<>> VersionFetch::adopt(s3client::Described source, bool asks_for_ta
     if (!version_.version.checksum().value().empty()) {
         *version_.foreign.mutable_checksum() = version_.version.checksum();
     }
+    if (source.has_event_hold) {
+        version_.version.set_legal_hold(proto::LEGAL_HOLD_ON);
+        not_kept_.emplace_back(
+            "its event hold. A legal hold takes its place: when the event comes, extend the "
+            "retention, then lift that hold");
+    }
     if (source.tags == 0 && !asks_for_tags) co_return Fetched<>();
+    co_return co_await adopt_tags(source.tags > 0, std::move(tags_here));
+}
+
+Task<Fetched<>> VersionFetch::adopt_tags(bool are_counted, std::vector<proto::Pair> tags_here) {
     const auto tags = co_await s3client::tags_of(place_->run->source(), name_);
+    if (!tags && !are_counted && tags_here.empty() && is_misunderstood(tags.error())) {
+        not_kept_.push_back("its tags, if it has any: " + tags.error().text());
+        co_return Fetched<>();
+    }
+    if (tags && tags->empty() && are_counted && !place_->get_counts_tags) {
+        not_kept_.emplace_back("its tags: the source counts some, but shows none");
+    }
     if (!tags) {
         if (tags.error().code != "AccessDenied") {
             co_return std::unexpected(FetchFault{.there = tags.error()});
@@ -122,7 +146,11 @@ Task<Fetched<>> VersionFetch::adopt(s3client::Described source, bool asks_for_ta
             "s3:GetObjectVersionTagging";
     }
     for (const proto::Pair& tag : tags ? *tags : tags_here) {
-        *version_.version.mutable_headers()->add_tags() = tag;
+        if (tag.name().starts_with("aws:")) {
+            not_kept_.push_back("AWS's own tag " + s3client::one_line(tag.name()));
+        } else {
+            *version_.version.mutable_headers()->add_tags() = tag;
+        }
     }
     co_return Fetched<>();
 }
@@ -208,7 +236,7 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::fetch_whole() {
     auto response = co_await place_->run->source()->open(call("GET"));
     if (!response) co_return std::unexpected(FetchFault{.there = response.error()});
     CO_TRY_ASSIGN(s3client::Described source, described(response->head()));
-    auto adopted = co_await adopt(std::move(source), false);
+    auto adopted = co_await adopt(std::move(source), !place_->get_counts_tags);
     CO_TRY(adopted);
     ImportedBody bytes(place_->run, std::move(*response), version_.version.size());
     s3::ops::ForeignBody body{.source = &bytes, .size = version_.version.size()};

@@ -31,6 +31,7 @@ struct FetchPlace {
     std::string bucket = {};
     bool has_versions = false;
     bool head_counts_tags = false;  // else a HEAD does not show whether there are any
+    bool get_counts_tags = false;   // the same of a GET
 };
 
 // Within one second, a null version with the same bytes counts as the same one. Whether the source
@@ -78,6 +79,7 @@ class VersionFetch {
     // Fills in the version, with its tags. `tags_here` stay if those cannot be read.
     runtime::Task<Fetched<>> adopt(s3client::Described source, bool asks_for_tags,
                                    std::vector<proto::Pair> tags_here = {});
+    runtime::Task<Fetched<>> adopt_tags(bool are_counted, std::vector<proto::Pair> tags_here);
     // A lock here must not go only because the source hides it.
     runtime::Task<Fetched<>> keep_hidden_locks(const proto::Version* here);
     runtime::Task<Fetched<s3::ops::Taken>> follow(proto::Version here);

@@ -1,5 +1,6 @@
 // Finds out whether the key pair may read the tags and locks of a bucket's versions. Without these
-// rights a store answers as if there were none. The loop of the context.
+// rights a store answers as if there were none. It also looks for ACLs, which no GET shows.
+// The loop of the context.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +18,7 @@ namespace hamster::transfer {
 class RightsProbe {
   public:
     // `run` outlives it.
-    RightsProbe(ImportRun* run, const proto::ImportBucket& bucket);
+    RightsProbe(ImportRun* run, const proto::ImportBucket& bucket, const std::string& source_kind);
 
     // For each chunk of the listing. Rights can differ by prefix, so it asks about the first key of
     // each of the first folders, and about one key in a thousand. It names a missing right once.
@@ -32,10 +33,14 @@ class RightsProbe {
     };
 
     runtime::Task<bool> is_denied(s3client::VersionName name, std::string subresource);
+    runtime::Task<void> look_at_acl(s3client::VersionName name,
+                                    const s3client::ListedVersion* version, ImportTally* tally);
 
     ImportRun* run_;
     std::string bucket_;
     bool has_versions_;
+    bool looks_for_acls_;
+    bool has_named_hidden_acl_ = false;
     std::vector<Right> rights_;
     std::optional<std::string> folder_;  // of the key that was asked about last
     std::uint32_t folders_ = 0;

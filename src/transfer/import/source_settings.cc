@@ -2,17 +2,21 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <initializer_list>
 #include <pugixml.hpp>
 #include <sstream>
 #include <utility>
 
 #include "access/public.h"
 #include "meta/schema/lifecycle.h"
+#include "meta/schema/object_lock.h"
 #include "s3/ops/bucket/bucket_cors.h"
-#include "s3/ops/bucket/bucket_encryption.h"
 #include "s3/ops/bucket/bucket_tagging.h"
 #include "s3/ops/bucket/lifecycle_xml.h"
 #include "s3/ops/bucket/public_access.h"
+#include "s3/ops/encryption.h"
+#include "s3/ops/lock_headers.h"
 #include "s3/ops/tags.h"
 #include "transfer/import/foreign_policy.h"
 
@@ -47,8 +51,7 @@ class SourceSettingsReader {
     void lifecycle() {
         proto::BucketSetting setting;
         proto::Lifecycle& all = *setting.mutable_lifecycle();
-        const pugi::xml_node root = root_of("lifecycle", "LifecycleConfiguration");
-        if (!root && body("lifecycle") != nullptr) lose("lifecycle: the answer cannot be read");
+        const pugi::xml_node root = setting_of("lifecycle", "LifecycleConfiguration");
         for (int number = 0; const pugi::xml_node rule : root.children("Rule")) {
             if (++number > kMaxRules) {
                 lose(fmt::format("lifecycle: all rules after the first {}", kMaxRules));
@@ -58,10 +61,7 @@ class SourceSettingsReader {
             if (id.empty()) id = fmt::format("imported-{}", number);
             const std::string about = fmt::format("lifecycle rule `{}`", fit_for_report(id));
             if (!trim_rule(rule, about)) continue;
-            std::ostringstream xml;
-            rule.print(xml, "", pugi::format_raw);
-            auto one = s3::ops::parse_lifecycle("<LifecycleConfiguration>" + xml.str() +
-                                                "</LifecycleConfiguration>");
+            auto one = s3::ops::parse_lifecycle(alone_in("LifecycleConfiguration", rule));
             if (!is_read(one, about) || one->rules().empty()) continue;
             one->mutable_rules(0)->set_id(id);
             *all.add_rules() = one->rules(0);
@@ -75,19 +75,84 @@ class SourceSettingsReader {
         }
     }
 
-    void plain_settings() {
-        if (const std::string* const xml = body("encryption")) {
-            const auto read = s3::ops::parse_bucket_encryption(*xml);
-            if (is_read(read, "encryption")) *add().mutable_encryption() = *read;
+    // Whatever is not understood, the bucket encrypts.
+    void encryption() {
+        const pugi::xml_node root = setting_of("encryption", "ServerSideEncryptionConfiguration");
+        if (!root.first_child()) return;
+        proto::Encryption& kept = *add().mutable_encryption();
+        kept.set_kind(proto::Encryption::AES256);
+        lose_all_but(root, {"Rule"}, "encryption");
+        for (const pugi::xml_node rule : root.children("Rule")) {
+            lose_all_but(rule,
+                         {"ApplyServerSideEncryptionByDefault", "BucketKeyEnabled",
+                          "BlockedEncryptionTypes"},
+                         "encryption");
+            for (const pugi::xml_node type :
+                 rule.child("BlockedEncryptionTypes").children("EncryptionType")) {
+                const std::string name = fit_for_report(type.child_value());
+                if (name != "NONE")
+                    lose(fmt::format("encryption: BlockedEncryptionTypes. Here clients may use {}",
+                                     name));
+            }
+            if (is_true(rule, "BucketKeyEnabled")) kept.set_has_bucket_key(true);
+            const pugi::xml_node by_default = rule.child("ApplyServerSideEncryptionByDefault");
+            if (!by_default.empty()) take_algorithm(by_default, &kept);
         }
-        if (const std::string* const xml = body("cors")) {
-            const auto read = s3::ops::parse_cors(*xml);
-            if (is_read(read, "cors")) *add().mutable_cors() = *read;
+    }
+
+    // A rule goes as a whole: what is not understood of it may narrow it.
+    void cors() {
+        proto::Cors kept;
+        const pugi::xml_node root = setting_of("cors", "CORSConfiguration");
+        lose_all_but(root, {"CORSRule"}, "cors");
+        for (std::size_t number = 0; const pugi::xml_node rule : root.children("CORSRule")) {
+            if (++number > s3::ops::kMaxCorsRules) {
+                lose(fmt::format("cors: all rules after the first {}", s3::ops::kMaxCorsRules));
+                break;
+            }
+            const auto one = s3::ops::parse_cors(alone_in("CORSConfiguration", rule));
+            if (is_read(one, fmt::format("cors: rule {}", number))) kept.MergeFrom(*one);
         }
-        if (const std::string* const xml = body("tagging")) {
-            const auto read = s3::ops::parse_tag_xml(*xml, s3::ops::kMaxBucketTags);
-            if (is_read(read, "tags") && !read->empty())
-                *add().mutable_tags()->mutable_tags() = *read;
+        if (!kept.rules().empty()) *add().mutable_cors() = std::move(kept);
+    }
+
+    void tags() {
+        s3::ops::Tags kept;
+        const pugi::xml_node root = setting_of("tagging", "Tagging");
+        lose_all_but(root, {"TagSet"}, "tags");
+        lose_all_but(root.child("TagSet"), {"Tag"}, "tags");
+        for (const pugi::xml_node tag : root.child("TagSet").children("Tag")) {
+            proto::Pair& pair = *kept.Add();
+            pair.set_name(tag.child_value("Key"));
+            pair.set_value(tag.child_value("Value"));
+            const std::string about = fmt::format("tags: `{}`", fit_for_report(pair.name()));
+            if (!is_read(s3::ops::check_tags(kept, s3::ops::kMaxBucketTags), about))
+                kept.RemoveLast();
+        }
+        if (!kept.empty()) *add().mutable_tags()->mutable_tags() = std::move(kept);
+    }
+
+    // `kept` has what s3client::lock_in() has understood.
+    void default_retention(proto::ObjectLock* kept) {
+        const pugi::xml_node root = root_of("object-lock", "ObjectLockConfiguration");
+        const pugi::xml_node rule = root.child("Rule").child("DefaultRetention");
+        lose_all_but(root, {"ObjectLockEnabled", "Rule"}, "object lock");
+        lose_all_but(root.child("Rule"), {"DefaultRetention"}, "object lock");
+        lose_all_but(rule, {"Mode", "Days", "Years", "DefaultEventHold"}, "default retention");
+        const std::string_view mode = rule.child_value("Mode");
+        if (const pugi::xml_node hold = rule.child("DefaultEventHold")) {
+            // The source locks a version so long even if its hold is released at once.
+            proto::ObjectLock least;
+            least.set_mode(s3::ops::parse_retention_mode(mode).value_or(proto::RETENTION_NONE));
+            least.set_days(hold.child("Days").text().as_uint());
+            least.set_years(hold.child("Years").text().as_uint());
+            if (meta::is_valid(least) && days_of(least) > days_of(*kept)) *kept = least;
+            lose(
+                "default retention: its event hold. Here the time counts from the upload. Give new "
+                "objects a legal hold");
+        }
+        if (!mode.empty() && kept->mode() == proto::RETENTION_NONE) {
+            lose("default retention: its mode or period is not valid here. Set one anew");
         }
     }
 
@@ -122,16 +187,9 @@ class SourceSettingsReader {
             lose("replication: its targets are the source's. Add a remote, and set it anew");
         if (!root_of("website", "WebsiteConfiguration").empty())
             lose("website: Hamster serves none");
-        const pugi::xml_node acl = root_of("acl", "AccessControlPolicy");
-        const std::string_view owner = acl.child("Owner").child_value("ID");
-        for (const pugi::xml_node grant : acl.child("AccessControlList").children("Grant")) {
-            const pugi::xml_node who = grant.child("Grantee");
-            const std::string_view id = who.child_value("ID");
-            if (!who.child("URI") && !who.child("EmailAddress") && (id.empty() || id == owner))
-                continue;
+        const std::string* const acl = body("acl");
+        if (acl != nullptr && acl_grants_to_others(*acl))
             lose("ACL: grants to others than the owner. Write a bucket policy for them");
-            break;
-        }
     }
 
   private:
@@ -139,6 +197,16 @@ class SourceSettingsReader {
 
     static bool is_true(const pugi::xml_node& parent, const char* name) {
         return std::string_view(parent.child_value(name)) == "true";
+    }
+
+    static std::uint32_t days_of(const proto::ObjectLock& lock) {
+        return lock.days() + lock.years() * 365;
+    }
+
+    static std::string alone_in(std::string_view root, const pugi::xml_node& rule) {
+        std::ostringstream xml;
+        rule.print(xml, "", pugi::format_raw);
+        return fmt::format("<{0}>{1}</{0}>", root, xml.str());
     }
 
     [[nodiscard]] const std::string* body(const std::string& name) const {
@@ -158,11 +226,46 @@ class SourceSettingsReader {
         return document_.child(root);
     }
 
+    // The same, and an answer that is another document is named.
+    pugi::xml_node setting_of(const std::string& name, const char* root) {
+        const pugi::xml_node found = root_of(name, root);
+        if (!found && body(name) != nullptr) lose(name + ": the answer cannot be read");
+        return found;
+    }
+
     proto::BucketSetting& add() { return bucket_->settings.emplace_back(); }
 
     void lose(std::string text) {
         bucket_->findings.push_back(
             finding_about_bucket(proto::Finding::NOT_KEPT, bucket_->name, std::move(text)));
+    }
+
+    void lose_all_but(const pugi::xml_node& parent, std::initializer_list<std::string_view> known,
+                      std::string_view about) {
+        for (const pugi::xml_node child : parent.children()) {
+            const std::string_view name = child.name();
+            if (name.empty() || std::ranges::count(known, name) > 0) continue;
+            lose(fmt::format("{}: {} is not known here", about, fit_for_report(name)));
+        }
+    }
+
+    void take_algorithm(const pugi::xml_node& by_default, proto::Encryption* kept) {
+        lose_all_but(by_default, {"SSEAlgorithm", "KMSMasterKeyID"}, "encryption");
+        const std::string_view algorithm = by_default.child_value("SSEAlgorithm");
+        const std::string key = by_default.child_value("KMSMasterKeyID");
+        const bool is_kms = algorithm.starts_with("aws:kms");
+        const std::string_view nearest = is_kms ? "aws:kms" : "AES256";
+        if (algorithm != nearest) {
+            lose(fmt::format("encryption: `{}`. {} takes its place", fit_for_report(algorithm),
+                             nearest));
+        }
+        if (is_kms && (key.empty() || s3::ops::is_key_id(key))) {
+            kept->set_kind(proto::Encryption::KMS);
+            kept->set_key_id(key);
+        } else if (!key.empty()) {
+            lose(fmt::format("encryption: the key `{}`. The cluster's own key takes its place",
+                             fit_for_report(key)));
+        }
     }
 
     template <class T>
@@ -214,10 +317,34 @@ s3client::Outcome<> take_source_documents(const SourceDocuments& documents, Sour
     SourceSettingsReader reader(&documents, bucket);
     TRY(reader.versioning());
     reader.lifecycle();
-    reader.plain_settings();
+    reader.encryption();
+    reader.cors();
+    reader.tags();
     reader.policy();
     reader.without_counterpart();
     return {};
+}
+
+s3client::Outcome<> take_source_lock(const std::string& xml, SourceBucket* bucket) {
+    TRY_ASSIGN(std::optional<proto::ObjectLock> lock, s3client::lock_in(xml));
+    const SourceDocuments documents{.bodies = {{"object-lock", xml}}};
+    if (lock) SourceSettingsReader(&documents, bucket).default_retention(&*lock);
+    bucket->lock = std::move(lock);
+    return {};
+}
+
+bool acl_grants_to_others(std::string_view xml) {
+    pugi::xml_document document;
+    if (!document.load_buffer(xml.data(), xml.size())) return false;
+    const pugi::xml_node acl = document.child("AccessControlPolicy");
+    const std::string_view owner = acl.child("Owner").child_value("ID");
+    for (const pugi::xml_node grant : acl.child("AccessControlList").children("Grant")) {
+        const pugi::xml_node who = grant.child("Grantee");
+        const std::string_view id = who.child_value("ID");
+        if (!who.child("URI").empty() || !who.child("EmailAddress").empty()) return true;
+        if (!id.empty() && id != owner) return true;
+    }
+    return false;
 }
 
 proto::Finding finding_about_bucket(proto::Finding::Kind kind, const std::string& bucket,

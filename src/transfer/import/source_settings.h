@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 
 #include "transfer/import/bucket_settings.h"
 
@@ -18,6 +19,11 @@ struct SourceDocuments {
 
 // Sets all of `bucket` but its name and its lock. It fails only if the versioning is not known.
 s3client::Outcome<> take_source_documents(const SourceDocuments& documents, SourceBucket* bucket);
+// Sets its lock, from the answer to GetObjectLockConfiguration.
+s3client::Outcome<> take_source_lock(const std::string& xml, SourceBucket* bucket);
+
+// Whether the ACL of a bucket or a version names anybody but its owner.
+bool acl_grants_to_others(std::string_view xml);
 
 proto::Finding finding_about_bucket(proto::Finding::Kind kind, const std::string& bucket,
                                     std::string text);

@@ -164,7 +164,7 @@ class SourceSurvey {
         const auto id = own_bucket_id(run_->context().metadata->here(), ledger_->bucket().name());
         if (!id) co_return run_->fail("cannot read the bucket here: " + id.error().context);
         SourceWalk walk(run_, ledger_->bucket(), ledger_->progress().done_to());
-        RightsProbe rights(run_, ledger_->bucket());
+        RightsProbe rights(run_, ledger_->bucket(), ledger_->progress().source_kind());
         ImportTally tally;
         for (;;) {
             const KeyChunk chunk = co_await walk.next_chunk();

@@ -53,16 +53,55 @@ SourceWalk::SourceWalk(ImportRun* run, const proto::ImportBucket& bucket, std::s
                .limit = run->context().options.page_size,
                .has_versions = lists_versions(bucket)} {}
 
+Task<void> SourceWalk::find_expected_key() {
+    // Two, because some stores begin with the key that they are to list behind.
+    const s3client::Listing current{
+        .bucket = listing_.bucket, .after = {.key = last_.key}, .limit = 2, .has_versions = false};
+    const auto page = co_await s3client::list_versions(run_->source(), current);
+    // A failure stops nothing: a key pair may be allowed to list versions only.
+    expected_key_ = page && !page->versions.empty() ? page->versions.front().key : "";
+    expects_keys_ = !page || page->is_truncated || !expected_key_.empty();
+}
+
+bool SourceWalk::skips_expected_key(const s3client::VersionPage& page) const {
+    if (expected_key_.empty()) return false;
+    const auto at =
+        std::ranges::lower_bound(page.versions, expected_key_, {}, &s3client::ListedVersion::key);
+    return at == page.versions.end() ? !page.is_truncated : at->key != expected_key_;
+}
+
+Task<s3client::Outcome<s3client::VersionPage>> SourceWalk::checked_page() {
+    auto page = co_await s3client::list_versions(run_->source(), listing_);
+    if (!page || last_.key.empty()) co_return page;
+    if (expects_keys_ && expected_key_ <= last_.key) co_await find_expected_key();
+    if (!skips_expected_key(*page)) co_return page;
+    // The marker of the store is wrong, or the key is new.
+    listing_.after = last_;
+    page = co_await s3client::list_versions(run_->source(), listing_);
+    if (!page || !skips_expected_key(*page)) co_return page;
+    const std::string skipped = expected_key_;
+    co_await find_expected_key();
+    const bool is_deleted = !expects_keys_ || expected_key_ > skipped;
+    if (is_deleted) co_return page;
+    co_return std::unexpected(s3client::Failure{
+        .message = "its listing skips keys between two pages", .is_unusable = true});
+}
+
 Task<const s3client::ListedVersion*> SourceWalk::peek() {
     std::uint32_t failures = 0;
     std::uint32_t strikes = 0;
     while (page_.empty() && has_more_ && !run_->is_over()) {
         co_await run_->throttle().take(0);
-        auto page = co_await s3client::list_versions(run_->source(), listing_);
+        auto page = co_await checked_page();
         if (page) {
             failures = strikes = 0;
             run_->note_success();
             for (auto& version : page->versions) page_.push_back(std::move(version));
+            if (!page_.empty()) {
+                last_.key = page_.back().key;
+                if (listing_.has_versions)
+                    last_.version = page_.back().id.empty() ? "null" : page_.back().id;
+            }
             has_more_ = page->is_truncated;
             listing_.after = std::move(page->next);
         } else if (page.error().code == "NoSuchBucket") {

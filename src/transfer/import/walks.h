@@ -35,8 +35,17 @@ class SourceWalk {
     [[nodiscard]] const std::string& obstacle() const { return obstacle_; }  // for people
 
   private:
+    // The next page. A second listing, which needs no marker of the store, shows whether keys were
+    // skipped in front of it.
+    runtime::Task<s3client::Outcome<s3client::VersionPage>> checked_page();
+    runtime::Task<void> find_expected_key();
+    [[nodiscard]] bool skips_expected_key(const s3client::VersionPage& page) const;
+
     ImportRun* run_;
     s3client::Listing listing_;
+    s3client::ListPosition last_;  // the last version of the pages so far
+    std::string expected_key_;     // of the first current object behind it; empty: none is known
+    bool expects_keys_ = true;     // false: no current object follows
     std::deque<s3client::ListedVersion> page_;
     bool has_more_ = true;
     std::string obstacle_;
