@@ -181,6 +181,7 @@ Task<HttpAnswer> HttpServer::answer_to(runtime::Stream* stream, Asked* asked) {
     HttpRequest request{head->head.method, head->head.raw_path, buffer.substr(head->bytes, length),
                         stream};
     HttpAnswer answer = co_await handler_->handle(std::move(request));
+    stream->set_deadline(world_->clock.now() + kConnectionDeadline);
     co_return answer;
 }
 

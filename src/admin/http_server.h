@@ -20,7 +20,7 @@ namespace hamster::admin {
 
 inline constexpr std::size_t kMaxConnections = 64;
 inline constexpr std::size_t kMaxBodyBytes = 64 * 1024;
-// From accept to the last byte of the answer.
+// For the whole request, and again for the whole answer.
 inline constexpr runtime::Micros kConnectionDeadline = std::chrono::seconds(30);
 
 struct HttpRequest {

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "admin/control.h"
+#include "admin/ops/transfer/import_iam.h"
 #include "cli/ownership.h"
 #include "cli/remote/diagnosis.h"
 #include "cli/remote/endpoint.h"
@@ -29,6 +30,12 @@ namespace {
 
 constexpr runtime::Micros kCallDeadline = std::chrono::seconds(30);
 constexpr std::size_t kMaxAnswerBytes = 64U << 20U;
+
+// An import of users commits each one, and only its answer says who was narrowed or left out.
+runtime::Micros patience_for(const admin::Operation& operation) {
+    if (&operation == &admin::operation_of(admin::import_iam)) return std::chrono::hours(12);
+    return kCallDeadline;
+}
 
 Task<int> exchange_main(Loops* loops, http::ClientOptions options, http::Request request,
                         Result<http::Answer>* out) {
@@ -66,7 +73,7 @@ Result<json::value> call_socket(const std::string& data_dir, const admin::Operat
     request.method = operation.method;
     request.url = {{false, "node", 80}, std::string(operation.path)};
     request.body = std::move(body);
-    const auto answer = exchange(std::move(client), std::move(request), kCallDeadline);
+    const auto answer = exchange(std::move(client), std::move(request), patience_for(operation));
     if (!answer) {
         if (answer.error().code != Code::kUnavailable) {
             return fail(answer.error(), "asking the node");
@@ -96,7 +103,7 @@ Result<json::value> call_endpoint(const Endpoint& endpoint, const admin::Operati
     }
     const auto answer = exchange(
         endpoint.client, signed_request(endpoint, operation, std::move(body), unix_ms_here()),
-        kCallDeadline);
+        patience_for(operation));
     if (!answer) return std::unexpected(why_no_answer(endpoint, operation, answer.error()));
     const unsigned status = answer->head.status;
     json::value value = json_in(*answer);

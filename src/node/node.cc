@@ -38,6 +38,7 @@
 #include "node/upkeep.h"
 #include "node/waiting.h"
 #include "objects/data_path.h"
+#include "reconcile/losses/risk_survey.h"
 #include "reconcile/reconciler.h"
 #include "transfer/jobs.h"
 
@@ -462,6 +463,10 @@ void NodeImpl::open_feed() {
 }
 
 void NodeImpl::open_transfers() {
+    const auto survey_risks = [this](reconcile::VersionPlace after) {
+        return runtime::run_on(control_->executor,
+                               reconciler_->risk_survey().next_page(std::move(after)));
+    };
     transfers_ = std::make_unique<transfer::Jobs>(
         control_, &runner_,
         transfer::Context{.world = io_.empty() ? control_ : io_.back(),
@@ -474,7 +479,8 @@ void NodeImpl::open_transfers() {
                           .metrics = &metrics_,
                           .cluster = identity_.cluster,
                           .options = options_.transfer,
-                          .is_overloaded = options_.objects.is_overloaded});
+                          .is_overloaded = options_.objects.is_overloaded,
+                          .survey_risks = survey_risks});
     backend_.transfers = transfers_.get();
 }
 

@@ -18,6 +18,7 @@
 #include "keys/key_ring.h"
 #include "meta/group.h"
 #include "objects/service.h"
+#include "reconcile/losses/risk.h"
 #include "runtime/world.h"
 #include "s3/front/context.h"
 
@@ -49,6 +50,9 @@ struct Context {
     Options options = {};
     std::function<bool()> is_overloaded = {};  // clients of this node wait; any loop
     std::function<bool()> is_stopping = {};    // set by Jobs; any loop
+    // RiskSurvey::next_page(); any loop. Empty only in tests.
+    std::function<runtime::Task<Result<reconcile::RiskPage>>(reconcile::VersionPlace)>
+        survey_risks = {};
 
     [[nodiscard]] runtime::Time now() const { return world->clock.now(); }
     [[nodiscard]] bool must_yield() const { return is_overloaded && is_overloaded(); }

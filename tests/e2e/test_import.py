@@ -3,6 +3,7 @@
 import datetime
 import json
 import os
+from pathlib import Path
 
 import pytest
 from botocore.exceptions import ClientError
@@ -85,6 +86,38 @@ def test_an_object_that_the_source_has_brought_back_is_named(old, fresh, is_mark
     assert ("still hides the object" if is_marker else "still the current one") in told
     here.delete_object(**at, VersionId=top["VersionId"])
     assert job_of(fresh, "-from", old.endpoint)["complete"]
+
+
+@pytest.mark.parametrize("has_versions", [True, False])
+def test_an_object_that_only_the_source_has_deleted_differs(old, fresh, has_versions):
+    there, at = s3_of(old), {"Bucket": "files", "Key": "erased"}
+    there.create_bucket(Bucket="files", ObjectLockEnabledForBucket=has_versions)
+    version = there.put_object(**at, Body=b"1").get("VersionId", "null")
+    importing(fresh, "-from", old.endpoint)
+    there.delete_object(**at, VersionId=version)
+    assert "still served" in importing(fresh, "-from", old.endpoint, codes=[4]).stdout
+    s3_of(fresh).delete_object(**at)
+    assert job_of(fresh, "-from", old.endpoint)["complete"]
+
+
+def test_versions_whose_bytes_are_lost_here_differ(old, fresh):
+    there, stored = s3_of(old), []
+    for bucket, has_versions in ("files", False), ("filet", True):
+        there.create_bucket(Bucket=bucket, ObjectLockEnabledForBucket=has_versions)
+        at = {"Bucket": bucket, "Key": "lost"}
+        version = there.put_object(**at, Body=b"1").get("VersionId", "null")
+        stored.append(at | {"VersionId": version})
+    importing(fresh, "-from", old.endpoint)
+    fresh.stop()
+    for segment in Path(fresh.data_dir, "shards", "segments").iterdir():
+        segment.unlink()
+    there.put_object(Bucket="filet", Key="lost", Body=b"newer")
+    with Hamster(fresh.data_dir, extra=["-accept-lost-segments"]) as node:
+        counts = job_of(node, "-from", old.endpoint, codes=[4])["counts"]
+        assert (counts["different"], counts["equal"]) == (2, 1)
+        for version in stored:
+            s3_of(node).delete_object(**version)
+        assert job_of(node, "-from", old.endpoint)["complete"]
 
 
 def test_a_rule_here_does_not_hide_what_the_source_has_written_since(old):

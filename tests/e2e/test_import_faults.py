@@ -9,12 +9,14 @@ import io
 import json
 import random
 import re
+import signal
 import threading
+import time
 import zipfile
 
 import pytest
 from console_client import Console
-from hamster_process import START_LIMIT_S, Hamster
+from hamster_process import START_LIMIT_S, Hamster, wait_for
 from import_command import importing, job_of, s3_of
 from other_stores import put_in_parts, versions_in
 
@@ -180,12 +182,13 @@ def test_an_import_from_the_cluster_itself_is_warned_of(old, fresh):
     assert "THIS CLUSTER" not in importing(fresh, *old.source).stdout
 
 
-def export_with_a_weak_key(padding=0):
+def export_with_a_weak_key(padding=0, more_users=0):
     files = {name: {} for name in ("policies", "groups", "user_mappings", "group_mappings")}
     files["users"] = {
         "app": {"secretKey": "secret-of-app", "status": "enabled"},
         "weak": {"secretKey": "x", "status": "enabled"},
     }
+    files["users"] |= {f"tenant{n}": files["users"]["app"] for n in range(more_users)}
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w") as export:
         for name, content in files.items():
@@ -199,6 +202,21 @@ def test_users_that_are_left_out_are_in_the_report(old, fresh, tmp_path):
     assert "NOT complete" in told and "Complete" not in told
     assert not job_of(fresh, "status", codes=[4])["complete"]
     assert " weak: " in findings_of(fresh, "left_out")
+
+
+@pytest.mark.full
+def test_an_import_of_users_may_take_longer_than_other_commands(fresh, tmp_path):
+    (tmp_path / "iam.zip").write_bytes(export_with_a_weak_key(more_users=1500))
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        run = pool.submit(importing, fresh, "-iam", tmp_path / "iam.zip", codes=[4])
+        wait_for("the first user", lambda: "tenant0" in fresh.verb("user", "list").stdout)
+        # 33 seconds, in pauses that no single commit takes for a failure.
+        for _ in range(66):
+            fresh.process.send_signal(signal.SIGSTOP)
+            time.sleep(0.5)
+            fresh.process.send_signal(signal.SIGCONT)
+            time.sleep(0.002)
+        assert "tenant1499" in run.result().stdout
 
 
 def test_a_large_export_passes_the_admin_address(fresh):

@@ -184,8 +184,8 @@ def test_from_garage_which_has_no_versions(fresh, tmp_path):
 
         there.put_object(Bucket="files", Key="100%", Body=b"overwritten", ContentType="a/c")
         there.delete_object(Bucket="files", Key="empty")
-        counts = job_of(fresh, "-from", old.url, keys=keys)["counts"]
-        assert (counts["copied"], counts["deleted_at_source"]) == (1, 1)
+        counts = job_of(fresh, "-from", old.url, keys=keys, codes=[4])["counts"]
+        assert (counts["copied"], counts["different"]) == (1, 1)
         kept = objects_in(here)
         assert kept.pop("empty") and kept == objects_in(there)
 

@@ -214,7 +214,7 @@ def test_markers_follow_by_rule_and_deleted_versions_never(sites):
 
     markers = first.s3.list_object_versions(Bucket="data", Prefix="marked/")["DeleteMarkers"]
     first.s3.delete_object(Bucket="data", Key="marked/a", VersionId=markers[0]["VersionId"])
-    said = first.run("replication verify data").split()
+    said = first.run("replication verify data", code=1).split()
     assert said[:3] == ["covers", "marked/a", markers[0]["VersionId"]]
 
 
@@ -236,6 +236,18 @@ def test_a_disabled_key_stops_bytes_but_not_locks(sites):
     first.hold("late", "ON")  # a change is tried at once
     first.catch_up()
     assert second.contents() == first.contents()
+
+
+def test_a_deleted_object_that_the_remote_serves_again_is_a_fault(sites):
+    first, second = sites
+    connect(first, second)
+    first.run("replication add data far -prefix marked/ -markers")
+    first.put("marked/a")
+    first.s3.delete_object(Bucket="data", Key="marked/a")
+    first.catch_up()
+    assert second.put("marked/a") in first.run("replication verify data", code=1)
+    second.s3.delete_object(Bucket="data", Key="marked/a")
+    assert "2 only there" in first.run("replication verify data")
 
 
 def test_both_ways_make_no_loop(sites):

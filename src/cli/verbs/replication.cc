@@ -142,7 +142,8 @@ int run_replication_verify(const Args& args, Terminal& terminal) {
         const admin::LinkTotals found = compared.value_or(admin::LinkTotals{});
         if (found.has_fault()) code = kExitFailed;
         if (!args.is_on("mend")) {
-            if (found.has_fault()) terminal.err << "With -mend, the versions are sent again.\n";
+            if (found.has_fault() && found.can_mend)
+                terminal.err << "With -mend, the versions are sent again.\n";
             continue;
         }
         if (!found.can_mend) continue;

@@ -39,6 +39,15 @@ TEST(ForeignPolicy, ADenyCoversWhatItCoversInMinio) {
     EXPECT_TRUE(got.losses.empty());
 }
 
+TEST(ForeignPolicy, WhoMayNotSetAPolicyMayNotShareInAnotherWay) {
+    for (const std::string_view effect : {"Allow", "Deny"}) {
+        const auto got = narrow_minio_policy(policy(fmt::format(
+            R"({{"Effect":"{}","Action":"s3:*BucketPolicy","Resource":"*"}})", effect)));
+        for (const char* way : {"BucketAcl", "Ownership", "AccessBlock", "ObjectAcl", "VersionAcl"})
+            EXPECT_EQ(got.document.contains(way), effect == "Deny") << got.document;
+    }
+}
+
 TEST(ForeignPolicy, WhatIsUnknownEndsAnAllowAndWidensADeny) {
     const auto got = narrow_minio_policy(policy(R"(
         {"Effect":"Allow","Action":"s3:*","Resource":"*",

@@ -1,6 +1,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
+#include <set>
+#include <string>
 #include <utility>
 
 #include "transfer/import/comparison.h"
@@ -13,6 +16,69 @@ using runtime::Task;
 
 namespace {
 
+// The versions of a bucket that `hamster objects -lost` names. It reads no body.
+class UnreadableVersions {
+  public:
+    // Of the keys behind `after`.
+    UnreadableVersions(ImportRun* run, std::string bucket, const std::string& after)
+        : run_(run), bucket_(std::move(bucket)) {
+        if (!run->context().survey_risks) return;
+        next_ = reconcile::VersionPlace{bucket_, after, {}};
+        if (!after.empty()) return;
+        // A place without a key is the end of a bucket: so take a name just before this one.
+        --next_->bucket.back();
+        next_->bucket += '~';
+    }
+
+    // Keys must ascend. It waits for nodes that are down: only they can tell.
+    Task<void> advance_to(std::string key) {
+        found_.erase(found_.begin(), found_.lower_bound({key, ""}));
+        for (std::uint32_t failures = 0;
+             next_ && is_before_end_of(*next_, key) && !run_->is_over();) {
+            auto asking = run_->context().survey_risks(*next_);
+            const auto page = co_await std::move(asking);
+            if (!page) {
+                run_->fail("cannot check the bytes here: " + page.error().context);
+            } else if (take(*page)) {
+                failures = 0;
+                run_->note_success();
+            } else {
+                co_await run_->back_off(++failures,
+                                        "cannot check the bytes here while their nodes are down");
+            }
+        }
+    }
+
+    [[nodiscard]] bool has(const s3client::ListedVersion& version) const {
+        return !found_.empty() && found_.contains({version.key, version.id});
+    }
+
+  private:
+    [[nodiscard]] bool is_before_end_of(const reconcile::VersionPlace& place,
+                                        const std::string& key) const {
+        if (place.bucket != bucket_) return place.bucket < bucket_;
+        return !place.key.empty() && place.key <= key;
+    }
+
+    // False: it must be asked for again.
+    bool take(const reconcile::RiskPage& page) {
+        for (const reconcile::VersionRisk& one : page.unsafe) {
+            if (one.place.bucket != bucket_ || one.risk == reconcile::Risk::kAtRisk) continue;
+            if (one.risk == reconcile::Risk::kUnavailable) return false;
+            const bool has_own_id = one.origin_version.empty() && !one.place.version.is_zero();
+            found_.emplace(one.place.key,
+                           has_own_id ? one.place.version.hex() : one.origin_version);
+        }
+        next_ = page.next;
+        return true;
+    }
+
+    ImportRun* run_;
+    std::string bucket_;
+    std::optional<reconcile::VersionPlace> next_;
+    std::set<std::pair<std::string, std::string>> found_;  // key, and id as it is listed
+};
+
 class ListingMerge {
   public:
     ListingMerge(ImportRun* run, ImportLedger* ledger, const base::BucketId& id)
@@ -20,6 +86,7 @@ class ListingMerge {
           ledger_(ledger),
           source_(run, ledger->bucket(), ledger->progress().done_to()),
           own_(run, ledger->bucket(), id, ledger->progress().done_to()),
+          unreadable_(run, ledger->bucket().name(), ledger->progress().done_to()),
           digests_{.source = ledger->bucket().source_digest(),
                    .own = ledger->bucket().own_digest()} {}
 
@@ -50,6 +117,7 @@ class ListingMerge {
         ComparedSide there;
         ComparedSide here;
         ImportTally tally;
+        co_await unreadable_.advance_to(key);
         do {
             for (;;) {
                 const s3client::ListedVersion* const next = co_await source_.peek();
@@ -65,6 +133,7 @@ class ListingMerge {
                 if (!here.has_more || here.versions.size() >= kWindow) break;
                 digests_.own = chained(digests_.own, next->listed);
                 here.versions.push_back(own_.pop());
+                here.versions.back().is_unreadable = unreadable_.has(here.versions.back().listed);
             }
             compare_sides(&there, &here, &tally);
         } while (there.has_more || here.has_more);
@@ -76,6 +145,7 @@ class ListingMerge {
     ImportLedger* ledger_;
     SourceWalk source_;
     OwnWalk own_;
+    UnreadableVersions unreadable_;
     ImportLedger::Digests digests_;
 };
 

@@ -31,7 +31,11 @@ void judge_namesakes(const s3client::ListedVersion& there, const ComparedVersion
     VersionComparison found = compare_versions(seen_by_import(there), seen_by_import(here.listed));
     const bool is_overwritten = here.is_written_here && !found.is_equal();
     if (!is_in_order) found.add_wrong_order();
-    if (found.is_equal()) {
+    if (found.is_equal() && here.is_unreadable) {
+        tally->find(proto::Finding::DIFFERENT, there,
+                    "its bytes cannot be read here: see `hamster objects -lost`. Put them back "
+                    "from a file, or delete this version here and import again");
+    } else if (found.is_equal()) {
         proto::ImportCounts& counts = tally->counts;
         counts.set_equal(counts.equal() + 1);
         counts.set_equal_bytes(counts.equal_bytes() + (there.is_marker ? 0 : there.size));
@@ -68,6 +72,10 @@ void judge_only_here(const ComparedVersion& here, bool is_live_there, ImportTall
         differs(
             "the source has removed this version, and serves an older one. Here it is still the "
             "current one: delete this version here");
+    } else if (here.listed.is_latest && !here.listed.is_marker) {
+        differs(
+            "the source has removed this object, but here it is still served. If it was "
+            "deleted on purpose, delete it here too");
     } else {
         tally->find(proto::Finding::DELETED_AT_SOURCE, here.listed,
                     "the source does not have it any more; it stays here");

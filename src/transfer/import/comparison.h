@@ -14,6 +14,7 @@ struct ComparedVersion {
     bool is_written_here = false;
     bool is_of_lifecycle = false;
     bool expires_only_here = false;  // such a marker, which the source's rules would not make
+    bool is_unreadable = false;
 };
 // The next versions of the key on one side, newest first.
 struct ComparedSide {

@@ -38,6 +38,11 @@ constexpr auto kTwins = std::to_array<std::pair<std::string_view, std::string_vi
     {"s3:DeleteObjectTagging", "s3:DeleteObjectVersionTagging"},
 });
 
+// In MinIO, only s3:PutBucketPolicy opens a bucket to others. Here these do too.
+constexpr auto kOtherWaysToShare = std::to_array<std::string_view>(
+    {"s3:PutBucketAcl", "s3:PutBucketOwnershipControls", "s3:PutBucketPublicAccessBlock",
+     "s3:PutObjectAcl", "s3:PutObjectVersionAcl"});
+
 Texts texts_in(const json::value* value) {
     Texts out;
     if (value == nullptr || value->is_null()) return out;
@@ -147,12 +152,16 @@ void take_actions(const json::object& from, PolicyKind kind, Draft* draft) {
         (meant.any() ? names : draft->dropped_actions).insert(name);
         draft->actions |= meant;
     }
+    const auto extend = [&](std::string_view action, std::string_view twin) {
+        if (!covers(draft->actions, action) || covers(draft->actions, twin)) return;
+        names.emplace(twin);
+        draft->actions |= meant_by(std::string(twin));
+    };
     if (kind == PolicyKind::kIdentity || !draft->allows) {
-        for (const auto& [action, twin] : kTwins) {
-            if (!covers(draft->actions, action) || covers(draft->actions, twin)) continue;
-            names.emplace(twin);
-            draft->actions |= meant_by(std::string(twin));
-        }
+        for (const auto& [action, twin] : kTwins) extend(action, twin);
+    }
+    if (kind == PolicyKind::kIdentity && !draft->allows) {
+        for (const std::string_view way : kOtherWaysToShare) extend("s3:PutBucketPolicy", way);
     }
     draft->kept["Action"] = list_of(names);
 }

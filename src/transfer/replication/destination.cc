@@ -27,7 +27,7 @@ Difference Difference::only_there(bool covers) {
     if (!covers) return {.kind = Kind::kOnlyThere, .text = "only the remote has it, under this id"};
     return {.kind = Kind::kCovers,
             .text =
-                "only the remote has it, and there it hides the object that is current here. "
+                "only the remote has it, and there it hides the version that is current here. "
                 "Delete this version there"};
 }
 

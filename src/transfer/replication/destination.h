@@ -53,7 +53,7 @@ struct Difference {
         kDifferent,  // in ETag, size, date, order, metadata, tags or locks
         kOwed,       // it is on its way, or has failed
         kOnlyThere,  // it was deleted here, or written there: no fault
-        kCovers,     // the same, and it lies on top of an object that is current here
+        kCovers,     // only there, and on top of what is current here: a fault
         kKept,       // the remote has a longer lock, or cannot hold something: no fault
         kLeftOut,    // it is missing or differs, and is not to be sent: no fault
         kUnchecked,  // it could not be compared

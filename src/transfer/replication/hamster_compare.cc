@@ -77,6 +77,7 @@ class Comparison {
         auto asked = co_await ask(std::move(query), &listed);
         CO_TRY(asked);
         std::string key = cursor_.after().key();
+        proto::ReplicaQuery above_markers;
         for (const Entry& entry : listed.entries()) {
             const bool is_on_top = std::exchange(key, entry.key()) != entry.key();
             CO_TRY_ASSIGN(const auto here,
@@ -84,10 +85,17 @@ class Comparison {
                                                        meta::name_of_origin(entry.id()))));
             if (here) continue;
             CO_TRY_ASSIGN(const auto newest, for_link(view_.newest(parts_->bucket, key)));
-            const bool covers = is_on_top && newest && !newest->delete_marker() &&
-                                meta::copy_of(*newest, parts_->link) != nullptr;
-            page_.add(Difference::only_there(covers), key, entry.id());
+            const bool covers = is_on_top && newest && was_sent(*newest);
+            if (covers && newest && newest->delete_marker()) {
+                proto::ReplicaQuery::Name* const name = above_markers.add_names();
+                name->set_key(key);
+                name->set_id(entry.id());
+            } else {
+                page_.add(Difference::only_there(covers), key, entry.id());
+            }
         }
+        auto judged = co_await judge_above_markers(std::move(above_markers));
+        CO_TRY(judged);
         if (!listed.has_next()) co_return std::move(page_);
         if (listed.next().key() == cursor_.after().key() &&
             listed.next().marker() == cursor_.after().marker()) {
@@ -103,6 +111,24 @@ class Comparison {
     Task<Outcome<>> ask(proto::ReplicaQuery query, proto::ReplicaPage* answer) {
         query.set_epoch(epoch_);
         return ask_hamster(parts_, replica_call(*parts_, "", query.SerializeAsString()), answer);
+    }
+
+    [[nodiscard]] bool was_sent(const proto::Version& version) const {
+        const proto::Copy* const copy = meta::copy_of(version, parts_->link);
+        return copy != nullptr && copy->state() != proto::Copy::GIVEN_UP;
+    }
+
+    // One marker on top of another changes nothing for clients. The listing does not tell the kind.
+    Task<Outcome<>> judge_above_markers(proto::ReplicaQuery query) {
+        if (query.names().empty()) co_return Outcome<>();
+        proto::ReplicaPage found;
+        auto asked = co_await ask(std::move(query), &found);
+        CO_TRY(asked);
+        for (const Entry& entry : found.entries()) {
+            page_.add(Difference::only_there(!entry.version().delete_marker()), entry.key(),
+                      entry.id());
+        }
+        co_return Outcome<>();
     }
 
     // Also notes where the next page begins.

@@ -205,6 +205,14 @@ Task<Outcome<Difference>> judge_version(const LinkParts* parts, const VersionHer
                                                parts->context->world->clock.unix_ms()));
 }
 
+// A second marker, or a version that has arrived twice.
+bool serves_the_same(const proto::Version& here, const VersionThere& there) {
+    if (here.delete_marker()) return there.listed.is_marker;
+    if (!there.described || mark_in(there.described->version) != mark_of(here)) return false;
+    const bool has_other_etag = here.has_origin() || there.described->version.has_encryption();
+    return there.listed.size == here.size() && (has_other_etag || there.listed.etag == here.etag());
+}
+
 Task<Outcome<>> compare_key(const LinkParts* parts, std::string key, KeySides* sides,
                             ComparedPage* page) {
     using Kind = Difference::Kind;
@@ -251,11 +259,11 @@ Task<Outcome<>> compare_key(const LinkParts* parts, std::string key, KeySides* s
             page->equal_bytes += here.version.size();
         }
     }
-    const bool has_current_copy = !copies.empty() && copies.front() < sides->there.size() &&
-                                  !sides->here.front().version.delete_marker();
+    const bool has_current_copy = !copies.empty() && copies.front() < sides->there.size();
     for (const VersionThere& there : sides->there) {
         if (there.is_matched) continue;
-        const bool covers = has_current_copy && &there == &sides->there.front();
+        const bool covers = has_current_copy && &there == &sides->there.front() &&
+                            !serves_the_same(sides->here.front().version, there);
         page->add(Difference::only_there(covers), key, s3client::one_line(there.listed.id));
     }
     co_return Outcome<>();

@@ -30,7 +30,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
     {DifferenceKind::kDifferent, "different", "different", "danger", true},
     {DifferenceKind::kOwed, "owed", "not sent yet", "neutral"},
     {DifferenceKind::kOnlyThere, "only-there", "only there", "neutral"},
-    {DifferenceKind::kCovers, "covers", "only there", "warning", false,
+    {DifferenceKind::kCovers, "covers", "only there", "danger", false,
      "Some objects are hidden there"},
     {DifferenceKind::kKept, "kept", "kept otherwise", "neutral", true},
     {DifferenceKind::kLeftOut, "left-out", "left out", "neutral", true,

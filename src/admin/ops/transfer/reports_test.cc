@@ -91,7 +91,7 @@ TEST(LinkReports, OnlyWhatWasCheckedIsWell) {
     const std::map<std::string, std::string> tones = {
         {"missing", "danger"},   {"different", "danger"},
         {"unchecked", "danger"}, {"of-a-newer-node", "danger"},
-        {"covers", "warning"},   {"left-out", "warning"},
+        {"covers", "danger"},    {"left-out", "warning"},
         {"owed", "ok"},          {"only-there", "ok"},
         {"kept", "ok"}};
     for (const auto& [kind, tone] : tones) {
@@ -99,7 +99,8 @@ TEST(LinkReports, OnlyWhatWasCheckedIsWell) {
         totals.add({.differences = {{.kind = kind}}});
         EXPECT_EQ(totals.verdict(false).tone, tone) << kind;
         EXPECT_EQ(totals.has_fault(), tone == "danger") << kind;
-        EXPECT_TRUE(totals.can_mend || !totals.has_fault()) << kind;
+        // Sending again removes nothing there.
+        if (totals.has_fault()) EXPECT_EQ(totals.can_mend, kind != "covers") << kind;
     }
     EXPECT_EQ(LinkTotals().verdict(true).tone, "warning");
 }
