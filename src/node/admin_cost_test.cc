@@ -88,6 +88,8 @@ std::vector<Verb> with_replication_verbs(std::vector<Verb> verbs) {
          R"({"name":"far","url":"http://a:1","access_key_id":"k","secret_access_key":"of far"})"},
         {"/v1/remotes/set", R"({"name":"far","bytes_per_second":1000})"},
         {"/v1/remotes", ""},
+        {"/v1/jobs", "{}"},
+        {"/v1/report", ""},
         {"/v1/replication/add", link, 409},
         {"/v1/replication", "{}"},
         {"/v1/replication/verify", link, 404},
@@ -106,8 +108,6 @@ std::vector<Verb> basic_verbs() {
     const std::string node = R"({"node":"a"})";
     return {
         {"/v1/status", ""},
-        {"/v1/jobs", "{}"},
-        {"/v1/report", ""},
         {"/v1/metrics", "{}"},
         {"/v1/metrics/history", "{}"},
         {"/v1/users", ""},

@@ -29,7 +29,8 @@ def home(tmp_path):
 
 
 def series(node):
-    with urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}/metrics", timeout=60) as answer:
+    url = f"http://127.0.0.1:{node.admin_port}/metrics"
+    with urllib.request.urlopen(url, timeout=60) as answer:
         return SERIES.findall(answer.read().decode())
 
 

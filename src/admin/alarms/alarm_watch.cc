@@ -112,7 +112,8 @@ jobs::Step AlarmWatch::look_at_cluster(jobs::Job* job) {
     const bool is_due = node_->metadata->driver().core().leader().is_zero() ||
                         (meta::leads(*node_->metadata) && begun >= look_at_cluster_at_);
     if (!is_due || node_->state != State::kServing) co_return jobs::Next::idle();
-    const ClusterStatus cluster = co_await cluster_status_for_alarms(ClusterCall(node_));
+    const ClusterCall parts(node_);
+    const ClusterStatus cluster = co_await cluster_status_for_alarms(&parts);
     why_no_leader_ = cluster.error.value_or("");
     if (cluster.view && job->goes_on()) {
         const auto here = co_await node_status(node_, Counting::kOnlyForAlarms);

@@ -166,8 +166,8 @@ std::vector<MissingLink> missing_links_in(const proto::ClusterStatus& status) {
     return links;
 }
 
-Task<ClusterStatus> ask_for_cluster_status(ClusterCall node, cluster::LiveFrom live_from) {
-    cluster::Cluster* const cluster = node.cluster;
+Task<ClusterStatus> ask_for_cluster_status(const ClusterCall* node, cluster::LiveFrom live_from) {
+    cluster::Cluster* const cluster = node->cluster;
     auto asked = co_await cluster->keeper().status(live_from);
     if (!asked) co_return ClusterStatus{.error = base::with_node_names(asked.error().context)};
     const proto::ClusterStatus& status = *asked;
@@ -182,7 +182,7 @@ Task<ClusterStatus> ask_for_cluster_status(ClusterCall node, cluster::LiveFrom l
                     .notes = notes_in(status),
                     .upgrade = releases_in(*cluster, status),
                     .missing_links = missing_links_in(status)};
-    const std::uint64_t now_ms = node.metadata->clocks_now();
+    const std::uint64_t now_ms = node->metadata->clocks_now();
     for (const auto& member : status.members()) {
         view.members.push_back(member_status(member, status.leader(), cluster->roster(), now_ms));
         if (member.node().leaving())
@@ -216,11 +216,11 @@ void add_health(const proto::Health& health, std::uint64_t now_ms, MemberStatus*
     if (health.has_links()) member->not_serving = health.not_serving();
 }
 
-Task<ClusterStatus> cluster_status(ClusterCall node) {
+Task<ClusterStatus> cluster_status(const ClusterCall* node) {
     return ask_for_cluster_status(node, cluster::LiveFrom::kRows);
 }
 
-Task<ClusterStatus> cluster_status_for_alarms(ClusterCall node) {
+Task<ClusterStatus> cluster_status_for_alarms(const ClusterCall* node) {
     return ask_for_cluster_status(node, cluster::LiveFrom::kCensus);
 }
 

@@ -251,8 +251,8 @@ struct ClusterStatus {
     Fields fields() { return {{"error", &error}, flattened(&view)}; }
 };
 
-runtime::Task<ClusterStatus> cluster_status(ClusterCall node);
+runtime::Task<ClusterStatus> cluster_status(const ClusterCall* node);
 // On the leader this walks no garbage: `stored` of the layout is empty while it is still counting.
-runtime::Task<ClusterStatus> cluster_status_for_alarms(ClusterCall node);
+runtime::Task<ClusterStatus> cluster_status_for_alarms(const ClusterCall* node);
 
 }  // namespace hamster::admin

@@ -180,7 +180,7 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
 Task<Result<Status>> get_status(WholeCall* call, Nothing /*request*/) {
     Backend* const node = call->whole;
     // First what may take seconds, so that the rest is fresh.
-    ClusterStatus cluster = co_await cluster_status(*call);
+    ClusterStatus cluster = co_await cluster_status(call);
     auto here = co_await node_status(node);
     CO_TRY(here);
     Assessment assessment = assess(*here, node->alarms->look_at_self(), cluster, own_notes(*node));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <tuple>
 #include <utility>
 
 #include "base/encoding.h"
@@ -80,7 +81,8 @@ Task<void> Restores::drop_planners() {
 void Restores::tidy() {
     const runtime::Time now = context_->control->clock.now();
     resting_.remove_if([now](const Resting& one) { return now - one.since > kPreviewRests; });
-    if (!meta::leads(*context_->metadata)) (void)read_running();
+    // For the gauge. An error is the leader's to report.
+    if (!meta::leads(*context_->metadata)) std::ignore = read_running();
 }
 
 Result<std::vector<proto::Restore>> Restores::read_running() {

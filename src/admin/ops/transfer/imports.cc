@@ -506,7 +506,7 @@ Task<Result<ImportState>> get_import(TransferCall* node, ImportRequest request) 
     if (!state.job) co_return state;
     const ImportJob job = *state.job;
     if (job.dry_run || job.is_running()) {
-        const ClusterStatus status = co_await cluster_status_for_alarms(*node);
+        const ClusterStatus status = co_await cluster_status_for_alarms(node);
         state.room = room_for_import(status, job.counts);
     }
     state.verdict = import_verdict(job, state.room);
