@@ -13,7 +13,7 @@ namespace hamster::meta {
 inline constexpr std::uint32_t kFirstLevel = 1;
 // The highest one that this build knows. A new one needs its release in level.cc, and rows in
 // level_table.cc for what it brings.
-inline constexpr std::uint32_t kLevel = 12;
+inline constexpr std::uint32_t kLevel = 13;
 
 // From this level on, blobs without parity are re-encoded by themselves.
 inline constexpr std::uint32_t kAddsParityFrom = 3;
@@ -76,6 +76,10 @@ inline constexpr std::uint32_t kHasFeedFrom = 11;
 
 // From this level on, versions can be imported and replicated.
 inline constexpr std::uint32_t kTransfersFrom = 12;
+
+// From this level on, two clusters can be paired as sites, a version knows when its tags and locks
+// have changed, and an imported one knows its source.
+inline constexpr std::uint32_t kHasSitesFrom = 13;
 
 // The first release that knows the level, 1 to kLevel.
 std::string_view release_of(std::uint32_t level);

@@ -399,6 +399,10 @@ constexpr LevelRow kLevelRows[] = {
     {12, "Turn", "key place"},
     {12, "Upload", "foreign"},
     {12, "Version", "origin copies is_of_lifecycle as_of arrived_ms"},
+
+    {13, "ChangeDates", "tags_ms hold_ms retention_ms shortened_ms"},
+    {13, "Foreign", "changed recovered_ms"},
+    {13, "Version", "changed followed"},
 };
 
 }  // namespace
