@@ -81,8 +81,11 @@ enum class Bug {
     kFoundsUnasked,   // a peer that does not answer counts as empty
     kServesUnformed,  // clients are served before all peers are members
     // Of replication to another cluster.
-    kCopySkipped,   // a version counts as copied although it was never sent
-    kChangeUnsent,  // what changes while its version is on its way is not sent again
+    kCopySkipped,      // a version counts as copied although it was never sent
+    kChangeUnsent,     // what changes while its version is on its way is not sent again
+    kLocksUncompared,  // a copy counts as equal although its lock is weaker
+    kCoverUnseen,      // a copy counts as equal although clients get another current version there
+    kUnlockFollows,    // a lock of a replica is lifted without the consent of its site
 };
 
 struct PlantedBug {
