@@ -1,5 +1,6 @@
 #include "meta/apply/key_versions.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/planted.h"
@@ -9,6 +10,7 @@
 #include "meta/apply/usage_counts.h"
 #include "meta/schema/feed.h"
 #include "meta/schema/held_buckets.h"
+#include "meta/schema/level.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
 #include "meta/schema/origin.h"
@@ -84,6 +86,23 @@ Answer answer_of_put(const proto::Version& version) {
     answer.set_size(version.size());
     if (version.has_checksum()) *answer.mutable_checksum() = version.checksum();
     return answer;
+}
+
+// Each date grows with each change, also within one millisecond.
+Result<void> date_change(const Txn& txn, FeedRecord::Kind kind, const proto::Retention& before,
+                         proto::Version* version) {
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+    if (level < kHasSitesFrom || kind == FeedRecord::OBJECT_ACL) return {};
+    proto::ChangeDates& dates = *version->mutable_changed();
+    const auto after = [&txn](std::uint64_t ms) { return std::max(ms + 1, txn.stamp_ms()); };
+    if (kind == FeedRecord::OBJECT_TAGS) dates.set_tags_ms(after(dates.tags_ms()));
+    if (kind == FeedRecord::LEGAL_HOLD) dates.set_hold_ms(after(dates.hold_ms()));
+    if (kind != FeedRecord::RETENTION) return {};
+    dates.set_retention_ms(after(dates.retention_ms()));
+    if (version->retention().until_ms() < before.until_ms()) {
+        dates.set_shortened_ms(dates.retention_ms());
+    }
+    return {};
 }
 
 }  // namespace
@@ -238,13 +257,31 @@ Answered KeyVersions::add(proto::Version version) {
     return answer_of_put(version);
 }
 
-Answered KeyVersions::insert(proto::Version version, const VersionId& place) {
+Result<std::optional<proto::Version>> KeyVersions::uncover(const proto::Version& version,
+                                                           const VersionId& place,
+                                                           proto::Version newest) {
+    const VersionId id = VersionId::from_bytes(newest.version_id()).value_or(VersionId{});
+    const bool is_expiry = newest.is_of_lifecycle() && !newest.has_origin() && !id.is_zero();
+    if (!is_expiry || version.delete_marker() || place.view() > id.view()) return newest;
+    if (null_ && name_of(version).is_zero()) return newest;
+    TRY_ASSIGN(auto below, newest_without(id));
+    if (below && place_of(*below) > place.view()) return newest;
+    // An import may only bring back the version that has expired here.
+    if (!is_replica(version) && !(below && below->has_origin())) return newest;
+    TRY(drop(id, newest, false));
+    return below;
+}
+
+Answered KeyVersions::insert(proto::Version version, const VersionId& place, bool is_current) {
     const VersionId name = name_of(version);
     const VersionId id = name.is_zero() ? VersionId{} : place;
     const bool is_versioned = counters_->versioning() != proto::VERSIONING_NEVER;
     std::optional<proto::Version> other;  // the newest of the others
     if (is_versioned) {
         TRY_ASSIGN(other, newest_without(id));
+    }
+    if (other && is_current) {
+        TRY_ASSIGN(other, uncover(version, place, std::move(*other)));
     }
     const bool is_newest = !other || place.view() > place_of(*other);
     std::optional<proto::Version> replaced;
@@ -377,7 +414,9 @@ Answered change_version(Txn& txn, const NamedVersion& named, FeedRecord::Kind ki
     if (!version || version->delete_marker()) return refuse(Answer::NO_SUCH_VERSION);
     const std::string row = version_row(*bucket, named.key, *id);
     const VersionShare share = share_of(*version);
+    const proto::Retention retention = version->retention();
     if (auto refusal = change(*counters, *version)) return *refusal;
+    TRY(date_change(txn, kind, retention, &*version));
     if (counters->has_replication() && named.is_passed_on && kind != FeedRecord::OBJECT_ACL) {
         TRY(owe_change(txn, *bucket, named.key, &*version));
     }

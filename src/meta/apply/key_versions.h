@@ -41,8 +41,8 @@ class KeyVersions {
     Answered add(proto::Version version);
     // The same of one from another store, at this place: it need not be the newest. It has its
     // origin and its date already, and gets no default retention. A null version replaces the one
-    // that is there.
-    Answered insert(proto::Version version, const VersionId& place);
+    // that is there. `is_current`: in that store, so that no expiry of an older one may hide it.
+    Answered insert(proto::Version version, const VersionId& place, bool is_current);
     // A DELETE that names no version: the object goes, or gets a delete marker of this owner.
     Answered hide(const std::string& owner, bool is_of_lifecycle = false);
     // This version goes for good. The one below it may become the newest.
@@ -58,6 +58,10 @@ class KeyVersions {
     // Writes, counts and records a new version. `replaced`: the null version that has gone for it.
     Result<void> store(const VersionId& id, const proto::Version& version,
                        const std::optional<proto::Version>& replaced);
+    // Drops `newest` if a lifecycle rule has put it on a version below `place`: the rule did not
+    // know of `version`. Gives the newest one that is left.
+    Result<std::optional<proto::Version>> uncover(const proto::Version& version,
+                                                  const VersionId& place, proto::Version newest);
     Result<void> drop_null();
     Result<void> drop(const VersionId& id, const proto::Version& version, bool bypasses);
     // The same without a record: that of the version which replaces it says so.

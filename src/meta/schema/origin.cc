@@ -71,6 +71,8 @@ void clear_history(proto::Version* version) {
     version->clear_is_of_lifecycle();
     version->clear_as_of();
     version->clear_arrived_ms();
+    version->clear_changed();
+    version->clear_followed();
 }
 
 bool is_valid(const proto::Foreign& foreign) {

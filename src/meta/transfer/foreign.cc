@@ -8,10 +8,12 @@
 #include "meta/apply/bypasses.h"
 #include "meta/feed/values.h"
 #include "meta/schema/held_buckets.h"
+#include "meta/schema/level.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/retention_limit.h"
+#include "meta/transfer/news.h"
 #include "meta/view/view.h"
 
 namespace hamster::meta {
@@ -107,10 +109,19 @@ Result<PlaceWish> below_later_replicas(const Txn& txn, const ForeignKey& at,
     return wish;
 }
 
+// A Hamster lists whole seconds, but its ids have the millisecond. A restore goes by that.
+std::uint64_t exact_date_ms(const proto::Foreign& foreign) {
+    const auto id = VersionId::from_hex(foreign.origin().version());
+    const bool has_date = id && uuid_ms(id->view()) / 1000 * 1000 == foreign.modified_ms();
+    return has_date ? uuid_ms(id->view()) : foreign.modified_ms();
+}
+
 // nullopt: there is no room.
 Result<std::optional<VersionId>> free_place(const Txn& txn, const ForeignKey& at,
                                             const proto::Foreign& foreign) {
-    const std::uint64_t date_ms = std::min(foreign.modified_ms(), txn.stamp_ms());
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+    const std::uint64_t date_ms = std::min(
+        level < kHasSitesFrom ? foreign.modified_ms() : exact_date_ms(foreign), txn.stamp_ms());
     PlaceWish wish{.by_date = commit_order_id(date_ms, txn.index()),
                    .latest = commit_order_id(txn.stamp_ms(), txn.index())};
     TRY_ASSIGN(wish.older, place_of_neighbour(txn, at, foreign.older()));
@@ -147,9 +158,11 @@ class ForeignFollower {
           command_(command),
           bucket_(bucket),
           here_(std::move(here)),
-          terms_(std::move(terms)) {}
+          terms_(std::move(terms)),
+          news_(news_of(here_, command->foreign())) {}
 
     Answered run() {
+        TRY(note_sender());
         TRY(follow_tags());
         TRY(follow_retention());
         TRY(follow_hold());
@@ -172,9 +185,20 @@ class ForeignFollower {
         return {};
     }
 
+    Result<void> note_sender() {
+        if (command_->foreign().as_of().empty()) return {};
+        const auto id = VersionId::from_bytes(here_.version_id());
+        if (!id) return Txn::contradiction(version_row(bucket_, command_->key(), name_of(here_)));
+        proto::Version noted = here_;
+        note_news(command_->foreign(), command_->retention(), &noted);
+        txn_->put(version_row(bucket_, command_->key(), *id), noted);
+        return {};
+    }
+
     Result<void> follow_tags() {
         const std::string tags = text_of(command_->tags());
         if (tags == text_of(here_.headers().tags())) return {};
+        if (!news_.has_tags) return keep("the tags here are newer, and stay");
         TRY(change(FeedRecord::OBJECT_TAGS, [this](proto::Version& version) {
             *version.mutable_headers()->mutable_tags() = command_->tags();
         }));
@@ -191,7 +215,8 @@ class ForeignFollower {
             command_->retention().until_ms() == present.until_ms()) {
             return {};
         }
-        if (!may_retain(here_, wanted, txn_->lock_ms(), terms_.follows_unlocks())) {
+        const bool may_shorten = terms_.follows_unlocks() && news_.has_retention;
+        if (!may_retain(here_, wanted, txn_->lock_ms(), may_shorten)) {
             return keep("the retention here is longer or stricter, and stays");
         }
         const bool is_bypass = !may_retain(here_, wanted, txn_->lock_ms(), false);
@@ -213,7 +238,8 @@ class ForeignFollower {
         const proto::LegalHold wanted = command_->legal_hold();
         if (wanted == here_.legal_hold()) return {};
         // One that the other store has never had was placed here.
-        const bool may_lift = terms_.follows_unlocks() && wanted == proto::LEGAL_HOLD_OFF;
+        const bool may_lift =
+            terms_.follows_unlocks() && news_.has_hold && wanted == proto::LEGAL_HOLD_OFF;
         if (has_legal_hold(here_) && !may_lift) return keep("the legal hold here stays");
         if (wanted == proto::LEGAL_HOLD_NEVER) return {};
         return change(FeedRecord::LEGAL_HOLD, [wanted](proto::Version& version) {
@@ -232,15 +258,9 @@ class ForeignFollower {
     const BucketId bucket_;
     const proto::Version here_;  // as it was before
     const proto::Replicas terms_;
+    const News news_;
     Answer answer_;
 };
-
-// Whether the same sender has told of a later state already.
-bool is_outdated(const proto::Version& here, const std::string& as_of) {
-    constexpr std::size_t kSenderBytes = 16;
-    return !as_of.empty() && here.as_of().starts_with(as_of.substr(0, kSenderBytes)) &&
-           as_of < here.as_of();
-}
 
 }  // namespace
 
@@ -269,7 +289,7 @@ Answered add_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
     version.clear_held_since_ms();
     if (version.has_retention()) version.mutable_retention()->clear_since_ms();
     *version.mutable_origin() = foreign.origin();
-    version.set_as_of(foreign.as_of());
+    note_news(foreign, version.retention(), &version);
     if (!comes_by_import(foreign)) version.set_arrived_ms(txn.stamp_ms());
     version.set_modified_ms(foreign.modified_ms());
     version.set_etag(foreign.etag());
@@ -279,7 +299,9 @@ Answered add_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
     if (!at.counters.has_foreign_ids() && looks_foreign(id)) {
         TRY(note_foreign_id(txn, at));
     }
-    return at.versions.insert(std::move(version), *place);
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+    const bool is_current = level >= kHasSitesFrom && foreign.newer().empty();
+    return at.versions.insert(std::move(version), *place, is_current);
 }
 
 Answered apply_follow_foreign(Txn& txn, const proto::FollowForeign& command) {
@@ -307,12 +329,6 @@ Answered apply_follow_foreign(Txn& txn, const proto::FollowForeign& command) {
     if (auto refusal = judge_lock(*counters, wanted)) return *refusal;
     TRY_ASSIGN(const auto too_long, judge_retention(txn, command.retention()));
     if (too_long && !adds_nothing(*here, command.retention())) return *too_long;
-    if (!foreign.as_of().empty()) {
-        const auto id = VersionId::from_bytes(here->version_id());
-        if (!id) return Txn::contradiction(version_row(*bucket, command.key(), name));
-        here->set_as_of(foreign.as_of());
-        txn.put(version_row(*bucket, command.key(), *id), *here);
-    }
     return ForeignFollower(&txn, &command, *bucket, std::move(*here), std::move(*terms)).run();
 }
 

@@ -39,8 +39,9 @@ struct Shipment {
     // The names of its nearest neighbours here that the link wants; empty: none.
     std::string older = {};
     std::string newer = {};
-    std::string as_of = {};     // as in proto::Foreign
-    bool may_be_there = false;  // it has a Copy, or an earlier attempt may have got through
+    std::string as_of = {};          // as in proto::Foreign
+    bool may_be_there = false;       // it has a Copy, or an earlier attempt may have got through
+    std::uint64_t recovered_ms = 0;  // as in proto::Foreign
 };
 struct Arrival {
     std::string remote_version = {};  // as in proto::Copy

@@ -121,6 +121,8 @@ class Delivery {
         foreign.set_newer(shipment->newer);
         foreign.set_is_one_piece(goes_in_parts(version) && !version.multipart());
         foreign.set_as_of(shipment->as_of);
+        if (version.has_changed()) *foreign.mutable_changed() = version.changed();
+        foreign.set_recovered_ms(shipment->recovered_ms);
     }
 
     void encrypt_as(const proto::Encryption& encryption) {

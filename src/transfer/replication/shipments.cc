@@ -98,6 +98,8 @@ Result<std::optional<Shipment>> shipment_for(const meta::View& view, const proto
     Shipment shipment{
         .key = entry.key, .version = std::move(*version), .may_be_there = !is_untried};
     TRY_ASSIGN(shipment.as_of, as_of_view(view, cluster));
+    TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
+    if (!recoveries.all().empty()) shipment.recovered_ms = recoveries.all().rbegin()->at_ms();
     // Without them it is placed by its date.
     const Result<void> named = name_neighbours(view, *bucket, rules, link.number(), &shipment);
     if (!named && named.error().code != Code::kCorrupt &&

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "meta/schema/level.h"
 #include "meta/schema/origin.h"
 #include "meta/view/named_versions.h"
 #include "s3/audit/caller.h"
@@ -216,6 +217,11 @@ Task<S3Result<ReplicaAnswer>> take_step(const BucketAccess* access, const Replic
     Intake intake(access->context, request.bucket(), access->id, std::move(caller));
     ForeignVersion version{request.key(), asked->foreign(), asked->version()};
     version.foreign.mutable_origin()->set_way(proto::Origin::REPLICATION);
+    CO_TRY_ASSIGN(const proto::Level level, for_s3(access->view.level()));
+    if (level.level() < meta::kHasSitesFrom) {
+        version.foreign.clear_changed();
+        version.foreign.clear_recovered_ms();
+    }
     const proto::Part& part = asked->part();
     if (part.size() > 0 && part.md5().size() != 16) {  // nothing else ties them to the signature
         co_return refuse(ErrorCode::kInvalidDigest, "The message lacks the MD5 of its bytes.");

@@ -1,0 +1,54 @@
+#include "meta/transfer/news.h"
+
+#include <algorithm>
+
+namespace hamster::meta {
+
+namespace {
+
+bool is_of_same_sender(const proto::Version& here, const std::string& as_of) {
+    constexpr std::size_t kSenderBytes = 16;
+    return !as_of.empty() && here.as_of().starts_with(as_of.substr(0, kSenderBytes));
+}
+
+// The dates of two clusters are never compared.
+proto::ChangeDates dates_told(const proto::Version& here, const proto::Foreign& foreign) {
+    return is_of_same_sender(here, foreign.as_of()) ? here.followed() : proto::ChangeDates();
+}
+
+}  // namespace
+
+bool is_outdated(const proto::Version& here, const std::string& as_of) {
+    return is_of_same_sender(here, as_of) && as_of < here.as_of();
+}
+
+News news_of(const proto::Version& here, const proto::Foreign& foreign) {
+    // A sender that has told dates and tells none has gone back to an older release.
+    const proto::ChangeDates told = dates_told(here, foreign);
+    const proto::ChangeDates& has = foreign.changed();
+    // Changes below level 13 have no date. A recovery may have lost one.
+    const bool doubts_undated = foreign.recovered_ms() > foreign.modified_ms();
+    const auto is_current = [doubts_undated](std::uint64_t has_ms, std::uint64_t told_ms) {
+        return has_ms >= told_ms && (has_ms != 0 || !doubts_undated);
+    };
+    return {.has_tags = is_current(has.tags_ms(), told.tags_ms()),
+            .has_hold = is_current(has.hold_ms(), told.hold_ms()),
+            .has_retention = is_current(has.shortened_ms(), told.retention_ms())};
+}
+
+void note_news(const proto::Foreign& foreign, const proto::Retention& retention,
+               proto::Version* here) {
+    proto::ChangeDates told = dates_told(*here, foreign);
+    const proto::ChangeDates& has = foreign.changed();
+    told.set_tags_ms(std::max(told.tags_ms(), has.tags_ms()));
+    told.set_hold_ms(std::max(told.hold_ms(), has.hold_ms()));
+    // A shorter one may wait for consent. It must still count as news then.
+    if (retention.until_ms() >= here->retention().until_ms()) {
+        told.set_retention_ms(std::max(told.retention_ms(), has.retention_ms()));
+    }
+    here->set_as_of(foreign.as_of());
+    here->clear_followed();
+    if (told.ByteSizeLong() > 0) *here->mutable_followed() = told;
+}
+
+}  // namespace hamster::meta
