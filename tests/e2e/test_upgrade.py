@@ -13,7 +13,7 @@ from tables import STORES, folder_of, tables_in
 
 RELEASE = "4c1e2eb"
 WITH_ROCKSDB_7 = "8edd5ea"  # the last such release
-LEVEL = 12  # that the cluster rises to
+LEVEL = 13  # that the cluster rises to
 CLIENTS = 4
 
 # The release knows no HAMSTER_TEST_SETTINGS, and all nodes need the same timers.
@@ -218,8 +218,7 @@ class StoreWatch:
 
 def forth_and_back(nodes, old, roll):
     """A node is restarted until it has tables for the other binary: each stop flushes one, and four are compacted."""
-    if LEVEL > 12:  # else there is none to rise to, and `hold-level` refuses
-        hold_level(nodes[0])
+    hold_level(nodes[0])
     watch = StoreWatch()
     for binary in (BINARY, old, BINARY):
         for _ in range(20):

@@ -143,6 +143,11 @@ Sentence retention_in(const AuditRecord& record) {
     return say("until {} in {} mode", {as_time(record.retain_until), as_name(record.retention)});
 }
 
+// A version from elsewhere is older than its record. A restore goes by this date.
+Sentence own_date_in(const AuditRecord& record) {
+    return record.made ? say(", dated {}", {as_time(record.made)}) : Sentence();
+}
+
 Sentence deed_of_put(const AuditRecord& record) {
     Sentence deed = say(record.replaced ? "overwrote {}" : "wrote {}", {version_in(record)});
     if (record.restored_version_id) {
@@ -150,7 +155,8 @@ Sentence deed_of_put(const AuditRecord& record) {
                    {as_detail(say(" ({})", {as_name(record.restored_version_id)})),
                     object_in(record), id_in(record, " as version {}")});
     }
-    deed = say("{}{}", {deed, as_detail(say(", " + base::bytes_text(record.size.value_or(0))))});
+    deed = say("{}{}{}", {deed, own_date_in(record),
+                          as_detail(say(", " + base::bytes_text(record.size.value_or(0))))});
     if (record.retention) deed = say("{}, locked {}", {deed, retention_in(record)});
     return record.legal_hold == "ON" ? say("{}, under a legal hold", {deed}) : deed;
 }
@@ -251,9 +257,9 @@ Sentence deed_on_object(const AuditRecord& record, RecordKind::Kind kind) {
             if (id.empty()) return say("deleted {} for good", {object});
             return say("deleted a version{} of {} for good", {id, object});
         case RecordKind::MARKER_PUT:
-            return say(
-                "deleted {}, with a delete marker{}{}",
-                {object, id, say(record.replaced ? ", and its unversioned content for good" : "")});
+            return say("deleted {}, with a delete marker{}{}{}",
+                       {object, id, own_date_in(record),
+                        say(record.replaced ? ", and its unversioned content for good" : "")});
         case RecordKind::MARKER_DELETED:
             return say("removed a delete marker{} of {}", {id, object});
         case RecordKind::OBJECT_TAGS:

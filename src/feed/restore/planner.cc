@@ -17,9 +17,20 @@ bool has_same_content(const proto::Version& a, const proto::Version& b) {
     return meta::content_of(a).SerializeAsString() == meta::content_of(b).SerializeAsString();
 }
 
+// Whether `left` is the removed version, which has come back from another store.
+bool has_come_back(const Removal& removal, const proto::Version& left) {
+    if (!left.has_origin() || left.etag() != removal.etag || removal.size != left.size())
+        return false;
+    const base::VersionId name =
+        removal.origin_version.empty() ? removal.id : meta::name_of_origin(removal.origin_version);
+    return name == meta::name_of(left) &&
+           (!name.is_zero() || removal.made_ms / 1000 == meta::made_ms_of(left) / 1000);
+}
+
 // Whether the removed version was the newest at that time, or may have been. `left` is the newest
 // of the others.
 bool was_newer(const Removal& removal, const proto::Version& left) {
+    if (has_come_back(removal, left)) return false;
     if (removal.made_ms != meta::made_ms_of(left)) return removal.made_ms > meta::made_ms_of(left);
     return removal.id.is_zero() || removal.id.view() > meta::place_of(left);
 }

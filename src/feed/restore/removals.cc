@@ -11,7 +11,7 @@ namespace {
 
 std::size_t bytes_of_removal(const std::string& key, const Removal& removal) {
     constexpr std::size_t kNodeBytes = 96;  // of the map, with the key's string
-    return kNodeBytes + sizeof(Removal) + key.size() + removal.user.size() +
+    return kNodeBytes + sizeof(Removal) + key.size() + removal.user.size() + removal.etag.size() +
            (removal.rule ? removal.rule->size() : 0);
 }
 
@@ -87,6 +87,11 @@ Result<bool> Removals::read(const meta::View& view, std::size_t most_records) {
 
 void Removals::take(const proto::FeedRecord& record) {
     using proto::FeedRecord;
+    // What another store removed before its versions came here, no record tells.
+    if (record.kind() == FeedRecord::BUCKET_CREATED &&
+        record.bucket_id() == moment_.bucket.view()) {
+        note_unknown_before(record.time_ms());
+    }
     const bool is_deleted =
         record.kind() == FeedRecord::OBJECT_DELETED || record.kind() == FeedRecord::MARKER_DELETED;
     if (!is_deleted && record.replaced_ms() == 0) return;
@@ -105,6 +110,7 @@ void Removals::take(const proto::FeedRecord& record) {
         removal.id = base::VersionId::from_bytes(record.version_id()).value_or(base::VersionId{});
         removal.origin_version = record.origin_version();
         removal.size = record.size();
+        removal.etag = record.etag();
     }
     if (record.cause() == proto::CAUSE_LIFECYCLE) removal.rule = record.subject();
     keep(key, std::move(removal));

@@ -33,6 +33,7 @@ struct Removal {
     std::string user = {};
     std::optional<std::string> rule = {};
     std::string origin_version = {};  // as in FeedRecord
+    std::string etag = {};
 };
 
 class Removals {

@@ -174,7 +174,9 @@ Answered apply_begin_restore(Txn& txn, const proto::BeginRestore& command,
     if (rows->counters.versioning() != proto::VERSIONING_ENABLED) {
         return refuse(Answer::INVALID_BUCKET_STATE, "the versioning of the bucket is not enabled");
     }
-    if (command.to_ms() < rows->bucket.created_ms() || command.to_ms() > txn.stamp_ms()) {
+    // Versions from elsewhere can be older than their bucket.
+    const std::uint64_t earliest_ms = level < kHasSitesFrom ? rows->bucket.created_ms() : 0;
+    if (command.to_ms() < earliest_ms || command.to_ms() > txn.stamp_ms()) {
         return refuse(Answer::INVALID_REQUEST, "the bucket did not exist at that time");
     }
     std::string row = restore_row(RestoreIs::kRunning, *bucket);

@@ -189,6 +189,54 @@ TEST_F(Transfer, ALateRequestDoesNotBringOldTagsBack) {
     EXPECT_TRUE(named("v1").headers().tags().empty());
 }
 
+TEST_F(Transfer, ASenderThatWentBackWeakensNothing) {
+    ok(raise_level(kHasSitesFrom));
+    ok(set_object_lock(kBucket, 30));
+    ok(take_replicas(kBucket, true));
+    ok(as_replica(put_foreign(kBucket, "k", "v1", 1000)));
+    const auto told = [&](bool is_locked, std::uint64_t changed_ms, std::uint64_t recovered_ms) {
+        Command command = as_replica(follow_foreign(kBucket, "k", "v1"));
+        proto::FollowForeign& body = *command.mutable_follow_foreign();
+        body.set_legal_hold(is_locked ? proto::LEGAL_HOLD_ON : proto::LEGAL_HOLD_OFF);
+        *body.mutable_retention() =
+            retention(kStart + (is_locked ? 9000 : 1000), proto::RETENTION_GOVERNANCE);
+        if (is_locked) body.add_tags()->set_name("keep");
+        body.mutable_foreign()->set_as_of(std::string(32, 'c'));
+        body.mutable_foreign()->set_recovered_ms(recovered_ms);
+        proto::ChangeDates& dates = *body.mutable_foreign()->mutable_changed();
+        dates.set_tags_ms(changed_ms);
+        dates.set_hold_ms(changed_ms);
+        dates.set_retention_ms(changed_ms);
+        dates.set_shortened_ms(is_locked ? 0 : changed_ms);
+        return ok(command).ended();
+    };
+    EXPECT_EQ(told(true, 0, 0), 3U);
+    EXPECT_EQ(told(false, 0, 2000), 0U) << "changes below level 13 have no dates";
+    EXPECT_EQ(told(true, 4000, 0), 0U);
+    EXPECT_EQ(told(false, 3000, 0), 0U) << "a snapshot leaves no record of a recovery";
+    EXPECT_EQ(told(false, 3000, 5000), 0U);
+    EXPECT_EQ(told(false, 6000, 5000), 3U);
+}
+
+TEST_F(Transfer, TheExpiryOfAnOldReplicaDoesNotHideANewerOne) {
+    ok(raise_level(kHasSitesFrom));
+    ok(take_replicas(kBucket, false));
+    proto::Lifecycle rules;
+    rules.add_rules()->set_is_enabled(true);
+    rules.mutable_rules(0)->set_days(5);
+    ok(put_lifecycle(kBucket, rules));
+    ok(as_replica(put_foreign(kBucket, "k", "old", 2000)));
+    let_days_pass();
+    ok(as_replica(put_foreign(kBucket, "k", "older", 1000)));
+    EXPECT_THAT(shown_ids(), ElementsAre(::testing::_, "old", "older"));
+    ok(as_replica(put_foreign(kBucket, "k", "new", kStart)));
+    ok(expire(100));
+    EXPECT_THAT(shown_ids(), ElementsAre("new", "old", "older"));
+    let_days_pass();
+    let_days_pass();
+    EXPECT_THAT(shown_ids(), ElementsAre(::testing::_, "new", "old", "older"));
+}
+
 TEST_F(Transfer, NoClientAddsToAForeignUpload) {
     const proto::Foreign foreign = put_foreign(kBucket, "k", "v1", 1000).put_object().foreign();
     Command create = create_upload(kBucket, "k", kUpload);

@@ -9,10 +9,12 @@
 #include "admin/wording/restores.h"
 #include "base/moments.h"
 #include "feed/readers.h"
+#include "meta/schema/level.h"
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
 #include "meta/schema/restore.h"
+#include "meta/view/past_walk.h"
 #include "meta/view/restores.h"
 #include "meta/view/usage.h"
 #include "s3/ops/version_ids.h"
@@ -69,14 +71,41 @@ Result<feed::BucketMoment> moment_to_restore(const BucketToRestore& bucket, cons
                                 "UTC; add yours, such as +02:00",
                                 base::iso8601(*at_ms), base::iso8601(now_ms)));
     }
-    if (*at_ms < bucket.row.created_ms()) {
-        return fail(
-            Code::kInvalid,
-            fmt::format("bucket {} did not exist at {}: it was made at {}. Choose a later "
-                        "time. A time without a zone is in UTC",
-                        name, base::iso8601(*at_ms), base::iso8601(bucket.row.created_ms())));
-    }
     return feed::BucketMoment{.bucket = bucket.id, .at_ms = *at_ms, .prefix = request.prefix};
+}
+
+// Looks only at the first keys: it guards against a mistyped time.
+Result<bool> had_any_version(const meta::View& view, const feed::BucketMoment& moment) {
+    constexpr std::size_t kMostCost = 300'000;  // about 100,000 keys
+    meta::PastWalk walk(&view, moment.bucket, moment.prefix);
+    while (walk.cost() < kMostCost) {
+        TRY_ASSIGN(const auto key, walk.key());
+        if (!key) break;
+        TRY_ASSIGN(const meta::KeyAtTime past, walk.take(*key, moment.at_ms, false));
+        if (past.data || past.marker) return true;
+    }
+    return false;
+}
+
+// Imported and replicated versions can be older than their bucket.
+Task<Result<void>> check_history_reaches(FeedCall* node, const meta::View* view,
+                                         const BucketToRestore* bucket,
+                                         const feed::BucketMoment* moment) {
+    if (moment->at_ms >= bucket->row.created_ms()) co_return Result<void>();
+    auto work = [view, moment] { return had_any_version(*view, *moment); };
+    const auto had_any =
+        co_await runtime::run_blocking(&node->control->pool, work, runtime::WorkKind::kBackground);
+    CO_TRY(had_any);
+    CO_TRY_ASSIGN(const proto::Level level, view->level());
+    if (*had_any && level.level() >= meta::kHasSitesFrom) co_return Result<void>();
+    const std::string_view advice =
+        *had_any ? "To go back further, finish the upgrade to level 13"
+                 : "Choose a later time, or a prefix that has copied versions of that time. A time "
+                   "without a zone is in UTC";
+    co_return fail(
+        Code::kInvalid,
+        fmt::format("bucket {} did not exist at {}: it was made at {}. {}", bucket->row.name(),
+                    base::iso8601(moment->at_ms), base::iso8601(bucket->row.created_ms()), advice));
 }
 
 RestoreCounts counts_of_restore(const proto::Restore::Counts& counts) {
@@ -203,6 +232,8 @@ Task<Result<RestorePreview>> preview_restore(FeedCall* node, RestorePreviewReque
     CO_TRY_ASSIGN(const BucketToRestore bucket, bucket_to_restore(*viewed, request.bucket));
     CO_TRY_ASSIGN(const std::uint64_t now_ms, now_for_restore(node, *viewed));
     CO_TRY_ASSIGN(const feed::BucketMoment moment, moment_to_restore(bucket, request, now_ms));
+    const auto reached = co_await check_history_reaches(node, &*viewed, &bucket, &moment);
+    CO_TRY(reached);
     const auto page = co_await node->feed->restores().preview(moment, request.after.value_or(""));
     CO_TRY(page);
     auto work = [&] { return preview_of(*viewed, bucket, *page, now_ms); };
@@ -226,6 +257,8 @@ Task<Result<RestoreJob>> begin_restore(FeedCall* node, BeginRestoreRequest reque
     CO_TRY_ASSIGN(const BucketToRestore bucket, bucket_to_restore(*viewed, request.bucket));
     CO_TRY_ASSIGN(const std::uint64_t now_ms, now_for_restore(node, *viewed));
     CO_TRY_ASSIGN(const feed::BucketMoment moment, moment_to_restore(bucket, request, now_ms));
+    const auto reached = co_await check_history_reaches(node, &*viewed, &bucket, &moment);
+    CO_TRY(reached);
     const std::string& asked = request.asked.empty() ? request.to : request.asked;
     proto::Command command;
     proto::BeginRestore& begin = *command.mutable_begin_restore();
