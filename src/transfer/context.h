@@ -32,6 +32,8 @@ struct Options {
     std::uint64_t step_every_ms = 1000;  // how far an import or a link has come is noted so often
     std::uint64_t retry_failed_every_ms = 300'000;  // versions that a remote has refused
     std::uint64_t check_remote_every_ms = 60'000;   // a link asks if its remote is the same
+    std::uint64_t site_every_ms = 1000;             // a first site speaks to the second
+    std::uint64_t note_site_every_ms = 15'000;      // both note that, if nothing else is new
     std::size_t page_size = 1000;                   // of listings and sweeps
     std::size_t parallel = 16;                      // versions under way, of an import or a link
     http::Proxies proxies;                          // on the way to other stores

@@ -17,6 +17,7 @@
 #include "meta/transfer/imports.h"
 #include "meta/transfer/links.h"
 #include "meta/transfer/remotes.h"
+#include "meta/transfer/site.h"
 #include "proto/raft.pb.h"
 #include "raft/core.h"
 
@@ -179,6 +180,10 @@ Answered dispatch(Txn& txn, const Command& command) {
             return apply_steer_import(txn, command.steer_import());
         case Command::kRestLifecycle:
             return apply_rest_lifecycle(txn, command.rest_lifecycle());
+        case Command::kChangeSite:
+            return apply_change_site(txn, command.change_site());
+        case Command::kNoteSite:
+            return apply_note_site(txn, command.note_site());
         case Command::BODY_NOT_SET:
             break;
     }
@@ -196,6 +201,8 @@ Answered dispatch_at_level(Txn& txn, const Command& command) {
                             " while the cluster is at " + std::to_string(level));
         }
     }
+    TRY_ASSIGN(const auto refusal, note_change_for_site(txn, command));
+    if (refusal) return *refusal;
     TRY(record_command(txn, command));  // first, while what it removes still has a name
     return dispatch(txn, command);
 }

@@ -270,6 +270,9 @@ Result<void> record_command(Txn& txn, const Command& command) {
                                   command.put_remote().remote().url());
         case Command::kDeleteRemote:
             return record_of(txn, FeedRecord::CLUSTER, command.delete_remote().name(), {}, true);
+        case Command::kChangeSite:
+            return record_cluster(txn, "site",
+                                  proto::ChangeSite::Step_Name(command.change_site().step()));
         case Command::kRestLifecycle:
             return record_setting(txn, command.rest_lifecycle().bucket_id(), "lifecycle-rests",
                                   command.rest_lifecycle().rests() ? "on" : "off");
@@ -319,6 +322,7 @@ Result<void> record_command(Txn& txn, const Command& command) {
         case Command::kResealSecrets:
         case Command::kTrimFeed:
         case Command::kSweepLink:
+        case Command::kNoteSite:
         case Command::BODY_NOT_SET:
             break;
     }

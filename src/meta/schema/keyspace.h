@@ -86,6 +86,7 @@ enum class Table : unsigned char {
                             // revision, "sessions" -> the kCredential row to go on from; level 6
                             // "usage" -> UsageProgress; level 8
                             // "feed" -> FeedHead; level 11
+                            // "site" -> Site, "site-news" -> SiteNews; level 13
 };
 
 // Order-preserving escape: 0x00 -> 0x00 0xFF, end -> 0x00 0x01, so that a key ends before any

@@ -401,6 +401,17 @@ constexpr LevelRow kLevelRows[] = {
     {12, "Version", "origin copies is_of_lifecycle as_of arrived_ms"},
 
     {13, "ChangeDates", "tags_ms hold_ms retention_ms shortened_ms"},
+    {13, "ChangeSite.Step",
+     "NO_STEP LEAD FOLLOW MEET SET_REMOTE LEAVE_OUT TAKE_IN BEGIN_HAND_OVER END_HAND_OVER "
+     "BEGIN_TAKE_BACK END_TAKE_BACK YIELD PROMOTE UNPAIR"},
+    {13, "Command.change_site",
+     "step revision pairing remote key peer generation bucket changed turn"},
+    {13, "Command.note_site", "pairing turn report error asks"},
+    {13, "Site",
+     "role revision generation pairing peer last_peer paired_ms role_ms was_first left_out former"},
+    {13, "Site.Former", "pairing peer was_promoted"},
+    {13, "Site.Role", "ALONE FIRST SECOND HANDING_OVER HANDED_OVER TAKING_BACK REPLACED"},
+    {13, "SiteNews", "changed turn report heard_ms error failing_since_ms asked"},
     {13, "Foreign", "changed recovered_ms"},
     {13, "Version", "changed followed"},
 };

@@ -5,6 +5,7 @@
 #include "meta/schema/feed.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/replication.h"
+#include "meta/schema/site.h"
 
 namespace hamster::meta {
 
@@ -29,8 +30,8 @@ Answered apply_put_remote(Txn& txn, const proto::PutRemote& command) {
         return refuse(proto::Answer::SETTING_CHANGED, "the remote has just been changed");
     }
     if (!old) {
-        // The source of an import sorts before every name.
-        const std::string first = remote_row(kImportSource) + '\0';
+        // The source of an import and the second site sort before every name.
+        const std::string first = remote_row(kSiteRemote) + '\0';
         TRY_ASSIGN(const auto rows, txn.scan(first, after_prefix(remote_row("")), kMaxRemotes));
         if (rows.size() == kMaxRemotes)
             return refuse(proto::Answer::INVALID_REQUEST, "there are too many remotes");

@@ -4,6 +4,7 @@
 
 #include "meta/schema/origin.h"
 #include "meta/schema/replication.h"
+#include "meta/schema/site.h"
 #include "meta/view/view_rows.h"
 
 namespace hamster::meta {
@@ -29,7 +30,7 @@ Result<ReplicationStatus> status_on_link(const View& view, const proto::Replicat
 }  // namespace
 
 Result<std::vector<proto::Remote>> remotes(const View& view) {
-    return load_all<proto::Remote>(view.rows(), remote_row(kImportSource) + '\0',
+    return load_all<proto::Remote>(view.rows(), remote_row(kSiteRemote) + '\0',
                                    after_prefix(remote_row("")), kMaxRemotes);
 }
 

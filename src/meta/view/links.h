@@ -12,7 +12,7 @@
 
 namespace hamster::meta {
 
-// In name order, without the source of an import.
+// In name order, without the source of an import and the second site.
 Result<std::vector<proto::Remote>> remotes(const View& view);
 Result<std::optional<proto::Remote>> remote_named(const View& view, std::string_view name);
 

@@ -36,6 +36,7 @@ struct Settings {
 
 class AuditSink;
 class QueryService;
+class SiteService;
 
 struct Context {
     runtime::World* world;  // of this loop
@@ -57,6 +58,7 @@ struct Context {
     std::uint64_t no_quotas_at = 0;  // the last `generation` at which nobody had a quota
     AuditSink* audit = nullptr;      // null: refusals and reads leave no records
     bool is_of_console = false;      // its requests come through the console's address
+    SiteService* site = nullptr;     // answers a first site; null: nobody does
 
     // How a request to `api` has come, as records say it.
     [[nodiscard]] std::string_view via(std::string_view api) const {

@@ -1,0 +1,114 @@
+// Admin operations that pair two sites and change their roles. A pairing gives away all data and
+// all secrets, so only who may do everything can make one, or change its address.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "admin/operation.h"
+#include "admin/ops/site/site_status.h"
+
+namespace hamster::admin {
+
+// Before it says `ready`, it hears from the other site. That takes a second, or some if it is gone.
+runtime::Task<Result<SiteStatus>> get_site(TransferCall* node, Nothing request);
+
+// With `url` this becomes the first site, and an earlier token is void. With `token`: the second.
+struct PairSiteRequest {
+    std::string url{};  // a wrong one may hold a password
+    std::string ca{};   // PEM; the wrong file may hold a key
+    std::optional<std::uint64_t> bytes_per_second{};
+    std::string token{};
+    bool force = false;  // although this site was promoted no earlier than the other one
+    Caller caller = nullptr;
+    Fields fields() {
+        return {
+            {"url", &url, kSecret, R"("url" is a text)"},
+            {"ca", &ca, kSecret, R"("ca" is a text)"},
+            {"bytes_per_second", &bytes_per_second, kPlain, R"("bytes_per_second" is a number)"},
+            {"token", &token, kSecret, R"("token" is a text)"},
+            {"force", &force, kPlain, R"("force" is true or false)"}};
+    }
+};
+struct PairedSite {
+    std::string role{};
+    std::string token{};  // for the second site. It cannot be read again
+    std::string shown_url{};
+    std::string warning{};  // it is done, but the address does not answer, or has no TLS
+    Fields fields() {
+        return {{"role", &role},
+                {"token", &token, kSecret},
+                {"shown_url", &shown_url},
+                {"warning", &warning}};
+    }
+};
+runtime::Task<Result<PairedSite>> pair_site(TransferCall* node, PairSiteRequest request);
+
+// At the first site. What is left out stays as it is; the answer has no token.
+struct SetSiteRequest {
+    std::optional<std::string> url{};
+    std::optional<std::string> ca{};                  // empty: those of the system
+    std::optional<std::uint64_t> bytes_per_second{};  // 0: no limit
+    Caller caller = nullptr;
+    Fields fields() {
+        return {
+            {"url", &url, kSecret, R"("url" is a text)"},
+            {"ca", &ca, kSecret, R"("ca" is a text)"},
+            {"bytes_per_second", &bytes_per_second, kPlain, R"("bytes_per_second" is a number)"}};
+    }
+};
+runtime::Task<Result<PairedSite>> set_site(TransferCall* node, SetSiteRequest request);
+
+struct UnpairedSite {
+    std::string warning{};  // the second site could not be told
+    Fields fields() { return {{"warning", &warning}}; }
+};
+runtime::Task<Result<UnpairedSite>> unpair_site(TransferCall* node, Nothing request);
+
+// Unless nothing is missing, it only answers what may be, until it is `agreed`.
+struct PromoteSiteRequest {
+    bool agreed = false;
+    std::string url{};  // of the next second site; empty: there is none yet
+    std::string ca{};
+    Caller caller = nullptr;
+    Fields fields() {
+        return {{"agreed", &agreed, kPlain, R"("agreed" is true or false)"},
+                {"url", &url, kSecret, R"("url" is a text)"},
+                {"ca", &ca, kSecret, R"("ca" is a text)"}};
+    }
+};
+struct PromotedSite {
+    bool done = false;
+    bool nothing_missing = false;
+    std::vector<std::string> missing{};  // sentences; also what the operator has chosen to lack
+    PairedSite paired{};
+    Fields fields() {
+        return {{"done", &done},
+                {"nothing_missing", &nothing_missing},
+                {"missing", &missing},
+                flattened(&paired)};
+    }
+};
+runtime::Task<Result<PromotedSite>> promote_site(TransferCall* node, PromoteSiteRequest request);
+
+// It only begins, and can be repeated. It is done when the status says `nothing_missing`; with
+// `off`, when the role is `first`.
+struct HandOverRequest {
+    bool off = false;
+    Fields fields() { return {{"off", &off, kPlain, R"("off" is true or false)"}}; }
+};
+runtime::Task<Result<Nothing>> hand_over_site(TransferCall* node, HandOverRequest request);
+
+// At the first site, also before it is paired.
+struct LeaveOutRequest {
+    std::string bucket{};
+    bool off = false;
+    Fields fields() {
+        return {{"bucket", &bucket, kRequired}, {"off", &off, kPlain, R"("off" is true or false)"}};
+    }
+};
+runtime::Task<Result<Nothing>> leave_out_of_site(TransferCall* node, LeaveOutRequest request);
+
+}  // namespace hamster::admin

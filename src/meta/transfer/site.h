@@ -1,0 +1,24 @@
+// Applies the commands that change the role of this site, and that note what it has heard of the
+// other one. Private to apply.
+#pragma once
+
+#include <optional>
+
+#include "meta/apply/apply_parts.h"
+#include "meta/schema/site.h"
+
+namespace hamster::meta {
+
+// site.cc
+// ALONE without a row, so also below level 13.
+Result<proto::Site> load_site(const Txn& txn);
+Answered apply_change_site(Txn& txn, const proto::ChangeSite& command);
+
+// site_news.cc
+Result<proto::SiteNews> load_site_news(const Txn& txn);
+Answered apply_note_site(Txn& txn, const proto::NoteSite& command);
+// Before every command. One that may change settings or identities moves SiteNews.changed, or is
+// refused. For any other one it reads no row.
+Result<std::optional<proto::Answer>> note_change_for_site(Txn& txn, const proto::Command& command);
+
+}  // namespace hamster::meta

@@ -1,0 +1,102 @@
+// Keeps the row SiteNews: what was heard of the other site, and when settings last changed here.
+#include <utility>
+
+#include "meta/schema/replication.h"
+#include "meta/transfer/site.h"
+
+namespace hamster::meta {
+
+namespace {
+
+bool may_change_description(const proto::Command& command) {
+    switch (command.body_case()) {
+        case proto::Command::kCreateBucket:
+        case proto::Command::kDeleteBucket:
+        case proto::Command::kPutBucketSetting:
+        case proto::Command::kSetVersioning:
+        case proto::Command::kSetObjectLock:
+        case proto::Command::kRestLifecycle:
+        case proto::Command::kSetQuota:
+        case proto::Command::kPutUser:
+        case proto::Command::kDeleteUser:
+        case proto::Command::kPutCredential:
+        case proto::Command::kDeleteCredential:
+        case proto::Command::kChangeAccess:
+        case proto::Command::kDisableMasterKey:
+        case proto::Command::kSetClusterSettings:
+            return true;
+        case proto::Command::kPutMasterKey:
+            return command.put_master_key().number() == 1;
+        case proto::Command::kChangeSite:
+            return !command.change_site().bucket().empty();
+        default:
+            return false;
+    }
+}
+
+bool touches_pairing_user(const proto::Command& command, const std::string& id) {
+    const proto::ChangeAccess& change = command.change_access();
+    const std::string key = pairing_key_id(id);
+    return command.put_user().user().user_id() == id || command.delete_user().user_id() == id ||
+           command.put_credential().credential().user_id() == id ||
+           command.delete_credential().access_key_id() == key || change.put().id() == id ||
+           change.erase() == id || change.put_user().user().user_id() == id ||
+           change.erase_user().user_id() == id || change.put_key().credential().user_id() == id ||
+           change.erase_key().access_key_id() == key || change.key_status().access_key_id() == key;
+}
+
+}  // namespace
+
+Result<proto::SiteNews> load_site_news(const Txn& txn) {
+    TRY_ASSIGN(auto news, txn.load<proto::SiteNews>(site_news_row()));
+    return std::move(news).value_or(proto::SiteNews());
+}
+
+Answered apply_note_site(Txn& txn, const proto::NoteSite& command) {
+    TRY_ASSIGN(const proto::Site site, load_site(txn));
+    TRY_ASSIGN(proto::SiteNews news, load_site_news(txn));
+    if (site.pairing().empty() || site.pairing() != command.pairing() ||
+        (command.has_report() && command.turn() != news.turn())) {
+        return refuse(proto::Answer::SETTING_CHANGED, "the site has just changed");
+    }
+    if (command.report().size() > kMaxSiteReportBytes) {
+        return refuse(proto::Answer::INVALID_REQUEST, "the report is too long");
+    }
+    if (command.has_report()) {
+        news.set_turn(news.turn() + 1);
+        news.set_report(command.report());
+        news.set_heard_ms(txn.stamp_ms());
+        news.clear_error();
+        news.clear_failing_since_ms();
+    } else if (command.has_error()) {
+        if (news.error().empty()) news.set_failing_since_ms(txn.stamp_ms());
+        news.set_error(command.error().substr(0, kMaxFailureBytes));
+    } else {
+        news.set_asked(news.asked() + 1);
+    }
+    txn.put(site_news_row(), news);
+    proto::Answer answer;
+    answer.set_size(news.asked());
+    return answer;
+}
+
+Result<std::optional<proto::Answer>> note_change_for_site(Txn& txn, const proto::Command& command) {
+    if (!may_change_description(command)) return std::nullopt;
+    TRY_ASSIGN(const proto::Site site, load_site(txn));
+    if (site.role() == proto::Site::ALONE) return std::nullopt;
+    if (site.role() == proto::Site::HANDED_OVER || site.role() == proto::Site::TAKING_BACK) {
+        return refuse(proto::Answer::INVALID_REQUEST,
+                      "this site has handed over: promote the second site and make the change "
+                      "there, or run `hamster site hand-over -off`");
+    }
+    if (is_second_site(site) && touches_pairing_user(command, site.pairing())) {
+        return refuse(proto::Answer::INVALID_REQUEST,
+                      "the first site acts as this user: `hamster site unpair` ends that");
+    }
+    TRY_ASSIGN(proto::SiteNews news, load_site_news(txn));
+    news.set_changed(txn.index().value);
+    txn.put(site_news_row(), news);
+    return std::nullopt;
+}
+
+}  // namespace hamster::meta
