@@ -19,7 +19,9 @@ struct Store {
     s3::SigningIdentity identity = {};
     bool is_virtual_hosted = false;  // the bucket is in the name of the host, not in the path
     runtime::Micros patience = std::chrono::seconds(30);
-    bool finds_region = true;  // else another region is a Failure that names it
+    bool finds_region = true;        // else another region is a Failure that names it
+    std::string session_token = {};  // of temporary keys
+    std::string how_to_renew = {};   // them, for people; it is added to a refusal
 };
 
 struct Put {
@@ -44,6 +46,7 @@ struct Call {
     bool is_repeatable = true;
     runtime::Time deadline = runtime::Time::never();  // each step has Store::patience anyway
     std::size_t max_answer_bytes = 16U << 20U;        // of ask()
+    bool accepts_gzip = false;  // else Google and Cloudflare unpack what is stored with gzip
 };
 
 class Client {

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "crypto/digest.h"
 #include "s3client/client.h"
 
 namespace hamster::s3client {
@@ -28,6 +29,11 @@ struct Described {
     std::uint64_t length = 0;
     std::vector<std::string> not_kept = {};  // for people: what has no counterpart here
     bool has_event_hold = false;  // AWS moves the end of its retention on until that is released
+    struct Digest {
+        crypto::DigestKind kind = crypto::DigestKind::kMd5;
+        std::string value = {};
+    };
+    std::vector<Digest> more_digests = {};  // of the whole, besides its ETag and its checksum
 };
 // Of the answer to such a call. A lock that cannot be read is a Failure. Pure.
 Outcome<Described> described_in(const http::Head& head);

@@ -10,7 +10,10 @@
 
 namespace hamster::transfer {
 
-// `remote` has its name and its access key id already.
+// kInvalid unless it can go into a header. It may be empty.
+Result<void> check_session_token(std::string_view token);
+// `remote` has its name and its access key id already. The secret of temporary keys ends with their
+// session token, as Remote.token_bytes says.
 void seal_remote_secret(const Context& context, std::string_view secret_key, proto::Remote* remote);
 Result<std::string> open_remote_secret(const Context& context, const proto::Remote& remote);
 

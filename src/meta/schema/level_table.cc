@@ -412,7 +412,16 @@ constexpr LevelRow kLevelRows[] = {
     {13, "Site.Former", "pairing peer was_promoted"},
     {13, "Site.Role", "ALONE FIRST SECOND HANDING_OVER HANDED_OVER TAKING_BACK REPLACED"},
     {13, "SiteNews", "changed turn report heard_ms error failing_since_ms asked"},
+    {13, "Finding", "difference"},
+    {13, "Finding.Kind", "TO_REMOVE REMOVED"},
     {13, "Foreign", "changed recovered_ms"},
+    {13, "Import", "accepted mirrors shown_by takes_unmarked fetches_back"},
+    {13, "ImportCounts", "undecided accepted to_remove removed"},
+    {13, "ImportProgress", "undecided"},
+    {13, "ImportProgress.Stage", "REMOVE"},
+    {13, "Origin", "source"},
+    {13, "Remote", "token_bytes"},
+    {13, "SteerImport", "source"},
     {13, "Version", "changed followed"},
 };
 

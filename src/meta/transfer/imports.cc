@@ -114,6 +114,14 @@ Answered apply_step_import(Txn& txn, const proto::StepImport& command) {
 Answered apply_steer_import(Txn& txn, const proto::SteerImport& command) {
     TRY_ASSIGN(auto job, load_running_import(txn, command.number()));
     if (!job) return refuse(Answer::IMPORT_CHANGED);
+    if (command.has_source()) {
+        if (command.source().name() != kImportSource || command.source().url() != job->url())
+            return refuse(Answer::INVALID_REQUEST, "the import has another source");
+        TRY_ASSIGN(const auto refusal, judge_remote(txn, command.source()));
+        if (refusal) return *refusal;
+        txn.put(remote_row(kImportSource), command.source());
+        record_import(txn, *job, "got new keys");
+    }
     if (command.has_bytes_per_s()) {
         job->set_bytes_per_s(command.bytes_per_s());
         record_import(txn, *job, fmt::format("limited to {} bytes/s", command.bytes_per_s()));

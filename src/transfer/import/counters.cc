@@ -26,6 +26,10 @@ constexpr ImportCounter kImportCounters[] = {
     {"deleted_at_source", "deleted at source", proto::Finding::DELETED_AT_SOURCE},
     {"written_here", "written here", proto::Finding::WRITTEN_HERE},
     {"not_kept", "not kept", proto::Finding::NOT_KEPT, ImportCounter::Weight::kWarning},
+    {"undecided", "to mend or accept", std::nullopt, ImportCounter::Weight::kFault},
+    {"accepted", "accepted"},
+    {"to_remove", "to remove", proto::Finding::TO_REMOVE, ImportCounter::Weight::kWarning},
+    {"removed", "removed", proto::Finding::REMOVED},
 };
 
 const google::protobuf::FieldDescriptor* field_of_counter(const ImportCounter& counter) {

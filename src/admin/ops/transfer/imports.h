@@ -38,7 +38,7 @@ struct ImportJob {
     std::string user{};                   // who began it
     std::string began{};
     std::optional<std::string> ended{};
-    std::string stage{};   // survey, copy or compare
+    std::string stage{};   // survey, copy, remove or compare
     std::string bucket{};  // where it is
     std::uint64_t bucket_count = 0;
     ImportCounts counts{};
@@ -49,6 +49,10 @@ struct ImportJob {
     std::uint64_t versions_per_s = 0;
     std::optional<std::uint64_t> seconds_left{};  // of this stage
     bool complete = false;                        // done; nothing is left out, missing or different
+    std::vector<std::string> accept{};     // the kinds of difference that the operator has chosen
+    std::vector<std::string> undecided{};  // the others that were found
+    bool mirror = false;
+    bool fetch_back = false;
     Fields fields() {
         return {{"number", &number},
                 {"url", &url},
@@ -71,7 +75,11 @@ struct ImportJob {
                 {"bytes_per_s", &bytes_per_s},
                 {"versions_per_s", &versions_per_s},
                 {"seconds_left", &seconds_left, kOrNull},
-                {"complete", &complete}};
+                {"complete", &complete},
+                {"accept", &accept},
+                {"undecided", &undecided},
+                {"mirror", &mirror},
+                {"fetch_back", &fetch_back}};
     }
     [[nodiscard]] bool is_running() const { return state == "running"; }
 };
@@ -88,7 +96,14 @@ struct BeginImportRequest {
     bool dry_run = false;
     std::uint64_t limit_bytes_per_s = 0;
     std::uint32_t parallel = 0;
-    std::vector<IamItem> iam{};  // as ImportUsers has answered; the report names what was not kept
+    std::vector<IamItem> iam{};   // as ImportUsers has answered; the report names what was not kept
+    std::string session_token{};  // of temporary keys
+    std::vector<std::string> accept{};  // kinds of difference: transfer/import/differences.h
+    // A dry run lists what the source has deleted. An import removes what `shown_by` has listed.
+    bool mirror = false;
+    std::uint64_t shown_by = 0;
+    bool unmarked = false;    // also imported versions whose source is not known
+    bool fetch_back = false;  // the source is a copy of the buckets here
     Caller caller = nullptr;
     Fields fields() {
         // A wrong URL may hold a password, and the wrong file a key.
@@ -102,13 +117,19 @@ struct BeginImportRequest {
                 {"dry_run", &dry_run, kPlain, R"("dry_run" must be true or false)"},
                 {"limit_bytes_per_s", &limit_bytes_per_s},
                 {"parallel", &parallel},
-                {"iam", &iam, kDocument}};
+                {"iam", &iam, kDocument},
+                {"session_token", &session_token, kSecret},
+                {"accept", &accept, kPlain, R"("accept" must be a list of words)"},
+                {"mirror", &mirror, kPlain, R"("mirror" must be true or false)"},
+                {"shown_by", &shown_by, kPlain, R"("shown_by" must be a number)"},
+                {"unmarked", &unmarked, kPlain, R"("unmarked" must be true or false)"},
+                {"fetch_back", &fetch_back, kPlain, R"("fetch_back" must be true or false)"}};
     }
 };
 // What can be said without the cluster and the source. Pure.
 Result<void> check_import_request(const BeginImportRequest& request);
-// It tries the source first. If the same import is running already, it answers that one. kConflict
-// if another one is.
+// It tries the source first. If the same import is running already, that one gets these keys, and
+// is the answer. kConflict if another one is.
 runtime::Task<Result<ImportJob>> begin_import(TransferCall* node, BeginImportRequest request);
 
 struct ImportList {
@@ -211,12 +232,11 @@ struct ImportFinding {
     std::string key{};
     std::string version_id{};
     std::string text{};
+    std::string difference{};  // its kind, if the operator can accept it
     Fields fields() {
-        return {{"kind", &kind},
-                {"bucket", &bucket},
-                {"key", &key},
-                {"version_id", &version_id},
-                {"text", &text}};
+        return {{"kind", &kind}, {"bucket", &bucket},
+                {"key", &key},   {"version_id", &version_id},
+                {"text", &text}, {"difference", &difference}};
     }
 };
 struct ImportFindingsRequest {

@@ -65,6 +65,7 @@ struct RemoteRequest {
     std::optional<std::string> ca{};  // PEM; the wrong file may hold a key
     std::optional<bool> virtual_hosted{};
     std::optional<std::uint64_t> bytes_per_second{};
+    std::optional<std::string> session_token{};  // of temporary keys; only together with them
     Caller caller = nullptr;
     Fields fields() {
         return {
@@ -75,7 +76,8 @@ struct RemoteRequest {
             {"region", &region, kPlain, R"("region" is a text)"},
             {"ca", &ca, kSecret, R"("ca" is a text)"},
             {"virtual_hosted", &virtual_hosted, kPlain, R"("virtual_hosted" is true or false)"},
-            {"bytes_per_second", &bytes_per_second, kPlain, R"("bytes_per_second" is a number)"}};
+            {"bytes_per_second", &bytes_per_second, kPlain, R"("bytes_per_second" is a number)"},
+            {"session_token", &session_token, kSecret, R"("session_token" is a text)"}};
     }
 };
 struct SavedRemote {
