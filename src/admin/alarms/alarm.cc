@@ -80,6 +80,11 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Clients of this node are not served. No data is lost.",
      "Send clients to another node, and look up the reason.",
      "docs/reference/status.md#why-a-node-is-not-ready"},
+    {AlarmId::kSiteReplaced, "site_replaced", kCritical,
+     "Clients cannot write here, and what they read may be old. Nothing here is deleted.",
+     "Send clients to the other site. Then make this one its second site: run `hamster site pair "
+     "URL` there, and the command that it prints here.",
+     "docs/guides/sites.md#come-back"},
     {AlarmId::kTargetHasLost, "target_has_lost", kCritical,
      "The feed was full, so they will never be sent. No object is lost.",
      "Bring the target back, or raise the setting feed-size. Let its application list the bucket "
@@ -205,6 +210,39 @@ constexpr AlarmKind kAlarmKinds[] = {
      "For a webhook: repair the receiver, and run `hamster webhook test NAME`. For the audit "
      "export: see `hamster audit export`.",
      "docs/reference/alarms.md#target_failing"},
+    {AlarmId::kSiteHandsOver, "site_hands_over", kWarning,
+     "Until the switch is finished, neither site takes writes. Reads work.",
+     "Finish it with `hamster site promote` at the second site, or take it back with `hamster site "
+     "hand-over -off` at the first.",
+     "docs/guides/sites.md#switch-as-planned"},
+    {AlarmId::kSitePairingEnded, "site_pairing_ended", kWarning,
+     "Nothing follows any more. Both sites keep what they have.",
+     "If you did not expect it, find out who did it, with `hamster audit` at the other site. Then "
+     "pair the sites again, or run `hamster site unpair` here too.",
+     "docs/reference/alarms.md#site_pairing_ended"},
+    {AlarmId::kSiteUnreachable, "site_unreachable", kWarning,
+     "Changes have no copy at the second site. They are sent when it is back. Writes go on.",
+     "Repair the second site or the way to it, and check that it has got the token. For a new "
+     "address, run `hamster site set -url URL`.",
+     "docs/reference/alarms.md#site_unreachable"},
+    {AlarmId::kSiteSilent, "site_silent", kWarning,
+     "What has changed at the first site since then may be missing here.",
+     "Run `hamster site status` at the first site. Only if that site is lost, run `hamster site "
+     "promote` here.",
+     "docs/guides/sites.md#when-the-first-site-is-lost"},
+    {AlarmId::kSiteUnversioned, "site_unversioned", kWarning,
+     "If the first site is lost, the objects of these buckets are lost with it.",
+     "At the first site, switch their versioning on, or run `hamster site leave-out BUCKET`.",
+     "docs/reference/alarms.md#site_unversioned"},
+    {AlarmId::kSiteConflict, "site_conflict", kWarning,
+     "After a promotion, clients would not find these as they are at the first site.",
+     "At the second site, `hamster site consent` says why. Remove the cause, or refuse them there.",
+     "docs/guides/sites.md#consent"},
+    {AlarmId::kSiteConsentWaits, "site_consent_waits", kWarning,
+     "These changes could weaken, expire or publish the copy. All others follow.",
+     "Read them with `hamster site consent` at the second site. Accept only those that you have "
+     "expected, and refuse the others.",
+     "docs/guides/sites.md#consent"},
     {AlarmId::kReplicationFailing, "replication_failing", kWarning,
      "New versions have no copy at the remote. They are sent when it is back. Writes go on.",
      "Repair the remote or the way to it. For a new address or key pair, run `hamster remote set`.",

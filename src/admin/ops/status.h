@@ -14,6 +14,7 @@
 #include "admin/ops/feed/events.h"
 #include "admin/ops/feed/restore.h"
 #include "admin/ops/feed/target_status.h"
+#include "admin/ops/site/site_status.h"
 #include "admin/ops/transfer/link_status.h"
 
 namespace hamster::admin {
@@ -98,6 +99,7 @@ struct NodeStatus {
     std::optional<FeedExtent> feed{};  // there is none below its level
     std::string s3{};
     std::string admin{};
+    std::optional<SiteStatus> site{};  // null: it is not paired
     std::vector<TargetStatus> targets{};
     std::vector<LinkStatus> links{};  // the worst, kLinksInStatus at most
     std::optional<ImportGlance> running_import{};
@@ -139,6 +141,7 @@ struct NodeStatus {
                 {"feed", &feed, kOrNull},
                 {"s3", &s3},
                 {"admin", &admin},
+                {"site", &site, kOrNull},
                 {"targets", &targets},
                 {"links", &links},
                 {"running_import", &running_import, kOrNull}};

@@ -61,6 +61,7 @@ struct SessionFacts {
     std::string cluster_id;
     std::string node;
     std::string release;
+    bool is_read_only = false;  // the whole site, because another one is or becomes the first
     admin::Fields fields() {
         return {{"name", &name},
                 {"arn", &arn},
@@ -77,7 +78,8 @@ struct SessionFacts {
                 {"region", &region},
                 {"cluster_id", &cluster_id},
                 {"node", &node},
-                {"release", &release}};
+                {"release", &release},
+                {"is_read_only", &is_read_only}};
     }
 };
 runtime::Task<iam::Outcome<SessionFacts>> describe_session(Call* call, admin::Nothing request);
