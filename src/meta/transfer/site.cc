@@ -64,7 +64,9 @@ Result<void> forget_oldest_pairing(Txn& txn, Site& site) {
 
 Result<void> end_pairing(Txn& txn, Site& site) {
     if (is_second_site(site)) {
-        if (site.former_size() >= kMaxFormerPairings) TRY(forget_oldest_pairing(txn, site));
+        if (site.former_size() >= kMaxFormerPairings) {
+            TRY(forget_oldest_pairing(txn, site));
+        }
         Site::Former& former = *site.add_former();
         former.set_pairing(site.pairing());
         former.set_peer(site.peer());
@@ -226,8 +228,7 @@ Answered take(Txn& txn, Site& site, const ChangeSite& command) {
         case ChangeSite::PROMOTE:
             return promote(txn, site, command);
         case ChangeSite::UNPAIR:
-            TRY(end_pairing(txn, site));
-            return Answer{};
+            return end_pairing(txn, site).transform([] { return Answer{}; });
         default:
             return malformed();
     }
