@@ -10,6 +10,7 @@
 #include "crypto/secret_ring.h"
 #include "feed/node_stream.h"
 #include "feed/options.h"
+#include "jobs/outlet.h"
 #include "jobs/runner.h"
 #include "keys/key_ring.h"
 #include "meta/replica/replica.h"
@@ -33,6 +34,7 @@ struct Context {
     base::NodeId node = {};
     std::string node_name = {};
     Options options = {};
+    const jobs::Outlet* outlet = nullptr;
     // Set by Readers.
     runtime::Gate* gate = nullptr;  // for all that they spawn; only while it is open
     NodeStream* node_stream = nullptr;

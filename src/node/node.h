@@ -65,6 +65,7 @@ struct Options {
     std::string tls_cert;                       // both or none
     std::string tls_key;
     admin::RootCredential root;
+    bool is_isolated = false;          // a test of a clone: cluster/membership/copy_guard.h
     bool allows_weak_root = false;     // a well-known key pair, for tests
     crypto::KeyWrappers key_wrappers;  // of master keys that are protected outside of the cluster
     std::optional<admin::RootCredential> second_root;      // accepted as well

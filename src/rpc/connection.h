@@ -82,6 +82,7 @@ struct Endpoint {
     // What a hello says about the node that is dialled; empty: nothing.
     std::function<std::optional<Sought>(const base::NodeId&)> describe{};
     std::function<Epoch()> epoch{};  // of this node; empty: the first
+    std::function<Provenance()> provenance{};
 };
 
 inline bool has_body(Lane lane, const Frame& frame) {

@@ -43,6 +43,13 @@ using Epoch = std::vector<EpochStep>;
 inline constexpr std::size_t kMaxEpochSteps = 48;
 bool is_same_epoch(const Epoch& a, const Epoch& b);
 
+// In which files a node runs: docs/adr/0069. The numbers are sent.
+enum class Provenance : std::uint8_t {
+    kOriginal = 0,
+    kCopied = 1,
+    kIsolated = 2,  // it gets a connection only with its like
+};
+
 struct Hello {
     VersionRange versions;
     base::ClusterId cluster;
@@ -50,6 +57,7 @@ struct Hello {
     Lane lane = Lane::kControl;
     std::optional<Sought> sought = std::nullopt;  // older releases do not say it
     Epoch epoch{};                                // nor this
+    Provenance provenance = Provenance::kOriginal;
     bool operator==(const Hello&) const = default;
 };
 

@@ -124,6 +124,10 @@ struct DiskSpace {
 struct Inode {
     std::uint64_t written_ns = 0;  // when a program last wrote to it; only to be compared
     std::string tag;               // of Disk::set_tag(); empty: it has none
+    // No program that copies files can choose these.
+    std::uint64_t born_ns = 0;  // 0: the file system cannot be relied on to keep it
+    std::uint64_t number = 0;
+    bool is_number_lasting = false;  // the next mount shows the same
 };
 
 // The data directory. Paths are relative to it, '/'-separated, and never contain user input.

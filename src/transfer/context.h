@@ -15,6 +15,7 @@
 #include "crypto/secret_ring.h"
 #include "http/proxy.h"
 #include "jobs/backoff.h"
+#include "jobs/outlet.h"
 #include "keys/key_ring.h"
 #include "meta/group.h"
 #include "objects/service.h"
@@ -39,6 +40,8 @@ struct Options {
     http::Proxies proxies;                          // on the way to other stores
 };
 
+class BatonCarrier;
+
 struct Context {
     runtime::World* world = nullptr;
     meta::Group* metadata = nullptr;
@@ -55,6 +58,8 @@ struct Context {
     // RiskSurvey::next_page(); any loop. Empty only in tests.
     std::function<runtime::Task<Result<reconcile::RiskPage>>(reconcile::VersionPlace)>
         survey_risks = {};
+    const jobs::Outlet* outlet = nullptr;
+    BatonCarrier* batons = nullptr;  // set by Jobs; null in an admin operation
 
     [[nodiscard]] runtime::Time now() const { return world->clock.now(); }
     [[nodiscard]] bool must_yield() const { return is_overloaded && is_overloaded(); }

@@ -2,6 +2,8 @@
 // they have come is in the metadata, so a crash or another leader loses nothing. Control loop.
 #pragma once
 
+#include <memory>
+
 #include "jobs/runner.h"
 #include "transfer/context.h"
 
@@ -21,6 +23,7 @@ class Jobs {
   private:
     Context context_;
     Context on_control_;
+    std::shared_ptr<BatonCarrier> batons_;
     jobs::Group group_;
 };
 

@@ -33,6 +33,16 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Stop the copy at once, and never start it again. Then replace the node. Keep both data "
      "directories until `hamster objects -lost` lists nothing.",
      "docs/guides/recover-node.md#a-node-runs-twice"},
+    {AlarmId::kStoreIsCopy, "store_is_copy", kCritical,
+     "Replicas, events, audit files and imports wait, so that a copy does not act as the original.",
+     "If this is a test, do nothing. If the original will never run again, run `hamster "
+     "confirm-move`.",
+     "docs/guides/backups.md#move-a-data-directory"},
+    {AlarmId::kSecondSender, "second_sender", kCritical,
+     "Two stores send as one cluster, or the sender was set back in time. The replicas of the "
+     "refused one wait.",
+     "Stop the clone. If the real store is the refused one, run `hamster confirm-move` there.",
+     "docs/guides/backups.md#two-senders"},
     {AlarmId::kNoLeader, "no_leader", kCritical,
      "This node can neither read nor write. No data is lost.",
      "Start the voters that are down, or repair the network between them.",

@@ -26,6 +26,8 @@ enum class AlarmId : std::uint8_t {
     kOtherCluster,
     kHistoriesDiffer,
     kNodeRunsTwice,
+    kStoreIsCopy,
+    kSecondSender,
     kNoLeader,
     kShardsBeyondRepair,
     kObjectsUnreadable,

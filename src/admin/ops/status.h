@@ -60,6 +60,20 @@ struct NearlyFullQuota {
     }
 };
 
+// Of a node that runs from a copy of a data directory, until a move is confirmed.
+struct CopyStatus {
+    bool isolated = false;
+    std::vector<std::string> held_back{};  // what it would send, for people
+    Fields fields() { return {{"isolated", &isolated}, {"held_back", &held_back}}; }
+};
+
+// A receiver of replicas has lately met two senders that claim to be one cluster.
+struct SecondSender {
+    bool is_this_store = false;  // the refused one; else this store is the receiver
+    std::string peer{};          // the receiver, or the id of the sending cluster
+    Fields fields() { return {{"is_this_store", &is_this_store}, {"peer", &peer}}; }
+};
+
 struct NodeStatus {
     std::string cluster_id{};
     std::string node_id{};
@@ -100,6 +114,8 @@ struct NodeStatus {
     std::string s3{};
     std::string admin{};
     std::optional<SiteStatus> site{};  // null: it is not paired
+    std::optional<CopyStatus> copy{};
+    std::vector<SecondSender> second_senders{};
     std::vector<TargetStatus> targets{};
     std::vector<LinkStatus> links{};  // the worst, kLinksInStatus at most
     std::optional<ImportGlance> running_import{};
@@ -142,6 +158,8 @@ struct NodeStatus {
                 {"s3", &s3},
                 {"admin", &admin},
                 {"site", &site, kOrNull},
+                {"copy", &copy, kOrNull},
+                {"second_senders", &second_senders},
                 {"targets", &targets},
                 {"links", &links},
                 {"running_import", &running_import, kOrNull}};

@@ -27,6 +27,8 @@ struct MintedToken {
     std::uint64_t expires_ms = 0;
 };
 
+class CopyGuard;
+
 class JoinServer {
   public:
     JoinServer(runtime::World* control, crypto::KeySource* keys, meta::Group* group,
@@ -40,6 +42,8 @@ class JoinServer {
     // Who answers a question of a peer; before serve().
     using AnswerPeer = std::function<runtime::Task<proto::JoinReply>(proto::PeerMessage)>;
     void answer_peers(AnswerPeer answer) { answer_peer_ = std::move(answer); }
+    // Whoever joins a copy is a part of that copy.
+    void pass_on(const CopyGuard* guard) { copy_guard_ = guard; }
     // Talks to one newcomer: reads its request, answers, closes.
     runtime::Task<void> serve(rpc::StreamPtr stream);
 
@@ -58,6 +62,7 @@ class JoinServer {
     const crypto::SecretRing* secrets_;
     const proto::Epoch* epoch_;
     AnswerPeer answer_peer_;
+    const CopyGuard* copy_guard_ = nullptr;
     runtime::Semaphore turn_{1};  // newcomers that mind: each is weighed with those before it
 };
 

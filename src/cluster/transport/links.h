@@ -53,9 +53,12 @@ inline constexpr rpc::Method kCompare{18};  // CompareRequest -> CompareReply
 inline constexpr rpc::Method kKnock{19};    // post: nothing; it only makes a connection
 // Of objects::RemoteMethod those behind kKeep: this and their own number, up to 39.
 inline constexpr std::uint16_t kRemoteBase = 20;
-inline constexpr rpc::Method kJobs{40};      // the jobs of the node
-inline constexpr rpc::Method kReport{41};    // its part of a bug report
-inline constexpr rpc::Method kTryLinks{42};  // TryLinksRequest -> LinkReport
+inline constexpr rpc::Method kJobs{40};         // the jobs of the node
+inline constexpr rpc::Method kReport{41};       // its part of a bug report
+inline constexpr rpc::Method kTryLinks{42};     // TryLinksRequest -> LinkReport
+inline constexpr rpc::Method kConfirmMove{43};  // nothing -> nothing
+
+class CopyGuard;
 
 // Sees the messages of Raft before they leave or arrive. False: the message is dropped.
 class RaftScreen {
@@ -87,6 +90,8 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     void attach(meta::Replica* replica) { replica_ = replica; }
     void attach(objects::ShardServer* server) { shard_server_ = server; }
     void attach(RaftScreen* screen) { screen_ = screen; }
+    void attach(CopyGuard* guard) { copy_guard_ = guard; }  // before the first connection
+    [[nodiscard]] CopyGuard* copy_guard() const { return copy_guard_; }
     void answer(rpc::Method method, Answerer answerer);
 
     // meta::Wire
@@ -179,6 +184,7 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     std::set<NodeId> down_;
     meta::Replica* replica_ = nullptr;
     RaftScreen* screen_ = nullptr;
+    CopyGuard* copy_guard_ = nullptr;
     objects::ShardServer* shard_server_ = nullptr;  // set before there is any connection
     std::map<rpc::Method, Answerer> answerers_;
     std::unique_ptr<rpc::Peers> peers_;

@@ -13,6 +13,7 @@
 #include "meta/feed/targets.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
+#include "meta/transfer/batons.h"
 #include "meta/transfer/foreign.h"
 #include "meta/transfer/imports.h"
 #include "meta/transfer/links.h"
@@ -170,6 +171,8 @@ Answered dispatch(Txn& txn, const Command& command) {
             return apply_delete_remote(txn, command.delete_remote());
         case Command::kSweepLink:
             return apply_sweep_link(txn, command.sweep_link());
+        case Command::kPutBaton:
+            return apply_put_baton(txn, command.put_baton());
         case Command::kSettleCopies:
             return apply_settle_copies(txn, command.settle_copies());
         case Command::kBeginImport:

@@ -310,6 +310,7 @@ Result<void> record_command(Txn& txn, const Command& command) {
         case Command::kAbortUpload:
         // Upkeep, which changes nothing that anybody has set or stored.
         case Command::kDropGarbage:
+        case Command::kPutBaton:
         case Command::kUpdateNode:
         case Command::kSettleSlots:
         case Command::kFillSlots:

@@ -400,6 +400,10 @@ constexpr LevelRow kLevelRows[] = {
     {12, "Upload", "foreign"},
     {12, "Version", "origin copies is_of_lifecycle as_of arrived_ms"},
 
+    {13, "Baton", "cluster_id count value previous warrant noted_ms refused_ms peer"},
+    {13, "BatonAnswer", "is_taken count"},
+    {13, "BatonOffer", "baton insists"},
+    {13, "Command.put_baton", "name baton instead_of"},
     {13, "ChangeDates", "tags_ms hold_ms retention_ms shortened_ms"},
     {13, "ChangeSite.Step",
      "NO_STEP LEAD FOLLOW MEET SET_REMOTE LEAVE_OUT TAKE_IN BEGIN_HAND_OVER END_HAND_OVER "

@@ -147,6 +147,27 @@ Task<Result<std::unique_ptr<File>>> open_file(RootPtr root, BlockingPool* pool, 
 constexpr const char* kTagAttribute = "user.hamster";
 constexpr std::size_t kMaxTagBytes = 64;
 
+// Only file systems that store them are believed. FUSE, FAT, and those over a network may make
+// them up at each mount.
+void add_birth(const Fd& file, Inode* inode) {
+    constexpr std::uint32_t kExt = 0xEF53;
+    constexpr std::uint32_t kXfs = 0x58465342;
+    constexpr std::uint32_t kTmpfs = 0x01021994;
+    constexpr std::uint32_t kF2fs = 0xF2F52010;
+    constexpr std::uint32_t kOverlay = 0x794C7630;
+    struct statfs system{};
+    if (::fstatfs(file.get(), &system) != 0) return;
+    const auto type = static_cast<std::uint32_t>(system.f_type);
+    inode->is_number_lasting =
+        type == kExt || type == kXfs || type == kTmpfs || type == kF2fs || is_copy_on_write(file);
+    if (!inode->is_number_lasting && type != kOverlay) return;
+    struct statx facts{};
+    if (::statx(file.get(), "", AT_EMPTY_PATH, STATX_BTIME, &facts) != 0) return;
+    if ((facts.stx_mask & STATX_BTIME) == 0) return;
+    inode->born_ns = (static_cast<std::uint64_t>(facts.stx_btime.tv_sec) * 1'000'000'000) +
+                     facts.stx_btime.tv_nsec;
+}
+
 Result<Inode> read_inode(const Root& root, const std::string& name) {
     TRY_ASSIGN(const Fd file, open_at(root, name, O_RDONLY | O_NOFOLLOW));
     struct stat facts{};
@@ -154,6 +175,8 @@ Result<Inode> read_inode(const Root& root, const std::string& name) {
     Inode inode;
     inode.written_ns = (static_cast<std::uint64_t>(facts.st_mtim.tv_sec) * 1'000'000'000) +
                        static_cast<std::uint64_t>(facts.st_mtim.tv_nsec);
+    inode.number = facts.st_ino;
+    add_birth(file, &inode);
     inode.tag.resize(kMaxTagBytes);
     const ssize_t size = ::fgetxattr(file.get(), kTagAttribute, inode.tag.data(), kMaxTagBytes);
     if (size < 0 && errno != ENODATA && errno != ENOTSUP) {

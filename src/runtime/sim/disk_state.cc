@@ -97,6 +97,7 @@ Result<NodePtr> DiskState::create(std::string_view path, bool directory) {
     auto node = std::make_shared<Node>(directory);
     node->links = 1;
     node->inode.written_ns = next_change_ << 32U;  // each write adds one
+    node->inode.born_ns = next_change_;
     nodes_.push_back(node);
     change_tree({{std::move(place.directory), std::move(place.name), node}});
     return node;

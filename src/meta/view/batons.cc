@@ -1,0 +1,34 @@
+#include "meta/view/batons.h"
+
+#include <utility>
+
+#include "meta/schema/keyspace.h"
+#include "meta/view/view_rows.h"
+
+namespace hamster::meta {
+
+std::string baton_name(std::string_view kind, std::string_view cluster, std::string_view user) {
+    return std::string(kind).append(cluster).append(user);
+}
+
+std::string baton_row(std::string_view name) { return system_row("baton/").append(name); }
+
+Result<proto::Baton> baton_named(const View& view, std::string_view name) {
+    TRY_ASSIGN(const auto found, load<proto::Baton>(view.rows(), baton_row(name)));
+    return found.value_or(proto::Baton());
+}
+
+Result<std::vector<proto::Baton>> batons_of_kind(const View& view, std::string_view kind) {
+    const std::string all = baton_row(kind);
+    return load_all<proto::Baton>(view.rows(), all, after_prefix(all), kMaxBatons);
+}
+
+proto::Command put_baton(std::string_view name, proto::Baton next, const proto::Baton& instead_of) {
+    proto::Command command;
+    command.mutable_put_baton()->set_name(std::string(name));
+    command.mutable_put_baton()->set_instead_of(instead_of.value());
+    *command.mutable_put_baton()->mutable_baton() = std::move(next);
+    return command;
+}
+
+}  // namespace hamster::meta
