@@ -29,6 +29,8 @@ class Front {
 
     // Before open(). `sink` outlives the front.
     void audit_to(s3::AuditSink* sink) { context_.audit = sink; }
+    // The same.
+    void mend_with(reconcile::LostBytes* lost_bytes) { context_.lost_bytes = lost_bytes; }
 
     // Binds the address. Connections wait until serve().
     runtime::Task<Result<void>> open(std::string address, runtime::TlsServer* tls);

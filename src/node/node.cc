@@ -477,6 +477,7 @@ void NodeImpl::open_transfers() {
                           .keys = keys_,
                           .s3 = &options_.s3,
                           .metrics = &metrics_,
+                          .lost_bytes = reconciler_->lost_bytes(),
                           .cluster = identity_.cluster,
                           .options = options_.transfer,
                           .is_overloaded = options_.objects.is_overloaded,
@@ -585,6 +586,7 @@ std::unique_ptr<Front> NodeImpl::make_front(runtime::World* world, const s3::Ser
                                          ring_.get(), checks_.get(), root_.pairs(), group_.get(),
                                          identities_.get(), options_.fetch, server, site);
     front->audit_to(feed_->audit_sink());
+    front->mend_with(reconciler_->lost_bytes());
     return front;
 }
 

@@ -2,7 +2,7 @@ hamster_room(reconcile
     SOURCES collector.cc context.cc expected_shards.cc expirer.cc fetch_window.cc hashed_source.cc
         orphans.cc pacer.cc parity_check.cc reconciler.cc reencode.cc repairer.cc resealer.cc
         scrub.cc surplus.cc usage_counter.cc walker.cc walker_gaps.cc walker_repair.cc
-        losses/file_feed.cc losses/losses.cc losses/lost_version.cc
+        losses/file_feed.cc losses/losses.cc losses/lost_bytes.cc losses/lost_version.cc
         losses/part_check.cc losses/put_back.cc losses/risk.cc losses/risk_survey.cc
         compaction.cc pass.cc repair_jobs.cc stocktaking.cc
     COLD losses/

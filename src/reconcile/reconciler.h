@@ -24,6 +24,7 @@
 #include "reconcile/collector.h"
 #include "reconcile/context.h"
 #include "reconcile/losses/losses.h"
+#include "reconcile/losses/lost_bytes.h"
 #include "reconcile/losses/risk_survey.h"
 #include "reconcile/orphans.h"
 #include "reconcile/reencode.h"
@@ -64,6 +65,7 @@ class Reconciler : public objects::Repair {
     // For the operator: which versions are at risk or lost, and what can be done about lost ones.
     RiskSurvey& risk_survey() { return risk_survey_; }
     Losses& losses() { return losses_; }
+    LostBytes* lost_bytes() { return lost_bytes_.get(); }
 
     runtime::Task<Result<void>> pull(objects::BlobPlace blob, base::Slot slot) override;
     runtime::Task<Result<std::string>> serve_pull(std::string payload) override;
@@ -95,6 +97,7 @@ class Reconciler : public objects::Repair {
     Stocktaking stocktaking_{&context_, &walker_};
     RiskSurvey risk_survey_{&context_};
     Losses losses_{&context_};
+    std::unique_ptr<LostBytes> lost_bytes_ = make_lost_bytes(&context_);
     // What had been restored at times some seconds apart, for the rate.
     struct Mark {
         runtime::Time at;

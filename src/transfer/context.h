@@ -19,6 +19,7 @@
 #include "keys/key_ring.h"
 #include "meta/group.h"
 #include "objects/service.h"
+#include "reconcile/losses/lost_bytes.h"
 #include "reconcile/losses/risk.h"
 #include "runtime/world.h"
 #include "s3/front/context.h"
@@ -51,6 +52,7 @@ struct Context {
     crypto::KeySource* keys = nullptr;
     const s3::Settings* s3 = nullptr;
     base::Metrics* metrics = nullptr;
+    reconcile::LostBytes* lost_bytes = nullptr;  // null only in tests
     base::ClusterId cluster = {};
     Options options = {};
     std::function<bool()> is_overloaded = {};  // clients of this node wait; any loop

@@ -262,6 +262,11 @@ constexpr AlarmKind kAlarmKinds[] = {
      "`hamster replication status` names them, and says why. Remove the cause, or give them up "
      "with `hamster replication skip BUCKET`.",
      "docs/reference/alarms.md#replication_refused"},
+    {AlarmId::kReplicationDiffers, "replication_differs", kWarning,
+     "Clients would not get the same from the remote as from here.",
+     "`hamster replication verify BUCKET` names the differences, and says what to do. The alarm "
+     "ends when it finds none.",
+     "docs/reference/alarms.md#replication_differs"},
     {AlarmId::kReplicationLags, "replication_lags", kWarning,
      "If this site is lost now, the versions that wait are lost with it.",
      "Wait, if a large bucket is copied for the first time. Else raise the limit with `hamster "

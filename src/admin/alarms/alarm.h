@@ -76,6 +76,7 @@ enum class AlarmId : std::uint8_t {
     kSiteConsentWaits,
     kReplicationFailing,
     kReplicationRefused,
+    kReplicationDiffers,
     kReplicationLags,
     kJobStalled,
     kQuotaNearlyFull,

@@ -283,6 +283,11 @@ const Case kCasesOfTheCluster[] = {
          s.here.links = {
              {.bucket = "a", .remote = "far", .remote_bucket = "b", .failed = is ? 1U : 0U}};
      }},
+    {"replication_differs:a to far/b",
+     [](Scene& s, bool is) {
+         s.here.links = {
+             {.bucket = "a", .remote = "far", .remote_bucket = "b", .differences = is ? 1U : 0U}};
+     }},
     {"replication_lags:a to far/b",
      [](Scene& s, bool is) {
          s.here.links = {{.bucket = "a",

@@ -281,6 +281,11 @@ void raise_for_link(const LinkStatus& link, Alarms* alarms) {
                         base::duration_text(link.lag_seconds),
                         base::count_text(link.owed, "version"), base::bytes_text(link.owed_bytes)));
     }
+    if (link.differences > 0) {
+        alarms->raise(AlarmId::kReplicationDiffers, name,
+                      fmt::format("the last comparison of {} has found {}", name,
+                                  base::count_text(link.differences, "difference")));
+    }
     if (link.failed > 0) {
         alarms->raise(AlarmId::kReplicationRefused, name,
                       fmt::format("the replication of {} cannot copy {}", name,

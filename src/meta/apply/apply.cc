@@ -14,6 +14,7 @@
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
 #include "meta/transfer/batons.h"
+#include "meta/transfer/doubts.h"
 #include "meta/transfer/foreign.h"
 #include "meta/transfer/imports.h"
 #include "meta/transfer/links.h"
@@ -183,6 +184,10 @@ Answered dispatch(Txn& txn, const Command& command) {
             return apply_steer_import(txn, command.steer_import());
         case Command::kRestLifecycle:
             return apply_rest_lifecycle(txn, command.rest_lifecycle());
+        case Command::kNoteComparison:
+            return apply_note_comparison(txn, command.note_comparison());
+        case Command::kRenewCurrent:
+            return apply_renew_current(txn, command.renew_current());
         case Command::kChangeSite:
             return apply_change_site(txn, command.change_site());
         case Command::kNoteSite:

@@ -15,6 +15,7 @@
 #include "meta/schema/object_lock.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/retention_limit.h"
+#include "meta/transfer/doubts.h"
 #include "meta/transfer/owed.h"
 #include "meta/view/view.h"
 
@@ -365,6 +366,10 @@ Answered KeyVersions::remove(const VersionId& id, const proto::Version& version,
         txn_->put(row_of(VersionId{}), *next);
     }
     TRY(show(next));
+    if (counters_->has_replication() && (!next || place_of(*next) < place_of(version))) {
+        TRY(txn_->attempt(
+            [&](Txn& part) { return doubt_links(part, bucket_, *key_, version, next); }));
+    }
     if (next) {
         TRY(note(*next, false));
     }

@@ -295,6 +295,7 @@ Result<void> record_command(Txn& txn, const Command& command) {
         case Command::kPutLegalHold:
         case Command::kExpire:
         case Command::kFollowForeign:
+        case Command::kRenewCurrent:
         // A restore makes its own, because only it knows when it ends.
         case Command::kBeginRestore:
         case Command::kStepRestore:
@@ -323,6 +324,7 @@ Result<void> record_command(Txn& txn, const Command& command) {
         case Command::kResealSecrets:
         case Command::kTrimFeed:
         case Command::kSweepLink:
+        case Command::kNoteComparison:
         case Command::kNoteSite:
         case Command::BODY_NOT_SET:
             break;

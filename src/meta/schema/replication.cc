@@ -49,4 +49,11 @@ const proto::Copy* copy_of(const proto::Version& version, std::uint64_t link) {
     return found == version.copies().end() ? nullptr : &*found;
 }
 
+bool wants_markers(const proto::Replication& rules, std::uint64_t link, std::string_view key) {
+    proto::Version marker;
+    marker.set_delete_marker(true);
+    marker.set_modified_ms(UINT64_MAX);
+    return is_wanted(rules, link, key, marker);
+}
+
 }  // namespace hamster::meta

@@ -35,4 +35,7 @@ bool is_wanted(const proto::Replication& rules, std::uint64_t link, std::string_
 // Null: the link has done nothing about it.
 const proto::Copy* copy_of(const proto::Version& version, std::uint64_t link);
 
+// Whether the link would want a delete marker that a client puts on this key now.
+bool wants_markers(const proto::Replication& rules, std::uint64_t link, std::string_view key);
+
 }  // namespace hamster::meta

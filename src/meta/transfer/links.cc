@@ -307,6 +307,7 @@ Answered apply_sweep_link(Txn& txn, const proto::SweepLink& command) {
     Link& link = scene->link;
     if (command.begins() != Link::NO_SWEEP) {
         begin_sweep(command.begins(), &link);
+        if (command.mends()) link.set_mended_ms(txn.stamp_ms());
     } else if (link.sweep() != Link::NO_SWEEP) {
         TRY_ASSIGN(const bool goes_on, sweep_on(txn, *scene, std::min(command.limit(), kMaxSwept)));
         if (!goes_on) {

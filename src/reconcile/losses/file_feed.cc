@@ -8,6 +8,12 @@ namespace hamster::reconcile {
 
 runtime::Task<Result<std::string>> FileFeed::fetch(objects::ByteRange piece) {
     HAMSTER_ASSERT(!wanted_ && piece.length > 0 && piece.length <= kPieceBytes, piece.length);
+    if (copy_ != nullptr) {
+        if (context_->is_stopping()) co_return fail(Code::kUnavailable, "the node is stopping");
+        auto fetched = co_await runtime::run_on(copy_->loop, copy_->fetch(piece));
+        if (!fetched || fetched->size() == piece.length) co_return fetched;
+        co_return fail(Code::kPrecondition, "the other copy has another size");
+    }
     wanted_ = piece;
     const runtime::Time begun = context_->now();
     while (wanted_) {

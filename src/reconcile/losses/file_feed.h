@@ -8,6 +8,7 @@
 #include <string>
 
 #include "reconcile/context.h"
+#include "reconcile/losses/lost_bytes.h"
 
 namespace hamster::reconcile {
 
@@ -19,6 +20,9 @@ class FileFeed {
 
     explicit FileFeed(const ReconcileContext* context) : context_(context) {}
 
+    // Instead of a sender. `copy` outlives the last fetch().
+    void take_from(const OtherCopy* copy) { copy_ = copy; }
+
     // Waits for the sender. kUnavailable: it has gone, or the node stops.
     runtime::Task<Result<std::string>> fetch(objects::ByteRange piece);
 
@@ -29,6 +33,7 @@ class FileFeed {
 
   private:
     const ReconcileContext* context_;
+    const OtherCopy* copy_ = nullptr;
     std::optional<objects::ByteRange> wanted_;
     std::string given_;
 };

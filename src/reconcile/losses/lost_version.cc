@@ -58,6 +58,7 @@ void note_holdings(const base::NodeId& node, const std::vector<objects::Holding>
 
 // Without the remains of its parts; their blobs are added to `blobs`.
 Result<LostVersion> read_version(const meta::View& view, const VersionPlace& place,
+                                 std::optional<std::uint64_t> only_part_at,
                                  std::vector<meta::BlobEntry>* blobs) {
     TRY_ASSIGN(const proto::Level level, view.level());
     if (level.level() < meta::kRecordsLossesFrom) {
@@ -81,15 +82,15 @@ Result<LostVersion> read_version(const meta::View& view, const VersionPlace& pla
     LostVersion lost{*id, own, std::move(*version), {}, loss ? last_accepted_ms(*loss) : 0};
     std::uint64_t offset = 0;
     for (const proto::Part& part : lost.version.parts()) {
-        if (part.size() == 0) continue;
+        const std::uint64_t at = std::exchange(offset, offset + part.size());
+        if (part.size() == 0 || only_part_at.value_or(at) != at) continue;
         const auto named = base::BlobId::from_bytes(part.blob_id());
         TRY_ASSIGN(auto blob, view.find_blob(named.value_or(base::BlobId{})));
         if (!blob || meta::body_length(blob->blob) != part.size()) {
             return fail(Code::kCorrupt, "the blob of a part has no usable row");
         }
         blobs->push_back(std::move(*blob));
-        lost.parts.push_back({part, offset, {}, false});
-        offset += part.size();
+        lost.parts.push_back({part, at, {}, false});
     }
     return lost;
 }
@@ -144,11 +145,14 @@ Task<Result<std::vector<Remains>>> remains_of(const ReconcileContext* context, m
     co_return std::move(survey.blobs);
 }
 
-Task<Result<LostVersion>> find_lost(const ReconcileContext* context, VersionPlace place) {
+Task<Result<LostVersion>> find_lost(const ReconcileContext* context, VersionPlace place,
+                                    std::optional<std::uint64_t> only_part_at) {
     auto viewed = co_await context->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     std::vector<meta::BlobEntry> blobs;
-    auto work = [&view, &place, &blobs] { return read_version(view, place, &blobs); };
+    auto work = [&view, &place, only_part_at, &blobs] {
+        return read_version(view, place, only_part_at, &blobs);
+    };
     auto read = co_await runtime::run_blocking(&context->control->pool, std::move(work),
                                                runtime::WorkKind::kBackground);
     CO_TRY_ASSIGN(LostVersion lost, read);

@@ -55,8 +55,10 @@ struct LostVersion {
 };
 
 // kNotFound. kPrecondition: it is not lost, or nobody can know that now, or the level of the
-// cluster is too low to do anything about it.
-runtime::Task<Result<LostVersion>> find_lost(const ReconcileContext* context, VersionPlace place);
+// cluster is too low to do anything about it. With `only_part_at`, an offset, it has only that
+// part.
+runtime::Task<Result<LostVersion>> find_lost(const ReconcileContext* context, VersionPlace place,
+                                             std::optional<std::uint64_t> only_part_at = {});
 
 // Of a command that names such a version. Refusals are kConflict.
 Result<void> outcome_of(const proto::Answer& answer);

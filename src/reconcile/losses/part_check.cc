@@ -59,7 +59,8 @@ PartCheck::PartCheck(const ReconcileContext* context, const LostVersion* lost,
         digests_.emplace_back(crypto::DigestKind::kMd5);
     }
     expect(part->row.checksum());
-    if (!lost->version.multipart() && lost->parts.size() == 1) expect(lost->version.checksum());
+    if (!lost->version.multipart() && part->row.size() == lost->version.size())
+        expect(lost->version.checksum());
     if (part->is_lost) shards_ = part->remains.shards;
     has_proof_ |= part->remains.entry.blob.hash() != 0;
 }

@@ -32,7 +32,7 @@ Task<Result<void>> PutBack::run() {
         }
         CO_TRY(committed);
         done_ += {1, part->row.size()};
-        LOG_WARN("objects", "blob {} was lost, and is put back from a file",
+        LOG_WARN("objects", "blob {} was lost, and is put back from a copy",
                  part->remains.entry.id.hex());
     }
     co_return Result<void>{};

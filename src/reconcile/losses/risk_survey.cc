@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "base/partitions.h"
 #include "keys/key_ring.h"
+#include "meta/view/named_versions.h"
 #include "objects/shape.h"
 #include "objects/shard_search.h"
 #include "reconcile/losses/lost_version.h"
@@ -63,6 +64,8 @@ class Surveyor {
     Surveyor(const meta::View* view, base::NodeId founder, const keys::KeyRing* ring)
         : view_(view), founder_(founder), ring_(ring) {}
     Result<Survey> run(VersionPlace at);
+    // Of the first of them, as many as fit into a page.
+    Result<Survey> run_for(std::span<const VersionPlace> named);
 
   private:
     [[nodiscard]] Result<std::optional<proto::Bucket>> bucket_at(const VersionPlace& at) const;
@@ -129,6 +132,22 @@ Result<Survey> Surveyor::run(VersionPlace at) {
         if (!listed.truncated) at = {bucket->name(), {}, {}};
     }
     out_.page.next = std::move(at);
+    return std::move(out_);
+}
+
+Result<Survey> Surveyor::run_for(std::span<const VersionPlace> named) {
+    TRY(read_members());
+    if (ring_ != nullptr) keys_ = ring_->survey(*view_).value_or(keys::KeySurvey{});
+    for (const VersionPlace& place : named) {
+        TRY_ASSIGN(const auto bucket, view_->bucket(place.bucket));
+        const auto id = bucket ? base::BucketId::from_bytes(bucket->bucket_id()) : std::nullopt;
+        if (!id) return fail(Code::kNotFound, "there is no bucket " + place.bucket);
+        TRY_ASSIGN(auto version, meta::named_version(*view_, *id, place.key, place.version));
+        meta::VersionEntry entry;
+        if (version) entry.version = std::move(*version);
+        TRY(add(entry, place));
+        if (is_enough()) break;
+    }
     return std::move(out_);
 }
 
@@ -242,6 +261,31 @@ void note_blob(const SurveyedBlob& blob, VersionRisk* version) {
     version->risk = std::max(version->risk, risk);
 }
 
+// The page still has all of its versions.
+Task<Result<RiskPage>> ask_holders(const ReconcileContext* context, meta::View view,
+                                   Survey survey) {
+    for (const bool is_first : {true, false}) {
+        if (!is_first) {
+            CO_TRY_ASSIGN(const auto nodes, objects::members_to_search(view));
+            survey.inquiries = inquiries_of_all_nodes(survey.blobs, nodes);
+        }
+        std::vector<Task<std::vector<objects::Holding>>> asking;
+        asking.reserve(survey.inquiries.size());
+        for (const auto& [node, inquiries] : survey.inquiries) {
+            asking.push_back(context->data_path->client().look_up_at(node, shards_of(inquiries)));
+        }
+        if (asking.empty()) continue;
+        const auto answers = co_await runtime::when_all(std::move(asking));
+        auto answer = answers.begin();
+        for (const auto& [node, inquiries] : survey.inquiries) {
+            note_answer(inquiries, *answer++, &survey.blobs);
+        }
+    }
+    for (const SurveyedBlob& blob : survey.blobs)
+        note_blob(blob, &survey.page.unsafe[blob.version]);
+    co_return std::move(survey.page);
+}
+
 }  // namespace
 
 Task<meta::View> RiskSurvey::newest_view() {
@@ -263,28 +307,30 @@ Task<Result<RiskPage>> RiskSurvey::next_page(VersionPlace after) {
     auto surveyed = co_await runtime::run_blocking(&context_->control->pool, std::move(work),
                                                    runtime::WorkKind::kBackground);
     CO_TRY_ASSIGN(Survey survey, surveyed);
-    for (const bool is_first : {true, false}) {
-        if (!is_first) {
-            CO_TRY_ASSIGN(const auto nodes, objects::members_to_search(view));
-            survey.inquiries = inquiries_of_all_nodes(survey.blobs, nodes);
-        }
-        std::vector<Task<std::vector<objects::Holding>>> asking;
-        asking.reserve(survey.inquiries.size());
-        for (const auto& [node, inquiries] : survey.inquiries) {
-            asking.push_back(context_->data_path->client().look_up_at(node, shards_of(inquiries)));
-        }
-        if (asking.empty()) continue;
-        const auto answers = co_await runtime::when_all(std::move(asking));
-        auto answer = answers.begin();
-        for (const auto& [node, inquiries] : survey.inquiries) {
-            note_answer(inquiries, *answer++, &survey.blobs);
-        }
-    }
-    for (const SurveyedBlob& blob : survey.blobs)
-        note_blob(blob, &survey.page.unsafe[blob.version]);
-    std::erase_if(survey.page.unsafe,
+    auto asked = co_await ask_holders(context_, view, std::move(survey));
+    CO_TRY(asked);
+    std::erase_if(asked->unsafe,
                   [](const VersionRisk& version) { return version.risk == Risk::kSafe; });
-    co_return std::move(survey.page);
+    co_return asked;
+}
+
+Task<Result<std::vector<Risk>>> RiskSurvey::risks_of(std::vector<VersionPlace> places) {
+    std::vector<Risk> risks;
+    while (risks.size() < places.size()) {
+        const meta::View view = context_->metadata->here();
+        const auto rest = std::span<const VersionPlace>(places).subspan(risks.size());
+        auto work = [&view, rest, this] {
+            return Surveyor(&view, context_->node->options.founder, context_->node->options.keys)
+                .run_for(rest);
+        };
+        auto surveyed = co_await runtime::run_blocking(&context_->control->pool, std::move(work),
+                                                       runtime::WorkKind::kBackground);
+        CO_TRY(surveyed);
+        auto asked = co_await ask_holders(context_, view, std::move(*surveyed));
+        CO_TRY(asked);
+        for (const VersionRisk& one : asked->unsafe) risks.push_back(one.risk);
+    }
+    co_return risks;
 }
 
 }  // namespace hamster::reconcile

@@ -17,6 +17,8 @@ class RiskSurvey {
     // Looks at the next versions behind `after` (an empty one: from the first bucket on), as many
     // as fit into bounded time and memory. kCorrupt: a row cannot be read.
     runtime::Task<Result<RiskPage>> next_page(VersionPlace after);
+    // As LostBytes::risks_of().
+    runtime::Task<Result<std::vector<Risk>>> risks_of(std::vector<VersionPlace> places);
 
   private:
     // Confirmed if there is a leader.

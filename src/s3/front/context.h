@@ -20,6 +20,10 @@
 #include "s3/front/request.h"
 #include "s3/wire/reply.h"
 
+namespace hamster::reconcile {
+class LostBytes;
+}
+
 namespace hamster::s3 {
 
 struct Settings {
@@ -58,7 +62,8 @@ struct Context {
     std::uint64_t no_quotas_at = 0;  // the last `generation` at which nobody had a quota
     AuditSink* audit = nullptr;      // null: refusals and reads leave no records
     bool is_of_console = false;      // its requests come through the console's address
-    SiteService* site = nullptr;     // answers a first site; null: nobody does
+    reconcile::LostBytes* lost_bytes = nullptr;  // null only in tests
+    SiteService* site = nullptr;                 // answers a first site; null: nobody does
 
     // How a request to `api` has come, as records say it.
     [[nodiscard]] std::string_view via(std::string_view api) const {

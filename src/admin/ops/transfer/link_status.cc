@@ -7,6 +7,7 @@
 
 #include "admin/ops/wire_text.h"
 #include "base/metrics.h"
+#include "meta/schema/level.h"
 #include "meta/view/imports.h"
 #include "meta/view/links.h"
 
@@ -36,6 +37,15 @@ base::Collector of_links(const std::vector<LinkStatus>* links, std::uint64_t Lin
 
 }  // namespace
 
+// After a recovery, the remote may have newer versions than this side.
+bool link_may_differ(const meta::View& view, const proto::Link& link) {
+    if (link.doubts() > link.doubts_cleared()) return true;
+    const proto::Recoveries recoveries = view.recoveries().value_or(proto::Recoveries());
+    return !recoveries.all().empty() &&
+           view.level().value_or(proto::Level()).level() >= meta::kHasSitesFrom &&
+           std::max(link.created_ms(), link.verified_ms()) <= recoveries.all().rbegin()->state_ms();
+}
+
 bool has_only_disabled_rules(const meta::View& view, const proto::Link& link) {
     const auto bucket = base::BucketId::from_bytes(link.bucket_id()).value_or(base::BucketId{});
     const auto setting =
@@ -58,7 +68,9 @@ LinkStatus link_status(const meta::View& view, const proto::Link& link, std::uin
                       .is_disabled = has_only_disabled_rules(view, link),
                       .last_arrived = time_if_set(link.copied_ms()),
                       .error = link.error(),
-                      .failing_seconds = link_seconds_since(link.failing_since_ms(), now_ms)};
+                      .failing_seconds = link_seconds_since(link.failing_since_ms(), now_ms),
+                      .differences = link.differences(),
+                      .may_differ = link_may_differ(view, link)};
     if (link.owed() <= link.failed()) return status;
     // A row that cannot be read must not hide the other links: it is the error of this one.
     const auto since = meta::waiting_since_ms(view, link);
@@ -73,7 +85,8 @@ Result<std::vector<LinkStatus>> worst_links(const meta::View& view, std::uint64_
     all.reserve(links.size());
     for (const proto::Link& link : links) all.push_back(link_status(view, link, now_ms));
     const auto badness = [](const LinkStatus& link) {
-        return std::tuple(link.failing_seconds, link.failed > 0, link.lag_seconds);
+        return std::tuple(link.failing_seconds, link.failed > 0 || link.differences > 0,
+                          link.lag_seconds, link.may_differ);
     };
     std::ranges::sort(all, [&](const LinkStatus& a, const LinkStatus& b) {
         if (badness(a) != badness(b)) return badness(a) > badness(b);

@@ -38,6 +38,14 @@ struct LinkStatus {
     std::optional<std::string> last_arrived{};
     std::string error{};  // why nothing arrives; empty: it does
     std::uint64_t failing_seconds = 0;
+    std::uint64_t differences = 0;  // that the last comparison has found
+    bool may_differ = false;        // something has happened here since then that cannot follow
+
+    // As far as this side knows, clients get the same at the remote.
+    [[nodiscard]] bool is_up_to_date() const {
+        return owed == 0 && !is_sweeping && !is_disabled && error.empty() && differences == 0 &&
+               !may_differ;
+    }
 
     [[nodiscard]] std::string name() const {
         return bucket + " to " + remote + "/" + remote_bucket;
@@ -56,7 +64,9 @@ struct LinkStatus {
                 {"is_disabled", &is_disabled},
                 {"last_arrived", &last_arrived, kOrNull},
                 {"error", &error},
-                {"failing_seconds", &failing_seconds}};
+                {"failing_seconds", &failing_seconds},
+                {"differences", &differences},
+                {"may_differ", &may_differ}};
     }
 };
 
@@ -80,6 +90,8 @@ struct ImportGlance {
 // So many are in the status of a node, and so in the metrics and the alarms.
 inline constexpr std::size_t kLinksInStatus = 100;
 
+// As in LinkStatus.
+bool link_may_differ(const meta::View& view, const proto::Link& link);
 bool has_only_disabled_rules(const meta::View& view, const proto::Link& link);
 // Not for a loop. `now_ms`: cluster time.
 LinkStatus link_status(const meta::View& view, const proto::Link& link, std::uint64_t now_ms);

@@ -1,0 +1,99 @@
+#include "meta/transfer/doubts.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "meta/apply/key_versions.h"
+#include "meta/apply/references.h"
+#include "meta/schema/level.h"
+#include "meta/schema/limits.h"
+#include "meta/schema/replication.h"
+#include "meta/schema/restore.h"
+#include "meta/transfer/owed.h"
+
+namespace hamster::meta {
+
+namespace {
+
+bool leaves_doubt(const proto::Replication& rules, std::uint64_t link, const std::string& key,
+                  const proto::Version& gone, const std::optional<proto::Version>& next) {
+    const bool has_copy = copy_of(gone, link) != nullptr;
+    const bool may_be_there = has_copy || is_wanted(rules, link, key, gone);
+    if (next && !next->delete_marker()) return may_be_there || is_wanted(rules, link, key, *next);
+    if (gone.delete_marker() && has_copy) return false;  // neither side serves an object
+    return may_be_there && wants_markers(rules, link, key);
+}
+
+// It keeps the locks too: they are part of what a client gets.
+Answered add_same_again(Txn& txn, const std::string& row, KeyVersions& versions) {
+    TRY_ASSIGN(const auto old, txn.load<proto::Version>(row));
+    if (!old) return Txn::contradiction(row);
+    BlobIds blobs;
+    for (const proto::Part& part : old->parts()) {
+        if (!part.blob_id().empty()) *blobs.Add() = part.blob_id();
+    }
+    TRY_ASSIGN(const auto refusal, take_references(txn, old->parts(), {}, blobs));
+    if (refusal) return Txn::contradiction(row);
+    proto::Version again = content_of(*old);
+    again.set_legal_hold(old->legal_hold());
+    if (old->retention().until_ms() > txn.lock_ms()) {
+        *again.mutable_retention() = old->retention();
+        again.mutable_retention()->clear_since_ms();
+    }
+    return versions.add(std::move(again));
+}
+
+}  // namespace
+
+Result<void> doubt_links(Txn& txn, const BucketId& bucket, const std::string& key,
+                         const proto::Version& gone, const std::optional<proto::Version>& next) {
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+    if (level < kHasSitesFrom) return {};
+    TRY_ASSIGN(const proto::Replication rules, load_replication(txn, bucket));
+    for (const std::uint64_t number : links_of(rules)) {
+        if (!leaves_doubt(rules, number, key, gone, next)) continue;
+        TRY_ASSIGN(auto link, txn.load<proto::Link>(link_row(number)));
+        if (!link) return Txn::contradiction(link_row(number));
+        link->set_doubts(link->doubts() + 1);
+        txn.put(link_row(number), *link);
+    }
+    return {};
+}
+
+Answered apply_note_comparison(Txn& txn, const proto::NoteComparison& command) {
+    TRY_ASSIGN(auto link, txn.load<proto::Link>(link_row(command.link())));
+    if (!link) return refuse(proto::Answer::NO_SUCH_LINK);
+    if (!command.is_whole()) {
+        link->set_differences(std::max(link->differences(), command.differences()));
+    } else {
+        // It may have begun before another one that has ended: then doubts come back.
+        link->set_doubts_cleared(std::min(command.doubts(), link->doubts()));
+        link->set_differences(command.differences());
+        link->set_verified_ms(txn.stamp_ms());
+    }
+    txn.put(link_row(command.link()), *link);
+    return proto::Answer{};
+}
+
+Answered apply_renew_current(Txn& txn, const proto::RenewCurrent& command) {
+    const auto bucket = BucketId::from_bytes(command.bucket_id());
+    if (!bucket || command.key().empty() || command.key().size() > kMaxKeyBytes) {
+        return refuse(proto::Answer::INVALID_REQUEST, "malformed bucket id or key");
+    }
+    TRY_ASSIGN(auto rows, load_bucket(txn, *bucket));
+    if (!rows) return refuse(proto::Answer::NO_SUCH_BUCKET, "the bucket is gone");
+    if (rows->counters.versioning() != proto::VERSIONING_ENABLED) {
+        return refuse(proto::Answer::INVALID_BUCKET_STATE, "the bucket has no versioning");
+    }
+    KeyVersions versions(&txn, *bucket, &command.key(), &rows->counters);
+    TRY(versions.load());
+    const std::optional<VersionId> id = versions.present_id();
+    Answered added = id ? add_same_again(txn, version_row(*bucket, command.key(), *id), versions)
+                        : versions.hide(rows->bucket.owner());
+    TRY_ASSIGN(proto::Answer answer, std::move(added));
+    TRY_ASSIGN(const auto too_much, put_counters_within_quotas(txn, *bucket, rows->counters));
+    if (too_much) return *too_much;
+    return answer;
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,21 @@
+// Whether a link that owes nothing is up to date. Deleting a version never follows, so the remote
+// may serve another object afterwards. Only a comparison tells. Private to apply.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "meta/apply/apply_parts.h"
+#include "meta/apply/txn.h"
+#include "meta/schema/keyspace.h"
+
+namespace hamster::meta {
+
+// The newest version of a key has gone, in a bucket that has_replication.
+Result<void> doubt_links(Txn& txn, const BucketId& bucket, const std::string& key,
+                         const proto::Version& gone, const std::optional<proto::Version>& next);
+
+Answered apply_note_comparison(Txn& txn, const proto::NoteComparison& command);
+Answered apply_renew_current(Txn& txn, const proto::RenewCurrent& command);
+
+}  // namespace hamster::meta
