@@ -60,15 +60,23 @@ Result<void> doubt_links(Txn& txn, const BucketId& bucket, const std::string& ke
     return {};
 }
 
+void note_mending(const Txn& txn, proto::Link* link) {
+    link->set_mended_ms(txn.stamp_ms());
+    link->set_differences(link->differences() - std::min(link->differences(), link->mendable()));
+    link->clear_mendable();
+}
+
 Answered apply_note_comparison(Txn& txn, const proto::NoteComparison& command) {
     TRY_ASSIGN(auto link, txn.load<proto::Link>(link_row(command.link())));
     if (!link) return refuse(proto::Answer::NO_SUCH_LINK);
     if (!command.is_whole()) {
         link->set_differences(std::max(link->differences(), command.differences()));
+        link->clear_mendable();
     } else {
         // It may have begun before another one that has ended: then doubts come back.
         link->set_doubts_cleared(std::min(command.doubts(), link->doubts()));
         link->set_differences(command.differences());
+        link->set_mendable(command.mendable());
         link->set_verified_ms(txn.stamp_ms());
     }
     txn.put(link_row(command.link()), *link);

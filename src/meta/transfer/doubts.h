@@ -15,6 +15,9 @@ namespace hamster::meta {
 Result<void> doubt_links(Txn& txn, const BucketId& bucket, const std::string& key,
                          const proto::Version& gone, const std::optional<proto::Version>& next);
 
+// All versions are owed again. What that does not mend remains a difference.
+void note_mending(const Txn& txn, proto::Link* link);
+
 Answered apply_note_comparison(Txn& txn, const proto::NoteComparison& command);
 Answered apply_renew_current(Txn& txn, const proto::RenewCurrent& command);
 

@@ -10,6 +10,7 @@
 #include "meta/schema/limits.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/replication.h"
+#include "meta/transfer/doubts.h"
 #include "meta/transfer/owed.h"
 #include "meta/view/version_walk.h"
 
@@ -307,7 +308,7 @@ Answered apply_sweep_link(Txn& txn, const proto::SweepLink& command) {
     Link& link = scene->link;
     if (command.begins() != Link::NO_SWEEP) {
         begin_sweep(command.begins(), &link);
-        if (command.mends()) link.set_mended_ms(txn.stamp_ms());
+        if (command.mends()) note_mending(txn, &link);
     } else if (link.sweep() != Link::NO_SWEEP) {
         TRY_ASSIGN(const bool goes_on, sweep_on(txn, *scene, std::min(command.limit(), kMaxSwept)));
         if (!goes_on) {
