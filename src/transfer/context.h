@@ -62,6 +62,7 @@ struct Context {
         survey_risks = {};
     const jobs::Outlet* outlet = nullptr;
     BatonCarrier* batons = nullptr;  // set by Jobs; null in an admin operation
+    std::function<bool(const std::string&)> is_root_key = {};  // by its id; any thread
 
     [[nodiscard]] runtime::Time now() const { return world->clock.now(); }
     [[nodiscard]] bool must_yield() const { return is_overloaded && is_overloaded(); }

@@ -15,6 +15,7 @@
 #include "meta/schema/limits.h"
 #include "meta/transfer/batons.h"
 #include "meta/transfer/doubts.h"
+#include "meta/transfer/following.h"
 #include "meta/transfer/foreign.h"
 #include "meta/transfer/imports.h"
 #include "meta/transfer/links.h"
@@ -106,6 +107,10 @@ Answered dispatch(Txn& txn, const Command& command) {
             return apply_count_blobs(txn, command.count_blobs());
         case Command::kCountUsage:
             return apply_count_usage(txn, command.count_usage());
+        case Command::kHearDescription:
+            return apply_hear_description(txn, command.hear_description());
+        case Command::kNoteFollowing:
+            return apply_note_following(txn, command.note_following());
         case Command::kSetQuota:
             return apply_set_quota(txn, command.set_quota());
         case Command::kSetVersioning:
@@ -211,6 +216,8 @@ Answered dispatch_at_level(Txn& txn, const Command& command) {
     }
     TRY_ASSIGN(const auto refusal, note_change_for_site(txn, command));
     if (refusal) return *refusal;
+    TRY_ASSIGN(Answer counted, count_revision(txn, command));
+    if (counted.status() != Answer::OK) return counted;
     TRY(record_command(txn, command));  // first, while what it removes still has a name
     return dispatch(txn, command);
 }

@@ -305,6 +305,7 @@ Result<void> record_command(Txn& txn, const Command& command) {
         case Command::kStepImport:
         case Command::kSteerImport:
         case Command::kSettleCopies:
+        case Command::kNoteFollowing:  // and each decision of consent
         // An upload is nothing until it is complete.
         case Command::kCreateUpload:
         case Command::kPutPart:
@@ -319,6 +320,7 @@ Result<void> record_command(Txn& txn, const Command& command) {
         case Command::kFoundBlob:
         case Command::kCountBlobs:
         case Command::kCountUsage:
+        case Command::kHearDescription:
         case Command::kReseal:
         case Command::kDropMasterVersions:
         case Command::kResealSecrets:

@@ -31,7 +31,8 @@ bool changes_members(const Command& command) {
 bool changes_identities(const Command& command) {
     return command.has_put_user() || command.has_delete_user() || command.has_put_credential() ||
            command.has_delete_credential() || command.has_change_access() ||
-           command.has_set_quota() || command.has_change_site();
+           command.has_set_quota() || command.has_change_site() ||
+           !command.note_following().marks().empty();
 }
 
 }  // namespace

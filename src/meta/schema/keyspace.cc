@@ -315,6 +315,9 @@ std::string entity_id_row(std::string_view id) { return row(Table::kEntityById, 
 std::string credential_row(std::string_view access_key_id) {
     return row(Table::kCredential, access_key_id);
 }
+std::string following_row(Followed what, std::string_view name) {
+    return row(Table::kFollowing, static_cast<char>(what) + std::string(name));
+}
 std::string master_key_row(std::string_view name) { return row(Table::kMasterKey, name); }
 std::string request_row(const base::RequestId& request) {
     return row(Table::kRequest, request.view());

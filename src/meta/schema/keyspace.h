@@ -60,6 +60,7 @@ enum class Table : unsigned char {
     kEntityById = 'J',      // id -> its kEntity row; since level 6
     kSessionCounts = 'T',   // caller -> SessionCounts; no caller: of all; since level 7
     kEndedSession = 'X',    // until_ms (be64) | session id -> nothing; since level 9
+    kFollowing = '=',       // Followed | name or id -> see there; since level 13
     kRequest = 'r',         // request id -> Answer; a request id starts with its time
     kNode = 'N',            // node id -> Node; the members
     kNodeByName = 'm',      // name -> node id
@@ -197,6 +198,9 @@ std::string session_counts_row(std::string_view caller);
 // `kind`: of proto::Entity. An empty name gives the prefix of the kind.
 std::string entity_row(int kind, std::string_view name);
 std::string entity_id_row(std::string_view id);
+// To Difference, HeardItem and FollowedMark. An empty name gives the prefix.
+enum class Followed : unsigned char { kDifference = 'd', kHeard = 'h', kMark = 'm' };
+std::string following_row(Followed what, std::string_view name);
 std::string master_key_row(std::string_view name);
 std::string request_row(const base::RequestId& request);
 // Below every request row minted at `minted_ms` or later.

@@ -15,6 +15,7 @@ Result<proto::Site> load_site(const Txn& txn);
 Answered apply_change_site(Txn& txn, const proto::ChangeSite& command);
 
 // site_news.cc
+bool may_change_description(const proto::Command& command);
 Result<proto::SiteNews> load_site_news(const Txn& txn);
 Answered apply_note_site(Txn& txn, const proto::NoteSite& command);
 // Before every command. One that may change settings or identities moves SiteNews.changed, or is

@@ -6,8 +6,6 @@
 
 namespace hamster::meta {
 
-namespace {
-
 bool may_change_description(const proto::Command& command) {
     switch (command.body_case()) {
         case proto::Command::kCreateBucket:
@@ -33,6 +31,8 @@ bool may_change_description(const proto::Command& command) {
             return false;
     }
 }
+
+namespace {
 
 bool touches_pairing_user(const proto::Command& command, const std::string& id) {
     const proto::ChangeAccess& change = command.change_access();

@@ -55,6 +55,8 @@ struct Rights {
     std::uint64_t created_ms = 0;  // of the key
     std::uint64_t expires_ms = 0;  // 0: never
     bool is_temporary = false;
+    // It comes from the first site, and this is the second: it reaches only what follows, too.
+    bool is_followed = false;
     std::string parent_key;  // as in proto::KeySession
     std::size_t chain = 0;   // temporary keys that lead to it, its own included
     // Not empty: it has no admin actions, whatever its policies say, for this reason. A literal.

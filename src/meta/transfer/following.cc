@@ -1,0 +1,223 @@
+#include "meta/transfer/following.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "meta/apply/usage_counts.h"
+#include "meta/schema/following.h"
+#include "meta/transfer/site.h"
+
+namespace hamster::meta {
+
+namespace following_parts {
+namespace {
+
+using proto::Answer;
+
+Answer outdated() { return refuse(Answer::SETTING_CHANGED, "the site has just changed"); }
+Answer malformed() { return refuse(Answer::INVALID_REQUEST, "malformed description"); }
+
+Result<proto::Following> load_head(const Txn& txn) {
+    TRY_ASSIGN(auto head, txn.load<proto::Following>(following_head_row()));
+    return std::move(head).value_or(proto::Following());
+}
+
+bool makes_first(const proto::Command& command) {
+    const auto step = command.change_site().step();
+    return step == proto::ChangeSite::LEAD || step == proto::ChangeSite::PROMOTE;
+}
+
+bool changes_pairing(const proto::Command& command) {
+    const auto step = command.change_site().step();
+    return makes_first(command) || step == proto::ChangeSite::FOLLOW ||
+           step == proto::ChangeSite::UNPAIR;
+}
+
+bool counts(const proto::Command& command) {
+    return command.follows_at() != 0 || may_change_description(command) ||
+           changes_pairing(command) || command.has_note_following() ||
+           command.has_set_encryption() || command.has_put_remote() ||
+           command.has_delete_remote() || command.has_put_target() || command.has_delete_target();
+}
+
+// The ids of the entities that a command changes, or ties another one to.
+Result<std::vector<std::string>> entities_in(const Txn& txn, const proto::Command& command) {
+    const proto::ChangeAccess& change = command.change_access();
+    std::vector<std::string> ids{command.put_user().user().user_id(),
+                                 command.delete_user().user_id(),
+                                 command.put_credential().credential().user_id(),
+                                 command.set_quota().user_id(),
+                                 change.put().id(),
+                                 change.erase(),
+                                 change.put_user().user().user_id(),
+                                 change.erase_user().user_id(),
+                                 change.put_key().credential().user_id()};
+    ids.insert(ids.end(), change.put().groups().begin(), change.put().groups().end());
+    for (const std::string& arn : change.put().attached()) {
+        if (arn.starts_with("arn:aws:iam::aws:")) continue;  // built in
+        const std::string row = entity_row(proto::Entity::POLICY, arn.substr(arn.rfind('/') + 1));
+        TRY_ASSIGN(const auto policy, txn.load<proto::Entity>(row));
+        if (policy) ids.push_back(policy->id());
+    }
+    for (const std::string& id :
+         {command.delete_credential().access_key_id(), change.erase_key().access_key_id(),
+          change.key_status().access_key_id()}) {
+        TRY_ASSIGN(const auto key, txn.load<proto::Credential>(credential_row(id)));
+        if (key && !key->has_session()) ids.push_back(key->user_id());
+    }
+    std::erase(ids, "");
+    return ids;
+}
+
+// Such a change would be undone, or give the first site a say in this site's own identities.
+Answered judge_own_change(const Txn& txn, const proto::Command& command) {
+    TRY_ASSIGN(const auto ids, entities_in(txn, command));
+    for (const std::string& id : ids) {
+        TRY_ASSIGN(const bool follows, is_followed(txn, id));
+        if (!follows) continue;
+        return refuse(Answer::INVALID_REQUEST,
+                      "this changes or uses an identity that follows the first site. Make the "
+                      "change there, or use users, groups and policies of this site");
+    }
+    return Answer{};
+}
+
+Result<void> hear_item(Txn& txn, proto::Following& head, const proto::HeardItem& item) {
+    const std::string row = following_row(Followed::kHeard, item.name());
+    TRY_ASSIGN(const auto old, txn.load<proto::HeardItem>(row));
+    if (old) {
+        toggle_digest(head.mutable_sum(), old->digest());
+        head.set_bytes(head.bytes() - std::min<std::uint64_t>(head.bytes(), old->ByteSizeLong()));
+        txn.erase(row);
+    }
+    if (item.digest().empty()) return {};
+    toggle_digest(head.mutable_sum(), item.digest());
+    head.set_bytes(head.bytes() + item.ByteSizeLong());
+    txn.put(row, item);
+    return {};
+}
+
+void put_mark(Txn& txn, const proto::FollowedMark& mark) {
+    const std::string row = following_row(Followed::kMark, mark.id());
+    if (mark.pairing().empty()) return txn.erase(row);
+    txn.put(row, mark);
+}
+
+void put_difference(Txn& txn, proto::Difference difference) {
+    const std::string row = following_row(Followed::kDifference, difference.subject());
+    if (difference.digest().empty()) return txn.erase(row);
+    difference.set_since_ms(txn.stamp_ms());
+    txn.put(row, difference);
+}
+
+// False: it is not there any more as it was shown.
+Result<bool> decide(Txn& txn, const proto::Difference& decision) {
+    const std::string row = following_row(Followed::kDifference, decision.subject());
+    TRY_ASSIGN(auto shown, txn.load<proto::Difference>(row));
+    if (!shown || shown->digest() != decision.digest()) return false;
+    shown->set_decision(decision.decision());
+    txn.put(row, *shown);
+    proto::FeedRecord& record = txn.record(proto::FeedRecord::CLUSTER);
+    record.set_subject(shown->kind() + " " + shown->name() + " " + shown->what());
+    record.set_value(decision.decision() == proto::Difference::ACCEPTED ? "accepted" : "refused");
+    return true;
+}
+
+Answered change_owner(Txn& txn, const proto::NoteFollowing& command) {
+    const auto id = BucketId::from_bytes(command.bucket_id());
+    const auto owner = UserId::from_bytes(command.owner());
+    TRY_ASSIGN(const bool follows, is_followed(txn, command.bucket_id()));
+    if (!id || !owner || !follows) return malformed();
+    TRY_ASSIGN(const bool is_known, txn.exists(user_row(*owner)));
+    if (!is_known && !owner->is_zero()) return refuse(Answer::NO_SUCH_USER);
+    TRY_ASSIGN(auto rows, load_bucket(txn, *id));
+    if (!rows) return refuse(Answer::NO_SUCH_BUCKET);
+    const std::string name = rows->bucket.name();
+    const auto former = UserId::from_bytes(rows->bucket.owner());
+    if (!former) return Txn::contradiction(bucket_row(name));
+    txn.erase(bucket_owner_row(*former, name));
+    txn.put(bucket_owner_row(*owner, name), command.bucket_id());
+    txn.erase(buckets_owned_row(*former));  // both are counted anew
+    txn.erase(buckets_owned_row(*owner));
+    rows->bucket.set_owner(command.owner());
+    txn.put(bucket_row(name), rows->bucket);
+    TRY(replace_counters(txn, *id, nullptr));
+    if (rows->counters.has_usage()) rows->counters.mutable_usage()->set_owner(command.owner());
+    TRY(replace_counters(txn, *id, &rows->counters));
+    return Answer{};
+}
+
+}  // namespace
+}  // namespace following_parts
+
+Result<bool> is_followed(const Txn& txn, std::string_view id) {
+    TRY_ASSIGN(const proto::Site site, load_site(txn));
+    if (!is_second_site(site)) return false;
+    TRY_ASSIGN(const auto mark, txn.load<proto::FollowedMark>(following_row(Followed::kMark, id)));
+    return mark && follows_by(*mark, site);
+}
+
+Answered count_revision(Txn& txn, const proto::Command& command) {
+    if (!following_parts::counts(command)) return proto::Answer{};
+    TRY_ASSIGN(const proto::Site site, load_site(txn));
+    const bool follows = command.follows_at() != 0;
+    if (follows && !is_second_site(site)) return following_parts::outdated();
+    if (site.role() == proto::Site::ALONE && !following_parts::changes_pairing(command)) {
+        return proto::Answer{};
+    }
+    TRY_ASSIGN(proto::Following head, following_parts::load_head(txn));
+    if (follows && command.follows_at() != head.revision()) return following_parts::outdated();
+    head.set_revision(head.revision() + 1);
+    if (following_parts::makes_first(command)) head.set_was_first(true);
+    if (following_parts::changes_pairing(command)) head.clear_state();
+    txn.put(following_head_row(), head);
+    if (follows || !is_second_site(site)) return proto::Answer{};
+    return following_parts::judge_own_change(txn, command);
+}
+
+Answered apply_hear_description(Txn& txn, const proto::HearDescription& command) {
+    TRY_ASSIGN(const proto::Site site, load_site(txn));
+    TRY_ASSIGN(proto::Following head, following_parts::load_head(txn));
+    if (command.changes().base() != head.sum()) return following_parts::outdated();
+    for (const proto::HeardItem& item : command.changes().items()) {
+        if (item.name().empty() || item.name().size() > kMaxItemNameBytes ||
+            (!item.digest().empty() && item.digest().size() != kItemDigestBytes)) {
+            return following_parts::malformed();
+        }
+        if (!item.digest().empty() && !is_second_site(site)) return following_parts::outdated();
+        TRY(following_parts::hear_item(txn, head, item));
+    }
+    if (head.bytes() > kMaxHeardBytes) {
+        return refuse(proto::Answer::INVALID_REQUEST,
+                      "the settings and identities of the first site take more than 64 MiB");
+    }
+    head.set_pairing(site.pairing());
+    head.set_is_whole(!head.sum().empty() && head.sum() == command.changes().whole());
+    txn.put(following_head_row(), head);
+    return proto::Answer{};
+}
+
+Answered apply_note_following(Txn& txn, const proto::NoteFollowing& command) {
+    TRY_ASSIGN(const proto::Site site, load_site(txn));
+    if (!is_second_site(site)) return following_parts::outdated();
+    for (const proto::FollowedMark& mark : command.marks()) following_parts::put_mark(txn, mark);
+    for (const proto::Difference& difference : command.differences()) {
+        following_parts::put_difference(txn, difference);
+    }
+    for (const proto::Difference& decision : command.decisions()) {
+        TRY_ASSIGN(const bool is_decided, following_parts::decide(txn, decision));
+        if (!is_decided) return following_parts::outdated();
+    }
+    if (command.has_state()) {
+        TRY_ASSIGN(proto::Following head, following_parts::load_head(txn));
+        *head.mutable_state() = command.state();
+        if (command.state().pairing() == site.pairing()) head.set_was_first(false);
+        txn.put(following_head_row(), head);
+    }
+    if (command.bucket_id().empty()) return proto::Answer{};
+    return following_parts::change_owner(txn, command);
+}
+
+}  // namespace hamster::meta
