@@ -13,8 +13,10 @@ from store_processes import (
     GARAGE,
     MC,
     MINIO,
+    RADOSGW,
     WEED,
     Servers,
+    start_ceph,
     start_garage,
     start_minio,
     start_seaweedfs,
@@ -86,6 +88,15 @@ def garage(tmp_path):
 def seaweedfs(tmp_path):
     with contextlib.closing(OtherStore(WEED, tmp_path / "seaweedfs")) as store:
         start_seaweedfs(store, "-master.volumeSizeLimitMB=64")
+        store.once_it_works(store.client().list_buckets)
+        yield store
+
+
+@contextlib.contextmanager
+def ceph(tmp_path):
+    """Its gateway for S3, RGW. It holds 1 GiB."""
+    with contextlib.closing(OtherStore(RADOSGW, tmp_path / "ceph")) as store:
+        start_ceph(store)
         store.once_it_works(store.client().list_buckets)
         yield store
 

@@ -1,4 +1,4 @@
-"""Starts MinIO, Garage and SeaweedFS, for tests and benchmarks. It needs no Python package.
+"""Starts MinIO, Garage, SeaweedFS and Ceph, for tests and benchmarks. It needs no Python package.
 
 A store has its default settings, but for addresses, logs, update checks and telemetry.
 """
@@ -7,6 +7,7 @@ import json
 import os
 import secrets
 import subprocess
+import uuid
 from collections.abc import Callable
 from pathlib import Path
 
@@ -15,6 +16,43 @@ from ports import free_port
 
 MINIO, MC, GARAGE = (Path(ROOT, "build", n, "bin", n).resolve() for n in ("minio", "mc", "garage"))
 WEED = Path(ROOT, "build", "seaweedfs", "bin", "weed").resolve()
+CEPH = Path(ROOT, "build", "ceph").resolve()
+RADOSGW = CEPH / "usr" / "bin" / "radosgw"
+CEPH_CONFIG = """
+[global]
+fsid = {fsid}
+mon host = {monitor}
+auth cluster required = none
+auth service required = none
+auth client required = none
+ms mon client mode = crc
+admin socket =
+log file =
+log to stderr = true
+mon cluster log to file = false
+run dir = {home}
+crash dir = {home}
+keyring = {home}/keyring
+mon data = {home}/mon
+osd data = {home}/osd
+rgw data = {home}
+rgw luarocks location = {home}/luarocks
+rgw ldap uri =
+plugin dir = {libraries}/ceph
+erasure code dir = {libraries}/ceph/erasure-code
+osd class dir = {libraries}/rados-classes
+mon data avail crit = 0
+paxos propose interval = 0.05
+osd objectstore = memstore
+osd pool default size = 1
+osd pool default pg num = 1
+osd crush chooseleaf type = 0
+rgw frontends = beast endpoint={host}:{port}
+rgw thread pool size = 16
+[osd]
+public addr = {host}
+cluster addr = {host}
+"""
 GARAGE_CONFIG = """
 replication_factor = {nodes}
 metadata_dir = "{folder}/meta"
@@ -155,3 +193,32 @@ def start_seaweedfs(store: Servers, *more: str) -> None:
     own_tmp = ["unshare", "--mount", "--map-root-user", "sh", "-ec"]
     own_tmp += ['mount --bind . /tmp; cd /tmp; exec "$@"', "-"]
     store.spawn(*own_tmp, WEED, "server", *flags, *more)
+
+
+def start_ceph(store: Servers) -> None:
+    """A monitor, a disk in memory, and the gateway. Only a manager would have telemetry."""
+    programs, libraries = RADOSGW.parent, next(CEPH.glob("usr/lib/*-linux-gnu"))
+    folders = libraries, libraries / "ceph", CEPH / "lib" / libraries.name
+    store.env["LD_LIBRARY_PATH"] = ":".join(map(str, folders))
+    store.env["CEPH_CONF"] = str(store.home / "ceph.conf")
+    fsid, monitor = uuid.uuid4(), f"[v2:{store.host}:{free_port()}]"
+    config = CEPH_CONFIG.format(
+        fsid=fsid,
+        monitor=monitor,
+        home=store.home,
+        libraries=libraries,
+        host=store.host,
+        port=store.ports[0],
+    )
+    (store.home / "ceph.conf").write_text(config)
+    (store.home / "osd").mkdir()
+    store.run(programs / "monmaptool", "--create", "--fsid", fsid, "--addv", "a", monitor, "map")
+    store.run(programs / "ceph-mon", "--mkfs", "-i", "a", "--monmap", "map")
+    store.spawn(programs / "ceph-mon", "-f", "-i", "a")
+    store.run(programs / "ceph-osd", "--mkfs", "-i", "0", "--no-mon-config")
+    store.spawn(programs / "ceph-osd", "-f", "-i", "0")
+    pair = "--access-key", store.access_key, "--secret-key", store.secret_key
+    store.run(
+        programs / "radosgw-admin", "user", "create", "--uid=owner", "--display-name=o", *pair
+    )
+    store.spawn(RADOSGW, "-f")
