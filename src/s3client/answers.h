@@ -25,6 +25,8 @@ struct Failure {
     [[nodiscard]] std::string sentence() const;
     // No answer, 5xx but for 501, throttling, a timeout: the same request may succeed later.
     [[nodiscard]] bool is_passing() const;
+    // The store does not accept the key pair, whatever it is asked.
+    [[nodiscard]] bool is_key_refused() const;
     // The store does not have this operation.
     [[nodiscard]] bool is_unsupported() const;
 };
@@ -36,6 +38,8 @@ bool is_region(std::string_view text);
 
 // Text of a store, fit for a message: short, UTF-8, on one line.
 std::string one_line(std::string_view text);
+// MinIO writes the name of a key as arn:aws:kms:NAME, which is no ARN.
+std::string key_id_in(std::string_view text);
 // For an answer that is not the document that was asked for.
 std::unexpected<Failure> not_s3(std::string_view wanted);
 

@@ -67,6 +67,8 @@ class Client {
     // As http::Client::abort().
     void abort() { http_.abort(); }
 
+    bool lists_as_google = false;  // list_versions() finds that out
+
   private:
     [[nodiscard]] std::string region_of(const std::string& bucket) const;
     [[nodiscard]] http::Request signed_request(const Call& call, const std::string& region,

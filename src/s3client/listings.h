@@ -44,7 +44,6 @@ struct VersionPage {
     std::vector<ListedVersion> versions = {};
     bool is_truncated = false;
     ListPosition next = {};
-    bool was_oldest_first = false;  // as Google lists the versions of a key
 };
 // A page that does not get further, or whose keys are out of order, is a Failure.
 runtime::Task<Outcome<VersionPage>> list_versions(Client* client, Listing listing);

@@ -42,6 +42,10 @@ Outcome<Described> described_in(const http::Head& head);
 // then leaves them out of its answer to GET and HEAD, and does not say so. A Failure may pass.
 runtime::Task<Outcome<bool>> is_hidden(Client* client, VersionName name, std::string subresource);
 
+// The same for "retention" or "legal-hold". What the store shows is put into `version`.
+runtime::Task<Outcome<bool>> ask_for_lock(Client* client, VersionName name, std::string subresource,
+                                          proto::Version* version);
+
 // None if the store has no tags.
 runtime::Task<Outcome<std::vector<proto::Pair>>> tags_of(Client* client, VersionName name);
 
