@@ -32,7 +32,7 @@ TEST(Aliases, EveryReleasedVerbTakesAllItsFlags) {
         ASSERT_TRUE(args) << line << ": " << args.error().context;
         EXPECT_TRUE(args->check_required()) << line;
     }
-    EXPECT_GE(count, 105U);
+    EXPECT_GE(count, 123U);
 }
 
 TEST(Aliases, EachLeadsSomewhereAndOnlyItsVerbNamesIt) {
