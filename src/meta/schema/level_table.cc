@@ -415,7 +415,7 @@ constexpr LevelRow kLevelRows[] = {
      "role revision generation pairing peer last_peer paired_ms role_ms was_first left_out former"},
     {13, "Site.Former", "pairing peer was_promoted"},
     {13, "Site.Role", "ALONE FIRST SECOND HANDING_OVER HANDED_OVER TAKING_BACK REPLACED"},
-    {13, "SiteNews", "changed turn report heard_ms error failing_since_ms asked"},
+    {13, "SiteNews", "turn report heard_ms error failing_since_ms asked"},
     {13, "Finding", "difference"},
     {13, "Finding.Kind", "TO_REMOVE REMOVED"},
     {13, "Command.note_comparison", "link differences is_whole doubts mendable"},

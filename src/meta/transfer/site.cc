@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "meta/schema/following.h"
 #include "meta/transfer/remotes.h"
 
 namespace hamster::meta {
@@ -196,8 +197,9 @@ Answer become(Site& site, Site::Role role) {
 }
 
 Answered end_hand_over(const Txn& txn, Site& site, const ChangeSite& command) {
-    TRY_ASSIGN(const proto::SiteNews news, load_site_news(txn));
-    return news.changed() == command.changed() ? become(site, Site::HANDED_OVER) : outdated();
+    TRY_ASSIGN(const auto head, txn.load<proto::Following>(following_head_row()));
+    if (!head || head->revision() != command.changed()) return outdated();
+    return become(site, Site::HANDED_OVER);
 }
 
 Answered take(Txn& txn, Site& site, const ChangeSite& command) {

@@ -18,8 +18,7 @@ Answered apply_change_site(Txn& txn, const proto::ChangeSite& command);
 bool may_change_description(const proto::Command& command);
 Result<proto::SiteNews> load_site_news(const Txn& txn);
 Answered apply_note_site(Txn& txn, const proto::NoteSite& command);
-// Before every command. One that may change settings or identities moves SiteNews.changed, or is
-// refused. For any other one it reads no row.
+// Before every command. It reads a row only if that may change settings or identities.
 Result<std::optional<proto::Answer>> note_change_for_site(Txn& txn, const proto::Command& command);
 
 }  // namespace hamster::meta

@@ -1,4 +1,4 @@
-// Keeps the row SiteNews: what was heard of the other site, and when settings last changed here.
+// Notes what was heard of the other site, and refuses the changes that a pairing does not bear.
 #include <utility>
 
 #include "meta/schema/replication.h"
@@ -83,7 +83,6 @@ Answered apply_note_site(Txn& txn, const proto::NoteSite& command) {
 Result<std::optional<proto::Answer>> note_change_for_site(Txn& txn, const proto::Command& command) {
     if (!may_change_description(command)) return std::nullopt;
     TRY_ASSIGN(const proto::Site site, load_site(txn));
-    if (site.role() == proto::Site::ALONE) return std::nullopt;
     if (site.role() == proto::Site::HANDED_OVER || site.role() == proto::Site::TAKING_BACK) {
         return refuse(proto::Answer::INVALID_REQUEST,
                       "this site has handed over: promote the second site and make the change "
@@ -93,9 +92,6 @@ Result<std::optional<proto::Answer>> note_change_for_site(Txn& txn, const proto:
         return refuse(proto::Answer::INVALID_REQUEST,
                       "the first site acts as this user: `hamster site unpair` ends that");
     }
-    TRY_ASSIGN(proto::SiteNews news, load_site_news(txn));
-    news.set_changed(txn.index().value);
-    txn.put(site_news_row(), news);
     return std::nullopt;
 }
 

@@ -51,6 +51,7 @@ struct SiteStatus {
     std::uint64_t refused = 0;
     std::uint64_t conflicts = 0;
     std::vector<std::string> conflict_texts{};  // the first ones
+    std::uint64_t only_here = 0;                // versions that only the second site has
 
     bool ready = false;
     bool nothing_missing = false;        // the first site has handed over, and the second knows it
@@ -88,6 +89,7 @@ struct SiteStatus {
                 {"refused", &refused},
                 {"conflicts", &conflicts},
                 {"conflict_texts", &conflict_texts},
+                {"only_here", &only_here},
                 {"ready", &ready},
                 {"nothing_missing", &nothing_missing},
                 {"reasons", &reasons},
