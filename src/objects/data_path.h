@@ -58,6 +58,10 @@ class DataPath final : public Service {
         const crypto::Key256* clients = nullptr) override {
         return reader_.open(std::move(view), std::move(parts), range, clients);
     }
+    runtime::Task<Result<std::unique_ptr<BodyReader>>> open_stored(meta::View view,
+                                                                   meta::BlobEntry blob) override {
+        return reader_.open_blob(std::move(view), std::move(blob));
+    }
     [[nodiscard]] double memory_used() const override { return memory_.share_used(); }
     [[nodiscard]] bool refuses_bodies() const override { return health_.refuses_bodies(); }
 

@@ -78,6 +78,9 @@ class Service {
     virtual runtime::Task<Result<std::unique_ptr<BodyReader>>> open(
         meta::View view, std::vector<proto::Part> parts, ByteRange range,
         const crypto::Key256* clients = nullptr) = 0;
+    // All of one blob as it is stored: an encrypted one stays so.
+    virtual runtime::Task<Result<std::unique_ptr<BodyReader>>> open_stored(
+        meta::View view, meta::BlobEntry blob) = 0;
     // The part of body_memory_bytes that bodies in flight take, from 0 to 1. Any loop.
     [[nodiscard]] virtual double memory_used() const = 0;
     // True while bodies must be refused for lack of space: too few nodes have any.

@@ -21,6 +21,8 @@
 #include "meta/transfer/links.h"
 #include "meta/transfer/remotes.h"
 #include "meta/transfer/site.h"
+#include "meta/transfer/site_guard.h"
+#include "meta/transfer/withheld.h"
 #include "proto/raft.pb.h"
 #include "raft/core.h"
 
@@ -175,6 +177,10 @@ Answered dispatch(Txn& txn, const Command& command) {
             return apply_put_remote(txn, command.put_remote());
         case Command::kDeleteRemote:
             return apply_delete_remote(txn, command.delete_remote());
+        case Command::kLinkSite:
+            return apply_link_site(txn, command.link_site());
+        case Command::kSteerSiteBucket:
+            return apply_steer_site_bucket(txn, command.steer_site_bucket());
         case Command::kSweepLink:
             return apply_sweep_link(txn, command.sweep_link());
         case Command::kPutBaton:
@@ -214,6 +220,8 @@ Answered dispatch_at_level(Txn& txn, const Command& command) {
                             " while the cluster is at " + std::to_string(level));
         }
     }
+    TRY_ASSIGN(const auto barred, judge_at_site(txn, command));
+    if (barred) return *barred;
     TRY_ASSIGN(const auto refusal, note_change_for_site(txn, command));
     if (refusal) return *refusal;
     TRY_ASSIGN(Answer counted, count_revision(txn, command));

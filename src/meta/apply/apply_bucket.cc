@@ -12,6 +12,7 @@
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"
 #include "meta/transfer/links.h"
+#include "meta/transfer/withheld.h"
 
 namespace hamster::meta {
 
@@ -217,6 +218,7 @@ Answered apply_delete_bucket(Txn& txn, const proto::DeleteBucket& command) {
         TRY(erase_links(txn, *id));
     }
     TRY(erase_settings(txn, *id));
+    TRY(review_withheld(txn, *id));
     if (counters->has_lock()) {
         TRY(forget_bypasses(txn, *id));
     }

@@ -7,6 +7,7 @@
 #include "meta/schema/limits.h"
 #include "meta/schema/retention_limit.h"
 #include "meta/transfer/links.h"
+#include "meta/transfer/withheld.h"
 
 namespace hamster::meta {
 
@@ -108,6 +109,7 @@ Answered apply_put_bucket_setting(Txn& txn, const proto::PutBucketSetting& comma
     if (refusal) return *refusal;
     TRY_ASSIGN(auto followed, follow_access(txn, *id, command));
     if (followed.status() != Answer::OK) return followed;
+    TRY(review_withheld(txn, *id));
     if (command.has_setting()) {
         txn.put(bucket_setting_row(*id, kind), command.setting());
     } else {

@@ -1,6 +1,7 @@
 // Applies Expire: checks the keys that are due (due.h), and removes what the lifecycle rules end.
 // Each check uses the rules and versions as they are now, so it does not matter how often a key is
 // checked. A locked version stays, and so does one that replication has not copied yet.
+// A site that has stepped down ends no version, and a second site fewer (site_expiry.h).
 //
 // A check ("look") reads the rows as they were before the command, so each key is checked at most
 // once in a command. A check that does not finish leaves a row that says where to go on.
@@ -22,7 +23,11 @@
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
 #include "meta/schema/origin.h"
+#include "meta/schema/site_versions.h"
+#include "meta/transfer/following.h"
 #include "meta/transfer/owed.h"
+#include "meta/transfer/site.h"
+#include "meta/transfer/site_expiry.h"
 #include "meta/view/version_walk.h"
 
 namespace hamster::meta {
@@ -93,6 +98,7 @@ class Expirer {
         proto::Look at;
         const proto::Lifecycle& rules;
         proto::BucketCounters counters;
+        std::uint64_t pairing = 0;  // as SiteExpiry takes it
         [[nodiscard]] std::uint64_t now_ms() const {
             return expiry_time(txn.stamp_ms(), txn.lock_ms());
         }
@@ -104,6 +110,7 @@ class Expirer {
         void note(std::uint64_t at_ms) const {
             note_due(txn, {at_ms, due.bucket, due.what, due.key});
         }
+        void put_off() const { note(next_midnight(rules, now_ms() + 1)); }
     };
 
     Result<void> look(Txn& txn, const DueRow& due, proto::Look at);
@@ -136,10 +143,12 @@ class Expirer {
     const bool allows_short_days_;
     std::uint32_t work_left_;
     std::uint32_t ended_ = 0;
+    proto::Site site_;
     std::map<BucketId, proto::Lifecycle> rules_;
 };
 
 Result<void> Expirer::run() {
+    TRY_ASSIGN(site_, load_site(*txn_));
     const std::string end = due_since(expiry_time(txn_->stamp_ms(), txn_->lock_ms()) + 1);
     const std::size_t time_bytes = end.size();
     std::set<std::string> seen;
@@ -234,6 +243,15 @@ Result<Expirer::Page> Expirer::read_page(const DueRow& due, const VersionId& aft
 }
 
 Result<void> Expirer::look_at_versions(Scene scene) {
+    if (has_stepped_down(site_)) {
+        scene.put_off();
+        return {};
+    }
+    if (is_second_site(site_)) {
+        TRY_ASSIGN(const bool follows, is_followed(scene.txn, scene.due.bucket.view()));
+        if (follows || keeps_surplus(site_, scene.counters))
+            scene.pairing = followed_pairing(site_);
+    }
     KeyVersions versions(&scene.txn, scene.due.bucket, &scene.due.key, &scene.counters);
     TRY(versions.load());
     // The newest, those that a rule may keep, and one more if there is one.
@@ -261,8 +279,10 @@ Result<void> Expirer::end_noncurrent(Scene& scene, std::span<const proto::Versio
     if (goes_on) since_ms = scene.at.since_ms();
     const std::uint32_t before = ended_;
     TRY_ASSIGN(const Page page, read_page(scene.due, *after));
+    SiteExpiry at_site(&scene.rules, scene.pairing, scene.now_ms());
     for (proto::Version version : page.versions) {
         if (place_of(version) == after->view()) continue;
+        at_site.pass(version);
         const auto newer_since_ms = std::exchange(since_ms, covers_since_ms(version));
         if (!newer_since_ms) continue;  // it may be the newest
         const auto kept = std::ranges::find(top, version.version_id(), &proto::Version::version_id);
@@ -270,6 +290,10 @@ Result<void> Expirer::end_noncurrent(Scene& scene, std::span<const proto::Versio
         const auto expiry =
             expiry_of_noncurrent(scene.rules, scene.due.key, version, *newer_since_ms, newer);
         if (!expiry || expiry->at_ms > scene.now_ms()) continue;
+        if (at_site.keeps_noncurrent(*expiry->rule)) {
+            scene.put_off();
+            continue;
+        }
         if (base::planted(base::Bug::kExpireLocked)) {
             version.clear_retention();
             version.clear_legal_hold();
@@ -311,6 +335,11 @@ Result<void> Expirer::end_newest(const Scene& scene, std::span<const proto::Vers
     if (!expiry) return {};
     if (expiry->at_ms > scene.now_ms()) {
         scene.note(expiry->at_ms);
+        return {};
+    }
+    const SiteExpiry at_site(&scene.rules, scene.pairing, scene.now_ms());
+    if (at_site.keeps_newest(newest, *expiry->rule)) {
+        scene.put_off();
         return {};
     }
     TRY_ASSIGN(const bool waits, scene.is_owed(newest));

@@ -12,6 +12,8 @@
 #include "meta/schema/limits.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/restore.h"
+#include "meta/schema/site_versions.h"
+#include "meta/transfer/site.h"
 #include "meta/view/view.h"
 
 namespace hamster::meta {
@@ -221,6 +223,8 @@ Answered apply_step_restore(Txn& txn, const proto::StepRestore& command) {
     }
     TRY_ASSIGN(auto rows, load_bucket(txn, *bucket));
     if (!rows) return Txn::contradiction(restore_row(RestoreIs::kRunning, *bucket));
+    TRY_ASSIGN(const proto::Site site, load_site(txn));
+    if (is_read_only(site)) return end_restore(txn, *bucket, std::move(*restore), Restore::STOPPED);
     // A new version would replace the null version.
     if (rows->counters.versioning() != proto::VERSIONING_ENABLED) {
         return end_restore(txn, *bucket, std::move(*restore), Restore::SUSPENDED);

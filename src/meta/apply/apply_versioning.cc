@@ -9,6 +9,8 @@
 #include "meta/schema/keyspace.h"
 #include "meta/schema/object_lock.h"
 #include "meta/schema/retention_limit.h"
+#include "meta/schema/site_versions.h"
+#include "meta/transfer/site.h"
 
 namespace hamster::meta {
 
@@ -24,6 +26,9 @@ constexpr const char* kKeepsVersioning =
 constexpr const char* kReplicationKeepsVersioning =
     "A replication configuration is present on this bucket, so you cannot change the versioning "
     "state. To change the versioning state, first delete the replication configuration.";
+constexpr const char* kSiteKeepsVersioning =
+    "The second site keeps a copy of this bucket, which needs versioning. To suspend it, first run "
+    "`hamster site leave-out BUCKET`.";
 
 }  // namespace
 
@@ -38,7 +43,10 @@ Answered apply_set_versioning(Txn& txn, const proto::SetVersioning& command) {
         return refuse(Answer::INVALID_BUCKET_STATE, kKeepsVersioning);
     }
     if (rows->counters.has_replication() && command.versioning() != proto::VERSIONING_ENABLED) {
-        return refuse(Answer::INVALID_BUCKET_STATE, kReplicationKeepsVersioning);
+        TRY_ASSIGN(const proto::Site site, load_site(txn));
+        const bool follows = wanted_site_link(site, rows->bucket) != 0;
+        return refuse(Answer::INVALID_BUCKET_STATE,
+                      follows ? kSiteKeepsVersioning : kReplicationKeepsVersioning);
     }
     rows->bucket.set_versioning(command.versioning());
     rows->counters.set_versioning(command.versioning());

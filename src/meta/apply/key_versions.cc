@@ -15,8 +15,10 @@
 #include "meta/schema/object_lock.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/retention_limit.h"
+#include "meta/schema/site_versions.h"
 #include "meta/transfer/doubts.h"
 #include "meta/transfer/owed.h"
+#include "meta/transfer/withheld.h"
 #include "meta/view/view.h"
 
 namespace hamster::meta {
@@ -155,6 +157,10 @@ Result<void> KeyVersions::erase(const VersionId& id, const proto::Version& versi
     if (version.has_origin() && !id.is_zero()) {
         txn_->erase(origin_row(bucket_, *key_, name_of(version)));
     }
+    if (version.pairing() != 0) {
+        drop_shared(version.pairing(), counters_);
+        TRY(forget_withheld(*txn_, bucket_, withheld_row(bucket_, *key_, name_of(version))));
+    }
     if (counters_->has_replication()) {
         TRY(forget_owed(*txn_, bucket_, *key_, version));
     }
@@ -190,6 +196,7 @@ Result<void> KeyVersions::store(const VersionId& id, const proto::Version& versi
                                 const std::optional<proto::Version>& replaced) {
     TRY(count_versions(bucket_, *counters_, 1, 0));
     TRY(count_bytes(bucket_, *counters_, version.size(), 0));
+    add_shared(version.pairing(), counters_);
     std::string row = row_of(id);
     TRY(count_change(*txn_, bucket_, *counters_, {.row = row, .come = share_of(version)}));
     txn_->put(std::move(row), version);
@@ -325,6 +332,7 @@ Answered KeyVersions::hide(const std::string& owner, bool is_of_lifecycle) {
     marker.set_delete_marker(true);
     marker.set_owner(owner);
     marker.set_is_of_lifecycle(is_of_lifecycle);
+    if (is_of_lifecycle) marker.set_pairing(counters_->pairing());  // a first site makes its own
     TRY(put_newest(&marker));
     answer.set_delete_marker(true);
     answer.set_version_id(marker.version_id());
@@ -424,6 +432,8 @@ Answered change_version(Txn& txn, const NamedVersion& named, FeedRecord::Kind ki
     TRY(date_change(txn, kind, retention, &*version));
     if (counters->has_replication() && named.is_passed_on && kind != FeedRecord::OBJECT_ACL) {
         TRY(owe_change(txn, *bucket, named.key, &*version));
+    } else if (counters->has_replication()) {
+        TRY(owe_to_site(txn, *bucket, named.key, *version));
     }
     txn.put(row, *version);
     record_version(txn, kind, *bucket, named.key, *id, *version);

@@ -159,6 +159,20 @@ Result<void> record_quota(Txn& txn, const proto::SetQuota& command) {
     return name_bucket(txn, command.bucket_id());
 }
 
+Result<void> record_steering(Txn& txn, const proto::SteerSiteBucket& command) {
+    if (command.has_allowance()) {
+        const proto::Allowance& allowed = command.allowance();
+        TRY(record_setting(
+            txn, command.bucket_id(), "site-allowance",
+            fmt::format("unlocks={} tags={} public-acls={} deletes={}", allowed.unlocks(),
+                        allowed.tags(), allowed.public_acls(), allowed.deletes())));
+    }
+    if (command.decision() == proto::SiteBucket::NO_DECISION) return {};
+    const bool refuses = command.decision() == proto::SiteBucket::REFUSE;
+    TRY(record_cluster(txn, "changes of versions", refuses ? "refused" : "accepted"));
+    return name_bucket(txn, command.bucket_id());
+}
+
 template <class Loss>
 Result<void> record_loss(Txn& txn, const Loss& command) {
     TRY(record_cluster(txn));
@@ -194,6 +208,8 @@ Result<void> record_command(Txn& txn, const Command& command) {
         case Command::kSetObjectLock:
             return record_setting(txn, command.set_object_lock().bucket_id(), "object-lock",
                                   text_of(command.set_object_lock().lock()));
+        case Command::kSteerSiteBucket:
+            return record_steering(txn, command.steer_site_bucket());
         case Command::kReleaseBucket:
             txn.record(FeedRecord::CLUSTER);
             return name_bucket(txn, command.release_bucket().bucket_id());
@@ -304,6 +320,7 @@ Result<void> record_command(Txn& txn, const Command& command) {
         case Command::kBeginImport:
         case Command::kStepImport:
         case Command::kSteerImport:
+        case Command::kLinkSite:
         case Command::kSettleCopies:
         case Command::kNoteFollowing:  // and each decision of consent
         // An upload is nothing until it is complete.

@@ -352,6 +352,15 @@ std::string delivery_row(std::string_view webhook, std::uint64_t sequence) {
 std::string origin_row(const BucketId& bucket, std::string_view key, const VersionId& name) {
     return keyed(Table::kOrigin, bucket, key).append(name.view());
 }
+std::string site_bucket_row(const BucketId& bucket) {
+    return row(Table::kSiteBucket, bucket.view());
+}
+std::string withheld_row(const BucketId& bucket, std::string_view key, const VersionId& name) {
+    return keyed(Table::kWithheld, bucket, key).append(name.view());
+}
+std::string withheld_of_bucket(const BucketId& bucket) {
+    return row(Table::kWithheld, bucket.view());
+}
 std::string link_row(std::uint64_t link) { return numbered(Table::kLink, link); }
 std::string owed_of_link(std::uint64_t link) { return numbered(Table::kOwed, link); }
 std::string owed_row(std::uint64_t link, std::string_view key, std::string_view place) {

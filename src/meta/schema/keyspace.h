@@ -71,6 +71,8 @@ enum class Table : unsigned char {
     kTarget = 't',          // name -> FeedTarget
     kCursor = 'C',          // name of a target -> FeedCursor
     kDelivery = 'q',        // name of a webhook | 0 | sequence (be64) -> Delivery
+    kSiteBucket = '!',      // bucket id -> SiteBucket; these two since level 13
+    kWithheld = '?',        // bucket id | escaped key | name -> Withheld
     kRestore = 'z',         // RestoreIs | bucket id -> Restore; since level 11
     kOrigin = 'd',          // bucket id | escaped key | name -> version id; these since level 12
     kLink = 'M',            // number (be64) -> Link
@@ -220,6 +222,9 @@ enum class RestoreIs : unsigned char { kEnded = 'e', kRunning = 'r' };
 std::string restore_row(RestoreIs state, const BucketId& bucket);
 std::string restores_that_run();  // prefix
 std::string origin_row(const BucketId& bucket, std::string_view key, const VersionId& name);
+std::string site_bucket_row(const BucketId& bucket);
+std::string withheld_row(const BucketId& bucket, std::string_view key, const VersionId& name);
+std::string withheld_of_bucket(const BucketId& bucket);  // prefix
 std::string link_row(std::uint64_t link);
 std::string owed_row(std::uint64_t link, std::string_view key, std::string_view place);
 std::string owed_of_link(std::uint64_t link);  // prefix

@@ -99,6 +99,13 @@ std::optional<Expiry> expiry_of_upload(const proto::Lifecycle& rules, const prot
     });
 }
 
+bool meets_another_rule(const proto::Lifecycle& rules, std::string_view key,
+                        const proto::Version& before, const proto::Version& after) {
+    return std::ranges::any_of(rules.rules(), [&](const Rule& rule) {
+        return rule.is_enabled() && selects(rule, key, after) && !selects(rule, key, before);
+    });
+}
+
 std::vector<std::uint64_t> noncurrent_looks(const proto::Lifecycle& rules, std::string_view key,
                                             std::uint64_t since_ms) {
     std::vector<std::uint64_t> out;

@@ -39,6 +39,10 @@ std::optional<Expiry> expiry_of_noncurrent(const proto::Lifecycle& rules, std::s
                                            std::size_t newer);
 std::optional<Expiry> expiry_of_upload(const proto::Lifecycle& rules, const proto::Upload& upload);
 
+// Whether an enabled rule selects the version as it is `after` a change, and did not `before`.
+bool meets_another_rule(const proto::Lifecycle& rules, std::string_view key,
+                        const proto::Version& before, const proto::Version& after);
+
 // When to look at a key, one version of which is not the newest since then, whatever it is.
 std::vector<std::uint64_t> noncurrent_looks(const proto::Lifecycle& rules, std::string_view key,
                                             std::uint64_t since_ms);

@@ -5,6 +5,7 @@
 #include "base/encoding.h"
 #include "crypto/digest.h"
 #include "meta/schema/keyspace.h"
+#include "meta/schema/limits.h"
 
 namespace hamster::meta {
 
@@ -71,6 +72,7 @@ void clear_history(proto::Version* version) {
     version->clear_is_of_lifecycle();
     version->clear_as_of();
     version->clear_arrived_ms();
+    version->clear_pairing();
     version->clear_changed();
     version->clear_followed();
 }
@@ -79,6 +81,11 @@ bool is_valid(const proto::Foreign& foreign) {
     const std::string& id = foreign.origin().version();
     const auto is_name = [](const std::string& name) { return name.empty() || name.size() == 16; };
     constexpr std::size_t kLongestChecksum = 64;
+    const proto::FromSite& site = foreign.site();
+    if (foreign.has_site() && (site.pairing() == 0 || !is_name(site.owner()) ||
+                               static_cast<std::size_t>(site.acl().grants_size()) > kMaxGrants)) {
+        return false;
+    }
     return (id.empty() || is_origin_version(id)) &&
            proto::Origin::Way_IsValid(foreign.origin().way()) &&
            foreign.modified_ms() <= kLastForeignDateMs &&

@@ -4,6 +4,7 @@
 
 #include "meta/schema/feed.h"
 #include "meta/schema/origin.h"
+#include "meta/schema/site_versions.h"
 
 namespace hamster::meta {
 
@@ -33,6 +34,8 @@ std::vector<std::uint64_t> links_of(const proto::Replication& rules) {
 
 bool is_wanted(const proto::Replication& rules, std::uint64_t link, std::string_view key,
                const proto::Version& version) {
+    const proto::Replication::Rule* const of_site = site_rule_of(rules);
+    if (of_site != nullptr && of_site->link() == link) return true;
     if (is_replica(version) || version.is_of_lifecycle()) return false;
     const proto::Replication::Rule* first = nullptr;
     for (const auto& rule : rules.rules()) {

@@ -13,7 +13,7 @@ namespace hamster::meta {
 
 inline constexpr int kMaxReplicationRules = 1000;     // S3
 inline constexpr std::size_t kMaxLinksOfBucket = 28;  // S3: destinations
-inline constexpr std::size_t kMaxLinks = 10'000;      // all are read for the status
+inline constexpr std::size_t kMaxLinks = 10'000;  // besides those of a site, one for each bucket
 inline constexpr std::size_t kMaxRemotes = 100;
 inline constexpr int kMaxSettled = 1000;              // items of one SettleCopies
 inline constexpr std::uint32_t kMaxSwept = 2000;      // versions that one SweepLink looks at
@@ -29,7 +29,8 @@ bool is_remote_name(std::string_view name);
 
 // The numbers of its links, ascending.
 std::vector<std::uint64_t> links_of(const proto::Replication& rules);
-// Never a replica, so there are no loops, and never a marker of a lifecycle rule.
+// The link to a second site wants all. No other one wants a replica, so there are no loops, or a
+// marker of a lifecycle rule.
 bool is_wanted(const proto::Replication& rules, std::uint64_t link, std::string_view key,
                const proto::Version& version);
 // Null: the link has done nothing about it.

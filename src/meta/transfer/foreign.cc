@@ -13,6 +13,7 @@
 #include "meta/schema/object_lock.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/retention_limit.h"
+#include "meta/transfer/from_site.h"
 #include "meta/transfer/news.h"
 #include "meta/view/view.h"
 
@@ -153,13 +154,13 @@ class ForeignFollower {
   public:
     // Both outlive it.
     ForeignFollower(Txn* txn, const proto::FollowForeign* command, const BucketId& bucket,
-                    proto::Version here, proto::Replicas terms)
+                    proto::Version here, const Followable& followable)
         : txn_(txn),
           command_(command),
           bucket_(bucket),
           here_(std::move(here)),
-          terms_(std::move(terms)),
-          news_(news_of(here_, command->foreign())) {}
+          terms_(followable.terms),
+          news_(followable.news) {}
 
     Answered run() {
         TRY(note_sender());
@@ -273,6 +274,11 @@ Answered add_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
     }
     TRY_ASSIGN(const auto terms, terms_for(txn, at.bucket, foreign));
     if (!terms) return refuse_replicas();
+    return place_foreign(txn, at, std::move(version), foreign, false);
+}
+
+Answered place_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
+                       const proto::Foreign& foreign, bool is_accepted) {
     const std::string& id = foreign.origin().version();
     if (at.counters.versioning() == proto::VERSIONING_NEVER &&
         (!id.empty() || version.delete_marker())) {
@@ -288,6 +294,10 @@ Answered add_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
     version.clear_noncurrent();
     version.clear_held_since_ms();
     if (version.has_retention()) version.mutable_retention()->clear_since_ms();
+    if (foreign.has_site()) {
+        TRY_ASSIGN(const bool enters, admit_from_site(txn, at, foreign, is_accepted, &version));
+        if (!enters) return Answer{};
+    }
     *version.mutable_origin() = foreign.origin();
     note_news(foreign, version.retention(), &version);
     if (!comes_by_import(foreign)) version.set_arrived_ms(txn.stamp_ms());
@@ -320,7 +330,8 @@ Answered apply_follow_foreign(Txn& txn, const proto::FollowForeign& command) {
     TRY_ASSIGN(auto here, load_named(txn, *bucket, command.key(), name));
     if (!here) return refuse(Answer::NO_SUCH_VERSION);
     if (here->etag() != foreign.etag()) return refuse(Answer::VERSION_DIFFERS);
-    if (here->delete_marker() || is_outdated(*here, foreign.as_of())) return Answer{};
+    const bool changes_nothing = here->delete_marker() || is_outdated(*here, foreign.as_of());
+    if (changes_nothing && !foreign.has_site()) return Answer{};
 
     if (!here->has_origin()) terms->clear_follows_unlocks();  // it was made here
     proto::Version wanted;
@@ -329,7 +340,14 @@ Answered apply_follow_foreign(Txn& txn, const proto::FollowForeign& command) {
     if (auto refusal = judge_lock(*counters, wanted)) return *refusal;
     TRY_ASSIGN(const auto too_long, judge_retention(txn, command.retention()));
     if (too_long && !adds_nothing(*here, command.retention())) return *too_long;
-    return ForeignFollower(&txn, &command, *bucket, std::move(*here), std::move(*terms)).run();
+    if (foreign.has_site()) return follow_from_site(txn, *bucket, command, std::move(*here), false);
+    const Followable followable{std::move(*terms), news_of(*here, foreign)};
+    return follow_version(txn, *bucket, command, std::move(*here), followable);
+}
+
+Answered follow_version(Txn& txn, const BucketId& bucket, const proto::FollowForeign& command,
+                        proto::Version here, const Followable& followable) {
+    return ForeignFollower(&txn, &command, bucket, std::move(here), followable).run();
 }
 
 }  // namespace hamster::meta

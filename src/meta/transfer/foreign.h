@@ -7,6 +7,7 @@
 #include <string>
 
 #include "meta/apply/key_versions.h"
+#include "meta/transfer/news.h"
 
 namespace hamster::meta {
 
@@ -22,5 +23,17 @@ Answered add_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
                      const proto::Foreign& foreign);
 
 Answered apply_follow_foreign(Txn& txn, const proto::FollowForeign& command);
+
+// The second halves of these two, for what is well formed and welcome.
+// `is_accepted`: as in from_site.h.
+Answered place_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
+                       const proto::Foreign& foreign, bool is_accepted);
+// What may get weaker.
+struct Followable {
+    proto::Replicas terms;
+    News news;
+};
+Answered follow_version(Txn& txn, const BucketId& bucket, const proto::FollowForeign& command,
+                        proto::Version here, const Followable& followable);
 
 }  // namespace hamster::meta

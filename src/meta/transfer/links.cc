@@ -10,6 +10,7 @@
 #include "meta/schema/limits.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/replication.h"
+#include "meta/schema/site_versions.h"
 #include "meta/transfer/doubts.h"
 #include "meta/transfer/owed.h"
 #include "meta/view/version_walk.h"
@@ -22,7 +23,6 @@ using Answer = proto::Answer;
 using proto::Link;
 using Settlement = proto::SettleCopies;
 
-constexpr std::uint64_t kLinksOfEntry = 32;  // numbers that one log entry can give
 static_assert(kMaxLinksOfBucket < kLinksOfEntry);
 constexpr std::size_t kMaxRemoteBucketBytes = 255;
 constexpr std::size_t kMaxEpochBytes = 256;
@@ -39,28 +39,24 @@ void begin_sweep(Link::Sweep sweep, Link* link) {
     link->clear_swept_place();
 }
 
-void erase_link(Txn& txn, std::uint64_t link) {
-    txn.erase(link_row(link));
-    for (const std::string& rows : {owed_of_link(link), turns_of_link(link)}) {
-        txn.erase_range(rows, after_prefix(rows));
-    }
-}
-
 // Rules that cannot be read can still be replaced: their links are found among all.
 Result<std::map<RemoteBucket, Link>> links_of_bucket(Txn& txn, const BucketId& bucket,
                                                      std::size_t* others) {
     const std::string all = table_prefix(Table::kLink);
-    TRY_ASSIGN(const auto rows, txn.scan(all, after_prefix(all), kMaxLinks));
+    TRY_ASSIGN(const auto rows, txn.scan(all, after_prefix(all), SIZE_MAX));
     std::map<RemoteBucket, Link> links;
+    std::size_t of_site = 0;
     for (const Txn::Row& row : rows) {
         Link link;
         if (link.ParseFromString(row.value) && link.bucket_id() == bucket.view() &&
             row.key == link_row(link.number())) {
             RemoteBucket to{link.remote(), link.remote_bucket()};
             links.emplace(std::move(to), std::move(link));
+        } else if (link.pairing() != 0) {
+            ++of_site;
         }
     }
-    *others = rows.size() - links.size();
+    *others = rows.size() - links.size() - of_site;
     return links;
 }
 
@@ -260,40 +256,65 @@ bool is_well_formed(const Settlement::Item& item) {
 
 }  // namespace
 
+void erase_link(Txn& txn, std::uint64_t link) {
+    txn.erase(link_row(link));
+    for (const std::string& rows : {owed_of_link(link), turns_of_link(link)}) {
+        txn.erase_range(rows, after_prefix(rows));
+    }
+}
+
+void store_replication(Txn& txn, const BucketId& bucket, BucketRows rows,
+                       proto::Replication rules) {
+    const std::string row = bucket_setting_row(bucket, proto::BucketSetting::kReplication);
+    rows.bucket.set_has_replication(!rules.rules().empty());
+    rows.counters.set_has_replication(!rules.rules().empty());
+    put_bucket(txn, bucket, rows);
+    if (rules.rules().empty()) return txn.erase(row);
+    proto::BucketSetting setting;
+    *setting.mutable_replication() = std::move(rules);
+    txn.put(row, setting);
+}
+
 Answered put_replication(Txn& txn, const BucketId& bucket, const proto::PutBucketSetting& command) {
     TRY_ASSIGN(auto rows, load_bucket(txn, bucket));
     if (!rows) return refuse(Answer::NO_SUCH_BUCKET);
-    const std::string row = bucket_setting_row(bucket, proto::BucketSetting::kReplication);
     std::size_t others = 0;
     TRY_ASSIGN(auto old, links_of_bucket(txn, bucket, &others));
-    if (command.has_setting()) {
-        TRY_ASSIGN(const auto refusal,
-                   judge_replication(txn, *rows, command.setting().replication()));
+    const auto of_site = old.extract(RemoteBucket(kSiteRemote, rows->bucket.name()));
+    // Whoever changes what is stored sends the rule of the site back.
+    const proto::Replication& sent = command.setting().replication();
+    proto::BucketSetting setting;
+    proto::Replication& rules = *setting.mutable_replication();
+    rules = without_site_rule(sent);
+    if (command.has_setting() && (sent.rules().empty() || !rules.rules().empty())) {
+        TRY_ASSIGN(const auto refusal, judge_replication(txn, *rows, rules));
         if (refusal) return *refusal;
-        proto::BucketSetting setting = command.setting();
-        auto links = assign_links(txn, rows->bucket, setting.mutable_replication(), &old);
-        if (links.size() > kMaxLinksOfBucket || others + links.size() > kMaxLinks) {
-            return refuse(Answer::INVALID_REQUEST, "there are too many replication destinations");
-        }
-        TRY_ASSIGN(const auto before, txn.get(row));
-        if (before == setting.SerializeAsString()) return Answer{};
-        for (auto& [to, link] : links) {
-            begin_sweep(Link::NEW, &link);
-            txn.put(link_row(link.number()), link);
-        }
-        txn.put(row, setting);
-    } else {
-        txn.erase(row);
+    }
+    auto links = assign_links(txn, rows->bucket, &rules, &old);
+    if (links.size() > kMaxLinksOfBucket || others + links.size() > kMaxLinks) {
+        return refuse(Answer::INVALID_REQUEST, "there are too many replication destinations");
+    }
+    if (of_site) *rules.add_rules() = rule_of_site_link(of_site.mapped());
+    TRY_ASSIGN(const auto before,
+               txn.get(bucket_setting_row(bucket, proto::BucketSetting::kReplication)));
+    if (command.has_setting() && before == setting.SerializeAsString()) return Answer{};
+    for (auto& [to, link] : links) {
+        begin_sweep(Link::NEW, &link);
+        txn.put(link_row(link.number()), link);
     }
     for (const auto& [to, link] : old) erase_link(txn, link.number());
     if (!old.empty() && rows->counters.has_lifecycle()) note_bucket(txn, bucket);
-    rows->bucket.set_has_replication(command.has_setting());
-    rows->counters.set_has_replication(command.has_setting());
-    put_bucket(txn, bucket, *rows);
+    store_replication(txn, bucket, std::move(*rows), std::move(rules));
     return Answer{};
 }
 
 Result<void> erase_links(Txn& txn, const BucketId& bucket) {
+    const auto rules = load_replication(txn, bucket);
+    if (!rules && rules.error().code != Code::kContradiction) return std::unexpected(rules.error());
+    if (rules && site_rule_of(*rules) != nullptr) {  // then every bucket has one: too many to read
+        for (const std::uint64_t link : links_of(*rules)) erase_link(txn, link);
+        return {};
+    }
     std::size_t others = 0;
     TRY_ASSIGN(const auto links, links_of_bucket(txn, bucket, &others));
     for (const auto& [to, link] : links) erase_link(txn, link.number());

@@ -5,6 +5,7 @@
 
 #include "base/planted.h"
 #include "meta/schema/replication.h"
+#include "meta/schema/site_versions.h"
 #include "meta/view/view.h"
 
 namespace hamster::meta {
@@ -125,6 +126,19 @@ Result<void> owe_change(Txn& txn, const BucketId& bucket, const std::string& key
         return {};
     };
     return for_each_link(txn, bucket, visit);
+}
+
+Result<void> owe_to_site(Txn& txn, const BucketId& bucket, const std::string& key,
+                         const proto::Version& version) {
+    TRY_ASSIGN(const bool was_paired, txn.exists(site_row()));
+    if (!was_paired) return {};
+    return txn.attempt([&](Txn& part) -> Result<void> {
+        TRY_ASSIGN(const proto::Replication rules, load_replication(part, bucket));
+        const proto::Replication::Rule* const rule = site_rule_of(rules);
+        if (rule == nullptr) return {};
+        return change_owed(part, rule->link(),
+                           [&](OwedRows rows) { return rows.owe(key, version); });
+    });
 }
 
 Result<void> forget_owed(Txn& txn, const BucketId& bucket, const std::string& key,

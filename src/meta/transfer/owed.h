@@ -15,12 +15,15 @@ namespace hamster::meta {
 // Of a bucket that has_replication. kContradiction: there are none.
 Result<proto::Replication> load_replication(const Txn& txn, const BucketId& bucket);
 
-// These three for buckets that has_replication. Rows that cannot be read keep nobody from writing.
+// These four for buckets that has_replication. Rows that cannot be read keep nobody from writing.
 Result<void> owe_new(Txn& txn, const BucketId& bucket, const std::string& key,
                      const proto::Version& version);
 // Its tags or locks have changed. The caller puts the version.
 Result<void> owe_change(Txn& txn, const BucketId& bucket, const std::string& key,
                         proto::Version* version);
+// A change that only a second site is told of: of its ACL, or of a replica.
+Result<void> owe_to_site(Txn& txn, const BucketId& bucket, const std::string& key,
+                         const proto::Version& version);
 // The version goes.
 Result<void> forget_owed(Txn& txn, const BucketId& bucket, const std::string& key,
                          const proto::Version& version);

@@ -46,7 +46,7 @@ Answered apply_delete_remote(Txn& txn, const proto::DeleteRemote& command) {
     TRY_ASSIGN(const bool exists, txn.exists(remote_row(name)));
     if (!exists || !is_remote_name(name)) return refuse(proto::Answer::NO_SUCH_REMOTE, name);
     const std::string all = table_prefix(Table::kLink);
-    TRY_ASSIGN(const auto rows, txn.scan(all, after_prefix(all), kMaxLinks));
+    TRY_ASSIGN(const auto rows, txn.scan(all, after_prefix(all), SIZE_MAX));
     for (const Txn::Row& row : rows) {
         proto::Link link;
         if (link.ParseFromString(row.value) && link.remote() == name) {

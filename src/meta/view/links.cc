@@ -40,7 +40,7 @@ Result<std::optional<proto::Remote>> remote_named(const View& view, std::string_
 
 Result<std::vector<proto::Link>> all_links(const View& view) {
     const std::string all = table_prefix(Table::kLink);
-    return load_all<proto::Link>(view.rows(), all, after_prefix(all), kMaxLinks);
+    return load_all<proto::Link>(view.rows(), all, after_prefix(all), SIZE_MAX);
 }
 
 Result<std::optional<proto::Link>> link_numbered(const View& view, std::uint64_t number) {

@@ -93,6 +93,8 @@ S3Error error_of(const Answer& answer) {
             return plain(ErrorCode::kTooManyBuckets);
         case Answer::QUOTA_EXCEEDED:
             return plain(ErrorCode::kQuotaExceeded, answer.detail());
+        case Answer::SITE_READ_ONLY:
+            return plain(ErrorCode::kSiteReadOnly, answer.detail());
         case Answer::OBJECT_LOCKED:
             if (!answer.detail().empty()) return plain(ErrorCode::kAccessDenied, answer.detail());
             return plain(ErrorCode::kAccessDenied,

@@ -102,6 +102,7 @@ constexpr std::array kTable = {
     ErrorRow{kPreconditionFailed, "PreconditionFailed", 412,
              "At least one of the pre-conditions you specified did not hold"},
     ErrorRow{kQuotaExceeded, "QuotaExceeded", 403, "A quota does not allow this request."},
+    ErrorRow{kSiteReadOnly, "AccessDenied", 403, "This site is read-only."},
     ErrorRow{kRequestHeaderSectionTooLarge, "RequestHeaderSectionTooLarge", 431,
              "Your request header section exceeds the maximum allowed size"},
     ErrorRow{kRequestTimeTooSkewed, "RequestTimeTooSkewed", 403,

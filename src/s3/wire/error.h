@@ -63,6 +63,7 @@ enum class ErrorCode : std::uint8_t {
     kNotModified,
     kPreconditionFailed,
     kQuotaExceeded,
+    kSiteReadOnly,
     kRequestHeaderSectionTooLarge,
     kRequestTimeTooSkewed,
     kRequestTimeout,

@@ -1,0 +1,53 @@
+// The rules for versions between two sites: which buckets are linked, which changes need consent,
+// and what only one site has. Apply uses them, so every release must answer the same. Pure.
+// Format: docs/formats/site-versions.md.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "meta/schema/site.h"
+
+namespace hamster::meta {
+
+inline constexpr int kMaxLinkedAtOnce = 31;  // buckets of one LinkSite: an entry has 31 numbers
+
+// The bits of Withheld.kinds.
+inline constexpr std::uint32_t kWithheldUnlock = 1U << 0U;
+inline constexpr std::uint32_t kWithheldTags = 1U << 1U;
+inline constexpr std::uint32_t kWithheldPublicAcl = 1U << 2U;
+inline constexpr std::uint32_t kWithheldOldAcl = 1U << 3U;  // a wider one, after a recovery
+inline constexpr std::uint32_t kWithheldMarker = 1U << 4U;
+
+// What rows keep of the id of a pairing. 0 only if it is no id.
+std::uint64_t mark_of_pairing(std::string_view pairing);
+// That of the pairing in which this is the second site; 0: there is none.
+std::uint64_t followed_pairing(const proto::Site& site);
+
+inline bool is_read_only(const proto::Site& site) {
+    return is_second_site(site) || has_stepped_down(site);
+}
+// For clients. Empty: it is not.
+std::string_view why_read_only(const proto::Site& site);
+
+// The Link.pairing that the bucket should have; 0: no such link.
+std::uint64_t wanted_site_link(const proto::Site& site, const proto::Bucket& bucket);
+// Null: there is none.
+const proto::Replication::Rule* site_rule_of(const proto::Replication& rules);
+// As clients have set them.
+proto::Replication without_site_rule(proto::Replication rules);
+
+// For FromSite.rules: the same at both sites. 0: none of them makes delete markers.
+std::uint64_t hash_of_expiries(const proto::Lifecycle& rules);
+
+// At a second site: the bucket may hold what a first site has had, even if it does not follow now.
+inline bool keeps_surplus(const proto::Site& site, const proto::BucketCounters& counters) {
+    return site.was_first() || counters.pairing() != 0;
+}
+// At a second site: how many versions the first one has not shown in this pairing.
+std::uint64_t count_only_here(const proto::Site& site, const proto::BucketCounters& counters);
+// Counts a version that has got, or has lost, this Version.pairing.
+void add_shared(std::uint64_t pairing, proto::BucketCounters* counters);
+void drop_shared(std::uint64_t pairing, proto::BucketCounters* counters);
+
+}  // namespace hamster::meta

@@ -1,0 +1,147 @@
+#include "meta/transfer/from_site.h"
+
+#include <utility>
+
+#include "meta/feed/values.h"
+#include "meta/schema/limits.h"
+#include "meta/schema/object_lock.h"
+#include "meta/schema/origin.h"
+#include "meta/schema/site_versions.h"
+#include "meta/transfer/site.h"
+#include "meta/transfer/withheld.h"
+
+namespace hamster::meta {
+
+namespace from_site {
+namespace {
+
+using proto::Answer;
+
+// The listing row has the owner of the current version.
+Result<void> show_owner(Txn& txn, const std::string& row, const VersionId& id,
+                        const std::string& owner) {
+    TRY_ASSIGN(auto current, txn.load<proto::Current>(row));
+    if (!current || VersionId::from_bytes(current->version_id()).value_or(VersionId{}) != id) {
+        return {};
+    }
+    current->set_owner(owner);
+    txn.put(row, *current);
+    return {};
+}
+
+// For a version that was here before the pairing.
+Result<void> share(Txn& txn, const BucketId& bucket, const proto::FollowForeign& change,
+                   proto::Version* here) {
+    const proto::FromSite& site = change.foreign().site();
+    if (here->pairing() == site.pairing()) return {};
+    const auto id = VersionId::from_bytes(here->version_id());
+    TRY_ASSIGN(auto counters, load_counters(txn, bucket));
+    if (!id || !counters) return Txn::contradiction(version_prefix(bucket, change.key()));
+    here->set_pairing(site.pairing());
+    if (!site.owner().empty() && site.owner() != here->owner()) {
+        here->set_owner(site.owner());
+        TRY(show_owner(txn, current_row(bucket, change.key()), *id, site.owner()));
+    }
+    txn.put(version_row(bucket, change.key(), *id), *here);
+    add_shared(site.pairing(), &*counters);
+    return put_counters(txn, bucket, *counters);
+}
+
+Answered follow_acl(Txn& txn, const proto::FollowForeign& change, const proto::Version& here,
+                    std::uint32_t kinds, Answer answer) {
+    proto::PutObjectAcl put;
+    *put.mutable_acl() = harmless_acl(here.acl(), change.foreign().site().acl(), kinds);
+    if (text_of(put.acl()) == text_of(here.acl())) return answer;
+    put.set_bucket_id(change.bucket_id());
+    put.set_key(change.key());
+    put.set_version_id(here.version_id());
+    TRY(apply_put_object_acl(txn, put));
+    answer.set_ended(answer.ended() + 1);
+    return answer;
+}
+
+Answered retry_marker(Txn& txn, const BucketId& bucket, const proto::FollowForeign& change,
+                      bool is_accepted) {
+    TRY_ASSIGN(auto counters, load_counters(txn, bucket));
+    if (!counters) return refuse(Answer::NO_SUCH_BUCKET);
+    KeyVersions versions(&txn, bucket, &change.key(), &*counters);
+    TRY(versions.load());
+    proto::Version marker;
+    marker.set_delete_marker(true);
+    const ForeignKey at{bucket, change.key(), *counters, versions};
+    TRY_ASSIGN(Answer answer, place_foreign(txn, at, marker, change.foreign(), is_accepted));
+    TRY(put_counters(txn, bucket, *counters));
+    return answer;
+}
+
+}  // namespace
+}  // namespace from_site
+
+Result<bool> admit_from_site(Txn& txn, const ForeignKey& at, const proto::Foreign& foreign,
+                             bool is_accepted, proto::Version* version) {
+    const proto::FromSite& site = foreign.site();
+    version->set_pairing(site.pairing());
+    if (!site.owner().empty()) version->set_owner(site.owner());
+    version->set_is_of_lifecycle(version->delete_marker() && site.has_rules());
+    version->clear_acl();
+    if (!version->delete_marker() && !site.has_acl()) return true;
+
+    proto::FollowForeign change;
+    change.set_bucket_id(std::string(at.bucket.view()));
+    change.set_key(at.key);
+    *change.mutable_foreign() = foreign;
+    std::uint32_t kinds = 0;
+    if (!version->delete_marker()) {
+        *change.mutable_tags() = version->headers().tags();
+        if (version->has_retention()) *change.mutable_retention() = version->retention();
+        change.set_legal_hold(version->legal_hold());
+        TRY_ASSIGN(kinds, harms_of(txn, at.bucket, *version, change));
+        *version->mutable_acl() = harmless_acl(proto::Acl(), site.acl(), kinds);
+    } else if (!is_accepted) {
+        TRY_ASSIGN(kinds, harms_of_marker(txn, at.bucket, change));
+    }
+    TRY(withhold(txn, at.bucket, change, kinds));
+    return kinds != kWithheldMarker;
+}
+
+Answered follow_from_site(Txn& txn, const BucketId& bucket, proto::FollowForeign change,
+                          proto::Version here, bool is_accepted) {
+    TRY(from_site::share(txn, bucket, change, &here));
+    if (is_outdated(here, change.foreign().as_of())) return proto::Answer{};
+    std::uint32_t kinds = 0;
+    if (!is_accepted && !here.delete_marker()) {
+        TRY_ASSIGN(kinds, harms_of(txn, bucket, here, change));
+    }
+    TRY(withhold(txn, bucket, change, kinds));
+    if (here.delete_marker()) return proto::Answer{};
+
+    TRY_ASSIGN(const proto::Site site, load_site(txn));
+    Followable followable;
+    followable.terms.set_user_id(site.pairing());
+    followable.terms.set_follows_unlocks((kinds & kWithheldUnlock) == 0);
+    followable.news.has_tags = (kinds & kWithheldTags) == 0;
+    if (has_legal_hold(here) && change.legal_hold() == proto::LEGAL_HOLD_NEVER) {
+        change.set_legal_hold(proto::LEGAL_HOLD_OFF);
+    }
+    TRY_ASSIGN(proto::Answer answer, follow_version(txn, bucket, change, here, followable));
+    if (kinds != 0) answer.set_detail("a change waits for the consent of the second site");
+    return from_site::follow_acl(txn, change, here, kinds, std::move(answer));
+}
+
+Answered retry_withheld(Txn& txn, const BucketId& bucket, const proto::Withheld& row,
+                        bool is_accepted) {
+    const proto::FollowForeign& change = row.change();
+    if (change.bucket_id() != bucket.view() || change.key().empty() ||
+        change.key().size() > kMaxKeyBytes || !is_valid(change.foreign())) {
+        return refuse(proto::Answer::INVALID_REQUEST);
+    }
+    if (row.kinds() == kWithheldMarker) {
+        return from_site::retry_marker(txn, bucket, change, is_accepted);
+    }
+    const VersionId name = name_of_origin(change.foreign().origin().version());
+    TRY_ASSIGN(auto here, load_named(txn, bucket, change.key(), name));
+    if (!here) return refuse(proto::Answer::NO_SUCH_VERSION);
+    return follow_from_site(txn, bucket, change, std::move(*here), is_accepted);
+}
+
+}  // namespace hamster::meta

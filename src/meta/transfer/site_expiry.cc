@@ -1,0 +1,51 @@
+#include "meta/transfer/site_expiry.h"
+
+#include <algorithm>
+#include <span>
+
+#include "meta/schema/lifecycle.h"
+#include "meta/schema/origin.h"
+
+namespace hamster::meta {
+
+namespace {
+
+// So that the first site's marker comes first, and both sites have the same one.
+constexpr std::uint64_t kDaysBehindFirstSite = 2;
+// For a rule that only counts versions.
+constexpr std::uint64_t kDaysAgainstFloods = 30;
+
+}  // namespace
+
+// The days of what only this site has never begin.
+std::uint64_t SiteExpiry::here_since_ms(const proto::Version& version) const {
+    if (version.pairing() != pairing_) return UINT64_MAX;
+    return std::max(made_ms_of(version), version.arrived_ms());
+}
+
+bool SiteExpiry::are_over(std::uint64_t since_ms, std::uint64_t days) const {
+    const std::uint64_t day_ms = rules_->day_ms() == 0 ? kDayMs : rules_->day_ms();
+    return since_ms <= now_ms_ && (now_ms_ - since_ms) / day_ms >= days;
+}
+
+bool SiteExpiry::keeps_newest(const proto::Version& version,
+                              const proto::Lifecycle::Rule& rule) const {
+    const std::uint64_t since_ms = std::max(here_since_ms(version), rule.date_ms());
+    return pairing_ != 0 && !are_over(since_ms, rule.days() + kDaysBehindFirstSite);
+}
+
+void SiteExpiry::pass(const proto::Version& version) {
+    if (pairing_ != 0) passed_.push_back(here_since_ms(version));
+}
+
+// The newer versions that the rule asks for must have been noncurrent for its days, too.
+bool SiteExpiry::keeps_noncurrent(const proto::Lifecycle::Rule& rule) const {
+    if (pairing_ == 0) return false;
+    const std::size_t counted = std::size_t{rule.newer_versions()} + 2;
+    if (passed_.size() < counted) return true;
+    const std::uint64_t days =
+        rule.noncurrent_days() > 0 ? rule.noncurrent_days() : kDaysAgainstFloods;
+    return !are_over(std::ranges::max(std::span(passed_).last(counted)), days);
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,126 @@
+#include "meta/transfer/site_guard.h"
+
+#include <string>
+
+#include "meta/schema/site_versions.h"
+#include "meta/transfer/following.h"
+#include "meta/transfer/site.h"
+#include "meta/transfer/withheld.h"
+
+namespace hamster::meta {
+
+namespace site_guard {
+namespace {
+
+using proto::Answer;
+using proto::Command;
+
+// The id of the bucket that it changes; empty for an import. nullopt: every site may do it. Expire
+// and StepRestore look at the role themselves.
+std::optional<std::string_view> bucket_changed_by(const Command& command) {
+    switch (command.body_case()) {
+        case Command::kCreateBucket:
+            return command.create_bucket().bucket_id();
+        case Command::kDeleteBucket:
+            return command.delete_bucket().bucket_id();
+        case Command::kPutBucketSetting:
+            return command.put_bucket_setting().bucket_id();
+        case Command::kSetVersioning:
+            return command.set_versioning().bucket_id();
+        case Command::kSetObjectLock:
+            return command.set_object_lock().bucket_id();
+        case Command::kPutObject:
+            return command.put_object().bucket_id();
+        case Command::kDeleteObject:
+            return command.delete_object().bucket_id();
+        case Command::kPutTags:
+            return command.put_tags().bucket_id();
+        case Command::kPutObjectAcl:
+            return command.put_object_acl().bucket_id();
+        case Command::kPutRetention:
+            return command.put_retention().bucket_id();
+        case Command::kPutLegalHold:
+            return command.put_legal_hold().bucket_id();
+        case Command::kCreateUpload:
+            return command.create_upload().upload().bucket_id();
+        case Command::kPutPart:
+            return command.put_part().bucket_id();
+        case Command::kCompleteUpload:
+            return command.complete_upload().bucket_id();
+        case Command::kAbortUpload:
+            return command.abort_upload().bucket_id();
+        case Command::kFollowForeign:
+            return command.follow_foreign().bucket_id();
+        case Command::kRenewCurrent:
+            return command.renew_current().bucket_id();
+        case Command::kBeginRestore:
+            return command.begin_restore().bucket_id();
+        case Command::kBeginImport:
+            if (command.begin_import().job().is_dry_run()) return std::nullopt;
+            return std::string_view();
+        default:
+            return std::nullopt;
+    }
+}
+
+// The mark of the pairing in whose name it comes; 0: none.
+std::uint64_t pairing_of(const proto::Site& site, const Command& command) {
+    const std::string& user = command.caller().user_id();
+    if (is_user_of_any_pairing(site, user)) return mark_of_pairing(user);
+    return command.put_object().foreign().site().pairing() |
+           command.complete_upload().foreign().site().pairing() |
+           command.follow_foreign().foreign().site().pairing();
+}
+
+// What leaves this site is its own affair.
+bool is_of_own_admins(const Command& command) {
+    const std::uint32_t kind = command.put_bucket_setting().kind();
+    return command.caller().cause() == proto::CAUSE_EXPORT ||
+           kind == proto::BucketSetting::kAuditReads || kind == proto::BucketSetting::kReplication;
+}
+
+bool serves_deleting(const Command& command) {
+    return command.has_delete_object() || command.has_delete_bucket() ||
+           command.has_abort_upload() || command.has_put_legal_hold();
+}
+
+Result<std::optional<Answer>> judge_at_second(const Txn& txn, const proto::Site& site,
+                                              const Command& command, const BucketId& bucket) {
+    if (command.follows_at() != 0) return std::nullopt;
+    if (command.caller().cause() == proto::CAUSE_REPLICATION ||
+        command.put_bucket_setting().kind() == proto::BucketSetting::kReplicas) {
+        TRY_ASSIGN(const bool follows, is_followed(txn, bucket.view()));
+        if (!follows) return std::nullopt;
+        return refuse(Answer::SITE_READ_ONLY,
+                      "The bucket takes replicas only from the first site. To let unlocks follow, "
+                      "run `hamster site allow BUCKET -unlocks`.");
+    }
+    if (serves_deleting(command)) {
+        TRY_ASSIGN(const proto::SiteBucket state, load_site_bucket(txn, bucket));
+        if (state.allowance().deletes()) return std::nullopt;
+    }
+    return refuse(Answer::SITE_READ_ONLY, std::string(why_read_only(site)));
+}
+
+}  // namespace
+}  // namespace site_guard
+
+Result<std::optional<proto::Answer>> judge_at_site(const Txn& txn, const proto::Command& command) {
+    const auto bucket_id = site_guard::bucket_changed_by(command);
+    if (!bucket_id) return std::nullopt;
+    TRY_ASSIGN(const proto::Site site, load_site(txn));
+    const std::uint64_t pairing = site_guard::pairing_of(site, command);
+    if (pairing != 0 && pairing != followed_pairing(site)) {
+        return refuse(proto::Answer::SITE_READ_ONLY,
+                      "This site was promoted or unpaired, and takes no more replicas.");
+    }
+    if (!is_read_only(site) || site_guard::is_of_own_admins(command)) return std::nullopt;
+    if (pairing != 0 && command.caller().cause() == proto::CAUSE_REPLICATION) return std::nullopt;
+    const auto bucket = BucketId::from_bytes(*bucket_id);
+    if (bucket && is_second_site(site)) {
+        return site_guard::judge_at_second(txn, site, command, *bucket);
+    }
+    return refuse(proto::Answer::SITE_READ_ONLY, std::string(why_read_only(site)));
+}
+
+}  // namespace hamster::meta
