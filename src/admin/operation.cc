@@ -29,6 +29,7 @@
 #include "admin/ops/report.h"
 #include "admin/ops/rotation.h"
 #include "admin/ops/settings.h"
+#include "admin/ops/site/site_versions.h"
 #include "admin/ops/status.h"
 #include "admin/ops/transfer/import_iam.h"
 #include "admin/ops/transfer/imports.h"
@@ -306,6 +307,16 @@ const Operation kOperations[] = {
         kChanges | kAfterStart, skip_webhook_events, "Give up events that wait for a webhook"),
     row("DeleteWebhook", "POST /v1/webhooks/remove", "admin:DeleteWebhook", kCluster,
         kChanges | kAfterStart, remove_webhook, "Remove a webhook"),
+
+    // The versions of a second site
+    row("ListOnlyHere", "POST /v1/site/only-here", "admin:ListOnlyHere", kCluster,
+        kReads | kAfterStart | kLongAnswer, list_only_here,
+        "List one page of the versions that only this second site has"),
+    row("ListSiteAllowances", "GET /v1/site/allowances", "admin:ListSiteAllowances", kCluster,
+        kReads | kAfterStart, list_site_allowances,
+        "List what this second site lets happen in its buckets without asking"),
+    row("AllowAtSite", "POST /v1/site/allow", "admin:AllowAtSite", kCluster, kChanges | kAfterStart,
+        allow_at_site, "Set what this second site lets happen in a bucket without asking"),
 
     // Replication
     row("ListRemotes", "GET /v1/remotes", "admin:ListRemotes", kCluster, kReads | kAfterStart,

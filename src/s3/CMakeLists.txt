@@ -4,7 +4,7 @@ hamster_room(s3
         auth/access_check.cc auth/acl.cc auth/auth_header.cc auth/authenticator.cc auth/authorize.cc
         auth/built_in_policies.cc auth/explain_access.cc auth/fact_sources.cc auth/payload.cc
         auth/permission.cc auth/policy_cache.cc auth/post_policy.cc auth/principals.cc auth/request_facts.cc
-        auth/rights.cc auth/signature_checks.cc auth/sigv2.cc auth/sigv4.cc auth/stored_acls.cc
+        auth/read_only.cc auth/rights.cc auth/signature_checks.cc auth/sigv2.cc auth/sigv4.cc auth/stored_acls.cc
         events/event_json.cc events/event_names.cc events/key_filter.cc events/listening.cc events/rules.cc
         front/access_log.cc front/address.cc front/admission.cc front/node_limits.cc front/amz_headers.cc
         front/body_verifier.cc front/bucket_name.cc front/bucket_traffic.cc front/change_log.cc front/cors.cc
@@ -18,6 +18,7 @@ hamster_room(s3
         ops/owner.cc ops/put_acl.cc ops/quotas.cc ops/range.cc ops/stored.cc ops/tags.cc ops/version_ids.cc
         ops/sharing_errors.cc
         ops/foreign/intake.cc ops/foreign/judging.cc ops/foreign/replicas.cc
+        ops/foreign/publishing_tags.cc ops/foreign/site_replicas.cc
         ops/bucket/bucket_cors.cc ops/bucket/bucket_encryption.cc ops/bucket/bucket_lifecycle.cc
         ops/bucket/bucket_notification.cc ops/bucket/bucket_replication.cc
         ops/bucket/replication_xml.cc
@@ -51,6 +52,7 @@ hamster_test(s3
         front/access_log_test.cc front/admission_test.cc front/bucket_traffic_test.cc
         front/digest_lane_test.cc front/forwarded_test.cc front/operations_test.cc front/route_test.cc
         front/places_test.cc front/spread_test.cc front/session_flow_test.cc front/session_test.cc
+        ops/foreign/publishing_tags_test.cc
         ops/commit_test.cc ops/end_to_end_test.cc ops/reading_test.cc ops/writing_test.cc
         ops/bucket/replication_xml_test.cc ops/listing/listing_test.cc
         wire/form_reader_test.cc wire/http_parser_test.cc wire/xml_test.cc

@@ -19,7 +19,7 @@ constexpr std::uint64_t kDaysAgainstFloods = 30;
 
 // The days of what only this site has never begin.
 std::uint64_t SiteExpiry::here_since_ms(const proto::Version& version) const {
-    if (version.pairing() != pairing_) return UINT64_MAX;
+    if (pairing_ != 0 && version.pairing() != pairing_) return UINT64_MAX;
     return std::max(made_ms_of(version), version.arrived_ms());
 }
 
@@ -35,12 +35,13 @@ bool SiteExpiry::keeps_newest(const proto::Version& version,
 }
 
 void SiteExpiry::pass(const proto::Version& version) {
-    if (pairing_ != 0) passed_.push_back(here_since_ms(version));
+    passed_.push_back(here_since_ms(version));
+    is_from_site_ = version.pairing() != 0;
 }
 
 // The newer versions that the rule asks for must have been noncurrent for its days, too.
 bool SiteExpiry::keeps_noncurrent(const proto::Lifecycle::Rule& rule) const {
-    if (pairing_ == 0) return false;
+    if (pairing_ == 0 && (!is_from_site_ || rule.newer_versions() == 0)) return false;
     const std::size_t counted = std::size_t{rule.newer_versions()} + 2;
     if (passed_.size() < counted) return true;
     const std::uint64_t days =

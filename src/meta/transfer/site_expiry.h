@@ -14,7 +14,8 @@ namespace hamster::meta {
 // For one look at one key. It is asked only about versions that the rules would end elsewhere.
 class SiteExpiry {
   public:
-    // `rules` outlives it. `pairing`: 0 for any other bucket, in which it keeps nothing.
+    // `rules` outlives it. `pairing`: 0 for any other bucket. There it only keeps what a first site
+    // has once sent from floods: a promotion must not end that.
     SiteExpiry(const proto::Lifecycle* rules, std::uint64_t pairing, std::uint64_t now_ms)
         : rules_(rules), pairing_(pairing), now_ms_(now_ms) {}
 
@@ -33,6 +34,7 @@ class SiteExpiry {
     std::uint64_t pairing_;
     std::uint64_t now_ms_;
     std::vector<std::uint64_t> passed_;  // here_since_ms() of each, the newest first
+    bool is_from_site_ = false;          // the last of them
 };
 
 }  // namespace hamster::meta

@@ -80,7 +80,9 @@ bool is_of_own_admins(const Command& command) {
 }
 
 bool serves_deleting(const Command& command) {
-    return command.has_delete_object() || command.has_delete_bucket() ||
+    const proto::PutBucketSetting& put = command.put_bucket_setting();
+    const bool removes_policy = put.kind() == proto::BucketSetting::kPolicy && !put.has_setting();
+    return removes_policy || command.has_delete_object() || command.has_delete_bucket() ||
            command.has_abort_upload() || command.has_put_legal_hold();
 }
 

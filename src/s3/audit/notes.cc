@@ -61,7 +61,7 @@ void note_refusal(const Context& context, const VerifiedRequest& request, const 
     if (!is_audited(context) || !is_refusal(code)) return;
     boost::json::object details;
     // So a lock is told from a missing right, which has no message.
-    if (error.code == ErrorCode::kAccessDenied && !error.message.empty()) {
+    if (code == row_of(ErrorCode::kAccessDenied).name && !error.message.empty()) {
         details["reason"] = std::string_view(error.message).substr(0, kMostOfNotedText);
     }
     const About own{request.bucket(), request.key(),

@@ -10,6 +10,7 @@
 #include "meta/schema/level.h"
 #include "s3/auth/permission.h"
 #include "s3/auth/principals.h"
+#include "s3/auth/read_only.h"
 #include "s3/auth/stored_acls.h"
 #include "s3/front/operations.h"
 
@@ -193,6 +194,7 @@ S3Result<bool> authorize_service(Context* context, const meta::View& view,
     RequestFacts::About about = facts_about(*context, request.head(), rights);
     const Question question{
         .operation = &request.operation(), .bucket = request.bucket(), .sent = sent};
+    TRY(check_writable(view, *who, question));
     about.request = &request;
     about.question = &question;
     const RequestFacts facts(about);
@@ -254,6 +256,7 @@ S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
     }
     proto::Bucket& bucket = **found;
     TRY(check_anonymous(*who, *question.operation));
+    TRY(check_writable(view, *who, question));
     const Rights& rights = rights_of(*who);
     TRY_ASSIGN(const BucketRules& rules, rules_of(&context->policies, view, bucket, *who));
     const bool is_reserved = needs_identity_policy(question.operation->permissions.name);

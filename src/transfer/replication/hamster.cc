@@ -10,6 +10,7 @@
 #include "transfer/replication/destination.h"
 #include "transfer/replication/hamster_wire.h"
 #include "transfer/replication/local_body.h"
+#include "transfer/replication/to_site.h"
 
 namespace hamster::transfer {
 
@@ -50,7 +51,7 @@ bool is_signed_by_hamster(const http::Head& head) {
 // After a greeting has failed. Only a good answer to an ordinary request proves another store: what
 // is taken for one gets versions without their ids.
 Task<Outcome<>> prove_other_store(const LinkParts* parts, Failure greeted) {
-    const bool is_own_refusal = greeted.message.contains(kConsentHint);
+    const bool is_own_refusal = greeted.message.contains(kConsentHint) || is_link_of_site(*parts);
     if (greeted.status == 0 || greeted.is_passing() || is_own_refusal) {
         co_return std::unexpected(std::move(greeted));
     }
@@ -130,6 +131,8 @@ class Delivery {
         whole_.mutable_version()->mutable_encryption()->set_key_id(encryption.key_id());
     }
 
+    Result<void> address_site() { return describe_for_site(*parts_, shipment_->version, &whole_); }
+
     // Never MISSING.
     Task<Outcome<ReplicaAnswer>> run() {
         const proto::Version& version = shipment_->version;
@@ -171,10 +174,15 @@ class Delivery {
 
     // The bytes of its `part` follow; they begin at `offset` of the version.
     Task<Outcome<ReplicaAnswer>> ask(ReplicaRequest request, std::uint64_t offset = 0) {
+        const objects::ByteRange range{offset, request.part().size()};
+        if (range.length > 0 && whole_.version().encryption().kind() == proto::Encryption::CLIENT) {
+            auto sealed = co_await describe_sealed(*parts_, shipment_, range, &unreadable_);
+            if (!sealed) co_return failure_of(sealed.error().context);
+            *request.mutable_sealed() = std::move(*sealed);
+        }
         s3client::Call call = replica_call(*parts_, shipment_->key, request.SerializeAsString());
         std::unique_ptr<LocalBody> body;
         if (request.part().size() > 0) {
-            const objects::ByteRange range{offset, request.part().size()};
             body = std::make_unique<LocalBody>(parts_, shipment_, range,
                                                std::exchange(call.body, std::string()));
             call.source = body.get();
@@ -252,7 +260,8 @@ class HamsterDestination final : public Destination {
 
     Task<Outcome<Arrival>> send(Shipment shipment) override {
         const proto::Version& version = shipment.version;
-        if (version.encryption().kind() == proto::Encryption::CLIENT) {
+        const bool is_to_site = is_link_of_site(parts_);
+        if (version.encryption().kind() == proto::Encryption::CLIENT && !is_to_site) {
             co_return Arrival{.refusal =
                                   "it is encrypted with a client's key (SSE-C), which "
                                   "Hamster does not have"};
@@ -261,6 +270,9 @@ class HamsterDestination final : public Destination {
         const auto encryption = s3::ops::encryption_of(parts_.context->metadata->here(), version);
         if (!encryption) co_return failure_of("the metadata of a version cannot be read");
         delivery.encrypt_as(*encryption);
+        if (is_to_site && !delivery.address_site()) {
+            co_return failure_of("the metadata of the bucket cannot be read");
+        }
 
         const auto sent = co_await delivery.run();
         if (!sent && !delivery.unreadable().empty()) {

@@ -4,13 +4,20 @@
 #include <utility>
 #include <vector>
 
+#include "crypto/body_cipher.h"
 #include "s3/ops/encryption.h"
 
 namespace hamster::transfer {
 
 LocalBody::LocalBody(const LinkParts* parts, const Shipment* shipment, objects::ByteRange range,
                      std::string front)
-    : parts_(parts), shipment_(shipment), range_(range), front_(std::move(front)) {}
+    : parts_(parts), shipment_(shipment), range_(range), front_(std::move(front)) {
+    if (is_sealed()) range_.length = crypto::sealed_length(range_.length);
+}
+
+bool LocalBody::is_sealed() const {
+    return shipment_->version.encryption().kind() == proto::Encryption::CLIENT;
+}
 
 std::optional<std::uint64_t> LocalBody::size() const { return front_.size() + range_.length; }
 
@@ -43,6 +50,10 @@ runtime::Task<Result<void>> LocalBody::open(std::uint64_t skipped) {
     if (!version || meta::place_of(*version) != meta::place_of(shipment_->version)) {
         co_return refuse("it has been deleted here");
     }
+    if (is_sealed()) {
+        auto opened = co_await open_sealed(std::move(*view));
+        co_return opened;
+    }
     const std::string key_name(s3::ops::master_of(version->encryption().key_id()));
     if (!key_name.empty()) {
         const auto read_key = view->master_key(key_name);
@@ -60,6 +71,29 @@ runtime::Task<Result<void>> LocalBody::open(std::uint64_t skipped) {
     co_return Result<void>{};
 }
 
+// From its start, whatever is to be skipped.
+runtime::Task<Result<void>> LocalBody::open_sealed(meta::View view) {
+    std::uint64_t end = 0;
+    base::BlobId id{};
+    for (const proto::Part& part : shipment_->version.parts()) {
+        id = base::BlobId::from_bytes(part.blob_id()).value_or(base::BlobId{});
+        end += part.size();
+        if (end > range_.offset) break;
+    }
+    const auto found = view.find_blob(id);
+    if (!found) co_return unreadable(found.error());
+    const std::optional<meta::BlobEntry>& entry = *found;
+    if (!entry || !entry->blob.seal().is_clients() || entry->blob.size() != range_.length) {
+        co_return unreadable(Error{Code::kCorrupt, "the blob of a part has no usable row"});
+    }
+    seal_ = entry->blob.seal();
+    auto reader = co_await parts_->context->objects->open_stored(std::move(view), *entry);
+    if (!reader) co_return unreadable(reader.error());
+    reader_ = std::move(*reader);
+    piece_at_ = 0;
+    co_return Result<void>{};
+}
+
 runtime::Task<Result<base::Bytes>> LocalBody::read(std::uint64_t offset) {
     constexpr std::size_t kMostAtOnce = 256U << 10U;  // so that a low rate leaves no long silence
     if (offset < front_.size()) co_return base::as_bytes(front_).subspan(offset);
@@ -69,9 +103,9 @@ runtime::Task<Result<base::Bytes>> LocalBody::read(std::uint64_t offset) {
         auto opened = co_await open(at);
         CO_TRY(opened);
     }
-    if (at == piece_at_ + piece_.size()) {
+    while (at >= piece_at_ + piece_.size()) {
+        piece_at_ += piece_.size();
         piece_ = base::Buffer();
-        piece_at_ = at;
         auto next = co_await reader_->next();
         if (!next) co_return unreadable(next.error());
         if (next->empty()) co_return unreadable(Error{Code::kCorrupt, "its body ends early"});

@@ -1,5 +1,7 @@
 // The bytes of a version of this store, or of one of its parts, as the body of a request. They are
 // verified while they are read, and pass the throttle. The loop of the context.
+//
+// Of a version under a client's key, it gives one whole part as it is stored: encrypted.
 #pragma once
 
 #include <cstdint>
@@ -23,10 +25,14 @@ class LocalBody final : public http::BodySource {
     // After a request has failed: why this version cannot be read, for Arrival::refusal. Empty if
     // it could be, or if that may pass.
     [[nodiscard]] const std::string& refusal() const { return refusal_; }
+    // Of such a part, once some of it was read.
+    [[nodiscard]] const proto::Seal& seal() const { return seal_; }
 
   private:
     // The rest of the range, behind its first `skipped` bytes.
     runtime::Task<Result<void>> open(std::uint64_t skipped);
+    runtime::Task<Result<void>> open_sealed(meta::View view);
+    [[nodiscard]] bool is_sealed() const;
     std::unexpected<Error> refuse(std::string why);
     std::unexpected<Error> unreadable(Error error);
 
@@ -35,6 +41,7 @@ class LocalBody final : public http::BodySource {
     objects::ByteRange range_;
     std::string front_;
     std::string refusal_;
+    proto::Seal seal_;
     std::unique_ptr<objects::BodyReader> reader_;
     base::Buffer piece_;          // the last one of the reader
     std::uint64_t piece_at_ = 0;  // where in the range it begins

@@ -464,6 +464,9 @@ Task<Result<ImportJob>> begin_import(TransferCall* node, BeginImportRequest requ
     };
     auto proposed = co_await meta::propose_sealed(node->changes(), std::move(make));
     CO_TRY_ASSIGN(const proto::Answer answer, std::move(proposed));
+    if (answer.status() == proto::Answer::SITE_READ_ONLY) {
+        co_return fail(Code::kConflict, answer.detail());
+    }
     if (answer.status() != proto::Answer::OK) {
         auto again = co_await look_for_import_to_join(node, job);
         CO_TRY_ASSIGN(const std::optional<ImportJob> other, std::move(again));

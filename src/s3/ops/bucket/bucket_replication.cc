@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "meta/schema/site_versions.h"
 #include "meta/view/links.h"
 #include "s3/auth/authorize.h"
 #include "s3/ops/access.h"
@@ -66,7 +67,13 @@ runtime::Task<S3Result<Reply>> get_bucket_replication(Context* context,
     auto found = co_await read_setting(context, request, kReplicationKind,
                                        ErrorCode::kReplicationConfigurationNotFound);
     CO_TRY_ASSIGN(const proto::BucketSetting setting, found);
-    co_return xml_reply(render_replication(setting.replication()));
+    const proto::Replication rules = meta::without_site_rule(setting.replication());
+    if (rules.rules().empty()) {
+        S3Error error{ErrorCode::kReplicationConfigurationNotFound, {}, {}, {}};
+        error.details.emplace_back("BucketName", request->bucket());
+        co_return std::unexpected(std::move(error));
+    }
+    co_return xml_reply(render_replication(rules));
 }
 
 runtime::Task<S3Result<Reply>> put_bucket_replication(Context* context,

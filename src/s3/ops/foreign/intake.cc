@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "crypto/body_cipher.h"
 #include "crypto/digest.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/origin.h"
@@ -131,8 +132,6 @@ class VerifiedSource final : public objects::BodySource {
 Task<S3Result<Stored>> store_verified(Context* context, ForeignBody body,
                                       std::optional<keys::Sealer> sealer,
                                       std::shared_ptr<DigestBatcher> md5s) {
-    CO_TRY(check_put_size(body.size));
-    CO_TRY(check_foreign_checksum(body.checksum));
     const std::uint64_t size = body.size;
     if (size > 0 && context->objects->refuses_bodies()) {
         co_return refuse(ErrorCode::kInsufficientStorage);
@@ -151,6 +150,40 @@ Task<S3Result<Stored>> store_verified(Context* context, ForeignBody body,
     co_return std::move(source.hashes);
 }
 
+// What is under a client's key is stored as it comes, with the seal that it has there.
+Task<S3Result<Stored>> store_sealed(Context* context, ForeignBody body,
+                                    std::shared_ptr<DigestBatcher> md5s) {
+    constexpr std::size_t kMostKeyBytes = 256;
+    if (body.sealed_md5.size() != 16 || body.seal.length_tag().size() != 16 ||
+        !body.seal.is_clients() || body.seal.key().size() > kMostKeyBytes) {
+        co_return refuse(ErrorCode::kInvalidRequest, "Its seal is malformed.");
+    }
+    ForeignBody raw{body.source, crypto::sealed_length(body.size), body.sealed_md5};
+    auto read = co_await store_verified(context, std::move(raw), std::nullopt, std::move(md5s));
+    CO_TRY_ASSIGN(Stored && stored, read);
+    if (!stored.body.blob) co_return refuse(ErrorCode::kInternalError);
+    proto::Seal& seal = *stored.body.blob->mutable_geometry()->mutable_seal();
+    seal.set_is_clients(true);
+    seal.set_key(body.seal.key());
+    seal.set_length_tag(body.seal.length_tag());
+    stored.body.size = body.size;
+    stored.md5 = body.md5;
+    if (!body.checksum.value().empty()) stored.checksum = body.checksum;
+    co_return std::move(stored);
+}
+
+Task<S3Result<Stored>> store_body(Context* context, ForeignBody body, NewEncryption encryption,
+                                  std::shared_ptr<DigestBatcher> md5s) {
+    CO_TRY(check_put_size(body.size));
+    CO_TRY(check_foreign_checksum(body.checksum));
+    const bool is_sealed = encryption.record.kind() == proto::Encryption::CLIENT && body.size > 0;
+    auto storing =
+        is_sealed ? store_sealed(context, std::move(body), std::move(md5s))
+                  : store_verified(context, std::move(body), encryption.sealer, std::move(md5s));
+    auto stored = co_await std::move(storing);
+    co_return stored;
+}
+
 // Without `is_current` the view may lag, which is enough where apply judges again.
 Task<S3Result<BucketAccess>> bucket_of(Context* context, std::string name, base::BucketId id,
                                        bool is_current) {
@@ -167,6 +200,7 @@ Task<S3Result<BucketAccess>> bucket_of(Context* context, std::string name, base:
 
 std::optional<keys::Sealer> sealer_of(const proto::Encryption& encryption) {
     if (encryption.kind() == proto::Encryption::NONE) return std::nullopt;
+    if (encryption.kind() == proto::Encryption::CLIENT) return std::nullopt;
     return keys::Sealer{std::string(master_of(encryption.key_id()))};
 }
 
@@ -175,6 +209,10 @@ Task<S3Result<NewEncryption>> encryption_for(const BucketAccess* access, proto::
     if (there.kind() == proto::Encryption::NONE) {
         auto usual = co_await own_encryption(access->context, access);
         co_return usual;
+    }
+    if (there.kind() == proto::Encryption::CLIENT) {
+        there.clear_key_id();
+        co_return NewEncryption{there, std::nullopt};
     }
     if (there.kind() != proto::Encryption::KMS) {
         there.set_kind(proto::Encryption::AES256);
@@ -337,7 +375,8 @@ runtime::Task<S3Result<Taken>> Intake::follow(ForeignVersion version) {
     }
     const bool is_same =
         has_same_tags(here->headers(), wanted.headers()) && has_same_locks(*here, wanted);
-    if (here->delete_marker() || (is_same && foreign.as_of().empty())) co_return Taken{kUnchanged};
+    const bool has_no_news = here->delete_marker() || (is_same && foreign.as_of().empty());
+    if (has_no_news && !foreign.has_site()) co_return Taken{kUnchanged};
 
     proto::Command command;
     proto::FollowForeign& change = *command.mutable_follow_foreign();
@@ -377,8 +416,8 @@ runtime::Task<S3Result<Taken>> Intake::put(ForeignVersion version, ForeignBody b
         // Clients verify what they read by this one.
         if (version.foreign.has_checksum()) body.checksum = version.foreign.checksum();
         if (body.checksum.type() == proto::CHECKSUM_TYPE_COMPOSITE) body.checksum.Clear();
-        auto read = co_await foreign_intake::store_verified(context_, std::move(body),
-                                                            encryption.sealer, md5s_);
+        auto read =
+            co_await foreign_intake::store_body(context_, std::move(body), encryption, md5s_);
         CO_TRY_ASSIGN(stored, read);
     }
     proto::Command command = plan_put(access.bucket, version.key, {}, wanted.headers(), stored);
@@ -463,7 +502,8 @@ runtime::Task<S3Result<proto::Part>> Intake::put_part(std::string key, std::stri
     if (body.checksum.algorithm() == proto::CHECKSUM_NONE) {  // to verify that of the whole
         body.checksum.set_algorithm(begun.foreign().checksum().algorithm());
     }
-    auto read = co_await foreign_intake::store_verified(context_, std::move(body), sealer, md5s_);
+    const NewEncryption encryption{begun.encryption(), sealer};
+    auto read = co_await foreign_intake::store_body(context_, std::move(body), encryption, md5s_);
     CO_TRY_ASSIGN(Stored && stored, read);
     proto::Command command;
     proto::PutPart& change = *command.mutable_put_part();

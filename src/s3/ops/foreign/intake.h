@@ -33,6 +33,10 @@ struct ForeignBody {
     std::uint64_t size = 0;
     std::string md5 = {};           // 16 bytes that they must have; empty: not known
     proto::Checksum checksum = {};  // its algorithm is computed; with a value they must have that
+    // Of a version under a client's key. The source has the encrypted bytes, which are more than
+    // `size`. Only their MD5 can be verified.
+    proto::Seal seal = {};
+    std::string sealed_md5 = {};
 };
 
 struct Taken {

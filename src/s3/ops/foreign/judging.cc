@@ -167,7 +167,12 @@ S3Result<std::string> judge_foreign(ForeignVersion* version, bool comes_in_parts
         return note;
     }
     if (said.encryption().kind() == proto::Encryption::CLIENT) {
-        return refuse(ErrorCode::kInvalidRequest, "It is encrypted with a client's key (SSE-C).");
+        constexpr std::size_t kCheckBytes = 16 + 32;  // a salt and an HMAC
+        if (!foreign.has_site() || said.encryption().key_check().size() != kCheckBytes) {
+            return refuse(ErrorCode::kInvalidRequest,
+                          "It is encrypted with a client's key (SSE-C).");
+        }
+        kept.mutable_encryption()->set_key_check(said.encryption().key_check());
     }
     kept.set_size(said.size());
     TRY_ASSIGN(*kept.mutable_headers(), judge_foreign_headers(said.headers(), &note));

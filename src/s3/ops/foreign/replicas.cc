@@ -17,6 +17,7 @@
 #include "s3/ops/encryption.h"
 #include "s3/ops/foreign/intake.h"
 #include "s3/ops/foreign/replica_wire.h"
+#include "s3/ops/foreign/site_replicas.h"
 
 namespace hamster::s3::ops {
 
@@ -42,12 +43,11 @@ Task<S3Result<BucketAccess>> open_for_sender(Context* context, const VerifiedReq
     CO_TRY_ASSIGN(const auto setting,
                   for_s3(access.view.setting(access.id, proto::BucketSetting::kReplicas)));
     const Identity& who = request->identity();
-    if (setting && !who.is_anonymous()) {
-        const std::string& named = setting->replicas().user_id();
-        if (named == who.user.view() || (named.empty() && who.is_root())) {
-            co_return std::move(access);
-        }
-    }
+    const std::string named = setting ? setting->replicas().user_id() : "";
+    const bool is_named = setting && !who.is_anonymous() &&
+                          (named == who.user.view() || (named.empty() && who.is_root()));
+    CO_TRY(check_sender_at_site(access, is_named));
+    if (is_named) co_return std::move(access);
     co_return refuse(ErrorCode::kAccessDenied,
                      fmt::format("The bucket takes no replicas from this user. Run `hamster "
                                  "replication accept {}` at the receiving site, and use a key pair "
@@ -138,6 +138,8 @@ Task<void> skip_rest(RequestBody* body) {
 
 S3Result<> check_permission(const BucketAccess& access, std::string_view key,
                             std::string_view permission, bool is_optional = false) {
+    TRY_ASSIGN(const bool is_of_site, is_from_first_site(access));
+    if (is_of_site) return {};
     Operation operation = access.request->operation();
     operation.permissions = {permission, {}};
     const Question question{.operation = &operation,
@@ -222,11 +224,14 @@ Task<S3Result<ReplicaAnswer>> take_step(const BucketAccess* access, const Replic
         version.foreign.clear_changed();
         version.foreign.clear_recovered_ms();
     }
+    CO_TRY(complete_from_site(*access, *asked, &version));
     const proto::Part& part = asked->part();
     if (part.size() > 0 && part.md5().size() != 16) {  // nothing else ties them to the signature
         co_return refuse(ErrorCode::kInvalidDigest, "The message lacks the MD5 of its bytes.");
     }
-    const ForeignBody bytes{body, part.size(), part.md5(), part.checksum()};
+    ForeignBody bytes{body, part.size(), part.md5(), part.checksum()};
+    bytes.seal = asked->sealed().seal();
+    bytes.sealed_md5 = asked->sealed().md5();
     if (asked->step() == ReplicaRequest::FOLLOW) {
         auto taken = co_await intake.follow(std::move(version));
         co_return answer_of(std::move(taken));
