@@ -20,6 +20,7 @@ hamster_room(admin
         ops/feed/target_status.cc ops/feed/webhooks.cc
         wording/records.cc wording/restores.cc wording/sentence.cc
         ops/site/site_versions.cc
+        ops/site/site_rules.cc ops/site/site_status.cc ops/site/site_verdict.cc ops/site/sites.cc
         ops/transfer/link_status.cc ops/transfer/remotes.cc ops/transfer/replication.cc
         ops/transfer/replica_consent.cc ops/transfer/import_report.cc ops/transfer/link_comparison.cc
         ops/metrics.cc metrics/activity.cc metrics/disk_trend.cc metrics/history.cc metrics/recorder.cc

@@ -30,6 +30,7 @@
 #include "admin/ops/rotation.h"
 #include "admin/ops/settings.h"
 #include "admin/ops/site/site_versions.h"
+#include "admin/ops/site/sites.h"
 #include "admin/ops/status.h"
 #include "admin/ops/transfer/import_iam.h"
 #include "admin/ops/transfer/imports.h"
@@ -317,6 +318,21 @@ const Operation kOperations[] = {
         "List what this second site lets happen in its buckets without asking"),
     row("AllowAtSite", "POST /v1/site/allow", "admin:AllowAtSite", kCluster, kChanges | kAfterStart,
         allow_at_site, "Set what this second site lets happen in a bucket without asking"),
+    // Sites
+    row("GetSite", "GET /v1/site", "admin:GetSite", kCluster, kReads | kAfterStart, get_site,
+        "Show both sites, and whether the second can take over"),
+    row("PairSite", "POST /v1/site/pair", "admin:PairSite", kCluster, kChanges | kAfterStart,
+        pair_site, "Become a first site and get a token, or become a second site by one"),
+    row("SetSite", "POST /v1/site/set", "admin:SetSite", kCluster, kChanges | kAfterStart, set_site,
+        "Change the address of the second site, its CA or its rate"),
+    row("UnpairSite", "POST /v1/site/unpair", "admin:UnpairSite", kCluster, kChanges | kAfterStart,
+        unpair_site, "End the pairing. Nothing is deleted"),
+    row("PromoteSite", "POST /v1/site/promote", "admin:PromoteSite", kCluster,
+        kChanges | kAfterStart, promote_site, "Say what has not arrived, and take writes here"),
+    row("HandOverSite", "POST /v1/site/hand-over", "admin:HandOverSite", kCluster,
+        kChanges | kAfterStart, hand_over_site, "Stop writes, so that a promotion loses nothing"),
+    row("LeaveOutOfSite", "POST /v1/site/leave-out", "admin:LeaveOutOfSite", kCluster,
+        kChanges | kAfterStart, leave_out_of_site, "Keep a bucket from the second site, or not"),
 
     // Replication
     row("ListRemotes", "GET /v1/remotes", "admin:ListRemotes", kCluster, kReads | kAfterStart,

@@ -69,6 +69,11 @@ std::unexpected<Fault> refuse_gifts(const access::AdminActions& gifts) {
 
 }  // namespace
 
+bool has_all_admin_actions(const s3::Identity* by) {
+    return is_root_or_socket(by) ||
+           owned_by(s3::rights_of(*by)).count() == access::admin_actions().size();
+}
+
 Outcome<> check_giving(const meta::View& view, const s3::Identity* by,
                        const proto::Command& command) {
     TRY(check_known_everywhere(view, command.change_access().put().attached()));

@@ -16,6 +16,9 @@ inline bool is_root_or_socket(const s3::Identity* by) {
     return by == nullptr || (by->rights == nullptr && by->is_root());
 }
 
+// Without a condition. One of them leads to the secret of the cluster, and so to everything.
+bool has_all_admin_actions(const s3::Identity* by);
+
 // AccessDenied, naming an action that `by` lacks. ServiceUnavailable for everybody, if the command
 // names a built-in policy that some node does not know yet.
 Outcome<> check_giving(const meta::View& view, const s3::Identity* by,

@@ -41,6 +41,12 @@ Front::Front(runtime::World* world, objects::Service* objects, const s3::Setting
     context_.is_of_console = site != nullptr;
 }
 
+void Front::answer_sites(transfer::Context transfers) {
+    transfers.world = world_;
+    site_desk_ = std::make_unique<transfer::SiteDesk>(std::move(transfers));
+    context_.site = site_desk_.get();
+}
+
 Task<Result<void>> Front::open(std::string address, runtime::TlsServer* tls) {
     auto opened = co_await runtime::run_on(world_->executor, open_here(std::move(address), tls));
     co_return opened;

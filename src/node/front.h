@@ -15,6 +15,7 @@
 #include "runtime/world.h"
 #include "s3/front/context.h"
 #include "s3/front/server.h"
+#include "transfer/site/desk.h"
 
 namespace hamster::node {
 
@@ -29,6 +30,8 @@ class Front {
 
     // Before open(). `sink` outlives the front.
     void audit_to(s3::AuditSink* sink) { context_.audit = sink; }
+    // The same. It answers a first site with the parts of `transfers`.
+    void answer_sites(transfer::Context transfers);
     // The same.
     void mend_with(reconcile::LostBytes* lost_bytes) { context_.lost_bytes = lost_bytes; }
 
@@ -50,6 +53,7 @@ class Front {
     s3::Context context_;
     admin::Credentials credentials_;
     iam::Service iam_;
+    std::unique_ptr<transfer::SiteDesk> site_desk_;
     std::unique_ptr<console::Door> door_;
     s3::Server server_;
     std::unique_ptr<runtime::Listener> listener_;

@@ -586,6 +586,7 @@ std::unique_ptr<Front> NodeImpl::make_front(runtime::World* world, const s3::Ser
                                          ring_.get(), checks_.get(), root_.pairs(), group_.get(),
                                          identities_.get(), options_.fetch, server, site);
     front->audit_to(feed_->audit_sink());
+    if (site == nullptr) front->answer_sites(transfers_->context_for_admin());
     front->mend_with(reconciler_->lost_bytes());
     return front;
 }

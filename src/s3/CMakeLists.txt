@@ -19,6 +19,7 @@ hamster_room(s3
         ops/sharing_errors.cc
         ops/foreign/intake.cc ops/foreign/judging.cc ops/foreign/replicas.cc
         ops/foreign/publishing_tags.cc ops/foreign/site_replicas.cc
+        ops/foreign/site_messages.cc
         ops/bucket/bucket_cors.cc ops/bucket/bucket_encryption.cc ops/bucket/bucket_lifecycle.cc
         ops/bucket/bucket_notification.cc ops/bucket/bucket_replication.cc
         ops/bucket/replication_xml.cc

@@ -14,6 +14,10 @@ hamster_room(transfer
         import/bucket_settings.cc import/foreign_policy.cc import/minio_iam_file.cc
         import/minio_iam_plan.cc import/source_settings.cc
 
+        # sites: the pairing
+        site/desk.cc site/envelope.cc site/errands.cc site/line.cc site/pairing.cc site/site_jobs.cc
+        site/speaker.cc site/standing.cc site/token.cc
+
         # replication: the sender
         replication/destination.cc replication/link_connection.cc replication/link_queue.cc
         replication/link_sender.cc replication/link_settlement.cc replication/links.cc
@@ -31,6 +35,7 @@ hamster_room(transfer
 hamster_test(transfer
     SOURCES
         import/imports_test.cc throttle_test.cc
+        site/sealing_test.cc
         # import: the job
         import/comparison_test.cc seen_version_test.cc
 
@@ -48,3 +53,4 @@ hamster_test(transfer
 
     DEPS hamster_reconcile)
 hamster_fuzz(minio_iam SOURCE import/minio_iam_file_fuzz.cc DEPS hamster_transfer)
+hamster_fuzz(site_sealing SOURCE site/sealing_fuzz.cc DEPS hamster_transfer)

@@ -24,6 +24,17 @@ Result<std::string> open_remote_secret(const Context& context, const proto::Remo
                                  base::as_bytes(sealed_for));
 }
 
+const char* advice_on_tls(std::string_view url, std::string_view failure) {
+    if (failure.contains("issuer certificate") || failure.contains("self-signed certificate")) {
+        return ". If it has a CA of its own, give that one (-ca)";
+    }
+    if (failure.contains("wrong version number")) return ". It may not speak TLS: try http://";
+    // A server that hangs up before it has read the whole request resets the connection.
+    const bool has_hung_up = failure.contains("without an answer") || failure.contains("reset by");
+    const bool may_be_tls = url.starts_with("http:") && has_hung_up;
+    return may_be_tls ? ". It may speak only TLS: try https://" : "";
+}
+
 Result<std::string> remote_url(std::string_view typed) {
     if (typed.contains('@')) {
         return fail(Code::kInvalid, "the URL must not hold keys. Give them apart from it");

@@ -17,6 +17,9 @@ Result<void> check_session_token(std::string_view token);
 void seal_remote_secret(const Context& context, std::string_view secret_key, proto::Remote* remote);
 Result<std::string> open_remote_secret(const Context& context, const proto::Remote& remote);
 
+// What to append to these words of OpenSSL or of the HTTP client. It may be empty.
+const char* advice_on_tls(std::string_view url, std::string_view failure);
+
 // The address as a Remote keeps it. kInvalid says what is wrong, and does not quote a password.
 Result<std::string> remote_url(std::string_view typed);
 // For the loop of `context`. It can be aborted, and never connects to a link-local address unless

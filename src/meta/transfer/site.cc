@@ -25,7 +25,9 @@ constexpr std::string_view kFormerPolicy =
 constexpr std::size_t kMaxBucketNameBytes = 63;
 
 Answer malformed() { return refuse(Answer::INVALID_REQUEST, "malformed change of the site"); }
-Answer outdated() { return refuse(Answer::SETTING_CHANGED, "the site has just changed"); }
+Answer outdated() {
+    return refuse(Answer::SETTING_CHANGED, "the site has just changed: try again");
+}
 
 bool is_id(const std::string& bytes) {
     const auto id = UserId::from_bytes(bytes);
@@ -134,7 +136,7 @@ Answered follow(Txn& txn, Site& site, const ChangeSite& command) {
 
 Answered promote(Txn& txn, Site& site, const ChangeSite& command) {
     TRY_ASSIGN(const proto::SiteNews news, load_site_news(txn));
-    if (news.turn() != command.turn()) return outdated();
+    if (command.turn() != 0 && news.turn() != command.turn()) return outdated();
     TRY(end_pairing(txn, site));
     // Older ones too: the other site may go back to one of them.
     for (Site::Former& former : *site.mutable_former()) {

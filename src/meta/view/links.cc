@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "meta/schema/level.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/replication.h"
 #include "meta/schema/site.h"
@@ -45,6 +46,14 @@ Result<std::vector<proto::Link>> all_links(const View& view) {
 
 Result<std::optional<proto::Link>> link_numbered(const View& view, std::uint64_t number) {
     return load<proto::Link>(view.rows(), link_row(number));
+}
+
+bool is_in_doubt(const View& view, const proto::Link& link) {
+    if (link.doubts() > link.doubts_cleared()) return true;
+    const proto::Recoveries recoveries = view.recoveries().value_or(proto::Recoveries());
+    return !recoveries.all().empty() &&
+           view.level().value_or(proto::Level()).level() >= kHasSitesFrom &&
+           std::max(link.created_ms(), link.verified_ms()) <= recoveries.all().rbegin()->state_ms();
 }
 
 VersionId OwedEntry::id() const {

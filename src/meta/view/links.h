@@ -19,6 +19,8 @@ Result<std::optional<proto::Remote>> remote_named(const View& view, std::string_
 // Of all buckets, oldest first.
 Result<std::vector<proto::Link>> all_links(const View& view);
 Result<std::optional<proto::Link>> link_numbered(const View& view, std::uint64_t number);
+// Since its last whole comparison, something has happened here that cannot follow.
+bool is_in_doubt(const View& view, const proto::Link& link);
 
 struct OwedEntry {
     std::string key;

@@ -50,7 +50,7 @@ constexpr std::string_view kOfOperator = R"(
     "admin:ClearQuota", "admin:ListMasterKeys", "admin:CreateMasterKey", "admin:RotateMasterKey",
     "admin:ListWebhooks", "admin:TestWebhook", "admin:ListRemotes", "admin:GetReplication",
     "admin:RotateCa", "admin:GetRotation", "admin:GetAuditExport", "admin:ListJobs",
-    "admin:GetReport")";
+    "admin:GetReport", "admin:GetSite")";
 constexpr std::string_view kOfAuditor = R"(
     "admin:Get*", "admin:List*", "admin:CanStopNode", "admin:TestPolicies",
     "admin:ReadEvents", "admin:SearchAudit",

@@ -23,6 +23,7 @@
 #include "s3/ops/bucket/public_access.h"
 #include "s3/ops/bucket/unset_setting.h"
 #include "s3/ops/foreign/replicas.h"
+#include "s3/ops/foreign/site_messages.h"
 #include "s3/ops/listing/list_buckets.h"
 #include "s3/ops/listing/list_multipart_uploads.h"
 #include "s3/ops/listing/list_object_versions.h"
@@ -270,6 +271,8 @@ constexpr auto kRows = std::to_array<Operation>({
      needs("s3:ListenNotification"), kNoKeys, Work::kControl, events::listen},
 
     // Between two Hamsters. Their handlers ask for each key, and for markers and tags.
+    {"PostSiteMessage", service("POST", "hamster-site", ""), needs("s3:ReplicateObject"), kNoKeys,
+     Work::kControl, ops::post_site_message, kTakesBody},
     {"GetReplicaGreeting", bucket("GET", "replica", " max-keys "), needs("s3:ReplicateObject"),
      kNoKeys, Work::kControl, ops::get_replica_greeting},
     {"PutReplica", object("POST", "replica"), needs("s3:ReplicateObject"), kNoKeys, Work::kWrite,

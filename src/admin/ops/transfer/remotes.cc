@@ -140,18 +140,6 @@ Task<Result<RemoteDraft>> draft_remote(TransferCall* node, const RemoteRequest* 
     co_return draft;
 }
 
-// For the words of OpenSSL and of the HTTP client.
-const char* advice_on_tls(std::string_view url, std::string_view failure) {
-    if (failure.contains("issuer certificate") || failure.contains("self-signed certificate")) {
-        return ". If it has a CA of its own, give that one (-ca)";
-    }
-    if (failure.contains("wrong version number")) return ". It may not speak TLS: try http://";
-    // A server that hangs up before it has read the whole request resets the connection.
-    const bool has_hung_up = failure.contains("without an answer") || failure.contains("reset by");
-    const bool may_be_tls = url.starts_with("http:") && has_hung_up;
-    return may_be_tls ? ". It may speak only TLS: try https://" : "";
-}
-
 // Empty if all is well. A key pair that may not list buckets is a good one.
 Task<std::string> warning_about_remote(const transfer::Context* context, proto::Remote remote) {
     const auto client = transfer::client_for(*context, remote);
@@ -163,7 +151,7 @@ Task<std::string> warning_about_remote(const transfer::Context* context, proto::
     }
     if (answer || answer.error().code == "AccessDenied") co_return std::string();
     const std::string text = base::as_valid_utf8(answer.error().text());
-    co_return text + advice_on_tls(remote.url(), text);
+    co_return text + transfer::advice_on_tls(remote.url(), text);
 }
 
 Task<Result<SavedRemote>> save_remote(TransferCall* node, RemoteRequest request, bool is_new) {
@@ -216,6 +204,11 @@ Result<proto::Remote> find_remote(const meta::View& view, std::string_view name)
     if (remote) return std::move(*remote);
     return fail(Code::kNotFound,
                 fmt::format("there is no remote {}: see `hamster remote list`", name));
+}
+
+Result<void> set_remote_address(const RemoteRequest& request, proto::Remote* remote) {
+    TRY(draft_remote_url(request, remote));
+    return draft_remote_form(request, remote);
 }
 
 Task<Result<RemoteList>> list_remotes(TransferCall* node, Nothing /*request*/) {

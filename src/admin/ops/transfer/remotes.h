@@ -80,6 +80,9 @@ struct RemoteRequest {
             {"session_token", &session_token, kSecret, R"("session_token" is a text)"}};
     }
 };
+// All of the request but its name and its key pair. kInvalid.
+Result<void> set_remote_address(const RemoteRequest& request, proto::Remote* remote);
+
 struct SavedRemote {
     std::string name{};
     std::string shown_url{};

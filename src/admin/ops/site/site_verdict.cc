@@ -1,0 +1,269 @@
+#include "admin/ops/site/site_verdict.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <span>
+
+#include "base/encoding.h"
+#include "base/letters.h"
+#include "base/units.h"
+
+namespace hamster::admin {
+
+namespace site_verdict {
+namespace {
+
+using base::count_text;
+using proto::Site;
+using transfer::SiteStanding;
+using Texts = std::vector<std::string>;
+
+constexpr std::uint64_t kSilentAfterSeconds = 60;  // four times Options::note_site_every_ms
+
+std::uint64_t seconds_since(std::uint64_t then_ms, std::uint64_t now_ms) {
+    return (now_ms - std::min(then_ms, now_ms)) / 1000;
+}
+
+// The other site may have sent any bytes.
+std::string plain(std::string_view text) {
+    constexpr std::size_t kMostBytes = 1024;
+    std::string out = base::as_valid_utf8(text.substr(0, kMostBytes));
+    std::ranges::replace_if(out, [](unsigned char c) { return c < ' ' || c == 0x7F; }, ' ');
+    return out;
+}
+
+Texts plain(const google::protobuf::RepeatedPtrField<std::string>& texts) {
+    Texts out;
+    for (const std::string& text : texts) out.push_back(plain(text));
+    return out;
+}
+
+std::string some_of(const Texts& names, std::uint64_t all) {
+    const std::size_t shown = std::min<std::size_t>(names.size(), 5);
+    return fmt::format("{}{}", fmt::join(std::span(names).first(shown), ", "),
+                       all > shown ? fmt::format(" and {} more", all - shown) : "");
+}
+
+std::string name_of(Site::Role role) { return base::lower_case(Site::Role_Name(role)); }
+
+void show_contact(const SiteStanding& here, std::uint64_t now_ms, SiteStatus* status) {
+    const proto::SiteNews& news = here.news;
+    const proto::SiteBacklog& first = here.report.first();
+    status->silent_seconds =
+        seconds_since(std::max(news.heard_ms(), here.site.paired_ms()), now_ms);
+    status->is_silent = status->silent_seconds > kSilentAfterSeconds;
+    status->error = plain(news.error().empty() ? first.link_error() : news.error());
+    status->failing_seconds = news.error().empty() ? first.link_failing_ms() / 1000
+                                                   : seconds_since(news.failing_since_ms(), now_ms);
+    if (news.heard_ms() == 0) return;
+    status->last_heard = base::iso8601(news.heard_ms());
+    const Site::Role of_second = here.report.is_ended() ? Site::ALONE : Site::SECOND;
+    const Site::Role peer = meta::is_second_site(here.site) ? first.role() : of_second;
+    status->peer_role = name_of(peer);
+    status->ended = peer == Site::ALONE;
+}
+
+void show_counts(const proto::SiteReport& report, SiteStatus* status) {
+    const proto::SiteBacklog& first = report.first();
+    status->buckets = first.buckets();
+    status->owed = first.owed();
+    status->owed_bytes = first.owed_bytes();
+    status->failed = first.failed();
+    status->skipped = first.skipped();
+    status->lag_seconds = first.lag_ms() / 1000;
+    status->is_sweeping = !transfer::knows_what_is_owed(report);
+    status->is_comparing = !transfer::has_description_followed(report);
+    status->unversioned = first.unversioned_buckets();
+    status->unversioned_names = plain(first.unversioned());
+    status->left_out = plain(first.left_out());
+    status->waiting = report.second().waiting();
+    status->refused = report.second().refused();
+    status->conflicts = report.second().conflicts();
+    status->conflict_texts = plain(report.second().conflict_texts());
+    status->only_here = report.second().only_here();
+}
+
+void add_contact(const SiteStanding& here, const SiteStatus& status, Texts* out) {
+    const bool is_second = meta::is_second_site(here.site);
+    const std::string_view other = is_second ? "first" : "second";
+    if (status.ended) {
+        return out->push_back(fmt::format(
+            "The {} site has ended the pairing. Pair them again, or run `hamster site {}` here.",
+            other, is_second || status.read_only ? "promote" : "unpair"));
+    }
+    if (!status.last_heard) {
+        out->push_back(fmt::format("The {} site has not been heard yet.{}", other,
+                                   is_second ? " `hamster site status` there says why." : ""));
+    } else if (status.is_silent) {
+        out->push_back(fmt::format("The {} site has been silent for {}.", other,
+                                   base::duration_text(status.silent_seconds)));
+    }
+    if (!status.error.empty()) {
+        out->push_back(
+            fmt::format("Last error: {}{}", status.error, status.error.ends_with('.') ? "" : "."));
+    }
+}
+
+// These end by themselves.
+void add_delays(const SiteStatus& status, Texts* out) {
+    if (!status.last_heard) return;
+    if (status.owed > 0) {
+        out->push_back(fmt::format("Not arrived: {}, {}.", count_text(status.owed, "version"),
+                                   base::bytes_text(status.owed_bytes)));
+    }
+    if (status.is_sweeping) {
+        out->emplace_back("Not all buckets are checked yet, so more versions may be missing.");
+    }
+    if (status.is_comparing) out->emplace_back("Not all settings and users have followed yet.");
+}
+
+// These need an operator.
+void add_faults(const SiteStatus& status, const proto::SiteBacklog& first, Texts* out) {
+    if (status.failed > 0) {
+        out->push_back(
+            fmt::format("{} cannot be copied: see `hamster replication status` at the first site.",
+                        count_text(status.failed, "version")));
+    }
+    if (status.unversioned > 0) {
+        out->push_back(fmt::format(
+            "Buckets without versioning are not copied: {}. At the first site, turn versioning on, "
+            "or run `hamster site leave-out BUCKET`.",
+            some_of(status.unversioned_names, status.unversioned)));
+    }
+    if (status.waiting > 0) {
+        out->push_back(
+            fmt::format("Waiting for consent: {}. See `hamster site consent` at the second site.",
+                        count_text(status.waiting, "change")));
+    }
+    if (status.conflicts > 0) {
+        out->push_back(fmt::format("The second site has {}: see `hamster site consent` there.",
+                                   count_text(status.conflicts, "conflict")));
+    }
+    if (first.differences() > 0) {
+        out->push_back(fmt::format("`hamster site verify` at the first site has found {}.",
+                                   count_text(first.differences(), "difference")));
+    }
+    if (first.doubted_buckets() > 0) {
+        out->push_back(fmt::format(
+            "In {}, the second site may serve versions that the first has deleted or forgotten. "
+            "Run `hamster site verify` at the first site.",
+            count_text(first.doubted_buckets(), "bucket")));
+    }
+}
+
+// These are no faults, and are never left unsaid.
+void add_notes(const SiteStatus& status, Texts* out) {
+    if (!status.left_out.empty()) {
+        out->push_back(
+            fmt::format("Left out: {}.", some_of(status.left_out, status.left_out.size())));
+    }
+    if (status.skipped > 0) {
+        out->push_back(fmt::format("Skipped so far: {}.", count_text(status.skipped, "version")));
+    }
+    if (status.refused > 0) {
+        out->push_back(
+            fmt::format("The second site has refused {}.", count_text(status.refused, "change")));
+    }
+    if (status.only_here > 0 && status.owed == 0 && !status.is_sweeping) {
+        out->push_back(fmt::format("The second site keeps {} that the first lacks.",
+                                   count_text(status.only_here, "version")));
+    }
+}
+
+ReportVerdict verdict_of(const SiteStanding& here, const SiteStatus& status, bool is_only_late) {
+    const Site::Role first = here.report.first().role();
+    if (status.nothing_missing) {
+        Texts text{"Nothing is missing. Run `hamster site promote` at the second site."};
+        add_notes(status, &text);
+        return {"ok", "Handed over", fmt::to_string(fmt::join(text, " "))};
+    }
+    if (status.ready) {
+        Texts text{"The second site can take over."};
+        add_notes(status, &text);
+        return {"ok", "Ready", fmt::to_string(fmt::join(text, " "))};
+    }
+    if (first == Site::TAKING_BACK) {
+        return {"warning", "Taking the hand-over back",
+                "If the second site is lost, run `hamster site promote` at the first."};
+    }
+    if (first == Site::HANDING_OVER || first == Site::HANDED_OVER) {
+        return {
+            "warning", "Handing over",
+            "Clients can only read. `hamster site hand-over -off` at the first site ends that."};
+    }
+    if (is_only_late) return {"info", "Catching up", ""};
+    return {status.ended || status.is_silent ? "danger" : "warning", "Not ready", ""};
+}
+
+void judge_pairing(const SiteStanding& here, std::uint64_t now_ms, SiteStatus* status) {
+    show_contact(here, now_ms, status);
+    show_counts(here.report, status);
+    add_contact(here, *status, &status->reasons);
+    add_faults(*status, here.report.first(), &status->reasons);
+    const bool is_only_late = status->reasons.empty();
+    add_delays(*status, &status->reasons);
+    const Site::Role first = here.report.first().role();
+    const bool is_told =
+        meta::is_second_site(here.site) || here.report.told_role() == Site::HANDED_OVER;
+    status->nothing_missing = first == Site::HANDED_OVER && is_told && !status->ended &&
+                              transfer::has_all_arrived(here.report);
+    if (status->reasons.empty() && first != Site::FIRST && !status->nothing_missing) {
+        status->reasons.emplace_back("The first site waits for the answer of the second.");
+    }
+    status->ready = status->reasons.empty();
+    status->verdict = verdict_of(here, *status, is_only_late);
+}
+
+}  // namespace
+}  // namespace site_verdict
+
+SiteStatus judge_sites(const transfer::SiteStanding& here, std::uint64_t now_ms) {
+    const proto::Site& site = here.site;
+    SiteStatus status{.role = site_verdict::name_of(site.role()),
+                      .read_only = meta::is_second_site(site) || meta::has_stepped_down(site),
+                      .generation = site.generation(),
+                      .peer_cluster = base::hex_encode(base::as_bytes(site.peer())),
+                      .left_out = site_verdict::plain(site.left_out())};
+    if (site.role() == proto::Site::ALONE) {
+        status.reasons = {"There is no second site: `hamster site pair URL` makes one."};
+        status.verdict = {"neutral", "Not paired", ""};
+    } else if (site.role() == proto::Site::REPLACED) {
+        status.peer_role = "first";
+        status.last_heard = base::iso8601(site.role_ms());
+        status.reasons = {
+            "The other site was promoted. To make this one its second site, run `hamster site pair "
+            "URL` there, and `hamster site pair -token TOKEN` here."};
+        status.verdict = {"danger", "Replaced",
+                          "Clients can only read here. If the other site is lost, `hamster site "
+                          "promote` lets them write again."};
+    } else {
+        site_verdict::judge_pairing(here, now_ms, &status);
+    }
+    return status;
+}
+
+std::vector<std::string> missing_at_promotion(const transfer::SiteStanding& here,
+                                              std::uint64_t now_ms) {
+    if (!meta::is_second_site(here.site)) {
+        return {"What clients have written at the other site is missing here.",
+                "This ends the pairing. If the other site is promoted too, both take writes."};
+    }
+    const SiteStatus status = judge_sites(here, now_ms);
+    if (!status.last_heard) return {"The first site was never heard: anything may be missing."};
+    std::vector<std::string> missing;
+    if (!status.nothing_missing) {
+        missing.push_back(fmt::format(
+            "The first site was last heard at {}, {} ago. What was written or changed there since "
+            "then may be missing.",
+            *status.last_heard, base::duration_text(status.silent_seconds)));
+    }
+    site_verdict::add_delays(status, &missing);
+    site_verdict::add_faults(status, here.report.first(), &missing);
+    if (status.waiting > 0) missing.emplace_back("Consent can be given only before the promotion.");
+    site_verdict::add_notes(status, &missing);
+    return missing;
+}
+
+}  // namespace hamster::admin

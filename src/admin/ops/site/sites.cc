@@ -1,0 +1,323 @@
+#include "admin/ops/site/sites.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <utility>
+
+#include "admin/ops/metadata_calls.h"
+#include "admin/ops/site/site_rules.h"
+#include "admin/ops/site/site_verdict.h"
+#include "admin/ops/transfer/remotes.h"
+#include "iam/giving.h"
+#include "iam/keys.h"
+#include "meta/replica/sealed_proposal.h"
+#include "meta/schema/level.h"
+#include "transfer/jobs.h"
+#include "transfer/remotes.h"
+#include "transfer/site/errands.h"
+#include "transfer/site/pairing.h"
+
+namespace hamster::admin {
+
+using runtime::Task;
+
+namespace site_ops {
+namespace {
+
+using proto::ChangeSite;
+using proto::Site;
+using transfer::site_step;
+using transfer::SiteStanding;
+
+const transfer::Context* context_of(const TransferCall* node) {
+    return &node->transfers->context_for_admin();
+}
+
+Result<void> check_may_pair(Caller caller) {
+    if (iam::has_all_admin_actions(caller)) return {};
+    return fail(Code::kDenied,
+                "a pairing gives away all data and all secrets. It needs root, or admin:* and "
+                "admin:CreateJoinToken without a condition");
+}
+
+Task<Result<SiteStanding>> standing_of(TransferCall* node) {
+    auto here = co_await transfer::read_standing(context_of(node));
+    CO_TRY(here);
+    CO_TRY_ASSIGN(const proto::Level level, node->metadata->here().level());
+    if (level.level() >= meta::kHasSitesFrom) co_return here;
+    co_return fail(Code::kConflict,
+                   fmt::format("sites need level {}, and the cluster has level {}: upgrade all "
+                               "nodes, and see `hamster status`",
+                               meta::kHasSitesFrom, level.level()));
+}
+
+// Seals `secret_key` into the remote of the command, or into a key pair. The answer is that remote.
+Task<Result<proto::Remote>> commit_with_secret(TransferCall* node, proto::Command command,
+                                               std::string secret_key) {
+    std::function<proto::Command()> make = [context = context_of(node), &command, &secret_key] {
+        ChangeSite& change = *command.mutable_change_site();
+        if (change.has_remote()) {
+            transfer::seal_remote_secret(*context, secret_key, change.mutable_remote());
+        } else {
+            const iam::KeyMaker maker{context->keys, context->secrets};
+            *change.mutable_key() = maker.sealed(
+                {meta::pairing_key_id(change.pairing()), secret_key}, change.pairing());
+        }
+        return command;
+    };
+    auto proposed = co_await meta::propose_sealed(node->changes(), std::move(make));
+    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    if (answer.status() != proto::Answer::OK) co_return fail(Code::kConflict, answer.detail());
+    co_return command.change_site().remote();
+}
+
+// `peer`: empty if the second site cannot have the token yet.
+Task<PairedSite> try_remote(TransferCall* node, proto::Remote remote, std::string peer) {
+    PairedSite paired{.role = "first", .shown_url = remote.url()};
+    const auto answer = co_await transfer::ask_second_site(context_of(node), remote, peer);
+    if (!answer && (answer.error().code != Code::kDenied || !peer.empty())) {
+        paired.warning = answer.error().context;
+    } else if (remote.url().starts_with("http:")) {
+        paired.warning = "without https, objects can be read on their way. Secrets cannot";
+    }
+    co_return paired;
+}
+
+// `command` begins a pairing, in which this site has `generation`.
+Task<Result<PairedSite>> lead(TransferCall* node, proto::Command command, proto::Remote remote,
+                              std::uint64_t generation) {
+    const transfer::Context& context = *context_of(node);
+    transfer::SiteToken token{
+        .cluster = context.cluster, .generation = generation, .secret = context.keys->key()};
+    context.keys->fill(token.pairing.raw);
+    remote.set_name(std::string(meta::kSiteRemote));
+    remote.set_access_key_id(meta::pairing_key_id(token.pairing.view()));
+    command.mutable_change_site()->set_pairing(std::string(token.pairing.view()));
+    *command.mutable_change_site()->mutable_remote() = std::move(remote);
+    auto sealed = co_await commit_with_secret(node, std::move(command), token.secret_key());
+    CO_TRY(sealed);
+    PairedSite paired = co_await try_remote(node, std::move(*sealed), "");
+    paired.token = transfer::write_site_token(token);
+    co_return paired;
+}
+
+// Empty: there is none.
+proto::Remote remote_of(const TransferCall* node) {
+    return transfer::second_site_remote(node->metadata->here()).value_or(proto::Remote());
+}
+
+// Empty if the second site was told, or has never answered.
+Task<std::string> farewell_warning(TransferCall* node, SiteStanding before, proto::Remote remote) {
+    if (!meta::is_first_site(before.site) || before.site.peer().empty()) co_return std::string();
+    const auto told =
+        co_await transfer::say_farewell(context_of(node), std::move(before), std::move(remote));
+    co_return told ? "" : "the second site could not be told: " + told.error().context;
+}
+
+Task<Result<PairedSite>> pair_as_first(TransferCall* node, SiteStanding here,
+                                       PairSiteRequest request) {
+    const Site& site = here.site;
+    if (site.role() != Site::ALONE && site.role() != Site::FIRST) co_return refuse_in_role(site);
+    const proto::Remote old = remote_of(node);
+    proto::Remote remote;
+    CO_TRY(set_remote_address(
+        {.url = request.url,
+         .ca = request.ca,
+         .bytes_per_second = request.bytes_per_second.value_or(old.bytes_per_s()),
+         .caller = request.caller},
+        &remote));
+    if (request.ca.empty() && remote.url() == old.url()) remote.set_ca(old.ca());
+    if (!site.peer().empty()) {
+        // A new token would stop a pairing that works, or forget one that was promoted.
+        const auto answer = co_await transfer::ask_second_site(context_of(node), old, site.peer());
+        if (answer && answer->result() != proto::SiteAnswer::ENDED) {
+            co_return fail(Code::kConflict,
+                           "there is a second site, and it answers: see `hamster site status`. "
+                           "`hamster site set` changes its address, and `hamster site unpair` "
+                           "makes room for another one");
+        }
+    }
+    auto paired = co_await lead(node, site_step(site, ChangeSite::LEAD), std::move(remote),
+                                site.generation());
+    co_return paired;
+}
+
+Task<Result<PairedSite>> pair_as_second(TransferCall* node, SiteStanding here,
+                                        PairSiteRequest request) {
+    CO_TRY_ASSIGN(const transfer::SiteToken token, transfer::read_site_token(request.token));
+    PairedSite paired{.role = "second"};
+    if (meta::is_user_of_first_site(here.site, token.pairing.view())) co_return paired;
+    CO_TRY(judge_site_token(here.site, context_of(node)->cluster, token, request.force));
+    proto::Command command = site_step(here.site, ChangeSite::FOLLOW);
+    command.mutable_change_site()->set_pairing(std::string(token.pairing.view()));
+    command.mutable_change_site()->set_peer(std::string(token.cluster.view()));
+    command.mutable_change_site()->set_generation(token.generation);
+    const auto done = co_await commit_with_secret(node, std::move(command), token.secret_key());
+    CO_TRY(done);
+    co_return paired;
+}
+
+// `next` has no URL if no pairing is to begin. Only a promise that nothing is missing depends on
+// the last report: a first site that keeps talking cannot hold up any other promotion.
+Task<Result<PairedSite>> promote(TransferCall* node, SiteStanding here, proto::Remote next,
+                                 bool is_promise) {
+    proto::Remote old = remote_of(node);
+    proto::Command command = site_step(here.site, ChangeSite::PROMOTE);
+    if (is_promise) command.mutable_change_site()->set_turn(here.news.turn());
+    Result<PairedSite> paired = PairedSite{.role = "alone"};
+    if (next.url().empty()) {
+        const auto done = co_await commit(node, std::move(command));
+        CO_TRY(done);
+    } else {
+        paired =
+            co_await lead(node, std::move(command), std::move(next), here.site.generation() + 1);
+        CO_TRY(paired);
+    }
+    std::string warning = co_await farewell_warning(node, std::move(here), std::move(old));
+    if (!warning.empty()) paired->warning = std::move(warning);
+    co_return paired;
+}
+
+Task<Result<PromotedSite>> try_promotion(TransferCall* node, proto::Remote next, bool is_agreed,
+                                         bool may_promise) {
+    auto here = co_await standing_of(node);
+    CO_TRY(here);
+    const bool is_second = meta::is_second_site(here->site);
+    if (!is_second && !meta::has_stepped_down(here->site)) co_return refuse_in_role(here->site);
+    const std::uint64_t now_ms = node->metadata->stamp_now();
+    PromotedSite answer{
+        .nothing_missing = may_promise && is_second && judge_sites(*here, now_ms).nothing_missing,
+        .missing = missing_at_promotion(*here, now_ms)};
+    if (!answer.nothing_missing && !is_agreed) {
+        node->waive_record();
+        co_return answer;
+    }
+    auto promoted =
+        co_await promote(node, std::move(*here), std::move(next), answer.nothing_missing);
+    CO_TRY_ASSIGN(answer.paired, promoted);
+    answer.done = true;
+    co_return answer;
+}
+
+// Clients would wait for what does not end by itself.
+Result<void> judge_hand_over(const SiteStanding& here, std::uint64_t now_ms) {
+    const SiteStatus status = judge_sites(here, now_ms);
+    if (status.last_heard && !status.ended && !status.is_silent && status.unversioned == 0 &&
+        status.conflicts == 0 && here.report.first().differences() == 0) {
+        return {};
+    }
+    return fail(Code::kConflict, fmt::format("the second site cannot take over. {}",
+                                             fmt::join(status.reasons, " ")));
+}
+
+}  // namespace
+}  // namespace site_ops
+
+Task<Result<PairedSite>> pair_site(TransferCall* node, PairSiteRequest request) {
+    CO_TRY(site_ops::check_may_pair(request.caller));
+    const bool leads = request.token.empty();
+    if (leads ? request.url.empty() || request.force
+              : !request.url.empty() || !request.ca.empty() || request.bytes_per_second) {
+        co_return fail(Code::kInvalid,
+                       "the first site takes the URL of the second, with a CA and a rate if need "
+                       "be. The second site takes the token, with -force if need be");
+    }
+    auto here = co_await site_ops::standing_of(node);
+    CO_TRY(here);
+    const auto pair = leads ? site_ops::pair_as_first : site_ops::pair_as_second;
+    auto paired = co_await pair(node, std::move(*here), std::move(request));
+    co_return paired;
+}
+
+Task<Result<PairedSite>> set_site(TransferCall* node, SetSiteRequest request) {
+    if (request.url || request.ca) {
+        CO_TRY(site_ops::check_may_pair(request.caller));
+    }
+    const auto here = co_await site_ops::standing_of(node);
+    CO_TRY(here);
+    if (!meta::is_first_site(here->site)) co_return refuse_in_role(here->site);
+    proto::Command command = transfer::site_step(here->site, proto::ChangeSite::SET_REMOTE);
+    proto::Remote& remote = *command.mutable_change_site()->mutable_remote();
+    CO_TRY_ASSIGN(remote, transfer::second_site_remote(node->metadata->here()));
+    CO_TRY_ASSIGN(std::string secret,
+                  transfer::open_remote_secret(*site_ops::context_of(node), remote));
+    CO_TRY(set_remote_address({.url = request.url,
+                               .secret_access_key = secret,
+                               .ca = request.ca,
+                               .bytes_per_second = request.bytes_per_second,
+                               .caller = request.caller},
+                              &remote));
+    auto sealed =
+        co_await site_ops::commit_with_secret(node, std::move(command), std::move(secret));
+    CO_TRY(sealed);
+    auto paired = co_await site_ops::try_remote(node, std::move(*sealed), here->site.peer());
+    co_return paired;
+}
+
+Task<Result<UnpairedSite>> unpair_site(TransferCall* node, Nothing /*request*/) {
+    auto here = co_await site_ops::standing_of(node);
+    CO_TRY(here);
+    if (here->site.role() != proto::Site::FIRST && !meta::is_second_site(here->site)) {
+        co_return refuse_in_role(here->site);
+    }
+    proto::Remote remote = site_ops::remote_of(node);
+    const auto done =
+        co_await commit(node, transfer::site_step(here->site, proto::ChangeSite::UNPAIR));
+    CO_TRY(done);
+    UnpairedSite answer;
+    answer.warning = co_await site_ops::farewell_warning(node, std::move(*here), std::move(remote));
+    co_return answer;
+}
+
+Task<Result<PromotedSite>> promote_site(TransferCall* node, PromoteSiteRequest request) {
+    proto::Remote next;
+    if (!request.url.empty() || !request.ca.empty()) {
+        CO_TRY(site_ops::check_may_pair(request.caller));
+        CO_TRY(set_remote_address({.url = request.url, .ca = request.ca, .caller = request.caller},
+                                  &next));
+    }
+    constexpr int kTries = 5;  // each report that comes between refuses one
+    for (int i = 1;; ++i) {
+        auto answer = co_await site_ops::try_promotion(node, next, request.agreed, i < kTries);
+        if (answer || answer.error().code != Code::kConflict || i == kTries) co_return answer;
+    }
+}
+
+Task<Result<Nothing>> hand_over_site(TransferCall* node, HandOverRequest request) {
+    const auto here = co_await site_ops::standing_of(node);
+    CO_TRY(here);
+    const proto::Site::Role role = here->site.role();
+    if (!meta::is_first_site(here->site) || (role == proto::Site::TAKING_BACK && !request.off)) {
+        co_return refuse_in_role(here->site);
+    }
+    const bool is_on = role == proto::Site::HANDING_OVER || role == proto::Site::HANDED_OVER;
+    if (is_on != request.off) co_return Nothing{};
+    if (!request.off) {
+        CO_TRY(site_ops::judge_hand_over(*here, node->metadata->stamp_now()));
+    }
+    const auto step =
+        request.off ? proto::ChangeSite::BEGIN_TAKE_BACK : proto::ChangeSite::BEGIN_HAND_OVER;
+    auto done = co_await commit(node, transfer::site_step(here->site, step));
+    co_return done;
+}
+
+Task<Result<Nothing>> leave_out_of_site(TransferCall* node, LeaveOutRequest request) {
+    const auto here = co_await site_ops::standing_of(node);
+    CO_TRY(here);
+    const proto::Site& site = here->site;
+    if (meta::is_second_site(site) || site.role() >= proto::Site::HANDED_OVER) {
+        co_return refuse_in_role(site);
+    }
+    CO_TRY_ASSIGN(const auto bucket, node->metadata->here().bucket(request.bucket));
+    if (!bucket && !meta::is_left_out(site, request.bucket)) {
+        co_return fail(Code::kNotFound, "there is no bucket " + request.bucket);
+    }
+    proto::Command command = transfer::site_step(
+        site, request.off ? proto::ChangeSite::TAKE_IN : proto::ChangeSite::LEAVE_OUT);
+    command.mutable_change_site()->set_bucket(request.bucket);
+    auto done = co_await commit(node, std::move(command));
+    co_return done;
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,33 @@
+#include "s3/ops/foreign/site_messages.h"
+
+#include <utility>
+
+#include "meta/view/site.h"
+
+namespace hamster::s3::ops {
+
+// No policy decides: the user of a former pairing may do nothing, but must hear that it has ended.
+runtime::Task<S3Result<Reply>> post_site_message(Context* context, const VerifiedRequest* request,
+                                                 RequestBody* body) {
+    // The authenticator has found the key here, and one command has made both.
+    const auto site = meta::site_of(context->metadata->here());
+    if (!site) co_return std::unexpected(from_error(site.error()));
+    std::string pairing(request->identity().user.view());
+    if (context->site == nullptr || !meta::is_user_of_any_pairing(*site, pairing) ||
+        request->identity().access_key_id != meta::pairing_key_id(pairing)) {
+        co_return refuse(ErrorCode::kAccessDenied, "Only a paired first site can send this.");
+    }
+    auto read = co_await read_all(body, kMaxSiteEnvelopeBytes);
+    CO_TRY_ASSIGN(std::string envelope, read);
+    auto answer = co_await context->site->answer(std::move(pairing), std::move(envelope));
+    if (!answer && answer.error().code == Code::kInvalid) {
+        co_return refuse(ErrorCode::kInvalidRequest, answer.error().context);
+    }
+    if (!answer) co_return std::unexpected(from_error(answer.error()));
+    Reply reply;
+    reply.header("Content-Type", kSiteContentType);
+    reply.body = std::move(*answer);
+    co_return reply;
+}
+
+}  // namespace hamster::s3::ops

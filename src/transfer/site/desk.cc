@@ -1,0 +1,107 @@
+#include "transfer/site/desk.h"
+
+#include <optional>
+
+#include "base/encoding.h"
+#include "transfer/site/envelope.h"
+#include "transfer/site/pairing.h"
+#include "transfer/site/standing.h"
+#include "transfer/site/telling.h"
+
+namespace hamster::transfer {
+
+namespace site_desk {
+namespace {
+
+using proto::SiteAnswer;
+using runtime::Task;
+
+// It never comes back: a recovery that sets the turn back has a new id.
+std::string challenge_of(const SiteStanding& here) {
+    std::string challenge;
+    base::put_be64(challenge, here.report.second().recovery());
+    base::put_be64(challenge, here.news.turn());
+    return challenge;
+}
+
+// For a message that was not taken.
+SiteAnswer state_for(const SiteStanding& here, const std::string& pairing) {
+    SiteAnswer answer;
+    answer.set_generation(here.site.generation());
+    if (!meta::is_user_of_first_site(here.site, pairing)) {
+        const proto::Site::Former* const former = meta::former_pairing(here.site, pairing);
+        const bool was_promoted = former != nullptr && former->was_promoted();
+        answer.set_result(was_promoted ? SiteAnswer::PROMOTED : SiteAnswer::ENDED);
+        return answer;
+    }
+    answer.set_result(SiteAnswer::STALE);
+    answer.set_challenge(challenge_of(here));
+    answer.set_asked(here.news.asked());
+    *answer.mutable_remainder() = here.report.second();
+    return answer;
+}
+
+// Noting a report uses the challenge up. A message that leaves it has no effect. The answer is the
+// reply to its offer. kConflict: another message was faster.
+Task<Result<std::string>> take(const Context* context, const SiteStanding* here,
+                               const proto::SiteMessage* message) {
+    proto::DescriptionOffer offer;
+    const std::string report = message->report().SerializeAsString();
+    if (!offer.ParseFromString(message->description()) ||
+        report.size() > meta::kMaxSiteReportBytes) {
+        co_return fail(Code::kInvalid, "The message is malformed.");
+    }
+    // A message that hands over may still be on its way: it must not count after this one.
+    const bool takes_back = message->report().first().role() == proto::Site::TAKING_BACK;
+    if (offer.has_changes() || takes_back || is_worth_noting(*context, here->news, report)) {
+        proto::Command command = site_note(here->site, here->news);
+        command.mutable_note_site()->set_report(report);
+        const auto noted = co_await commit_for_site(context->metadata, std::move(command));
+        CO_TRY(noted);
+    }
+    const auto reply = co_await hear_description(context->metadata, std::move(offer));
+    CO_TRY(reply);
+    co_return reply->SerializeAsString();
+}
+
+Task<Result<SiteAnswer>> answer_to(const Context* context, std::string pairing,
+                                   proto::SiteMessage message) {
+    const auto before = co_await read_standing(context);
+    CO_TRY(before);
+    SiteAnswer answer = state_for(*before, pairing);
+    if (answer.result() != SiteAnswer::STALE || !message.has_report() ||
+        message.from() != before->site.peer() || message.to() != context->cluster.view() ||
+        message.challenge() != answer.challenge()) {
+        co_return answer;
+    }
+    auto reply = co_await take(context, &*before, &message);
+    if (!reply && reply.error().code != Code::kConflict) co_return std::unexpected(reply.error());
+    const auto after = co_await read_standing(context);
+    CO_TRY(after);
+    answer = state_for(*after, pairing);
+    if (reply && answer.result() == SiteAnswer::STALE) {
+        answer.set_result(SiteAnswer::TAKEN);
+        answer.set_description(std::move(*reply));
+    }
+    co_return answer;
+}
+
+}  // namespace
+}  // namespace site_desk
+
+runtime::Task<Result<std::string>> SiteDesk::answer(std::string pairing, std::string envelope) {
+    CO_TRY_ASSIGN(const std::string secret,
+                  secret_of_pairing(context_, context_.metadata->here(), pairing));
+    const Envelopes envelopes(secret);
+    const auto opened = envelopes.open(envelope);
+    proto::SiteMessage message;
+    if (!opened || !message.ParseFromString(*opened)) {
+        co_return fail(Code::kInvalid, "The message is not sealed for this pairing.");
+    }
+    auto answer = co_await site_desk::answer_to(&context_, std::move(pairing), std::move(message));
+    CO_TRY(answer);
+    answer->set_from(std::string(context_.cluster.view()));
+    co_return envelopes.seal(context_.keys, answer->SerializeAsString(), envelope);
+}
+
+}  // namespace hamster::transfer

@@ -1,0 +1,86 @@
+#include "transfer/site/errands.h"
+
+#include <chrono>
+#include <utility>
+
+#include "transfer/site/line.h"
+#include "transfer/site/pairing.h"
+
+namespace hamster::transfer {
+
+using runtime::Task;
+
+namespace {
+
+constexpr auto kSiteAnswersWithin = std::chrono::seconds(5);
+
+SiteStanding unanswered(const Context& context, SiteStanding here, const std::string& why) {
+    here.news.set_error(why);
+    here.news.set_failing_since_ms(context.metadata->stamp_now());
+    return here;
+}
+
+Task<Result<SiteStanding>> hear_second_afresh(const Context* context, SiteStanding here) {
+    CO_TRY_ASSIGN(proto::Remote remote, second_site_remote(context->metadata->here()));
+    const auto answer = co_await ask_second_site(context, std::move(remote), here.site.peer());
+    if (!answer) co_return unanswered(*context, std::move(here), answer.error().context);
+    if (answer->result() == proto::SiteAnswer::PROMOTED) {
+        co_return unanswered(*context, std::move(here), "the second site has just been promoted");
+    }
+    here.news.set_heard_ms(context->metadata->stamp_now());
+    here.report.set_is_ended(answer->result() == proto::SiteAnswer::ENDED);
+    *here.report.mutable_second() = answer->remainder();
+    co_return here;
+}
+
+// The second site cannot call the first. So it leaves a question in its next answer.
+Task<Result<SiteStanding>> hear_first_afresh(const Context* context, SiteStanding here) {
+    proto::Command command = site_note(here.site, here.news);
+    command.mutable_note_site()->set_asks(true);
+    const auto asked = co_await commit_for_site(context->metadata, std::move(command));
+    CO_TRY(asked);
+    const runtime::Time deadline = context->now() + kSiteAnswersWithin;
+    while (context->now() < deadline && !context->is_stopping()) {
+        co_await context->world->clock.sleep(std::chrono::milliseconds(50));
+        CO_TRY_ASSIGN(const auto news, meta::site_news_of(context->metadata->here()));
+        proto::SiteReport report;
+        if (!report.ParseFromString(news.report()) || report.answers() < asked->size()) continue;
+        auto fresh = co_await read_standing(context);
+        co_return fresh;
+    }
+    co_return unanswered(*context, std::move(here), "the first site has not answered just now");
+}
+
+}  // namespace
+
+Task<Result<SiteStanding>> hear_afresh(const Context* context, SiteStanding here) {
+    if (meta::is_second_site(here.site)) return hear_first_afresh(context, std::move(here));
+    return hear_second_afresh(context, std::move(here));
+}
+
+Task<Result<proto::SiteAnswer>> ask_second_site(const Context* context, proto::Remote remote,
+                                                std::string peer, proto::SiteMessage message) {
+    CO_TRY_ASSIGN(SiteLine line, SiteLine::to(context, remote));
+    auto answer = co_await line.exchange(std::move(peer), std::move(message),
+                                         context->now() + kSiteAnswersWithin);
+    co_return answer;
+}
+
+Task<Result<void>> say_farewell(const Context* context, SiteStanding before, proto::Remote remote) {
+    proto::SiteMessage message;
+    *message.mutable_report() = before.report;
+    message.mutable_report()->clear_second();
+    message.mutable_report()->mutable_first()->set_role(proto::Site::ALONE);
+    std::string peer = before.site.peer();
+    constexpr int kTries = 4;  // the first fetches the challenge, which the job may still use up
+    for (int i = 0; i < kTries; ++i) {
+        const auto answer = co_await ask_second_site(context, remote, peer, message);
+        CO_TRY(answer);
+        if (answer->result() != proto::SiteAnswer::STALE) co_return Result<void>{};
+        message.set_challenge(answer->challenge());
+        peer = answer->from();
+    }
+    co_return fail(Code::kConflict, "it has not taken the message");
+}
+
+}  // namespace hamster::transfer

@@ -1,0 +1,154 @@
+#include "transfer/site/speaker.h"
+
+#include <chrono>
+#include <utility>
+
+#include "meta/view/links.h"
+#include "transfer/site/pairing.h"
+
+namespace hamster::transfer {
+
+using runtime::Task;
+
+SiteSpeaker::SiteSpeaker(const Context* context, std::string pairing, SiteLine line)
+    : context_(context), pairing_(std::move(pairing)), line_(std::move(line)), teller_(context) {}
+
+Task<Result<SiteSpeaker::Again>> SiteSpeaker::speak() {
+    auto read = co_await read_standing(context_);
+    CO_TRY_ASSIGN(SiteStanding here, read);
+    if (!meta::is_first_site(here.site) || here.site.pairing() != pairing_) co_return Again::kLater;
+    proto::SiteMessage message;
+    if (!challenge_.empty() && !here.site.peer().empty()) {
+        auto composed = co_await compose(here.report);
+        CO_TRY_ASSIGN(message, composed);
+    }
+    challenge_.clear();  // after a failure it only asks
+    auto answer =
+        co_await line_.exchange(here.site.peer(), std::move(message), runtime::Time::never());
+    CO_TRY(answer);
+    auto again = co_await hear(std::move(here), std::move(*answer));
+    co_return again;
+}
+
+Task<Result<proto::SiteMessage>> SiteSpeaker::compose(proto::SiteReport report) {
+    const meta::View view = context_->metadata->here();
+    auto work = [this, &view] { return teller_.offer(view); };
+    const auto offer =
+        co_await runtime::run_blocking(&context_->world->pool, work, runtime::WorkKind::kComputes);
+    CO_TRY(offer);
+    report.clear_second();
+    report.clear_told_role();
+    report.clear_is_ended();
+    report.set_answers(asked_);
+    proto::SiteMessage message;
+    message.set_challenge(challenge_);
+    *message.mutable_report() = std::move(report);
+    message.set_description(offer->SerializeAsString());
+    co_return message;
+}
+
+Task<Result<SiteSpeaker::Again>> SiteSpeaker::hear(SiteStanding here, proto::SiteAnswer answer) {
+    const proto::SiteAnswer::Result result = answer.result();
+    if (result == proto::SiteAnswer::PROMOTED || result == proto::SiteAnswer::ENDED) {
+        auto again = co_await hear_end(std::move(here), std::move(answer));
+        co_return again;
+    }
+    challenge_ = answer.challenge();
+    const bool is_asked = std::exchange(asked_, answer.asked()) != answer.asked();
+    if (here.site.peer().empty()) {
+        proto::Command meet = site_step(here.site, proto::ChangeSite::MEET);
+        meet.mutable_change_site()->set_peer(answer.from());
+        auto again = co_await change(std::move(meet));
+        co_return again;
+    }
+    if (result != proto::SiteAnswer::TAKEN) co_return Again::kSoon;
+    auto again = co_await hear_taken(std::move(here), std::move(answer));
+    if (again && is_asked) co_return Again::kNow;
+    co_return again;
+}
+
+Task<Result<SiteSpeaker::Again>> SiteSpeaker::hear_end(SiteStanding here,
+                                                       proto::SiteAnswer answer) {
+    // A cluster that has never got anything takes nobody's place.
+    const bool has_met = !here.site.peer().empty() || answer.from() == here.site.last_peer();
+    if (answer.result() == proto::SiteAnswer::PROMOTED && has_met) {
+        proto::Command yield = site_step(here.site, proto::ChangeSite::YIELD);
+        yield.mutable_change_site()->set_generation(answer.generation());
+        auto again = co_await change(std::move(yield));
+        co_return again;
+    }
+    here.report.set_is_ended(true);
+    const auto noted = co_await note(&here);
+    CO_TRY(noted);
+    co_return Again::kLater;
+}
+
+Task<Result<SiteSpeaker::Again>> SiteSpeaker::hear_taken(SiteStanding here,
+                                                         proto::SiteAnswer answer) {
+    proto::DescriptionReply reply;
+    if (!reply.ParseFromString(answer.description())) {
+        co_return fail(Code::kCorrupt, "the answer of the second site is malformed");
+    }
+    teller_.take(reply);
+    proto::SiteReport& report = here.report;
+    const std::uint64_t told = teller_.told_revision().value_or(0);
+    const bool has_more = told == 0 || told != report.told_revision();
+    report.set_told_revision(told);
+    report.set_told_sum(reply.sum());
+    report.set_told_role(here.site.role());
+    report.clear_is_ended();
+    *report.mutable_second() = answer.remainder();
+    // The backlog was read before the message, and the remainder after it: nothing lies between.
+    const bool is_complete = has_all_arrived(report);
+    if (report.swept_after() != recoveries_of(report)) {
+        const auto swept = co_await sweep_all();
+        CO_TRY(swept);
+        report.set_swept_after(recoveries_of(report));
+    }
+    const auto noted = co_await note(&here);
+    CO_TRY(noted);
+    const bool takes_back = here.site.role() == proto::Site::TAKING_BACK;
+    if (takes_back || (here.site.role() == proto::Site::HANDING_OVER && is_complete)) {
+        proto::Command end = site_step(here.site, takes_back ? proto::ChangeSite::END_TAKE_BACK
+                                                             : proto::ChangeSite::END_HAND_OVER);
+        end.mutable_change_site()->set_changed(told);
+        auto again = co_await change(std::move(end));
+        co_return again;
+    }
+    if (has_more) co_return Again::kNow;
+    co_return has_description_followed(report) ? Again::kLater : Again::kSoon;
+}
+
+// A link would notice a recovery by itself, but only when it next asks its remote.
+Task<Result<void>> SiteSpeaker::sweep_all() {
+    CO_TRY_ASSIGN(const auto links, meta::all_links(context_->metadata->here()));
+    for (const proto::Link& link : links) {
+        if (link.remote() != meta::kSiteRemote) continue;
+        proto::Command command;
+        command.mutable_sweep_link()->set_link(link.number());
+        command.mutable_sweep_link()->set_begins(proto::Link::ALL);
+        const auto begun = co_await context_->metadata->propose(std::move(command));
+        CO_TRY(begun);  // it is refused only if the link has gone
+    }
+    co_return Result<void>{};
+}
+
+Task<Result<void>> SiteSpeaker::note(const SiteStanding* here) {
+    proto::SiteReport heard = here->report;
+    heard.clear_first();
+    const std::string report = heard.SerializeAsString();
+    if (!is_worth_noting(*context_, here->news, report)) co_return Result<void>{};
+    proto::Command command = site_note(here->site, here->news);
+    command.mutable_note_site()->set_report(report);
+    const auto noted = co_await commit_for_site(context_->metadata, std::move(command));
+    CO_TRY(noted);
+    co_return Result<void>{};
+}
+
+Task<Result<SiteSpeaker::Again>> SiteSpeaker::change(proto::Command command) {
+    const auto changed = co_await commit_for_site(context_->metadata, std::move(command));
+    CO_TRY(changed);
+    co_return Again::kNow;
+}
+
+}  // namespace hamster::transfer

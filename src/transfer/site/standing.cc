@@ -1,0 +1,145 @@
+#include "transfer/site/standing.h"
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+
+#include "meta/view/following.h"
+#include "meta/view/links.h"
+#include "meta/view/site_buckets.h"
+#include "meta/view/site_links.h"
+
+namespace hamster::transfer {
+
+namespace site_standing {
+namespace {
+
+constexpr int kNamesTold = 20;
+
+std::uint64_t age_ms(std::uint64_t since_ms, std::uint64_t now_ms) {
+    return since_ms == 0 ? 0 : now_ms - std::min(since_ms, now_ms);
+}
+
+Result<std::uint64_t> last_recovery(const meta::View& view) {
+    TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
+    return recoveries.all().empty() ? 0 : recoveries.all().rbegin()->id();
+}
+
+Result<void> add_link(const meta::View& view, const proto::Link& link, std::uint64_t now_ms,
+                      proto::SiteBacklog* sum) {
+    // One without an epoch has never reached its bucket.
+    if (link.sweep() != proto::Link::NO_SWEEP || link.epoch().empty()) {
+        sum->set_unchecked_buckets(sum->unchecked_buckets() + 1);
+    }
+    sum->set_owed(sum->owed() + link.owed());
+    sum->set_owed_bytes(sum->owed_bytes() + link.owed_bytes());
+    sum->set_failed(sum->failed() + link.failed());
+    sum->set_skipped(sum->skipped() + link.given_up());
+    sum->set_differences(sum->differences() + link.differences());
+    if (meta::is_in_doubt(view, link)) sum->set_doubted_buckets(sum->doubted_buckets() + 1);
+    TRY_ASSIGN(const std::uint64_t since_ms, meta::waiting_since_ms(view, link));
+    sum->set_lag_ms(std::max(sum->lag_ms(), age_ms(since_ms, now_ms)));
+    const std::uint64_t failing_ms = age_ms(link.failing_since_ms(), now_ms);
+    if (!link.error().empty() && failing_ms >= sum->link_failing_ms()) {
+        sum->set_link_error("bucket " + link.bucket() + ": " + link.error());
+        sum->set_link_failing_ms(failing_ms);
+    }
+    return {};
+}
+
+Result<proto::SiteBacklog> backlog_in(const meta::View& view, const proto::Site& site,
+                                      std::uint64_t now_ms) {
+    TRY_ASSIGN(const meta::SiteLinks found, meta::site_links(view));
+    TRY_ASSIGN(const proto::Following head, meta::following(view));
+    TRY_ASSIGN(const std::uint64_t recovery, last_recovery(view));
+    proto::SiteBacklog backlog;
+    backlog.set_role(site.role());
+    backlog.set_revision(head.revision());
+    backlog.set_recovery(recovery);
+    backlog.set_buckets(found.links.size() + found.unlinked);
+    backlog.set_unchecked_buckets(found.unlinked);
+    backlog.set_unversioned_buckets(found.unversioned.size());
+    for (const std::string& name : found.unversioned | std::views::take(kNamesTold)) {
+        backlog.add_unversioned(name);
+    }
+    *backlog.mutable_left_out() = site.left_out();
+    for (const proto::Link& link : found.links) {
+        TRY(add_link(view, link, now_ms, &backlog));
+    }
+    return backlog;
+}
+
+Result<proto::SiteRemainder> remainder_in(const meta::View& view) {
+    TRY_ASSIGN(const proto::Following head, meta::following(view));
+    TRY_ASSIGN(const bool has_followed, meta::has_followed(view));
+    TRY_ASSIGN(const meta::WithheldCounts withheld, meta::withheld_counts(view));
+    TRY_ASSIGN(const auto surplus, meta::site_surplus(view));
+    TRY_ASSIGN(const std::uint64_t recovery, last_recovery(view));
+    proto::SiteRemainder remainder;
+    remainder.set_sum(head.sum());
+    remainder.set_has_followed(has_followed);
+    remainder.set_recovery(recovery);
+    remainder.set_waiting(head.state().waiting() + withheld.waiting);
+    remainder.set_refused(head.state().refused() + withheld.refused);
+    remainder.set_conflicts(head.state().conflicts());
+    *remainder.mutable_conflict_texts() = head.state().first_conflicts();
+    for (const meta::BucketSurplus& bucket : surplus) {
+        remainder.set_only_here(remainder.only_here() + bucket.versions);
+    }
+    return remainder;
+}
+
+}  // namespace
+}  // namespace site_standing
+
+Result<SiteStanding> standing_in(const meta::View& view, std::uint64_t now_ms) {
+    SiteStanding here;
+    TRY_ASSIGN(here.site, meta::site_of(view));
+    if (here.site.role() == proto::Site::ALONE) return here;
+    TRY_ASSIGN(here.news, meta::site_news_of(view));
+    // An empty report promises nothing, and the next message replaces it.
+    if (!here.report.ParseFromString(here.news.report())) here.report.Clear();
+    if (meta::is_second_site(here.site)) {
+        TRY_ASSIGN(*here.report.mutable_second(), site_standing::remainder_in(view));
+    } else if (meta::is_first_site(here.site)) {
+        TRY_ASSIGN(*here.report.mutable_first(),
+                   site_standing::backlog_in(view, here.site, now_ms));
+    }
+    return here;
+}
+
+runtime::Task<Result<SiteStanding>> read_standing(const Context* context) {
+    const auto view = co_await context->metadata->view();
+    CO_TRY(view);
+    auto work = [&view, now_ms = context->metadata->stamp_now()] {
+        return standing_in(*view, now_ms);
+    };
+    auto here =
+        co_await runtime::run_blocking(&context->world->pool, work, runtime::WorkKind::kComputes);
+    co_return here;
+}
+
+bool knows_what_is_owed(const proto::SiteReport& report) {
+    return report.first().unchecked_buckets() == 0 && report.swept_after() == recoveries_of(report);
+}
+
+bool has_description_followed(const proto::SiteReport& report) {
+    return report.told_revision() != 0 && report.told_revision() == report.first().revision() &&
+           report.told_sum() == report.second().sum() && report.second().has_followed();
+}
+
+bool has_all_arrived(const proto::SiteReport& report) {
+    const proto::SiteBacklog& first = report.first();
+    return knows_what_is_owed(report) && has_description_followed(report) && first.owed() == 0 &&
+           first.link_error().empty() && first.unversioned_buckets() == 0 &&
+           first.differences() == 0 && report.second().waiting() == 0 &&
+           report.second().conflicts() == 0;
+}
+
+bool is_worth_noting(const Context& context, const proto::SiteNews& news,
+                     const std::string& report) {
+    return report != news.report() || !news.error().empty() ||
+           context.metadata->stamp_now() >= news.heard_ms() + context.options.note_site_every_ms;
+}
+
+}  // namespace hamster::transfer

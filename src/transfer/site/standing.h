@@ -1,0 +1,39 @@
+// How two sites stand, as one of them knows it: its own half as it is now, the other one as last
+// heard. Both judge by the same functions. Any thread.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "meta/view/site.h"
+#include "proto/site.pb.h"
+#include "transfer/context.h"
+
+namespace hamster::transfer {
+
+struct SiteStanding {
+    proto::Site site;
+    proto::SiteNews news;
+    proto::SiteReport report;
+};
+// It may read a row of each bucket: not for a loop. `now_ms`: cluster time.
+Result<SiteStanding> standing_in(const meta::View& view, std::uint64_t now_ms);
+// The same of a linearizable view, on the pool.
+runtime::Task<Result<SiteStanding>> read_standing(const Context* context);
+
+// After a recovery of either site, all versions must be offered again.
+inline std::uint64_t recoveries_of(const proto::SiteReport& report) {
+    return report.first().recovery() ^ report.second().recovery();
+}
+// The counts of owed versions are complete.
+bool knows_what_is_owed(const proto::SiteReport& report);
+// The second site has the present description, and has followed or counted all of it.
+bool has_description_followed(const proto::SiteReport& report);
+// Whatever the second site lacks, an operator has chosen so.
+bool has_all_arrived(const proto::SiteReport& report);
+
+// An idle site writes only now and then. `report` is serialized.
+bool is_worth_noting(const Context& context, const proto::SiteNews& news,
+                     const std::string& report);
+
+}  // namespace hamster::transfer

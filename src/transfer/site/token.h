@@ -1,0 +1,30 @@
+// What a person carries from the first site to the second. Pure. Format: docs/formats/sites.md.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "base/ids.h"
+#include "base/result.h"
+#include "crypto/key.h"
+
+namespace hamster::transfer {
+
+struct SiteToken {
+    base::UserId pairing = {};
+    base::ClusterId cluster = {};  // of the first site
+    std::uint64_t generation = 0;  // the same
+    crypto::Key256 secret = {};
+
+    // Of the key pair with which the first site signs. All other keys derive from it.
+    [[nodiscard]] std::string secret_key() const;
+    bool operator==(const SiteToken&) const = default;
+};
+
+// One word that needs no quotes. It is a secret as long as the pairing lasts.
+std::string write_site_token(const SiteToken& token);
+// White space around it is ignored. kInvalid says what to do, and quotes nothing.
+Result<SiteToken> read_site_token(std::string_view text);
+
+}  // namespace hamster::transfer
