@@ -29,6 +29,7 @@ hamster_room(admin
     UNITS ops/feed/|ops/transfer/ ops/ operation.cc
     DEPS hamster_transfer hamster_feed hamster_iam hamster_cluster hamster_reconcile ext_boost_json)
 hamster_test(admin SOURCES
+    ops/site/site_verdict_test.cc
     ops/transfer/reports_test.cc
     metrics/activity_test.cc metrics/disk_trend_test.cc metrics/history_test.cc metrics/totals_test.cc
     change_log_test.cc fields_test.cc openapi_test.cc operation_test.cc ops/redaction_test.cc

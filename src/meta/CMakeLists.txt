@@ -54,5 +54,5 @@ hamster_test(meta
         schema/held_buckets_test.cc schema/keyspace_test.cc schema/layout_test.cc schema/level_test.cc
         schema/level_table_test.cc schema/lifecycle_test.cc schema/object_lock_test.cc
         schema/retention_limit_test.cc schema/steady_time_test.cc
-        transfer/transfer_test.cc view/view_test.cc)
+        transfer/site_test.cc transfer/transfer_test.cc view/view_test.cc)
 hamster_fuzz(command SOURCE apply/command_fuzz.cc DEPS hamster_meta)

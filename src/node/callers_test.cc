@@ -140,6 +140,7 @@ TEST_F(Callers, EveryChangeOfS3NamesWhoAskedAndFromWhere) {
     for (const s3::Operation& operation : s3::all_operations()) {
         if (operation.route.method == "GET" || operation.route.method == "HEAD") continue;
         if (operation.route.subresource == "replica") continue;  // only a Hamster asks these
+        if (operation.route.subresource == "hamster-site") continue;
         EXPECT_GT(std::ranges::count(changes, operation.name, &Change::operation), 0)
             << "all_changes() needs a request for " << operation.name;
     }

@@ -56,6 +56,8 @@ constexpr NamedWords kOperationWords[] = {
     {"DrainNode", "began to drain the node {}"},
     {"EnableMasterKey", "enabled the master key {}"},
     {"FoundTrust", "got its first node, {}"},
+    {"PairSite", "paired this site with another one"},
+    {"PromoteSite", "promoted this site"},
     {"RemoveNode", "removed the node {}"},
     {"RotateMasterKey", "rotated the master key {}"},
     {"SetAuditExport", "set up the audit export"},

@@ -84,12 +84,13 @@ Result<std::optional<proto::Answer>> note_change_for_site(Txn& txn, const proto:
     if (!may_change_description(command)) return std::nullopt;
     TRY_ASSIGN(const proto::Site site, load_site(txn));
     if (site.role() == proto::Site::HANDED_OVER || site.role() == proto::Site::TAKING_BACK) {
-        return refuse(proto::Answer::INVALID_REQUEST,
-                      "this site has handed over: promote the second site and make the change "
+        return refuse(proto::Answer::SITE_READ_ONLY,
+                      "this site is read-only, because it has handed over: promote the second site "
+                      "and make the change "
                       "there, or run `hamster site hand-over -off`");
     }
     if (is_second_site(site) && touches_pairing_user(command, site.pairing())) {
-        return refuse(proto::Answer::INVALID_REQUEST,
+        return refuse(proto::Answer::SITE_READ_ONLY,
                       "the first site acts as this user: `hamster site unpair` ends that");
     }
     return std::nullopt;

@@ -1,0 +1,79 @@
+#include "admin/ops/site/site_verdict.h"
+
+#include <gtest/gtest.h>
+
+#include <functional>
+
+namespace hamster::admin::site_verdict_test {
+namespace {
+
+using proto::Site;
+using Report = proto::SiteReport;
+
+constexpr std::uint64_t kHeardMs = 1'800'000'000'000;
+
+transfer::SiteStanding in_step(Site::Role own, Site::Role first) {
+    transfer::SiteStanding here;
+    here.site.set_role(own);
+    here.news.set_heard_ms(kHeardMs);
+    here.report.mutable_first()->set_role(first);
+    here.report.mutable_first()->set_revision(7);
+    here.report.set_told_revision(7);
+    here.report.mutable_second()->set_has_followed(true);
+    return here;
+}
+
+TEST(SiteVerdict, EachGapEndsBothPromisesAndIsNamed) {
+    const std::vector<std::function<void(Report&)>> gaps{
+        [](Report& r) { r.mutable_first()->set_owed(1); },
+        [](Report& r) { r.mutable_first()->set_unchecked_buckets(1); },
+        [](Report& r) { r.mutable_first()->set_unversioned_buckets(1); },
+        [](Report& r) { r.mutable_first()->set_link_error("full"); },
+        [](Report& r) { r.mutable_first()->set_differences(1); },
+        [](Report& r) { r.mutable_first()->set_revision(8); },
+        [](Report& r) { r.mutable_first()->set_recovery(1); },
+        [](Report& r) { r.mutable_first()->set_role(Site::ALONE); },
+        [](Report& r) { r.mutable_first()->set_role(Site::TAKING_BACK); },
+        [](Report& r) { r.mutable_second()->set_recovery(1); },
+        [](Report& r) { r.mutable_second()->set_sum("other"); },
+        [](Report& r) { r.mutable_second()->set_has_followed(false); },
+        [](Report& r) { r.mutable_second()->set_waiting(1); },
+        [](Report& r) { r.mutable_second()->set_conflicts(1); }};
+    for (const Site::Role first : {Site::FIRST, Site::HANDED_OVER}) {
+        EXPECT_TRUE(judge_sites(in_step(Site::SECOND, first), kHeardMs).ready);
+        for (std::size_t i = 0; i < gaps.size(); ++i) {
+            transfer::SiteStanding here = in_step(Site::SECOND, first);
+            gaps[i](here.report);
+            const SiteStatus status = judge_sites(here, kHeardMs);
+            EXPECT_FALSE(status.ready || status.nothing_missing || status.reasons.empty()) << i;
+            EXPECT_NE(status.verdict.tone, "ok") << i;
+        }
+    }
+}
+
+TEST(SiteVerdict, SilenceEndsReadyButNoHandOver) {
+    const std::uint64_t later_ms = kHeardMs + 3'600'000;
+    EXPECT_FALSE(judge_sites(in_step(Site::SECOND, Site::FIRST), later_ms).ready);
+    EXPECT_EQ(missing_at_promotion(in_step(Site::SECOND, Site::FIRST), later_ms).size(), 1U);
+    EXPECT_TRUE(judge_sites(in_step(Site::SECOND, Site::HANDED_OVER), later_ms).nothing_missing);
+    EXPECT_TRUE(missing_at_promotion(in_step(Site::SECOND, Site::HANDED_OVER), later_ms).empty());
+}
+
+TEST(SiteVerdict, AHandOverIsDoneWhenTheSecondKnowsIt) {
+    transfer::SiteStanding here = in_step(Site::HANDED_OVER, Site::HANDED_OVER);
+    EXPECT_FALSE(judge_sites(here, kHeardMs).nothing_missing);
+    here.report.set_told_role(Site::HANDED_OVER);
+    EXPECT_TRUE(judge_sites(here, kHeardMs).nothing_missing);
+}
+
+TEST(SiteVerdict, NamesWhatWasChosenWithoutControlCharacters) {
+    transfer::SiteStanding here = in_step(Site::SECOND, Site::FIRST);
+    here.report.mutable_first()->add_left_out("a\x1b[2J");
+    here.report.mutable_second()->set_refused(2);
+    EXPECT_EQ(
+        judge_sites(here, kHeardMs).verdict.text,
+        "The second site can take over. Left out: a [2J. The second site has refused 2 changes.");
+}
+
+}  // namespace
+}  // namespace hamster::admin::site_verdict_test
