@@ -8,19 +8,15 @@
 #include <optional>
 #include <string>
 
-#include "crypto/key.h"
-#include "crypto/random.h"
-#include "crypto/secret_ring.h"
-#include "meta/group.h"
 #include "proto/description.pb.h"
+#include "transfer/context.h"
 
 namespace hamster::transfer {
 
 // At the first site: one for each pairing, kept between the exchanges. One thread at a time.
 class Teller {
   public:
-    Teller(const crypto::SecretRing* secrets, crypto::KeySource* nonces, std::size_t page_size)
-        : secrets_(secrets), nonces_(nonces), page_size_(page_size) {}
+    explicit Teller(const Context* context) : context_(context) {}
 
     // What to send next. After a change it reads all settings and identities: not for a loop.
     Result<proto::DescriptionOffer> offer(const meta::View& view);
@@ -34,10 +30,9 @@ class Teller {
   private:
     Result<void> describe_anew(const meta::View& view);
     [[nodiscard]] proto::HeardChanges next_changes() const;
+    void note_there(const proto::HeardItem& item);
 
-    const crypto::SecretRing* secrets_;
-    crypto::KeySource* nonces_;
-    std::size_t page_size_;
+    const Context* context_;
 
     std::optional<std::uint64_t> revision_;
     std::map<std::string, proto::HeardItem> items_;  // of that revision
@@ -45,6 +40,7 @@ class Teller {
     std::map<std::string, std::string> there_;       // digests by name
     std::string sum_there_;                          // of them
     bool is_whole_there_ = false;
+    bool is_half_sent_ = false;
     std::optional<std::string> lists_after_ = "";  // while `there_` is not complete
     proto::DescriptionOffer last_;
 };
