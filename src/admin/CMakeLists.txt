@@ -9,6 +9,7 @@ hamster_room(admin
         alarms/health_checks.cc alarms/key_alarms.cc alarms/key_comparison.cc alarms/key_watch.cc
         alarms/own_health.cc
         ops/feed/audit_reads.cc
+        ops/site/consent.cc
         ops/access.cc ops/backup.cc ops/chosen_pairs.cc ops/cluster_status.cc ops/disk.cc ops/durability.cc
         ops/feed/audit_export.cc
         ops/transfer/imports.cc

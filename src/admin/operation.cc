@@ -29,6 +29,7 @@
 #include "admin/ops/report.h"
 #include "admin/ops/rotation.h"
 #include "admin/ops/settings.h"
+#include "admin/ops/site/consent.h"
 #include "admin/ops/site/site_versions.h"
 #include "admin/ops/site/sites.h"
 #include "admin/ops/status.h"
@@ -333,6 +334,12 @@ const Operation kOperations[] = {
         kChanges | kAfterStart, hand_over_site, "Stop writes, so that a promotion loses nothing"),
     row("LeaveOutOfSite", "POST /v1/site/leave-out", "admin:LeaveOutOfSite", kCluster,
         kChanges | kAfterStart, leave_out_of_site, "Keep a bucket from the second site, or not"),
+    // Consent at a second site
+    row("ListSiteConsent", "POST /v1/site/consent", "admin:ListSiteConsent", kCluster,
+        kReads | kLongAnswer, list_consent,
+        "List what of the first site has not followed to this one"),
+    row("DecideSiteConsent", "POST /v1/site/consent/decide", "admin:DecideSiteConsent", kCluster,
+        kChanges, decide_consent, "Accept or refuse changes of the first site, by their digests"),
 
     // Replication
     row("ListRemotes", "GET /v1/remotes", "admin:ListRemotes", kCluster, kReads | kAfterStart,

@@ -40,6 +40,8 @@ runtime::Task<Outcome<>> change(meta::Group* group, runtime::BlockingPool* pool,
                 break;
             case proto::Answer::USER_OWNS_BUCKETS:
                 co_return refuse(kDeleteConflict, answer->detail() + ": delete it first");
+            case proto::Answer::SITE_READ_ONLY:
+                co_return refuse(kAccessDenied, answer->detail());
             case proto::Answer::NO_SUCH_USER:
                 co_return refuse(kNoSuchEntity, "there is no such user");
             default:

@@ -7,6 +7,7 @@
 #include "base/letters.h"
 #include "iam/provider_keys.h"
 #include "iam/sessions.h"
+#include "meta/view/following.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/auth/principals.h"
 
@@ -81,8 +82,10 @@ Outcome<> assume(Call& call, const s3::Rights& who, KeySession session, std::str
     // A role that is not there is answered like one that trusts nobody.
     access::Policy nobody;
     nobody.kind = access::PolicyKind::kTrust;
-    const auto trust =
-        role ? call.context->policies.find(role->trust_policy(), nobody.kind) : nullptr;
+    TRY_ASSIGN(const bool is_hidden, s3::is_hidden_from(who, *call.view, role ? role->id() : ""));
+    const auto trust = role && !is_hidden
+                           ? call.context->policies.find(role->trust_policy(), nobody.kind)
+                           : nullptr;
     s3::QueryQuestion question{
         std::move(permission),
         role ? s3::arn_of(*role) : arn,
@@ -171,6 +174,7 @@ Outcome<> assume_role_with_web_identity(Call& call) {
     s3::Rights who;
     who.kind = CallerKind::kWebIdentity;
     who.arn = s3::arn_of(provider);
+    TRY_ASSIGN(who.is_followed, meta::is_followed(*call.view, provider.id()));
     const std::string prefix = base::lower_case(provider.name()) + ":";
     who.facts = {{"aws:federatedprovider", who.arn}, {prefix + "aud", audience}};
     for (const auto& [name, value] : token.claims) who.facts.emplace_back(prefix + name, value);

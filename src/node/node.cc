@@ -467,6 +467,9 @@ void NodeImpl::open_transfers() {
         return runtime::run_on(control_->executor,
                                reconciler_->risk_survey().next_page(std::move(after)));
     };
+    const auto is_root_key = [root = root_.pairs()](const std::string& id) {
+        return std::ranges::count(*root->all(), id, &admin::RootCredential::access_key_id) > 0;
+    };
     transfers_ = std::make_unique<transfer::Jobs>(
         control_, &runner_,
         transfer::Context{.world = io_.empty() ? control_ : io_.back(),
@@ -481,7 +484,8 @@ void NodeImpl::open_transfers() {
                           .cluster = identity_.cluster,
                           .options = options_.transfer,
                           .is_overloaded = options_.objects.is_overloaded,
-                          .survey_risks = survey_risks});
+                          .survey_risks = survey_risks,
+                          .is_root_key = is_root_key});
     backend_.transfers = transfers_.get();
 }
 

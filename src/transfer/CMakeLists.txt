@@ -18,6 +18,12 @@ hamster_room(transfer
         site/desk.cc site/envelope.cc site/errands.cc site/line.cc site/pairing.cc site/site_jobs.cc
         site/speaker.cc site/standing.cc site/token.cc
 
+        # sites: settings and identities
+        site/description.cc site/description_check.cc site/description_steps.cc
+        site/description_text.cc site/follow_plan.cc site/follower.cc site/goal.cc
+        site/goal_adoption.cc site/goal_buckets.cc site/goal_cluster.cc site/goal_entities.cc
+        site/goal_keys.cc site/goal_removals.cc site/harmless.cc site/heard.cc site/telling.cc
+
         # replication: the sender
         replication/destination.cc replication/link_connection.cc replication/link_queue.cc
         replication/link_sender.cc replication/link_settlement.cc replication/links.cc
@@ -31,6 +37,7 @@ hamster_room(transfer
         replication/other_store_spot.cc
 
     COLD .
+    UNITS site/
     DEPS hamster_feed hamster_iam ext_boost_json ext_zlib ext_pugixml)
 hamster_test(transfer
     SOURCES
@@ -41,6 +48,9 @@ hamster_test(transfer
 
         # import: settings and users
         import/access_import_test.cc
+
+        # sites: settings and identities
+        site/goal_buckets_test.cc site/goal_identities_test.cc site/telling_test.cc
 
         # replication: the sender
         replication/link_sender_test.cc

@@ -4,6 +4,7 @@
 
 #include "transfer/import/imports.h"
 #include "transfer/replication/links.h"
+#include "transfer/site/follower.h"
 #include "transfer/site/site_jobs.h"
 
 namespace hamster::transfer {
@@ -18,6 +19,7 @@ Jobs::Jobs(runtime::World* control, jobs::Runner* runner, Context context)
 void Jobs::start() {
     group_.add(site_spec(&context_));
     group_.add(site_upkeep_spec(&context_));
+    group_.add(follower_spec(&context_));
     group_.add(import_spec(&context_));
     group_.add(links_spec(&context_, on_control_.world, &group_));
 }

@@ -60,6 +60,7 @@ class BucketSearch {
     BucketSearch(Deputy* deputy, const meta::View* view, const BucketsRequest* request,
                  BucketCursor from)
         : view_(view),
+          who_(&s3::rights_of(deputy->who())),
           cards_(deputy, view),
           filter_(request->filter),
           limit_(request->limit),
@@ -90,7 +91,8 @@ class BucketSearch {
         if (is_full_) return {};
         const proto::Bucket& bucket = batch_[next_++];
         cursor_.after = bucket.name();
-        return filter_.passes(bucket.name()) ? look_at(bucket) : Result<void>{};
+        TRY_ASSIGN(const bool is_hidden, s3::is_hidden_from(*who_, *view_, bucket.bucket_id()));
+        return !is_hidden && filter_.passes(bucket.name()) ? look_at(bucket) : Result<void>{};
     }
 
     [[nodiscard]] std::size_t work() const { return work_ + cards_.questions() * kWorkOfQuestion; }
@@ -158,6 +160,7 @@ class BucketSearch {
     }
 
     const meta::View* view_;
+    const s3::Rights* who_;
     BucketCards cards_;
     NameFilter filter_;
     std::size_t limit_;
@@ -202,6 +205,9 @@ Task<Outcome<BucketDetails>> describe_bucket(Call* call, BucketRequest request) 
     CO_TRY_ASSIGN(const auto bucket, view.bucket(request.bucket));
     if (!bucket) co_return std::unexpected(s3::refuse(s3::ErrorCode::kNoSuchBucket).error());
     Deputy deputy(*call);
+    CO_TRY_ASSIGN(const bool is_hidden,
+                  s3::is_hidden_from(s3::rights_of(deputy.who()), view, bucket->bucket_id()));
+    if (is_hidden) co_return std::unexpected(s3::refuse(s3::ErrorCode::kAccessDenied).error());
     BucketCards cards(&deputy, &view);
     CO_TRY_ASSIGN(BucketDetails details, cards.details_of(*bucket, request.prefix));
     CO_TRY(deputy.status());

@@ -9,6 +9,7 @@
 #include "meta/apply/apply_parts.h"
 #include "meta/apply/usage_counts.h"
 #include "meta/schema/level.h"
+#include "meta/transfer/following.h"
 
 namespace hamster::meta {
 
@@ -115,6 +116,10 @@ Result<std::optional<Answer>> put_counters_within_quotas(Txn& txn, const BucketI
     TRY_ASSIGN(const Recounted recounted, replace_counters(txn, bucket, &counters));
     const Stock& growth = recounted.growth;
     if (growth == Stock{} || base::planted(base::Bug::kQuotaTooEarly)) return std::nullopt;
+    if (!counters.has_quota() && !recounted.owner.has_quota()) return std::nullopt;
+    // The first site has judged the write, and its deletions do not make room here.
+    TRY_ASSIGN(const bool follows, is_followed(txn, bucket.view()));
+    if (follows) return std::nullopt;
     if (counters.has_quota()) {
         const Stock used = growth_of(growth, stock_of(usage_of(counters)));  // before this command
         TRY_ASSIGN(auto refusal,

@@ -49,6 +49,7 @@ Result<std::vector<std::string>> entities_in(const Txn& txn, const proto::Comman
                                  command.delete_user().user_id(),
                                  command.put_credential().credential().user_id(),
                                  command.set_quota().user_id(),
+                                 command.set_quota().bucket_id(),
                                  change.put().id(),
                                  change.erase(),
                                  change.put_user().user().user_id(),
@@ -77,8 +78,8 @@ Answered judge_own_change(const Txn& txn, const proto::Command& command) {
     for (const std::string& id : ids) {
         TRY_ASSIGN(const bool follows, is_followed(txn, id));
         if (!follows) continue;
-        return refuse(Answer::INVALID_REQUEST,
-                      "this changes or uses an identity that follows the first site. Make the "
+        return refuse(Answer::SITE_READ_ONLY,
+                      "this changes or uses something that follows the first site. Make the "
                       "change there, or use users, groups and policies of this site");
     }
     return Answer{};

@@ -122,6 +122,11 @@ S3Result<const Identity*> confirm_key(Context* context, const meta::View& view,
 
 S3Result<BucketRules> rules_of(PolicyCache* cache, const meta::View& view,
                                const proto::Bucket& bucket, const Identity& who) {
+    const auto is_hidden = is_hidden_from(rights_of(who), view, bucket.bucket_id());
+    if (!is_hidden) return std::unexpected(from_error(is_hidden.error()));
+    if (*is_hidden) {
+        return refuse(ErrorCode::kAccessDenied, "The bucket is one of the second site's own.");
+    }
     BucketRules rules;
     rules.is_owner = rights_of(who).has_own_buckets && bucket.owner() == who.user.view();
     if (!bucket.has_policy() && !bucket.has_acls()) return rules;
@@ -147,6 +152,9 @@ S3Result<BucketRules> rules_of(PolicyCache* cache, const meta::View& view,
 
 S3Result<> authorize_query(Context* context, const VerifiedQuery& query, const Rights& who,
                            const QueryQuestion& question) {
+    if (who.is_followed && !question.permission.starts_with("sts:")) {
+        return deny(*context, query.request_id(), "who comes from the first site has no IAM here");
+    }
     RequestFacts::About about = facts_about(*context, query.head(), who);
     about.given = &question.facts;
     const RequestFacts facts(about);
@@ -218,6 +226,7 @@ S3Result<> authorize_without_bucket(Context* context, const meta::View& view,
     const RequestFacts facts(about);
     AccessCheck check(&rights, &facts, {});
     const proto::Bucket gone;
+    if (rights.is_followed) return refuse(ErrorCode::kAccessDenied);  // it may have been hidden
     if (allows_all_of(check, request, question, &gone, resource_of(bucket, ""))) return {};
     return refuse(ErrorCode::kAccessDenied);
 }

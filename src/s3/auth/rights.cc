@@ -4,6 +4,7 @@
 
 #include "base/encoding.h"
 #include "base/letters.h"
+#include "meta/view/following.h"
 #include "meta/view/usage.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/auth/principals.h"
@@ -132,6 +133,8 @@ class RightsReader {
             rights_.lacks_admin_actions = why_it_lacks_admin_actions(key.session(), chain);
             TRY(read_session(key));
         }
+        TRY_ASSIGN(const bool keeps_apart, read_site(key));
+        if (!keeps_apart) return std::nullopt;
         TRY_ASSIGN(const proto::Quota quota, meta::quota_of(*view_, *person));
         identity_.requests_per_s = quota.requests_per_s();
         identity_.bytes_per_s = quota.bytes_per_s();
@@ -144,6 +147,18 @@ class RightsReader {
     }
 
   private:
+    // False: a user or provider of the first site has assumed a role of the second site's own.
+    Result<bool> read_site(const proto::Credential& key) {
+        TRY_ASSIGN(rights_.is_followed, meta::is_followed(*view_, identity_.user.view()));
+        if (rights_.is_followed) {
+            rights_.lacks_admin_actions = "who comes from the first site has no admin actions here";
+        }
+        if (rights_.is_followed || key.session().kind() != proto::KeySession::ROLE) return true;
+        TRY_ASSIGN(const bool by_user, meta::is_followed(*view_, key.user_id()));
+        TRY_ASSIGN(const bool by_token, meta::is_followed(*view_, key.session().provider_id()));
+        return !by_user && !by_token;
+    }
+
     // Without a user it is root.
     Result<bool> read_user(const std::optional<proto::User>& user, const proto::Credential& key) {
         if (!user) {
@@ -263,6 +278,12 @@ access::Caller Rights::caller() const {
 bool Rights::has_policies() const {
     return kind == CallerKind::kFederatedUser || !of_identity.all().empty() ||
            !of_session.all().empty() || !of_key.all().empty();
+}
+
+Result<bool> is_hidden_from(const Rights& who, const meta::View& view, std::string_view id) {
+    if (!who.is_followed) return false;
+    TRY_ASSIGN(const bool follows, meta::is_followed(view, id));
+    return !follows;
 }
 
 const Rights& rights_of(const Identity& identity) {

@@ -73,6 +73,9 @@ struct Rights {
 // Also of root and of who does not sign, which have none in their Identity.
 const Rights& rights_of(const Identity& identity);
 
+// `who` comes from the first site, and the bucket or role with this id is the second site's own.
+Result<bool> is_hidden_from(const Rights& who, const meta::View& view, std::string_view id);
+
 // Temporary keys in a row, each asked for by the one before. A look-up reads all of them.
 inline constexpr std::size_t kMaxChain = 16;
 

@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "meta/view/following.h"
 #include "meta/view/usage.h"
 
 namespace hamster::s3::ops {
@@ -56,6 +57,8 @@ Result<std::optional<std::string>> refusal_of_write(const BucketAccess& access,
                                    growth);
     };
     if (!refusal(added)) return std::nullopt;
+    TRY_ASSIGN(const bool follows, meta::is_followed(access.view, access.id.view()));
+    if (follows) return std::nullopt;
     TRY_ASSIGN(const meta::Stock freed, replaced());
     return refusal(meta::growth_of(freed, added));
 }

@@ -27,9 +27,9 @@ struct ConsentItem {
     std::string proposed{};
     std::uint64_t since_ms = 0;
     Fields fields() {
-        return {{"digest", &digest},     {"state", &state}, {"can_be_accepted", &can_be_accepted},
-                {"kind", &kind},         {"name", &name},   {"what", &what},
-                {"why", &why},           {"now", &now},     {"proposed", &proposed},
+        return {{"digest", &digest},    {"state", &state}, {"can_be_accepted", &can_be_accepted},
+                {"kind", &kind},        {"name", &name},   {"what", &what},
+                {"why", &why},          {"now", &now},     {"proposed", &proposed},
                 {"since_ms", &since_ms}};
     }
 };
@@ -45,7 +45,7 @@ struct ConsentList {
 // A promoted site still lists what had not followed, as notes.
 runtime::Task<Result<ConsentList>> list_consent(Call* node, ConsentQuery request);
 
-// Whole digests. All of them are decided, or none: kNotFound if one is not listed any more.
+// Whole digests. kNotFound if one is not listed any more: then none is decided.
 struct ConsentDecision {
     std::vector<std::string> accept{};
     std::vector<std::string> refuse{};

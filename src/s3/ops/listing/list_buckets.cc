@@ -22,13 +22,22 @@ std::string region_to_show(const Settings& settings, const VerifiedRequest& requ
 }
 
 // One more than the page, to know whether there is another.
-S3Result<std::vector<proto::Bucket>> one_page(const meta::View& view, const Identity& identity,
-                                              bool sees_all, const BucketListing& listing) {
+Result<std::vector<proto::Bucket>> one_page(const meta::View& view, const Identity& identity,
+                                            bool sees_all, const BucketListing& listing) {
     std::optional<base::UserId> owner;
     if (!sees_all) owner = identity.user;
-    auto some = view.buckets(owner, listing.prefix, listing.after, listing.limit + 1);
-    if (!some) return std::unexpected(from_error(some.error()));
-    return std::move(*some);
+    std::vector<proto::Bucket> page;
+    for (std::string after = listing.after; page.size() <= listing.limit;) {
+        TRY_ASSIGN(auto some, view.buckets(owner, listing.prefix, after, listing.limit + 1));
+        if (!some.empty()) after = some.back().name();
+        for (proto::Bucket& bucket : some) {
+            TRY_ASSIGN(const bool is_hidden,
+                       is_hidden_from(rights_of(identity), view, bucket.bucket_id()));
+            if (!is_hidden) page.push_back(std::move(bucket));
+        }
+        if (some.size() <= listing.limit) break;
+    }
+    return page;
 }
 
 }  // namespace
@@ -88,7 +97,9 @@ runtime::Task<S3Result<Reply>> list_buckets(Context* context, const VerifiedRequ
     auto view = co_await context->metadata->view();
     if (!view) co_return std::unexpected(from_error(view.error()));
     CO_TRY_ASSIGN(const bool sees_all, authorize_service(context, *view, *request));
-    CO_TRY_ASSIGN(auto buckets, one_page(*view, request->identity(), sees_all, listing));
+    auto page = one_page(*view, request->identity(), sees_all, listing);
+    if (!page) co_return std::unexpected(from_error(page.error()));
+    std::vector<proto::Bucket>& buckets = *page;
     const std::string region = region_to_show(*context->settings, *request, listing);
     if (!listing.region.empty() && listing.region != region) buckets.clear();
     std::string next;

@@ -1,0 +1,149 @@
+#include "admin/ops/site/consent.h"
+
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "admin/ops/metadata_calls.h"
+#include "base/encoding.h"
+#include "meta/view/following.h"
+#include "meta/view/site.h"
+#include "meta/view/site_buckets.h"
+
+namespace hamster::admin {
+
+namespace consent_parts {
+namespace {
+
+using proto::Difference;
+
+constexpr std::size_t kItemsOfPage = 200;
+constexpr std::size_t kBytesOfPage = 512U << 10U;  // and one item more
+constexpr int kDecisionsOfCommand = 1000;
+
+std::string hex_of(const std::string& bytes) { return base::hex_encode(base::as_bytes(bytes)); }
+
+std::string state_of(const Difference& one, bool is_second) {
+    if (!is_second || one.sort() == Difference::NOTE) return "note";
+    if (one.decision() == Difference::ACCEPTED) return "accepted";
+    if (one.decision() == Difference::REFUSED) return "refused";
+    return one.sort() == Difference::WAITS ? "waiting" : "conflict";
+}
+
+ConsentItem item_of(const Difference& one, bool is_second) {
+    return {.digest = hex_of(one.digest()),
+            .state = state_of(one, is_second),
+            .can_be_accepted = is_second && one.sort() == Difference::WAITS,
+            .kind = one.kind(),
+            .name = one.name(),
+            .what = one.what(),
+            .why = one.why(),
+            .now = one.now(),
+            .proposed = one.proposed(),
+            .since_ms = one.since_ms()};
+}
+
+// The changes of versions come with the last page.
+Result<ConsentList> page_of(const meta::View& view, const std::string& after) {
+    TRY_ASSIGN(const proto::Site site, meta::site_of(view));
+    TRY_ASSIGN(const proto::Following head, meta::following(view));
+    const bool is_second = meta::is_second_site(site);
+    ConsentList list;
+    if (is_second && head.state().pairing() != site.pairing())
+        return list;  // of an earlier pairing
+    TRY_ASSIGN(const auto rows, meta::site_differences(view, after, kItemsOfPage));
+    std::size_t bytes = 0;
+    for (const Difference& one : rows) {
+        list.items.push_back(item_of(one, is_second));
+        bytes += one.ByteSizeLong();
+        if (bytes < kBytesOfPage && list.items.size() < kItemsOfPage) continue;
+        list.next = hex_of(one.subject());
+        return list;
+    }
+    TRY_ASSIGN(const auto withheld, meta::withheld_changes(view));
+    for (const auto& changes : withheld) list.items.push_back(item_of(changes.shown, is_second));
+    return list;
+}
+
+using Choices = std::map<std::string, bool>;  // by digest: whether it is accepted
+
+Result<Choices> choices_of(const ConsentDecision& request) {
+    Choices choices;
+    for (const std::string& digest : request.accept) choices[digest] = true;
+    for (const std::string& digest : request.refuse) {
+        if (choices[digest]) return fail(Code::kInvalid, "accept a change or refuse it, not both");
+    }
+    if (choices.empty()) return fail(Code::kInvalid, "name what to accept or to refuse");
+    return choices;
+}
+
+Result<void> add_decision(const Difference& one, bool accepts,
+                          std::vector<proto::Command>* commands) {
+    if (one.sort() == Difference::NOTE || (accepts && one.sort() != Difference::WAITS)) {
+        return fail(Code::kInvalid, "consent changes nothing about " + one.kind() + " " +
+                                        one.name() + ". " + one.why());
+    }
+    if (commands->empty() ||
+        commands->back().note_following().decisions_size() == kDecisionsOfCommand) {
+        commands->emplace_back();
+    }
+    Difference& decision = *commands->back().mutable_note_following()->add_decisions();
+    decision.set_subject(one.subject());
+    decision.set_digest(one.digest());
+    decision.set_decision(accepts ? Difference::ACCEPTED : Difference::REFUSED);
+    return {};
+}
+
+Result<std::vector<proto::Command>> plan(const meta::View& view, Choices choices) {
+    TRY_ASSIGN(const proto::Site site, meta::site_of(view));
+    if (!meta::is_second_site(site)) {
+        return fail(Code::kPrecondition,
+                    "only a second site gives consent. At a promoted one, make the change by hand");
+    }
+    std::vector<proto::Command> commands;
+    TRY_ASSIGN(const auto rows, meta::site_differences(view, "", SIZE_MAX));
+    for (const Difference& one : rows) {
+        const auto choice = choices.extract(hex_of(one.digest()));
+        if (choice.empty()) continue;
+        TRY(add_decision(one, choice.mapped(), &commands));
+    }
+    TRY_ASSIGN(const auto withheld, meta::withheld_changes(view));
+    for (const auto& changes : withheld) {
+        const auto choice = choices.extract(hex_of(changes.shown.digest()));
+        if (!choice.empty())
+            commands.push_back(meta::plan_withheld_decision(changes, choice.mapped()));
+    }
+    if (choices.empty()) return commands;
+    return fail(
+        Code::kNotFound,
+        "that is not listed, or has changed since it was shown: see `hamster site consent`");
+}
+
+}  // namespace
+}  // namespace consent_parts
+
+runtime::Task<Result<ConsentList>> list_consent(Call* node, ConsentQuery request) {
+    return read_on_pool<ConsentList>(
+        node,
+        [after = base::hex_decode(request.after)](const meta::View& view) -> Result<ConsentList> {
+            if (!after) return fail(Code::kInvalid, R"("after" must be the "next" of a page)");
+            return consent_parts::page_of(view, *after);
+        });
+}
+
+runtime::Task<Result<Nothing>> decide_consent(Call* node, ConsentDecision request) {
+    using Commands = std::vector<proto::Command>;
+    CO_TRY_ASSIGN(const consent_parts::Choices choices, consent_parts::choices_of(request));
+    std::function<Result<Commands>(const meta::View&)> plan = [&choices](const meta::View& view) {
+        return consent_parts::plan(view, choices);
+    };
+    auto planned = co_await read_on_pool<Commands>(node, std::move(plan));
+    CO_TRY(planned);
+    for (proto::Command& command : *planned) {
+        const auto committed = co_await commit(node, std::move(command));
+        CO_TRY(committed);
+    }
+    co_return Nothing{};
+}
+
+}  // namespace hamster::admin

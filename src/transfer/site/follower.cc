@@ -1,0 +1,196 @@
+#include "transfer/site/follower.h"
+
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "meta/replica/on_behalf.h"
+#include "meta/schema/following.h"
+#include "meta/view/following.h"
+#include "meta/view/temporary_keys.h"
+#include "transfer/site/follow_plan.h"
+#include "transfer/site/heard.h"
+#include "transfer/site/pairing.h"
+
+namespace hamster::transfer {
+
+namespace follower {
+namespace {
+
+using runtime::Task;
+
+Result<FollowPlan> plan_from(const Context& context, const meta::View& view, std::uint64_t now_ms) {
+    TRY_ASSIGN(const crypto::Key256 key, pairing_key(context, view));
+    TRY_ASSIGN(Situation at, read_situation(view, *context.secrets, key));
+    const auto new_bucket_id = [&context, now_ms] {
+        base::BucketId id;
+        context.keys->fill(id.raw);
+        id.raw = base::uuid_v7(now_ms, id.raw);
+        return std::string(id.view());
+    };
+    at.around = {now_ms, context.s3->region, context.s3->lifecycle_day_ms, context.is_root_key,
+                 new_bucket_id};
+    return plan_following(at, {context.keys, context.secrets});
+}
+
+proto::Caller caller_for(const std::string& pairing) {
+    proto::Caller caller;
+    caller.set_cause(proto::CAUSE_REPLICATION);
+    caller.set_user(meta::pairing_user_name(pairing));
+    return caller;
+}
+
+// Carries out one plan. kConflict: something else has changed the site, and the plan is void.
+class Pass {
+  public:
+    Pass(const Context* context, jobs::Job* job, FollowPlan plan)
+        : context_(context),
+          job_(job),
+          plan_(std::move(plan)),
+          asked_(context->metadata, caller_for(plan_.pairing)),
+          revision_(plan_.revision) {}
+
+    Task<Result<void>> run() {
+        const auto marked = co_await commit_all(std::move(plan_.opening));
+        CO_TRY(marked);
+        std::map<std::string, std::string> failures;  // by item
+        std::uint64_t done = 0;
+        for (DescriptionStep& step : plan_.steps) {
+            if (failures.contains(step.item)) continue;
+            const auto taken = co_await take(std::move(step.command));
+            if (!taken && taken.error().code != Code::kInvalid) co_return taken;
+            if (!taken) failures[step.item] = step.item + ": " + taken.error().context;
+            if (taken) job_->report({++done, plan_.steps.size(), "changes"});
+        }
+        if (done > 0) co_return Result<void>{};  // the next plan finds what is left
+        const auto closed = co_await commit_all(closing_of(plan_, revision_, failures));
+        CO_TRY(closed);
+        if (failures.empty()) co_return Result<void>{};
+        co_return fail(Code::kInvalid, failures.begin()->second);
+    }
+
+  private:
+    // kInvalid: this step cannot be done now, but others can.
+    Task<Result<void>> take(proto::Command command) {
+        if (command.has_put_master_key()) {
+            const auto made =
+                co_await context_->key_ring->create(command.put_master_key().name(), &asked_);
+            if (!made) co_return fail(Code::kInvalid, made.error().context);
+            ++revision_;
+            co_return Result<void>{};
+        }
+        if (command.change_access().has_erase_key()) {
+            const auto ended =
+                co_await end_sessions(command.change_access().erase_key().access_key_id());
+            CO_TRY(ended);
+        }
+        auto committed = co_await commit(std::move(command));
+        co_return committed;
+    }
+
+    // They would work again if a new key got this id.
+    Task<Result<void>> end_sessions(std::string key) {
+        const meta::View view = context_->metadata->here();
+        auto work = [&view, &key] { return meta::temporary_keys_from(view, key, 0); };
+        const auto ids = co_await runtime::run_blocking(&context_->world->pool, work,
+                                                        runtime::WorkKind::kComputes);
+        CO_TRY(ids);
+        std::vector<proto::Command> commands;
+        for (const std::string& id : *ids) {
+            commands.emplace_back().mutable_delete_credential()->set_access_key_id(id);
+        }
+        auto committed = co_await commit_all(std::move(commands));
+        co_return committed;
+    }
+
+    Task<Result<void>> commit_all(std::vector<proto::Command> commands) {
+        for (proto::Command& command : commands) {
+            const auto committed = co_await commit(std::move(command));
+            CO_TRY(committed);
+        }
+        co_return Result<void>{};
+    }
+
+    Task<Result<void>> commit(proto::Command command) {
+        if (!job_->goes_on()) co_return fail(Code::kConflict, "the job ends");
+        command.set_follows_at(revision_);
+        if (command.has_change_access()) {
+            CO_TRY_ASSIGN(*command.mutable_change_access()->mutable_revision(),
+                          context_->metadata->here().access_revision());
+        }
+        auto proposed = co_await asked_.propose(std::move(command));
+        CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+        switch (answer.status()) {
+            case proto::Answer::OK:
+                ++revision_;
+                co_return Result<void>{};
+            case proto::Answer::SETTING_CHANGED:
+            case proto::Answer::ACCESS_CHANGED:
+            case proto::Answer::SECRET_CHANGED:
+                co_return fail(Code::kConflict, answer.detail());
+            default:
+                co_return fail(Code::kInvalid, answer.detail().empty()
+                                                   ? proto::Answer::Status_Name(answer.status())
+                                                   : answer.detail());
+        }
+    }
+
+    const Context* context_;
+    jobs::Job* job_;
+    FollowPlan plan_;
+    meta::OnBehalf asked_;
+    std::uint64_t revision_;
+};
+
+// A site that is no second one any more has no use for what it has heard.
+jobs::Step forget_some(const Context* context, meta::View view) {
+    CO_TRY_ASSIGN(const proto::Following head, meta::following(view));
+    if (head.bytes() == 0) co_return jobs::Next::idle();
+    CO_TRY_ASSIGN(const auto items, meta::heard_items(view, "", context->options.page_size));
+    if (items.empty()) co_return jobs::Next::idle();
+    proto::Command command;
+    proto::HeardChanges& changes = *command.mutable_hear_description()->mutable_changes();
+    changes.set_base(head.sum());
+    for (const proto::HeardItem& item : items) changes.add_items()->set_name(item.name());
+    const auto forgotten = co_await context->metadata->propose(std::move(command));
+    CO_TRY(forgotten);
+    co_return jobs::Next::more();
+}
+
+jobs::Step follow_some(const Context* context, jobs::Job* job) {
+    const meta::View view = context->metadata->here();
+    CO_TRY_ASSIGN(const proto::Site site, meta::site_of(view));
+    if (!meta::is_second_site(site)) {
+        auto next = co_await forget_some(context, view);
+        co_return next;
+    }
+    CO_TRY_ASSIGN(const proto::Following head, meta::following(view));
+    CO_TRY_ASSIGN(const bool has_followed, meta::has_followed(view));
+    if (has_followed || !meta::has_whole_description(head, site)) co_return jobs::Next::idle();
+    const std::uint64_t now_ms = context->metadata->stamp_now();
+    auto work = [context, &view, now_ms] { return plan_from(*context, view, now_ms); };
+    // Not in the background: a revocation must not wait for an idle moment.
+    auto plan =
+        co_await runtime::run_blocking(&context->world->pool, work, runtime::WorkKind::kComputes);
+    CO_TRY(plan);
+    Pass pass(context, job, std::move(*plan));
+    const auto passed = co_await pass.run();
+    if (!passed && passed.error().code != Code::kConflict)
+        co_return std::unexpected(passed.error());
+    co_return jobs::Next::more();
+}
+
+}  // namespace
+}  // namespace follower
+
+jobs::Spec follower_spec(const Context* context) {
+    return {.name = "site-settings",
+            .who = jobs::Who::kLeader,
+            .is_chore = true,
+            .every = std::chrono::milliseconds(context->options.look_every_ms),
+            .retry = context->options.retry,
+            .loop = context->world,
+            .step = [context](jobs::Job* job) { return follower::follow_some(context, job); }};
+}
+
+}  // namespace hamster::transfer

@@ -1,0 +1,247 @@
+// The rules for buckets. One takes replicas only while nobody has wider access to it than at the
+// first site.
+#include <fmt/format.h>
+
+#include <set>
+#include <utility>
+
+#include "access/policy.h"
+#include "base/letters.h"
+#include "meta/feed/values.h"
+#include "meta/schema/object_lock.h"
+#include "meta/schema/retention_limit.h"
+#include "transfer/site/description_check.h"
+#include "transfer/site/description_text.h"
+#include "transfer/site/goal.h"
+#include "transfer/site/harmless.h"
+
+namespace hamster::transfer {
+
+namespace bucket_rules {
+namespace {
+
+using proto::BucketSetting;
+using proto::DescribedBucket;
+
+// A longer default retention waits: after a promotion it would lock all new versions for good.
+constexpr std::uint64_t kUsualRetentionDays = 3660;
+
+Matter about(const std::string& name) { return {bucket_item_name(name), "bucket", name}; }
+
+std::uint64_t days_of(const proto::ObjectLock& lock) {
+    return lock.days() + std::uint64_t{lock.years()} * 365;
+}
+
+std::string_view harm_of(SettingKind kind) {
+    switch (kind) {
+        case BucketSetting::kLifecycle:
+            return "These rules would expire objects or delete versions at this site.";
+        case BucketSetting::kEncryption:
+            return "New objects would be encrypted less, or under another key.";
+        case BucketSetting::kAuditReads:
+            return "Reads would not be recorded any more.";
+        case BucketSetting::kPolicy:
+            return "It would open the copy to the public, or to a user of this site's own.";
+        default:
+            return "It could open the copy to the public.";
+    }
+}
+
+// Of a bucket that is the same one at both sites.
+class Follower {
+  public:
+    Follower(Goal* goal, const DescribedBucket* wanted, const std::set<std::string>* own_names)
+        : goal_(goal),
+          wanted_(*wanted),
+          id_(goal->description.bucket_ids.at(wanted->name())),
+          next_(goal->description.buckets.at(wanted->name())),
+          matter_(about(wanted->name())),
+          caution_{goal->doubts(id_), own_names} {}
+
+    // False: it must take no replicas.
+    bool follow() {
+        follow_owner();
+        next_.set_versioning(proto::VERSIONING_ENABLED);
+        if (wanted_.versioning() != proto::VERSIONING_ENABLED) {
+            goal_->note(matter_.part("versioning"),
+                        "Versioning is off at the first site. It stays on here, so that no version "
+                        "is overwritten.");
+        }
+        follow_lock();
+        next_.set_lifecycle_rests(wanted_.lifecycle_rests());
+        *next_.mutable_quota() = wanted_.quota();
+        for (const SettingKind kind : setting_kinds()) follow_setting(kind);
+        if (!has_asked_) goal_->end_doubt(id_);
+        return is_safe_;
+    }
+
+  private:
+    void follow_owner() {
+        const std::string& owner = wanted_.owner();
+        const proto::Described* const user = found_in(goal_->description.entities, owner);
+        const bool is_here = user != nullptr && entity_in(*user).kind() == proto::Entity::USER &&
+                             (goal_->follows(owner) || goal_->keeps(owner));
+        next_.set_owner(is_here ? owner : std::string(base::UserId{}.view()));
+        if (next_.owner() == owner) return;
+        goal_->conflict(matter_.part("owner"),
+                        fmt::format("It belongs to root here until the user {} has followed.",
+                                    name_by_id(owner, goal_->at.wanted)));
+    }
+
+    void follow_lock() {
+        if (!wanted_.has_lock() && !next_.has_lock()) return;
+        const Matter matter = matter_.part("object-lock");
+        const proto::ObjectLock& lock = wanted_.lock();
+        proto::ObjectLock& now = *next_.mutable_lock();
+        if (!wanted_.has_lock())
+            goal_->note(matter, "It has object lock only here. That is for good.");
+        if (are_alike(now, lock)) return;
+        const Proposal proposal{meta::text_of(now), meta::text_of(lock)};
+        if (const auto too_long = meta::why_too_long(goal_->description.cluster.settings(), lock,
+                                                     goal_->at.around.now_ms)) {
+            return goal_->conflict(matter, *too_long, proposal);
+        }
+        std::string_view harm;
+        if (days_of(lock) > kUsualRetentionDays) {
+            harm = "New versions would be locked for more than 10 years.";
+        }
+        if (days_of(lock) < days_of(now) || lock.mode() < now.mode()) {
+            harm = "New versions would be locked for a shorter time, or less strictly.";
+        }
+        if (harm.empty() || goal_->has_consent(matter, harm, proposal)) now = lock;
+    }
+
+    [[nodiscard]] BucketSetting wanted_setting(SettingKind kind) const {
+        BucketSetting setting = setting_in(wanted_, kind);
+        if (setting.has_lifecycle()) {
+            setting.mutable_lifecycle()->set_day_ms(goal_->at.around.lifecycle_day_ms);
+        }
+        // What the first site blocks for all buckets is blocked for each of them here.
+        if (setting.has_public_access() &&
+            goal_->at.wanted.cluster.settings().blocks_public_access()) {
+            setting.Clear();
+        }
+        return setting;
+    }
+
+    void follow_setting(SettingKind kind) {
+        const Matter matter = matter_.part(meta::name_of_setting(static_cast<std::uint32_t>(kind)));
+        const BucketSetting wanted = wanted_setting(kind);
+        if (names_others(kind)) {
+            if (is_set(wanted)) {
+                goal_->note(matter,
+                            "This setting does not follow. Set it again after a promotion.");
+            }
+            return;
+        }
+        if (are_alike(setting_in(next_, kind), wanted)) return;
+        BucketSetting part = harmless_setting(next_, kind, wanted, caution_);
+        if (!are_alike(part, wanted)) {
+            has_asked_ = true;
+            const bool is_by_doubt = caution_.doubts && kind != BucketSetting::kLifecycle;
+            if (goal_->has_consent(
+                    matter, is_by_doubt ? kWentBack : harm_of(kind),
+                    {setting_text(part), setting_text(wanted), wanted.SerializeAsString()})) {
+                part = wanted;
+            }
+        }
+        // Together with the statements that stay, a policy can be too long.
+        if (part.has_policy() &&
+            !access::parse_policy(part.policy().document(), access::PolicyKind::kBucket)) {
+            is_safe_ = false;
+            return;
+        }
+        set_setting(&next_, kind, std::move(part));
+    }
+
+    Goal* goal_;
+    const DescribedBucket& wanted_;
+    const std::string& id_;
+    DescribedBucket& next_;
+    Matter matter_;
+    Caution caution_;
+    bool has_asked_ = false;
+    bool is_safe_ = true;
+};
+
+// As a client would get it here.
+void begin_bucket(Goal* goal, const std::string& name) {
+    goal->description.bucket_ids[name] = goal->at.around.new_bucket_id();
+    DescribedBucket& bucket = goal->description.buckets[name];
+    bucket.set_name(name);
+    bucket.set_region(goal->at.around.region);
+    const auto rule = goal->description.cluster.settings().new_buckets();
+    if (rule == proto::Ownership::ENFORCED) return;
+    bucket.add_settings()->mutable_public_access()->set_is_deleted(true);
+    bucket.add_settings()->mutable_ownership()->set_rule(rule);
+}
+
+bool may_join(Goal* goal, const DescribedBucket& here, const DescribedBucket& wanted) {
+    const std::string& id = goal->at.here.bucket_ids.at(here.name());
+    if ((goal->follows(id) || goal->keeps(id)) && here.origin() == wanted.origin()) return true;
+    const std::string why = fmt::format(
+        "{} With consent, the versions here stay, and the bucket gets the owner, the settings and "
+        "the versions of the first site. Until then it takes no replicas.",
+        goal->follows(id) ? "The first site has deleted this bucket, and made another of its name."
+                          : "This site has another bucket of this name.");
+    return goal->has_consent(about(here.name()), why,
+                             {"owner: " + name_by_id(here.owner(), goal->at.here),
+                              "owner: " + name_by_id(wanted.owner(), goal->at.wanted),
+                              id + wanted.origin() + wanted.owner()});
+}
+
+// False: it takes no replicas.
+bool follow(Goal* goal, const DescribedBucket& wanted, const std::set<std::string>& own_names) {
+    const std::string& name = wanted.name();
+    const DescribedBucket* const here = found_in(goal->at.here.buckets, name);
+    if (const std::string flaw = flaw_of(wanted); !flaw.empty()) {
+        goal->conflict(about(name), flaw);
+        return false;
+    }
+    const bool is_known = here != nullptr && here->origin() == wanted.origin();
+    if (wanted.is_left_out() || (wanted.versioning() != proto::VERSIONING_ENABLED && !is_known)) {
+        goal->note(about(name), wanted.is_left_out() ? "The first site leaves it out."
+                                                     : "It follows when it gets versioning.");
+        return false;
+    }
+    if (here == nullptr) {
+        begin_bucket(goal, name);
+    } else if (!may_join(goal, *here, wanted)) {
+        return false;
+    }
+    goal->mark(goal->description.bucket_ids.at(name), false).set_origin(wanted.origin());
+    return Follower(goal, &wanted, &own_names).follow();
+}
+
+}  // namespace
+}  // namespace bucket_rules
+
+void follow_buckets(Goal* goal) {
+    using proto::BucketSetting;
+    std::set<std::string> own_names;
+    for (const auto& [id, item] : goal->at.here.entities) {
+        const proto::Entity& entity = entity_in(item);
+        const bool is_shared =
+            goal->follows(id) || (goal->keeps(id) && goal->at.wanted.entities.contains(id));
+        if (!is_shared &&
+            (entity.kind() == proto::Entity::USER || entity.kind() == proto::Entity::ROLE)) {
+            own_names.insert(base::lower_case(entity.name()));
+        }
+    }
+    for (auto& [name, bucket] : goal->description.buckets) {
+        const std::string& id = goal->description.bucket_ids.at(name);
+        if (goal->follows(id)) set_setting(&bucket, BucketSetting::kReplicas, {});
+        if ((goal->follows(id) || goal->keeps(id)) && !goal->at.wanted.buckets.contains(name)) {
+            goal->note(bucket_rules::about(name),
+                       "The first site does not have it. It stays here.");
+        }
+    }
+    BucketSetting replicas;
+    replicas.mutable_replicas()->set_user_id(goal->at.site.pairing());
+    for (const auto& [name, wanted] : goal->at.wanted.buckets) {
+        if (!bucket_rules::follow(goal, wanted, own_names)) continue;
+        set_setting(&goal->description.buckets.at(name), BucketSetting::kReplicas, replicas);
+    }
+}
+
+}  // namespace hamster::transfer

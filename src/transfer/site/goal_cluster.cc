@@ -1,0 +1,107 @@
+// The rules for the settings of the whole cluster, and for the names of master keys.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/letters.h"
+#include "meta/schema/limits.h"
+#include "meta/schema/retention_limit.h"
+#include "transfer/site/description_text.h"
+#include "transfer/site/goal.h"
+
+namespace hamster::transfer {
+
+namespace cluster_rules {
+namespace {
+
+constexpr std::string_view kHoldsForAll = "This also holds for the buckets of this site's own.";
+constexpr std::size_t kOwnMasterKeys = 10;  // the first site cannot take the room for these
+
+Matter about(std::string what) { return {"cluster", "cluster", "settings", std::move(what)}; }
+
+// What this site has made stricter is its own choice.
+void follow_settings(Goal* goal) {
+    const proto::ClusterSettings& wanted = goal->at.wanted.cluster.settings();
+    proto::ClusterSettings& next = *goal->description.cluster.mutable_settings();
+    const auto agrees = [goal](std::string what, const Proposal& proposal) {
+        return proposal.now != proposal.proposed &&
+               goal->has_consent(about(std::move(what)), kHoldsForAll, proposal);
+    };
+    const auto rule_of = [](const proto::ClusterSettings& settings) {
+        return base::lower_case(proto::Ownership::Rule_Name(settings.new_buckets()));
+    };
+    if (agrees("default-object-ownership", {rule_of(next), rule_of(wanted)})) {
+        next.set_new_buckets(wanted.new_buckets());
+    }
+    if (wanted.blocks_public_access() && !next.blocks_public_access() &&
+        agrees("block-public-access", {"as each bucket says", "blocked"})) {
+        next.set_blocks_public_access(true);
+    }
+    if (wanted.has_max_retention() && !next.has_max_retention() &&
+        agrees("max-retention", {"", meta::text_of(wanted.max_retention())})) {
+        *next.mutable_max_retention() = wanted.max_retention();
+    }
+    const proto::Quota& quota = goal->at.wanted.cluster.root_quota();
+    if (agrees("quota-of-root",
+               {quota_text(goal->at.here.cluster.root_quota()), quota_text(quota)})) {
+        *goal->description.cluster.mutable_root_quota() = quota;
+    }
+}
+
+void name_the_rest(Goal* goal) {
+    const proto::DescribedCluster& wanted = goal->at.wanted.cluster;
+    const proto::DescribedCluster& here = goal->at.here.cluster;
+    if (here.settings().blocks_public_access() && !wanted.settings().blocks_public_access()) {
+        goal->note(about("block-public-access"),
+                   "Only this site blocks public access to all buckets.");
+    }
+    if (here.settings().has_max_retention() &&
+        !are_alike(here.settings().max_retention(), wanted.settings().max_retention())) {
+        goal->note(about("max-retention"), "This site keeps its own limit of retention.");
+    }
+    if (wanted.encrypts_all() && !here.encrypts_all()) {
+        goal->conflict(about("encryption"),
+                       "The first site encrypts all objects, and this one does not. Run `hamster "
+                       "encrypt` here.");
+    }
+    if (!wanted.remotes().empty()) {
+        goal->note(about("remotes"),
+                   fmt::format("Remotes do not follow: {}.", fmt::join(wanted.remotes(), ", ")));
+    }
+    if (!wanted.targets().empty()) {
+        goal->note(about("webhooks"),
+                   fmt::format("Webhooks and the audit export do not follow: {}.",
+                               fmt::join(wanted.targets(), ", ")));
+    }
+}
+
+void follow_master_key(Goal* goal, const proto::DescribedMasterKey& wanted) {
+    const Matter matter{"master-key/" + wanted.name(), "master-key", wanted.name()};
+    auto& keys = goal->description.master_keys;
+    const proto::DescribedMasterKey* const here = found_in(keys, wanted.name());
+    if (here == nullptr && keys.size() + kOwnMasterKeys >= meta::kMaxMasterKeys) {
+        return goal->conflict(matter, "This site has no room for more master keys.");
+    }
+    if (here != nullptr && here->disabled() != wanted.disabled()) {
+        const bool agrees =
+            wanted.disabled()
+                ? goal->has_consent(matter, "Nobody could read here what this key encrypts.",
+                                    {"enabled", "disabled"})
+                : goal->has_consent(matter, "What this key encrypts could be read here again.",
+                                    {"disabled", "enabled"});
+        if (!agrees) return;
+    }
+    keys[wanted.name()] = wanted;
+}
+
+}  // namespace
+}  // namespace cluster_rules
+
+void follow_cluster(Goal* goal) {
+    if (!goal->at.unread.contains("cluster")) cluster_rules::follow_settings(goal);
+    cluster_rules::name_the_rest(goal);
+    for (const auto& [name, key] : goal->at.wanted.master_keys) {
+        cluster_rules::follow_master_key(goal, key);
+    }
+}
+
+}  // namespace hamster::transfer

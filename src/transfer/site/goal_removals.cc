@@ -1,0 +1,135 @@
+// The rules for the entities that the first site does not have any more. A user always stops
+// working at once. Whether its rows go too may wait.
+#include <algorithm>
+#include <set>
+#include <vector>
+
+#include "meta/schema/lifecycle.h"
+#include "s3/auth/principals.h"
+#include "transfer/site/description_text.h"
+#include "transfer/site/goal.h"
+
+namespace hamster::transfer {
+
+namespace removal_rules {
+namespace {
+
+using proto::Described;
+using proto::Entity;
+
+// So many users, or a tenth of all, go in a day without consent.
+constexpr std::uint64_t kRemovalsPerDay = 10;
+constexpr std::uint64_t kFewUsers = 2;  // so many may also be the last ones
+
+std::vector<const Described*> gone_ones(const Goal& goal, Entity::Kind kind) {
+    std::vector<const Described*> gone;
+    for (const auto& [id, item] : goal.at.here.entities) {
+        if (entity_in(item).kind() == kind && goal.follows(id) &&
+            !goal.at.wanted.entities.contains(id)) {
+            gone.push_back(&item);
+        }
+    }
+    return gone;
+}
+
+bool may_remove(Goal* goal, const Described& item, std::string_view why) {
+    return goal->has_consent(matter_of(item).part("removal"), why,
+                             {identity_text(&item, goal->at.here), "removed"});
+}
+
+bool are_too_many(Goal* goal, std::uint64_t gone) {
+    proto::FollowedState& state = goal->state;
+    if (gone > 0 && goal->at.around.now_ms >= state.removed_since_ms() + meta::kDayMs) {
+        state.set_removed(0);
+        state.set_removed_since_ms(goal->at.around.now_ms);
+    }
+    const auto left = static_cast<std::uint64_t>(
+        std::ranges::count_if(goal->at.wanted.entities, [goal](const auto& one) {
+            return entity_in(one.second).kind() == Entity::USER &&
+                   goal->at.here.entities.contains(one.first);
+        }));
+    return (left == 0 && gone > kFewUsers) ||
+           state.removed() + gone > std::max(kRemovalsPerDay, left / 10);
+}
+
+void remove_users(Goal* goal) {
+    std::set<std::string> owners;
+    for (const auto& [name, bucket] : goal->description.buckets) owners.insert(bucket.owner());
+    const auto was_asked = [goal](const Described* user) {
+        return goal->at.differences.contains(matter_of(*user).part("removal").subject());
+    };
+    const auto gone = gone_ones(*goal, Entity::USER);
+    const auto fresh = std::ranges::count_if(gone, [&](const Described* user) {
+        return !was_asked(user) && !owners.contains(entity_in(*user).id());
+    });
+    const bool is_sweeping = are_too_many(goal, static_cast<std::uint64_t>(fresh));
+    for (const Described* const user : gone) {
+        const std::string& id = entity_in(*user).id();
+        goal->description.entities.at(id).mutable_entity()->set_disabled(true);
+        if (owners.contains(id)) {
+            goal->note(matter_of(*user),
+                       "The first site has removed this user. It is disabled "
+                       "here, and stays while it owns a bucket.");
+        } else if (!is_sweeping && !was_asked(user) && !goal->doubts(id)) {
+            goal->state.set_removed(goal->state.removed() + 1);
+            goal->description.entities.erase(id);
+        } else if (may_remove(goal, *user,
+                              goal->doubts(id)
+                                  ? kWentBack
+                                  : "The first site has removed many users. This one is "
+                                    "disabled here, and still has its keys.")) {
+            goal->description.entities.erase(id);
+        }
+    }
+}
+
+void remove_others(Goal* goal, Entity::Kind kind) {
+    std::set<std::string> used;
+    for (const auto& [id, item] : goal->description.entities) {
+        used.insert(entity_in(item).groups().begin(), entity_in(item).groups().end());
+        used.insert(entity_in(item).attached().begin(), entity_in(item).attached().end());
+    }
+    for (const Described* const item : gone_ones(*goal, kind)) {
+        const std::string& id = entity_in(*item).id();
+        // It may have given its name to another.
+        if (used.contains(id) ||
+            used.contains(s3::arn_of(entity_in(goal->description.entities.at(id))))) {
+            goal->note(matter_of(*item),
+                       "The first site has removed it. It stays while it is used here.");
+        } else if (!goal->doubts(id) || may_remove(goal, *item, kWentBack)) {
+            goal->description.entities.erase(id);
+        }
+    }
+}
+
+void name_kept_ones(Goal* goal) {
+    for (auto& [id, item] : goal->description.entities) {
+        if (!goal->keeps(id) || goal->at.wanted.entities.contains(id)) continue;
+        if (entity_in(item).kind() != Entity::USER) {
+            goal->note(matter_of(item), "Only this site has it.");
+        } else if (item.entity().disabled()) {
+            goal->note(matter_of(item),
+                       "Only this site has this user. It is disabled, because it "
+                       "may have been removed at the first site.");
+        } else if (goal->has_consent(matter_of(item).part("status"),
+                                     "Only this site has this user. It may have been removed at "
+                                     "the first site.",
+                                     {"enabled", "disabled"})) {
+            item.mutable_entity()->set_disabled(true);
+        }
+    }
+}
+
+}  // namespace
+}  // namespace removal_rules
+
+void follow_removals(Goal* goal) {
+    using proto::Entity;
+    removal_rules::remove_users(goal);
+    for (const auto kind : {Entity::ROLE, Entity::PROVIDER, Entity::GROUP, Entity::POLICY}) {
+        removal_rules::remove_others(goal, kind);
+    }
+    removal_rules::name_kept_ones(goal);
+}
+
+}  // namespace hamster::transfer

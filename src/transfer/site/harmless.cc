@@ -1,0 +1,229 @@
+#include "transfer/site/harmless.h"
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+
+#include "access/admin_actions.h"
+#include "access/policy.h"
+#include "base/letters.h"
+#include "s3/auth/built_in_policies.h"
+
+namespace hamster::transfer {
+
+namespace harmless {
+namespace {
+
+using access::Principal;
+using access::Statement;
+using proto::BucketSetting;
+
+// A policy needs a statement. Everybody may do this anyway.
+constexpr std::string_view kAllowsNothing =
+    R"({"Version":"2012-10-17","Statement":[{"Sid":"AdminActionsDoNotFollow","Effect":"Allow",)"
+    R"("Action":"sts:GetCallerIdentity","Resource":"*"}]})";
+
+bool allows(const Statement& statement) { return statement.effect == access::Effect::kAllow; }
+
+bool names(const Statement& statement, Principal::Kind kind) {
+    return std::ranges::count(statement.principals, kind, &Principal::kind) > 0;
+}
+
+// Stricter than access::is_public(): whoever writes the conditions can choose those that fit.
+bool needs_consent(const Statement& statement, const Caution& caution) {
+    if (!allows(statement)) return false;
+    if (caution.doubts || statement.not_principal || names(statement, Principal::Kind::kEveryone)) {
+        return true;
+    }
+    for (const Principal& principal : statement.principals) {
+        for (const auto part : std::views::split(principal.text, '/')) {
+            if (caution.own_names->contains(base::lower_case(std::string_view(part)))) return true;
+        }
+    }
+    return false;
+}
+
+bool has_statement(const access::Policy& policy, Statement statement) {
+    return std::ranges::any_of(policy.statements, [&statement](const Statement& other) {
+        statement.sid = other.sid;
+        return statement == other;
+    });
+}
+
+BucketSetting as_setting(const access::Policy& policy) {
+    BucketSetting out;
+    if (!policy.statements.empty()) out.mutable_policy()->set_document(access::to_json(policy));
+    return out;
+}
+
+BucketSetting of_policy(const BucketSetting& now, const BucketSetting& wanted,
+                        const Caution& caution) {
+    const auto read = [](const BucketSetting& setting) {
+        return access::parse_policy(setting.policy().document(), access::PolicyKind::kBucket);
+    };
+    const access::Policy old = read(now).value_or(access::Policy());
+    access::Policy next = read(wanted).value_or(old);
+    if (!is_set(wanted)) next.statements.clear();
+    const auto is_delicate = [&](const Statement& one) { return needs_consent(one, caution); };
+    std::size_t changes = std::erase_if(next.statements, [&](const Statement& one) {
+        return is_delicate(one) && !has_statement(old, one);
+    });
+    // Without a Deny, what was consented to would reach further.
+    const bool keeps_denials = caution.doubts || std::ranges::any_of(next.statements, is_delicate);
+    for (const Statement& one : old.statements) {
+        if (!keeps_denials || allows(one) || has_statement(next, one)) continue;
+        next.statements.emplace_back(one).sid.clear();
+        next.has_variables = next.has_variables || old.has_variables;
+        ++changes;
+    }
+    if (changes == 0) return wanted;
+    return next.statements == old.statements ? now : as_setting(next);
+}
+
+BucketSetting of_lifecycle(const BucketSetting& now, const BucketSetting& wanted) {
+    const auto effect_of = [](proto::Lifecycle::Rule rule) {
+        rule.clear_id();
+        rule.clear_form();
+        rule.clear_upload_days();
+        return rule.SerializeAsString();
+    };
+    std::set<std::string> in_force;
+    for (const auto& rule : now.lifecycle().rules()) in_force.insert(effect_of(rule));
+    BucketSetting out = wanted;
+    out.mutable_lifecycle()->clear_rules();
+    for (const auto& rule : wanted.lifecycle().rules()) {
+        const bool expires = rule.has_days() || rule.has_date_ms() || rule.has_noncurrent_days() ||
+                             rule.has_newer_versions() || rule.lone_markers();
+        if (!rule.is_enabled() || !expires || in_force.contains(effect_of(rule))) {
+            *out.mutable_lifecycle()->add_rules() = rule;
+        }
+    }
+    return out.lifecycle().rules().empty() ? BucketSetting() : out;
+}
+
+// A bucket without this setting blocks everything.
+BucketSetting of_public_access(const BucketSetting& now, const BucketSetting& wanted) {
+    if (!is_set(wanted)) return wanted;
+    const proto::PublicAccess& old = now.public_access();
+    BucketSetting out = wanted;
+    proto::PublicAccess& next = *out.mutable_public_access();
+    if (!is_set(now) || old.blocks_acls()) next.set_blocks_acls(true);
+    if (!is_set(now) || old.ignores_acls()) next.set_ignores_acls(true);
+    if (!is_set(now) || old.blocks_policy()) next.set_blocks_policy(true);
+    if (!is_set(now) || old.restricts_bucket()) next.set_restricts_bucket(true);
+    if (!are_alike(out, wanted)) next.clear_is_deleted();
+    return out;
+}
+
+BucketSetting of_acl(const BucketSetting& now, const BucketSetting& wanted, bool doubts) {
+    if (!is_set(wanted)) return wanted;
+    BucketSetting out;
+    out.mutable_acl();
+    for (const proto::Acl::Grant& grant : wanted.acl().grants()) {
+        const auto is_it = [&grant](const auto& other) { return are_alike(grant, other); };
+        if ((grant.grantee() == proto::Acl::USER && !doubts) ||
+            std::ranges::any_of(now.acl().grants(), is_it)) {
+            *out.mutable_acl()->add_grants() = grant;
+        }
+    }
+    return out;
+}
+
+// Of the settings that have no parts.
+bool is_harmless(const proto::DescribedBucket& bucket, SettingKind kind,
+                 const BucketSetting& wanted, bool doubts) {
+    const BucketSetting& now = setting_in(bucket, kind);
+    switch (kind) {
+        case BucketSetting::kOwnership: {  // it can wake the ACLs that objects have
+            const BucketSetting& block = setting_in(bucket, BucketSetting::kPublicAccess);
+            return wanted.ownership().rule() == proto::Ownership::ENFORCED ||
+                   now.ownership().rule() != proto::Ownership::ENFORCED ||
+                   (!doubts && (!is_set(block) || block.public_access().ignores_acls()));
+        }
+        case BucketSetting::kEncryption:
+            return wanted.encryption().kind() >= now.encryption().kind() &&
+                   (now.encryption().key_id().empty() ||
+                    now.encryption().key_id() == wanted.encryption().key_id());
+        case BucketSetting::kAuditReads:
+            return is_set(wanted);
+        case BucketSetting::kTags:
+        case BucketSetting::kCors:
+            return !doubts;
+        default:
+            return false;
+    }
+}
+
+void take_out_admin_actions(std::string* document) {
+    auto policy = access::parse_policy(*document, access::PolicyKind::kIdentity);
+    if (!policy) return;  // it denies everything
+    std::size_t taken = 0;
+    for (Statement& statement : policy->statements) {
+        // Only an Action that spells out `admin:` gives one.
+        if (!allows(statement) || statement.not_action) continue;
+        taken += std::erase_if(statement.actions, [](const access::Pattern& action) {
+            return access::is_admin_action(action.text());
+        });
+    }
+    if (taken == 0) return;
+    std::erase_if(policy->statements, [](const Statement& one) { return one.actions.empty(); });
+    *document = policy->statements.empty() ? std::string(kAllowsNothing) : access::to_json(*policy);
+}
+
+// Only certain people's tokens meet it. The audience is the same for all who use a client.
+bool chooses_people(const access::Condition& condition) {
+    const access::Operator& op = condition.op;
+    const auto is_narrow = [](const access::ConditionValue& value) {
+        return value.text.text().find_first_not_of("*?") != std::string::npos;
+    };
+    return !op.row->negated && !op.if_exists && op.row->family != access::Family::kNull &&
+           op.quantifier != access::Operator::Quantifier::kAll &&
+           !condition.key.ends_with(":aud") && !condition.key.starts_with("aws:") &&
+           !condition.key.starts_with("sts:") && std::ranges::all_of(condition.values, is_narrow);
+}
+
+}  // namespace
+}  // namespace harmless
+
+proto::BucketSetting harmless_setting(const proto::DescribedBucket& bucket, SettingKind kind,
+                                      const proto::BucketSetting& wanted, const Caution& caution) {
+    const proto::BucketSetting& now = setting_in(bucket, kind);
+    switch (kind) {
+        case proto::BucketSetting::kPolicy:
+            return harmless::of_policy(now, wanted, caution);
+        case proto::BucketSetting::kLifecycle:
+            return harmless::of_lifecycle(now, wanted);
+        case proto::BucketSetting::kPublicAccess:
+            return harmless::of_public_access(now, wanted);
+        case proto::BucketSetting::kAcl:
+            return harmless::of_acl(now, wanted, caution.doubts);
+        default:
+            return harmless::is_harmless(bucket, kind, wanted, caution.doubts) ? wanted : now;
+    }
+}
+
+proto::Entity without_admin_grants(proto::Entity entity) {
+    for (proto::Pair& policy : *entity.mutable_inline_policies()) {
+        harmless::take_out_admin_actions(policy.mutable_value());
+    }
+    for (auto& version : *entity.mutable_versions()) {
+        harmless::take_out_admin_actions(version.mutable_document());
+    }
+    auto& attached = *entity.mutable_attached();
+    attached.erase(std::remove_if(attached.begin(), attached.end(), s3::is_arn_of_admin_policy),
+                   attached.end());
+    return entity;
+}
+
+bool trusts_anybody(const std::string& trust_policy) {
+    using Kind = access::Principal::Kind;
+    const auto policy = access::parse_policy(trust_policy, access::PolicyKind::kTrust);
+    return policy && std::ranges::any_of(policy->statements, [](const access::Statement& one) {
+               return harmless::allows(one) &&
+                      (one.not_principal || harmless::names(one, Kind::kEveryone) ||
+                       (harmless::names(one, Kind::kFederated) &&
+                        std::ranges::none_of(one.conditions, harmless::chooses_people)));
+           });
+}
+
+}  // namespace hamster::transfer

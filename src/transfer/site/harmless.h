@@ -1,0 +1,29 @@
+// The part of a setting or an identity that a second site takes without consent. It gives no access
+// and expires nothing beyond what is wanted, so replicas can go on while the rest waits. Pure.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "transfer/site/description.h"
+
+namespace hamster::transfer {
+
+struct Caution {
+    // The first site has gone back to older metadata: then nothing new is harmless.
+    bool doubts = false;
+    // Of this site's own users and roles. A policy of the first site means others by them.
+    const std::set<std::string>* own_names = nullptr;
+};
+
+// `wanted` itself if all of it is harmless. `bucket` has the setting that is in force.
+proto::BucketSetting harmless_setting(const proto::DescribedBucket& bucket, SettingKind kind,
+                                      const proto::BucketSetting& wanted, const Caution& caution);
+
+// Without what allows an admin action. A document without any stays as it is written.
+proto::Entity without_admin_grants(proto::Entity entity);
+
+// Everybody who can sign, or everybody who has an account with a provider, may assume the role.
+bool trusts_anybody(const std::string& trust_policy);
+
+}  // namespace hamster::transfer

@@ -1,0 +1,119 @@
+#include "transfer/site/heard.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "crypto/digest.h"
+#include "crypto/hmac.h"
+#include "crypto/seal.h"
+#include "meta/view/following.h"
+#include "meta/view/site.h"
+#include "transfer/site/description_check.h"
+
+namespace hamster::transfer {
+
+namespace heard_parts {
+namespace {
+
+// What the pairing itself has set is not worth a word.
+bool is_of_pairing(const proto::BucketSetting& setting, const proto::Site& site) {
+    const auto is_its_rule = [](const auto& rule) { return rule.pairing() != 0; };
+    return (setting.has_replication() &&
+            std::ranges::all_of(setting.replication().rules(), is_its_rule)) ||
+           (setting.has_replicas() &&
+            meta::is_user_of_any_pairing(site, setting.replicas().user_id()));
+}
+
+proto::DescribedBucket told_of(const proto::DescribedBucket& bucket, const proto::Site& site) {
+    proto::DescribedBucket told;
+    if (meta::is_left_out(site, bucket.name())) {
+        told.set_name(bucket.name());
+        told.set_origin(bucket.origin());
+        told.set_is_left_out(true);
+        return told;
+    }
+    told = bucket;
+    told.clear_settings();
+    for (const proto::BucketSetting& setting : bucket.settings()) {
+        if (is_of_pairing(setting, site)) continue;
+        proto::BucketSetting& one = *told.add_settings() = setting;
+        if (one.has_notifications()) one.mutable_notifications()->Clear();
+        if (one.has_replication()) one.mutable_replication()->Clear();
+        if (one.has_replicas()) one.mutable_replicas()->Clear();
+    }
+    return told;
+}
+
+// Why it cannot be taken; empty: it is. The rules judge buckets and identities themselves, because
+// one with a flaw has not gone.
+std::string take(const proto::HeardItem& heard, const crypto::Key256& key, Description* wanted) {
+    proto::Described item;
+    if (!item.ParseFromString(heard.item()) || item_name(item) != heard.name() ||
+        !item.secret().empty()) {
+        return "This release cannot read it. Upgrade this site.";
+    }
+    if (!heard.sealed_secret().empty()) {
+        auto secret =
+            crypto::open(key, base::as_bytes(heard.sealed_secret()), base::as_bytes(heard.name()));
+        if (!secret || secret->size() > crypto::kMaxSecret) return "Its secret does not open.";
+        item.set_secret(std::move(*secret));
+    }
+    std::string flaw = item.has_cluster() || item.has_master_key() ? flaw_of(item) : "";
+    if (flaw.empty() || item.has_cluster()) wanted->add(std::move(item));
+    return flaw;
+}
+
+}  // namespace
+}  // namespace heard_parts
+
+std::map<std::string, proto::HeardItem> items_to_tell(Description own, const proto::Site& site,
+                                                      const crypto::Key256& key,
+                                                      crypto::KeySource* nonces) {
+    own.cluster.mutable_settings()->clear_feed_bytes();
+    own.cluster.mutable_settings()->clear_feed_age_ms();
+    for (auto& [name, bucket] : own.buckets) bucket = heard_parts::told_of(bucket, site);
+    // A plain hash would let whoever reads the metadata guess a weak secret.
+    const crypto::Key256 for_digests =
+        crypto::HmacKey(key).derive(base::as_bytes(std::string_view("digests")));
+    std::map<std::string, proto::HeardItem> items;
+    for (proto::Described& item : own.items()) {
+        if (meta::is_user_of_any_pairing(site, entity_in(item).id()) ||
+            meta::is_user_of_any_pairing(site, item.key().user_id())) {
+            continue;
+        }
+        const std::string name = item_name(item);
+        proto::HeardItem& told = items[name];
+        told.set_name(name);
+        told.set_digest(
+            crypto::hmac_sha256(for_digests.bytes(), base::as_bytes(item.SerializeAsString())));
+        if (!item.secret().empty()) {
+            told.set_sealed_secret(
+                crypto::seal(nonces, key, base::as_bytes(item.secret()), base::as_bytes(name)));
+        }
+        item.clear_secret();
+        told.set_item(item.SerializeAsString());
+    }
+    return items;
+}
+
+Result<Situation> read_situation(const meta::View& view, const crypto::SecretRing& secrets,
+                                 const crypto::Key256& key) {
+    Situation at;
+    TRY_ASSIGN(at.site, meta::site_of(view));
+    TRY_ASSIGN(at.head, meta::following(view));
+    TRY_ASSIGN(at.here, description_of(view, secrets));
+    TRY_ASSIGN(const auto items, meta::heard_items(view, "", SIZE_MAX));
+    for (const proto::HeardItem& item : items) {
+        // The digest that came with it is only a claim.
+        at.digests[item.name()] = crypto::sha256(base::as_bytes(item.SerializeAsString()));
+        std::string why = heard_parts::take(item, key, &at.wanted);
+        if (!why.empty()) at.unread[item.name()] = std::move(why);
+    }
+    TRY_ASSIGN(const auto marks, meta::followed_marks(view));
+    for (const proto::FollowedMark& mark : marks) at.marks[mark.id()] = mark;
+    TRY_ASSIGN(const auto differences, meta::site_differences(view, "", SIZE_MAX));
+    for (const proto::Difference& one : differences) at.differences[one.subject()] = one;
+    return at;
+}
+
+}  // namespace hamster::transfer

@@ -1,0 +1,23 @@
+// A description as the items that travel and that the second site stores, and back again.
+// Format: docs/formats/description.md.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "crypto/key.h"
+#include "crypto/random.h"
+#include "transfer/site/goal.h"
+
+namespace hamster::transfer {
+
+// By name. Without the users of pairings and their keys. Of what never follows, only the name.
+std::map<std::string, proto::HeardItem> items_to_tell(Description own, const proto::Site& site,
+                                                      const crypto::Key256& key,
+                                                      crypto::KeySource* nonces);
+
+// At a second site: all but `around`. Not for a loop.
+Result<Situation> read_situation(const meta::View& view, const crypto::SecretRing& secrets,
+                                 const crypto::Key256& key);
+
+}  // namespace hamster::transfer

@@ -1,0 +1,131 @@
+"""What the first site's identities can do at the second, and what waits for its consent."""
+
+import json
+import shutil
+
+import pytest
+from botocore.exceptions import ClientError
+from console_client import Console
+from hamster_process import Hamster, wait_for
+from paired_sites import client_at, pair_sites, paired_sites, site_call, versioned_bucket, wait_site
+
+
+def refusal(call, **arguments):
+    with pytest.raises(ClientError) as raised:
+        call(**arguments)
+    return raised.value.response["Error"]["Code"]
+
+
+def document(*statements):
+    return json.dumps({"Version": "2012-10-17", "Statement": statements})
+
+
+def reading_role(node, name):
+    iam = client_at(node, service="iam")
+    trust = {"Effect": "Allow", "Principal": {"AWS": "000000000000"}, "Action": "sts:AssumeRole"}
+    role = iam.create_role(RoleName=name, AssumeRolePolicyDocument=document(trust))["Role"]
+    iam.attach_role_policy(RoleName=name, PolicyArn="arn:aws:iam::aws:policy/readonly")
+    return {"RoleArn": role["Arn"], "RoleSessionName": "test"}
+
+
+def console_of(node, keys):
+    return Console(node.admin).sign_in(keys["access_key_id"], keys["secret_access_key"])
+
+
+def waiting(node):
+    items = site_call(node, "consent")["items"]
+    return {(one["name"], one["what"]): one for one in items if one["state"] == "waiting"}
+
+
+def test_followed_identities_reach_only_what_follows():
+    with Hamster() as first, Hamster() as second:
+        client_at(second).create_bucket(Bucket="a-private")
+        second.json("user", "create", "local")
+        own_role, followed_role = reading_role(second, "own"), reading_role(first, "followed")
+        alice = first.json("user", "create", "alice")
+        for policy in "AdministratorAccess", "operator":
+            first.json("policy", "attach", "alice", policy)
+        client_at(first, service="iam").create_group(GroupName="staff")
+        versioned_bucket(client_at(first, alice), "data")
+        client_at(first, alice).put_object(Bucket="data", Key="k", Body=b"over the quota")
+        first.json("quota", "set", "bucket", "data", "-bytes", "1")
+        first.json("quota", "set", "user", "alice", "-bytes", "1")
+        pair_sites(first, second)
+        wait_site(first, ready=True)
+
+        s3, iam, sts = (client_at(second, alice, service) for service in ("s3", "iam", "sts"))
+        assert s3.get_object(Bucket="data", Key="k")["Body"].read() == b"over the quota"
+        assert [one["Name"] for one in s3.list_buckets(MaxBuckets=1)["Buckets"]] == ["data"]
+        assert refusal(s3.list_objects_v2, Bucket="a-private") == "AccessDenied"
+        assert refusal(iam.list_users) == "AccessDenied"
+        assert refusal(iam.create_access_key, UserName="local") == "AccessDenied"
+        assert refusal(sts.assume_role, **own_role) == "AccessDenied"
+        sts.assume_role(**followed_role)
+        console = console_of(second, alice)
+        assert console.send("GET", "api/v1/status").status == 403
+        assert [one["name"] for one in console.call("buckets").ok()["buckets"]] == ["data"]
+
+        join = client_at(second, service="iam").add_user_to_group
+        assert refusal(join, GroupName="staff", UserName="local") == "AccessDenied"
+        assert "follows the first site" in second.verb("user", "disable", "alice").stderr
+
+        site_call(second, "promote", agreed=True)
+        iam.list_users()
+        assert console.send("GET", "api/v1/status").status == 403
+        assert refusal(s3.put_object, Bucket="data", Key="more", Body=b"x") == "QuotaExceeded"
+
+
+def test_consent_is_for_what_was_shown_and_needs_no_first_site():
+    with paired_sites() as (first, second):
+        s3, copy = client_at(first), client_at(second)
+        versioned_bucket(s3, "data")
+
+        def shown_for(days):
+            rule = {"ID": "old", "Status": "Enabled", "Filter": {}, "Expiration": {"Days": days}}
+            s3.put_bucket_lifecycle_configuration(
+                Bucket="data", LifecycleConfiguration={"Rules": [rule]}
+            )
+            wait_for("the rule", lambda: f"expire after {days}d" in str(waiting(second)))
+            return waiting(second)["data", "lifecycle"]["digest"]
+
+        outdated = shown_for(300)
+        wait_site(first, ready=False, waiting=1)
+        site_call(second, "consent/decide", refuse=[outdated])
+        wait_site(first, ready=True, refused=1)
+        digest = shown_for(1)
+        root = Console(second.admin).sign_in()
+        assert root.call("v1/site/consent/decide", accept=[digest, outdated]).status == 404
+        rules = copy.get_bucket_lifecycle_configuration
+        assert refusal(rules, Bucket="data") == "NoSuchLifecycleConfiguration"
+
+        first.kill()
+        site_call(second, "consent/decide", accept=[digest])
+        wait_for("an empty list", lambda: not site_call(second, "consent")["items"])
+        assert rules(Bucket="data")["Rules"][0]["Expiration"] == {"Days": 1}
+
+
+def test_recover_at_the_first_site_brings_no_revoked_key_back(tmp_path):
+    with paired_sites() as (first, second):
+        leaked = first.json("user", "create", "alice")
+        wait_site(first, ready=True)
+        s3 = client_at(second, leaked)
+        session = client_at(second, leaked, "sts").get_session_token()["Credentials"]
+        first.json("backup-metadata", str(tmp_path / "backup"))
+        first.json("key", "revoke", leaked["access_key_id"])
+        wait_site(first, ready=True)
+        assert refusal(s3.list_buckets) == "InvalidAccessKeyId"
+
+        first.stop()
+        shutil.rmtree(f"{first.data_dir}/meta")
+        recovered = first.verb("recover", "-from", tmp_path / "backup", "-force")
+        assert recovered.returncode == 0, recovered.stderr
+        first.start()
+        wait_site(second, waiting=1)
+        assert refusal(s3.list_buckets) == "InvalidAccessKeyId"
+
+        digest = waiting(second)[leaked["access_key_id"], ""]["digest"]
+        site_call(second, "consent/decide", accept=[digest])
+        wait_site(second, waiting=0)
+        s3.list_buckets()
+        # The temporary keys of the revoked key stay dead.
+        assert "no such" in second.verb("key", "revoke", session["AccessKeyId"]).stderr
