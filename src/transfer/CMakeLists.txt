@@ -27,13 +27,16 @@ hamster_room(transfer
         # replication: the sender
         replication/destination.cc replication/link_connection.cc replication/link_queue.cc
         replication/link_sender.cc replication/link_settlement.cc replication/links.cc
-        replication/local_body.cc replication/shipments.cc replication/to_site.cc
+        replication/link_terms.cc replication/local_body.cc replication/shipments.cc
+        replication/to_site.cc
 
         # replication: to another Hamster
         replication/hamster.cc replication/hamster_compare.cc replication/hamster_wire.cc
+        replication/hamster_read_back.cc
 
         # replication: to other stores
         replication/other_store.cc replication/other_store_compare.cc
+        replication/other_store_offer.cc replication/other_store_settings.cc
         replication/other_store_spot.cc
 
     COLD .

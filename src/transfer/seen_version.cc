@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <string_view>
 
 #include "base/encoding.h"
 #include "base/units.h"
+#include "s3/ops/encryption.h"
 #include "s3/ops/lock_headers.h"
 #include "s3/ops/object_headers.h"
 
@@ -27,16 +29,30 @@ Likeness likeness_of_values(const T& original, const T& copy) {
     return original == copy ? Likeness::kEqual : Likeness::kDifferent;
 }
 
-// A later end does not make up for a weaker mode, nor the other way round.
+// A later end does not make up for another mode.
 Likeness likeness_of_retentions(const SeenVersion::Retention& original,
                                 const SeenVersion::Retention& copy) {
-    if (copy.mode < original.mode || copy.until_ms < original.until_ms) return Likeness::kDifferent;
+    const bool has_other_mode =
+        original.mode != proto::RETENTION_NONE && copy.mode != original.mode;
+    if (has_other_mode || copy.until_ms < original.until_ms) return Likeness::kDifferent;
     const bool is_same = copy.mode == original.mode && copy.until_ms == original.until_ms;
     return is_same ? Likeness::kEqual : Likeness::kLockedMore;
 }
 
 Likeness likeness_of_holds(const bool& original, const bool& copy) {
     return copy && !original ? Likeness::kLockedMore : likeness_of_values(original, copy);
+}
+
+// For what the copy may have although the original lacks it.
+template <class T>
+Likeness likeness_if_set(const T& original, const T& copy) {
+    return original == T{} ? Likeness::kEqual : likeness_of_values(original, copy);
+}
+
+Likeness likeness_of_grants(const SeenVersion::Pairs& original, const SeenVersion::Pairs& copy) {
+    const bool is_within =
+        std::ranges::all_of(copy, [&](const auto& grant) { return original.contains(grant); });
+    return is_within ? Likeness::kEqual : Likeness::kDifferent;
 }
 
 std::string quoted_date(std::uint64_t ms) { return base::iso8601(ms); }
@@ -105,6 +121,18 @@ SeenVersion seen_in_full(const proto::Version& version) {
             .is_held = version.legal_hold() == proto::LEGAL_HOLD_ON};
 }
 
+void see_protection(const proto::Version& version, SeenVersion* seen) {
+    const std::string_view id = version.encryption().key_id();
+    seen->is_encrypted = version.encryption().kind() != proto::Encryption::NONE;
+    // MinIO's ARNs have neither region nor account.
+    seen->key_name = s3::ops::master_of(id.substr(id.rfind(':') + 1));
+    SeenVersion::Pairs& grants = seen->grants.emplace();
+    for (const proto::Acl::Grant& grant : version.acl().grants()) {
+        grants.emplace(std::to_string(grant.grantee()) + grant.user(),
+                       std::to_string(grant.permission()));
+    }
+}
+
 VersionComparison::Verdict VersionComparison::verdict() const {
     if (!different.empty()) return Verdict::kDifferent;
     if (!unchecked.empty()) return Verdict::kUnchecked;
@@ -148,6 +176,9 @@ VersionComparison compare_versions(const SeenVersion& original, const SeenVersio
     check("tags", &SeenVersion::tags);
     check("retention", &SeenVersion::retention, likeness_of_retentions, quoted_retention);
     check("legal hold", &SeenVersion::is_held, likeness_of_holds);
+    check("encryption", &SeenVersion::is_encrypted, likeness_if_set);
+    check("key name", &SeenVersion::key_name, likeness_if_set);
+    check("ACL", &SeenVersion::grants, likeness_of_grants);
     return found;
 }
 

@@ -39,12 +39,18 @@ struct SeenVersion {
     std::optional<Pairs> tags = {};
     std::optional<Retention> retention = {};
     std::optional<bool> is_held = {};
+    // These three by see_protection().
+    std::optional<bool> is_encrypted = {};
+    std::optional<std::string> key_name = {};  // empty: the store's own key, or none
+    std::optional<Pairs> grants = {};          // to whom, and what
 };
 
 // Date, ETag and size.
 SeenVersion seen_in_listing(const s3client::ListedVersion& listed);
 // All of it, as HEAD shows it: so the date has whole seconds.
 SeenVersion seen_in_full(const proto::Version& version);
+// Adds its encryption and its ACL, which must be those that count for clients.
+void see_protection(const proto::Version& version, SeenVersion* seen);
 
 // The lists name properties, for people.
 struct VersionComparison {
@@ -65,7 +71,8 @@ struct VersionComparison {
 };
 
 // The copy must have all that is known of the original. If that is not known of the copy, it is
-// unchecked, and they are not equal. A lock of the copy may be longer or stricter.
+// unchecked, and they are not equal. A lock of the copy may be longer. The copy may be encrypted
+// where the original is not, and may grant less.
 VersionComparison compare_versions(const SeenVersion& original, const SeenVersion& copy);
 
 }  // namespace hamster::transfer

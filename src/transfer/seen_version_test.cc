@@ -73,7 +73,8 @@ TEST(SeenVersion, ALockOfTheCopyMayOnlyBeStronger) {
     constexpr auto kHard = proto::RETENTION_COMPLIANCE;
     EXPECT_EQ(verdict({kSoft, 5}, {kSoft, 5}), Verdict::kEqual);
     EXPECT_EQ(verdict({kSoft, 5}, {kSoft, 6}), Verdict::kLockedMore);
-    EXPECT_EQ(verdict({kSoft, 5}, {kHard, 5}), Verdict::kLockedMore);
+    EXPECT_EQ(verdict({kSoft, 5}, {kHard, 5}), Verdict::kDifferent);
+    EXPECT_EQ(verdict({}, {kHard, 5}), Verdict::kLockedMore);
     EXPECT_EQ(verdict({kSoft, 5}, {kHard, 4}), Verdict::kDifferent);
     EXPECT_EQ(verdict({kHard, 5}, {kSoft, 6}), Verdict::kDifferent);
     EXPECT_EQ(verdict({kSoft, 5}, {}), Verdict::kDifferent);

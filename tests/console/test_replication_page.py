@@ -91,6 +91,18 @@ def test_a_second_site_from_its_consent_to_its_removal(s3, fresh, console, open_
     expect(panel).to_contain_text("Up to date")
     console.button("Compare both sides").click()
     expect(panel.get_by_role("alert")).to_contain_text("Some versions are left out")
+    mistake = s3.put_object(Bucket="photos", Key="a.txt", Body=b"mistake")["VersionId"]
+    name = {"Bucket": "photos", "Key": "a.txt"}
+    wait_for("its copy", lambda: there.head_object(**name)["VersionId"] == mistake)
+    s3.delete_object(**name, VersionId=mistake)
+    expect(link).to_contain_text("May differ")
+    console.button("Compare both sides").click()
+    expect(link).to_contain_text("Not equal")
+    console.button("Uncover").click()
+    submit(console, "Uncover")
+    wait_for("a new copy", lambda: s3.head_object(**name)["ReplicationStatus"] == "COMPLETED")
+    console.button("Compare both sides").click()
+    expect(link).to_contain_text("Up to date")
     rules = s3.get_bucket_replication(Bucket="photos")["ReplicationConfiguration"]
     rules["Rules"][0]["Status"] = "Disabled"
     s3.put_bucket_replication(Bucket="photos", ReplicationConfiguration=rules)

@@ -27,8 +27,8 @@ ROOT_PAIR = {"access_key_id": ACCESS_KEY, "secret_access_key": SECRET_KEY}
 
 
 class Site(Hamster):
-    def __init__(self, data_dir=None):
-        super().__init__(data_dir)
+    def __init__(self, data_dir=None, extra=()):
+        super().__init__(data_dir, extra)
         self.s3 = boto3.Session(ACCESS_KEY, SECRET_KEY, region_name="us-east-1").client(
             "s3", endpoint_url=self.endpoint, config=Config(retries={"total_max_attempts": 1})
         )
@@ -61,6 +61,21 @@ class Site(Hamster):
             return link["owed"] == 0 and not link["is_sweeping"]
 
         wait_for(self.link, is_idle)
+
+    def fails(self, count=1):
+        """Waits until only so many failed versions are owed, and says why."""
+        wait_for(self.link, lambda: (link := self.link())["owed"] == link["failed"] == count)
+        return self.run("replication status data")
+
+    def verify(self, flags="", code=0):
+        return self.run(f"replication verify data {flags}", code=code)
+
+    def mend(self, flag="-mend"):
+        """Gives what was wrong."""
+        said = self.verify(flag, code=1)
+        self.catch_up()
+        self.verify()
+        return said
 
     def put(self, key, body=b"x", **more):
         return self.s3.put_object(Bucket="data", Key=key, Body=body, **more)["VersionId"]
@@ -220,7 +235,8 @@ def test_markers_follow_by_rule_and_deleted_versions_never(sites):
 
 def test_a_disabled_key_stops_bytes_but_not_locks(sites):
     first, second = sites
-    first.run("kms key create team")
+    for site in sites:
+        site.run("kms key create team")
     for key in "early", "late":
         first.put(key, ServerSideEncryption="aws:kms", SSEKMSKeyId="team")
     connect(first, second, "-prefix early")
@@ -272,7 +288,8 @@ def test_verify_names_what_is_not_sent(sites):
         third.s3.create_bucket(Bucket="data", ObjectLockEnabledForBucket=True)
         connect(second, third)
         second.catch_up()
-        assert "1 left out" in second.run("replication verify data")
+        assert "1 left out" in second.run("replication verify data", code=1)
+        second.run("remote set far -accept replicas")
         assert "replicas are not sent on" in second.run("replication verify data -all")
 
     rules = first.rules()
@@ -492,7 +509,6 @@ def assert_alike(sender, receiver, versions):
 
 
 def test_lose_the_first_site_work_on_the_second_and_come_back():
-    """The steps of docs/guides/replication.md."""
     encryption = {"Rules": [{"ApplyServerSideEncryptionByDefault": {"SSEAlgorithm": "AES256"}}]}
     with Site() as first, Site() as second, Site() as new:
         for site in (first, second):
@@ -539,7 +555,6 @@ def test_lose_the_first_site_work_on_the_second_and_come_back():
 
 
 def test_after_a_loss_a_third_site_gets_the_replicas_by_import_and_the_rest_by_rule(sites):
-    """The steps of docs/guides/replication.md."""
     first, second = sites
     connect(first, second, "-markers")
     write_all_kinds(first, b"first")
@@ -559,6 +574,6 @@ def test_after_a_loss_a_third_site_gets_the_replicas_by_import_and_the_rest_by_r
         replica = next(row[1] for row in first_rows if row[0] == "record")
         hold = {"Bucket": "data", "Key": "record", "VersionId": replica}
         second.s3.put_object_legal_hold(**hold, LegalHold={"Status": "ON"})
-        assert "`hamster import`" in second.run("replication verify data -all")
+        assert "`hamster import`" in second.run("replication verify data", code=1)
         third.run(f"import -from {second.endpoint}", pair=ROOT_PAIR, of="SOURCE")
         assert_alike(second, third, 16)

@@ -1,5 +1,6 @@
 """Replication to stores that refuse or ignore tags and locks."""
 
+import contextlib
 import http.server
 import threading
 import urllib.parse
@@ -66,9 +67,12 @@ class Store(http.server.ThreadingHTTPServer):
             headers["x-amz-object-lock-legal-hold"] = "ON"
         return headers
 
+    def listed(self, query):
+        return "" if "key-marker" in query else LISTED * len(self.bodies)
+
     def about_bucket(self, query):
         if "versions" in query:
-            rows = "<IsTruncated>false</IsTruncated>" + LISTED * len(self.bodies)
+            rows = "<IsTruncated>false</IsTruncated>" + self.listed(query)
             return 200, f"<ListVersionsResult>{rows}</ListVersionsResult>"
         for name in query & SETTINGS.keys():
             return 200, SETTINGS[name]
@@ -120,3 +124,42 @@ def test_only_a_copy_with_its_tags_and_locks_is_completed(lost, refuses_tags, na
         )
         site.catch_up()
         assert (store.bodies, set(store.kept)) == (["x"], ALL)
+
+
+@contextlib.contextmanager
+def linked_to(store):
+    with store, Site() as site:
+        site.s3.create_bucket(Bucket="data", ObjectLockEnabledForBucket=True)
+        site.run(f"remote add far http://127.0.0.1:{store.server_port}", pair=ROOT_PAIR)
+        site.run("replication add data far -markers")
+        yield site
+
+
+def test_what_a_store_drops_must_be_accepted():
+    with linked_to(Store(set(), refuses_tags=True)) as site:
+        site.put("file", Tagging="a=b", ServerSideEncryption="AES256")
+        assert "remote set far -accept tags" in site.fails()
+        site.run("remote set far -accept tags")
+        wait_for(site.link, lambda: "-accept encryption" in site.fails())
+        site.run("remote set far -accept encryption")
+        site.catch_up()
+        assert "differences: tags, encryption" in site.run("remote list")
+        assert "s3:GetBucketPolicy" in site.verify(code=1)
+        assert "key-names" in site.run("remote set far -accept locks", code=1)
+        site.run("remote set far -accept none")
+        assert "differences" not in site.run("remote list")
+
+
+class ShortListing(Store):
+    """Says that its listing ends after one key."""
+
+    def listed(self, query):
+        return self.pages.pop(0) if self.pages else ""
+
+
+def test_verify_asks_behind_the_end_of_a_listing():
+    store = ShortListing(ALL, refuses_tags=False)
+    store.pages = [LISTED.replace("Version>", "DeleteMarker>").replace("file", "a"), LISTED]
+    with linked_to(store) as site:
+        site.run("remote set far -accept access")
+        assert site.verify(code=1).split()[:2] == ["covers", "file"]

@@ -151,15 +151,19 @@ def test_verify_takes_no_longer_governance_for_compliance(linked):
         arrived(node, here, "deed", version)
         until = datetime.datetime(year, 1, 1, tzinfo=datetime.UTC)
         s3.put_object_retention(**name, Retention={"Mode": mode, "RetainUntilDate": until})
+    wait_for(node.log, lambda: here.head_object(**name)["ReplicationStatus"] == "FAILED")
+    assert "copy: GOVERNANCE until 2091" in node.verb("replication", "status").stdout
+    assert node.verb("replication", "verify", BUCKET, "-mend").returncode == 1
     arrived(node, here, "deed", version)
-    run = node.cli("replication", "verify", BUCKET, "-data-dir", node.data_dir)
-    assert run.returncode == 1 and "copy: GOVERNANCE until 2091" in run.stdout, run
+    assert there.head_object(**name)["ObjectLockMode"] == "COMPLIANCE"
 
 
 def test_a_folder_with_tags_and_a_hold_reaches_minio(linked):
     node, here, _ = linked
     made = here.put_object(Bucket=BUCKET, Key="a/", Tagging="b=c", ObjectLockLegalHoldStatus="ON")
     arrived(node, here, "a/", made["VersionId"])
+    verified = node.verb("replication", "verify", BUCKET)
+    assert verified.returncode == 0, verified
 
 
 def test_a_key_that_minio_does_not_list_is_not_sent_twice(linked):
@@ -174,6 +178,7 @@ def test_a_key_that_minio_does_not_list_is_not_sent_twice(linked):
     here.put_bucket_replication(Bucket=BUCKET, ReplicationConfiguration=RULES)
     arrived(node, here, "a/b", ids["a/b"])
     assert there.head_object(Bucket=BUCKET, Key="a/b")["VersionId"] == copy
+    assert "leaves it out of its listing" in node.verb("replication", "verify", BUCKET).stdout
 
 
 def test_a_key_with_a_leading_slash_does_not_cover_another_one(linked):

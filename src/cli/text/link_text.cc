@@ -20,6 +20,12 @@ std::string link_lines(const admin::LinkStatus& link, std::string_view indent) {
     }
     if (link.is_sweeping) text += "; it still looks for versions to copy";
     if (link.failed > 0) text += fmt::format("; {} FAILED", link.failed);
+    if (link.differences > 0) {
+        text += fmt::format("; NOT EQUAL: `replication verify` has found {}",
+                            base::count_text(link.differences, "difference"));
+    } else if (link.may_differ) {
+        text += "; the remote may serve other objects: run `replication verify`";
+    }
     if (link.skipped > 0) text += fmt::format("; {} skipped", link.skipped);
     if (link.error.empty()) return text + "\n";
     return fmt::format("{}\n{}failing for {}: {}\n", text, indent,

@@ -2,7 +2,9 @@
 #include "admin/ops/transfer/remotes.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include <ranges>
 #include <string>
 #include <utility>
 
@@ -51,11 +53,16 @@ Result<admin::RemoteRequest> request_for_remote(const Args& args, Terminal& term
     if (args.was_given("bytes-per-second")) {
         TRY_ASSIGN(request.bytes_per_second, rate_in(args));
     }
+    if (const auto list = args.value("accept")) {
+        std::vector<std::string>& names = request.accept.emplace();
+        for (const auto name : std::views::split(*list, ','))
+            names.push_back(base::as_valid_utf8(std::string_view(name)));
+    }
     if (args.was_given("no-ca")) request.ca = "";
     if (args.was_given("virtual-hosted")) request.virtual_hosted = true;
     if (args.was_given("path-style")) request.virtual_hosted = false;
     if (request.url || request.access_key_id || request.region || request.ca ||
-        request.virtual_hosted.has_value() || request.bytes_per_second) {
+        request.virtual_hosted.has_value() || request.bytes_per_second || request.accept) {
         return request;
     }
     return fail(Code::kInvalid, "say what to change: see `hamster help remote set`");
@@ -98,6 +105,9 @@ std::string remote_list_text(const admin::RemoteList& list) {
             remote.bytes_per_second == 0 ? "none"
                                          : base::bytes_text(remote.bytes_per_second) + "/s",
             remote.links);
+        if (!remote.accepted.empty())
+            text += shown_text(
+                fmt::format("; accepted differences: {}", fmt::join(remote.accepted, ", ")));
     }
     return text.empty() ? "There are no remotes. `hamster remote add NAME URL` makes one." : text;
 }
@@ -113,10 +123,12 @@ int run_remote_remove(const Args& args, Terminal& terminal) {
 
 constexpr Flag kRemoteRegion{"region", "REGION", "its region; without this, it is asked", ""};
 constexpr Flag kRemoteCa{"ca", "FILE", "with https: trust these CAs, not those of the system", ""};
+constexpr Flag kRemoteAccept{"accept", "LIST",
+                             "differences that are no faults from now on, or none", ""};
 constexpr Flag kRemoteHosted{"virtual-hosted", "", "put the bucket into the name of the host", ""};
 
-constexpr Flag kRemoteAddFlags[] = {kAskedNode,    kRemoteRegion,    kRemoteCa,
-                                    kRemoteHosted, rate_flag(false), kJson};
+constexpr Flag kRemoteAddFlags[] = {kAskedNode,       kRemoteRegion, kRemoteCa, kRemoteHosted,
+                                    rate_flag(false), kRemoteAccept, kJson};
 constexpr Flag kRemoteSetFlags[] = {kAskedNode,
                                     {"url", "URL", "the new address; it needs -keys", ""},
                                     {"keys", "", "take a new key pair from the two variables", ""},
@@ -126,6 +138,7 @@ constexpr Flag kRemoteSetFlags[] = {kAskedNode,
                                     kRemoteHosted,
                                     {"path-style", "", "put the bucket into the path again", ""},
                                     rate_flag(false),
+                                    kRemoteAccept,
                                     kJson};
 
 constexpr std::string_view kRemoteAddLesson =
@@ -138,7 +151,10 @@ constexpr std::string_view kRemoteAddLesson =
     "At another Hamster, `hamster replication accept BUCKET` makes the key pair.\n";
 constexpr std::string_view kRemoteSetLesson =
     "What you do not name stays. The key pair does not follow the URL to another server: give it\n"
-    "again with -keys, in HAMSTER_REMOTE_ACCESS_KEY_ID and HAMSTER_REMOTE_SECRET_ACCESS_KEY.\n";
+    "again with -keys, in HAMSTER_REMOTE_ACCESS_KEY_ID and HAMSTER_REMOTE_SECRET_ACCESS_KEY.\n"
+    "\n"
+    "-accept adds to what is accepted: tags, encryption, key-names, access, extra-objects, "
+    "replicas.\n";
 
 constexpr Verb kVerbsOfRemotes[] = {
     {"remote add", "NAME URL", "Name another store to which buckets can be replicated",

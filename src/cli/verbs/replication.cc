@@ -89,6 +89,16 @@ int run_replication_status(const Args& args, Terminal& terminal) {
                         replication_report_text);
 }
 
+Result<void> uncover_keys(const Args& args, const admin::LinkChoice& link,
+                          const admin::LinkComparison& page) {
+    if (!args.is_on("uncover")) return {};
+    for (const admin::LinkDifference& one : page.differences) {
+        if (one.kind != "covers") continue;
+        TRY(ask(args, admin::mend_replication, admin::MendRequest{link, one.key}));
+    }
+    return {};
+}
+
 // Prints each page as it comes: with -json, one line for each.
 Result<admin::LinkTotals> verify_one_link(const Args& args, Terminal& terminal,
                                           const admin::LinkStatus& link) {
@@ -109,6 +119,7 @@ Result<admin::LinkTotals> verify_one_link(const Args& args, Terminal& terminal,
                                         shown_text(one.key), shown_text(one.version_id),
                                         shown_text(one.text));
         }
+        TRY(uncover_keys(args, request.link, *page));
         request.after = page->next;
         request.totals = totals;
         goes_on = !request.after.empty();
@@ -141,14 +152,18 @@ int run_replication_verify(const Args& args, Terminal& terminal) {
         if (!compared) code = report_failure(terminal, compared.error());
         const admin::LinkTotals found = compared.value_or(admin::LinkTotals{});
         if (found.has_fault()) code = kExitFailed;
+        if (args.is_on("uncover") && found.differences.contains("covers")) {
+            terminal.err
+                << "The covered keys have a new version here. When nothing waits, verify again.\n";
+        }
         if (!args.is_on("mend")) {
             if (found.has_fault() && found.can_mend)
                 terminal.err << "With -mend, the versions are sent again.\n";
             continue;
         }
-        if (!found.can_mend) continue;
-        const auto begun =
-            ask(args, admin::mend_replication, {link.bucket, link.remote, link.remote_bucket});
+        if (!found.can_mend && (!compared || link.failed == 0)) continue;
+        const auto begun = ask(args, admin::mend_replication,
+                               {.link = {link.bucket, link.remote, link.remote_bucket}});
         if (!begun) return report_failure(terminal, begun.error());
         terminal.err << "The mending has begun; it sends no replicas. When `hamster replication "
                         "status` says that nothing waits, verify again.\n";
@@ -213,6 +228,7 @@ constexpr Flag kReplicationVerifyFlags[] = {
     kOnlyRemote,
     {"all", "", "also list the differences that are no faults", ""},
     {"mend", "", "if something is missing or differs, offer every version again", ""},
+    {"uncover", "", "where the remote serves something else, write what is current here again", ""},
     kJson};
 constexpr Flag kReplicationSkipFlags[] = {
     kAskedNode, kOnlyRemote, {"key", "KEY", "only the failed versions of this key", ""}, kJson};
@@ -231,9 +247,13 @@ constexpr std::string_view kReplicationAddLesson =
     "\n"
     "If the remote is a Hamster, run `hamster replication accept photos` there first.\n";
 constexpr std::string_view kReplicationVerifyLesson =
-    "The exit code is 1 if a version is missing at the remote, differs, or cannot be compared.\n"
-    "What is not sent yet, what is left out on purpose, and what only the remote has, is no\n"
-    "fault. With -json, each page is one line.\n";
+    "The exit code is 0 only if clients get the same from both sides, but for what you have "
+    "chosen.\n"
+    "So it is 1 while versions wait or have failed. Older versions that only the remote has are "
+    "no\n"
+    "fault. -mend also puts back bytes that another Hamster has lost. Use -uncover only if this "
+    "side\n"
+    "is right: not after an attack or a recovery. With -json, each page is one line.\n";
 constexpr std::string_view kReplicationSkipLesson =
     "`hamster replication status` names the failed versions. They are tried again and again, and\n"
     "lifecycle rules wait for them. One call gives up 1,000 of each link at most. The audit log\n"

@@ -91,6 +91,7 @@ S3Result<BodyExpectations> expectations_of(const RequestHead& head, const Operat
     out.length = plan.length;
     out.min_bytes = plan.min_bytes;
     out.max_bytes = plan.max_bytes;
+    out.is_replica = head.method == "POST" && head.has_param("replica");
     out.sha256_hex = plan.sha256_hex;
     if (const auto text = head.header("content-md5")) {
         auto raw = base::base64_decode(*text);
@@ -168,7 +169,8 @@ runtime::Task<S3Result<std::size_t>> BodyVerifier::fill(base::MutableBytes out) 
         for (crypto::Digest& digest : digests_) digest.update(fresh);
         filled += *n;
         bytes_ += *n;
-        if (bytes_ > expected_.max_bytes || bytes_ > meta::kMaxObjectPutBytes) {
+        const std::uint64_t most = meta::kMaxObjectPutBytes * (expected_.is_replica ? 3 : 1);
+        if (bytes_ > expected_.max_bytes || bytes_ > most) {
             co_return refuse(ErrorCode::kEntityTooLarge);
         }
         if (bytes_ > expected_.length.value_or(UINT64_MAX)) {

@@ -24,6 +24,7 @@ struct BodyExpectations {
     std::optional<std::uint64_t> length;
     std::uint64_t min_bytes = 0;  // forms: content-length-range
     std::uint64_t max_bytes = UINT64_MAX;
+    bool is_replica = false;  // a message comes first, and a part may come twice
     std::string content_md5;  // 16 bytes, or empty
     std::string sha256_hex;   // 64 digits, or empty
     proto::ChecksumAlgorithm algorithm = proto::CHECKSUM_NONE;

@@ -2,9 +2,6 @@
 
 #include <utility>
 
-#include "meta/schema/origin.h"
-#include "meta/schema/replication.h"
-
 namespace hamster::transfer {
 
 Difference Difference::of(const VersionComparison& found) {
@@ -16,7 +13,7 @@ Difference Difference::of(const VersionComparison& found) {
 }
 
 Difference Difference::missing() {
-    return {.kind = Kind::kMissing, .text = "the remote does not have it"};
+    return {.kind = Kind::kMissing, .text = "the remote does not have it", .is_mendable = true};
 }
 
 Difference Difference::owed() {
@@ -27,8 +24,8 @@ Difference Difference::only_there(bool covers) {
     if (!covers) return {.kind = Kind::kOnlyThere, .text = "only the remote has it, under this id"};
     return {.kind = Kind::kCovers,
             .text =
-                "only the remote has it, and there it hides the version that is current here. "
-                "Delete this version there"};
+                "only the remote has it, and there it hides what is current here. `hamster import` "
+                "fetches it; `verify -uncover` makes the remote serve what this side does"};
 }
 
 void Difference::leave_out(std::string_view why) {
@@ -40,17 +37,6 @@ void ComparedPage::add(Difference difference, const std::string& key, const std:
     difference.key = key;
     difference.version = id.empty() ? "null" : id;
     differences.push_back(std::move(difference));
-}
-
-std::string_view why_left_out(const proto::Version& version, std::uint64_t link, bool is_wanted) {
-    if (meta::is_replica(version)) {
-        return "it is a replica, and replicas are not sent on. A Hamster can fetch it with "
-               "`hamster import`";
-    }
-    const proto::Copy* const copy = meta::copy_of(version, link);
-    if (copy == nullptr) return {};
-    if (copy->state() == proto::Copy::GIVEN_UP) return "it was given up with `replication skip`";
-    return is_wanted ? "" : "no rule selects it any more, so its tags and locks do not follow";
 }
 
 runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_destination(LinkParts parts) {

@@ -31,6 +31,10 @@ struct LinkParts {
 
 // Is in the answer of a Hamster whose bucket does not take our replicas.
 inline constexpr std::string_view kConsentHint = "hamster replication accept";
+// How refusals begin that hold up newer versions, at a store that orders them by their arrival.
+inline constexpr std::string_view kKeyIsDisabled = "its key is disabled";
+inline constexpr std::string_view kNotEncrypted = "the remote does not take it with encryption";
+inline constexpr std::string_view kWaitsForOlder = "it waits for an older version of its key";
 
 // One version to be sent, as it was read together with its Owed row.
 struct Shipment {
@@ -58,11 +62,18 @@ struct Difference {
         kKept,       // the remote has a longer lock, or cannot hold something: no fault
         kLeftOut,    // it is missing or differs, and is not to be sent: no fault
         kUnchecked,  // it could not be compared
+        kLostHere,   // its bytes cannot be read here
+        kLostThere,
+        kWider,    // the bucket there allows more
+        kReplica,  // as kLeftOut, but nobody has chosen that: a fault
+        kExpired,  // an older version, by a lifecycle rule there: no fault
+        kNote,     // about the bucket: no fault
     };
     Kind kind = Kind::kMissing;
     std::string key = {};
     std::string version = {};  // as clients see it
     std::string text = {};     // empty: there is no difference
+    bool is_mendable = false;  // if it is sent again, it is equal or counts as failed
 
     // These without key and version.
     static Difference of(const VersionComparison& found);
@@ -71,9 +82,6 @@ struct Difference {
     static Difference only_there(bool covers);
     void leave_out(std::string_view why);
 };
-// Why the link does not send a version that people may expect at the remote. Empty: it does, or no
-// rule has ever asked for it.
-std::string_view why_left_out(const proto::Version& version, std::uint64_t link, bool is_wanted);
 
 struct ComparedPage {
     std::uint64_t equal = 0;  // versions

@@ -151,6 +151,21 @@ class Delivery {
         co_return stored;
     }
 
+    // After run() has given `answer`, and the remote has the version.
+    Task<Outcome<Arrival>> confirm(ReplicaAnswer answer) {
+        const bool is_as_sent = answer.result() == ReplicaAnswer::STORED && answer.note().empty();
+        if (is_as_sent || shipment_->version.delete_marker()) co_return Arrival{};
+        auto read = co_await read_replica_back(parts_, shipment_, with(ReplicaRequest::NO_STEP));
+        if (read && read->harden_until_ms != 0) {
+            whole_.mutable_version()->mutable_retention()->set_until_ms(read->harden_until_ms);
+            const auto followed = co_await ask(with(ReplicaRequest::FOLLOW));
+            CO_TRY(followed);
+            read = co_await read_replica_back(parts_, shipment_, with(ReplicaRequest::NO_STEP));
+        }
+        CO_TRY(read);
+        co_return Arrival{.refusal = read->refusal};
+    }
+
     // After a failure: why the bytes cannot be read here. Empty: they can.
     [[nodiscard]] const std::string& unreadable() const { return unreadable_; }
 
@@ -285,8 +300,11 @@ class HamsterDestination final : public Destination {
         switch (sent->result()) {
             case ReplicaAnswer::STORED:
             case ReplicaAnswer::UPDATED:
-            case ReplicaAnswer::UNCHANGED:
-                co_return Arrival{};
+            case ReplicaAnswer::UNCHANGED: {
+                auto confirmed = co_await delivery.confirm(*sent);
+                if (!confirmed) confirmed = co_await blame(confirmed.error());
+                co_return confirmed;
+            }
             case ReplicaAnswer::DIFFERS:
                 // Not under another id: it would come back from there as a second version.
                 co_return Arrival{.refusal = "another version has its id there: delete that one"};
@@ -296,7 +314,7 @@ class HamsterDestination final : public Destination {
     }
 
     Task<Outcome<ComparedPage>> compare(std::string after) override {
-        return compare_with_hamster(&parts_, epoch_, std::move(after));
+        return without_races(&parts_, compare_with_hamster(&parts_, epoch_, std::move(after)));
     }
 
   private:

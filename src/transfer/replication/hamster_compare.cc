@@ -7,6 +7,7 @@
 #include "meta/schema/origin.h"
 #include "meta/schema/replication.h"
 #include "meta/view/named_versions.h"
+#include "s3/ops/encryption.h"
 #include "s3/ops/foreign/replica_wire.h"
 #include "transfer/replication/hamster_wire.h"
 
@@ -22,19 +23,20 @@ using Entry = proto::ReplicaPage::Entry;
 
 constexpr std::size_t kOwedRead = 1000;  // of one key; what is newer than these counts as owed
 
-template <class T>
-Outcome<T> for_link(Result<T> result) {
-    if (!result) return std::unexpected(s3client::Failure{.message = result.error().context});
-    return std::move(*result);
-}
+struct Expected {
+    std::string key;
+    proto::Version version;
+    NewerVersions newer;
+};
 
 class Comparison {
   public:
     // `parts` outlives it.
-    Comparison(const LinkParts* parts, meta::View view, std::string epoch,
+    Comparison(const LinkParts* parts, meta::View view, LinkTerms terms, std::string epoch,
                proto::ReplicaCursor cursor)
         : parts_(parts),
           view_(std::move(view)),
+          terms_(std::move(terms)),
           epoch_(std::move(epoch)),
           cursor_(std::move(cursor)),
           limit_(std::clamp<std::size_t>(parts->context->options.page_size, 1,
@@ -43,28 +45,20 @@ class Comparison {
     Task<Outcome<ComparedPage>> from_here() {
         CO_TRY_ASSIGN(const auto expected, next_expected());
         proto::ReplicaQuery query;
-        for (const meta::VersionEntry& entry : expected) {
+        query.set_wants_bucket(true);
+        std::vector<reconcile::VersionPlace> places;
+        for (const Expected& one : expected) {
             proto::ReplicaQuery::Name* const name = query.add_names();
-            name->set_key(entry.key);
-            name->set_id(meta::shown_id_of(entry.version));
+            name->set_key(one.key);
+            name->set_id(meta::shown_id_of(one.version));
+            places.push_back({terms_.link().bucket(), one.key, meta::name_of(one.version)});
         }
-        proto::ReplicaPage found;
-        if (!expected.empty()) {
-            auto asked = co_await ask(std::move(query), &found);
-            CO_TRY(asked);
-        }
-        std::map<std::pair<std::string, std::string>, const Entry*> by_name;
-        for (const Entry& entry : found.entries()) by_name[{entry.key(), entry.id()}] = &entry;
-        std::string key = cursor_.after().key();
-        std::string newer_place = cursor_.newer_place();
-        for (const meta::VersionEntry& entry : expected) {
-            if (std::exchange(key, entry.key) != entry.key) newer_place.clear();
-            const auto at = by_name.find({entry.key, meta::shown_id_of(entry.version)});
-            const Entry* const there = at == by_name.end() ? nullptr : at->second;
-            CO_TRY(judge(entry, there, newer_place));
-            if (there != nullptr && is_wanted(entry)) newer_place = there->place();
-        }
-        if (next_.after().key() == key) next_.set_newer_place(newer_place);
+        const auto asked = co_await ask(std::move(query), &found_);
+        CO_TRY(asked);
+        const auto unreadable = co_await check_bytes_here(parts_, std::move(places));
+        CO_TRY(unreadable);
+        if (cursor_.after().key().empty()) judge_bucket();
+        CO_TRY(judge_all(expected, *unreadable));
         page_.next = base::hex_encode(base::as_bytes(next_.SerializeAsString()));
         co_return std::move(page_);
     }
@@ -77,24 +71,22 @@ class Comparison {
         auto asked = co_await ask(std::move(query), &listed);
         CO_TRY(asked);
         std::string key = cursor_.after().key();
-        proto::ReplicaQuery above_markers;
+        proto::ReplicaQuery tops;
         for (const Entry& entry : listed.entries()) {
             const bool is_on_top = std::exchange(key, entry.key()) != entry.key();
             CO_TRY_ASSIGN(const auto here,
-                          for_link(meta::named_version(view_, parts_->bucket, entry.key(),
-                                                       meta::name_of_origin(entry.id()))));
+                          outcome_here(meta::named_version(view_, parts_->bucket, entry.key(),
+                                                           meta::name_of_origin(entry.id()))));
             if (here) continue;
-            CO_TRY_ASSIGN(const auto newest, for_link(view_.newest(parts_->bucket, key)));
-            const bool covers = is_on_top && newest && was_sent(*newest);
-            if (covers && newest && newest->delete_marker()) {
-                proto::ReplicaQuery::Name* const name = above_markers.add_names();
+            if (is_on_top) {
+                proto::ReplicaQuery::Name* const name = tops.add_names();
                 name->set_key(key);
                 name->set_id(entry.id());
             } else {
-                page_.add(Difference::only_there(covers), key, entry.id());
+                page_.add(Difference::only_there(false), key, entry.id());
             }
         }
-        auto judged = co_await judge_above_markers(std::move(above_markers));
+        auto judged = co_await judge_tops(std::move(tops));
         CO_TRY(judged);
         if (!listed.has_next()) co_return std::move(page_);
         if (listed.next().key() == cursor_.after().key() &&
@@ -119,27 +111,29 @@ class Comparison {
     }
 
     // One marker on top of another changes nothing for clients. The listing does not tell the kind.
-    Task<Outcome<>> judge_above_markers(proto::ReplicaQuery query) {
+    Task<Outcome<>> judge_tops(proto::ReplicaQuery query) {
         if (query.names().empty()) co_return Outcome<>();
         proto::ReplicaPage found;
         auto asked = co_await ask(std::move(query), &found);
         CO_TRY(asked);
         for (const Entry& entry : found.entries()) {
-            page_.add(Difference::only_there(!entry.version().delete_marker()), entry.key(),
-                      entry.id());
+            CO_TRY_ASSIGN(const auto newest,
+                          outcome_here(view_.newest(parts_->bucket, entry.key())));
+            const bool covers = newest ? was_sent(*newest) && !(newest->delete_marker() &&
+                                                                entry.version().delete_marker())
+                                       : terms_.is_extra(entry.key(), entry.version());
+            page_.add(Difference::only_there(covers), entry.key(), entry.id());
         }
         co_return Outcome<>();
     }
 
     // Also notes where the next page begins.
-    Outcome<std::vector<meta::VersionEntry>> next_expected() {
-        TRY_ASSIGN(const auto setting,
-                   for_link(view_.setting(parts_->bucket, proto::BucketSetting::kReplication)));
+    Outcome<std::vector<Expected>> next_expected() {
         meta::ListQuery list;
         list.after = cursor_.after().key();
         list.limit = limit_;
         const auto marker = base::VersionId::from_bytes(cursor_.after().marker());
-        TRY_ASSIGN(auto listed, for_link(view_.list_versions(parts_->bucket, list, marker)));
+        TRY_ASSIGN(auto listed, outcome_here(view_.list_versions(parts_->bucket, list, marker)));
         if (listed.truncated && !listed.entries.empty()) {
             const meta::VersionEntry& last = listed.entries.back();
             next_.mutable_after()->set_key(last.key);
@@ -147,21 +141,25 @@ class Comparison {
         } else {
             next_.set_is_there(true);
         }
-        if (setting) rules_ = setting->replication();
-        std::erase_if(listed.entries, [this](const meta::VersionEntry& entry) {
-            return !is_wanted(entry) && why_left_out(entry.version, parts_->link, false).empty();
-        });
-        return std::move(listed.entries);
+        std::vector<Expected> expected;
+        std::string key = cursor_.after().key();
+        NewerVersions newer{cursor_.newer_count(), cursor_.newer_ms()};
+        for (meta::VersionEntry& entry : listed.entries) {
+            if (std::exchange(key, entry.key) != entry.key) newer = {};
+            if (!terms_.expects(key, entry.version)) continue;
+            TRY(terms_.show_protection(view_, &entry.version));
+            expected.push_back({key, std::move(entry.version), newer});
+            newer = {newer.count + 1, expected.back().version.modified_ms()};
+        }
+        next_.set_newer_count(newer.count);
+        next_.set_newer_ms(newer.oldest_ms);
+        return expected;
     }
 
-    [[nodiscard]] bool is_wanted(const meta::VersionEntry& entry) const {
-        return meta::is_wanted(rules_, parts_->link, entry.key, entry.version);
-    }
-
-    Outcome<bool> is_owed(const meta::VersionEntry& entry) {
+    Outcome<bool> is_owed(const Expected& entry) {
         if (owed_key_ != entry.key) {
             TRY_ASSIGN(owed_,
-                       for_link(meta::owed_of_key(view_, parts_->link, entry.key, kOwedRead)));
+                       outcome_here(meta::owed_of_key(view_, parts_->link, entry.key, kOwedRead)));
             owed_key_ = entry.key;
         }
         const std::string& place = meta::place_of(entry.version);
@@ -169,39 +167,94 @@ class Comparison {
                (owed_.size() == kOwedRead && place > owed_.back().place);
     }
 
-    Outcome<> judge(const meta::VersionEntry& entry, const Entry* there,
-                    const std::string& newer_place) {
-        Difference difference = Difference::missing();
-        if (there != nullptr) {
-            VersionComparison found =
-                compare_versions(seen_in_full(entry.version), seen_in_full(there->version()));
-            if (is_wanted(entry) && !newer_place.empty() && there->place() >= newer_place) {
-                found.add_wrong_order();
-            }
-            if (found.is_equal()) {
+    void judge_bucket() {
+        if (found_.has_access()) return terms_.compare_access(found_.access(), &page_);
+        page_.differences.push_back(
+            {.kind = Kind::kNote,
+             .text =
+                 "lost bytes, encryption and access are NOT checked there: upgrade the remote"});
+    }
+
+    // `unreadable`: here, one for each.
+    Outcome<> judge_all(const std::vector<Expected>& expected,
+                        const std::vector<Difference>& unreadable) {
+        std::map<std::pair<std::string, std::string>, const Entry*> by_name;
+        for (const Entry& entry : found_.entries()) by_name[{entry.key(), entry.id()}] = &entry;
+        std::string key = cursor_.after().key();
+        std::string newer_place = cursor_.newer_place();
+        for (std::size_t index = 0; const Expected& one : expected) {
+            if (std::exchange(key, one.key) != one.key) newer_place.clear();
+            const std::string id = meta::shown_id_of(one.version);
+            const auto at = by_name.find({key, id});
+            const Entry* const there = at == by_name.end() ? nullptr : at->second;
+            Difference difference = unreadable.at(index++);
+            if (difference.text.empty()) difference = judge(one, there, newer_place);
+            if (there != nullptr && terms_.wants(key, one.version)) newer_place = there->place();
+            if (difference.text.empty()) {
                 ++page_.equal;
-                page_.equal_bytes += entry.version.size();
-                return {};
+                page_.equal_bytes += one.version.size();
+                continue;
             }
-            difference = Difference::of(found);
+            TRY_ASSIGN(const bool is_on_its_way, is_owed(one));
+            page_.add(terms_.weigh(std::move(difference), key, one.version, is_on_its_way), key,
+                      id);
         }
-        TRY_ASSIGN(const bool is_on_its_way, is_owed(entry));
-        const std::string_view why = why_left_out(entry.version, parts_->link, is_wanted(entry));
-        if (is_on_its_way) {
-            difference = Difference::owed();
-        } else if (!why.empty() && difference.kind != Kind::kKept) {
-            difference.leave_out(why);
-        }
-        page_.add(std::move(difference), entry.key, meta::shown_id_of(entry.version));
+        if (next_.after().key() == key) next_.set_newer_place(newer_place);
         return {};
+    }
+
+    // Empty text: a second site holds nothing of it back.
+    [[nodiscard]] Difference held_back(const Expected& one) const {
+        for (const proto::ReplicaPage::HeldBack& held : found_.held_back()) {
+            if (held.key() != one.key || held.id() != meta::shown_id_of(one.version)) continue;
+            if (held.is_refused())
+                return {.kind = Kind::kKept, .text = "the second site has refused this change"};
+            return {.kind = Kind::kOwed,
+                    .text = "it waits for `hamster site consent` at the second site"};
+        }
+        return {};
+    }
+
+    [[nodiscard]] Difference judge(const Expected& one, const Entry* there,
+                                   const std::string& newer_place) const {
+        Difference held = held_back(one);
+        if (there == nullptr) {
+            if (!held.text.empty() && one.version.delete_marker()) return held;
+            const bool is_empty = std::ranges::count(found_.empty_keys(), one.key) > 0;
+            return terms_.missing(one.key, one.version, {&found_.lifecycle(), one.newer, is_empty});
+        }
+        VersionComparison found = compare_with_replica(terms_, one.version, *there);
+        if (terms_.wants(one.key, one.version) && !newer_place.empty() &&
+            there->place() >= newer_place)
+            found.add_wrong_order();
+        if (there->bytes() == Entry::LOST) {
+            return {.kind = Kind::kLostThere,
+                    .text = "its bytes are lost there. `verify -mend` puts them back",
+                    .is_mendable = found.different.empty()};
+        }
+        if (there->bytes() == Entry::UNAVAILABLE) {
+            return {.kind = Kind::kUnchecked,
+                    .text = "it cannot be read there while nodes are down"};
+        }
+        if (there->bytes() == Entry::NO_KEY &&
+            s3::ops::check_master(view_, one.version.encryption())) {
+            return {.kind = Kind::kLostThere,
+                    .text =
+                        "its key there is disabled or cannot be opened: see `hamster kms key list` "
+                        "there"};
+        }
+        if (held.text.empty()) return terms_.explain(found);
+        std::erase(found.different, "tags");
+        return found.different.empty() ? held : terms_.explain(found);
     }
 
     const LinkParts* parts_;
     const meta::View view_;
+    const LinkTerms terms_;
     const std::string epoch_;
     const proto::ReplicaCursor cursor_;
     const std::size_t limit_;
-    proto::Replication rules_;
+    proto::ReplicaPage found_;  // by name
     proto::ReplicaCursor next_;
     ComparedPage page_;
     std::string owed_key_;
@@ -221,11 +274,24 @@ runtime::Task<s3client::Outcome<ComparedPage>> compare_with_hamster(const LinkPa
             s3client::Failure{.message = "this is no position of a comparison: begin again"});
     }
     auto viewed = co_await parts->context->metadata->view();
-    CO_TRY_ASSIGN(meta::View view, hamster_comparison::for_link(std::move(viewed)));
-    hamster_comparison::Comparison comparison(parts, std::move(view), std::move(epoch), cursor);
+    CO_TRY_ASSIGN(meta::View view, outcome_here(std::move(viewed)));
+    CO_TRY_ASSIGN(LinkTerms terms, LinkTerms::read(view, *parts, LinkTerms::For::kComparing));
+    hamster_comparison::Comparison comparison(parts, std::move(view), std::move(terms),
+                                              std::move(epoch), cursor);
     auto pass = cursor.is_there() ? comparison.from_there() : comparison.from_here();
     auto page = co_await std::move(pass);
     co_return page;
+}
+
+VersionComparison compare_with_replica(const LinkTerms& terms, const proto::Version& here,
+                                       const proto::ReplicaPage::Entry& there) {
+    SeenVersion original = seen_in_full(here);
+    SeenVersion copy = seen_in_full(there.version());
+    if (there.bytes() != proto::ReplicaPage::Entry::NOT_TOLD) {
+        see_protection(here, &original);
+        see_protection(there.version(), &copy);
+    }
+    return terms.compare(std::move(original), std::move(copy));
 }
 
 }  // namespace hamster::transfer

@@ -227,7 +227,7 @@ TEST_F(TwoBuckets, VersionsArriveOnceWithTheirIdsDatesAndOrder) {
     const ComparedPage compared = compare_all(*destination);
     EXPECT_EQ(compared.equal, 5U);
     ASSERT_EQ(compared.differences.size(), 1U);
-    EXPECT_EQ(compared.differences[0].kind, Difference::Kind::kOnlyThere);
+    EXPECT_EQ(compared.differences[0].kind, Difference::Kind::kCovers);
 }
 
 TEST_F(TwoBuckets, ASecondNullVersionIsRefused) {

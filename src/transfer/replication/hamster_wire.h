@@ -6,6 +6,7 @@
 
 #include "proto/replica.pb.h"
 #include "transfer/replication/destination.h"
+#include "transfer/replication/link_terms.h"
 
 namespace hamster::transfer {
 
@@ -19,5 +20,19 @@ runtime::Task<s3client::Outcome<>> ask_hamster(const LinkParts* parts, s3client:
 runtime::Task<s3client::Outcome<ComparedPage>> compare_with_hamster(const LinkParts* parts,
                                                                     std::string epoch,
                                                                     std::string after);
+
+// `here`: after LinkTerms::show_protection(). hamster_compare.cc
+VersionComparison compare_with_replica(const LinkTerms& terms, const proto::Version& here,
+                                       const proto::ReplicaPage::Entry& there);
+
+struct ReadBack {
+    std::string refusal = {};           // as in Arrival
+    std::uint64_t harden_until_ms = 0;  // see LinkTerms::hardens(); 0: no
+};
+// Of a version that the remote says it has. Puts back the bytes that are lost there. Both pointers
+// outlive the call. hamster_read_back.cc
+runtime::Task<s3client::Outcome<ReadBack>> read_replica_back(const LinkParts* parts,
+                                                             const Shipment* shipment,
+                                                             proto::ReplicaRequest whole);
 
 }  // namespace hamster::transfer

@@ -60,7 +60,8 @@ runtime::Task<Result<void>> LocalBody::open(std::uint64_t skipped) {
         if (!read_key) co_return unreadable(read_key.error());
         const auto& key = *read_key;
         if (key && key->disabled()) {
-            co_return refuse("its key is disabled. To send it: hamster kms key enable " + key_name);
+            co_return refuse(std::string(kKeyIsDisabled) + ". To send it: hamster kms key enable " +
+                             key_name);
         }
     }
     std::vector<proto::Part> parts(version->parts().begin(), version->parts().end());

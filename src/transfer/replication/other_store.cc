@@ -10,11 +10,14 @@
 #include "base/text.h"
 #include "crypto/digest.h"
 #include "meta/schema/replication.h"
+#include "s3/ops/encryption.h"
 #include "s3/ops/lock_headers.h"
 #include "s3/ops/tags.h"
+#include "s3/wire/checksum_names.h"
 #include "s3/wire/rfc2047.h"
 #include "s3/wire/xml.h"
 #include "transfer/replication/local_body.h"
+#include "transfer/replication/other_store_offer.h"
 
 namespace hamster::transfer::other_store {
 
@@ -47,9 +50,49 @@ bool is_about_version(const Failure& failure) {
            failure.code != "AuthorizationHeaderMalformed" && failure.code != "ExpiredToken";
 }
 
-bool may_be_about_tags(const Failure& failure) {
-    return failure.is_unsupported() || failure.code == "InvalidTag" ||
-           (failure.status == 400 && base::lower_case(failure.message).contains("tagging"));
+s3::Header checksum_field(const proto::Checksum& checksum) {
+    return {std::string(s3::checksum_header(checksum.algorithm())),
+            base::base64_encode(base::as_bytes(checksum.value()))};
+}
+
+// An older version that can arrive later could not be put below this one.
+Result<bool> waits_for_older(const LinkParts& parts, const Shipment& shipment) {
+    constexpr std::size_t kLookedAt = 1000;
+    TRY_ASSIGN(const auto owed, meta::owed_of_key(parts.context->metadata->here(), parts.link,
+                                                  shipment.key, kLookedAt));
+    return std::ranges::any_of(owed, [&](const meta::OwedEntry& older) {
+        const std::string& why = older.owed.failure();
+        return older.place < meta::place_of(shipment.version) &&
+               (why.starts_with(kKeyIsDisabled) || why.starts_with(kNotEncrypted) ||
+                why.starts_with(kWaitsForOlder));
+    });
+}
+
+// What no request can give to a copy afterwards; empty: it has all that.
+std::string lasting_lack(const LinkTerms& terms, const proto::Version& here,
+                         const proto::Version& there) {
+    SeenVersion original{.size = here.size()};
+    SeenVersion copy = original;
+    see_protection(here, &original);
+    see_protection(there, &copy);
+    if (here.retention().mode() != there.retention().mode()) {
+        original.retention = seen_in_full(here).retention;
+        copy.retention = seen_in_full(there).retention;
+    }
+    const VersionComparison found = terms.compare(std::move(original), std::move(copy));
+    return found.different.empty() ? "" : terms.explain(found).text;
+}
+
+// A shipment with the encryption that clients are told of.
+struct Parcel : Shipment {
+    LinkTerms terms;
+};
+
+Outcome<Parcel> parcel_of(const LinkParts& parts, Shipment shipment) {
+    const meta::View view = parts.context->metadata->here();
+    TRY_ASSIGN(LinkTerms terms, LinkTerms::read(view, parts, LinkTerms::For::kSending));
+    TRY(terms.show_protection(view, &shipment.version));
+    return Parcel{std::move(shipment), std::move(terms)};
 }
 
 // Why a copy that is there lacks something. Newer versions need not wait for a permission.
@@ -83,12 +126,13 @@ class OtherStore final : public Destination {
     [[nodiscard]] bool is_hamster() const override { return false; }
     [[nodiscard]] const std::string& epoch() const override { return epoch_; }
     Task<Outcome<ComparedPage>> compare(std::string after) override {
-        return compare_page(&parts_, std::move(after));
+        return without_races(&parts_, compare_page(&parts_, std::move(after)));
     }
     Task<Outcome<Arrival>> send(Shipment shipment) override {
         const bool may = co_await parts_.throttle->take(0);
         if (!may) co_return std::unexpected(Failure{.message = "this node does not lead any more"});
-        auto arrival = co_await deliver(&shipment);
+        CO_TRY_ASSIGN(const Parcel parcel, parcel_of(parts_, std::move(shipment)));
+        auto arrival = co_await deliver(&parcel);
         if (!arrival && is_about_version(arrival.error())) {
             co_return Arrival{.refusal = arrival.error().text()};
         }
@@ -104,7 +148,7 @@ class OtherStore final : public Destination {
         return {.method = std::move(method), .bucket = parts_.remote_bucket, .key = shipment.key};
     }
 
-    Task<Outcome<Arrival>> deliver(const Shipment* shipment) {
+    Task<Outcome<Arrival>> deliver(const Parcel* shipment) {
         const proto::Version& version = shipment->version;
         if (version.encryption().kind() == proto::Encryption::CLIENT) {
             co_return Arrival{.refusal =
@@ -135,6 +179,12 @@ class OtherStore final : public Destination {
                 co_return std::unexpected(followed.error());
             if (const Followed arrival = followed.value_or(std::nullopt)) co_return *arrival;
         }
+        auto arrival = co_await find_or_make(shipment);
+        co_return arrival;
+    }
+
+    Task<Outcome<Arrival>> find_or_make(const Parcel* shipment) {
+        const proto::Version& version = shipment->version;
         const auto spot = co_await find_spot(&parts_, shipment);
         CO_TRY(spot);
         if (!spot->found.empty()) {
@@ -153,6 +203,13 @@ class OtherStore final : public Destination {
                     "the remote has a newer version of this key already, and would show this older "
                     "one as the newest. Only a Hamster can put it below"};
         }
+        if (shipment->terms.link().failed() > 0) {
+            CO_TRY_ASSIGN(const bool waits, outcome_here(waits_for_older(parts_, *shipment)));
+            if (waits)
+                co_return Arrival{.refusal =
+                                      std::string(kWaitsForOlder) +
+                                      ", which has failed: this store orders them by arrival"};
+        }
         // Another leader would not see what this one sends from here on.
         if (!parts_.job->goes_on())
             co_return std::unexpected(Failure{.message = "this node does not lead any more"});
@@ -161,18 +218,34 @@ class OtherStore final : public Destination {
         co_return arrival;
     }
 
-    // Some stores refuse the header for tags. Others accept it, or those for locks, and ignore
-    // them.
-    Task<Outcome<Arrival>> make_copy(const Shipment* shipment) {
-        const bool has_tags = !shipment->version.headers().tags().empty();
-        auto made = co_await send_bytes(shipment);
-        if (!made && has_tags && may_be_about_tags(made.error())) {
-            Shipment untagged = *shipment;
-            untagged.version.mutable_headers()->clear_tags();
-            made = co_await send_bytes(&untagged);
+    Task<Outcome<Arrival>> offer_until_taken(const Parcel* shipment) {
+        if (!encrypts_ && shipment->version.encryption().kind() != proto::Encryption::NONE) {
+            auto asked = co_await encrypts_by_default(&parts_);
+            CO_TRY_ASSIGN(encrypts_, asked);
         }
+        Offer offer(&shipment->version, &refusals_, encrypts_.value_or(false));
+        for (;;) {
+            if (!offer.why_plain().empty() && !shipment->terms.accepts(Acceptable::kEncryption)) {
+                co_return Arrival{.refusal = fmt::format(
+                                      "{} ({}). Let it encrypt{}", kNotEncrypted, offer.why_plain(),
+                                      shipment->terms.how_to_accept(Acceptable::kEncryption))};
+            }
+            const Shipment offered{.key = shipment->key, .version = offer.version()};
+            auto made = co_await send_bytes(&offered);
+            if (made && made->refusal.empty()) offer.note_taken();
+            if (made || !offer.lessen(made.error())) co_return made;
+        }
+    }
+
+    // Some stores accept the headers for tags, locks or encryption, and ignore them.
+    Task<Outcome<Arrival>> make_copy(const Parcel* shipment) {
+        const proto::Version& version = shipment->version;
+        auto made = co_await offer_until_taken(shipment);
         if (!made || !made->refusal.empty()) co_return made;
-        if (!has_tags && !needs_lock(shipment->version, now_ms())) co_return made;
+        const bool needs_key = version.encryption().kind() != proto::Encryption::NONE &&
+                               !shipment->terms.accepts(Acceptable::kEncryption);
+        if (version.headers().tags().empty() && !needs_key && !needs_lock(version, now_ms()))
+            co_return made;
         const auto followed = co_await follow(shipment, made->remote_version, Age::kJustMade);
         if (!followed && followed.error().status == 403) {
             co_return Arrival{.refusal =
@@ -202,6 +275,7 @@ class OtherStore final : public Destination {
         LocalBody body(&parts_, shipment, {0, version.size()});
         Call call = call_to("PUT", *shipment);
         call.headers = headers_of_copy(version, now_ms());
+        if (version.has_checksum()) call.headers.push_back(checksum_field(version.checksum()));
         call.is_repeatable = false;
         if (version.size() == 0) {
             call.headers.push_back(md5_header(crypto::md5({})));
@@ -224,6 +298,13 @@ class OtherStore final : public Destination {
         Call call = call_to("POST", *shipment);
         call.query.push_back({"uploads", "", false});
         call.headers = headers_of_copy(shipment->version, now_ms());
+        if (const proto::Checksum& checksum = shipment->version.checksum();
+            !checksum.value().empty()) {
+            call.headers.push_back({"x-amz-checksum-algorithm",
+                                    std::string(s3::algorithm_name(checksum.algorithm()))});
+            if (checksum.type() == proto::CHECKSUM_TYPE_FULL_OBJECT)
+                call.headers.push_back({"x-amz-checksum-type", "FULL_OBJECT"});
+        }
         call.is_repeatable = false;
         const auto begun = co_await parts_.client->ask(std::move(call));
         CO_TRY(begun);
@@ -252,12 +333,19 @@ class OtherStore final : public Destination {
             Call call = call_to("PUT", *shipment);
             call.query = {{"partNumber", std::to_string(number), true}, {"uploadId", upload, true}};
             call.headers.push_back(md5_header(part.size() == 0 ? crypto::md5({}) : part.md5()));
+            const bool has_checksum = shipment->version.has_checksum();
+            if (has_checksum) call.headers.push_back(checksum_field(part.checksum()));
             if (part.size() > 0) call.source = &body;
             const auto answer = co_await parts_.client->ask(std::move(call));
             if (!answer && !body.refusal().empty()) co_return Arrival{.refusal = body.refusal()};
             CO_TRY(answer);
             list.open("Part");
             list.element("PartNumber", number);
+            // A store that has ignored the header may not know the element.
+            if (has_checksum && answer->head.find(checksum_field(part.checksum()).name)) {
+                list.element(s3::checksum_element(part.checksum().algorithm()),
+                             checksum_field(part.checksum()).value);
+            }
             list.element("ETag", s3client::one_line(answer->head.find("etag").value_or("")));
             list.close();
         }
@@ -278,7 +366,7 @@ class OtherStore final : public Destination {
     }
 
     // Gives a copy the tags and locks of its version.
-    Task<Outcome<Followed>> follow(const Shipment* shipment, std::string id, Age age) {
+    Task<Outcome<Followed>> follow(const Parcel* shipment, std::string id, Age age) {
         const proto::Version& version = shipment->version;
         const s3client::VersionName name{parts_.remote_bucket, shipment->key, std::move(id)};
         const auto described = co_await describe_there(&parts_, name);
@@ -291,24 +379,36 @@ class OtherStore final : public Destination {
                                                                 .size = there->version.size()})
                                      : version.origin().version() == name.id;
         if (!is_original && mark_in(there->version) != mark_of(version)) co_return std::nullopt;
-        const MissingLocks missing = missing_locks(version, there->version, now_ms());
-        const auto no_lock = co_await give_locks(&version, &name, missing);
+        const auto lack = co_await equip(shipment, &name, *there, age);
+        CO_TRY(lack);
+        if (!lack->empty()) co_return Arrival{.refusal = "its bytes have arrived, but " + *lack};
+        co_return Arrival{.remote_version = name.id};
+    }
+
+    // Answers what the copy still lacks; empty: nothing.
+    Task<Outcome<std::string>> equip(const Parcel* shipment, const s3client::VersionName* name,
+                                     s3client::Described there, Age age) {
+        const LinkTerms& terms = shipment->terms;
+        proto::Version wanted = shipment->version;
+        if (!is_retained(wanted, now_ms())) wanted.clear_retention();
+        if (terms.hardens(wanted, there.version)) {
+            wanted.mutable_retention()->set_until_ms(there.version.retention().until_ms());
+        }
+        const MissingLocks missing = missing_locks(wanted, there.version, now_ms());
+        const auto no_lock = co_await give_locks(&wanted, name, missing);
         CO_TRY(no_lock);
         Outcome<std::string> no_tags;
-        if (age == Age::kOlder || std::cmp_not_equal(there->tags, version.headers().tags_size())) {
-            no_tags = co_await give_tags(&version, &name);
+        if (age == Age::kOlder || !wanted.headers().tags().empty()) {
+            no_tags =
+                co_await give_tags(&wanted, name, age == Age::kOlder && terms.has_old_tags(wanted));
             CO_TRY(no_tags);
         }
-        if (!no_lock->empty()) {
-            co_return Arrival{.refusal = "its bytes have arrived, but not its lock: " + *no_lock};
+        if (!no_lock->empty()) co_return "not its lock: " + *no_lock;
+        if (!no_tags->empty() && !terms.accepts(Acceptable::kTags)) {
+            co_return "not its tags: " + *no_tags + terms.how_to_accept(Acceptable::kTags);
         }
-        if (!no_tags->empty()) {
-            co_return Arrival{
-                .refusal =
-                    "its bytes have arrived, but not its tags (`replication skip` accepts that): " +
-                    *no_tags};
-        }
-        co_return Arrival{.remote_version = name.id};
+        if (missing.retention) *there.version.mutable_retention() = *missing.retention;
+        co_return lasting_lack(terms, wanted, there.version);
     }
 
     // These two read back what they set. They answer why the copy lacks it; empty: it has it.
@@ -322,7 +422,11 @@ class OtherStore final : public Destination {
                 "<Retention><Mode>{}</Mode><RetainUntilDate>{}</RetainUntilDate></Retention>",
                 s3::ops::name_of(missing.retention->mode()),
                 base::iso8601(missing.retention->until_ms()));
-            retained = co_await set_there(name, "retention", std::move(document));
+            retained = co_await set_there(name, "retention", document);
+            // To some stores, making GOVERNANCE stricter is a way past it.
+            if (!retained && !retained.error().is_passing() && missing.changes_mode) {
+                retained = co_await set_there(name, "retention", std::move(document), true);
+            }
         }
         if (missing.hold) {
             held = co_await set_there(name, "legal-hold",
@@ -341,9 +445,13 @@ class OtherStore final : public Destination {
     }
 
     Task<Outcome<std::string>> give_tags(const proto::Version* version,
-                                         const s3client::VersionName* name) {
+                                         const s3client::VersionName* name, bool may_be_old) {
         auto tags = co_await s3client::tags_of(parts_.client, *name);
         if (tags && !has_these_tags(*version, *tags)) {
+            if (may_be_old)
+                co_return std::string(
+                    "those there may be newer than the recovered ones here. Set the right ones "
+                    "here");
             const auto& wanted = version->headers().tags();
             std::string document = wanted.empty() ? "" : s3::ops::render_tags(wanted);
             const auto tagged = co_await set_there(name, "tagging", std::move(document));
@@ -357,13 +465,14 @@ class OtherStore final : public Destination {
 
     // An empty document deletes.
     Task<Outcome<>> set_there(const s3client::VersionName* name, std::string subresource,
-                              std::string document) {
+                              std::string document, bool bypasses = false) {
         Call call{.method = document.empty() ? "DELETE" : "PUT",
                   .bucket = name->bucket,
                   .key = name->key};
         call.query = {{std::move(subresource), "", false}, {"versionId", name->id, true}};
         if (!document.empty())
             call.headers.push_back(md5_header(crypto::md5(base::as_bytes(document))));
+        if (bypasses) call.headers.push_back({"x-amz-bypass-governance-retention", "true"});
         call.body = std::move(document);
         const auto answer = co_await parts_.client->ask(std::move(call));
         CO_TRY(answer);
@@ -373,7 +482,9 @@ class OtherStore final : public Destination {
     LinkParts parts_;
     std::string epoch_;
     bool takes_any_key_;
-    bool has_lock_ = false;  // false: not known yet
+    bool has_lock_ = false;         // false: not known yet
+    std::optional<bool> encrypts_;  // its bucket, by default
+    Offer::Refusals refusals_;
 };
 
 }  // namespace
@@ -420,6 +531,12 @@ std::vector<s3::Header> headers_of_copy(const proto::Version& version, std::uint
                             base::uri_encode(tag.value(), false));
     }
     add("x-amz-tagging", tags);
+    add("x-amz-storage-class", stored.storage_class());
+    if (version.encryption().kind() != proto::Encryption::NONE) {
+        const std::string_view key_name = s3::ops::master_of(version.encryption().key_id());
+        add("x-amz-server-side-encryption", key_name.empty() ? "AES256" : "aws:kms");
+        add("x-amz-server-side-encryption-aws-kms-key-id", key_name);
+    }
     if (is_retained(version, now_ms)) {
         add("x-amz-object-lock-mode", s3::ops::name_of(version.retention().mode()));
         add("x-amz-object-lock-retain-until-date", base::iso8601(version.retention().until_ms()));
@@ -444,6 +561,8 @@ MissingLocks missing_locks(const proto::Version& here, const proto::Version& the
     wanted.set_mode(theirs.until_ms() > now_ms ? std::max(ours.mode(), theirs.mode())
                                                : ours.mode());
     wanted.set_until_ms(std::max(ours.until_ms(), theirs.until_ms()));
+    missing.changes_mode =
+        theirs.mode() == proto::RETENTION_GOVERNANCE && wanted.mode() != theirs.mode();
     missing.retention = std::move(wanted);
     return missing;
 }

@@ -17,6 +17,7 @@
 #include "s3client/listings.h"
 #include "s3client/objects.h"
 #include "transfer/replication/destination.h"
+#include "transfer/replication/link_terms.h"
 
 namespace hamster::transfer::other_store {
 
@@ -43,6 +44,7 @@ bool is_retained(const proto::Version& version, std::uint64_t now_ms);
 struct MissingLocks {
     std::optional<proto::Retention> retention = {};
     bool hold = false;
+    bool changes_mode = false;  // from GOVERNANCE
 };
 MissingLocks missing_locks(const proto::Version& here, const proto::Version& there,
                            std::uint64_t now_ms);
@@ -64,12 +66,23 @@ runtime::Task<s3client::Outcome<Spot>> find_spot(const LinkParts* parts, const S
 // nullopt: it is gone.
 runtime::Task<s3client::Outcome<std::optional<s3client::Described>>> describe_there(
     const LinkParts* parts, s3client::VersionName name);
-// These two in other_store_compare.cc. `shown`: by HEAD, with its tags; nullopt: it is only listed.
+// These two in other_store_compare.cc. `shown`: by HEAD, with its tags and ACL; nullopt: it is only
+// listed.
 VersionComparison compare_with_copy(const proto::Version& here,
                                     const s3client::ListedVersion& listed,
                                     const std::optional<proto::Version>& shown,
-                                    std::uint64_t now_ms);
+                                    std::uint64_t now_ms, const LinkTerms& terms = {});
 runtime::Task<s3client::Outcome<ComparedPage>> compare_page(const LinkParts* parts,
                                                             std::string after);
+
+// These in other_store_settings.cc. A store that lacks an operation has no such setting.
+// Without the grants to its owner. A name without a key: of the bucket.
+runtime::Task<s3client::Outcome<proto::Acl>> acl_there(const LinkParts* parts,
+                                                       s3client::VersionName name);
+runtime::Task<s3client::Outcome<proto::OpenAccess>> access_there(const LinkParts* parts);
+// Those rules that can be read, and are understood.
+runtime::Task<s3client::Outcome<proto::Lifecycle>> lifecycle_there(const LinkParts* parts);
+// False also if the key pair may not know.
+runtime::Task<s3client::Outcome<bool>> encrypts_by_default(const LinkParts* parts);
 
 }  // namespace hamster::transfer::other_store

@@ -17,13 +17,14 @@ using s3client::Outcome;
 
 namespace {
 
-// Each costs two requests.
+// Each costs four requests.
 constexpr std::size_t kComparedAtOnce = 100;
 
 struct VersionHere {
     proto::Version version = {};  // without its parts
     bool is_owed = false;
     bool is_wanted = false;
+    Difference unreadable = {};
 };
 struct VersionThere {
     s3client::ListedVersion listed = {};
@@ -45,6 +46,13 @@ struct KeysOfPage {
     }
 };
 
+// What the keys of one page are judged by.
+struct Yardstick {
+    const LinkParts* parts = nullptr;
+    LinkTerms terms = {};
+    proto::Lifecycle lifecycle = {};  // there
+};
+
 bool has_rule_for(const proto::Replication& rules, std::uint64_t link, std::string_view key) {
     return std::ranges::any_of(rules.rules(), [&](const proto::Replication::Rule& rule) {
         return rule.link() == link && key.starts_with(rule.prefix());
@@ -52,10 +60,9 @@ bool has_rule_for(const proto::Replication& rules, std::uint64_t link, std::stri
 }
 
 // Both sides are read to the end of a key, but never more than kMostVersionsOfKey + 1 of one.
-Result<void> read_keys_here(const meta::View& view, const LinkParts& parts,
-                            const std::string& after, KeysOfPage* out) {
-    TRY_ASSIGN(const auto stored, view.setting(parts.bucket, proto::BucketSetting::kReplication));
-    const proto::BucketSetting setting = stored.value_or(proto::BucketSetting());
+Result<void> read_keys_here(const meta::View& view, const Yardstick& by, const std::string& after,
+                            KeysOfPage* out) {
+    const LinkParts& parts = *by.parts;
     meta::ListQuery query;
     query.after = after;
     query.limit = kComparedAtOnce;
@@ -72,7 +79,7 @@ Result<void> read_keys_here(const meta::View& view, const LinkParts& parts,
             }
             if (entry.key != key) {
                 key = entry.key;
-                out->keys[key].has_rule = has_rule_for(setting.replication(), parts.link, key);
+                out->keys[key].has_rule = has_rule_for(by.terms.rules(), parts.link, key);
                 TRY_ASSIGN(const auto rows,
                            meta::owed_of_key(view, parts.link, key, kMostVersionsOfKey));
                 owed.clear();
@@ -80,12 +87,12 @@ Result<void> read_keys_here(const meta::View& view, const LinkParts& parts,
             }
             ++count;
             marker = meta::marker_of(entry);
+            const Outcome<> shown = by.terms.show_protection(view, &entry.version);
+            if (!shown) return fail(Code::kUnavailable, shown.error().message);
             entry.version.clear_parts();
-            out->keys[key].here.push_back(
-                {.version = entry.version,
-                 .is_owed = owed.contains(meta::place_of(entry.version)),
-                 .is_wanted =
-                     meta::is_wanted(setting.replication(), parts.link, key, entry.version)});
+            out->keys[key].here.push_back({.version = entry.version,
+                                           .is_owed = owed.contains(meta::place_of(entry.version)),
+                                           .is_wanted = by.terms.wants(key, entry.version)});
         }
         if (!page.truncated || page.entries.empty()) return {};
         query.after = key;
@@ -111,7 +118,11 @@ Task<Outcome<>> read_keys_there(const LinkParts* parts, std::string after, KeysO
             ++count;
             out->keys[key].there.push_back({.listed = listed});
         }
-        if (!page->is_truncated) co_return Outcome<>();
+        if (!page->is_truncated) {
+            // A store may end a listing too early: the next page asks what is behind this key.
+            if (!key.empty()) out->end_at(key);
+            co_return Outcome<>();
+        }
         listing.after = page->next;
     }
 }
@@ -162,6 +173,7 @@ std::vector<std::size_t> match_copies(std::uint64_t link, KeySides* sides) {
 // Without what such stores change, whichever side it is of.
 SeenVersion seen_at_any_store(const proto::Version& version) {
     SeenVersion seen = seen_in_full(version);
+    see_protection(version, &seen);
     seen.content_type = version.headers().content_type();  // each has its own default
     // Some drop a header without a value, and some keep whole seconds.
     if (seen.user_metadata) {
@@ -173,36 +185,89 @@ SeenVersion seen_at_any_store(const proto::Version& version) {
     return seen;
 }
 
-// `copy` is null if there is none. Empty text: there is nothing to say.
-Task<Outcome<Difference>> judge_version(const LinkParts* parts, const VersionHere* here,
-                                        const VersionThere* copy) {
+// Of a version whose copy is not listed. A listing can be wrong, so HEAD is asked too.
+Task<Outcome<Difference>> judge_unlisted(const Yardstick* by, std::string key,
+                                         const proto::Version* here, RemoteExpiry expiry) {
     using Kind = Difference::Kind;
-    if (here->is_owed) co_return Difference::owed();
-    if (copy == nullptr) {
-        const proto::Copy* noted = meta::copy_of(here->version, parts->link);
-        if (here->version.delete_marker() && noted != nullptr &&
-            noted->state() == proto::Copy::DONE && noted->remote_version().empty()) {
-            co_return Difference{
-                .kind = Kind::kKept,
-                .text = "the remote makes no marker for a key that is deleted already"};
-        }
-        if (noted != nullptr && noted->remote_version() == "null") {
-            co_return Difference{.kind = Kind::kKept,
-                                 .text = "the remote keeps no versions of a folder"};
-        }
-        co_return Difference::missing();
+    const proto::Copy* const noted = meta::copy_of(*here, by->parts->link);
+    const std::string id = noted == nullptr ? "" : noted->remote_version();
+    if (here->delete_marker() && noted != nullptr && noted->state() == proto::Copy::DONE &&
+        id.empty()) {
+        co_return Difference{
+            .kind = Kind::kKept,
+            .text = "the remote makes no marker for a key that is deleted already"};
     }
-    std::optional<proto::Version> shown;
-    if (copy->described) {
-        proto::Version there = copy->described->version;
-        s3client::VersionName name{parts->remote_bucket, copy->listed.key, id_there(copy->listed)};
-        const auto tags = co_await s3client::tags_of(parts->client, std::move(name));
+    if (id == "null" && key.ends_with('/') && expiry.newer.count > 0) {
+        co_return Difference{.kind = Kind::kKept,
+                             .text = "the remote keeps no versions of a folder"};
+    }
+    if (!id.empty() && !here->delete_marker()) {
+        s3client::VersionName name{by->parts->remote_bucket, key, id};
+        const auto described = co_await describe_there(by->parts, std::move(name));
+        if (!described && described.error().status != 400)
+            co_return std::unexpected(described.error());
+        const std::optional<s3client::Described> there = described.value_or(std::nullopt);
+        if (there && mark_in(there->version) == mark_of(*here)) {
+            co_return Difference{.kind = Kind::kUnchecked,
+                                 .text = "the remote has it, but leaves it out of its listing"};
+        }
+    }
+    co_return by->terms.missing(key, *here, expiry);
+}
+
+// Reads the last byte: a store that has lost an object may still answer a HEAD.
+Task<Outcome<Difference>> probe_bytes(const LinkParts* parts, s3client::VersionName name,
+                                      std::uint64_t size) {
+    if (size == 0) co_return Difference{};
+    s3client::Call call = s3client::call_for("GET", name);
+    call.headers = {{"range", fmt::format("bytes={0}-{0}", size - 1)}};
+    const auto answer = co_await parts->client->ask(std::move(call));
+    // InvalidObjectState: a rule there has moved it to an archive.
+    if (answer || answer.error().code == "InvalidObjectState") co_return Difference{};
+    if (answer.error().status == 429 || answer.error().code == "SlowDown")
+        co_return std::unexpected(answer.error());
+    co_return Difference{
+        .kind = Difference::Kind::kLostThere,
+        .text = fmt::format(
+            "it cannot be read there ({}). If that lasts, delete it there, and run `verify -mend`",
+            answer.error().text())};
+}
+
+Difference access_unknown(const LinkTerms& terms, const s3client::Failure& failure,
+                          std::string_view permissions) {
+    return {
+        .kind = Difference::Kind::kUnchecked,
+        .text = fmt::format("who has access there is not known ({}). The key pair needs {}{}",
+                            failure.text(), permissions, terms.how_to_accept(Acceptable::kAccess))};
+}
+
+// Empty text: there is nothing to say.
+Task<Outcome<Difference>> judge_copy(const Yardstick* by, const proto::Version* here,
+                                     const VersionThere* copy) {
+    const LinkParts* const parts = by->parts;
+    const std::uint64_t now_ms = parts->context->world->clock.unix_ms();
+    if (!copy->described)
+        co_return by->terms.explain(
+            compare_with_copy(*here, copy->listed, std::nullopt, now_ms, by->terms));
+    proto::Version there = copy->described->version;
+    const s3client::VersionName name{parts->remote_bucket, copy->listed.key,
+                                     id_there(copy->listed)};
+    auto unreadable = co_await probe_bytes(parts, name, there.size());
+    if (!unreadable || !unreadable->text.empty()) co_return unreadable;
+    if (!by->terms.accepts(Acceptable::kTags)) {
+        const auto tags = co_await s3client::tags_of(parts->client, name);
         CO_TRY(tags);
         there.mutable_headers()->mutable_tags()->Assign(tags->begin(), tags->end());
-        shown = std::move(there);
     }
-    co_return Difference::of(compare_with_copy(here->version, copy->listed, shown,
-                                               parts->context->world->clock.unix_ms()));
+    Outcome<proto::Acl> acl;
+    if (!by->terms.accepts(Acceptable::kAccess)) acl = co_await acl_there(parts, name);
+    if (!acl && acl.error().is_passing()) co_return std::unexpected(acl.error());
+    if (acl) *there.mutable_acl() = *acl;
+    const VersionComparison found =
+        compare_with_copy(*here, copy->listed, there, now_ms, by->terms);
+    if (!acl && found.different.empty())
+        co_return access_unknown(by->terms, acl.error(), "s3:GetObjectVersionAcl");
+    co_return by->terms.explain(found);
 }
 
 // A second marker, or a version that has arrived twice.
@@ -213,9 +278,67 @@ bool serves_the_same(const proto::Version& here, const VersionThere& there) {
     return there.listed.size == here.size() && (has_other_etag || there.listed.etag == here.etag());
 }
 
-Task<Outcome<>> compare_key(const LinkParts* parts, std::string key, KeySides* sides,
+// Whether the remote should not serve the newest version of a key that has none here.
+Task<Outcome<bool>> is_extra_there(const Yardstick* by, s3client::ListedVersion top) {
+    proto::Version there;
+    there.set_delete_marker(top.is_marker);
+    there.set_size(top.size);
+    there.set_modified_ms(top.modified_ms);
+    if (!by->terms.is_extra(top.key, there)) co_return false;
+    // A rule here may have expired it by its tags, or by its date here, which is in its mark.
+    const s3client::VersionName name{by->parts->remote_bucket, top.key, id_there(top)};
+    const auto described = co_await describe_there(by->parts, name);
+    if (!described && described.error().is_passing()) co_return std::unexpected(described.error());
+    const s3client::Described shown =
+        described.value_or(std::nullopt).value_or(s3client::Described{});
+    if (const auto id = base::VersionId::from_hex(mark_in(shown.version)))
+        there.set_modified_ms(meta::uuid_ms(id->view()));
+    if (shown.tags > 0) {
+        const auto tags = co_await s3client::tags_of(by->parts->client, name);
+        CO_TRY(tags);
+        there.mutable_headers()->mutable_tags()->Assign(tags->begin(), tags->end());
+    }
+    co_return by->terms.is_extra(top.key, there);
+}
+
+// `copies`: of match_copies().
+Task<Outcome<>> judge_versions_here(const Yardstick* by, std::string key, const KeySides* sides,
+                                    std::vector<std::size_t> copies, ComparedPage* page) {
+    RemoteExpiry expiry{.rules = &by->lifecycle, .is_key_empty = sides->there.empty()};
+    std::size_t above = 0;
+    for (std::size_t at = 0; at < copies.size(); ++at) {
+        const VersionHere& here = sides->here[at];
+        const bool has_copy = copies[at] < sides->there.size();
+        const bool is_expected = here.is_owed || by->terms.expects(key, here.version);
+        Difference difference = is_expected ? here.unreadable : Difference{};
+        if (here.is_owed && difference.text.empty()) difference = Difference::owed();
+        if (is_expected && difference.text.empty()) {
+            auto judging = has_copy ? judge_copy(by, &here.version, &sides->there[copies[at]])
+                                    : judge_unlisted(by, key, &here.version, expiry);
+            auto judged = co_await std::move(judging);
+            CO_TRY_ASSIGN(difference, judged);
+        }
+        difference = by->terms.weigh(std::move(difference), key, here.version, here.is_owed);
+        if (is_expected) expiry.newer = {expiry.newer.count + 1, here.version.modified_ms()};
+        if (has_copy && std::exchange(above, copies[at]) > copies[at]) {
+            VersionComparison found;
+            found.add_wrong_order();
+            difference = Difference::of(found);
+        }
+        if (!difference.text.empty()) {
+            page->add(std::move(difference), key, meta::shown_id_of(here.version));
+        } else if (is_expected) {
+            ++page->equal;
+            page->equal_bytes += here.version.size();
+        }
+    }
+    co_return Outcome<>();
+}
+
+Task<Outcome<>> compare_key(const Yardstick* by, std::string key, KeySides* sides,
                             ComparedPage* page) {
     using Kind = Difference::Kind;
+    const LinkParts* const parts = by->parts;
     if (std::max(sides->here.size(), sides->there.size()) > kMostVersionsOfKey) {
         page->differences.push_back(
             {.kind = sides->has_rule ? Kind::kUnchecked : Kind::kKept,
@@ -233,38 +356,50 @@ Task<Outcome<>> compare_key(const LinkParts* parts, std::string key, KeySides* s
         if (described) there.described = std::move(*described);
     }
     const std::vector<std::size_t> copies = match_copies(parts->link, sides);
-    std::size_t above = 0;
-    for (std::size_t at = 0; at < copies.size(); ++at) {
-        const VersionHere& here = sides->here[at];
-        const VersionThere* copy =
-            copies[at] < sides->there.size() ? &sides->there[copies[at]] : nullptr;
-        const std::string_view why = why_left_out(here.version, parts->link, here.is_wanted);
-        Difference difference;
-        if (here.is_owed || here.is_wanted || !why.empty()) {
-            auto judged = co_await judge_version(parts, &here, copy);
-            CO_TRY_ASSIGN(difference, judged);
-        }
-        if (!why.empty() && !difference.text.empty() && difference.kind != Kind::kOwed) {
-            difference.leave_out(why);
-        }
-        if (copy != nullptr && std::exchange(above, copies[at]) > copies[at]) {
-            VersionComparison found;
-            found.add_wrong_order();
-            difference = Difference::of(found);
-        }
-        if (!difference.text.empty()) {
-            page->add(std::move(difference), key, meta::shown_id_of(here.version));
-        } else if (here.is_wanted || !why.empty()) {
-            ++page->equal;
-            page->equal_bytes += here.version.size();
-        }
-    }
-    const bool has_current_copy = !copies.empty() && copies.front() < sides->there.size();
+    const auto judged = co_await judge_versions_here(by, key, sides, copies, page);
+    CO_TRY(judged);
     for (const VersionThere& there : sides->there) {
         if (there.is_matched) continue;
-        const bool covers = has_current_copy && &there == &sides->there.front() &&
-                            !serves_the_same(sides->here.front().version, there);
-        page->add(Difference::only_there(covers), key, s3client::one_line(there.listed.id));
+        Outcome<bool> covers = &there == &sides->there.front();
+        if (*covers && sides->here.empty()) {
+            covers = co_await is_extra_there(by, there.listed);
+            CO_TRY(covers);
+        } else if (*covers) {
+            const proto::Version& current = sides->here.front().version;
+            const proto::Copy* const noted = meta::copy_of(current, parts->link);
+            const bool was_sent = copies.front() < sides->there.size() ||
+                                  (noted != nullptr && noted->state() != proto::Copy::GIVEN_UP);
+            covers = was_sent && !serves_the_same(current, there);
+        }
+        page->add(Difference::only_there(*covers), key, s3client::one_line(there.listed.id));
+    }
+    co_return Outcome<>();
+}
+
+Task<Outcome<>> note_unreadable(const Yardstick* by, KeysOfPage* sides) {
+    std::vector<reconcile::VersionPlace> places;
+    std::vector<VersionHere*> versions;
+    for (auto& [key, one] : sides->keys) {
+        for (VersionHere& here : one.here) {
+            places.push_back({by->terms.link().bucket(), key, meta::name_of(here.version)});
+            versions.push_back(&here);
+        }
+    }
+    const auto found = co_await check_bytes_here(by->parts, std::move(places));
+    CO_TRY(found);
+    for (std::size_t at = 0; at < versions.size(); ++at) versions[at]->unreadable = found->at(at);
+    co_return Outcome<>();
+}
+
+Task<Outcome<>> judge_bucket_there(const Yardstick* by, ComparedPage* page) {
+    if (by->terms.accepts(Acceptable::kAccess)) co_return Outcome<>();
+    const auto open = co_await access_there(by->parts);
+    if (!open && open.error().is_passing()) co_return std::unexpected(open.error());
+    if (open) {
+        by->terms.compare_access(*open, page);
+    } else {
+        page->differences.push_back(
+            access_unknown(by->terms, open.error(), "s3:GetBucketPolicy and s3:GetBucketAcl"));
     }
     co_return Outcome<>();
 }
@@ -274,7 +409,7 @@ Task<Outcome<>> compare_key(const LinkParts* parts, std::string key, KeySides* s
 VersionComparison compare_with_copy(const proto::Version& here,
                                     const s3client::ListedVersion& listed,
                                     const std::optional<proto::Version>& shown,
-                                    std::uint64_t now_ms) {
+                                    std::uint64_t now_ms, const LinkTerms& terms) {
     SeenVersion original = seen_at_any_store(here);
     SeenVersion copy = shown ? seen_at_any_store(*shown) : seen_in_listing(listed);
     // Such a store makes these itself, writes them in its own way, or drops them.
@@ -290,7 +425,7 @@ VersionComparison compare_with_copy(const proto::Version& here,
         original.retention = SeenVersion::Retention{};
         if (shown && !is_retained(*shown, now_ms)) copy.retention = original.retention;
     }
-    return compare_versions(original, copy);
+    return terms.compare(std::move(original), std::move(copy));
 }
 
 Task<Outcome<ComparedPage>> compare_page(const LinkParts* parts, std::string after) {
@@ -299,20 +434,30 @@ Task<Outcome<ComparedPage>> compare_page(const LinkParts* parts, std::string aft
         co_return std::unexpected(
             s3client::Failure{.message = "the comparison cannot go on there. Begin it again"});
     KeysOfPage sides;
+    Yardstick by{parts};
     {
         const auto view = co_await parts->context->metadata->view();
         if (!view) co_return failure_here(view.error());
-        const auto read = read_keys_here(*view, *parts, *key, &sides);
+        CO_TRY_ASSIGN(by.terms, LinkTerms::read(*view, *parts, LinkTerms::For::kComparing));
+        const auto read = read_keys_here(*view, by, *key, &sides);
         if (!read) co_return failure_here(read.error());
     }
     const auto listed = co_await read_keys_there(parts, *key, &sides);
     CO_TRY(listed);
+    const auto checked = co_await note_unreadable(&by, &sides);
+    CO_TRY(checked);
+    auto rules = co_await lifecycle_there(parts);
+    CO_TRY_ASSIGN(by.lifecycle, rules);
     runtime::Clock* const clock = &parts->context->world->clock;
     const runtime::Time enough = clock->now() + std::chrono::seconds(3);
     ComparedPage page;
+    if (key->empty()) {
+        const auto judged = co_await judge_bucket_there(&by, &page);
+        CO_TRY(judged);
+    }
     for (auto& one : sides.keys) {
         if (!sides.last.empty() && one.first > sides.last) break;
-        const auto compared = co_await compare_key(parts, one.first, &one.second, &page);
+        const auto compared = co_await compare_key(&by, one.first, &one.second, &page);
         CO_TRY(compared);
         if (clock->now() > enough) sides.end_at(one.first);
     }

@@ -1,6 +1,10 @@
 #include "transfer/replication/other_store.h"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
+
+#include "s3/ops/foreign/open_access.h"
+#include "transfer/replication/other_store_offer.h"
 
 namespace hamster::transfer::other_store_test {
 namespace {
@@ -59,6 +63,48 @@ TEST(OtherStore, ItsHabitsAreNoDifference) {
     EXPECT_EQ(verdict_on(here, there), Verdict::kDifferent);
     there.mutable_encryption();
     EXPECT_EQ(verdict_on(here, there), Verdict::kEqual);
+}
+
+TEST(OtherStore, AnOfferLosesOnlyWhatTheStoreMinds) {
+    proto::Version whole;
+    whole.set_size(1);
+    whole.mutable_checksum()->set_value("1234");
+    whole.mutable_encryption()->set_kind(proto::Encryption::KMS);
+    whole.mutable_encryption()->set_key_id("alias/team");
+    other_store::Offer::Refusals refusals;
+    other_store::Offer offer(&whole, &refusals, false);
+    EXPECT_FALSE(offer.lessen({.status = 503, .message = "KMS is down"}));
+    EXPECT_FALSE(offer.lessen({.status = 403, .code = "AccessDenied"}));
+    while (!offer.version().encryption().key_id().empty()) {
+        ASSERT_TRUE(offer.lessen({.status = 400, .code = "InvalidArgument"}));
+    }
+    EXPECT_TRUE(offer.version().has_checksum());
+    offer.note_taken();
+
+    other_store::Offer next(&whole, &refusals, false);
+    EXPECT_EQ(next.version().encryption().kind(), proto::Encryption::AES256);
+    EXPECT_EQ(next.why_plain(), "");
+    ASSERT_TRUE(next.lessen({.status = 501, .message = "no encryption"}));
+    EXPECT_TRUE(next.why_plain().contains("no encryption"));
+}
+
+TEST(OtherStore, ItsPolicyMayOnlyAllowLess) {
+    const auto bucket = [](const char* name, const char* action, const char* allowed,
+                           const char* denied) {
+        const std::string policy =
+            fmt::format(R"({{"Statement":[{{"Effect":"Allow","Principal":"*","Action":"s3:{1}",)"
+                        R"("Resource":"arn:aws:s3:::{0}/{2}"}},{{"Effect":"Deny","Principal":"*",)"
+                        R"("Action":"s3:*","Resource":"arn:aws:s3:::{0}/{3}"}}]}})",
+                        name, action, allowed, denied);
+        return s3::ops::NamedAccess{name, s3::ops::open_access_in(policy, {}).value()};
+    };
+    using s3::ops::wider_access;
+    const auto here = bucket("one", "Get*", "web/*", "web/secret/*");
+    EXPECT_EQ(wider_access(here, {"two", {}}), "");
+    EXPECT_EQ(wider_access(here, bucket("two", "GetObject", "web/a*", "web/s*")), "");
+    EXPECT_NE(wider_access(here, bucket("two", "PutObject", "web/*", "web/secret/*")), "");
+    EXPECT_NE(wider_access(here, bucket("two", "GetObject", "*", "web/secret/*")), "");
+    EXPECT_NE(wider_access(here, bucket("two", "GetObject", "web/*", "web/secret/a")), "");
 }
 
 TEST(OtherStore, KeysThatAFileSystemWouldChangeAreKnown) {

@@ -24,17 +24,30 @@ struct DifferenceRow {
     std::string_view tone;
     bool can_mend = false;
     std::string_view concern = {};  // for the verdict
+    bool is_rare = false;           // it is counted only if there is one
 };
 constexpr DifferenceRow kDifferenceRows[] = {
     {DifferenceKind::kMissing, "missing", "missing", "danger", true},
     {DifferenceKind::kDifferent, "different", "different", "danger", true},
-    {DifferenceKind::kOwed, "owed", "not sent yet", "neutral"},
+    {DifferenceKind::kOwed, "owed", "not sent yet", "warning", false,
+     "Some versions are not sent yet, or have failed"},
     {DifferenceKind::kOnlyThere, "only-there", "only there", "neutral"},
     {DifferenceKind::kCovers, "covers", "only there", "danger", false,
      "Some objects are hidden there"},
     {DifferenceKind::kKept, "kept", "kept otherwise", "neutral", true},
     {DifferenceKind::kLeftOut, "left-out", "left out", "neutral", true,
      "Some versions are left out, and are NOT protected there"},
+    {DifferenceKind::kReplica, "replica", "left out", "danger", false,
+     "Some replicas are not sent on"},
+    {DifferenceKind::kLostHere, "lost-here", "unreadable", "danger", false,
+     "Some versions cannot be read here", true},
+    {DifferenceKind::kLostThere, "lost-there", "unreadable", "danger", true,
+     "Some versions cannot be read there", true},
+    {DifferenceKind::kWider, "wider", "more open", "danger", false, "The bucket there is more open",
+     true},
+    {DifferenceKind::kExpired, "expired", "expired there", "neutral", false, {}, true},
+    {DifferenceKind::kNote, "note", "to note", "warning", false, "Not all can be checked there",
+     true},
     {DifferenceKind::kUnchecked, "unchecked", "not compared", "danger", true,
      "Some versions could not be compared"},
 };
@@ -64,7 +77,8 @@ void LinkTotals::add(const LinkComparison& page) {
 
 bool LinkTotals::has_fault() const {
     return std::ranges::any_of(differences, [](const auto& one) {
-        return one.second > 0 && difference_row(&DifferenceRow::name, one.first).tone == "danger";
+        const DifferenceRow& row = difference_row(&DifferenceRow::name, one.first);
+        return one.second > 0 && (row.tone == "danger" || row.kind == DifferenceKind::kOwed);
     });
 }
 
@@ -85,20 +99,21 @@ ReportVerdict LinkTotals::verdict(bool is_disabled) const {
                                        lacks == 1 ? "is" : "are"));
     }
     std::string counts = fmt::format("{} equal ({})", equal, base::bytes_text(equal_bytes));
+    bool is_grave = false;
     std::string_view label;
     for (const DifferenceRow& row : kDifferenceRows) {
+        is_grave = is_grave || (of_kind[row.kind] > 0 && row.tone == "danger");
         if (of_kind[row.kind] > 0 && !row.concern.empty()) concerns.emplace_back(row.concern);
-        if (std::exchange(label, row.label) == row.label) continue;
+        if (std::exchange(label, row.label) == row.label || (row.is_rare && of_label[label] == 0))
+            continue;
         counts += fmt::format(", {} {}", of_label[label], label);
     }
     if (is_disabled) concerns.emplace_back("Its rules are DISABLED, so new versions do not count");
     if (!concerns.empty()) {
-        return {has_fault() ? "danger" : "warning", fmt::format("{}", fmt::join(concerns, ". ")),
+        return {is_grave ? "danger" : "warning", fmt::format("{}", fmt::join(concerns, ". ")),
                 counts};
     }
-    const bool waits = of_kind[DifferenceKind::kOwed] > 0;
-    return {"ok", waits ? "The remote lacks only what is not sent yet" : "The remote lacks nothing",
-            counts};
+    return {"ok", "The remote lacks nothing", counts};
 }
 
 LinkComparison link_comparison(const transfer::ComparedPage& page, std::optional<LinkTotals> before,

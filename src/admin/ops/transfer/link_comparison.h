@@ -40,6 +40,7 @@ struct LinkTotals {
     bool can_mend = false;                               // it may help to offer all versions again
 
     void add(const LinkComparison& page);
+    // The two sides are not known to be equal. What is not sent yet counts too.
     [[nodiscard]] bool has_fault() const;
     // Its text has the counts. `is_disabled`: all rules of the link are.
     [[nodiscard]] ReportVerdict verdict(bool is_disabled) const;

@@ -1,6 +1,7 @@
 #include "admin/ops/transfer/remotes.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
@@ -17,6 +18,7 @@
 #include "meta/view/links.h"
 #include "transfer/jobs.h"
 #include "transfer/remotes.h"
+#include "transfer/replication/accepted.h"
 
 namespace hamster::admin {
 
@@ -32,6 +34,30 @@ struct RemoteDraft {
     std::string secret = {};
 };
 
+std::vector<std::string> accepted_of(const proto::Remote& remote) {
+    std::vector<std::string> names;
+    for (std::size_t bit = 0; bit < transfer::kAcceptableNames.size(); ++bit) {
+        if ((remote.accepted() >> bit & 1U) != 0)
+            names.emplace_back(transfer::kAcceptableNames.at(bit));
+    }
+    return names;
+}
+
+Result<void> draft_accepted(const std::vector<std::string>& names, proto::Remote* remote) {
+    const auto& known = transfer::kAcceptableNames;
+    if (std::ranges::count(names, "none") > 0) remote->clear_accepted();
+    for (const std::string& name : names) {
+        if (name == "none") continue;
+        const auto bit = static_cast<std::size_t>(std::ranges::find(known, name) - known.begin());
+        if (bit == known.size()) {
+            return fail(Code::kInvalid, fmt::format("what can be accepted is: {}, or none",
+                                                    fmt::join(known, ", ")));
+        }
+        remote->set_accepted(remote->accepted() | 1U << bit);
+    }
+    return {};
+}
+
 Result<RemoteList> remotes_in(const meta::View& view) {
     TRY_ASSIGN(const auto remotes, meta::remotes(view));
     TRY_ASSIGN(const auto links, meta::all_links(view));
@@ -46,7 +72,8 @@ Result<RemoteList> remotes_in(const meta::View& view) {
                                 .access_key_id = remote.access_key_id(),
                                 .bytes_per_second = remote.bytes_per_s(),
                                 .created = base::iso8601(remote.created_ms()),
-                                .links = static_cast<std::uint64_t>(used)});
+                                .links = static_cast<std::uint64_t>(used),
+                                .accepted = accepted_of(remote)});
     }
     return list;
 }
@@ -137,6 +164,7 @@ Task<Result<RemoteDraft>> draft_remote(TransferCall* node, const RemoteRequest* 
     CO_TRY(draft_remote_url(*request, &draft.remote));
     CO_TRY(draft_remote_keys(node->transfers->context_for_admin(), *request, &draft));
     CO_TRY(draft_remote_form(*request, &draft.remote));
+    CO_TRY(draft_accepted(request->accept.value_or(std::vector<std::string>()), &draft.remote));
     co_return draft;
 }
 

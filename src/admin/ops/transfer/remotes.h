@@ -36,6 +36,7 @@ struct RemoteInfo {
     std::uint64_t bytes_per_second = 0;  // 0: no limit
     std::string created{};
     std::uint64_t links = 0;
+    std::vector<std::string> accepted{};  // differences that are no faults
     Fields fields() {
         return {{"name", &name},
                 {"url", &url},
@@ -45,7 +46,8 @@ struct RemoteInfo {
                 {"access_key_id", &access_key_id},
                 {"bytes_per_second", &bytes_per_second},
                 {"created", &created},
-                {"links", &links}};
+                {"links", &links},
+                {"accepted", &accepted}};
     }
 };
 struct RemoteList {
@@ -66,6 +68,8 @@ struct RemoteRequest {
     std::optional<bool> virtual_hosted{};
     std::optional<std::uint64_t> bytes_per_second{};
     std::optional<std::string> session_token{};  // of temporary keys; only together with them
+    // They are added to those that are accepted. `none` first takes those away.
+    std::optional<std::vector<std::string>> accept{};
     Caller caller = nullptr;
     Fields fields() {
         return {
@@ -77,6 +81,7 @@ struct RemoteRequest {
             {"ca", &ca, kSecret, R"("ca" is a text)"},
             {"virtual_hosted", &virtual_hosted, kPlain, R"("virtual_hosted" is true or false)"},
             {"bytes_per_second", &bytes_per_second, kPlain, R"("bytes_per_second" is a number)"},
+            {"accept", &accept},
             {"session_token", &session_token, kSecret, R"("session_token" is a text)"}};
     }
 };

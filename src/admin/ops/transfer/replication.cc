@@ -7,10 +7,12 @@
 #include <utility>
 
 #include "admin/ops/metadata_calls.h"
+#include "admin/ops/transfer/comparison_run.h"
 #include "admin/ops/transfer/remotes.h"
 #include "admin/ops/users.h"
 #include "admin/ops/wire_text.h"
 #include "iam/rules.h"
+#include "meta/schema/level.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/replication.h"
 #include "meta/view/links.h"
@@ -254,7 +256,8 @@ Task<Result<proto::Command>> plan_giving_up(TransferCall* node, proto::Link link
             proto::Command command;
             command.mutable_settle_copies()->set_link(link.number());
             for (const meta::OwedEntry& entry : owed) {
-                if (entry.owed.failure().empty()) continue;
+                const std::string& why = entry.owed.failure();
+                if (why.empty() || why.starts_with(transfer::kWaitsForOlder)) continue;
                 proto::SettleCopies::Item& item = *command.mutable_settle_copies()->add_items();
                 item.set_key(entry.key);
                 item.set_place(entry.place);
@@ -397,20 +400,33 @@ Task<Result<LinkComparison>> verify_replication(TransferCall* node, LinkComparis
     const auto greeted =
         co_await open_for_admin(node, &found, link.remote_bucket(), link.number(), &met);
     CO_TRY(greeted);
-    const auto page = co_await met.destination->compare(request.after);
+    ComparisonRun run(&met.context, link, request.after);
+    const auto page = co_await met.destination->compare(run.position());
     if (!page) co_return std::unexpected(destination_error(found.remote, page.error()));
     if (request.after.empty()) request.totals = LinkTotals{};
-    co_return link_comparison(*page, std::move(request.totals),
-                              has_only_disabled_rules(node->metadata->here(), link));
+    LinkComparison answer = link_comparison(*page, std::move(request.totals),
+                                            has_only_disabled_rules(node->metadata->here(), link));
+    co_await run.note(&*page, &answer);
+    co_return answer;
 }
 
-Task<Result<Nothing>> mend_replication(TransferCall* node, LinkChoice request) {
-    auto loaded = co_await load_chosen_links(node, request);
+Task<Result<Nothing>> mend_replication(TransferCall* node, MendRequest request) {
+    auto loaded = co_await load_chosen_links(node, request.link);
     CO_TRY_ASSIGN(const ReplicatedBucket found, loaded);
+    if (request.uncover) {
+        proto::Command command;
+        command.mutable_renew_current()->set_bucket_id(found.bucket.bucket_id());
+        command.mutable_renew_current()->set_key(*request.uncover);
+        const auto committed = co_await commit(node, std::move(command));
+        CO_TRY(committed);
+        co_return Nothing{};
+    }
+    CO_TRY_ASSIGN(const proto::Level level, node->metadata->here().level());
     for (const proto::Link& link : found.links) {
         proto::Command command;
         command.mutable_sweep_link()->set_link(link.number());
         command.mutable_sweep_link()->set_begins(proto::Link::ALL);
+        command.mutable_sweep_link()->set_mends(level.level() >= meta::kHasSitesFrom);
         // Not through changes(): a sweep leaves no record, so the request must get one of its own.
         const auto proposed = co_await node->metadata->propose(std::move(command));
         CO_TRY(proposed);

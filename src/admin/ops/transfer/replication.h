@@ -92,7 +92,15 @@ struct LinkComparisonRequest {
 runtime::Task<Result<LinkComparison>> verify_replication(TransferCall* node,
                                                          LinkComparisonRequest request);
 // Every version is offered to the remote again, also those that were skipped.
-runtime::Task<Result<Nothing>> mend_replication(TransferCall* node, LinkChoice request);
+struct MendRequest {
+    LinkChoice link{};
+    // Instead of that, this key gets a version that has what is current here, or a delete marker.
+    std::optional<std::string> uncover{};
+    Fields fields() {
+        return {flattened(&link), {"uncover", &uncover, kPlain, R"("uncover" is a key)"}};
+    }
+};
+runtime::Task<Result<Nothing>> mend_replication(TransferCall* node, MendRequest request);
 
 // Up to meta::kMaxSettled of each link.
 struct FailedVersionsChoice {

@@ -92,15 +92,16 @@ TEST(LinkReports, OnlyWhatWasCheckedIsWell) {
         {"missing", "danger"},   {"different", "danger"},
         {"unchecked", "danger"}, {"of-a-newer-node", "danger"},
         {"covers", "danger"},    {"left-out", "warning"},
-        {"owed", "ok"},          {"only-there", "ok"},
+        {"owed", "warning"},     {"lost-there", "danger"},
+        {"expired", "ok"},       {"only-there", "ok"},
         {"kept", "ok"}};
     for (const auto& [kind, tone] : tones) {
         LinkTotals totals;
         totals.add({.differences = {{.kind = kind}}});
         EXPECT_EQ(totals.verdict(false).tone, tone) << kind;
-        EXPECT_EQ(totals.has_fault(), tone == "danger") << kind;
+        EXPECT_EQ(totals.has_fault(), tone == "danger" || kind == "owed") << kind;
         // Sending again removes nothing there.
-        if (totals.has_fault()) EXPECT_EQ(totals.can_mend, kind != "covers") << kind;
+        if (tone == "danger") EXPECT_EQ(totals.can_mend, kind != "covers") << kind;
     }
     EXPECT_EQ(LinkTotals().verdict(true).tone, "warning");
 }

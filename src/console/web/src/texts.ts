@@ -2932,6 +2932,15 @@ export const t = {
     acceptUserHint:
       "If it is empty, the user “replication” gets the permissions, and is made if need be. Give another user s3:ReplicateObject, s3:ReplicateDelete and s3:ReplicateTags yourself.",
     accepted: (user: string) => `The user “${user}” may send replicas.`,
+    acceptable: {
+      tags: "Copies may have other tags",
+      encryption: "Copies may be unencrypted",
+      "key-names": "Copies may be encrypted in another way",
+      access: "Copies may be open to more people",
+      "extra-objects": "It may serve files that are not here",
+      replicas: "It may lack replicas from other sites",
+    } as Record<string, string>,
+    acceptedDifferences: "Accepted differences",
     addRemote: "Add a remote",
     added: "The rule is added. What the bucket has already is copied too",
     addedOther:
@@ -2942,6 +2951,7 @@ export const t = {
     askSkip: (number: number) => `Give up ${count(number, "failed version", "failed versions")}?`,
     askSkipKey: (key: string) => `Give up the failed versions of “${key}”?`,
     askStop: "Stop this replication?",
+    askUncover: (key: string) => `Make “${key}” the same there?`,
     bytes: "Size",
     changeRemote: (name: string) => `Change ${name}`,
     compare: "Compare both sides",
@@ -2950,6 +2960,8 @@ export const t = {
     copiesTo: (destination: string) => `Copies to “${destination}”.`,
     copying: "Copying",
     disabled: "Switched off",
+    differs: "Not equal",
+    differsHint: "It counts as up to date again when a comparison finds no difference.",
     dropCa: "Remove the stored CA certificate",
     equal: (number: number, size: string) => `${versions(number)} equal, ${size}`,
     failedVersions: "Failed versions",
@@ -2973,6 +2985,7 @@ export const t = {
     markersFollow: "Delete markers follow.",
     markersHint: "A deleted file then looks deleted there, too. Versions are never deleted there.",
     markersStay: "Delete markers do not follow.",
+    mayDiffer: "May differ",
     mend: "Send what is missing",
     mending: "All versions are offered to the remote again",
     nameHint: "Rules of buckets use this name.",
@@ -3025,6 +3038,10 @@ export const t = {
     sweeping: "It still looks for versions to copy, so more may be waiting.",
     tagged: (tags: string) => `Only with the tags ${tags}.`,
     toVersioning: "Go to versioning",
+    uncover: "Uncover",
+    uncoverMeans:
+      "What is current here is written again as a new version or delete marker, which then follows. Do this only if this side is right: not after an attack or a recovery.",
+    uncovered: "The new version is on its way",
     unlocks: "Follow when locks are lifted there",
     unlocksFollow: "Lifted locks follow.",
     unlocksHint:

@@ -16,6 +16,7 @@
 #include "s3/ops/access.h"
 #include "s3/ops/encryption.h"
 #include "s3/ops/foreign/intake.h"
+#include "s3/ops/foreign/replica_health.h"
 #include "s3/ops/foreign/replica_wire.h"
 #include "s3/ops/foreign/site_replicas.h"
 
@@ -257,6 +258,10 @@ Task<S3Result<ReplicaAnswer>> take_step(const BucketAccess* access, const Replic
             co_await intake.complete(std::move(version), asked->upload(), std::move(parts));
         co_return answer_of(std::move(taken));
     }
+    if (asked->step() == ReplicaRequest::PUT_BACK) {
+        auto put = co_await put_replica_back(access, asked, body);
+        co_return put;
+    }
     if (asked->step() == ReplicaRequest::ABORT) {
         auto ended = co_await intake.abort(request.key(), asked->upload());
         CO_TRY(ended);
@@ -291,7 +296,12 @@ S3Result<proto::ReplicaPage> page_by_names(const BucketAccess& access,
         TRY_ASSIGN(const auto version,
                    for_s3(meta::named_version(access.view, access.id, name.key(),
                                               meta::name_of_origin(name.id()))));
-        if (!version) continue;
+        if (!version) {
+            TRY_ASSIGN(const auto newest, for_s3(access.view.newest(access.id, name.key())));
+            if (!newest && check_permission(access, name.key(), "s3:ReplicateObject", true))
+                page.add_empty_keys(name.key());
+            continue;
+        }
         TRY_ASSIGN(auto* const entry, add_entry(access, name.key(), *version, &page));
         if (entry != nullptr) *entry->mutable_version() = replica_description(*version);
     }
@@ -351,7 +361,9 @@ runtime::Task<S3Result<Reply>> list_replicas(Context* context, const VerifiedReq
     CO_TRY(replica_ops::check_epoch(access, query.epoch()));
     auto made = query.names().empty() ? replica_ops::page_of_all(access, query)
                                       : replica_ops::page_by_names(access, query);
-    CO_TRY_ASSIGN(const proto::ReplicaPage& page, made);
+    CO_TRY_ASSIGN(proto::ReplicaPage page, made);
+    const auto added = co_await add_replica_health(&access, &query, &page);
+    if (!added) co_return std::unexpected(from_error(added.error()));
     co_return replica_ops::reply_with(page.SerializeAsString());
 }
 

@@ -33,6 +33,7 @@ function screenFor({ name }: Alarm): Step | false {
       return may("admin:ListUsage") && { label: t.operator.toUsage, href: links.health("usage") };
     case "replication_failing":
     case "replication_refused":
+    case "replication_differs":
     case "replication_lags":
       return (
         may("admin:GetReplication") && { label: t.replication.goTo, href: links.replication() }

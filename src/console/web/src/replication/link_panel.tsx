@@ -88,7 +88,7 @@ function Verdict({ link, got }: { link: LinkName; got: Compared }) {
   return (
     <>
       <VerdictNotice verdict={got.verdict} />
-      {got.totals.can_mend && may("admin:SetReplication") && (
+      {(got.totals.can_mend || "owed" in got.totals.differences) && may("admin:SetReplication") && (
         <div>
           <Button busy={mend.busy} onClick={() => mend.run()}>
             {t.replication.mend}
@@ -98,6 +98,18 @@ function Verdict({ link, got }: { link: LinkName; got: Compared }) {
       <ErrorBox error={mend.error} />
     </>
   );
+}
+
+function askUncover(link: LinkName, key: string) {
+  return confirm({
+    title: t.replication.askUncover(visible(key)),
+    body: t.replication.uncoverMeans,
+    action: t.replication.uncover,
+    run: async () => {
+      await change("POST /v1/replication/mend", { ...choiceOf(link), uncover: key });
+      toast(t.replication.uncovered);
+    },
+  });
 }
 
 function Comparison({ link }: { link: LinkName }) {
@@ -142,6 +154,11 @@ function Comparison({ link }: { link: LinkName }) {
             <li class="row nowrap">
               <Version name={one.key} id={one.version_id} text={one.text} />
               <Badge tone={one.tone as Tone}>{capitalized(one.label)}</Badge>
+              {one.kind === "covers" && may("admin:SetReplication") && (
+                <Button small onClick={() => void askUncover(link, one.key)}>
+                  {t.replication.uncover}
+                </Button>
+              )}
             </li>
           ))}
         </ul>
@@ -250,6 +267,9 @@ export function LinkPanel({ link }: { link: LinkReport }) {
         ]}
       />
       {link.is_sweeping && <p class="muted small">{t.replication.sweeping}</p>}
+      {(link.may_differ || link.differences > 0) && (
+        <p class="muted small">{t.replication.differsHint}</p>
+      )}
       {link.failed > 0 && <Failed link={link} />}
       <Comparison link={link} />
       {may("admin:SetReplication") && (

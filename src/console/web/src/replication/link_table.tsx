@@ -37,7 +37,9 @@ export function LinkState({ link }: { link: LinkStatus }) {
   if (link.is_disabled) return <Badge tone="warning">{t.replication.disabled}</Badge>;
   if (link.error) return <Badge tone="danger">{t.replication.failing}</Badge>;
   if (link.failed > 0) return <Badge tone="warning">{t.replication.someFailed(link.failed)}</Badge>;
+  if (link.differences > 0) return <Badge tone="danger">{t.replication.differs}</Badge>;
   if (link.owed > 0 || link.is_sweeping) return <Badge tone="info">{t.replication.copying}</Badge>;
+  if (link.may_differ) return <Badge tone="warning">{t.replication.mayDiffer}</Badge>;
   return <Badge tone="ok">{t.replication.upToDate}</Badge>;
 }
 

@@ -44,6 +44,7 @@ function RemoteForm({ before, onClose }: { before?: RemoteInfo; onClose: () => v
   const [name, setName] = useState(before?.name ?? "");
   const [store, setStore] = useState(before ? storeOf(before) : NO_STORE);
   const [dropsCa, setDropsCa] = useState(false);
+  const [accepted, setAccepted] = useState(before?.accepted ?? []);
   const isNewUrl = store.url.trim() !== before?.url;
   const submit = async () => {
     const saved = await change(before ? "POST /v1/remotes/set" : "POST /v1/remotes/add", {
@@ -55,6 +56,7 @@ function RemoteForm({ before, onClose }: { before?: RemoteInfo; onClose: () => v
       ca: store.ca.trim() || (dropsCa ? "" : undefined),
       virtual_hosted: store.isVirtualHosted,
       bytes_per_second: store.limit,
+      accept: accepted.length > 0 || before?.accepted.length ? ["none", ...accepted] : undefined,
     });
     if (!saved.warning) return toast(t.replication.saved(saved.name));
     const why = <p class="replication-text">{sentenceOf(saved.warning)}</p>;
@@ -95,6 +97,18 @@ function RemoteForm({ before, onClose }: { before?: RemoteInfo; onClose: () => v
             <Checkbox label={t.replication.dropCa} checked={dropsCa} onChange={setDropsCa} />
           )}
         </RareFields>
+      </Disclosure>
+      <Disclosure title={t.replication.acceptedDifferences}>
+        {Object.entries(t.replication.acceptable).map(([kind, label]) => (
+          <Checkbox
+            key={kind}
+            label={label}
+            checked={accepted.includes(kind)}
+            onChange={(on) =>
+              setAccepted(on ? [...accepted, kind] : accepted.filter((one) => one !== kind))
+            }
+          />
+        ))}
       </Disclosure>
     </Dialog>
   );

@@ -1,0 +1,64 @@
+#include "admin/ops/transfer/comparison_run.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "admin/ops/transfer/link_status.h"
+#include "base/encoding.h"
+#include "base/log.h"
+#include "meta/schema/level.h"
+
+namespace hamster::admin {
+
+ComparisonRun::ComparisonRun(const transfer::Context* context, proto::Link link,
+                             const std::string& after)
+    : context_(context), link_(std::move(link)), position_(after.substr(0, after.find('.'))) {
+    counts_.set_is_whole(after.empty());
+    counts_.set_doubts(link_.doubts());
+    if (position_.size() == after.size()) return;
+    const std::string sealed = base::hex_decode(after.substr(position_.size() + 1)).value_or("");
+    const auto opened =
+        context->secrets->open(base::as_bytes(sealed), base::as_bytes(sealed_for(position_)));
+    if (opened && !counts_.ParseFromString(*opened)) counts_.Clear();
+}
+
+// Once another comparison was noted, this one can no longer say that all is equal.
+std::string ComparisonRun::sealed_for(const std::string& position) const {
+    return fmt::format("comparison\n{}\n{}\n{}\n{}", link_.number(), link_.verified_ms(),
+                       link_.epoch(), position);
+}
+
+runtime::Task<void> ComparisonRun::note(const transfer::ComparedPage* page,
+                                        LinkComparison* answer) {
+    meta::Group* const metadata = context_->metadata;
+    if (metadata->here().level().value_or(proto::Level()).level() < meta::kHasSitesFrom) co_return;
+    const bool may_differ = link_may_differ(metadata->here(), link_);
+    for (std::size_t at = 0; const transfer::Difference& one : page->differences) {
+        // Whether it will be covered is not known yet.
+        if (may_differ && one.kind == transfer::Difference::Kind::kOwed)
+            counts_.set_is_whole(false);
+        if (answer->differences.at(at++).tone != "danger") continue;
+        counts_.set_differences(counts_.differences() + 1);
+        if (one.is_mendable) counts_.set_mendable(counts_.mendable() + 1);
+    }
+    counts_.set_link(link_.number());
+    if (!page->next.empty()) {
+        const auto sealed =
+            context_->secrets->seal(context_->keys, base::as_bytes(counts_.SerializeAsString()),
+                                    base::as_bytes(sealed_for(page->next)));
+        answer->next += "." + base::hex_encode(base::as_bytes(sealed.bytes));
+        counts_.set_is_whole(false);
+    }
+    const bool is_first_fault = counts_.differences() > 0 && link_.differences() == 0;
+    if (!is_first_fault && !(counts_.is_whole() && (may_differ || link_.differences() > 0)))
+        co_return;
+    proto::Command command;
+    *command.mutable_note_comparison() = counts_;
+    // A comparison must also work while the disk is full.
+    const auto noted = co_await metadata->propose(std::move(command));
+    if (!noted)
+        LOG_WARN("transfer", "the result of a comparison is not noted: {}", noted.error().context);
+}
+
+}  // namespace hamster::admin
