@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "meta/schema/site.h"
 #include "transfer/replication/link_sender.h"
 
 namespace hamster::transfer {
@@ -86,7 +87,9 @@ class LinkJobs {
                 entry.job->end();
         }
         if (links.empty()) return {};
-        TRY_ASSIGN(const auto remotes, meta::remotes(view));
+        TRY_ASSIGN(auto remotes, meta::remotes(view));
+        TRY_ASSIGN(auto second_site, meta::remote_named(view, meta::kSiteRemote));
+        if (second_site) remotes.push_back(std::move(*second_site));
         for (const proto::Link& link : links) {
             const auto remote = std::ranges::find(remotes, link.remote(), &proto::Remote::name);
             if (remote != remotes.end()) follow(link, *remote);
