@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/encoding.h"
+#include "base/planted.h"
 #include "base/units.h"
 #include "s3/ops/encryption.h"
 #include "s3/ops/lock_headers.h"
@@ -174,8 +175,10 @@ VersionComparison compare_versions(const SeenVersion& original, const SeenVersio
     check("storage class", &SeenVersion::storage_class);
     check("user metadata", &SeenVersion::user_metadata);
     check("tags", &SeenVersion::tags);
-    check("retention", &SeenVersion::retention, likeness_of_retentions, quoted_retention);
-    check("legal hold", &SeenVersion::is_held, likeness_of_holds);
+    if (!base::planted(base::Bug::kLocksUncompared)) {
+        check("retention", &SeenVersion::retention, likeness_of_retentions, quoted_retention);
+        check("legal hold", &SeenVersion::is_held, likeness_of_holds);
+    }
     check("encryption", &SeenVersion::is_encrypted, likeness_if_set);
     check("key name", &SeenVersion::key_name, likeness_if_set);
     check("ACL", &SeenVersion::grants, likeness_of_grants);

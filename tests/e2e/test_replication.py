@@ -288,6 +288,7 @@ def test_verify_names_what_is_not_sent(sites):
         third.s3.create_bucket(Bucket="data", ObjectLockEnabledForBucket=True)
         connect(second, third)
         second.catch_up()
+        assert second.link()["may_differ"]
         assert "1 left out" in second.run("replication verify data", code=1)
         second.run("remote set far -accept replicas")
         assert "replicas are not sent on" in second.run("replication verify data -all")

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 from other_stores import put_in_parts
+from paired_sites import pair_sites, wait_site
 from test_replication import LATER, Site, connect
 
 from cluster import wait_for
@@ -171,3 +172,17 @@ def test_the_remote_may_expire_older_versions_but_not_current_ones(linked):
     assert "3 expired there" in first.verify()
     expire(0, Days=1)
     assert "1 missing" in first.verify(code=1)
+
+
+def test_a_second_site_is_verified_and_mended_in_the_same_way():
+    with Site() as first, Site() as second:
+        first.s3.create_bucket(Bucket="data", ObjectLockEnabledForBucket=True)
+        first.put("k", ObjectLockLegalHoldStatus="ON")
+        pair_sites(first, second)
+        wait_site(first, ready=True)
+        lose_segments(second)
+        assert "lost-there" in first.mend()
+        assert second.contents() == first.contents()
+        first.hold("k", "OFF")
+        first.catch_up()
+        assert "site consent" in first.verify(code=1)

@@ -7,6 +7,7 @@
 #include "base/encoding.h"
 #include "meta/apply/due.h"
 #include "meta/schema/feed.h"
+#include "meta/schema/level.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/replication.h"
@@ -136,6 +137,7 @@ bool is_swept_up(const LinkScene& scene, const VersionEntry& entry) {
 // False: it has come to the end.
 Result<bool> sweep_on(Txn& txn, LinkScene& scene, std::uint32_t limit) {
     Link& link = scene.link;
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
     TRY_ASSIGN(const auto before, txn.rows_before());
     const std::string all = versions_of_bucket(scene.bucket);
     VersionWalk walk(*before, scene.bucket);
@@ -164,6 +166,9 @@ Result<bool> sweep_on(Txn& txn, LinkScene& scene, std::uint32_t limit) {
         if (is_swept_up(scene, *entry)) {
             TRY(txn.attempt(
                 [&](Txn& part) { return OwedRows(&part, &link).owe(entry->key, entry->version); }));
+        }
+        if (level >= kHasSitesFrom && link.pairing() == 0 && is_replica(entry->version)) {
+            link.set_doubts(link.doubts() + 1);  // it is not sent on
         }
         link.set_swept_key(entry->key);
         link.set_swept_place(place_of(entry->version));

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "base/planted.h"
+
 namespace hamster::transfer {
 
 Difference Difference::of(const VersionComparison& found) {
@@ -21,7 +23,9 @@ Difference Difference::owed() {
 }
 
 Difference Difference::only_there(bool covers) {
-    if (!covers) return {.kind = Kind::kOnlyThere, .text = "only the remote has it, under this id"};
+    if (!covers || base::planted(base::Bug::kCoverUnseen)) {
+        return {.kind = Kind::kOnlyThere, .text = "only the remote has it, under this id"};
+    }
     return {.kind = Kind::kCovers,
             .text =
                 "only the remote has it, and there it hides what is current here. `hamster import` "

@@ -250,11 +250,6 @@ runtime::Task<std::optional<LinkSender::Item>> LinkSender::send_next(KeyTask* ta
 
 runtime::Task<std::optional<LinkSender::Item>> LinkSender::deliver(
     std::shared_ptr<Destination> destination, Shipment shipment, Item item) {
-    if (shipment.version.encryption().kind() == proto::Encryption::CLIENT) {
-        item.set_outcome(proto::SettleCopies::FAILED);
-        item.set_failure("it is encrypted with a key that only its client has (SSE-C)");
-        co_return item;
-    }
     auto arrival = co_await destination->send(std::move(shipment));
     if (!arrival) {
         connection_.note_tried(item.ticket());

@@ -4,7 +4,6 @@
 
 #include <utility>
 
-#include "admin/ops/transfer/link_status.h"
 #include "base/encoding.h"
 #include "base/log.h"
 #include "meta/schema/level.h"
@@ -33,7 +32,7 @@ runtime::Task<void> ComparisonRun::note(const transfer::ComparedPage* page,
                                         LinkComparison* answer) {
     meta::Group* const metadata = context_->metadata;
     if (metadata->here().level().value_or(proto::Level()).level() < meta::kHasSitesFrom) co_return;
-    const bool may_differ = link_may_differ(metadata->here(), link_);
+    const bool may_differ = meta::is_in_doubt(metadata->here(), link_);
     for (std::size_t at = 0; const transfer::Difference& one : page->differences) {
         // Whether it will be covered is not known yet.
         if (may_differ && one.kind == transfer::Difference::Kind::kOwed)

@@ -7,7 +7,6 @@
 
 #include "admin/ops/wire_text.h"
 #include "base/metrics.h"
-#include "meta/schema/level.h"
 #include "meta/view/imports.h"
 #include "meta/view/links.h"
 
@@ -37,15 +36,6 @@ base::Collector of_links(const std::vector<LinkStatus>* links, std::uint64_t Lin
 
 }  // namespace
 
-// After a recovery, the remote may have newer versions than this side.
-bool link_may_differ(const meta::View& view, const proto::Link& link) {
-    if (link.doubts() > link.doubts_cleared()) return true;
-    const proto::Recoveries recoveries = view.recoveries().value_or(proto::Recoveries());
-    return !recoveries.all().empty() &&
-           view.level().value_or(proto::Level()).level() >= meta::kHasSitesFrom &&
-           std::max(link.created_ms(), link.verified_ms()) <= recoveries.all().rbegin()->state_ms();
-}
-
 bool has_only_disabled_rules(const meta::View& view, const proto::Link& link) {
     const auto bucket = base::BucketId::from_bytes(link.bucket_id()).value_or(base::BucketId{});
     const auto setting =
@@ -70,7 +60,7 @@ LinkStatus link_status(const meta::View& view, const proto::Link& link, std::uin
                       .error = link.error(),
                       .failing_seconds = link_seconds_since(link.failing_since_ms(), now_ms),
                       .differences = link.differences(),
-                      .may_differ = link_may_differ(view, link)};
+                      .may_differ = meta::is_in_doubt(view, link)};
     if (link.owed() <= link.failed()) return status;
     // A row that cannot be read must not hide the other links: it is the error of this one.
     const auto since = meta::waiting_since_ms(view, link);

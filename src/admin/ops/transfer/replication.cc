@@ -15,6 +15,7 @@
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/replication.h"
+#include "meta/schema/site.h"
 #include "meta/view/links.h"
 #include "transfer/jobs.h"
 #include "transfer/remotes.h"
@@ -76,8 +77,15 @@ Result<ReplicatedBucket> replicated_bucket(const meta::View& view, const LinkCho
         }
     }
     if (choice.remote.empty() && found.links.empty()) return found;
-    TRY_ASSIGN(found.remote, find_remote(view, choice.remote.empty() ? found.links.front().remote()
-                                                                     : choice.remote));
+    const std::string& name = choice.remote.empty() ? found.links.front().remote() : choice.remote;
+    if (name == meta::kSiteRemote) {  // the operations on remotes do not know that one
+        TRY_ASSIGN(const auto site, meta::remote_named(view, name));
+        if (!site)
+            return fail(Code::kNotFound, "there is no second site: see `hamster site status`");
+        found.remote = *site;
+        return found;
+    }
+    TRY_ASSIGN(found.remote, find_remote(view, name));
     return found;
 }
 
@@ -269,6 +277,25 @@ Task<Result<proto::Command>> plan_giving_up(TransferCall* node, proto::Link link
         });
 }
 
+// A version that is tried again meanwhile gets another ticket, and the command then misses it.
+Task<Result<void>> give_up_failed(TransferCall* node, proto::Link link,
+                                  std::optional<std::string> key) {
+    constexpr int kAttempts = 3;
+    for (int attempt = 0; attempt < kAttempts; ++attempt) {
+        auto planned = co_await plan_giving_up(node, link, key);
+        CO_TRY(planned);
+        const int items = planned->settle_copies().items_size();
+        if (items == 0) break;
+        const auto committed = co_await commit(node, std::move(*planned));
+        CO_TRY(committed);
+        const auto view = co_await node->metadata->view();
+        CO_TRY(view);
+        CO_TRY_ASSIGN(const auto after, meta::link_numbered(*view, link.number()));
+        if (!after || after->given_up() > link.given_up()) break;
+    }
+    co_return Result<void>();
+}
+
 // The id of the user that is to send replicas. Empty: it is ours, and must be made.
 iam::Outcome<std::string> sender_of_replicas(const meta::View& view,
                                              const std::optional<std::string>& name) {
@@ -443,11 +470,8 @@ Task<Result<SkippedVersions>> skip_replication(TransferCall* node, FailedVersion
     std::uint64_t given_up = 0;
     for (const proto::Link& link : before.links) {
         given_up += link.given_up();
-        auto planned = co_await plan_giving_up(node, link, request.key);
-        CO_TRY(planned);
-        if (planned->settle_copies().items().empty()) continue;
-        const auto committed = co_await commit(node, std::move(*planned));
-        CO_TRY(committed);
+        const auto done = co_await give_up_failed(node, link, request.key);
+        CO_TRY(done);
     }
     auto reloaded = co_await load_chosen_links(node, request.link);
     CO_TRY_ASSIGN(const ReplicatedBucket after, reloaded);
