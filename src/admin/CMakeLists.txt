@@ -7,7 +7,7 @@ hamster_room(admin
         alarms/alarm.cc alarms/alarm_watch.cc alarms/assessment.cc alarms/cluster_alarms.cc
         alarms/node_alarms.cc alarms/own_concerns.cc alarms/standing_alarms.cc
         alarms/health_checks.cc alarms/key_alarms.cc alarms/key_comparison.cc alarms/key_watch.cc
-        alarms/own_health.cc
+        alarms/own_health.cc alarms/site_alarms.cc metrics/site_gauges.cc
         ops/feed/audit_reads.cc
         ops/site/consent.cc
         ops/access.cc ops/backup.cc ops/chosen_pairs.cc ops/cluster_status.cc ops/disk.cc ops/durability.cc

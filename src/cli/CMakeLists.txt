@@ -26,6 +26,7 @@ hamster_room(cli
         verbs/restore.cc text/restore_text.cc text/sentence_text.cc
         verbs/settings.cc verbs/status.cc verbs/token.cc verbs/usage.cc verbs/users.cc
         verbs/webhooks.cc
+        verbs/site.cc verbs/site_consent.cc text/site_text.cc
     COLD .
     DEPS hamster_bench hamster_console_files hamster_http hamster_node hamster_versions)
 hamster_test(cli
@@ -37,7 +38,7 @@ hamster_test(cli
         text/alarm_text_test.cc text/durability_text_test.cc
         text/first_commands_test.cc text/layout_text_test.cc text/level_text_test.cc
         text/record_text_test.cc text/restore_text_test.cc text/shown_text_test.cc text/usage_text_test.cc
-        verbs/bench_test.cc)
+        text/site_text_test.cc verbs/bench_test.cc)
 if(BUILD_TESTING)
     target_compile_definitions(cli_test PRIVATE HAMSTER_CLI_TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata")
 endif()

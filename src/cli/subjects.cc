@@ -67,6 +67,21 @@ constexpr Example kUndoExamples[] = {
     {"backup-metadata metadata.backup"},
 };
 
+constexpr Example kSiteExamples[] = {
+    {"site pair https://s3.far.example.com"},
+    {"site pair -token TOKEN", "Then, at that site, with the token that was printed"},
+    {"site status"},
+    {"site verify"},
+    {"site leave-out scratch"},
+    {"site set -bytes-per-second 20MiB"},
+    {"site consent"},
+    {"site allow records -unlocks"},
+    {"site hand-over"},
+    {"site promote -pair https://s3.example.com"},
+    {"site only-here"},
+    {"site unpair"},
+};
+
 constexpr Example kReplicationExamples[] = {
     {"replication status"},
     {"jobs", "See what a copy waits for, and how long it still takes"},
@@ -172,7 +187,10 @@ constexpr Subject kSubjects[] = {
     {"undo", "Undo deletes and overwrites; back up the metadata", kUndoExamples,
      "A restore undoes all changes since a moment, new uploads too. It removes no\n"
      "version, so you can undo it. `yesterday` is the start of that day, in UTC.\n"},
-    {"replication", "Keep a copy at another site; see why a copy is behind", kReplicationExamples,
+    {"site", "Keep a second site ready for a failover; switch to it", kSiteExamples,
+     "If the first site is lost, run `site promote` at the second.\n"},
+    {"replication", "Copy a bucket to another store; see why a copy is behind",
+     kReplicationExamples,
      "To begin, run `replication accept` at the other Hamster. Then run `remote add`\n"
      "here, with the key pair that it printed, and `replication add`.\n"},
     {"cluster", "Add a node; stop, upgrade, replace or remove one", kClusterExamples,

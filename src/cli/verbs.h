@@ -62,6 +62,8 @@ std::span<const Verb> rotation_verbs();
 std::span<const Verb> scrub_verbs();
 std::span<const Verb> accept_disk_verbs();
 std::span<const Verb> settings_verbs();
+std::span<const Verb> site_verbs();
+std::span<const Verb> site_consent_verbs();
 std::span<const Verb> status_verbs();
 std::span<const Verb> token_verbs();
 std::span<const Verb> top_verbs();

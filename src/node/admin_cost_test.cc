@@ -212,8 +212,27 @@ std::vector<Verb> import_verbs() {
     };
 }
 
+// It becomes a first site whose second one never answers.
+std::vector<Verb> site_verbs() {
+    return {
+        {"/v1/site/leave-out", R"({"bucket":"first"})"},
+        {"/v1/site/pair", R"({"url":"http://a:1"})"},
+        {"/v1/site/set", R"({"bytes_per_second":1000})"},
+        {"/v1/site", ""},
+        {"/v1/site/hand-over", "{}", 409},
+        {"/v1/site/promote", "{}", 409},
+        {"/v1/site/unpair", "{}"},
+        {"/v1/site/consent", "{}"},
+        {"/v1/site/consent/decide", R"({"accept":["00000000000000000000000000000000"]})", 409},
+        {"/v1/site/allowances", ""},
+        {"/v1/site/allow", R"({"bucket":"second","tags":true})", 409},
+        {"/v1/site/only-here", "{}", 409},
+    };
+}
+
 std::vector<Verb> all_verbs() {
     std::vector<Verb> all = import_verbs();
+    for (Verb& verb : site_verbs()) all.push_back(std::move(verb));
     for (Verb& verb : basic_verbs()) all.push_back(std::move(verb));
     return all;
 }

@@ -1,11 +1,12 @@
 """Two sites of real processes. A site is named by one of its nodes."""
 
 import contextlib
+import subprocess
 
 import boto3
 from botocore.config import Config
 from console_client import Console
-from hamster_process import ACCESS_KEY, SECRET_KEY, Hamster, wait_for
+from hamster_process import ACCESS_KEY, CLI_LIMIT_S, SECRET_KEY, Hamster, environment, wait_for
 
 
 def client_at(node, keys=None, service="s3"):
@@ -54,3 +55,28 @@ def paired_sites(*flags):
     with Hamster(extra=flags) as first, Hamster(extra=flags) as second:
         pair_sites(first, second)
         yield first, second
+
+
+def said(node, line, code=0, stdin=subprocess.DEVNULL, **variables):
+    """What a verb prints; with its errors, if it is to fail."""
+    run = subprocess.run(
+        [node.binary, *line.split(), "-data-dir", node.data_dir],
+        env=environment() | variables,
+        stdin=stdin,
+        capture_output=True,
+        timeout=CLI_LIMIT_S,
+        encoding="utf-8",
+        check=False,
+    )
+    assert run.returncode == code, f"{line}: {run.stdout}{run.stderr}"
+    return run.stdout + (run.stderr if code != 0 else "")
+
+
+def alarms_of(node):
+    """The names of those about sites."""
+    return [one["name"] for one in node.status()["alarms"] if one["name"].startswith("site_")]
+
+
+def expire_after(s3, bucket, days):
+    rule = {"ID": "old", "Status": "Enabled", "Filter": {}, "Expiration": {"Days": days}}
+    s3.put_bucket_lifecycle_configuration(Bucket=bucket, LifecycleConfiguration={"Rules": [rule]})

@@ -270,7 +270,7 @@ constexpr AlarmKind kAlarmKinds[] = {
     {AlarmId::kReplicationLags, "replication_lags", kWarning,
      "If this site is lost now, the versions that wait are lost with it.",
      "Wait, if a large bucket is copied for the first time. Else raise the limit with `hamster "
-     "remote set NAME -bytes-per-second SIZE`, or make the network faster.",
+     "remote set NAME -bytes-per-second SIZE` or `hamster site set`, or make the network faster.",
      "docs/reference/alarms.md#replication_lags"},
     {AlarmId::kJobStalled, "job_stalled", kWarning, "The work of this job is left undone.",
      "See its last error with `hamster jobs`. If there is none, run `hamster report` and restart "

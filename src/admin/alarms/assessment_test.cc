@@ -270,6 +270,43 @@ const Case kCasesOfTheCluster[] = {
          s.here.targets = {
              {.name = "thumbs", .lost = 3, .seconds_since_loss = is ? kDay - 1 : kDay}};
      }},
+    {"site_replaced:",
+     [](Scene& s, bool is) {
+         if (is) s.here.site = SiteStatus{.role = "replaced", .read_only = true, .is_silent = true};
+     }},
+    {"site_hands_over:",
+     [](Scene& s, bool is) {
+         s.here.site = SiteStatus{.role = is ? "handing_over" : "second", .read_only = true};
+     }},
+    {"site_hands_over:",
+     [](Scene& s, bool is) { s.here.site = SiteStatus{.role = "second", .nothing_missing = is}; }},
+    {"site_pairing_ended:",
+     [](Scene& s, bool is) {
+         s.here.site = SiteStatus{.role = "second", .is_silent = is, .ended = is};
+     }},
+    {"site_unreachable:",
+     [](Scene& s, bool is) {
+         s.here.site = SiteStatus{.role = "first", .remote = "(site)", .is_silent = is};
+         if (is) s.here.links = {{.bucket = "a", .remote = "(site)", .failing_seconds = 600}};
+     }},
+    {"site_unreachable:",
+     [](Scene& s, bool is) {
+         s.here.site = SiteStatus{.role = "second", .failing_seconds = is ? 600U : 599U};
+     }},
+    {"site_silent:",
+     [](Scene& s, bool is) { s.here.site = SiteStatus{.role = "second", .is_silent = is}; }},
+    {"site_unversioned:",
+     [](Scene& s, bool is) {
+         s.here.site = SiteStatus{.role = "first", .unversioned = is ? 1U : 0U, .left_out = {"a"}};
+     }},
+    {"site_conflict:",
+     [](Scene& s, bool is) {
+         s.here.site = SiteStatus{.role = "first", .conflicts = is ? 1U : 0U};
+     }},
+    {"site_consent_waits:",
+     [](Scene& s, bool is) {
+         s.here.site = SiteStatus{.role = "second", .waiting = is ? 1U : 0U, .refused = 1};
+     }},
     {"replication_failing:a to far/b",
      [](Scene& s, bool is) {
          s.here.links = {{.bucket = "a",

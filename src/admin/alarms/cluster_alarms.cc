@@ -7,6 +7,7 @@
 #include <span>
 #include <utility>
 
+#include "admin/alarms/site_alarms.h"
 #include "base/planted.h"
 #include "base/units.h"
 #include "cluster/layout/durability.h"
@@ -392,7 +393,12 @@ void raise_for_metadata(const NodeStatus& here, Alarms* alarms) {
             fmt::format("{} {} has {} that its quota allows", quota.of, quota.name, share));
     }
     for (const TargetStatus& target : here.targets) raise_for_target(target, alarms);
-    for (const LinkStatus& link : here.links) raise_for_link(link, alarms);
+    if (here.site) raise_for_site(*here.site, alarms);
+    for (const LinkStatus& link : here.links) {
+        // One alarm of the site stands for those of all its buckets.
+        const bool is_told = here.site && here.site->is_silent && link.remote == here.site->remote;
+        if (!is_told) raise_for_link(link, alarms);
+    }
     if (here.metadata_backup) raise_for_backup(*here.metadata_backup, alarms);
 }
 

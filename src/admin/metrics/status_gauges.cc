@@ -1,6 +1,7 @@
 #include "admin/metrics/status_gauges.h"
 
 #include "admin/backend.h"
+#include "admin/metrics/site_gauges.h"
 #include "admin/ops/status.h"
 #include "base/dates.h"
 
@@ -72,6 +73,7 @@ struct StatusGauges::Gauges {
     base::Gauge& ready;
     std::vector<TargetStatus> targets;
     std::vector<LinkStatus> links;
+    SiteStatus site;
 };
 
 namespace {
@@ -85,6 +87,7 @@ StatusGauges::StatusGauges(Backend* node)
     show_usage(node->metrics, &node->usage);
     show_targets(node->metrics, &gauges_->targets);
     show_links(node->metrics, &gauges_->links);
+    show_site(node->metrics, &gauges_->site);
 }
 
 Task<void> StatusGauges::refresh() {
@@ -103,6 +106,7 @@ Task<void> StatusGauges::read_status() {
     if (!status) co_return;
     gauges_->targets = status->targets;
     gauges_->links = status->links;
+    gauges_->site = status->site.value_or(SiteStatus{});
     gauges_->uptime.set(as_gauge(status->uptime_seconds));
     gauges_->buckets.set(as_gauge(status->buckets));
     gauges_->objects.set(as_gauge(status->objects));

@@ -13,7 +13,7 @@ namespace {
 
 // Their texts quote another store or a receiver.
 constexpr AlarmId kQuotingAlarms[] = {AlarmId::kAuditStreamFailing, AlarmId::kTargetFailing,
-                                      AlarmId::kReplicationFailing};
+                                      AlarmId::kReplicationFailing, AlarmId::kSiteUnreachable};
 
 void leave_out(std::string* text) {
     if (!text->empty()) *text = base::kLeftOut;
@@ -31,7 +31,14 @@ std::size_t end_of_quoting_alarm(std::string_view text, std::string_view follows
     return first;
 }
 
+void redact_status(SiteStatus* site) {
+    leave_out(&site->error);
+    for (std::string& text : site->conflict_texts) leave_out(&text);
+    for (std::string& text : site->reasons) leave_out(&text);
+}
+
 void redact_status(NodeStatus* status) {
+    if (status->site) redact_status(&*status->site);
     for (TargetStatus& target : status->targets) leave_out(&target.error);
     for (LinkStatus& link : status->links) leave_out(&link.error);
     if (status->running_import) leave_out(&status->running_import->error);

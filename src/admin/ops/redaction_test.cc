@@ -19,6 +19,13 @@ TEST(Redaction, LeavesNoKeyAndNoSecret) {
                             .failing_seconds = 9999});
     here.links.push_back({.bucket = "photos", .error = quote, .failing_seconds = 9999});
     here.running_import = ImportGlance{.error = quote};
+    here.site = SiteStatus{.role = "first",
+                           .remote = "(site)",
+                           .is_silent = true,
+                           .error = quote,
+                           .conflicts = 1,
+                           .conflict_texts = {quote},
+                           .reasons = {quote}};
     const MemberStatus self{.node = "n1", .audit_stream_error = quote};
     ClusterStatus cluster;
     cluster.view.emplace().members.push_back(self);

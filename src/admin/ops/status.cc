@@ -161,6 +161,8 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
         TRY_ASSIGN(usage,
                    counting == Counting::kAll ? survey_usage(view) : survey_only_quotas(view));
         TRY_ASSIGN(status.targets, target_statuses(view, now_ms));
+        TRY_ASSIGN(SiteStatus site, site_status(view, now_ms));
+        if (site.role != "alone") status.site = std::move(site);
         TRY_ASSIGN(status.links, worst_links(view, now_ms));
         TRY_ASSIGN(status.running_import, glance_at_import(view));
         return {};

@@ -25,6 +25,7 @@ constexpr std::string_view kNoSettings[] = {"HAMSTER_CONFIG",
                                             "HAMSTER_REMOTE_SECRET_ACCESS_KEY",
                                             "HAMSTER_SESSION_TOKEN",
                                             "HAMSTER_SESSION_TOKEN_FILE",
+                                            "HAMSTER_SITE_TOKEN",
                                             "HAMSTER_SOURCE_ACCESS_KEY_ID",
                                             "HAMSTER_SOURCE_SECRET_ACCESS_KEY",
                                             "HAMSTER_TEST_SETTINGS"};

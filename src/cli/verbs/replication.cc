@@ -15,6 +15,7 @@
 #include "cli/text/link_text.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
+#include "cli/verbs/replication.h"
 
 namespace hamster::cli {
 
@@ -148,25 +149,7 @@ int run_replication_verify(const Args& args, Terminal& terminal) {
             continue;
         }
         has_link = true;
-        const auto compared = verify_one_link(args, terminal, link);
-        if (!compared) code = report_failure(terminal, compared.error());
-        const admin::LinkTotals found = compared.value_or(admin::LinkTotals{});
-        if (found.has_fault()) code = kExitFailed;
-        if (args.is_on("uncover") && found.differences.contains("covers")) {
-            terminal.err
-                << "The covered keys have a new version here. When nothing waits, verify again.\n";
-        }
-        if (!args.is_on("mend")) {
-            if (found.has_fault() && found.can_mend)
-                terminal.err << "With -mend, the versions are sent again.\n";
-            continue;
-        }
-        if (!found.can_mend && (!compared || link.failed == 0)) continue;
-        const auto begun = ask(args, admin::mend_replication,
-                               {.link = {link.bucket, link.remote, link.remote_bucket}});
-        if (!begun) return report_failure(terminal, begun.error());
-        terminal.err << "The mending has begun; it sends no replicas. When `hamster replication "
-                        "status` says that nothing waits, verify again.\n";
+        if (const int own = verify_link(args, terminal, link); own != kExitOk) code = own;
     }
     if (has_link) return code;
     return report_error(
@@ -223,13 +206,8 @@ constexpr Flag kReplicationAddFlags[] = {
     {"prefix", "PREFIX", "only the keys that begin with this", ""},
     {"markers", "", "copy delete markers too", ""},
     kJson};
-constexpr Flag kReplicationVerifyFlags[] = {
-    kAskedNode,
-    kOnlyRemote,
-    {"all", "", "also list the differences that are no faults", ""},
-    {"mend", "", "if something is missing or differs, offer every version again", ""},
-    {"uncover", "", "where the remote serves something else, write what is current here again", ""},
-    kJson};
+constexpr Flag kReplicationVerifyFlags[] = {kAskedNode,  kOnlyRemote,    kVerifyAll,
+                                            kVerifyMend, kVerifyUncover, kJson};
 constexpr Flag kReplicationSkipFlags[] = {
     kAskedNode, kOnlyRemote, {"key", "KEY", "only the failed versions of this key", ""}, kJson};
 constexpr Flag kReplicationAcceptFlags[] = {
@@ -279,6 +257,30 @@ constexpr Verb kReplicationVerbs[] = {
 };
 
 }  // namespace
+
+int verify_link(const Args& args, Terminal& terminal, const admin::LinkStatus& link) {
+    int code = kExitOk;
+    const auto compared = verify_one_link(args, terminal, link);
+    if (!compared) code = report_failure(terminal, compared.error());
+    const admin::LinkTotals found = compared.value_or(admin::LinkTotals{});
+    if (found.has_fault()) code = kExitFailed;
+    if (args.is_on("uncover") && found.differences.contains("covers")) {
+        terminal.err
+            << "The covered keys have a new version here. When nothing waits, verify again.\n";
+    }
+    if (!args.is_on("mend")) {
+        if (found.has_fault() && found.can_mend)
+            terminal.err << "With -mend, the versions are sent again.\n";
+        return code;
+    }
+    if (!found.can_mend && (!compared || link.failed == 0)) return code;
+    const auto begun = ask(args, admin::mend_replication,
+                           {.link = {link.bucket, link.remote, link.remote_bucket}});
+    if (!begun) return report_failure(terminal, begun.error());
+    terminal.err << "The mending has begun; it sends no replicas. When `hamster replication "
+                    "status` says that nothing waits, verify again.\n";
+    return code;
+}
 
 std::span<const Verb> replication_verbs() { return kReplicationVerbs; }
 

@@ -24,6 +24,7 @@
 #include "cli/text/record_text.h"
 #include "cli/text/restore_text.h"
 #include "cli/text/shown_text.h"
+#include "cli/text/site_text.h"
 #include "cli/text/target_text.h"
 #include "cli/verbs.h"
 
@@ -134,7 +135,9 @@ void show_node(const admin::NodeStatus& s, Terminal& terminal) {
              fmt::format("of the metadata of {}, written by {}", backup->time, backup->node));
     }
     for (const admin::TargetStatus& target : s.targets) terminal.out << target_lines(target);
+    if (s.site) line("site", site_glance_text(*s.site));
     for (const admin::LinkStatus& link : s.links) {
+        if (s.site && link.remote == s.site->remote) continue;
         terminal.out << "link      " << link_lines(link, "          ");
     }
     if (s.running_import) line("import", import_glance_text(*s.running_import));

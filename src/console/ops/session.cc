@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "console/call.h"
+#include "meta/view/site.h"
 #include "s3/auth/authorize.h"
 #include "s3/auth/principals.h"
 #include "s3/auth/rights.h"
@@ -37,6 +38,12 @@ IamRights iam_rights_of(s3::Context* context, const s3::VerifiedQuery& query) {
             .changes = may("iam:CreateUser", "user/a") || may("iam:CreateRole", "role/a") ||
                        may("iam:AttachUserPolicy", "user/a") ||
                        may("iam:CreateAccessKey", "user/a")};
+}
+
+// From what this node knows. It only chooses what the page shows.
+bool is_site_read_only(const Call& call) {
+    const auto site = meta::site_of(call.context->metadata->here());
+    return site && (meta::is_second_site(*site) || meta::has_stepped_down(*site));
 }
 
 // The line does not say what was typed: people paste a secret into the wrong field.
@@ -106,7 +113,8 @@ Task<Outcome<SessionFacts>> describe_session(Call* call, admin::Nothing /*reques
                            .region = call->context->settings->region,
                            .cluster_id = site.facts->cluster.hex(),
                            .node = site.facts->name,
-                           .release = site.facts->release};
+                           .release = site.facts->release,
+                           .is_read_only = is_site_read_only(*call)};
 }
 
 Task<Outcome<Renewal>> renew(Call* call, admin::Nothing /*request*/) {

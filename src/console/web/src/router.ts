@@ -79,5 +79,6 @@ export const links = {
   webhooks: (...rest: string[]) => href(["webhooks", ...rest]),
   imports: (...rest: string[]) => href(["import", ...rest]),
   replication: (...rest: string[]) => href(["replication", ...rest]),
+  sites: () => href(["sites"]),
   myKeys: (...rest: string[]) => href(["keys", ...rest]),
 };

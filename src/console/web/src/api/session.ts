@@ -82,7 +82,9 @@ export async function checkSession(): Promise<void> {
     // Nothing that the page holds of one user may reach the next.
     if (latest && latest.arn !== found.arn) return location.reload();
     const isSame =
-      sessionState.get().is === "in" && latest?.actions.join() === found.actions.join();
+      sessionState.get().is === "in" &&
+      latest?.actions.join() === found.actions.join() &&
+      latest.is_read_only === found.is_read_only;
     latest = found;
     if (isSame) return;
     sessionState.set({ is: "in", session: found });

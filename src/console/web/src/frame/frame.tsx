@@ -4,6 +4,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
 import { type Session, signOut } from "../api/session";
 import { go, href, useRoute } from "../router";
+import { ReadOnlyNotice } from "../sites";
 import { useStore } from "../store";
 import { t } from "../texts";
 import { Tray } from "../transfer";
@@ -110,6 +111,11 @@ export function Frame({ session, warning }: { session: Session; warning: Compone
       <Side session={session} current={name} />
       <main ref={main} tabIndex={-1}>
         {warning && <div class="frame-warning">{warning}</div>}
+        {session.is_read_only && (
+          <div class="frame-warning">
+            <ReadOnlyNotice />
+          </div>
+        )}
         <ErrorBoundary resetBy={route}>
           {place ? place.screen(rest) : name !== undefined && <NotFound />}
         </ErrorBoundary>

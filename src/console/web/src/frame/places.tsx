@@ -10,6 +10,7 @@ import { Imports } from "../importing";
 import { Encryption, Health, Nodes } from "../operator";
 import { BucketSettings } from "../owner";
 import { Replication } from "../replication";
+import { Sites } from "../sites";
 import { t } from "../texts";
 import { type IconName, NotFound } from "../ui";
 
@@ -91,6 +92,13 @@ export const PLACES: Place[] = [
     icon: "copy",
     needs: ["admin:GetReplication", "admin:ListRemotes"],
     screen: (path) => <Replication path={path} />,
+  },
+  {
+    name: "sites",
+    label: t.frame.sites,
+    icon: "globe",
+    needs: ["admin:GetSite"],
+    screen: (path) => <Sites path={path} />,
   },
   { name: "keys", label: t.frame.myKeys, icon: "key", screen: (path) => <MyKeys path={path} /> },
 ];

@@ -6,6 +6,7 @@ import { may } from "../api";
 import { FirstSteps } from "../browse";
 import { ReplicationGlance } from "../replication";
 import { links } from "../router";
+import { SitesGlance } from "../sites";
 import { t } from "../texts";
 import { Meter, NotFound, Page, Stat, Tabs, formatBytes, formatCount, formatPercent } from "../ui";
 import { Alarms } from "./alarms";
@@ -96,6 +97,7 @@ function Overview() {
           <Upgrade status={status} />
           <Work status={status} />
           <Figures status={status} />
+          <SitesGlance status={status} isOld={isOld} />
           <ReplicationGlance status={status} />
           {may("admin:GetMetrics") && <Graphs status={status} isOld={isOld} />}
         </>

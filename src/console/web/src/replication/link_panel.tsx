@@ -34,7 +34,7 @@ import {
   useAction,
   visible,
 } from "../ui";
-import { type LinkName, LinkState, choiceOf } from "./link_table";
+import { type LinkName, LinkState, choiceOf, isOfSite } from "./link_table";
 
 const MOST_SHOWN = 100;
 
@@ -272,7 +272,7 @@ export function LinkPanel({ link }: { link: LinkReport }) {
       )}
       {link.failed > 0 && <Failed link={link} />}
       <Comparison link={link} />
-      {may("admin:SetReplication") && (
+      {may("admin:SetReplication") && !isOfSite(link) && (
         <>
           <hr />
           <div>

@@ -25,7 +25,11 @@ export function choiceOf({ bucket, remote, remote_bucket }: LinkName): LinkName 
   return { bucket, remote, remote_bucket };
 }
 
+/** The pairing of two sites makes and removes such a link. */
+export const isOfSite = (link: LinkName) => link.remote === "(site)";
+
 export function nameOf(link: LinkName): string {
+  if (isOfSite(link)) return t.sites.link(link.bucket);
   return t.replication.link(link.bucket, link.remote, link.remote_bucket);
 }
 
@@ -109,7 +113,8 @@ export function LinkTable({ rows, current, empty }: LinkTableProps) {
 
 /** The worst links, for the first screen. */
 export function ReplicationGlance({ status }: { status: Status }) {
-  const { links: worst = [] } = status as Partial<Status>; // an older node has none
+  const { links: all = [] } = status as Partial<Status>; // an older node has none
+  const worst = all.filter((link) => !isOfSite(link));
   if (worst.length === 0) return null;
   const isCut = worst.length > LINKS_AT_A_GLANCE;
   return (

@@ -1,0 +1,77 @@
+#include "admin/alarms/site_alarms.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <span>
+
+#include "base/units.h"
+
+namespace hamster::admin {
+
+namespace {
+
+// As for a link.
+constexpr std::uint64_t kSiteFailingS = 600;
+constexpr std::size_t kUnversionedInText = 5;
+
+void raise_for_site_contact(const SiteStatus& site, Alarms* alarms) {
+    if (site.is_silent && site.role == "second") {
+        alarms->raise(
+            AlarmId::kSiteSilent, "",
+            "the first site has been silent for " + base::duration_text(site.silent_seconds));
+    } else if (site.is_silent || site.failing_seconds >= kSiteFailingS) {
+        const std::uint64_t seconds = std::max(site.silent_seconds, site.failing_seconds);
+        alarms->raise(
+            AlarmId::kSiteUnreachable, "",
+            fmt::format("changes have not reached the second site for {}{}{}",
+                        base::duration_text(seconds), site.error.empty() ? "" : ": ", site.error));
+    }
+}
+
+void raise_for_site_differences(const SiteStatus& site, Alarms* alarms) {
+    if (site.unversioned > 0) {
+        const std::size_t named = std::min(site.unversioned_names.size(), kUnversionedInText);
+        alarms->raise(AlarmId::kSiteUnversioned, "",
+                      fmt::format("the second site does not get {} without versioning: {}{}",
+                                  base::count_text(site.unversioned, "bucket"),
+                                  fmt::join(std::span(site.unversioned_names).first(named), ", "),
+                                  site.unversioned > named ? " and more" : ""));
+    }
+    if (site.conflicts > 0) {
+        alarms->raise(AlarmId::kSiteConflict, "",
+                      "the second site cannot take " + base::count_text(site.conflicts, "change"));
+    }
+    if (site.waiting > 0) {
+        alarms->raise(
+            AlarmId::kSiteConsentWaits, "",
+            "the second site must accept or refuse " + base::count_text(site.waiting, "change"));
+    }
+}
+
+}  // namespace
+
+void raise_for_site(const SiteStatus& site, Alarms* alarms) {
+    const bool is_second = site.role == "second";
+    // After a promotion or the end of the pairing, all else that was heard is out of date.
+    if (site.role == "replaced") {
+        alarms->raise(AlarmId::kSiteReplaced, "",
+                      "this site is read-only: the second site was promoted");
+        return;
+    }
+    if (is_second ? site.nothing_missing : site.read_only) {
+        alarms->raise(AlarmId::kSiteHandsOver, "",
+                      "the first site is read-only for a planned switch");
+    }
+    if (site.ended) {
+        alarms->raise(
+            AlarmId::kSitePairingEnded, "",
+            fmt::format("the {} site has ended the pairing", is_second ? "first" : "second"));
+        return;
+    }
+    raise_for_site_contact(site, alarms);
+    raise_for_site_differences(site, alarms);
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,330 @@
+// site: pairs two sites, and changes their roles.
+#include <fmt/format.h>
+
+#include <ostream>
+#include <string>
+#include <utility>
+
+#include "admin/ops/site/sites.h"
+#include "base/encoding.h"
+#include "cli/control_client.h"
+#include "cli/document_file.h"
+#include "cli/progress.h"
+#include "cli/question.h"
+#include "cli/rate_flag.h"
+#include "cli/text/shown_text.h"
+#include "cli/text/site_text.h"
+#include "cli/verbs.h"
+#include "cli/verbs/replication.h"
+
+namespace hamster::cli {
+
+namespace {
+
+using SiteReply = Reply<admin::SiteStatus>;
+
+// What the flags say about the way to the second site.
+Result<admin::SetSiteRequest> way_to_site(const Args& args, std::optional<std::string> url) {
+    // It is not quoted: it may be a token in the wrong place.
+    if (url && (!url->contains("://") || !base::is_valid_utf8(*url))) {
+        return fail(
+            Code::kInvalid,
+            "give the S3 address of the second site, as https://HOST:9000. A token needs -token");
+    }
+    admin::SetSiteRequest way{.url = std::move(url)};
+    if (const auto path = args.value("ca")) {
+        TRY_ASSIGN(way.ca, read_document(*path));
+    }
+    if (args.was_given("bytes-per-second")) {
+        TRY_ASSIGN(way.bytes_per_second, rate_in(args));
+    }
+    return way;
+}
+
+std::string site_warning_text(const std::string& warning) {
+    return warning.empty() ? "" : "\n\nWARNING: " + shown_text(warning);
+}
+
+std::string site_token_text(const Args& args, const admin::PairedSite& paired) {
+    return fmt::format(
+        "At {}, run this with its -data-dir or -endpoint:\n\n"
+        "  hamster site pair -token {}\n\n"
+        "The token is shown this once. Keep it as secret as root's key pair.\n"
+        "Then watch the copy here:\n\n"
+        "  hamster site status -watch {}{}",
+        shown_text(paired.shown_url), shell_word(paired.token), flags_of_node(args),
+        site_warning_text(paired.warning));
+}
+
+Result<admin::PairSiteRequest> request_to_pair(const Args& args, Terminal& terminal) {
+    const Error wrong{
+        Code::kInvalid,
+        "at the first site, give the URL of the second one, and perhaps -ca and "
+        "-bytes-per-second. At the second site, give only the -token that this prints"};
+    const bool force = args.is_on("force");
+    if (!args.operands().empty()) {
+        if (args.was_given("token")) return std::unexpected(wrong);
+        TRY_ASSIGN(const auto way, way_to_site(args, args.operands()[0]));
+        return admin::PairSiteRequest{.url = args.operands()[0],
+                                      .ca = way.ca.value_or(""),
+                                      .bytes_per_second = way.bytes_per_second,
+                                      .force = force};
+    }
+    const char* const exported = terminal.env("HAMSTER_SITE_TOKEN");
+    const std::string token = args.value("token").value_or(exported == nullptr ? "" : exported);
+    if (token.empty() || args.was_given("ca") || args.was_given("bytes-per-second")) {
+        return std::unexpected(wrong);
+    }
+    return admin::PairSiteRequest{.token = base::as_valid_utf8(token), .force = force};
+}
+
+int run_site_pair(const Args& args, Terminal& terminal) {
+    auto request = request_to_pair(args, terminal);
+    if (!request) return report_error(terminal, request.error(), kExitUsage);
+    const auto text_of = [&](const admin::PairedSite& paired) {
+        if (!paired.token.empty())
+            return "This is the first site.\n" + site_token_text(args, paired);
+        return fmt::format(
+            "This is the second site. Clients can only read here. Watch the copy:\n\n"
+            "  hamster site status -watch {}{}",
+            flags_of_node(args), site_warning_text(paired.warning));
+    };
+    return ask_and_show(args, terminal, admin::pair_site, std::move(*request), text_of);
+}
+
+Result<admin::SetSiteRequest> request_to_set_site(const Args& args) {
+    TRY_ASSIGN(auto request, way_to_site(args, args.value("url")));
+    if (args.is_on("no-ca")) {
+        if (request.ca) return fail(Code::kInvalid, "give only one of -ca and -no-ca");
+        request.ca = "";
+    }
+    if (request.url || request.ca || request.bytes_per_second) return request;
+    return fail(Code::kInvalid, "say what to change: see `hamster help site set`");
+}
+
+int run_site_set(const Args& args, Terminal& terminal) {
+    auto request = request_to_set_site(args);
+    if (!request) return report_error(terminal, request.error(), kExitUsage);
+    return ask_and_show(args, terminal, admin::set_site, std::move(*request),
+                        [](const admin::PairedSite& paired) {
+                            return "Done." + site_warning_text(paired.warning);
+                        });
+}
+
+// Also ends when the pairing does.
+Result<SiteReply> wait_for_site(const Args& args, Terminal& terminal,
+                                bool (*is_over)(const admin::SiteStatus&)) {
+    return watch<SiteReply>(terminal, [&](ProgressLine& line) -> Look<SiteReply> {
+        TRY_ASSIGN(SiteReply site, ask(args, admin::get_site));
+        if (is_over(site) || site.ended || site.role == "alone" || site.role == "replaced") {
+            line.clear();
+            return site;
+        }
+        line.show(site_progress_text(site));
+        return std::nullopt;
+    });
+}
+
+int run_site_status(const Args& args, Terminal& terminal) {
+    auto site = ask(args, admin::get_site);
+    if (site && !site->ready && args.is_on("watch")) {
+        site =
+            wait_for_site(args, terminal, [](const admin::SiteStatus& now) { return now.ready; });
+    }
+    if (!site) return report_failure(terminal, site.error());
+    show(args, terminal, site->as_sent, site_status_text(*site));
+    return site->ready ? kExitOk : kExitFailed;
+}
+
+int run_site_verify(const Args& args, Terminal& terminal) {
+    auto site = ask(args, admin::get_site);
+    if (!site) return report_failure(terminal, site.error());
+    if (site->remote.empty()) {
+        return report_error(
+            terminal, {Code::kInvalid,
+                       "only the first site of a pair can compare: see `hamster site status`"});
+    }
+    const auto report = ask(args, admin::get_replication);
+    if (!report) return report_failure(terminal, report.error());
+    std::uint64_t equal = 0;
+    std::uint64_t compared = 0;
+    for (const admin::LinkReport& link : report->links) {
+        if (link.status.remote != site->remote) continue;
+        ++compared;
+        if (verify_link(args, terminal, link.status) == kExitOk) ++equal;
+    }
+    site = ask(args, admin::get_site);
+    if (!site) return report_failure(terminal, site.error());
+    // A bucket may have got its link meanwhile.
+    const std::uint64_t all = std::max(compared, site->buckets);
+    const bool is_equal = equal == all && site->ready;
+    show(args, terminal, boost::json::object{{"is_equal", is_equal}, {"site", site->as_sent}},
+         fmt::format("\nEqual: {} of {}.\n{}{}", equal, base::count_text(all, "bucket"),
+                     bullet_lines(site->reasons),
+                     is_equal ? "The sites are equal, but for what you have chosen."
+                              : "The sites are NOT known to be equal."));
+    return is_equal ? kExitOk : kExitFailed;
+}
+
+int run_site_leave_out(const Args& args, Terminal& terminal) {
+    const admin::LeaveOutRequest request{.bucket = args.operands()[0], .off = args.is_on("off")};
+    return ask_and_show(
+        args, terminal, admin::leave_out_of_site, request, [&](const admin::Nothing& /*answer*/) {
+            return fmt::format("The bucket {} {}.", shown_text(request.bucket),
+                               request.off
+                                   ? "follows to the second site, if it has versioning"
+                                   : "does not follow. The second site keeps what it has of it");
+        });
+}
+
+int run_site_hand_over(const Args& args, Terminal& terminal) {
+    const bool off = args.is_on("off");
+    const auto begun = ask(args, admin::hand_over_site, {.off = off});
+    if (!begun) return report_failure(terminal, begun.error());
+    if (args.is_on("no-wait")) {
+        return show(args, terminal, begun->as_sent, "It has begun. See `hamster site status`.");
+    }
+    if (!off) {
+        terminal.err << "Clients can only read here now, also if you interrupt this command. -off "
+                        "takes it back.\n";
+    }
+    const auto site = wait_for_site(args, terminal, [](const admin::SiteStatus& now) {
+        return now.nothing_missing || !now.read_only;
+    });
+    if (!site) return report_failure(terminal, site.error());
+    if (off ? site->read_only : !site->nothing_missing) {
+        show(args, terminal, site->as_sent, site_status_text(*site));
+        return kExitFailed;
+    }
+    return show(args, terminal, site->as_sent,
+                off ? "This site takes writes again."
+                    : "All has arrived. At the second site, run:\n\n"
+                      "  hamster site promote -pair URL-OF-THIS-SITE");
+}
+
+std::string promoted_site_text(const Args& args, const admin::PromotedSite& promoted) {
+    const std::string text = fmt::format(
+        "This site takes writes now. Send the clients here.{}\n{}\n",
+        promoted.nothing_missing ? " Nothing is missing." : "", bullet_lines(promoted.missing));
+    if (!promoted.paired.token.empty()) return text + site_token_text(args, promoted.paired);
+    return text + fmt::format(
+                      "It has no second site. Pair it with the old first site, or a new one:\n\n"
+                      "  hamster site pair URL {}",
+                      flags_of_node(args));
+}
+
+int run_site_promote(const Args& args, Terminal& terminal) {
+    auto way = way_to_site(args, args.value("pair"));
+    if (way && way->ca && !way->url) way = fail(Code::kInvalid, "-ca needs -pair");
+    if (!way) return report_error(terminal, way.error(), kExitUsage);
+    admin::PromoteSiteRequest request{
+        .agreed = args.is_on("force"), .url = way->url.value_or(""), .ca = way->ca.value_or("")};
+    auto promoted = ask(args, admin::promote_site, request);
+    if (promoted && !promoted->done) {
+        request.agreed =
+            agrees("This site may lack something:\n" + bullet_lines(promoted->missing) +
+                       "A promotion cannot be undone. Promote this site? [y/N] ",
+                   "-force", terminal);
+        if (!request.agreed) {
+            if (args.is_on("json")) show(args, terminal, promoted->as_sent, "");
+            return kExitFailed;
+        }
+        promoted = ask(args, admin::promote_site, request);
+    }
+    if (!promoted) return report_failure(terminal, promoted.error());
+    return show(args, terminal, promoted->as_sent, promoted_site_text(args, *promoted));
+}
+
+int run_site_unpair(const Args& args, Terminal& terminal) {
+    if (!args.is_on("force") &&
+        !agrees(
+            "Nothing will follow any more, and to pair again takes a new token. Both sites keep\n"
+            "what they have, and this one takes writes. End the pairing? [y/N] ",
+            "-force", terminal)) {
+        return kExitFailed;
+    }
+    return ask_and_show(
+        args, terminal, admin::unpair_site, {}, [](const admin::UnpairedSite& done) {
+            return "This site is not paired any more." + site_warning_text(done.warning);
+        });
+}
+
+constexpr Flag kSiteCa{"ca", "FILE", "with https: trust these CAs, not those of the system", ""};
+constexpr Flag kSiteForce{"force", "", "do not ask", ""};
+constexpr Flag kSitePairFlags[] = {
+    kAskedNode,
+    kSiteCa,
+    rate_flag(false),
+    {"token", "TOKEN", "become the second site. Or export it as HAMSTER_SITE_TOKEN", ""},
+    {"force", "", "with -token: although this site may have the newer data", ""},
+    kJson};
+constexpr Flag kSiteStatusFlags[] = {
+    kAskedNode, {"watch", "", "show the progress until the second site is ready", ""}, kJson};
+constexpr Flag kSiteVerifyFlags[] = {kAskedNode, kVerifyAll, kVerifyMend, kVerifyUncover, kJson};
+constexpr Flag kSiteSetFlags[] = {
+    kAskedNode,       {"url", "URL", "the new address of the second site", ""},
+    kSiteCa,          {"no-ca", "", "trust the CAs of the system again", ""},
+    rate_flag(false), kJson};
+constexpr Flag kSiteLeaveOutFlags[] = {kAskedNode, {"off", "", "let it follow again", ""}, kJson};
+constexpr Flag kSiteHandOverFlags[] = {
+    kAskedNode,
+    {"off", "", "take writes again, unless the second site was promoted", ""},
+    kNoWait,
+    kJson};
+constexpr Flag kSitePromoteFlags[] = {
+    kAskedNode,
+    {"pair", "URL", "also print a token for a second site at this address", ""},
+    kSiteCa,
+    kSiteForce,
+    kJson};
+constexpr Flag kSiteUnpairFlags[] = {kAskedNode, kSiteForce, kJson};
+
+constexpr std::string_view kSitePairLesson =
+    "Run it once on each side. At the first site, give the S3 address of the second:\n"
+    "it prints a token. At the second site, give that token: it becomes read-only.\n"
+    "\n"
+    "All buckets with versioning follow, later ones too, with their settings, and all\n"
+    "users, key pairs and policies. Root and admin: permissions do not.\n";
+constexpr std::string_view kSiteStatusLesson =
+    "Run it at either site. The exit code is 0 only if the other site answers, and\n"
+    "the second one lacks nothing but what you have chosen. While clients write, some\n"
+    "versions are always on their way: from cron, use `hamster status -check`.\n";
+constexpr std::string_view kSiteVerifyLesson =
+    "Run it at the first site. It is `hamster replication verify` for each bucket.\n"
+    "The exit code is 0 only if all are equal, and `site status` says ready. With\n"
+    "-json, each page is one line, and the last line has the result.\n";
+constexpr std::string_view kSiteHandOverLesson =
+    "Run it at the first site, for a switch that loses nothing. This site becomes\n"
+    "read-only, and the command waits until the second one has everything. Then run\n"
+    "`hamster site promote` there.\n";
+constexpr std::string_view kSitePromoteLesson =
+    "Run it at the second site. It says what has not arrived, and asks. If the first\n"
+    "site still runs, run `hamster site hand-over` there before: then nothing is lost.\n"
+    "\n"
+    "Afterwards this site refuses the old first one, which becomes read-only when it\n"
+    "hears that. Until then it takes writes, so keep clients away from it.\n";
+
+constexpr Verb kSiteVerbs[] = {
+    {"site pair", "[URL]", "Keep a second Hamster ready to take over", kSitePairFlags,
+     run_site_pair, kSitePairLesson},
+    {"site status", "", "Show both sites, and whether the second is ready", kSiteStatusFlags,
+     run_site_status, kSiteStatusLesson},
+    {"site verify", "", "Compare all buckets with the second site", kSiteVerifyFlags,
+     run_site_verify, kSiteVerifyLesson},
+    {"site set", "", "Change the address of the second site, or the limit", kSiteSetFlags,
+     run_site_set},
+    {"site leave-out", "BUCKET", "Keep no copy of a bucket at the second site", kSiteLeaveOutFlags,
+     run_site_leave_out},
+    {"site hand-over", "", "Stop writes at the first site, for a planned switch",
+     kSiteHandOverFlags, run_site_hand_over, kSiteHandOverLesson},
+    {"site promote", "", "Make the second site the first", kSitePromoteFlags, run_site_promote,
+     kSitePromoteLesson},
+    {"site unpair", "", "End the pairing; both sites keep what they have", kSiteUnpairFlags,
+     run_site_unpair},
+};
+
+}  // namespace
+
+std::span<const Verb> site_verbs() { return kSiteVerbs; }
+
+}  // namespace hamster::cli

@@ -1,0 +1,191 @@
+// site consent, allow and only-here: how the second site differs from the first, and what its
+// operator decides about that.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ostream>
+#include <string>
+#include <vector>
+
+#include "admin/ops/site/consent.h"
+#include "admin/ops/site/site_versions.h"
+#include "base/units.h"
+#include "cli/control_client.h"
+#include "cli/text/shown_text.h"
+#include "cli/text/site_text.h"
+#include "cli/verbs.h"
+
+namespace hamster::cli {
+
+namespace {
+
+// Prints each page as it comes: with -json, one line for each. Else `lines_of` words it.
+template <class Query, class Page, class LinesOf>
+Result<void> show_site_pages(const Args& args, Terminal& terminal,
+                             admin::Handler<admin::Call, Query, Page> handler, Query query,
+                             LinesOf lines_of) {
+    for (;;) {
+        TRY_ASSIGN(const auto page, ask(args, handler, query));
+        terminal.out << (args.is_on("json") ? boost::json::serialize(page.as_sent) + "\n"
+                                            : lines_of(page));
+        if (page.next.empty()) return {};
+        query.after = page.next;
+    }
+}
+
+int show_site_consent(const Args& args, Terminal& terminal) {
+    bool is_open = false;
+    const auto lines_of = [&is_open](const admin::ConsentList& page) {
+        std::string text;
+        for (const admin::ConsentItem& item : page.items) {
+            is_open = is_open || item.state == "waiting" || item.state == "conflict";
+            text += consent_lines(item) + "\n";
+        }
+        return text;
+    };
+    const auto shown = show_site_pages(args, terminal, admin::list_consent, {}, lines_of);
+    if (!shown) return report_failure(terminal, shown.error());
+    if (args.is_on("json")) return kExitOk;
+    if (!is_open) return show(args, terminal, {}, "Nothing waits for the consent of this site.");
+    return show(
+        args, terminal, {},
+        fmt::format("Accept only what you have expected. What then expires does not come back.\n"
+                    "  hamster site consent -accept ID {0}\n"
+                    "  hamster site consent -refuse ID {0}",
+                    flags_of_node(args)));
+}
+
+std::vector<std::string> consent_ids(const Args& args, std::string_view flag) {
+    std::string typed = args.value(flag).value_or("");
+    std::ranges::replace(typed, ',', ' ');
+    const auto words = split_words(typed);
+    return {words.begin(), words.end()};
+}
+
+int run_site_consent(const Args& args, Terminal& terminal) {
+    if (!args.was_given("accept") && !args.was_given("refuse"))
+        return show_site_consent(args, terminal);
+    const admin::ConsentDecision decision{.accept = consent_ids(args, "accept"),
+                                          .refuse = consent_ids(args, "refuse")};
+    return ask_and_show(args, terminal, admin::decide_consent, decision,
+                        [&](const admin::Nothing& /*answer*/) {
+                            return fmt::format("Accepted {}, refused {}.", decision.accept.size(),
+                                               decision.refuse.size());
+                        });
+}
+
+// Empty: it allows nothing.
+std::string allowance_flags(const admin::SiteAllowance& allowed) {
+    return fmt::format("{}{}{}{}", allowed.unlocks ? " -unlocks" : "", allowed.tags ? " -tags" : "",
+                       allowed.public_acls ? " -public-acls" : "",
+                       allowed.deletes ? " -deletes" : "");
+}
+
+std::string allowance_text(const admin::SiteAllowance& allowed) {
+    const std::string flags = allowance_flags(allowed);
+    return fmt::format("{} allows{}", shown_text(allowed.bucket),
+                       flags.empty() ? " nothing" : flags);
+}
+
+std::string allowances_text(const admin::SiteAllowances& all) {
+    std::string text;
+    for (const admin::SiteAllowance& one : all.buckets) {
+        text += (text.empty() ? "" : "\n") + allowance_text(one);
+    }
+    return text.empty() ? "No bucket allows anything without consent." : text;
+}
+
+int run_site_allow(const Args& args, Terminal& terminal) {
+    const bool has_bucket = !args.operands().empty();
+    const admin::SiteAllowance request{.bucket = has_bucket ? args.operands()[0] : "",
+                                       .unlocks = args.is_on("unlocks"),
+                                       .tags = args.is_on("tags"),
+                                       .public_acls = args.is_on("public-acls"),
+                                       .deletes = args.is_on("deletes")};
+    const bool allows = !allowance_flags(request).empty();
+    if (!has_bucket && !allows && !args.is_on("off")) {
+        return ask_and_show(args, terminal, admin::list_site_allowances, {}, allowances_text);
+    }
+    if (!has_bucket || allows == args.is_on("off")) {
+        const Error wrong{
+            Code::kInvalid,
+            "give a bucket, and either what it allows or -off: see `hamster help site allow`"};
+        return report_error(terminal, wrong, kExitUsage);
+    }
+    return ask_and_show(args, terminal, admin::allow_at_site, request, allowance_text);
+}
+
+std::string only_here_lines(const admin::OnlyHere& page) {
+    std::string text;
+    for (const admin::OnlyHereVersion& one : page.versions) {
+        text += fmt::format("{}  {:>13}  {:7}  {}  {}/{}\n", one.modified,
+                            one.is_marker ? "delete marker" : base::bytes_text(one.size),
+                            one.is_current ? "current" : "older", shown_text(one.version_id),
+                            shown_text(one.bucket), shown_text(one.key));
+    }
+    if (!page.next.empty()) return text;
+    return text + fmt::format("Only at this site: {}.\n", base::count_text(page.total, "version"));
+}
+
+int run_site_only_here(const Args& args, Terminal& terminal) {
+    const admin::OnlyHereQuery query{.bucket = args.value("bucket").value_or("")};
+    const auto shown =
+        show_site_pages(args, terminal, admin::list_only_here, query, only_here_lines);
+    return shown ? kExitOk : report_failure(terminal, shown.error());
+}
+
+constexpr Flag kSiteConsentFlags[] = {kAskedNode,
+                                      {.name = "accept",
+                                       .value = "ID,...",
+                                       .help = "let these changes follow",
+                                       .fallback = "",
+                                       .repeats = true},
+                                      {.name = "refuse",
+                                       .value = "ID,...",
+                                       .help = "keep what this site has instead",
+                                       .fallback = "",
+                                       .repeats = true},
+                                      kJson};
+constexpr Flag kSiteAllowFlags[] = {
+    kAskedNode,
+    {"unlocks", "", "lifted holds and shortened GOVERNANCE retention follow", ""},
+    {"tags", "", "new tags follow, also if a lifecycle rule or a policy asks for them", ""},
+    {"public-acls", "", "public ACLs of objects follow", ""},
+    {"deletes", "", "this site's own users may delete versions, and the bucket", ""},
+    {"off", "", "allow none of these", ""},
+    kJson};
+constexpr Flag kSiteOnlyHereFlags[] = {
+    kAskedNode, {"bucket", "NAME", "only of this bucket", ""}, kJson};
+
+constexpr std::string_view kSiteConsentLesson =
+    "Run it at the second site. A change that could weaken, expire or publish the\n"
+    "copy waits there, so that an attacker at the first site cannot destroy both.\n"
+    "An id stands for exactly what was shown: if that changes, it gets a new one.\n"
+    "What you refuse is no alarm any more. With -json, each page is one line.\n";
+constexpr std::string_view kSiteAllowLesson =
+    "Run it at the second site, for changes that come too often to accept each one.\n"
+    "An attacker at the first site can then make them too. Each call replaces what\n"
+    "the bucket has allowed. Without a bucket, it lists what is allowed.\n";
+constexpr std::string_view kSiteOnlyHereLesson =
+    "Run it at an old first site that has become the second. It lists what had not\n"
+    "arrived before the promotion. Until the copy has caught up, it also names\n"
+    "versions that both sites have. With -json, each page is one line.\n"
+    "\n"
+    "To bring them over, run this at the first site:\n"
+    "\n"
+    "  hamster import -from URL-OF-THIS-SITE -fetch-back -bucket NAME\n";
+
+constexpr Verb kSiteConsentVerbs[] = {
+    {"site consent", "", "List what waits at the second site; accept or refuse it",
+     kSiteConsentFlags, run_site_consent, kSiteConsentLesson},
+    {"site allow", "[BUCKET]", "Let a kind of change follow without consent", kSiteAllowFlags,
+     run_site_allow, kSiteAllowLesson},
+    {"site only-here", "", "List the versions that only the second site has", kSiteOnlyHereFlags,
+     run_site_only_here, kSiteOnlyHereLesson},
+};
+
+}  // namespace
+
+std::span<const Verb> site_consent_verbs() { return kSiteConsentVerbs; }
+
+}  // namespace hamster::cli

@@ -1,0 +1,79 @@
+// Compares all buckets with the second site, as long as the dialog is open. The page of a link has
+// the versions that differ, and mends them.
+import type { LinkComparison, LinkStatus, ReportVerdict } from "api-types";
+import { useState } from "preact/hooks";
+
+import { admin, keepSessionAlive } from "../api";
+import { choiceOf, placeOf } from "../replication/link_table";
+import { t } from "../texts";
+import { Dialog, ErrorBox, Notice, Progress, useLoad, visible } from "../ui";
+
+interface Compared {
+  link: LinkStatus;
+  verdict: ReportVerdict;
+}
+
+async function verdictOf(link: LinkStatus, signal: AbortSignal): Promise<ReportVerdict> {
+  let page: LinkComparison | undefined;
+  do {
+    page = await admin(
+      "POST /v1/replication/verify",
+      { ...choiceOf(link), after: page?.next, totals: page?.totals },
+      signal,
+    );
+  } while (page.next);
+  if (!page.verdict) throw new Error(t.imports.olderNode);
+  return page.verdict;
+}
+
+function Result({ all }: { all: Compared[] }) {
+  const others = all.filter(({ verdict }) => verdict.tone !== "ok");
+  return (
+    <Notice
+      alert
+      tone={others.length === 0 ? "ok" : "warning"}
+      title={t.sites.equal(all.length - others.length, all.length)}
+    >
+      {others.map(({ link, verdict }) => (
+        <p class="sites-text">
+          <a href={placeOf(link)}>{t.sites.verdictOf(link.bucket, visible(verdict.title))}</a>{" "}
+          {verdict.text}
+        </p>
+      ))}
+    </Notice>
+  );
+}
+
+export function Comparison({ links, onClose }: { links: LinkStatus[]; onClose: () => void }) {
+  const [done, setDone] = useState(0);
+  const load = useLoad(
+    async (signal) => {
+      const release = keepSessionAlive();
+      try {
+        const all: Compared[] = [];
+        for (const link of links) {
+          setDone(all.length);
+          all.push({ link, verdict: await verdictOf(link, signal) });
+        }
+        return all;
+      } finally {
+        release();
+      }
+    },
+    [links],
+  );
+  return (
+    <Dialog title={t.sites.compare} onClose={onClose}>
+      {load.loading && (
+        <>
+          <Progress label={t.replication.comparison} value={done} max={links.length} />
+          <p class="muted small">{t.sites.comparingNow(done + 1, links.length)}</p>
+        </>
+      )}
+      {!load.loading && (
+        <ErrorBox error={load.error} title={t.replication.notCompared} retry={load.reload} />
+      )}
+      {load.data && <Result all={load.data} />}
+    </Dialog>
+  );
+}
